@@ -12,7 +12,6 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/places.h"
-#include "tools/incidents/node_facts.h"
 #include "tools/incidents/report.h"
 
 #define FORMATS "text,xml"
@@ -72,8 +71,8 @@ static int read_events(incident_list_t *list, long long now)
         rc = record_read(opt.folder, files, now, incident_list_add, list);
     }
     record_close(files);
-    incident_list_join_facts(list, tool_time_text);
-    return rc;
+    incident_list_finish(list);
+    return rc < 0 ? rc : rc + (int)incident_list_damaged(list);
 }
 
 static crm_exit_t refuse(output_t *out, int rc)
@@ -111,7 +110,7 @@ static crm_exit_t run(output_t *out)
     if (!take_time(out, opt.from, now, &from) || !take_time(out, opt.to, now, &to)) {
         return CRM_EX_USAGE;
     }
-    incident_list_t *list = incident_list_new();
+    incident_list_t *list = incident_list_new(tool_time_text);
     int rc = read_events(list, now);
     long long begin = opt.all ? 0 : incident_list_cluster_begin(list);
 
@@ -124,7 +123,6 @@ static crm_exit_t run(output_t *out)
     if (rc < 0) {
         return refuse(out, rc);
     }
-    report_add_words(report);
     xml_set_int(report, "damaged", rc);
     if (out->kind == OUTPUT_XML) {
         out_xml_copy(out, report);

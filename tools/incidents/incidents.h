@@ -1,6 +1,10 @@
 /* From changes of the CIB to events, and from events to the list of incidents (doc/incidents.md). Pure.
  *
- * An event is an XML element with the attribute "at", in epoch seconds. */
+ * The observer writes an event as an XML element with the attribute "at", in epoch seconds. The list reads it
+ * once into a structure (event.h), and makes words only for its report (*_words.c).
+ *
+ * In this directory a fact is what a node saw of itself or its ring (facts/facts.h), and a decision is one
+ * run of the scheduler. */
 #ifndef TOOLS_INCIDENTS_H
 #define TOOLS_INCIDENTS_H
 
@@ -9,6 +13,8 @@
 #include "cib/document/id_index.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
+
+#define EVENT_NUMBER_MAX (1LL << 40) /* keeps sums of times from overflowing */
 
 /* The event stays the caller's. */
 typedef void (*event_fn)(void *arg, const xmlNode *event);
@@ -61,18 +67,41 @@ static inline long long event_number(const xmlNode *event, const char *name)
 {
     long long value = 0;
 
-    /* the limit keeps sums of times from overflowing */
-    return xml_get_int(event, name, &value) == 0 ? CLAMP(value, -1, 1LL << 40) : 0;
+    return xml_get_int(event, name, &value) == 0 ? CLAMP(value, -1, EVENT_NUMBER_MAX) : 0;
+}
+
+static inline void set_if_true(xmlNode *xml, const char *name, bool value)
+{
+    xml_set(xml, name, value ? "true" : NULL);
+}
+
+static inline void set_if_positive(xmlNode *xml, const char *name, long long value)
+{
+    if (value > 0) {
+        xml_set_int(xml, name, value);
+    }
+}
+
+static inline const char *or_unknown(const char *text)
+{
+    return text != NULL ? text : "(unknown)";
 }
 
 /* ---- list.c: events, in the order of their recording, become entries ---- */
 
 typedef struct incident_list incident_list_t;
 
-incident_list_t *incident_list_new(void);
+/* Writes "DATE TIME", as tool_time_text() does. */
+typedef const char *(*time_text_fn)(long long epoch, char out[48]);
+
+incident_list_t *incident_list_new(time_text_fn time_text);
 void incident_list_free(incident_list_t *list);
 /* An event_fn. */
-void incident_list_add(void *list, const xmlNode *event);
+void incident_list_add(void *list, const xmlNode *line);
+/* Once, after the last event: draws the conclusions that need all of them. */
+void incident_list_finish(incident_list_t *list);
+/* How many lines it has left out as damaged. */
+unsigned incident_list_damaged(const incident_list_t *list);
 /* When this node began to record the present cluster, if it has recorded another one before; else 0. */
 long long incident_list_cluster_begin(const incident_list_t *list);
 /* Leaves out what is older, and says so. */

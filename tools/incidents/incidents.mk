@@ -6,18 +6,22 @@ tools_libincidents_a_SOURCES = tools/incidents/changes.c tools/incidents/inciden
 libincidents = tools/libincidents.a $(libcibcore) $(libpengine)
 tools_libincidents_a_SOURCES += tools/incidents/list_nodes.c tools/incidents/observer_nodes.c \
 	tools/incidents/observer_parts.h tools/incidents/list_facts.c tools/incidents/node_facts.c \
-	tools/incidents/node_facts.h
+	tools/incidents/node_facts.h tools/incidents/event.c tools/incidents/event.h \
+	tools/incidents/list_outages.c tools/incidents/reason_words.c tools/incidents/summary.c \
+	tools/incidents/summary.h tools/incidents/summary_words.c tools/incidents/trouble.c \
+	tools/incidents/trouble.h tools/incidents/trouble_words.c
 tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h \
 	tools/incidents/report.c tools/incidents/report.h
 libincidentrecord = tools/libincidentrecord.a $(libcibstore)
 
-noinst_LIBRARIES += tools/libfactkeeper.a
-tools_libfactkeeper_a_SOURCES = tools/incidents/keeper.c tools/incidents/keeper.h tools/incidents/machine.c
-libfactkeeper = tools/libfactkeeper.a $(libfacts) $(SYSTEMD_LIBS)
+noinst_LIBRARIES += tools/libfactwriter.a
+tools_libfactwriter_a_SOURCES = tools/incidents/fact_writer.c tools/incidents/fact_writer.h \
+	tools/incidents/machine.c
+libfactwriter = tools/libfactwriter.a $(libfacts) $(SYSTEMD_LIBS)
 
 sbin_PROGRAMS += tools/crm_incidents
 tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/recorder.c tools/incidents/replay.c
-tools_crm_incidents_LDADD = $(libfactkeeper) \
+tools_crm_incidents_LDADD = $(libfactwriter) \
 	$(libstonithclient) $(libincidentrecord) $(libincidents) $(libcibclient) \
 	corosync/client/libcmap.la corosync/client/libcorosync_common.la
 
@@ -37,9 +41,11 @@ TESTS += tests/unit/tools/test_node_facts.py
 LONG_LAB_TESTS += tests/lab/test_node_facts.py
 if HAVE_CMOCKA
 unit_tests += tests/unit/tools/test_incident_record
-tests_unit_tools_test_incident_record_LDADD = $(libfactkeeper) $(libfenceresult) \
+tests_unit_tools_test_incident_record_LDADD = $(libfactwriter) $(libfenceresult) \
 	$(libincidentrecord) $(libincidents) $(libcibclient) \
 	$(CMOCKA_LIBS)
+unit_tests += tests/unit/tools/test_damaged_events
+tests_unit_tools_test_damaged_events_LDADD = $(libfenceresult) $(libincidents) $(libcibclient) $(CMOCKA_LIBS)
 endif
 
 dist_man_MANS += doc/man/crm_incidents.8

@@ -1,99 +1,109 @@
-/* Groups events into incidents and other activity, and reports them with the changes and the gaps. Pure. */
+/* Groups events into incidents and other activity, and keeps the changes and the gaps. Pure. */
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
+#include <errno.h>
 #include <stdlib.h>
 
-#include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 
-#define STUCK_S 3600 /* the same, for an event about what the incident has not recovered yet */
+#define STUCK_S 3600 /* as QUIET_S, for an event about what the incident has not recovered yet */
 #define MAX_ACTIONS 40
-#define MAX_SERVICES 100
 
-static void outage_free(gpointer data)
+static struct entry *entry_new(bool incident, long long at, long long end)
 {
-    struct outage *outage = data;
+    struct entry *e = g_new(struct entry, 1);
 
-    g_free(outage->resource);
-    g_free(outage->from);
-    g_free(outage->to);
-    g_free(outage);
+    *e = (struct entry){
+        .incident = incident,
+        .at = at,
+        .end = end,
+        .troubles = g_ptr_array_new_with_free_func(trouble_free),
+        .distinct = g_hash_table_new(trouble_hash, trouble_equal),
+        .actions = g_ptr_array_new(),
+        .outages = outage_set_new(g_free),
+        .losses = g_ptr_array_new_with_free_func(loss_free),
+        .fencings = g_ptr_array_new(),
+        .departures = departures_new(),
+        .reasons = g_ptr_array_new(),
+        .multiple = g_hash_table_new(g_str_hash, g_str_equal),
+    };
+    return e;
 }
 
 static void entry_free(gpointer data)
 {
     struct entry *e = data;
 
-    xml_free(e->xml);
-    xml_free(e->node_events);
-    g_hash_table_unref(e->troubles);
+    g_ptr_array_unref(e->troubles);
+    g_hash_table_unref(e->distinct);
+    g_ptr_array_unref(e->actions);
     g_hash_table_unref(e->outages);
+    g_ptr_array_unref(e->losses);
+    g_ptr_array_unref(e->fencings);
     g_hash_table_unref(e->departures);
-    g_hash_table_unref(e->multiple);
     g_ptr_array_unref(e->reasons);
+    g_hash_table_unref(e->multiple);
     g_free(e);
 }
 
-incident_list_t *incident_list_new(void)
+incident_list_t *incident_list_new(time_text_fn time_text)
 {
     incident_list_t *list = g_new0(incident_list_t, 1);
 
+    list->texts = g_string_chunk_new(4096);
+    list->events = g_ptr_array_new_with_free_func(event_free);
+    list->changes = g_ptr_array_new();
+    list->gaps = g_ptr_array_new();
+    list->clusters = g_ptr_array_new();
+    list->facts = g_array_new(FALSE, FALSE, sizeof(struct node_fact));
+    list->known = g_hash_table_new(event_hash, event_repeats);
     list->entries = g_ptr_array_new_with_free_func(entry_free);
-    list->changes = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
-    list->facts = xml_new("facts");
     list->unrecorded = g_array_new(FALSE, FALSE, sizeof(struct span));
-    list->gaps = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
-    list->clusters = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
-    list->open = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    list->unfenced = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    list->returned = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    list->known = g_hash_table_new_full(g_str_hash, g_str_equal, free, NULL);
+    list->time_text = time_text;
+    list->open = outage_set_new(NULL);
+    list->unfenced = g_hash_table_new(g_str_hash, g_str_equal);
+    list->returned = g_hash_table_new(g_str_hash, g_str_equal);
     return list;
 }
 
 void incident_list_free(incident_list_t *list)
 {
-    g_ptr_array_unref(list->entries);
+    g_string_chunk_free(list->texts);
+    g_ptr_array_unref(list->events);
     g_ptr_array_unref(list->changes);
     g_ptr_array_unref(list->gaps);
-    g_array_unref(list->unrecorded);
     g_ptr_array_unref(list->clusters);
-    xml_free(list->fencing);
-    xml_free(list->facts);
+    g_array_unref(list->facts);
+    g_hash_table_unref(list->known);
+    g_ptr_array_unref(list->entries);
+    g_array_unref(list->unrecorded);
     g_hash_table_unref(list->open);
     g_hash_table_unref(list->unfenced);
     g_hash_table_unref(list->returned);
-    g_hash_table_unref(list->known);
     g_free(list);
 }
 
 /* ---- which entry an event belongs to ---- */
 
-static char *outage_key(const xmlNode *event, bool promoted)
-{
-    return g_strconcat(promoted ? "promoted " : "started ", text_of(event, "resource"), NULL);
-}
-
-static struct entry *stuck_entry(const incident_list_t *list, const xmlNode *event)
+static struct entry *stuck_entry(const incident_list_t *list, const struct event *event)
 {
     struct entry *e = NULL;
 
-    if (xml_is(event, "fencing")) {
-        e = g_hash_table_lookup(list->unfenced, text_of(event, "node"));
+    if (event->kind == EVENT_FENCING) {
+        e = g_hash_table_lookup(list->unfenced, event->node);
     }
     /* A node may be back before its fence agent answers. Only the controller asks because of a loss. */
-    if (xml_is(event, "fencing") && e == NULL && xml_get(event, "client") == NULL) {
-        e = g_hash_table_lookup(list->returned, text_of(event, "node"));
+    if (event->kind == EVENT_FENCING && e == NULL && event->fencing.client == NULL) {
+        e = g_hash_table_lookup(list->returned, event->node);
     }
-    for (int promoted = 0; promoted <= 1 && e == NULL; promoted++) {
-        g_autofree char *key = outage_key(event, promoted);
-        const struct outage *outage = g_hash_table_lookup(list->open, key);
+    for (int promoted = 0; promoted <= 1 && e == NULL && event->resource != NULL; promoted++) {
+        const struct outage *outage = outage_find(list->open, event->resource, promoted);
 
         e = outage != NULL && outage->entry->incident ? outage->entry : NULL;
     }
-    return e != NULL && llabs(event_number(event, "at") - e->end) <= STUCK_S ? e : NULL;
+    return e != NULL && llabs(event->at - e->end) <= STUCK_S ? e : NULL;
 }
 
 static struct entry *recent_entry(const incident_list_t *list, long long at, long long end, bool incident)
@@ -110,198 +120,66 @@ static struct entry *recent_entry(const incident_list_t *list, long long at, lon
     return NULL;
 }
 
-struct entry *entry_for(incident_list_t *list, const xmlNode *event, bool incident)
+struct entry *entry_for(incident_list_t *list, const struct event *event, bool incident)
 {
-    long long at = event_number(event, "at"), end = at + event_number(event, "took") / 1000;
+    long long at = event->at, end = at + event->took_ms / 1000;
     struct entry *e = stuck_entry(list, event);
 
     e = e != NULL ? e : recent_entry(list, at, end, incident);
     if (e == NULL) {
-        e = g_new(struct entry, 1);
-        *e = (struct entry){incident, at, end, -1, .xml = xml_new(incident ? "incident" : "activity")};
-        e->troubles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-        e->outages = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, outage_free);
-        e->departures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-        e->multiple = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-        e->reasons = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
-        e->node_events = xml_new("events");
+        e = entry_new(incident, at, end);
         g_ptr_array_add(list->entries, e);
     }
     e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
     /* a node that comes back does not keep the incident open for the next trouble */
-    e->end = e->incident && xml_is(event, "joined") ? e->end : MAX(e->end, end);
+    e->end = e->incident && event->kind == EVENT_JOINED ? e->end : MAX(e->end, end);
     list->last = e;
     return e;
 }
 
 /* ---- events ---- */
 
-xmlNode *add_trouble(struct entry *e, const xmlNode *event, const char *kind, char *text)
+struct trouble *entry_add(struct entry *e, const struct trouble *trouble)
 {
-    xmlNode *trouble = g_hash_table_lookup(e->troubles, text);
+    struct trouble *t = g_hash_table_lookup(e->distinct, trouble);
 
-    if (trouble == NULL) {
-        trouble = xml_add(e->xml, "trouble");
-        xml_set(trouble, "kind", kind);
-        xml_set(trouble, "at", xml_get(event, "at"));
-        xml_set(trouble, "node", xml_get(event, "node"));
-        xml_set(trouble, "resource", xml_get(event, "resource"));
-        xml_set(trouble, "text", text);
+    if (t == NULL) {
+        t = g_memdup2(trouble, sizeof(*trouble));
+        g_ptr_array_add(e->troubles, t);
+        g_hash_table_add(e->distinct, t);
     }
-    xml_set_int(trouble, "count", event_number(trouble, "count") + 1);
-    g_hash_table_insert(e->troubles, text, trouble);
-    return trouble;
+    t->event = trouble->event;
+    t->count++;
+    return t;
 }
 
-static void add_failure(incident_list_t *list, const xmlNode *event)
+struct trouble *entry_add_event(struct entry *e, enum trouble_kind kind, const struct event *event)
 {
-    const char *reason = xml_get(event, "reason");
+    return entry_add(e, &(struct trouble){kind, event->at, event->node, event->resource, .event = event});
+}
+
+static void add_failure(incident_list_t *list, const struct event *event)
+{
     struct entry *e = entry_for(list, event, true);
-    g_autofree char *output = output_unescape(xml_get(event, "output"), OUTPUT_LINE_MAX);
-    const char *task =
-        same_text(xml_get(event, "task"), "asyncmon") ? "external check" : text_of(event, "task");
-    char *text = g_strdup_printf("%s of %s on %s failed (%s)%s%s", task, text_of(event, "resource"),
-                                 text_of(event, "node"), text_of(event, "result"), reason != NULL ? ": " : "",
-                                 text_of(event, "reason"));
 
-    xmlNode *trouble = add_trouble(e, event, "failed", text);
-
+    entry_add_event(e, TROUBLE_FAILED, event);
     list_note_departure(e, event);
-    xml_unset(trouble, "output"); /* of an earlier time */
-    xml_set(trouble, "output", output);
-    g_hash_table_remove(list->returned, text_of(event, "node"));
-    if (same_text(xml_get(event, "task"), "stop")) {
-        g_hash_table_insert(list->unfenced, g_strdup(text_of(event, "node")), e);
+    g_hash_table_remove(list->returned, event->node);
+    if (same_text(event->operation.task, "stop")) {
+        g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
     }
 }
 
-static void add_action(incident_list_t *list, const xmlNode *event)
+static void add_action(incident_list_t *list, const struct event *event)
 {
     struct entry *e = entry_for(list, event, false);
 
     list_note_departure(e, event);
-    if (++e->actions <= MAX_ACTIONS) {
-        xmlNode *action = xml_add(e->xml, "action");
-
-        xml_copy_attrs(action, event);
-        xml_unset(action, "call");
-        xml_unset(action, "dc");
+    if (e->actions->len < MAX_ACTIONS) {
+        g_ptr_array_add(e->actions, (gpointer)event);
+    } else {
+        e->more_actions++;
     }
-}
-
-static void add_down(incident_list_t *list, const xmlNode *event)
-{
-    bool promoted = xml_get(event, "role") != NULL;
-    g_autofree char *key = outage_key(event, promoted);
-    struct outage *open = g_hash_table_lookup(list->open, key), *outage;
-    long long since = event_number(event, "at");
-    struct entry *e = list->last;
-
-    if (e != NULL && since > e->end + QUIET_S) { /* a probe has found it, and that is no event */
-        e = entry_for(list, event, false);
-    }
-    outage = e != NULL ? g_hash_table_lookup(e->outages, key) : NULL;
-    if (e == NULL) {
-        return;
-    }
-    if (outage != NULL && outage->open) {
-        outage->loss = NULL; /* a failure has confirmed it */
-        return;
-    }
-    /* a move whose start fails: the outage has begun with the planned stop */
-    bool goes_on = open != NULL && !open->entry->incident && since - open->entry->end <= QUIET_S;
-
-    if (outage == NULL) {
-        outage = g_new(struct outage, 1);
-        *outage = (struct outage){e,
-                                  NULL,
-                                  g_strdup(text_of(event, "resource")),
-                                  g_strdup(goes_on ? open->from : text_of(event, "node")),
-                                  .promoted = promoted,
-                                  .first = since};
-        g_hash_table_insert(e->outages, g_strdup(key), outage);
-    }
-    outage->open = true;
-    outage->of_instances =
-        xml_get_true(event, "clone") || g_hash_table_contains(e->multiple, outage->resource);
-    outage->times += goes_on ? open->times : 1;
-    outage->last_unnoticed = event_number(event, "unnoticed");
-    outage->unnoticed += outage->last_unnoticed;
-    outage->loss = same_text(xml_get(list->loss, "node"), xml_get(event, "node")) ? list->loss : NULL;
-    if (outage->loss != NULL) {
-        list_note_lost_service(e, event);
-    }
-    outage->since = goes_on ? open->since : since;
-    outage->earlier = goes_on ? open->earlier : open;
-    g_hash_table_insert(list->open, g_strdup(key), outage);
-    if (goes_on) {
-        g_hash_table_remove(open->entry->outages, key);
-    }
-}
-
-static void end_outage(incident_list_t *list, const xmlNode *event, bool promoted)
-{
-    g_autofree char *key = outage_key(event, promoted);
-    struct outage *outage = g_hash_table_lookup(list->open, key);
-    long long at = event_number(event, "at");
-
-    for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
-        outage->open = false;
-        outage->deleted = xml_is(event, "deleted");
-        outage->seconds += MAX(0, at - outage->since);
-        outage->since = at;
-        g_free(outage->to);
-        outage->to = g_strdup(text_of(event, "node"));
-    }
-    g_hash_table_remove(list->open, key);
-}
-
-void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node)
-{
-    GHashTableIter iter;
-    gpointer key, value;
-
-    for (g_hash_table_iter_init(&iter, e->outages); g_hash_table_iter_next(&iter, &key, &value);) {
-        struct outage *outage = value;
-        bool ran_there = same_text(xml_get(outage->loss, "node"), node);
-        bool may_have_instance_there = outage->of_instances && !outage->promoted;
-
-        if (g_hash_table_lookup(list->open, key) != outage || !(ran_there || may_have_instance_there)) {
-            continue;
-        }
-        g_hash_table_remove(list->open, key);
-        if (outage->earlier != NULL) {
-            g_hash_table_insert(list->open, g_strdup(key), g_steal_pointer(&outage->earlier));
-        }
-        outage->open = false;
-        outage->unnoticed -= outage->last_unnoticed;
-        outage->times--;
-        if (outage->to == NULL) { /* no earlier time has ended */
-            g_hash_table_iter_remove(&iter);
-        }
-    }
-    list_withdraw_lost_services(e, node);
-}
-
-static void add_up(incident_list_t *list, const xmlNode *event)
-{
-    end_outage(list, event, xml_get(event, "role") != NULL);
-}
-
-static void add_deletion(incident_list_t *list, const xmlNode *event)
-{
-    end_outage(list, event, false);
-    end_outage(list, event, true);
-}
-
-static void add_cluster(incident_list_t *list, const xmlNode *event)
-{
-    g_ptr_array_add(list->clusters, xml_copy(event));
-}
-
-static void add_change(incident_list_t *list, const xmlNode *event)
-{
-    g_ptr_array_add(list->changes, xml_copy(event));
 }
 
 static unsigned first_ending_after(const incident_list_t *list, long long at)
@@ -320,13 +198,13 @@ static unsigned first_ending_after(const incident_list_t *list, long long at)
     return low;
 }
 
-static void add_gap(incident_list_t *list, const xmlNode *event)
+static void add_gap(incident_list_t *list, const struct event *event)
 {
-    struct span span = {event_number(event, "at"), event_number(event, "end")};
+    struct span span = {event->at, event->gap.end};
     unsigned i = first_ending_after(list, span.end);
 
-    g_ptr_array_add(list->gaps, xml_copy(event));
-    if (xml_get(event, "only") != NULL) {
+    g_ptr_array_add(list->gaps, (gpointer)event);
+    if (event->gap.scope != GAP_OF_ALL) {
         return;
     }
     if (i < list->unrecorded->len) {
@@ -338,65 +216,80 @@ static void add_gap(incident_list_t *list, const xmlNode *event)
     }
 }
 
-void incident_list_add(void *arg, const xmlNode *event)
+bool list_meets_gap(const incident_list_t *list, long long at, long long end)
 {
-    static const struct {
-        const char *name;
-        void (*add)(incident_list_t *list, const xmlNode *event);
-        bool remembered; /* by the cluster, so that it can come twice */
-    } kinds[] = {
-        {"reason", list_add_reason, false},
-        {"multiple", list_add_multiple, true},
-        {"done", add_action, true},
-        {"failed", add_failure, true},
-        {"down", add_down, false},
-        {"up", add_up, false},
-        {"fact", list_add_fact, false},
-        {"lost", list_add_loss, false},
-        {"left", list_add_membership, false},
-        {"fencing", list_add_fencing, true},
-        {"recovery", list_add_recovery, true},
-        {"joined", list_add_membership, false},
-        {"change", add_change, false},
-        {"gap", add_gap, false},
-        {"no-quorum", list_add_no_quorum, false},
-        {"deleted", add_deletion, false},
-        {"cluster", add_cluster, false},
-    };
-    incident_list_t *list = arg;
+    const struct span *spans = (const struct span *)(void *)list->unrecorded->data;
+    unsigned i = first_ending_after(list, at);
 
-    if (!xml_is(event, "down") && !xml_is(event, "deleted")) {
+    return i < list->unrecorded->len && end >= spans[i].at;
+}
+
+static void add_event(incident_list_t *list, struct event *event)
+{
+    switch (event->kind) {
+    case EVENT_DONE: add_action(list, event); break;
+    case EVENT_FAILED: add_failure(list, event); break;
+    case EVENT_DOWN: list_begin_outage(list, event); break;
+    case EVENT_UP: list_end_outage(list, event, event->service.promoted); break;
+    case EVENT_REASON: list_add_reason(list, event); break;
+    case EVENT_DELETED:
+        list_end_outage(list, event, false);
+        list_end_outage(list, event, true);
+        break;
+    case EVENT_MULTIPLE: list_add_multiple(list, event); break;
+    case EVENT_LOST: list_add_loss(list, event); break;
+    case EVENT_RECOVERY: list_add_recovery(list, event); break;
+    case EVENT_LEFT:
+    case EVENT_JOINED: list_add_membership(list, event); break;
+    case EVENT_FENCING: list_add_fencing(list, event); break;
+    case EVENT_NO_QUORUM: entry_add_event(entry_for(list, event, true), TROUBLE_NO_QUORUM, event); break;
+    case EVENT_CHANGE: g_ptr_array_add(list->changes, event); break;
+    case EVENT_GAP: add_gap(list, event); break;
+    case EVENT_CLUSTER: g_ptr_array_add(list->clusters, event); break;
+    case EVENT_FACT: g_array_append_val(list->facts, event->fact); break;
+    }
+}
+
+void incident_list_add(void *arg, const xmlNode *line)
+{
+    incident_list_t *list = arg;
+    struct event *event = NULL;
+    int rc = event_read(line, list->texts, &event);
+
+    if (rc != 0) {
+        list->damaged += rc == -EINVAL;
+        return;
+    }
+    g_ptr_array_add(list->events, event);
+    if (event->kind != EVENT_DOWN && event->kind != EVENT_DELETED) {
         list->loss = NULL;
     }
-    for (size_t i = 0; i < G_N_ELEMENTS(kinds); i++) {
-        if (!xml_is(event, kinds[i].name)) {
-            continue;
-        }
-        if (kinds[i].remembered) {
-            XML_AUTO xmlNode *plain = xml_copy(event);
-
-            xml_unset(plain, "why");
-            xml_unset(plain, "dc");
-            xml_unset(plain, "own");
-            xml_unset(plain, "shutdown");
-            if (!g_hash_table_add(list->known, xml_text(plain))) {
-                list->last = NULL;
-                return;
-            }
-        }
-        kinds[i].add(list, event);
+    if (event_may_repeat(event) && !g_hash_table_add(list->known, event)) {
+        list->last = NULL;
+        return;
     }
+    add_event(list, event);
+}
+
+void incident_list_finish(incident_list_t *list)
+{
+    list_join_facts(list);
+}
+
+unsigned incident_list_damaged(const incident_list_t *list)
+{
+    return list->damaged;
 }
 
 /* ---- earlier clusters on this node ---- */
 
-static bool has_later_version(const GPtrArray *events, const xmlNode *cluster, long long since)
+static bool has_later_version(const GPtrArray *events, const struct event *cluster, long long since)
 {
     for (unsigned i = 0; i < events->len; i++) {
-        const xmlNode *event = events->pdata[i];
+        const struct event *event = events->pdata[i];
 
-        if (event_number(event, "at") >= since && event_number(event, "at") < event_number(cluster, "at") &&
-            version_compare(text_of(event, "version"), text_of(cluster, "version")) > 0) {
+        if (event->at >= since && event->at < cluster->at &&
+            version_compare(text_or(event->change.version, ""), cluster->cluster.version) > 0) {
             return true;
         }
     }
@@ -410,148 +303,26 @@ long long incident_list_cluster_begin(const incident_list_t *list)
     long long begin = 0;
 
     for (unsigned i = 0; i < list->clusters->len; i++) {
-        const xmlNode *cluster = list->clusters->pdata[i];
+        const struct event *cluster = list->clusters->pdata[i];
         bool renamed =
-            name != NULL && xml_get(cluster, "name") != NULL && !same_text(name, text_of(cluster, "name"));
-        bool empty = event_number(cluster, "resources") == 0;
+            name != NULL && cluster->cluster.name != NULL && !same_text(name, cluster->cluster.name);
+        bool empty = cluster->cluster.resources == 0;
 
         if (renamed || (empty && has_later_version(list->changes, cluster, begin))) {
-            begin = event_number(cluster, "at");
+            begin = cluster->at;
             name = NULL;
         }
-        name = xml_get(cluster, "name") != NULL ? xml_get(cluster, "name") : name;
+        name = cluster->cluster.name != NULL ? cluster->cluster.name : name;
     }
     return begin;
 }
 
 void incident_list_begin_at(incident_list_t *list, long long begin)
 {
-    xmlNode *gap = xml_new("gap");
+    struct event *gap = g_new(struct event, 1);
 
-    xml_set_int(gap, "at", begin);
-    xml_set_int(gap, "end", begin);
-    xml_set(gap, "only", "cluster");
-    g_ptr_array_add(list->gaps, gap);
+    *gap = (struct event){.kind = EVENT_GAP, .at = begin, .gap = {.end = begin, .scope = GAP_OF_CLUSTER}};
+    g_ptr_array_add(list->events, gap);
+    add_gap(list, gap);
     list->begin = begin;
-}
-
-/* ---- the report ---- */
-
-static int worst_first(gconstpointer a, gconstpointer b)
-{
-    const struct outage *x = a, *y = b;
-
-    if (x->open != y->open) {
-        return y->open - x->open;
-    }
-    if (x->seconds != y->seconds) {
-        return x->seconds < y->seconds ? 1 : -1;
-    }
-    return same_text(x->resource, y->resource) ? x->promoted - y->promoted : strcmp(x->resource, y->resource);
-}
-
-static bool meets_gap(const incident_list_t *list, long long at, long long end)
-{
-    const struct span *spans = (const struct span *)(void *)list->unrecorded->data;
-    unsigned i = first_ending_after(list, at);
-
-    return i < list->unrecorded->len && end >= spans[i].at;
-}
-
-xmlNode *entry_report(const incident_list_t *list, const struct entry *e, GHashTable *resources)
-{
-    g_autoptr(GList) outages = g_list_sort(g_hash_table_get_values(e->outages), worst_first);
-    xmlNode *report = xml_copy(e->xml);
-    long long longest = e->remembered, at_most = e->remembered + e->unnoticed, end = e->end;
-    unsigned count = 0, open = 0;
-
-    list_report_reasons(report, list, e, resources);
-    for (const GList *i = outages; i != NULL; i = i->next) {
-        const struct outage *outage = i->data;
-
-        open += outage->open;
-        if (!outage->open && !outage->deleted) {
-            longest = MAX(longest, outage->seconds);
-            at_most = MAX(at_most, outage->seconds + outage->unnoticed);
-        }
-        end = MAX(end, outage->since);
-        if ((resources == NULL || g_hash_table_contains(resources, outage->resource)) &&
-            ++count <= MAX_SERVICES) {
-            xmlNode *service = xml_add(report, "service");
-
-            xml_set(service, "id", outage->resource);
-            xml_set(service, "role", outage->promoted ? "promoted" : NULL);
-            xml_set(service, "from", outage->from);
-            xml_set(service, "instances", outage->of_instances ? "true" : NULL);
-            xml_set_int(service, "times", outage->times);
-            if (!outage->open) {
-                xml_set(service, "to", outage->deleted ? NULL : outage->to);
-                xml_set(service, "deleted", outage->deleted ? "true" : NULL);
-                xml_set_int(service, "outage", outage->seconds);
-                xml_set_int(service, "outage-at-most", outage->seconds + outage->unnoticed);
-            }
-        }
-    }
-    xml_set_int(report, "at", e->at);
-    xml_set_int(report, "end", e->incident ? end : e->end);
-    if (longest >= 0) {
-        xml_set_int(report, "outage", longest);
-        xml_set_int(report, "outage-at-most", at_most);
-    }
-    xml_set_int(report, "not-back", open);
-    xml_set_int(report, "more-services", count > MAX_SERVICES ? count - MAX_SERVICES : 0);
-    xml_set_int(report, "more-actions", e->actions > MAX_ACTIONS ? e->actions - MAX_ACTIONS : 0);
-    xml_set_bool(report, "partial", meets_gap(list, e->at, open > 0 && e->incident ? G_MAXINT64 : end));
-    return report;
-}
-
-/* A gap stands above what the cluster remembers of it. */
-static long long place_of(const xmlNode *item)
-{
-    return event_number(item, xml_is(item, "gap") ? "end" : "at");
-}
-
-static int later_first(gconstpointer a, gconstpointer b)
-{
-    long long x = place_of(*(xmlNode *const *)a), y = place_of(*(xmlNode *const *)b);
-
-    return (x < y) - (x > y);
-}
-
-xmlNode *incident_list_report(const incident_list_t *list, long long from, long long to, unsigned limit)
-{
-    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func((GDestroyNotify)xml_free);
-    g_autoptr(GHashTable) counts = g_hash_table_new(g_str_hash, g_str_equal);
-    xmlNode *report = xml_new("incidents");
-    unsigned omitted = 0;
-
-    /* the sort is stable: of one second, the activity stands above the change that led to it */
-    for (unsigned i = list->entries->len; i > 0; i--) {
-        g_ptr_array_add(all, entry_report(list, list->entries->pdata[i - 1], NULL));
-    }
-    for (unsigned i = list->changes->len; i > 0; i--) {
-        g_ptr_array_add(all, xml_copy(list->changes->pdata[i - 1]));
-    }
-    for (unsigned i = list->gaps->len; i > 0; i--) {
-        g_ptr_array_add(all, xml_copy(list->gaps->pdata[i - 1]));
-    }
-    g_ptr_array_sort(all, later_first);
-    for (unsigned i = 0; i < all->len; i++) {
-        const xmlNode *item = all->pdata[i];
-        unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(counts, xml_name(item)));
-        long long at = event_number(item, "at");
-
-        if (at > to || MAX(at, event_number(item, "end")) < from ||
-            (at < list->begin && !xml_get_true(item, "open"))) {
-            continue;
-        }
-        if (count < limit) {
-            xml_add_copy(report, item);
-            g_hash_table_insert(counts, (gpointer)xml_name(item), GUINT_TO_POINTER(count + 1));
-        } else {
-            omitted++;
-        }
-    }
-    xml_set_int(report, "omitted", omitted);
-    return report;
 }

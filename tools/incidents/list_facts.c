@@ -7,7 +7,6 @@
  * own time, so it stays true even if it lands in a neighbouring entry. */
 #include "config.h"
 #include "tools/incidents/list_parts.h"
-#include "tools/incidents/node_facts.h"
 
 #include <stdlib.h>
 
@@ -21,47 +20,40 @@
 
 struct join {
     incident_list_t *list;
-    time_text_fn time_text;
-    struct node_fact *facts; /* in the order of their recording */
-    bool *listed;            /* for each of them */
+    const struct node_fact *facts; /* in the order of their recording */
+    bool *listed;                  /* for each of them */
     int count;
     const char *own; /* this node's name, or NULL */
 };
 
 /* When and how an entry says that a node went. */
 struct departure {
-    xmlNode *first;    /* its first <trouble>; NULL: the node did not go */
-    long long at, end; /* of all that is known of it */
-    long long lost;    /* 0: no loss is recorded */
-    long long asked;   /* for its fencing; 0: unknown */
+    const struct trouble *first; /* NULL: the node did not go */
+    long long at, end;           /* of all that is known of it */
+    long long lost;              /* 0: no loss is recorded */
+    long long asked;             /* for its fencing; 0: unknown */
 };
 
-static bool is_departure(const xmlNode *trouble)
+static bool is_departure(const struct trouble *t)
 {
-    const char *kind = xml_get(trouble, "kind");
-
-    return (same_text(kind, "lost") || same_text(kind, "fenced") || same_text(kind, "fencing-failed")) &&
-           !xml_get_true(trouble, "unfencing");
-}
-
-static long long earliest(long long a, long long b)
-{
-    return a > 0 && b > 0 ? MIN(a, b) : MAX(a, b);
+    return t->kind == TROUBLE_LOST || (t->kind == TROUBLE_FENCING && !t->event->fencing.unfencing);
 }
 
 static struct departure departure_of(const struct entry *e, const char *node)
 {
     struct departure d = {0};
 
-    xml_foreach(trouble, e->xml, "trouble") {
-        if (is_departure(trouble) && same_name(xml_get(trouble, "node"), node)) {
-            long long at = event_number(trouble, "at");
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        const struct trouble *trouble = e->troubles->pdata[i];
+
+        if (is_departure(trouble) && same_name(trouble->node, node)) {
+            long long at = trouble->at;
 
             d.first = d.first != NULL ? d.first : trouble;
-            d.lost = same_text(xml_get(trouble, "kind"), "lost") ? at : d.lost;
-            d.asked = earliest(d.asked, event_number(trouble, "asked"));
+            d.lost = trouble->kind == TROUBLE_LOST ? at : d.lost;
+            d.asked = earliest(d.asked, trouble->asked);
             d.at = earliest(d.at, earliest(at, d.asked));
-            d.end = MAX(d.end, event_number(trouble, "count") > 1 ? e->end : at);
+            d.end = MAX(d.end, trouble->count > 1 ? e->end : at);
         }
     }
     return d;
@@ -73,26 +65,9 @@ static bool was_asked_before(const struct departure *d, long long lost)
     return d->asked > 0 && d->asked + 1 < lost;
 }
 
-/* ---- lines ---- */
-
-/* Without the date if that is the entry's. */
-static const char *clock_text(const struct join *j, const struct entry *e, long long at, char out[48])
+static void add_line(struct entry *e, enum trouble_kind kind, const char *node, long long at)
 {
-    char of_entry[48];
-    size_t date = strcspn(j->time_text(at, out), " ") + 1;
-
-    return strncmp(out, j->time_text(e->at, of_entry), date) == 0 ? out + date : out;
-}
-
-/* Takes the text. */
-static void add_line(struct entry *e, const char *kind, const char *node, const char *fact, long long at,
-                     char *text)
-{
-    XML_AUTO xmlNode *event = xml_new("fact");
-
-    xml_set_int(event, "at", at);
-    xml_set(event, "node", node);
-    xml_set(add_trouble(e, event, kind, text), "fact", fact);
+    entry_add(e, &(struct trouble){.kind = kind, .at = at, .node = node});
 }
 
 /* ---- what this node saw of another ---- */
@@ -124,7 +99,6 @@ static void add_links(const struct join *j, struct entry *e, int leaving, long l
 {
     const struct node_fact *latest[LINKS] = {0};
     const char *peer = j->facts[leaving].peer;
-    char room[48];
 
     for (int i = leaving; i >= 0 && j->facts[i].kind != FACT_HEARD; i--) {
         const struct node_fact *f = &j->facts[i];
@@ -138,9 +112,7 @@ static void add_links(const struct join *j, struct entry *e, int leaving, long l
         const struct node_fact *f = latest[link];
 
         if (f != NULL && f->kind == FACT_LINK_DOWN && f->at <= before) {
-            add_line(
-                e, "seen", peer, node_fact_name(f->kind), f->at,
-                g_strdup_printf("link %d to %s went down at %s", link, peer, clock_text(j, e, f->at, room)));
+            entry_add(e, &(struct trouble){SEEN_LINK_DOWN, f->at, peer, .fact = *f});
         }
     }
 }
@@ -148,23 +120,15 @@ static void add_links(const struct join *j, struct entry *e, int leaving, long l
 static void add_leaving(const struct join *j, struct entry *e, const struct departure *d, int leaving)
 {
     const struct node_fact *f = &j->facts[leaving];
-    char room[48];
 
     if (was_asked_before(d, f->at)) {
         add_links(j, e, leaving, d->asked - 1);
-        add_line(e, "seen", f->peer, "member", d->asked,
-                 g_strdup_printf("%s was still in the ring when its fencing was requested at %s", f->peer,
-                                 clock_text(j, e, d->asked, room)));
+        add_line(e, SEEN_MEMBER, f->peer, d->asked);
     } else if (f->kind == FACT_PEER_LEFT) {
-        add_line(e, "seen", f->peer, node_fact_name(f->kind), f->at,
-                 g_strdup_printf("corosync on %s was shut down: it sent its leave message at %s", f->peer,
-                                 clock_text(j, e, f->at, room)));
+        add_line(e, SEEN_LEAVE, f->peer, f->at);
     } else {
         add_links(j, e, leaving, f->at);
-        add_line(e, "seen", f->peer, node_fact_name(f->kind), f->at,
-                 g_strdup_printf("%s dropped out of the ring at %s without a leave message; from outside, a "
-                                 "network fault looks the same as a node that has halted",
-                                 f->peer, clock_text(j, e, f->at, room)));
+        add_line(e, SEEN_SILENCE, f->peer, f->at);
     }
 }
 
@@ -180,9 +144,11 @@ static long long asked_since_join(const struct join *j, const struct entry *e, i
             joined = j->facts[i].at;
         }
     }
-    xml_foreach(fencing, e->node_events, "fencing") {
-        if (same_name(xml_get(fencing, "node"), peer) && event_number(fencing, "asked") > joined + 1) {
-            asked = earliest(asked, event_number(fencing, "asked"));
+    for (unsigned i = 0; i < e->fencings->len; i++) {
+        const struct event *event = e->fencings->pdata[i];
+
+        if (same_name(event->node, peer) && event->fencing.asked > joined + 1) {
+            asked = earliest(asked, event->fencing.asked);
         }
     }
     return asked;
@@ -193,15 +159,17 @@ static void add_later_leavings(const struct join *j, struct entry *e, const char
 {
     unsigned losses = 0;
 
-    xml_foreach(loss, e->node_events, "lost") {
-        if (!same_name(xml_get(loss, "node"), peer)) {
+    for (unsigned i = 0; i < e->losses->len; i++) {
+        const struct loss *loss = e->losses->pdata[i];
+
+        if (!same_name(loss->event->node, peer)) {
             continue;
         }
         losses++;
         if (losses == 1 || losses > MAX_LOSSES) {
             continue;
         }
-        int leaving = find_leaving(j, peer, event_number(loss, "at"));
+        int leaving = find_leaving(j, peer, loss->at);
 
         if (leaving > listed) {
             add_leaving(j, e, &(struct departure){.asked = asked_since_join(j, e, leaving)}, leaving);
@@ -212,27 +180,20 @@ static void add_later_leavings(const struct join *j, struct entry *e, const char
 
 static void add_peer(const struct join *j, struct entry *e, const char *peer, const struct departure *d)
 {
-    long long shutdown = event_number(d->first, "shutdown");
+    long long shutdown = d->first->shutdown;
     int leaving = find_leaving(j, peer, d->lost > 0 ? d->lost : d->end);
-    char room[48];
 
     if (shutdown > 0) {
-        add_line(e, "seen", peer, "shutdown", shutdown,
-                 g_strdup_printf("%s had asked to shut down at %s, and had not finished", peer,
-                                 clock_text(j, e, shutdown, room)));
+        add_line(e, SEEN_SHUTDOWN, peer, shutdown);
     }
     if (leaving >= 0) {
         add_leaving(j, e, d, leaving);
     }
     add_later_leavings(j, e, peer, leaving);
-    if (xml_get_true(d->first, "remote")) {
-        add_line(e, "hint", peer, NULL, d->at,
-                 g_strdup_printf("%s is a remote node, of which the cluster sees only the connection: run "
-                                 "\"journalctl -u pacemaker_remote\" there",
-                                 peer));
+    if (d->first->remote) {
+        add_line(e, HINT_REMOTE, peer, d->at);
     } else if (j->own != NULL && j->facts[0].at <= d->end) {
-        add_line(e, "hint", peer, NULL, d->at,
-                 g_strdup_printf("for what %s saw itself, run crm_incidents there when it is back", peer));
+        add_line(e, HINT_ASK_THERE, peer, d->at);
     }
 }
 
@@ -314,11 +275,11 @@ static bool is_mere_effect(const struct join *j, int i)
     return false;
 }
 
-/* The peers of this fact and of equal ones at the same time, which count as listed. To g_free(). */
-static char *take_peers(const struct join *j, int i)
+/* The peers of this fact and of equal ones at the same time, which count as listed. */
+static const char *take_peers(const struct join *j, int i)
 {
     const struct node_fact *f = &j->facts[i];
-    GString *peers = g_string_new(f->peer);
+    g_autoptr(GString) peers = g_string_new(f->peer);
 
     for (int k = i + 1; f->peer != NULL && k < j->count && llabs(j->facts[k].at - f->at) <= 1; k++) {
         const struct node_fact *other = &j->facts[k];
@@ -329,25 +290,32 @@ static char *take_peers(const struct join *j, int i)
             j->listed[k] = true;
         }
     }
-    return g_string_free(peers, FALSE);
+    return f->peer != NULL ? g_string_chunk_insert_const(j->list->texts, peers->str) : NULL;
 }
 
-/* To g_free(); NULL: the fact gets no line. */
-static char *own_words(const struct join *j, const struct entry *e, int i)
+static struct trouble own_line(const struct join *j, int i)
 {
-    g_autofree char *peers = take_peers(j, i);
-    struct node_fact all = j->facts[i];
-    char room[48];
+    struct trouble line = {.kind = OWN_FACT, .at = j->facts[i].at, .node = j->own, .fact = j->facts[i]};
 
-    if (is_sudden_boot(j, i)) {
-        return g_strdup_printf("the machine booted; it had recorded no shutdown, and last recorded at %s",
-                               clock_text(j, e, begin_of(j, i), room));
-    }
+    line.fact.peer = take_peers(j, i);
     if (is_boot(j, i)) {
-        return g_strdup("the machine booted");
+        line.kind = is_sudden_boot(j, i) ? OWN_SUDDEN_BOOT : OWN_BOOT;
+        line.at = line.fact.number;
+        line.fact.alive = begin_of(j, i);
     }
-    all.peer = peers;
-    return is_mere_effect(j, i) ? NULL : node_fact_words(&all);
+    return line;
+}
+
+static bool lists_fact(const struct entry *e, enum fact_kind kind)
+{
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        const struct trouble *t = e->troubles->pdata[i];
+
+        if (trouble_is_own(t) && t->fact.kind == kind) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* What the lines of one entry have said. */
@@ -362,13 +330,14 @@ struct account {
 static void add_own(const struct join *j, struct entry *e, int i, struct account *account)
 {
     const struct node_fact *f = &j->facts[i];
-    g_autofree char *words = j->listed[i] ? NULL : own_words(j, e, i);
-    long long at = is_boot(j, i) ? f->number : f->at;
-    const char *node = text_or(j->own, "this node");
-    char room[48];
+
+    if (j->listed[i]) {
+        return;
+    }
+    struct trouble line = own_line(j, i);
 
     j->listed[i] = true;
-    if (words == NULL) {
+    if (line.kind == OWN_FACT && (!node_fact_is_listed(f) || is_mere_effect(j, i))) {
         return;
     }
     account->first = account->first < 0 && f->kind != FACT_STACK_STARTED ? i : account->first;
@@ -376,13 +345,11 @@ static void add_own(const struct join *j, struct entry *e, int i, struct account
     account->unreached = account->unreached || f->state == INTERFACE_UP;
     account->interface_failed = account->interface_failed || node_fact_blames_interface(f);
     /* a link that flaps must not push out the end of corosync */
-    if (++account->lines > MAX_LINES &&
-        xml_find(e->xml, "trouble", "fact", node_fact_name(f->kind)) != NULL) {
-        xml_set_int(e->xml, "more-troubles", event_number(e->xml, "more-troubles") + 1);
+    if (++account->lines > MAX_LINES && lists_fact(e, f->kind)) {
+        e->more_troubles++;
         return;
     }
-    add_line(e, "own", j->own, node_fact_name(f->kind), at,
-             g_strdup_printf("%s at %s: %s", node, clock_text(j, e, at, room), words));
+    entry_add(e, &line);
 }
 
 /* The fact that shows that a corosync was reporting before that start of the recorder; or NULL. */
@@ -409,17 +376,9 @@ static void add_own_hint(const struct join *j, struct entry *e, const struct dep
         return;
     }
     if (heard != NULL) {
-        add_line(
-            e, "hint", j->own, "halted", d->at,
-            g_strdup_printf("%s recorded no fault of its network or daemons, as when a machine halts or is "
-                            "reset at once: see the logs of its %skernel, and hardware or hypervisor",
-                            j->own, heard->sbd ? "sbd, " : ""));
+        entry_add(e, &(struct trouble){HINT_HALTED, d->at, j->own, .fact = *heard});
     } else if (account->unreached && !account->interface_failed && !account->paused) {
-        add_line(
-            e, "hint", j->own, "unreached", d->at,
-            g_strdup_printf("%s was running with its interface up when its ring failed: if the other nodes "
-                            "were running too, check the network and firewalls between them",
-                            j->own));
+        add_line(e, HINT_UNREACHED, j->own, d->at);
     }
 }
 
@@ -455,12 +414,14 @@ static void add_departures(const struct join *j, struct entry *e)
         add_own_departure(j, e, &own);
         return;
     }
-    xml_foreach(trouble, e->xml, "trouble") {
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        const struct trouble *trouble = e->troubles->pdata[i];
+
         if (is_departure(trouble)) {
-            struct departure d = departure_of(e, xml_get(trouble, "node"));
+            struct departure d = departure_of(e, trouble->node);
 
             if (d.first == trouble) {
-                add_peer(j, e, xml_get(trouble, "node"), &d);
+                add_peer(j, e, trouble->node, &d);
             }
         }
     }
@@ -483,8 +444,6 @@ static bool is_fault(const struct join *j, int i)
 
 static struct entry *incident_at(incident_list_t *list, long long at, long long end)
 {
-    XML_AUTO xmlNode *event = xml_new("fact");
-
     for (unsigned i = list->entries->len; i > 0; i--) {
         struct entry *e = list->entries->pdata[i - 1];
 
@@ -492,8 +451,7 @@ static struct entry *incident_at(incident_list_t *list, long long at, long long 
             return e;
         }
     }
-    xml_set_int(event, "at", at);
-    return entry_for(list, event, true);
+    return entry_for(list, &(struct event){.kind = EVENT_FACT, .at = at}, true);
 }
 
 /* What the ring does meanwhile has nothing to do with a daemon that fails. */
@@ -514,8 +472,8 @@ static void add_fault(const struct join *j, int fault)
     struct account account = {.first = -1};
     int i = fault;
 
-    xml_foreach(trouble, e->xml, "trouble") {
-        account.lines += same_text(xml_get(trouble, "kind"), "own");
+    for (unsigned k = 0; k < e->troubles->len; k++) {
+        account.lines += trouble_is_own(e->troubles->pdata[k]);
     }
     while (i > 0 && !j->listed[i - 1] && j->facts[i - 1].at >= at - QUIET_S && j->facts[i - 1].at <= end) {
         i--;
@@ -535,23 +493,17 @@ static int earlier_first(gconstpointer a, gconstpointer b)
     return (x->at > y->at) - (x->at < y->at);
 }
 
-void list_add_fact(incident_list_t *list, const xmlNode *event)
+void list_join_facts(incident_list_t *list)
 {
-    xml_add_copy(list->facts, event);
-}
-
-void incident_list_join_facts(incident_list_t *list, time_text_fn time_text)
-{
-    unsigned long most = xmlChildElementCount(list->facts) + 1;
-    struct node_fact *facts = g_new0(struct node_fact, most);
-    bool *listed = g_new0(bool, most);
-    struct join j = {.list = list, .time_text = time_text, .facts = facts, .listed = listed};
+    bool *listed = g_new0(bool, list->facts->len + 1);
+    struct join j = {.list = list,
+                     .facts = (const void *)list->facts->data,
+                     .listed = listed,
+                     .count = (int)list->facts->len};
     unsigned entries = list->entries->len;
 
-    xml_foreach(event, list->facts, "fact") {
-        if (node_fact_read(event, &facts[j.count])) {
-            j.own = text_or(facts[j.count++].node, j.own);
-        }
+    for (int i = 0; i < j.count; i++) {
+        j.own = text_or(j.facts[i].node, j.own);
     }
     for (unsigned i = 0; i < entries; i++) {
         add_departures(&j, list->entries->pdata[i]);
@@ -564,6 +516,5 @@ void incident_list_join_facts(incident_list_t *list, time_text_fn time_text)
     if (list->entries->len > entries) {
         g_ptr_array_sort(list->entries, earlier_first);
     }
-    g_free(facts);
     g_free(listed);
 }

@@ -1,6 +1,6 @@
-/* What the kernel and systemd say of this machine (keeper.h). */
+/* What the kernel and systemd say of this machine (fact_writer.h). */
 #include "config.h"
-#include "tools/incidents/keeper.h"
+#include "tools/incidents/fact_writer.h"
 
 #include <arpa/inet.h>
 #include <ifaddrs.h>

@@ -92,34 +92,31 @@ char *node_fact_line(const struct node_fact *fact)
     return g_string_free(line, FALSE);
 }
 
-bool node_fact_read(const xmlNode *event, struct node_fact *fact)
+enum fact_kind node_fact_kind(const char *name)
 {
-    *fact = (struct node_fact){
-        .at = event_number(event, "at"),
-        .number = event_number(event, "number"),
-        .text = xml_get(event, "text"),
-        .node = xml_get(event, "node"),
-        .peer = xml_get(event, "peer"),
-        .interface = xml_get(event, "interface"),
-        .alive = event_number(event, "alive"),
-        .sbd = xml_get_true(event, "sbd"),
-    };
+    enum fact_kind kind = 0;
+
+    while (kind < FACT_KINDS && !same_text(name, kinds[kind])) {
+        kind++;
+    }
+    return kind;
+}
+
+enum interface_state node_fact_state(const char *name)
+{
     for (enum interface_state state = 0; state < INTERFACE_STATES; state++) {
-        if (same_text(xml_get(event, "state"), states[state])) {
-            fact->state = state;
+        if (same_text(name, states[state])) {
+            return state;
         }
     }
-    while (fact->kind < FACT_KINDS && !same_text(xml_get(event, "kind"), kinds[fact->kind])) {
-        fact->kind++;
-    }
-    return fact->kind < FACT_KINDS;
+    return INTERFACE_UNKNOWN;
 }
 
 /* ---- words ---- */
 
 static char *interface_words(const struct node_fact *fact)
 {
-    const char *name = text_or(fact->interface, "(unknown)");
+    const char *name = or_unknown(fact->interface);
 
     switch (fact->state) {
     case INTERFACE_UP: return g_strdup_printf("; interface %s was up", name);
@@ -127,8 +124,7 @@ static char *interface_words(const struct node_fact *fact)
         return g_strdup_printf("; interface %s had no carrier (check its cable and switch port)", name);
     case INTERFACE_DOWN: return g_strdup_printf("; interface %s had been set down", name);
     case INTERFACE_NO_ADDRESS:
-        return g_strdup_printf("; no interface had the address %s any more",
-                               text_or(fact->text, "(unknown)"));
+        return g_strdup_printf("; no interface had the address %s any more", or_unknown(fact->text));
     default: return g_strdup("");
     }
 }
@@ -136,7 +132,7 @@ static char *interface_words(const struct node_fact *fact)
 static char *ring_words(const struct node_fact *fact)
 {
     g_autofree char *interface = interface_words(fact);
-    const char *peer = text_or(fact->peer, "(unknown)");
+    const char *peer = or_unknown(fact->peer);
     double seconds = (double)fact->number / 1000;
 
     switch (fact->kind) {
@@ -154,8 +150,7 @@ static char *ring_words(const struct node_fact *fact)
     case FACT_PEER_SILENT: return g_strdup_printf("it was still running, and had lost contact with %s", peer);
     case FACT_QUORUM_LOST:
         return g_strconcat("it lost quorum", fact->sbd ? ", for which its sbd may reset it" : "", NULL);
-    case FACT_FENCING_ASKED:
-        return g_strdup_printf("it requested the fencing of %s", text_or(fact->text, "(unknown)"));
+    case FACT_FENCING_ASKED: return g_strdup_printf("it requested the fencing of %s", or_unknown(fact->text));
     default: return NULL;
     }
 }
@@ -171,7 +166,7 @@ static char *exit_words(const char *daemon, int status)
 
 static char *process_words(const struct node_fact *fact)
 {
-    const char *text = text_or(fact->text, "(unknown)");
+    const char *text = or_unknown(fact->text);
     int number = (int)MIN(fact->number, G_MAXINT);
 
     switch (fact->kind) {
@@ -206,4 +201,11 @@ char *node_fact_words(const struct node_fact *fact)
     char *words = ring_words(fact);
 
     return words != NULL ? words : process_words(fact);
+}
+
+bool node_fact_is_listed(const struct node_fact *fact)
+{
+    g_autofree char *words = node_fact_words(fact);
+
+    return words != NULL;
 }

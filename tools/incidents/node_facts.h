@@ -31,8 +31,10 @@ struct node_fact {
 const char *node_fact_name(enum fact_kind kind);
 /* <fact> as a line of the record, to g_free(). Any thread may call it. */
 char *node_fact_line(const struct node_fact *fact);
-/* The texts stay the event's. False for a kind of a later release. */
-bool node_fact_read(const xmlNode *event, struct node_fact *fact);
+/* FACT_KINDS for a kind of a later release. */
+enum fact_kind node_fact_kind(const char *name);
+enum interface_state node_fact_state(const char *name);
+bool node_fact_is_listed(const struct node_fact *fact);
 /* What happened, to g_free(); NULL for a fact that is not listed. */
 char *node_fact_words(const struct node_fact *fact);
 
@@ -40,14 +42,6 @@ static inline bool node_fact_blames_interface(const struct node_fact *fact)
 {
     return fact->state != INTERFACE_UNKNOWN && fact->state != INTERFACE_UP;
 }
-
-/* ---- list_facts.c ---- */
-
-/* Writes "DATE TIME", as tool_time_text() does. */
-typedef const char *(*time_text_fn)(long long epoch, char out[48]);
-
-/* Once, after the last event: adds the facts to the entries that they belong to. */
-void incident_list_join_facts(incident_list_t *list, time_text_fn time_text);
 
 /* ---- observer_nodes.c ---- */
 

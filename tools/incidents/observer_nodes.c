@@ -169,7 +169,7 @@ void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history,
     for (unsigned i = history->len; i > 0; i--) {
         const stonith_history_t *f = history->pdata[i - 1];
 
-        if (f->target == NULL) {
+        if (f->target == NULL || *f->target == '\0') {
             continue;
         }
         g_autofree char *signature =

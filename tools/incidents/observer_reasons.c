@@ -16,7 +16,8 @@
 #define MAX_EXECUTED 20000u
 #define LATE_S 3600 /* after a result, for its reason */
 
-struct decision {
+/* The reasons of one decision. */
+struct reason_index {
     char *name; /* "DC TRANSITION" */
     xmlNode *xml;
     GHashTable *reasons; /* "RESOURCE NODE" -> its <reason> */
@@ -35,9 +36,9 @@ struct plans {
     GHashTable *executed; /* by "RESOURCE NODE" */
 };
 
-static void decision_free(gpointer data)
+static void index_free(gpointer data)
 {
-    struct decision *d = data;
+    struct reason_index *d = data;
 
     g_hash_table_unref(d->reasons);
     xml_free(d->xml);
@@ -61,7 +62,7 @@ struct plans *plans_new(void)
 
 void plans_free(struct plans *plans)
 {
-    g_queue_clear_full(&plans->decisions, decision_free);
+    g_queue_clear_full(&plans->decisions, index_free);
     g_hash_table_unref(plans->executed);
     g_free(plans);
 }
@@ -95,7 +96,7 @@ void observer_see_departure(observer_t *o, const char *node, const char *resourc
     /* the time of the end, which counts for observer_since() */
     executed.at = executed.at > 0 ? executed.at + event_number(op, "exec-time") / 1000 : o->now;
     for (const GList *i = o->plans->decisions.head; i != NULL && reason == NULL; i = i->next) {
-        const struct decision *d = i->data;
+        const struct reason_index *d = i->data;
 
         reason = same_text(d->name, executed.decision) ? g_hash_table_lookup(d->reasons, place) : NULL;
     }
@@ -108,7 +109,7 @@ void observer_see_departure(observer_t *o, const char *node, const char *resourc
     g_hash_table_insert(o->plans->executed, place, g_memdup2(&executed, sizeof(executed)));
 }
 
-static void see_reason(observer_t *o, struct decision *d, xmlNode *reason)
+static void see_reason(observer_t *o, struct reason_index *d, xmlNode *reason)
 {
     g_auto(GStrv) resources = g_strsplit(text_or(xml_get(reason, "resources"), ""), " ", -1);
     bool follows_stop = same_text(xml_get(reason, "plan"), "keep-off");
@@ -137,7 +138,7 @@ void observer_see_decision(observer_t *o, const xmlNode *decision, long long now
     if (!xml_is(decision, "decision") || transition < 0 || xml_get(decision, "dc") == NULL) {
         return;
     }
-    struct decision *d = g_new0(struct decision, 1);
+    struct reason_index *d = g_new0(struct reason_index, 1);
 
     o->now = now;
     d->name = g_strdup_printf("%s %d", xml_get(decision, "dc"), transition);
@@ -151,6 +152,6 @@ void observer_see_decision(observer_t *o, const xmlNode *decision, long long now
     while (plans->decisions.length > DECISIONS_MAX || plans->bytes > MAX_BYTES) {
         d = g_queue_pop_tail(&plans->decisions);
         plans->bytes -= d->bytes;
-        decision_free(d);
+        index_free(d);
     }
 }

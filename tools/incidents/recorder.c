@@ -14,7 +14,7 @@
 #include "corosync/cmap.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
-#include "tools/incidents/keeper.h"
+#include "tools/incidents/fact_writer.h"
 #include "tools/incidents/relay.h"
 
 #define CLIENT "crm_incidents"
@@ -34,10 +34,10 @@ static struct {
     unsigned seconds; /* since the observer was made */
 
     bool takes_facts;
-    keeper_t *keeper;      /* or NULL */
+    fact_writer_t *writer; /* or NULL */
     uint32_t own_id;       /* 0: unknown */
     char *own;             /* this node's name, or NULL */
-    long long named_epoch; /* of the CIB whose names the keeper has */
+    long long named_epoch; /* of the CIB whose names the writer has */
     long long last_asked;  /* for a fencing, by this node */
 } self;
 
@@ -79,11 +79,11 @@ static void see_names(void)
     const char *own = xml_get(xml_find(nodes, "node", "id", id), "uname");
 
     self.named_epoch = event_number(self.copy, "epoch");
-    if (own == NULL || self.keeper == NULL) {
+    if (own == NULL || self.writer == NULL) {
         return;
     }
     observer_own_node(self.observer, own);
-    keeper_set_names(self.keeper, nodes, own);
+    fact_writer_set_names(self.writer, nodes, own);
     if (!same_text(own, self.own)) {
         g_free(self.own);
         self.own = g_strdup(own);
@@ -240,11 +240,11 @@ static gboolean tick(gpointer unused)
 }
 
 /* The socket's folder may be missing until pacemakerd has made it. */
-static void start_keeper(void)
+static void start_writer(void)
 {
-    if (self.takes_facts && self.keeper == NULL) {
-        self.keeper = keeper_start(self.folder, FACTS_SOCKET);
-        if (self.keeper == NULL && errno != ENOENT) {
+    if (self.takes_facts && self.writer == NULL) {
+        self.writer = fact_writer_start(self.folder, FACTS_SOCKET);
+        if (self.writer == NULL && errno != ENOENT) {
             g_printerr("Cannot receive this node's facts at " FACTS_SOCKET ": %s\n", g_strerror(errno));
             self.takes_facts = false;
         }
@@ -254,7 +254,7 @@ static void start_keeper(void)
 static gboolean repair(gpointer unused)
 {
     self.repair_source = 0;
-    start_keeper();
+    start_writer();
     if (self.copy == NULL || self.copy_in_doubt) {
         read_cib();
     }
@@ -311,7 +311,7 @@ static void serve(int listener)
     repair(NULL);
     g_main_loop_run(loop);
 
-    keeper_stop(self.keeper);
+    fact_writer_stop(self.writer);
     g_free(self.own);
     disconnect(self.cib, NULL);
     cib_free(self.cib);

@@ -9,12 +9,10 @@
 
 #define RECORD_FOLDER PCMK_STATE_DIR "/incidents"
 
-/* Gives each item of a report its attribute "text", which the web view shows, too. */
-void report_add_words(xmlNode *report);
-/* With those words. all_actions: also those of incidents. shown (may be NULL): a text whose quotations of
+/* all_actions: also those of incidents. shown (may be NULL): a text whose quotations of
  * agents are not repeated. */
 void report_print(output_t *out, const xmlNode *report, bool all_actions, const char *shown);
-/* incident_list_about() with its words, from the end of the record in that folder. NULL: there is no record,
+/* incident_list_about(), from the end of the record in that folder. NULL: there is no record,
  * or this user may not read it. */
 xmlNode *report_about(const char *folder, const struct incident_subject *subject, long long now);
 

@@ -153,10 +153,17 @@ static void look(void *owner, void *data)
     next_look = world_task(c, LOOK_US, look, NULL, NULL);
 }
 
+static const char *time_text(long long epoch, char out[48])
+{
+    g_snprintf(out, 48, "today %lld", epoch % 100000);
+    return out;
+}
+
 void recorders_start(struct world *c)
 {
     for (unsigned i = 0; i < c->n; i++) {
-        recorders[i] = (struct recorder){.list = incident_list_new(), .complete = host_wall(&c->host[i])};
+        recorders[i] =
+            (struct recorder){.list = incident_list_new(time_text), .complete = host_wall(&c->host[i])};
     }
     c->sim->on_confchg = ring_changed;
     look(c, NULL);
@@ -173,14 +180,8 @@ void recorders_stop(struct world *c)
     }
 }
 
-static const char *time_text(long long epoch, char out[48])
-{
-    g_snprintf(out, 48, "today %lld", epoch % 100000);
-    return out;
-}
-
 xmlNode *recorders_list(const struct host *h)
 {
-    incident_list_join_facts(recorders[h->index].list, time_text);
+    incident_list_finish(recorders[h->index].list);
     return incident_list_report(recorders[h->index].list, 0, G_MAXINT64, G_MAXUINT);
 }

@@ -16,7 +16,8 @@
 #include <unistd.h>
 
 #include "cib/document/patch.h"
-#include "tools/incidents/keeper.h"
+#include "pacemaker/common/command/tool.h"
+#include "tools/incidents/fact_writer.h"
 #include "tools/incidents/record.h"
 
 #define OP(task, call, rc, at)                                                                               \
@@ -257,7 +258,7 @@ static void test_readers_need_the_whole_cib(void **state)
     assert_true(access_granted(t.cib, "eve"));
 }
 
-static void send_to_keeper(const struct fact *fact, size_t size)
+static void send_to_writer(const struct fact *fact, size_t size)
 {
     struct sockaddr_un address = {.sun_family = AF_UNIX};
     int fd = socket(AF_UNIX, SOCK_DGRAM, 0);
@@ -267,20 +268,20 @@ static void send_to_keeper(const struct fact *fact, size_t size)
     close(fd);
 }
 
-static void test_keeper_writes_facts_and_drops_what_is_none(void **state)
+static void test_writer_writes_facts_and_drops_what_is_none(void **state)
 {
     g_autofree char *socket_path = g_build_filename(t.folder, "socket", NULL);
     g_autofree char *path = g_build_filename(t.folder, "facts-v8", NULL);
     g_autofree char *text = NULL;
-    keeper_t *keeper = keeper_start(t.folder, socket_path);
+    fact_writer_t *writer = fact_writer_start(t.folder, socket_path);
     struct fact link = {.at = 7, .kind = FACT_LINK_DOWN, .peer = 2, .text = "192.0.2.213"};
 
-    keeper_set_names(keeper, xml_find_below(t.cib, "nodes", 3), "a");
-    send_to_keeper(&link, sizeof(link));
-    send_to_keeper(&link, sizeof(link) - 1);
-    send_to_keeper(&(struct fact){.at = 8, .kind = FACT_KINDS}, sizeof(link));
-    send_to_keeper(&(struct fact){.at = 9, .kind = FACT_PANIC, .text = "\"<\n\xff"}, sizeof(link));
-    keeper_stop(keeper);
+    fact_writer_set_names(writer, xml_find_below(t.cib, "nodes", 3), "a");
+    send_to_writer(&link, sizeof(link));
+    send_to_writer(&link, sizeof(link) - 1);
+    send_to_writer(&(struct fact){.at = 8, .kind = FACT_KINDS}, sizeof(link));
+    send_to_writer(&(struct fact){.at = 9, .kind = FACT_PANIC, .text = "\"<\n\xff"}, sizeof(link));
+    fact_writer_stop(writer);
     assert_int_equal(read_back(0), 0);
     assert_true(g_regex_match_simple("^fact - \\d+;fact a 7;fact a 9;fact a \\d+;$", t.told->str, 0, 0));
     assert_true(g_file_get_contents(path, &text, NULL, NULL));
@@ -306,6 +307,7 @@ static void test_own_fencing_is_recorded_however_late(void **state)
     XML_AUTO xmlNode *xml =
         xml_parse("<h><e st_target='a' st_date='20' st_state='2' st_clientname='crmd.1' st_why='gone'/>"
                   "<e st_target='a' st_date='0' st_state='2'/>"
+                  "<e st_target='' st_date='65' st_state='2'/>"
                   "<e st_target='b' st_date='21' st_state='2'/></h>",
                   NULL);
     g_autoptr(GPtrArray) history = stonith_history_from_xml(xml);
@@ -324,7 +326,7 @@ static void test_history_of_a_service_names_its_lost_node(void **state)
                   "<failed at='80' node='a' resource='www'/><down at='80' node='a' resource='www'/></e>",
                   NULL);
     g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
-    incident_list_t *list = incident_list_new();
+    incident_list_t *list = incident_list_new(tool_time_text);
 
     xml_foreach(event, events, NULL) {
         incident_list_add(list, event);
@@ -351,7 +353,7 @@ int main(void)
         TEST(test_node_is_lost_and_its_service_moves),
         TEST(test_only_what_a_patch_touches_is_looked_at),
         TEST(test_changes_stay_within_their_size_and_push_no_incident_out),
-        TEST(test_keeper_writes_facts_and_drops_what_is_none),
+        TEST(test_writer_writes_facts_and_drops_what_is_none),
         TEST(test_facts_stay_within_their_size),
         TEST(test_own_fencing_is_recorded_however_late),
         TEST(test_history_of_a_service_names_its_lost_node),

@@ -293,6 +293,9 @@ def records():
           tool(record=recorded("<lost at=", "\0\0", '<later-kind at="1"/>', lost[0])).stdout.splitlines(),
           ["1970-01-01 00:16:40Z  Incident: no service went down", "    a was lost",
            "2 damaged lines of the record are left out"])
+    equal("so is a fencing without a node, which release 0.6 has written",
+          tool(record=recorded('<fencing at="1000" action="off" failed="false"/>')).stdout,
+          "1 damaged lines of the record are left out\n")
     three = recorded(*('<lost at="%d" node="n%d"/>' % (T + 1000 * i, i) for i in range(3)))
     since, until = (time.strftime("%F %TZ", time.gmtime(T + at)) for at in (500, 1500))
     equal("--from, --to and --limit",

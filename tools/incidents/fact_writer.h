@@ -1,21 +1,21 @@
 /* The recorder's thread for this node's facts, and what it reads of the machine (doc/incidents.md). */
-#ifndef TOOLS_INCIDENTS_KEEPER_H
-#define TOOLS_INCIDENTS_KEEPER_H
+#ifndef TOOLS_INCIDENTS_FACT_WRITER_H
+#define TOOLS_INCIDENTS_FACT_WRITER_H
 
 #include <net/if.h>
 
 #include "tools/incidents/node_facts.h"
 
-/* ---- keeper.c ---- */
+/* ---- fact_writer.c ---- */
 
-typedef struct keeper keeper_t;
+typedef struct fact_writer fact_writer_t;
 
 /* Receives facts at that socket and writes them to that folder. NULL, with errno set, on failure. */
-keeper_t *keeper_start(const char *folder, const char *socket_path);
+fact_writer_t *fact_writer_start(const char *folder, const char *socket_path);
 /* Writes what has arrived, and ends. NULL is allowed. */
-void keeper_stop(keeper_t *k);
+void fact_writer_stop(fact_writer_t *w);
 /* nodes: that section of the CIB. own: this node's name, or NULL. */
-void keeper_set_names(keeper_t *k, const xmlNode *nodes, const char *own);
+void fact_writer_set_names(fact_writer_t *w, const xmlNode *nodes, const char *own);
 
 /* ---- machine.c ---- */
 

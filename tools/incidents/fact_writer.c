@@ -1,9 +1,9 @@
-/* The thread that brings this node's facts to disk (keeper.h).
+/* The thread that brings this node's facts to disk (fact_writer.h).
  *
  * A node may have only a second between a fact and its fencing. The recorder's main thread can wait much
  * longer for a daemon that hangs, so this thread talks to no daemon. */
 #include "config.h"
-#include "tools/incidents/keeper.h"
+#include "tools/incidents/fact_writer.h"
 
 #include <errno.h>
 #include <poll.h>
@@ -21,7 +21,7 @@
 #define OOM_PERIOD_MS 60000 /* between two readings of the kernel's count */
 #define LATE_MS 1000        /* by which this thread may wake late on a machine that runs */
 
-struct keeper {
+struct fact_writer {
     int fd;
     GThread *thread;
 
@@ -42,37 +42,37 @@ static long long monotonic_ms(void)
     return g_get_monotonic_time() / 1000;
 }
 
-static void keep(keeper_t *k, struct node_fact fact, uint32_t peer)
+static void keep(fact_writer_t *w, struct node_fact fact, uint32_t peer)
 {
     g_autofree char *unnamed = peer != 0 ? g_strdup_printf("node %u", peer) : NULL;
 
-    g_mutex_lock(&k->lock);
+    g_mutex_lock(&w->lock);
     fact.at = fact.at != 0 ? fact.at : g_get_real_time() / G_USEC_PER_SEC;
-    fact.node = k->own;
-    fact.peer = peer != 0 ? text_or(g_hash_table_lookup(k->names, GUINT_TO_POINTER(peer)), unnamed) : NULL;
+    fact.node = w->own;
+    fact.peer = peer != 0 ? text_or(g_hash_table_lookup(w->names, GUINT_TO_POINTER(peer)), unnamed) : NULL;
     g_autofree char *line = node_fact_line(&fact);
 
-    g_mutex_unlock(&k->lock);
-    g_string_append(k->lines, line);
+    g_mutex_unlock(&w->lock);
+    g_string_append(w->lines, line);
 }
 
-static void write_lines(keeper_t *k)
+static void write_lines(fact_writer_t *w)
 {
-    if (k->lines->len > 0) {
-        record_add_facts(k->record, k->lines->str);
-        g_string_truncate(k->lines, 0);
+    if (w->lines->len > 0) {
+        record_add_facts(w->record, w->lines->str);
+        g_string_truncate(w->lines, 0);
     }
 }
 
-static void read_oom_kills(keeper_t *k)
+static void read_oom_kills(fact_writer_t *w)
 {
     long long kills = machine_oom_kills(), now = monotonic_ms();
 
-    if (kills > k->oom_kills) {
-        keep(k, (struct node_fact){.kind = FACT_OUT_OF_MEMORY, .number = (now - k->oom_read) / 1000 + 1}, 0);
+    if (kills > w->oom_kills) {
+        keep(w, (struct node_fact){.kind = FACT_OUT_OF_MEMORY, .number = (now - w->oom_read) / 1000 + 1}, 0);
     }
-    k->oom_kills = kills;
-    k->oom_read = now;
+    w->oom_kills = kills;
+    w->oom_read = now;
 }
 
 /* On the main thread. */
@@ -84,26 +84,26 @@ static gboolean ask_if_machine_stops(gpointer unused)
     return G_SOURCE_REMOVE;
 }
 
-static void take_heartbeat(keeper_t *k, const struct fact *fact)
+static void take_heartbeat(fact_writer_t *w, const struct fact *fact)
 {
-    if (fact->pid <= 0 || fact->pid == k->stopping_corosync) {
+    if (fact->pid <= 0 || fact->pid == w->stopping_corosync) {
         return;
     }
-    if (fact->pid != k->corosync) {
-        keep(k, (struct node_fact){.kind = FACT_HEARD, .sbd = sbd_pid() > 0}, 0);
+    if (fact->pid != w->corosync) {
+        keep(w, (struct node_fact){.kind = FACT_HEARD, .sbd = sbd_pid() > 0}, 0);
     }
-    k->corosync = fact->pid;
-    k->heartbeat = monotonic_ms();
-    k->heartbeat_due = k->heartbeat + CLAMP(fact->number, 1, G_MAXINT);
+    w->corosync = fact->pid;
+    w->heartbeat = monotonic_ms();
+    w->heartbeat_due = w->heartbeat + CLAMP(fact->number, 1, G_MAXINT);
 }
 
-static void take_fact(keeper_t *k, const struct fact *fact)
+static void take_fact(fact_writer_t *w, const struct fact *fact)
 {
     struct node_fact kept = {.kind = fact->kind, .at = fact->at, .number = fact->number, .text = fact->text};
     char interface[IF_NAMESIZE] = "";
 
     switch (kept.kind) {
-    case FACT_HEARTBEAT: take_heartbeat(k, fact); return;
+    case FACT_HEARTBEAT: take_heartbeat(w, fact); return;
     case FACT_LINK_DOWN:
     case FACT_TOKEN_LOST:
         kept.state = machine_interface(fact->text, interface);
@@ -113,76 +113,76 @@ static void take_fact(keeper_t *k, const struct fact *fact)
     case FACT_COROSYNC_STOP:
     case FACT_COROSYNC_FAILED:
     case FACT_COROSYNC_CRASHED:
-        k->stopping_corosync = fact->pid;
-        k->heartbeat_due = 0;
+        w->stopping_corosync = fact->pid;
+        w->heartbeat_due = 0;
         break;
     case FACT_COROSYNC_DIED:
-        k->heartbeat_due = 0;
-        read_oom_kills(k);
+        w->heartbeat_due = 0;
+        read_oom_kills(w);
         break;
     case FACT_DAEMON_KILLED:
-    case FACT_PAUSED: read_oom_kills(k); break;
+    case FACT_PAUSED: read_oom_kills(w); break;
     case FACT_STACK_STOPPING: g_idle_add_full(G_PRIORITY_HIGH, ask_if_machine_stops, NULL, NULL); break;
     default: break;
     }
-    keep(k, kept, fact->peer);
+    keep(w, kept, fact->peer);
 }
 
 /* Returns how many datagrams have come. */
-static unsigned receive(keeper_t *k)
+static unsigned receive(fact_writer_t *w)
 {
     struct fact fact;
     unsigned count = 0;
 
-    for (ssize_t size; count < BATCH && (size = recv(k->fd, &fact, sizeof(fact), MSG_TRUNC)) > 0; count++) {
+    for (ssize_t size; count < BATCH && (size = recv(w->fd, &fact, sizeof(fact), MSG_TRUNC)) > 0; count++) {
         if (size == sizeof(fact) && fact.kind < FACT_KINDS) {
             fact.text[sizeof(fact.text) - 1] = '\0';
-            take_fact(k, &fact);
+            take_fact(w, &fact);
         }
     }
     return count;
 }
 
-static void miss_heartbeat(keeper_t *k)
+static void miss_heartbeat(fact_writer_t *w)
 {
-    if (kill(k->corosync, 0) == 0 || errno == EPERM) {
-        read_oom_kills(k);
-        keep(k, (struct node_fact){.kind = FACT_STALLED, .number = monotonic_ms() - k->heartbeat}, 0);
+    if (kill(w->corosync, 0) == 0 || errno == EPERM) {
+        read_oom_kills(w);
+        keep(w, (struct node_fact){.kind = FACT_STALLED, .number = monotonic_ms() - w->heartbeat}, 0);
     }
-    k->heartbeat_due = 0;
+    w->heartbeat_due = 0;
 }
 
 /* One wait, and what follows from it. False: the socket is shut down and empty. */
-static bool serve(keeper_t *k)
+static bool serve(fact_writer_t *w)
 {
-    struct pollfd socket = {.fd = k->fd, .events = POLLIN | POLLRDHUP};
+    struct pollfd socket = {.fd = w->fd, .events = POLLIN | POLLRDHUP};
     long long began = monotonic_ms();
     /* while this thread waited for the disk, a full queue may have dropped the heartbeat */
-    long long patience = k->heartbeat_due != 0 ? MAX(k->heartbeat_due - began, LATE_MS) : OOM_PERIOD_MS;
+    long long patience = w->heartbeat_due != 0 ? MAX(w->heartbeat_due - began, LATE_MS) : OOM_PERIOD_MS;
     bool timed_out = poll(&socket, 1, (int)patience) == 0;
     long long now = monotonic_ms(), late = now - began - patience;
 
     if (late > LATE_MS) {
-        keep(k, (struct node_fact){.kind = FACT_FROZEN, .number = late}, 0);
-        k->heartbeat_due = 0;
-    } else if (timed_out && k->heartbeat_due != 0) {
-        miss_heartbeat(k);
+        keep(w, (struct node_fact){.kind = FACT_FROZEN, .number = late}, 0);
+        w->heartbeat_due = 0;
+    } else if (timed_out && w->heartbeat_due != 0) {
+        miss_heartbeat(w);
     }
-    if (now - k->oom_read >= OOM_PERIOD_MS) {
-        read_oom_kills(k);
+    if (now - w->oom_read >= OOM_PERIOD_MS) {
+        read_oom_kills(w);
     }
-    return receive(k) > 0 || (socket.revents & POLLRDHUP) == 0;
+    return receive(w) > 0 || (socket.revents & POLLRDHUP) == 0;
 }
 
-static gpointer run(gpointer keeper)
+static gpointer run(gpointer writer)
 {
-    keeper_t *k = keeper;
+    fact_writer_t *w = writer;
 
     do {
-        write_lines(k);
-    } while (serve(k));
-    keep(k, (struct node_fact){.kind = FACT_RECORDER_ENDED}, 0);
-    write_lines(k);
+        write_lines(w);
+    } while (serve(w));
+    keep(w, (struct node_fact){.kind = FACT_RECORDER_ENDED}, 0);
+    write_lines(w);
     return NULL;
 }
 
@@ -204,7 +204,7 @@ static int open_socket(const char *path)
     return fd;
 }
 
-keeper_t *keeper_start(const char *folder, const char *socket_path)
+fact_writer_t *fact_writer_start(const char *folder, const char *socket_path)
 {
     int fd = open_socket(socket_path);
 
@@ -213,46 +213,46 @@ keeper_t *keeper_start(const char *folder, const char *socket_path)
     }
     g_autofree char *boot = machine_boot_id();
     struct node_fact started = {.kind = FACT_RECORDER_STARTED, .number = machine_boot_time(), .text = boot};
-    keeper_t *k = g_new0(keeper_t, 1);
+    fact_writer_t *w = g_new0(fact_writer_t, 1);
 
-    k->fd = fd;
-    g_mutex_init(&k->lock);
-    k->names = g_hash_table_new_full(NULL, NULL, NULL, g_free);
-    k->record = record_new(folder);
-    k->lines = g_string_new(NULL);
-    k->oom_kills = machine_oom_kills();
-    k->oom_read = monotonic_ms();
+    w->fd = fd;
+    g_mutex_init(&w->lock);
+    w->names = g_hash_table_new_full(NULL, NULL, NULL, g_free);
+    w->record = record_new(folder);
+    w->lines = g_string_new(NULL);
+    w->oom_kills = machine_oom_kills();
+    w->oom_read = monotonic_ms();
     started.alive = record_complete_until(folder);
-    keep(k, started, 0);
-    k->thread = g_thread_new("facts", run, k);
-    return k;
+    keep(w, started, 0);
+    w->thread = g_thread_new("facts", run, w);
+    return w;
 }
 
-void keeper_stop(keeper_t *k)
+void fact_writer_stop(fact_writer_t *w)
 {
-    if (k == NULL) {
+    if (w == NULL) {
         return;
     }
-    shutdown(k->fd, SHUT_RD);
-    g_thread_join(k->thread);
-    close(k->fd);
-    record_free(k->record);
-    g_string_free(k->lines, TRUE);
-    g_hash_table_unref(k->names);
-    g_mutex_clear(&k->lock);
-    g_free(k->own);
-    g_free(k);
+    shutdown(w->fd, SHUT_RD);
+    g_thread_join(w->thread);
+    close(w->fd);
+    record_free(w->record);
+    g_string_free(w->lines, TRUE);
+    g_hash_table_unref(w->names);
+    g_mutex_clear(&w->lock);
+    g_free(w->own);
+    g_free(w);
 }
 
-void keeper_set_names(keeper_t *k, const xmlNode *nodes, const char *own)
+void fact_writer_set_names(fact_writer_t *w, const xmlNode *nodes, const char *own)
 {
-    g_mutex_lock(&k->lock);
-    g_hash_table_remove_all(k->names);
+    g_mutex_lock(&w->lock);
+    g_hash_table_remove_all(w->names);
     xml_foreach(node, nodes, "node") {
-        g_hash_table_insert(k->names, GUINT_TO_POINTER(xml_get_unsigned(node, "id")),
+        g_hash_table_insert(w->names, GUINT_TO_POINTER(xml_get_unsigned(node, "id")),
                             g_strdup(xml_get(node, "uname")));
     }
-    g_free(k->own);
-    k->own = g_strdup(own);
-    g_mutex_unlock(&k->lock);
+    g_free(w->own);
+    w->own = g_strdup(own);
+    g_mutex_unlock(&w->lock);
 }

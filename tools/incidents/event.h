@@ -1,0 +1,116 @@
+/* An event of the record as a structure. Only event.c reads an event's XML. Pure. */
+#ifndef TOOLS_INCIDENTS_EVENT_H
+#define TOOLS_INCIDENTS_EVENT_H
+
+#include "tools/incidents/node_facts.h"
+
+enum event_kind {
+    /* with a node and a resource */
+    EVENT_DONE,
+    EVENT_FAILED,
+    EVENT_DOWN,
+    EVENT_UP,
+    EVENT_REASON,
+    /* with a resource */
+    EVENT_DELETED,
+    EVENT_MULTIPLE,
+    /* with a node */
+    EVENT_LOST,
+    EVENT_RECOVERY, /* the DC's note of a loss */
+    EVENT_LEFT,
+    EVENT_JOINED,
+    EVENT_FENCING,
+    /* with neither */
+    EVENT_NO_QUORUM,
+    EVENT_CHANGE,
+    EVENT_GAP,
+    EVENT_CLUSTER,
+    EVENT_FACT,
+};
+
+struct operation_event {
+    const char *task;
+    const char *result, *exit_reason, *output; /* of a failure */
+    long long call;
+    bool by_upstream; /* the DC ran upstream's stack */
+};
+
+struct service_event {
+    bool promoted, clone;
+};
+
+/* doc/design/reasons.md has the values. */
+struct reason_event {
+    const char *text; /* never NULL */
+    const char *plan, *cause, *after, *version;
+    bool planned;
+};
+
+struct loss_event {
+    bool locks;   /* the node ran DLM */
+    bool watched; /* of a note: this node was recording at that time */
+};
+
+struct fencing_event {
+    const char *action, *by, *exit_reason;
+    const char *client, *origin; /* NULL: the controller has asked */
+    const char *why;             /* the controller's reason */
+    long long asked;
+    bool unfencing, failed, watchdog;
+    bool own, late; /* it has hit this node; which learned of that only after a restart */
+};
+
+struct change_event {
+    const char *version, *user, *client, *origin;
+    GPtrArray *parts; /* a text for each difference */
+    long long more;   /* differences */
+    bool several;
+};
+
+enum gap_scope { GAP_OF_ALL, GAP_OF_CHANGES, GAP_OF_CLUSTER };
+
+struct gap_event {
+    long long end;
+    enum gap_scope scope;
+    bool open;
+};
+
+struct cluster_event {
+    const char *name, *version;
+    long long resources;
+};
+
+/* A text that the record lacks is NULL, and such a number is 0. */
+struct event {
+    enum event_kind kind;
+    const char *node, *resource;
+    long long at, took_ms;
+    long long unnoticed; /* the fault may have begun so many seconds earlier */
+    long long shutdown;  /* when a node that is lost or fenced had asked to shut down */
+    bool remote;         /* that node is a remote node */
+    union {
+        struct operation_event operation; /* EVENT_DONE, EVENT_FAILED */
+        struct service_event service;     /* EVENT_DOWN, EVENT_UP */
+        struct reason_event reason;
+        const char *nodes;      /* EVENT_MULTIPLE; never NULL */
+        struct loss_event loss; /* EVENT_LOST, EVENT_RECOVERY */
+        struct fencing_event fencing;
+        struct change_event change;
+        struct gap_event gap;
+        struct cluster_event cluster;
+        struct node_fact fact;
+    };
+};
+
+/* The event's texts go into `texts`. -EINVAL: the line is damaged, because it lacks a required attribute or
+ * has a value of the wrong type. -ENOTSUP: it is of a later release. */
+int event_read(const xmlNode *line, GStringChunk *texts, struct event **event);
+void event_free(gpointer event);
+
+/* The cluster remembers some events, so a recorder may write them again after a restart. */
+bool event_may_repeat(const struct event *event);
+/* For a hash table of such events. */
+guint event_hash(gconstpointer event);
+gboolean event_repeats(gconstpointer event, gconstpointer earlier);
+
+#endif

@@ -1,0 +1,123 @@
+/* The outages of the list: when each begins and ends, and which entry has it. Pure. */
+#include "config.h"
+#include "tools/incidents/list_parts.h"
+
+#include "pacemaker/common/text.h"
+
+static guint outage_hash(gconstpointer outage)
+{
+    return g_str_hash(((const struct outage *)outage)->resource);
+}
+
+static gboolean outage_equal(gconstpointer a, gconstpointer b)
+{
+    const struct outage *x = a, *y = b;
+
+    return x->promoted == y->promoted && same_text(x->resource, y->resource);
+}
+
+GHashTable *outage_set_new(GDestroyNotify free_outage)
+{
+    return g_hash_table_new_full(outage_hash, outage_equal, free_outage, NULL);
+}
+
+struct outage *outage_find(GHashTable *set, const char *resource, bool promoted)
+{
+    return g_hash_table_lookup(set, &(struct outage){.resource = resource, .promoted = promoted});
+}
+
+void list_begin_outage(incident_list_t *list, const struct event *down)
+{
+    struct entry *e = list->last;
+
+    if (e == NULL) {
+        return;
+    }
+    if (down->at > e->end + QUIET_S) { /* a probe has found it, and that is no event */
+        e = entry_for(list, down, false);
+    }
+    struct outage *open = outage_find(list->open, down->resource, down->service.promoted);
+    struct outage *outage = outage_find(e->outages, down->resource, down->service.promoted);
+
+    if (outage != NULL && outage->open) {
+        outage->loss = NULL; /* a failure has confirmed it */
+        return;
+    }
+    /* a move whose start fails: the outage has begun with the planned stop */
+    bool goes_on = open != NULL && !open->entry->incident && down->at - open->entry->end <= QUIET_S;
+    bool with_its_node = list->loss != NULL && same_text(list->loss->event->node, down->node);
+
+    if (outage == NULL) {
+        outage = g_new(struct outage, 1);
+        *outage = (struct outage){.entry = e,
+                                  .resource = down->resource,
+                                  .from = goes_on ? open->from : down->node,
+                                  .promoted = down->service.promoted,
+                                  .first = down->at};
+        g_hash_table_add(e->outages, outage);
+    }
+    outage->open = true;
+    outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
+    outage->times += goes_on ? open->times : 1;
+    outage->last_unnoticed = down->unnoticed;
+    outage->unnoticed += down->unnoticed;
+    outage->loss = with_its_node ? list->loss : NULL;
+    if (with_its_node) {
+        g_ptr_array_add(list->loss->services, (gpointer)down);
+    }
+    outage->since = goes_on ? open->since : down->at;
+    outage->earlier = goes_on ? open->earlier : open;
+    g_hash_table_add(list->open, outage);
+    if (goes_on) {
+        g_hash_table_remove(open->entry->outages, open);
+    }
+}
+
+void list_end_outage(incident_list_t *list, const struct event *event, bool promoted)
+{
+    struct outage *outage = outage_find(list->open, event->resource, promoted);
+
+    if (outage != NULL) {
+        g_hash_table_remove(list->open, outage);
+    }
+    for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
+        outage->open = false;
+        outage->deleted = event->kind == EVENT_DELETED;
+        outage->seconds += MAX(0, event->at - outage->since);
+        outage->since = event->at;
+        outage->to = event->node;
+    }
+}
+
+void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, e->outages); g_hash_table_iter_next(&iter, NULL, &value);) {
+        struct outage *outage = value;
+        bool ran_there = outage->loss != NULL && same_text(outage->loss->event->node, node);
+        bool may_have_instance_there = outage->of_instances && !outage->promoted;
+
+        if (g_hash_table_lookup(list->open, outage) != outage || !(ran_there || may_have_instance_there)) {
+            continue;
+        }
+        g_hash_table_remove(list->open, outage);
+        if (outage->earlier != NULL) {
+            g_hash_table_add(list->open, g_steal_pointer(&outage->earlier));
+        }
+        outage->open = false;
+        outage->unnoticed -= outage->last_unnoticed;
+        outage->times--;
+        if (outage->to == NULL && !outage->deleted) { /* no earlier time has ended */
+            g_hash_table_iter_remove(&iter);
+        }
+    }
+    for (unsigned i = 0; i < e->losses->len; i++) {
+        const struct loss *loss = e->losses->pdata[i];
+
+        if (same_text(loss->event->node, node)) {
+            g_ptr_array_set_size(loss->services, 0);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+/* What a report says of an entry. It is chosen as a structure, and gets its words last. Pure. */
+#ifndef TOOLS_INCIDENTS_SUMMARY_H
+#define TOOLS_INCIDENTS_SUMMARY_H
+
+#include "tools/incidents/list_parts.h"
+
+enum reason_source { FROM_SCHEDULER, FROM_LOSS, UNKNOWN_UPSTREAM, UNKNOWN_UNRECORDED };
+
+/* For the resources that share a reason. */
+struct reason_line {
+    enum reason_source source;
+    const struct event *event;     /* the first of them: a reason, an EVENT_DOWN or an operation */
+    GHashTable *resources, *nodes; /* sets of names */
+};
+
+struct summary {
+    const struct entry *entry;
+    long long at, end;
+    GPtrArray *troubles, *actions, *reasons, *outages;
+    unsigned more_troubles, more_actions, more_reasons, more_outages;
+    bool has_outage; /* that has ended; then the longest lasted from `least` to `most` seconds */
+    long long least, most;
+    unsigned not_back;
+    bool planned, partial;
+    bool excerpt; /* the entry has outages of other resources too */
+};
+
+/* A resource's or node's part in some entries. */
+struct share {
+    unsigned downs; /* of the resource that went down most often; of a node, its losses */
+    unsigned failures;
+    long long first; /* when it began; 0: it has no part */
+};
+
+/* resources: a set of ids; NULL: all. */
+static inline bool is_among(GHashTable *resources, const char *id)
+{
+    return resources == NULL || g_hash_table_contains(resources, id);
+}
+
+/* ---- summary.c ---- */
+
+/* With the outages and reasons of those resources. */
+struct summary summary_of(const incident_list_t *list, const struct entry *e, GHashTable *resources);
+void summary_clear(struct summary *s);
+
+/* ---- list_reasons.c ---- */
+
+void summary_add_reasons(struct summary *s, GHashTable *resources);
+/* The changes between the scheduler's decision that first had the reason and the one before it, the latest
+ * first. The array is the caller's. */
+GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reason);
+
+/* ---- summary_words.c: each adds an element to the report ---- */
+
+void report_add_entry(xmlNode *report, const incident_list_t *list, const struct summary *s);
+void report_add_change(xmlNode *report, const struct event *event, unsigned most_parts);
+void report_add_gap(xmlNode *report, const struct event *event);
+void report_add_lately(xmlNode *report, const struct incident_subject *subject, const struct share *share);
+
+/* ---- reason_words.c ---- */
+
+void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct reason_line *line);
+
+#endif

@@ -1,0 +1,65 @@
+/* One statement of an entry about a fault or a node: a <trouble> of the report. Pure. */
+#ifndef TOOLS_INCIDENTS_TROUBLE_H
+#define TOOLS_INCIDENTS_TROUBLE_H
+
+#include "tools/incidents/event.h"
+
+enum trouble_kind {
+    /* from an event */
+    TROUBLE_FAILED,
+    TROUBLE_MULTIPLE,
+    TROUBLE_LOST,
+    TROUBLE_LOCKS,
+    TROUBLE_LEFT,
+    TROUBLE_JOINED,
+    TROUBLE_NO_QUORUM,
+    TROUBLE_FENCING,
+    /* what this node saw of another */
+    SEEN_SHUTDOWN,
+    SEEN_LINK_DOWN,
+    SEEN_MEMBER,
+    SEEN_LEAVE,
+    SEEN_SILENCE,
+    /* what it saw of itself */
+    OWN_FACT,
+    OWN_BOOT,
+    OWN_SUDDEN_BOOT,
+    /* where to look next */
+    HINT_REMOTE,
+    HINT_ASK_THERE,
+    HINT_HALTED,
+    HINT_UNREACHED,
+};
+
+struct trouble {
+    enum trouble_kind kind;
+    long long at;
+    const char *node, *resource; /* either may be NULL */
+    unsigned count;
+    const struct event *event; /* the latest one that it counts; NULL: it rests on facts */
+    struct node_fact fact;     /* OWN_*, SEEN_LINK_DOWN, HINT_HALTED */
+
+    /* of a loss or fencing; of several, the earliest times */
+    long long asked, shutdown;
+    bool remote;
+
+    GSList *requests;            /* TROUBLE_FENCING: an event for each requester */
+    const struct event *fencing; /* TROUBLE_LOCKS: the one that has ended the wait, or NULL */
+};
+
+void trouble_free(gpointer trouble);
+/* For a hash table of the troubles that an entry lists once, and counts. */
+guint trouble_hash(gconstpointer trouble);
+gboolean trouble_equal(gconstpointer trouble, gconstpointer other);
+/* Unless it has a request of that requester. */
+void trouble_add_request(struct trouble *t, const struct event *fencing);
+/* A fencing that has succeeded, and is no unfencing. */
+bool trouble_is_fenced(const struct trouble *t);
+bool trouble_is_own(const struct trouble *t);
+
+/* ---- trouble_words.c ---- */
+
+/* entry_at: times of that day are written without their date. */
+void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_text, long long entry_at);
+
+#endif

@@ -1,0 +1,177 @@
+/* The words and the XML of a trouble (trouble.h). Pure. */
+#include "config.h"
+#include "tools/incidents/trouble.h"
+
+#include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/common/text.h"
+
+/* The attributes "kind", "fact" (or NULL) and "text" (to g_free()). */
+struct wording {
+    const char *kind, *fact;
+    char *text;
+};
+
+G_GNUC_PRINTF(3, 4) static struct wording say(const char *kind, const char *fact, const char *format, ...)
+{
+    va_list arguments;
+
+    va_start(arguments, format);
+    char *text = g_strdup_vprintf(format, arguments);
+
+    va_end(arguments);
+    return (struct wording){kind, fact, text};
+}
+
+static struct wording say_failure(const struct trouble *t)
+{
+    const struct operation_event *op = &t->event->operation;
+
+    return say("failed", NULL, "%s of %s on %s failed (%s)%s%s",
+               same_text(op->task, "asyncmon") ? "external check" : or_unknown(op->task), t->resource,
+               t->node, text_or(op->result, "unknown"), op->exit_reason != NULL ? ": " : "",
+               text_or(op->exit_reason, ""));
+}
+
+static void append_requester(GString *text, const struct fencing_event *f)
+{
+    if (f->client != NULL) {
+        g_string_append_printf(text, "; requested by %.*s on %s%s", (int)strcspn(f->client, "."), f->client,
+                               or_unknown(f->origin),
+                               g_str_has_prefix(f->client, "stonith-api.") ? " (the interface that DLM uses)"
+                                                                           : "");
+    } else if (f->why != NULL) {
+        g_string_append_printf(text, "; reason: %s", f->why);
+    }
+}
+
+static struct wording say_fencing(const struct trouble *t)
+{
+    const struct fencing_event *f = &t->event->fencing;
+    g_autoptr(GString) text = g_string_new(f->unfencing ? "unfenced" : "fenced");
+
+    if (!f->unfencing && f->action != NULL) {
+        g_string_append_printf(text, " (%s)", f->action);
+    }
+    if (!f->failed && f->watchdog) {
+        g_string_append(text, " by its own watchdog (sbd)");
+    } else if (!f->failed && f->by != NULL) {
+        g_string_append_printf(text, " by %s", f->by);
+    }
+    if (f->exit_reason != NULL) {
+        g_string_append_printf(text, ": %s", f->exit_reason);
+    }
+    for (const GSList *i = t->requests; i != NULL; i = i->next) {
+        append_requester(text, &((const struct event *)i->data)->fencing);
+    }
+    return say(f->failed ? "fencing-failed" : "fenced", NULL, "%s %s %s", t->node,
+               f->failed ? "could not be" : "was", text->str);
+}
+
+static struct wording say_locks(const struct trouble *t)
+{
+    if (t->fencing == NULL) {
+        return say("locks", NULL, "file systems and volumes that use DLM wait for its fencing");
+    }
+    return say("locks", NULL, "file systems and volumes that use DLM waited %lld s for its fencing",
+               MAX(0, t->fencing->at - t->at));
+}
+
+static struct wording say_fact(const struct node_fact *fact, const char *node, const char *at)
+{
+    g_autofree char *words = node_fact_words(fact);
+
+    return say("own", node_fact_name(fact->kind), "%s%s: %s", node, at, words);
+}
+
+/* at, alive: " at TIME", for the trouble's time and for fact.alive. */
+static struct wording wording_of(const struct trouble *t, const char *at, const char *alive)
+{
+    const char *node = text_or(t->node, "this node"), *fact = node_fact_name(t->fact.kind);
+
+    switch (t->kind) {
+    case TROUBLE_FAILED: return say_failure(t);
+    case TROUBLE_MULTIPLE:
+        return say("multiple", NULL, "%s was active on several nodes, by its latest results on %s",
+                   t->resource, t->event->nodes);
+    case TROUBLE_LOST: return say("lost", NULL, "%s was lost", node);
+    case TROUBLE_LOCKS: return say_locks(t);
+    case TROUBLE_LEFT: return say("left", NULL, "%s left the cluster", node);
+    case TROUBLE_JOINED: return say("joined", NULL, "%s joined the cluster", node);
+    case TROUBLE_NO_QUORUM:
+        return say("no-quorum", NULL,
+                   "this partition lost quorum; what another one did meanwhile may be missing here");
+    case TROUBLE_FENCING: return say_fencing(t);
+    case SEEN_SHUTDOWN:
+        return say("seen", "shutdown", "%s had asked to shut down%s, and had not finished", node, at);
+    case SEEN_LINK_DOWN: return say("seen", fact, "link %lld to %s went down%s", t->fact.number, node, at);
+    case SEEN_MEMBER:
+        return say("seen", "member", "%s was still in the ring when its fencing was requested%s", node, at);
+    case SEEN_LEAVE:
+        return say("seen", "peer-left", "corosync on %s was shut down: it sent its leave message%s", node,
+                   at);
+    case SEEN_SILENCE:
+        return say("seen", "peer-silent",
+                   "%s dropped out of the ring%s without a leave message; from outside, a network fault "
+                   "looks the same as a node that has halted",
+                   node, at);
+    case OWN_FACT: return say_fact(&t->fact, node, at);
+    case OWN_BOOT: return say("own", fact, "%s%s: the machine booted", node, at);
+    case OWN_SUDDEN_BOOT:
+        return say("own", fact, "%s%s: the machine booted; it had recorded no shutdown, and last recorded%s",
+                   node, at, alive);
+    case HINT_REMOTE:
+        return say("hint", NULL,
+                   "%s is a remote node, of which the cluster sees only the connection: run "
+                   "\"journalctl -u pacemaker_remote\" there",
+                   node);
+    case HINT_ASK_THERE:
+        return say("hint", NULL, "for what %s saw itself, run crm_incidents there when it is back", node);
+    case HINT_HALTED:
+        return say("hint", "halted",
+                   "%s recorded no fault of its network or daemons, as when a machine halts or is "
+                   "reset at once: see the logs of its %skernel, and hardware or hypervisor",
+                   node, t->fact.sbd ? "sbd, " : "");
+    case HINT_UNREACHED:
+        return say("hint", "unreached",
+                   "%s was running with its interface up when its ring failed: if the other nodes "
+                   "were running too, check the network and firewalls between them",
+                   node);
+    }
+    return (struct wording){0};
+}
+
+/* To g_free(). */
+static char *at_text(time_text_fn time_text, long long at, long long entry_at)
+{
+    char text[48], of_entry[48];
+    size_t date = strcspn(time_text(at, text), " ") + 1;
+
+    return g_strconcat(" at ", strncmp(text, time_text(entry_at, of_entry), date) == 0 ? text + date : text,
+                       NULL);
+}
+
+void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_text, long long entry_at)
+{
+    g_autofree char *at = at_text(time_text, t->at, entry_at);
+    g_autofree char *alive = at_text(time_text, t->fact.alive, entry_at);
+    struct wording wording = wording_of(t, at, alive);
+    xmlNode *xml = xml_add(entry, "trouble");
+
+    xml_set(xml, "kind", wording.kind);
+    xml_set_int(xml, "at", t->at);
+    xml_set(xml, "node", t->node);
+    xml_set(xml, "resource", t->resource);
+    xml_set(xml, "text", wording.text);
+    xml_set_int(xml, "count", t->count);
+    xml_set(xml, "fact", wording.fact);
+    set_if_positive(xml, "asked", t->asked);
+    set_if_positive(xml, "shutdown", t->shutdown);
+    set_if_true(xml, "remote", t->remote);
+    set_if_true(xml, "unfencing", t->kind == TROUBLE_FENCING && t->event->fencing.unfencing);
+    if (t->kind == TROUBLE_FAILED) {
+        g_autofree char *output = output_unescape(t->event->operation.output, OUTPUT_LINE_MAX);
+
+        xml_set(xml, "output", output);
+    }
+    g_free(wording.text);
+}
