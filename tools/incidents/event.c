@@ -103,6 +103,11 @@ static void read_reason(struct reading *r, struct event *event)
     };
 }
 
+static void read_found(struct reading *r, struct event *event)
+{
+    event->unit = text(r, "unit");
+}
+
 static void read_multiple(struct reading *r, struct event *event)
 {
     event->nodes = required_text(r, "nodes");
@@ -120,6 +125,7 @@ static void read_loss(struct reading *r, struct event *event)
     event->took_ms = number(r, "took");
     event->unnoticed = number(r, "unnoticed");
     event->loss.locks = flag(r, "locks");
+    event->loss.written_off = flag(r, "written-off");
     event->loss.watched = flag(r, "watched");
 }
 
@@ -187,6 +193,7 @@ static void read_fact(struct reading *r, struct event *event)
         .interface = text(r, "interface"),
         .state = node_fact_state(text(r, "state")),
         .alive = number(r, "alive"),
+        .unwritten = number(r, "unwritten"),
         .sbd = flag(r, "sbd"),
     };
     if (r->rc == 0 && event->fact.kind == FACT_KINDS) {
@@ -204,6 +211,7 @@ static const struct {
     [EVENT_DOWN] = {"down", read_service, .node = true, .resource = true},
     [EVENT_UP] = {"up", read_service, .node = true, .resource = true},
     [EVENT_REASON] = {"reason", read_reason, .node = true, .resource = true},
+    [EVENT_FOUND] = {"found", read_found, .node = true, .resource = true},
     [EVENT_DELETED] = {"deleted", .resource = true},
     [EVENT_MULTIPLE] = {"multiple", read_multiple, .resource = true, .may_repeat = true},
     [EVENT_LOST] = {"lost", read_loss, .node = true},

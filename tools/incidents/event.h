@@ -11,6 +11,7 @@ enum event_kind {
     EVENT_DOWN,
     EVENT_UP,
     EVENT_REASON,
+    EVENT_FOUND, /* a probe has found a second copy */
     /* with a resource */
     EVENT_DELETED,
     EVENT_MULTIPLE,
@@ -47,8 +48,9 @@ struct reason_event {
 };
 
 struct loss_event {
-    bool locks;   /* the node ran DLM */
-    bool watched; /* of a note: this node was recording at that time */
+    bool locks;       /* the node ran DLM */
+    bool written_off; /* the CIB had it as a member until it had it as safely down */
+    bool watched;     /* of a note: this node was recording at that time */
 };
 
 struct fencing_event {
@@ -93,6 +95,7 @@ struct event {
         struct service_event service;     /* EVENT_DOWN, EVENT_UP */
         struct reason_event reason;
         const char *nodes;      /* EVENT_MULTIPLE; never NULL */
+        const char *unit;       /* EVENT_FOUND: of systemd */
         struct loss_event loss; /* EVENT_LOST, EVENT_RECOVERY */
         struct fencing_event fencing;
         struct change_event change;

@@ -31,7 +31,8 @@ struct fact_writer {
 
     /* the thread's alone; times are monotonic ms */
     record_t *record;
-    GString *lines; /* not written yet */
+    GString *lines;      /* not written yet */
+    long long unwritten; /* epoch seconds, as record_unwritten() */
     pid_t corosync, stopping_corosync;
     long long heartbeat, heartbeat_due; /* due 0: none is expected */
     long long oom_kills, oom_read;
@@ -49,6 +50,7 @@ static void keep(fact_writer_t *w, struct node_fact fact, uint32_t peer)
     g_mutex_lock(&w->lock);
     fact.at = fact.at != 0 ? fact.at : g_get_real_time() / G_USEC_PER_SEC;
     fact.node = w->own;
+    fact.unwritten = w->lines->len == 0 ? w->unwritten : 0;
     fact.peer = peer != 0 ? text_or(g_hash_table_lookup(w->names, GUINT_TO_POINTER(peer)), unnamed) : NULL;
     g_autofree char *line = node_fact_line(&fact);
 
@@ -56,12 +58,19 @@ static void keep(fact_writer_t *w, struct node_fact fact, uint32_t peer)
     g_string_append(w->lines, line);
 }
 
+/* The next fact that reaches the disk says that some are missing, also if the machine is reset before. */
 static void write_lines(fact_writer_t *w)
 {
-    if (w->lines->len > 0) {
-        record_add_facts(w->record, w->lines->str);
-        g_string_truncate(w->lines, 0);
+    if (w->lines->len == 0) {
+        return;
     }
+    long long unwritten = record_add_facts(w->record, w->lines->str) ? 0 : g_get_real_time() / G_USEC_PER_SEC;
+
+    if (unwritten != w->unwritten) {
+        record_set_unwritten(w->record, unwritten);
+        w->unwritten = unwritten;
+    }
+    g_string_truncate(w->lines, 0);
 }
 
 static void read_oom_kills(fact_writer_t *w)
@@ -178,6 +187,7 @@ static gpointer run(gpointer writer)
 {
     fact_writer_t *w = writer;
 
+    record_set_unwritten(w->record, w->unwritten); /* while there is room for the mark */
     do {
         write_lines(w);
     } while (serve(w));
@@ -222,6 +232,7 @@ fact_writer_t *fact_writer_start(const char *folder, const char *socket_path)
     w->lines = g_string_new(NULL);
     w->oom_kills = machine_oom_kills();
     w->oom_read = monotonic_ms();
+    w->unwritten = record_unwritten(folder);
     started.alive = record_complete_until(folder);
     keep(w, started, 0);
     w->thread = g_thread_new("facts", run, w);

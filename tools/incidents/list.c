@@ -56,6 +56,7 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->events = g_ptr_array_new_with_free_func(event_free);
     list->changes = g_ptr_array_new();
     list->gaps = g_ptr_array_new();
+    list->found = g_ptr_array_new();
     list->clusters = g_ptr_array_new();
     list->facts = g_array_new(FALSE, FALSE, sizeof(struct node_fact));
     list->known = g_hash_table_new(event_hash, event_repeats);
@@ -64,6 +65,7 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->time_text = time_text;
     list->open = outage_set_new(NULL);
     list->unfenced = g_hash_table_new(g_str_hash, g_str_equal);
+    list->joins = g_hash_table_new(g_str_hash, g_str_equal);
     list->returned = g_hash_table_new(g_str_hash, g_str_equal);
     return list;
 }
@@ -82,6 +84,8 @@ void incident_list_free(incident_list_t *list)
     g_hash_table_unref(list->open);
     g_hash_table_unref(list->unfenced);
     g_hash_table_unref(list->returned);
+    g_hash_table_unref(list->joins);
+    g_ptr_array_unref(list->found);
     g_free(list);
 }
 
@@ -96,6 +100,10 @@ static struct entry *stuck_entry(const incident_list_t *list, const struct event
     }
     /* A node may be back before its fence agent answers. Only the controller asks because of a loss. */
     if (event->kind == EVENT_FENCING && e == NULL && event->fencing.client == NULL) {
+        e = g_hash_table_lookup(list->returned, event->node);
+    }
+    /* the CIB may show that fencing before the fencer's history does */
+    if (event->kind == EVENT_LOST && event->loss.written_off) {
         e = g_hash_table_lookup(list->returned, event->node);
     }
     for (int promoted = 0; promoted <= 1 && e == NULL && event->resource != NULL; promoted++) {
@@ -175,6 +183,7 @@ static void add_action(incident_list_t *list, const struct event *event)
     struct entry *e = entry_for(list, event, false);
 
     list_note_departure(e, event);
+    list->done = event;
     if (e->actions->len < MAX_ACTIONS) {
         g_ptr_array_add(e->actions, (gpointer)event);
     } else {
@@ -232,6 +241,7 @@ static void add_event(incident_list_t *list, struct event *event)
     case EVENT_DOWN: list_begin_outage(list, event); break;
     case EVENT_UP: list_end_outage(list, event, event->service.promoted); break;
     case EVENT_REASON: list_add_reason(list, event); break;
+    case EVENT_FOUND: g_ptr_array_add(list->found, event); break;
     case EVENT_DELETED:
         list_end_outage(list, event, false);
         list_end_outage(list, event, true);
@@ -273,6 +283,9 @@ void incident_list_add(void *arg, const xmlNode *line)
 
 void incident_list_finish(incident_list_t *list)
 {
+    list_finish_losses(list);
+    list_finish_outages(list);
+    list_join_found(list);
     list_join_facts(list);
 }
 

@@ -10,6 +10,7 @@
 
 #include <stdlib.h>
 
+#include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 
 #define BEFORE_S 120 /* for which the facts before a node's loss or fencing are listed */
@@ -32,11 +33,13 @@ struct departure {
     long long at, end;           /* of all that is known of it */
     long long lost;              /* 0: no loss is recorded */
     long long asked;             /* for its fencing; 0: unknown */
+    bool offline;                /* it went after that request */
 };
 
 static bool is_departure(const struct trouble *t)
 {
-    return t->kind == TROUBLE_LOST || (t->kind == TROUBLE_FENCING && !t->event->fencing.unfencing);
+    return t->kind == TROUBLE_LOST || t->kind == TROUBLE_OFFLINE ||
+           (t->kind == TROUBLE_FENCING && !t->event->fencing.unfencing);
 }
 
 static struct departure departure_of(const struct entry *e, const char *node)
@@ -51,6 +54,7 @@ static struct departure departure_of(const struct entry *e, const char *node)
 
             d.first = d.first != NULL ? d.first : trouble;
             d.lost = trouble->kind == TROUBLE_LOST ? at : d.lost;
+            d.offline = d.offline || trouble->kind == TROUBLE_OFFLINE;
             d.asked = earliest(d.asked, trouble->asked);
             d.at = earliest(d.at, earliest(at, d.asked));
             d.end = MAX(d.end, trouble->count > 1 ? e->end : at);
@@ -94,6 +98,20 @@ static int find_leaving(const struct join *j, const char *peer, long long lost)
     return found;
 }
 
+static struct join join_of(incident_list_t *list)
+{
+    return (struct join){
+        .list = list, .facts = (const void *)list->facts->data, .count = (int)list->facts->len};
+}
+
+const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss *loss)
+{
+    struct join j = join_of(list);
+    int leaving = find_leaving(&j, loss->event->node, loss->at);
+
+    return leaving >= 0 ? &j.facts[leaving] : NULL;
+}
+
 /* Those that were down when the peer left the ring, and had gone down before that time. */
 static void add_links(const struct join *j, struct entry *e, int leaving, long long before)
 {
@@ -106,6 +124,9 @@ static void add_links(const struct join *j, struct entry *e, int leaving, long l
 
         if (of_link && f->number >= 0 && f->number < LINKS && latest[f->number] == NULL) {
             latest[f->number] = f;
+        }
+        if (f->unwritten > 0) { /* a link may have come up unrecorded */
+            break;
         }
     }
     for (int link = 0; link < LINKS; link++) {
@@ -166,7 +187,7 @@ static void add_later_leavings(const struct join *j, struct entry *e, const char
             continue;
         }
         losses++;
-        if (losses == 1 || losses > MAX_LOSSES) {
+        if (losses == 1 || losses > MAX_LOSSES || loss->trouble->kind == TROUBLE_RETURNED) {
             continue;
         }
         int leaving = find_leaving(j, peer, loss->at);
@@ -186,7 +207,8 @@ static void add_peer(const struct join *j, struct entry *e, const char *peer, co
     if (shutdown > 0) {
         add_line(e, SEEN_SHUTDOWN, peer, shutdown);
     }
-    if (leaving >= 0) {
+    /* if the fencing came first, the way in which the node left the ring is no cause */
+    if (leaving >= 0 && (d->lost > 0 || !d->offline || was_asked_before(d, j->facts[leaving].at))) {
         add_leaving(j, e, d, leaving);
     }
     add_later_leavings(j, e, peer, leaving);
@@ -241,7 +263,7 @@ static bool is_boot(const struct join *j, int i)
 
 static bool is_sudden_boot(const struct join *j, int i)
 {
-    return is_boot(j, i) && j->facts[i - 1].kind != FACT_RECORDER_ENDED &&
+    return is_boot(j, i) && j->facts[i].unwritten == 0 && j->facts[i - 1].kind != FACT_RECORDER_ENDED &&
            j->facts[i - 1].kind != FACT_STACK_STOPPED;
 }
 
@@ -293,7 +315,37 @@ static const char *take_peers(const struct join *j, int i)
     return f->peer != NULL ? g_string_chunk_insert_const(j->list->texts, peers->str) : NULL;
 }
 
-static struct trouble own_line(const struct join *j, int i)
+/* A controller that learns of its own node's fencing exits with this status. */
+static bool is_exit_after_fencing(const struct join *j, const struct entry *e, const struct node_fact *f)
+{
+    if (f->kind != FACT_DAEMON_EXITED || f->number != CRM_EX_FATAL ||
+        !same_text(f->text, "pacemaker-controld")) {
+        return false;
+    }
+    for (unsigned i = 0; i < e->fencings->len; i++) {
+        const struct event *event = e->fencings->pdata[i];
+
+        if (!event->fencing.failed && same_name(event->node, j->own) && llabs(f->at - event->at) <= SAME_S) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* After that exit pacemakerd stops the other daemons and corosync. They count as listed. */
+static void take_stops(const struct join *j, int exited)
+{
+    for (int i = exited + 1; i < j->count && j->facts[i].at <= j->facts[exited].at + QUIET_S; i++) {
+        enum fact_kind kind = j->facts[i].kind;
+
+        if (kind == FACT_STACK_STARTED) {
+            return;
+        }
+        j->listed[i] = j->listed[i] || kind == FACT_STACK_STOPPED || kind == FACT_COROSYNC_STOP;
+    }
+}
+
+static struct trouble own_line(const struct join *j, const struct entry *e, int i)
 {
     struct trouble line = {.kind = OWN_FACT, .at = j->facts[i].at, .node = j->own, .fact = j->facts[i]};
 
@@ -302,6 +354,9 @@ static struct trouble own_line(const struct join *j, int i)
         line.kind = is_sudden_boot(j, i) ? OWN_SUDDEN_BOOT : OWN_BOOT;
         line.at = line.fact.number;
         line.fact.alive = begin_of(j, i);
+    } else if (is_exit_after_fencing(j, e, &line.fact)) {
+        line.kind = OWN_FENCED_ALIVE;
+        take_stops(j, i);
     }
     return line;
 }
@@ -334,13 +389,14 @@ static void add_own(const struct join *j, struct entry *e, int i, struct account
     if (j->listed[i]) {
         return;
     }
-    struct trouble line = own_line(j, i);
+    struct trouble line = own_line(j, e, i);
 
     j->listed[i] = true;
     if (line.kind == OWN_FACT && (!node_fact_is_listed(f) || is_mere_effect(j, i))) {
         return;
     }
     account->first = account->first < 0 && f->kind != FACT_STACK_STARTED ? i : account->first;
+    e->unobserved = e->unobserved || f->kind == FACT_STACK_STOPPED || is_corosync_lost(f);
     account->paused = account->paused || is_pause(f);
     account->unreached = account->unreached || f->state == INTERFACE_UP;
     account->interface_failed = account->interface_failed || node_fact_blames_interface(f);
@@ -382,9 +438,23 @@ static void add_own_hint(const struct join *j, struct entry *e, const struct dep
     }
 }
 
+/* When the last fact could not be written, if some of that departure may be missing; else 0. */
+static long long unwritten_at(const struct join *j, const struct departure *d)
+{
+    for (int i = 0; i < j->count; i++) {
+        bool began_before = i == 0 || j->facts[i - 1].at <= d->end + SAME_S;
+
+        if (began_before && j->facts[i].unwritten > MAX(0, d->at - BEFORE_S)) {
+            return j->facts[i].unwritten;
+        }
+    }
+    return 0;
+}
+
 static void add_own_departure(const struct join *j, struct entry *e, const struct departure *d)
 {
     struct account account = {.first = -1};
+    long long unwritten = unwritten_at(j, d);
     int started = 0;
 
     for (int i = 0; i < j->count; i++) {
@@ -403,7 +473,11 @@ static void add_own_departure(const struct join *j, struct entry *e, const struc
             add_own(j, e, i, &account);
         }
     }
-    add_own_hint(j, e, d, &account);
+    if (unwritten > 0) { /* each hint rests on the absence of some fact */
+        add_line(e, OWN_UNWRITTEN, j->own, unwritten);
+    } else {
+        add_own_hint(j, e, d, &account);
+    }
 }
 
 static void add_departures(const struct join *j, struct entry *e)
@@ -496,12 +570,10 @@ static int earlier_first(gconstpointer a, gconstpointer b)
 void list_join_facts(incident_list_t *list)
 {
     bool *listed = g_new0(bool, list->facts->len + 1);
-    struct join j = {.list = list,
-                     .facts = (const void *)list->facts->data,
-                     .listed = listed,
-                     .count = (int)list->facts->len};
+    struct join j = join_of(list);
     unsigned entries = list->entries->len;
 
+    j.listed = listed;
     for (int i = 0; i < j.count; i++) {
         j.own = text_or(j.facts[i].node, j.own);
     }

@@ -34,12 +34,16 @@ void list_add_loss(incident_list_t *list, const struct event *event)
     *loss = (struct loss){.event = event,
                           .at = event->at,
                           .has_note = event->kind == EVENT_RECOVERY,
+                          .joined = g_hash_table_lookup(list->joins, event->node),
+                          .recorded_after = event->kind == EVENT_LOST ? list->fencing : NULL,
                           .trouble = entry_add_event(e, TROUBLE_LOST, event),
                           .services = g_ptr_array_new()};
     keep_circumstances(loss->trouble, event);
     g_ptr_array_add(e->losses, loss);
     list->loss = loss;
-    g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
+    if (!event->loss.written_off) {
+        g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
+    }
     if (event->loss.locks && e->locks == NULL) {
         e->locks = entry_add_event(e, TROUBLE_LOCKS, event);
     }
@@ -50,6 +54,9 @@ void list_add_membership(incident_list_t *list, const struct event *event)
     struct entry *unfenced = g_hash_table_lookup(list->unfenced, event->node);
 
     g_hash_table_remove(list->returned, event->node);
+    if (event->kind == EVENT_JOINED) {
+        g_hash_table_insert(list->joins, (gpointer)event->node, (gpointer)event);
+    }
     if (unfenced != NULL && event->kind == EVENT_JOINED) {
         g_hash_table_insert(list->returned, (gpointer)event->node, unfenced);
     }
@@ -125,6 +132,7 @@ void list_add_fencing(incident_list_t *list, const struct event *event)
     }
     struct entry *e = entry_for(list, event, f->failed || !f->unfencing);
 
+    e->unobserved = e->unobserved || f->own;
     list->fencing = event;
     list->fenced = entry_add_event(e, TROUBLE_FENCING, event);
     keep_circumstances(list->fenced, event);
@@ -157,6 +165,8 @@ static void move_loss(struct entry *e, struct loss *loss, long long at)
         }
         if (outage->open && outage->since == noticed) {
             outage->since = at;
+        } else if (outage->resumed) {
+            outage->unnoticed = MAX(0, outage->unnoticed + noticed - at);
         } else {
             outage->seconds = MAX(0, outage->seconds + noticed - at);
         }
@@ -187,7 +197,10 @@ void list_add_recovery(incident_list_t *list, const struct event *event)
         struct loss *loss = first_loss(e, event->node);
 
         if (loss != NULL && event->at <= e->end + CLOCKS_S && event->at >= loss->at - NOTICED_S) {
-            if (loss->trouble->count == 1 && !loss->has_note) { /* another note is of another loss */
+            /* another note is of another loss; and the ring misses a fenced node later than the CIB */
+            bool is_late = loss->event->loss.written_off && event->at > loss->at;
+
+            if (loss->trouble->count == 1 && !loss->has_note && !is_late) {
                 move_loss(e, loss, event->at);
             }
             return;

@@ -56,6 +56,9 @@ void list_begin_outage(incident_list_t *list, const struct event *down)
                                   .first = down->at};
         g_hash_table_add(e->outages, outage);
     }
+    outage->follows_return = outage->resumed;
+    outage->returned_s = MAX(0, down->at - outage->since);
+    outage->resumed = false;
     outage->open = true;
     outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
     outage->times += goes_on ? open->times : 1;
@@ -73,6 +76,45 @@ void list_begin_outage(incident_list_t *list, const struct event *down)
     }
 }
 
+static bool is_to_return(const struct outage *outage)
+{
+    return entry_plans_return(outage->entry, outage->resource, outage->from);
+}
+
+static bool follows_closely(const struct entry *incident, const struct outage *outage)
+{
+    return incident->at - outage->entry->end <= QUIET_S;
+}
+
+/* Whether the outage is of other activity, and was open at a fault of that entry. */
+static bool lasts_into(const struct outage *outage, const struct entry *e)
+{
+    return !outage->entry->incident && e != NULL && e->incident && e->end >= outage->since;
+}
+
+static void hand_over(struct outage *outage, struct entry *incident)
+{
+    if (g_hash_table_contains(incident->outages, outage)) {
+        outage->entry->disturbed = true;
+        return;
+    }
+    g_hash_table_steal(outage->entry->outages, outage);
+    g_hash_table_add(incident->outages, outage);
+    outage->entry = incident;
+    outage->prolonged = true;
+}
+
+/* The service may then have run all the time. */
+static bool is_back_without_start(const incident_list_t *list, const struct outage *outage,
+                                  const struct event *up)
+{
+    const struct event *done = list->done;
+    bool was_started = done != NULL && done->at >= outage->since && same_text(done->resource, up->resource) &&
+                       same_text(done->node, up->node);
+
+    return outage->loss != NULL && same_text(outage->loss->event->node, up->node) && !was_started;
+}
+
 void list_end_outage(incident_list_t *list, const struct event *event, bool promoted)
 {
     struct outage *outage = outage_find(list->open, event->resource, promoted);
@@ -83,9 +125,45 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
     for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
         outage->open = false;
         outage->deleted = event->kind == EVENT_DELETED;
-        outage->seconds += MAX(0, event->at - outage->since);
+        outage->resumed = is_back_without_start(list, outage, event);
+        if (outage->resumed) {
+            outage->unnoticed += MAX(0, event->at - outage->since);
+        } else {
+            outage->seconds += MAX(0, event->at - outage->since);
+        }
+        if (!outage->deleted && lasts_into(outage, list->last) &&
+            (follows_closely(list->last, outage) || is_to_return(outage))) {
+            hand_over(outage, list->last);
+        }
         outage->since = event->at;
         outage->to = event->node;
+    }
+}
+
+/* next: the entry after the outage's, or NULL. */
+static void finish_outage(struct outage *outage, struct entry *next)
+{
+    /* the node was back only until its fencing: the service went down once, at some time since the loss */
+    if (outage->follows_return && outage->times > 1 && outage->loss != NULL &&
+        outage->loss->fencing != NULL) {
+        outage->follows_return = false;
+        outage->times--;
+        outage->unnoticed += outage->returned_s - outage->last_unnoticed;
+    }
+    if (outage->open && lasts_into(outage, next) && follows_closely(next, outage) && is_to_return(outage)) {
+        hand_over(outage, next);
+    }
+}
+
+void list_finish_outages(incident_list_t *list)
+{
+    for (unsigned i = 0; i < list->entries->len; i++) {
+        const struct entry *e = list->entries->pdata[i];
+        g_autoptr(GList) outages = g_hash_table_get_values(e->outages);
+
+        for (const GList *k = outages; k != NULL; k = k->next) {
+            finish_outage(k->data, i + 1 < list->entries->len ? list->entries->pdata[i + 1] : NULL);
+        }
     }
 }
 

@@ -11,7 +11,10 @@
 struct loss {
     const struct event *event;
     long long at;
-    bool has_note; /* `at` is from the DC's note */
+    bool has_note;                      /* `at` is from the DC's note */
+    const struct event *joined;         /* the latest join of the node before, or NULL */
+    const struct event *fencing;        /* the one that came first, so that the node was not lost; or NULL */
+    const struct event *recorded_after; /* the latest fencing in the record before it, or NULL */
     struct trouble *trouble;
     GPtrArray *services; /* the EVENT_DOWN of each that it took with it */
 };
@@ -23,16 +26,22 @@ struct outage {
     const char *resource, *from, *to;
     bool promoted, open, deleted;
     bool of_instances; /* it ran on several nodes, so `from` and `to` make no move */
+    bool prolonged;    /* it began with other activity, and lasted into this incident */
     unsigned times;
     long long first, since, seconds, unnoticed;
 
     /* of the latest of these times */
     const struct loss *loss; /* of the node that took the service with it, or NULL */
     long long last_unnoticed;
+    bool resumed;         /* it has ended without a start: the lost node came back with the service */
+    bool follows_return;  /* the time before it had ended so */
+    long long returned_s; /* for so long */
 };
 
 struct entry {
     bool incident;
+    bool disturbed;  /* an outage of this activity lasted into an incident */
+    bool unobserved; /* this node was fenced or its stack ended, so it has not seen what followed */
     long long at, end;
     const struct event *note; /* the DC's, of a loss that was not observed; or NULL */
     GPtrArray *troubles;
@@ -57,9 +66,9 @@ struct span {
 struct incident_list {
     GStringChunk *texts;
     GPtrArray *events;
-    GPtrArray *changes, *gaps, *clusters; /* the events of these kinds */
-    GArray *facts;                        /* struct node_fact */
-    GHashTable *known;                    /* the events that may repeat */
+    GPtrArray *changes, *gaps, *clusters, *found; /* the events of these kinds */
+    GArray *facts;                                /* struct node_fact */
+    GHashTable *known;                            /* the events that may repeat */
     unsigned damaged;
 
     GPtrArray *entries;
@@ -73,6 +82,8 @@ struct incident_list {
     GHashTable *open;            /* outages, a set as in an entry */
     GHashTable *unfenced;        /* entries by the node that was lost */
     GHashTable *returned;        /* the same, if it has joined again without a fencing */
+    GHashTable *joins;           /* the latest EVENT_JOINED by node */
+    const struct event *done;    /* the latest event of that kind */
     struct entry *last;          /* of the latest event, which the EVENT_DOWN after it belongs to; or NULL */
 };
 
@@ -97,6 +108,8 @@ GHashTable *outage_set_new(GDestroyNotify free_outage);
 struct outage *outage_find(GHashTable *set, const char *resource, bool promoted);
 void list_begin_outage(incident_list_t *list, const struct event *down);
 void list_end_outage(incident_list_t *list, const struct event *event, bool promoted);
+/* After list_finish_losses(). */
+void list_finish_outages(incident_list_t *list);
 /* Forgets the open outages that rest only on the loss of that node, in that entry. */
 void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node);
 
@@ -105,6 +118,9 @@ void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *n
 GHashTable *departures_new(void);
 /* event: an operation of the entry, which may need a reason. */
 void list_note_departure(struct entry *e, const struct event *event);
+/* Whether the scheduler took the resource from that node in order to run it again. */
+bool entry_plans_return(const struct entry *e, const char *resource, const char *node);
+void list_join_found(incident_list_t *list);
 void list_add_reason(incident_list_t *list, const struct event *event);
 void list_add_multiple(incident_list_t *list, const struct event *event);
 
@@ -116,8 +132,14 @@ void list_add_membership(incident_list_t *list, const struct event *event);
 void list_add_fencing(incident_list_t *list, const struct event *event);
 void list_add_recovery(incident_list_t *list, const struct event *event);
 
+/* ---- list_losses.c ---- */
+
+void list_finish_losses(incident_list_t *list);
+
 /* ---- list_facts.c ---- */
 
+/* The fact with which the node left this node's ring at that loss, or NULL. */
+const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss *loss);
 void list_join_facts(incident_list_t *list);
 
 #endif

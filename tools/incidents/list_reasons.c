@@ -37,6 +37,15 @@ void list_note_departure(struct entry *e, const struct event *event)
     }
 }
 
+bool entry_plans_return(const struct entry *e, const char *resource, const char *node)
+{
+    const struct event *event =
+        g_hash_table_lookup(e->departures, &(struct event){.node = node, .resource = resource});
+
+    return event != NULL &&
+           (same_text(event->reason.plan, "move") || same_text(event->reason.plan, "restart"));
+}
+
 /* Just after a join only the scheduler knows that the histories are up to date. */
 static void note_multiple(struct entry *e, const struct event *reason)
 {
@@ -73,6 +82,23 @@ void list_add_multiple(incident_list_t *list, const struct event *event)
 
     g_hash_table_add(e->multiple, (gpointer)event->resource);
     entry_add_event(e, TROUBLE_MULTIPLE, event);
+}
+
+void list_join_found(incident_list_t *list)
+{
+    for (unsigned i = 0; i < list->found->len; i++) {
+        const struct event *found = list->found->pdata[i];
+
+        for (unsigned k = list->entries->len; k > 0; k--) {
+            struct entry *e = list->entries->pdata[k - 1];
+            bool is_near = found->at >= e->at - QUIET_S && found->at <= e->end;
+
+            if (is_near && g_hash_table_contains(e->multiple, found->resource)) {
+                entry_add_event(e, HINT_FOUND, found);
+                break;
+            }
+        }
+    }
 }
 
 /* ---- the change that came before ---- */
@@ -155,11 +181,17 @@ static void add_losses(struct summary *s, GHashTable *resources)
 
         for (unsigned k = 0; k < loss->services->len; k++) {
             const struct event *down = loss->services->pdata[k];
+            const struct outage *outage =
+                outage_find(s->entry->outages, down->resource, down->service.promoted);
+            bool ran_on = outage != NULL && outage->times == 1 &&
+                          (outage->resumed || (outage->loss != NULL && outage->loss != loss));
 
-            if (is_among(resources, down->resource)) {
+            if (is_among(resources, down->resource) && !ran_on) {
                 struct reason_line *line = g_hash_table_lookup(lines, loss->trouble);
 
-                g_hash_table_insert(lines, loss->trouble, add_to_line(s, line, FROM_LOSS, down));
+                line = add_to_line(s, line, FROM_LOSS, down);
+                line->loss = loss;
+                g_hash_table_insert(lines, loss->trouble, line);
             }
         }
     }
@@ -229,7 +261,7 @@ void summary_add_reasons(struct summary *s, GHashTable *resources)
 
     add_unknown(s, resources, UNKNOWN_UPSTREAM);
     add_unknown(s, resources, UNKNOWN_UNRECORDED);
-    s->planned = !s->entry->incident && known > 0;
+    s->planned = !s->entry->incident && !s->entry->disturbed && known > 0;
     for (unsigned i = 0; i < s->reasons->len; i++) {
         const struct reason_line *line = s->reasons->pdata[i];
 

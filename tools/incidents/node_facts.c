@@ -87,6 +87,7 @@ char *node_fact_line(const struct node_fact *fact)
     append_text(line, "interface", fact->interface);
     append_text(line, "state", states[fact->state]);
     append_number(line, "alive", fact->alive);
+    append_number(line, "unwritten", fact->unwritten);
     append_text(line, "sbd", fact->sbd ? "true" : NULL);
     g_string_append(line, "/>\n");
     return g_string_free(line, FALSE);

@@ -23,6 +23,7 @@ struct node_fact {
     const char *interface;      /* that has the address in text */
     enum interface_state state; /* of that interface */
     long long alive;            /* FACT_RECORDER_STARTED: until when the record was complete before */
+    long long unwritten;        /* facts after the previous one could not be written, the last at this time */
     bool sbd;                   /* it was running */
 };
 

@@ -7,6 +7,7 @@
 
 #include "cib/document/patch.h"
 #include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/transition_key.h"
@@ -149,7 +150,7 @@ bool observer_is_active(observer_t *o, const char *node, const char *resource)
     return place != NULL && place->role != STOPPED;
 }
 
-/* A monitor's failure is no older than its interval, nor than the last good result. A migration that has
+/* A monitor's failure is no older than its previous run, nor than the last good result. A migration that has
  * failed leaves the service running, as a rule, until it is stopped. */
 static long long unnoticed_of(const struct result *r)
 {
@@ -283,6 +284,22 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
     observer_emit(o, event);
 }
 
+/* The other node's history may be out of date, so this alone does not prove two copies. */
+static void tell_if_second_copy(observer_t *o, const struct result *r)
+{
+    bool is_found = is_probe(r->op) && r->place->role == STOPPED && role_after(r->op, STOPPED) != STOPPED;
+
+    if (is_found && instances(o, r->resource, STARTED) > 0 &&
+        observer_copies_of(o, r->resource) == COPIES_ONE) {
+        xmlNode *event = event_new("found", r->at, r->node, r->resource);
+
+        if (same_text(xml_get(r->op->parent, "class"), "systemd")) {
+            event_set_text(event, "unit", xml_get(r->op->parent, "type"));
+        }
+        observer_emit(o, event);
+    }
+}
+
 static void take_result(observer_t *o, const struct result *r)
 {
     bool failed = has_failed(r->op);
@@ -293,6 +310,7 @@ static void take_result(observer_t *o, const struct result *r)
     if (is_task(r->op, "notify")) {
         return;
     }
+    tell_if_second_copy(o, r);
     set_role(o, r, role_after(r->op, r->place->role), true);
     if (!failed) {
         r->place->well_at = r->at + event_number(r->op, "exec-time") / 1000;
@@ -314,6 +332,14 @@ static int earlier_first(gconstpointer a, gconstpointer b)
     const struct result *x = a, *y = b;
 
     return x->at != y->at ? (x->at > y->at) - (x->at < y->at) : (x->call > y->call) - (x->call < y->call);
+}
+
+/* A recurring monitor's result has the time of its end, and the monitor may have hung until then. */
+static long long unwatched_s(const xmlNode *op)
+{
+    long long interval = event_number(op, "interval");
+
+    return interval > 0 ? (interval + event_number(op, "exec-time")) / 1000 : 0;
 }
 
 /* The history is written again whenever a node joins or a DC is elected, and has a failure twice: so a result
@@ -342,7 +368,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
         char signature[80];
 
         found.call = event_number(op, "call-id");
-        found.unnoticed = event_number(op, "interval") / 1000;
+        found.unnoticed = unwatched_s(op);
         g_snprintf(signature, sizeof(signature), "<%lld %lld %lld>", found.call, found.at,
                    event_number(op, "rc-code"));
         if (status == EXEC_PENDING || status == EXEC_CANCELLED || strstr(results->str, signature) != NULL) {
@@ -521,6 +547,23 @@ static gboolean is_forgotten(gpointer name, gpointer value, gpointer observer)
     return place->role == STOPPED && place->seen < ((observer_t *)observer)->now - FORGET_S;
 }
 
+/* A whole CIB can bring all of a shutdown at once. Its stops came before the node went. */
+static void see_last_stops(observer_t *o, xmlNode *cib)
+{
+    g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
+
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        bool is_online = node_state_is_member(state) && node_state_controller_online(state);
+
+        if (name_of(state) != NULL && !is_online && same_text(xml_get(state, "expected"), "down")) {
+            see_resources(o, state, fresh);
+        }
+    }
+    if (fresh->len > 0) {
+        take_results(o, cib, fresh);
+    }
+}
+
 void observer_see_all(observer_t *o, xmlNode *cib, long long now)
 {
     g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
@@ -529,6 +572,7 @@ void observer_see_all(observer_t *o, xmlNode *cib, long long now)
 
     o->now = now;
     see_configuration(o, cib);
+    see_last_stops(o, cib);
     see_members(o, cib);
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         if (name_of(state) != NULL) {

@@ -51,6 +51,7 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
     xmlNode *event = event_new(in_order ? "left" : "lost", o->now, name, NULL);
 
     xml_set(event, "locks", use.has_locks && !in_order ? "true" : NULL);
+    set_if_true(event, "written-off", !in_order && may_go && !n->leaving && !n->remote);
     n->shutdown = in_order ? 0 : n->shutdown;
     add_circumstances(event, n);
     observer_emit(o, event);

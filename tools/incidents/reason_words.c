@@ -72,6 +72,15 @@ static const char *plan_words(const char *plan)
     return "to stop on";
 }
 
+static const char *loss_words(const struct loss *loss)
+{
+    if (loss->fencing == NULL) {
+        return "because that node was lost";
+    }
+    return loss->fencing->at <= loss->at + 1 ? "because that node was fenced"
+                                             : "while that node was being fenced";
+}
+
 void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct reason_line *line)
 {
     g_autofree char *ids = NULL, *unames = NULL;
@@ -99,7 +108,7 @@ void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct
         xml_set(xml, "nodes", unames);
         xml_set(xml, "cause", "node");
         xml_set(xml, "lost", unames);
-        g_string_printf(text, "%s went down on %s because that node was lost", resources, nodes);
+        g_string_printf(text, "%s went down on %s %s", resources, nodes, loss_words(line->loss));
         break;
     case UNKNOWN_UPSTREAM:
     case UNKNOWN_UNRECORDED:

@@ -11,7 +11,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define COMPLETE "complete-v1" /* empty; its time of modification counts */
+/* Marks: empty files, whose time of modification counts. */
+#define COMPLETE "complete-v1"
+#define UNWRITTEN "unwritten-v1"
+
 #define SILENT_S (3LL * RECORD_TICK_S)
 
 /* Another format gets other names. */
@@ -36,12 +39,34 @@ static char *path_of(const char *folder, enum record_file file)
     return g_build_filename(folder, names[file], NULL);
 }
 
-long long record_complete_until(const char *folder)
+static long long read_mark(const char *folder, const char *name)
 {
-    g_autofree char *path = g_build_filename(folder, COMPLETE, NULL);
+    g_autofree char *path = g_build_filename(folder, name, NULL);
     struct stat st;
 
     return stat(path, &st) == 0 ? (long long)st.st_mtime : 0;
+}
+
+long long record_complete_until(const char *folder)
+{
+    return read_mark(folder, COMPLETE);
+}
+
+long long record_unwritten(const char *folder)
+{
+    return read_mark(folder, UNWRITTEN);
+}
+
+static int sync_file(const char *folder, const char *name)
+{
+    g_autofree char *path = g_build_filename(folder, name, NULL);
+    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    int rc = fd < 0 || fsync(fd) < 0 ? -errno : 0;
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    return rc;
 }
 
 static xmlNode *gap_new(long long at, long long end)
@@ -118,6 +143,9 @@ static int append(record_t *r, struct series *s, const char *line)
         series_close(s);
         rc = rename(path, old) < 0 ? -errno : series_open(s, path);
     }
+    if (rc == 0 && s->size == 0) { /* a new name must outlast a power cut too */
+        (void)sync_file(r->folder, ".");
+    }
     if (rc == 0) {
         ssize_t written = write(s->fd, line, (size_t)length);
 
@@ -166,11 +194,12 @@ void record_add(void *record, const xmlNode *event)
     }
 }
 
-void record_add_facts(record_t *r, const char *lines)
+bool record_add_facts(record_t *r, const char *lines)
 {
-    if (went_well(r, append(r, &r->facts, lines)) && went_well(r, series_sync(&r->facts))) {
-        r->failing = false;
-    }
+    bool written = went_well(r, append(r, &r->facts, lines)) && went_well(r, series_sync(&r->facts));
+
+    r->failing = !written;
+    return written;
 }
 
 void record_interrupt(record_t *r)
@@ -178,10 +207,10 @@ void record_interrupt(record_t *r)
     r->interrupted = true;
 }
 
-static int mark_complete(const record_t *r, long long now)
+static int set_mark(const record_t *r, const char *name, long long at)
 {
-    g_autofree char *path = g_build_filename(r->folder, COMPLETE, NULL);
-    struct timespec times[2] = {{.tv_sec = (time_t)now}, {.tv_sec = (time_t)now}};
+    g_autofree char *path = g_build_filename(r->folder, name, NULL);
+    struct timespec times[2] = {{.tv_sec = (time_t)at}, {.tv_sec = (time_t)at}};
     int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     int rc = fd < 0 || futimens(fd, times) < 0 ? -errno : 0;
 
@@ -189,6 +218,13 @@ static int mark_complete(const record_t *r, long long now)
         close(fd);
     }
     return rc;
+}
+
+void record_set_unwritten(record_t *r, long long at)
+{
+    if (went_well(r, set_mark(r, UNWRITTEN, at))) {
+        went_well(r, sync_file(r->folder, UNWRITTEN));
+    }
 }
 
 /* The mark moves only when all before it is on the disk. Any gap begins there. */
@@ -203,7 +239,7 @@ void record_tick(record_t *r, long long now)
         r->interrupted = false;
     }
     if (went_well(r, series_sync(&r->events)) && went_well(r, series_sync(&r->changes)) &&
-        went_well(r, mark_complete(r, now))) {
+        went_well(r, set_mark(r, COMPLETE, now))) {
         r->failing = false;
     }
 }

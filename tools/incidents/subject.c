@@ -77,9 +77,17 @@ static bool is_of_its_lost_node(const struct summary *s, const struct trouble *t
     return false;
 }
 
-/* The failure of another resource can be the reason only if it came first, and the subject has none. */
-static bool may_be_reason(const struct trouble *t, struct share share)
+/* The failure of another resource can be the reason only if it came first, and the subject has none; or
+ * if the subject had to wait for it. */
+static bool may_be_reason(const struct summary *s, const struct trouble *t, struct share share)
 {
+    for (unsigned i = 0; i < s->outages->len; i++) {
+        const struct outage *outage = s->outages->pdata[i];
+
+        if (outage->prolonged && (outage->open || t->at <= outage->since)) {
+            return true;
+        }
+    }
     return t->kind != TROUBLE_FAILED || (share.failures == 0 && t->at <= share.first + 1);
 }
 
@@ -94,7 +102,7 @@ static void choose_troubles(struct summary *s, struct share share, const struct 
 
         if (is_about(t, subject)) {
             g_ptr_array_add(s->troubles, t);
-        } else if (may_be_reason(t, share) && (others < LINES_TOLD || is_of_its_lost_node(s, t))) {
+        } else if (may_be_reason(s, t, share) && (others < LINES_TOLD || is_of_its_lost_node(s, t))) {
             g_ptr_array_add(s->troubles, t);
             others++;
         } else {

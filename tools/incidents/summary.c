@@ -85,7 +85,8 @@ struct summary summary_of(const incident_list_t *list, const struct entry *e, GH
             s.more_outages++;
         }
     }
-    s.partial = list_meets_gap(list, e->at, s.not_back > 0 && e->incident ? G_MAXINT64 : last_moment(e));
+    s.partial = e->unobserved ||
+                list_meets_gap(list, e->at, s.not_back > 0 && e->incident ? G_MAXINT64 : last_moment(e));
     return s;
 }
 

@@ -10,6 +10,7 @@ enum reason_source { FROM_SCHEDULER, FROM_LOSS, UNKNOWN_UPSTREAM, UNKNOWN_UNRECO
 struct reason_line {
     enum reason_source source;
     const struct event *event;     /* the first of them: a reason, an EVENT_DOWN or an operation */
+    const struct loss *loss;       /* FROM_LOSS */
     GHashTable *resources, *nodes; /* sets of names */
 };
 

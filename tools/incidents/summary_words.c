@@ -40,6 +40,9 @@ static void word_service(xmlNode *service, const struct outage *outage)
         xml_setf(service, "text", "%s has not %s since", id, promoted ? "been promoted" : "run");
     } else if (to == NULL) {
         xml_setf(service, "text", "%s was %s on %s", id, promoted ? "demoted" : "stopped", from);
+    } else if (outage->resumed && outage->times == 1) {
+        xml_setf(service, "text", "%s was %s for %s: %s came back with it", id,
+                 promoted ? "not promoted" : "down", length, to);
     } else if (promoted) {
         xml_setf(service, "text", "%s was promoted on %s after %s without a promoted instance (before: %s)",
                  id, to, length, from);

@@ -79,5 +79,6 @@ bool trouble_is_fenced(const struct trouble *t)
 
 bool trouble_is_own(const struct trouble *t)
 {
-    return t->kind == OWN_FACT || t->kind == OWN_BOOT || t->kind == OWN_SUDDEN_BOOT;
+    return t->kind == OWN_FACT || t->kind == OWN_BOOT || t->kind == OWN_SUDDEN_BOOT ||
+           t->kind == OWN_FENCED_ALIVE || t->kind == OWN_UNWRITTEN;
 }

@@ -9,6 +9,8 @@ enum trouble_kind {
     TROUBLE_FAILED,
     TROUBLE_MULTIPLE,
     TROUBLE_LOST,
+    TROUBLE_OFFLINE,  /* as a loss, but its fencing came first */
+    TROUBLE_RETURNED, /* the same, after it had come back from a loss */
     TROUBLE_LOCKS,
     TROUBLE_LEFT,
     TROUBLE_JOINED,
@@ -24,11 +26,14 @@ enum trouble_kind {
     OWN_FACT,
     OWN_BOOT,
     OWN_SUDDEN_BOOT,
+    OWN_FENCED_ALIVE,
+    OWN_UNWRITTEN,
     /* where to look next */
     HINT_REMOTE,
     HINT_ASK_THERE,
     HINT_HALTED,
     HINT_UNREACHED,
+    HINT_FOUND,
 };
 
 struct trouble {

@@ -76,6 +76,20 @@ static struct wording say_locks(const struct trouble *t)
                MAX(0, t->fencing->at - t->at));
 }
 
+static struct wording say_found(const struct trouble *t)
+{
+    if (t->event->unit != NULL) {
+        return say("hint", "found",
+                   "a probe found %s already running on %s: run \"systemctl is-enabled %s\" there, "
+                   "to see whether it starts at boot",
+                   t->resource, t->node, t->event->unit);
+    }
+    return say(
+        "hint", "found",
+        "a probe found %s already running on %s: check whether something outside the cluster starts it there",
+        t->resource, t->node);
+}
+
 static struct wording say_fact(const struct node_fact *fact, const char *node, const char *at)
 {
     g_autofree char *words = node_fact_words(fact);
@@ -94,6 +108,10 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
         return say("multiple", NULL, "%s was active on several nodes, by its latest results on %s",
                    t->resource, t->event->nodes);
     case TROUBLE_LOST: return say("lost", NULL, "%s was lost", node);
+    case TROUBLE_OFFLINE:
+        return say("offline", NULL, "%s went offline after the request for its fencing", node);
+    case TROUBLE_RETURNED:
+        return say("offline", NULL, "%s had returned, but its fencing was carried out all the same", node);
     case TROUBLE_LOCKS: return say_locks(t);
     case TROUBLE_LEFT: return say("left", NULL, "%s left the cluster", node);
     case TROUBLE_JOINED: return say("joined", NULL, "%s joined the cluster", node);
@@ -119,6 +137,16 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     case OWN_SUDDEN_BOOT:
         return say("own", fact, "%s%s: the machine booted; it had recorded no shutdown, and last recorded%s",
                    node, at, alive);
+    case OWN_FENCED_ALIVE:
+        return say(
+            "own", fact,
+            "%s%s: Pacemaker stopped because it learned of its own fencing, which had not reset the machine",
+            node, at);
+    case OWN_UNWRITTEN:
+        return say("own", "unwritten",
+                   "%s%s: it could not write to its disk, so some of what it saw until then is missing", node,
+                   at);
+    case HINT_FOUND: return say_found(t);
     case HINT_REMOTE:
         return say("hint", NULL,
                    "%s is a remote node, of which the cluster sees only the connection: run "

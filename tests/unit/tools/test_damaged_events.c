@@ -26,6 +26,8 @@ static const struct {
     {"<up" PLACE "/>", "at node resource"},
     {"<reason" PLACE "plan='move' text='t' planned='true' after='0.1' version='0.2'/>",
      "at node resource text"},
+    {"<found" PLACE "unit='u'/>", "at node resource"},
+    {"<lost node='a' written-off='true'/>", "at node"},
     {"<deleted resource='db'/>", "at resource"},
     {"<multiple resource='db' nodes='a and b'/>", "at resource nodes"},
     {"<lost node='a' locks='true' shutdown='900' remote='false'/>", "at node"},
@@ -39,7 +41,8 @@ static const struct {
     {"<gap end='1100' open='false'/>", "at end"},
     {"<cluster name='c' version='0.1' resources='1'/>", "at version"},
     {"<fact kind='heard' node='a' peer='b' number='1' text='t' state='up' alive='990'/>", "at kind"},
-    {"<fact kind='heard' node='b' peer='a' interface='i' state='down' sbd='true'/>", "at kind"},
+    {"<fact kind='heard' node='b' peer='a' interface='i' state='down' sbd='true' unwritten='999'/>",
+     "at kind"},
 };
 
 static const char *time_text(long long epoch, char out[48])

@@ -288,6 +288,30 @@ static void test_writer_writes_facts_and_drops_what_is_none(void **state)
     assert_non_null(strstr(text, "peer=\"b\" text=\"192.0.2.213\" state=\"no-address\""));
 }
 
+static void count_unwritten(void *count, const xmlNode *event)
+{
+    *(unsigned *)count += event_number(event, "unwritten") > 0;
+}
+
+static void test_next_fact_says_once_that_some_were_not_written(void **state)
+{
+    g_autofree char *socket_path = g_build_filename(t.folder, "socket", NULL);
+    int files[RECORD_FILES];
+    struct rlimit usual;
+    unsigned count = 0;
+
+    getrlimit(RLIMIT_FSIZE, &usual);
+    signal(SIGXFSZ, SIG_IGN);
+    for (int life = 0; life < 4; life++) {
+        setrlimit(RLIMIT_FSIZE, life == 1 ? &(struct rlimit){0, usual.rlim_max} : &usual);
+        fact_writer_stop(fact_writer_start(t.folder, socket_path));
+    }
+    assert_int_equal(record_open(t.folder, files), 0);
+    assert_int_equal(record_read(t.folder, files, 0, count_unwritten, &count), 0);
+    record_close(files);
+    assert_int_equal(count, 1);
+}
+
 static void test_facts_stay_within_their_size(void **state)
 {
     record_t *record = record_new(t.folder);
@@ -317,29 +341,57 @@ static void test_own_fencing_is_recorded_however_late(void **state)
     expect_told("own fencing a 20 gone;");
 }
 
-static void test_history_of_a_service_names_its_lost_node(void **state)
+/* Of the resources db and www. */
+static xmlNode *history_after(const char *text)
 {
-    XML_AUTO xmlNode *events =
-        xml_parse("<e><lost at='70' node='x'/><lost at='70' node='y'/><lost at='70' node='z'/>"
-                  "<lost at='70' node='a'/><down at='70' node='a' resource='db'/>"
-                  "<fencing at='72' node='a' action='off'/>"
-                  "<failed at='80' node='a' resource='www'/><down at='80' node='a' resource='www'/></e>",
-                  NULL);
+    XML_AUTO xmlNode *events = xml_parse(text, NULL);
     g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
     incident_list_t *list = incident_list_new(tool_time_text);
 
     xml_foreach(event, events, NULL) {
         incident_list_add(list, event);
     }
+    incident_list_finish(list);
     g_hash_table_add(ids, (char *)"db");
     g_hash_table_add(ids, (char *)"www");
-    XML_AUTO xmlNode *history = incident_list_about(list, &(struct incident_subject){"group", ids}, 90);
-    const xmlNode *incident = xml_first(history, "incident"), *reason = xml_first(incident, "reason");
+    xmlNode *history = incident_list_about(list, &(struct incident_subject){"group", ids}, 90);
 
     incident_list_free(list);
+    return history;
+}
+
+static void test_history_of_a_service_names_its_lost_node(void **state)
+{
+    XML_AUTO xmlNode *history =
+        history_after("<e><lost at='70' node='x'/><lost at='70' node='y'/><lost at='70' node='z'/>"
+                      "<lost at='70' node='a'/><down at='70' node='a' resource='db'/>"
+                      "<fencing at='72' node='a' action='off'/>"
+                      "<failed at='80' node='a' resource='www'/><down at='80' node='a' resource='www'/></e>");
+    const xmlNode *incident = xml_first(history, "incident"), *reason = xml_first(incident, "reason");
+
     assert_non_null(reason);
     assert_string_equal(xml_get(reason, "text"), "db went down on a because that node was lost");
     assert_non_null(xml_find(incident, "trouble", "kind", "fenced"));
+}
+
+static void test_history_of_a_service_names_a_fencing_that_came_first(void **state)
+{
+    XML_AUTO xmlNode *history =
+        history_after("<e><lost at='70' node='a' written-off='true'/><down at='70' node='a' resource='db'/>"
+                      "<fencing at='70' asked='70' node='a' action='off'/></e>");
+
+    assert_non_null(xml_find(xml_first(history, "incident"), "reason", "text",
+                             "db went down on a because that node was fenced"));
+}
+
+static void test_history_of_a_service_names_the_failure_that_it_waited_for(void **state)
+{
+    XML_AUTO xmlNode *history =
+        history_after("<e><done at='60' node='a' resource='db'/><down at='60' node='a' resource='db'/>"
+                      "<failed at='70' node='a' resource='fs' task='stop'/>"
+                      "<done at='80' node='b' resource='db'/><up at='80' node='b' resource='db'/></e>");
+
+    assert_non_null(xml_find(xml_first(history, "incident"), "trouble", "resource", "fs"));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
@@ -357,6 +409,9 @@ int main(void)
         TEST(test_facts_stay_within_their_size),
         TEST(test_own_fencing_is_recorded_however_late),
         TEST(test_history_of_a_service_names_its_lost_node),
+        TEST(test_history_of_a_service_names_a_fencing_that_came_first),
+        TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
+        TEST(test_next_fact_says_once_that_some_were_not_written),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),
     };

@@ -69,9 +69,9 @@ def failures():
              state(9, ran("db", "stop", 6))]
     night += [state(60 * i, ran("db", "start", 8, took=3), lag=i) for i in range(1, 81)]
     equal("80 changes of an attribute push no failure out", told("incident", *night),
-          ["Incident: services were up again after 7 s to 17 s",
+          ["Incident: services were up again after 7 s to 18 s",
            "monitor of db on a failed (not running): disk is full",
-           "db was down for 7 s to 17 s and started again on a"])
+           "db was down for 7 s to 18 s and started again on a"])
     equal("the web view's route has it, too",
           "disk is full" in run([sys.executable, HISTORY], night).stdout, True)
 
@@ -108,7 +108,7 @@ def failures():
                state(5, ran("db", "monitor", 4, 7), ran("www", "start", -9), resources=both),
                state(6, ran("db", "monitor", 4, 7), ran("www", "start", -9), epoch=2),
                state(9, ran("db", "start", 7), ran("www", "stop", 7), epoch=2))[0],
-          "Incident: services were up again after 4 s to 14 s")
+          "Incident: services were up again after 4 s to 15 s")
     equal("names need not be ASCII",
           told("incident", state(0), state(5, ran("café", "start", 1, 1, reason="fermé")))[1],
           "start of café on a failed (error): fermé")
@@ -130,6 +130,8 @@ def nodes():
     equal("a shutdown is no incident",
           told("incident", RUNS, state(100, ran("db", "stop", 99), a_is=LEAVING),
                state(125, "", moved, DOWN)), [])
+    equal("nor is one that is seen only when it is over",
+          told("*/trouble", RUNS, state(125, ran("db", "stop", 99), moved, DOWN)), ["a left the cluster"])
     both = [state(0, ran("db", "promote", -500), ran("db", "start", -600), **CLONED)]
     both.append(state(108, ran("db", "promote", -500), ran("db", "start", -600), LOST, **CLONED))
     both.append(state(125, "", ran("db", "promote", 118), DOWN, **CLONED))
@@ -145,6 +147,9 @@ def outages():
     equal("an outage is no older than the start before it",
           told("incident", state(0, ran("db", "start", 1)), state(5, ran("db", "monitor", 4, 7)),
                state(9, ran("db", "start", 6)))[-1], "db was down for 3 s to 5 s and started again on a")
+    equal("an outage may have lasted while its monitor hung",
+          told("incident", RUNS, state(5, ran("db", "monitor", 4, 1, took=30)),
+               state(9, ran("db", "start", 6)))[-1], "db was down for 3 s to 43 s and started again on a")
     equal("a guest runs on during a migration that fails",
           told("incident", RUNS, state(41, ran("db", "migrate_to", 1, 1, took=40)),
                state(50, ran("db", "stop", 42), ran("db", "start", 44)))[-1],
@@ -164,7 +169,15 @@ def copies():
     found = cibs.ran("db", "monitor", interval=0, call=9, last_rc_change=T + 4)
     equal("a second copy is an incident, even if nothing is done about it",
           told("incident/trouble", RUNS, state(5, ran("db", "start", -500), found)),
-          ["db was active on several nodes, by its latest results on a and b"])
+          ["db was active on several nodes, by its latest results on a and b",
+           "a probe found db already running on b: check whether something outside the cluster starts it "
+           "there"])
+    unit = [cibs.ran("db", task, "systemd:pg", interval=0, last_rc_change=T + at)
+            for task, at in (("start", -500), ("monitor", 4))]
+    equal("a unit may have started at boot",
+          told("incident/trouble[@kind='hint']", state(0, unit[0]), state(5, *unit)),
+          ['a probe found db already running on b: run "systemctl is-enabled pg" there, to see whether it '
+           'starts at boot'])
     equal("but not a migration, a copy that was moved by hand, or the old history of a node that joins",
           [told("incident", RUNS, after) for after in (
               state(5, ran("db", "migrate_to", 1), ran("db", "migrate_from", 3)), state(5, "", found),
@@ -200,6 +213,40 @@ def fenced_partition():
           services('<failed at="990" node="b" resource="db"/>', '<down at="990" node="b" resource="db"/>',
                    '<up at="993" node="b" resource="db"/>', *alone, own)[1:],
           ["db was down for 3 s and started again on b"])
+
+
+def overlapping_faults():
+    def db(kind, at, node, more=""):
+        return '<%s at="%d" node="%s" resource="db" %s/>' % (kind, at, node, more)
+
+    start = [db("done", 1062, "b", 'task="start"'), db("up", 1062, "b")]
+    back = ['<lost at="1000" node="a"/>', db("down", 1000, "a", 'unnoticed="5"'),
+            '<joined at="1010" node="a"/>', db("up", 1010, "a")]
+    equal("a service whose node comes back may never have stopped",
+          told("incident/service", record=recorded(*back)),
+          ["db was down for 0 s to 15 s: a came back with it"])
+    gone = ['<lost at="1060" node="a" written-off="true"/>', db("down", 1060, "a", 'unnoticed="5"')]
+    fencing = ['<fencing at="1060" asked="1000" node="a" action="off"/>']
+    for first, events in ("CIB", gone + fencing), ("fencer", fencing + gone):
+        record = recorded(*back, *events, *start)
+        equal("a node that is back before its fencing has one loss and one outage (the %s is first)" % first,
+              told("incident/*[@count='1']", record=record) + told("incident/*[@times='1']", record=record),
+              ["a was lost", "a joined the cluster", "a was fenced (off)",
+               "a had returned, but its fencing was carried out all the same",
+               "db was down for 2 s to 67 s and moved from a to b"])
+    equal("a fenced node cannot know that no service went down",
+          told("incident", record=recorded('<fencing at="1000" node="a" own="true"/>'))[0],
+          "Incident (partial)")
+
+    def switch(plan, *more):
+        record = recorded(db("done", 1000, "a", 'task="stop"'), db("down", 1000, "a"),
+                          db("reason", 1000, "a", 'plan="%s" planned="true" text="t"' % plan),
+                          '<failed at="1001" node="a" resource="fs" task="stop" took="50000"/>', *more)
+        return [told(kind + "/service", record=record) for kind in ("activity", "incident")]
+
+    equal("an outage that a fault prolongs belongs to the incident", [switch("move", *start), switch("move")],
+          [[[], ["db was down for 62 s and moved from a to b"]], [[], ["db has not run since"]]])
+    equal("but not a stop that was to last", switch("stop"), [["db was stopped on a"], []])
 
 
 def reasons():
@@ -348,6 +395,6 @@ def clusters():
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
-             clusters):
+             clusters, overlapping_faults):
     part()
 sys.exit(tap.finish())

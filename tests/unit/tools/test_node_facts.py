@@ -22,8 +22,8 @@ def fenced(node, at=3605, **more):
     return event("fencing", at, node=node, action="reboot", failed="false", by="c", **more)
 
 
-def booted(alive=3590):
-    return fact(3700, "recorder-started", text="second", number=3660, alive=alive)
+def booted(alive=3590, **more):
+    return fact(3700, "recorder-started", text="second", number=3660, alive=alive, **more)
 
 
 STARTED = [fact(100, "recorder-started", text="first", number=50), fact(101, "heard")]
@@ -60,6 +60,13 @@ def of_others():
     equal("links that a fencing has taken down are not its cause",
           listed(LOSS + [fenced("b", asked=3590)], [links[-1], fact(3600, "peer-silent", peer="b")]),
           ["b was still in the ring when its fencing was requested at 00:59:50Z", ASK_THERE])
+    equal("a node is lost only if it left the ring before its fencing",
+          [listed(LOSS + [fenced("b", asked=3590)], [fact(at, "peer-silent", peer="b")], ["lost", "offline"])
+           for at in (3590, 3600)], [["b was lost"], ["b went offline after the request for its fencing"]])
+    at_once, by_hand = ([fenced("b", 3600, asked=3600, **more)] for more in ({}, {"client": "admin.1"}))
+    equal("within one second, the order of the record and the requester decide that",
+          [len(listed(events, [fact(3600, "peer-left", peer="b")], ["lost", "seen"]))
+           for events in (LOSS + at_once, at_once + LOSS, LOSS + by_hand)], [2, 0, 0])
     equal("a node that returns and is then reset was lost the first time",
           listed(LOSS + [fenced("b", asked=3600)],
                  [fact(3600 + 2 * i, "peer-" + kind, peer="b")
@@ -98,6 +105,17 @@ def of_itself():
           ["a at 01:00:50Z: corosync had not been scheduled for 60.0 s"])
     equal("a machine that halts", [line[:20] for line in listed(OWN_LOSS, [booted()])],
           [boot[:20], "a recorded no fault "])
+    equal("facts that could not be written prove no halt", listed(OWN_LOSS, [booted(unwritten=3601)]),
+          ["a at 01:01:00Z: the machine booted",
+           "a at 01:00:01Z: it could not write to its disk, so some of what it saw until then is missing"])
+    equal("a disk that was full long before changes nothing",
+          listed(OWN_LOSS, [fact(900, "named", unwritten=800), booted()]), listed(OWN_LOSS, [booted()]))
+    stops = [fact(3605, "daemon-exited", text="pacemaker-controld", number=100),
+             fact(3606, "stack-stopped", number=1), fact(3606, "corosync-stop", text="by a request")]
+    equal("a stack that stops after its own fencing has not failed", listed([fenced("a")], stops),
+          ["a at 01:00:05Z: Pacemaker stopped because it learned of its own fencing, which had not reset the "
+           "machine"])
+    equal("but one that is fenced later has", "unexpectedly" in listed([fenced("a", 3620)], stops)[0], True)
     equal("a record that ends long before the loss proves no halt", listed(OWN_LOSS, [booted(600)])[1:], [])
     equal("beside a corosync that reports nothing, no facts prove nothing",
           listed(OWN_LOSS, [booted()], started=STARTED[:1]), [boot % 0])

@@ -248,7 +248,7 @@ static bool remote_node_fails(struct world *c)
 
 const struct scenario losses_scenarios[] = {
     {"losses/power-switch", 1, 3, &switched, every_fault, "the lists name no false cause for a lost node"},
-    {"losses/watchdog", 5, 3, &watched, every_fault, "the same with fencing by watchdog"},
+    {"losses/watchdog", 2, 3, &watched, every_fault, "the same with fencing by watchdog"},
     {"losses/startup-fencing", 3, 3, &switched, absent_at_the_start,
      "every list has the reason of a fencing at the cluster's start"},
     {"losses/remote", 4, 3, &with_remote, remote_node_fails, "the fencing of a remote node has its reason"},

@@ -1,0 +1,113 @@
+/* Tells a lost node from one that its fencing took away. Pure.
+ *
+ * The problem: the CIB shows both in the same way, and the fencer's history may arrive before or after it.
+ *
+ * The rule: when all events have been read, a node counts as lost unless a successful fencing had been
+ * requested while it was still a member. Times are whole seconds, so one second proves no order. */
+#include "config.h"
+#include "tools/incidents/list_parts.h"
+
+#include "pacemaker/common/text.h"
+
+static long long begin_of(const struct event *fencing)
+{
+    return earliest(fencing->fencing.asked, fencing->at);
+}
+
+/* Within one second, that needs a further sign: the controller and DLM can answer a loss so fast. */
+static bool had_ended(const struct event *fencing, const struct loss *loss)
+{
+    bool is_no_answer =
+        fencing->fencing.client != NULL && !loss->event->loss.locks && loss->event->kind == EVENT_LOST;
+
+    if (loss->event->loss.written_off) {
+        return fencing->at <= loss->at + 1;
+    }
+    return fencing->at <= loss->at && (is_no_answer || loss->recorded_after == fencing);
+}
+
+/* previous: the node's loss before this one in the entry, or NULL. */
+static bool came_first(incident_list_t *list, const struct event *fencing, const struct loss *loss,
+                       const struct loss *previous)
+{
+    /* 1. The fencing is of this time as a member, and not of an earlier one. */
+    bool joined_since = loss->joined != NULL && loss->joined->at > fencing->at;
+    bool join_is_unknown = previous != NULL && previous->joined == loss->joined;
+
+    if (joined_since || join_is_unknown || loss->at > fencing->at + QUIET_S) {
+        return false;
+    }
+    /* 2. It was requested before the loss, or had ended by then. */
+    if (begin_of(fencing) + 1 >= loss->at && !had_ended(fencing, loss)) {
+        return false;
+    }
+    /* 3. The ring had not lost the node by then: the loss of a DC reaches the CIB late. */
+    const struct node_fact *leaving = list_leaving_of(list, loss);
+
+    if (leaving == NULL || (loss->joined != NULL && leaving->at <= loss->joined->at)) {
+        return true;
+    }
+    return leaving->kind == FACT_PEER_SILENT ? leaving->at > begin_of(fencing) + 1
+                                             : leaving->at >= begin_of(fencing);
+}
+
+static const struct event *fencing_before(incident_list_t *list, const struct entry *e,
+                                          const struct loss *loss, const struct loss *previous)
+{
+    if (loss->event->remote) { /* the CIB may keep it as a member after its connection has failed */
+        return NULL;
+    }
+    for (unsigned i = 0; i < e->fencings->len; i++) {
+        const struct event *event = e->fencings->pdata[i];
+
+        if (!event->fencing.failed && same_name(event->node, loss->event->node) &&
+            came_first(list, event, loss, previous)) {
+            return event;
+        }
+    }
+    return NULL;
+}
+
+static void count_as_offline(struct entry *e, struct loss *loss, const struct loss *previous)
+{
+    struct trouble *lost = loss->trouble;
+    bool had_returned =
+        previous != NULL && loss->joined != NULL && begin_of(loss->fencing) < loss->joined->at;
+
+    loss->trouble = entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE,
+                                                   loss->at, lost->node, .event = loss->event});
+    if (--lost->count == 0) {
+        g_hash_table_remove(e->distinct, lost);
+        g_ptr_array_remove(e->troubles, lost);
+        return;
+    }
+    for (unsigned i = 0; i < e->losses->len; i++) {
+        const struct loss *first = e->losses->pdata[i];
+
+        if (first->trouble == lost) {
+            lost->at = first->at;
+            return;
+        }
+    }
+}
+
+void list_finish_losses(incident_list_t *list)
+{
+    g_autoptr(GHashTable) latest = g_hash_table_new(g_str_hash, g_str_equal);
+
+    for (unsigned i = 0; i < list->entries->len; i++) {
+        struct entry *e = list->entries->pdata[i];
+
+        g_hash_table_remove_all(latest);
+        for (unsigned k = 0; k < e->losses->len; k++) {
+            struct loss *loss = e->losses->pdata[k];
+            const struct loss *previous = g_hash_table_lookup(latest, loss->event->node);
+
+            loss->fencing = fencing_before(list, e, loss, previous);
+            if (loss->fencing != NULL) {
+                count_as_offline(e, loss, previous);
+            }
+            g_hash_table_insert(latest, (gpointer)loss->event->node, loss);
+        }
+    }
+}
