@@ -137,7 +137,7 @@ static crm_exit_t run(output_t *out)
 
 static const char notes[] =
     "Each node keeps its own record, of at most 21 MiB, while quorate-incidents.service runs.\n"
-    "The latest entry is first. -V adds the actions of incidents.\n"
+    "The latest entry is first. -V adds every action, and how long it took.\n"
     "\n"
     "Examples:\n"
     "\n"

@@ -99,6 +99,7 @@ static void read_reason(struct reading *r, struct event *event)
         .cause = text(r, "cause"),
         .after = text(r, "after"),
         .version = text(r, "version"),
+        .group = text(r, "group"),
         .planned = flag(r, "planned"),
     };
 }

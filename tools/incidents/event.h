@@ -44,6 +44,7 @@ struct service_event {
 struct reason_event {
     const char *text; /* never NULL */
     const char *plan, *cause, *after, *version;
+    const char *group; /* that the resource is a member of */
     bool planned;
 };
 

@@ -154,6 +154,16 @@ static void line_free(gpointer data)
     g_free(line);
 }
 
+/* A reason has the time at which its operation ended. */
+static long long begin_of(const struct entry *e, const struct event *event)
+{
+    gpointer departure, reason;
+    bool has_operation =
+        g_hash_table_lookup_extended(e->departures, event, &departure, &reason) && reason == event;
+
+    return has_operation ? ((const struct event *)departure)->at : event->at;
+}
+
 /* Adds the event's resource and node to the line, or to a new one if that is NULL. */
 static struct reason_line *add_to_line(struct summary *s, struct reason_line *line, enum reason_source source,
                                        const struct event *event)
@@ -166,6 +176,7 @@ static struct reason_line *add_to_line(struct summary *s, struct reason_line *li
         line->nodes = g_hash_table_new(g_str_hash, g_str_equal);
         g_ptr_array_add(s->reasons, line);
     }
+    line->at = earliest(line->at, begin_of(s->entry, event));
     g_hash_table_add(line->resources, (gpointer)event->resource);
     g_hash_table_add(line->nodes, (gpointer)event->node);
     return line;
@@ -191,6 +202,7 @@ static void add_losses(struct summary *s, GHashTable *resources)
 
                 line = add_to_line(s, line, FROM_LOSS, down);
                 line->loss = loss;
+                line->at = loss->trouble->at;
                 g_hash_table_insert(lines, loss->trouble, line);
             }
         }
@@ -209,17 +221,62 @@ static gboolean is_same_reason(gconstpointer a, gconstpointer b)
     return same_text(x->plan, y->plan) && same_text(x->version, y->version) && same_text(x->text, y->text);
 }
 
+static guint group_hash(gconstpointer event)
+{
+    return g_str_hash(((const struct event *)event)->reason.group);
+}
+
+static gboolean go_together(gconstpointer a, gconstpointer b)
+{
+    const struct event *x = a, *y = b;
+    bool same_cause =
+        same_text(x->reason.cause, y->reason.cause) && same_text(x->reason.version, y->reason.version);
+
+    return same_cause && same_text(x->reason.group, y->reason.group) && same_text(x->node, y->node) &&
+           same_text(x->reason.plan, y->reason.plan);
+}
+
+/* Of the members that go together, the reason of the one that is nearest to the cause. A group stops from its
+ * last member to that one. */
+static GHashTable *reasons_of_groups(const struct entry *e, GHashTable *resources)
+{
+    GHashTable *groups = g_hash_table_new(group_hash, go_together);
+
+    for (unsigned i = 0; i < e->reasons->len; i++) {
+        struct event *event = e->reasons->pdata[i];
+
+        if (event->reason.group != NULL && is_among(resources, event->resource)) {
+            g_hash_table_add(groups, event);
+        }
+    }
+    return groups;
+}
+
+/* A member shares its group's reason if its own chain only leads there. */
+static struct event *shared_reason(GHashTable *groups, struct event *own)
+{
+    struct event *shared = own->reason.group != NULL ? g_hash_table_lookup(groups, own) : NULL;
+
+    return shared != NULL && g_str_has_suffix(own->reason.text, shared->reason.text) ? shared : own;
+}
+
 static void add_recorded(struct summary *s, GHashTable *resources)
 {
     g_autoptr(GHashTable) lines = g_hash_table_new(reason_hash, is_same_reason);
+    g_autoptr(GHashTable) groups = reasons_of_groups(s->entry, resources);
 
     for (unsigned i = 0; i < s->entry->reasons->len; i++) {
         struct event *event = s->entry->reasons->pdata[i];
 
         if (is_among(resources, event->resource)) {
-            struct reason_line *line = g_hash_table_lookup(lines, &event->reason);
+            struct event *shared = shared_reason(groups, event);
+            struct reason_line *line = g_hash_table_lookup(lines, &shared->reason);
 
-            g_hash_table_insert(lines, &event->reason, add_to_line(s, line, FROM_SCHEDULER, event));
+            if (line == NULL) {
+                line = add_to_line(s, NULL, FROM_SCHEDULER, shared);
+                g_hash_table_insert(lines, &shared->reason, line);
+            }
+            add_to_line(s, line, FROM_SCHEDULER, event);
         }
     }
 }

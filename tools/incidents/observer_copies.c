@@ -7,10 +7,22 @@
 
 #define JOINING_S 180 /* a node counts as a member before it has reported its history */
 
-enum copies observer_copies_of(observer_t *o, const char *resource)
+static const xmlNode *element_of(observer_t *o, const char *resource)
 {
     o->configured = o->configured != NULL ? o->configured : configured_resources(o->configuration);
-    const xmlNode *element = g_hash_table_lookup(o->configured, resource);
+    return g_hash_table_lookup(o->configured, resource);
+}
+
+const char *observer_group_of(observer_t *o, const char *resource)
+{
+    const xmlNode *element = element_of(o, resource);
+
+    return element != NULL && xml_is(element->parent, "group") ? xml_id(element->parent) : NULL;
+}
+
+enum copies observer_copies_of(observer_t *o, const char *resource)
+{
+    const xmlNode *element = element_of(o, resource);
 
     if (element == NULL) { /* a unique instance and a part of a bundle have names of their own */
         return is_configured(o->configured, resource) ? COPIES_ONE : COPIES_UNKNOWN;

@@ -75,6 +75,7 @@ static void tell_reason(observer_t *o, const xmlNode *reason, const char *resour
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
         event_set_text(event, names[i], xml_get(reason, names[i]));
     }
+    event_set_text(event, "group", observer_group_of(o, resource));
     event_set_long_text(event, "text", xml_get(reason, "text"), REASON_MAX_TEXT);
     observer_emit(o, event);
 }

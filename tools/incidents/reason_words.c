@@ -89,6 +89,7 @@ void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct
     const struct reason_event *reason = &line->event->reason;
     xmlNode *xml = xml_add(entry, "reason");
 
+    xml_set_int(xml, "at", line->at);
     xml_set(xml, "resources", ids);
     switch (line->source) {
     case FROM_SCHEDULER:

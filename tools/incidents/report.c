@@ -9,6 +9,8 @@
 #include "tools/incidents/record.h"
 
 #define END_BYTES (1024L * 1024) /* of each series: the last thousand restarts or more */
+#define LINE_WORDS 25            /* a longer line is printed as steps */
+#define CLOCK_WIDTH 8            /* HH:MM:SS */
 
 static void print_more(output_t *out, const xmlNode *item, const char *name, const char *what)
 {
@@ -26,40 +28,152 @@ static void print_output(output_t *out, const char *output, const char *shown)
         is_new = is_new || shown == NULL || strstr(shown, *line) == NULL;
     }
     for (char **line = lines; is_new && *line != NULL; line++) {
-        out_info(out, "      | %s", *line);
+        out_info(out, "    %*s    | %s", CLOCK_WIDTH, "", *line);
     }
 }
 
-void report_print(output_t *out, const xmlNode *report, bool all_actions, const char *shown)
+static unsigned count_words(const char *text)
 {
+    unsigned words = 1;
+
+    for (; *text != '\0'; text++) {
+        words += *text == ' ';
+    }
+    return words;
+}
+
+/* Up to the first semicolon outside parentheses. */
+static int step_length(const char *text)
+{
+    int length = 0;
+
+    for (int depth = 0; text[length] != '\0' && (depth > 0 || strncmp(text + length, "; ", 2) != 0);
+         length++) {
+        depth += (text[length] == '(') - (text[length] == ')');
+    }
+    return length;
+}
+
+static void print_steps(output_t *out, const char *label, const char *text)
+{
+    int length = count_words(text) > LINE_WORDS ? step_length(text) : (int)strlen(text);
+
+    out_info(out, "    %-*s  %.*s", CLOCK_WIDTH, label, length, text);
+    while (text[length] != '\0') {
+        text += length + strlen("; ");
+        length = step_length(text);
+        out_info(out, "    %*s    - %.*s", CLOCK_WIDTH, "", length, text);
+    }
+}
+
+/* Within one second. Hints come after all times. */
+enum rank { RANK_SEEN, RANK_TROUBLE, RANK_REASON, RANK_ACTION, RANK_SERVICE, RANK_HINT };
+
+struct line {
+    const xmlNode *xml;
+    long long at;
+    enum rank rank;
+};
+
+static struct line line_of(const xmlNode *xml)
+{
+    long long at = MAX(event_number(xml, "at"), event_number(xml, "end"));
+    const char *kind = xml_get(xml, "kind");
+
+    if (same_text(kind, "hint")) {
+        return (struct line){xml, G_MAXINT64, RANK_HINT};
+    }
+    if (xml_is(xml, "trouble")) {
+        return (struct line){xml, at, same_text(kind, "seen") ? RANK_SEEN : RANK_TROUBLE};
+    }
+    if (xml_is(xml, "reason")) {
+        return (struct line){xml, at, RANK_REASON};
+    }
+    return (struct line){xml, at, xml_is(xml, "action") ? RANK_ACTION : RANK_SERVICE};
+}
+
+static int earlier_first(gconstpointer a, gconstpointer b)
+{
+    const struct line *x = a, *y = b;
+
+    return x->at != y->at ? (x->at > y->at) - (x->at < y->at) : (int)x->rank - (int)y->rank;
+}
+
+/* To g_free(). */
+static char *line_text(const xmlNode *xml, bool verbose)
+{
+    const char *text = text_or(xml_get(xml, "brief"), xml_get(xml, "text"));
+
+    if (xml_is(xml, "action")) {
+        g_autofree char *took = g_strdup_printf("took %.1f s", (double)event_number(xml, "took") / 1000);
+
+        return g_strdup_printf("%s of %s on %s %s", or_unknown(xml_get(xml, "task")),
+                               xml_get(xml, "resource"), xml_get(xml, "node"), verbose ? took : "succeeded");
+    }
+    if (event_number(xml, "count") > 1) {
+        return g_strdup_printf("%s (%lld times)", text, event_number(xml, "count"));
+    }
+    if (event_number(xml, "times") > 1) {
+        return g_strdup_printf("%s (in %lld outages)", text, event_number(xml, "times"));
+    }
+    return g_strdup(text);
+}
+
+/* Without the zone, and without the date if the heading has the same. */
+static const char *clock_text(long long at, const char *heading, char out[48])
+{
+    size_t date = strcspn(tool_time_text(at, out), " ") + 1;
+
+    out[date + CLOCK_WIDTH] = '\0';
+    return strncmp(out, heading, date) == 0 ? out + date : out;
+}
+
+/* Unless all are asked for, an action is printed only if no outage tells what became of its resource. */
+static void print_lines(output_t *out, const xmlNode *entry, const char *heading, bool verbose,
+                        const char *shown)
+{
+    g_autoptr(GArray) lines = g_array_new(FALSE, FALSE, sizeof(struct line));
+    bool with_actions = xml_is(entry, "activity") || xml_is(entry->parent, "history");
     char room[48];
 
-    xml_foreach(item, report, NULL) {
-        out_info(out, "%s  %s", tool_time_text(event_number(item, xml_is(item, "gap") ? "end" : "at"), room),
-                 xml_get(item, "text"));
-        xml_foreach(line, item, NULL) {
-            if (event_number(line, "count") > 1) {
-                out_info(out, "    %s (%lld times)", or_unknown(xml_get(line, "text")),
-                         event_number(line, "count"));
-            } else if (event_number(line, "times") > 1) {
-                out_info(out, "    %s (in %lld outages)", or_unknown(xml_get(line, "text")),
-                         event_number(line, "times"));
-            } else if (!xml_is(line, "action")) {
-                out_info(out, "    %s", or_unknown(xml_get(line, "text")));
-            }
-            print_output(out, xml_get(line, "output"), shown);
+    xml_foreach(xml, entry, NULL) {
+        struct line line = line_of(xml);
+
+        if (line.rank != RANK_ACTION || verbose ||
+            (with_actions && xml_find(entry, "service", "id", xml_get(xml, "resource")) == NULL)) {
+            g_array_append_val(lines, line);
         }
-        print_more(out, item, "more-troubles", "events");
-        print_more(out, item, "more-reasons", "reasons");
-        print_more(out, item, "more-services", "services");
-        print_more(out, item, "more", "differences");
-        if (xml_is(item, "activity") || all_actions) {
-            xml_foreach(action, item, "action") {
-                out_info(out, "    %s of %s on %s took %.1f s", or_unknown(xml_get(action, "task")),
-                         or_unknown(xml_get(action, "resource")), or_unknown(xml_get(action, "node")),
-                         (double)event_number(action, "took") / 1000);
+    }
+    g_array_sort(lines, earlier_first);
+    for (unsigned i = 0; i < lines->len; i++) {
+        const struct line *line = &g_array_index(lines, struct line, i);
+        g_autofree char *text = line_text(line->xml, verbose);
+
+        print_steps(out, line->rank == RANK_HINT ? "Hint:" : clock_text(line->at, heading, room), text);
+        print_output(out, xml_get(line->xml, "output"), shown);
+    }
+    print_more(out, entry, "more-troubles", "events");
+    print_more(out, entry, "more-reasons", "reasons");
+    print_more(out, entry, "more-services", "services");
+    if (with_actions || verbose) {
+        print_more(out, entry, "more-actions", "actions, which succeeded");
+    }
+}
+
+void report_print(output_t *out, const xmlNode *report, bool verbose, const char *shown)
+{
+    char heading[48];
+
+    xml_foreach(item, report, NULL) {
+        tool_time_text(event_number(item, xml_is(item, "gap") ? "end" : "at"), heading);
+        out_info(out, "%s  %s", heading, xml_get(item, "text"));
+        if (xml_is(item, "change")) {
+            xml_foreach(part, item, "part") {
+                out_info(out, "    %s", xml_get(part, "text"));
             }
-            print_more(out, item, "more-actions", "actions, which succeeded");
+            print_more(out, item, "more", "differences");
+        } else {
+            print_lines(out, item, heading, verbose, shown);
         }
     }
     if (event_number(report, "omitted") > 0) {

@@ -9,9 +9,9 @@
 
 #define RECORD_FOLDER PCMK_STATE_DIR "/incidents"
 
-/* all_actions: also those of incidents. shown (may be NULL): a text whose quotations of
+/* verbose: with every action, and how long it took. shown (may be NULL): a text whose quotations of
  * agents are not repeated. */
-void report_print(output_t *out, const xmlNode *report, bool all_actions, const char *shown);
+void report_print(output_t *out, const xmlNode *report, bool verbose, const char *shown);
 /* incident_list_about(), from the end of the record in that folder. NULL: there is no record,
  * or this user may not read it. */
 xmlNode *report_about(const char *folder, const struct incident_subject *subject, long long now);

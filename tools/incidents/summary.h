@@ -9,6 +9,7 @@ enum reason_source { FROM_SCHEDULER, FROM_LOSS, UNKNOWN_UPSTREAM, UNKNOWN_UNRECO
 /* For the resources that share a reason. */
 struct reason_line {
     enum reason_source source;
+    long long at;                  /* when the first of them began to go */
     const struct event *event;     /* the first of them: a reason, an EVENT_DOWN or an operation */
     const struct loss *loss;       /* FROM_LOSS */
     GHashTable *resources, *nodes; /* sets of names */

@@ -157,11 +157,11 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     case HINT_HALTED:
         return say("hint", "halted",
                    "%s recorded no fault of its network or daemons, as when a machine halts or is "
-                   "reset at once: see the logs of its %skernel, and hardware or hypervisor",
+                   "reset at once; see the logs of its %skernel, and hardware or hypervisor",
                    node, t->fact.sbd ? "sbd, " : "");
     case HINT_UNREACHED:
         return say("hint", "unreached",
-                   "%s was running with its interface up when its ring failed: if the other nodes "
+                   "%s was running with its interface up when its ring failed; if the other nodes "
                    "were running too, check the network and firewalls between them",
                    node);
     }
@@ -182,7 +182,7 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
 {
     g_autofree char *at = at_text(time_text, t->at, entry_at);
     g_autofree char *alive = at_text(time_text, t->fact.alive, entry_at);
-    struct wording wording = wording_of(t, at, alive);
+    struct wording wording = wording_of(t, at, alive), brief = wording_of(t, "", alive);
     xmlNode *xml = xml_add(entry, "trouble");
 
     xml_set(xml, "kind", wording.kind);
@@ -190,6 +190,7 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
     xml_set(xml, "node", t->node);
     xml_set(xml, "resource", t->resource);
     xml_set(xml, "text", wording.text);
+    xml_set(xml, "brief", same_text(brief.text, wording.text) ? NULL : brief.text);
     xml_set_int(xml, "count", t->count);
     xml_set(xml, "fact", wording.fact);
     set_if_positive(xml, "asked", t->asked);
@@ -200,6 +201,10 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
         g_autofree char *output = output_unescape(t->event->operation.output, OUTPUT_LINE_MAX);
 
         xml_set(xml, "output", output);
+        if (t->count == 1 && !same_text(t->event->operation.task, "monitor")) { /* whose time is its end */
+            xml_set_int(xml, "end", t->at + t->event->took_ms / 1000);
+        }
     }
     g_free(wording.text);
+    g_free(brief.text);
 }

@@ -155,7 +155,7 @@ static void show_history(struct answer *a)
         out_xml_copy(r->out, history);
     } else {
         out_info(r->out, "What has happened, the latest first:");
-        report_print(r->out, history, true, a->shown->str);
+        report_print(r->out, history, r->o.args.verbosity > 0, a->shown->str);
     }
 }
 

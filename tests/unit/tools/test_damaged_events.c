@@ -24,7 +24,7 @@ static const struct {
     {"<down" PLACE "unnoticed='3' clone='true' role='promoted'/>", "at node resource"},
     {"<down" PLACE "/>", "at node resource"},
     {"<up" PLACE "/>", "at node resource"},
-    {"<reason" PLACE "plan='move' text='t' planned='true' after='0.1' version='0.2'/>",
+    {"<reason" PLACE "plan='move' group='g' text='t' planned='true' after='0.1' version='0.2'/>",
      "at node resource text"},
     {"<found" PLACE "unit='u'/>", "at node resource"},
     {"<lost node='a' written-off='true'/>", "at node"},

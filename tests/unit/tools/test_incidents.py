@@ -287,6 +287,44 @@ def reasons():
           ["the scheduler's reason for db is not known: the DC ran upstream Pacemaker, which passes on none"])
 
 
+def layout():
+    def printed(record, *options):
+        return [line[4:] for line in tool(*options, record=record).stdout.splitlines()[1:]]
+
+    loss = recorded('<lost at="86395" node="a"/>', '<down at="86395" node="a" resource="db"/>',
+                    '<fencing at="86398" node="a" action="off"/>', '<up at="86399" node="b" resource="db"/>',
+                    '<failed at="86396" node="b" resource="www" task="start" result="error" took="9000"/>')
+    loss["facts-v8"] = "".join('<fact at="%d" kind="%s" node="b" peer="a"/>\n' % fact
+                               for fact in [(86390, "link-down"), (86395, "peer-silent")])
+    equal("an incident is in the order of time", printed(loss),
+          ["23:59:50  link 0 to a went down",
+           "23:59:55  a dropped out of the ring without a leave message; from outside, a network fault looks "
+           "the same as a node that has halted",
+           "23:59:55  a was lost", "23:59:58  a was fenced (off)",
+           "23:59:59  db was down for 4 s and moved from a to b",
+           "1970-01-02 00:00:05  start of www on b failed (error)",
+           "Hint:     for what a saw itself, run crm_incidents there when it is back"])
+
+    def stop(resource, reason, more=""):
+        return ('<done {0} task="stop"/>\n<down {0}/>\n<reason {0} text="{1}" {2}/>'
+                .format('at="1000" node="a" resource="%s"' % resource, reason, more))
+
+    steps = ["the later members of group g depend on fs", "the old constraint c banned fs from a (x; y)"]
+    member = 'group="g"'
+    equal("a long chain is a list of steps", printed(recorded(stop("db", "; ".join(steps), member)))[:2],
+          ["00:16:40  db was to stop on a because " + steps[0], "            - " + steps[1]])
+    equal("the members of a group share a reason, unless one has its own",
+          told("activity/reason", record=recorded(stop("www", "of that", member),
+                                                  stop("db", "; ".join(steps), member),
+                                                  stop("fs", steps[1], member))),
+          ["www was to stop on a because of that", "db and fs were to stop on a because " + steps[1]])
+    both = recorded(stop("db", "of that"), '<done at="1001" node="a" resource="www" task="start"/>')
+    equal("the times of actions appear only on request", [printed(both)[1:], printed(both, "-V")[1:]],
+          [["00:16:40  db was stopped on a", "00:16:41  start of www on a succeeded"],
+           ["00:16:40  stop of db on a took 0.0 s", "00:16:40  db was stopped on a",
+            "00:16:41  start of www on a took 0.0 s"]])
+
+
 def changes():
     def db(**values):
         return dummy("db", pairs("instance_attributes", "p", values))
@@ -338,7 +376,7 @@ def records():
           told("gap[@open]", record={"events-v1": ""})[0].split(":")[0], "This node is not recording")
     equal("damaged lines are counted, and the rest is read",
           tool(record=recorded("<lost at=", "\0\0", '<later-kind at="1"/>', lost[0])).stdout.splitlines(),
-          ["1970-01-01 00:16:40Z  Incident: no service went down", "    a was lost",
+          ["1970-01-01 00:16:40Z  Incident: no service went down", "    00:16:40  a was lost",
            "2 damaged lines of the record are left out"])
     equal("so is a fencing without a node, which release 0.6 has written",
           tool(record=recorded('<fencing at="1000" action="off" failed="false"/>')).stdout,
@@ -348,7 +386,8 @@ def records():
     equal("--from, --to and --limit",
           [tool(*options, record=three).stdout.splitlines()[1:]
            for options in (["-f", since, "-t", until], ["-n", "1"])],
-          [["    n1 was lost"], ["    n2 was lost", "2 older entries are left out: see --limit"]])
+          [["    22:30:00  n1 was lost"],
+           ["    22:46:40  n2 was lost", "2 older entries are left out: see --limit"]])
     equal("bad options are refused", [tool(option).returncode for option in ("--from=soon", "--limit=0")],
           [64, 64])
 
@@ -374,7 +413,7 @@ def evidence():
                       agent_output_of="5:1:%d" % (T + 1))
     equal("the agent's words outlast the history",
           tool(states=[state(0), state(5, failed), state(9)]).stdout.split("(error)\n")[1].splitlines()[:2],
-          ["      | port in use", "      | giving up"])
+          ["                | port in use", "                | giving up"])
 
 
 def clusters():
@@ -383,7 +422,7 @@ def clusters():
         record = recorded(line % (900, "web", "0.4", 0), '<lost at="1000" node="old"/>',
                           line % (5000, name, version, resources), '<lost at="6000" node="new"/>')
         record["changes-v1"] = '<change at="950" version="0.30"/>\n'
-        return [line.split()[0] for line in tool(*options, record=record).stdout.splitlines()
+        return [line.split()[1] for line in tool(*options, record=record).stdout.splitlines()
                 if "was lost" in line]
 
     equal("the incidents of a destroyed cluster are not the next one's",
@@ -395,6 +434,6 @@ def clusters():
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
-             clusters, overlapping_faults):
+             clusters, overlapping_faults, layout):
     part()
 sys.exit(tap.finish())
