@@ -9,11 +9,13 @@
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/score.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/transition_key.h"
 #include "pengine/pengine.h"
 #include "pacemaker/common/config/history_entry.h"
 
+#define OP_TIMEOUT_MS 20000    /* of an operation for which none is configured */
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
 
 /* A resource on a node. */
@@ -334,12 +336,42 @@ static int earlier_first(gconstpointer a, gconstpointer b)
     return x->at != y->at ? (x->at > y->at) - (x->at < y->at) : (x->call > y->call) - (x->call < y->call);
 }
 
-/* A recurring monitor's result has the time of its end, and the monitor may have hung until then. */
-static long long unwatched_s(const xmlNode *op)
+/* The longest that the element or its sets give, whatever their rules say; -1: none. */
+static long long timeout_in(const xmlNode *element)
 {
-    long long interval = event_number(op, "interval");
+    long long ms = msec_parse(xml_get(element, "timeout"));
 
-    return interval > 0 ? (interval + event_number(op, "exec-time")) / 1000 : 0;
+    xml_foreach(set, element, NULL) {
+        long long of_set = msec_parse(xml_get(xml_find(set, "nvpair", "name", "timeout"), "value"));
+
+        ms = MAX(ms, of_set);
+    }
+    return MIN(ms, EVENT_NUMBER_MAX);
+}
+
+static long long monitor_timeout_ms(observer_t *o, const char *resource, long long interval)
+{
+    xml_foreach(op, xml_first(observer_element_of(o, resource), "operations"), "op") {
+        if (interval_parse(xml_get(op, "interval"), NULL) == interval && timeout_in(op) > 0) {
+            return timeout_in(op);
+        }
+    }
+    long long by_default = timeout_in(xml_first(o->configuration, "op_defaults"));
+
+    return MAX(by_default, OP_TIMEOUT_MS);
+}
+
+/* A recurring monitor's result has the time of its end, and the monitor may have hung until then. */
+static long long unwatched_s(observer_t *o, const char *resource, const xmlNode *op)
+{
+    long long interval = event_number(op, "interval"), ran = event_number(op, "exec-time");
+
+    if (interval > 0 && entry_shown_status(op) == EXEC_TIMEOUT) { /* its exec-time may not show that */
+        long long timeout = monitor_timeout_ms(o, resource, interval);
+
+        ran = MAX(ran, timeout);
+    }
+    return interval > 0 ? (interval + ran) / 1000 : 0;
 }
 
 /* The history is written again whenever a node joins or a DC is elected, and has a failure twice: so a result
@@ -368,7 +400,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
         char signature[80];
 
         found.call = event_number(op, "call-id");
-        found.unnoticed = unwatched_s(op);
+        found.unnoticed = unwatched_s(o, r.resource, op);
         g_snprintf(signature, sizeof(signature), "<%lld %lld %lld>", found.call, found.at,
                    event_number(op, "rc-code"));
         if (status == EXEC_PENDING || status == EXEC_CANCELLED || strstr(results->str, signature) != NULL) {

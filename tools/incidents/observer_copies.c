@@ -7,7 +7,7 @@
 
 #define JOINING_S 180 /* a node counts as a member before it has reported its history */
 
-static const xmlNode *element_of(observer_t *o, const char *resource)
+const xmlNode *observer_element_of(observer_t *o, const char *resource)
 {
     o->configured = o->configured != NULL ? o->configured : configured_resources(o->configuration);
     return g_hash_table_lookup(o->configured, resource);
@@ -15,14 +15,14 @@ static const xmlNode *element_of(observer_t *o, const char *resource)
 
 const char *observer_group_of(observer_t *o, const char *resource)
 {
-    const xmlNode *element = element_of(o, resource);
+    const xmlNode *element = observer_element_of(o, resource);
 
     return element != NULL && xml_is(element->parent, "group") ? xml_id(element->parent) : NULL;
 }
 
 enum copies observer_copies_of(observer_t *o, const char *resource)
 {
-    const xmlNode *element = element_of(o, resource);
+    const xmlNode *element = observer_element_of(o, resource);
 
     if (element == NULL) { /* a unique instance and a part of a bundle have names of their own */
         return is_configured(o->configured, resource) ? COPIES_ONE : COPIES_UNKNOWN;

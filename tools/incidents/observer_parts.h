@@ -59,6 +59,8 @@ enum copies { COPIES_UNKNOWN, COPIES_ONE, COPIES_MANY };
 
 /* On how many nodes the configuration lets it run under that name. */
 enum copies observer_copies_of(observer_t *o, const char *resource);
+/* In the configuration; or NULL. */
+const xmlNode *observer_element_of(observer_t *o, const char *resource);
 /* Or NULL. */
 const char *observer_group_of(observer_t *o, const char *resource);
 /* Looks at o->doubled. */

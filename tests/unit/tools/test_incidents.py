@@ -150,6 +150,11 @@ def outages():
     equal("an outage may have lasted while its monitor hung",
           told("incident", RUNS, state(5, ran("db", "monitor", 4, 1, took=30)),
                state(9, ran("db", "start", 6)))[-1], "db was down for 3 s to 43 s and started again on a")
+    slow = dummy("db", '<operations><op id="m" name="monitor" interval="10s" timeout="1min"/></operations>')
+    hung = ran("db", "monitor", 4, 1, took=0).replace('op-status="0"', 'op-status="2"')
+    equal("for its timeout, if the history does not say how long",
+          told("incident", RUNS, state(5, hung, resources=slow), state(9, ran("db", "start", 6)))[-1],
+          "db was down for 3 s to 73 s and started again on a")
     equal("a guest runs on during a migration that fails",
           told("incident", RUNS, state(41, ran("db", "migrate_to", 1, 1, took=40)),
                state(50, ran("db", "stop", 42), ran("db", "start", 44)))[-1],
