@@ -211,7 +211,7 @@ class View(Web):
         b.press("3")
         b.wait("document.querySelector('.timeline')", "the timeline")
         told = b.text("main")
-        expect(outage.search(told) and self.home.name + " was lost" in told, told)
+        expect(outage.search(told) and self.home.name + " was fenced" in told, told)
         expect(re.search(r"by ada with \S+ on node1\s+added standby of node", told), told)
         # the cluster may have tried again, with success: the last try of a kind is told
         for event in ("node1 could not be fenced", self.home.name + " was fenced"):
