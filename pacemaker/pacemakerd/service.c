@@ -66,6 +66,7 @@ static void handle_ping(ipc_client_t *client, const xmlNode *request)
     xml_set_int(data, "crm-timestamp", launcher_progress(launcher));
     xml_set(data, "result", "ok");
     if (sbd && sbd_asker == NULL && client->privileged) {
+        log_info("sbd follows the state of pacemakerd");
         sbd_asker = g_strdup(client->id);
     }
     if (sbd && state == LAUNCHER_WAIT_PING) {

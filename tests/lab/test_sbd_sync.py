@@ -21,6 +21,7 @@ def start_and_stop(h, setting, default, waits):
     h.run("rm", "-f", LOG)
     h.run("systemctl", "start", "corosync", "pacemaker")
     sbd.wait_logged(h, "Servant pcmk is healthy")
+    L.wait_until(lambda: "sbd follows the state" in h.read(LOG), 60, "the first ping of sbd")
     h.run("systemctl", "stop", "pacemaker", timeout=90)
     log = h.read(LOG)
     waited = [what for what in ("startup-trigger", "shutdown-complete") if what in log]
