@@ -107,7 +107,8 @@ static void closed(ipc_conn_t *conn, void *arg)
 {
     attrd_queue_t *queue = arg;
 
-    g_clear_pointer(&queue->conn, ipc_disconnect);
+    ipc_disconnect(conn);
+    queue->conn = NULL;
     queue->sent = 0;
     await_manager(queue);
 }
