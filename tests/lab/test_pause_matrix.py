@@ -25,7 +25,8 @@ from pause_cluster import PauseCluster
 from pause_trial import COMMAND, FENCED, HARMS, NO_RESULT, Trial
 
 STACKS = {"Quorate": "ours", "2.1.5": "debian", "3.0.0": "debian13"}
-FEW = "^(monitors: attrd of other|shutdown: attrd of dc|commands (on remote|of a user): based)"
+FEW = ("^(monitors: attrd of other|shutdown: attrd of dc|commands (on remote|of a user): based|"
+       "start on remote: based|stop at its limit: execd)")
 ATTEMPTS = 3        # to bring a cell about; one that has a result is never repeated
 
 
