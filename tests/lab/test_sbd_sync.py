@@ -9,9 +9,10 @@ VARIABLE = "SBD_SYNC_RESOURCE_STARTUP"
 LOG = "/var/log/pacemaker/pacemaker.log"
 
 
-def start_and_stop(h, setting, default, waits):
+def start_and_stop(h, setting, default, *waits):
     """setting is in the file that both daemons read. sbd alone gets default, as if it were built with it.
-    waits: for what pacemakerd has to wait. sbd 1.5 pings with either default."""
+    waits: for what pacemakerd has to wait, one list for each right outcome. sbd 1.5 pings with either
+    default. With "no" it disconnects when the CIB manager ends, before or after pacemakerd sees that end."""
     h.power_off()
     h.boot()
     h.write("/etc/systemd/system/sbd.service.d/default.conf",
@@ -25,7 +26,7 @@ def start_and_stop(h, setting, default, waits):
     h.run("systemctl", "stop", "pacemaker", timeout=90)
     log = h.read(LOG)
     waited = [what for what in ("startup-trigger", "shutdown-complete") if what in log]
-    expect(waited == waits, "pacemakerd waited for %s" % waited)
+    expect(waited in waits, "pacemakerd waited for %s" % waited)
     sbd.wait_logged(h, "exited gracefully")
 
 
@@ -38,7 +39,7 @@ class Sync:
         h = self.host
         return [
             ("not set, and sbd assumes yes", lambda: start_and_stop(h, None, None, ["shutdown-complete"])),
-            ("not set, and sbd assumes no", lambda: start_and_stop(h, None, "no", ["shutdown-complete"])),
+            ("not set, and sbd assumes no", lambda: start_and_stop(h, None, "no", ["shutdown-complete"], [])),
             ("set to yes", lambda: start_and_stop(h, "yes", None, ["startup-trigger", "shutdown-complete"])),
         ]
 
