@@ -147,44 +147,17 @@ void cib_devices(xmlNode *cib, const char *node, struct iso_now now, cib_device_
 
 /* ---- remote nodes ---- */
 
-static bool is_replica_of(const char *name, const char *bundle)
-{
-    const char *dash = strrchr(name, '-');
-
-    if (dash == NULL || !g_ascii_isdigit(dash[1])) {
-        return false;
-    }
-    g_autofree char *stem = g_strndup(name, (size_t)(dash - name));
-
-    return same_word(stem, bundle);
-}
-
-static bool defines_node(const xmlNode *element, const char *name)
-{
-    if (xml_is(element, "bundle")) {
-        return is_replica_of(name, xml_id(element));
-    }
-    return same_word(xml_get(element, xml_is(element, "nvpair") ? "value" : "id"), name);
-}
-
-/* The nodes section has such a node only if it has permanent attributes. */
+/* The nodes section has such a node only if it has permanent attributes, so the scheduler is asked. */
 bool cib_node_is_remote(xmlNode *cib, const char *name)
 {
-    const xmlNode *entry = cib_node_entry(cib, name);
-
-    if (entry != NULL) {
-        return same_word(xml_get(entry, "type"), "remote");
+    if (cib == NULL) {
+        return false;
     }
-    xpath_result_t *definitions =
-        xpath_eval(cib, "configuration/resources//primitive[@provider='pacemaker'][@type='remote']"
-                        "|configuration/resources//meta_attributes/nvpair[@name='remote-node']"
-                        "|configuration/resources/bundle", NULL);
-    bool found = false;
+    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .status_only = true});
+    const pe_node *node = pe_node_by_name(s, name);
+    bool found = node != NULL && node->type == PE_REMOTE;
 
-    for (size_t i = 0; i < xpath_count(definitions) && !found; i++) {
-        found = defines_node(xpath_get(definitions, i), name);
-    }
-    xpath_free(definitions);
+    pe_free(s);
     return found;
 }
 

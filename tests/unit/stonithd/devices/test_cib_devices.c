@@ -162,12 +162,14 @@ static void test_patches_that_matter(void **state)
 static void test_remote_nodes(void **state)
 {
     static const char *const remote[] = {"listed", "far", "guest", "my-box-0"};
-    static const char *const others[] = {"node1", "vm", "my-box", "my-box-x", "box-0", "unknown"};
+    static const char *const others[] = {"node1", "vm", "my-box", "my-box-1", "my-box-x", "box-0", "unknown"};
     XML_AUTO xmlNode *cib = xml_parse(
         "<cib><configuration><nodes><node id='1' uname='node1'/><node id='l' uname='listed' type='remote'/>"
-        "</nodes><resources><primitive id='far' provider='pacemaker' type='remote'/><primitive id='vm'>"
-        "<meta_attributes><nvpair name='remote-node' value='guest'/></meta_attributes></primitive>"
-        "<bundle id='my-box'/></resources></configuration></cib>",
+        "</nodes><resources><primitive id='far' class='ocf' provider='pacemaker' type='remote'/>"
+        "<primitive id='vm' class='lsb' type='vm'><meta_attributes id='m'>"
+        "<nvpair id='n' name='remote-node' value='guest'/></meta_attributes></primitive>"
+        "<bundle id='my-box'><podman image='i'/><network control-port='3122'/>"
+        "<primitive id='in' class='lsb' type='in'/></bundle></resources></configuration></cib>",
         NULL);
 
     for (size_t i = 0; i < G_N_ELEMENTS(remote); i++) {
