@@ -53,7 +53,8 @@ void list_begin_outage(incident_list_t *list, const struct event *down)
                                   .resource = down->resource,
                                   .from = goes_on ? open->from : down->node,
                                   .promoted = down->service.promoted,
-                                  .first = down->at};
+                                  .first = down->at,
+                                  .lead = goes_on ? down->at - open->first + open->lead : down->unnoticed};
         g_hash_table_add(e->outages, outage);
     }
     outage->follows_return = outage->resumed;

@@ -29,6 +29,7 @@ struct outage {
     bool prolonged;    /* it began with other activity, and lasted into this incident */
     unsigned times;
     long long first, since, seconds, unnoticed;
+    long long lead; /* the first of these times may have begun so long before `first` */
 
     /* of the latest of these times */
     const struct loss *loss; /* of the node that took the service with it, or NULL */

@@ -61,6 +61,7 @@ static void add_service(xmlNode *entry, const struct outage *outage)
 
     xml_set(service, "id", outage->resource);
     xml_set_int(service, "at", outage->since);
+    xml_set_int(service, "earliest", outage->first - outage->lead);
     xml_set(service, "role", outage->promoted ? "promoted" : NULL);
     xml_set(service, "from", outage->from);
     set_if_true(service, "instances", outage->of_instances);
