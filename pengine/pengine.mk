@@ -114,7 +114,7 @@ unit_tests += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler 
 unit_tests += tests/unit/pengine/test_saved_inputs
 tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inputs.c \
 	pengine/daemon/saved_inputs.c
-tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."' \
+tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."' -DSAVED_INPUTS_WAITING_BYTES=10 \
 	-DSPLICED_INPUT='"$(abs_srcdir)/tests/unit/pengine/spliced-input.bz2"'
 tests_unit_pengine_test_saved_inputs_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
 unit_tests += tests/unit/pengine/decisions/test_decisions

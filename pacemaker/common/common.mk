@@ -45,6 +45,7 @@ pacemaker_common_libpcmkcommon_a_SOURCES = \
 	pacemaker/common/ipc/ipc_server.c \
 	pacemaker/common/daemon/local_time.h \
 	pacemaker/common/daemon/mainloop.c pacemaker/common/daemon/mainloop.h \
+	pacemaker/common/daemon/new_file.c pacemaker/common/daemon/new_file.h \
 	pacemaker/common/command/options.c \
 	pacemaker/common/output/output.c pacemaker/common/output/output.h \
 	pacemaker/common/output/output_private.h pacemaker/common/output/output_style.h \

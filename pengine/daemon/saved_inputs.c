@@ -1,22 +1,23 @@
 /* Numbered series of saved scheduler inputs.
  *
  * The last inputs of a DC that is fenced are those that explain it, so each is synced to the disk. A thread
- * does that, because no decision may wait for a disk. It shares only a pipe and one number with the
- * scheduler, which forks and so must not depend on the thread's locks. */
+ * compresses and writes them, so that the next decision waits for neither. The scheduler forks, and its child
+ * would wait for ever for a lock that the thread held: so the thread does not log, and uses none of GLib's
+ * containers. */
 #include "config.h"
 #include "pengine/daemon/saved_inputs.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <glib.h>
 #include <inttypes.h>
 #include <pthread.h>
-#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/queue.h>
 #include <unistd.h>
 
+#include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/ipc/bz.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
@@ -48,135 +49,181 @@ static unsigned read_number(const char *series)
     return (unsigned)n;
 }
 
-/* In place: emptying the file would wait for a sync that is under way, and a crash could leave it empty. */
-static void write_number(const char *series, unsigned n, long long limit)
-{
-    char path[512], text[16];
-    int length = snprintf(text, sizeof(text), "%u", limit > 0 && n >= limit ? 0 : n);
-    int fd;
+/* ---- the thread ---- */
 
-    last_path(series, path, sizeof(path));
-    fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
-    if (fd < 0 || write(fd, text, (size_t)length) != length ||
-        (lseek(fd, 0, SEEK_END) > length && ftruncate(fd, length) != 0)) {
-        log_warn("Could not write %s: %s", path, strerror(errno));
-    }
-    if (fd >= 0) {
-        close(fd);
-    }
-}
-
-static bool write_compressed(const char *path, const char *text)
-{
-    g_autofree char *bytes = NULL;
-    size_t size = 0;
-    FILE *f = bz_compress(text, strlen(text), SIZE_MAX, &bytes, &size) == 0 ? fopen(path, "we") : NULL;
-
-    if (f == NULL) {
-        return false;
-    }
-    bool ok = fwrite(bytes, 1, size, f) == size;
-
-    return fclose(f) == 0 && ok;
-}
-
-/* ---- syncing ---- */
-
-struct sync_request {
-    char series[12];
-    unsigned number;
+struct job {
+    STAILQ_ENTRY(job) entry;
+    const char *series;
+    unsigned next_number;
+    char *path, *text;
+    size_t size;
+    int rc;
 };
 
-static int sync_pipe[2] = {-1, -1}; /* of struct sync_request; its capacity limits those that wait */
-static atomic_int sync_error;       /* errno of a failed sync that is not logged yet */
+static struct {
+    pthread_mutex_t lock;
+    pthread_cond_t changed;
+    STAILQ_HEAD(, job) waiting; /* the first is being written */
+    STAILQ_HEAD(, job) ended;   /* for the scheduler, which logs the failures */
+    size_t waiting_bytes;
+} queue = {
+    .lock = PTHREAD_MUTEX_INITIALIZER,
+    .changed = PTHREAD_COND_INITIALIZER,
+    .waiting = STAILQ_HEAD_INITIALIZER(queue.waiting),
+    .ended = STAILQ_HEAD_INITIALIZER(queue.ended),
+};
 
-static void sync_path(const char *path)
+static int write_files(const struct job *job)
 {
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
+    g_autofree char *number = g_strdup_printf("%u", job->next_number);
+    g_autofree char *bytes = NULL;
+    char path[512];
+    size_t size = 0;
+    int rc = bz_compress(job->text, job->size, SIZE_MAX, &bytes, &size);
 
-    /* the file may have been deleted since, and some file systems cannot sync */
-    if ((fd < 0 || fsync(fd) != 0) && errno != ENOENT && errno != EINVAL) {
-        sync_error = errno;
+    unlink(job->path); /* whatever happens, the log must not lead to an input of the series' last round */
+    if (rc == 0) {
+        rc = file_replace(job->path, bytes, size, 0666);
     }
-    if (fd >= 0) {
-        close(fd);
-    }
+    last_path(job->series, path, sizeof(path));
+    return rc != 0 ? rc : file_replace(path, number, strlen(number), 0666);
 }
 
-static void *sync_inputs(void *arg)
+static void write_next(void)
 {
-    struct sync_request request;
-    char path[512];
+    pthread_mutex_lock(&queue.lock);
+    while (STAILQ_EMPTY(&queue.waiting)) {
+        pthread_cond_wait(&queue.changed, &queue.lock);
+    }
+    struct job *job = STAILQ_FIRST(&queue.waiting);
 
-    while (TEMP_FAILURE_RETRY(read(sync_pipe[0], &request, sizeof(request))) == sizeof(request)) {
-        snprintf(path, sizeof(path), INPUT_PATH, request.series, request.number);
-        sync_path(path);
-        last_path(request.series, path, sizeof(path));
-        sync_path(path);
-        sync_path(SAVED_INPUTS_DIR);
+    pthread_mutex_unlock(&queue.lock);
+    job->rc = write_files(job);
+    free(job->text);
+
+    pthread_mutex_lock(&queue.lock);
+    STAILQ_REMOVE_HEAD(&queue.waiting, entry);
+    STAILQ_INSERT_TAIL(&queue.ended, job, entry);
+    queue.waiting_bytes -= job->size;
+    pthread_cond_broadcast(&queue.changed);
+    pthread_mutex_unlock(&queue.lock);
+}
+
+static void *write_inputs(void *arg)
+{
+    for (;;) {
+        write_next();
     }
     return NULL;
 }
 
-static int start_syncing(void)
+/* ---- the scheduler's side ---- */
+
+static guint report_timer; /* runs while there are jobs */
+
+/* Returns whether further jobs will end. */
+static bool report_ended(void)
 {
+    pthread_mutex_lock(&queue.lock);
+    struct job *next = STAILQ_FIRST(&queue.ended);
+    bool more = !STAILQ_EMPTY(&queue.waiting);
+
+    STAILQ_INIT(&queue.ended);
+    pthread_mutex_unlock(&queue.lock);
+    while (next != NULL) {
+        struct job *job = next;
+
+        next = STAILQ_NEXT(job, entry);
+        if (job->rc != 0) {
+            log_err("Could not save the scheduler's input in %s: %s", job->path, strerror(-job->rc));
+        }
+        g_free(job->path);
+        g_free(job);
+    }
+    return more;
+}
+
+static gboolean on_report_timer(gpointer data)
+{
+    if (report_ended()) {
+        return G_SOURCE_CONTINUE;
+    }
+    report_timer = 0;
+    return G_SOURCE_REMOVE;
+}
+
+static void wait_until_at_most(size_t bytes)
+{
+    pthread_mutex_lock(&queue.lock);
+    while (queue.waiting_bytes > bytes) {
+        pthread_cond_wait(&queue.changed, &queue.lock);
+    }
+    pthread_mutex_unlock(&queue.lock);
+}
+
+static bool has_thread(void)
+{
+    static bool started;
     pthread_t thread;
-    int error;
 
-    if (pipe2(sync_pipe, O_CLOEXEC) != 0) {
-        return -errno;
+    if (!started && pthread_create(&thread, NULL, write_inputs, NULL) == 0) {
+        pthread_detach(thread);
+        started = true;
     }
-    error = fcntl(sync_pipe[1], F_SETFL, O_NONBLOCK) != 0 ? errno
-                                                          : pthread_create(&thread, NULL, sync_inputs, NULL);
-    if (error != 0) {
-        close(sync_pipe[0]);
-        close(sync_pipe[1]);
-        sync_pipe[0] = sync_pipe[1] = -1;
-        return -error;
-    }
-    pthread_detach(thread);
-    return 0;
+    return started;
 }
 
-static void sync_later(const struct saved_input *input)
+/* The file with the number is behind while inputs of its series wait. */
+static unsigned next_number(const char *series)
 {
-    struct sync_request request = {.number = input->number};
-    int earlier = atomic_exchange(&sync_error, 0);
-    int rc = sync_pipe[1] < 0 ? start_syncing() : 0;
+    bool is_behind = false;
+    unsigned number = 0;
 
-    if (earlier != 0) {
-        log_warn("Could not sync an earlier input in %s: %s", SAVED_INPUTS_DIR, strerror(earlier));
+    pthread_mutex_lock(&queue.lock);
+    for (const struct job *job = STAILQ_FIRST(&queue.waiting); job != NULL; job = STAILQ_NEXT(job, entry)) {
+        if (strcmp(job->series, series) == 0) {
+            is_behind = true;
+            number = job->next_number;
+        }
     }
-    g_strlcpy(request.series, input->series, sizeof(request.series));
-    if (rc == 0 && write(sync_pipe[1], &request, sizeof(request)) < 0) {
-        rc = -errno;
-    }
-    if (rc != 0) {
-        log_warn("Could not sync %s to the disk: %s", input->path,
-                 rc == -EAGAIN ? "too many earlier inputs are waiting for it" : strerror(-rc));
-    }
+    pthread_mutex_unlock(&queue.lock);
+    return is_behind ? number : read_number(series);
 }
-
-/* ---- saving ---- */
 
 void saved_input_next(struct saved_input *input, const char *series, long long limit)
 {
-    *input = (struct saved_input){.series = series, .limit = limit, .number = read_number(series)};
+    *input = (struct saved_input){.series = series, .limit = limit, .number = next_number(series)};
     input->path = g_strdup_printf(INPUT_PATH, series, input->number);
 }
 
-bool saved_input_write(const struct saved_input *input, const xmlNode *cib)
+void saved_input_write(const struct saved_input *input, const xmlNode *cib)
 {
-    char *text = xml_text_pretty(cib);
-    bool ok = write_compressed(input->path, text);
+    bool is_last = input->limit > 0 && input->number + 1LL >= input->limit;
+    struct job *job = g_new0(struct job, 1);
 
-    free(text);
-    if (!ok) {
-        log_err("Could not save the scheduler's input in %s: %s", input->path, strerror(errno));
-        unlink(input->path);
-        return false;
+    job->series = input->series;
+    job->next_number = is_last ? 0 : input->number + 1;
+    job->path = g_strdup(input->path);
+    job->text = xml_text_pretty(cib);
+    job->size = strlen(job->text);
+
+    wait_until_at_most(SAVED_INPUTS_WAITING_BYTES);
+    pthread_mutex_lock(&queue.lock);
+    STAILQ_INSERT_TAIL(&queue.waiting, job, entry);
+    queue.waiting_bytes += job->size;
+    pthread_cond_broadcast(&queue.changed);
+    pthread_mutex_unlock(&queue.lock);
+
+    if (!has_thread()) {
+        write_next();
     }
-    write_number(input->series, input->number + 1, input->limit);
-    sync_later(input);
-    return true;
+    if (report_timer == 0) {
+        report_timer = g_timeout_add_seconds(1, on_report_timer, NULL);
+    }
+}
+
+void saved_inputs_flush(void)
+{
+    wait_until_at_most(0);
+    report_ended();
 }

@@ -11,9 +11,13 @@
 #define SAVED_INPUTS_DIR PCMK_STATE_DIR "/pengine"
 #endif
 
+#ifndef SAVED_INPUTS_WAITING_BYTES
+#define SAVED_INPUTS_WAITING_BYTES ((size_t)16 << 20)
+#endif
+
 /* The next file of a series. */
 struct saved_input {
-    const char *series;             /* "pe-input", "pe-warn" or "pe-error"; borrowed */
+    const char *series;             /* "pe-input", "pe-warn" or "pe-error"; a constant */
     long long limit;                /* files of the series, then the oldest are replaced; -1: without limit */
     unsigned number;
     char *path;                     /* malloc'ed, the caller's */
@@ -22,8 +26,11 @@ struct saved_input {
 /* Where the next input of series will be saved. Writes nothing. */
 void saved_input_next(struct saved_input *input, const char *series, long long limit);
 
-/* Writes cib there, compressed, and advances the series' number. Both are synced in the background.
- * False when it could not be written (logged). */
-bool saved_input_write(const struct saved_input *input, const xmlNode *cib);
+/* Has cib written there in the background, compressed, and advances the series' number. A failure is logged
+ * later. It waits only while more than SAVED_INPUTS_WAITING_BYTES of earlier inputs are unwritten. */
+void saved_input_write(const struct saved_input *input, const xmlNode *cib);
+
+/* Waits until all are written. */
+void saved_inputs_flush(void);
 
 #endif

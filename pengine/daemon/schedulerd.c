@@ -78,10 +78,7 @@ static bool choose_file(unsigned findings, const pe_sched *s)
 static void save(xmlNode *cib, int64_t now)
 {
     xml_setf(cib, "execution-date", "%lld", (long long)now);
-    if (!saved_input_write(&schedulerd.saved, cib)) {
-        free(schedulerd.saved.path);
-        schedulerd.saved.path = NULL;
-    }
+    saved_input_write(&schedulerd.saved, cib);
 }
 
 static void log_end(unsigned findings, int id)
@@ -276,6 +273,7 @@ int main(int argc, char **argv)
     log_notice("Pacemaker scheduler successfully started and accepting connections");
     g_main_loop_run(schedulerd.loop);
     ipc_server_free(schedulerd.server);
+    saved_inputs_flush();
     free(schedulerd.digest);
     free(schedulerd.saved.path);
     daemon_exit(CRM_EX_OK);

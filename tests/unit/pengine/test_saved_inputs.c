@@ -1,4 +1,4 @@
-/* The scheduler's saved inputs reach the disk, and saving one never waits for that. */
+/* The scheduler's saved inputs reach the disk, and saving one waits for that only behind too many others. */
 #include "config.h"
 
 #include <glib.h>
@@ -15,7 +15,6 @@
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/daemon/saved_inputs.h"
 
-#define PATIENCE_US (60 * G_TIME_SPAN_SECOND)
 #define LIMIT 11 /* files of the series */
 
 struct sync {
@@ -47,40 +46,53 @@ static void save(void)
     struct saved_input input;
 
     saved_input_next(&input, "pe-input", LIMIT);
-    assert_true(saved_input_write(&input, cib));
+    saved_input_write(&input, cib);
     g_free(input.path);
 }
 
-/* The next sync is of that file, when it was complete. */
+/* The next sync is of that file, when it was complete. path NULL: of a file that is replaced by now. */
 static void expect_sync(const char *path)
 {
-    g_autofree struct sync *sync = g_async_queue_timeout_pop(syncs, PATIENCE_US);
+    g_autofree struct sync *sync = g_async_queue_try_pop(syncs);
     struct stat st;
 
-    assert_int_equal(stat(path, &st), 0);
-    assert_true(sync != NULL && sync->file == st.st_ino && sync->size == st.st_size);
+    assert_non_null(sync);
+    if (sync != NULL && path != NULL) {
+        assert_int_equal(stat(path, &st), 0);
+        assert_true(sync->file == st.st_ino && (S_ISDIR(st.st_mode) || sync->size == st.st_size));
+    }
+}
+
+static void expect_syncs(const char *input, const char *number)
+{
+    expect_sync(input);
+    expect_sync(".");
+    expect_sync(number);
+    expect_sync(".");
 }
 
 static void expect_synced_input(const char *path)
 {
-    expect_sync(path);
-    expect_sync("pe-input.last");
-    expect_sync(".");
+    saved_inputs_flush();
+    expect_syncs(path, "pe-input.last");
 }
 
-static void inputs_are_synced_while_the_scheduler_goes_on(void **state)
+/* Two inputs fill the queue. */
+static void the_scheduler_waits_only_for_a_full_queue(void **state)
 {
     g_mutex_lock(&disk);
     save();
-    expect_sync("pe-input-0.bz2");
-    save(); /* the first sync has not ended */
+    save();
+    assert_int_not_equal(access("pe-input-0.bz2", F_OK), 0);
     g_mutex_unlock(&disk);
-    expect_sync("pe-input.last");
-    expect_sync(".");
-    expect_synced_input("pe-input-1.bz2");
+    save();
+    assert_int_equal(access("pe-input-0.bz2", F_OK), 0);
+    saved_inputs_flush();
+    expect_syncs("pe-input-0.bz2", NULL);
+    expect_syncs("pe-input-1.bz2", NULL);
+    expect_syncs("pe-input-2.bz2", "pe-input.last");
 }
 
-/* The number of the next file is overwritten in place, also with a shorter one. */
 static void a_series_starts_again_at_its_limit(void **state)
 {
     g_autofree char *number = NULL;
@@ -112,10 +124,10 @@ static void an_input_of_release_0_5_opens(void **state)
 
 int main(void)
 {
-    static const char *const files[] = {"pe-input-0.bz2", "pe-input-1.bz2", "pe-input-10.bz2",
-                                        "pe-input.last"};
+    static const char *const files[] = {"pe-input-0.bz2", "pe-input-1.bz2", "pe-input-2.bz2",
+                                        "pe-input-10.bz2", "pe-input.last"};
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(inputs_are_synced_while_the_scheduler_goes_on),
+        cmocka_unit_test(the_scheduler_waits_only_for_a_full_queue),
         cmocka_unit_test(a_series_starts_again_at_its_limit),
         cmocka_unit_test(a_saved_input_opens),
         cmocka_unit_test(an_input_of_release_0_5_opens),

@@ -1,0 +1,40 @@
+/* The one way to replace a file: write a new one beside it, sync that, rename it, and sync the folder. A
+ * reader, and a start after a power cut, find the old contents or the new. A failure leaves nothing behind.
+ *
+ * Results are 0 or a negative errno. Nothing here logs, so any thread may call it. */
+#ifndef PCMK_NEW_FILE_H
+#define PCMK_NEW_FILE_H
+
+#include <glib.h>
+#include <stdbool.h>
+#include <sys/types.h>
+
+/* All steps. The umask applies to mode. */
+int file_replace(const char *path, const void *data, size_t size, mode_t mode);
+
+/* Of a file or a folder. It is no failure if the file system cannot sync. */
+int file_sync(const char *path);
+
+/* ---- the single steps, for a writer that has something to do between them ---- */
+
+/* After a failure the further steps do nothing, and return the same error. */
+typedef struct {
+    char *path;  /* the temporary name */
+    bool exists; /* under that name */
+    int fd;      /* -1 once it is synced */
+    int rc;
+} new_file_t;
+
+#define NEW_FILE_NONE ((new_file_t){.fd = -1})
+
+/* Its name is the pattern, with other characters in the place of "XXXXXX". */
+new_file_t new_file_write(const char *pattern, const void *data, size_t size, mode_t mode);
+int new_file_sync(new_file_t *file);
+/* The file must be synced. Afterwards the caller syncs the folder. */
+int new_file_rename(new_file_t *file, const char *path);
+/* Removes the file, unless it was renamed. */
+void new_file_end(new_file_t *file);
+
+G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(new_file_t, new_file_end)
+
+#endif
