@@ -224,6 +224,8 @@ struct icmap *engine_map(void);
  * The services read and track it with the icmap_ functions and never write to it.
  */
 struct icmap *engine_stats_map(const char *prefix);
+/* The same for reading one key. A value of a link or a client may be 100 ms old. */
+struct icmap *engine_stats_map_for(const char *key);
 /* stats.clear.{knet,ipc,totem,schedmiss,all}: CS_OK, else CS_ERR_NOT_SUPPORTED. key is the whole key. */
 cs_error_t engine_stats_clear(const char *key);
 

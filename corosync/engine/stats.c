@@ -12,6 +12,7 @@
 #include "corosync/engine/engine.h"
 
 #define PERIOD_NS (1500 * 1000000ull)
+#define KEPT_NS (100 * 1000000ull)
 #define SCHEDMISS_MAX 10
 #define GATHER_ALARM 3                  /* more consecutive gathers than this */
 #define SEND_FAILURE_ALARM 30
@@ -26,6 +27,7 @@ static struct {
     struct schedmiss misses[SCHEDMISS_MAX];     /* newest first */
     unsigned miss_count;
     struct clock_timer timer;
+    uint64_t knet_kept_until, ipcs_kept_until;  /* monotonic ns; see engine_stats_map_for() */
 } stats;
 
 static bool wanted(const char *prefix, const char *group)
@@ -200,14 +202,27 @@ struct icmap *engine_stats_map(const char *prefix)
     }
     if (wanted(prefix, "stats.knet.")) {
         update_group("stats.knet.", update_knet);
+        stats.knet_kept_until = engine_monotonic_ns() + KEPT_NS;
     }
     if (wanted(prefix, "stats.ipcs.")) {
         update_group("stats.ipcs.", update_ipcs);
+        stats.ipcs_kept_until = engine_monotonic_ns() + KEPT_NS;
     }
     if (wanted(prefix, "stats.schedmiss.")) {
         update_group("stats.schedmiss.", update_schedmiss);
     }
     return stats.map;
+}
+
+/* A listing asks for each key by itself. Two groups grow with the nodes and the clients, and to compute them
+ * for each key would take quadratic time in the ring's thread. */
+struct icmap *engine_stats_map_for(const char *key)
+{
+    uint64_t now = engine_monotonic_ns();
+    bool is_kept = (wanted(key, "stats.knet.") && now < stats.knet_kept_until) ||
+                   (wanted(key, "stats.ipcs.") && now < stats.ipcs_kept_until);
+
+    return is_kept ? stats.map : engine_stats_map(key);
 }
 
 static bool clears(const char *key, const char *what)
@@ -226,6 +241,7 @@ cs_error_t engine_stats_clear(const char *key)
     bool totem = clears(key, "totem");
     bool schedmiss = clears(key, "schedmiss");
 
+    stats.knet_kept_until = stats.ipcs_kept_until = 0;
     if (knet || all) {
         ring_stats_clear();
     }

@@ -176,7 +176,9 @@ static void lib_get(struct ipc_conn *conn, const void *msg, size_t size)
     cs_error_t error = CS_ERR_NAME_TOO_LONG;
 
     if (key != NULL) {
-        error = icmap_get(map_of(client_of(conn), key), key, &value);
+        struct icmap *map = client_of(conn)->map == MAP_STATS ? engine_stats_map_for(key) : engine_map();
+
+        error = icmap_get(map, key, &value);
     }
     if (error == CS_OK && request->value_len > 0 && request->value_len < value.len) {
         error = CS_ERR_INVALID_PARAM;

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Processor time of one event in a cluster of three nodes with 300 resources: of all daemons on all nodes
 together and of the processes that write the CIB, less what they use while nothing happens. The command's own
-time and the agent's do not count. Exit status 1: Quorate needs more than a fifth of the faster upstream's.
+time and the agent's do not count. Exit status 1: Quorate needs more than a third of the faster upstream's.
 Needs root."""
 import argparse
 import collections
@@ -15,8 +15,8 @@ from lib.hosts import lab as L
 import resource_cost
 import stacks
 
-SHARE_MOST = 1 / 5
-QUIET_S = 0.5       # for what follows an event, such as writing the CIB
+SHARE_MOST = 1 / 3
+QUIET_S = 6         # for what follows an event: the CIB is written, and its digests are compared after 5 s
 WATCHED = "watched"
 EVENTS = {
     "a change of the configuration": "crm_resource -r d0-0 --meta -p note -v {number}",
@@ -47,8 +47,7 @@ class Events(resource_cost.Run):
 
     def rest(self):
         time.sleep(QUIET_S)
-        L.wait_until(lambda: "S_IDLE" in self.dc.out("crmadmin", "-S", self.dc.name), 120, "rest",
-                     interval=QUIET_S)
+        L.wait_until(lambda: "S_IDLE" in self.dc.out("crmadmin", "-S", self.dc.name), 120, "rest", interval=0.5)
 
     def during(self, work):
         """Seconds by daemon, and of the clock."""

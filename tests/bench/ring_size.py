@@ -112,6 +112,15 @@ def measure(count, share, release, key, returns):
         shutil.rmtree(folder)
 
 
+def enter_network():
+    """Starts the script again in a network namespace, and makes the bridge there."""
+    if "RING_SIZE_INSIDE" not in os.environ:
+        os.environ["RING_SIZE_INSIDE"] = "1"
+        os.execvp("unshare", ["unshare", "-n", sys.executable] + sys.argv)
+    run("ip", "link", "add", "bridge", "type", "bridge")
+    run("ip", "link", "set", "bridge", "up")
+
+
 def main():
     parser = argparse.ArgumentParser(description=__doc__,
                                      formatter_class=argparse.RawDescriptionHelpFormatter)
@@ -121,11 +130,7 @@ def main():
     parser.add_argument("--no-return", action="store_true")
     parser.add_argument("nodes", nargs="*", type=int)
     args = parser.parse_args()
-    if "RING_SIZE_INSIDE" not in os.environ:
-        os.environ["RING_SIZE_INSIDE"] = "1"
-        os.execvp("unshare", ["unshare", "-n", sys.executable] + sys.argv)
-    run("ip", "link", "add", "bridge", "type", "bridge")
-    run("ip", "link", "set", "bridge", "up")
+    enter_network()
     print("nodes    one ring  one killed     it joins")
     for count in args.nodes or [3, 16]:
         measure(count, args.debian, stacks.RELEASES[args.upstream], args.key, not args.no_return)

@@ -421,6 +421,11 @@ struct icmap *engine_stats_map(const char *prefix)
     return stats;
 }
 
+struct icmap *engine_stats_map_for(const char *key)
+{
+    return stats;
+}
+
 cs_error_t engine_stats_clear(const char *key)
 {
     return strcmp(key, "stats.clear.all") == 0 ? CS_OK : CS_ERR_NOT_SUPPORTED;
