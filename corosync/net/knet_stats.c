@@ -4,11 +4,14 @@
  */
 #include "config.h"
 
+#include <qb/qbutil.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "corosync/net/knet.h"
+
+#define RECENT_NS (2 * 1000000ull)
 
 struct host_sample {
     uint32_t nodeid;
@@ -18,6 +21,7 @@ struct host_sample {
 };
 
 struct knet_sample {
+    uint64_t taken_ns;                          /* monotonic */
     unsigned data_mtu;
     struct knet_handle_stats handle;
     size_t count;
@@ -93,6 +97,7 @@ void knet_take_sample(struct net_knet *knet, const struct net_conf *conf)
 
     if (sample != NULL && ids != NULL) {
         *sample = (struct knet_sample){.handle.size = sizeof(sample->handle), .count = count};
+        sample->taken_ns = qb_util_nano_current_get();
         (void)knet_handle_pmtud_get(knet->handle, &sample->data_mtu);
         (void)knet_handle_get_stats(knet->handle, &sample->handle, sizeof(sample->handle));
         for (size_t i = 0; i < count; i++) {
@@ -134,6 +139,14 @@ static const struct knet_sample *fresh_sample(struct net *net)
     return last_sample(net);
 }
 
+/* A command asks for the status of one node after the other, and a sample has all of them. */
+static const struct knet_sample *recent_sample(struct net *net)
+{
+    const struct knet_sample *sample = last_sample(net);
+
+    return qb_util_nano_current_get() - sample->taken_ns < RECENT_NS ? sample : fresh_sample(net);
+}
+
 static const struct host_sample *find_host(const struct knet_sample *sample, uint32_t nodeid)
 {
     for (size_t i = 0; i < sample->count; i++) {
@@ -164,7 +177,7 @@ static void show_own_addresses(const struct net_conf *conf, struct net_node_stat
 
 int knet_node_status(struct net *net, uint32_t nodeid, struct net_node_status *status)
 {
-    const struct host_sample *host = find_host(fresh_sample(net), nodeid);
+    const struct host_sample *host = find_host(recent_sample(net), nodeid);
 
     if (host == NULL) {
         return -1;
@@ -213,7 +226,7 @@ struct net_route knet_route(struct net *net, uint32_t nodeid)
 
 void knet_link_text(struct net *net, unsigned link, char *text, size_t size)
 {
-    const struct knet_sample *sample = fresh_sample(net);
+    const struct knet_sample *sample = recent_sample(net);
     size_t used = 0;
 
     for (size_t i = 0; i < sample->count && used + 1 < size; i++) {

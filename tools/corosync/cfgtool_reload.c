@@ -16,9 +16,10 @@
 #include "corosync/client/proto_cfg.h"
 #include "corosync/common/nodes.h"
 
-#define POLLS_PER_S 20
-#define SILENCE_POLLS (3 * POLLS_PER_S) /* after which a node is taken for one that does not report */
-#define POLLS_MAX (30 * POLLS_PER_S)    /* ends the report, not the reload */
+#define FIRST_PAUSE_MS 25U /* between two readings of the reports; it doubles */
+#define LONGEST_PAUSE_MS 800U
+#define SILENCE_MS 3000U /* after which a node is taken for one that does not report */
+#define WAIT_MS 30000U   /* ends the report, not the reload */
 
 struct reports {
     size_t count;
@@ -75,21 +76,24 @@ static size_t count_in(const struct reports *reports, const char *state)
 static cs_error_t reports_await(cmap_handle_t cmap, struct reports *reports)
 {
     cs_error_t error = CS_OK;
-    unsigned silence = 0;
+    unsigned silence = 0, pause = 0;
 
-    for (unsigned poll = 0; poll < POLLS_MAX; poll++) {
+    for (unsigned waited = 0; waited < WAIT_MS; waited += pause) {
         error = reports_read(cmap, reports);
         size_t asked = count_in(reports, PROTO_RELOAD_ASKED);
 
         if (error == CS_OK) {
-            silence += asked < reports->count;
-            if (count_in(reports, PROTO_RELOAD_RESOLVING) == 0 && (asked == 0 || silence > SILENCE_POLLS)) {
+            silence += asked < reports->count ? pause : 0;
+            if (count_in(reports, PROTO_RELOAD_RESOLVING) == 0 && (asked == 0 || silence > SILENCE_MS)) {
                 break;
             }
         } else if (error != CS_ERR_TRY_AGAIN && error != CS_ERR_NOT_EXIST) {
             break;
         }
-        usleep(1000000 / POLLS_PER_S);
+        if (pause < LONGEST_PAUSE_MS) {
+            pause = pause == 0 ? FIRST_PAUSE_MS : 2 * pause;
+        }
+        usleep(1000 * pause);
     }
     return error;
 }
