@@ -126,6 +126,17 @@ class Tasks:
             self.gamma.run("systemctl", "restart", "corosync", "pacemaker")
             self.wait_running_hosts()
 
+    def short_token(self):
+        conf = self.alpha.read(CONF)
+        self.alpha.write(CONF, re.sub(r"(?m)^ *(token|token_coefficient|consensus):.*\n", "", conf))
+        with self.only():
+            self.follow("outage.md", "Back within four seconds")
+            for h in self.hosts:
+                times = h.out("corosync-cmapctl", "runtime.config.totem.")
+                expect("token (u32) = 1000\n" in times and "consensus (u32) = 1200\n" in times, times)
+                h.write(CONF, conf)
+            self.alpha.run("corosync-cfgtool", "-R")
+
     def collect(self):
         self.follow("report.md", "A report for others")
         for h in self.hosts:
@@ -241,6 +252,7 @@ class Tasks:
         return [("three nodes run a service", self.boot),
                 ("links are added, changed and removed while it runs", self.links),
                 ("the key is changed while it runs", self.key),
+                ("the token's timeout is shortened while it runs", self.short_token),
                 ("a report has all nodes, and no password", self.collect),
                 ("the whole cluster stops and starts, with a late node", self.whole_cluster),
                 ("the last node runs the service", self.last_node),

@@ -38,6 +38,7 @@ PAGES = {
     "guide/postgresql.md": "test_postgres.py",
     "guide/last-node.md": "test_guide_tasks.py",
     "guide/links.md": "test_guide_tasks.py",
+    "guide/outage.md": "test_guide_tasks.py",
     "guide/report.md": "test_guide_tasks.py",
     "guide/whole-cluster.md": "test_guide_tasks.py",
     "guide/virtual-fencing.md": "test_guide_libvirt.py",
