@@ -22,7 +22,7 @@ web/quorate-web-%: web/% Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && cp $< $@ && chmod u+w,+x $@ && $(call set_python,$@)
 
 dist_webpage_DATA = web/page/index.html web/page/style.css web/page/icon.svg web/page/configuration.js \
-	web/page/graph.js web/page/headline.js \
+	web/page/graph.js web/page/headline.js web/page/chart.js web/page/lanes.js \
 	web/page/page.js web/page/dom.js web/page/cluster.js web/page/now.js web/page/detail.js web/page/do.js \
 	web/page/history.js web/page/whatif.js
 

@@ -2,9 +2,11 @@
 loses its power, an agent fails with a hostile message and services are moved (TAP)."""
 import re
 
+from lib import cibs
 from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts.web import HOSTILE, PORT, Web, basic
+from lib.hosts.web import GRUMBLE, HOSTILE, PORT, Web, basic
+from lib.hosts.web_charts import Charts
 from lib.tap import expect
 
 SLOW = """<primitive id="slow" class="ocf" provider="pacemaker" type="Dummy">
@@ -12,7 +14,11 @@ SLOW = """<primitive id="slow" class="ocf" provider="pacemaker" type="Dummy">
 </instance_attributes></primitive>"""
 
 
-class View(Web):
+class View(Web, Charts):
+    def __init__(self, args):
+        super().__init__(args.build, "t-web")
+        self.pictures = args.pictures
+
     # ---- without a browser ----
 
     def who_may_log_in(self):
@@ -181,6 +187,37 @@ class View(Web):
         self.one.run("crm_resource", "--cleanup")
         b.wait("!document.querySelector('.notes').innerText.includes('grumble')", "the failure to go")
 
+    def further_troubles(self):
+        """The agent of db sets no promotion score. queue is promoted on the host that will be lost."""
+        for host in self.c.hosts:
+            host.write("/usr/lib/ocf/resource.d/lab/Full", GRUMBLE % "No space left on device", 0o755)
+        resources = cibs.primitive("reports", "ocf:lab:Full")
+        for name, agent in ("db", "ocf:pacemaker:Dummy"), ("queue", "ocf:pacemaker:Stateful"):
+            resources += cibs.clone(name, cibs.primitive(name + "-server", agent), promotable="true")
+        self.one.run("cibadmin", "--modify", "--allow-create", "--scope", "configuration", "--xml-text",
+                     cibs.configuration(resources, cibs.ban("queue", self.next.name, role="Promoted")))
+        L.wait_until(lambda: self.cell("queue", self.home.name) == "Promoted", 60, self.browser.said)
+        self.one.run("cibadmin", "--delete", "--xml-text",
+                     '<rsc_location id="queue-on-%s"/>' % self.next.name)
+        self.wait_in("tr[data-id=db] .badge", "none is promoted")
+        self.c.wait_rest()
+
+    def three_causes(self):
+        b = self.browser
+        b.look(1400, 950)
+        b.wait("document.querySelector('#detail').hidden", "the panel to close")
+        self.wait_in(".finding", "has failed")
+        self.picture("causes")
+        visible = b.script("[...document.querySelectorAll('.finding p')]"
+                           ".filter(e => e.getBoundingClientRect().bottom + scrollY <= innerHeight"
+                           " && e.scrollHeight <= e.clientHeight + 1).map(e => e.innerText)")
+        for cause in (self.home.name + " .*fenced.* has failed", "reports .*No space left on device",
+                      "db .*promotion score"):
+            expect(any(re.match(cause, text) for text in visible), "%r is not shown: %s" % (cause, visible))
+
+    def may_be_promoted(self):
+        self.wait_in("tr[data-id=queue] .badge", "none known as promoted")
+
     def power_failure(self):
         b, lost = self.browser, self.home.name
         b.press("2")
@@ -198,7 +235,7 @@ class View(Web):
     def history(self):
         b = self.browser
         self.c.wait_rest()
-        leader = self.c.by_name(self.c.dc())
+        self.viewed = leader = self.c.by_name(self.c.dc())
         expect('recovery_duration_seconds{node="%s"}' % self.home.name in
                leader.out("crm_mon", "--output-as=prometheus"), "no metric of the recovery")
         leader.run("systemctl", "start", "quorate-web")
@@ -210,12 +247,17 @@ class View(Web):
                      lambda: "the outage to be recorded: " + leader.out("crm_incidents"))
         b.press("3")
         b.wait("document.querySelector('.timeline')", "the timeline")
+        b.script("document.querySelectorAll('button.more').forEach(e => e.click())")
         told = b.text("main")
         expect(outage.search(told) and self.home.name + " was fenced" in told, told)
         expect(re.search(r"by ada with \S+ on node1\s+added standby of node", told), told)
         # the cluster may have tried again, with success: the last try of a kind is told
         for event in ("node1 could not be fenced", self.home.name + " was fenced"):
             expect(event in told, told)
+        self.picture("history")
+        kinds = {lane: {kind for kind, *_ in parts} for lane, parts in self.lanes(0, ".part").items()}
+        expect({"lost", "fenced"} <= kinds[self.home.name] and kinds["web"] & {"outage", "repeated"},
+               str(kinds))
 
     def read_only(self):
         b = self.browser
@@ -260,13 +302,22 @@ class View(Web):
             ("browser: what agents say is shown as text", self.hostile_text),
             ("browser: the rehearsal says where a service would go", self.rehearsal),
             ("browser: a host that is cut off does not say what the others run", self.cut_off),
+            ("browser: a disk is full, and a database has no primary", self.further_troubles),
             ("browser: nobody says that services run on a lost host that is not fenced", self.not_fenced),
+            ("browser: all three causes are shown without scrolling", self.three_causes),
+            ("browser: nobody says that the lost host has no promoted instance", self.may_be_promoted),
             ("browser: it is fenced, and the service goes where the rehearsal said", self.power_failure),
             ("browser: metrics and the timeline tell how long services were away", self.history),
+            ("browser: an incident is drawn to scale, above its lines in order", self.chart_of_failover),
+            ("browser: the chart is read without a mouse", self.chart_by_keyboard),
+            ("browser: charts of open, instant, repeated and large incidents", self.unusual_charts),
+            ("browser: the charts fit a phone, in the dark theme", self.charts_on_a_phone),
             ("browser: a read-only user is offered no action", self.read_only),
             ("browser: the page turns grey when its own node loses power", self.own_node_dies),
         ]
 
 
 if __name__ == "__main__":
-    labtest.main(lambda args: View(args.build, "t-web"))
+    parser = labtest.parser()
+    parser.add_argument("--pictures", metavar="FOLDER", help="save pictures of some pages there")
+    labtest.main(View, parser)

@@ -158,6 +158,10 @@ function merge(children) {
     return all.length === 1 && all[0].kind === "primitive" ? [] : all;
 }
 
+/** Nobody knows what runs on a node that waits for fencing, or in another partition. */
+const unpromotedWords = () => quorate && !section("nodes").some(node => yes(node, "unclean"))
+    ? "none is promoted" : "none known as promoted";
+
 /** The diagnosis has the state. The places add what is under way, and stand in for it inside clones. */
 function judge(service) {
     const seen = judgePlaces(service), finding = service.finding;
@@ -175,7 +179,7 @@ function judge(service) {
     case "unmanaged":
         return {state: "paused", words: service.places.some(place => place.node) ? "not managed" : "stopped, not managed"};
     case "degraded":
-        return {state: "degraded", words: finding.lacksPromoted ? "none is promoted" : "degraded"};
+        return {state: "degraded", words: finding.lacksPromoted ? unpromotedWords() : "degraded"};
     default:
         return {state: "down", words: "down"};
     }
@@ -191,7 +195,7 @@ function judgePlaces(service) {
     if (!complete && service.off) return {state: "off", words: "disabled"};
     if (!complete) return {state: "down", words: here.length ? "partly down" : "down"};
     if (any("paused")) return {state: "paused", words: "not managed"};
-    if (service.promotable && !any("promoted")) return {state: "down", words: "none is promoted"};
+    if (service.promotable && !any("promoted")) return {state: "down", words: unpromotedWords()};
     return {state: any("promoted") ? "promoted" : "started", words: "running"};
 }
 

@@ -121,6 +121,16 @@ export function lasting(ms) {
     return Math.round(ms / 60e3) + " min";
 }
 
+const TIME = {hourCycle: "h23", hour: "2-digit", minute: "2-digit", second: "2-digit"};
+const timeOnly = new Intl.DateTimeFormat(undefined, TIME);
+const withDate = new Intl.DateTimeFormat(undefined, {...TIME, day: "numeric", month: "short"});
+
+/** Epoch seconds on the viewer's clock, with the date unless `known` is of the same day. */
+export function timeText(at, known = at) {
+    const date = new Date(at * 1000);
+    return (date.toDateString() === new Date(known * 1000).toDateString() ? timeOnly : withDate).format(date);
+}
+
 /** A time as the cluster writes it. */
 export const timeOf = text => new Date((text ?? "").replace(" ", "T").replace(" ", ""));
 

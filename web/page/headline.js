@@ -50,7 +50,7 @@ function ofTroubles(c, services) {
         const lost = c.nodes.filter(node => node.unclean), unclean = names(lost);
         return c.fencing.some(event => event.status === "pending") && !down.length
             ? ["working", "Fencing " + unclean + "; then " + named(waiting) + " can start elsewhere"]
-            : ["bad", named(waiting) + are(waiting) + "down until " + unclean + are(lost) + "fenced"];
+            : ["bad", named(waiting) + " cannot be recovered until " + unclean + are(lost) + "fenced"];
     }
     if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
     if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is known to be promoted"];

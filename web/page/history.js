@@ -1,20 +1,15 @@
 // What happened: incidents, other activity and changes of the configuration, as crm_incidents lists them.
-import {h, sign, run, lasting, plural, alike, few} from "/dom.js";
+import {h, sign, run, lasting, plural, alike, few, timeText} from "/dom.js";
 import {decided} from "/do.js";
+import {chart} from "/chart.js";
+import {all, number, endOf, textOf, deedOf, kindOf, markKinds} from "/lanes.js";
 
-const signs = {"lost": "failed", "failed": "failed", "fencing-failed": "failed", "no-quorum": "warning",
-               "fenced": "warning", "joined": "started", "left": "paused", "multiple": "failed",
-               "hint": "stopped"};
-const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted",
-              migrate_to: "migrated away", migrate_from: "migrated here", reload: "reloaded"};
 const views = {"Everything": () => true, "Incidents": name => name === "incident",
                "Changes": name => name === "change"};
 const SLACK_S = 2;      // between a decision and what it leads to, by two clocks
 const MOST_DECISIONS = 5, MOST_LINES = 4, MOST_ACTIONS = 8;
 
-const number = (element, name) => Number(element.getAttribute(name));
 const text = element => element.getAttribute("text");
-const all = (element, name) => [...element.children].filter(child => child.tagName === name);
 const dateOf = entry => new Date(number(entry, entry.tagName === "gap" ? "end" : "at") * 1000);
 const dayOf = date => date.toLocaleDateString(undefined, {weekday: "long", day: "numeric", month: "long"});
 
@@ -34,13 +29,6 @@ function more(entry, name, what) {
     return number(entry, name) > 0 && h("li.soft", "and " + number(entry, name) + " more " + what);
 }
 
-function troubleItem(trouble) {
-    const count = number(trouble, "count");
-    return h("li", sign(signs[trouble.getAttribute("kind")] ?? "warning"),
-        h("div", text(trouble) + (count > 1 ? " (" + count + " times)" : ""),
-            trouble.hasAttribute("output") && h("pre.output", trouble.getAttribute("output"))));
-}
-
 /** The first few items of a list, and the others behind a summary. omitted: those that the record only counts. */
 function shortened(selector, items, what, omitted = 0) {
     const note = omitted > 0 && h("li.soft", "and " + omitted + " more " + what);
@@ -50,25 +38,49 @@ function shortened(selector, items, what, omitted = 0) {
               h(selector, items.slice(MOST_LINES), note))];
 }
 
-/** What happened to nodes is never folded; further failures of services are. */
-function causes(troubles) {
-    const failures = troubles.filter(trouble => trouble.getAttribute("kind") === "failed");
-    const further = failures.length > MOST_LINES + 1 ? failures.slice(MOST_LINES) : [];
-    const list = some => h("ul.causes", some.map(troubleItem));
-    return [troubles.length > 0 && list(troubles.filter(trouble => !further.includes(trouble))),
-            further.length > 0 && h("details", h("summary", further.length + " more failures"), list(further))];
+const isKind = (line, kind) => line.getAttribute("kind") === kind;
+
+function signOf(line) {
+    if (line.tagName !== "service") return markKinds[kindOf(line)][0];
+    if (!line.hasAttribute("to") || line.hasAttribute("deleted")) return "stopped";
+    return line.getAttribute("role") === "promoted" ? "promoted" : "started";
+}
+
+function lineItem(line, entry) {
+    return h("li", {tabindex: -1},
+        isKind(line, "hint") ? h("span.soft", "Hint") : h("time", timeText(endOf(line), number(entry, "at"))),
+        sign(signOf(line)),
+        h("div", textOf(line), line.hasAttribute("output") && h("pre.output", line.getAttribute("output"))));
+}
+
+/** In the order of crm_incidents' text. What happened to nodes is never folded. */
+function lines(entry) {
+    const [troubles, reasons, services] = ["trouble", "reason", "service"].map(name => all(entry, name));
+    const sorted = [...troubles, ...reasons, ...services].sort((a, b) =>
+        isKind(a, "hint") - isKind(b, "hint") || endOf(a) - endOf(b) || isKind(b, "seen") - isKind(a, "seen"));
+    const further = new Set([troubles.filter(trouble => isKind(trouble, "failed")), reasons, services]
+        .flatMap(some => some.length > 2 * MOST_LINES ? some.slice(MOST_LINES) : []));
+    const list = (some, button) => h("ol.lines", some.map(line => lineItem(line, entry)), button,
+        more(entry, "more-troubles", "events"), more(entry, "more-reasons", "reasons"),
+        more(entry, "more-services", "services"));
+    const unfold = ({target}) => {
+        const whole = list(sorted);
+        target.closest("ol").replaceWith(whole);
+        whole.children[sorted.findIndex(line => further.has(line))].focus();
+    };
+    return sorted.length > 0 && list(sorted.filter(line => !further.has(line)), further.size > 0 &&
+        h("li.soft", h("button.more", {click: unfold}, "Show " + further.size + " more lines")));
 }
 
 function actions(entry) {
-    const listed = all(entry, "action");
-    const deed = action => (done[action.getAttribute("task")] ?? action.getAttribute("task")) + " on " +
-        action.getAttribute("node");
-    const line = action => h("li", h("strong", action.getAttribute("resource")), " " + deed(action),
+    const listed = all(entry, "action").sort((a, b) => endOf(a) - endOf(b));
+    const line = action => h("li", h("time", timeText(endOf(action), number(entry, "at"))), " ",
+        h("strong", action.getAttribute("resource")), " " + deedOf(action),
         h("span.soft", " " + lasting(number(action, "took"))));
     const list = h("ul.done", listed.map(line), more(entry, "more-actions", "that succeeded"));
     const count = listed.length + number(entry, "more-actions");
     if (count === 0 || (entry.tagName === "activity" && count <= MOST_ACTIONS)) return count > 0 && list;
-    const kinds = count > MOST_ACTIONS && ": " + few(alike(listed, deed).map(([action]) => deed(action)));
+    const kinds = count > MOST_ACTIONS && ": " + few(alike(listed, deedOf).map(([action]) => deedOf(action)));
     return h("details", h("summary", plural(count, "action"), kinds), list);
 }
 
@@ -78,23 +90,18 @@ function decisions(entry, saved) {
                                               number(transition, "at") <= number(entry, "end"));
     const shown = during.reverse().slice(0, MOST_DECISIONS).map(transition => h("details",
         {toggle: event => showDecision(event, transition.getAttribute("file"))},
-        h("summary", "What was decided at " + dateOf(transition).toLocaleTimeString()), h("div", "…")));
+        h("summary", "What was decided at " + timeText(number(transition, "at"))), h("div", "…")));
     return shown.length > 2 ? h("details", h("summary", "What was decided"), shown) : shown;
 }
 
 function item(entry, saved) {
     const kind = entry.tagName;
-    const troubles = all(entry, "trouble");
-    const lines = [...all(entry, "service"), ...all(entry, "part")];
     return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""),
-        h("time", {datetime: dateOf(entry).toISOString()}, dateOf(entry).toLocaleTimeString()),
+        h("time", {datetime: dateOf(entry).toISOString()}, timeText(dateOf(entry) / 1000)),
         h("div", h(kind === "incident" ? "strong" : kind === "change" ? "p" : "p.soft", text(entry)),
-            causes(troubles),
-            shortened("ul.reasons", all(entry, "reason").map(reason => h("li", text(reason))), "reasons",
-                      number(entry, "more-reasons")),
-            shortened("ul.effects", lines.map(line => h("li", text(line))),
-                      ...kind === "change" ? ["differences", number(entry, "more")]
-                          : ["services", number(entry, "more-services")]),
+            kind === "incident" && chart(entry), lines(entry),
+            shortened("ul.effects", all(entry, "part").map(part => h("li", text(part))), "differences",
+                      number(entry, "more")),
             actions(entry), ["incident", "activity"].includes(kind) && decisions(entry, saved)));
 }
 

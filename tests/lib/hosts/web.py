@@ -175,7 +175,7 @@ class Web:
         # no confirmation is offered during an attempt, so the DC has to give up first
         self.one.run("crm_attribute", "--name", "stonith-max-attempts", "--update", "1")
         self.home.power_off()
-        self.wait_in(".status", "down until %s is fenced" % lost, 60)
+        self.wait_in(".status", "cannot be recovered until %s is fenced" % lost, 60)
         expect(self.cell("web", lost) == "not known, the node is lost", self.cell("web", lost))
         L.wait_until(lambda: "has failed" in self.one.out("crm_resource", "--why", "-N", lost), 60,
                      self.report)
