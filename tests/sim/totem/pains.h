@@ -21,6 +21,11 @@ void lost_with_full_times(struct sim *s);
 void late_token(struct sim *s);
 void option_turned_off(struct sim *s);
 
+/* idle_ring.c */
+void wait_under_loss(struct sim *s);
+void pause_between_messages(struct sim *s);
+void lost_between_messages(struct sim *s);
+
 /* long_lived.c */
 void numbers_pass_half(struct sim *s);
 void numbers_are_high(struct sim *s);

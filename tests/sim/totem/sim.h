@@ -12,6 +12,7 @@
  *   check.c     what must hold
  *   promptness.c  and what must hold of a node that is left out
  *   pains.c     situations in which clusters are known to suffer
+ *   idle_ring.c  more of them: a token that waits between single messages
  *   long_lived.c  more of them: sequence numbers that wrap
  *   outages.c   more of them: partial loss of the network, and quick reboots
  *   lost_nodes.c  more of them: nodes that are lost in large rings
