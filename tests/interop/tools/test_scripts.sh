@@ -117,6 +117,17 @@ check 'a report of secrets in other forms' \
 check 'has none of them' sh -c "! find '$work/rule' -type f -size +0 -exec bzip2 -dcf {} + | grep -a HUSH"
 check 'its CIB is still XML' gives shown xmllint --xpath 'string(//*[@id=7]/@value)' "$work/rule/n9/cib.xml"
 check 'with its history' grep -qxF "$(grep lrm_rsc_op "$state/cib/cib.xml")" "$work/rule/n9/cib.xml"
+cp "$state/pengine/pe-input-7.bz2" "$state/pengine/.new-unfinished"
+mkdir -p "$work/odd/below"
+for name in . below/.. .parameters -x; do
+    check "a report with the destination $name" \
+        env -C "$work/odd" "$(realpath "$tools/cluster/crm_report")" -S -f "$since" -p 'mi.e' --dest "$name"
+    check 'is an archive with one folder' sh -c "mkdir '$work/unpacked' && cd '$work/unpacked' &&
+        find ../odd -name '*.tar.bz2' -exec tar -xf {} ';' -delete && [ \$(ls -A | wc -l) = 1 ]"
+    check 'and no secret' \
+        sh -c "! find '$work/unpacked' -type f -size +0 -exec bzip2 -dcf {} + | grep -a HUSH"
+    rm -rf "$work/unpacked"
+done
 check 'a damaged line of the log is kept' grep -aq shown "$work/rule/n9/pacemaker.log"
 check 'a bad pattern is refused' ends 1 "$tools/cluster/crm_report" -S -f "$since" -p '[' "$work/none"
 mkdir "$work/failing"
