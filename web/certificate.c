@@ -3,30 +3,45 @@
 #include "web/web.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <gnutls/crypto.h>
 #include <gnutls/x509.h>
 #include <stdint.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
+#include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/log.h"
 
 #define DAYS 3650
 
 static bool write_file(const char *path, const gnutls_datum_t *text, mode_t mode)
 {
-    int fd = open(path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
-    bool written = fd >= 0 && write(fd, text->data, text->size) == (ssize_t)text->size && fsync(fd) == 0;
+    int rc = file_replace(path, text->data, text->size, mode);
 
-    if (!written) {
-        log_err("Cannot write %s: %s", path, strerror(errno));
+    if (rc != 0) {
+        log_err("Cannot write %s: %s", path, strerror(-rc));
     }
-    if (fd >= 0) {
-        close(fd);
+    return rc == 0;
+}
+
+static bool read_file(const char *path, char **text)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (!g_file_get_contents(path, text, NULL, &error)) {
+        log_err("%s", error->message);
     }
-    return written;
+    return error == NULL;
+}
+
+/* Release 0.6 could leave an empty file. A link is the user's, even if it leads nowhere yet. */
+static bool is_missing(const char *path)
+{
+    struct stat st;
+
+    return lstat(path, &st) != 0 ? errno == ENOENT : S_ISREG(st.st_mode) && st.st_size == 0;
 }
 
 /* A time_t of 32 bits ends in January 2038. */
@@ -59,30 +74,47 @@ static int describe(gnutls_x509_crt_t certificate, gnutls_x509_privkey_t key, co
     return rc < 0 ? rc : gnutls_x509_crt_sign2(certificate, certificate, key, GNUTLS_DIG_SHA256, 0);
 }
 
-static bool make(const char *certificate_file, const char *key_file)
+static bool make_key(const char *file)
+{
+    gnutls_x509_privkey_t key;
+    gnutls_datum_t text = {0};
+    int rc;
+    bool made;
+
+    gnutls_x509_privkey_init(&key);
+    rc = gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA,
+                                      GNUTLS_CURVE_TO_BITS(GNUTLS_ECC_CURVE_SECP256R1), 0);
+    rc = rc < 0 ? rc : gnutls_x509_privkey_export2(key, GNUTLS_X509_FMT_PEM, &text);
+    if (rc < 0) {
+        log_err("Cannot make the key %s: %s", file, gnutls_strerror(rc));
+    }
+    made = rc >= 0 && write_file(file, &text, 0600);
+    gnutls_free(text.data);
+    gnutls_x509_privkey_deinit(key);
+    return made;
+}
+
+static bool make_certificate(const char *file, const char *key_text)
 {
     gnutls_x509_privkey_t key;
     gnutls_x509_crt_t certificate;
-    gnutls_datum_t certificate_text = {0}, key_text = {0};
+    gnutls_datum_t text = {0}, key_data = {(unsigned char *)key_text, (unsigned)strlen(key_text)};
     char host[256] = "localhost";
     int rc;
     bool made;
 
+    log_notice("There is no certificate in %s: making one that is signed with its own key", file);
     gethostname(host, sizeof(host) - 1);
     gnutls_x509_privkey_init(&key);
     gnutls_x509_crt_init(&certificate);
-    rc = gnutls_x509_privkey_generate(key, GNUTLS_PK_ECDSA,
-                                      GNUTLS_CURVE_TO_BITS(GNUTLS_ECC_CURVE_SECP256R1), 0);
+    rc = gnutls_x509_privkey_import(key, &key_data, GNUTLS_X509_FMT_PEM);
     rc = rc < 0 ? rc : describe(certificate, key, host);
-    rc = rc < 0 ? rc : gnutls_x509_crt_export2(certificate, GNUTLS_X509_FMT_PEM, &certificate_text);
-    rc = rc < 0 ? rc : gnutls_x509_privkey_export2(key, GNUTLS_X509_FMT_PEM, &key_text);
+    rc = rc < 0 ? rc : gnutls_x509_crt_export2(certificate, GNUTLS_X509_FMT_PEM, &text);
     if (rc < 0) {
         log_err("Cannot make a certificate for %s: %s", host, gnutls_strerror(rc));
     }
-    made = rc >= 0 && write_file(key_file, &key_text, 0600) &&
-           write_file(certificate_file, &certificate_text, 0644);
-    gnutls_free(certificate_text.data);
-    gnutls_free(key_text.data);
+    made = rc >= 0 && write_file(file, &text, 0644);
+    gnutls_free(text.data);
     gnutls_x509_crt_deinit(certificate);
     gnutls_x509_privkey_deinit(key);
     return made;
@@ -109,18 +141,17 @@ static void tell_fingerprint(const char *file, const char *text)
     g_string_free(hex, TRUE);
 }
 
+/* Each file is made by itself, so after a full disk or a power cut the next start makes the rest. */
 bool certificate_load(const char *certificate_file, const char *key_file, char **certificate, char **key)
 {
-    GError *error = NULL;
+    bool needs_certificate = is_missing(certificate_file);
+    bool needs_key = needs_certificate && is_missing(key_file);
 
-    if (access(certificate_file, F_OK) != 0 && access(key_file, F_OK) != 0 &&
-        !make(certificate_file, key_file)) {
+    if ((needs_key && !make_key(key_file)) || !read_file(key_file, key)) {
         return false;
     }
-    if (!g_file_get_contents(certificate_file, certificate, NULL, &error) ||
-        !g_file_get_contents(key_file, key, NULL, &error)) {
-        log_err("%s", error->message);
-        g_error_free(error);
+    if ((needs_certificate && !make_certificate(certificate_file, *key)) ||
+        !read_file(certificate_file, certificate)) {
         return false;
     }
     tell_fingerprint(certificate_file, *certificate);

@@ -41,6 +41,13 @@ if HAVE_CMOCKA
 unit_tests += tests/unit/web/test_web_certificate
 tests_unit_web_test_web_certificate_SOURCES = tests/unit/web/test_web_certificate.c web/certificate.c
 tests_unit_web_test_web_certificate_LDADD = $(libpcmkcommon) $(GNUTLS_LIBS) $(CMOCKA_LIBS)
+# Of all writers of files, only the web view may be left out of a build
+unit_tests += tests/unit/test_full_disk
+tests_unit_test_full_disk_SOURCES = tests/unit/test_full_disk.c web/certificate.c pengine/daemon/saved_inputs.c \
+	tools/monitor/crm_mon_metrics.c
+tests_unit_test_full_disk_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"disk"'
+tests_unit_test_full_disk_LDADD = $(libincidentrecord) $(libincidents) $(libmetrics) $(GNUTLS_LIBS) $(CMOCKA_LIBS) \
+	-lpthread
 endif
 endif
 EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in

@@ -16,6 +16,8 @@
 #include "cib/document/acl.h"
 #include "cib/document/store.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/new_file.h"
+#include "pacemaker/common/ipc/bz.h"
 #include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
@@ -61,18 +63,6 @@ static char *read_bz2(const char *path)
     }
     g_byte_array_append(text, (const guint8 *)"", 1);
     return (char *)g_byte_array_free(text, FALSE);
-}
-
-static int write_bz2(FILE *stream, const char *text)
-{
-    int rc = BZ_OK, ignored;
-    BZFILE *bz = BZ2_bzWriteOpen(&rc, stream, 5, 0, 30);
-
-    if (bz != NULL) {
-        BZ2_bzWrite(&rc, bz, (char *)text, (int)strlen(text));
-        BZ2_bzWriteClose(&ignored, bz, rc != BZ_OK, NULL, NULL);
-    }
-    return rc == BZ_OK ? 0 : -EIO;
 }
 
 static bool is_standard_input(const char *path)
@@ -138,55 +128,25 @@ int file_connect(cib_t *cib)
     return 0;
 }
 
-static int write_stream(FILE *stream, const char *path, const char *text)
-{
-    int rc;
-
-    if (is_compressed(path)) {
-        rc = write_bz2(stream, text);
-    } else {
-        rc = fputs(text, stream) < 0 ? -EIO : 0;
-    }
-    if (rc == 0
-        && (fflush(stream) != 0 || (fsync(fileno(stream)) != 0 && errno != EINVAL && errno != EROFS))) {
-        rc = -errno;
-    }
-    return fclose(stream) != 0 && rc == 0 ? -EIO : rc;
-}
-
 /* ---- writing ---- */
 
-/* A complete copy of the text beside the file, on disk; NULL when there is none, as for pipes.
- * Owner and mode are the file's. g_free()d by the caller. */
-static char *write_copy(const char *path, const char *text)
+/* A complete copy beside the file, on disk, with the file's owner and mode. None exists for a pipe or a link,
+ * or after a failure. */
+static new_file_t write_copy(const char *path, const char *bytes, size_t size)
 {
+    g_autofree char *pattern = g_strdup_printf("%s.XXXXXX%s", path, is_compressed(path) ? ".bz2" : "");
     struct stat info;
-    char *copy;
-    FILE *stream;
-    int fd;
 
     if (lstat(path, &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink != 1) {
-        return NULL;
+        return NEW_FILE_NONE;
     }
-    copy = g_strdup_printf("%s.XXXXXX%s", path, is_compressed(path) ? ".bz2" : "");
-    fd = mkostemps(copy, is_compressed(path) ? (int)strlen(".bz2") : 0, O_CLOEXEC);
-    if (fd < 0) {
-        g_free(copy);
-        return NULL;
+    new_file_t copy = new_file_write(pattern, bytes, size, 0600);
+
+    if (copy.rc != 0 || fchown(copy.fd, info.st_uid, info.st_gid) != 0
+        || fchmod(copy.fd, info.st_mode & 07777) != 0 || new_file_sync(&copy) != 0) {
+        new_file_end(&copy);
     }
-    stream = fdopen(fd, "w");
-    if (stream == NULL) {
-        close(fd);
-    } else if (fchown(fd, info.st_uid, info.st_gid) == 0 && fchmod(fd, info.st_mode & 07777) == 0) {
-        if (write_stream(stream, copy, text) == 0) {
-            return copy;
-        }
-    } else {
-        fclose(stream);
-    }
-    unlink(copy);
-    g_free(copy);
-    return NULL;
+    return copy;
 }
 
 /* pcs reads the result through the file it has kept open: such a file must not be replaced.
@@ -202,33 +162,32 @@ static bool opened_elsewhere(const char *path)
     return !sole;
 }
 
-static int write_in_place(const char *path, const char *text)
-{
-    FILE *stream = fopen(path, "we");
-
-    return stream == NULL ? -errno : write_stream(stream, path, text);
-}
-
 /* A crash leaves the old text or the new one: the file is replaced by a complete copy.
  * Where it cannot be replaced the copy stays until the file is written. */
+static int write_bytes(const char *path, const char *bytes, size_t size)
+{
+    g_auto(new_file_t) copy = write_copy(path, bytes, size);
+
+    if (copy.exists && !opened_elsewhere(path) && new_file_rename(&copy, path) == 0) {
+        return file_sync_folder_of(path);
+    }
+    int rc = file_overwrite(path, bytes, size);
+
+    if (rc != 0) {
+        log_err("Could not write %s: %s%s%s", path, strerror(-rc), copy.exists ? "; the whole is in " : "",
+                copy.exists ? copy.path : "");
+        new_file_keep(&copy);
+    }
+    return rc;
+}
+
 static int write_plain(const char *path, const xmlNode *tree)
 {
-    char *text = xml_text_pretty(tree);
-    char *copy = write_copy(path, text);
-    int rc = 0;
+    g_autofree char *text = xml_text_pretty(tree), *compressed = NULL;
+    size_t size = strlen(text);
+    int rc = is_compressed(path) ? bz_compress(text, size, SIZE_MAX, &compressed, &size) : 0;
 
-    if (copy == NULL || opened_elsewhere(path) || rename(copy, path) != 0) {
-        rc = write_in_place(path, text);
-        if (rc != 0) {
-            log_err("Could not write %s: %s%s%s", path, strerror(-rc),
-                    copy != NULL ? "; the whole is in " : "", copy != NULL ? copy : "");
-        } else if (copy != NULL) {
-            unlink(copy);
-        }
-    }
-    g_free(copy);
-    free(text);
-    return rc;
+    return rc != 0 ? rc : write_bytes(path, compressed != NULL ? compressed : text, size);
 }
 
 /* Most commands exit next, so the tree is freed only when another file is closed. */

@@ -17,6 +17,7 @@
 #include <glib.h>
 #include "cib/document/version.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 
@@ -155,59 +156,6 @@ int store_read(const char *file, xmlNode **cib)
 
 /* ---- writing ---- */
 
-static int sync_dir(const char *dir)
-{
-    int fd = open(dir, O_RDONLY | O_DIRECTORY | O_CLOEXEC), rc = 0;
-
-    if (fd < 0) {
-        return -errno;
-    }
-    if (fsync(fd) != 0 && errno != EROFS && errno != EINVAL) {
-        rc = -errno;
-    }
-    close(fd);
-    return rc;
-}
-
-static int write_all(int fd, const char *text, size_t length)
-{
-    while (length > 0) {
-        ssize_t written = write(fd, text, length);
-
-        if (written < 0 && errno == EINTR) {
-            continue;
-        }
-        if (written <= 0) {
-            return written == 0 ? -EIO : -errno;
-        }
-        text += written;
-        length -= (size_t)written;
-    }
-    return 0;
-}
-
-/* A new file that is written, but not synced yet. */
-struct temp {
-    char *path;
-    int fd, rc;
-};
-
-static void *sync_temp(void *data)
-{
-    struct temp *temp = data;
-
-    if (temp->rc == 0 && fsync(temp->fd) != 0 && errno != EROFS && errno != EINVAL) {
-        temp->rc = -errno;
-    }
-    if (temp->fd >= 0 && close(temp->fd) != 0 && temp->rc == 0) {
-        temp->rc = -errno;
-    }
-    if (temp->rc != 0 && temp->fd >= 0) {
-        unlink(temp->path);
-    }
-    return NULL;
-}
-
 /* A root process leaves files the daemon can use. */
 static void give_to_daemon(int fd)
 {
@@ -219,30 +167,30 @@ static void give_to_daemon(int fd)
     }
 }
 
-/* New file dir/cib.XXXXXX with that text; its path is g_free()d by the caller. */
-static struct temp write_temp(const char *dir, const char *text)
+/* The next start knows such a file by its name: see finish_interrupted_write(). */
+static new_file_t write_temp(const char *dir, const char *text)
 {
-    struct temp temp = {.path = g_strdup_printf("%s/cib.XXXXXX", dir)};
+    g_autofree char *pattern = g_strdup_printf("%s/cib.XXXXXX", dir);
+    new_file_t temp = new_file_write(pattern, text, strlen(text), S_IRUSR | S_IWUSR);
 
-    temp.fd = mkostemp(temp.path, O_CLOEXEC);
-    if (temp.fd < 0) {
-        temp.rc = -errno;
-        return temp;
+    if (temp.rc == 0) {
+        give_to_daemon(temp.fd);
     }
-    if (fchmod(temp.fd, S_IRUSR | S_IWUSR) != 0) {
-        log_warn("Could not set the mode of %s: %s", temp.path, strerror(errno));
-    }
-    give_to_daemon(temp.fd);
-    temp.rc = write_all(temp.fd, text, strlen(text));
     return temp;
 }
 
+static void *sync_temp(void *temp)
+{
+    new_file_sync(temp);
+    return NULL;
+}
+
 /* Syncs and closes both at the same time, since a command waits for them; second may be NULL. */
-static int finish_temps(struct temp *first, struct temp *second)
+static int finish_temps(new_file_t *first, new_file_t *second)
 {
     pthread_t thread;
     bool beside = second != NULL && pthread_create(&thread, NULL, sync_temp, second) == 0;
-    const struct temp *failed;
+    const new_file_t *failed;
 
     sync_temp(first);
     if (beside) {
@@ -280,10 +228,7 @@ static int write_counter(const char *file, unsigned number)
     }
     give_to_daemon(fd);
     length = snprintf(text, sizeof(text), "%u", number);
-    rc = write_all(fd, text, (size_t)length);
-    if (rc == 0 && ftruncate(fd, length) != 0) {
-        rc = -errno;
-    }
+    rc = dprintf(fd, "%s", text) < 0 || ftruncate(fd, length) != 0 ? -errno : 0;
     close(fd);
     return rc;
 }
@@ -344,34 +289,43 @@ static xmlNode *file_content(const xmlNode *cib)
 }
 
 /* The old signature is gone before the new file is there: no moment shows a pair that does not match. */
-static int replace_unsigned(const char *dir, const char *temp, const char *file, const char *signature)
+static int replace_unsigned(const char *dir, new_file_t *temp, const char *file, const char *signature)
 {
-    if (unlink(signature) == 0 ? sync_dir(dir) != 0 : errno != ENOENT) {
-        return -1;
-    }
-    return rename(temp, file);
+    int rc = unlink(signature) == 0 ? file_sync(dir) : -errno;
+
+    return rc == 0 || rc == -ENOENT ? new_file_rename(temp, file) : rc;
+}
+
+static int replace_signed(new_file_t *temp, new_file_t *temp_signature, const char *file,
+                          const char *signature)
+{
+    int rc = new_file_rename(temp, file);
+
+    return rc == 0 ? new_file_rename(temp_signature, signature) : rc;
 }
 
 /* The temporary files become the real ones; temp_signature is NULL for a file that holds its signature. The
  * backup comes only now: writes that fail one after the other must not push the older versions out. */
-static int put_in_place(const char *dir, const char *temp, const char *temp_signature, const char *file,
+static int put_in_place(const char *dir, new_file_t *temp, new_file_t *temp_signature, const char *file,
                         const char *signature, bool backup)
 {
-    g_autofree char *absent = g_strconcat(temp, ".sig", NULL);
+    g_autofree char *absent = g_strconcat(temp->path, ".sig", NULL);
     XML_AUTO xmlNode *check = NULL;
 
-    if (read_and_verify(temp, temp_signature != NULL ? temp_signature : absent, &check) != 0) {
+    if (read_and_verify(temp->path, temp_signature != NULL ? temp_signature->path : absent, &check) != 0) {
         return -PCMK_ERR_CIB_SAVE;
     }
     if (backup && keep_backup(dir, file, signature) != 0) {
         return -PCMK_ERR_CIB_BACKUP;
     }
-    if (temp_signature == NULL ? replace_unsigned(dir, temp, file, signature) != 0
-                               : rename(temp, file) != 0 || rename(temp_signature, signature) != 0) {
-        log_err("Could not rename the new configuration to %s: %s", file, strerror(errno));
+    int rc = temp_signature == NULL ? replace_unsigned(dir, temp, file, signature)
+                                    : replace_signed(temp, temp_signature, file, signature);
+
+    if (rc != 0) {
+        log_err("Could not rename the new configuration to %s: %s", file, strerror(-rc));
         return -PCMK_ERR_CIB_SAVE;
     }
-    return sync_dir(dir) == 0 ? 0 : -PCMK_ERR_CIB_SAVE;
+    return file_sync(dir) == 0 ? 0 : -PCMK_ERR_CIB_SAVE;
 }
 
 /* The comments are outside the document: no schema, digest or earlier version sees them. The stamp names
@@ -418,26 +372,17 @@ static int write_new(const char *dir, const xmlNode *cib, const char *stamp, con
     g_autofree char *text = file_text(content, digest, stamp);
     bool signed_inside = xml_spellings_differ(content);
     bool backup = stamp == NULL || !is_only_restamped(content, present, digest);
-    struct temp temp, temp_signature = {0};
-    int rc = -PCMK_ERR_CIB_SAVE;
 
     text = signed_inside ? with_signature(text, content) : text;
-    temp = write_temp(dir, text);
-    if (!signed_inside) {
-        temp_signature = write_temp(dir, digest);
+
+    g_auto(new_file_t) temp = write_temp(dir, text);
+    g_auto(new_file_t) temp_signature = signed_inside ? NEW_FILE_NONE : write_temp(dir, digest);
+    new_file_t *second = signed_inside ? NULL : &temp_signature;
+
+    if (finish_temps(&temp, second) != 0) {
+        return -PCMK_ERR_CIB_SAVE;
     }
-    if (finish_temps(&temp, signed_inside ? NULL : &temp_signature) == 0) {
-        rc = put_in_place(dir, temp.path, temp_signature.path, file, signature, backup);
-    }
-    if (rc != 0) {
-        unlink(temp.path);
-        if (temp_signature.path != NULL) {
-            unlink(temp_signature.path);
-        }
-    }
-    g_free(temp.path);
-    g_free(temp_signature.path);
-    return rc;
+    return put_in_place(dir, &temp, second, file, signature, backup);
 }
 
 int store_write(const char *dir, const xmlNode *cib)
@@ -471,19 +416,17 @@ int store_keep_replaced(const char *dir, const xmlNode *cib, char **path)
     unsigned number = backup_number(counter) % STORE_REPLACED;
     XML_AUTO xmlNode *content = file_content(cib);
     g_autofree char *text = file_text(content, NULL, NULL);
-    struct temp written = write_temp(dir, text);
-    g_autofree char *temp = written.path;
+    g_auto(new_file_t) written = write_temp(dir, text);
     int rc = finish_temps(&written, NULL);
 
     *path = g_strdup_printf("%s/cib.replaced.%u.xml", dir, number);
-    if (rc == 0 && rename(temp, *path) != 0) {
-        rc = -errno;
-        unlink(temp);
+    if (rc == 0) {
+        rc = new_file_rename(&written, *path);
     }
     if (rc == 0) {
         rc = write_counter(counter, (number + 1) % STORE_REPLACED);
     }
-    return rc == 0 ? sync_dir(dir) : rc;
+    return rc == 0 ? file_sync(dir) : rc;
 }
 
 /* ---- starting ---- */
@@ -514,7 +457,7 @@ static bool finish_interrupted_write(const char *dir, const char *signature, con
         text = read_signature(path, &rc);
         if (!finished && cib != NULL && signs(text, cib) && rename(path, signature) == 0) {
             log_notice("Finished the interrupted write of the configuration: %s becomes %s", path, signature);
-            finished = (sync_dir(dir) == 0);
+            finished = (file_sync(dir) == 0);
         } else {
             unlink(path);
         }

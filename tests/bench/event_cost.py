@@ -47,7 +47,8 @@ class Events(resource_cost.Run):
 
     def rest(self):
         time.sleep(QUIET_S)
-        L.wait_until(lambda: "S_IDLE" in self.dc.out("crmadmin", "-S", self.dc.name), 120, "rest", interval=0.5)
+        L.wait_until(lambda: "S_IDLE" in self.dc.out("crmadmin", "-S", self.dc.name), 120, "rest",
+                     interval=0.5)
 
     def during(self, work):
         """Seconds by daemon, and of the clock."""

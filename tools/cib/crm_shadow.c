@@ -15,6 +15,7 @@
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
 #include "cib/schema/schema.h"
+#include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/output/output.h"
 #include "pacemaker/common/results.h"
@@ -142,15 +143,13 @@ static void parse_options(struct settings *settings, int argc, char **argv)
 static int save(output_t *out, const char *file, const xmlNode *tree)
 {
     char *text = xml_text_pretty(tree);
-    GError *error = NULL;
-    bool saved = g_file_set_contents_full(file, text, -1, G_FILE_SET_CONTENTS_CONSISTENT, 0600, &error);
+    int rc = file_replace(file, text, strlen(text), 0600);
 
-    if (!saved) {
-        out_err(out, "Could not write %s: %s", file, error->message);
-        g_error_free(error);
+    if (rc != 0) {
+        out_err(out, "Could not write %s: %s", file, strerror(-rc));
     }
     free(text);
-    return saved ? 0 : -EIO;
+    return rc == 0 ? 0 : -EIO;
 }
 
 static xmlNode *load(output_t *out, const char *file)

@@ -3,64 +3,36 @@
 #include "tools/monitor/crm_mon.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/written.h"
 #include "tools/metrics/metrics.h"
-
-/* A reader of the old file keeps it: the new one takes its name when it is complete. Its name until then has
- * another ending, since node_exporter reads whatever ends in ".prom". */
-static int replace_file(const char *path, const metrics_t *m)
-{
-    char *unfinished = g_strdup_printf("%s.XXXXXX", path);
-    int rc, fd = g_mkstemp_full(unfinished, O_WRONLY | O_CLOEXEC, 0644);
-    FILE *file = fd >= 0 ? fdopen(fd, "w") : NULL;
-
-    if (file == NULL) {
-        rc = -errno;
-        g_free(unfinished);
-        return rc;
-    }
-    rc = metrics_write(m, file);
-    if (fclose(file) != 0 && rc == 0) {
-        rc = -errno;
-    }
-    if (rc == 0 && rename(unfinished, path) != 0) {
-        rc = -errno;
-    }
-    if (rc != 0) {
-        unlink(unfinished);
-    }
-    g_free(unfinished);
-    return rc;
-}
 
 /* A device or a pipe cannot be replaced, and a link stays one. */
 static int write_to(const char *path, const metrics_t *m)
 {
+    g_autofree char *real = realpath(path, NULL), *text = NULL;
+    size_t size = 0;
+    FILE *memory = open_memstream(&text, &size);
     struct stat st;
-    char *real;
-    FILE *file;
-    int rc;
 
-    if (stat(path, &st) != 0 || S_ISREG(st.st_mode)) {
-        real = realpath(path, NULL);
-        rc = replace_file(real != NULL ? real : path, m);
-        free(real);
-        return rc;
-    }
-    file = fopen(path, "we");
-    if (file == NULL) {
+    if (memory == NULL) {
         return -errno;
     }
-    rc = metrics_write(m, file);
-    return fclose(file) != 0 && rc == 0 ? -errno : rc;
+    int rc = metrics_write(m, memory);
+
+    if (fclose(memory) != 0 || rc != 0) {
+        return -ENOMEM;
+    }
+    if (stat(path, &st) == 0 && !S_ISREG(st.st_mode)) {
+        return file_overwrite(path, text, size);
+    }
+    return file_replace(real != NULL ? real : path, text, size, 0644);
 }
 
 crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path)

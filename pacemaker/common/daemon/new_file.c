@@ -35,6 +35,33 @@ int file_sync(const char *path)
     return fd < 0 ? -errno : sync_and_close(fd);
 }
 
+int file_sync_folder_of(const char *path)
+{
+    g_autofree char *folder = g_path_get_dirname(path);
+    int rc = file_sync(folder);
+
+    return rc == -EACCES ? 0 : rc; /* a user may be allowed to write into a folder, but not to open it */
+}
+
+int file_overwrite(const char *path, const void *data, size_t size)
+{
+    int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0666);
+
+    if (fd < 0) {
+        return -errno;
+    }
+    bool is_full =
+        fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, (off_t)size) != 0 && (errno == ENOSPC || errno == EDQUOT);
+    int rc = is_full ? -errno : write_all(fd, data, size);
+
+    if (rc == 0 && ftruncate(fd, (off_t)size) != 0 && errno != EINVAL) { /* EINVAL: no regular file */
+        rc = -errno;
+    }
+    int synced = sync_and_close(fd);
+
+    return rc != 0 ? rc : synced;
+}
+
 new_file_t new_file_write(const char *pattern, const void *data, size_t size, mode_t mode)
 {
     new_file_t file = {.path = g_strdup(pattern)};
@@ -63,6 +90,11 @@ int new_file_rename(new_file_t *file, const char *path)
     return file->rc;
 }
 
+void new_file_keep(new_file_t *file)
+{
+    file->exists = false;
+}
+
 void new_file_end(new_file_t *file)
 {
     if (file->fd >= 0) {
@@ -85,7 +117,5 @@ int file_replace(const char *path, const void *data, size_t size, mode_t mode)
     if (new_file_sync(&file) != 0 || new_file_rename(&file, path) != 0) {
         return file.rc;
     }
-    int rc = file_sync(folder);
-
-    return rc == -EACCES ? 0 : rc; /* a user may be allowed to write into a folder, but not to open it */
+    return file_sync_folder_of(path);
 }

@@ -12,15 +12,20 @@
 /* All steps. The umask applies to mode. */
 int file_replace(const char *path, const void *data, size_t size, mode_t mode);
 
+/* For what cannot be replaced, such as a pipe, or a file that a reader has to find through its descriptor. It is
+ * not atomic, but a full disk is noticed before the old contents are touched, if the file system can tell. */
+int file_overwrite(const char *path, const void *data, size_t size);
+
 /* Of a file or a folder. It is no failure if the file system cannot sync. */
 int file_sync(const char *path);
+int file_sync_folder_of(const char *path);
 
 /* ---- the single steps, for a writer that has something to do between them ---- */
 
 /* After a failure the further steps do nothing, and return the same error. */
 typedef struct {
     char *path;  /* the temporary name */
-    bool exists; /* under that name */
+    bool exists; /* under that name, and is not kept */
     int fd;      /* -1 once it is synced */
     int rc;
 } new_file_t;
@@ -32,7 +37,9 @@ new_file_t new_file_write(const char *pattern, const void *data, size_t size, mo
 int new_file_sync(new_file_t *file);
 /* The file must be synced. Afterwards the caller syncs the folder. */
 int new_file_rename(new_file_t *file, const char *path);
-/* Removes the file, unless it was renamed. */
+/* The file is to stay under its temporary name. */
+void new_file_keep(new_file_t *file);
+/* Removes the file, unless it was renamed or kept. */
 void new_file_end(new_file_t *file);
 
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(new_file_t, new_file_end)
