@@ -138,7 +138,8 @@ class Tasks:
             self.alpha.run("corosync-cfgtool", "-R")
 
     def collect(self):
-        self.follow("report.md", "A report for others")
+        said = self.follow("report.md", "A report for others", names={"PASSWORD": PASSWORD})
+        expect("not found" in said, said)
         for h in self.hosts:
             self.alpha.run("grep", "-rF", 'name="passwd" value="****"', "/root/outage/" + h.name)
         found = self.alpha.sh("find /root/outage -name '*.bz2' -type f -exec bunzip2 -f {} +; "
@@ -212,6 +213,7 @@ class Tasks:
             said = self.follow("last-node.md", "Go back", {"crm_mon": self.wait_running_hosts})
         expect(re.search(r"(?s)Expected votes: +3\n.*Quorum: +2\b", said), said)
         self.expect_change("alone")
+        return said
 
     def outdated_node(self):
         """Both sides make changes with quorum. Alpha makes more, and so has the higher version."""
@@ -225,7 +227,7 @@ class Tasks:
         self.go_on_alone()
         for value in "one", "two", "alone":
             self.change(value)
-        self.go_back()
+        expect("cib.replaced." in self.go_back(), "the page's commands do not show the loss")
         self.beta.sh("grep missed-by-alpha /var/lib/pacemaker/cib/cib.replaced.*.xml")
 
     def with_pcs(self):
