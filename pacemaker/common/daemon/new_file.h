@@ -12,8 +12,8 @@
 /* All steps. The umask applies to mode. */
 int file_replace(const char *path, const void *data, size_t size, mode_t mode);
 
-/* For what cannot be replaced, such as a pipe, or a file that a reader has to find through its descriptor. It is
- * not atomic, but a full disk is noticed before the old contents are touched, if the file system can tell. */
+/* For what cannot be replaced, such as a pipe, or a file that its reader keeps open. This is not atomic,
+ * but a full disk is noticed before the old contents are touched, if the file system can tell. */
 int file_overwrite(const char *path, const void *data, size_t size);
 
 /* Of a file or a folder. It is no failure if the file system cannot sync. */
