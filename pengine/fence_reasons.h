@@ -6,6 +6,8 @@
 
 /* NULL for an action that fences no unclean node. */
 const char *pe_fence_reason(const pe_action *a);
+/* "fence" or "block" if that value of on-fail is set for the failure and has taken effect; else NULL. */
+const char *pe_decisive_on_fail(pe_sched *s, const struct pe_failed_op *failed);
 /* Gives each fencing in s->graph the attribute "reason", which upstream's graphs do not have. */
 void pe_add_fence_reasons(pe_sched *s);
 

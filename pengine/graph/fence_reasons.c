@@ -3,6 +3,7 @@
 #include "pengine/fence_reasons.h"
 
 #include "pacemaker/common/text.h"
+#include "pengine/inspect.h"
 #include "pengine/model/pe.h"
 
 const char *pe_fence_reason(const pe_action *a)
@@ -15,6 +16,27 @@ const char *pe_fence_reason(const pe_action *a)
         return "it has not been seen since the cluster started (startup-fencing)";
     }
     return a->reason;
+}
+
+const char *pe_decisive_on_fail(pe_sched *s, const struct pe_failed_op *failed)
+{
+    pe_rsc *r = pe_rsc_by_id(s, failed->rsc_id);
+    const pe_node *n = pe_node_by_name(s, failed->node);
+    const char *task = xml_get(failed->xml, "operation");
+    enum pcmk_role role;
+
+    if (r == NULL || n == NULL || task == NULL || pe_maskable_probe(failed->xml)) {
+        return NULL;
+    }
+    enum pe_on_fail on_fail = pe_op_on_fail(s, r, task, pe_op_interval(failed->xml), task, &role);
+
+    if (same_text(task, "stop") && (on_fail == ONFAIL_FENCE || !s->stonith_enabled)) { /* the defaults */
+        return NULL;
+    }
+    if (on_fail == ONFAIL_FENCE && n->unclean) {
+        return "fence";
+    }
+    return on_fail == ONFAIL_BLOCK && r->blocked ? "block" : NULL;
 }
 
 static void add_reason(xmlNode *graph, const pe_action *a, const char *reason)

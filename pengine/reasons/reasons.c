@@ -31,6 +31,7 @@ struct reason {
     const char *node, *plan, *text;
     const char *after, *version; /* the configurations between which it arose; NULL: there was no change */
     const char *source;          /* tells two causes of one kind apart */
+    const char *follows;         /* the earlier member of its group that takes it along, or NULL */
     int transition;              /* in which it arose */
     enum root root;
     bool planned;
@@ -103,8 +104,8 @@ static char *key_of(pe_sched *s, const pe_rsc *r, const pe_node *n)
 
 static const struct reason *remember(struct round *round, const char *key, struct reason reason)
 {
-    const char **texts[] = {&reason.node,  &reason.plan,    &reason.text,
-                            &reason.after, &reason.version, &reason.source};
+    const char **texts[] = {&reason.node,    &reason.plan,   &reason.text,   &reason.after,
+                            &reason.version, &reason.source, &reason.follows};
 
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
         *texts[i] = *texts[i] != NULL ? g_string_chunk_insert_const(round->now.texts, *texts[i]) : NULL;
@@ -163,6 +164,7 @@ static struct reason reason_from(struct trace *t, const pe_node *n, const char *
 
     reason.transition = t->s->transition_id;
     reason.source = t->source != NULL ? t->source : pe_strdup(t->s, t->text->str + t->last_clause);
+    reason.follows = t->follows != NULL ? history_name(t->s, t->follows) : NULL;
     if (t->news != NULL) {
         trace_say(t, "%s", t->news);
     }
@@ -305,6 +307,7 @@ static xmlNode *decision_xml(const struct round *round)
         xml_set(xml, "cause", roots[reason->root].name);
         xml_set(xml, "text", reason->text);
         xml_set(xml, "planned", reason->planned ? "true" : NULL);
+        xml_set(xml, "follows", reason->follows);
         xml_set(xml, "after", reason->after);
         xml_set(xml, "version", reason->version);
     }

@@ -13,8 +13,8 @@ typedef struct reasons reasons_t;
 reasons_t *reasons_new(void);
 void reasons_free(reasons_t *reasons);
 /* To be called with each decision in turn, made with pe_input.keep_notes. Returns the caller's
- * <decision transition dc> with a <reason resources node plan cause text planned after version> for the
- * resources that share one; NULL if there is none. */
+ * <decision transition dc> with a <reason resources node plan cause text planned after version follows> for
+ * the resources that share one; NULL if there is none. */
 xmlNode *reasons_of(reasons_t *reasons, pe_sched *s);
 
 #endif

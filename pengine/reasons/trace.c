@@ -27,6 +27,9 @@ bool trace_may_step(struct trace *t)
 
 void trace_group(struct trace *t, const pe_rsc *member)
 {
+    if (t->text->len == 0) {
+        t->follows = member;
+    }
     trace_say(t, "the later members of group %s depend on %s", name_of(t->s, member->parent),
               name_of(t->s, member));
 }

@@ -57,9 +57,10 @@ struct trace {
     GString *text;
     const char *news; /* what has just changed in the status, or NULL */
     enum root root;
-    const char *source; /* the constraint at the root, or NULL */
-    size_t last_clause; /* where it begins in the text */
-    bool planned;       /* an administrator's change or command has asked for it */
+    const char *source;    /* the constraint at the root, or NULL */
+    const pe_rsc *follows; /* the member of its group with which the chain begins, or NULL */
+    size_t last_clause;    /* where it begins in the text */
+    bool planned;          /* an administrator's change or command has asked for it */
     unsigned steps;
 };
 

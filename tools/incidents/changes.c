@@ -265,3 +265,17 @@ bool is_configured(GHashTable *ids, const char *resource)
     }
     return found;
 }
+
+bool has_fence_delay(const xmlNode *xml)
+{
+    static const char *const names[] = {"pcmk_delay_base", "pcmk_delay_max", "priority-fencing-delay",
+                                        "delay", NULL};
+
+    xml_foreach(child, xml, NULL) {
+        if (has_fence_delay(child)) {
+            return true;
+        }
+    }
+    return xml_is(xml, "nvpair") && g_strv_contains(names, text_or(xml_get(xml, "name"), "")) &&
+           strpbrk(text_or(xml_get(xml, "value"), ""), "123456789") != NULL;
+}

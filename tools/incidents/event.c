@@ -89,6 +89,8 @@ static void read_service(struct reading *r, struct event *event)
     event->unnoticed = number(r, "unnoticed");
     event->service.promoted = has_value(r, "role", "promoted");
     event->service.clone = flag(r, "clone");
+    event->service.found = flag(r, "found");
+    event->service.seen_since = number(r, "seen-since");
 }
 
 static void read_reason(struct reading *r, struct event *event)
@@ -99,9 +101,16 @@ static void read_reason(struct reading *r, struct event *event)
         .cause = text(r, "cause"),
         .after = text(r, "after"),
         .version = text(r, "version"),
-        .group = text(r, "group"),
+        .follows = text(r, "follows"),
         .planned = flag(r, "planned"),
     };
+}
+
+static void read_on_fail(struct reading *r, struct event *event)
+{
+    event->on_fail.task = required_text(r, "task");
+    event->on_fail.fences = has_value(r, "value", "fence");
+    require(r, event->on_fail.fences || has_value(r, "value", "block"));
 }
 
 static void read_found(struct reading *r, struct event *event)
@@ -125,6 +134,7 @@ static void read_loss(struct reading *r, struct event *event)
     read_circumstances(r, event);
     event->took_ms = number(r, "took");
     event->unnoticed = number(r, "unnoticed");
+    event->loss.asked = number(r, "asked");
     event->loss.locks = flag(r, "locks");
     event->loss.written_off = flag(r, "written-off");
     event->loss.watched = flag(r, "watched");
@@ -213,6 +223,7 @@ static const struct {
     [EVENT_UP] = {"up", read_service, .node = true, .resource = true},
     [EVENT_REASON] = {"reason", read_reason, .node = true, .resource = true},
     [EVENT_FOUND] = {"found", read_found, .node = true, .resource = true},
+    [EVENT_ON_FAIL] = {"on-fail", read_on_fail, .node = true, .resource = true, .may_repeat = true},
     [EVENT_DELETED] = {"deleted", .resource = true},
     [EVENT_MULTIPLE] = {"multiple", read_multiple, .resource = true, .may_repeat = true},
     [EVENT_LOST] = {"lost", read_loss, .node = true},
@@ -307,6 +318,7 @@ gboolean event_repeats(gconstpointer event, gconstpointer earlier)
     case EVENT_DONE:
     case EVENT_FAILED: return is_same_operation(&a->operation, &b->operation);
     case EVENT_FENCING: return is_same_fencing(&a->fencing, &b->fencing);
+    case EVENT_ON_FAIL: return true;
     case EVENT_MULTIPLE: return same_text(a->nodes, b->nodes);
     case EVENT_RECOVERY: return a->loss.watched == b->loss.watched;
     default: return false;

@@ -11,7 +11,8 @@ enum event_kind {
     EVENT_DOWN,
     EVENT_UP,
     EVENT_REASON,
-    EVENT_FOUND, /* a probe has found a second copy */
+    EVENT_FOUND,   /* a probe has found a second copy */
+    EVENT_ON_FAIL, /* that setting has decided what follows a failure */
     /* with a resource */
     EVENT_DELETED,
     EVENT_MULTIPLE,
@@ -38,17 +39,25 @@ struct operation_event {
 
 struct service_event {
     bool promoted, clone;
+    bool found;           /* EVENT_DOWN: it had gone down at an unknown time before */
+    long long seen_since; /* EVENT_UP: until then it may have run, or stopped, unseen */
 };
 
 /* doc/design/reasons.md has the values. */
 struct reason_event {
     const char *text; /* never NULL */
     const char *plan, *cause, *after, *version;
-    const char *group; /* that the resource is a member of */
+    const char *follows; /* the earlier member of its group that takes it along */
     bool planned;
 };
 
+struct on_fail_event {
+    const char *task; /* never NULL */
+    bool fences;      /* or else it blocks */
+};
+
 struct loss_event {
+    long long asked;  /* for a fencing of the node that was still under way */
     bool locks;       /* the node ran DLM */
     bool written_off; /* the CIB had it as a member until it had it as safely down */
     bool watched;     /* of a note: this node was recording at that time */
@@ -95,6 +104,7 @@ struct event {
         struct operation_event operation; /* EVENT_DONE, EVENT_FAILED */
         struct service_event service;     /* EVENT_DOWN, EVENT_UP */
         struct reason_event reason;
+        struct on_fail_event on_fail;
         const char *nodes;      /* EVENT_MULTIPLE; never NULL */
         const char *unit;       /* EVENT_FOUND: of systemd */
         struct loss_event loss; /* EVENT_LOST, EVENT_RECOVERY */

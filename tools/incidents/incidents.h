@@ -35,6 +35,8 @@ void observer_see_all(observer_t *o, xmlNode *cib, long long now);
  * gets that from author, the notification's copy of the root element. ids: of patch_follow(), or NULL. */
 void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch,
                         const xmlNode *author, long long now);
+/* The same for a CIB that names its author already. It is not modified. */
+void observer_see_changes(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch, long long now);
 /* The fencer's history, of stonith_history_t. cib may be NULL. */
 void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now);
 
@@ -50,6 +52,8 @@ xmlNode *change_event(const xmlNode *before, const xmlNode *cib, GHashTable *dec
  * belongs to one of them. */
 GHashTable *configured_resources(const xmlNode *configuration);
 bool is_configured(GHashTable *ids, const char *resource);
+/* Whether any setting in that part of the configuration may delay a fencing. */
+bool has_fence_delay(const xmlNode *xml);
 /* Sets an attribute to a text from outside, cut short and without control characters. NULL sets nothing. */
 void event_set_text(xmlNode *event, const char *name, const char *text);
 void event_set_long_text(xmlNode *event, const char *name, const char *text, unsigned characters);
@@ -80,6 +84,12 @@ static inline void set_if_positive(xmlNode *xml, const char *name, long long val
     if (value > 0) {
         xml_set_int(xml, name, value);
     }
+}
+
+/* Of two times, where 0 is none. */
+static inline long long earliest(long long a, long long b)
+{
+    return a > 0 && b > 0 ? MIN(a, b) : MAX(a, b);
 }
 
 static inline const char *or_unknown(const char *text)

@@ -22,7 +22,7 @@ static struct entry *entry_new(bool incident, long long at, long long end)
         .troubles = g_ptr_array_new_with_free_func(trouble_free),
         .distinct = g_hash_table_new(trouble_hash, trouble_equal),
         .actions = g_ptr_array_new(),
-        .outages = outage_set_new(g_free),
+        .outages = outage_set_new(outage_free),
         .losses = g_ptr_array_new_with_free_func(loss_free),
         .fencings = g_ptr_array_new(),
         .departures = departures_new(),
@@ -56,6 +56,7 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->events = g_ptr_array_new_with_free_func(event_free);
     list->changes = g_ptr_array_new();
     list->gaps = g_ptr_array_new();
+    list->silences = g_ptr_array_new();
     list->found = g_ptr_array_new();
     list->clusters = g_ptr_array_new();
     list->facts = g_array_new(FALSE, FALSE, sizeof(struct node_fact));
@@ -86,6 +87,7 @@ void incident_list_free(incident_list_t *list)
     g_hash_table_unref(list->returned);
     g_hash_table_unref(list->joins);
     g_ptr_array_unref(list->found);
+    g_ptr_array_unref(list->silences);
     g_free(list);
 }
 
@@ -216,6 +218,7 @@ static void add_gap(incident_list_t *list, const struct event *event)
     if (event->gap.scope != GAP_OF_ALL) {
         return;
     }
+    list->replayed = list->replayed || (event->gap.open && event->at == 0);
     if (i < list->unrecorded->len) {
         span.at = MIN(span.at, g_array_index(list->unrecorded, struct span, i).at);
     }
@@ -233,6 +236,14 @@ bool list_meets_gap(const incident_list_t *list, long long at, long long end)
     return i < list->unrecorded->len && end >= spans[i].at;
 }
 
+static void add_fact(incident_list_t *list, struct event *event)
+{
+    g_array_append_val(list->facts, event->fact);
+    if (event->fact.kind == FACT_PEER_SILENT) {
+        g_ptr_array_add(list->silences, event);
+    }
+}
+
 static void add_event(incident_list_t *list, struct event *event)
 {
     switch (event->kind) {
@@ -242,6 +253,7 @@ static void add_event(incident_list_t *list, struct event *event)
     case EVENT_UP: list_end_outage(list, event, event->service.promoted); break;
     case EVENT_REASON: list_add_reason(list, event); break;
     case EVENT_FOUND: g_ptr_array_add(list->found, event); break;
+    case EVENT_ON_FAIL: entry_add_event(entry_for(list, event, true), HINT_ON_FAIL, event); break;
     case EVENT_DELETED:
         list_end_outage(list, event, false);
         list_end_outage(list, event, true);
@@ -256,7 +268,7 @@ static void add_event(incident_list_t *list, struct event *event)
     case EVENT_CHANGE: g_ptr_array_add(list->changes, event); break;
     case EVENT_GAP: add_gap(list, event); break;
     case EVENT_CLUSTER: g_ptr_array_add(list->clusters, event); break;
-    case EVENT_FACT: g_array_append_val(list->facts, event->fact); break;
+    case EVENT_FACT: add_fact(list, event); break;
     }
 }
 

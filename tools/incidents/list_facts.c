@@ -18,6 +18,7 @@
 #define MAX_LINES 24 /* of this node's facts in one entry */
 #define MAX_LOSSES 8 /* of another node in one entry, whose facts are listed */
 #define LINKS 8
+#define TICK_S 10 /* between two marks that the record is complete */
 
 struct join {
     incident_list_t *list;
@@ -419,6 +420,21 @@ static const struct node_fact *heard_before(const struct join *j, int start)
     return NULL;
 }
 
+/* A disk that hangs or is read-only takes no mark. The record then ends while the node is still a member. */
+static bool ends_early(const struct join *j, const struct entry *e, const struct departure *d)
+{
+    long long noticing = e->note != NULL && e->note->unnoticed > 0 ? e->note->unnoticed : QUIET_S;
+
+    for (int i = 0; i < j->count; i++) {
+        if (j->facts[i].at >= d->at) {
+            long long silence = d->at - begin_of(j, i);
+
+            return is_sudden_boot(j, i) && silence > noticing + TICK_S + SAME_S && silence <= BEFORE_S;
+        }
+    }
+    return false;
+}
+
 /* Where to look next, if the facts of a lost node leave that open. */
 static void add_own_hint(const struct join *j, struct entry *e, const struct departure *d,
                          const struct account *account)
@@ -431,7 +447,9 @@ static void add_own_hint(const struct join *j, struct entry *e, const struct dep
     if (d->lost == 0 || was_asked_before(d, d->lost)) {
         return;
     }
-    if (heard != NULL) {
+    if (ends_early(j, e, d)) {
+        add_line(e, HINT_UNRECORDED, j->own, d->at);
+    } else if (heard != NULL) {
         entry_add(e, &(struct trouble){HINT_HALTED, d->at, j->own, .fact = *heard});
     } else if (account->unreached && !account->interface_failed && !account->paused) {
         add_line(e, HINT_UNREACHED, j->own, d->at);
@@ -449,6 +467,24 @@ static long long unwritten_at(const struct join *j, const struct departure *d)
         }
     }
     return 0;
+}
+
+/* This node had asked, without a delay, for the fencing of the node that then fenced it. */
+static void add_race(const struct join *j, struct entry *e, const struct node_fact *request)
+{
+    if (request->kind != FACT_FENCING_ASKED || request->number != 1 || request->text == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < e->fencings->len; i++) {
+        const struct event *event = e->fencings->pdata[i];
+        bool is_mutual = same_name(event->node, j->own) && same_name(event->fencing.by, request->text);
+
+        if (is_mutual && !event->fencing.failed && !event->fencing.watchdog &&
+            llabs(event->fencing.asked - request->at) <= SAME_S) {
+            entry_add(e, &(struct trouble){HINT_RACE, event->at, j->own, .fact = *request});
+            return;
+        }
+    }
 }
 
 static void add_own_departure(const struct join *j, struct entry *e, const struct departure *d)
@@ -471,6 +507,7 @@ static void add_own_departure(const struct join *j, struct entry *e, const struc
 
         if (is_near && !is_over && begin_of(j, i) <= d->end + SAME_S) {
             add_own(j, e, i, &account);
+            add_race(j, e, f);
         }
     }
     if (unwritten > 0) { /* each hint rests on the absence of some fact */

@@ -2,8 +2,9 @@
  *
  * The problem: the CIB shows both in the same way, and the fencer's history may arrive before or after it.
  *
- * The rule: when all events have been read, a node counts as lost unless a successful fencing had been
- * requested while it was still a member. Times are whole seconds, so one second proves no order. */
+ * The rule: when all events have been read, a node counts as lost unless a fencing had been requested
+ * while it was still a member, and had succeeded or was still under way. Times are whole seconds, so
+ * one second proves no order. */
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
@@ -26,6 +27,16 @@ static bool had_ended(const struct event *fencing, const struct loss *loss)
     return fencing->at <= loss->at && (is_no_answer || loss->recorded_after == fencing);
 }
 
+static bool was_in_ring(incident_list_t *list, const struct loss *loss, long long at)
+{
+    const struct node_fact *leaving = list_leaving_of(list, loss);
+
+    if (leaving == NULL || (loss->joined != NULL && leaving->at <= loss->joined->at)) {
+        return true;
+    }
+    return leaving->kind == FACT_PEER_SILENT ? leaving->at > at + 1 : leaving->at >= at;
+}
+
 /* previous: the node's loss before this one in the entry, or NULL. */
 static bool came_first(incident_list_t *list, const struct event *fencing, const struct loss *loss,
                        const struct loss *previous)
@@ -42,13 +53,24 @@ static bool came_first(incident_list_t *list, const struct event *fencing, const
         return false;
     }
     /* 3. The ring had not lost the node by then: the loss of a DC reaches the CIB late. */
-    const struct node_fact *leaving = list_leaving_of(list, loss);
+    return was_in_ring(list, loss, begin_of(fencing));
+}
 
-    if (leaving == NULL || (loss->joined != NULL && leaving->at <= loss->joined->at)) {
-        return true;
+/* Its result may come later, or never; and an agent that fails may have cut the power all the same. */
+static bool was_under_way(incident_list_t *list, const struct entry *e, const struct loss *loss)
+{
+    long long asked = loss->event->loss.asked;
+
+    for (unsigned i = 0; i < e->fencings->len; i++) {
+        const struct event *event = e->fencings->pdata[i];
+        bool joined_since = loss->joined != NULL && loss->joined->at > event->at;
+
+        if (event->fencing.failed && same_name(event->node, loss->event->node) && !joined_since &&
+            loss->at <= event->at + QUIET_S) {
+            asked = earliest(asked, event->fencing.asked);
+        }
     }
-    return leaving->kind == FACT_PEER_SILENT ? leaving->at > begin_of(fencing) + 1
-                                             : leaving->at >= begin_of(fencing);
+    return !loss->event->remote && asked > 0 && asked + 1 < loss->at && was_in_ring(list, loss, asked);
 }
 
 static const struct event *fencing_before(incident_list_t *list, const struct entry *e,
@@ -71,8 +93,8 @@ static const struct event *fencing_before(incident_list_t *list, const struct en
 static void count_as_offline(struct entry *e, struct loss *loss, const struct loss *previous)
 {
     struct trouble *lost = loss->trouble;
-    bool had_returned =
-        previous != NULL && loss->joined != NULL && begin_of(loss->fencing) < loss->joined->at;
+    bool had_returned = previous != NULL && loss->joined != NULL && loss->fencing != NULL &&
+                        begin_of(loss->fencing) < loss->joined->at;
 
     loss->trouble = entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE,
                                                    loss->at, lost->node, .event = loss->event});
@@ -104,8 +126,10 @@ void list_finish_losses(incident_list_t *list)
             const struct loss *previous = g_hash_table_lookup(latest, loss->event->node);
 
             loss->fencing = fencing_before(list, e, loss, previous);
-            if (loss->fencing != NULL) {
+            if (loss->fencing != NULL || was_under_way(list, e, loss)) {
                 count_as_offline(e, loss, previous);
+            } else if (loss->event->kind == EVENT_RECOVERY) { /* the DC's note is the same for both */
+                loss->trouble->incomplete = true;
             }
             g_hash_table_insert(latest, (gpointer)loss->event->node, loss);
         }

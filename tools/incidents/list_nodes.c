@@ -116,6 +116,14 @@ static void withdraw_view_of_others(incident_list_t *list, const struct event *o
     }
 }
 
+static void add_request(incident_list_t *list, const struct event *event)
+{
+    keep_circumstances(list->fenced, event);
+    if (!event->fencing.unfencing) {
+        g_ptr_array_add(list->fenced_in->fencings, (gpointer)event);
+    }
+}
+
 void list_add_fencing(incident_list_t *list, const struct event *event)
 {
     const struct fencing_event *f = &event->fencing;
@@ -124,7 +132,7 @@ void list_add_fencing(incident_list_t *list, const struct event *event)
         withdraw_view_of_others(list, event);
     }
     if (list->fencing != NULL && is_merged(event, list->fencing)) {
-        keep_circumstances(list->fenced, event);
+        add_request(list, event);
         return;
     }
     if (f->late && is_listed(list, event)) {
@@ -135,10 +143,8 @@ void list_add_fencing(incident_list_t *list, const struct event *event)
     e->unobserved = e->unobserved || f->own;
     list->fencing = event;
     list->fenced = entry_add_event(e, TROUBLE_FENCING, event);
-    keep_circumstances(list->fenced, event);
-    if (!f->unfencing) {
-        g_ptr_array_add(e->fencings, (gpointer)event);
-    }
+    list->fenced_in = e;
+    add_request(list, event);
     if (trouble_is_fenced(list->fenced) && e->locks != NULL && same_text(e->locks->node, event->node)) {
         e->locks->fencing = event;
     }
@@ -153,25 +159,7 @@ void list_add_fencing(incident_list_t *list, const struct event *event)
 static void move_loss(struct entry *e, struct loss *loss, long long at)
 {
     long long noticed = loss->at;
-    GHashTableIter iter;
-    gpointer value;
 
-    g_hash_table_iter_init(&iter, e->outages);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        struct outage *outage = value;
-
-        if (outage->first != noticed || !same_text(outage->from, loss->event->node)) {
-            continue;
-        }
-        if (outage->open && outage->since == noticed) {
-            outage->since = at;
-        } else if (outage->resumed) {
-            outage->unnoticed = MAX(0, outage->unnoticed + noticed - at);
-        } else {
-            outage->seconds = MAX(0, outage->seconds + noticed - at);
-        }
-        outage->first = at;
-    }
     loss->at = at;
     loss->trouble->at = at;
     loss->has_note = true;
@@ -199,8 +187,9 @@ void list_add_recovery(incident_list_t *list, const struct event *event)
         if (loss != NULL && event->at <= e->end + CLOCKS_S && event->at >= loss->at - NOTICED_S) {
             /* another note is of another loss; and the ring misses a fenced node later than the CIB */
             bool is_late = loss->event->loss.written_off && event->at > loss->at;
+            bool is_older = loss->joined != NULL && loss->joined->at > event->at + 1;
 
-            if (loss->trouble->count == 1 && !loss->has_note && !is_late) {
+            if (loss->trouble->count == 1 && !loss->has_note && !is_late && !is_older) {
                 move_loss(e, loss, event->at);
             }
             return;

@@ -16,6 +16,12 @@ static gboolean outage_equal(gconstpointer a, gconstpointer b)
     return x->promoted == y->promoted && same_text(x->resource, y->resource);
 }
 
+void outage_free(gpointer outage)
+{
+    g_array_unref(((struct outage *)outage)->spells);
+    g_free(outage);
+}
+
 GHashTable *outage_set_new(GDestroyNotify free_outage)
 {
     return g_hash_table_new_full(outage_hash, outage_equal, free_outage, NULL);
@@ -24,6 +30,18 @@ GHashTable *outage_set_new(GDestroyNotify free_outage)
 struct outage *outage_find(GHashTable *set, const char *resource, bool promoted)
 {
     return g_hash_table_lookup(set, &(struct outage){.resource = resource, .promoted = promoted});
+}
+
+/* Returns whether earlier spells are left. */
+static bool drop_open_spell(struct outage *outage)
+{
+    g_array_set_size(outage->spells, outage->spells->len - 1);
+    outage->open = false;
+    outage->earlier = NULL;
+    if (outage->spells->len > 0) {
+        outage->since = last_spell(outage)->end;
+    }
+    return outage->spells->len > 0;
 }
 
 void list_begin_outage(incident_list_t *list, const struct event *down)
@@ -53,26 +71,23 @@ void list_begin_outage(incident_list_t *list, const struct event *down)
                                   .resource = down->resource,
                                   .from = goes_on ? open->from : down->node,
                                   .promoted = down->service.promoted,
-                                  .first = down->at,
-                                  .lead = goes_on ? down->at - open->first + open->lead : down->unnoticed};
+                                  .spells = g_array_new(FALSE, FALSE, sizeof(struct spell))};
         g_hash_table_add(e->outages, outage);
     }
-    outage->follows_return = outage->resumed;
-    outage->returned_s = MAX(0, down->at - outage->since);
-    outage->resumed = false;
+    outage->incomplete = outage->incomplete || outage->deleted; /* the time until its new start is missing */
     outage->open = true;
     outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
-    outage->times += goes_on ? open->times : 1;
-    outage->last_unnoticed = down->unnoticed;
-    outage->unnoticed += down->unnoticed;
     outage->loss = with_its_node ? list->loss : NULL;
     if (with_its_node) {
         g_ptr_array_add(list->loss->services, (gpointer)down);
     }
-    outage->since = goes_on ? open->since : down->at;
+    struct spell spell = goes_on ? *last_spell(open) : (struct spell){down, .loss = outage->loss};
+
+    g_array_append_val(outage->spells, spell);
+    outage->since = spell.down->at;
     outage->earlier = goes_on ? open->earlier : open;
     g_hash_table_add(list->open, outage);
-    if (goes_on) {
+    if (goes_on && !drop_open_spell(open)) {
         g_hash_table_remove(open->entry->outages, open);
     }
 }
@@ -126,12 +141,9 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
     for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
         outage->open = false;
         outage->deleted = event->kind == EVENT_DELETED;
-        outage->resumed = is_back_without_start(list, outage, event);
-        if (outage->resumed) {
-            outage->unnoticed += MAX(0, event->at - outage->since);
-        } else {
-            outage->seconds += MAX(0, event->at - outage->since);
-        }
+        last_spell(outage)->resumed = is_back_without_start(list, outage, event);
+        last_spell(outage)->end = event->at;
+        last_spell(outage)->seen_since = outage->deleted ? 0 : event->service.seen_since;
         if (!outage->deleted && lasts_into(outage, list->last) &&
             (follows_closely(list->last, outage) || is_to_return(outage))) {
             hand_over(outage, list->last);
@@ -141,29 +153,36 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
     }
 }
 
-/* next: the entry after the outage's, or NULL. */
-static void finish_outage(struct outage *outage, struct entry *next)
+/* Of an outage of that entry, which is no incident. */
+static void join_to_faults(incident_list_t *list, unsigned entry, struct outage *outage)
 {
-    /* the node was back only until its fencing: the service went down once, at some time since the loss */
-    if (outage->follows_return && outage->times > 1 && outage->loss != NULL &&
-        outage->loss->fencing != NULL) {
-        outage->follows_return = false;
-        outage->times--;
-        outage->unnoticed += outage->returned_s - outage->last_unnoticed;
-    }
-    if (outage->open && lasts_into(outage, next) && follows_closely(next, outage) && is_to_return(outage)) {
-        hand_over(outage, next);
+    for (unsigned i = entry + 1; i < list->entries->len && i < entry + RECENT; i++) {
+        struct entry *e = list->entries->pdata[i];
+
+        if (outage->open && lasts_into(outage, e) && follows_closely(e, outage) && is_to_return(outage)) {
+            hand_over(outage, e);
+            return;
+        }
+        bool came_meanwhile = e->incident && !outage->open && e->at <= outage->since;
+
+        if (came_meanwhile && (is_to_return(outage) || g_hash_table_contains(e->outages, outage))) {
+            outage->entry->disturbed = true;
+        }
     }
 }
 
 void list_finish_outages(incident_list_t *list)
 {
-    for (unsigned i = 0; i < list->entries->len; i++) {
-        const struct entry *e = list->entries->pdata[i];
+    /* backwards, because an outage may be handed to a later entry */
+    for (unsigned i = list->entries->len; i > 0; i--) {
+        const struct entry *e = list->entries->pdata[i - 1];
         g_autoptr(GList) outages = g_hash_table_get_values(e->outages);
 
         for (const GList *k = outages; k != NULL; k = k->next) {
-            finish_outage(k->data, i + 1 < list->entries->len ? list->entries->pdata[i + 1] : NULL);
+            outage_measure(list, k->data);
+            if (!e->incident) {
+                join_to_faults(list, i - 1, k->data);
+            }
         }
     }
 }
@@ -185,10 +204,7 @@ void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *n
         if (outage->earlier != NULL) {
             g_hash_table_add(list->open, g_steal_pointer(&outage->earlier));
         }
-        outage->open = false;
-        outage->unnoticed -= outage->last_unnoticed;
-        outage->times--;
-        if (outage->to == NULL && !outage->deleted) { /* no earlier time has ended */
+        if (!drop_open_spell(outage)) {
             g_hash_table_iter_remove(&iter);
         }
     }

@@ -19,25 +19,37 @@ struct loss {
     GPtrArray *services; /* the EVENT_DOWN of each that it took with it */
 };
 
+/* One time that a service was down. */
+struct spell {
+    const struct event *down;
+    const struct loss *loss;   /* of the node that took the service with it, or NULL */
+    long long end, seen_since; /* of the event that has ended it */
+    bool resumed;              /* it has ended without a start: the lost node came back with the service */
+};
+
 /* The time without a service, or without its promoted instance, within one entry. */
 struct outage {
     struct entry *entry;
     struct outage *earlier; /* of another entry, and still open when this one began */
     const char *resource, *from, *to;
     bool promoted, open, deleted;
-    bool of_instances; /* it ran on several nodes, so `from` and `to` make no move */
-    bool prolonged;    /* it began with other activity, and lasted into this incident */
-    unsigned times;
-    long long first, since, seconds, unnoticed;
-    long long lead; /* the first of these times may have begun so long before `first` */
+    bool of_instances;       /* it ran on several nodes, so `from` and `to` make no move */
+    bool prolonged;          /* it began with other activity, and lasted into this incident */
+    GArray *spells;          /* never empty */
+    long long since;         /* the beginning of the open spell, or else the end of the last */
+    const struct loss *loss; /* of the last spell, unless a failure has confirmed that */
 
-    /* of the latest of these times */
-    const struct loss *loss; /* of the node that took the service with it, or NULL */
-    long long last_unnoticed;
-    bool resumed;         /* it has ended without a start: the lost node came back with the service */
-    bool follows_return;  /* the time before it had ended so */
-    long long returned_s; /* for so long */
+    /* outage_measure() */
+    unsigned times;
+    long long first, earliest;    /* when it began for the cluster, and may have begun */
+    long long seconds, unnoticed; /* it has lasted so long, and perhaps so much longer */
+    bool incomplete;              /* this node has not seen all of it, so it may have been longer still */
 };
+
+static inline struct spell *last_spell(const struct outage *outage)
+{
+    return &g_array_index(outage->spells, struct spell, outage->spells->len - 1);
+}
 
 struct entry {
     bool incident;
@@ -68,9 +80,11 @@ struct incident_list {
     GStringChunk *texts;
     GPtrArray *events;
     GPtrArray *changes, *gaps, *clusters, *found; /* the events of these kinds */
+    GPtrArray *silences;                          /* the events of FACT_PEER_SILENT */
     GArray *facts;                                /* struct node_fact */
     GHashTable *known;                            /* the events that may repeat */
     unsigned damaged;
+    bool replayed; /* there is no record: the events come from saved CIBs */
 
     GPtrArray *entries;
     GArray *unrecorded; /* struct span */
@@ -79,6 +93,7 @@ struct incident_list {
 
     const struct event *fencing; /* the latest event of that kind */
     struct trouble *fenced;      /* its trouble */
+    struct entry *fenced_in;     /* and its entry */
     struct loss *loss;           /* while the EVENT_DOWN of its services follow */
     GHashTable *open;            /* outages, a set as in an entry */
     GHashTable *unfenced;        /* entries by the node that was lost */
@@ -87,12 +102,6 @@ struct incident_list {
     const struct event *done;    /* the latest event of that kind */
     struct entry *last;          /* of the latest event, which the EVENT_DOWN after it belongs to; or NULL */
 };
-
-/* Of two times, where 0 is none. */
-static inline long long earliest(long long a, long long b)
-{
-    return a > 0 && b > 0 ? MIN(a, b) : MAX(a, b);
-}
 
 /* ---- list.c ---- */
 
@@ -105,6 +114,7 @@ bool list_meets_gap(const incident_list_t *list, long long at, long long end);
 
 /* ---- list_outages.c ---- */
 
+void outage_free(gpointer outage);
 GHashTable *outage_set_new(GDestroyNotify free_outage);
 struct outage *outage_find(GHashTable *set, const char *resource, bool promoted);
 void list_begin_outage(incident_list_t *list, const struct event *down);
@@ -113,6 +123,11 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
 void list_finish_outages(incident_list_t *list);
 /* Forgets the open outages that rest only on the loss of that node, in that entry. */
 void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node);
+
+/* ---- list_lengths.c ---- */
+
+/* Once, after list_finish_losses(). */
+void outage_measure(incident_list_t *list, struct outage *outage);
 
 /* ---- list_reasons.c ---- */
 

@@ -195,7 +195,7 @@ static void add_losses(struct summary *s, GHashTable *resources)
             const struct outage *outage =
                 outage_find(s->entry->outages, down->resource, down->service.promoted);
             bool ran_on = outage != NULL && outage->times == 1 &&
-                          (outage->resumed || (outage->loss != NULL && outage->loss != loss));
+                          (last_spell(outage)->resumed || (outage->loss != NULL && outage->loss != loss));
 
             if (is_among(resources, down->resource) && !ran_on) {
                 struct reason_line *line = g_hash_table_lookup(lines, loss->trouble);
@@ -221,60 +221,38 @@ static gboolean is_same_reason(gconstpointer a, gconstpointer b)
     return same_text(x->plan, y->plan) && same_text(x->version, y->version) && same_text(x->text, y->text);
 }
 
-static guint group_hash(gconstpointer event)
+/* A member of a group that goes only because an earlier member does has that one's reason. */
+static const struct event *shared_reason(const struct entry *e, GHashTable *resources,
+                                         const struct event *own)
 {
-    return g_str_hash(((const struct event *)event)->reason.group);
-}
+    const char *member = own->reason.follows;
 
-static gboolean go_together(gconstpointer a, gconstpointer b)
-{
-    const struct event *x = a, *y = b;
-    bool same_cause =
-        same_text(x->reason.cause, y->reason.cause) && same_text(x->reason.version, y->reason.version);
-
-    return same_cause && same_text(x->reason.group, y->reason.group) && same_text(x->node, y->node) &&
-           same_text(x->reason.plan, y->reason.plan);
-}
-
-/* Of the members that go together, the reason of the one that is nearest to the cause. A group stops from its
- * last member to that one. */
-static GHashTable *reasons_of_groups(const struct entry *e, GHashTable *resources)
-{
-    GHashTable *groups = g_hash_table_new(group_hash, go_together);
-
-    for (unsigned i = 0; i < e->reasons->len; i++) {
-        struct event *event = e->reasons->pdata[i];
-
-        if (event->reason.group != NULL && is_among(resources, event->resource)) {
-            g_hash_table_add(groups, event);
-        }
+    if (member == NULL || !is_among(resources, member)) {
+        return own;
     }
-    return groups;
-}
+    const struct event *other =
+        g_hash_table_lookup(e->departures, &(struct event){.node = own->node, .resource = member});
+    bool go_together = other != NULL && same_text(own->reason.cause, other->reason.cause) &&
+                       same_text(own->reason.version, other->reason.version) &&
+                       same_text(own->reason.plan, other->reason.plan);
 
-/* A member shares its group's reason if its own chain only leads there. */
-static struct event *shared_reason(GHashTable *groups, struct event *own)
-{
-    struct event *shared = own->reason.group != NULL ? g_hash_table_lookup(groups, own) : NULL;
-
-    return shared != NULL && g_str_has_suffix(own->reason.text, shared->reason.text) ? shared : own;
+    return go_together ? other : own;
 }
 
 static void add_recorded(struct summary *s, GHashTable *resources)
 {
     g_autoptr(GHashTable) lines = g_hash_table_new(reason_hash, is_same_reason);
-    g_autoptr(GHashTable) groups = reasons_of_groups(s->entry, resources);
 
     for (unsigned i = 0; i < s->entry->reasons->len; i++) {
         struct event *event = s->entry->reasons->pdata[i];
 
         if (is_among(resources, event->resource)) {
-            struct event *shared = shared_reason(groups, event);
+            const struct event *shared = shared_reason(s->entry, resources, event);
             struct reason_line *line = g_hash_table_lookup(lines, &shared->reason);
 
             if (line == NULL) {
                 line = add_to_line(s, NULL, FROM_SCHEDULER, shared);
-                g_hash_table_insert(lines, &shared->reason, line);
+                g_hash_table_insert(lines, (gpointer)&shared->reason, line);
             }
             add_to_line(s, line, FROM_SCHEDULER, event);
         }

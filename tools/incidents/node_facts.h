@@ -17,7 +17,7 @@ enum interface_state {
 /* A struct fact, with what the recorder adds. Each text may be NULL. */
 struct node_fact {
     enum fact_kind kind;
-    long long at, number;
+    long long at, number; /* FACT_FENCING_ASKED: the number is 1 if no delay was configured */
     const char *text;
     const char *node, *peer;    /* names */
     const char *interface;      /* that has the address in text */

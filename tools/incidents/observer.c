@@ -1,7 +1,7 @@
 /* Turns what changes in the CIB into events. Pure.
  *
  * The observer follows the role of each resource on each node from the results of operations, so a patch
- * costs as much as what it touches. The scheduler is asked only why a node is to be fenced. */
+ * costs as much as what it touches. The scheduler is asked only about fencing and on-fail. */
 #include "config.h"
 #include "tools/incidents/observer_parts.h"
 
@@ -25,9 +25,10 @@ struct place {
     bool is_service;     /* not a fence device */
     bool is_dlm;         /* what uses its locks waits until a lost node is fenced */
     bool deleted;        /* from the configuration */
+    bool only_probed;    /* a probe may take the rest of a broken migration for the service */
     long long seen;
     long long well_at;     /* the end of its latest operation that has succeeded */
-    long long in_doubt_at; /* the beginning of a migration that has failed since then; 0: none has */
+    long long in_doubt_at; /* the beginning of a migration, if that is its latest operation; or 0 */
     char *results;         /* signatures of the results in its history */
 };
 
@@ -138,6 +139,16 @@ void observer_emit(observer_t *o, xmlNode *event)
     xml_free(event);
 }
 
+static bool is_task(const xmlNode *op, const char *task)
+{
+    return same_text(xml_get(op, "operation"), task);
+}
+
+static bool is_probe(const xmlNode *op)
+{
+    return is_task(op, "monitor") && event_number(op, "interval") == 0;
+}
+
 /* ---- roles ---- */
 
 static int instances(const observer_t *o, const char *resource, enum role role)
@@ -153,7 +164,7 @@ bool observer_is_active(observer_t *o, const char *node, const char *resource)
 }
 
 /* A monitor's failure is no older than its previous run, nor than the last good result. A migration that has
- * failed leaves the service running, as a rule, until it is stopped. */
+ * failed leaves the service running, as a rule, until it is stopped; one whose target is lost does not. */
 static long long unnoticed_of(const struct result *r)
 {
     if (r->place->in_doubt_at > 0) {
@@ -162,24 +173,50 @@ static long long unnoticed_of(const struct result *r)
     return r->op != NULL ? MIN(r->unnoticed, r->at - r->place->well_at) : r->unnoticed;
 }
 
-static void tell_service(observer_t *o, const char *kind, const struct result *r, enum role role,
-                         long long at)
+static xmlNode *service_event_new(const char *kind, const struct result *r, enum role role, long long at)
 {
-    if (r->place->is_service) {
-        xmlNode *event = event_new(kind, at, r->node, r->resource);
+    xmlNode *event = event_new(kind, at, r->node, r->resource);
 
-        xml_set(event, "role", role == PROMOTED ? "promoted" : NULL);
-        if (unnoticed_of(r) > 0 && same_text(kind, "down")) {
-            xml_set_int(event, "unnoticed", unnoticed_of(r));
-        }
-        if (same_text(kind, "down") && observer_copies_of(o, r->resource) == COPIES_MANY) {
-            xml_set_bool(event, "clone", true);
-        }
-        observer_emit(o, event);
-        if (r->place->deleted && same_text(kind, "down")) {
-            observer_emit(o, event_new("deleted", at, NULL, r->resource));
-        }
+    xml_set(event, "role", role == PROMOTED ? "promoted" : NULL);
+    return event;
+}
+
+/* is_found: it has gone down at an unknown time before. */
+static void tell_down(observer_t *o, const struct result *r, enum role role, bool is_found)
+{
+    if (!r->place->is_service) {
+        return;
     }
+    long long at = is_probe(r->op) ? r->at + event_number(r->op, "exec-time") / 1000 : r->at;
+    xmlNode *event = service_event_new("down", r, role, at);
+
+    set_if_positive(event, "unnoticed", unnoticed_of(r));
+    set_if_true(event, "clone", observer_copies_of(o, r->resource) == COPIES_MANY);
+    /* nothing bounds the time until the loss of a remote node is noticed */
+    bool is_remote_fault =
+        observer_node(o, r->node)->remote && (r->op == NULL || entry_shown_status(r->op) != EXEC_DONE);
+    /* a node that sees its own loss may have been reset long before */
+    bool is_own_loss = observer_node(o, r->node)->own && r->op == NULL;
+
+    set_if_true(event, "found", is_found || is_remote_fault || is_own_loss || r->place->only_probed);
+    observer_emit(o, event);
+    if (r->place->deleted) {
+        observer_emit(o, event_new("deleted", at, NULL, r->resource));
+    }
+}
+
+static void tell_up(observer_t *o, const struct result *r, enum role role)
+{
+    long long at = r->at + event_number(r->op, "exec-time") / 1000;
+
+    if (!r->place->is_service) {
+        return;
+    }
+    xmlNode *event = service_event_new("up", r, role, at);
+
+    /* a monitor does not show since when it runs */
+    set_if_positive(event, "seen-since", is_task(r->op, "monitor") ? MAX(at, o->seen_since) : o->seen_since);
+    observer_emit(o, event);
 }
 
 /* A service is down from when its last instance begins to go, and up when the first one has come. */
@@ -198,9 +235,9 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
             g_hash_table_insert(o->instances[level - STARTED], g_strdup(r->resource), GINT_TO_POINTER(count));
         }
         if (tell && count == 0) {
-            tell_service(o, "down", r, level, r->at);
+            tell_down(o, r, level, is_probe(r->op));
         } else if (tell && count == 1 && step > 0) {
-            tell_service(o, "up", r, level, r->at + event_number(r->op, "exec-time") / 1000);
+            tell_up(o, r, level);
         }
     }
     /* also if it was taken for active here: the other node's history may have been missing until now */
@@ -214,16 +251,6 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
 }
 
 /* ---- results of operations ---- */
-
-static bool is_task(const xmlNode *op, const char *task)
-{
-    return same_text(xml_get(op, "operation"), task);
-}
-
-static bool is_probe(const xmlNode *op)
-{
-    return is_task(op, "monitor") && event_number(op, "interval") == 0;
-}
 
 /* A degraded service still runs. */
 static long long plain_rc(const xmlNode *op)
@@ -302,6 +329,18 @@ static void tell_if_second_copy(observer_t *o, const struct result *r)
     }
 }
 
+/* Only then is the scheduler asked what the setting has done. */
+static bool may_have_on_fail(observer_t *o, const char *resource, const char *value)
+{
+    xml_foreach(set, xml_first(o->configuration, "op_defaults"), NULL) {
+        if (xml_find(set, "nvpair", "value", value) != NULL) {
+            return true;
+        }
+    }
+    return xml_find(xml_first(observer_element_of(o, resource), "operations"), "op", "on-fail", value) !=
+           NULL;
+}
+
 static void take_result(observer_t *o, const struct result *r)
 {
     bool failed = has_failed(r->op);
@@ -313,19 +352,24 @@ static void take_result(observer_t *o, const struct result *r)
         return;
     }
     tell_if_second_copy(o, r);
+    bool only_probed = is_probe(r->op) && (r->place->role == STOPPED || r->place->only_probed);
+
     set_role(o, r, role_after(r->op, r->place->role), true);
+    r->place->only_probed = only_probed;
     if (!failed) {
         r->place->well_at = r->at + event_number(r->op, "exec-time") / 1000;
     }
-    r->place->in_doubt_at = failed && is_task(r->op, "migrate_to") ? r->at : 0;
+    r->place->in_doubt_at = is_task(r->op, "migrate_to") ? r->at : 0;
     if (failed && !is_probe(r->op)) {
         /* it may have gone down before: by a planned stop, or unobserved */
         enum role wanted = is_task(r->op, "promote") ? PROMOTED : STARTED;
 
         if (instances(o, r->resource, wanted) == 0) {
-            tell_service(o, "down", r, wanted, r->at);
+            tell_down(o, r, wanted, true);
         }
-        o->fencing_likely = o->fencing_likely || is_task(r->op, "stop");
+        o->fencing_likely = o->fencing_likely || is_task(r->op, "stop") ||
+                            may_have_on_fail(o, r->resource, "fence") ||
+                            may_have_on_fail(o, r->resource, "block");
     }
 }
 
@@ -366,7 +410,8 @@ static long long unwatched_s(observer_t *o, const char *resource, const xmlNode 
 {
     long long interval = event_number(op, "interval"), ran = event_number(op, "exec-time");
 
-    if (interval > 0 && entry_shown_status(op) == EXEC_TIMEOUT) { /* its exec-time may not show that */
+    /* its exec-time may not show how long it ran */
+    if (interval > 0 && (entry_shown_status(op) == EXEC_TIMEOUT || (ran == 0 && has_failed(op)))) {
         long long timeout = monitor_timeout_ms(o, resource, interval);
 
         ran = MAX(ran, timeout);
@@ -548,6 +593,9 @@ static void see_members(observer_t *o, const xmlNode *cib)
     if (quorum == 0 && o->quorum == 1) {
         observer_emit(o, event_new("no-quorum", o->now, NULL, NULL));
     }
+    if (o->watching > 0 && (quorum != 1 || o->quorum != 1)) {
+        o->seen_since = o->now;
+    }
     o->quorum = quorum;
     if (quorum == 1 && xml_get(cib, "dc-uuid") != NULL && o->watching > 0 && !o->cluster_told) {
         tell_cluster(o, cib);
@@ -667,13 +715,19 @@ void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlN
                         const xmlNode *author, long long now)
 {
     static const char *const stamps[] = {"update-user", "update-client", "update-origin"};
-    g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
-    bool configured = false, whole = patch_format(patch) != 2;
 
     for (size_t i = 0; i < G_N_ELEMENTS(stamps); i++) {
         xml_unset(cib, stamps[i]);
         xml_set(cib, stamps[i], xml_get(author, stamps[i]));
     }
+    observer_see_changes(o, cib, ids, patch, now);
+}
+
+void observer_see_changes(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch, long long now)
+{
+    g_autoptr(GArray) fresh = g_array_new(FALSE, FALSE, sizeof(struct result));
+    bool configured = false, whole = patch_format(patch) != 2;
+
     xml_foreach(change, patch, "change") {
         const char *path = xml_get(change, "path");
         bool of_section = same_text(path, "/cib") && !same_text(xml_get(change, "operation"), "modify");

@@ -13,13 +13,6 @@ const xmlNode *observer_element_of(observer_t *o, const char *resource)
     return g_hash_table_lookup(o->configured, resource);
 }
 
-const char *observer_group_of(observer_t *o, const char *resource)
-{
-    const xmlNode *element = observer_element_of(o, resource);
-
-    return element != NULL && xml_is(element->parent, "group") ? xml_id(element->parent) : NULL;
-}
-
 enum copies observer_copies_of(observer_t *o, const char *resource)
 {
     const xmlNode *element = observer_element_of(o, resource);

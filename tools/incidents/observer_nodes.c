@@ -52,6 +52,7 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
 
     xml_set(event, "locks", use.has_locks && !in_order ? "true" : NULL);
     set_if_true(event, "written-off", !in_order && may_go && !n->leaving && !n->remote);
+    set_if_positive(event, "asked", in_order ? 0 : n->asked);
     n->shutdown = in_order ? 0 : n->shutdown;
     add_circumstances(event, n);
     observer_emit(o, event);
@@ -71,6 +72,13 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
     if (node_state_member_since(state, 1) < 0) {
         return;
     }
+    bool is_taken_down = leaving && (!n->leaving || n->shutdown > 0);
+
+    if (n->own && n->present && !node_state_is_member(state) && !is_taken_down) {
+        o->seen_since =
+            o->now; /* a node cannot lose itself: this is another partition's view, or an old one */
+        return;
+    }
     n->remote = remote;
     if (n->present && !present) {
         /* a whole CIB can bring the last stop together with the end of the shutdown */
@@ -81,6 +89,9 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
         node_gone(o, name, n, leaving || remote, remote ? 0 : o->noticing);
     } else if (n->known && !n->present && present) {
         observer_emit(o, event_new("joined", o->now, name, NULL));
+        if (n->unfenced) {
+            o->seen_since = o->now;
+        }
         g_free(n->why_fenced);
         n->why_fenced = NULL;
         n->shutdown = 0;
@@ -94,12 +105,27 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
         observer_emit(o, event);
         n->lost = lost;
     }
+    n->unfenced = !present && !leaving && !remote;
     n->known = true;
     n->present = present;
     n->leaving = leaving;
 }
 
 /* ---- fencing ---- */
+
+static void tell_on_fail(observer_t *o, pe_sched *s, const struct pe_failed_op *failed)
+{
+    const char *value = pe_decisive_on_fail(s, failed);
+
+    if (value != NULL) {
+        xmlNode *event =
+            event_new("on-fail", event_number(failed->xml, "last-rc-change"), failed->node, failed->rsc_id);
+
+        event_set_text(event, "task", xml_get(failed->xml, "operation"));
+        xml_set(event, "value", value);
+        observer_emit(o, event);
+    }
+}
 
 void observer_ask_why_fenced(observer_t *o, xmlNode *cib)
 {
@@ -113,6 +139,9 @@ void observer_ask_why_fenced(observer_t *o, xmlNode *cib)
 
             n->why_fenced = n->why_fenced != NULL ? n->why_fenced : g_strdup(pe_fence_reason(a));
         }
+    }
+    for (uint32_t i = 0; s != NULL && i < s->n_failed; i++) {
+        tell_on_fail(o, s, &s->failed[i]);
     }
     pe_free(s);
 }
@@ -161,12 +190,32 @@ static void tell_fencing(observer_t *o, const stonith_history_t *f)
     }
 }
 
+static void see_requests(observer_t *o, const GPtrArray *history)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, o->nodes); g_hash_table_iter_next(&iter, NULL, &value);) {
+        ((struct node *)value)->asked = 0;
+    }
+    for (unsigned i = 0; i < history->len; i++) {
+        const stonith_history_t *f = history->pdata[i];
+        struct node *n = g_hash_table_lookup(o->nodes, text_or(f->target, ""));
+
+        if (n != NULL && f->completed == 0 && o->now - f->grounds.asked <= TARGETED_S &&
+            !same_text(f->action, "on")) {
+            n->asked = earliest(n->asked, f->grounds.asked);
+        }
+    }
+}
+
 void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now)
 {
     GHashTable *finished = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     bool asked = cib == NULL;
 
     o->now = now;
+    see_requests(o, history);
     for (unsigned i = history->len; i > 0; i--) {
         const stonith_history_t *f = history->pdata[i - 1];
 

@@ -9,7 +9,9 @@ enum role { STOPPED, STARTED, PROMOTED };
 struct node {
     bool known, present, leaving;
     bool remote, own;
+    bool unfenced;      /* it is away, and not known to be down */
     long long targeted; /* when its fencing was last seen under way or ending */
+    long long asked;    /* for the fencing that is under way; 0: none is */
     long long shutdown; /* when it asked for that; 0: it has not since it joined */
     long long lost;     /* the DC's note of its latest loss */
     char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */
@@ -21,6 +23,7 @@ struct observer {
     void *arg;
     long long since, now, noticing;
     long long watching;              /* since when it sees every change; 0: it does not */
+    long long seen_since;            /* until then another partition may have acted */
     GHashTable *nodes;               /* by name */
     GHashTable *instances[PROMOTED]; /* by resource: how many are started at least, and how many promoted */
     GHashTable *fencings;            /* signatures of the finished ones in the fencer's history */
@@ -61,8 +64,6 @@ enum copies { COPIES_UNKNOWN, COPIES_ONE, COPIES_MANY };
 enum copies observer_copies_of(observer_t *o, const char *resource);
 /* In the configuration; or NULL. */
 const xmlNode *observer_element_of(observer_t *o, const char *resource);
-/* Or NULL. */
-const char *observer_group_of(observer_t *o, const char *resource);
 /* Looks at o->doubled. */
 void observer_see_copies(observer_t *o, const xmlNode *cib);
 
@@ -79,7 +80,8 @@ void observer_see_departure(observer_t *o, const char *node, const char *resourc
 void observer_see_node(observer_t *o, const char *name, const xmlNode *state);
 /* Only when the node's transient attributes may have changed. */
 void observer_see_shutdown(observer_t *o, const char *name, const xmlNode *state);
-/* Keeps the scheduler's reason for each node that it would fence in that CIB. */
+/* Keeps the scheduler's reason for each node that it would fence in that CIB, and reports where
+ * on-fail has decided. */
 void observer_ask_why_fenced(observer_t *o, xmlNode *cib);
 
 #endif

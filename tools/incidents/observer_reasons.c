@@ -69,13 +69,12 @@ void plans_free(struct plans *plans)
 
 static void tell_reason(observer_t *o, const xmlNode *reason, const char *resource, long long at)
 {
-    static const char *const names[] = {"plan", "cause", "planned", "after", "version"};
+    static const char *const names[] = {"plan", "cause", "planned", "after", "version", "follows"};
     xmlNode *event = event_new("reason", at, xml_get(reason, "node"), resource);
 
     for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
         event_set_text(event, names[i], xml_get(reason, names[i]));
     }
-    event_set_text(event, "group", observer_group_of(o, resource));
     event_set_long_text(event, "text", xml_get(reason, "text"), REASON_MAX_TEXT);
     observer_emit(o, event);
 }

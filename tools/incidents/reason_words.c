@@ -74,11 +74,11 @@ static const char *plan_words(const char *plan)
 
 static const char *loss_words(const struct loss *loss)
 {
-    if (loss->fencing == NULL) {
+    if (loss->trouble->kind == TROUBLE_LOST) {
         return "because that node was lost";
     }
-    return loss->fencing->at <= loss->at + 1 ? "because that node was fenced"
-                                             : "while that node was being fenced";
+    return loss->fencing != NULL && loss->fencing->at <= loss->at + 1 ? "because that node was fenced"
+                                                                      : "while that node was being fenced";
 }
 
 void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct reason_line *line)

@@ -178,7 +178,9 @@ static void report_own_requests(const GPtrArray *history)
         bool is_own = same_name(f->origin, self.own) && !same_name(f->target, self.own);
 
         if (is_own && f->completed == 0 && f->grounds.asked > reported && !same_text(f->action, "on")) {
-            fact_report(FACT_FENCING_ASKED, 0, 0, f->target);
+            bool is_undelayed = self.copy != NULL && !has_fence_delay(xml_first(self.copy, "configuration"));
+
+            fact_report(FACT_FENCING_ASKED, 0, is_undelayed, f->target);
             self.last_asked = MAX(self.last_asked, f->grounds.asked);
         }
     }

@@ -68,7 +68,7 @@ struct summary summary_of(const incident_list_t *list, const struct entry *e, GH
 
     summary_add_reasons(&s, resources);
     if (e->note != NULL) {
-        count_outage(&s, e->note->took_ms / 1000, e->note->unnoticed);
+        count_outage(&s, 0, e->note->took_ms / 1000 + e->note->unnoticed);
     }
     for (const GList *i = outages; i != NULL; i = i->next) {
         const struct outage *outage = i->data;

@@ -40,7 +40,7 @@ static void word_service(xmlNode *service, const struct outage *outage)
         xml_setf(service, "text", "%s has not %s since", id, promoted ? "been promoted" : "run");
     } else if (to == NULL) {
         xml_setf(service, "text", "%s was %s on %s", id, promoted ? "demoted" : "stopped", from);
-    } else if (outage->resumed && outage->times == 1) {
+    } else if (last_spell(outage)->resumed && outage->times == 1) {
         xml_setf(service, "text", "%s was %s for %s: %s came back with it", id,
                  promoted ? "not promoted" : "down", length, to);
     } else if (promoted) {
@@ -61,7 +61,8 @@ static void add_service(xmlNode *entry, const struct outage *outage)
 
     xml_set(service, "id", outage->resource);
     xml_set_int(service, "at", outage->since);
-    xml_set_int(service, "earliest", outage->first - outage->lead);
+    xml_set_int(service, "earliest", outage->earliest);
+    xml_set_int(service, "began", outage->first);
     xml_set(service, "role", outage->promoted ? "promoted" : NULL);
     xml_set(service, "from", outage->from);
     set_if_true(service, "instances", outage->of_instances);
@@ -73,6 +74,12 @@ static void add_service(xmlNode *entry, const struct outage *outage)
         xml_set_int(service, "outage-at-most", outage->seconds + outage->unnoticed);
     }
     word_service(service, outage);
+    if (outage->incomplete && !outage->open) {
+        g_autofree char *text = g_strconcat(xml_get(service, "text"), ", as far as this node saw", NULL);
+
+        xml_set(service, "text", text);
+        xml_set_bool(service, "incomplete", true);
+    }
 }
 
 static void add_action(xmlNode *entry, const struct event *done)

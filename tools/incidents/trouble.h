@@ -33,7 +33,10 @@ enum trouble_kind {
     HINT_ASK_THERE,
     HINT_HALTED,
     HINT_UNREACHED,
+    HINT_UNRECORDED,
     HINT_FOUND,
+    HINT_ON_FAIL,
+    HINT_RACE,
 };
 
 struct trouble {
@@ -42,11 +45,12 @@ struct trouble {
     const char *node, *resource; /* either may be NULL */
     unsigned count;
     const struct event *event; /* the latest one that it counts; NULL: it rests on facts */
-    struct node_fact fact;     /* OWN_*, SEEN_LINK_DOWN, HINT_HALTED */
+    struct node_fact fact;     /* OWN_*, SEEN_LINK_DOWN, HINT_HALTED, HINT_RACE */
 
     /* of a loss or fencing; of several, the earliest times */
     long long asked, shutdown;
     bool remote;
+    bool incomplete; /* TROUBLE_LOST: a fencing that this node has not seen may have come first */
 
     GSList *requests;            /* TROUBLE_FENCING: an event for each requester */
     const struct event *fencing; /* TROUBLE_LOCKS: the one that has ended the wait, or NULL */

@@ -107,7 +107,7 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     case TROUBLE_MULTIPLE:
         return say("multiple", NULL, "%s was active on several nodes, by its latest results on %s",
                    t->resource, t->event->nodes);
-    case TROUBLE_LOST: return say("lost", NULL, "%s was lost", node);
+    case TROUBLE_LOST: return say("lost", NULL, "%s was lost%s", node, t->incomplete ? " or fenced" : "");
     case TROUBLE_OFFLINE:
         return say("offline", NULL, "%s went offline after the request for its fencing", node);
     case TROUBLE_RETURNED:
@@ -147,6 +147,22 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
                    "%s%s: it could not write to its disk, so some of what it saw until then is missing", node,
                    at);
     case HINT_FOUND: return say_found(t);
+    case HINT_ON_FAIL:
+        return say("hint", "on-fail", "the %s of %s has %s %s", t->event->on_fail.task, t->resource,
+                   t->event->on_fail.fences
+                       ? "on-fail=fence, so its failure called for the fencing of"
+                       : "on-fail=block, so the cluster did not recover it from its failure on",
+                   node);
+    case HINT_RACE:
+        return say("hint", "fence-race",
+                   "%s lost a fence race against %s, and no delay was set; pcmk_delay_base or "
+                   "priority-fencing-delay chooses the winner",
+                   node, t->fact.text);
+    case HINT_UNRECORDED:
+        return say("hint", "unrecorded",
+                   "the record of %s ends well before its loss, so it shows no cause; check whether "
+                   "its disk hung or was read-only",
+                   node);
     case HINT_REMOTE:
         return say("hint", NULL,
                    "%s is a remote node, of which the cluster sees only the connection: run "
@@ -155,10 +171,11 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     case HINT_ASK_THERE:
         return say("hint", NULL, "for what %s saw itself, run crm_incidents there when it is back", node);
     case HINT_HALTED:
-        return say("hint", "halted",
-                   "%s recorded no fault of its network or daemons, as when a machine halts or is "
-                   "reset at once; see the logs of its %skernel, and hardware or hypervisor",
-                   node, t->fact.sbd ? "sbd, " : "");
+        return say(
+            "hint", "halted",
+            "%s recorded no fault of its network or daemons, as when a machine halts or is "
+            "reset at once, or its disk fails; see the logs of its %skernel, and hardware or hypervisor",
+            node, t->fact.sbd ? "sbd, " : "");
     case HINT_UNREACHED:
         return say("hint", "unreached",
                    "%s was running with its interface up when its ring failed; if the other nodes "
@@ -195,6 +212,7 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
     xml_set(xml, "fact", wording.fact);
     set_if_positive(xml, "asked", t->asked);
     set_if_positive(xml, "shutdown", t->shutdown);
+    set_if_true(xml, "incomplete", t->incomplete);
     set_if_true(xml, "remote", t->remote);
     set_if_true(xml, "unfencing", t->kind == TROUBLE_FENCING && t->event->fencing.unfencing);
     if (t->kind == TROUBLE_FAILED) {

@@ -114,9 +114,9 @@ class Charts:
             "node1": "promote 15, start 17, start 26",
             "node2": "lost 4, fenced 11, joined 28, maybe 4, away 11",
             "node3": "failed 20, stop 22",
-            "postgres, promoted role": "maybe 0, outage 4, leads 15",
-            "db-address": "maybe 0, outage 4, runs 17",
-            "shop": "failed 20, maybe 0, outage 4, runs 26"})
+            "postgres, promoted role": "maybe 0, outage 11, leads 15",
+            "db-address": "maybe 0, outage 11, runs 17",
+            "shop": "failed 20, maybe 0, outage 11, runs 26"})
         times = b.script("[...document.querySelector('.chart + .lines').querySelectorAll('time')]"
                          ".map(e => Number(e.innerText.slice(-2)))")
         same(times, [4, 11, 15, 17, 20, 26, 28])

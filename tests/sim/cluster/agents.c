@@ -7,6 +7,7 @@
 #include "tests/sim/cluster/fencing.h"
 
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/truth.h"
 
 #define STREAM STREAM_AGENTS
 
@@ -65,6 +66,7 @@ static void set_state(struct host *h, struct service *service, enum service_stat
         note(h, "service %s is %s", service->name, state_names[state]);
         invariants_service_changed(h, service, old);
     }
+    truth_service(h, service);
 }
 
 void services_power_off(struct host *h)
@@ -79,6 +81,7 @@ void services_power_off(struct host *h)
         service->state = SERVICE_STOPPED;
         service->died = service->by_hand = service->half_received = false;
         service->agent = NULL;
+        truth_service(h, service);
     }
     h->first_service_at = 0;
 }
@@ -96,6 +99,7 @@ void services_lose_data(struct host *h)
         service->died = service->died || service_active(service);
         service->half_received = false;
         service->state = SERVICE_STOPPED;
+        truth_service(h, service);
     }
     h->first_service_at = 0;
 }
@@ -357,6 +361,8 @@ static void begin(struct agent *a, uint64_t us)
         set_state(a->host, service, SERVICE_STARTING);
     } else if (is(a, "stop") && service->state != SERVICE_STOPPED) {
         set_state(a->host, service, SERVICE_STOPPING);
+    } else if (is(a, "demote")) {
+        truth_doubt(a->host, service->name, (int64_t)a->host->cluster->sim->now);
     } else if (is(a, "migrate_to") && service->state == SERVICE_STARTED && a->migrate_target != NULL) {
         begin_to_receive(a->migrate_target, service->name);
         faults_migration_begins(a->host, a->migrate_target, us);

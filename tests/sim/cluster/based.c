@@ -10,6 +10,7 @@
 #include "cib/document/version.h"
 #include "cib/replication/stamp.h"
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/recorders.h"
 
 #define JOIN_RETRY_US (200 * SIM_MS)
 #define LEAVE_LIMIT_US (10 * SIM_SECOND)
@@ -271,6 +272,7 @@ static void on_notify(void *arg, const char *type, const xmlNode *message)
     struct host *h = ((struct daemon *)arg)->host;
     struct notice *notice = g_new(struct notice, 1);
 
+    recorders_see_change(h, message);
     *notice = (struct notice){1, g_strdup(type), message_passed(message)};
     for (size_t i = 0; i < G_N_ELEMENTS(subscribers); i++) {
         if (h->daemon[subscribers[i]].running) {

@@ -39,6 +39,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/groups.c \
 	tests/sim/cluster/guests.c \
 	tests/sim/cluster/host.c \
+	tests/sim/cluster/incidents.c tests/sim/cluster/incidents.h \
 	tests/sim/cluster/invariants.c \
 	tests/sim/cluster/main.c \
 	tests/sim/cluster/memory.c tests/sim/cluster/memory.h \
@@ -79,7 +80,8 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/tasks.c \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \
 	tests/sim/cluster/traffic.c \
-	tests/sim/cluster/trees.c
+	tests/sim/cluster/trees.c \
+	tests/sim/cluster/truth.c tests/sim/cluster/truth.h
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
 tests_sim_cluster_cluster_sim_LDADD = $(libincidents) \
 	$(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \

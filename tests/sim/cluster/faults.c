@@ -1,5 +1,6 @@
 /* What goes wrong, at random. */
 #include "tests/sim/cluster/fencing.h"
+#include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/pauses.h"
 
 #define STREAM STREAM_FAULTS
@@ -165,6 +166,7 @@ static void jump_clock(struct world *c)
     struct host *h = some_host(c);
     long long step = steps[draw_below(c, STREAM, G_N_ELEMENTS(steps))];
 
+    incidents_unwatch(c);           /* the lists go by the nodes' clocks */
     h->wall_offset += step != 0 ? step : (long long)draw_below(c, STREAM, 4000) - 2000;
     note(h, "its clock jumps, it is off by %lld s now", h->wall_offset);
 }

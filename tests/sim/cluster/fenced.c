@@ -83,6 +83,7 @@ static void notify(void *arg, const char *type, const xmlNode *msg)
     struct daemon *d = arg, *controld = daemon_of(d->host, CONTROLD);
     bool of_devices = same_text(type, ST_NOTIFY_DEVICE_REGISTER) || same_text(type, ST_NOTIFY_DEVICE_REMOVE);
 
+    recorders_see_fencer(d->host);
     if (same_text(type, ST_NOTIFY_FENCE)) {
         reports_check(d->host, msg);
     }

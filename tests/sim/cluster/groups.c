@@ -7,6 +7,7 @@
 #include "pacemaker/cluster/group_view.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/recorders.h"
 
 #define RETRY_US (10 * SIM_MS)
 #define JOIN_RETRY_US (20 * SIM_MS)
@@ -196,6 +197,7 @@ void groups_stop(struct sim *s, struct sim_node *n)
 {
     struct host *h = host_of(s, n);
 
+    recorders_corosync_ends(h);
     for (unsigned i = 0; i < PARTS; i++) {
         struct daemon *d = &h->daemon[i];
 

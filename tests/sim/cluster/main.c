@@ -32,6 +32,7 @@
 #include "tests/sim/cluster/memory.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/scenarios/scenarios.h"
+#include "tests/sim/cluster/statements.h"
 #include "tests/sim/totem/names.h"
 
 #define SEEDS_PER_TEST 10u
@@ -97,6 +98,7 @@ struct outcome {
     uint64_t trail;                     /* what its events hash to */
     uint64_t steps, fencings, starts, scheduler_runs, changes, virtual_s, points;
     double seconds;
+    struct tally tally;
 };
 
 static struct outcome total;
@@ -120,6 +122,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
             : job->kind == SEED ? scenario_seed(c)
             : worsen == plan_fencing ? fence_rehearsal_run(c) : rehearsal_run(c);
     o->points = c->points;
+    o->tally = statements_tally();
     g_strlcpy(o->reason, s->reason, sizeof o->reason);
     o->trail = c->trail;
     o->steps = s->steps;
@@ -156,6 +159,7 @@ static void add_to_total(const struct outcome *o)
     total.virtual_s += o->virtual_s;
     total.points += o->points;
     total.seconds += o->seconds;
+    tally_add(&total.tally, &o->tally);
 }
 
 /* Each run has a process of its own: none sees what an earlier one left in memory, and one that crashes is
@@ -478,6 +482,7 @@ int main(int argc, char **argv)
                "%llu changes, %.1f s\n", (unsigned long long)total.steps, (unsigned long long)total.virtual_s,
                (unsigned long long)total.starts, (unsigned long long)total.fencings,
                (unsigned long long)total.scheduler_runs, (unsigned long long)total.changes, total.seconds);
+        tally_print(&total.tally);
     }
     return !all;
 }

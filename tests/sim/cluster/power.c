@@ -1,5 +1,6 @@
 /* What fence devices do to a host: a power switch, two power strips, and the storage. */
 #include "tests/sim/cluster/fencing.h"
+#include "tests/sim/cluster/recorders.h"
 
 #define STREAM STREAM_SWITCH
 
@@ -102,6 +103,7 @@ static void turn_off(struct host *h, enum device_kind kind)
         h->cut_boot = h->boot;
         services_lose_data(h);
     } else {
+        recorders_before_fencing(h);
         host_power_off(h, "loses its power: fenced");
     }
 }

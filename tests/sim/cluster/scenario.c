@@ -5,6 +5,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
 #include "tests/sim/cluster/by_hand.h"
+#include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
 
@@ -466,8 +467,12 @@ bool scenario_seed(struct world *c)
     }
     faults_start(c);
     shapes_start_changes(c);
+    incidents_watch(c);
     cluster_advance(c, c->plan.chaos_s * SIM_SECOND);
-    if (c->sim->failed || !cluster_calm(c) || !changes_are_kept(c) || !by_hand_routines(c)) {
+    bool is_calm = !c->sim->failed && cluster_calm(c);
+
+    incidents_unwatch(c);
+    if (!is_calm || c->sim->failed || !changes_are_kept(c) || !by_hand_routines(c)) {
         return false;
     }
     if (draw_chance(c, STREAM_FAULTS, 30)) {

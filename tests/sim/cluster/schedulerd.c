@@ -6,6 +6,7 @@
 #include "pengine/pengine.h"
 #include "tests/sim/cluster/caution.h"
 #include "tests/sim/cluster/reasons.h"
+#include "tests/sim/cluster/recorders.h"
 #include "tests/sim/cluster/statements.h"
 
 #define THINKING_MIN_US (1 * SIM_MS)
@@ -77,6 +78,7 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     invariants_graph(d->host, s->graph);
     caution_check(d->host, &input, s);
     reasons_check(d->host, s);
+    recorders_see_decision(d->host, s);
     if (xml_get_true(msg, "fence-reasons")) {
         pe_add_fence_reasons(s);
     }

@@ -7,6 +7,40 @@
 
 #define DECISIONS_PER_CHECK 8u /* of the resources */
 
+/* ---- how much has been checked ---- */
+
+static struct tally counted;
+
+void statements_count(enum statement statement, bool is_vague)
+{
+    counted.checked[statement]++;
+    counted.vague[statement] += is_vague;
+}
+
+struct tally statements_tally(void)
+{
+    return counted;
+}
+
+void tally_add(struct tally *sum, const struct tally *part)
+{
+    for (unsigned i = 0; i < STATEMENTS; i++) {
+        sum->checked[i] += part->checked[i];
+        sum->vague[i] += part->vague[i];
+    }
+}
+
+void tally_print(const struct tally *tally)
+{
+    static const char *const names[STATEMENTS] = {"what runs on a node", "ready actions", "outages",
+                                                  "planned outages",     "lost nodes",    "absent facts"};
+
+    for (unsigned i = 0; i < STATEMENTS; i++) {
+        printf("# %llu statements, %llu of them vague, about %s\n", (unsigned long long)tally->checked[i],
+               (unsigned long long)tally->vague[i], names[i]);
+    }
+}
+
 /* ---- what may run on a node is said to ---- */
 
 static bool runs_claimed_service(struct host *h, const pe_sched *s, const pe_node *n)
@@ -32,6 +66,7 @@ static void check_node(struct host *h, diagnosis_t *d)
     }
     const struct diagnosis_finding *f = diagnosis_of_node(d, h->name);
 
+    statements_count(OF_NODES, !f->active);
     if (!f->active && !f->may_be_active) {
         cluster_fail(h->cluster, h, "services run here, but the diagnosis says: %s", f->text);
     }
@@ -101,6 +136,7 @@ static void check_resources(struct host *dc, diagnosis_t *d)
 
         for (size_t k = 0; f != NULL && k < f->n_causes; k++) {
             if (f->causes[k].ready != NULL) {
+                statements_count(OF_ACTIONS, false);
                 check_ready(dc, s->graph, &f->causes[k]);
             }
         }

@@ -119,11 +119,11 @@ def nodes():
     equal("the outage of a lost node counts from when the controllers saw it",
           told("incident", RUNS, state(108, ran("db", "start", -500), a_is=LOST), state(125, "", moved, DOWN),
                state(126, "", moved, RECOVERED)),
-          ["Incident: services were up again after 20 s", "a was lost",
-           "db was down for 20 s and moved from a to b"])
+          ["Incident: services were up again after 0 s to 20 s", "a was lost",
+           "db was down for 0 s to 20 s and moved from a to b"])
     equal("a node that never saw the loss lists what the cluster remembers",
           told("incident", state(900, "", moved, RECOVERED)),
-          ["Incident: services were up again after 20 s", "a was lost"])
+          ["Incident: services were up again after 0 s to 20 s", "a was lost or fenced"])
     notes = recorded(*('<recovery at="%d" node="a" took="0"/>' % at for at in (1000, 1025)))
     equal("the note of a second loss does not move the first",
           ET.fromstring(tool("--output-as=xml", record=notes).stdout).find(".//incident").get("at"), "1000")
@@ -136,7 +136,7 @@ def nodes():
     both.append(state(108, ran("db", "promote", -500), ran("db", "start", -600), LOST, **CLONED))
     both.append(state(125, "", ran("db", "promote", 118), DOWN, **CLONED))
     equal("of a clone that runs elsewhere only the promoted role was away", told("incident", *both)[2:],
-          ["db was promoted on b after 11 s without a promoted instance (before: a)"])
+          ["db was promoted on b after 0 s to 11 s without a promoted instance (before: a)"])
     failed = ran("db", "monitor", 4, 7)
     equal("a history that a new DC writes again is no new failure",
           ET.fromstring(tool("--output-as=xml", states=[RUNS, state(5, failed), state(6), state(7, failed)])
@@ -168,6 +168,22 @@ def outages():
     equal("a gap has no negative length",
           told("gap", record=recorded('<gap at="4600" end="1000"/>'))[0].split(". ")[0],
           "This node recorded nothing for some time before this, and its clock was set back")
+
+
+def settings():
+    def hints(on_fail, task):
+        db = dummy("db", '<operations><op id="o" name="%s" interval="%d" %s/></operations>'
+                   % (task, 10 * (task == "monitor"), on_fail and 'on-fail="%s"' % on_fail))
+        db += cibs.primitive("power", "stonith:fence_dummy")
+        cib = ET.fromstring(state(5, ran("db", task, 4, 1), resources=db))
+        for option in cib.iterfind(".//nvpair[@name='stonith-enabled']"):
+            option.set("value", "true")
+        return told("incident/trouble[@fact='on-fail']", RUNS, ET.tostring(cib, "unicode"))
+
+    equal("on-fail is named where it has decided", hints("fence", "monitor") + hints("block", "stop"),
+          ["the monitor of db has on-fail=fence, so its failure called for the fencing of a",
+           "the stop of db has on-fail=block, so the cluster did not recover it from its failure on a"])
+    equal("but not its defaults", hints("", "monitor") + hints("", "stop"), [])
 
 
 def copies():
@@ -306,7 +322,7 @@ def layout():
            "23:59:55  a dropped out of the ring without a leave message; from outside, a network fault looks "
            "the same as a node that has halted",
            "23:59:55  a was lost", "23:59:58  a was fenced (off)",
-           "23:59:59  db was down for 4 s and moved from a to b",
+           "23:59:59  db was down for 1 s to 4 s and moved from a to b",
            "1970-01-02 00:00:05  start of www on b failed (error)",
            "Hint:     for what a saw itself, run crm_incidents there when it is back"])
 
@@ -315,13 +331,13 @@ def layout():
                 .format('at="1000" node="a" resource="%s"' % resource, reason, more))
 
     steps = ["the later members of group g depend on fs", "the old constraint c banned fs from a (x; y)"]
-    member = 'group="g"'
+    member = 'follows="fs"'
     equal("a long chain is a list of steps", printed(recorded(stop("db", "; ".join(steps), member)))[:2],
           ["00:16:40  db was to stop on a because " + steps[0], "            - " + steps[1]])
     equal("the members of a group share a reason, unless one has its own",
-          told("activity/reason", record=recorded(stop("www", "of that", member),
+          told("activity/reason", record=recorded(stop("www", "of that"),
                                                   stop("db", "; ".join(steps), member),
-                                                  stop("fs", steps[1], member))),
+                                                  stop("fs", steps[1]))),
           ["www was to stop on a because of that", "db and fs were to stop on a because " + steps[1]])
     both = recorded(stop("db", "of that"), '<done at="1001" node="a" resource="www" task="start"/>')
     equal("the times of actions appear only on request", [printed(both)[1:], printed(both, "-V")[1:]],
@@ -360,9 +376,9 @@ def records():
     equal("fencing that takes minutes stays in its incident",
           told("incident", record=recorded(*lost, *tries, tries[0],
                                            fencing % (1400, "false", 'by="b" why="it is gone"'), *back)),
-          ["Incident: services were up again after 6 min 43 s", "a was lost",
+          ["Incident: services were up again after 3 s to 6 min 43 s", "a was lost",
            "a could not be fenced (reboot): no route", "a was fenced (reboot) by b; reason: it is gone",
-           "db was down for 6 min 43 s and moved from a to b"])
+           "db was down for 3 s to 6 min 43 s and moved from a to b"])
     of_dlm = fencing % (1021, "false", 'by="b" client="stonith-api.7" origin="b"')
     equal("a fencing that two have asked for is listed once",
           told("incident",
@@ -372,7 +388,7 @@ def records():
     away = recorded(*lost, *back, '<gap at="1010" end="1500"/>')
     equal("an incident that reaches into a gap says so",
           (told("incident", record=away)[0], told("gap", record=away)),
-          ("Incident: services were up again after 6 min 43 s (partial)",
+          ("Incident: services were up again after 0 s to 6 min 43 s (partial)",
            ["This node recorded nothing for the 8 min 10 s before this. Only what the cluster remembers is "
             "listed; another node may have more."]))
     equal("a loss that only another partition saw is not listed",
@@ -439,6 +455,6 @@ def clusters():
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
-             clusters, overlapping_faults, layout):
+             clusters, overlapping_faults, layout, settings):
     part()
 sys.exit(tap.finish())

@@ -108,6 +108,14 @@ def of_itself():
     equal("facts that could not be written prove no halt", listed(OWN_LOSS, [booted(unwritten=3601)]),
           ["a at 01:01:00Z: the machine booted",
            "a at 01:00:01Z: it could not write to its disk, so some of what it saw until then is missing"])
+    equal("nor does a record that ends while the node is a member", listed(OWN_LOSS, [booted(3540)])[1:],
+          ["the record of a ends well before its loss, so it shows no cause; check whether its disk hung or "
+           "was read-only"])
+    equal("a fence race is named if the two asked at once, and without a delay",
+          [listed(OWN_LOSS, [fact(at, "fencing-asked", text=target, number=undelayed)], ["hint"])
+           for at, target, undelayed in ((3600, "c", 1), (3600, "c", 0), (3600, "b", 1), (3560, "c", 1))],
+          [["a lost a fence race against c, and no delay was set; pcmk_delay_base or priority-fencing-delay "
+            "chooses the winner"], [], [], []])
     equal("a disk that was full long before changes nothing",
           listed(OWN_LOSS, [fact(900, "named", unwritten=800), booted()]), listed(OWN_LOSS, [booted()]))
     stops = [fact(3605, "daemon-exited", text="pacemaker-controld", number=100),

@@ -1,0 +1,165 @@
+/* Compares the attributes of the nodes' lists of incidents with the truth (incidents.h). */
+#include "tests/sim/cluster/incidents.h"
+
+#include "pacemaker/common/text.h"
+#include "tests/sim/cluster/recorders.h"
+#include "tests/sim/cluster/statements.h"
+#include "tests/sim/cluster/truth.h"
+#include "tools/incidents/incidents.h"
+
+#define READERS 2u   /* hosts with a recorder */
+#define ASK_MS 90000 /* between two readings, at most */
+#define ROUNDING_S 2 /* of one outage: the record has whole seconds */
+#define LATE_S 300   /* by which a loss may reach the CIB */
+#define NEAR_S 10
+
+static GRand *dice; /* NULL: nothing is watched */
+static task_id next_reading;
+
+static struct period period_of(const struct host *reader, long long from, long long to)
+{
+    return (struct period){recorders_moment(reader, from), recorders_moment(reader, to)};
+}
+
+static void refute(struct host *reader, const xmlNode *line, const char *truth)
+{
+    cluster_fail(reader->cluster, reader, "%s, but the list says at %lld s: %s", truth,
+                 (long long)(recorders_moment(reader, event_number(line, "at")) / SIM_SECOND),
+                 xml_get(line, "text"));
+}
+
+/* ---- outages ---- */
+
+static void check_range(struct host *reader, const xmlNode *service, const struct downtime *truth)
+{
+    long long least = truth->least / (int64_t)SIM_SECOND, most = truth->most / (int64_t)SIM_SECOND;
+    long long times = event_number(service, "times"), rounding = ROUNDING_S * MAX(times, truth->most_times);
+    bool is_minimum = xml_get_true(service, "incomplete");
+    g_autofree char *words =
+        g_strdup_printf("it was down for %lld to %lld s in %u to %u outages (listed: %lld)", least, most,
+                        truth->fewest_times, truth->most_times, times);
+    bool too_much = event_number(service, "outage") > most + rounding || times > MAX(1, truth->most_times);
+    bool too_little =
+        event_number(service, "outage-at-most") < least - rounding || times < truth->fewest_times;
+
+    statements_count(OF_OUTAGES, is_minimum);
+    if (too_much || (too_little && !is_minimum)) {
+        refute(reader, service, words);
+    }
+}
+
+static void check_outage(struct host *reader, const xmlNode *service)
+{
+    struct period period = period_of(reader, event_number(service, "began"), event_number(service, "at"));
+    bool has_ended = xml_get(service, "outage") != NULL && !xml_get_true(service, "deleted");
+    struct downtime truth;
+
+    if (!has_ended || !truth_downtime(xml_id(service), xml_get(service, "role") != NULL, period, &truth)) {
+        return;
+    }
+    check_range(reader, service, &truth);
+    if (!xml_get_true(service->parent, "planned")) {
+        return;
+    }
+    const struct host *from = host_find(reader->cluster, xml_get(service, "from"));
+    bool was_to_last = xml_find(service->parent, "reason", "plan", "stop") != NULL;
+    bool is_partial = xml_get_true(service->parent, "partial");
+
+    statements_count(OF_PLANS, is_partial);
+    if (!is_partial &&
+        (truth.start_failed || (!was_to_last && truth_has_mishap(from, MISHAP_FENCED, period)))) {
+        refute(reader, service, "a fault has prolonged a planned outage");
+    }
+}
+
+/* ---- nodes ---- */
+
+static void check_loss(struct host *reader, const xmlNode *loss)
+{
+    const struct host *h = host_find(reader->cluster, xml_get(loss, "node"));
+    long long at = event_number(loss, "at");
+
+    if (h == NULL || host_is_remote(h)) { /* which is in no ring */
+        return;
+    }
+    statements_count(OF_LOSSES, xml_get_true(loss, "incomplete"));
+    if (!xml_get_true(loss, "incomplete") && !truth_has_mishap(h, h == reader ? MISHAP_OUTVOTED : MISHAP_LEFT,
+                                                               period_of(reader, at - LATE_S, at + NEAR_S))) {
+        refute(reader, loss, "the node was a member until its fencing, if it had one");
+    }
+}
+
+static void check_trouble(struct host *reader, const xmlNode *trouble)
+{
+    const char *kind = xml_get(trouble, "kind"), *fact = xml_get(trouble, "fact");
+    long long at = event_number(trouble, "at");
+
+    if (same_text(kind, "lost")) {
+        check_loss(reader, trouble);
+    } else if (same_text(fact, "unwritten") || same_text(fact, "unrecorded")) {
+        statements_count(OF_ABSENCES, true);
+    } else if (same_text(fact, "halted") || same_text(fact, "unreached")) {
+        statements_count(OF_ABSENCES, false);
+        if (truth_has_mishap(reader, MISHAP_UNWRITTEN, period_of(reader, at - NEAR_S, at))) {
+            refute(reader, trouble, "facts could not be written");
+        }
+    }
+}
+
+/* ---- readings ---- */
+
+static void check_list(struct host *reader)
+{
+    XML_AUTO xmlNode *list = recorders_list(reader);
+
+    xml_foreach(entry, list, NULL) {
+        xml_foreach(service, entry, "service") {
+            check_outage(reader, service);
+        }
+        xml_foreach(trouble, entry, "trouble") {
+            check_trouble(reader, trouble);
+        }
+    }
+}
+
+static void read_one(void *owner, void *data)
+{
+    struct world *c = owner;
+
+    check_list(&c->host[g_rand_int_range(dice, 0, READERS)]);
+    if (c->chaos) {
+        next_reading =
+            world_task(c, (uint64_t)g_rand_int_range(dice, 0, ASK_MS) * SIM_MS, read_one, NULL, NULL);
+    }
+}
+
+void incidents_watch(struct world *c)
+{
+    GHashTableIter iter;
+    gpointer service;
+
+    truth_start();
+    for (unsigned i = 0; i < c->n + c->remotes; i++) {
+        for (g_hash_table_iter_init(&iter, c->host[i].services);
+             g_hash_table_iter_next(&iter, NULL, &service);) {
+            truth_service(&c->host[i], service);
+        }
+    }
+    dice = g_rand_new_with_seed((guint32)c->sim->seed);
+    recorders_start_some(c, READERS);
+    read_one(c, NULL);
+}
+
+void incidents_unwatch(struct world *c)
+{
+    if (dice == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < READERS && !c->sim->failed; i++) {
+        check_list(&c->host[i]);
+    }
+    task_cancel(next_reading);
+    recorders_stop(c);
+    truth_stop();
+    g_rand_free(g_steal_pointer(&dice));
+}

@@ -1,0 +1,46 @@
+/* What has really happened to services and hosts in a random run. Times are virtual microseconds. */
+#ifndef TESTS_SIM_CLUSTER_TRUTH_H
+#define TESTS_SIM_CLUSTER_TRUTH_H
+
+#include "tests/sim/cluster/cluster.h"
+
+/* Outside these two, nothing is noted. */
+void truth_start(void);
+void truth_stop(void);
+
+struct period {
+    int64_t from, to;
+};
+
+/* ---- services ---- */
+
+/* Its state has changed, or an agent has confirmed it. */
+void truth_service(const struct host *h, const struct service *service);
+/* It may count as down from then on, because an operation has failed or a demotion has begun. */
+void truth_doubt(const struct host *h, const char *name, int64_t at);
+/* Until a monitor finds a service dead, it may count as running. */
+void truth_found_dead(const struct host *h, const char *name);
+
+/* Of the outages that reach into a period. The two ends differ by the times of doubt. */
+struct downtime {
+    int64_t least, most;
+    unsigned fewest_times, most_times;
+    bool start_failed; /* within the period */
+};
+
+/* False: no agent has managed such a service. */
+bool truth_downtime(const char *name, bool promoted, struct period period, struct downtime *downtime);
+
+/* ---- hosts ---- */
+
+enum mishap {
+    MISHAP_FENCED,    /* it has lost its power so */
+    MISHAP_LEFT,      /* a ring or its corosync, and not by its fencing */
+    MISHAP_OUTVOTED,  /* the same, and it was not in a majority */
+    MISHAP_UNWRITTEN, /* a fact has not reached its disk, and the record can show that */
+};
+
+void truth_mishap(const struct host *h, enum mishap mishap);
+bool truth_has_mishap(const struct host *h, enum mishap mishap, struct period period);
+
+#endif
