@@ -269,6 +269,30 @@ static bool why_multiply_active(struct inquiry *q, const pe_rsc *r)
     return true;
 }
 
+/* The failed operation of r that has on-fail=block, or NULL. Without fencing, any failed stop blocks. */
+static const char *task_set_to_block(diagnosis_t *d, const pe_rsc *r)
+{
+    const GPtrArray *failures = failures_within(d, r);
+    struct pe_hooks hooks = d->s->hooks;
+    const char *found = NULL;
+
+    d->s->hooks = (struct pe_hooks){0}; /* the scheduler has logged what there is to log */
+    for (guint i = 0; found == NULL && i < failures->len; i++) {
+        const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
+        const char *task = xml_get(failed->xml, "operation");
+        bool blocks_anyway = same_text(task, "stop") && !d->s->stonith_enabled;
+        enum pcmk_role role;
+
+        if (task != NULL && !blocks_anyway && failure_concerns(d->s, failed, r, NULL) &&
+            pe_op_on_fail(d->s, (pe_rsc *)r, task, pe_op_interval(failed->xml), task, &role) ==
+                ONFAIL_BLOCK) {
+            found = task;
+        }
+    }
+    d->s->hooks = hooks;
+    return found;
+}
+
 void why_blocked(struct inquiry *q, const pe_rsc *r)
 {
     unsigned roots = q->roots;
@@ -276,14 +300,17 @@ void why_blocked(struct inquiry *q, const pe_rsc *r)
     if (why_multiply_active(q, r)) {
         return;
     }
-    if (why_failed(q, r, NULL) && (!q->s->stonith_enabled || lacks_fence_device(q->s))) {
+    const char *task = task_set_to_block(q->d, r);
+    const char *setting = task != NULL ? pe_printf(q->s, " (its %s has on-fail=block)", task) : NULL;
+
+    if (why_failed(q, r, NULL) && task == NULL && (!q->s->stonith_enabled || lacks_fence_device(q->s))) {
         tell(q, (struct clause){CAUSE_NO_FENCING, .says = "nothing can fence the node",
                                 .source = q->s->stonith_enabled ? NULL : "stonith-enabled",
                                 .after = q->s->stonith_enabled ? " (there is no fence device)"
                                                                : " (stonith-enabled is false)"});
     } else if (q->roots > roots) {
         tell(q, (struct clause){CAUSE_ON_FAIL_BLOCK, "on-fail", .rsc = r,
-                                .says = "is left as it is until an administrator acts"});
+                                .says = "is left as it is until an administrator acts", .after = setting});
     }
     why_ticket(q, r);
     for (uint32_t i = 0; q->roots == roots && r->parent != NULL && i < r->parent->children.n; i++) {

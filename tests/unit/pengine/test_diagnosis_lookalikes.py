@@ -195,7 +195,13 @@ def behind_promotions():
     as_primary = entry("db", "monitor", 4, rc=8, expected=8, interval=3000)
     equal("so is the failed stop of a blocked primary", address(blocking, as_primary + failure("stop")),
           "vip is down: it waits for the promote of db-clone (ordering db-clone-vip). db failed to stop "
-          'on a: "bad data". db is left as it is until an administrator acts.')
+          'on a: "bad data". db is left as it is until an administrator acts (its stop has on-fail=block).')
+    web = ('<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"><operations>'
+           '<op id="m" name="monitor" interval="3s" on-fail="block"/></operations></primitive>')
+    crashed = history("web", entry("web", "start", 1) + entry("web", "monitor", 2, rc=1, interval=3000))
+    blocked = finding(cluster(TWO, web, running={"a": crashed}, options=NO_FENCING), "web")
+    equal("on-fail=block of a monitor is not blamed on the lack of fencing",
+          [cause.get("code") for cause in blocked.findall("cause")], ["monitor-failed", "on-fail-block"])
 
 
 def remote_nodes():
