@@ -25,13 +25,20 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/executor.h \
 	pacemaker/crmd/executor/executor_private.h \
 	pacemaker/crmd/executor/former.c \
-	pacemaker/crmd/executor/lrm.c \
 	pacemaker/crmd/executor/lrm_calls.c \
+	pacemaker/crmd/executor/lrm_cancel.c \
 	pacemaker/crmd/executor/lrm_delete.c \
+	pacemaker/crmd/executor/lrm_dispatch.c \
+	pacemaker/crmd/executor/lrm_execute.c \
+	pacemaker/crmd/executor/lrm_fake.c \
 	pacemaker/crmd/executor/lrm_history.c \
 	pacemaker/crmd/executor/lrm_late.c \
 	pacemaker/crmd/executor/lrm_metadata.c \
+	pacemaker/crmd/executor/lrm_nodes.c \
 	pacemaker/crmd/executor/lrm_orphans.c \
+	pacemaker/crmd/executor/lrm_params.c \
+	pacemaker/crmd/executor/lrm_pending.c \
+	pacemaker/crmd/executor/lrm_resources.c \
 	pacemaker/crmd/executor/lrm_result.c \
 	pacemaker/crmd/executor/lrm_stale.c \
 	pacemaker/crmd/executor/lrm_waiting.c \

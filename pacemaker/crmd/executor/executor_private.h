@@ -77,40 +77,74 @@ struct executor {
     struct watchdog *watchdog; /* watchdog.c */
 };
 
-/* ---- lrm ---- */
+/* ---- lrm_nodes.c ---- */
+struct exec_node *lrm_node_new(const char *name);
 struct exec_node *lrm_node_find(struct crmd *c, const char *node);
 void lrm_node_free(struct exec_node *node);
 struct exec_node *lrm_node_add(struct crmd *c, const char *name);
-void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg);
+/* The local node and all remote ones. */
+void lrm_foreach_node(struct crmd *c, void (*fn)(struct crmd *c, struct exec_node *node));
+
+/* ---- lrm_resources.c ---- */
+bool info_of_request(const xmlNode *data, struct lrmd_rsc_info *info);
+bool lrm_ends_with_executor(struct crmd *c, const struct exec_node *node, int rc);
+int rsc_of_request(struct crmd *c, struct exec_node *node, const xmlNode *data, bool may_register,
+                   struct lrmd_rsc_info *info);
 /* Tell the executor of the resource: 0 or negative errno. */
 int lrm_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info);
 /* Find or register the resource of a request: 0 or negative errno. */
 int lrm_find_resource(struct crmd *c, struct exec_node *node, const xmlNode *data);
-void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info);
-void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id);
-void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg);
-void lrm_look_again(struct crmd *c, struct exec_node *node); /* forget all, so that the DC asks for it */
-void lrm_fail(struct crmd *c, struct exec_node *node, const xmlNode *msg);
-bool lrm_may_run(const struct rsc_history *history);
-void lrm_drop_pending(struct crmd *c, struct exec_node *node);
-void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
-                       struct pending_op *pending);
+
+/* ---- lrm_params.c ---- */
+unsigned request_param_ms(GHashTable *params, const char *name);
+void event_of_request(struct exec_node *node, const xmlNode *data, const char *rsc_id, const char *class,
+                      const char *op, lrmd_event_t *event);
+
+/* ---- lrm_fake.c ---- */
+void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg, int rc, int status,
+                     const char *reason);
+
+/* ---- lrm_cancel.c ---- */
+bool lrm_cancel_recurring(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *key,
+                          const xmlNode *request);
+void lrm_cancel_before_probe(struct crmd *c, struct exec_node *node, const char *rsc_id);
+void lrm_cancel(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info);
+
+/* ---- lrm_execute.c ---- */
+void lrm_execute_with_metadata(struct crmd *c, struct exec_node *node, const xmlNode *msg,
+                               const struct lrmd_rsc_info *info);
 /* known: the CIB has it already if it must. */
 void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info,
                  bool known);
+
+/* ---- lrm_pending.c ---- */
+char *pending_key(const char *rsc_id, int call_id);
+bool lrm_records_pending(const struct exec_node *node, const lrmd_event_t *event);
 /* Operations under way, or about to begin, that change the state of their resource. */
 typedef void (*lrm_pending_fn)(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
                                void *arg);
 void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn fn, void *arg);
-/* The local node and all remote ones. */
-void lrm_foreach_node(struct crmd *c, void (*fn)(struct crmd *c, struct exec_node *node));
-void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg, int rc, int status,
-                     const char *reason);
+
+/* ---- lrm_dispatch.c ---- */
+void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg);
+
+/* ---- lrm_result.c ---- */
+bool lrm_may_run(const struct rsc_history *history);
+void lrm_drop_pending(struct crmd *c, struct exec_node *node);
+void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
+                       struct pending_op *pending);
 /* Direct acknowledgement of event to (host, system); info may be NULL. */
 void lrm_direct_ack(struct crmd *c, const char *to_host, const char *to_sys, const struct lrmd_rsc_info *info,
                     const lrmd_event_t *event);
 bool op_failed(int rc, int status, int target_rc);
 int event_target_rc(const char *key);
+
+/* ---- lrm_delete.c ---- */
+void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info);
+void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id);
+void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg);
+void lrm_look_again(struct crmd *c, struct exec_node *node); /* forget all, so that the DC asks for it */
+void lrm_fail(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 
 /* ---- lrm_calls.c ---- */
 struct exec_call;
