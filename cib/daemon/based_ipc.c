@@ -377,16 +377,13 @@ static const ipc_server_ops_t server_ops = {
 
 int based_ipc_start(void)
 {
-    static const struct {
-        const char *name;
-        enum ipc_kind kind;
-    } services[SERVICES] = {{"cib_ro", IPC_NATIVE}, {"cib_rw", IPC_NATIVE}, {"cib_shm", IPC_SHM}};
+    static const char *const services[SERVICES] = {"cib_ro", "cib_rw", "cib_shm"};
     int rc = 0;
 
     for (int i = 0; i < SERVICES; i++) {
-        servers[i] = ipc_server_new(services[i].name, services[i].kind, false, &server_ops, NULL, &rc);
+        servers[i] = ipc_server_new(services[i], false, &server_ops, NULL, &rc);
         if (servers[i] == NULL) {
-            log_crit("Could not offer service %s: %s", services[i].name, strerror(-rc));
+            log_crit("Could not offer service %s: %s", services[i], strerror(-rc));
             return rc;
         }
     }

@@ -566,7 +566,7 @@ static void start_serving(void)
     timers = op_timers_new(lrmd_core_timer);
     core = lrmd_core_new(&effects, NULL);
     execd_fence_init(core);
-    ipc = ipc_server_new("lrmd", IPC_SHM, false, &ipc_ops, NULL, &rc);
+    ipc = ipc_server_new("lrmd", false, &ipc_ops, NULL, &rc);
     if (ipc == NULL) {
         log_crit("Could not create IPC server 'lrmd': %s", pcmk_strerror(rc));
         daemon_exit(daemon_start_status(rc));

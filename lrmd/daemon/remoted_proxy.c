@@ -20,12 +20,8 @@ typedef struct {
     remote_peer_t *provider;         /* NULL once it is gone */
 } session_t;
 
-static const struct {
-    const char *name;
-    enum ipc_kind kind;
-} services[] = {
-    {"cib_ro", IPC_NATIVE},     {"cib_rw", IPC_NATIVE}, {"cib_shm", IPC_SHM},       {"attrd", IPC_NATIVE},
-    {"stonith-ng", IPC_NATIVE}, {"crmd", IPC_NATIVE},   {"pacemakerd", IPC_NATIVE},
+static const char *const services[] = {
+    "cib_ro", "cib_rw", "cib_shm", "attrd", "stonith-ng", "crmd", "pacemakerd",
 };
 
 static ipc_server_t *servers[G_N_ELEMENTS(services)];
@@ -191,11 +187,11 @@ int remoted_proxy_start(void)
     int rc = 0;
 
     for (size_t i = 0; i < G_N_ELEMENTS(services); i++) {
-        const ipc_server_ops_t *its = strcmp(services[i].name, "pacemakerd") == 0 ? &launcher_ops : &ops;
+        const ipc_server_ops_t *its = strcmp(services[i], "pacemakerd") == 0 ? &launcher_ops : &ops;
 
-        servers[i] = ipc_server_new(services[i].name, services[i].kind, false, its, NULL, &rc);
+        servers[i] = ipc_server_new(services[i], false, its, NULL, &rc);
         if (servers[i] == NULL) {
-            log_err("Could not create IPC server '%s': %s", services[i].name, pcmk_strerror(rc));
+            log_err("Could not create IPC server '%s': %s", services[i], pcmk_strerror(rc));
             return rc;
         }
     }

@@ -575,7 +575,7 @@ static int serve(void)
     static const ipc_server_ops_t ops = {.accept = accept_client, .request = client_request};
     int rc = 0;
 
-    self.server = ipc_server_new(SERVICE, IPC_NATIVE, false, &ops, NULL, &rc);
+    self.server = ipc_server_new(SERVICE, false, &ops, NULL, &rc);
     if (self.server == NULL) {
         log_crit("Could not serve '" SERVICE "': %s; verify that pacemaker is not running already",
                  pcmk_strerror(rc));

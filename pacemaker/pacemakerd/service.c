@@ -133,7 +133,7 @@ int service_start(launcher_t *l, const service_ops_t *ops)
 
     launcher = l;
     service_ops = ops;
-    server = ipc_server_new("pacemakerd", IPC_NATIVE, false, &server_ops, NULL, &rc);
+    server = ipc_server_new("pacemakerd", false, &server_ops, NULL, &rc);
     if (server == NULL) {
         log_crit("Could not serve 'pacemakerd': %s", pcmk_strerror(rc));
     }

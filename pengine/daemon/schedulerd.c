@@ -262,7 +262,7 @@ int main(int argc, char **argv)
     log_notice("Starting Pacemaker scheduler");
     process_allow_deep_recursion();
     mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */
-    schedulerd.server = ipc_server_new("pengine", IPC_NATIVE, false, &ops, NULL, &rc);
+    schedulerd.server = ipc_server_new("pengine", false, &ops, NULL, &rc);
     if (schedulerd.server == NULL) {
         log_crit("Could not serve the IPC name pengine: %s", pcmk_strerror(rc));
         daemon_exit(daemon_start_status(rc));

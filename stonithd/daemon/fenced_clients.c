@@ -171,7 +171,7 @@ int fenced_clients_start(void)
 {
     int rc = 0;
 
-    ipc = ipc_server_new("stonith-ng", IPC_NATIVE, true, &ipc_ops, NULL, &rc);
+    ipc = ipc_server_new("stonith-ng", true, &ipc_ops, NULL, &rc);
     return ipc != NULL ? 0 : rc;
 }
 

@@ -195,7 +195,7 @@ device_t *device_copy(const device_t *device)
     }
     bool unfences = device->automatic_unfencing;
 
-    if (device->metadata_known || device->targets_age != 0) {   /* its targets are no longer as configured */
+    if (device->metadata_known || device->listed) {   /* its targets are no longer as configured */
         return device_new(device->id, device->agent, device->name_space, params, unfences);
     }
     device_t *copy = bare_device(device->id, device->agent, device->name_space, params, unfences);
@@ -386,7 +386,8 @@ bool device_leaves_out(const device_t *device, const char *node)
 bool device_set_targets(device_t *device, const char *list, long long now)
 {
     forget_targets(device);
-    device->targets_age = now;
+    device->listed = true;
+    device->listed_at = now;
     return parse_target_list(list, device->targets);
 }
 

@@ -25,7 +25,8 @@ typedef struct device {
     GHashTable *aliases;                 /* lower-case node -> port (pcmk_host_map) */
     unsigned incomplete_mappings;        /* its entries without node or port */
     GPtrArray *targets;                  /* char * */
-    long long targets_age;               /* epoch seconds of a dynamic list, 0 = none yet */
+    bool listed;                         /* its agent has listed the targets ... */
+    long long listed_at;                 /* ... at this time, in epoch seconds */
     bool dynamic_to_status;              /* its list never worked */
     bool api_registered, cib_registered, verified;
     unsigned flags;                      /* DEVICE_* */

@@ -8,7 +8,7 @@
 #include "stonithd/fencer/fencer_internal.h"
 
 #define EVENTS_MAX 100000u /* a request that has not ended by then counts as failed */
-#define START_S 1          /* the fencer takes the time 0 for "never" */
+#define START_S 1          /* an st_date of 0 means that an operation has not ended */
 #define DEFAULT_TIMEOUT_S 60
 #define TIMEOUT_MAX_S 86400
 #define ASSUMED_SBD_MS 5000 /* sbd's default */

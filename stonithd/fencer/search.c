@@ -99,7 +99,7 @@ static void on_listed(command_t *command, const fence_result_t *result, void *ar
             log_err("Device %s lists more than %u names: machines after those cannot be fenced with it",
                     device->id, DEVICE_TARGETS_MAX);
         }
-    } else if (device->targets_age == 0 && device_param(device, "pcmk_host_check") == NULL) {
+    } else if (!device->listed && device_param(device, "pcmk_host_check") == NULL) {
         log_notice("Switching to 'status' for fence device %s: it cannot list its targets", device->id);
         device->dynamic_to_status = true;
     }
@@ -159,7 +159,7 @@ static void look_at(device_t *device, search_t *search)
     } else if (check == HOST_CHECK_NONE || check == HOST_CHECK_STATIC) {
         judge(search, device->id, true);
     } else if (check == HOST_CHECK_DYNAMIC) {
-        if (device->targets_age == 0 || device->targets_age + DYNAMIC_LIST_AGE_S < fencer_wall_s(f)) {
+        if (!device->listed || device->listed_at + DYNAMIC_LIST_AGE_S < fencer_wall_s(f)) {
             ask_agent(search, device, "list", on_listed);
         } else {
             judge(search, device->id, in_list(device, search->target));

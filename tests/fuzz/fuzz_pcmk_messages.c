@@ -17,6 +17,7 @@
 #include "pacemaker/common/ipc/ipc_parts.h"
 #include "pacemaker/common/ipc/ipc_wire.h"
 #include "pacemaker/common/xml/xml.h"
+#include "tests/unit/ipc_encode.h"
 
 static void require(int condition)
 {

@@ -44,10 +44,8 @@ typedef struct {
     void (*closed)(ipc_client_t *client);                          /* may be NULL; client is freed after */
 } ipc_server_ops_t;
 
-enum ipc_kind { IPC_NATIVE, IPC_SHM };
-
 /* Start serving; NULL and *rc (negative errno) on failure. */
-ipc_server_t *ipc_server_new(const char *service, enum ipc_kind kind, bool high_priority,
+ipc_server_t *ipc_server_new(const char *service, bool high_priority,
                              const ipc_server_ops_t *ops, void *data, int *rc);
 void ipc_server_free(ipc_server_t *server);      /* disconnects all clients */
 void ipc_server_stop_accepting(ipc_server_t *server);

@@ -39,7 +39,7 @@ int ipc_parts_receive(struct ipc_assembly *assembly, const void *data, size_t si
                       struct ipc_header *header, xmlNode **msg);
 void ipc_assembly_clear(struct ipc_assembly *assembly);
 
-/* Cuts an uncompressed message of ipc_encode() for a buffer of that size. The caller frees the part. */
+/* Cuts an uncompressed message of ipc_encode_text() for a buffer of that size. The caller frees the part. */
 unsigned ipc_parts_count(const struct ipc_bytes *whole, size_t buffer);
 struct ipc_bytes *ipc_parts_cut(const struct ipc_bytes *whole, size_t buffer, unsigned number);
 

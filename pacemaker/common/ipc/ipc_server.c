@@ -333,7 +333,7 @@ static int32_t message_received(qb_ipcs_connection_t *c, void *data, size_t size
 
 /* ---- service ---- */
 
-static enum qb_ipc_type qb_type(enum ipc_kind kind)
+static enum qb_ipc_type qb_type(void)
 {
     const char *wanted = env_option("ipc_type");
 
@@ -346,11 +346,10 @@ static enum qb_ipc_type qb_type(enum ipc_kind kind)
     if (wanted != NULL && strcmp(wanted, "sysv") == 0) {
         return QB_IPC_SYSV_MQ;
     }
-    /* libqb's native type is shared memory on this system, so both kinds are */
     return QB_IPC_SHM;
 }
 
-ipc_server_t *ipc_server_new(const char *service, enum ipc_kind kind, bool high_priority,
+ipc_server_t *ipc_server_new(const char *service, bool high_priority,
                              const ipc_server_ops_t *ops, void *data, int *rc)
 {
     static const struct qb_ipcs_service_handlers handlers = {
@@ -367,7 +366,7 @@ ipc_server_t *ipc_server_new(const char *service, enum ipc_kind kind, bool high_
     server->ops = ops;
     server->data = data;
     server->clients = g_hash_table_new(g_str_hash, g_str_equal);
-    server->qb = qb_ipcs_create(service, 0, qb_type(kind), (struct qb_ipcs_service_handlers *)&handlers);
+    server->qb = qb_ipcs_create(service, 0, qb_type(), (struct qb_ipcs_service_handlers *)&handlers);
     *rc = server->qb != NULL ? 0 : -ENOMEM;
     if (*rc == 0) {
         qb_ipcs_service_context_set(server->qb, server);

@@ -58,15 +58,6 @@ int ipc_encode_text(const char *text, size_t length, const char *name, int32_t i
     return rc == 0 && *out == NULL ? -ENOMEM : rc;
 }
 
-int ipc_encode(const xmlNode *msg, int32_t id, uint32_t flags, size_t limit, struct ipc_bytes **out)
-{
-    char *text = xml_text(msg);
-    int rc = ipc_encode_text(text, strlen(text) + 1, xml_name(msg), id, flags, limit, out);
-
-    free(text);
-    return rc;
-}
-
 /* The XML text of a message whose sizes have been checked; NULL when the payload is damaged. */
 static char *payload_text(const struct ipc_header *header, const char *payload, size_t size)
 {

@@ -32,10 +32,7 @@ struct ipc_bytes {
 };
 
 /* Make a message no larger than limit bytes; *out is the caller's to free(). -EMSGSIZE when it cannot be made
- * to fit. */
-int ipc_encode(const xmlNode *msg, int32_t id, uint32_t flags, size_t limit, struct ipc_bytes **out);
-
-/* The same with the message as text; length includes its NUL. name: of its element, for the log. */
+ * to fit. length includes the text's NUL. name: of its element, for the log. */
 int ipc_encode_text(const char *text, size_t length, const char *name, int32_t id, uint32_t flags,
                     size_t limit, struct ipc_bytes **out);
 

@@ -60,7 +60,7 @@ static int do_open(void *arg)
     int rc = 0;
 
     if (shell->ipc == NULL) {
-        shell->ipc = ipc_server_new("crmd", IPC_NATIVE, false, &ops, shell, &rc);
+        shell->ipc = ipc_server_new("crmd", false, &ops, shell, &rc);
     }
     return shell->ipc ? 0 : rc < 0 ? rc : -EIO;
 }

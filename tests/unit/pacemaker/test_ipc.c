@@ -19,6 +19,7 @@
 #include "pacemaker/common/ipc/ipc_wire.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
+#include "tests/unit/ipc_encode.h"
 
 #define FLOOD 700u
 #define PATIENCE_MS 600000
@@ -126,7 +127,7 @@ static int start(void **state)
     requests = unusable = opened = closed = 0;
     refuse = false;
     loop = g_main_loop_new(NULL, FALSE);
-    server = ipc_server_new(service, IPC_NATIVE, false, &server_ops, &requests, &rc);
+    server = ipc_server_new(service, false, &server_ops, &requests, &rc);
     assert_int_equal(rc, 0);
     assert_ptr_equal(ipc_server_data(server), &requests);
     return pthread_create(&thread, NULL, serve, NULL);
@@ -591,7 +592,7 @@ static void test_served_already(void **state)
 {
     int rc = 0;
 
-    assert_null(ipc_server_new(service, IPC_NATIVE, false, &server_ops, NULL, &rc));
+    assert_null(ipc_server_new(service, false, &server_ops, NULL, &rc));
     assert_int_equal(rc, -EADDRINUSE);
     assert_int_equal(daemon_start_status(rc), CRM_EX_OK);
     assert_int_equal(daemon_start_status(-ENOTCONN), CRM_EX_DISCONNECT);

@@ -14,6 +14,7 @@
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/ipc/ipc_wire.h"
 #include "pacemaker/common/xml/xml.h"
+#include "tests/unit/ipc_encode.h"
 
 static xmlNode *sample(size_t filler)
 {

@@ -54,7 +54,7 @@ static int serve(const char *name)
 
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     (void)signal(SIGPIPE, SIG_IGN);
-    ipc_server_t *own = ipc_server_new(name, IPC_SHM, false, &ops, NULL, &(int){0});
+    ipc_server_t *own = ipc_server_new(name, false, &ops, NULL, &(int){0});
     GMainLoop *loop = g_main_loop_new(NULL, FALSE);
 
     g_unix_signal_add(SIGTERM, quit, loop);
