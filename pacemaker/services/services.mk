@@ -27,6 +27,8 @@ unit_tests += tests/unit/pacemaker/test_processes
 tests_unit_pacemaker_test_processes_SOURCES = tests/unit/pacemaker/test_processes.c \
 	pacemaker/pacemakerd/process.c
 tests_unit_pacemaker_test_processes_LDADD = $(libservices) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_unit_states
+tests_unit_pacemaker_test_unit_states_LDADD = $(libservices) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_journal
 tests_unit_pacemaker_test_journal_LDADD = $(libservices) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_fence_input

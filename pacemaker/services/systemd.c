@@ -324,9 +324,9 @@ static void ask_properties(systemd_op_t *op, const char *method, const char *int
 
 /* ---- status ---- */
 
-static void set_unit_state(svc_result_t *result, const char *state)
+void systemd_state_result(svc_result_t *result, const char *state)
 {
-    if (strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0) {
+    if (strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0 || strcmp(state, "refreshing") == 0) {
         svc_result_set(result, OCF_OK, EXEC_DONE, NULL);
     } else if (strcmp(state, "activating") == 0 || strcmp(state, "deactivating") == 0) {
         svc_result_set(result, OCF_UNKNOWN, EXEC_PENDING, state);
@@ -354,7 +354,7 @@ static int on_state(sd_bus_message *reply, void *data, sd_bus_error *ret)
         no_such_object(op);
         return 1;
     }
-    set_unit_state(&op->result, state);
+    systemd_state_result(&op->result, state);
     op_end(op);
     return 1;
 }
@@ -602,7 +602,7 @@ static void release(const systemd_op_t *op)
 
 static void watch_start(systemd_op_t *op, const unit_t *unit)
 {
-    set_unit_state(&op->result, unit->state);
+    systemd_state_result(&op->result, unit->state);
     if (op->result.rc == OCF_NOT_RUNNING) {
         release(op);                    /* nobody may stop it: it may have been removed meanwhile */
         g_autofree char *why = systemd_unit_failure(unit);
@@ -673,7 +673,7 @@ static void ask_processes(systemd_op_t *op)
  * a stop SIGKILL has usually ended everything. */
 static void watch_stop(systemd_op_t *op, const unit_t *unit)
 {
-    set_unit_state(&op->result, unit->state);
+    systemd_state_result(&op->result, unit->state);
     if (op->result.rc == OCF_OK) {       /* another job took the place of ours */
         op->step = STEP_QUEUE;
         await_unit(op, LOOK_MS);

@@ -15,6 +15,9 @@ char *systemd_metadata(const char *agent);        /* XML text, g_free(); NULL wi
 char *systemd_unit_name(const char *agent, bool instance);
 const char *systemd_unit_suffix(const char *name); /* of a unit that can be a resource, or NULL */
 
+/* What a monitor reports for a unit with that ActiveState. */
+void systemd_state_result(svc_result_t *result, const char *state);
+
 typedef struct systemd_op systemd_op_t;
 typedef void (*systemd_done_fn)(systemd_op_t *op, svc_result_t *result, void *arg);
 
