@@ -374,6 +374,22 @@ static void peers_hear_of_a_disk_only_what_is_new(void **state)
     expect_sent("offer");
 }
 
+static void a_change_that_arrives_during_a_write_is_not_on_this_disk(void **state)
+{
+    boot_into_term(3, "12");
+    run_tool(change());
+    cib_core_write_begins(n1.core);
+    run_tool(change());
+    receive("n2", saved(2));
+    cib_core_write_ends(n1.core, true);
+    echo();
+    expect_attributes(last("saved"), "cib_saved_step='1'");
+    expect_replies("ok");
+    disk_writes(true);
+    expect_attributes(last("saved"), "cib_saved_step='2'");
+    expect_replies("ok");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -397,6 +413,7 @@ int main(void)
         manager_test(a_write_does_not_vouch_for_what_came_after_its_beginning),
         manager_test(a_failed_write_is_no_disk),
         manager_test(peers_hear_of_a_disk_only_what_is_new),
+        manager_test(a_change_that_arrives_during_a_write_is_not_on_this_disk),
     };
 
     return cmocka_run_group_tests_name("replication: commit", tests, NULL, NULL);
