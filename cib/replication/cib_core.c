@@ -346,10 +346,11 @@ static bool patch_touches(const xmlNode *patch, const char *part)
 
 /* Such a result must go to disk. The reference does not count a modification that only creates as a change of
  * the configuration, and neither do we since all copies must count alike; but it must survive a power
- * failure. */
-static bool changes_configuration(const struct cib_result *result)
+ * failure. The same holds for the root's settings, which are never edited in place. */
+static bool changes_configuration(const cib_core_t *core, const struct cib_result *result)
 {
     return result->config_changed
+        || (result->cib != NULL && !core_same_root_settings(core->cib, result->cib))
         || (result->patch != NULL && patch_touches(result->patch, "/cib/configuration"));
 }
 
@@ -363,7 +364,7 @@ static bool is_copy(const struct cib_change *change)
 static void activate(cib_core_t *core, const struct cib_change *change, struct cib_result *result,
                      const struct cib_version *was, unsigned *refreshed)
 {
-    bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(result);
+    bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(core, result);
     bool commit = strcmp(change->op, CIB_OP_COMMIT) == 0, has_all = false, stamped;
     struct cib_version is;
 

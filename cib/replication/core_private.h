@@ -135,6 +135,8 @@ bool core_same_epoch(const struct cib_version *a, const struct cib_version *b);
 
 /* ---- core_stamp.c ---- */
 
+/* The attributes of <cib> that are configuration. The others are the version, or what the cluster records. */
+bool core_same_root_settings(const xmlNode *a, const xmlNode *b);
 void core_stamp_init(cib_core_t *core);
 /* Puts this manager's stamp into an offer or a copy. */
 void core_stamp_attach(const cib_core_t *core, xmlNode *message);

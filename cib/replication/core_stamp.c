@@ -17,6 +17,23 @@ static uint64_t configuration_hash(const xmlNode *cib)
     return stamp_hash(0, digest);
 }
 
+bool core_same_root_settings(const xmlNode *a, const xmlNode *b)
+{
+    static const char *const names[] = {"validate-with", "remote-tls-port", "remote-clear-port"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+        if (g_strcmp0(xml_get(a, names[i]), xml_get(b, names[i])) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool same_configuration(const xmlNode *a, const xmlNode *b)
+{
+    return core_same_root_settings(a, b) && configuration_hash(a) == configuration_hash(b);
+}
+
 /* Two files count as one copy only if their versions are equal, too: an edit may restore an earlier
  * configuration. What is known of terms stays true, but the copy descends from none of them. */
 static void become_foreign(cib_core_t *core, const xmlNode *cib)
@@ -168,8 +185,7 @@ bool core_follow_copy(cib_core_t *core, const xmlNode *message, const xmlNode *c
     struct offer offers[2];
     struct verdict verdict;
     bool stamped = compare(core, message, offers, &verdict);
-    bool has_all = (stamped && stamp_has_mark(&offers[0].stamp, mark)) ||
-                   configuration_hash(core->cib) == configuration_hash(copy);
+    bool has_all = (stamped && stamp_has_mark(&offers[0].stamp, mark)) || same_configuration(core->cib, copy);
 
     if (!has_all && mark != 0) {
         core->ops.keep_replaced(core->arg, core->cib, xml_get(message, "src"));

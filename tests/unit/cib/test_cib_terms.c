@@ -192,6 +192,73 @@ static void most_disks_have_it_first(void **state)
     assert_true(acknowledged());
 }
 
+static const char *root_setting(int node, const char *name)
+{
+    const char *value = xml_get(cib_core_cib(nodes[node].core), name);
+
+    return value != NULL ? value : "unset";
+}
+
+/* The epoch stays, so only the stamp shows that n3 has missed the change. */
+static void a_setting_of_the_root_is_kept_like_any_change(void **state)
+{
+    static const char *const settings[][2] = {
+        {"remote-tls-port", "5560"},
+        {"remote-clear-port", "5561"},
+        {"validate-with", "none"},
+    };
+
+    cluster_of("123", 2);
+    for (size_t i = 0; i < G_N_ELEMENTS(settings); i++) {
+        g_autofree char *root = g_strdup_printf("<cib %s='%s'/>", settings[i][0], settings[i][1]);
+
+        form("12");
+        work("12");
+        forget();
+        request(0, CIB_OP_MODIFY, NULL, root, NULL);
+        work("1");
+        assert_false(told("replies"));
+        write_on("2");
+        assert_true(told("replies to c: cib_modify 0") && !told("warns"));
+        for (int node = 0; node < NODES; node++) {
+            restart(node);
+        }
+        form("23");
+        work("23");
+        assert_string_equal(root_setting(2, settings[i][0]), settings[i][1]);
+    }
+}
+
+static void what_the_cluster_records_in_the_root_waits_for_no_disk(void **state)
+{
+    cluster_of("123", 2);
+    request(0, CIB_OP_MODIFY, NULL, "<cib have-quorum='1' dc-uuid='2'/>", NULL);
+    deliver();
+    assert_true(told("replies to c: cib_modify 0"));
+}
+
+/* Releases 0.4 to 0.6 give such a change no mark. Nor do n2 and n3 here, which take it for a daemon's. */
+static void a_setting_of_the_root_reaches_the_disks_of_earlier_releases(void **state)
+{
+    cluster_of("123", 2);
+    request(0, CIB_OP_MODIFY, NULL, "<cib remote-tls-port='5560'/>", NULL);
+
+    xmlNode *message = ((struct letter *)g_queue_peek_tail(&group))->message;
+    XML_AUTO xmlNode *for_n1 = xml_copy(message);
+
+    cib_core_peer_message(nodes[0].core, "n1", for_n1);
+    xml_set(message, "cib_clientname", "crmd");
+    xml_unset(message, "cib_durable");
+    cut[0] = true;
+    deliver_next();
+    cut[0] = false;
+    work("1");
+    assert_false(told("replies to c: cib_modify"));
+    work("123");
+    assert_true(told("replies to c: cib_modify 0") && !told("warns"));
+    expect_equal_copies();
+}
+
 /* The request is one trip around the ring, and the reports of the disks are the other. */
 static void a_change_in_a_settled_term_takes_one_write_and_two_messages(void **state)
 {
@@ -1113,6 +1180,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         terms_test(most_disks_have_it_first),
+        terms_test(a_setting_of_the_root_is_kept_like_any_change),
+        terms_test(what_the_cluster_records_in_the_root_waits_for_no_disk),
+        terms_test(a_setting_of_the_root_reaches_the_disks_of_earlier_releases),
         terms_test(a_change_in_a_settled_term_takes_one_write_and_two_messages),
         terms_test(a_term_is_promised_before_it_is_used),
         terms_test(what_is_not_written_does_not_wait),

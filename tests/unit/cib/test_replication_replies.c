@@ -37,6 +37,15 @@ static void boot_beside_upstream(unsigned total)
 
 /* ---- what waits ---- */
 
+static void a_copy_that_lacks_a_setting_of_the_root_fails_its_command(void **state)
+{
+    boot_beside_upstream(2);
+    run_tool(command(CIB_OP_MODIFY, NULL, "<cib remote-tls-port='5560'/>"));
+    expect_replies("");
+    receive("n2", same_copy("epoch='9' remote-tls-port='-'"));
+    expect_replies("-202");
+}
+
 static void only_a_change_of_the_configuration_asks_for_the_disks(void **state)
 {
     static const char *const cases[][2] = {
@@ -469,6 +478,7 @@ static void a_node_reports_the_first_failure_of_its_own_disk_alone(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        manager_test(a_copy_that_lacks_a_setting_of_the_root_fails_its_command),
         manager_test(only_a_change_of_the_configuration_asks_for_the_disks),
         manager_test(failures_the_status_and_the_clients_of_peers_wait_for_nothing),
         manager_test(a_repetition_is_no_safer_than_the_change),
