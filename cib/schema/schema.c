@@ -46,16 +46,14 @@ static bool has_schemas(const char *dir)
     return has;
 }
 
-/* Of a program in a build tree, or installed below a folder of its own; NULL: none. */
-static char *directory_beside_program(void)
+/* The first of the places, relative to this program, that has schemas; NULL: none. */
+static char *directory_beside_program(const char *const *places)
 {
-    static const char *const places[] = {"xml", "../xml", "../../xml", "../share/pacemaker",
-                                         "../../share/pacemaker"};
     char *program = g_file_read_link("/proc/self/exe", NULL);
     char *folder = program != NULL ? g_path_get_dirname(program) : NULL;
     char *found = NULL;
 
-    for (size_t i = 0; folder != NULL && found == NULL && i < G_N_ELEMENTS(places); i++) {
+    for (size_t i = 0; folder != NULL && found == NULL && places[i] != NULL; i++) {
         found = g_build_filename(folder, places[i], NULL);
         if (!has_schemas(found)) {
             g_clear_pointer(&found, g_free);
@@ -73,19 +71,28 @@ const char *schema_remote_directory(void)
     return dir != NULL && *dir != '\0' ? dir : PCMK_STATE_DIR "/schemas";
 }
 
+/* A build tree's schemas come before the installed ones, which are another release's or upstream's. */
+static char *find_directory(void)
+{
+    static const char *const in_build_tree[] = {"xml", "../xml", "../../xml", NULL};
+    static const char *const in_own_folder[] = {"../share/pacemaker", "../../share/pacemaker", NULL};
+    const char *chosen = getenv("PCMK_schema_directory");
+
+    if (chosen != NULL && *chosen != '\0') {
+        return g_strdup(chosen);
+    }
+    char *found = directory_beside_program(in_build_tree);
+
+    if (found == NULL && !has_schemas(PCMK_SCHEMA_DIR)) {
+        found = directory_beside_program(in_own_folder);
+    }
+    return found != NULL ? found : g_strdup(PCMK_SCHEMA_DIR);
+}
+
 const char *schema_directory(void)
 {
-    const char *dir = getenv("PCMK_schema_directory");
-
     if (directory == NULL) {
-        if (dir != NULL && *dir != '\0') {
-            directory = g_strdup(dir);
-        } else if (!has_schemas(PCMK_SCHEMA_DIR)) {
-            directory = directory_beside_program();
-        }
-    }
-    if (directory == NULL) {
-        directory = g_strdup(PCMK_SCHEMA_DIR);
+        directory = find_directory();
     }
     return directory;
 }

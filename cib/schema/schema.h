@@ -1,6 +1,6 @@
 /* Schemas of the CIB: the known versions, validation, upgrade (cib.md §1.13). Reads RELAX NG files from the
- * schema directory when first needed: the environment's PCMK_schema_directory, or PCMK_SCHEMA_DIR, or when
- * nothing is installed there, that of the build tree or the installation that the program is part of. */
+ * schema directory when first needed: the environment's PCMK_schema_directory, or that of the program's build
+ * tree, or PCMK_SCHEMA_DIR, or when nothing is installed there, that of the program's installation. */
 #ifndef CIB_SCHEMA_H
 #define CIB_SCHEMA_H
 

@@ -14,7 +14,7 @@ ip link set lo up
 work=$(mktemp -d)
 mount -t tmpfs tmpfs "$work" || exit 77
 trap 'umount -l "$work"; rmdir "$work"' EXIT
-for folder in usr/lib usr/sbin etc var; do
+for folder in usr/lib usr/sbin usr/share etc var; do
     mkdir -p "$work/$folder/upper" "$work/$folder/work"
     mount -t overlay overlay -o "lowerdir=/$folder,upperdir=$work/$folder/upper,workdir=$work/$folder/work" \
         "/$folder" || exit 77
@@ -22,7 +22,7 @@ done
 mount -t tmpfs tmpfs /run && mount -t tmpfs tmpfs /dev/shm || exit 77
 # whatever cluster software the machine has is not there, so that it changes no result
 rm -rf /usr/lib/{ocf,stonith,pacemaker} /usr/sbin/{fence_*,crm*,corosync*,stonith*,sbd} /etc/pacemaker \
-    /etc/corosync /etc/default/{corosync,pacemaker,sbd} /var/lib/{corosync,pacemaker}
+    /etc/corosync /etc/default/{corosync,pacemaker,sbd} /{var/lib,usr/share}/{corosync,pacemaker}
 grep -q '^haclient:' /etc/group || echo 'haclient:x:189:' >>/etc/group
 grep -q '^hacluster:' /etc/passwd || echo 'hacluster:x:189:189::/:/bin/false' >>/etc/passwd
 mkdir -p /var/lib/pacemaker/cores /var/lib/pacemaker/blackbox /var/log/pacemaker \

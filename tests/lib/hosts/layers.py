@@ -54,10 +54,18 @@ def fits_machine(folder):
         return False
 
 
+def upstream_of_machine():
+    """Those of this machine's packages that would show below an installation of Quorate."""
+    names = {line.split()[1].partition(":")[0] for line in machine_packages()}
+    return sorted(names.intersection(L.REPLACED_PACKAGES))
+
+
 def recipe(stack):
     """The stack whose layer is below, the packages to install, and the packages to purge."""
     if stack == "none":
         return None, L.COMMON_PACKAGES, []
+    if stack == "ours":
+        return "none", [], upstream_of_machine()
     if stack == "ours+shells":
         return "debian", [], L.REPLACED_PACKAGES
     return "none", L.STACK_PACKAGES[stack], L.REPLACED_PACKAGES if stack.startswith("ours+") else []
@@ -83,9 +91,10 @@ def archive(stack, say):
 def above_machine(stack, place, say):
     """The folders of a host's root, upper first: layers that are unpacked in place, and this machine's /."""
     stack = L.SAME_PACKAGES.get(stack, stack)
-    stack = stack if L.STACK_PACKAGES[stack] else "none"
-    below = recipe(stack)[0]
+    below, installed, purged = recipe(stack)
     lowers = above_machine(below, place, say) if below else ["/"]
+    if not installed and not purged:
+        return lowers
     layer = os.path.join(place, "packages-" + stack)
     if not os.path.isdir(layer):
         packed = archive(stack, say)
