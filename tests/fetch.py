@@ -6,7 +6,7 @@ import concurrent.futures
 import sys
 
 from lib import tap, upstream
-from lib.hosts import bmc, debian13, layers, roots, sbd, unpacked
+from lib.hosts import bmc, certificates, debian13, layers, roots, sbd, unpacked
 from lib.hosts import lab as L
 
 
@@ -24,6 +24,7 @@ FULL = [lambda: upstream.commands("trixie"),
         lambda: roots.bare_root(roots.machine_release()),
         lambda: [unpacked.fence_agents(release) for release in upstream.PACKAGES],
         lambda: unpacked.files(roots.machine_release(), *bmc.SIMULATOR),
+        lambda: unpacked.files(roots.machine_release(), *certificates.TOKEN_PACKAGES),
         lambda: [sbd.files(release) for release in upstream.PACKAGES],
         lambda: debian13.folders("ours13-small", say)]
 

@@ -258,10 +258,12 @@ static gboolean on_handshake(gint fd, GIOCondition condition, gpointer data)
 {
     struct remote *r = data;
     int rc = gnutls_handshake(r->stream.session);
+    GIOCondition awaited = tls_handshake_awaits(r->stream.session, rc);
 
     (void)condition;
-    if (rc < 0 && !gnutls_error_is_fatal(rc)) {
-        return G_SOURCE_CONTINUE;
+    if (awaited != 0) {
+        r->input = g_unix_fd_add(fd, awaited | G_IO_HUP | G_IO_ERR, on_handshake, r);
+        return G_SOURCE_REMOVE;
     }
     r->input = 0;
     if (rc < 0) {

@@ -188,8 +188,9 @@ static int advance(remote_client_t *c, bool *writing)
         }
     }
     int rc = gnutls_handshake(c->stream.session);
-    if (rc == GNUTLS_E_AGAIN || rc == GNUTLS_E_INTERRUPTED) {
-        *writing = gnutls_record_get_direction(c->stream.session) == 1;
+    GIOCondition awaited = tls_handshake_awaits(c->stream.session, rc);
+    if (awaited != 0) {
+        *writing = awaited == G_IO_OUT;
         return 1;
     }
     if (rc < 0) {

@@ -189,9 +189,11 @@ static gboolean on_handshake(gint fd, GIOCondition condition, gpointer data)
 {
     remote_peer_t *peer = data;
     int rc = gnutls_handshake(peer->stream.session);
+    GIOCondition awaited = tls_handshake_awaits(peer->stream.session, rc);
 
-    if (rc == GNUTLS_E_AGAIN || rc == GNUTLS_E_INTERRUPTED) {
-        return G_SOURCE_CONTINUE;
+    if (awaited != 0) {
+        peer->source = g_unix_fd_add(fd, awaited | G_IO_HUP | G_IO_ERR, on_handshake, peer);
+        return G_SOURCE_REMOVE;
     }
     peer->source = 0;
     if (rc < 0) {

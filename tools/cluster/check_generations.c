@@ -252,7 +252,7 @@ static void check_certificates(const struct cluster *c)
         bool is_set = path != NULL && path[0] != '\0', is_needed = i + 1 < G_N_ELEMENTS(names);
 
         any = any || (is_set && is_needed);
-        if (is_set && access(path, R_OK) != 0) {
+        if (is_set && !g_str_has_prefix(path, "pkcs11:") && access(path, R_OK) != 0) {
             g_string_append_printf(faults, "\t%s: cannot read %s\n", names[i], path);
         } else if (!is_set && is_needed) {
             g_string_append_printf(faults, "\t%s is not set\n", names[i]);

@@ -57,6 +57,7 @@
     X(strerror)                                                                                              \
     X(transport_get_int)                                                                                     \
     X(transport_set_int2)                                                                                    \
+    X(url_is_supported)                                                                                      \
     X(x509_crt_deinit)                                                                                       \
     X(x509_crt_get_dn3)                                                                                      \
     X(x509_crt_get_expiration_time)                                                                          \

@@ -44,19 +44,20 @@ enum file { FILE_CA, FILE_CERT, FILE_KEY, FILE_CRL, FILE_COUNT };
 static const char *const file_options[FILE_COUNT] = {"ca_file", "cert_file", "key_file", "crl_file"};
 
 struct settings {
+    bool client_names;
     const char *prefix;
     const char *paths[FILE_COUNT]; /* NULL: not set, or empty */
     unsigned count;                /* of those that are set */
     const char *missing;           /* the first option that certificates need and lack; NULL: none */
 };
 
-static struct settings read_settings(enum tls_end end)
+static struct settings read_variables(bool client_names)
 {
-    struct settings settings = {.prefix = end == TLS_CIB_CLIENT ? "CIB_" : "PCMK_"};
+    struct settings settings = {.client_names = client_names, .prefix = client_names ? "CIB_" : "PCMK_"};
 
     for (size_t i = 0; i < FILE_COUNT; i++) {
         g_autofree char *name = g_strconcat(settings.prefix, file_options[i], NULL);
-        const char *path = end == TLS_CIB_CLIENT ? getenv(name) : env_option(file_options[i]);
+        const char *path = client_names ? getenv(name) : env_option(file_options[i]);
 
         if (path != NULL && *path != '\0') {
             settings.paths[i] = path;
@@ -68,9 +69,18 @@ static struct settings read_settings(enum tls_end end)
     return settings;
 }
 
-static bool has_only_client_key(enum tls_end end, const struct settings *settings)
+/* An agent inherits the names of its daemon, and may set a client's names to reach another cluster. So those
+ * come first, and the two sets are never mixed. */
+static struct settings read_settings(enum tls_end end)
 {
-    return end == TLS_CIB_CLIENT && settings->count == 1 && settings->paths[FILE_KEY] != NULL;
+    struct settings of_client = read_variables(true);
+
+    return end == TLS_CIB_CLIENT && of_client.count > 0 ? of_client : read_variables(false);
+}
+
+static bool has_only_client_key(const struct settings *settings)
+{
+    return settings->client_names && settings->count == 1 && settings->paths[FILE_KEY] != NULL;
 }
 
 static char *incomplete(const struct settings *settings, const char *consequence)
@@ -94,7 +104,9 @@ static char *load_certificates(struct credentials *own, const struct settings *s
 
     own->method = "certificates";
     for (enum file file = FILE_CA; file < FILE_COUNT; file++) {
-        if (paths[file] != NULL && access(paths[file], R_OK) < 0) {
+        bool is_file = paths[file] != NULL && !gnutls()->url_is_supported(paths[file]);
+
+        if (is_file && access(paths[file], R_OK) < 0) {
             return unusable(settings, file, strerror(errno));
         }
     }
@@ -234,7 +246,7 @@ static char *load_credentials(struct credentials *own, enum tls_end end, const c
     if (end == TLS_CIB_SERVER && access(CIB_CREDENTIALS, F_OK) == 0) {
         return load_server_keys(own, CIB_CREDENTIALS);
     }
-    if (has_only_client_key(end, &settings)) {
+    if (has_only_client_key(&settings)) {
         return load_client_key(own, user, settings.paths[FILE_KEY]);
     }
     if (settings.count > 0) {
@@ -330,6 +342,14 @@ void tls_session_free(gnutls_session_t session)
 
     gnutls()->deinit(session);
     credentials_free(own);
+}
+
+GIOCondition tls_handshake_awaits(gnutls_session_t session, int result)
+{
+    if (result >= 0 || gnutls()->error_is_fatal(result)) {
+        return 0;
+    }
+    return gnutls()->record_get_direction(session) == 1 ? G_IO_OUT : G_IO_IN;
 }
 
 int tls_server_check(enum tls_end end)
@@ -465,7 +485,7 @@ char *tls_certificate_warning(enum tls_end end)
 {
     struct settings settings = read_settings(end);
 
-    if (settings.count == 0 || has_only_client_key(end, &settings)) {
+    if (settings.count == 0 || has_only_client_key(&settings)) {
         return NULL;
     }
     if (settings.missing != NULL) {

@@ -3,6 +3,7 @@
 #ifndef PCMK_TLS_SESSION_H
 #define PCMK_TLS_SESSION_H
 
+#include <glib.h>
 #include <gnutls/gnutls.h>
 
 enum tls_end { TLS_NODE_SERVER, TLS_NODE_CLIENT, TLS_CIB_SERVER, TLS_CIB_CLIENT };
@@ -16,6 +17,9 @@ void tls_session_free(gnutls_session_t session);
 /* For a server that starts: can it make sessions? Returns 0, or a negative errno that it has logged. */
 int tls_server_check(enum tls_end end);
 
+/* What the socket must be ready for before gnutls_handshake(), which has returned that result, is called
+ * again: G_IO_IN or G_IO_OUT. 0: the handshake is complete or has failed. */
+GIOCondition tls_handshake_awaits(gnutls_session_t session, int result);
 /* The handshake failed with that GnuTLS error. Sends the peer an alert, and returns the reason (g_free). */
 char *tls_handshake_failure(gnutls_session_t session, int error);
 /* The reason in the peer's alert (g_free). Under TLS 1.3 a client gets it only after its handshake. */

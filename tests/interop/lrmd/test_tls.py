@@ -2,13 +2,19 @@
 """Certificates and shared keys at all four ends (messaging.md §8.2), also with Pacemaker 3.0 as the peer of
 the remote CIB. In namespaces of its own. Speaks TAP."""
 import contextlib
+import glob
 import os
+import select
 import shutil
+import socket
 import subprocess
 import sys
+import threading
+import time
 
 from lib import tap, tree, upstream
-from lib.hosts.certificates import Certificates
+from lib.hosts import roots, unpacked
+from lib.hosts.certificates import TOKEN_PACKAGES, Certificates
 from lib.hosts.lab import wait_until
 from lib.tap import expect, run_steps
 
@@ -23,6 +29,8 @@ REFUSALS = {"expired": ("certificate has expired (CN=expired)", "Certificate is 
             "revoked": ("certificate is revoked (CN=revoked)", "Certificate was revoked"),
             "foreign": ("certificate is not from a trusted authority (CN=foreign)", "CA is unknown"),
             "early": ("certificate is not valid yet (CN=early)", "Certificate is bad")}
+TLS_1_2 = {"PCMK_tls_priorities": "NORMAL:-VERS-TLS1.3"}
+WARNING_ALERT = bytes([21, 3, 3, 0, 2, 1, 112])     # a TLS record: "unrecognized name"
 certificates = None
 
 
@@ -89,6 +97,104 @@ def query(settings, program=(tree.program("tools/cibadmin"),)):
 
 def without(settings, name):
     return {**settings, name: ""}
+
+
+@contextlib.contextmanager
+def relay(port, to_server=b"", to_client=b"", pause=0):
+    """Yields a port that leads to this one. The ends get those bytes after the client's hello, and each later
+    read takes so long."""
+    def carry(client):
+        with client, socket.create_connection(("127.0.0.1", port)) as server, contextlib.suppress(OSError):
+            header = client.recv(5, socket.MSG_WAITALL)
+            hello = client.recv(int.from_bytes(header[3:], "big"), socket.MSG_WAITALL)
+            server.sendall(header + hello + to_server)
+            client.sendall(to_client)
+            other = {client: server, server: client}
+            while True:
+                source = select.select(list(other), [], [])[0][0]
+                time.sleep(pause)
+                data = source.recv(4096)
+                if not data:
+                    return
+                other[source].sendall(data)
+
+    def serve():
+        with contextlib.suppress(OSError):
+            while True:
+                threading.Thread(target=carry, args=(listener.accept()[0],), daemon=True).start()
+
+    with socket.create_server(("127.0.0.1", 0)) as listener:
+        threading.Thread(target=serve, daemon=True).start()
+        yield listener.getsockname()[1]
+        listener.shutdown(socket.SHUT_RDWR)
+
+
+@contextlib.contextmanager
+def small_buffers(name):
+    with open("/proc/sys/net/ipv4/" + name, "r+b", buffering=0) as f:       # of this network namespace
+        usual = f.read(100)
+        os.pwrite(f.fileno(), b"4096 4096 4096", 0)
+        try:
+            yield
+        finally:
+            os.pwrite(f.fileno(), usual, 0)
+
+
+def both_servers_admit(settings, **line):
+    with remoted(settings), relay(3121, **line) as port:
+        says(connect(certificates.settings("client"), port), "connect rc=0")
+    with based(settings), relay(5560, **line) as port:
+        says(query({**certificates.settings("client", "CIB_"), "CIB_port": str(port)}), "<cib ")
+
+
+def servers_go_on_after_a_warning_alert():
+    """Without certificates: GnuTLS would take the alert for a client's refusal to show one."""
+    with remoted(TLS_1_2), relay(3121, to_server=WARNING_ALERT) as port:
+        says(connect({}, port), "connect rc=0")
+    with based(TLS_1_2), relay(5560, to_server=WARNING_ALERT) as port:
+        says(query({"CIB_port": str(port)}), "<cib ")
+
+
+def clients_go_on_after_a_warning_alert():
+    both_servers_admit(certificates.settings("server"), to_client=WARNING_ALERT)
+
+
+def certificate_is_larger_than_the_socket():
+    """Under TLS 1.3 the client sends a record meanwhile, which would wake a server that waits for input."""
+    subprocess.run(["openssl", "req", "-x509", "-key", "server.key", "-subj", "/CN=large", "-CA", "ca.pem",
+                    "-CAkey", "ca.key", "-addext", "nsComment=" + "x" * 40000, "-out", "large.pem"],
+                   cwd=certificates.own, check=True, capture_output=True)
+    settings = {**certificates.settings("server"), "PCMK_cert_file": certificates.own + "/large.pem",
+                **TLS_1_2}
+    with small_buffers("tcp_wmem"), small_buffers("tcp_rmem"):
+        both_servers_admit(settings, pause=0.01)
+
+
+def token_files():
+    return unpacked.files(roots.machine_release(), *TOKEN_PACKAGES)
+
+
+def key_is_in_a_token():
+    module = glob.glob(token_files() + "/usr/lib/*/softhsm/libsofthsm2.so")[0]
+    settings = {**certificates.settings("server"), "SOFTHSM2_CONF": WORK + "/softhsm2.conf"}
+    for folder in WORK + "/tokens", "/etc/pkcs11/modules":
+        os.makedirs(folder, exist_ok=True)
+    write(settings["SOFTHSM2_CONF"], "directories.tokendir = %s/tokens\n" % WORK)
+    write("/etc/pkcs11/modules/softhsm2.module", "module: %s\n" % module)
+    tool = [token_files() + "/usr/bin/softhsm2-util", "--module", module, "--pin", "1234", "--label", "own"]
+    says(run([*tool, "--init-token", "--free", "--so-pin", "5678"], settings), "has been initialized")
+    says(run([*tool, "--import", settings["PCMK_key_file"], "--token", "own", "--id", "01"], settings),
+         "has been imported")
+    both_servers_admit({**settings, "PCMK_key_file": "pkcs11:token=own;object=own?pin-value=1234"})
+    with remoted({}):
+        says(connect({**settings, "PCMK_key_file": "pkcs11:token=own;object=none"}), "cannot be used")
+
+
+def client_takes_the_names_of_the_daemons():
+    with based(certificates.settings("server")):
+        says(query(certificates.settings("client")), "<cib ")
+        says(query({**certificates.settings("foreign"), **certificates.settings("client", "CIB_")}), "<cib ")
+        says(query({"PCMK_key_file": certificates.own + "/client.key"}), "PCMK_ca_file is not set")
 
 
 def remote_node_judges_the_cluster():
@@ -206,6 +312,7 @@ def main():
     global certificates
     if not WORK:
         upstream.root("trixie")        # there is no network inside
+        token_files()
         status = subprocess.run([tree.source("tests/interop/private.sh"), sys.executable,
                                  os.path.abspath(__file__)]).returncode
         return tap.skip_all("needs root and namespaces") if status == 77 else status
@@ -217,7 +324,9 @@ def main():
     steps = [remote_node_judges_the_cluster, cluster_judges_the_remote_node, revocation_needs_no_restart,
              unusable_files_are_errors, warnings, cib_judges_its_clients, client_judges_the_cib,
              never_anonymous_by_mistake, cib_with_shared_keys, cib_with_upstream,
-             both_ends_take_the_port_from_the_environment]
+             both_ends_take_the_port_from_the_environment, client_takes_the_names_of_the_daemons,
+             servers_go_on_after_a_warning_alert, clients_go_on_after_a_warning_alert,
+             certificate_is_larger_than_the_socket, key_is_in_a_token]
     return run_steps([(step.__name__.replace("_", " "), step) for step in steps], lambda: log()[-2000:])
 
 

@@ -24,6 +24,7 @@ basicConstraints = critical,CA:true
 [req]
 distinguished_name = names
 """
+TOKEN_PACKAGES = ("softhsm2", "libsofthsm2")        # a PKCS #11 token in software
 NEW_KEY = ["-config", "config", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:prime256v1", "-nodes"]
 # name: its first and last day, counted from today
 DAYS = {"server": (-1, 365), "client": (-1, 365), "revoked": (-1, 365), "expired": (-9, -2),

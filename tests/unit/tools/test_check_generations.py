@@ -80,6 +80,7 @@ def scenarios():
 
     there, missing = CERTIFICATES.format(__file__), CERTIFICATES.format("/none")
     yield cluster(V300), there, ["note certificates: Quorate uses them"]
+    yield cluster(V300), there + "PCMK_key_file=pkcs11:id=1\n", ["note certificates: Quorate uses them"]
     yield cluster(V219), there, ["problem certificates: Quorate would accept only these"]
     yield cluster(V300), missing, ["problem certificates:", "PCMK_ca_file: cannot read /none"]
     yield cluster(V300), there + "PCMK_key_file=\n", ["problem certificates:", "PCMK_key_file is not set"]
