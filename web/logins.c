@@ -25,8 +25,8 @@
 #define DIGEST_SIZE 65 /* SHA-256, hexadecimal */
 
 struct account {
-    char *user, *address;
-    char password[DIGEST_SIZE]; /* digest of its entry in the shadow file at the login */
+    char *user;
+    char shadow[DIGEST_SIZE]; /* digest of its entry in the shadow file at the login */
 };
 
 struct session {
@@ -51,20 +51,17 @@ static struct account account_copy(const struct account *account)
     struct account copy = *account;
 
     copy.user = g_strdup(account->user);
-    copy.address = g_strdup(account->address);
     return copy;
 }
 
 static void account_clear(struct account *account)
 {
     g_free(account->user);
-    g_free(account->address);
 }
 
 static bool same_account(const struct account *a, const struct account *b)
 {
-    return strcmp(a->user, b->user) == 0 && strcmp(a->address, b->address) == 0 &&
-           strcmp(a->password, b->password) == 0;
+    return strcmp(a->user, b->user) == 0 && strcmp(a->shadow, b->shadow) == 0;
 }
 
 static void session_free(void *data)
@@ -84,13 +81,26 @@ static bool is_over(const struct session *session)
            seconds_since(session->checked) >= TRUST_SECONDS;
 }
 
-/* passwd -l and usermod -L change nothing but this entry, and PAM sees that only when it is given a password.
- * Passwords are not kept, so the entry is compared instead. A new password thus ends the sessions, too. */
-static void digest_password(const char *user, char digest[DIGEST_SIZE])
+/* The account or its password, by the dates of shadow(5). An empty field is -1. */
+static bool has_expired(const struct spwd *entry)
+{
+    int64_t today = g_get_real_time() / G_TIME_SPAN_DAY;
+    bool account_ended = entry->sp_expire >= 0 && today >= entry->sp_expire;
+    bool change_demanded = entry->sp_lstchg == 0;
+    bool too_old = entry->sp_lstchg > 0 && entry->sp_max >= 0 && today - entry->sp_lstchg > entry->sp_max;
+
+    return account_ended || change_demanded || too_old;
+}
+
+/* PAM can judge an account only with its password, and passwords are not kept. So a session lasts while the
+ * shadow entry says what it said when PAM accepted the login. A lock by passwd -l changes that, and so do a
+ * new password and an expiry. */
+static void digest_shadow(const char *user, char digest[DIGEST_SIZE])
 {
     const struct spwd *entry = getspnam(user);
     const char *stored = entry != NULL && entry->sp_pwdp != NULL ? entry->sp_pwdp : "";
-    g_autofree char *text = g_compute_checksum_for_string(G_CHECKSUM_SHA256, stored, -1);
+    g_autofree char *state = g_strdup_printf("%s:%d", stored, entry != NULL && has_expired(entry));
+    g_autofree char *text = g_compute_checksum_for_string(G_CHECKSUM_SHA256, state, -1);
 
     g_strlcpy(digest, text, DIGEST_SIZE);
 }
@@ -103,9 +113,8 @@ static bool is_as_it_was(const struct account *account)
     char now[DIGEST_SIZE];
 
     alarm(TRUST_SECONDS - CHECK_SECONDS);
-    digest_password(account->user, now);
-    return strcmp(now, account->password) == 0 && account_is_member(account->user) &&
-           account_is_valid(PAM_SERVICE_NAME, account->user, account->address);
+    digest_shadow(account->user, now);
+    return strcmp(now, account->shadow) == 0 && account_is_member(account->user);
 }
 
 static gboolean look_after_sessions(gpointer unused);
@@ -183,10 +192,10 @@ static gboolean look_after_sessions(gpointer unused)
 /* ---- passwords ---- */
 
 /* In a process of its own. */
-static enum login_result check_password(struct account *account, const char *password)
+static enum login_result check_password(struct account *account, const char *password, const char *address)
 {
-    digest_password(account->user, account->password);
-    if (!account_has_password(PAM_SERVICE_NAME, account->user, password, account->address)) {
+    digest_shadow(account->user, account->shadow);
+    if (!account_has_password(PAM_SERVICE_NAME, account->user, password, address)) {
         return LOGIN_WRONG;
     }
     return account_is_member(account->user) ? LOGIN_OK : LOGIN_NOT_MEMBER;
@@ -264,10 +273,10 @@ static bool start_login(const char *user, const char *password, const char *addr
     if (login == MAP_FAILED) {
         return false;
     }
-    *login = (struct login){{.user = g_strdup(user), .address = g_strdup(address)}, answer};
+    *login = (struct login){{.user = g_strdup(user)}, answer};
     pid = process_fork();
     if (pid == 0) {
-        _exit(check_password(&login->account, password));
+        _exit(check_password(&login->account, password, address));
     }
     if (pid < 0) {
         login_free(login);

@@ -36,7 +36,7 @@ TESTS += tests/unit/web/test_web_history.py
 TESTS += tests/unit/web/test_web_page.py
 LAB_TESTS += tests/lab/test_web.py
 LONG_LAB_TESTS += tests/lab/test_web_actions.py
-LONG_LAB_TESTS += tests/lab/test_rights.py
+LONG_LAB_TESTS += tests/lab/test_rights.py tests/lab/test_logins.py
 if HAVE_CMOCKA
 unit_tests += tests/unit/web/test_web_certificate
 tests_unit_web_test_web_certificate_SOURCES = tests/unit/web/test_web_certificate.c web/certificate.c

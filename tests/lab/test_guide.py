@@ -25,7 +25,7 @@ NOT_TYPED = {
     "quorate-roll --nodes": "the same",
     "passwd hacluster": "it asks for the password; test_guide_pcs.py sets one",
     "passwd monitor": "it asks for the password; test_rights.py sets one",
-    "export CIB_server": "test_cib_remote.sh does it",
+    "export CIB_server": "test_logins.py does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
     "crm_attribute --promotion": "only an agent can; test_agent_mistakes.py runs the example that does",
 }
@@ -48,6 +48,7 @@ class Guide:
             "stonith_admin --reboot": self.fenced,
             "crm configure load": lambda: self.c.wait_page(["node1", "node2", "node3"]),
             "systemctl start": self.c.wait_complete,
+            "systemctl restart pacemaker": self.c.wait_complete,
             "crm_resource --move": lambda: self.c.wait_page(["node1"]),
             "crm_resource --clear": self.cleared,
         }

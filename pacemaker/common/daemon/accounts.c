@@ -5,8 +5,10 @@
 #include <grp.h>
 #include <pwd.h>
 #include <security/pam_appl.h>
+#include <security/pam_ext.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 
 #define GROUPS_MAX 1024
 
@@ -46,32 +48,39 @@ static int answer(int n, const struct pam_message **messages, struct pam_respons
     return PAM_SUCCESS;
 }
 
-/* password NULL: the account alone is checked. */
-static bool ask_pam(const char *service, const char *user, const char *password, const char *address)
+/* Any module may replace the name. PAM has then judged another user than the one who would get the rights. */
+static int check_same_user(const pam_handle_t *pam, const char *user)
 {
-    const struct pam_conv conversation = {answer, (void *)(password != NULL ? password : "")};
-    pam_handle_t *pam = NULL;
-    int rc = pam_start(service, user, &conversation, &pam);
+    const void *judged = NULL;
 
-    if (rc == PAM_SUCCESS && address != NULL) {
-        rc = pam_set_item(pam, PAM_RHOST, address);
+    if (pam_get_item(pam, PAM_USER, &judged) != PAM_SUCCESS || judged == NULL || strcmp(judged, user) != 0) {
+        pam_syslog(pam, LOG_WARNING, "Refusing a login: a module has changed the user's name");
+        return PAM_PERM_DENIED;
     }
-    if (rc == PAM_SUCCESS && password != NULL) {
+    return PAM_SUCCESS;
+}
+
+/* The account stage must only follow a successful authentication: pam_faillock takes it for the proof of one,
+ * and unlocks the account. */
+bool account_has_password(const char *service, const char *user, const char *password, const char *address)
+{
+    const struct pam_conv conversation = {answer, (void *)password};
+    pam_handle_t *pam = NULL;
+
+    if (password == NULL || pam_start(service, user, &conversation, &pam) != PAM_SUCCESS) {
+        return false;
+    }
+    int rc = address != NULL ? pam_set_item(pam, PAM_RHOST, address) : PAM_SUCCESS;
+
+    if (rc == PAM_SUCCESS) {
         rc = pam_authenticate(pam, PAM_SILENT | PAM_DISALLOW_NULL_AUTHTOK);
     }
     if (rc == PAM_SUCCESS) {
         rc = pam_acct_mgmt(pam, PAM_SILENT);
     }
+    if (rc == PAM_SUCCESS) {
+        rc = check_same_user(pam, user);
+    }
     pam_end(pam, rc);
     return rc == PAM_SUCCESS;
-}
-
-bool account_has_password(const char *service, const char *user, const char *password, const char *address)
-{
-    return password != NULL && ask_pam(service, user, password, address);
-}
-
-bool account_is_valid(const char *service, const char *user, const char *address)
-{
-    return ask_pam(service, user, NULL, address);
 }
