@@ -146,6 +146,31 @@ static void why_primaries(struct inquiry *q, const pe_rsc *r)
     }
 }
 
+/* member: an action of the circle. */
+static void tell_circle(struct inquiry *q, const pe_rsc *r, const pe_action *member)
+{
+    g_autoptr(GPtrArray) ids = g_ptr_array_new();
+    const char *says = "waits for actions that wait for each other";
+    const pe_action *then = member;
+
+    do {
+        const pe_action *first = awaited_by(then);
+        bool has_two_resources = then->rsc != NULL && is_another(then->rsc, first->rsc);
+        const pe_ordering *o =
+            has_two_resources ? ordering_between(&q->d->reader, first->rsc, then->rsc) : NULL;
+
+        if (o != NULL && o->id != NULL && !g_ptr_array_find_with_equal_func(ids, o->id, g_str_equal, NULL)) {
+            g_ptr_array_add(ids, (char *)o->id);
+        }
+        then = first;
+    } while (then != member);
+    if (ids->len > 0) {
+        says = pe_printf(q->s, "%s, in a circle through the ordering%s %s", says, ids->len > 1 ? "s" : "",
+                         list_text(q->s, ids));
+    }
+    tell(q, (struct clause){CAUSE_CIRCLE, ids->len > 0 ? ids->pdata[0] : NULL, .rsc = r, .says = says});
+}
+
 /* At the end of the chain is an action that is not in the graph, unless the chain is a loop. */
 static void why_stuck(struct inquiry *q, const pe_rsc *r, const pe_action *a)
 {
@@ -153,8 +178,7 @@ static void why_stuck(struct inquiry *q, const pe_rsc *r, const pe_action *a)
         a = awaited_by(a);
     }
     if (awaited_by(a) != NULL) {
-        tell(q,
-             (struct clause){CAUSE_CIRCLE, .rsc = r, .says = "waits for actions that wait for each other"});
+        tell_circle(q, r, a);
         return;
     }
     const char *what = a->rsc != NULL

@@ -119,6 +119,7 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
             .evidence = c->evidence,
             .root = !c->step,
             .intended = c->intended,
+            .shortened = c->briefly != NULL,
             .ready = c->ready,
         };
     }
@@ -156,16 +157,21 @@ static const char *cause_key(const struct inquiry *q, const struct diagnosis_fin
         return NULL;
     }
     g_autoptr(GPtrArray) faults = g_ptr_array_new_with_free_func(g_free);
+    bool has_root_fault = false;
 
     for (guint i = 0; i < q->clauses->len; i++) {
         const struct diagnosis_cause *c = &f->causes[i];
+        bool is_fault = is_root_fault(clause_at(q, i));
+        /* such as a ban, which keeps this subject down when the others with its fault are back */
+        bool keeps_down = c->root && c->intended && (!f->active || f->lacks_promoted);
 
-        if (is_root_fault(clause_at(q, i))) {
+        has_root_fault = has_root_fault || is_fault;
+        if (is_fault || keeps_down) {
             g_ptr_array_add(faults, g_strjoin(" ", c->code, text_or(c->resource, ""), text_or(c->node, ""),
                                               c->source, NULL));
         }
     }
-    if (faults->len == 0) {
+    if (!has_root_fault) {
         return NULL;
     }
     g_ptr_array_sort(faults, by_text);
@@ -174,6 +180,22 @@ static const char *cause_key(const struct inquiry *q, const struct diagnosis_fin
     g_autofree char *digest = g_compute_checksum_for_string(G_CHECKSUM_MD5, all, -1);
 
     return pe_strdup(q->s, digest);
+}
+
+/* Returns whether any clause has a brief form. */
+static bool shorten_clauses(struct inquiry *q)
+{
+    bool any = false;
+
+    for (guint i = 0; i < q->clauses->len; i++) {
+        struct clause *c = &g_array_index(q->clauses, struct clause, i);
+
+        if (c->briefly != NULL) {
+            *c = (struct clause){c->code, .node = c->node, .says = c->briefly};
+            any = true;
+        }
+    }
+    return any;
 }
 
 /* is: what follows the subject's name in the first sentence. */
@@ -189,6 +211,9 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
     f->reason = reason_text(q, r, n);
     f->text = f->reason == NULL || well ? pe_printf(q->s, "%s %s.", f->subject, is)
                                         : pe_printf(q->s, "%s %s: %s.", f->subject, is, f->reason);
+    if (!well && shorten_clauses(q)) {
+        f->brief = pe_printf(q->s, "%s: %s.", f->summary, reason_text(q, r, n));
+    }
     g_hash_table_insert(q->d->findings, r != NULL ? (void *)r : (void *)n, f);
     inquiry_end(q);
 }
@@ -199,6 +224,7 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
 struct census {
     const pe_rsc *blocked, *unmanaged;
     const pe_node *maybe_promoted_on; /* an unclean one, or NULL */
+    bool is_on_unclean;               /* a part may still run on such a node */
     unsigned enabled, to_serve, starting, stopping;
     GPtrArray *nodes, *promoted_on; /* names */
     GPtrArray *maybe_on;            /* names of the nodes where a history or a claim puts an unmanaged part */
@@ -251,6 +277,9 @@ static void count_primitive(pe_sched *s, const pe_rsc *r, struct census *c)
     }
     if (c->maybe_promoted_on == NULL) {
         c->maybe_promoted_on = promoted_on_unclean(r);
+    }
+    for (uint32_t i = 0; i < r->running.n; i++) {
+        c->is_on_unclean = c->is_on_unclean || r->running.v[i]->unclean;
     }
     if (!r->managed) {
         add_possible_nodes(s, r, c->maybe_on);
@@ -369,7 +398,10 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
         close_circle(q, r);
         f->state = awaits_administrator(q) ? DIAGNOSIS_BLOCKED : DIAGNOSIS_DOWN;
         f->recovering = f->state == DIAGNOSIS_DOWN && (many ? c->to_serve > 0 : stays);
-        return f->state == DIAGNOSIS_DOWN ? "is down" : "is blocked";
+        if (f->state == DIAGNOSIS_BLOCKED) {
+            return "is blocked";
+        }
+        return c->is_on_unclean ? "may be down" : "is down";
     }
     f->state = DIAGNOSIS_DEGRADED;
     if (!many && c->stopping > 0) {
@@ -588,7 +620,7 @@ const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char 
     keep_failures(&q, f, r, n);
     f->node = n->name;
     f->summary = pe_printf(d->s, "%s is not placed on %s", f->subject, n->name);
-    f->cause_key = NULL;
+    f->cause_key = f->brief = NULL;
     f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL)
                                    : with_unmatched_rules(d, preference_text(d, leaf, n), leaf, n);
     f->text = pe_printf(d->s, "%s: %s.", f->summary, f->reason);

@@ -31,6 +31,7 @@ struct diagnosis_cause {
     const char *evidence; /* the agent's own words, or NULL */
     bool root;            /* false: a step, such as a dependency, that leads to the next cause */
     bool intended;        /* the configuration asks for it, and nothing is wrong */
+    bool shortened;       /* in the finding's brief text; such a cause has a node */
     const char *ready;    /* "start" or "promote": that action is said to wait for no other; else NULL */
 };
 
@@ -72,6 +73,7 @@ struct diagnosis_finding {
     bool lacks_promoted;   /* an instance should be promoted, and none is */
     bool recovering;       /* the next transition cures it */
     const char *text;      /* full sentences, without the remedies */
+    const char *brief;     /* the text for a reader who knows the shortened causes; NULL: there are none */
     const char *summary;   /* the first words of that: "NAME is STATE" */
     const char *cause_key; /* equal for problems with the same faults at their roots; NULL: there are none */
     const char *reason;    /* the part of the text after "NAME is STATE: "; NULL: there are no causes */
@@ -176,6 +178,9 @@ const char *diagnosis_state_name(enum diagnosis_state state);
 #define DIAGNOSIS_QUOTE "  | " /* before each line of an agent */
 /* The finding's text, its failures and its remedies, in lines, without a last newline. To g_free(). */
 char *diagnosis_text(const struct diagnosis_finding *finding);
+/* The same for one of a list of findings: it repeats no long cause and no remedy of those before it. told:
+ * a set of strings that owns them, empty before the first finding. */
+char *diagnosis_text_once(const struct diagnosis_finding *finding, GHashTable *told);
 /* Adds <finding kind="resource|node" id state should-run active lacks-promoted recovering text> to parent,
  * with its causes, failures and remedies inside (doc/diagnosis.md). */
 xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *finding);

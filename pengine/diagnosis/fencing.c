@@ -89,6 +89,8 @@ static void tell_way_on(struct inquiry *q, const pe_node *n)
 
 /* ---- an unclean node ---- */
 
+#define NOT_FENCED "is not fenced (see above)"
+
 /* "3 times through power". The fencer's history does not say which device has failed: these are the ones
  * that it has for the node. */
 static const char *failures_text(diagnosis_t *d, const pe_node *n, unsigned count)
@@ -110,7 +112,7 @@ static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct 
                                "the attempts have ended"
                              : NULL;
 
-    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n, .after = way_on,
+    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n, .briefly = NOT_FENCED, .after = way_on,
                             .evidence = fencings->words != NULL ? pe_strdup(q->s, fencings->words) : NULL,
                             .says =
                                 fencings->is_pending
@@ -123,14 +125,14 @@ static void why_cannot_fence(struct inquiry *q, const pe_node *n)
 {
     const pe_sched *s = q->s;
 
-    tell(q, (struct clause){CAUSE_CANNOT_FENCE, .node = n, .says = "is unclean and cannot be fenced",
-                            .say = "are unclean and cannot be fenced",
-                            .after = pe_is_guest(n)            ? " (neither can its host)"
-                                     : !s->stonith_enabled     ? " (stonith-enabled is false)"
-                                     : !s->fence_device_exists ? " (there is no fence device)"
-                                     : !may_be_fenced(q->s, n)
-                                         ? " (without quorum)"
-                                         : pe_printf(q->s, " (%s)", rehearsed(q->d, n)->why_not)});
+    tell(q, (struct clause){
+                CAUSE_CANNOT_FENCE, .node = n, .briefly = NOT_FENCED,
+                .says = "is unclean and cannot be fenced", .say = "are unclean and cannot be fenced",
+                .after = pe_is_guest(n)            ? " (neither can its host)"
+                         : !s->stonith_enabled     ? " (stonith-enabled is false)"
+                         : !s->fence_device_exists ? " (there is no fence device)"
+                         : !may_be_fenced(q->s, n) ? " (without quorum)"
+                                                   : pe_printf(q->s, " (%s)", rehearsed(q->d, n)->why_not)});
     if (pe_is_guest(n) || !s->stonith_enabled) {
         return;
     }

@@ -39,6 +39,7 @@ struct clause {
     const pe_rsc *rsc;
     const pe_node *node;
     const char *says, *say, *after;
+    const char *briefly;    /* of a node: stands for a long clause where that has been told; or NULL */
     const pe_rsc *leads_to; /* of a step: the resource that it names last */
     bool step, intended;
     const char *ready;                 /* see struct diagnosis_cause */

@@ -65,15 +65,39 @@ static void add_failures_text(GString *text, const struct diagnosis_finding *f)
     }
 }
 
+static const char *sentences_once(const struct diagnosis_finding *f, GHashTable *told)
+{
+    bool has_news = false;
+
+    for (size_t i = 0; i < f->n_causes; i++) {
+        const struct diagnosis_cause *c = &f->causes[i];
+
+        if (c->shortened && g_hash_table_add(told, g_strjoin(" ", c->code, c->node, NULL))) {
+            has_news = true;
+        }
+    }
+    return has_news || f->brief == NULL ? f->text : f->brief;
+}
+
 char *diagnosis_text(const struct diagnosis_finding *finding)
 {
-    GString *text = g_string_new(finding->text);
+    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    return diagnosis_text_once(finding, told);
+}
+
+char *diagnosis_text_once(const struct diagnosis_finding *finding, GHashTable *told)
+{
     bool needs_remedy = finding->state > DIAGNOSIS_PROMOTED || finding->node != NULL;
+    GString *text = g_string_new(needs_remedy ? sentences_once(finding, told) : finding->text);
 
     add_failures_text(text, finding);
     for (size_t i = 0; needs_remedy && i < finding->n_remedies; i++) {
         const struct diagnosis_remedy *remedy = &finding->remedies[i];
 
+        if (!g_hash_table_add(told, g_strdup(remedy->command))) {
+            continue;
+        }
         g_string_append_printf(text, "\n%s", remedy->when != NULL ? remedy->when : "To change that");
         if (remedy->effect != NULL) {
             g_string_append_printf(text, " (this %s)", remedy->effect);
@@ -95,6 +119,7 @@ static void add_cause(xmlNode *parent, const struct diagnosis_cause *cause)
     xml_set(xml, "evidence", cause->evidence);
     xml_set_bool(xml, "root", cause->root);
     xml_set_bool(xml, "intended", cause->intended);
+    xml_set(xml, "shortened", cause->shortened ? "true" : NULL);
 }
 
 static void add_failure(xmlNode *parent, const struct diagnosis_failure *failure)
@@ -129,6 +154,7 @@ xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *
     xml_set_bool(xml, "recovering", finding->recovering);
     xml_set(xml, "confirmation", confirmations[finding->confirmation]);
     xml_set(xml, "text", finding->text);
+    xml_set(xml, "brief", finding->brief);
     xml_set(xml, "summary", finding->summary);
     xml_set(xml, "cause-key", finding->cause_key);
     for (size_t i = 0; i < finding->n_causes; i++) {

@@ -97,6 +97,7 @@ struct writer {
     bool *done;
     const struct clause *previous;
     unsigned sentences, steps;
+    bool has_which; /* the present sentence; a second one would make it too long */
 };
 
 /* What the previous clause named last, where "which" can stand for it. */
@@ -119,7 +120,8 @@ static void add_subject(struct writer *w, const struct clause *c, const char *no
     bool is_it = c->rsc != NULL ? same_name_of(w->q->s, c->rsc, w->rsc)
                                 : c->node != NULL && c->node == w->node && !several;
 
-    if (continues(w, c, several)) {
+    w->has_which = !w->has_which && continues(w, c, several);
+    if (w->has_which) {
         g_string_append(w->text, ", which ");
         return;
     }

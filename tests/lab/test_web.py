@@ -214,6 +214,7 @@ class View(Web, Charts):
         for cause in (self.home.name + " .*fenced.* has failed", "reports .*No space left on device",
                       "db .*promotion score"):
             expect(any(re.match(cause, text) for text in visible), "%r is not shown: %s" % (cause, visible))
+        expect(sum("that has failed" in text for text in visible) <= 1, "a cause is repeated: %s" % visible)
 
     def may_be_promoted(self):
         self.wait_in("tr[data-id=queue] .badge", "none known as promoted")

@@ -20,7 +20,7 @@ TICKET_STATE = re.compile(r'(<ticket id="[^"]*" status="\w+" standby="\w+"(?: la
 FINDING = re.compile(r'^ *<(?:finding|absence) [^>]*/>\n|'
                      r'^ *<(finding|absence|history)\b.*\n(?: *<.*\n)*? *</\1>\n|'
                      r'^(?:It counts as running until .*\n)?'
-                     r'\S+ (?:is disabled|is down|is blocked|is degraded|'
+                     r'\S+ (?:is disabled|is down|may be down|is blocked|is degraded|'
                      r'may still be active on (?=.*not managed)|may still be running|may still have its|'
                      r'is [a-z, ]*not managed|is running, but|has no promoted|\w+ no resources|'
                      r'is not placed on|is running on (?=.*\nEarlier))[^\n]*\.\n'

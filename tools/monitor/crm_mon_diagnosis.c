@@ -78,9 +78,9 @@ static void print_counts(output_t *out, const GPtrArray *findings)
 }
 
 /* Of findings with one cause: the first line of the first, the summaries of the others, and the remedies. */
-static void print_problem(output_t *out, const GPtrArray *findings)
+static void print_problem(output_t *out, const GPtrArray *findings, GHashTable *told)
 {
-    g_autofree char *text = diagnosis_text(findings->pdata[0]);
+    g_autofree char *text = diagnosis_text_once(findings->pdata[0], told);
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
     out_list_item(out, NULL, "%s", lines[0]);
@@ -124,11 +124,12 @@ static GPtrArray *problems_of(const GPtrArray *findings)
 static void print_list(output_t *out, const GPtrArray *findings)
 {
     g_autoptr(GPtrArray) problems = problems_of(findings);
+    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
     out_list_begin(out, NULL, NULL, "Diagnosis");
     print_counts(out, findings);
     for (guint i = 0; i < problems->len; i++) {
-        print_problem(out, problems->pdata[i]);
+        print_problem(out, problems->pdata[i], told);
     }
     out_list_end(out);
 }

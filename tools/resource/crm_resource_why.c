@@ -12,8 +12,9 @@
 struct answer {
     struct res *r;
     diagnosis_t *d;
-    GString *shown;   /* the text of the findings so far */
-    GHashTable *told; /* their cause keys -> the first subject with each */
+    GString *shown;     /* the text of the findings so far */
+    GHashTable *firsts; /* their cause keys -> the first subject with each */
+    GHashTable *told;   /* for diagnosis_text_once() */
 };
 
 /* To g_free(). A node's finding was asked for by name, and earlier failures are the resource's own. */
@@ -22,15 +23,15 @@ static char *text_once(struct answer *a, const struct diagnosis_finding *f)
     bool has_earlier_failure = f->n_failures > 0 && !f->failures[f->n_failures - 1].is_cause;
 
     if (f->cause_key == NULL || f->of_node || has_earlier_failure) {
-        return diagnosis_text(f);
+        return diagnosis_text_once(f, a->told);
     }
-    const char *first = g_hash_table_lookup(a->told, f->cause_key);
+    const char *first = g_hash_table_lookup(a->firsts, f->cause_key);
 
     if (first != NULL) {
         return g_strdup_printf("%s: see %s above.", f->summary, first);
     }
-    g_hash_table_insert(a->told, (char *)f->cause_key, (char *)f->subject);
-    return diagnosis_text(f);
+    g_hash_table_insert(a->firsts, (char *)f->cause_key, (char *)f->subject);
+    return diagnosis_text_once(f, a->told);
 }
 
 /* Inside an element that is open, or as lines of text where there is something to say. */
@@ -162,9 +163,10 @@ static void show_history(struct answer *a)
 crm_exit_t res_cmd_why(struct res *r)
 {
     g_autoptr(GString) shown = g_string_new(NULL);
-    g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) firsts = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     struct answer a = {r, diagnosis_new(&(struct pe_input){.cib = r->scheduled, .now = r->s->now}), shown,
-                       told};
+                       firsts, told};
     g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(a.d, r->scheduled) : NULL;
     g_autoptr(unit_lines_t) units = facts != NULL ? unit_lines_for(a.d) : NULL;
     bool is_there = r->rsc != NULL && r->node != NULL && pe_runs_on(r->rsc, r->node);

@@ -59,7 +59,7 @@ export function readFinding(element) {
     return [get(element, "kind") + "/" + get(element, "id"), {
         state: get(element, "state"), text: get(element, "text"), active: yes(element, "active"),
         lacksPromoted: yes(element, "lacks-promoted"), recovering: yes(element, "recovering"),
-        summary: get(element, "summary"), causeKey: get(element, "cause-key"),
+        summary: get(element, "summary"), brief: get(element, "brief"), causeKey: get(element, "cause-key"),
         mayConfirm: get(element, "confirmation") === "possible",
         causes: [...element.querySelectorAll("cause")].map(attributesOf),
         failures: [...element.querySelectorAll("failure")].map(attributesOf),

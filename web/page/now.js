@@ -103,13 +103,16 @@ function alsoAffected(subjects) {
     return h("p", "For the same reason, ", named, more ? "; and " + more + " more." : ".");
 }
 
-/** told: the commands that an item above has offered. */
+/** told: the commands that an item above has offered, and its long causes. */
 function problemItem([first, ...others], told) {
     const {finding, severe} = first;
     const fresh = finding.remedies.filter(remedy => !told.has(remedy.command)).slice(0, 2);
     fresh.forEach(remedy => told.add(remedy.command));
+    const long = finding.causes.filter(cause => cause.shortened).map(cause => cause.code + " " + cause.node);
+    const text = finding.brief && long.every(cause => told.has(cause)) ? finding.brief : finding.text;
+    long.forEach(cause => told.add(cause));
     return h("li.finding" + (severe ? ".severe" : ""), sign(severe ? "failed" : "warning"), h("div",
-        h("p", linked(first, finding.text)), others.length > 0 && alsoAffected(others), remedies(fresh)));
+        h("p", linked(first, text)), others.length > 0 && alsoAffected(others), remedies(fresh)));
 }
 
 /** What a user should look at first, each with the way to its page. */

@@ -161,6 +161,12 @@ def constraints():
     said = run(cluster(TWO, members, chain), "crm_resource", "--why", "-r", "r30")
     equal("a long chain is cut in the middle, not at its root",
           (len(said) < 500, "and so on. r0 has" in said), (True, True))
+    equal("and is told in short sentences", [s for s in re.split(r"\. |\n", said) if len(s.split()) > 25
+                                             and not s.startswith("Only if")], [])
+    circle = cluster(TWO, dummy("ip") + dummy("www"), order("ip", "www") + order("www", "ip"))
+    equal("a circle names its orderings",
+          sorted(re.findall("ip-www|www-ip", run(circle, "crm_resource", "--why", "-r", "www"))),
+          ["ip-www", "www-ip"])
 
 
 def the_cluster():
@@ -175,7 +181,7 @@ def the_cluster():
         REFRESHED + " (this moves vip): crm_attribute -n maintenance-mode -v false")
     text = lost(cluster(THREE, dummy("vip"), running={"a": started("vip", 1)}), "a")
     why("a node that is yet to be fenced", text, "vip", COUNTS,
-        "vip is down: it was active on a, which has to be fenced. vip can start on c only when that "
+        "vip may be down: it was active on a, which has to be fenced. vip can start on c only when that "
         "has succeeded.")
     equal("that is a recovery", state(text, "vip"), "down should-run recovering")
     text = changed(text, 'value="a b c"', 'value="b c"')
@@ -183,6 +189,14 @@ def the_cluster():
         "vip is blocked: it was active on a, which is unclean and cannot be fenced (no remaining node has a "
         "device for that).", "Only if it is switched off for certain: stonith_admin --confirm a")
     equal("that is none", state(text, "vip"), "blocked should-run")
+    text = cluster(TWO, dummy("vip") + dummy("www"), ban("www", "a"),
+                   running={"b": started("vip", 1) + started("www", 2)})
+    text = changed(lost(text, "b"), 'value="a b"', 'value="a"')
+    for command in ["crm_resource", "--why"], ["crm_mon", "-1", "--include=none,diagnosis"]:
+        said = run(text, *command)
+        equal(command[0] + " tells a fencing once, and also a ban that one of its services has",
+              [said.count(words) for words in ("cannot be fenced", "--confirm b", "may not run on a")],
+              [1, 1, 1])
 
 
 def promotion():

@@ -60,7 +60,7 @@ def failed_stops():
           finding(cluster(TWO, site, running=stop, options=NO_FENCING), "all").get("state"), "blocked")
     equal("of a resource that has nowhere to go",
           said(cluster(TWO, dummy("web"), cibs.ban("web", "a"), running=stop), "web"),
-          "web is down: it %s web may not run on a (location constraint web-on-a)." % fenced)
+          "web may be down: it %s web may not run on a (location constraint web-on-a)." % fenced)
     again = history("web", entry("web", "stop", 6, rc=1, id="web_last_failure_0") + entry("web", "stop", 7))
     equal("a later stop has succeeded",
           finding(cluster(TWO, disabled, running={"b": again}), "web").get("state"), "disabled")
@@ -131,7 +131,8 @@ def waiting():
     waits = "vm is in a live migration from b (timeout 2m), and the cluster waits for that."
     services, holds_all = dummy("web") + dummy("vm"), migration(holds_all="true")
     text = lost(cluster(THREE, services, location("web", "a", 1), running={"c": started("web", 1)}), "c")
-    equal("a fencing waits", said(text, "web", holds_all), "web is down: it was active on c, which has to be "
+    equal("a fencing waits", said(text, "web", holds_all),
+          "web may be down: it was active on c, which has to be "
           "fenced. %s web can start on a only after the fencing." % waits)
     text = cluster(TWO, services, location("web", "a", 1))
     start = {"task": "start", "resource": "web", "node": "a"}
