@@ -100,61 +100,54 @@ pacemaker_crmd_pacemaker_controld_LDADD = $(libcrmdcore) $(libpcmkcluster) $(lib
 	$(libstonithclient) $(liblrmdclient)
 
 if HAVE_CMOCKA
-check_LIBRARIES += tests/unit/libcrmdcluster.a
-tests_unit_libcrmdcluster_a_SOURCES = \
-	tests/unit/pacemaker/crmd/crmd_cluster.c \
-	tests/unit/pacemaker/crmd/crmd_cluster_effects.c \
-	tests/unit/pacemaker/crmd/crmd_cluster_events.c \
-	tests/unit/pacemaker/crmd/crmd_cluster_log.c \
-	tests/unit/pacemaker/crmd/crmd_story.c
-libcrmdcluster = tests/unit/libcrmdcluster.a $(libcibcore) $(libcrmdcore) $(CMOCKA_LIBS)
-
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_claims
-tests_unit_pacemaker_crmd_test_crmd_claims_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_fencing
-tests_unit_pacemaker_crmd_test_crmd_fencing_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_generations
-tests_unit_pacemaker_crmd_test_crmd_generations_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_histories
-tests_unit_pacemaker_crmd_test_crmd_histories_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_inputs
-tests_unit_pacemaker_crmd_test_crmd_inputs_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_leaving
-tests_unit_pacemaker_crmd_test_crmd_leaving_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_membership
-tests_unit_pacemaker_crmd_test_crmd_membership_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_messages
-tests_unit_pacemaker_crmd_test_crmd_messages_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_options
-tests_unit_pacemaker_crmd_test_crmd_options_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_random
-tests_unit_pacemaker_crmd_test_crmd_random_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_remote
-tests_unit_pacemaker_crmd_test_crmd_remote_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_transitions
-tests_unit_pacemaker_crmd_test_crmd_transitions_LDADD = $(libcrmdcluster)
-unit_tests += tests/unit/pacemaker/crmd/test_crmd_cost
-tests_unit_pacemaker_crmd_test_crmd_cost_LDADD = $(libcrmdcluster)
-tests_unit_pacemaker_crmd_test_crmd_cost_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_get,--wrap=cib_perform
-
 check_LIBRARIES += tests/unit/libcrmdsolo.a
-tests_unit_libcrmdsolo_a_SOURCES = tests/unit/pacemaker/crmd/solo.c tests/unit/pacemaker/crmd/solo_scenes.c
+tests_unit_libcrmdsolo_a_SOURCES = \
+	tests/unit/pacemaker/crmd/solo.c \
+	tests/unit/pacemaker/crmd/solo_executor.c \
+	tests/unit/pacemaker/crmd/solo_scenes.c
 libcrmdsolo = tests/unit/libcrmdsolo.a $(libcibcore) $(libcrmdcore) $(CMOCKA_LIBS)
 
 unit_tests += tests/unit/pacemaker/crmd/test_solo_claim_copies
 tests_unit_pacemaker_crmd_test_solo_claim_copies_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_claims
 tests_unit_pacemaker_crmd_test_solo_claims_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_clients
+tests_unit_pacemaker_crmd_test_solo_clients_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_cost
+tests_unit_pacemaker_crmd_test_solo_cost_LDADD = $(libcrmdsolo)
+tests_unit_pacemaker_crmd_test_solo_cost_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_get,--wrap=cib_perform
+unit_tests += tests/unit/pacemaker/crmd/test_solo_damage
+tests_unit_pacemaker_crmd_test_solo_damage_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_election
 tests_unit_pacemaker_crmd_test_solo_election_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_fencing
 tests_unit_pacemaker_crmd_test_solo_fencing_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_generations
+tests_unit_pacemaker_crmd_test_solo_generations_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_history
+tests_unit_pacemaker_crmd_test_solo_history_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_inputs
+tests_unit_pacemaker_crmd_test_solo_inputs_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_join_dc
 tests_unit_pacemaker_crmd_test_solo_join_dc_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_join_member
 tests_unit_pacemaker_crmd_test_solo_join_member_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_migration
+tests_unit_pacemaker_crmd_test_solo_migration_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_nodes
+tests_unit_pacemaker_crmd_test_solo_nodes_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_options
+tests_unit_pacemaker_crmd_test_solo_options_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_remote
+tests_unit_pacemaker_crmd_test_solo_remote_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_remote_resources
+tests_unit_pacemaker_crmd_test_solo_remote_resources_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_results
 tests_unit_pacemaker_crmd_test_solo_results_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_shutdown
+tests_unit_pacemaker_crmd_test_solo_shutdown_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_transitions
+tests_unit_pacemaker_crmd_test_solo_transitions_LDADD = $(libcrmdsolo)
 
 unit_tests += tests/unit/pacemaker/test_agent_metadata
 tests_unit_pacemaker_test_agent_metadata_SOURCES = tests/unit/pacemaker/test_agent_metadata.c \

@@ -4,15 +4,15 @@
  * The input is XML text: an element <fuzz> with one child a step. <msg from="node2"> a peer's message
  * (its first child), <client> a local client's, <graph> the scheduler's next answer, <diff> a change of
  * the CIB, <remote> a proxied client's, <run ms="N"/> time passes; anything else is taken as a peer's
- * message. A cluster of two controllers must survive all of it without an error of memory or
- * arithmetic, and without running for ever.
+ * message. The controller must survive all of it, as the DC and as a member, without an error of memory
+ * or arithmetic, and without running for ever.
  *
  * fuzz-sources: pacemaker/crmd/base/?*.c pacemaker/crmd/membership/?*.c
  * fuzz-sources: pacemaker/crmd/executor/?*.c pacemaker/crmd/transition/?*.c
  * fuzz-sources: pacemaker/crmd/join/?*.c pacemaker/crmd/fsa/?*.c
  * fuzz-sources: pacemaker/common/generation.c pacemaker/common/config/secrets.c
  * fuzz-sources: pacemaker/common/config/agent_output.c pacemaker/common/printable.c
- * fuzz-sources: tests/unit/pacemaker/crmd/crmd_cluster*.c
+ * fuzz-sources: tests/unit/pacemaker/crmd/solo*.c
  * fuzz-sources: pacemaker/cluster/election.c pacemaker/cluster/peers.c cib/document/acl.c
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
  * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
@@ -31,10 +31,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/fence_devices.h"
-#include "tests/unit/pacemaker/crmd/crmd_cluster.h"
+#include "tests/unit/pacemaker/crmd/solo.h"
 
 #define INPUT_MAX 65536u
 #define STEPS_MAX 40u
@@ -45,96 +46,117 @@ void pe_fence_devices(xmlNode *cib, const char *node, struct iso_now now, pe_dev
 {
 }
 
+/* Only the fencer reaches these, through a file that it shares with the controller. */
+pe_sched *pe_unpack(const struct pe_input *input)
+{
+    abort();
+}
+
+pe_node *pe_node_by_name(const pe_sched *s, const char *name)
+{
+    abort();
+}
+
+void pe_free(pe_sched *s)
+{
+    abort();
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void poke(vcluster_t *vc)
+static void run_graph(const xmlNode *step, GString *graph)
 {
-    vc_cib_modify(vc, 1, "crm_config",
-                  "<cluster_property_set id='p'><nvpair id='q' name='p' value='value++'/>"
-                  "</cluster_property_set>");
-}
+    g_string_truncate(graph, 0);
+    xml_foreach(child, step, NULL) {
+        g_autofree char *xml = xml_text(child);
 
-static void set_graph(vcluster_t *vc, const xmlNode *step)
-{
-    char *text = xml_text(step);
-    char *begin = strchr(text, '>');
-    char *end = strrchr(text, '<');
-
-    if (begin && end && end > begin) {
-        *end = '\0';
-        vc_next_graph(vc, begin + 1);
-        poke(vc);
+        g_string_append(graph, xml);
     }
-    free(text);
+    solo.graph_children = graph->str;
+    change_configuration();
 }
 
-static void inject(vcluster_t *vc, const char *sender, const xmlNode *msg)
+static void step(const xmlNode *element, GString *graph)
 {
-    char *text = xml_text(msg);
-
-    vc_inject(vc, 1, sender, text);
-    free(text);
-}
-
-static void remote_message(vcluster_t *vc, const xmlNode *msg)
-{
-    char *text = xml_text(msg);
-
-    vc_remote_message(vc, 1, "far", text);
-    free(text);
-}
-
-static void step(vcluster_t *vc, const xmlNode *element)
-{
-    const xmlNode *content = xml_first(element, NULL);
+    const xmlNode *first = xml_first(element, NULL);
+    XML_AUTO xmlNode *content = xml_copy(first != NULL ? first : element);
     long long ms = int_parse(xml_get(element, "ms"), 20);
 
     if (xml_is(element, "run")) {
-        vc_run(vc, ms < 0 ? 0 : ms > RUN_MAX ? RUN_MAX : (unsigned)ms);
+        pass((unsigned)CLAMP(ms, 0, RUN_MAX));
     } else if (xml_is(element, "graph")) {
-        set_graph(vc, element);
-    } else if (xml_is(element, "client") && content) {
-        inject(vc, NULL, content);
-    } else if (xml_is(element, "diff") && content) {
-        crmd_cib_diff(vc_core(vc, 1), 0, content);
-    } else if (xml_is(element, "remote") && content) {
-        remote_message(vc, content);
-    } else if (xml_is(element, "msg") && content) {
-        inject(vc, xml_get(element, "from") ? xml_get(element, "from") : "node2", content);
+        run_graph(element, graph);
+    } else if (xml_is(element, "client")) {
+        crmd_ipc_request(solo.core, "client", content);
+    } else if (xml_is(element, "diff")) {
+        crmd_cib_diff(solo.core, 0, content);
+    } else if (xml_is(element, "remote")) {
+        crmd_remote_proxy(solo.core, "far", content);
+    } else if (xml_is(element, "msg")) {
+        crmd_cluster_message(solo.core, text_or(xml_get(element, "from"), "node2"), content);
     } else {
-        inject(vc, "node2", element);
+        XML_AUTO xmlNode *whole = xml_copy(element);
+
+        crmd_cluster_message(solo.core, "node2", whole);
     }
+}
+
+/* So no step leaves the controller waiting, where it would ignore most of the next ones. */
+static void others_answer(void)
+{
+    const char *target = xml_get(xml_first(solo.effects, "fence"), "target");
+
+    if (target != NULL) {
+        if (same_text(target, "node2")) {
+            node_vanishes(2);
+        }
+        fencer_answers(CRM_EX_OK, EXEC_DONE);
+        hear_of_fencing((struct crmd_fence_event){.target = target});
+    }
+    if (solo.timers[CRMD_TIMER_ELECTION] > 0) {
+        expire(CRMD_TIMER_ELECTION);
+    }
+    if (same_text(crmd_state_name(solo.core), "S_INTEGRATION")) {
+        complete_join();
+    }
+    forget();
+}
+
+static void play(void (*begin)(void), const xmlNode *input)
+{
+    g_autoptr(GString) graph = g_string_new(NULL);
+    unsigned steps = 0;
+
+    begin();
+    crmd_fencer_connected(solo.core);
+    pass(30000);
+    xml_foreach(element, input, NULL) {
+        if (steps++ >= STEPS_MAX || solo.has_quit) {
+            break;
+        }
+        step(element, graph);
+        pass(10);
+        if (!solo.has_quit) {
+            others_answer();
+        }
+    }
+    pass(1000);
+    solo_end(NULL);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    char *text;
-    xmlNode *input;
-    vcluster_t *vc;
-    unsigned steps = 0;
-
     if (size == 0 || size > INPUT_MAX) {
         return 0;
     }
-    text = strndup((const char *)data, size);
-    input = xml_parse(text, NULL);
-    free(text);
-    if (input == NULL) {
-        return 0;
+    g_autofree char *xml = g_strndup((const char *)data, size);
+
+    log_set_sink(NULL); /* or the parser's complaints would pile up */
+    XML_AUTO xmlNode *input = xml_parse(xml, NULL);
+
+    if (input != NULL) {
+        play(begin_dc, input);
+        play(begin_member, input);
     }
-    vc = vc_new(2, NULL);
-    vc_start(vc, 1);
-    vc_start(vc, 2);
-    vc_run(vc, 30000);
-    xml_foreach(element, input, NULL) {
-        if (steps++ >= STEPS_MAX || vc_core(vc, 1) == NULL) {
-            break;
-        }
-        step(vc, element);
-        vc_run(vc, 10);
-    }
-    vc_run(vc, 1000);
-    vc_free(vc);
-    xml_free(input);
     return 0;
 }

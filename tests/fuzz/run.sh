@@ -31,8 +31,8 @@ seed=0      # libFuzzer takes another one each time
 printf '#define _GNU_SOURCE 1\n' > "$work/config.h"
 [ ! -f "$top_builddir/config.h" ] || cp "$top_builddir/config.h" "$work/config.h"
 sed 's/@[a-z_]*@/0/' "$top_srcdir/packaging/config_defaults.h.in" > "$work/config_defaults.h"
-read -ra includes < <(pkg-config --cflags libxml-2.0 glib-2.0 libqb)
-read -ra libraries < <(pkg-config --libs libxml-2.0 glib-2.0 libqb)
+read -ra includes < <(pkg-config --cflags libxml-2.0 glib-2.0 libqb cmocka)
+read -ra libraries < <(pkg-config --libs libxml-2.0 glib-2.0 libqb cmocka)
 clang=(clang -gline-tables-only -O1 "-fsanitize=fuzzer,address,undefined" -fno-sanitize-recover=undefined)
 flags=(-std=gnu11 -D_GNU_SOURCE -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION '-DSYSCONFDIR="/etc"'
     '-DLOCALSTATEDIR="/var"' -I"$work" -I"$top_srcdir" -I"$top_srcdir/include" "${includes[@]}")

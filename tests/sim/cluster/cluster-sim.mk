@@ -62,6 +62,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/levels.c \
 	tests/sim/cluster/scenarios/losses.c \
+	tests/sim/cluster/scenarios/membership.c \
 	tests/sim/cluster/scenarios/migration.c \
 	tests/sim/cluster/scenarios/orders.c \
 	tests/sim/cluster/scenarios/reasons.c tests/sim/cluster/reasons.h \

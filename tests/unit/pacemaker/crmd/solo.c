@@ -1,5 +1,5 @@
 /* The one controller of solo.h: its effects are recorded, and those that need an answer get one. */
-#include "tests/unit/pacemaker/crmd/solo.h"
+#include "tests/unit/pacemaker/crmd/solo_private.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,11 +7,18 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
 
-#define MAX_STEPS 1000
+#define MAX_STEPS 20000
 
 struct solo solo;
 
-static GQueue due, held; /* copies of effects */
+struct awaited {
+    xmlNode *effect;
+    deliver_fn deliver;
+};
+
+static GQueue due, held;      /* of struct awaited */
+static GHashTable *deadlines; /* timer -> long long, on the scale of solo.now_ms */
+static GString *log_text;
 static const char *to_hold;
 static bool fsa_woken, graph_woken;
 
@@ -38,13 +45,20 @@ unsigned matches(xmlNode *root, const char *xpath)
 
 /* ---- effects ---- */
 
-static void await_answer(xmlNode *effect)
+static void deliver_message(xmlNode *effect, int rc);
+static void deliver_cib_call(xmlNode *effect, int rc);
+static void deliver_graph(xmlNode *effect, int rc);
+
+void await_answer(xmlNode *effect, deliver_fn deliver)
 {
+    struct awaited *awaited = g_new(struct awaited, 1);
+
+    *awaited = (struct awaited){xml_copy(effect), deliver};
     if (to_hold != NULL && matches(effect, text("self::%s", to_hold)) > 0) {
         to_hold = NULL;
-        g_queue_push_tail(&held, xml_copy(effect));
+        g_queue_push_tail(&held, awaited);
     } else {
-        g_queue_push_tail(&due, xml_copy(effect));
+        g_queue_push_tail(&due, awaited);
     }
 }
 
@@ -93,6 +107,9 @@ static void op_wake_graph(void *arg)
 
 static void op_timer_start(void *arg, unsigned id, unsigned ms)
 {
+    long long at = solo.now_ms + ms;
+
+    g_hash_table_insert(deadlines, GUINT_TO_POINTER(id), g_memdup2(&at, sizeof at));
     if (id < CRMD_TIMER_DYNAMIC) {
         solo.timers[id] = ms;
     }
@@ -101,6 +118,7 @@ static void op_timer_start(void *arg, unsigned id, unsigned ms)
 static void op_timer_stop(void *arg, unsigned id)
 {
     op_timer_start(arg, id, 0);
+    g_hash_table_remove(deadlines, GUINT_TO_POINTER(id));
 }
 
 static int op_cluster_connect(void *arg)
@@ -111,7 +129,7 @@ static int op_cluster_connect(void *arg)
 
 static bool op_quorate(void *arg)
 {
-    return true;
+    return !solo.lacks_quorum;
 }
 
 static void op_send(void *arg, const char *to, enum cluster_msg_type type, const xmlNode *msg)
@@ -124,7 +142,7 @@ static void op_send(void *arg, const char *to, enum cluster_msg_type type, const
         solo.round = xml_int_or(msg, "join_id", -1);
     }
     if (to == NULL || same_text(to, "node1")) {
-        await_answer(effect);
+        await_answer(effect, deliver_message);
     }
 }
 
@@ -160,15 +178,20 @@ static void op_cib_call(void *arg, const struct crmd_cib_call *call)
     xml_set_int(effect, "options", call->options);
     xml_set(effect, "section", call->section);
     xml_set(effect, "host", call->host);
+    xml_set(effect, "user", call->user);
     if (call->data != NULL) {
         xml_add_copy(effect, call->data);
     }
-    await_answer(effect);
+    await_answer(effect, deliver_cib_call);
 }
 
 static bool op_ipc_send(void *arg, const char *client, const xmlNode *msg)
 {
-    return same_text(client, "client");
+    if (!same_text(client, "client")) {
+        return false;
+    }
+    xml_add_copy(xml_add(solo.effects, "to_client"), msg);
+    return true;
 }
 
 static int op_alert(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params)
@@ -189,13 +212,18 @@ static int op_sched_send(void *arg, const xmlNode *msg)
     xml_free(solo.input);
     solo.input = xml_copy(message_data(msg));
     xml_copy_attrs(effect, msg);
-    await_answer(effect);
+    await_answer(effect, deliver_graph);
     return 0;
 }
 
 static void op_fencer_connect(void *arg)
 {
     xml_add(solo.effects, "fencer_connect");
+}
+
+static void op_fencer_sync(void *arg)
+{
+    xml_add(solo.effects, "fencer_sync");
 }
 
 static int op_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
@@ -223,6 +251,15 @@ static void op_attr_update(void *arg, const char *node, bool remote, const struc
     }
 }
 
+static void op_attr_clear(void *arg, const char *node, bool remote, const char *rsc, const char *op,
+                          const char *interval)
+{
+    xmlNode *effect = xml_add(solo.effects, "clear_failure");
+
+    xml_set(effect, "node", node);
+    xml_set(effect, "rsc", rsc);
+}
+
 static void op_attr_purge(void *arg, const char *node)
 {
     xml_set(xml_add(solo.effects, "purge"), "node", node);
@@ -245,11 +282,12 @@ static void op_panic(void *arg)
 
 static void op_quit(void *arg, int status)
 {
+    solo.has_quit = true;
     xml_set_int(xml_add(solo.effects, "quit"), "status", status);
 }
 
-/* There is no executor: resources run on the other nodes. */
-static const struct crmd_ops ops = {
+/* executors_begin() adds the others. */
+static struct crmd_ops ops = {
     .wall = op_wall,
     .rule_time = op_rule_time,
     .mono_ms = op_mono,
@@ -281,6 +319,8 @@ static const struct crmd_ops ops = {
     .fencer_connect = op_fencer_connect,
     .fencer_disconnect = op_nothing,
     .fencer_fence = op_fence,
+    .fencer_sync_history = op_fencer_sync,
+    .attr_clear_failure = op_attr_clear,
     .attr_update = op_attr_update,
     .attr_purge = op_attr_purge,
     .attr_refresh = op_attr_refresh,
@@ -304,12 +344,15 @@ static int perform(int call, struct cib_change change)
 
     XML_AUTO xmlNode *output = result.output != NULL ? xml_copy(result.output) : NULL;
     int rc = result.rc;
+    bool is_real = (change.options & CIB_DRYRUN) == 0;
 
-    if (rc == 0 && result.cib != NULL) {
+    if (is_real && rc == 0 && result.cib != NULL) {
         xml_free(result.cib != solo.cib ? solo.cib : NULL);
         solo.cib = g_steal_pointer(&result.cib);
     }
-    crmd_cib_diff(solo.core, rc, result.patch);
+    if (is_real) {
+        crmd_cib_diff(solo.core, rc, result.patch);
+    }
     cib_result_clear(&result);
     if (call != 0) {
         crmd_cib_reply(solo.core, call, rc, output);
@@ -317,26 +360,49 @@ static int perform(int call, struct cib_change change)
     return rc;
 }
 
-static void deliver(xmlNode *effect, int rc)
+static void deliver_message(xmlNode *effect, int rc)
+{
+    crmd_cluster_message(solo.core, "node1", effect);
+}
+
+static void deliver_graph(xmlNode *effect, int rc)
+{
+    XML_AUTO xmlNode *graph = take_graph(xml_int_or(effect, "next-transition", 0));
+    XML_AUTO xmlNode *reply = message_reply(effect, graph);
+
+    xml_set(reply, "crm-tgraph-in", "input");
+    crmd_sched_reply(solo.core, reply);
+}
+
+static void deliver_cib_call(xmlNode *effect, int rc)
 {
     int call = xml_int_or(effect, "call", 0);
 
-    if (xml_is(effect, "pe_calc")) {
-        XML_AUTO xmlNode *graph = take_graph(xml_int_or(effect, "next-transition", 0));
-        XML_AUTO xmlNode *reply = message_reply(effect, graph);
-
-        crmd_sched_reply(solo.core, reply);
-    } else if (call == 0) {
-        crmd_cluster_message(solo.core, "node1", effect);
-    } else if (rc != 0 || strstr("cib_sync cib_master cib_slave", xml_name(effect)) != NULL) {
+    if (rc != 0 || strstr("cib_sync cib_master cib_slave", xml_name(effect)) != NULL) {
         crmd_cib_reply(solo.core, call, rc, NULL);
     } else {
         perform(call, (struct cib_change){.op = xml_name(effect),
                                           .section = xml_get(effect, "section"),
+                                          .user = xml_get(effect, "user"),
                                           .options = xml_get_unsigned(effect, "options"),
                                           .input = xml_first(effect, NULL)});
     }
-    xml_free(effect);
+}
+
+static void awaited_free(void *data)
+{
+    struct awaited *awaited = data;
+
+    xml_free(awaited->effect);
+    g_free(awaited);
+}
+
+static void deliver_first(GQueue *queue, int rc)
+{
+    struct awaited *awaited = g_queue_pop_head(queue);
+
+    awaited->deliver(awaited->effect, rc);
+    awaited_free(awaited);
 }
 
 void settle(void)
@@ -347,7 +413,7 @@ void settle(void)
             fsa_woken = false;
             crmd_run_fsa(solo.core);
         } else if (!g_queue_is_empty(&due)) {
-            deliver(g_queue_pop_head(&due), 0);
+            deliver_first(&due, 0);
         } else if (graph_woken) {
             graph_woken = false;
             crmd_run_graph(solo.core);
@@ -365,16 +431,58 @@ void hold(const char *xpath)
 void answer(int rc)
 {
     assert_false(g_queue_is_empty(&held));
-    deliver(g_queue_pop_head(&held), rc);
+    deliver_first(&held, rc);
+    settle();
+}
+
+static void fire(unsigned timer)
+{
+    op_timer_stop(NULL, timer);
+    if (timer == CRMD_TIMER_THROTTLE) {
+        crmd_load(solo.core, 0, 0.1);
+    }
+    crmd_timer(solo.core, timer);
     settle();
 }
 
 void expire(enum crmd_timer timer)
 {
     assert_true(solo.timers[timer] > 0);
-    solo.timers[timer] = 0;
-    crmd_timer(solo.core, timer);
+    fire(timer);
+}
+
+/* The first timer that is due by *at, which becomes its deadline. False if there is none. */
+static bool next_timer(unsigned *timer, long long *at)
+{
+    GHashTableIter iter;
+    gpointer id, value;
+    bool found = false;
+
+    for (g_hash_table_iter_init(&iter, deadlines); g_hash_table_iter_next(&iter, &id, &value);) {
+        const long long *deadline = value;
+
+        if (*deadline < *at || (*deadline == *at && (!found || GPOINTER_TO_UINT(id) < *timer))) {
+            *at = *deadline;
+            *timer = GPOINTER_TO_UINT(id);
+            found = true;
+        }
+    }
+    return found;
+}
+
+void pass(unsigned ms)
+{
+    long long end = solo.now_ms + ms;
+    unsigned timer = 0, steps = 0;
+
     settle();
+    for (long long at = end; !solo.has_quit && next_timer(&timer, &at); at = end) {
+        steps++;
+        assert_true(steps < MAX_STEPS);
+        solo.now_ms = MAX(solo.now_ms, at);
+        fire(timer);
+    }
+    solo.now_ms = end;
 }
 
 void cib_modify(const char *section, const char *xml)
@@ -396,16 +504,47 @@ void cib_delete(const char *xpath)
     settle();
 }
 
-/* ---- the controller's life ---- */
+/* ---- the log ---- */
 
-static void print_log(const struct log_site *site, va_list args)
+static void keep_log(const struct log_site *site, va_list args)
 {
 #pragma GCC diagnostic push
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
-    vfprintf(stderr, site->format, args);
+    g_autofree char *line = g_strdup_vprintf(site->format, args);
 #pragma GCC diagnostic pop
-    fputc('\n', stderr);
+
+    g_string_append_printf(log_text, "%s\n", line);
+    if (getenv("CRMD_TEST_VERBOSE") != NULL) {
+        fprintf(stderr, "%s\n", line);
+    }
+#ifndef FUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION
+    assert_false(g_str_has_prefix(line, "Characters left over")); /* it misreads a value of its own */
+#endif
 }
+
+unsigned logged(const char *part)
+{
+    unsigned count = 0;
+
+    for (const char *at = strstr(log_text->str, part); at != NULL; at = strstr(at + 1, part)) {
+        count++;
+    }
+    return count;
+}
+
+const char *first_not_logged(const char *const *parts)
+{
+    for (const char *at = log_text->str; *parts != NULL; parts++) {
+        at = strstr(at, *parts);
+        if (at == NULL) {
+            return *parts;
+        }
+        at += strlen(*parts);
+    }
+    return "";
+}
+
+/* ---- the controller's life ---- */
 
 void forget(void)
 {
@@ -416,6 +555,7 @@ void forget(void)
     }
     xml_free(solo.effects);
     solo.effects = xml_new("effects");
+    log_text = log_text != NULL ? g_string_truncate(log_text, 0) : g_string_new(NULL);
 }
 
 int solo_end(void **state)
@@ -429,8 +569,13 @@ int solo_end(void **state)
     xml_free(solo.effects);
     xml_free(solo.cib);
     xml_free(solo.input);
-    g_queue_clear_full(&due, (GDestroyNotify)xml_free);
-    g_queue_clear_full(&held, (GDestroyNotify)xml_free);
+    g_queue_clear_full(&due, awaited_free);
+    g_queue_clear_full(&held, awaited_free);
+    if (deadlines != NULL) {
+        g_hash_table_destroy(deadlines);
+        deadlines = NULL;
+    }
+    executors_end();
     to_hold = NULL;
     solo = (struct solo){0};
     return 0;
@@ -439,7 +584,10 @@ int solo_end(void **state)
 void create(struct crmd_settings settings)
 {
     solo_end(NULL);
-    log_set_sink(getenv("CRMD_TEST_VERBOSE") != NULL ? print_log : NULL);
+    log_set_sink(keep_log);
+    deadlines = g_hash_table_new_full(NULL, NULL, NULL, g_free);
+    executors_begin(&ops);
+    settings.cib_timeout_s = 30;
     settings.cores = 4;
     settings.pid = 1;
     settings.dc_version = "2.1.5-test";

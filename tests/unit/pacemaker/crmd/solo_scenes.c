@@ -3,7 +3,7 @@
 
 #define DUMMY "class='ocf' provider='pacemaker' type='Dummy'"
 
-static xmlNode *parsed(const char *xml)
+xmlNode *parsed(const char *xml)
 {
     xmlNode *root = xml_parse_strict(xml, strlen(xml), NULL);
 
@@ -18,6 +18,42 @@ void set_option(const char *name, const char *value)
                                   name, name, value));
 }
 
+void add_resource(const char *id)
+{
+    cib_modify("resources", text("<primitive id='%s' " DUMMY "/>", id));
+}
+
+void change_configuration(void)
+{
+    set_option("changed-at", xml_get(solo.cib, "epoch"));
+}
+
+static void set_default(xmlNode *msg, const char *name, const char *value)
+{
+    if (xml_get(msg, name) == NULL) {
+        xml_set(msg, name, value);
+    }
+}
+
+void client_asks(const char *task, const char *attributes, const char *data)
+{
+    XML_AUTO xmlNode *msg =
+        parsed(text("<m t='crmd' subt='request' reference='r' crm_task='%s' %s><crm_xml>%s</crm_xml></m>",
+                    task, attributes, data));
+
+    set_default(msg, "crm_sys_to", "crmd");
+    crmd_ipc_request(solo.core, "client", msg);
+    settle();
+}
+
+void client_asks_about_r(const char *task, const char *node)
+{
+    client_asks(task, text("crm_host_to='%s' crm_user='root'", node),
+                text("<rsc_op on_node='%s' transition-key='1:0:0:x'><primitive id='r' " DUMMY
+                     "/><attributes/></rsc_op>",
+                     node));
+}
+
 /* ---- membership ---- */
 
 peer_t *peer(unsigned id)
@@ -27,9 +63,7 @@ peer_t *peer(unsigned id)
 
 void new_ring(void)
 {
-    static uint64_t ring;
-
-    crmd_quorum(solo.core, true, ++ring);
+    crmd_quorum(solo.core, !solo.lacks_quorum, ++solo.ring);
     settle();
 }
 
@@ -71,13 +105,6 @@ void add_remote_node(void)
 }
 
 /* ---- messages ---- */
-
-static void set_default(xmlNode *msg, const char *name, const char *value)
-{
-    if (xml_get(msg, name) == NULL) {
-        xml_set(msg, name, value);
-    }
-}
 
 void hear(unsigned from, const char *task, const char *attributes, const char *children)
 {
@@ -174,6 +201,18 @@ void complete_join(void)
     }
 }
 
+void take_over(void)
+{
+    win_election();
+    complete_join();
+}
+
+void join_node(unsigned id)
+{
+    hear_request(id, 1);
+    hear_confirmation(id, "");
+}
+
 void begin_pending(void)
 {
     start_with((struct crmd_settings){.first_life = true});
@@ -203,6 +242,12 @@ void begin_dc(void)
     forget();
 }
 
+void begin_connected(void)
+{
+    begin_dc();
+    carry_out("start", "node1", CONNECTION);
+}
+
 /* ---- graphs and results ---- */
 
 static int planned_count;
@@ -220,24 +265,40 @@ void plan_op(struct op op)
     solo.planned[op.action] = op;
 }
 
-static const char *synapse_text(const struct op *op)
+static const char *action_text(const struct op *op)
 {
     bool fences = same_text(op->task, "stonith");
     const char *element = text_or(op->element, fences ? "crm_event" : "rsc_op");
     const char *key =
         text("%s_%s_%d", op->rsc, same_text(op->task, "cancel") ? "monitor" : op->task, op->interval);
-    const char *object = fences || same_text(op->task, "do_shutdown")
-                             ? text("<downed><node id='%s'/></downed>", uuid_of(op->node))
-                             : text("<primitive id='%s' %s/>", op->rsc, text_or(op->agent, DUMMY));
+    bool is_of_node = fences || same_text(op->task, "do_shutdown");
+    const char *downs = is_of_node ? op->node : op->downs;
+    const char *object =
+        text("%s%s", is_of_node ? "" : text("<primitive id='%s' %s/>", op->rsc, text_or(op->agent, DUMMY)),
+             downs != NULL ? text("<downed><node id='%s'/></downed>", uuid_of(downs)) : "");
     const char *meta = text_or(op->meta, fences ? "CRM_meta_stonith_action='reboot'" : "");
-    const char *action =
-        text("<%s id='%d' operation='%s' operation_key='%s' on_node='%s' on_node_uuid='%s' %s>"
-             "%s<attributes CRM_meta_interval='%d' CRM_meta_op_target_rc='%d' %s/></%s>",
-             element, op->action, op->task, key, op->node, uuid_of(op->node), text_or(op->more, ""), object,
-             op->interval, op->target_rc, meta, element);
 
+    return text("<%s id='%d' operation='%s' operation_key='%s' on_node='%s' on_node_uuid='%s' %s>"
+                "%s<attributes crm_feature_set='3.16.1' CRM_meta_timeout='20000' "
+                "CRM_meta_interval='%d' CRM_meta_op_target_rc='%d' %s/></%s>",
+                element, op->action, op->task, key, op->node, uuid_of(op->node), text_or(op->more, ""),
+                object, op->interval, op->target_rc, meta, element);
+}
+
+void hear_action(unsigned from, struct op op)
+{
+    op.rsc = text_or(op.rsc, "r");
+    op.more = text("transition-key='1:%d:%d:" OTHER_UUID "' %s", ++solo.transition, op.target_rc,
+                   text_or(op.more, ""));
+    hear(from, "lrm_invoke", "crm_sys_to='lrmd' crm_sys_from='tengine' crm_host_to='node1'",
+         text("<crm_xml>%s</crm_xml>", action_text(&op)));
+    pass(1000);
+}
+
+const char *synapse_text(const struct op *op)
+{
     return text("<synapse id='%d' priority='%d'><action_set>%s</action_set><inputs>%s</inputs></synapse>",
-                op->action, op->priority, action,
+                op->action, op->priority, action_text(op),
                 op->after > 0 ? text("<trigger><rsc_op id='%d'/></trigger>", op->after) : "");
 }
 
@@ -251,9 +312,12 @@ xmlNode *take_graph(int transition)
     }
     solo.transition = transition;
     solo.graph_children = NULL;
-    return parsed(text("<transition_graph cluster-delay='60s' stonith-timeout='90s' transition_id='%d' %s>%s"
-                       "</transition_graph>",
-                       transition, text_or(solo.graph_attributes, ""), children));
+    g_autofree char *graph =
+        g_strdup_printf("<transition_graph cluster-delay='60s' stonith-timeout='90s' transition_id='%d' %s>%s"
+                        "</transition_graph>",
+                        transition, text_or(solo.graph_attributes, ""), children);
+
+    return xml_parse(graph, NULL);
 }
 
 void decide(void)
@@ -262,6 +326,27 @@ void decide(void)
     expire(CRMD_TIMER_RECHECK);
     assert_true(did("pe_calc"));
     xml_free(xml_first(solo.effects, "pe_calc"));
+}
+
+void run_plan(void)
+{
+    forget();
+    change_configuration();
+    pass(1000);
+    assert_true(did("pe_calc"));
+    xml_free(xml_first(solo.effects, "pe_calc"));
+}
+
+void start_and_monitor(const char *node)
+{
+    plan("start", node, .meta = "state='/run/x'");
+    carry_out("monitor", node, .interval = 10000, .after = 1, .meta = "state='/run/x'");
+}
+
+bool input_claims(const char *rsc, const char *node)
+{
+    run_plan();
+    return input_has("//claim[@rsc='%s'][@node='%s']", rsc, node);
 }
 
 const char *history_text(struct op op)

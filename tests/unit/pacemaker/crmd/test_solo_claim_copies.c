@@ -303,6 +303,23 @@ static void only_a_release_by_order_causes_a_decision(void **state)
     assert_true(did("pe_calc"));
 }
 
+/* It was the DC of another partition, and its copy of the CIB has been replaced. */
+static void a_node_learns_of_the_releases_it_has_missed(void **state)
+{
+    begin_dc();
+    store(ON_NODE3);
+    decide();
+    hear_vote(2, OWN_CPU_S + 1);
+    xmlNode *claims = xml_first(xml_first(solo.cib, "status"), "claims");
+
+    xml_set(solo.cib, "dc-uuid", "2");
+    xml_set(claims, "dc", "2");
+    xml_set(xml_first(claims, "claim"), "released", "true");
+    assert_true(is_claimed());
+    join_again(true);
+    assert_false(is_claimed());
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -323,6 +340,7 @@ int main(void)
         cmocka_unit_test(releases_are_kept_for_a_lost_node_and_do_not_pile_up_otherwise),
         cmocka_unit_test(an_order_releases_only_its_resource_on_its_node),
         cmocka_unit_test(only_a_release_by_order_causes_a_decision),
+        cmocka_unit_test(a_node_learns_of_the_releases_it_has_missed),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);

@@ -163,6 +163,8 @@ static void what_the_history_shows_is_claimed_once(void **state)
         {{.task = "monitor", .rc = OCF_NOT_RUNNING}, 0, 0, 0},
         {{.task = "monitor"}, 1, 0, 0},
         {{.task = "monitor", .rc = OCF_RUNNING_PROMOTED}, 1, 1, 0},
+        {{.task = "monitor", .rc = OCF_DEGRADED}, 1, 0, 0},
+        {{.task = "monitor", .rc = OCF_DEGRADED_PROMOTED}, 1, 1, 0},
         {{.task = "start", .agent = "class='stonith'"}, 0, 0, 0},
         {{.task = "migrate_to", .status = EXEC_PENDING, .more = "migrate_target='node3'"}, 1, 0, 1},
         {{.task = "migrate_to"}, 1, 0, 0},
@@ -229,6 +231,7 @@ static void only_proof_releases_a_claim(void **state)
         {{.task = "demote", .rc = 1}, true, true},
         {{.task = "demote", .status = EXEC_TIMEOUT}, true, true},
         {{.task = "notify"}, true, true},
+        {{.task = "delete"}, true, true},
     };
 
     for_each(c, cases) {

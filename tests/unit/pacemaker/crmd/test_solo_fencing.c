@@ -735,6 +735,30 @@ static void a_fenced_node_stays_down_unless_it_has_started_since(void **state)
     }
 }
 
+static void a_fencing_without_a_device_is_not_retried(void **state)
+{
+    lose_node3();
+    request_fencing();
+    fencer_answers(CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
+    pass(MINUTE);
+    assert_logged("Requesting fencing (reboot) of node node3", "aborted: Stonith failed");
+    assert_false(did("pe_calc"));
+    assert_state("S_IDLE");
+}
+
+/* The others start its services elsewhere now. */
+static void a_fenced_node_that_runs_a_service_does_not_join_again(void **state)
+{
+    for (int runs = 0; runs <= 1; runs++) {
+        begin_member();
+        if (runs) {
+            dc_requests("start", "node1");
+        }
+        notify(.target = "node1", .age_ms = MINUTE);
+        assert_true(did("quit[@status=%d]", runs ? 100 : 75));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -778,6 +802,8 @@ int main(void)
         cmocka_unit_test(a_takeover_does_not_bring_a_removed_node_back),
         cmocka_unit_test(an_outage_lasts_until_the_fencing),
         cmocka_unit_test(a_fenced_node_stays_down_unless_it_has_started_since),
+        cmocka_unit_test(a_fencing_without_a_device_is_not_retried),
+        cmocka_unit_test(a_fenced_node_that_runs_a_service_does_not_join_again),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);

@@ -1,0 +1,195 @@
+/* What the DC records of nodes that start, are lost and return. */
+#include "tests/unit/pacemaker/crmd/solo.h"
+
+#define NODE3 "//node_state[@id=3]"
+
+static void begin_alone(void)
+{
+    create((struct crmd_settings){0});
+    settle();
+    node_comes(1);
+    pass(MINUTE);
+}
+
+static void a_node_starts_alone(void **state)
+{
+    begin_alone();
+    assert_logged("S_STARTING -> S_PENDING | input=I_PENDING", "S_PENDING -> S_ELECTION | input=I_DC_TIMEOUT",
+                  "S_ELECTION -> S_INTEGRATION | input=I_ELECTION_DC",
+                  "S_INTEGRATION -> S_FINALIZE_JOIN | input=I_INTEGRATED",
+                  "Finalizing join-1 for 1 nodes (using our CIB)",
+                  "S_FINALIZE_JOIN -> S_POLICY_ENGINE | input=I_FINALIZED");
+    assert_state("S_IDLE");
+    assert_true(cib_has("/cib[@dc-uuid=1][@have-quorum=1]//node_state[@join='member'][@crmd='online']"));
+    assert_true(did("attribute[@name='#feature-set'][@value='%s']", OWN_FEATURE_SET));
+}
+
+static void the_announcement_of_a_lost_node_does_not_shorten_dc_deadtime(void **state)
+{
+    begin_pending();
+    for (unsigned id = 1; id <= 3; id++) {
+        peer(id)->configured = true;
+    }
+    hear(2, "join_announce", "", "");
+    pass(17000);
+    node_vanishes(2);
+    hear(3, "join_announce", "", "");
+    pass(1500);
+    assert_false(did("vote"));
+    pass(10000);
+    assert_true(did("vote"));
+}
+
+static void another_dc_that_was_only_met_has_not_left_in_good_order(void **state)
+{
+    begin_alone();
+    node_comes(3);
+    hear(3, "noop", "crm_sys_from='dc'", "");
+    assert_state("S_ELECTION");
+    node_vanishes(3);
+    pass(MINUTE);
+    assert_true(input_has(NODE3 "[@expected='member']"));
+}
+
+/* The attribute manager writes a node's id, and the first DC its name. */
+static void attributes_of_a_node_without_a_name_are_erased(void **state)
+{
+    begin_pending();
+    cib_modify("status", "<node_state id='3'><transient_attributes id='3'/></node_state>");
+    node_vanishes(3);
+    assert_true(cib_has(NODE3 "[not(transient_attributes)]"));
+}
+
+/* All controllers ended, and one did not come back: the new DC never saw it, but the CIB has it online. */
+static void a_node_lost_without_a_dc_is_offline(void **state)
+{
+    begin_pending();
+    peer(4)->configured = true;
+    cib_modify("nodes", "<node id='4' uname='node4'/>");
+    cib_modify("status", "<node_state id='4' uname='node4' in_ccm='true' crmd='online' expected='member'/>");
+    take_over();
+    assert_true(cib_has("//node_state[@id=4][@in_ccm='false'][@crmd='offline'][@expected='member']"));
+    assert_true(cib_has(NODE3 "[@in_ccm='true']"));
+}
+
+/* The partition with quorum may have fenced it meanwhile. */
+static void a_node_that_comes_to_a_partition_without_quorum_is_marked(void **state)
+{
+    begin_dc();
+    solo.lacks_quorum = true;
+    node_vanishes(2);
+    node_vanishes(3);
+    node_comes(3);
+    join_node(3);
+    assert_true(input_has(NODE3 "[@never-quorate='true']"));
+    assert_false(input_has("//node_state[@id=1][@never-quorate]"));
+    solo.lacks_quorum = false;
+    node_comes(2);
+    join_node(2);
+    assert_false(input_has("//@never-quorate"));
+}
+
+/* A fence handler of DRBD waits for the fencing only if it finds join and expected like this. */
+static void a_lost_node_is_down_at_once_but_expected(void **state)
+{
+    begin_dc();
+    node_vanishes(3);
+    assert_true(input_has(NODE3 "[@in_ccm='false'][@join='down'][@expected='member']"));
+}
+
+static void controller_of_node3_ends(bool by_reboot)
+{
+    begin_dc();
+    peer(3)->went_dark = by_reboot;
+    peers_set_processes(solo.peers, peer(3), 0);
+    new_ring();
+}
+
+/* The scheduler fences a member of the ring that has no controller. */
+static void the_dc_waits_a_moment_for_a_new_controller(void **state)
+{
+    for (int rebooted = 0; rebooted <= 1; rebooted++) {
+        controller_of_node3_ends(rebooted);
+        pass(rebooted ? 2500 : 1500);
+        assert_false(did("pe_calc"));
+        node_returns(3);
+        join_node(3);
+        pass(1000);
+        assert_true(did("pe_calc") && input_has(NODE3 "[@crmd='online'][@join='member']"));
+
+        controller_of_node3_ends(rebooted);
+        pass(3500);
+        assert_true(input_has(NODE3 "[@crmd='offline']"));
+    }
+}
+
+/* ---- the time of a recovery ---- */
+
+static void start_takes_seconds(unsigned seconds)
+{
+    solo.planned[1].more =
+        text("last-rc-change='%lld' exec-time='%u000'", WALL_START + solo.now_ms / 1000, seconds);
+    pass(seconds * 1000);
+    finish(1, OCF_OK);
+}
+
+static void the_next_dc_records_how_long_the_recovery_took(void **state)
+{
+    begin_member();
+    node_comes(4);
+    node_leaves(4);
+    plan("start", "node3");
+    node_vanishes(2);
+    take_over();
+    start_takes_seconds(7);
+    assert_true(cib_has("//node_state[@id=2][@lost=%d][@recovered - @lost = 7]", WALL_START));
+    assert_false(cib_has("//node_state[@id=4][@lost]"));
+    carry_out("start", "node3");
+    start_takes_seconds(1);
+    assert_true(cib_has("//node_state[@id=2][@recovered - @lost = 7]"));
+}
+
+static void each_loss_of_a_node_counts(void **state)
+{
+    begin_dc();
+    for (int second = 0; second <= 20; second += 20) {
+        node_vanishes(3);
+        assert_true(cib_has(NODE3 "[@lost=%d][@recovered >= @lost]", WALL_START + second));
+        node_returns(3);
+        join_node(3);
+        pass(20000);
+    }
+}
+
+static void a_start_does_not_end_a_recovery_that_waits_for_fencing(void **state)
+{
+    begin_dc();
+    plan("stonith", "node3");
+    node_vanishes(3);
+    fencer_answers(CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
+    carry_out("start", "node2");
+    start_takes_seconds(9);
+    assert_false(cib_has(NODE3 "[@recovered]"));
+    pass(90000);
+    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    assert_true(cib_has(NODE3 "[@recovered - @lost = 100]"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_node_starts_alone),
+        cmocka_unit_test(the_announcement_of_a_lost_node_does_not_shorten_dc_deadtime),
+        cmocka_unit_test(another_dc_that_was_only_met_has_not_left_in_good_order),
+        cmocka_unit_test(attributes_of_a_node_without_a_name_are_erased),
+        cmocka_unit_test(a_node_lost_without_a_dc_is_offline),
+        cmocka_unit_test(a_node_that_comes_to_a_partition_without_quorum_is_marked),
+        cmocka_unit_test(a_lost_node_is_down_at_once_but_expected),
+        cmocka_unit_test(the_dc_waits_a_moment_for_a_new_controller),
+        cmocka_unit_test(the_next_dc_records_how_long_the_recovery_took),
+        cmocka_unit_test(each_loss_of_a_node_counts),
+        cmocka_unit_test(a_start_does_not_end_a_recovery_that_waits_for_fencing),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, solo_end);
+}

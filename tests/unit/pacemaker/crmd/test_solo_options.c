@@ -1,0 +1,98 @@
+/* The controller and its options: names and values that Pacemaker added after 2.1.5, and load-threshold. */
+#include "tests/unit/pacemaker/crmd/solo.h"
+
+static void a_new_name_alone_is_warned_of_once(void **state)
+{
+    begin_dc();
+    set_option("fencing-action", "off");
+    set_option("batch-limit", "7");
+    assert_int_equal(logged("ignore fencing-action and act on stonith-action=reboot"), 1);
+}
+
+static void both_names_with_one_value_are_not_warned_of(void **state)
+{
+    begin_dc();
+    set_option("stonith-action", "off");
+    set_option("fencing-action", "off");
+    assert_false(logged("ignore fencing-action"));
+}
+
+static void policy_fence_is_warned_of(void **state)
+{
+    begin_dc();
+    set_option("no-quorum-policy", "fence");
+    assert_int_equal(logged("take no-quorum-policy=fence for stop"), 1);
+}
+
+static bool panics_without_quorum(const char *policy)
+{
+    begin_member();
+    solo.watchdog = true;
+    set_option("no-quorum-policy", policy);
+    solo.lacks_quorum = true;
+    new_ring();
+    return did("panic");
+}
+
+static void policy_fence_is_suicide(void **state)
+{
+    assert_true(panics_without_quorum("fence"));
+    assert_true(panics_without_quorum("suicide"));
+    assert_false(panics_without_quorum("stop"));
+}
+
+enum load { LOAD_NONE = 0, LOAD_HIGH = 0x0100, LOAD_EXTREME = 0x1000 };
+
+static void begin_with_load_on_node3(enum load load)
+{
+    begin_dc();
+    for (unsigned id = 1; id <= 3; id++) {
+        hear(id, "throttle", text("crm-limit-mode='%d' crm-limit-max='8'", id == 3 ? load : LOAD_NONE), "");
+    }
+}
+
+/* How many of four starts on node2 begin at once. */
+static unsigned starts_beside(enum load load)
+{
+    begin_with_load_on_node3(load);
+    for (int i = 0; i < 4; i++) {
+        plan("start", "node2", .rsc = text("r%d", i));
+    }
+    decide();
+    return times("lrm_invoke");
+}
+
+/* [node-throttle] */
+static void only_extreme_load_of_one_node_limits_the_others(void **state)
+{
+    assert_int_equal(starts_beside(LOAD_HIGH), 4);
+    assert_int_equal(starts_beside(LOAD_EXTREME), 1);
+}
+
+static void a_busy_node_gets_one_action_at_a_time_and_the_others_go_on(void **state)
+{
+    begin_with_load_on_node3(LOAD_HIGH);
+    plan("start", "node3", .rsc = "a");
+    plan("start", "node3", .rsc = "b");
+    plan("start", "node2", .rsc = "c");
+    plan("start", "node1", .rsc = "d");
+    decide();
+    assert_int_equal(times("lrm_invoke[@to='node3']"), 1);
+    assert_true(did("lrm_invoke[@to='node2']") && did("run[@rsc='d']"));
+    finish(1, OCF_OK);
+    assert_int_equal(times("lrm_invoke[@to='node3']"), 2);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_new_name_alone_is_warned_of_once),
+        cmocka_unit_test(both_names_with_one_value_are_not_warned_of),
+        cmocka_unit_test(policy_fence_is_warned_of),
+        cmocka_unit_test(policy_fence_is_suicide),
+        cmocka_unit_test(only_extreme_load_of_one_node_limits_the_others),
+        cmocka_unit_test(a_busy_node_gets_one_action_at_a_time_and_the_others_go_on),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, solo_end);
+}

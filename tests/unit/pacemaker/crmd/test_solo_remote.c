@@ -1,0 +1,384 @@
+/* The connection to a remote node: its start, loss and stop, the node's attributes, and its clients. */
+#include "tests/unit/pacemaker/crmd/solo.h"
+
+#define FAILURE "//lrm_rsc_op[@id='far_last_failure_0']"
+#define LOST "Result of monitor operation for far on node1: Error (Lost connection to remote"
+
+static void lose_connection(void)
+{
+    crmd_exec_lost(solo.core, "far");
+    pass(1000);
+}
+
+static void begin_monitored(void)
+{
+    begin_connected();
+    carry_out("monitor", "node1", CONNECTION, .interval = 5000);
+}
+
+static void a_remote_node_comes_is_lost_and_goes(void **state)
+{
+    begin_connected();
+    assert_logged("aborted: Pacemaker Remote node integrated", "(far_start_0 on node1) confirmed: ok");
+    assert_true(input_has(FAR "[@in_ccm='true'][@remote_node='true']"));
+    carry_out("monitor", "node1", CONNECTION, .interval = 5000);
+    pass(MINUTE);
+    assert_int_equal(logged("Result of monitor operation for far on node1: ok"), 1);
+    assert_false(did("pe_calc"));
+    solo.hello.connection_rc = -ECONNREFUSED;
+    pass(MINUTE);
+    assert_logged("far on node1: Timed Out (Remote executor did not respond)");
+    assert_int_equal(times("attribute[@node='node1'][@name='fail-count-far#monitor_5000']"), 1);
+    carry_out("stop", "node1", CONNECTION);
+    assert_logged("aborted: Node failure", "(far_stop_0 on node1) confirmed: ok");
+    assert_true(input_has(FAR "[@in_ccm='false']"));
+}
+
+static void a_loss_in_the_second_of_the_first_monitor_is_the_newer_result(void **state)
+{
+    begin_connected();
+    plan("monitor", "node1", CONNECTION, .interval = MINUTE);
+    decide();
+    pass(100);
+    lose_connection();
+    assert_true(cib_has(FAILURE "[@last-rc-change > ../*[@id='far_monitor_60000']/@last-rc-change]"));
+}
+
+/* It is reported again with each request, since the failure may have been cleaned up. */
+static void a_loss_before_the_first_monitor_is_reported(void **state)
+{
+    begin_connected();
+    lose_connection();
+    assert_logged(LOST);
+    assert_true(cib_has(FAILURE "[@rc-code=1]"));
+    carry_out("monitor", "far", ROUTED);
+    assert_logged(LOST);
+}
+
+/* It is the failure of the recurring monitor that has the node fenced. */
+static void a_failed_monitor_stays_on_record(void **state)
+{
+    begin_monitored();
+    solo.hello.connection_rc = -ECONNREFUSED;
+    pass(MINUTE);
+    carry_out("monitor", "far", ROUTED);
+    assert_logged("Not connected to remote executor");
+    assert_true(cib_has(FAILURE "[@operation_key='far_monitor_5000']"));
+}
+
+static void the_monitor_notices_the_loss_first(void **state)
+{
+    begin_monitored();
+    solo.executors_are_gone = true;
+    pass(MINUTE);
+    assert_logged("Could not send to the remote executor");
+    lose_connection();
+    assert_true(cib_has(FAILURE "[@operation_key='far_monitor_5000']"));
+}
+
+static void a_call_notices_the_loss_first(void **state)
+{
+    begin_connected();
+    solo.graph_attributes = "failed-start-offset='INFINITY'";
+    solo.executors_are_gone = true;
+    carry_out("start", "far", ROUTED);
+    assert_logged(LOST);
+    assert_true(did("attribute[@node='far'][@name='fail-count-r#start_0'][@value='INFINITY']"));
+    assert_false(did("attribute[@node='node1'][@name='fail-count-r#start_0']"));
+}
+
+static void the_connection_to_a_fenced_node_fails_at_once(void **state)
+{
+    begin_monitored();
+    hear_of_fencing((struct crmd_fence_event){.target = "far"});
+    pass(1000);
+    assert_true(cib_has(FAILURE "[@operation='monitor']"));
+}
+
+static void a_remote_node_is_fenced_that_only_the_configuration_names(void **state)
+{
+    begin_dc();
+    cib_modify("resources", "<primitive id='far' " REMOTE_AGENT "/>");
+    cib_modify("status", "<node_state id='far' uname='far'><lrm id='far'/></node_state>");
+    run_plan();
+    assert_true(cib_has(FAR "/lrm"));
+    hear_of_fencing((struct crmd_fence_event){.target = "far"});
+    assert_false(cib_has(FAR "/lrm"));
+}
+
+static void a_refused_certificate_is_the_exit_reason(void **state)
+{
+    begin_dc();
+    solo.hello = (lrmd_event_t){.connection_rc = -ECONNREFUSED, .exit_reason = "revoked (CN=far)"};
+    carry_out("start", "node1", CONNECTION);
+    assert_false(cib_has(FAILURE));
+    pass(23000);
+    assert_true(cib_has(FAILURE "[@exit-reason='revoked (CN=far)']"));
+}
+
+/* A DC of release 0.5 asks for such probes of a node that has left. No older entry may stay beside them. */
+static void a_probe_that_is_to_connect_only_probes(void **state)
+{
+    begin_monitored();
+    carry_out("migrate_to", "node1", CONNECTION);
+    carry_out("stop", "node1", CONNECTION);
+    pass(MINUTE);
+    assert_true(cib_has("//lrm_rsc_op[@id='far_last_0'][@operation='stop']"));
+    carry_out("monitor", "node1", CONNECTION, .target_rc = OCF_NOT_RUNNING,
+              .meta = "CRM_meta_connect='true'");
+    assert_true(cib_has("//lrm_rsc_op[@id='far_last_0'][@rc-code=7]"));
+    assert_false(cib_has("//lrm_rsc_op[@id!='far_last_0']") || did("connect"));
+    assert_true(cib_has(FAR "[@in_ccm='false']"));
+}
+
+static void what_is_asked_for_after_a_stop_is_answered(void **state)
+{
+    begin_connected();
+    plan("stop", "node1", CONNECTION);
+    carry_out("monitor", "node1", CONNECTION);
+    assert_logged("Result of monitor operation for far on node1: not running");
+}
+
+static void a_remote_node_that_the_cib_lacks_is_forgotten(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    hear(2, "remote_state", "id='far' in_ccm='false'", "");
+    cib_delete(FAR);
+    node_vanishes(3);
+    node_returns(3);
+    join_node(3);
+    assert_false(cib_has(FAR));
+}
+
+/* crm_node --remove */
+static void the_former_host_of_a_removed_node_does_not_bring_it_back(void **state)
+{
+    begin_member();
+    dc_requests("start", "node1", CONNECTION);
+    dc_requests("stop", "node1", CONNECTION);
+    client_asks("rm_node_cache", "uname='far'", "");
+    cib_delete(FAR);
+    node_vanishes(2);
+    take_over();
+    assert_false(cib_has(FAR));
+}
+
+/* ---- attributes ---- */
+
+/* The attribute manager may write into a CIB that does not know the node's name. */
+static void write_attribute(const char *name)
+{
+    cib_modify("status",
+               text("<node_state id='far'><transient_attributes id='far'><instance_attributes id='s'>"
+                    "<nvpair id='n' name='%s' value='1'/></instance_attributes>"
+                    "</transient_attributes></node_state>",
+                    name));
+}
+
+static void connect_again(const char *life)
+{
+    carry_out("stop", "node1", CONNECTION);
+    assert_true(cib_has(FAR "[@in_ccm='false']"));
+    solo.hello.executor_life = life;
+    carry_out("start", "node1", CONNECTION);
+}
+
+static void attributes_of_an_earlier_life_go(void **state)
+{
+    begin_dc();
+    write_attribute("colour");
+    carry_out("start", "node1", CONNECTION);
+    assert_false(cib_has(FAR "//nvpair"));
+}
+
+static void attributes_outlive_a_connection_but_not_the_executor(void **state)
+{
+    begin_connected();
+    connect_again("first");
+    write_attribute("colour");
+    lose_connection();
+    connect_again("first");
+    assert_true(cib_has(FAR "//nvpair"));
+    lose_connection();
+    connect_again("second");
+    assert_false(cib_has(FAR "//nvpair"));
+}
+
+static void the_start_state_holds_once_for_each_executor(void **state)
+{
+    static const char standby[] = "//nodes/node[@uname='far'][@type='remote']//nvpair[@name='standby']";
+
+    begin_connected();
+    solo.hello.start_state = "standby";
+    connect_again("first");
+    assert_true(cib_has("%s[@value='on']", standby));
+    cib_modify("nodes", "<nvpair id='nodes-far-standby' value='off'/>");
+    connect_again("first");
+    assert_true(cib_has("%s[@value='off']", standby));
+    connect_again("second");
+    assert_true(cib_has("%s[@value='on']", standby));
+}
+
+static void the_host_of_a_connection_makes_itself_known(void **state)
+{
+    static const char *const tasks[] = {"start", "migrate_from", "monitor"};
+
+    for_each(task, tasks) {
+        begin_member();
+        dc_requests(*task, "node1", CONNECTION);
+        assert_int_equal(did("remote_state[not(@to)][@in_ccm='true'][@connection_host='node1']"),
+                         !same_text(*task, "monitor"));
+    }
+}
+
+enum informant { NOBODY, THE_HOST, THE_DC };
+
+/* node3 has the connection and is lost. A minute later, the executor reports only its uptime. */
+static bool attributes_outlive_the_host(enum informant informant, long long uptime_s)
+{
+    begin_member();
+    if (informant == THE_HOST) {
+        hear(3, "remote_state", "id='far' in_ccm='true' connection_host='node3'", "");
+    } else if (informant == THE_DC) {
+        hear_offer(2, "");
+        hear(2, "join_ack_nack", text("join_id='%d' join_ack_nack='true'", solo.round),
+             "<nodes><node id='far' connection_host='node3'/></nodes>");
+    }
+    write_attribute("colour");
+    node_vanishes(3);
+    pass(MINUTE);
+    solo.hello.uptime_s = uptime_s;
+    dc_requests("start", "node1", CONNECTION);
+    assert_true(cib_has(FAR "[@in_ccm='true']"));
+    return cib_has(FAR "//nvpair");
+}
+
+static void attributes_stay_if_the_executor_is_older_than_the_loss(void **state)
+{
+    assert_true(attributes_outlive_the_host(THE_HOST, 100));
+    assert_true(attributes_outlive_the_host(THE_DC, 100));
+    assert_false(attributes_outlive_the_host(THE_HOST, 65)); /* started just before it was noticed */
+    assert_false(attributes_outlive_the_host(THE_HOST, 0));
+    assert_false(attributes_outlive_the_host(NOBODY, 100));
+}
+
+static void a_start_ends_when_the_former_attributes_are_purged(void **state)
+{
+    begin_member();
+    solo.attrd_is_slow = true;
+    dc_requests("start", "node1", CONNECTION);
+    assert_true(cib_has(FAR "[@in_ccm='true']"));
+    assert_false(logged("Result of start"));
+    solo.attrd_is_slow = false;
+    crmd_attrd_caught_up(solo.core);
+    pass(1000);
+    assert_logged("Result of start operation for far on node1: ok");
+}
+
+/* ---- the clients on the remote node ---- */
+
+static void proxy_says(const char *op, const char *attributes, const char *request)
+{
+    XML_AUTO xmlNode *msg = parsed(text("<lrmd_ipc_proxy lrmd_ipc_op='%s' lrmd_ipc_session='s' %s>"
+                                        "<lrmd_ipc_msg>%s</lrmd_ipc_msg></lrmd_ipc_proxy>",
+                                        op, attributes, request));
+
+    forget();
+    crmd_remote_proxy(solo.core, "far", msg);
+    settle();
+}
+
+static void begin_session(const char *server, int flags, const char *request)
+{
+    begin_connected();
+    proxy_says("new", text("lrmd_ipc_server='%s'", server), "");
+    proxy_says("request", text("lrmd_ipc_user='u' lrmd_ipc_msg_id='7' lrmd_ipc_msg_flags='%d'", flags),
+               request);
+}
+
+static void a_client_gets_the_events_and_one_response_of_the_daemon(void **state)
+{
+    XML_AUTO xmlNode *ack = xml_new("ack");
+
+    for (int waits = 0; waits <= 1; waits++) {
+        begin_session("attrd", waits ? 0x300 : 0x200,
+                      text("<x task='update' attr_name='a' %s/>", waits ? "attr_sync_point='cluster'" : ""));
+        assert_true(did("relay[@task='update'][@attr_host='far']"));
+        assert_false(did("to_remote"));
+        crmd_proxy_event(solo.core, "s", ack);
+        crmd_proxy_response(solo.core, "s", ack);
+        crmd_proxy_response(solo.core, "s", ack);
+        assert_int_equal(times("to_remote"), 2);
+        assert_true(did("to_remote[1][@op='event']") && did("to_remote[2][@op='response']"));
+    }
+}
+
+static void the_controller_answers_its_own_clients(void **state)
+{
+    begin_session("crmd", 0x200, "<x t='crmd' crm_task='node-info' subt='request' crm_sys_to='crmd'/>");
+    assert_true(did("to_remote[1][@op='response']") && did("to_remote[2][@op='event']"));
+}
+
+static void a_request_of_an_unknown_session_ends_it(void **state)
+{
+    begin_connected();
+    proxy_says("request", "", "");
+    assert_true(did("to_remote[@op='destroy']"));
+}
+
+/* A client such as sbd, which follows the CIB, cannot say goodbye over a connection that has ended. */
+static void the_sessions_of_its_clients_end_with_the_connection(void **state)
+{
+    XML_AUTO xmlNode *event = xml_new("notify");
+
+    begin_session("attrd", 0x200, "<x task='query'/>");
+    carry_out("stop", "node1", CONNECTION);
+    forget();
+    crmd_proxy_event(solo.core, "s", event);
+    assert_false(did("to_remote"));
+}
+
+/* No DC would connect to a node that has the attribute. */
+static void a_request_to_leave_ends_with_the_connection(void **state)
+{
+    begin_monitored();
+    proxy_says("shutdown_req", "", "");
+    assert_true(did("to_remote[@op='shutdown_ack']"));
+    assert_true(did("attribute[@node='far'][@name='shutdown'][@value]"));
+    write_attribute("shutdown");
+    carry_out("stop", "node1", CONNECTION);
+    assert_true(cib_has(FAR "[@in_ccm='false'][not(.//nvpair)]"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_remote_node_comes_is_lost_and_goes),
+        cmocka_unit_test(a_loss_in_the_second_of_the_first_monitor_is_the_newer_result),
+        cmocka_unit_test(a_loss_before_the_first_monitor_is_reported),
+        cmocka_unit_test(a_failed_monitor_stays_on_record),
+        cmocka_unit_test(the_monitor_notices_the_loss_first),
+        cmocka_unit_test(a_call_notices_the_loss_first),
+        cmocka_unit_test(the_connection_to_a_fenced_node_fails_at_once),
+        cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
+        cmocka_unit_test(a_refused_certificate_is_the_exit_reason),
+        cmocka_unit_test(a_probe_that_is_to_connect_only_probes),
+        cmocka_unit_test(what_is_asked_for_after_a_stop_is_answered),
+        cmocka_unit_test(a_remote_node_that_the_cib_lacks_is_forgotten),
+        cmocka_unit_test(the_former_host_of_a_removed_node_does_not_bring_it_back),
+        cmocka_unit_test(attributes_of_an_earlier_life_go),
+        cmocka_unit_test(attributes_outlive_a_connection_but_not_the_executor),
+        cmocka_unit_test(the_start_state_holds_once_for_each_executor),
+        cmocka_unit_test(the_host_of_a_connection_makes_itself_known),
+        cmocka_unit_test(attributes_stay_if_the_executor_is_older_than_the_loss),
+        cmocka_unit_test(a_start_ends_when_the_former_attributes_are_purged),
+        cmocka_unit_test(a_client_gets_the_events_and_one_response_of_the_daemon),
+        cmocka_unit_test(the_controller_answers_its_own_clients),
+        cmocka_unit_test(a_request_of_an_unknown_session_ends_it),
+        cmocka_unit_test(the_sessions_of_its_clients_end_with_the_connection),
+        cmocka_unit_test(a_request_to_leave_ends_with_the_connection),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, solo_end);
+}

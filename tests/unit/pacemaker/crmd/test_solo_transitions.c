@@ -1,0 +1,252 @@
+/* The DC runs, aborts and replaces transitions (doc/design/transitions.md). */
+#include "tests/unit/pacemaker/crmd/solo.h"
+
+#define LAST "//lrm_rsc_op[@id='r_last_0']"
+#define FAILURE "//lrm_rsc_op[@id='r_last_failure_0']"
+#define MONITOR "//lrm_rsc_op[@id='r_monitor_10000']"
+
+static void a_resource_is_started_and_monitored(void **state)
+{
+    begin_dc();
+    start_and_monitor("node1");
+    assert_logged(
+        "S_IDLE -> S_POLICY_ENGINE | input=I_PE_CALC",
+        "S_POLICY_ENGINE -> S_TRANSITION_ENGINE | input=I_PE_SUCCESS",
+        "Initiating start operation r_start_0 locally on node1",
+        "Result of start operation for r on node1: ok", "action 1 (r_start_0 on node1) confirmed: ok",
+        "Initiating monitor operation r_monitor_10000", "action 2 (r_monitor_10000 on node1) confirmed: ok",
+        "(Complete=2, Pending=0, Fired=0, Skipped=0, Incomplete=0, Source=input): Complete",
+        "S_TRANSITION_ENGINE -> S_IDLE | input=I_TE_SUCCESS");
+    assert_false(did("pe_calc"));
+    assert_true(cib_has(LAST "[@operation_key='r_start_0'][@call-id=1][@on_node='node1']"));
+    assert_true(cib_has(LAST "[@transition-magic='0:0;1:%d:0:" OWN_UUID "']", solo.transition));
+    assert_true(cib_has(LAST "[@op-digest='6c40858de0a9ab143520439e33679af3']"));
+    assert_true(cib_has(LAST "[@op-force-restart='  fake passwd  '][@op-secure-params='  passwd  ']"));
+    assert_true(cib_has(MONITOR "[@interval=10000][not(@op-force-restart)]"));
+    assert_true(cib_has(MONITOR "[@op-digest='68ec1086298c0c3572f7e0f449305a53']"));
+}
+
+/* node3 was a DC out of reach, and what it asked for then comes now. */
+static void only_the_own_dc_is_obeyed(void **state)
+{
+    begin_member();
+    hear_action(3, (struct op){.task = "start", .node = "node1"});
+    assert_false(did("run") || cib_has(LAST));
+    dc_requests("start", "node1");
+    assert_true(cib_has(LAST "[@operation='start'][@rc-code=0]"));
+}
+
+static void a_failed_start_is_recorded_and_counted(void **state)
+{
+    begin_dc();
+    solo.graph_attributes = "failed-start-offset='INFINITY'";
+    hold("run");
+    start_and_monitor("node1");
+    answer(OCF_UNKNOWN_ERROR);
+    assert_logged("Result of start operation for r on node1: error",
+                  "aborted by operation r_start_0 'start' on node1: Event failed",
+                  "expected 'ok' but got 'error'",
+                  "(Complete=1, Pending=0, Fired=0, Skipped=0, Incomplete=1, Source=input): Complete");
+    assert_true(did("attribute[@node='node1'][@name='fail-count-r#start_0'][@value='INFINITY']"));
+    assert_true(did("attribute[@name='last-failure-r#start_0']"));
+    assert_true(input_has(FAILURE "[@rc-code=1]") && input_has(LAST "[@rc-code=1]"));
+}
+
+static void a_monitor_fails_later(void **state)
+{
+    begin_dc();
+    start_and_monitor("node1");
+    monitor_finds("r", OCF_NOT_RUNNING);
+    assert_logged("Change in recurring result", "expected 'ok' but got 'not running'");
+    assert_true(did("attribute[@name='fail-count-r#monitor_10000'][@value='value++']"));
+    assert_true(input_has(MONITOR "[@rc-code=0]") && input_has(FAILURE "[@rc-code=7]"));
+}
+
+/* Further attempts of the cluster's own would use up migration-threshold. */
+static void a_failed_promotion_waits_for_the_recheck(void **state)
+{
+    begin_dc();
+    hold("run");
+    carry_out("promote", "node1");
+    plan("start", "node1");
+    answer(OCF_UNKNOWN_ERROR);
+    assert_true(did("run[@task='start']"));
+    forget();
+    pass(14 * MINUTE);
+    assert_false(did("pe_calc"));
+    pass(2 * MINUTE);
+    assert_int_equal(times("pe_calc"), 1);
+}
+
+/* A call shows that the executor is gone, before the connection does. */
+static void a_controller_ends_with_its_executor(void **state)
+{
+    begin_dc();
+    solo.executors_are_gone = true;
+    start_and_monitor("node1");
+    assert_true(did("quit[@status=1]"));
+}
+
+/* The resource may run inside a virtual machine that nobody remembers. */
+static void a_start_waits_for_probes_of_virtual_machines(void **state)
+{
+    for (int runs = 0; runs <= 1; runs++) {
+        begin_dc();
+        cib_modify("resources",
+                   "<primitive id='vm' class='ocf' type='VirtualDomain'><meta_attributes id='m'>"
+                   "<nvpair id='g' name='remote-node' value='guest'/></meta_attributes></primitive>");
+        plan("monitor", "node2", .rsc = "vm", .target_rc = OCF_NOT_RUNNING);
+        carry_out("start", "node3");
+        assert_false(sent("start"));
+        finish(1, runs ? OCF_OK : OCF_NOT_RUNNING);
+        assert_int_equal(sent("start"), !runs);
+    }
+}
+
+static void an_action_is_lost_after_its_timeout_and_the_cluster_delay(void **state)
+{
+    begin_dc();
+    start_and_monitor("node2");
+    pass(78000);
+    assert_false(logged("Action lost"));
+    pass(2000);
+    assert_logged("Initiating start operation r_start_0 on node2", "aborted: Action lost");
+    assert_true(input_has("//node_state[@id=2]" FAILURE "[@op-status=2]"));
+    assert_false(sent("monitor"));
+    assert_state("S_IDLE");
+}
+
+static void an_action_on_a_lost_node_is_not_awaited(void **state)
+{
+    begin_dc();
+    start_and_monitor("node3");
+    node_vanishes(3);
+    assert_logged("aborted: Node failure",
+                  "(Complete=0, Pending=0, Fired=0, Skipped=2, Incomplete=0, Source=input): Stopped");
+    assert_true(did("pe_calc"));
+    assert_state("S_IDLE");
+}
+
+/* ---- a change while r starts ---- */
+
+static void begin_slow_start(void)
+{
+    begin_dc();
+    hold("run");
+    start_and_monitor("node1");
+}
+
+static void an_action_under_way_goes_on_in_the_next_graph(void **state)
+{
+    begin_slow_start();
+    plan("start", "node2", .rsc = "s");
+    carry_out("start", "node1", .meta = "CRM_meta_under_way='true' state='/run/x'");
+    assert_logged(" goes on as ", "Pending=1, Fired=0, Skipped=0, Incomplete=1, Source=input): Stopped");
+    assert_true(sent("start"));
+    finish(1, OCF_OK);
+    assert_state("S_TRANSITION_ENGINE");
+    answer(OCF_OK);
+    assert_false(did("run | pe_calc"));
+    assert_state("S_IDLE");
+}
+
+static void a_start_that_is_not_wanted_ends_before_the_stop(void **state)
+{
+    begin_slow_start();
+    plan("start", "node2", .rsc = "s");
+    carry_out("stop", "node1");
+    assert_true(sent("start"));
+    finish(1, OCF_OK);
+    assert_false(did("run"));
+    answer(OCF_OK);
+    assert_true(did("run[@task='stop']"));
+    assert_logged("(Complete=3, Pending=0");
+    assert_state("S_IDLE");
+}
+
+static void a_graph_that_does_not_know_the_start_is_not_used(void **state)
+{
+    begin_slow_start();
+    run_plan();
+    assert_state("S_TRANSITION_ENGINE");
+    answer(OCF_OK);
+    assert_logged("(Complete=1, Pending=0, Fired=0, Skipped=1, Incomplete=1, Source=input): Stopped");
+    assert_false(did("run"));
+    assert_int_equal(times("pe_calc"), 1);
+    assert_state("S_IDLE");
+}
+
+/* ---- what an earlier DC has begun ---- */
+
+#define PENDING .uuid = UPSTREAM_UUID, .status = EXEC_PENDING, .rc = OCF_UNKNOWN
+
+/* What depends on a service must not start while that stops. */
+static void what_another_dc_asked_for_is_planned_with(void **state)
+{
+    begin_member();
+    hold("run");
+    dc_requests("stop", "node1");
+    node_vanishes(2);
+    take_over();
+    assert_true(input_has("//lrm_rsc_op[@operation='stop'][@under-way]"));
+}
+
+/* When the stop fails the resource may still run. */
+static void what_is_being_stopped_is_not_forgotten(void **state)
+{
+    begin_dc();
+    record("stop", "node2", PENDING);
+    carry_out("delete", "node2");
+    assert_false(sent("delete") || did("pe_calc"));
+    assert_logged("Incomplete=1, Source=input): Terminated");
+    record("stop", "node2", .uuid = UPSTREAM_UUID, .status = EXEC_ERROR, .rc = 1);
+    assert_true(input_has("//lrm_rsc_op[@rc-code=1]"));
+}
+
+static void one_is_promoted_when_the_other_is_demoted(void **state)
+{
+    begin_dc();
+    record("demote", "node2", .rsc = "r:0", PENDING);
+    carry_out("promote", "node3", .rsc = "r:1", .meta = "CRM_meta_clone='1'");
+    assert_false(sent("promote"));
+    record("demote", "node2", .rsc = "r:0", .uuid = UPSTREAM_UUID);
+    carry_out("promote", "node3", .rsc = "r:1", .meta = "CRM_meta_clone='1'");
+    assert_true(sent("promote"));
+}
+
+/* The state of a remote node names no controller. */
+static void what_a_remote_node_is_doing_is_awaited(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    record("stop", "far", PENDING);
+    carry_out("start", "node3");
+    assert_false(sent("start"));
+    record("stop", "far", .uuid = UPSTREAM_UUID);
+    carry_out("start", "node3");
+    assert_true(sent("start"));
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_resource_is_started_and_monitored),
+        cmocka_unit_test(only_the_own_dc_is_obeyed),
+        cmocka_unit_test(a_failed_start_is_recorded_and_counted),
+        cmocka_unit_test(a_monitor_fails_later),
+        cmocka_unit_test(a_failed_promotion_waits_for_the_recheck),
+        cmocka_unit_test(a_controller_ends_with_its_executor),
+        cmocka_unit_test(a_start_waits_for_probes_of_virtual_machines),
+        cmocka_unit_test(an_action_is_lost_after_its_timeout_and_the_cluster_delay),
+        cmocka_unit_test(an_action_on_a_lost_node_is_not_awaited),
+        cmocka_unit_test(an_action_under_way_goes_on_in_the_next_graph),
+        cmocka_unit_test(a_start_that_is_not_wanted_ends_before_the_stop),
+        cmocka_unit_test(a_graph_that_does_not_know_the_start_is_not_used),
+        cmocka_unit_test(what_another_dc_asked_for_is_planned_with),
+        cmocka_unit_test(what_is_being_stopped_is_not_forgotten),
+        cmocka_unit_test(one_is_promoted_when_the_other_is_demoted),
+        cmocka_unit_test(what_a_remote_node_is_doing_is_awaited),
+    };
+
+    return cmocka_run_group_tests(tests, NULL, solo_end);
+}
