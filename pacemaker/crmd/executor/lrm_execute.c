@@ -132,7 +132,9 @@ static void run_answered(struct crmd *c, struct exec_node *node, const struct ex
     } else if (rc <= 0 && !remote_ignores_results(node)) {
         not_begun(c, node, call->request, call->rsc_id, rc);
     }
-    g_clear_pointer(&pending, pending_free);
+    if (pending != NULL) {
+        pending_free(pending);
+    }
 }
 
 /* 0 or a negative errno. On a remote node *call_id is negative until run_answered(). */

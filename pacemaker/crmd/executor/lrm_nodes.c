@@ -49,7 +49,8 @@ void lrm_clear(struct crmd *c)
     g_hash_table_destroy(c->lrm->remote_hosts);
     g_hash_table_destroy(c->lrm->remote_timers);
     lrm_node_free(c->lrm->local);
-    g_clear_pointer(&c->lrm, g_free);
+    g_free(c->lrm);
+    c->lrm = NULL;
 }
 
 struct exec_node *lrm_node_add(struct crmd *c, const char *name)
