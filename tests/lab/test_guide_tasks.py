@@ -140,11 +140,20 @@ class Tasks:
     def collect(self):
         said = self.follow("report.md", "A report for others", names={"PASSWORD": PASSWORD})
         expect("not found" in said, said)
+        self.search_finds_a_password()
         for h in self.hosts:
             self.alpha.run("grep", "-rF", 'name="passwd" value="****"', "/root/outage/" + h.name)
         found = self.alpha.sh("find /root/outage -name '*.bz2' -type f -exec bunzip2 -f {} +; "
                               "grep -rl %s /root/outage" % PASSWORD, check=False).stdout
         expect(not found, "the password is in " + found)
+
+    def search_finds_a_password(self):
+        password = "-le$ft [o.ver"
+        self.alpha.write("/root/outage/leak", "passwd=%s\n" % password)
+        self.alpha.run("bzip2", "--keep", "/root/outage/leak")
+        recipe = guide.Recipe("guide/report.md", self.hosts, {"PASSWORD": password})
+        said = recipe.type(recipe.commands[-1])
+        expect(sorted(said.split()) == ["/root/outage/leak", "/root/outage/leak.bz2"], said)
 
     def boot_with_a_late_node(self):
         for h in self.alpha, self.gamma:
@@ -208,12 +217,12 @@ class Tasks:
             self.wait_no_quorum()
             self.go_on_alone()
 
-    def go_back(self):
+    def go_back(self, loss=False):
         with self.only(starts=[self.beta], switched=[("on", "node2"), ("on", "node3")]):
             said = self.follow("last-node.md", "Go back", {"crm_mon": self.wait_running_hosts})
         expect(re.search(r"(?s)Expected votes: +3\n.*Quorum: +2\b", said), said)
         self.expect_change("alone")
-        return said
+        expect(("cib.replaced." in said) == loss, "the page's commands are wrong about a loss:\n" + said)
 
     def outdated_node(self):
         """Both sides make changes with quorum. Alpha makes more, and so has the higher version."""
@@ -227,7 +236,7 @@ class Tasks:
         self.go_on_alone()
         for value in "one", "two", "alone":
             self.change(value)
-        expect("cib.replaced." in self.go_back(), "the page's commands do not show the loss")
+        self.go_back(loss=True)
         self.beta.sh("grep missed-by-alpha /var/lib/pacemaker/cib/cib.replaced.*.xml")
 
     def with_pcs(self):

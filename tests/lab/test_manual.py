@@ -12,9 +12,17 @@ from lib.hosts import lab as L
 from lib.hosts.power import PowerSwitch
 from lib.tap import expect
 
-NAMES = {r"\bdelta\b": "node4", r"\bedge\b": "node5"}
+NAMES = {r"\bpower-delta\b": "power-node4", r"\bedge\b": "node5"}
+NEW_ADDRESS = L.NET[0] + ".44"
 ON_A_COPY = ("Fencing levels", "A guest node")
 THREE = ["node1", "node2", "node3"]
+
+
+class Switch(PowerSwitch):
+    """A machine keeps its plug when it is renamed."""
+
+    def act(self, action, name):
+        return super().act(action, "node4" if name == "epsilon" else name)
 
 
 class Manual:
@@ -22,11 +30,13 @@ class Manual:
         self.lab = L.new_lab("t-manual", ["ours+shells"] * 5, build)
         self.c = cluster.Cluster(self.lab)
         self.all, self.one = self.c.hosts, self.c.hosts[0]
-        self.switch = PowerSwitch(self.lab, guide.POWER_PORT, self.c.start_stack)
+        self.delta = self.all[3]
+        self.switch = Switch(self.lab, guide.POWER_PORT, self.c.start_stack)
         self.said = {}      # command -> its output
         self.queue = []     # where it ran after each failure
         self.before = {"Undo a change": self.wrong_change, "Rebuild the cluster": self.lose_all,
                        "Add a node": lambda: self.members(4), "Replace a node": self.lose_gamma,
+                       "Change a node's address": lambda: self.members(3),
                        "Remove a node": lambda: self.members(3)}
 
     def start(self):
@@ -56,7 +66,11 @@ class Manual:
     # ---- typing ----
 
     def type(self, recipe, command):
+        if command.section == "Rename a node" and command.text.startswith("sed"):
+            self.rename_machine()
         if command.text == "$EDITOR /etc/corosync/corosync.conf":
+            if command.section == "Change a node's address" and not self.delta_is_listed():
+                self.move_machine()
             self.one.write("/etc/corosync/corosync.conf", L.corosync_conf(self.c.hosts))
             return
         if command.text == "crm_mon -1":
@@ -85,7 +99,7 @@ class Manual:
 
     def section(self, page, heading):
         self.before.get(heading, lambda: None)()
-        recipe = guide.Recipe(page, self.c.hosts, NAMES, self.all)
+        recipe = guide.Recipe(page, self.c.hosts, {**NAMES, r"\bdelta\b": self.delta.name}, self.all)
         if heading in ON_A_COPY:
             self.one.run("crm_shadow", "--batch", "--force", "--create", "copy")
         for command in recipe.section(heading):
@@ -218,10 +232,49 @@ class Manual:
     def after_replace_a_node(self):
         self.wait(lambda: self.places("report") == ["node3"])
 
+    def change_dns(self, old, new):
+        for h in self.all:
+            h.write("/etc/hosts", h.read("/etc/hosts").replace(old, new))
+
+    def rename_machine(self):
+        self.change_dns("node4", "epsilon")
+        self.delta.sh("echo epsilon >/etc/hostname && hostname epsilon")
+        self.delta.name = "epsilon"
+
+    def expect_no_old_name(self):
+        self.wait(lambda: self.places("ping") == ["epsilon"] + THREE)
+        for h in self.c.hosts:
+            known = h.sh("cibadmin -Q && crm_mon -1A && crm_node -l && corosync-quorumtool -l && "
+                         "attrd_updater -QA -n pingd").stdout
+            ghosts = re.findall(r".*(?<!power-)node4.*", known)
+            expect(not ghosts, "%s knows the old name:\n%s" % (h.name, "\n".join(ghosts)))
+
+    def after_rename_a_node(self):
+        self.expect_no_old_name()
+        before = self.delta.leader()
+        self.one.run("stonith_admin", "--reboot", "epsilon")
+        self.wait(lambda: self.delta.leader() not in (None, before))
+        self.c.wait_complete()
+        self.c.wait_rest()
+        self.expect_no_old_name()
+
+    def delta_is_listed(self):
+        return self.delta.name in self.one.read("/etc/corosync/corosync.conf")
+
+    def move_machine(self):
+        old, self.delta.addresses[0] = self.delta.addresses[0], NEW_ADDRESS
+        L.ip(self.delta.netns, ["addr del %s/24 dev eth0" % old, "addr add %s/24 dev eth0" % NEW_ADDRESS])
+        self.change_dns(old + " ", NEW_ADDRESS + " ")
+        self.members(4)
+
+    def after_change_a_node_s_address(self):
+        self.wait(lambda: self.delta.name in self.places("ping"))
+        link = re.escape(NEW_ADDRESS) + r"\) enabled connected"
+        self.wait(lambda: all(re.search(link, h.out("corosync-cfgtool", "-n")) for h in self.all[:3]))
+
     def after_remove_a_node(self):
-        left = self.one.out("cibadmin", "-Q", "-o", "configuration") + self.c.mon() + self.one.out("crm_node",
-                                                                                                   "-l")
-        expect("node4" not in left, left)
+        left = self.one.sh("cibadmin -Q -o configuration && crm_mon -1 && crm_node -l").stdout
+        expect("node4" not in left and "epsilon" not in left, left)
         expect(re.search(r"Expected votes: +3\n", self.one.out("corosync-quorumtool")),
                "its vote is expected")
 
@@ -241,15 +294,15 @@ class Manual:
     def healthy(self):
         self.c.wait_page(THREE)
         expect("Failed" not in self.c.mon(), self.c.mon())
-        expect([request[1:] for request in self.switch.requests] == [("reboot", "node3")],
-               "fenced: %s" % self.switch.requests)
+        fenced = [request[1:] for request in self.switch.requests]
+        expect(fenced == [("reboot", "node3"), ("reboot", "epsilon")], "fenced: %s" % fenced)
 
     def steps(self):
         pages = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
         return [("three nodes with fencing and the web server", self.start),
                 *(("%s: %s" % (page, heading), lambda p=page, h=heading: self.section(p, h))
                   for page in pages for heading in guide.Recipe(page, []).headings()),
-                ("nothing has failed, and only the hung node was fenced", self.healthy)]
+                ("nothing has failed, and only the hung and the renamed node were fenced", self.healthy)]
 
     def report(self):
         return self.c.mon()
