@@ -8,7 +8,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/migration.md doc/guide/monitoring.md doc/guide/nodes.md doc/guide/operation.md doc/guide/pcs.md \
 	doc/guide/postgresql.md doc/guide/quorum-device.md doc/guide/remote-access.md doc/guide/remote-nodes.md \
 	doc/guide/resources.md doc/guide/sbd.md doc/guide/troubleshooting.md doc/guide/two-nodes.md \
-	doc/guide/last-node.md doc/guide/links.md doc/guide/report.md doc/guide/whole-cluster.md \
+	doc/guide/last-node.md doc/guide/links.md doc/guide/outage.md doc/guide/report.md doc/guide/whole-cluster.md \
 	doc/guide/virtual-fencing.md doc/guide/virtual-machines.md doc/guide/watchdog.md \
 	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
 	doc/reference/meta-attributes.md doc/reference/operations.md \
