@@ -1,4 +1,4 @@
-/* The codes of causes. Scripts rely on them; doc/diagnosis.md lists them by subject. */
+/* The codes of causes. Scripts rely on them; doc/protocol/agents-and-tools.md lists them by subject. */
 #ifndef PE_DIAGNOSIS_CODES_H
 #define PE_DIAGNOSIS_CODES_H
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The ways in which a node is fenced twice (doc/limits.md), on upstream's stack and on Quorate (TAP).
+"""The ways in which a node is fenced twice (doc/design/fencing.md), on upstream's stack and on Quorate (TAP).
 
 Each way is staged on a new cluster of each stack, side by side. The power switch holds every request, so the
 test decides when the power is cut and when the agent gets its answer. A fencing is one cut of the power.
@@ -392,7 +392,7 @@ class Comparison:
             expect(way.excuse, "Quorate fences more often than upstream")
             harm, shown_by = way.excuse
             expect(getattr(self.outcome("debian", shown_by), harm), "upstream fences once without harm")
-        expect(quorate.fencings == way.fencings, "doc/limits.md counts on %d fencings" % way.fencings)
+        expect(quorate.fencings == way.fencings, "fencing.md counts on %d fencings" % way.fencings)
 
     def steps(self):
         return [(way.name, lambda way=way: self.compare(way)) for way in WAYS]

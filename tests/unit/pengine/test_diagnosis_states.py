@@ -76,7 +76,7 @@ def known_faults_that_are_gone():
 
 
 def unlike_the_manual(table):
-    with open(tree.source("doc/diagnosis.md")) as f:
+    with open(tree.source("doc/protocol/agents-and-tools.md")) as f:
         rows = re.findall(r"(?m)^\| ([a-z ]+) \| (.*) \|$",
                           f.read().split("| subject | codes |")[1].split("\n\n")[0])
     listed = {(code, subject) for subject, row in rows for code in re.findall(r"`([a-z-]+)`", row)}
