@@ -168,6 +168,8 @@ class Tasks:
             h.run("systemctl", "start", "pacemaker")
         self.c.wait_complete(["node1", "node3"], 30)
         self.c.wait_rest()
+        shown = self.c.mon()
+        expect("node2: pending" in shown and "MIXED-VERSION" not in shown, shown)
 
     def whole_cluster(self):
         self.change("before-the-stop")

@@ -242,11 +242,13 @@ class Manual:
         self.delta.name = "epsilon"
 
     def expect_no_old_name(self):
+        """Apart from the ID of its fence device, and from claims that hold nothing any more."""
         self.wait(lambda: self.places("ping") == ["epsilon"] + THREE)
         for h in self.c.hosts:
             known = h.sh("cibadmin -Q && crm_mon -1A && crm_node -l && corosync-quorumtool -l && "
                          "attrd_updater -QA -n pingd").stdout
-            ghosts = re.findall(r".*(?<!power-)node4.*", known)
+            ghosts = [line for line in known.splitlines()
+                      if "node4" in line.replace("power-node4", "") and 'released="true"' not in line]
             expect(not ghosts, "%s knows the old name:\n%s" % (h.name, "\n".join(ghosts)))
 
     def after_rename_a_node(self):
