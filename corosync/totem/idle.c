@@ -35,13 +35,22 @@ static bool is_early(const struct totem *t)
     return t->quiet > 0 && t->quiet + 1 < t->cfg.seqno_unchanged_const;
 }
 
+/*
+ * The representative counts an announcement only if its own last visit was quiet. When it has sent the last
+ * message, that is so only from a member's second quiet visit on.
+ */
+static bool can_announce(const struct totem *t)
+{
+    return t->quiet > 1 && is_early(t);
+}
+
 /* At every accepted token, when it is known whether somebody misses a message. */
 void idle_visit(struct totem *t, bool news)
 {
     t->quiet = news ? 0 : t->quiet + 1;
     t->busy_visits = news ? t->busy_visits + 1 : 0;
     t->woken = t->wake_sent = false;
-    if (!is_rep(t) && idle_may_wait(t) && is_early(t) && t->announcements < ANNOUNCEMENTS &&
+    if (!is_rep(t) && idle_may_wait(t) && can_announce(t) && t->announcements < ANNOUNCEMENTS &&
         (t->announcements == 0 || t->announced_seq != t->last_seq)) {
         t->announcements++;
         t->announced_seq = t->last_seq;

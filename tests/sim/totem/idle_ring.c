@@ -24,12 +24,22 @@ static void send_series(struct sim *s, struct sim_node *sender, unsigned message
     }
 }
 
-/* Messages in quick succession show the representative that each member wakes the token. */
-static void start_with_wakers(struct sim *s)
+/* The representative learns that all members wake the token, even if it is the only one that sends. */
+void only_representative_sends(struct sim *s)
 {
-    start_cluster(s, 3);
-    for (unsigned i = 0; i < s->n_nodes; i++) {
-        send_series(s, &s->node[i], 5, 10 * SIM_MS);
+    const unsigned messages = 50;
+    const struct totem_stats *stats;
+    uint64_t before, rotations;
+
+    start_cluster(s, 5);
+    stats = &s->node[1].totem->stats;
+    send_series(s, &s->node[0], 5, 300 * SIM_MS);
+    before = stats->orf_token_rx;
+    send_series(s, &s->node[0], messages, 40 * SIM_MS);
+    rotations = stats->orf_token_rx - before;
+    sim_note(s, NULL, "%.1f rotations for a message", (double)rotations / messages);
+    if (!s->failed && rotations > 3ull * messages) {
+        sim_fail(s, NULL, "%.1f rotations for a message", (double)rotations / messages);
     }
 }
 
@@ -54,7 +64,7 @@ void wait_under_loss(struct sim *s)
     const unsigned messages = 1000;
     const double limit_ms = 15;
 
-    start_with_wakers(s);
+    start_cluster(s, 3);
     s->loss = 3;
     for (unsigned i = 0; i < s->n_nodes && !s->failed; i++) {
         uint64_t waited = 0;
@@ -96,7 +106,7 @@ static void survives_pauses(struct sim *s, uint64_t gap, uint64_t pause)
 /* The token timeout counts from the last visit. The token may have waited since, and may wait again. */
 void pause_between_messages(struct sim *s)
 {
-    start_with_wakers(s);
+    start_cluster(s, 3);
     survives_pauses(s, RARE, (s->config.token - s->config.hold) * SIM_MS - SPARE);
     survives_pauses(s, STEADY, (s->config.token - 2 * IDLE_LONGEST) * SIM_MS - SPARE);
 }
@@ -104,7 +114,7 @@ void pause_between_messages(struct sim *s)
 /* A token that waits at the representative restarts its token timeout only when the short wait ends. */
 void lost_between_messages(struct sim *s)
 {
-    start_with_wakers(s);
+    start_cluster(s, 3);
     for (unsigned i = 0; i < s->n_nodes * MOMENTS && !s->failed; i++) {
         struct sim_node *victim = &s->node[i / MOMENTS];
         struct sim_node *sender = &s->node[victim->id % s->n_nodes];

@@ -376,6 +376,8 @@ static const struct {
     {"links/blocked", blocked_link, "frames never reach a node: the others go on"},
     {"links/last-message-lost", last_message_lost, "the last message is lost: it is sent again at once"},
     {"links/lossy", lossy_link, "a link that loses frames: few lines in the log"},
+    {"idle/representative-sends", only_representative_sends,
+     "only the representative sends: the token waits between its messages"},
     {"idle/loss", wait_under_loss, "3 % of all frames are lost: single messages hardly wait"},
     {"idle/pause", pause_between_messages, "a node pauses while the token waits: the ring stays"},
     {"idle/lost-node", lost_between_messages, "a node is lost while the token waits: it is missed in time"},

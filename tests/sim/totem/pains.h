@@ -22,6 +22,7 @@ void late_token(struct sim *s);
 void option_turned_off(struct sim *s);
 
 /* idle_ring.c */
+void only_representative_sends(struct sim *s);
 void wait_under_loss(struct sim *s);
 void pause_between_messages(struct sim *s);
 void lost_between_messages(struct sim *s);
