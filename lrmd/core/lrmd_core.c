@@ -28,6 +28,7 @@ struct lrmd_core {
     void *arg;
     GHashTable *resources;           /* id -> lrmd_rsc_t */
     GHashTable *waiting;             /* ids of the resources that may have something in their queue */
+    GHashTable *active;              /* ids of the resources that are not known to be stopped */
     GList *deleted;                  /* lrmd_rsc_t of which something still executes */
 };
 
@@ -212,6 +213,30 @@ static void rsc_release(lrmd_rsc_t *rsc)
 
 /* ---- execution ---- */
 
+/* The result is NULL when the operation begins. */
+static void note_activity(const lrmd_op_t *op, const svc_result_t *result)
+{
+    GHashTable *active = op->rsc->core->active;
+    bool is_stop = g_str_equal(op->asked_action, "stop");
+    bool is_probe = g_str_equal(op->asked_action, "monitor") && op->interval_ms == 0;
+    bool done = result != NULL && result->status == EXEC_DONE;
+    bool absent = done && (result->rc == OCF_NOT_RUNNING || result->rc == OCF_NOT_INSTALLED);
+
+    if (op->rsc->fencing) {
+        return;
+    }
+    if ((is_stop && done && result->rc == OCF_OK) || ((is_stop || is_probe) && absent)) {
+        g_hash_table_remove(active, op->rsc->id);
+    } else if (result != NULL || !is_probe) {
+        g_hash_table_add(active, g_strdup(op->rsc->id));
+    }
+}
+
+bool lrmd_core_has_active(const lrmd_core_t *core)
+{
+    return g_hash_table_size(core->active) > 0;
+}
+
 static void execute(lrmd_op_t *op)
 {
     lrmd_core_t *core = op->rsc->core;
@@ -226,6 +251,7 @@ static void execute(lrmd_op_t *op)
     } else {
         log_debug("Executing %s of %s (call %d)", op->action, op->rsc->id, op->call_id);
     }
+    note_activity(op, NULL);
     core->ops->execute(core->arg, op);
 }
 
@@ -416,6 +442,7 @@ void lrmd_core_ended(lrmd_op_t *op, svc_result_t *result)
     lrmd_rsc_t *rsc = op->rsc;
     lrmd_core_t *core = rsc->core;
 
+    note_activity(op, result);
     op->executing = false;
     op->ended_ms = now_ms(core) - result->collecting_ms;
     if (result->rc != op->result.rc && !rsc->fencing && !result->unprepared) {
@@ -942,6 +969,7 @@ lrmd_core_t *lrmd_core_new(const lrmd_core_ops_t *ops, void *arg)
     core->arg = arg;
     core->resources = g_hash_table_new(g_str_hash, g_str_equal);
     core->waiting = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    core->active = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     return core;
 }
 
@@ -976,5 +1004,6 @@ void lrmd_core_free(lrmd_core_t *core)
     g_list_free(all);
     g_hash_table_unref(core->resources);
     g_hash_table_unref(core->waiting);
+    g_hash_table_unref(core->active);
     free(core);
 }

@@ -111,6 +111,10 @@ void lrmd_core_fencer_lost(lrmd_core_t *core);
 /* Whether that result would be notified, and is not what the client asked for. */
 bool lrmd_op_reports_failure(const lrmd_op_t *op, const svc_result_t *result);
 
+/* Whether a resource may be active: an operation has run for it, and no stop or probe has since shown it to
+ * be stopped. Fence devices do not count. */
+bool lrmd_core_has_active(const lrmd_core_t *core);
+
 lrmd_rsc_t *lrmd_core_find(lrmd_core_t *core, const char *rsc_id);
 
 #endif

@@ -90,7 +90,6 @@ static void on_service_done(svc_t *svc, svc_result_t *result, void *arg)
     lrmd_op_t *op = arg;
 
     op->data = NULL;
-    execd_note_operation(op, result);
     lrmd_core_ended(op, result);
 }
 
@@ -118,7 +117,6 @@ static void fx_execute(void *arg, lrmd_op_t *op)
         .params = op->params,
         .wants_words = wants_words,
     };
-    execd_note_operation(op, NULL);
     op->data = svc_start(&request, on_service_done, op);
 }
 

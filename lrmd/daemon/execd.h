@@ -37,7 +37,6 @@ void execd_expect_sbd_to_stop(void);                       /* together with this
 bool execd_serves_sbd(bool connected);                     /* may it ping this process as pacemakerd? */
 void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,
                        bool connected);
-void execd_note_operation(const lrmd_op_t *op, const svc_result_t *result);    /* NULL: it begins */
 void execd_report_sbd(xmlNode *reply);                     /* to a controller that connects */
 
 /* ---- the remote side; the local executor has none of it ---- */

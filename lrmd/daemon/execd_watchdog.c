@@ -18,7 +18,6 @@
 static bool reported; /* the cluster was told that sbd runs here */
 static bool checked, lacking, stopping;
 static guint check_timer;
-static GHashTable *active; /* ids of the resources that are not known to be stopped */
 
 /* systemd starts sbd at the same time as this daemon. It cannot be ordered before: its start is complete
  * only when it has found this daemon. */
@@ -63,24 +62,7 @@ bool execd_serves_sbd(bool connected)
 
 static bool has_resources(void)
 {
-    return active != NULL && g_hash_table_size(active) > 0;
-}
-
-void execd_note_operation(const lrmd_op_t *op, const svc_result_t *result)
-{
-    bool is_stop = g_str_equal(op->asked_action, "stop");
-    bool is_probe = g_str_equal(op->asked_action, "monitor") && op->interval_ms == 0;
-    bool done = result != NULL && result->status == EXEC_DONE;
-    bool absent = done && (result->rc == OCF_NOT_RUNNING || result->rc == OCF_NOT_INSTALLED);
-
-    if (active == NULL) {
-        active = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    }
-    if ((is_stop && done && result->rc == OCF_OK) || ((is_stop || is_probe) && absent)) {
-        g_hash_table_remove(active, op->rsc->id);
-    } else if (result != NULL || !is_probe) {
-        g_hash_table_add(active, g_strdup(op->rsc->id));
-    }
+    return lrmd_core_has_active(execd_core());
 }
 
 /* sbd watches the cluster only after pacemakerd has answered its ping. Upstream refuses that connection on a

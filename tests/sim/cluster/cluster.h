@@ -387,6 +387,7 @@ void execd_client_gone(struct host *h, const char *client);
 void execd_last_client_gone(struct host *h);                    /* of a remote node */
 void execd_fence_reply(struct daemon *d, const xmlNode *reply);
 void execd_fencer_lost(struct host *h);
+bool execd_has_active(const struct host *h);                    /* resources, as far as it knows */
 bool execd_monitors(const struct host *h, const char *rsc);     /* with a recurring operation */
 #define EXECD_LOCAL_CLIENT "crmd"
 
@@ -484,6 +485,8 @@ void sbd_boot(struct host *h);
 void sbd_reset(struct host *h);             /* at once */
 void sbd_panic(struct host *h);             /* by the watchdog if there is one, else at once */
 void sbd_repair(struct world *c);
+bool sbd_spares(const struct host *h);
+bool sbd_confirm_remote(struct world *c);
 bool sbd_is_record(const xmlNode *data);    /* of a call to the CIB manager */
 void sbd_check_remote(void *controld, const char *node, const char *timeout);
 bool host_has_services(const struct host *h);

@@ -278,6 +278,11 @@ void execd_fencer_lost(struct host *h)
     }
 }
 
+bool execd_has_active(const struct host *h)
+{
+    return h->execd != NULL && lrmd_core_has_active(h->execd->core);
+}
+
 bool execd_monitors(const struct host *h, const char *rsc)
 {
     const lrmd_rsc_t *found = h->execd != NULL ? lrmd_core_find(h->execd->core, rsc) : NULL;

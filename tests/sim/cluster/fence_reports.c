@@ -93,6 +93,10 @@ static void check_success(void *owner, void *data)
         c->fenced_beforehand++;
         return;
     }
+    if (op->target->sbd.timeout_s > 0 && sbd_spares(op->target)) {
+        note(op->target, "counts as fenced, and all its resources have been stopped");
+        return;
+    }
     cluster_fail(c, op->target, "is reported as fenced, but has had power and its data since the request");
 }
 

@@ -5,6 +5,7 @@
 #include "tests/sim/cluster/controld.h"
 
 #include "pengine/pengine.h"
+#include "stonithd/client/stonith_client.h"
 #include "stonithd/devices/self_fencing.h"
 
 #define LOOK_US (250 * SIM_MS)
@@ -87,12 +88,19 @@ static bool is_unclean(struct host *h, struct host *with_cib)
     return h->sbd.unclean;
 }
 
+/* A remote node whose resources the cluster has stopped counts as shut down when it is disconnected.
+ * A service that has ended in another way is still active for the executor. */
+bool sbd_spares(const struct host *h)
+{
+    return host_is_remote(h) && !host_has_services(h) && !execd_has_active(h);
+}
+
 static bool is_healthy(struct host *h)
 {
     if (host_is_remote(h)) {
         struct host *router = remote_router(h);
 
-        return h->sbd.unused || !host_has_services(h) ||
+        return h->sbd.unused || sbd_spares(h) ||
                (router != NULL && !h->line[router->index].cut && host_quorate(router) &&
                 router->node->paused_until <= h->cluster->sim->now && !is_unclean(router, router) &&
                 !is_unclean(h, router));
@@ -187,6 +195,27 @@ void sbd_repair(struct world *c)
             host_power_off(h, "is rebooted by the administrator");
         }
     }
+}
+
+/* Nothing can fence a remote node that was lost while it lacked sbd (doc/limits.md). The administrator
+ * switches it off, runs stonith_admin --confirm, and switches it on. Returns whether that was needed. */
+bool sbd_confirm_remote(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *h = &c->host[0];
+
+    if (!c->plan.no_switch || remote == NULL || remote_router(remote) != NULL || based_cib(h) == NULL) {
+        return false;
+    }
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(h));
+
+    if (sbd_recorded(cib, remote->name) != SBD_NONE || !is_unclean(remote, h)) {
+        return false;
+    }
+    host_power_off(remote, "is switched off by the administrator, who confirms that");
+    admin_fence_with(h, remote->name, ST_OPT_MANUAL_ACK, 0);
+    cluster_advance(c, 10 * SIM_SECOND);
+    host_power_on(remote, SIM_SECOND);
+    return true;
 }
 
 /* ---- upstream nodes, as far as watchdog fencing goes ---- */

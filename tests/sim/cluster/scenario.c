@@ -392,6 +392,9 @@ bool cluster_calm(struct world *c)
         cluster_advance(c, POLL_US);
         faults_end(c);
     }
+    if (sbd_confirm_remote(c)) {
+        tidy(c);
+    }
     return wait_for_rest(c, CALM_LIMIT_S, "after the faults ended");
 }
 

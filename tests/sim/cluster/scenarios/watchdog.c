@@ -60,6 +60,15 @@ static void restart(struct world *c, struct host *h)
     seconds(c, 60);
 }
 
+static void restart_remote(struct world *c, struct host *far)
+{
+    remote_ask_to_leave(far);
+    seconds(c, 60);
+    host_power_on(far, SIM_SECOND);
+    seconds(c, 60);
+    admin_cleanup(c, dc_of(c));
+}
+
 static struct host *without_sbd(struct world *c, struct host *h)
 {
     c->plan.without_sbd |= 1U << h->index;
@@ -196,6 +205,34 @@ static bool watchdog_resets_a_remote_node(struct world *c)
     seconds(c, 200);
     return expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != far,
                   "the service was not recovered");
+}
+
+static bool is_fenced_when_cut_off(struct world *c, struct host *far)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        far->line[i].cut = true;
+    }
+    seconds(c, 70);
+    return expect(c, far->successes_reported > 0, "the node does not count as fenced");
+}
+
+static bool remote_service_was_stopped_by_hand(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!bring(c, far)) {
+        return false;
+    }
+    service_set_by_hand(far, "single1", SERVICE_STOPPED);
+    return is_fenced_when_cut_off(c, far) && expect(c, far->sbd.resets == 1, "the node was not reset once");
+}
+
+static bool idle_remote_node_is_spared(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    return bring(c, far) && bring(c, dc_of(c)) && is_fenced_when_cut_off(c, far) &&
+           expect(c, far->sbd.resets == 0, "the node was reset");
 }
 
 /* ---- nodes that lack it ---- */
@@ -380,6 +417,29 @@ static bool sbd_is_missing_on_a_remote_node(struct world *c)
            is_named(c, dc_of(c), far);
 }
 
+/* Only a connection could tell the cluster that sbd is back. After the failed stop it waits for fencing. */
+static bool remote_node_is_lost_without_sbd(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    set_timeout(c, "0");
+    c->plan.without_sbd = 1U << far->index;
+    restart_remote(c, far);
+    if (!bring(c, far)) {
+        return false;
+    }
+    remote_ask_to_leave(far);
+    host_power_off(far, "power fails");
+    set_timeout(c, "10");
+    seconds(c, 60);
+    c->plan.without_sbd = 0;
+    host_power_on(far, SIM_SECOND);
+    seconds(c, 200);
+    return expect(c, far->successes_reported == 0, "the node counts as fenced") &&
+           expect(c, host_of(c, "single1") == NULL, "the service was recovered without fencing") &&
+           cluster_calm(c) && reached(c, "Received manual confirmation");
+}
+
 /* ---- missing records ---- */
 
 static void erase_record(struct world *c, const struct host *h)
@@ -514,6 +574,10 @@ const struct scenario watchdog_scenarios[] = {
      "an upstream node is reset by its watchdog"},
     {"watchdog/remote-node", 99, 3, &self_fencing_far, watchdog_resets_a_remote_node,
      "a remote node is reset by its watchdog"},
+    {"watchdog/remote-stopped-by-hand", 99, 3, &self_fencing_far, remote_service_was_stopped_by_hand,
+     "a remote node whose only service was stopped by hand is cut off, and is reset"},
+    {"watchdog/remote-idle", 99, 3, &self_fencing_far, idle_remote_node_is_spared,
+     "a remote node whose service has moved away is cut off, and is not reset"},
     {"watchdog/sbd-missing", 100, 3, &sbd_only, sbd_was_forgotten,
      "watchdog fencing is turned on while a node lacks sbd"},
     {"watchdog/sbd-missing-mixed", 101, 3, &sbd_only_mixed, sbd_was_forgotten_beside_upstream,
@@ -536,6 +600,8 @@ const struct scenario watchdog_scenarios[] = {
      "a node that fence_watchdog does not list needs no sbd"},
     {"watchdog/sbd-missing-remote", 108, 3, &self_fencing_far, sbd_is_missing_on_a_remote_node,
      "a remote node returns without sbd"},
+    {"watchdog/remote-lost-without-sbd", 108, 3, &self_fencing_far, remote_node_is_lost_without_sbd,
+     "a remote node is lost without sbd and returns with it, and the administrator must confirm"},
     {"watchdog/record-erased", 106, 3, &self_fencing, record_of_an_absent_node_is_erased,
      "a node whose record was erased is missing at a cold start"},
     {"watchdog/record-erased-remote", 106, 3, &self_fencing_far, record_of_a_remote_node_is_erased,
