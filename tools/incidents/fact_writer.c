@@ -33,6 +33,7 @@ struct fact_writer {
     record_t *record;
     GString *lines;      /* not written yet */
     long long unwritten; /* epoch seconds, as record_unwritten() */
+    long long marked;    /* what the disk has of that */
     pid_t corosync, stopping_corosync;
     long long heartbeat, heartbeat_due; /* due 0: none is expected */
     long long oom_kills, oom_read;
@@ -61,16 +62,14 @@ static void keep(fact_writer_t *w, struct node_fact fact, uint32_t peer)
 /* The next fact that reaches the disk says that some are missing, also if the machine is reset before. */
 static void write_lines(fact_writer_t *w)
 {
-    if (w->lines->len == 0) {
-        return;
+    if (w->lines->len > 0) {
+        w->unwritten = record_add_facts(w->record, w->lines->str) ? 0 : g_get_real_time() / G_USEC_PER_SEC;
+        g_string_truncate(w->lines, 0);
     }
-    long long unwritten = record_add_facts(w->record, w->lines->str) ? 0 : g_get_real_time() / G_USEC_PER_SEC;
-
-    if (unwritten != w->unwritten) {
-        record_set_unwritten(w->record, unwritten);
-        w->unwritten = unwritten;
+    /* a disk that has refused the mark may have recovered */
+    if (w->marked != w->unwritten && record_set_unwritten(w->record, w->unwritten)) {
+        w->marked = w->unwritten;
     }
-    g_string_truncate(w->lines, 0);
 }
 
 static void read_oom_kills(fact_writer_t *w)
@@ -232,7 +231,7 @@ fact_writer_t *fact_writer_start(const char *folder, const char *socket_path)
     w->lines = g_string_new(NULL);
     w->oom_kills = machine_oom_kills();
     w->oom_read = monotonic_ms();
-    w->unwritten = record_unwritten(folder);
+    w->unwritten = w->marked = record_unwritten(folder);
     started.alive = record_complete_until(folder);
     keep(w, started, 0);
     w->thread = g_thread_new("facts", run, w);

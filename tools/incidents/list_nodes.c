@@ -186,7 +186,7 @@ void list_add_recovery(incident_list_t *list, const struct event *event)
 
         if (loss != NULL && event->at <= e->end + CLOCKS_S && event->at >= loss->at - NOTICED_S) {
             /* another note is of another loss; and the ring misses a fenced node later than the CIB */
-            bool is_late = loss->event->loss.written_off && event->at > loss->at;
+            bool is_late = event->at > loss->at + (loss->event->loss.written_off ? 0 : CLOCKS_S);
             bool is_older = loss->joined != NULL && loss->joined->at > event->at + 1;
 
             if (loss->trouble->count == 1 && !loss->has_note && !is_late && !is_older) {

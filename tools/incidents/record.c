@@ -220,11 +220,9 @@ static int set_mark(const record_t *r, const char *name, long long at)
     return rc;
 }
 
-void record_set_unwritten(record_t *r, long long at)
+bool record_set_unwritten(record_t *r, long long at)
 {
-    if (went_well(r, set_mark(r, UNWRITTEN, at))) {
-        went_well(r, sync_file(r->folder, UNWRITTEN));
-    }
+    return went_well(r, set_mark(r, UNWRITTEN, at)) && went_well(r, sync_file(r->folder, UNWRITTEN));
 }
 
 /* The mark moves only when all before it is on the disk. Any gap begins there. */

@@ -35,7 +35,7 @@ bool record_add_facts(record_t *r, const char *lines);
 /* When facts last could not be written; 0: the record says so already, or none is missing. Once it has been
  * set, setting it needs no room on the disk. */
 long long record_unwritten(const char *folder);
-void record_set_unwritten(record_t *r, long long at);
+bool record_set_unwritten(record_t *r, long long at);
 /* Until when the record is complete; 0: there is none. */
 long long record_complete_until(const char *folder);
 /* Nothing has been observed since the last tick. */

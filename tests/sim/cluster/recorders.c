@@ -306,6 +306,9 @@ static void look(void *owner, void *data)
         if (recorders[i].boot != h->boot) {
             boot(h, &recorders[i]);
         }
+        if (can_write(h) || h->disk_health == DISK_FULL) { /* the writer tries a refused mark again */
+            recorders[i].marked = recorders[i].unwritten;
+        }
         see_corosync(h, &recorders[i]);
         see_cluster(h, &recorders[i]);
     }

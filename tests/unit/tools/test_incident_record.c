@@ -312,6 +312,36 @@ static void test_next_fact_says_once_that_some_were_not_written(void **state)
     assert_int_equal(count, 1);
 }
 
+/* Sends more than the socket holds, so that the writer has gone through its loop. None of it is a fact. */
+static void keep_writer_busy(void)
+{
+    for (int i = 0; i < 2000; i++) {
+        send_to_writer(&(struct fact){.kind = FACT_KINDS}, sizeof(struct fact));
+    }
+}
+
+static void test_refused_mark_is_set_when_the_disk_recovers(void **state)
+{
+    g_autofree char *socket_path = g_build_filename(t.folder, "socket", NULL);
+    g_autofree char *mark = g_build_filename(t.folder, "unwritten-v1", NULL);
+    struct rlimit usual;
+
+    assert_int_equal(symlink("nowhere", mark), 0);
+    getrlimit(RLIMIT_FSIZE, &usual);
+    signal(SIGXFSZ, SIG_IGN);
+    setrlimit(RLIMIT_FSIZE, &(struct rlimit){0, usual.rlim_max});
+    fact_writer_t *writer = fact_writer_start(t.folder, socket_path);
+
+    keep_writer_busy();
+    unlink(mark);
+    keep_writer_busy();
+    long long unwritten = record_unwritten(t.folder);
+
+    setrlimit(RLIMIT_FSIZE, &usual);
+    fact_writer_stop(writer);
+    assert_true(unwritten > 0);
+}
+
 static void test_facts_stay_within_their_size(void **state)
 {
     record_t *record = record_new(t.folder);
@@ -412,6 +442,7 @@ int main(void)
         TEST(test_history_of_a_service_names_a_fencing_that_came_first),
         TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
         TEST(test_next_fact_says_once_that_some_were_not_written),
+        TEST(test_refused_mark_is_set_when_the_disk_recovers),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),
     };

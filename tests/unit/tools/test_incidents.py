@@ -379,6 +379,10 @@ def records():
           ["Incident: services were up again after 3 s to 6 min 43 s", "a was lost",
            "a could not be fenced (reboot): no route", "a was fenced (reboot) by b; reason: it is gone",
            "db was down for 3 s to 6 min 43 s and moved from a to b"])
+    later_note = '<recovery at="1395" node="a" took="8000" watched="true"/>'
+    equal("the note of a later loss does not shorten the outage",
+          told("incident", record=recorded(*lost, fencing % (1400, "false", 'by="b"'), *back, later_note))[0],
+          "Incident: services were up again after 3 s to 6 min 43 s")
     of_dlm = fencing % (1021, "false", 'by="b" client="stonith-api.7" origin="b"')
     equal("a fencing that two have asked for is listed once",
           told("incident",
