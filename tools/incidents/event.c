@@ -90,6 +90,7 @@ static void read_service(struct reading *r, struct event *event)
     event->service.promoted = has_value(r, "role", "promoted");
     event->service.clone = flag(r, "clone");
     event->service.found = flag(r, "found");
+    event->service.untimed = number(r, "untimed");
     event->service.seen_since = number(r, "seen-since");
 }
 

@@ -93,6 +93,19 @@ static bool may_lack_start(const incident_list_t *list, const struct entry *e, c
     return false;
 }
 
+static void measure_open(const incident_list_t *list, struct outage *outage, const struct spell *spell)
+{
+    long long certain = sure_begin(outage, spell);
+
+    outage->since = begin_of(spell);
+    if (certain != G_MAXINT64) {
+        outage->certain = certain;
+    } else if (spell->loss != NULL &&
+               g_hash_table_lookup(list->unfenced, spell->down->node) == outage->entry) {
+        outage->may_run_on = spell->down->node;
+    }
+}
+
 void outage_measure(incident_list_t *list, struct outage *outage)
 {
     const struct spell *spells = (const void *)outage->spells->data;
@@ -106,7 +119,7 @@ void outage_measure(incident_list_t *list, struct outage *outage)
         long long from = i > 0 && spells[i - 1].resumed ? spells[i - 1].end : earliest_begin(list, spell);
 
         if (outage->open && i + 1 == outage->spells->len) {
-            outage->since = begin_of(spell);
+            measure_open(list, outage, spell);
             sure_times++;
             break;
         }
@@ -118,7 +131,9 @@ void outage_measure(incident_list_t *list, struct outage *outage)
 
         outage->seconds += least;
         outage->unnoticed += MAX(0, spell->end - from - least);
-        if (!is_seen || spell->down->service.found || !is_seen_from(list, spell, outage->earliest)) {
+        outage->untimed += spell->down->service.untimed;
+        if (!is_seen || spell->down->service.found ||
+            !is_seen_from(list, spell, outage->earliest - spells[0].down->service.untimed)) {
             outage->incomplete = true;
         }
         sure_times += is_sure && (i == 0 || !spell->down->service.found);

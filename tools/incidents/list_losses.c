@@ -37,13 +37,23 @@ static bool was_in_ring(incident_list_t *list, const struct loss *loss, long lon
     return leaving->kind == FACT_PEER_SILENT ? leaving->at > at + 1 : leaving->at >= at;
 }
 
+/* Whether the node may still have been away at that time. A return that the record lacks lies in a gap. */
+static bool may_have_been_away(const incident_list_t *list, const struct loss *loss,
+                               const struct loss *previous, long long at)
+{
+    if (previous == NULL || previous->joined != loss->joined) {
+        return false;
+    }
+    return !list_meets_gap(list, previous->at, at) || list_meets_gap(list, at, loss->at);
+}
+
 /* previous: the node's loss before this one in the entry, or NULL. */
 static bool came_first(incident_list_t *list, const struct event *fencing, const struct loss *loss,
                        const struct loss *previous)
 {
     /* 1. The fencing is of this time as a member, and not of an earlier one. */
     bool joined_since = loss->joined != NULL && loss->joined->at > fencing->at;
-    bool join_is_unknown = previous != NULL && previous->joined == loss->joined;
+    bool join_is_unknown = may_have_been_away(list, loss, previous, fencing->at);
 
     if (joined_since || join_is_unknown || loss->at > fencing->at + QUIET_S) {
         return false;
@@ -90,6 +100,15 @@ static const struct event *fencing_before(incident_list_t *list, const struct en
     return NULL;
 }
 
+/* The DC's note is the same for a loss and a fencing, and a gap may hide which of two losses a fencing is of. */
+static bool may_be_fenced(incident_list_t *list, const struct entry *e, const struct loss *loss)
+{
+    const struct event *fencing = fencing_before(list, e, loss, NULL);
+
+    return loss->event->kind == EVENT_RECOVERY ||
+           (fencing != NULL && list_meets_gap(list, fencing->at, loss->at));
+}
+
 static void count_as_offline(struct entry *e, struct loss *loss, const struct loss *previous)
 {
     struct trouble *lost = loss->trouble;
@@ -128,7 +147,7 @@ void list_finish_losses(incident_list_t *list)
             loss->fencing = fencing_before(list, e, loss, previous);
             if (loss->fencing != NULL || was_under_way(list, e, loss)) {
                 count_as_offline(e, loss, previous);
-            } else if (loss->event->kind == EVENT_RECOVERY) { /* the DC's note is the same for both */
+            } else if (may_be_fenced(list, e, loss)) {
                 loss->trouble->incomplete = true;
             }
             g_hash_table_insert(latest, (gpointer)loss->event->node, loss);

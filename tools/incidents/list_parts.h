@@ -43,6 +43,9 @@ struct outage {
     unsigned times;
     long long first, earliest;    /* when it began for the cluster, and may have begun */
     long long seconds, unnoticed; /* it has lasted so long, and perhaps so much longer */
+    long long untimed;            /* and so much more, if a monitor of unknown duration was slow */
+    long long certain;            /* if open: no lost node has run it since then; 0: one may have */
+    const char *may_run_on;       /* if open: its node, while that is lost and not fenced; or NULL */
     bool incomplete;              /* this node has not seen all of it, so it may have been longer still */
 };
 

@@ -39,6 +39,7 @@ struct result {
     const xmlNode *op;
     long long at, call;
     long long unnoticed; /* the service may have been down for so many seconds before */
+    long long untimed;   /* and for so many more, if its monitor was slow */
 };
 
 static void place_free(gpointer data)
@@ -173,6 +174,11 @@ static long long unnoticed_of(const struct result *r)
     return r->op != NULL ? MIN(r->unnoticed, r->at - r->place->well_at) : r->unnoticed;
 }
 
+static long long untimed_of(const struct result *r)
+{
+    return MIN(r->untimed, r->at - r->place->well_at - unnoticed_of(r));
+}
+
 static xmlNode *service_event_new(const char *kind, const struct result *r, enum role role, long long at)
 {
     xmlNode *event = event_new(kind, at, r->node, r->resource);
@@ -191,6 +197,7 @@ static void tell_down(observer_t *o, const struct result *r, enum role role, boo
     xmlNode *event = service_event_new("down", r, role, at);
 
     set_if_positive(event, "unnoticed", unnoticed_of(r));
+    set_if_positive(event, "untimed", untimed_of(r));
     set_if_true(event, "clone", observer_copies_of(o, r->resource) == COPIES_MANY);
     /* nothing bounds the time until the loss of a remote node is noticed */
     bool is_remote_fault =
@@ -352,7 +359,8 @@ static void take_result(observer_t *o, const struct result *r)
         return;
     }
     tell_if_second_copy(o, r);
-    bool only_probed = is_probe(r->op) && (r->place->role == STOPPED || r->place->only_probed);
+    bool confirms = !failed && !is_probe(r->op) && !is_task(r->op, "migrate_to");
+    bool only_probed = r->place->role == STOPPED ? is_probe(r->op) : r->place->only_probed && !confirms;
 
     set_role(o, r, role_after(r->op, r->place->role), true);
     r->place->only_probed = only_probed;
@@ -411,12 +419,21 @@ static long long unwatched_s(observer_t *o, const char *resource, const xmlNode 
     long long interval = event_number(op, "interval"), ran = event_number(op, "exec-time");
 
     /* its exec-time may not show how long it ran */
-    if (interval > 0 && (entry_shown_status(op) == EXEC_TIMEOUT || (ran == 0 && has_failed(op)))) {
+    if (interval > 0 && entry_shown_status(op) == EXEC_TIMEOUT) {
         long long timeout = monitor_timeout_ms(o, resource, interval);
 
         ran = MAX(ran, timeout);
     }
     return interval > 0 ? (interval + ran) / 1000 : 0;
+}
+
+/* Only the first run of a recurring monitor has an exec-time. A later one has ended within its timeout. */
+static long long untimed_s(observer_t *o, const char *resource, const xmlNode *op)
+{
+    long long interval = event_number(op, "interval");
+    bool is_timed = event_number(op, "exec-time") > 0 || entry_shown_status(op) == EXEC_TIMEOUT;
+
+    return interval > 0 && !is_timed && has_failed(op) ? monitor_timeout_ms(o, resource, interval) / 1000 : 0;
 }
 
 /* The history is written again whenever a node joins or a DC is elected, and has a failure twice: so a result
@@ -446,6 +463,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
 
         found.call = event_number(op, "call-id");
         found.unnoticed = unwatched_s(o, r.resource, op);
+        found.untimed = untimed_s(o, r.resource, op);
         g_snprintf(signature, sizeof(signature), "<%lld %lld %lld>", found.call, found.at,
                    event_number(op, "rc-code"));
         if (status == EXEC_PENDING || status == EXEC_CANCELLED || strstr(results->str, signature) != NULL) {

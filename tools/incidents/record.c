@@ -11,6 +11,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "pacemaker/common/daemon/new_file.h"
+
 /* Marks: empty files, whose time of modification counts. */
 #define COMPLETE "complete-v1"
 #define UNWRITTEN "unwritten-v1"
@@ -60,13 +62,8 @@ long long record_unwritten(const char *folder)
 static int sync_file(const char *folder, const char *name)
 {
     g_autofree char *path = g_build_filename(folder, name, NULL);
-    int fd = open(path, O_RDONLY | O_CLOEXEC);
-    int rc = fd < 0 || fsync(fd) < 0 ? -errno : 0;
 
-    if (fd >= 0) {
-        close(fd);
-    }
-    return rc;
+    return file_sync(path);
 }
 
 static xmlNode *gap_new(long long at, long long end)

@@ -27,6 +27,22 @@ static char *range_text(long long least, long long most)
     return g_strdup(least > 0 ? room[0] : "about 1 s or less");
 }
 
+static void word_not_back(xmlNode *service, const struct outage *outage)
+{
+    const char *id = outage->resource;
+
+    if (outage->may_run_on != NULL) {
+        xml_setf(service, "text", "%s may still %s on %s, which is lost and not fenced", id,
+                 outage->promoted ? "be promoted" : "run", outage->may_run_on);
+    } else if (outage->certain == 0) {
+        xml_setf(service, "text", "%s has not been seen %s since", id,
+                 outage->promoted ? "promoted" : "running");
+    } else {
+        xml_setf(service, "text", "%s has not %s since%s", id, outage->promoted ? "been promoted" : "run",
+                 outage->certain > outage->since ? " the fencing" : "");
+    }
+}
+
 static void word_service(xmlNode *service, const struct outage *outage)
 {
     const char *id = outage->resource, *from = outage->from, *to = outage->open ? NULL : outage->to;
@@ -37,7 +53,7 @@ static void word_service(xmlNode *service, const struct outage *outage)
         xml_setf(service, "text", "%s was %s for %s and then deleted", id, promoted ? "not promoted" : "down",
                  length);
     } else if (to == NULL && incident) {
-        xml_setf(service, "text", "%s has not %s since", id, promoted ? "been promoted" : "run");
+        word_not_back(service, outage);
     } else if (to == NULL) {
         xml_setf(service, "text", "%s was %s on %s", id, promoted ? "demoted" : "stopped", from);
     } else if (last_spell(outage)->resumed && outage->times == 1) {
@@ -55,7 +71,23 @@ static void word_service(xmlNode *service, const struct outage *outage)
     }
 }
 
-static void add_service(xmlNode *entry, const struct outage *outage)
+static void add_doubts(xmlNode *service, const struct outage *outage, bool is_partial)
+{
+    g_autoptr(GString) text = g_string_new(xml_get(service, "text"));
+    long long if_slow = outage->seconds + outage->unnoticed + outage->untimed;
+    char room[48];
+
+    if (outage->open ? is_partial && outage->entry->incident : outage->incomplete) {
+        g_string_append(text, ", as far as this node saw");
+        xml_set_bool(service, "incomplete", true);
+    } else if (!outage->open && outage->untimed > 0) {
+        g_string_append_printf(text, " (up to %s if its monitor was slow)", length_text(if_slow, room));
+        xml_set_int(service, "outage-if-slow", if_slow);
+    }
+    xml_set(service, "text", text->str);
+}
+
+static void add_service(xmlNode *entry, const struct outage *outage, bool is_partial)
 {
     xmlNode *service = xml_add(entry, "service");
 
@@ -63,6 +95,7 @@ static void add_service(xmlNode *entry, const struct outage *outage)
     xml_set_int(service, "at", outage->since);
     xml_set_int(service, "earliest", outage->earliest);
     xml_set_int(service, "began", outage->first);
+    set_if_positive(service, "certain", outage->certain);
     xml_set(service, "role", outage->promoted ? "promoted" : NULL);
     xml_set(service, "from", outage->from);
     set_if_true(service, "instances", outage->of_instances);
@@ -74,12 +107,7 @@ static void add_service(xmlNode *entry, const struct outage *outage)
         xml_set_int(service, "outage-at-most", outage->seconds + outage->unnoticed);
     }
     word_service(service, outage);
-    if (outage->incomplete && !outage->open) {
-        g_autofree char *text = g_strconcat(xml_get(service, "text"), ", as far as this node saw", NULL);
-
-        xml_set(service, "text", text);
-        xml_set_bool(service, "incomplete", true);
-    }
+    add_doubts(service, outage, is_partial);
 }
 
 static void add_action(xmlNode *entry, const struct event *done)
@@ -149,7 +177,7 @@ void report_add_entry(xmlNode *report, const incident_list_t *list, const struct
         report_add_reason(entry, list, s->reasons->pdata[i]);
     }
     for (unsigned i = 0; i < s->outages->len; i++) {
-        add_service(entry, s->outages->pdata[i]);
+        add_service(entry, s->outages->pdata[i], s->partial && !list->replayed);
     }
 }
 

@@ -107,25 +107,25 @@ function rangeText(least, most) {
     return (low === high ? low : low + "–" + high) + unit;
 }
 
-/** unseen: the service may run where this node cannot see it. */
-function outageBands(service, unseen) {
+/** Only the time in which the service was certainly down is an "outage"; the rest is hatched. */
+function outageBands(service) {
     const at = number(service, "at"), times = number(service, "times"), text = textOf(service);
     const least = number(service, "outage"), most = number(service, "outage-at-most");
     const earliest = Math.min(number(service, "earliest") || at, at);
     const repeated = {kind: "repeated", from: earliest, to: at, label: times + " outages", text};
     const maybe = (from, to) => ({kind: "maybe", from, to, label: "",
                                   text: "The outage of " + get(service, "id") + " may include this time"});
+    const incomplete = service.hasAttribute("incomplete");
     if (!service.hasAttribute("outage")) {
-        const rest = unseen
-            ? {kind: "maybe", label: "not known",
-               text: "The state of " + get(service, "id") + " is not known"}
-            : {kind: "outage", label: "not back", text};
-        return [times > 1 ? repeated : maybe(earliest, at), {...rest, from: at, to: Infinity}];
+        const certain = incomplete ? 0 : number(service, "certain"), from = certain || at;
+        const rest = certain ? {kind: "outage", label: "not back"} : {kind: "maybe", label: "not known"};
+        const before = times > 1 ? [repeated, maybe(at, from)] : [maybe(earliest, from)];
+        return [...before, {...rest, from, to: Infinity, text}];
     }
     if (times > 1) return [repeated];
-    if (least === 0 && most > 0) return [{...maybe(at - most, at), label: rangeText(least, most), text}];
-    return [maybe(at - most, at - least),
-            {kind: "outage", from: at - least, to: at, label: rangeText(least, most), text}];
+    const label = rangeText(least, most) + (incomplete ? " or more" : "");
+    if (least === 0 && most > 0) return [{...maybe(at - most, at), label, text}];
+    return [maybe(at - most, at - least), {kind: "outage", from: at - least, to: at, label, text}];
 }
 
 /** From when the service counts as running, before it went down. An outage may also begin with a start or a
@@ -134,17 +134,16 @@ function knownSince(service, down) {
     const own = name => having(all(service.parentElement, name), "resource", get(service, "id"));
     if (own("trouble").some(trouble => number(trouble, "at") <= down)) return down;
     const task = get(service, "role") === "promoted" ? "promote" : "start";
-    const noticed = number(service, "at") - number(service, "outage");
-    const latest = number(service, "times") > 1 ? down : noticed - 1;
+    const latest = number(service, "times") > 1 ? down : number(service, "began") - 1;
     const starts = having(having(own("action"), "node", get(service, "from")), "task", task).map(actionMark);
     return Math.max(...starts.map(start => start.to).filter(at => at <= latest));
 }
 
-function serviceLane(service, unseen) {
+function serviceLane(service) {
     const name = get(service, "id"), promoted = get(service, "role") === "promoted";
     const runs = (node, from, to) => ({kind: promoted ? "leads" : "runs", from, to, label: node,
                                        text: name + (promoted ? " was promoted on " : " ran on ") + node});
-    const outage = outageBands(service, unseen).filter(band => band.kind !== "maybe" || band.from < band.to);
+    const outage = outageBands(service).filter(band => band.kind !== "maybe" || band.from < band.to);
     const down = outage[0].from, since = knownSince(service, down);
     const bands = since < down ? [runs(get(service, "from"), since, down), ...outage] : outage;
     if (service.hasAttribute("deleted")) {
@@ -157,11 +156,8 @@ function serviceLane(service, unseen) {
 }
 
 /** Those that have failed come first, then the longest outages. */
-function serviceLanes(incident, troubles, nodes) {
-    const stillLost = name => nodes.some(node =>
-        node.name === name && node.bands.some(band => band.kind !== "away" && band.to === Infinity));
-    const lanes = all(incident, "service").map(service =>
-        serviceLane(service, get(incident, "partial") === "true" || stillLost(get(service, "from"))));
+function serviceLanes(incident, troubles) {
+    const lanes = all(incident, "service").map(serviceLane);
     const resourceOf = trouble => get(trouble, "resource");
     for (const own of alike(troubles.filter(resourceOf), resourceOf)) {
         const name = resourceOf(own[0]), lane = lanes.find(one => one.name === name);
@@ -176,7 +172,7 @@ export function lanesOf(incident) {
     const troubles = all(incident, "trouble")
         .filter(one => !["hint", "seen", "own"].includes(get(one, "kind")));
     const general = troubles.filter(one => !one.hasAttribute("node") && !one.hasAttribute("resource"));
-    const nodes = nodeLanes(incident, troubles), services = serviceLanes(incident, troubles, nodes);
+    const nodes = nodeLanes(incident, troubles), services = serviceLanes(incident, troubles);
     if (general.length > 0) {
         nodes.unshift({name: "this partition", bands: [], marks: general.map(troubleMark)});
     }

@@ -40,6 +40,9 @@ def unfenced():
     yield "down", 9, dict(node="node1", resource="mail", unnoticed=5)
     yield "failed", 11, dict(node="node1", resource="never", task="start")
     yield "down", 11, dict(node="node1", resource="never")
+    yield "lost", 12, dict(node="node3")
+    yield "down", 12, dict(node="node3", resource="bound", unnoticed=3)
+    yield "fencing", 16, dict(node="node3", action="off")
 
 
 def restart(name, at, seconds):
@@ -136,6 +139,7 @@ class Charts:
         b = self.browser
         same(self.drawn(UNFENCED, HOSTILE), "lost 0, fencing-failed 8, maybe 0")
         same(self.drawn(UNFENCED, LONG), "maybe -3, maybe 0")
+        same(self.drawn(UNFENCED, "bound"), "maybe 9, outage 16")
         same(self.drawn(UNFENCED, "mail"), "failed 9, runs 2, maybe 4, outage 9")
         same([kind for kind, *_ in self.lanes(UNFENCED, ".band")["never"]], ["outage"])
         expect(not b.script("document.querySelector('main img')"), "a name has become an element of the page")

@@ -39,8 +39,8 @@ static void check_range(struct host *reader, const xmlNode *service, const struc
         g_strdup_printf("it was down for %lld to %lld s in %u to %u outages (listed: %lld)", least, most,
                         truth->fewest_times, truth->most_times, times);
     bool too_much = event_number(service, "outage") > most + rounding || times > MAX(1, truth->most_times);
-    bool too_little =
-        event_number(service, "outage-at-most") < least - rounding || times < truth->fewest_times;
+    long long upper = MAX(event_number(service, "outage-at-most"), event_number(service, "outage-if-slow"));
+    bool too_little = upper < least - rounding || times < truth->fewest_times;
 
     statements_count(OF_OUTAGES, is_minimum);
     if (too_much || (too_little && !is_minimum)) {

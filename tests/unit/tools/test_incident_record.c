@@ -424,6 +424,34 @@ static void test_history_of_a_service_names_the_failure_that_it_waited_for(void 
     assert_non_null(xml_find(xml_first(history, "incident"), "trouble", "resource", "fs"));
 }
 
+static bool delays_fencing(const char *name, const char *value)
+{
+    XML_AUTO xmlNode *cib = xml_parse(cluster, NULL);
+    xmlNode *configuration = xml_first(cib, "configuration");
+    xmlNode *device = xml_find(xml_first(configuration, "resources"), "primitive", "id", "power");
+    xmlNode *options = xml_first(xml_first(configuration, "crm_config"), NULL);
+    bool is_option = strcmp(name, "priority-fencing-delay") == 0;
+    xmlNode *pair = xml_add(is_option ? options : xml_add(device, "instance_attributes"), "nvpair");
+
+    xml_set(pair, "name", name);
+    xml_set(pair, "value", value);
+    return has_fence_delay(configuration);
+}
+
+static void test_fencing_is_undelayed_only_without_any_delay(void **state)
+{
+    static const char *const names[] = {"pcmk_delay_base", "pcmk_delay_max", "delay",
+                                        "priority-fencing-delay"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(names); i++) {
+        assert_true(delays_fencing(names[i], "10"));
+        assert_false(delays_fencing(names[i], "0s"));
+        assert_false(delays_fencing(names[i], NULL));
+    }
+    assert_true(delays_fencing("pcmk_delay_base", "a:0s;b:5s"));
+    assert_false(delays_fencing("pcmk_reboot_timeout", "10"));
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
 int main(void)
@@ -443,6 +471,7 @@ int main(void)
         TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
         TEST(test_next_fact_says_once_that_some_were_not_written),
         TEST(test_refused_mark_is_set_when_the_disk_recovers),
+        TEST(test_fencing_is_undelayed_only_without_any_delay),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),
     };

@@ -155,6 +155,16 @@ def outages():
     equal("for its timeout, if the history does not say how long",
           told("incident", RUNS, state(5, hung, resources=slow), state(9, ran("db", "start", 6)))[-1],
           "db was down for 3 s to 73 s and started again on a")
+    crash = ran("db", "monitor", 4, 7, took=0)
+    equal("the timeout of a monitor that has answered is kept out of the range",
+          told("incident", RUNS, state(5, crash, resources=slow), state(9, ran("db", "start", 6)))[::2],
+          ["Incident: services were up again after 3 s to 13 s",
+           "db was down for 3 s to 13 s and started again on a (up to 73 s if its monitor was slow)"])
+    probed = cibs.ran("db", "monitor", id="db_last_0", call=1, last_rc_change=T - 20)
+    equal("a failed migration does not confirm what a probe has found",
+          told("incident", state(0, probed), state(3, ran("db", "migrate_to", 1, 1)),
+               state(9, ran("db", "stop", 4), ran("db", "start", 6)))[-1],
+          "db was down for 3 s to 6 s and moved from a to b, as far as this node saw")
     equal("a guest runs on during a migration that fails",
           told("incident", RUNS, state(41, ran("db", "migrate_to", 1, 1, took=40)),
                state(50, ran("db", "stop", 42), ran("db", "start", 44)))[-1],
@@ -226,7 +236,8 @@ def fenced_partition():
         return told("incident/service", record=recorded(*events))
 
     equal("a fenced node does not claim that the services of the other partition were down",
-          [services(*alone, own, *later) for later in ([], [restarted])], [["www has not run since"]] * 2)
+          [services(*alone, own, *later) for later in ([], [restarted])],
+          [["www has not run since, as far as this node saw"]] * 2)
     equal("unless their node was fenced too, and a third node's fencing changes nothing",
           [len(services(*alone, *more)) for more in ([fenced % ("b", ""), own], [fenced % ("c", "")])],
           [3, 3])
@@ -234,6 +245,22 @@ def fenced_partition():
           services('<failed at="990" node="b" resource="db"/>', '<down at="990" node="b" resource="db"/>',
                    '<up at="993" node="b" resource="db"/>', *alone, own)[1:],
           ["db was down for 3 s and started again on b"])
+
+
+def lost_nodes():
+    lost = ['<lost at="1000" node="a"/>', '<down at="1000" node="a" resource="db"/>']
+    fencing = '<fencing at="%d" asked="%d" node="a" action="off" failed="%s"/>'
+    equal("a service may run on a lost node until that is fenced",
+          [told("incident/service", record=recorded(*lost, then)) for then in (
+              fencing % (1009, 1000, "true"), fencing % (1009, 1000, "false"), '<joined at="1009" node="a"/>')],
+          [["db may still run on a, which is lost and not fenced"], ["db has not run since the fencing"],
+           ["db has not been seen running since"]])
+    first = [fencing % (999, 990, "false"), lost[0]]
+    again = [fencing % (1020, 1012, "false"), '<lost at="1025" node="a"/>']
+    gap = '<gap at="1002" end="%d"/>'
+    equal("a node that has returned during a gap, and is fenced again, is not said to be lost",
+          [told("incident/trouble[@kind='lost']", record=recorded(*first, gap % end, *again))
+           for end in (1010, 1022)], [[], ["a was lost or fenced"]])
 
 
 def overlapping_faults():
@@ -459,6 +486,6 @@ def clusters():
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
-             clusters, overlapping_faults, layout, settings):
+             clusters, lost_nodes, overlapping_faults, layout, settings):
     part()
 sys.exit(tap.finish())

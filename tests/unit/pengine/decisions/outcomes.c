@@ -368,6 +368,19 @@ static void why(struct run *run, const char *id)
     }
 }
 
+static void follows(struct run *run, const char *id)
+{
+    XML_AUTO xmlNode *decision = last_reasons(run);
+
+    xml_foreach(reason, decision, "reason") {
+        g_auto(GStrv) ids = parts_of(xml_get(reason, "resources"), " ");
+
+        if (g_strv_contains((const char *const *)ids, id) && xml_get(reason, "follows") != NULL) {
+            see(run, "%s", xml_get(reason, "follows"));
+        }
+    }
+}
+
 static bool is_in_reasons(struct run *run, const char *text)
 {
     XML_AUTO xmlNode *decision = last_reasons(run);
@@ -416,7 +429,7 @@ static void ask(struct run *run, const char *question)
         {"node", node_status}, {"rsc", resource_status}, {"sound", sound},   {"failures", failures},
         {"tickets", tickets},  {"warnings", warnings},   {"banned", banned}, {"actions", actions},
         {"plan", plan},        {"probed", probed},       {"value", value},   {"recheck", recheck},
-        {"renamed", renamed},  {"stuck", stuck},         {"why", why},
+        {"renamed", renamed},  {"stuck", stuck},         {"why", why},       {"follows", follows},
     };
     g_auto(GStrv) words = g_strsplit(question, " ", 2);
 
