@@ -7,7 +7,9 @@
 
 #include "pacemaker/common/text.h"
 #include "pengine/reasons/reasons.h"
+#include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/scenarios/common.h"
+#include "tests/sim/cluster/statements.h"
 
 #define ROUNDS 24
 #define SETTLE_S 90
@@ -220,17 +222,45 @@ static bool one_cause_after_another(struct world *c)
     return expect(c, run.right > 4 * run.vague, "too few reasons are right");
 }
 
+/* Random runs seldom have a fault within a move that an administrator has asked for. */
+static bool fault_within_a_move(struct world *c)
+{
+    struct host *target = &c->host[2];
+    uint64_t checked = statements_tally().checked[OF_PLANS];
+
+    incidents_watch(c);
+    for (unsigned i = 0; i < 2; i++) {
+        admin_move(dc_of(c), "single1", c->host[i].name);
+        seconds(c, SETTLE_S);
+    }
+    c->plan.start_s = 15;
+    admin_move(dc_of(c), "single1", target->name);
+    seconds(c, 10);
+    bool was_starting = service_find(target, "single1")->state == SERVICE_STARTING;
+
+    c->plan.start_s = 0;
+    host_power_off(target, "power fails");
+    seconds(c, SETTLE_S);
+    incidents_unwatch(c);
+    return expect(c, was_starting, "the fault has missed the start") &&
+           expect(c, statements_tally().checked[OF_PLANS] > checked, "no move is listed as planned") &&
+           cluster_calm(c);
+}
+
 #define RESOURCES                                                                                            \
     .promotable = true, .clone = true, .group = true, .ordering = true, .ticket = true, .singles = 2
 
 static const struct plan with_fencing = {RESOURCES, .no_quorum_policy = "stop", .fencing = true,
                                          .threshold = 1};
 static const struct plan with_migration = {RESOURCES, .no_quorum_policy = "demote", .migration = true};
+static const struct plan one_service = {.singles = 1, .no_quorum_policy = "stop", .fencing = true};
 
 const struct scenario reasons_scenarios[] = {
     {"reasons/fencing", 1, 3, &with_fencing, one_cause_after_another,
      "the reason for each stop is its true cause"},
     {"reasons/migration", 2, 4, &with_migration, one_cause_after_another,
      "the same with live migration, and without fencing"},
+    {"reasons/fault-within-a-move", 3, 3, &one_service, fault_within_a_move,
+     "a move is not listed as planned if its target fails during the start"},
     {0},
 };
