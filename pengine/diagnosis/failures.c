@@ -6,6 +6,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "pengine/fence_reasons.h"
 
 /* A resource keeps failing if it has failed so often on a node, and the last time so recently. */
 #define REPEATED_FAILURES 3
@@ -146,16 +147,6 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
     return any;
 }
 
-/* A failed stop is followed by fencing without any setting. */
-static bool has_on_fail_fence(pe_sched *s, pe_rsc *r, const xmlNode *op)
-{
-    const char *task = xml_get(op, "operation");
-    enum pcmk_role role;
-
-    return task != NULL && !same_text(task, "stop") &&
-           pe_op_on_fail(s, r, task, pe_op_interval(op), task, &role) == ONFAIL_FENCE;
-}
-
 void why_failure_fences(struct inquiry *q, const pe_node *n)
 {
     struct pe_hooks hooks = q->s->hooks;
@@ -165,7 +156,7 @@ void why_failure_fences(struct inquiry *q, const pe_node *n)
         const struct pe_failed_op *failed = &q->s->failed[i];
         pe_rsc *r = same_text(failed->node, n->name) ? pe_rsc_by_id(q->s, failed->rsc_id) : NULL;
 
-        if (r != NULL && !pe_maskable_probe(failed->xml) && has_on_fail_fence(q->s, r, failed->xml)) {
+        if (r != NULL && same_text(pe_decisive_on_fail(q->s, failed), "fence")) {
             why_failed(q, r, n);
             tell(q, (struct clause){CAUSE_ON_FAIL_FENCE, "on-fail", .rsc = r,
                                     .says = pe_printf(q->s, "has on-fail=fence for its %s",
