@@ -100,7 +100,7 @@ static const struct event *fencing_before(incident_list_t *list, const struct en
     return NULL;
 }
 
-/* The DC's note is the same for a loss and a fencing, and a gap may hide which of two losses a fencing is of. */
+/* The DC's note is the same for a loss and a fencing, and a gap may hide which loss a fencing is of. */
 static bool may_be_fenced(incident_list_t *list, const struct entry *e, const struct loss *loss)
 {
     const struct event *fencing = fencing_before(list, e, loss, NULL);

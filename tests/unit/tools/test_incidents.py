@@ -252,7 +252,8 @@ def lost_nodes():
     fencing = '<fencing at="%d" asked="%d" node="a" action="off" failed="%s"/>'
     equal("a service may run on a lost node until that is fenced",
           [told("incident/service", record=recorded(*lost, then)) for then in (
-              fencing % (1009, 1000, "true"), fencing % (1009, 1000, "false"), '<joined at="1009" node="a"/>')],
+              fencing % (1009, 1000, "true"), fencing % (1009, 1000, "false"),
+              '<joined at="1009" node="a"/>')],
           [["db may still run on a, which is lost and not fenced"], ["db has not run since the fencing"],
            ["db has not been seen running since"]])
     first = [fencing % (999, 990, "false"), lost[0]]
