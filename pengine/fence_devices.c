@@ -68,3 +68,16 @@ void pe_fence_devices(xmlNode *cib, const char *node, struct iso_now now, pe_dev
     }
     pe_free(s);
 }
+
+bool pe_has_remote_node(xmlNode *cib, const char *name)
+{
+    if (cib == NULL) {
+        return false;
+    }
+    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .status_only = true});
+    const pe_node *node = pe_node_by_name(s, name);
+    bool found = node != NULL && node->type == PE_REMOTE;
+
+    pe_free(s);
+    return found;
+}

@@ -27,4 +27,7 @@ void pe_fence_devices(xmlNode *cib, const char *node, struct iso_now now, pe_dev
  * It cannot be decided. */
 pe_sched *pe_locate_devices(const struct pe_input *input, const char *node);
 
+/* Whether a target is a remote, guest or bundle node. The nodes section need not list such a node. */
+bool pe_has_remote_node(xmlNode *cib, const char *name);
+
 #endif

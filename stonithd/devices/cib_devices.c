@@ -145,22 +145,6 @@ void cib_devices(xmlNode *cib, const char *node, struct iso_now now, cib_device_
     pe_fence_devices(cib, node, now, hand_over, &receiver);
 }
 
-/* ---- remote nodes ---- */
-
-/* The nodes section has such a node only if it has permanent attributes, so the scheduler is asked. */
-bool cib_node_is_remote(xmlNode *cib, const char *name)
-{
-    if (cib == NULL) {
-        return false;
-    }
-    pe_sched *s = pe_unpack(&(struct pe_input){.cib = cib, .status_only = true});
-    const pe_node *node = pe_node_by_name(s, name);
-    bool found = node != NULL && node->type == PE_REMOTE;
-
-    pe_free(s);
-    return found;
-}
-
 /* ---- patches ---- */
 
 static bool change_matters(const xmlNode *change)

@@ -27,7 +27,6 @@ bool cib_node_has_attribute(xmlNode *cib, const char *node, const char *attribut
 /* Between a cluster node's name and its corosync id; NULL, 0 = unknown. */
 const char *cib_node_name(xmlNode *cib, unsigned id);
 unsigned cib_node_id(xmlNode *cib, const char *name);
-bool cib_node_is_remote(xmlNode *cib, const char *name);     /* a remote, guest or bundle node */
 xmlNode *cib_section(xmlNode *cib, const char *name);        /* of the configuration, NULL = none */
 /* Can the change a patch describes matter to the fencer? */
 bool cib_patch_matters(const xmlNode *patch);

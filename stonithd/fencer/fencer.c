@@ -10,6 +10,7 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/fence_devices.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 
@@ -240,7 +241,7 @@ static bool is_remote(void *arg, const char *node)
 {
     const fencer_t *f = arg;
 
-    return cib_node_is_remote(f->cib, node);
+    return pe_has_remote_node(f->cib, node);
 }
 
 static unsigned watchdog_s(void *arg, const char *target)

@@ -46,22 +46,6 @@ void pe_fence_devices(xmlNode *cib, const char *node, struct iso_now now, pe_dev
 {
 }
 
-/* Only the fencer reaches these, through a file that it shares with the controller. */
-pe_sched *pe_unpack(const struct pe_input *input)
-{
-    abort();
-}
-
-pe_node *pe_node_by_name(const pe_sched *s, const char *name)
-{
-    abort();
-}
-
-void pe_free(pe_sched *s)
-{
-    abort();
-}
-
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void run_graph(const xmlNode *step, GString *graph)

@@ -10,6 +10,7 @@
 
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/fence_devices.h"
+#include "pengine/fence_devices.h"
 #include "stonithd/devices/cib_devices.h"
 
 static void note_device(device_t *device, const char *node, void *arg)
@@ -173,10 +174,10 @@ static void test_remote_nodes(void **state)
         NULL);
 
     for (size_t i = 0; i < G_N_ELEMENTS(remote); i++) {
-        assert_true(cib_node_is_remote(cib, remote[i]));
+        assert_true(pe_has_remote_node(cib, remote[i]));
     }
     for (size_t i = 0; i < G_N_ELEMENTS(others); i++) {
-        assert_false(cib_node_is_remote(cib, others[i]));
+        assert_false(pe_has_remote_node(cib, others[i]));
     }
 }
 
