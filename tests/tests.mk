@@ -13,7 +13,7 @@ TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_co
 LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh tests/test_coverage.sh tests/lab/test_cross.py
 LONG_TESTS += tests/test_toolchains.sh
 
-LAB_TESTS += tests/lab/test_shell_commands.py tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
+LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/twin/live/test_routines.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
 	tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
 	tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
@@ -29,7 +29,7 @@ LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_com
 LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py
 LONG_LAB_TESTS += tests/twin/forms/test_on_files.py tests/twin/forms/test_live_forms.py \
 	tests/twin/forms/test_node_states.py
-LONG_LAB_TESTS += tests/lab/test_slow_fencing.py tests/lab/test_guide_pcs_remote.py
+LONG_LAB_TESTS += tests/lab/test_slow_fencing.py tests/lab/test_shell_commands.py tests/lab/test_guide_pcs_remote.py
 # On virtual machines; the longest first
 MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \
 	tests/machines/test_levels.py tests/machines/test_iscsi.py tests/machines/test_ocfs2.py \
