@@ -10,6 +10,8 @@
 
 #include "pacemaker/common/text.h"
 
+#define UNHEARD_S 15 /* after a gap, in which a fencing from before may take a node out of the ring */
+
 static long long begin_of(const struct event *fencing)
 {
     return earliest(fencing->fencing.asked, fencing->at);
@@ -100,12 +102,25 @@ static const struct event *fencing_before(incident_list_t *list, const struct en
     return NULL;
 }
 
+/* A node that has just come back may not have heard of a request, and its sender may never report on it. */
+static bool may_lack_request(const incident_list_t *list, const struct loss *loss)
+{
+    for (unsigned i = 0; i < list->gaps->len; i++) {
+        const struct event *gap = list->gaps->pdata[i];
+
+        if (gap->at > 0 && gap->gap.end <= loss->at && loss->at <= gap->gap.end + UNHEARD_S) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The DC's note is the same for a loss and a fencing, and a gap may hide which loss a fencing is of. */
 static bool may_be_fenced(incident_list_t *list, const struct entry *e, const struct loss *loss)
 {
     const struct event *fencing = fencing_before(list, e, loss, NULL);
 
-    return loss->event->kind == EVENT_RECOVERY ||
+    return loss->event->kind == EVENT_RECOVERY || may_lack_request(list, loss) ||
            (fencing != NULL && list_meets_gap(list, fencing->at, loss->at));
 }
 

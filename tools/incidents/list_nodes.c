@@ -26,6 +26,19 @@ void loss_free(gpointer loss)
     g_free(loss);
 }
 
+/* The fencer's result may reach the record just before the loss. */
+static bool is_fenced_already(const struct loss *loss)
+{
+    const struct event *fencing = loss->recorded_after;
+
+    if (fencing == NULL || fencing->fencing.failed || fencing->fencing.unfencing) {
+        return false;
+    }
+    bool joined_since = loss->joined != NULL && loss->joined->at >= fencing->at;
+
+    return same_name(fencing->node, loss->event->node) && !joined_since && loss->at <= fencing->at + QUIET_S;
+}
+
 void list_add_loss(incident_list_t *list, const struct event *event)
 {
     struct entry *e = entry_for(list, event, true);
@@ -41,7 +54,7 @@ void list_add_loss(incident_list_t *list, const struct event *event)
     keep_circumstances(loss->trouble, event);
     g_ptr_array_add(e->losses, loss);
     list->loss = loss;
-    if (!event->loss.written_off) {
+    if (!event->loss.written_off && !is_fenced_already(loss)) {
         g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
     }
     if (event->loss.locks && e->locks == NULL) {

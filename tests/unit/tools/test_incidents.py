@@ -262,6 +262,13 @@ def lost_nodes():
     equal("a node that has returned during a gap, and is fenced again, is not said to be lost",
           [told("incident/trouble[@kind='lost']", record=recorded(*first, gap % end, *again))
            for end in (1010, 1022)], [[], ["a was lost or fenced"]])
+    later = [gap % 1300, '<failed at="1380" node="b" resource="db"/>', fencing % (1400, 1390, "false"),
+             '<lost at="1401" node="a"/>']
+    equal("nor if that is another incident",
+          told("incident/trouble[@kind='lost']", record=recorded(*first, *later)), [])
+    equal("just after a gap, the request for a fencing may be unknown",
+          [told("incident/trouble", record=recorded(gap % 1100, '<lost at="%d" node="a"/>' % at))
+           for at in (1106, 1200)], [["a was lost or fenced"], ["a was lost"]])
 
 
 def overlapping_faults():
