@@ -10,7 +10,6 @@
 
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/fence_devices.h"
-#include "pengine/fence_devices.h"
 #include "stonithd/devices/cib_devices.h"
 
 static void note_device(device_t *device, const char *node, void *arg)
