@@ -60,6 +60,15 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
     o->fencing_likely = o->fencing_likely || !in_order;
 }
 
+/* A controller that ends after an error marks its node as expected to be down, too. The node is still in the
+ * ring and runs its services, until a new controller joins or the node is fenced. */
+static bool lacks_only_controller(const observer_t *o, struct node *n, const xmlNode *state)
+{
+    bool was_to_go = n->leaving || n->shutdown > 0 || is_targeted(o, n);
+
+    return node_state_is_member(state) && !was_to_go && observer_node_use(n).busy;
+}
+
 void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
 {
     struct node *n = observer_node(o, name);
@@ -77,6 +86,9 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
     if (n->own && n->present && !node_state_is_member(state) && !is_taken_down) {
         o->seen_since =
             o->now; /* a node cannot lose itself: this is another partition's view, or an old one */
+        return;
+    }
+    if (n->present && !present && lacks_only_controller(o, n, state)) {
         return;
     }
     n->remote = remote;

@@ -65,6 +65,9 @@ RUNS = state(0, ran("db", "start", -500))
 
 
 def failures():
+    runs = ran("db", "start", -500)
+    equal("a member whose controller has ended and restarts is not lost",
+          told("incident", RUNS, state(5, runs, a_is=dict(LEAVING, crmd="offline")), state(6, runs)), [])
     night = [RUNS, state(5, ran("db", "monitor", 4, 7, reason="disk is full")),
              state(9, ran("db", "stop", 6))]
     night += [state(60 * i, ran("db", "start", 8, took=3), lag=i) for i in range(1, 81)]
