@@ -155,12 +155,9 @@ static void tell_circle(struct inquiry *q, const pe_rsc *r, const pe_action *mem
 
     do {
         const pe_action *first = awaited_by(then);
-        bool has_two_resources = then->rsc != NULL && is_another(then->rsc, first->rsc);
-        const pe_ordering *o =
-            has_two_resources ? ordering_between(&q->d->reader, first->rsc, then->rsc) : NULL;
 
-        if (o != NULL && o->id != NULL && !g_ptr_array_find_with_equal_func(ids, o->id, g_str_equal, NULL)) {
-            g_ptr_array_add(ids, (char *)o->id);
+        if (then->rsc != NULL && is_another(then->rsc, first->rsc)) {
+            add_ordering_ids(&q->d->reader, first->rsc, then->rsc, ids);
         }
         then = first;
     } while (then != member);

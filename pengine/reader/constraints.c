@@ -40,12 +40,31 @@ void reader_clear(struct reader *reader)
     }
 }
 
-const pe_ordering *ordering_between(struct reader *reader, const pe_rsc *first, const pe_rsc *then)
+static const GPtrArray *orderings_of(struct reader *reader, const pe_rsc *then)
 {
     if (reader->orderings == NULL) {
         reader->orderings = index_orderings(reader->s);
     }
-    const GPtrArray *orderings = g_hash_table_lookup(reader->orderings, pe_outer(then));
+    return g_hash_table_lookup(reader->orderings, pe_outer(then));
+}
+
+void add_ordering_ids(struct reader *reader, const pe_rsc *first, const pe_rsc *then, GPtrArray *ids)
+{
+    const GPtrArray *orderings = orderings_of(reader, then);
+
+    for (guint i = 0; orderings != NULL && i < orderings->len; i++) {
+        const pe_ordering *o = orderings->pdata[i];
+        bool is_between = is_within(first, o->first_rsc) && is_within(then, o->then_rsc);
+
+        if (is_between && !g_ptr_array_find(ids, o->id, NULL)) {
+            g_ptr_array_add(ids, (char *)o->id);
+        }
+    }
+}
+
+const pe_ordering *ordering_between(struct reader *reader, const pe_rsc *first, const pe_rsc *then)
+{
+    const GPtrArray *orderings = orderings_of(reader, then);
     const pe_ordering *of_part = NULL;
 
     for (guint i = 0; orderings != NULL && i < orderings->len; i++) {

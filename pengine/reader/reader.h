@@ -55,6 +55,8 @@ void reader_clear(struct reader *reader);
 bool is_within(const pe_rsc *r, const pe_rsc *ancestor); /* or is that itself */
 /* Of an order constraint that makes `then` wait for `first` or for a part of it; or NULL. */
 const pe_ordering *ordering_between(struct reader *reader, const pe_rsc *first, const pe_rsc *then);
+/* Adds the ids of all constraints that make `then` wait for `first`, unless they are there. */
+void add_ordering_ids(struct reader *reader, const pe_rsc *first, const pe_rsc *then, GPtrArray *ids);
 
 /* Behind a NOTE_LOCATION of r. Never NULL. */
 const pe_location *location_of(const pe_sched *s, const pe_rsc *r, const struct pe_note *note);
