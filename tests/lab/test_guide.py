@@ -71,7 +71,7 @@ class Guide:
             return
         begin = next((x for x in self.after if command.startswith(x)), None)
         command = guide.in_the_lab(command, NAMES)
-        at = self.one
+        at = next(filter(guide.has_address, self.c.hosts)) if "--force-check" in command else self.one
         if "pe-input" in command or command.endswith("-x FILE"):    # on the node that decided
             at = self.c.by_name(self.c.dc())
             saved = at.sh("ls -t /var/lib/pacemaker/pengine/pe-input-*.bz2 | head -n 1").stdout.strip()

@@ -42,10 +42,10 @@ static void mount_disk(void)
 
 static void leave_room(int pages)
 {
-    g_autofree char *page = g_malloc0((size_t)getpagesize());
+    static const char zeros[1024];
     int fd = open(FILLER, O_WRONLY | O_CREAT | O_APPEND, 0600);
 
-    while (write(fd, page, (size_t)getpagesize()) > 0) {
+    while (write(fd, zeros, sizeof(zeros)) > 0) {
     }
     assert_int_equal(ftruncate(fd, lseek(fd, 0, SEEK_END) - (off_t)pages * getpagesize()), 0);
     close(fd);
