@@ -51,7 +51,7 @@ static long long sure_begin(const struct outage *outage, const struct spell *spe
         const struct loss *loss = e->losses->pdata[i];
         bool may_have_instance = outage->of_instances && !outage->promoted && loss->at <= spell->down->at;
 
-        if (loss == spell->loss || may_have_instance) {
+        if ((spell->loss != NULL && loss == spell->loss) || may_have_instance) {
             begin = MAX(begin, silenced_at(e, loss));
         }
     }
