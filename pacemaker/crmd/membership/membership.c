@@ -264,23 +264,23 @@ static void erase_done(struct crmd *c, int call_id, int rc, const xmlNode *outpu
     }
 }
 
-#define UNLOCKED_PATH STATE_PATH "//lrm_rsc_op|" STATE_PATH "//lrm_resource[not(@shutdown-lock)]"
+#define UNLOCKED_PATH "%s//lrm_rsc_op|%s//lrm_resource[not(@shutdown-lock)]"
 
 void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options)
 {
-    /* the attribute manager names nodes by their id only: before a DC has written a node's state that is
-     * all there is */
+    /* The name alone is not enough. A state that only the attribute manager has written has none, and that
+     * of a renamed node may still have the old one. */
     g_autofree char *state = g_strdup_printf("/cib/status/node_state[@uname='%s' or @id='%s']", node,
                                              text_or(node_uuid(c, node), node));
     char *xpath = NULL;
 
     switch (what) {
-        case STATE_LRM: xpath = g_strdup_printf(STATE_PATH "/lrm", node); break;
-        case STATE_LRM_UNLOCKED: xpath = g_strdup_printf(UNLOCKED_PATH, node, node); break;
+        case STATE_LRM: xpath = g_strdup_printf("%s/lrm", state); break;
+        case STATE_LRM_UNLOCKED: xpath = g_strdup_printf(UNLOCKED_PATH, state, state); break;
         case STATE_ATTRS: xpath = g_strdup_printf("%s/transient_attributes", state); break;
         case STATE_ALL: xpath = g_strdup_printf("%s/*", state); break;
         case STATE_ALL_UNLOCKED:
-            xpath = g_strdup_printf(UNLOCKED_PATH "|%s/transient_attributes", node, node, state);
+            xpath = g_strdup_printf(UNLOCKED_PATH "|%s/transient_attributes", state, state, state);
             break;
     }
     log_info("Deleting %s", xpath);

@@ -651,6 +651,25 @@ static void the_dc_waits_for_its_own_confirmation_and_stores_its_present_history
     assert_true(input_has("//lrm[@id=1][not(.//lrm_rsc_op)]"));
 }
 
+static void a_renamed_node_loses_the_history_of_its_old_name(void **state)
+{
+    static const char *const locks[] = {"false", "true"};
+
+    for_each(lock, locks) {
+        begin_dc();
+        set_option("shutdown-lock", *lock);
+        record("monitor", "node2", .rc = 7, .target_rc = 7);
+        record("monitor", "node3", .rc = 7, .target_rc = 7);
+        node_leaves(3);
+        node_returns(3);
+        cib_modify("status", "<node_state id='3' uname='former'/>");
+        assert_true(cib_has("//node_state[@uname='former']//lrm_rsc_op"));
+        join_node(3);
+        assert_true(input_has("//node_state[@id=3][@uname='node3'][not(.//lrm_resource)]"));
+        assert_true(input_has("//node_state[@id=2]//lrm_rsc_op"));
+    }
+}
+
 static void a_confirmation_without_a_history_does_not_stall_the_join(void **state)
 {
     begin_elected();
@@ -733,6 +752,7 @@ int main(void)
         cmocka_unit_test(a_cib_that_all_can_take_is_sent_once),
         cmocka_unit_test(a_confirmation_out_of_turn_stores_no_history),
         cmocka_unit_test(the_dc_waits_for_its_own_confirmation_and_stores_its_present_history),
+        cmocka_unit_test(a_renamed_node_loses_the_history_of_its_old_name),
         cmocka_unit_test(a_confirmation_without_a_history_does_not_stall_the_join),
         cmocka_unit_test(a_join_replaces_the_history_but_keeps_shutdown_locks),
         cmocka_unit_test(nothing_is_scheduled_without_the_history_of_a_node),
