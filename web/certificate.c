@@ -141,17 +141,24 @@ static void tell_fingerprint(const char *file, const char *text)
     g_string_free(hex, TRUE);
 }
 
-/* Each file is made by itself, so after a full disk or a power cut the next start makes the rest. */
-bool certificate_load(const char *certificate_file, const char *key_file, char **certificate, char **key)
+/* Each default file is made by itself, so after a full disk or a power cut the next start makes the rest.
+ * A user's key without its certificate means a mistyped name, or a copy that has failed. */
+bool certificate_load(const char *certificate_file, const char *key_file, bool named_by_user,
+                      char **certificate, char **key)
 {
-    bool needs_certificate = is_missing(certificate_file);
+    bool needs_certificate = is_missing(certificate_file) && (!named_by_user || is_missing(key_file));
     bool needs_key = needs_certificate && is_missing(key_file);
 
     if ((needs_key && !make_key(key_file)) || !read_file(key_file, key)) {
         return false;
     }
-    if ((needs_certificate && !make_certificate(certificate_file, *key)) ||
-        !read_file(certificate_file, certificate)) {
+    if (needs_certificate && !make_certificate(certificate_file, *key)) {
+        if (needs_key) {
+            unlink(key_file);
+        }
+        return false;
+    }
+    if (!read_file(certificate_file, certificate)) {
         return false;
     }
     tell_fingerprint(certificate_file, *certificate);

@@ -144,8 +144,8 @@ int main(int argc, char **argv)
     tool_log_init("quorate-web", 3);      /* notices on stderr, for the journal */
     log_notice("This is %s", quorate_identity);
     if (!certificate_load(options.certificate != NULL ? options.certificate : STATE_DIR "/certificate.pem",
-                          options.key != NULL ? options.key : STATE_DIR "/key.pem", &web.certificate,
-                          &web.key)) {
+                          options.key != NULL ? options.key : STATE_DIR "/key.pem",
+                          options.certificate != NULL, &web.certificate, &web.key)) {
         return CRM_EX_CONFIG;
     }
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0 || (server = process_fork()) < 0) {

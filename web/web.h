@@ -59,8 +59,9 @@ char **command_line(const char *name, const char *const *arguments);
 /* ---- certificate.c ---- */
 
 /* Contents of the certificate's and the key's file. It makes a missing certificate, and for that a missing
- * key. false: logged why. */
-bool certificate_load(const char *certificate_file, const char *key_file, char **certificate, char **key);
+ * key. Files that the user has named are made only if both are missing. false: logged why. */
+bool certificate_load(const char *certificate_file, const char *key_file, bool named_by_user,
+                      char **certificate, char **key);
 
 /* ---- server.c, streams.c ---- */
 

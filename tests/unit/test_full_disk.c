@@ -177,19 +177,42 @@ static void the_record(void **state)
     fill_under(record_fact, DISK "/facts-v8", "facts-v8");
 }
 
-static bool load_certificate(void)
+static bool load_pair(bool named)
 {
     g_autofree char *certificate = NULL;
     g_autofree char *key = NULL;
 
-    return certificate_load(DISK "/certificate", DISK "/key", &certificate, &key) && *key != '\0' &&
+    return certificate_load(DISK "/certificate", DISK "/key", named, &certificate, &key) && *key != '\0' &&
            *certificate != '\0';
+}
+
+static bool load_certificate(void)
+{
+    return load_pair(false);
+}
+
+static bool load_named_certificate(void)
+{
+    return load_pair(true);
 }
 
 static void the_key_of_the_web_view(void **state)
 {
     mount_disk();
     fill_under(load_certificate, DISK "/certificate", "key|certificate");
+}
+
+/* A mistyped name or a failed copy must not put another certificate in the place of the user's. */
+static void named_files_are_made_only_as_a_pair(void **state)
+{
+    mount_disk();
+    fill_under(load_named_certificate, DISK "/certificate", "key|certificate");
+    assert_int_equal(unlink(DISK "/certificate"), 0);
+    assert_false(load_named_certificate());
+    expect_only_files("key");
+    put(DISK "/certificate", "");
+    assert_false(load_named_certificate());
+    assert_int_equal(access(DISK "/key", F_OK), 0);
 }
 
 /* Release 0.6 left an empty key, or a key with an empty certificate. */
@@ -218,6 +241,7 @@ int main(void)
         cmocka_unit_test(the_metrics),
         cmocka_unit_test(the_record),
         cmocka_unit_test(the_key_of_the_web_view),
+        cmocka_unit_test(named_files_are_made_only_as_a_pair),
         cmocka_unit_test(empty_files_are_made_again),
     };
     g_autofree char *folder = g_dir_make_tmp("full-disk-XXXXXX", NULL);

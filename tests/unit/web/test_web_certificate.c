@@ -34,7 +34,7 @@ static void test_made_less_than_ten_years_before_2038(void **state)
     g_autofree char *key_file = g_build_filename(folder, "key", NULL);
     g_autofree char *text = NULL;
     g_autofree char *key = NULL;
-    bool loaded = certificate_load(certificate_file, key_file, &text, &key);
+    bool loaded = certificate_load(certificate_file, key_file, true, &text, &key);
     gnutls_x509_crt_t certificate;
 
     unlink(certificate_file);
