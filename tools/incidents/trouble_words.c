@@ -97,6 +97,47 @@ static struct wording say_fact(const struct node_fact *fact, const char *node, c
     return say("own", node_fact_name(fact->kind), "%s%s: %s", node, at, words);
 }
 
+static struct wording say_hint(const struct trouble *t, const char *node)
+{
+    switch (t->kind) {
+    case HINT_ON_FAIL:
+        return say("hint", "on-fail", "the %s of %s has %s %s", t->event->on_fail.task, t->resource,
+                   t->event->on_fail.fences
+                       ? "on-fail=fence, so its failure called for the fencing of"
+                       : "on-fail=block, so the cluster did not recover it from its failure on",
+                   node);
+    case HINT_RACE:
+        return say("hint", "fence-race",
+                   "%s lost a fence race against %s, and no delay was set; pcmk_delay_base or "
+                   "priority-fencing-delay chooses the winner",
+                   node, t->fact.text);
+    case HINT_UNRECORDED:
+        return say("hint", "unrecorded",
+                   "the record of %s ends well before its loss, so it shows no cause; check whether "
+                   "its disk hung or was read-only",
+                   node);
+    case HINT_REMOTE:
+        return say("hint", NULL,
+                   "%s is a remote node, of which the cluster sees only the connection: run "
+                   "\"journalctl -u pacemaker_remote\" there",
+                   node);
+    case HINT_ASK_THERE:
+        return say("hint", NULL, "for what %s saw itself, run crm_incidents there when it is back", node);
+    case HINT_HALTED:
+        return say(
+            "hint", "halted",
+            "%s recorded no fault of its network or daemons, as when a machine halts or is "
+            "reset at once, or its disk fails; see the logs of its %skernel, and hardware or hypervisor",
+            node, t->fact.sbd ? "sbd, " : "");
+    case HINT_UNREACHED:
+        return say("hint", "unreached",
+                   "%s was running with its interface up when its ring failed; if the other nodes "
+                   "were running too, check the network and firewalls between them",
+                   node);
+    default: return (struct wording){0};
+    }
+}
+
 /* at, alive: " at TIME", for the trouble's time and for fact.alive. */
 static struct wording wording_of(const struct trouble *t, const char *at, const char *alive)
 {
@@ -148,39 +189,12 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
                    at);
     case HINT_FOUND: return say_found(t);
     case HINT_ON_FAIL:
-        return say("hint", "on-fail", "the %s of %s has %s %s", t->event->on_fail.task, t->resource,
-                   t->event->on_fail.fences
-                       ? "on-fail=fence, so its failure called for the fencing of"
-                       : "on-fail=block, so the cluster did not recover it from its failure on",
-                   node);
     case HINT_RACE:
-        return say("hint", "fence-race",
-                   "%s lost a fence race against %s, and no delay was set; pcmk_delay_base or "
-                   "priority-fencing-delay chooses the winner",
-                   node, t->fact.text);
     case HINT_UNRECORDED:
-        return say("hint", "unrecorded",
-                   "the record of %s ends well before its loss, so it shows no cause; check whether "
-                   "its disk hung or was read-only",
-                   node);
     case HINT_REMOTE:
-        return say("hint", NULL,
-                   "%s is a remote node, of which the cluster sees only the connection: run "
-                   "\"journalctl -u pacemaker_remote\" there",
-                   node);
     case HINT_ASK_THERE:
-        return say("hint", NULL, "for what %s saw itself, run crm_incidents there when it is back", node);
     case HINT_HALTED:
-        return say(
-            "hint", "halted",
-            "%s recorded no fault of its network or daemons, as when a machine halts or is "
-            "reset at once, or its disk fails; see the logs of its %skernel, and hardware or hypervisor",
-            node, t->fact.sbd ? "sbd, " : "");
-    case HINT_UNREACHED:
-        return say("hint", "unreached",
-                   "%s was running with its interface up when its ring failed; if the other nodes "
-                   "were running too, check the network and firewalls between them",
-                   node);
+    case HINT_UNREACHED: return say_hint(t, node);
     }
     return (struct wording){0};
 }
