@@ -136,7 +136,10 @@ void outage_measure(incident_list_t *list, struct outage *outage)
             !is_seen_from(list, spell, outage->earliest - spells[0].down->service.untimed)) {
             outage->incomplete = true;
         }
-        sure_times += is_sure && (i == 0 || !spell->down->service.found);
+        /* a stop that is found late can be dated after the start that has followed it */
+        bool has_lasted = spell->end >= begin_of(spell);
+
+        sure_times += is_sure && has_lasted && (i == 0 || !spell->down->service.found);
     }
     outage->times = MAX(1, sure_times);
 }
