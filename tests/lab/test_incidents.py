@@ -142,7 +142,7 @@ class Incidents:
         expect(pid == host.out("systemctl", "show", "-P", "MainPID", "quorate-incidents"), "it has crashed")
 
     def crm_report(self):
-        host = self.c.by_name(self.one.out("crm_resource", "-r", "db", "-W", "-Q").strip())
+        host = self.one     # it has seen the loss
         host.run("crm_report", "-S", "-d", "-f", "1 hour ago", "/root/report")
         expect("state is now lost" in host.read("/root/report/events.txt"), "events.txt lacks the loss")
         expect("was fenced" in host.read("/root/report/%s/incidents.txt" % host.name), "no incidents.txt")
