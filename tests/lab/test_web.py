@@ -236,16 +236,16 @@ class View(Web, Charts):
     def history(self):
         b = self.browser
         self.c.wait_rest()
-        self.viewed = leader = self.c.by_name(self.c.dc())
+        self.viewed = witness = self.next        # it was never cut off, so its record is complete
         expect('recovery_duration_seconds{node="%s"}' % self.home.name in
-               leader.out("crm_mon", "--output-as=prometheus"), "no metric of the recovery")
-        leader.run("systemctl", "start", "quorate-web")
-        if leader is not self.one:
-            self.open_page(leader)
-            b.wait("document.querySelector('.services')", "the page of " + leader.name)
+               self.c.by_name(self.c.dc()).out("crm_mon", "--output-as=prometheus"),
+               "no metric of the recovery")
+        witness.run("systemctl", "start", "quorate-web")
+        self.open_page(witness)
+        b.wait("document.querySelector('.services')", "the page of " + witness.name)
         outage = re.compile(r"web was down for \d.* to \d")       # a range: the loss took time to be noticed
-        L.wait_until(lambda: outage.search(leader.out("crm_incidents")), 60,
-                     lambda: "the outage to be recorded: " + leader.out("crm_incidents"))
+        L.wait_until(lambda: outage.search(witness.out("crm_incidents")), 60,
+                     lambda: "the outage to be recorded: " + witness.out("crm_incidents"))
         b.press("3")
         b.wait("document.querySelector('.timeline')", "the timeline")
         b.script("document.querySelectorAll('button.more').forEach(e => e.click())")

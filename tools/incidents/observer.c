@@ -436,6 +436,19 @@ static long long untimed_s(observer_t *o, const char *resource, const xmlNode *o
     return interval > 0 && !is_timed && has_failed(op) ? monitor_timeout_ms(o, resource, interval) / 1000 : 0;
 }
 
+/* Another partition's copy can bring back a success that this one had dropped, such as a monitor from before
+ * a stop. known: the resource's latest result that was seen before; from: its first among the fresh ones. */
+static void drop_superseded(GArray *fresh, unsigned from, const struct result *known)
+{
+    for (unsigned i = fresh->len; i > from; i--) {
+        const struct result *r = &g_array_index(fresh, struct result, i - 1);
+
+        if (r->call > 0 && r->call < known->call && r->at <= known->at && !has_failed(r->op)) {
+            g_array_remove_index(fresh, i - 1);
+        }
+    }
+}
+
 /* The history is written again whenever a node joins or a DC is elected, and has a failure twice: so a result
  * is known by what it says, not by where it stands. */
 static void see_resource(observer_t *o, const char *node, const xmlNode *history, GArray *fresh)
@@ -454,6 +467,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
         g_hash_table_insert(n->places, g_strdup(r.resource), r.place);
     }
     GString *results = g_string_new(NULL);
+    struct result known = {0};
 
     secret_declared_add(o->declared, history);
     xml_foreach(op, history, "lrm_rsc_op") {
@@ -473,8 +487,11 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
         if (strstr(r.place->results, signature) == NULL) {
             found.at = found.at > 0 ? found.at : o->now;
             g_array_append_val(fresh, found);
+        } else if (found.call > known.call) {
+            known = found;
         }
     }
+    drop_superseded(fresh, fresh_before, &known);
     if (r.place->when_lost != STOPPED && fresh->len == fresh_before && results->len > 0) {
         set_role(o, &r, r.place->when_lost, true);
     }

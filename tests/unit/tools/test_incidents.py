@@ -68,6 +68,12 @@ def failures():
     runs = ran("db", "start", -500)
     equal("a member whose controller has ended and restarts is not lost",
           told("incident", RUNS, state(5, runs, a_is=dict(LEAVING, crmd="offline")), state(6, runs)), [])
+    stop, start = ran("db", "stop", 6), ran("db", "start", 8)
+    old = cibs.entry("db", "monitor", call=2, interval=10000, last_rc_change=T + 1)
+    merged = stop.replace("</lrm_resource>", old + "</lrm_resource>")
+    equal("a monitor from before a stop, which another partition's copy brings back, hides no later outage",
+          told("incident", RUNS, state(10, stop, start), state(500, merged, start),
+               state(1000, merged, ran("db", "monitor", 999, 7)))[0], "Incident: not all services are back")
     night = [RUNS, state(5, ran("db", "monitor", 4, 7, reason="disk is full")),
              state(9, ran("db", "stop", 6))]
     night += [state(60 * i, ran("db", "start", 8, took=3), lag=i) for i in range(1, 81)]
