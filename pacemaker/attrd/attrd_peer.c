@@ -123,6 +123,7 @@ static void forget_node(attrd_t *a, const char *node, bool reap)
 
     log_notice("Removing all %s attributes for node %s", name, name);
     g_tree_foreach(a->attributes, drop_value, &forgotten);
+    note_departure(a, name);
     node_gone(a, name);
     erase_gone_nodes(a);
     if (reap) {
@@ -401,6 +402,9 @@ void attrd_free(attrd_t *a)
     g_tree_destroy(a->attributes);
     for (unsigned i = 0; i < MARKS_MAX; i++) {
         g_free(a->marks[i].id);
+    }
+    for (unsigned i = 0; i < DEPARTURES_MAX; i++) {
+        g_free(a->departures[i].node);
     }
     g_ptr_array_unref(a->sync_to);
     g_ptr_array_unref(a->gone);

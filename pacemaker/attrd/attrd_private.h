@@ -36,6 +36,13 @@ struct mark {
     uint64_t position;
 };
 #define MARKS_MAX 64u
+
+/* A node whose values have ended: its manager was lost, or it was removed. */
+struct departure {
+    char *node;
+    uint64_t position;          /* of the last message before that */
+};
+#define DEPARTURES_MAX 256u
 #define PROTOCOL_ATTRIBUTE "#attrd-protocol"     /* private; each manager announces itself with it */
 
 /* Where a change comes from. */
@@ -68,6 +75,8 @@ struct attrd {
     uint64_t position;
     struct mark marks[MARKS_MAX];       /* the last ones, a ring */
     unsigned marks_seen, marks_sent;
+    struct departure departures[DEPARTURES_MAX];        /* the last ones, a ring */
+    unsigned departures_seen;
     bool mark_under_way, sync_all;
     GPtrArray *sync_to;         /* char *: nodes that wait for a sync */
     bool informed;              /* we got the writer's list, or are the writer */
@@ -118,6 +127,8 @@ void attrd_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enu
 /* attrd_sync.c */
 char *send_mark(attrd_t *a);                            /* its id; the caller frees it */
 void note_mark(attrd_t *a, const peer_t *from, const xmlNode *msg);
+void note_departure(attrd_t *a, const char *node);
+bool departed_since(const attrd_t *a, const char *node, const struct origin *sync);
 void sync_later(attrd_t *a, const char *to);            /* to NULL: everybody */
 void handle_sync(attrd_t *a, const peer_t *from, xmlNode *msg);
 void announce(attrd_t *a, const char *mark);

@@ -42,6 +42,7 @@ void node_left(attrd_t *a, const char *node)
 
     log_notice("Removing all %s attributes for node %s", name, name);
     g_tree_foreach(a->attributes, keep_aside, &left);
+    note_departure(a, name);
     g_free(name);
 }
 

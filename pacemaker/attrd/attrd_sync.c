@@ -46,6 +46,36 @@ static uint64_t mark_position(const attrd_t *a, const char *id)
     return 0;
 }
 
+/* ---- departures ---- */
+
+void note_departure(attrd_t *a, const char *node)
+{
+    struct departure *departure = &a->departures[a->departures_seen++ % DEPARTURES_MAX];
+
+    g_free(departure->node);
+    *departure = (struct departure){g_strdup(node), a->position};
+}
+
+/* A node may leave while a sync with its values is under way. The sender has then dropped them, as all
+ * others have, and does not apply its own sync. So whoever took them from the sync would alone have them.
+ * A sync whose mark came before us is followed by one for us, which drops what is left over. */
+bool departed_since(const attrd_t *a, const char *node, const struct origin *sync)
+{
+    bool saw_mark = sync->as_of > 0;
+
+    for (unsigned i = 0; saw_mark && i < DEPARTURES_MAX && i < a->departures_seen; i++) {
+        const struct departure *departure = &a->departures[(a->departures_seen - 1 - i) % DEPARTURES_MAX];
+
+        if (departure->position < sync->as_of) {
+            return false;
+        }
+        if (same_name(departure->node, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- telling ---- */
 
 struct sync {

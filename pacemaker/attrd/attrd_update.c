@@ -143,6 +143,9 @@ static void apply_to_node(attrd_t *a, const struct origin *origin, struct attrib
     const char *text = xml_get(msg, "attr_value");
     bool remote = is_one(msg, "attr_is_remote"), known = value_find(attribute, node) != NULL;
 
+    if (origin->sync && !known && departed_since(a, node, origin)) {
+        return;
+    }
     if (remote) {
         peers_get_remote(a->peers, node);
     }

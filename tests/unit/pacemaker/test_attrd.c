@@ -184,9 +184,9 @@ static const attrd_ops_t ops = {
 
 /* ---- the virtual cluster ---- */
 
-static void deliver(void)
+static void deliver_until(unsigned end)
 {
-    while (delivered < sent) {
+    while (delivered < MIN(sent, end)) {
         const struct node *from = &nodes[queue[delivered].from];
 
         for (uint32_t id = 1; id <= NODES; id++) {
@@ -204,6 +204,11 @@ static void deliver(void)
         }
         delivered++;
     }
+}
+
+static void deliver(void)
+{
+    deliver_until(MESSAGES_MAX);
 }
 
 static void see(struct node *node, const struct node *other, bool present)
@@ -655,6 +660,60 @@ static void test_change_during_a_sync(void **state)
         shown_everywhere("a", "n2=1 r1=2");
         shown_everywhere("b", late == 0 ? "n1=2" : late == 1 ? "n1=2 n2=2" : "n1=2 n2=2 n3=2");
     }
+}
+
+/* The writer n1 has put its list for n2 together, and that list is still under way. */
+static void begin_sync(void)
+{
+    XML_AUTO xmlNode *sync = xml_parse("<x task='sync'/>", NULL);
+
+    attrd_peer_message(nodes[1].attrd, peers_find(nodes[1].peers, 0, "n2"), sync);
+    deliver_until(sent);
+    assert_string_equal(xml_get(queue[delivered].msg, "task"), "sync-response");
+}
+
+static void test_node_leaves_during_a_sync(void **state)
+{
+    join(1);
+    join(2);
+    join(3);
+    set(1, "a", "1");
+    set(3, "a", "3");
+    begin_sync();
+    leave(3);
+    shown_everywhere("a", "n1=1");
+    join(3);
+    shown_everywhere("a", "n1=1");
+}
+
+static void test_remote_node_is_removed_during_a_sync(void **state)
+{
+    XML_AUTO xmlNode *removal = xml_parse("<x task='peer-remove' attr_host='r1'/>", NULL);
+
+    join(1);
+    join(2);
+    ask(1, "<x task='update' attr_name='a' attr_value='1' attr_host='r1' attr_is_remote='1'/>", NULL);
+    begin_sync();
+    for (uint32_t id = 1; id <= 2; id++) {
+        attrd_peer_message(nodes[id].attrd, peers_find(nodes[id].peers, 0, "n2"), removal);
+    }
+    deliver();
+    shown_everywhere("a", "");
+}
+
+/* The node leaves just before the mark, so the list has only what was set for it since. */
+static void test_sync_tells_what_was_set_for_an_absent_node(void **state)
+{
+    join(1);
+    join(2);
+    join(3);
+    leave(3);
+    nodes[2].stalled = true;
+    ask(1, "<x task='update' attr_name='a' attr_value='3' attr_host='n3'/>", NULL);
+    nodes[2].stalled = false;
+    begin_sync();
+    deliver();
+    shown_everywhere("a", "n3=3");
 }
 
 /* A message that was under way when its node left brings that node's value back on one node only; the next
@@ -1632,6 +1691,9 @@ int main(void)
         TEST(test_others_know_better_than_the_cib),
         TEST(test_old_life_is_removed_from_the_cib),
         TEST(test_change_during_a_sync),
+        TEST(test_node_leaves_during_a_sync),
+        TEST(test_remote_node_is_removed_during_a_sync),
+        TEST(test_sync_tells_what_was_set_for_an_absent_node),
         TEST(test_old_life_ended_elsewhere),
         TEST(test_value_that_only_the_cib_has),
         TEST(test_stale_value_in_the_cib),
