@@ -6,7 +6,9 @@
 
 /* NULL for an action that fences no unclean node. */
 const char *pe_fence_reason(const pe_action *a);
-/* "fence" or "block" if that value of on-fail is set for the failure and has taken effect; else NULL. */
+/* "fence" or "block" if r has that on-fail for the failed operation, and not by default; else NULL. */
+const char *pe_chosen_on_fail(pe_sched *s, pe_rsc *r, const struct pe_failed_op *failed);
+/* The same of the resource that has failed, if the setting has taken effect. */
 const char *pe_decisive_on_fail(pe_sched *s, const struct pe_failed_op *failed);
 /* Gives each fencing in s->graph the attribute "reason", which upstream's graphs do not have. */
 void pe_add_fence_reasons(pe_sched *s);

@@ -270,14 +270,10 @@ static const char *task_set_to_block(diagnosis_t *d, const pe_rsc *r)
     d->s->hooks = (struct pe_hooks){0}; /* the scheduler has logged what there is to log */
     for (guint i = 0; found == NULL && i < failures->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
-        const char *task = xml_get(failed->xml, "operation");
-        bool blocks_anyway = same_text(task, "stop") && !d->s->stonith_enabled;
-        enum pcmk_role role;
 
-        if (task != NULL && !blocks_anyway && failure_concerns(d->s, failed, r, NULL) &&
-            pe_op_on_fail(d->s, (pe_rsc *)r, task, pe_op_interval(failed->xml), task, &role) ==
-                ONFAIL_BLOCK) {
-            found = task;
+        if (failure_concerns(d->s, failed, r, NULL) &&
+            same_text(pe_chosen_on_fail(d->s, (pe_rsc *)r, failed), "block")) {
+            found = xml_get(failed->xml, "operation");
         }
     }
     d->s->hooks = hooks;

@@ -18,14 +18,12 @@ const char *pe_fence_reason(const pe_action *a)
     return a->reason;
 }
 
-const char *pe_decisive_on_fail(pe_sched *s, const struct pe_failed_op *failed)
+const char *pe_chosen_on_fail(pe_sched *s, pe_rsc *r, const struct pe_failed_op *failed)
 {
-    pe_rsc *r = pe_rsc_by_id(s, failed->rsc_id);
-    const pe_node *n = pe_node_by_name(s, failed->node);
     const char *task = xml_get(failed->xml, "operation");
     enum pcmk_role role;
 
-    if (r == NULL || n == NULL || task == NULL || pe_maskable_probe(failed->xml)) {
+    if (task == NULL || pe_maskable_probe(failed->xml)) {
         return NULL;
     }
     enum pe_on_fail on_fail = pe_op_on_fail(s, r, task, pe_op_interval(failed->xml), task, &role);
@@ -33,10 +31,21 @@ const char *pe_decisive_on_fail(pe_sched *s, const struct pe_failed_op *failed)
     if (same_text(task, "stop") && (on_fail == ONFAIL_FENCE || !s->stonith_enabled)) { /* the defaults */
         return NULL;
     }
-    if (on_fail == ONFAIL_FENCE && n->unclean) {
-        return "fence";
+    return on_fail == ONFAIL_FENCE ? "fence" : on_fail == ONFAIL_BLOCK ? "block" : NULL;
+}
+
+const char *pe_decisive_on_fail(pe_sched *s, const struct pe_failed_op *failed)
+{
+    pe_rsc *r = pe_rsc_by_id(s, failed->rsc_id);
+    const pe_node *n = pe_node_by_name(s, failed->node);
+
+    if (r == NULL || n == NULL) {
+        return NULL;
     }
-    return on_fail == ONFAIL_BLOCK && r->blocked ? "block" : NULL;
+    const char *value = pe_chosen_on_fail(s, r, failed);
+    bool has_taken_effect = same_text(value, "fence") ? n->unclean : r->blocked;
+
+    return has_taken_effect ? value : NULL;
 }
 
 static void add_reason(xmlNode *graph, const pe_action *a, const char *reason)
