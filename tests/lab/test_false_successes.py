@@ -95,6 +95,8 @@ class Stage(Fenced):
 
     def reboot(self):
         """A target that hears of its own fencing is reset soon afterwards, so its log counts too."""
+        if not self.upstream and self.target in self.members:
+            sbd.prepare_self_fencing(self.target)
         command = self.first.run("stonith_admin", "--reboot", self.target.name, check=False)
         ran = self.target.running() or self.logged(self.target, "allegedly just fenced") > 0
         return Outcome(command.returncode == 0, ran, self.others_reset())

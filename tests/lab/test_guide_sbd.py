@@ -26,6 +26,7 @@ class Section:
         """The host is booted only when the command has ended, as with a real machine's self-test."""
         victim = self.c.by_name(command.split()[-1])
         self.c.wait_rest()
+        sbd.prepare_self_fencing(victim)
         guide.type_at(self.one, command)
         expect(self.c.up_hosts() == [h for h in self.c.hosts if h is not victim],
                "only %s must be down; up are %s" % (victim.name, [h.name for h in self.c.up_hosts()]))

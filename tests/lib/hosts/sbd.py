@@ -57,6 +57,13 @@ def enable(hosts):
         h.run("systemctl", "enable", "sbd")
 
 
+def prepare_self_fencing(host):
+    """A machine that its fencer resets stops at once, but a container takes a moment. In that moment
+    pacemakerd could start a new fencer, which would join as if the order had been lost. So none can start
+    until the next boot."""
+    host.run("mount", "--bind", "/bin/false", "/usr/lib/pacemaker/pacemaker-fenced")
+
+
 @contextlib.contextmanager
 def shared_disk(lab):
     """A block device that the hosts of the lab have as DISK from their next boot on."""
