@@ -337,16 +337,23 @@ static void await_remote_hosts(struct world *c)
     }
 }
 
-/* A tidy administrator undoes what was done by hand and forgets failures, where that is possible. */
-static void tidy(struct world *c)
+static bool takes_changes(struct host *h)
+{
+    return host_quorate(h) && daemon_of(h, BASED)->serving;
+}
+
+/* A tidy administrator undoes what was done by hand and forgets failures. False: no node takes that now. */
+static bool tidy(struct world *c)
 {
     unsigned first = (unsigned)sim_below(c->sim, c->n);
     struct host *h = &c->host[first];
 
-    for (unsigned i = 1; i < c->n && !(host_quorate(h) && daemon_of(h, BASED)->serving); i++) {
+    for (unsigned i = 1; i < c->n && !takes_changes(h); i++) {
         h = &c->host[(first + i) % c->n];
     }
-
+    if (!takes_changes(h)) {
+        return false;
+    }
     for (unsigned i = 0; i < c->n; i++) {
         admin_standby(h, c->host[i].name, false);
     }
@@ -354,6 +361,7 @@ static void tidy(struct world *c)
     cluster_advance(c, 10 * SIM_SECOND);
     await_remote_hosts(c);
     admin_cleanup(c, h);
+    return true;
 }
 
 /* Everybody is up and follows one DC. */
@@ -387,12 +395,13 @@ bool cluster_calm(struct world *c)
     if (!c->sim->failed && invariants_standing(c)) { /* with the failures and orders that are left */
         answers_check(c, false);
     }
-    tidy(c);
+    bool is_tidy = tidy(c);
+
     for (unsigned i = 0; i < 12 && !c->sim->failed; i++) {
         cluster_advance(c, POLL_US);
         faults_end(c);
     }
-    if (sbd_confirm_remote(c)) {
+    if (sbd_confirm_remote(c) || !is_tidy) {
         tidy(c);
     }
     return wait_for_rest(c, CALM_LIMIT_S, "after the faults ended");
