@@ -137,6 +137,7 @@ static void read_loss(struct reading *r, struct event *event)
     event->unnoticed = number(r, "unnoticed");
     event->loss.asked = number(r, "asked");
     event->loss.locks = flag(r, "locks");
+    event->loss.given_up = flag(r, "given-up");
     event->loss.written_off = flag(r, "written-off");
     event->loss.watched = flag(r, "watched");
 }

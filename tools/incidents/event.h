@@ -59,6 +59,7 @@ struct on_fail_event {
 
 struct loss_event {
     long long asked;  /* for a fencing of the node that was still under way */
+    bool given_up;    /* a device may still have been at work on an earlier one */
     bool locks;       /* the node ran DLM */
     bool written_off; /* the CIB had it as a member until it had it as safely down */
     bool watched;     /* of a note: this node was recording at that time */

@@ -57,6 +57,8 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->changes = g_ptr_array_new();
     list->gaps = g_ptr_array_new();
     list->silences = g_ptr_array_new();
+    list->unheard = g_ptr_array_new();
+    list->pauses = g_ptr_array_new();
     list->found = g_ptr_array_new();
     list->clusters = g_ptr_array_new();
     list->facts = g_array_new(FALSE, FALSE, sizeof(struct node_fact));
@@ -88,6 +90,8 @@ void incident_list_free(incident_list_t *list)
     g_hash_table_unref(list->joins);
     g_ptr_array_unref(list->found);
     g_ptr_array_unref(list->silences);
+    g_ptr_array_unref(list->unheard);
+    g_ptr_array_unref(list->pauses);
     g_free(list);
 }
 
@@ -122,8 +126,10 @@ static struct entry *recent_entry(const incident_list_t *list, long long at, lon
         struct entry *e = list->entries->pdata[i - 1];
         /* what was done before the trouble is no part of it */
         long long begin = e->incident && !incident ? e->at : e->at - QUIET_S;
+        bool ended_by_fault = e->at < list->fault_at && list->fault_at <= at;
+        bool takes_it = e->incident || (!incident && !ended_by_fault);
 
-        if ((e->incident || !incident) && end >= begin && at <= e->end + QUIET_S) {
+        if (takes_it && end >= begin && at <= e->end + QUIET_S) {
             return e;
         }
     }
@@ -143,6 +149,7 @@ struct entry *entry_for(incident_list_t *list, const struct event *event, bool i
     e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
     /* a node that comes back does not keep the incident open for the next trouble */
     e->end = e->incident && event->kind == EVENT_JOINED ? e->end : MAX(e->end, end);
+    list->fault_at = incident ? at : list->fault_at;
     list->last = e;
     return e;
 }
@@ -175,6 +182,9 @@ static void add_failure(incident_list_t *list, const struct event *event)
     entry_add_event(e, TROUBLE_FAILED, event);
     list_note_departure(e, event);
     g_hash_table_remove(list->returned, event->node);
+    if (event->operation.call < 0) { /* the DC has given up waiting for it */
+        g_ptr_array_add(list->unheard, (gpointer)event);
+    }
     if (same_text(event->operation.task, "stop")) {
         g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
     }
@@ -241,6 +251,8 @@ static void add_fact(incident_list_t *list, struct event *event)
     g_array_append_val(list->facts, event->fact);
     if (event->fact.kind == FACT_PEER_SILENT) {
         g_ptr_array_add(list->silences, event);
+    } else if (event->fact.kind == FACT_PAUSED || event->fact.kind == FACT_FROZEN) {
+        g_ptr_array_add(list->pauses, event);
     }
 }
 

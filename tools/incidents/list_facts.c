@@ -113,6 +113,20 @@ const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss
     return leaving >= 0 ? &j.facts[leaving] : NULL;
 }
 
+long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence)
+{
+    struct join j = join_of(list);
+
+    for (int i = (int)(silence - j.facts) - 1; i >= 0 && j.facts[i].at >= silence->at - BEFORE_S; i--) {
+        const struct node_fact *f = &j.facts[i];
+
+        if (same_name(f->peer, silence->peer)) {
+            return f->kind == FACT_LINK_DOWN ? f->at : 0;
+        }
+    }
+    return 0;
+}
+
 /* Those that were down when the peer left the ring, and had gone down before that time. */
 static void add_links(const struct join *j, struct entry *e, int leaving, long long before)
 {

@@ -11,6 +11,7 @@
 #include "pacemaker/common/text.h"
 
 #define ROUNDING_S 1
+#define LINK_SHARE 4 /* a link goes down within about that part of the time in which a ring misses a node */
 
 /* From when that node has run nothing; G_MAXINT64 if the entry does not show that. */
 static long long silenced_at(const struct entry *e, const struct loss *loss)
@@ -28,24 +29,46 @@ static long long silenced_at(const struct entry *e, const struct loss *loss)
     return at;
 }
 
-static long long begin_of(const struct spell *spell)
+/* No monitor runs while its machine pauses. Returns how long that was since the monitor's previous run.
+ * A pause is recorded at its end, and perhaps twice: by corosync and by the recorder. */
+static long long paused_before(const incident_list_t *list, const struct event *down)
 {
-    return spell->loss != NULL ? spell->loss->at : spell->down->at;
+    long long unwatched = down->unnoticed + down->service.untimed;
+    long long paused = 0, counted_from = down->at;
+
+    for (unsigned i = list->pauses->len; unwatched > 0 && i > 0; i--) {
+        const struct node_fact *pause = &((const struct event *)list->pauses->pdata[i - 1])->fact;
+        long long begin = pause->at - pause->number / 1000, end = MIN(pause->at, counted_from);
+        bool is_since_run = end + ROUNDING_S >= down->at - unwatched - paused;
+
+        if (begin < end && is_since_run && same_name(pause->node, down->node)) {
+            paused += end - begin;
+            counted_from = begin;
+        }
+    }
+    return paused;
 }
 
-/* The CIB shows a loss only while there is a DC, so the ring may have had it much earlier. */
+/* The CIB shows a loss only while there is a DC, so the ring may have had it much earlier. And the ring
+ * takes longer than its timeouts if other nodes come or go meanwhile; the links do not. */
 static long long earliest_begin(incident_list_t *list, const struct spell *spell)
 {
-    const struct node_fact *leaving = spell->loss != NULL ? list_leaving_of(list, spell->loss) : NULL;
-    bool was_late = leaving != NULL && leaving->at + ROUNDING_S < begin_of(spell);
+    if (spell->loss == NULL) {
+        return spell->down->at - spell->down->unnoticed - paused_before(list, spell->down);
+    }
+    const struct node_fact *leaving = list_leaving_of(list, spell->loss);
+    bool was_late = leaving != NULL && leaving->at + ROUNDING_S < spell_begin(spell);
+    bool was_silent = leaving != NULL && leaving->kind == FACT_PEER_SILENT;
+    long long begin = (was_late ? leaving->at : spell_begin(spell)) - spell->down->unnoticed;
+    long long unreachable = was_silent ? list_unreachable_since(list, leaving) : 0;
 
-    return (was_late ? leaving->at : begin_of(spell)) - spell->down->unnoticed;
+    return unreachable > 0 ? MIN(begin, unreachable - spell->down->unnoticed / LINK_SHARE) : begin;
 }
 
 static long long sure_begin(const struct outage *outage, const struct spell *spell)
 {
     const struct entry *e = outage->entry;
-    long long begin = begin_of(spell);
+    long long begin = spell_begin(spell);
 
     for (unsigned i = 0; i < e->losses->len; i++) {
         const struct loss *loss = e->losses->pdata[i];
@@ -79,14 +102,27 @@ static bool was_being_fenced(const struct entry *e, const struct node_fact *sile
     return false;
 }
 
-/* A node that drops out meanwhile may take the result of a start with it. */
+static bool is_during(const struct event *event, const struct spell *spell)
+{
+    return event->at > spell_begin(spell) + ROUNDING_S && event->at <= spell->end;
+}
+
+/* A node that drops out meanwhile may take the result of a start with it. And an operation whose result
+ * never came may have succeeded. */
 static bool may_lack_start(const incident_list_t *list, const struct entry *e, const struct spell *spell)
 {
     for (unsigned i = 0; i < list->silences->len; i++) {
         const struct event *event = list->silences->pdata[i];
 
-        if (event->at > begin_of(spell) + ROUNDING_S && event->at <= spell->end &&
-            !was_being_fenced(e, &event->fact)) {
+        if (is_during(event, spell) && !was_being_fenced(e, &event->fact)) {
+            return true;
+        }
+    }
+    for (unsigned i = 0; i < list->unheard->len; i++) {
+        const struct event *event = list->unheard->pdata[i];
+        bool concerns_it = event->kind != EVENT_FAILED || same_text(event->resource, spell->down->resource);
+
+        if (is_during(event, spell) && concerns_it) {
             return true;
         }
     }
@@ -97,7 +133,7 @@ static void measure_open(const incident_list_t *list, struct outage *outage, con
 {
     long long certain = sure_begin(outage, spell);
 
-    outage->since = begin_of(spell);
+    outage->since = spell_begin(spell);
     if (certain != G_MAXINT64) {
         outage->certain = certain;
     } else if (spell->loss != NULL &&
@@ -111,7 +147,7 @@ void outage_measure(incident_list_t *list, struct outage *outage)
     const struct spell *spells = (const void *)outage->spells->data;
     unsigned sure_times = 0;
 
-    outage->first = begin_of(&spells[0]);
+    outage->first = spell_begin(&spells[0]);
     outage->earliest = earliest_begin(list, &spells[0]);
     for (unsigned i = 0; i < outage->spells->len; i++) {
         const struct spell *spell = &spells[i];
@@ -123,23 +159,27 @@ void outage_measure(incident_list_t *list, struct outage *outage)
             sure_times++;
             break;
         }
-        bool repeats = i > 0 && begin_of(spell) + ROUNDING_S < spells[i - 1].end;
-        bool is_seen = !repeats && is_seen_from(list, spell, begin_of(spell)) &&
+        bool repeats = i > 0 && spell_begin(spell) + ROUNDING_S < spells[i - 1].end;
+        bool is_seen = !repeats && is_seen_from(list, spell, spell_begin(spell)) &&
                        !may_lack_start(list, outage->entry, spell);
         bool is_sure = is_seen && !spell->resumed;
-        long long least = is_sure ? spell->end - MIN(spell->end, sure_begin(outage, spell)) : 0;
+        long long sure_from = sure_begin(outage, spell);
+        long long least = is_sure ? spell->end - MIN(spell->end, sure_from) : 0;
+        /* a lost node that was not fenced by then may have run it all the time, or not */
+        bool count_is_unsure =
+            is_sure && sure_from > MAX(spell->end, spell_begin(spell)) && outage->spells->len > 1;
 
         outage->seconds += least;
         outage->unnoticed += MAX(0, spell->end - from - least);
         outage->untimed += spell->down->service.untimed;
-        if (!is_seen || spell->down->service.found ||
+        if (!is_seen || count_is_unsure || spell->down->service.found ||
             !is_seen_from(list, spell, outage->earliest - spells[0].down->service.untimed)) {
             outage->incomplete = true;
         }
         /* a stop that is found late can be dated after the start that has followed it */
-        bool has_lasted = spell->end >= begin_of(spell);
+        bool has_lasted = spell->end >= spell_begin(spell);
 
-        sure_times += is_sure && has_lasted && (i == 0 || !spell->down->service.found);
+        sure_times += is_sure && has_lasted && !count_is_unsure && (i == 0 || !spell->down->service.found);
     }
     outage->times = MAX(1, sure_times);
 }

@@ -120,8 +120,8 @@ static bool may_be_fenced(incident_list_t *list, const struct entry *e, const st
 {
     const struct event *fencing = fencing_before(list, e, loss, NULL);
 
-    return loss->event->kind == EVENT_RECOVERY || may_lack_request(list, loss) ||
-           (fencing != NULL && list_meets_gap(list, fencing->at, loss->at));
+    return loss->event->kind == EVENT_RECOVERY || loss->event->loss.given_up ||
+           may_lack_request(list, loss) || (fencing != NULL && list_meets_gap(list, fencing->at, loss->at));
 }
 
 static void count_as_offline(struct entry *e, struct loss *loss, const struct loss *previous)

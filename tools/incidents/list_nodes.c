@@ -54,6 +54,9 @@ void list_add_loss(incident_list_t *list, const struct event *event)
     keep_circumstances(loss->trouble, event);
     g_ptr_array_add(e->losses, loss);
     list->loss = loss;
+    if (event->remote) {
+        g_ptr_array_add(list->unheard, (gpointer)event);
+    }
     if (!event->loss.written_off && !is_fenced_already(loss)) {
         g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
     }

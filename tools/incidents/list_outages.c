@@ -144,11 +144,14 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
         last_spell(outage)->resumed = is_back_without_start(list, outage, event);
         last_spell(outage)->end = event->at;
         last_spell(outage)->seen_since = outage->deleted ? 0 : event->service.seen_since;
-        if (!outage->deleted && lasts_into(outage, list->last) &&
-            (follows_closely(list->last, outage) || is_to_return(outage))) {
+        bool ends_in_incident = !outage->deleted && lasts_into(outage, list->last);
+
+        if (ends_in_incident && (follows_closely(list->last, outage) || is_to_return(outage))) {
             hand_over(outage, list->last);
+        } else if (ends_in_incident) { /* it was to last, but the fault may have delayed its start */
+            outage->entry->disturbed = true;
         }
-        outage->since = event->at;
+        outage->since = MAX(event->at, spell_begin(last_spell(outage))); /* the event may be an old one */
         outage->to = event->node;
     }
 }

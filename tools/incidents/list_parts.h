@@ -27,6 +27,11 @@ struct spell {
     bool resumed;              /* it has ended without a start: the lost node came back with the service */
 };
 
+static inline long long spell_begin(const struct spell *spell)
+{
+    return spell->loss != NULL ? spell->loss->at : spell->down->at;
+}
+
 /* The time without a service, or without its promoted instance, within one entry. */
 struct outage {
     struct entry *entry;
@@ -84,6 +89,8 @@ struct incident_list {
     GPtrArray *events;
     GPtrArray *changes, *gaps, *clusters, *found; /* the events of these kinds */
     GPtrArray *silences;                          /* the events of FACT_PEER_SILENT */
+    GPtrArray *unheard;                           /* losses of remote nodes, and results that never came */
+    GPtrArray *pauses;                            /* those of FACT_PAUSED and FACT_FROZEN */
     GArray *facts;                                /* struct node_fact */
     GHashTable *known;                            /* the events that may repeat */
     unsigned damaged;
@@ -103,6 +110,7 @@ struct incident_list {
     GHashTable *returned;        /* the same, if it has joined again without a fencing */
     GHashTable *joins;           /* the latest EVENT_JOINED by node */
     const struct event *done;    /* the latest event of that kind */
+    long long fault_at;          /* of the latest event that makes an incident; it ends earlier activity */
     struct entry *last;          /* of the latest event, which the EVENT_DOWN after it belongs to; or NULL */
 };
 
@@ -159,6 +167,8 @@ void list_finish_losses(incident_list_t *list);
 
 /* The fact with which the node left this node's ring at that loss, or NULL. */
 const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss *loss);
+/* When the last link to that peer went down, shortly before it dropped out; or 0. */
+long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence);
 void list_join_facts(incident_list_t *list);
 
 #endif

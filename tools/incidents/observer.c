@@ -29,6 +29,7 @@ struct place {
     long long seen;
     long long well_at;     /* the end of its latest operation that has succeeded */
     long long in_doubt_at; /* the beginning of a migration, if that is its latest operation; or 0 */
+    long long leaving_at;  /* the beginning of a stop or demotion that is under way; or 0 */
     char *results;         /* signatures of the results in its history */
 };
 
@@ -470,6 +471,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
     struct result known = {0};
 
     secret_declared_add(o->declared, history);
+    r.place->leaving_at = 0;
     xml_foreach(op, history, "lrm_rsc_op") {
         long long status = entry_shown_status(op);
         struct result found = {node, r.resource, r.place, op, .at = event_number(op, "last-rc-change")};
@@ -480,6 +482,9 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
         found.untimed = untimed_s(o, r.resource, op);
         g_snprintf(signature, sizeof(signature), "<%lld %lld %lld>", found.call, found.at,
                    event_number(op, "rc-code"));
+        if (status == EXEC_PENDING && (is_task(op, "stop") || is_task(op, "demote"))) {
+            r.place->leaving_at = found.at;
+        }
         if (status == EXEC_PENDING || status == EXEC_CANCELLED || strstr(results->str, signature) != NULL) {
             continue;
         }
@@ -545,7 +550,8 @@ void observer_end_resources(observer_t *o, const char *name, bool in_order, long
     for (const GList *i = resources; i != NULL; i = i->next) {
         struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
 
-        r.unnoticed = unnoticed;
+        /* the result of a stop is lost with its node */
+        r.unnoticed = r.place->leaving_at > 0 ? MAX(unnoticed, o->now - r.place->leaving_at) : unnoticed;
         r.place->when_lost = r.place->role;
         set_role(o, &r, STOPPED, !in_order);
     }

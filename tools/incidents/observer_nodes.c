@@ -3,10 +3,12 @@
 #include "tools/incidents/observer_parts.h"
 
 #include "pacemaker/common/config/node_state.h"
+#include "pacemaker/common/results.h"
 #include "pengine/fence_reasons.h"
 #include "tools/incidents/node_facts.h"
 
-#define TARGETED_S 120 /* for which a fencing explains that a node goes without having asked to */
+#define TARGETED_S 120  /* for which a fencing explains that a node goes without having asked to */
+#define GIVEN_UP_S 3600 /* for which a device may still carry out a fencing that nobody waits for */
 
 /* ---- membership ---- */
 
@@ -39,7 +41,9 @@ static void add_circumstances(xmlNode *event, const struct node *n)
 
 static bool is_targeted(const observer_t *o, const struct node *n)
 {
-    return n->targeted > 0 && o->now - n->targeted <= TARGETED_S;
+    bool ended_before_return = !n->being_fenced && n->targeted < n->joined;
+
+    return n->targeted > 0 && o->now - n->targeted <= TARGETED_S && !ended_before_return;
 }
 
 /* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
@@ -53,6 +57,7 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
     xml_set(event, "locks", use.has_locks && !in_order ? "true" : NULL);
     set_if_true(event, "written-off", !in_order && may_go && !n->leaving && !n->remote);
     set_if_positive(event, "asked", in_order ? 0 : n->asked);
+    set_if_true(event, "given-up", !in_order && n->given_up > 0 && o->now - n->given_up <= GIVEN_UP_S);
     n->shutdown = in_order ? 0 : n->shutdown;
     add_circumstances(event, n);
     observer_emit(o, event);
@@ -107,6 +112,7 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
         g_free(n->why_fenced);
         n->why_fenced = NULL;
         n->shutdown = 0;
+        n->joined = o->now;
     }
     if (lost > 0 && lost != n->lost) {
         xmlNode *event = event_new("recovery", lost, name, NULL);
@@ -202,21 +208,44 @@ static void tell_fencing(observer_t *o, const stonith_history_t *f)
     }
 }
 
+/* The fencer that owned it has ended. The node that runs the agent goes on all the same, also with its next
+ * device, and the history never shows the result. */
+static bool is_given_up(const stonith_history_t *f)
+{
+    return f->state == FENCING_FAILED && f->result.op_status == EXEC_INVALID;
+}
+
+static void see_request(const observer_t *o, struct node *n, const stonith_history_t *f)
+{
+    if (f->completed > 0) {
+        n->given_up = is_given_up(f) ? MAX(n->given_up, f->completed) : n->given_up;
+        return;
+    }
+    n->being_fenced = true;
+    if (o->now - f->grounds.asked <= TARGETED_S) {
+        n->asked = earliest(n->asked, f->grounds.asked);
+    } else {
+        n->given_up = MAX(n->given_up, f->grounds.asked);
+    }
+}
+
 static void see_requests(observer_t *o, const GPtrArray *history)
 {
     GHashTableIter iter;
     gpointer value;
 
     for (g_hash_table_iter_init(&iter, o->nodes); g_hash_table_iter_next(&iter, NULL, &value);) {
-        ((struct node *)value)->asked = 0;
+        struct node *n = value;
+
+        n->being_fenced = false;
+        n->asked = n->given_up = 0;
     }
     for (unsigned i = 0; i < history->len; i++) {
         const stonith_history_t *f = history->pdata[i];
         struct node *n = g_hash_table_lookup(o->nodes, text_or(f->target, ""));
 
-        if (n != NULL && f->completed == 0 && o->now - f->grounds.asked <= TARGETED_S &&
-            !same_text(f->action, "on")) {
-            n->asked = earliest(n->asked, f->grounds.asked);
+        if (n != NULL && !same_text(f->action, "on")) {
+            see_request(o, n, f);
         }
     }
 }

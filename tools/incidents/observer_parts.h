@@ -10,8 +10,11 @@ struct node {
     bool known, present, leaving;
     bool remote, own;
     bool unfenced;      /* it is away, and not known to be down */
+    bool being_fenced;  /* the fencer's history has a fencing of it that has not ended */
     long long targeted; /* when its fencing was last seen under way or ending */
+    long long joined;   /* when it was last seen to return; 0: never */
     long long asked;    /* for the fencing that is under way; 0: none is */
+    long long given_up; /* when a fencing of it was last left without its device's answer; 0: never */
     long long shutdown; /* when it asked for that; 0: it has not since it joined */
     long long lost;     /* the DC's note of its latest loss */
     char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */

@@ -241,6 +241,9 @@ static void migrate(struct agent *a)
 
         arrived->half_received = false;
         set_state(to, arrived, SERVICE_STARTED);
+        if (arrived->agent != NULL && is(arrived->agent, "stop")) {
+            truth_unconfirmed(to, arrived->name);
+        }
     }
 }
 
@@ -278,8 +281,13 @@ static void act(struct agent *a)
     } else if (is(a, "start") && service->half_received) {
         return;
     } else {
+        bool had_failed = service->state == SERVICE_FAILED;
+
         service->died = service->by_hand = service->half_received = false;
         set_state(a->host, service, goal(a));
+        if (had_failed && is(a, "demote")) {
+            truth_unconfirmed(a->host, service->name);
+        }
         if (service->promotable && !is(a, "demote")) {
             set_promotion_score(a->host, service, !is(a, "stop"));
         }

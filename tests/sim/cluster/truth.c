@@ -10,6 +10,7 @@ struct step {
     enum service_state state;
     bool is_doubt; /* then the state before may still count */
     bool is_death;
+    bool is_unconfirmed; /* then the state may not count yet */
 };
 
 struct host_mishap {
@@ -55,6 +56,15 @@ void truth_service(const struct host *h, const struct service *service)
     g_array_append_val(steps_of(service->name), step);
 }
 
+void truth_unconfirmed(const struct host *h, const char *name)
+{
+    GArray *steps = steps_of(name);
+
+    if (steps != NULL && g_array_index(steps, struct step, steps->len - 1).host == h->index) {
+        g_array_index(steps, struct step, steps->len - 1).is_unconfirmed = true;
+    }
+}
+
 void truth_doubt(const struct host *h, const char *name, int64_t at)
 {
     GArray *steps = steps_of(name);
@@ -95,7 +105,7 @@ static void take_step(struct givers *givers, const struct step *step, bool promo
     uint64_t host = 1ULL << step->host;
     bool gives = step->state == SERVICE_PROMOTED || (step->state == SERVICE_STARTED && !promoted);
 
-    givers->surely = gives ? givers->surely | host : givers->surely & ~host;
+    givers->surely = gives && !step->is_unconfirmed ? givers->surely | host : givers->surely & ~host;
     if (!step->is_doubt) {
         givers->perhaps = gives ? givers->perhaps | host : givers->perhaps & ~host;
     }
@@ -143,6 +153,19 @@ static bool has_failed_start(const GArray *steps, struct period period)
     return false;
 }
 
+/* Two sure outages may count as one if only times of doubt lie between them. */
+static bool may_be_one(const GArray *possible, struct period first, struct period second)
+{
+    for (unsigned i = 0; i < possible->len; i++) {
+        struct period outage = g_array_index(possible, struct period, i);
+
+        if (outage.from <= first.to && second.from <= outage.to) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool truth_downtime(const char *name, bool promoted, struct period period, struct downtime *downtime)
 {
     const GArray *steps = steps_of(name);
@@ -161,7 +184,9 @@ bool truth_downtime(const char *name, bool promoted, struct period period, struc
 
         if (outage.to > period.from + second && outage.from < period.to && outage.to > outage.from) {
             downtime->least += MIN(outage.to, period.to) - outage.from;
-            downtime->fewest_times++;
+            downtime->fewest_times +=
+                downtime->fewest_times == 0 ||
+                !may_be_one(possible, g_array_index(sure, struct period, i - 1), outage);
         }
     }
     for (unsigned i = 0; i < possible->len; i++) {

@@ -16,6 +16,8 @@ struct period {
 
 /* Its state has changed, or an agent has confirmed it. */
 void truth_service(const struct host *h, const struct service *service);
+/* It has just begun to run, but may count as down still: it has failed before, or its stop is under way. */
+void truth_unconfirmed(const struct host *h, const char *name);
 /* It may count as down from then on, because an operation has failed or a demotion has begun. */
 void truth_doubt(const struct host *h, const char *name, int64_t at);
 /* Until a monitor finds a service dead, it may count as running. */

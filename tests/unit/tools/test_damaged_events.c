@@ -28,7 +28,7 @@ static const struct {
     {"<reason" PLACE "plan='move' follows='db' text='t' planned='true' after='0.1' version='0.2'/>",
      "at node resource text"},
     {"<found" PLACE "unit='u'/>", "at node resource"},
-    {"<lost node='a' written-off='true'/>", "at node"},
+    {"<lost node='a' written-off='true' given-up='true'/>", "at node"},
     {"<deleted resource='db'/>", "at resource"},
     {"<multiple resource='db' nodes='a and b'/>", "at resource nodes"},
     {"<lost node='a' locks='true' shutdown='900' remote='false'/>", "at node"},

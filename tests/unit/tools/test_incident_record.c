@@ -17,6 +17,7 @@
 
 #include "cib/document/patch.h"
 #include "pacemaker/common/command/tool.h"
+#include "pacemaker/common/results.h"
 #include "tools/incidents/fact_writer.h"
 #include "tools/incidents/record.h"
 
@@ -180,6 +181,79 @@ static void test_node_is_lost_and_its_service_moves(void **state)
     patch("create", "/cib/status/node_state[@id='2']",
           "<lrm id='2'><lrm_resources>" DB(OP("start", 1, 0, 112)) "</lrm_resources></lrm>");
     expect_told("done b 112;up b 112;");
+}
+
+static void see_a(const char *in_ccm, const char *crmd, long long now)
+{
+    xmlNode *a = xml_find(xml_first(t.cib, "status"), "node_state", "id", "1");
+
+    xml_set(a, "in_ccm", in_ccm);
+    xml_set(a, "crmd", crmd);
+    xml_set(a, "expected", "down");
+    xml_free(xml_first(a, "lrm"));
+    observer_see_all(t.observer, t.cib, now);
+}
+
+/* Until it has joined, the CIB expects a node that was fenced to be down. */
+static void test_fencing_before_a_return_explains_no_later_end(void **state)
+{
+    fence_a();
+    see_a("false", "offline", 111);
+    g_string_truncate(t.told, 0);
+    see_a("true", "online", 120);
+    see_a("true", "offline", 123);
+    expect_told("joined a 120;left a 123;");
+}
+
+static void test_fencing_under_way_explains_an_end_after_a_return(void **state)
+{
+    stonith_history_t fencing = {(char *)"a", (char *)"reboot", .client = (char *)"stonith_admin.7"};
+    g_autoptr(GPtrArray) history = g_ptr_array_new();
+
+    g_ptr_array_add(history, &fencing);
+    observer_see_fencing(t.observer, t.cib, history, 110);
+    see_a("false", "offline", 111);
+    g_string_truncate(t.told, 0);
+    see_a("true", "online", 120);
+    see_a("false", "offline", 123);
+    expect_told("joined a 120;lost a 123;");
+}
+
+static void note_given_up(void *given_up, const xmlNode *event)
+{
+    *(bool *)given_up = *(bool *)given_up || xml_get_true(event, "given-up");
+}
+
+/* Whether the loss of a, at that time, may be the work of that fencing. */
+static bool may_come_late(stonith_history_t fencing, long long lost)
+{
+    bool given_up = false;
+    observer_t *observer = observer_new(note_given_up, &given_up);
+    XML_AUTO xmlNode *cib = xml_copy(t.cib);
+    g_autoptr(GPtrArray) history = g_ptr_array_new();
+
+    fencing.target = (char *)"a";
+    fencing.action = (char *)"off";
+    fencing.grounds.asked = 70;
+    g_ptr_array_add(history, &fencing);
+    observer_see_all(observer, cib, 60);
+    observer_see_fencing(observer, cib, history, lost);
+    xml_set(xml_find(xml_first(cib, "status"), "node_state", "id", "1"), "in_ccm", "false");
+    observer_see_all(observer, cib, lost);
+    observer_free(observer);
+    return given_up;
+}
+
+static void test_fencing_without_an_answer_may_be_carried_out_later(void **state)
+{
+    stonith_history_t failed = {.completed = 100, .state = FENCING_FAILED, .result.op_status = EXEC_TIMEOUT};
+
+    assert_false(may_come_late(failed, 300));
+    failed.result.op_status = EXEC_INVALID;
+    assert_true(may_come_late(failed, 300));
+    assert_false(may_come_late(failed, 4000));
+    assert_true(may_come_late((stonith_history_t){0}, 300));
+    assert_false(may_come_late((stonith_history_t){0}, 80));
 }
 
 /* That keeps the cost of a patch apart from the number of resources. */
@@ -471,6 +545,9 @@ int main(void)
         TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
         TEST(test_next_fact_says_once_that_some_were_not_written),
         TEST(test_refused_mark_is_set_when_the_disk_recovers),
+        TEST(test_fencing_before_a_return_explains_no_later_end),
+        TEST(test_fencing_under_way_explains_an_end_after_a_return),
+        TEST(test_fencing_without_an_answer_may_be_carried_out_later),
         TEST(test_fencing_is_undelayed_only_without_any_delay),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),

@@ -278,6 +278,9 @@ def lost_nodes():
     equal("just after a gap, the request for a fencing may be unknown",
           [told("incident/trouble", record=recorded(gap % 1100, '<lost at="%d" node="a"/>' % at))
            for at in (1106, 1200)], [["a was lost or fenced"], ["a was lost"]])
+    equal("a device may carry out a fencing that was given up",
+          told("incident/trouble", record=recorded('<lost at="1000" node="a" given-up="true"/>')),
+          ["a was lost or fenced"])
 
 
 def overlapping_faults():
@@ -299,6 +302,22 @@ def overlapping_faults():
               ["a was lost", "a joined the cluster", "a was fenced (off)",
                "a had returned, but its fencing was carried out all the same",
                "db was down for 2 s to 67 s and moved from a to b"])
+
+    def after_pauses(node, *pauses):
+        facts = "".join('<fact at="%d" kind="%s" node="%s" number="%d"/>\n' % (at, kind, node, 1000 * seconds)
+                        for kind, at, seconds in pauses)
+        record = recorded(db("failed", 1060, "a", 'task="monitor"'), db("down", 1060, "a", 'unnoticed="10"'),
+                          *start)
+        return told("incident/service", record={**record, "facts-v8": facts})[0].split(" and ")[0]
+
+    equal("a monitor is late by as long as its node has paused since its previous run",
+          [after_pauses("a", ("paused", 1060, 40)),
+           after_pauses("a", ("paused", 1059, 40), ("frozen", 1059, 39)),
+           after_pauses("a", ("paused", 1015, 20), ("frozen", 1060, 40))],
+          ["db was down for 2 s to 52 s", "db was down for 2 s to 52 s", "db was down for 2 s to 72 s"])
+    equal("but not by a pause before that run, after the failure, or of another node",
+          [after_pauses("a", ("paused", 1040, 20)), after_pauses("a", ("paused", 1100, 30)),
+           after_pauses("b", ("paused", 1060, 40))], ["db was down for 2 s to 12 s"] * 3)
     equal("a fenced node cannot know that no service went down",
           told("incident", record=recorded('<fencing at="1000" node="a" own="true"/>'))[0],
           "Incident (partial)")
@@ -312,6 +331,63 @@ def overlapping_faults():
     equal("an outage that a fault prolongs belongs to the incident", [switch("move", *start), switch("move")],
           [[[], ["db was down for 62 s and moved from a to b"]], [[], ["db has not run since"]]])
     equal("but not a stop that was to last", switch("stop"), [["db was stopped on a"], []])
+
+
+def unseen_events():
+    def db(kind, at, node, more=""):
+        return '<%s at="%d" node="%s" resource="db" %s/>' % (kind, at, node, more)
+
+    def runs(at, node):
+        return [db("done", at, node, 'task="start"'), db("up", at, node)]
+
+    def stops(at, node):
+        return [db("done", at, node, 'task="stop"'), db("down", at, node)]
+
+    def outages(*lines, facts=()):
+        return told("*/service", record={**recorded(*lines), "facts-v8": "".join(f + "\n" for f in facts)})
+
+    stopping = ran("db", "stop", 80, 193).replace('op-status="0"', 'op-status="-1"')
+    equal("a stop that was under way when its node was lost counts into the upper end",
+          told("incident/service", RUNS, state(81, stopping), state(100, stopping, a_is=LOST),
+               state(125, "", ran("db", "start", 118, took=2), DOWN)),
+          ["db was down for 0 s to 40 s and moved from a to b"])
+
+    lost = ['<lost at="1000" node="a"/>', db("down", 1000, "a", 'unnoticed="8"')]
+    fenced = [*lost, '<fencing at="1001" asked="1000" node="a" action="off"/>']
+    fact = '<fact at="%d" kind="%s" node="b" peer="a"/>'
+    silence = fact % (1000, "peer-silent")
+    equal("so does the time by which the ring was late, going by the last link",
+          [outages(*fenced, *runs(1010, "b"), facts=[fact % (at, "link-down"), silence])[0].split(" and")[0]
+           for at in (994, 985, 500)],
+          ["db was down for 9 s to 18 s", "db was down for 9 s to 27 s", "db was down for 9 s to 18 s"])
+
+    doubt = ["db was down for 0 s to 33 s and moved from a to b, as far as this node saw"]
+    equal("a start whose result never came, or a remote node that is lost, may have ended an outage",
+          [outages(*fenced, meanwhile, *runs(1025, "b")) for meanwhile in (
+              db("failed", 1020, "b", 'task="start" call="-1"'), '<lost at="1020" node="r" remote="true"/>',
+              db("failed", 1020, "b", 'task="start" call="7"'),
+              '<failed at="1020" node="b" resource="www" call="-1"/>')],
+          [doubt] * 2 + [["db was down for 24 s to 33 s and moved from a to b"]] * 2)
+
+    crash = [db("failed", 1010, "b", 'task="monitor"'), db("down", 1010, "b"), *runs(1012, "b")]
+    listed = [ET.fromstring(tool("--output-as=xml", record=recorded(*first, *runs(1002, "b"), *crash)).stdout)
+              .find(".//service") for first in (fenced, lost)]
+    equal("a loss without a fencing may have been no outage",
+          [(service.get("times"), service.get("incomplete")) for service in listed],
+          [("2", None), ("1", "true")])
+
+    merged = tool("--output-as=xml", record=recorded(*lost, db("up", 25, "a"))).stdout
+    equal("an old result, which a merge brings back, does not date an outage before its beginning",
+          ET.fromstring(merged).find(".//service").get("at"), "1000")
+
+    slow = '<done at="1000" node="b" resource="www" task="start" took="60000"/>'
+    around = [*stops(990, "b"), *runs(992, "b"), slow, *crash, *stops(1080, "b"), *runs(1082, "b")]
+    equal("activity does not go on around an incident", len(outages(*around)), 3)
+
+    disabled = [*stops(900, "b"), db("reason", 900, "b", 'plan="stop" planned="true" text="t"')]
+    equal("a stop is not called planned if a fault may have delayed the next start",
+          [told("activity", record=recorded(*disabled, *fault, *runs(1010, "b")))[-3].split(":")[0]
+           for fault in ([], lost[:1])], ["Planned activity", "Activity"])
 
 
 def reasons():
@@ -366,7 +442,7 @@ def layout():
            "23:59:55  a dropped out of the ring without a leave message; from outside, a network fault looks "
            "the same as a node that has halted",
            "23:59:55  a was lost", "23:59:58  a was fenced (off)",
-           "23:59:59  db was down for 1 s to 4 s and moved from a to b",
+           "23:59:59  db was down for 1 s to 9 s and moved from a to b",
            "1970-01-02 00:00:05  start of www on b failed (error)",
            "Hint:     for what a saw itself, run crm_incidents there when it is back"])
 
@@ -503,6 +579,6 @@ def clusters():
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
-             clusters, lost_nodes, overlapping_faults, layout, settings):
+             clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings):
     part()
 sys.exit(tap.finish())
