@@ -46,7 +46,7 @@ class CrossBuild:
         if not os.path.exists(self.dir + "/Makefile"):
             self.run(*self.sysroot.build_environment(), TOP + "/configure", "--prefix=/usr",
                      "--sysconfdir=/etc", "--localstatedir=/var", "--libexecdir=/usr/lib", "--enable-web",
-                     "--enable-werror", "CFLAGS=-O0", *self.sysroot.configure_options())
+                     "--enable-werror", "CFLAGS=-O1", *self.sysroot.configure_options())
         self.make("Makefile")       # what its renewal prints must not get into the lists
         # "all" starts a second make, which would build the same libraries at the same time
         for targets in (["all"], self.listed("check_LTLIBRARIES") + self.listed("check_PROGRAMS")):

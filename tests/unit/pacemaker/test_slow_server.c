@@ -70,7 +70,7 @@ static int serve(const char *name)
 static void start_paused_server(void)
 {
     g_autofree char *program = g_file_read_link("/proc/self/exe", NULL);
-    char *argv[] = {program, service, NULL};
+    char *argv[] = {"/bin/sh", "-c", "exec $QUORATE_EMULATOR \"$0\" \"$1\"", program, service, NULL};
 
     assert_true(g_spawn_async(NULL, argv, NULL, G_SPAWN_DO_NOT_REAP_CHILD, NULL, NULL, &server, NULL));
     assert_int_equal(waitpid(server, NULL, WUNTRACED), server);
