@@ -149,7 +149,10 @@ struct entry *entry_for(incident_list_t *list, const struct event *event, bool i
     e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
     /* a node that comes back does not keep the incident open for the next trouble */
     e->end = e->incident && event->kind == EVENT_JOINED ? e->end : MAX(e->end, end);
-    list->fault_at = incident ? at : list->fault_at;
+    if (incident) {
+        list->fault_at = at;
+        e->faults_end = MAX(e->faults_end, end);
+    }
     list->last = e;
     return e;
 }

@@ -102,27 +102,39 @@ static bool was_being_fenced(const struct entry *e, const struct node_fact *sile
     return false;
 }
 
-static bool is_during(const struct event *event, const struct spell *spell)
+static bool concerns(const struct event *unheard, const struct outage *outage, const struct spell *spell)
 {
-    return event->at > spell_begin(spell) + ROUNDING_S && event->at <= spell->end;
+    if (unheard->kind == EVENT_FAILED) {
+        return same_text(unheard->resource, outage->resource);
+    }
+    return same_text(unheard->node, spell->down->node) || same_text(unheard->node, outage->to);
 }
 
-/* A node that drops out meanwhile may take the result of a start with it. And an operation whose result
- * never came may have succeeded. */
-static bool may_lack_start(const incident_list_t *list, const struct entry *e, const struct spell *spell)
+/* Whether the cluster may have tried to start the service at that time of the spell. */
+static bool may_start_at(const incident_list_t *list, const struct outage *outage, const struct spell *spell,
+                         long long at)
+{
+    bool is_during = at > spell_begin(spell) + ROUNDING_S && at <= spell->end;
+
+    return is_during && !outage_is_disabled_at(list, outage, at);
+}
+
+/* A node that drops out meanwhile may take the result of a start with it. A remote node counts only if the
+ * service runs there before or after. And an operation whose result never came may have succeeded. */
+static bool may_lack_start(const incident_list_t *list, const struct outage *outage,
+                           const struct spell *spell)
 {
     for (unsigned i = 0; i < list->silences->len; i++) {
         const struct event *event = list->silences->pdata[i];
 
-        if (is_during(event, spell) && !was_being_fenced(e, &event->fact)) {
+        if (may_start_at(list, outage, spell, event->at) && !was_being_fenced(outage->entry, &event->fact)) {
             return true;
         }
     }
     for (unsigned i = 0; i < list->unheard->len; i++) {
         const struct event *event = list->unheard->pdata[i];
-        bool concerns_it = event->kind != EVENT_FAILED || same_text(event->resource, spell->down->resource);
 
-        if (is_during(event, spell) && concerns_it) {
+        if (may_start_at(list, outage, spell, event->at) && concerns(event, outage, spell)) {
             return true;
         }
     }
@@ -160,8 +172,8 @@ void outage_measure(incident_list_t *list, struct outage *outage)
             break;
         }
         bool repeats = i > 0 && spell_begin(spell) + ROUNDING_S < spells[i - 1].end;
-        bool is_seen = !repeats && is_seen_from(list, spell, spell_begin(spell)) &&
-                       !may_lack_start(list, outage->entry, spell);
+        bool is_seen =
+            !repeats && is_seen_from(list, spell, spell_begin(spell)) && !may_lack_start(list, outage, spell);
         bool is_sure = is_seen && !spell->resumed;
         long long sure_from = sure_begin(outage, spell);
         long long least = is_sure ? spell->end - MIN(spell->end, sure_from) : 0;

@@ -38,11 +38,12 @@ struct outage {
     struct outage *earlier; /* of another entry, and still open when this one began */
     const char *resource, *from, *to;
     bool promoted, open, deleted;
-    bool of_instances;       /* it ran on several nodes, so `from` and `to` make no move */
-    bool prolonged;          /* it began with other activity, and lasted into this incident */
-    GArray *spells;          /* never empty */
-    long long since;         /* the beginning of the open spell, or else the end of the last */
-    const struct loss *loss; /* of the last spell, unless a failure has confirmed that */
+    bool of_instances;            /* it ran on several nodes, so `from` and `to` make no move */
+    const struct entry *ended_in; /* an incident of which it is no part; or NULL */
+    bool prolonged;               /* it began with other activity, and lasted into this incident */
+    GArray *spells;               /* never empty */
+    long long since;              /* the beginning of the open spell, or else the end of the last */
+    const struct loss *loss;      /* of the last spell, unless a failure has confirmed that */
 
     /* outage_measure() */
     unsigned times;
@@ -64,6 +65,7 @@ struct entry {
     bool disturbed;  /* an outage of this activity lasted into an incident */
     bool unobserved; /* this node was fenced or its stack ended, so it has not seen what followed */
     long long at, end;
+    long long faults_end;     /* of the events that make it an incident */
     const struct event *note; /* the DC's, of a loss that was not observed; or NULL */
     GPtrArray *troubles;
     GHashTable *distinct; /* the same, as a set */
@@ -147,6 +149,8 @@ GHashTable *departures_new(void);
 void list_note_departure(struct entry *e, const struct event *event);
 /* Whether the scheduler took the resource from that node in order to run it again. */
 bool entry_plans_return(const struct entry *e, const char *resource, const char *node);
+/* Whether the resource was stopped by its target-role, and the configuration has not changed until then. */
+bool outage_is_disabled_at(const incident_list_t *list, const struct outage *outage, long long at);
 void list_join_found(incident_list_t *list);
 void list_add_reason(incident_list_t *list, const struct event *event);
 void list_add_multiple(incident_list_t *list, const struct event *event);

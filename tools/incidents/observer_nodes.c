@@ -136,8 +136,9 @@ static void tell_on_fail(observer_t *o, pe_sched *s, const struct pe_failed_op *
     const char *value = pe_decisive_on_fail(s, failed);
 
     if (value != NULL) {
+        const char *resource = xml_id(failed->xml->parent); /* without an anonymous instance's number */
         xmlNode *event =
-            event_new("on-fail", event_number(failed->xml, "last-rc-change"), failed->node, failed->rsc_id);
+            event_new("on-fail", event_number(failed->xml, "last-rc-change"), failed->node, resource);
 
         event_set_text(event, "task", xml_get(failed->xml, "operation"));
         xml_set(event, "value", value);

@@ -75,7 +75,8 @@ static const char *plan_words(const char *plan)
 static const char *loss_words(const struct loss *loss)
 {
     if (loss->trouble->kind == TROUBLE_LOST) {
-        return "because that node was lost";
+        return loss->trouble->incomplete ? "because that node was lost or fenced"
+                                         : "because that node was lost";
     }
     return loss->fencing != NULL && loss->fencing->at <= loss->at + 1 ? "because that node was fenced"
                                                                       : "while that node was being fenced";

@@ -478,6 +478,15 @@ static void test_history_of_a_service_names_its_lost_node(void **state)
     assert_non_null(xml_find(incident, "trouble", "kind", "fenced"));
 }
 
+static void test_history_of_a_service_keeps_the_doubt_about_a_loss(void **state)
+{
+    XML_AUTO xmlNode *history = history_after(
+        "<e><lost at='70' node='a' given-up='true'/><down at='70' node='a' resource='db'/></e>");
+
+    assert_non_null(xml_find(xml_first(history, "incident"), "reason", "text",
+                             "db went down on a because that node was lost or fenced"));
+}
+
 static void test_history_of_a_service_names_a_fencing_that_came_first(void **state)
 {
     XML_AUTO xmlNode *history =
@@ -548,6 +557,7 @@ int main(void)
         TEST(test_fencing_before_a_return_explains_no_later_end),
         TEST(test_fencing_under_way_explains_an_end_after_a_return),
         TEST(test_fencing_without_an_answer_may_be_carried_out_later),
+        TEST(test_history_of_a_service_keeps_the_doubt_about_a_loss),
         TEST(test_fencing_is_undelayed_only_without_any_delay),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),

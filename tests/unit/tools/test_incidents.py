@@ -190,10 +190,10 @@ def outages():
 
 
 def settings():
-    def hints(on_fail, task):
+    def hints(on_fail, task, around="%s"):
         db = dummy("db", '<operations><op id="o" name="%s" interval="%d" %s/></operations>'
                    % (task, 10 * (task == "monitor"), on_fail and 'on-fail="%s"' % on_fail))
-        db += cibs.primitive("power", "stonith:fence_dummy")
+        db = around % db + cibs.primitive("power", "stonith:fence_dummy")
         cib = ET.fromstring(state(5, ran("db", task, 4, 1), resources=db))
         for option in cib.iterfind(".//nvpair[@name='stonith-enabled']"):
             option.set("value", "true")
@@ -202,7 +202,10 @@ def settings():
     equal("on-fail is named where it has decided", hints("fence", "monitor") + hints("block", "stop"),
           ["the monitor of db has on-fail=fence, so its failure called for the fencing of a",
            "the stop of db has on-fail=block, so the cluster did not recover it from its failure on a"])
-    equal("but not its defaults", hints("", "monitor") + hints("", "stop"), [])
+    equal("an instance has the name that the other lines give it",
+          hints("fence", "monitor", '<clone id="c">%s</clone>'),
+          ["the monitor of db has on-fail=fence, so its failure called for the fencing of a"])
+    equal("a default of on-fail is not named", hints("", "monitor") + hints("", "stop"), [])
 
 
 def copies():
@@ -362,12 +365,12 @@ def unseen_events():
           ["db was down for 9 s to 18 s", "db was down for 9 s to 27 s", "db was down for 9 s to 18 s"])
 
     doubt = ["db was down for 0 s to 33 s and moved from a to b, as far as this node saw"]
-    equal("a start whose result never came, or a remote node that is lost, may have ended an outage",
+    equal("a start whose result never came, or one on a remote node that is lost, may have ended an outage",
           [outages(*fenced, meanwhile, *runs(1025, "b")) for meanwhile in (
-              db("failed", 1020, "b", 'task="start" call="-1"'), '<lost at="1020" node="r" remote="true"/>',
-              db("failed", 1020, "b", 'task="start" call="7"'),
+              db("failed", 1020, "b", 'task="start" call="-1"'), '<lost at="1020" node="b" remote="true"/>',
+              db("failed", 1020, "b", 'task="start" call="7"'), '<lost at="1020" node="r" remote="true"/>',
               '<failed at="1020" node="b" resource="www" call="-1"/>')],
-          [doubt] * 2 + [["db was down for 24 s to 33 s and moved from a to b"]] * 2)
+          [doubt] * 2 + [["db was down for 24 s to 33 s and moved from a to b"]] * 3)
 
     crash = [db("failed", 1010, "b", 'task="monitor"'), db("down", 1010, "b"), *runs(1012, "b")]
     listed = [ET.fromstring(tool("--output-as=xml", record=recorded(*first, *runs(1002, "b"), *crash)).stdout)
@@ -384,10 +387,20 @@ def unseen_events():
     around = [*stops(990, "b"), *runs(992, "b"), slow, *crash, *stops(1080, "b"), *runs(1082, "b")]
     equal("activity does not go on around an incident", len(outages(*around)), 3)
 
-    disabled = [*stops(900, "b"), db("reason", 900, "b", 'plan="stop" planned="true" text="t"')]
-    equal("a stop is not called planned if a fault may have delayed the next start",
-          [told("activity", record=recorded(*disabled, *fault, *runs(1010, "b")))[-3].split(":")[0]
-           for fault in ([], lost[:1])], ["Planned activity", "Activity"])
+    def disabled(*changes):
+        record = recorded(*stops(900, "b"),
+                          db("reason", 900, "b", 'plan="stop" cause="disabled" planned="true" text="t" '
+                             'version="0.899"'),
+                          lost[0], fenced[-1], *runs(1010, "b"))
+        record["changes-v1"] = "".join('<change at="%d" version="0.%d"/>\n' % (at, at) for at in changes)
+        lines = told("activity", record={**record, "facts-v8": silence + "\n"})
+        return lines[0], lines[-1]
+
+    unsure = ("Activity", "db was down for 0 s to 110 s and started again on b, as far as this node saw")
+    equal("a resource that was enabled only after a fault has had a planned outage",
+          disabled(899, 1009), ("Planned activity", "db was down for 110 s and started again on b"))
+    equal("but not if it may have been enabled before, or the changes of that time are not recorded",
+          [disabled(899, 990, 1009), disabled(899, 900, 1009), disabled(1009)], [unsure] * 3)
 
 
 def reasons():
