@@ -769,6 +769,15 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
 
 /* ---- the beginning ---- */
 
+/* For all other nodes an operation lasts until its result is delivered. That can take long when the ring
+ * has just lost the target, and a DC that asks meanwhile would have the node fenced a second time. */
+static bool is_under_way(const fencing_op_t *op)
+{
+    bool success_is_undelivered = op->state == FENCING_DONE && op->result_under_way;
+
+    return op->state == FENCING_QUERY || op->state == FENCING_EXEC || success_is_undelivered;
+}
+
 /* An equal operation that is under way, NULL = none (§8.3). */
 static fencing_op_t *find_equal(const fencing_op_t *op)
 {
@@ -777,7 +786,7 @@ static fencing_op_t *find_equal(const fencing_op_t *op)
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *other = item->data;
 
-        if (other == op || (other->state != FENCING_QUERY && other->state != FENCING_EXEC)
+        if (other == op || !is_under_way(other)
             || !same_word(op->target, other->target) || !text_is(op->asked_action, other->asked_action)
             || text_is(op->client_name, other->client_name) || same_word(other->target, other->originator)) {
             continue;

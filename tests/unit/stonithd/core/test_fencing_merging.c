@@ -132,6 +132,34 @@ static bool is_merged(const char *client, const char *target, const char *action
     return take_narration(false)[0] == '\0';
 }
 
+/* A ring that has just lost the target may deliver the result only after the DC has asked. */
+static void success_that_is_under_way_answers_an_equal_request(void **state)
+{
+    under_way("reboot", "", DEVICE("a"));
+    succeeds("node2", "a");
+    assert_true(is_merged("other.2", "node3", "reboot"));
+    deliver();
+    expect_steps("client admin.1 hears rc=0 st_rc=0\n"
+                 "notify reboot of node3 by node2 state=2\n"
+                 "client other.2 hears rc=0 st_rc=0\n"
+                 "notify reboot of node3 by node2 state=2\n");
+    assert_false(is_merged("third.3", "node3", "reboot"));
+}
+
+static void result_that_is_under_way_answers_no_request_after_a_failure_or_return(void **state)
+{
+    under_way("reboot", "", DEVICE("a"));
+    done("node2", "a", 1, EXEC_TIMEOUT);
+    assert_non_null(world.broadcast);
+    assert_false(is_merged("other.2", "node3", "reboot"));
+
+    start_over();
+    under_way("reboot", "", DEVICE("a"));
+    succeeds("node2", "a");
+    fencing_peer_joined(world.fencing, "node3");
+    assert_false(is_merged("other.2", "node3", "reboot"));
+}
+
 static void only_another_clients_equal_request_is_merged(void **state)
 {
     static const struct {
@@ -170,6 +198,7 @@ static void nothing_is_merged_into_an_operation_that_has_ended(void **state)
         start_over();
         under_way("off", "", DEVICE("a"));
         done("node2", "a", rc, EXEC_DONE);
+        deliver();
         assert_false(is_merged("other.2", "node3", "off"));
     }
 }
@@ -376,6 +405,8 @@ int main(void)
         TEST(test_retry_after_another_action),
         TEST(test_equal_requests_merge),
         TEST(only_another_clients_equal_request_is_merged),
+        TEST(success_that_is_under_way_answers_an_equal_request),
+        TEST(result_that_is_under_way_answers_no_request_after_a_failure_or_return),
         TEST(a_request_without_a_name_is_not_merged_with_itself),
         TEST(nothing_is_merged_into_an_operation_that_has_ended),
         TEST(nobody_relies_on_a_target_that_fences_itself),
