@@ -144,7 +144,7 @@ static void test_random_record_reads_as_without_its_damaged_lines(void **state)
                 incident_list_add(sound, line);
             }
         }
-        assert_in_range(incident_list_damaged(all), 1, EVENTS - 1);
+        assert_true(incident_list_damaged(all) > 0 && incident_list_damaged(all) < EVENTS);
         char *text = reports_of(all), *expected = reports_of(sound);
 
         if (strcmp(text, expected) != 0 || strstr(text, "(null)") != NULL) {
