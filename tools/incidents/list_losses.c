@@ -128,7 +128,7 @@ static void count_as_offline(struct entry *e, struct loss *loss, const struct lo
 {
     struct trouble *lost = loss->trouble;
     bool had_returned = previous != NULL && loss->joined != NULL && loss->fencing != NULL &&
-                        begin_of(loss->fencing) < loss->joined->at;
+                        begin_of(loss->fencing) <= loss->joined->at;
 
     loss->trouble = entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE,
                                                    loss->at, lost->node, .event = loss->event});

@@ -321,6 +321,10 @@ def overlapping_faults():
     equal("but not by a pause before that run, after the failure, or of another node",
           [after_pauses("a", ("paused", 1040, 20)), after_pauses("a", ("paused", 1100, 30)),
            after_pauses("b", ("paused", 1060, 40))], ["db was down for 2 s to 12 s"] * 3)
+    at_once = recorded(back[0], '<joined at="1000" node="a"/>', *gone, *fencing)
+    equal("a node can be back within the second of the request",
+          told("incident/trouble[@kind='offline']", record=at_once),
+          ["a had returned, but its fencing was carried out all the same"])
     equal("a fenced node cannot know that no service went down",
           told("incident", record=recorded('<fencing at="1000" node="a" own="true"/>'))[0],
           "Incident (partial)")
