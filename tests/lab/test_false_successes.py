@@ -144,15 +144,17 @@ def target_uses_a_slow_device(s):
 
 
 def watchdog_checks_no_host(s):
-    """Upstream may reset the administrator's node, so the command's result varies there."""
+    """After a reset upstream asks the next node, which may be the administrator's or the target. So only the
+    first reset is certain there, and the command's result varies."""
     s.serve(device("watchdog", "fence_watchdog", pcmk_host_check="none",
                    pcmk_host_list=" ".join(h.name for h in s.hosts)))
-    outcome = s.reboot()
     if s.upstream:
-        expect(outcome.target_ran, "the target was reset")
-        L.wait_until(s.others_reset, 10, "the reset of a healthy node")
+        with ThreadPoolExecutor() as pool:
+            pool.submit(s.reboot)
+            L.wait_until(s.others_reset, 30, "the reset of a healthy node")
+            expect(s.target.running(), "the target was reset first")
     else:
-        same(outcome, FENCED)
+        same(s.reboot(), FENCED)
 
 
 def lone_node_has_two_supplies(s):
