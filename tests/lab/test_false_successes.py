@@ -150,9 +150,10 @@ def watchdog_checks_no_host(s):
                    pcmk_host_list=" ".join(h.name for h in s.hosts)))
     if s.upstream:
         with ThreadPoolExecutor() as pool:
-            pool.submit(s.reboot)
+            command = pool.submit(s.reboot)
             L.wait_until(s.others_reset, 30, "the reset of a healthy node")
             expect(s.target.running(), "the target was reset first")
+        command.result()        # raises what went wrong in its thread
     else:
         same(s.reboot(), FENCED)
 
