@@ -15,7 +15,7 @@ LONG_TESTS += tests/test_toolchains.sh
 
 LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/twin/live/test_routines.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
-	tests/lab/test_fencing.py tests/lab/test_first_cluster.py tests/lab/test_migration.py tests/lab/chaos.py \
+	tests/lab/test_fencing.py tests/lab/test_migration.py tests/lab/chaos.py \
 	tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
 	tests/lab/test_sbd_sync.py tests/lab/test_repair.py tests/lab/test_linked_build.py tests/lab/test_answers.py \
 	tests/lab/test_secrets.py tests/lab/test_log_lines.py tests/lab/test_remote_rack.py \
@@ -26,7 +26,7 @@ LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_com
 	tests/lab/test_watchdog_record.py tests/lab/test_second_fencings.py tests/lab/test_false_successes.py \
 	tests/lab/test_first_release.py tests/lab/test_upgrade_changes.py tests/twin/live/test_differences.py \
 	tests/lab/test_manual.py tests/lab/test_guide_pcs.py
-LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py
+LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py tests/lab/test_first_cluster.py
 LONG_LAB_TESTS += tests/twin/forms/test_on_files.py tests/twin/forms/test_live_forms.py \
 	tests/twin/forms/test_node_states.py
 LONG_LAB_TESTS += tests/lab/test_slow_fencing.py tests/lab/test_shell_commands.py tests/lab/test_guide_pcs_remote.py
