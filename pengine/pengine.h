@@ -246,7 +246,10 @@ struct pe_rsc {
     bool failed, stop_wanted;       /* its state is bad; only a stop mends it */
     bool supposed;                  /* to be active, since a probe failed: nobody has seen it run */
     bool start_pending;             /* a start has no result yet */
-    bool start_under_way, stop_under_way;   /* awaited by the DC that wants this decision */
+    bool stop_under_way;            /* awaited by the DC that wants this decision */
+    pe_node *activating_on;         /* where it awaits a start or promotion, or NULL ... */
+    enum pe_task activation;        /* ... and which of the two */
+    bool carried;                   /* the DC decides early, while an operation of its own runs */
     bool stop_unexpected;           /* active on several nodes: stop it where it should not be */
     bool reload;                    /* changed parameters take effect without a restart */
     bool nested_ok;                 /* connection into a bundle: may run on a remote node itself */

@@ -28,7 +28,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/actions/circles.c pengine/actions/eligible.c \
 	pengine/graph/graph.h pengine/graph/graph_xml.h pengine/graph/graph.c pengine/graph/graph_xml.c \
 	pengine/fence_reasons.h pengine/graph/fence_reasons.c \
-	pengine/graph/dot.c pengine/graph/summary.c \
+	pengine/graph/dot.c pengine/graph/summary.c pengine/graph/in_flight.c pengine/graph/ties.c \
 	pengine/simulate/sim_history.h pengine/simulate/sim_index.h pengine/simulate/simulate.c \
 	pengine/simulate/sim_history.c pengine/simulate/sim_index.c pengine/simulate/inject.c
 libpengine = pengine/libpengine.a $(libpcmkrules)

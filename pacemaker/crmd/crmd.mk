@@ -146,6 +146,8 @@ unit_tests += tests/unit/pacemaker/crmd/test_solo_results
 tests_unit_pacemaker_crmd_test_solo_results_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_shutdown
 tests_unit_pacemaker_crmd_test_solo_shutdown_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_early
+tests_unit_pacemaker_crmd_test_solo_early_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_transitions
 tests_unit_pacemaker_crmd_test_solo_transitions_LDADD = $(libcrmdsolo)
 

@@ -267,9 +267,6 @@ static void create_primitive(pe_sched *s, pe_rsc *r)
         pe_action *start = pe_act(s, r, TASK_START, r->assigned, true, "it was starting");
 
         start->flags |= AF_PRINT;
-        if (r->start_under_way) {
-            pe_table_add(s, &start->meta, "under_way", "true");
-        }
     }
     if (!moving) {
         if (r->failed) {
@@ -301,28 +298,6 @@ static pe_action *pseudo(pe_sched *s, pe_rsc *r, enum pe_task task, bool optiona
     return a;
 }
 
-static bool start_under_way(const pe_rsc *r)
-{
-    bool any = r->start_under_way;
-
-    for (uint32_t i = 0; i < r->children.n && !any; i++) {
-        any = start_under_way(r->children.v[i]);
-    }
-    return any;
-}
-
-/* What waits for the whole waits for the members that are starting. */
-static void await_starts(pe_sched *s, pe_rsc *r, pe_rsc **members, uint32_t n)
-{
-    for (uint32_t i = 0; i < n; i++) {
-        if (start_under_way(members[i])) {
-            pe_act(s, r, TASK_START, NULL, true, NULL)->flags |= AF_PRINT;
-            pe_act(s, r, TASK_STARTED, NULL, true, NULL)->flags |= AF_PRINT;
-            return;
-        }
-    }
-}
-
 static void create_group(pe_sched *s, pe_rsc *g)
 {
     static const enum pe_task basic[] = {TASK_START, TASK_STARTED, TASK_STOP, TASK_STOPPED};
@@ -334,7 +309,6 @@ static void create_group(pe_sched *s, pe_rsc *g)
     for (int i = 0; i < 4; i++) {
         pseudo(s, g, basic[i], true, true);
     }
-    await_starts(s, g, g->children.v, g->children.n);
     for (int i = 0; pe_is_true_meta(g, "promotable") && i < 4; i++) {
         pseudo(s, g, promotion[i], true, true);
     }
@@ -392,7 +366,6 @@ void pe_clone_pseudo_actions(pe_sched *s, pe_rsc *r, pe_rsc **children, uint32_t
     start = pseudo(s, r, TASK_START, !any.starting, true);
     started = pseudo(s, r, TASK_STARTED, !any.starting, any.active || any.starting);
     started->priority = SCORE_INF;
-    await_starts(s, r, children, n);
     if (notify && r->clone->notify_start == NULL) {
         r->clone->notify_start = pe_notify_pseudo(s, r, TASK_START, start, started);
     }

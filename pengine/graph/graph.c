@@ -241,6 +241,7 @@ void pe_make_graph(pe_sched *s)
     if (s->have_remotes) {
         pe_open_circles(s);
     }
+    pe_hold_for_in_flight(s);
     keep_failures(s);
     pe_report_misnamed_claims(s);
 }

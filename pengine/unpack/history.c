@@ -308,8 +308,12 @@ static void under_way(struct evaluation *e, const char *task)
         return;
     }
     if (strcmp(task, "start") == 0) {
-        e->r->start_under_way = true;
+        e->r->activating_on = e->node;
+        e->r->activation = TASK_START;
         clear_failure(e);
+    } else if (strcmp(task, "promote") == 0) {
+        e->r->activating_on = e->node;
+        e->r->activation = TASK_PROMOTE;
     } else if (strcmp(task, "stop") == 0) {
         e->r->stop_under_way = true;
         clear_failure(e);
@@ -335,6 +339,7 @@ static void pending(struct evaluation *e, xmlNode *op)
     const char *task = xml_get(op, "operation");
 
     if (bool_true(xml_get(op, "under-way"))) {
+        e->r->carried = e->r->carried || bool_true(xml_get(op, "carried"));
         under_way(e, task);
     } else if (has_failed_since(e, op)) {
         return;

@@ -13,6 +13,23 @@ static const char *real_reload(struct crmd *c, const struct lrmd_rsc_info *info,
     return metadata_legacy_reload(metadata_find(c, info)) ? "reload" : "reload-agent";
 }
 
+/* An aborted transition still notifies of what it has done, and no later one would make up for that. It
+ * outlives an election and a join, so a notification is welcome then. The DC also runs its other actions
+ * while it takes a node in. */
+static bool state_allows(const struct crmd *c, const char *op)
+{
+    switch (c->state) {
+    case S_NOT_DC:
+    case S_POLICY_ENGINE:
+    case S_TRANSITION_ENGINE:
+    case S_INTEGRATION:
+    case S_FINALIZE_JOIN: return true;
+    case S_ELECTION:
+    case S_PENDING: return same_text(op, "stop") || same_text(op, "notify");
+    default: return same_text(op, "stop");
+    }
+}
+
 /* Refused without asking the executor: NULL, or why. */
 static const char *refusal(struct crmd *c, const struct exec_node *node, const xmlNode *msg, const char *op)
 {
@@ -26,8 +43,7 @@ static const char *refusal(struct crmd *c, const struct exec_node *node, const x
         FSA_INTERNAL(c, I_SHUTDOWN);
         return "Not attempting start due to shutdown in progress";
     }
-    if (c->state != S_NOT_DC && c->state != S_POLICY_ENGINE && c->state != S_TRANSITION_ENGINE &&
-        !same_text(op, "stop")) {
+    if (!state_allows(c, op)) {
         return "Controller cannot attempt actions at this time";
     }
     return lrm_lacks_witnesses(c, msg) ? "Nodes have left that may not know of it" : NULL;
@@ -262,10 +278,15 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
 /* What a DC asked for while it was out of reach arrives when the parts of the cluster meet. */
 static bool is_of_another_dc(const struct crmd *c, const xmlNode *msg)
 {
-    const char *sender = xml_get(msg, "src");
+    const char *sender = xml_get(msg, "src"), *op = xml_get(message_data(msg), "operation");
 
-    return sender && same_text(xml_get(msg, "crm_sys_from"), SYS_TENGINE) && !same_name(sender, c->dc) &&
-           (c->dc || !same_text(xml_get(message_data(msg), "operation"), "stop"));
+    if (sender == NULL || !same_text(xml_get(msg, "crm_sys_from"), SYS_TENGINE)) {
+        return false;
+    }
+    if (c->dc == NULL) {
+        return !same_text(op, "stop") && !same_text(op, "notify");
+    }
+    return !same_name(sender, c->dc);
 }
 
 /* Run it, after the agent's metadata has been read when that is needed. */

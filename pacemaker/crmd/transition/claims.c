@@ -105,8 +105,8 @@ bool claims_allow(struct crmd *c, const struct te_action *action)
  * Nor for a migration, whose claim a stop or probe of its source would take for ended before it has begun. */
 static void claim_ahead(struct te_action *action, void *c)
 {
-    if (!action->executed && xml_get(action->xml, "router_node") == NULL &&
-        !same_text(te_task(action), "migrate_to")) {
+    if (!action->executed && action->synapse->held_by == NULL &&
+        xml_get(action->xml, "router_node") == NULL && !same_text(te_task(action), "migrate_to")) {
         claims_allow(c, action);
     }
 }
@@ -246,8 +246,8 @@ void claims_node_left(struct crmd *c, const char *node)
 
 static bool is_unsent_stop_on(struct te_action *action, const void *node)
 {
-    return action->type == TE_RSC && !action->executed && same_text(te_task(action), "stop") &&
-           same_name(te_node(action), node);
+    return action->type == TE_RSC && !action->executed && action->synapse->held_by == NULL &&
+           same_text(te_task(action), "stop") && same_name(te_node(action), node);
 }
 
 /* Whether the transition has yet to stop each resource on the target to which it was migrating from there. */

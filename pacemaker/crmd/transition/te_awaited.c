@@ -42,6 +42,20 @@ static void add_successors(const struct te_graph *graph, const struct te_action 
     }
 }
 
+static void add_held(const struct te_graph *graph, const struct te_action *action, GHashTable *seen,
+                     GPtrArray *found)
+{
+    const char *rsc = xml_id(xml_first(action->xml, "primitive"));
+
+    for (guint i = 0; i < graph->synapses->len; i++) {
+        struct te_synapse *synapse = graph->synapses->pdata[i];
+
+        if (same_text(synapse->held_by, rsc) && g_hash_table_add(seen, synapse)) {
+            g_ptr_array_extend(found, synapse->actions, NULL, NULL);
+        }
+    }
+}
+
 /* What the graph orders after the action, the nearest first. */
 static void add_later(xmlNode *parent, const struct te_graph *graph, const struct te_action *action)
 {
@@ -50,6 +64,9 @@ static void add_later(xmlNode *parent, const struct te_graph *graph, const struc
     unsigned count = 0;
 
     add_successors(graph, action, seen, found);
+    if (action->sent_as != NULL) {
+        add_held(graph, action, seen, found);
+    }
     for (guint i = 0; i < found->len && count < LATER_MAX; i++) {
         const struct te_action *later = found->pdata[i];
 
@@ -61,12 +78,15 @@ static void add_later(xmlNode *parent, const struct te_graph *graph, const struc
     }
 }
 
-/* The graph that follows an aborted one waits for the actions that cannot be carried over (te_carry.c). If
- * there is no such obstacle and the aborted graph runs on all the same, all of its actions have to end. */
+/* The graph that follows an aborted one waits for all actions in flight. After a failure it waits only for
+ * those that cannot be carried over (te_carry.c), unless the aborted graph runs on without such an obstacle. */
 static bool holds_all(const struct listing *listing, struct te_action *action)
 {
     if (!listing->is_aborted) {
         return false;
+    }
+    if (!listing->graph->after_failure) {
+        return true;
     }
     return listing->has_obstacle ? carry_is_obstacle(action, NULL) : !listing->graph->deciding;
 }

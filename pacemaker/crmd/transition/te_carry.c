@@ -1,14 +1,11 @@
-/* Deciding anew while actions are under way.
+/* Early decisions: recovering from a failure while unrelated actions are in flight
+ * (doc/design/transitions.md).
  *
- * What the DC asked for and awaits is in the CIB as pending. When a transition is aborted, the scheduler is
- * given that CIB with those entries marked, and its graph has the same actions again: they are not sent
- * twice, but taken over from the old graph, and their results confirm them in the new one. So what depends on
- * them waits, and nothing else does. A start that is not wanted any more stays in the new graph beside the
- * stop that waits for it.
- *
- * Not everything can be taken over: fencing, live migrations, promotions and what clones are notified of wait
- * for each other in ways that the history does not tell. While such an action is under way, or when the new
- * graph does not know one, the old graph ends first. */
+ * 1. The DC decides early only because an operation has failed or a node was lost.
+ * 2. It does so only if all that it awaits are starts and stops of plain resources. Any other action brings
+ *    back an answer that the decision needs, or is one step of several that belong together.
+ * 3. The scheduler holds every action that is tied to one in flight. The new graph runs the others.
+ * 4. The actions in flight are carried into the new graph, and the end of each brings another decision. */
 #include "pacemaker/crmd/transition/transition_private.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/config/history_entry.h"
@@ -31,19 +28,19 @@ bool te_is_remote_connection(const struct te_action *action)
            same_text(xml_get(primitive, "type"), "remote");
 }
 
+static bool is_of_plain_resource(const struct te_action *action)
+{
+    bool is_instance = te_meta(action, "CRM_meta_clone") != NULL;
+    bool is_in_guest = te_meta(action, "CRM_meta_container") || te_meta(action, "CRM_meta_physical_host");
+
+    return action->type == TE_RSC && rsc_of(action) != NULL && te_node_uuid(action) != NULL && !is_instance &&
+           !is_in_guest && !te_is_remote_connection(action);
+}
+
 static bool can_be_carried(const struct te_action *action)
 {
-    const char *task = te_task(action);
-
-    if (action->type != TE_RSC || action->synapse->actions->len != 1 || rsc_of(action) == NULL ||
-        te_node_uuid(action) == NULL || te_is_remote_connection(action) ||
-        te_meta(action, "CRM_meta_container") || te_meta(action, "CRM_meta_physical_host")) {
-        return false;
-    }
-    if (same_text(task, "start") || same_text(task, "stop")) {
-        return !bool_true(te_meta(action, "CRM_meta_notify")) && !te_meta(action, "CRM_meta_promoted_max");
-    }
-    return same_text(task, "monitor");
+    return is_of_plain_resource(action) && action->synapse->actions->len == 1 &&
+           (same_text(te_task(action), "start") || same_text(te_task(action), "stop"));
 }
 
 bool carry_is_obstacle(struct te_action *action, const void *arg)
@@ -60,12 +57,24 @@ static bool is_awaited(struct te_action *action, const void *arg)
 
 static bool may_decide(struct crmd *c)
 {
-    const struct te_graph *graph = c->te->graph;
+    struct te_graph *graph = c->te->graph;
 
-    return graph && !graph->complete && graph->abort_priority > 0 && graph->completion == DONE_RESTART &&
-           c->state == S_TRANSITION_ENGINE && crmd_has(c, F_THE_DC) && crmd_has(c, F_PE_CONNECTED) &&
-           fsa_timer_period(c, CRMD_TIMER_TRANSITION) == 0 && graph_find(c->te->graph, is_awaited, NULL) &&
-           graph_find(c->te->graph, carry_is_obstacle, NULL) == NULL;
+    if (graph == NULL || graph->complete || !graph->after_failure) {
+        return false;
+    }
+    bool wants_decision = graph->abort_priority > 0 && graph->completion == DONE_RESTART;
+    bool can_schedule = c->state == S_TRANSITION_ENGINE && crmd_has(c, F_THE_DC) &&
+                        crmd_has(c, F_PE_CONNECTED) && fsa_timer_period(c, CRMD_TIMER_TRANSITION) == 0;
+
+    return wants_decision && can_schedule && graph_find(graph, is_awaited, NULL) != NULL &&
+           graph_find(graph, carry_is_obstacle, NULL) == NULL;
+}
+
+void te_note_failure(struct crmd *c)
+{
+    if (c->te->graph != NULL) {
+        c->te->graph->after_failure = true;
+    }
 }
 
 bool carry_deciding(const struct crmd *c)
@@ -84,8 +93,20 @@ void carry_forget(struct crmd *c)
     }
 }
 
+static bool is_left_to_do(struct te_action *action, const void *arg)
+{
+    (void)arg;
+    return !action->confirmed && action->sent_as == NULL && action->synapse->held_by == NULL;
+}
+
 void carry_consider(struct crmd *c)
 {
+    struct te_graph *graph = c->te->graph;
+
+    /* The fail count, or an agent's attribute, may abort a recovery. Later changes are no part of it. */
+    if (graph->after_failure && graph->abort_priority == 0) {
+        graph->after_failure = graph_find(graph, is_left_to_do, NULL) != NULL;
+    }
     if (c->te->graph->undecided && !c->te->graph->deciding && may_decide(c)) {
         fsa_timer_run(c, CRMD_TIMER_CARRY);
     }
@@ -162,10 +183,11 @@ static void mark(struct te_action *action, void *arg)
         return;
     }
     op = recorded(marking->c, marking->cib, action);
-    if (!same_text(te_task(action), "monitor") && has_migrated(marking->cib, rsc_of(action))) {
+    if (has_migrated(marking->cib, rsc_of(action))) {
         marking->complete = false;
     } else if (op && entry_status(op) == EXEC_PENDING) {
         xml_set(op, "under-way", "true");
+        xml_set(op, "carried", "true");
         action->decided = true;
     } else {
         /* its node has not begun yet, or we are about to hear of its result */
@@ -191,162 +213,93 @@ bool carry_mark(struct crmd *c, xmlNode *cib)
 
 /* ---- from the old graph to the new one ---- */
 
-struct pair {
-    struct te_action *old, *new; /* new NULL: the old one is added to the new graph */
-};
-
-struct wanted {
-    const char *rsc, *node; /* node NULL: any */
-    const char *task;
-    unsigned interval_ms;
-};
-
-static bool is_wanted(struct te_action *action, const void *arg)
+/* An action that has begun or ended since the scheduler was asked, or of which the scheduler knows nothing.
+ * Upstream's scheduler knows of none. */
+static bool is_not_as_decided(struct te_action *old, const void *graph_xml)
 {
-    const struct wanted *wanted = arg;
-
-    return action->type == TE_RSC && same_text(rsc_of(action), wanted->rsc) &&
-           same_text(te_task(action), wanted->task) && action->interval_ms == wanted->interval_ms &&
-           (wanted->node == NULL || same_text(te_node_uuid(action), wanted->node));
-}
-
-static bool wants_stop(struct te_graph *graph, const struct te_action *old)
-{
-    struct wanted stop = {rsc_of(old), te_node_uuid(old), "stop", 0};
-
-    return graph_find_of(graph, stop.rsc, is_wanted, &stop) != NULL;
-}
-
-/* While a service moves live only times tell which history is right, and clocks differ: nothing else that is
- * under way may interrupt it, so it begins when all has ended. */
-static bool is_migration(struct te_action *action, const void *arg)
-{
-    (void)arg;
-    return same_text(te_task(action), "migrate_to") || same_text(te_task(action), "migrate_from");
-}
-
-/* The agent's parameters, which the configuration may have changed meanwhile. */
-static bool has_params_of(const struct te_action *a, const struct te_action *b)
-{
-    const xmlNode *attributes = xml_first(a->xml, "attributes"), *others = xml_first(b->xml, "attributes");
-
-    for (const xmlAttr *attr = attributes ? attributes->properties : NULL; attr; attr = attr->next) {
-        const char *name = (const char *)attr->name;
-
-        if (strncmp(name, "CRM_meta_", 9) != 0 &&
-            !same_text(xml_get(attributes, name), xml_get(others, name))) {
-            return false;
-        }
+    if (old->decided != te_is_awaited(old)) {
+        return true;
     }
-    return true;
+    return old->decided && xml_find(graph_xml, "carried", "id", rsc_of(old)) == NULL;
 }
 
-/* False: the new graph does not know what to do with it. */
-static bool match(struct te_graph *graph, struct te_action *old, struct pair *pair)
+static bool is_monitor(const struct te_action *action)
 {
-    struct wanted same = {rsc_of(old), te_node_uuid(old), te_task(old), old->interval_ms};
-    bool start = same_text(te_task(old), "start"), stop = same_text(te_task(old), "stop");
-
-    *pair = (struct pair){old, NULL};
-    if (!stop && wants_stop(graph, old)) {
-        return start;
-    }
-    pair->new = graph_find_of(graph, same.rsc, is_wanted, &same);
-    if (pair->new == NULL || pair->new->synapse->actions->len != 1 ||
-        !same_text(xml_get(old->xml, "router_node"), xml_get(pair->new->xml, "router_node"))) {
-        return false;
-    }
-    if (start && !bool_true(te_meta(pair->new, "CRM_meta_under_way"))) {
-        return false; /* of a scheduler that does not let others wait for it */
-    }
-    return stop || (has_params_of(old, pair->new) && has_params_of(pair->new, old));
+    return same_text(te_task(action), "monitor") || same_text(te_task(action), "cancel");
 }
 
-struct matching {
+static bool is_same_operation(struct te_action *old, const void *action)
+{
+    return te_is_awaited(old) && same_text(te_task(old), te_task(action)) &&
+           same_text(te_node_uuid(old), te_node_uuid(action));
+}
+
+/* A held action that changes something. The scheduler lists those in flight again; they do not count. */
+static bool is_held_change(struct te_action *action, const void *old_graph)
+{
+    return action->synapse->held_by != NULL && action->type != TE_PSEUDO && !is_monitor(action) &&
+           graph_find_of((struct te_graph *)old_graph, rsc_of(action), is_same_operation, action) == NULL;
+}
+
+static bool will_be_obstacle(struct te_action *action, const void *arg)
+{
+    return action->type == TE_RSC && is_left_to_do(action, arg) && !is_monitor(action) &&
+           !can_be_carried(action);
+}
+
+static bool will_migrate(struct te_action *action, const void *arg)
+{
+    return is_left_to_do(action, arg) &&
+           (same_text(te_task(action), "migrate_to") || same_text(te_task(action), "migrate_from"));
+}
+
+const char *carry_objection(struct te_graph *old, struct te_graph *graph)
+{
+    if (graph_find(old, is_not_as_decided, graph->xml)) {
+        return "the decision does not match the actions in flight";
+    }
+    if (graph_find(graph, will_migrate, NULL)) {
+        return "their results could interrupt a live migration";
+    }
+    /* Upstream begins the held actions as soon as those in flight have ended. */
+    if (graph_find(graph, will_be_obstacle, NULL) && graph_find(graph, is_held_change, old)) {
+        return "the recovery could delay what follows them";
+    }
+    return NULL;
+}
+
+struct carrying {
+    struct crmd *c;
     struct te_graph *graph;
-    GArray *pairs;
-    bool ok;
 };
 
-static void match_one(struct te_action *old, void *arg)
+static void carry_one(struct te_action *old, void *arg)
 {
-    struct matching *matching = arg;
-    bool monitored = old->confirmed && same_text(te_task(old), "monitor");
-    struct pair pair;
+    const struct carrying *carrying = arg;
+    struct crmd *c = carrying->c;
 
-    if (!matching->ok || (!old->decided && !te_is_awaited(old))) {
+    if (!te_is_awaited(old)) {
         return;
     }
-    matching->ok = old->decided && !old->failed && !old->synapse->failed;
-    if (matching->ok && !match(matching->graph, old, &pair)) {
-        pair.new = NULL; /* another monitor, if any: it is yet to begin */
-        matching->ok = monitored;
-    }
-    if (matching->ok) {
-        g_array_append_val(matching->pairs, pair);
-    } else {
-        log_info("%s on %s has to end first", te_key(old), te_node(old));
-    }
-}
+    struct te_action *action = graph_add(carrying->graph, old->xml, old->synapse->priority);
 
-GArray *carry_match(struct te_graph *old, struct te_graph *graph)
-{
-    struct matching matching = {graph, g_array_new(FALSE, FALSE, sizeof(struct pair)), true};
-
-    if (graph_find(graph, is_migration, NULL)) {
-        log_info("A live migration waits for what is under way");
-        matching.ok = false;
-    }
-    graph_foreach(old, match_one, &matching);
-    if (!matching.ok) {
-        g_array_free(matching.pairs, TRUE);
-        return NULL;
-    }
-    return matching.pairs;
-}
-
-/* Put the old action into the new graph, which has a stop that waits for it. */
-static struct te_action *add_leftover(struct te_graph *graph, const struct te_action *old)
-{
-    struct te_action *action = graph_add(graph, old->xml, old->synapse->priority);
-
-    if (action) {
-        action->leftover = true;
-    }
-    return action;
-}
-
-static void take_over(struct crmd *c, struct te_graph *graph, struct te_action *old, struct te_action *action)
-{
     action->sent_as = carry_key(c, c->te->graph, old);
     action->executed = action->synapse->executed = true;
-    graph_sort_in(graph, action->synapse);
-    g_ptr_array_add(graph->carried, action);
+    graph_sort_in(carrying->graph, action->synapse);
+    g_ptr_array_add(carrying->graph->carried, action);
     if (old->timer) {
         action->timer = old->timer;
         g_hash_table_replace(c->te->action_timers, GUINT_TO_POINTER(old->timer), action);
         old->timer = 0;
     }
     log_debug("%s on %s stays under way | action %d", te_key(action), te_node(action), action->id);
-    if (old->confirmed) {
-        action->confirmed = true;
-        graph_update(graph, action);
-    }
 }
 
-void carry_over(struct crmd *c, struct te_graph *graph, GArray *pairs)
+void carry_over(struct crmd *c, struct te_graph *graph)
 {
-    for (guint i = 0; i < pairs->len; i++) {
-        struct pair *pair = &g_array_index(pairs, struct pair, i);
-
-        if (pair->new == NULL && !pair->old->confirmed) {
-            pair->new = add_leftover(graph, pair->old);
-        }
-        if (pair->new) {
-            take_over(c, graph, pair->old, pair->new);
-        }
-    }
-    g_array_free(pairs, TRUE);
+    graph_foreach(c->te->graph, carry_one, &(struct carrying){c, graph});
+    graph->after_failure = true;
+    graph->completion = DONE_RESTART;
 }
 
 /* ---- while the new graph runs ---- */
@@ -361,15 +314,12 @@ struct te_action *carry_find(struct te_graph *graph, const char *key)
     return actions_find(graph->carried, was_sent_as, key);
 }
 
-static bool is_leftover_of(struct te_action *action, const void *arg)
+/* What was held for the action must not wait for the recovery instead. The recovery of a clone is not
+ * interrupted: by carry_objection() only monitors are held beside it. */
+void carry_ended(struct crmd *c)
 {
-    const struct te_action *next = arg;
-
-    return action->leftover && te_is_awaited(action) && same_text(rsc_of(action), rsc_of(next)) &&
-           (te_meta(next, "CRM_meta_clone") == NULL || same_text(te_node(action), te_node(next)));
-}
-
-bool carry_blocks(struct te_graph *graph, const struct te_action *action)
-{
-    return actions_find(graph->carried, is_leftover_of, action) != NULL;
+    if (graph_find(c->te->graph, will_be_obstacle, NULL) == NULL) {
+        te_note_failure(c);
+        te_abort(c, SCORE_INF, DONE_RESTART, "Action of an earlier transition ended", NULL);
+    }
 }

@@ -48,7 +48,7 @@ static enum synapse_state state_of(const struct te_synapse *synapse)
     if (synapse->confirmed) {
         return SYNAPSE_CONFIRMED;
     }
-    if (synapse->failed) {
+    if (synapse->failed || synapse->held_by != NULL) {
         return SYNAPSE_FAILED;
     }
     if (synapse->executed) {

@@ -53,6 +53,9 @@ static void update_failcount(struct crmd *c, const xmlNode *op, const char *node
         log_info("Updating %s for %s on %s after failed %s: rc=%d (update=%s, time=%s)",
                  ignore ? "last failure" : "failcount", rsc, node, task, rc, value, now);
         c->ops.attr_update(c->arg, node, peers_find_remote(c->peers, node) != NULL, attrs, ignore ? 1 : 2);
+        if (!ignore) {
+            te_note_failure(c);
+        }
         g_free(fail_name);
         g_free(last_name);
         g_free(now);
@@ -147,6 +150,8 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
         int priority = action->synapse->priority;
 
         abort_for_result(c, r, priority < SCORE_INF ? priority + 1 : SCORE_INF, "Event failed");
+    } else if (action->sent_as != NULL) {
+        carry_ended(c);
     }
     return true;
 }

@@ -101,8 +101,8 @@ void te_drop_graph(struct crmd *c)
     graph_replace(c, NULL);
 }
 
-/* A DC that wins another election begins without a transition, and learns from the histories what is in
- * flight. A fencing is in no history: without its transition it would be requested a second time. */
+/* A DC that wins another election keeps its transition until the actions in flight have ended. The histories
+ * do not show a fencing, a notification, or all that has to wait for an operation. */
 void act_te_start(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
@@ -111,9 +111,8 @@ void act_te_start(struct crmd *c, const struct fsa_entry *entry)
         transition_uuid_mark(c->te->uuid);
         log_info("Registering transition engine UUID: %s", c->te->uuid);
     }
-    if (fence_is_awaited(c)) {
-        log_notice("Keeping transition %d after the election: it awaits the result of a fencing",
-                   c->te->graph->id);
+    if (c->te->graph != NULL && !c->te->graph->complete) {
+        log_notice("Keeping transition %d after the election: it awaits results", c->te->graph->id);
         te_abort(c, SCORE_INF, DONE_WAIT, "DC Takeover", NULL);
     } else {
         graph_replace(c, graph_blank());
@@ -166,18 +165,19 @@ static void continue_with_new_graph(struct crmd *c)
 {
     const char *source = xml_get(c->te->sched_reply, "crm-tgraph-in");
     struct te_graph *graph = graph_parse(message_data(c->te->sched_reply), source);
-    GArray *pairs = graph ? carry_match(c->te->graph, graph) : NULL;
+    const char *objection = graph ? carry_objection(c->te->graph, graph) : "the new graph is invalid";
 
     c->te->graph->deciding = false;
-    if (pairs == NULL) {
+    if (objection != NULL) {
+        log_info("Waiting for the actions of transition %d: %s", c->te->graph->id, objection);
         graph_free(graph);
         te_trigger(c);
         return;
     }
     te_number_graph(c, graph);
+    carry_over(c, graph);
     log_notice("Transition %d goes on as %d | actions under way: %u", c->te->graph->id, graph->id,
-               pairs->len);
-    carry_over(c, graph, pairs);
+               graph->carried->len);
     graph_install(c, graph);
     graph_foreach(graph, count_job, c);
     begin_graph(c);
@@ -791,6 +791,7 @@ void te_action_timeout(struct crmd *c, unsigned timer)
             action->timeout_ms + c->te->graph->network_delay_ms);
     action->failed = true;
     te_confirm(c, action);
+    te_note_failure(c);
     te_abort(c, SCORE_INF, DONE_RESTART, "Action lost", NULL);
     if (action->type == TE_RSC) {
         record_lost(c, action);

@@ -23,6 +23,7 @@ void pe_query_answered(struct crmd *c, int call_id); /* any call, forgotten or n
 void pe_queries_dropped(struct crmd *c);             /* with the connection to the CIB manager */
 void recheck_timer_run(struct crmd *c);
 void carry_decide(struct crmd *c);
+void te_note_failure(struct crmd *c); /* of an operation or a node: it allows an early decision */
 
 /* ---- the running transition ---- */
 void act_te_start(struct crmd *c, const struct fsa_entry *entry);

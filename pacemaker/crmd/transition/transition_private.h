@@ -29,7 +29,6 @@ struct te_action {
     bool executed, confirmed, failed, counted;
     char *sent_as; /* its transition key when an earlier graph sent it, or NULL */
     bool decided;  /* the decision asked for knows that it is under way */
-    bool leftover; /* of an earlier graph, and not wanted any more */
 };
 
 enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };
@@ -38,9 +37,10 @@ struct te_synapse {
     int id;
     int priority;
     bool executed, confirmed, failed;
-    GPtrArray *actions; /* of struct te_action, owned */
-    GPtrArray *inputs;  /* of struct te_action, owned */
-    unsigned number;    /* its place in the graph, from 1 */
+    const char *held_by; /* it is skipped for this resource's operation in flight; or NULL */
+    GPtrArray *actions;  /* of struct te_action, owned */
+    GPtrArray *inputs;   /* of struct te_action, owned */
+    unsigned number;     /* its place in the graph, from 1 */
     unsigned open_inputs;
     enum synapse_state state; /* follows the flags: see graph_sort_in() */
     GTree *lane;              /* the one of graph->lanes that has it while it is ready */
@@ -55,9 +55,10 @@ struct te_graph {
     long long connects_until; /* monotonic ms until which connections are made in spite of the abort */
     enum completion completion;
     char *reason;
-    bool undecided;  /* something changed since the last decision was asked for */
-    bool holds_back; /* an action of this pass waits for its claim, or for the attribute manager */
-    bool deciding;   /* aborted, and a new one is asked for while actions are under way */
+    bool after_failure; /* an operation has failed or a node was lost, and the recovery has not ended */
+    bool undecided;     /* something changed since the last decision was asked for */
+    bool holds_back;    /* an action of this pass waits for its claim, or for the attribute manager */
+    bool deciding;      /* aborted, and a new one is asked for while actions are under way */
     unsigned network_delay_ms, stonith_timeout_ms;
     int batch_limit, migration_limit;
     unsigned completed, pending, fired, skipped, incomplete;
@@ -166,7 +167,7 @@ void te_number_read(struct crmd *c, const xmlNode *cib);       /* go on after wh
 void te_number_pass(struct crmd *c, int transition, bool own); /* and after that one */
 void te_number_graph(struct crmd *c, struct te_graph *graph);
 
-/* ---- te_carry.c: deciding anew while actions are under way ---- */
+/* ---- te_carry.c: early decisions ---- */
 bool te_is_awaited(const struct te_action *action); /* sent, and without a result */
 /* For graph_find(): it is awaited, and no new graph can take it over. */
 bool carry_is_obstacle(struct te_action *action, const void *arg);
@@ -177,12 +178,12 @@ bool carry_deciding(const struct crmd *c);
 void carry_forget(struct crmd *c); /* the decision asked for is of no use any more */
 /* Tell the scheduler what is under way; false: not now. */
 bool carry_mark(struct crmd *c, xmlNode *cib);
-/* What each action under way is in the new graph; NULL: the old graph has to end first. */
-GArray *carry_match(struct te_graph *old, struct te_graph *graph);
-void carry_over(struct crmd *c, struct te_graph *graph, GArray *pairs); /* takes pairs */
+/* Why the old graph's actions have to end before the new graph may run, or NULL. */
+const char *carry_objection(struct te_graph *old, struct te_graph *graph);
+void carry_over(struct crmd *c, struct te_graph *graph); /* the actions in flight, into that graph */
+void carry_ended(struct crmd *c);                        /* one of them has its result */
 char *carry_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action);
 struct te_action *carry_find(struct te_graph *graph, const char *key); /* sent with this transition key */
-bool carry_blocks(struct te_graph *graph, const struct te_action *action);
 
 /* ---- throttle.c ---- */
 int throttle_batch_limit(struct crmd *c, int limit);

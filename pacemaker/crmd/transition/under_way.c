@@ -14,7 +14,7 @@
 #include "pacemaker/common/op_key.h"
 #include "pacemaker/common/config/history_entry.h"
 
-/* So old an entry is one whose result was lost, in seconds. */
+/* The result of an entry that is older than any timeout by so many seconds was lost. */
 #define LIMIT_S 600
 #define MOVE_LIMIT_S 3600
 
@@ -47,19 +47,41 @@ static char *promotion_key(const char *rsc_id)
     return g_strdup_printf("%.*s\npromotion", (int)rsc_id_length(rsc_id), rsc_id);
 }
 
-static void read_resource(struct crmd *c, const char *node, xmlNode *resource)
+/* A history entry does not have its timeout. None can be longer than the longest that is configured. */
+static long long longest_timeout_ms(const xmlNode *xml)
 {
-    long long now = c->ops.wall(c->arg);
+    bool is_pair = xml_is(xml, "nvpair") && same_text(xml_get(xml, "name"), "timeout");
+    const char *timeout = xml_get(xml, is_pair ? "value" : "timeout");
+    long long longest = timeout != NULL ? interval_parse(timeout, NULL) : 0;
 
+    xml_foreach(child, xml, NULL) {
+        long long inner = longest_timeout_ms(child);
+
+        longest = MAX(longest, inner);
+    }
+    return longest;
+}
+
+static bool is_result_lost(struct crmd *c, const xmlNode *cib, const xmlNode *op)
+{
+    long long now = c->ops.wall(c->arg), since = int_parse(xml_get(op, "last-rc-change"), now);
+    long long limit = same_text(xml_get(op, "operation"), "migrate_to") ? MOVE_LIMIT_S : LIMIT_S;
+
+    if (since >= now - limit) {
+        return since > now + limit;
+    }
+    return since < now - limit - longest_timeout_ms(xml_first(cib, "configuration")) / 1000;
+}
+
+static void read_resource(struct crmd *c, const xmlNode *cib, const char *node, xmlNode *resource)
+{
     xml_foreach(op, resource, "lrm_rsc_op") {
-        long long since = int_parse(xml_get(op, "last-rc-change"), now);
         bool move = same_text(xml_get(op, "operation"), "migrate_to");
-        long long limit = move ? MOVE_LIMIT_S : LIMIT_S;
 
         c->te->moves_known = c->te->moves_known || move;
 
         if (entry_status(op) != EXEC_PENDING
-            || !changes_state(xml_get(op, "operation")) || since < now - limit || since > now + limit
+            || !changes_state(xml_get(op, "operation")) || is_result_lost(c, cib, op)
             || xml_get(op, "under-way")) {      /* the graph to come has it */
             continue;
         }
@@ -137,7 +159,7 @@ void under_way_read(struct crmd *c, xmlNode *cib)
         }
         xml_foreach(resource, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             if (xml_id(resource)) {
-                read_resource(c, node, resource);
+                read_resource(c, cib, node, resource);
             }
         }
     }
@@ -223,10 +245,6 @@ bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_ac
     }
     if (same_text(te_task(action), "start") && probes_machines(c)) {
         log_debug("%s on %s waits for probes of virtual machines", te_key(action), node);
-        return true;
-    }
-    if (carry_blocks(graph, action)) {
-        log_debug("%s on %s waits for a start that is not wanted any more", te_key(action), node);
         return true;
     }
     /* else instances of a clone do not care for each other */

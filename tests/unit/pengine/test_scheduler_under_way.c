@@ -1,5 +1,4 @@
-/* Decisions while operations are under way that the DC awaits: the graph has them again, and what depends on
- * them waits for them. */
+/* Whole graphs of early decisions. decisions/in_flight.txt has the single rules. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -18,7 +17,7 @@
     "<lrm_resource id='" id "' class='ocf' provider='pacemaker' type='Dummy'>" ops "</lrm_resource>"
 #define OP(id, op, status, rc, target, call)                                                                 \
     "<lrm_rsc_op id='" id "_last_0' operation_key='" id "_" op "_0' operation='" op "' interval='0' "        \
-    "op-status='" status "' rc-code='" rc "' call-id='" call "' under-way='true' "                           \
+    "op-status='" status "' rc-code='" rc "' call-id='" call "' under-way='true' carried='true' "            \
     "crm_feature_set='3.16.1' op-digest='f2317cad3d54cec5d7d7aa7d0bf35cf8' "                                 \
     "transition-key='1:1:" target ":00000000-0000-4000-8000-000000000000'/>"
 #define NOT_THERE(id) HISTORY(id, OP(id, "monitor", "0", "7", "7", "5"))
@@ -49,7 +48,7 @@ static void tell(GString *text, const xmlNode *synapse)
     xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
         g_string_append_printf(text, " < %s", xml_get(xml_first(trigger, NULL), "operation_key"));
     }
-    g_string_append_c(text, '\n');
+    g_string_append(text, xml_get(synapse, "held-by") != NULL ? " (held)\n" : "\n");
 }
 
 static void graph_is(const char *resources, const char *constraints, const char *on_a, const char *on_b,
@@ -77,40 +76,30 @@ static void what_is_ordered_after_a_start_waits(void **state)
     graph_is(DUMMY("r") DUMMY("s") DUMMY("t"), "<rsc_order id='o' first='r' then='s'/>",
              UNDER_WAY("r", "start") NOT_THERE("s") NOT_THERE("t"),
              NOT_THERE("r") NOT_THERE("s") NOT_THERE("t"),
-             "r_start_0 on a\n"
-             "s_start_0 on b < r_start_0\n"
+             "r_start_0 on a (held)\n"
+             "s_start_0 on b < r_start_0 (held)\n"
              "t_start_0 on a\n");
 }
 
-static void what_is_ordered_after_a_group_waits_for_its_members(void **state)
+static void the_members_of_a_set_are_tied(void **state)
 {
     (void)state;
-    graph_is("<group id='g'>" DUMMY("r") "</group>" DUMMY("s"), "<rsc_order id='o' first='g' then='s'/>",
-             UNDER_WAY("r", "start") NOT_THERE("s"), NOT_THERE("r") NOT_THERE("s"),
-             "g_running_0 < r_start_0 < g_start_0\n"
-             "g_start_0\n"
-             "r_start_0 on a < g_start_0\n"
-             "s_start_0 on b < g_running_0\n");
-}
-
-static void what_is_ordered_after_a_clone_waits_for_its_instances(void **state)
-{
-    (void)state;
-    graph_is("<clone id='c'>" DUMMY("r") "</clone>" DUMMY("s"), "<rsc_order id='o' first='c' then='s'/>",
-             UNDER_WAY("r", "start") NOT_THERE("s"), UNDER_WAY("r", "start") NOT_THERE("s"),
-             "r_start_0 on a < c_start_0\n"
-             "r_start_0 on b < c_start_0\n"
-             "c_running_0 < r_start_0 < r_start_0 < c_start_0\n"
-             "c_start_0\n"
-             "s_start_0 on a < c_running_0\n");
+    graph_is(DUMMY("r") DUMMY("s") DUMMY("t"),
+             "<rsc_order id='o' kind='Serialize'><resource_set id='set'><resource_ref id='s'/>"
+             "<resource_ref id='r'/></resource_set></rsc_order>",
+             UNDER_WAY("r", "start") NOT_THERE("s") NOT_THERE("t"),
+             NOT_THERE("r") NOT_THERE("s") NOT_THERE("t"),
+             "r_start_0 on a < s_start_0 (held)\n"
+             "s_start_0 on b (held)\n"
+             "t_start_0 on a\n");
 }
 
 static void what_stops_is_started_again(void **state)
 {
     (void)state;
     graph_is(DUMMY("r"), "", UNDER_WAY("r", "stop"), NOT_THERE("r"),
-             "r_start_0 on a < r_stop_0\n"
-             "r_stop_0 on a\n");
+             "r_start_0 on a < r_stop_0 (held)\n"
+             "r_stop_0 on a (held)\n");
 }
 
 static void a_start_that_is_not_wanted_is_undone(void **state)
@@ -118,16 +107,15 @@ static void a_start_that_is_not_wanted_is_undone(void **state)
     (void)state;
     graph_is(DUMMY("r"), "<rsc_location id='l' rsc='r' node='a' score='-INFINITY'/>", UNDER_WAY("r", "start"),
              NOT_THERE("r"),
-             "r_stop_0 on a\n"
-             "r_start_0 on b < r_stop_0\n");
+             "r_stop_0 on a (held)\n"
+             "r_start_0 on b < r_stop_0 (held)\n");
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_ordered_after_a_start_waits),
-        cmocka_unit_test(what_is_ordered_after_a_group_waits_for_its_members),
-        cmocka_unit_test(what_is_ordered_after_a_clone_waits_for_its_instances),
+        cmocka_unit_test(the_members_of_a_set_are_tied),
         cmocka_unit_test(what_stops_is_started_again),
         cmocka_unit_test(a_start_that_is_not_wanted_is_undone),
     };

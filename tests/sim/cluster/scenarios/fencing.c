@@ -192,7 +192,7 @@ static bool dc_is_elected_again(struct world *c)
     return_before_the_cut(c, h, dc);
     return reached(c, "Another DC detected") && expect(c, dc_of(c) == dc, "the DC has changed") &&
            expect(c, h->fencings == 1, "the node was not fenced once") &&
-           reached(c, "it awaits the result of a fencing");
+           reached(c, "after the election: it awaits results");
 }
 
 /* A node starts again between the request for its fencing and the power cut, and asks to join. That request

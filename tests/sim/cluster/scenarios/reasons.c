@@ -178,8 +178,9 @@ static void shut_down_and_return(struct world *c, struct host *h, const char *rs
     host_stop_stack(h);
     is_due_to(c, (struct truth){"shutdown", h->name, true});
     host_start_stack(h);
-    /* The node also brings its promotion score back, which may be the highest. */
-    run.of_demotion = &(struct truth){"promotion-score", h->name, false};
+    /* The node also brings its promotion score back, which may be the highest. Or the group that has kept
+     * the promoted instance from the highest score stops while single1 moves. */
+    run.of_demotion = &(struct truth){"promotion-score", "master-db", false};
     is_due_to(c, (struct truth){"location", "cli-prefer-single1 (left by", false});
     run.of_demotion = NULL;
 }

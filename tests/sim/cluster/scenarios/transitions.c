@@ -80,7 +80,94 @@ static bool replica_announces_its_end(struct world *c)
            reached(c, "Scheduling again after transition");
 }
 
+/* ---- beside a slow start ---- */
+
+static const struct plan two_singles = {.fencing = true, .singles = 2, .no_quorum_policy = "stop"};
+
+static bool is_in_state(struct host *h, const char *name, enum service_state state)
+{
+    const struct service *service = service_find(h, name);
+
+    return service != NULL && service->state == state;
+}
+
+/* single1 runs on another node, and "slow" begins a start of 15 minutes on the DC. */
+static bool begin_slow_start(struct world *c)
+{
+    struct host *dc = dc_of(c);
+
+    admin_move(dc, "single1", not_dc(c)->name);
+    seconds(c, 60);
+    c->plan.start_s = 900;
+    admin_move(dc, "slow", dc->name);
+    admin_modify(dc, "resources",
+                 "<primitive id='slow' class='ocf' provider='pacemaker' type='Dummy'><operations>"
+                 "<op id='slow-monitor' name='monitor' interval='10s'/>"
+                 "<op id='slow-start' name='start' interval='0' timeout='1h'/></operations></primitive>");
+    seconds(c, 20);
+    c->plan.start_s = 0;
+    return expect(c, is_in_state(dc, "slow", SERVICE_STARTING), "the slow start has not begun");
+}
+
+static bool ends_slow_start(struct world *c, struct host *dc)
+{
+    if (!expect(c, is_in_state(dc, "slow", SERVICE_STARTING), "the slow start was interrupted")) {
+        return false;
+    }
+    seconds(c, 900);
+    return expect(c, is_in_state(dc, "slow", SERVICE_STARTED), "the slow service does not run");
+}
+
+static bool service_dies_beside_a_slow_start(struct world *c)
+{
+    if (!begin_slow_start(c)) {
+        return false;
+    }
+    struct host *h = host_of(c, "single1");
+
+    service_die(h, "single1");
+    seconds(c, 60);
+    return expect(c, is_in_state(h, "single1", SERVICE_STARTED), "the recovery waits for the slow start") &&
+           ends_slow_start(c, dc_of(c));
+}
+
+static bool node_is_lost_beside_a_slow_start(struct world *c)
+{
+    if (!begin_slow_start(c)) {
+        return false;
+    }
+    c->plan.stays_off = true;
+    host_power_off(host_of(c, "single1"), "power fails");
+    seconds(c, 90);
+    return expect(c, host_of(c, "single1") != NULL, "the recovery waits for the slow start") &&
+           ends_slow_start(c, dc_of(c));
+}
+
+static bool node_joins_beside_a_slow_start(struct world *c)
+{
+    struct host *dc = dc_of(c), *late = third(c, dc, not_dc(c));
+
+    host_stop_stack(late);
+    seconds(c, 60);
+    if (!begin_slow_start(c)) {
+        return false;
+    }
+    uint64_t elections = c->elections, fencings = c->fencings;
+
+    host_start_stack(late);
+    seconds(c, 600);
+    return expect(c, dc_of(c) == dc && c->elections <= elections + 1, "the join has caused elections") &&
+           ends_slow_start(c, dc) && expect(c, has_joined(c, late), "the node has not joined") &&
+           expect(c, c->fencings == fencings, "a node was fenced");
+}
+
 const struct scenario transitions_scenarios[] = {
+    {"transitions/dies-beside-slow-start", 1, 3, &two_singles, service_dies_beside_a_slow_start,
+     "a service is recovered while an unrelated one starts"},
+    {"transitions/lost-beside-slow-start", 1, 3, &two_singles, node_is_lost_beside_a_slow_start,
+     "a lost node is fenced, and its service recovered, while an unrelated one starts"},
+    {"transitions/join-beside-slow-start", 1, 3, &two_singles, node_joins_beside_a_slow_start,
+     "a node that joins during a start of 15 minutes disturbs nothing"},
     {"transitions/stop-without-connection", 1, 3, &remote_unfenced, stop_without_a_connection,
      "a stop that fails for lack of a remote connection is not planned again and again"},
     {"transitions/stop-after-half-migration", 3, 3, &remote_unfenced, stop_after_half_a_migration,

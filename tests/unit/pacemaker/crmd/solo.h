@@ -46,7 +46,8 @@ struct op {
     /* in a graph */
     const char *element, *meta; /* default: rsc_op, or crm_event for stonith */
     int after, priority;
-    const char *downs; /* the node that it takes down; default: that of a fencing or shutdown */
+    const char *held_by; /* the resource in flight for which the scheduler holds it */
+    const char *downs;   /* the node that it takes down; default: that of a fencing or shutdown */
     /* in a result */
     int action, transition, rc, status;
     const char *uuid; /* default: OWN_UUID */

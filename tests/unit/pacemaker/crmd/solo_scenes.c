@@ -297,8 +297,9 @@ void hear_action(unsigned from, struct op op)
 
 const char *synapse_text(const struct op *op)
 {
-    return text("<synapse id='%d' priority='%d'><action_set>%s</action_set><inputs>%s</inputs></synapse>",
-                op->action, op->priority, action_text(op),
+    return text("<synapse id='%d' priority='%d' %s><action_set>%s</action_set><inputs>%s</inputs></synapse>",
+                op->action, op->priority, op->held_by ? text("held-by='%s'", op->held_by) : "",
+                action_text(op),
                 op->after > 0 ? text("<trigger><rsc_op id='%d'/></trigger>", op->after) : "");
 }
 

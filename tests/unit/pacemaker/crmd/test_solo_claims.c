@@ -150,6 +150,7 @@ static void an_election_withdraws_only_the_unused_claims(void **state)
     decide();
     win_election();
     complete_join();
+    finish(1, OCF_UNKNOWN_ERROR);
     assert_true(input_has(CLAIM "[@node='node2']"));
     assert_false(input_has(ON_NODE3) || cib_has(ON_NODE3));
 }

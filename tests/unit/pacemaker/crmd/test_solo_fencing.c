@@ -170,7 +170,7 @@ static void a_result_that_outlives_its_transition_fences_nobody(void **state)
     }
 }
 
-static void an_election_keeps_only_a_transition_that_awaits_a_fencing(void **state)
+static void an_election_keeps_a_fencing_that_is_awaited_and_begins_none(void **state)
 {
     enum { NOT_REQUESTED, AWAITED, ANSWERED };
 
@@ -184,6 +184,8 @@ static void an_election_keeps_only_a_transition_that_awaits_a_fencing(void **sta
         }
         win_election();
         complete_join();
+        assert_false(did("pe_calc"));
+        finish(1, OCF_OK);
         assert_int_equal(did("pe_calc"), fencing != AWAITED);
         succeed();
         assert_int_equal(is_recorded_as_fenced(3), fencing != NOT_REQUESTED);
@@ -770,7 +772,7 @@ int main(void)
         cmocka_unit_test(a_failed_fencing_does_not_imply_that_of_a_guest),
         cmocka_unit_test(a_result_counts_for_its_own_target),
         cmocka_unit_test(a_result_that_outlives_its_transition_fences_nobody),
-        cmocka_unit_test(an_election_keeps_only_a_transition_that_awaits_a_fencing),
+        cmocka_unit_test(an_election_keeps_a_fencing_that_is_awaited_and_begins_none),
         cmocka_unit_test(a_dc_that_cannot_record_a_fencing_resigns),
         cmocka_unit_test(an_unfenced_node_is_not_taken_for_down),
         cmocka_unit_test(a_fenced_member_is_not_unfenced_while_it_stops),

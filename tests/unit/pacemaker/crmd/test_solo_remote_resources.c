@@ -200,6 +200,7 @@ static void a_claim_outlasts_a_forgotten_history(void **state)
         carry_out("start", "far", ROUTED);
         record("start", "far", .rsc = "other");
         cib_is_replaced();
+        pass(MINUTE); /* the DC gives up on a start without a result */
         carry_out("stop", "node1", CONNECTION);
         assert_true(input_claims("r", "far"));
     }

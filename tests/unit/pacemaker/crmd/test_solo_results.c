@@ -134,27 +134,6 @@ static void a_monitor_that_fails_during_its_transition_is_noticed_once(void **st
     }
 }
 
-static void an_action_that_a_later_graph_took_over_is_confirmed_once(void **state)
-{
-    begin_with((struct op){.task = "stop", .node = "node2"});
-    struct op result = solo.planned[1], pending = result;
-
-    set_option("batch-limit", "9");
-    expire(CRMD_TIMER_CARRY); /* too early: the CIB does not have the stop */
-    pending.status = EXEC_PENDING;
-    record_op(pending);
-    plan("notify", "node3", .rsc = "next", .after = 2);
-    plan("stop", "node2");
-    expire(CRMD_TIMER_CARRY);
-    forget();
-    record_op(result);
-    assert_true(sent("notify"));
-    finish(1, OCF_OK);
-    assert_false(did("pe_calc"));
-    record_op(result);
-    assert_true(did("pe_calc"));
-}
-
 /* ---- cancellations ---- */
 
 static void a_cancellation_is_confirmed_by_its_own_node_and_interval(void **state)
@@ -425,7 +404,6 @@ int main(void)
         cmocka_unit_test(the_result_of_another_request_confirms_nothing_and_aborts),
         cmocka_unit_test(a_pending_or_repeated_result_changes_nothing),
         cmocka_unit_test(a_monitor_that_fails_during_its_transition_is_noticed_once),
-        cmocka_unit_test(an_action_that_a_later_graph_took_over_is_confirmed_once),
         cmocka_unit_test(a_cancellation_is_confirmed_by_its_own_node_and_interval),
         cmocka_unit_test(the_end_of_an_old_monitor_does_not_confirm_a_new_one),
         cmocka_unit_test(resources_wait_for_a_queued_fail_count_and_fencing_does_not),

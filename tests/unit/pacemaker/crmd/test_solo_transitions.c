@@ -127,53 +127,48 @@ static void an_action_on_a_lost_node_is_not_awaited(void **state)
     assert_state("S_IDLE");
 }
 
-/* ---- a change while r starts ---- */
+/* ---- an election or a join while r is promoted ---- */
 
-static void begin_slow_start(void)
+static void begin_slow_promotion(void)
 {
     begin_dc();
     hold("run");
-    start_and_monitor("node1");
+    plan("promote", "node1");
+    plan("start", "node2", .rsc = "app", .after = 1);
+    carry_out("notify", "node1", .after = 1, .priority = 1000000);
 }
 
-static void an_action_under_way_goes_on_in_the_next_graph(void **state)
+static void a_transition_outlives_an_election_of_the_same_dc(void **state)
 {
-    begin_slow_start();
-    plan("start", "node2", .rsc = "s");
-    carry_out("start", "node1", .meta = "CRM_meta_under_way='true' state='/run/x'");
-    assert_logged(" goes on as ", "Pending=1, Fired=0, Skipped=0, Incomplete=1, Source=input): Stopped");
-    assert_true(sent("start"));
-    finish(1, OCF_OK);
-    assert_state("S_TRANSITION_ENGINE");
+    begin_slow_promotion();
+    crmd_cib_replaced(solo.core, -1);
+    settle();
+    take_over();
+    assert_false(did("pe_calc"));
     answer(OCF_OK);
-    assert_false(did("run | pe_calc"));
+    assert_true(did("run[@task='notify']") && did("pe_calc"));
+    assert_false(sent("start"));
     assert_state("S_IDLE");
 }
 
-static void a_start_that_is_not_wanted_ends_before_the_stop(void **state)
+static void the_dc_notifies_while_a_node_joins(void **state)
 {
-    begin_slow_start();
-    plan("start", "node2", .rsc = "s");
-    carry_out("stop", "node1");
-    assert_true(sent("start"));
-    finish(1, OCF_OK);
+    begin_slow_promotion();
+    hear(3, "join_announce", "", "");
+    assert_state("S_INTEGRATION");
+    answer(OCF_OK);
+    assert_true(did("run[@task='notify']"));
+}
+
+static void a_member_notifies_during_an_election(void **state)
+{
+    begin_member();
+    hear_vote(2, 10 * OWN_CPU_S);
+    assert_state("S_PENDING");
+    dc_requests("start", "node1");
     assert_false(did("run"));
-    answer(OCF_OK);
-    assert_true(did("run[@task='stop']"));
-    assert_logged("(Complete=3, Pending=0");
-    assert_state("S_IDLE");
-}
-
-static void a_graph_that_does_not_know_the_start_is_not_used(void **state)
-{
-    begin_slow_start();
-    run_plan();
-    assert_state("S_TRANSITION_ENGINE");
-    answer(OCF_OK);
-    assert_logged("(Complete=1, Pending=0, Fired=0, Skipped=1, Incomplete=1, Source=input): Stopped");
-    assert_false(did("run"));
-    assert_int_equal(times("pe_calc"), 1);
-    assert_state("S_IDLE");
+    dc_requests("notify", "node1");
+    assert_true(did("run[@task='notify']"));
 }
 
 /* ---- what an earlier DC has begun ---- */
@@ -189,6 +184,20 @@ static void what_another_dc_asked_for_is_planned_with(void **state)
     node_vanishes(2);
     take_over();
     assert_true(input_has("//lrm_rsc_op[@operation='stop'][@under-way]"));
+}
+
+static void no_result_counts_as_lost_before_its_timeout(void **state)
+{
+    begin_dc();
+    cib_modify("resources", "<primitive id='r' class='ocf' type='Dummy'><operations>"
+                            "<op id='o' name='start' interval='0' timeout='1h'/></operations></primitive>");
+    record("start", "node2", PENDING, .more = text("last-rc-change='%d'", WALL_START));
+    pass(59 * MINUTE);
+    carry_out("start", "node2");
+    assert_false(sent("start"));
+    pass(12 * MINUTE);
+    carry_out("start", "node2");
+    assert_true(sent("start"));
 }
 
 /* When the stop fails the resource may still run. */
@@ -239,9 +248,10 @@ int main(void)
         cmocka_unit_test(a_start_waits_for_probes_of_virtual_machines),
         cmocka_unit_test(an_action_is_lost_after_its_timeout_and_the_cluster_delay),
         cmocka_unit_test(an_action_on_a_lost_node_is_not_awaited),
-        cmocka_unit_test(an_action_under_way_goes_on_in_the_next_graph),
-        cmocka_unit_test(a_start_that_is_not_wanted_ends_before_the_stop),
-        cmocka_unit_test(a_graph_that_does_not_know_the_start_is_not_used),
+        cmocka_unit_test(a_transition_outlives_an_election_of_the_same_dc),
+        cmocka_unit_test(the_dc_notifies_while_a_node_joins),
+        cmocka_unit_test(a_member_notifies_during_an_election),
+        cmocka_unit_test(no_result_counts_as_lost_before_its_timeout),
         cmocka_unit_test(what_another_dc_asked_for_is_planned_with),
         cmocka_unit_test(what_is_being_stopped_is_not_forgotten),
         cmocka_unit_test(one_is_promoted_when_the_other_is_demoted),

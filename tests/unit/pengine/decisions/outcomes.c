@@ -215,12 +215,24 @@ static void actions(struct run *run, const char *pattern)
     }
 }
 
+static bool is_in_plan(struct run *run, const xmlNode *synapse)
+{
+    const char *task = xml_get(action_of(synapse), "operation");
+
+    return name_of(run, synapse)[0] != '(' && !same_text(task, "monitor") && !same_text(task, "cancel");
+}
+
 static void plan(struct run *run, const char *unused)
 {
     xml_foreach(synapse, graph(run), "synapse") {
-        const char *name = name_of(run, synapse), *task = xml_get(action_of(synapse), "operation");
+        see_if(run, is_in_plan(run, synapse), name_of(run, synapse));
+    }
+}
 
-        see_if(run, name[0] != '(' && !same_text(task, "monitor") && !same_text(task, "cancel"), name);
+static void runs(struct run *run, const char *unused)
+{
+    xml_foreach(synapse, graph(run), "synapse") {
+        see_if(run, is_in_plan(run, synapse) && xml_get(synapse, "held-by") == NULL, name_of(run, synapse));
     }
 }
 
@@ -428,8 +440,9 @@ static void ask(struct run *run, const char *question)
     } kinds[] = {
         {"node", node_status}, {"rsc", resource_status}, {"sound", sound},   {"failures", failures},
         {"tickets", tickets},  {"warnings", warnings},   {"banned", banned}, {"actions", actions},
-        {"plan", plan},        {"probed", probed},       {"value", value},   {"recheck", recheck},
-        {"renamed", renamed},  {"stuck", stuck},         {"why", why},       {"follows", follows},
+        {"plan", plan},        {"runs", runs},           {"probed", probed}, {"value", value},
+        {"recheck", recheck},  {"renamed", renamed},     {"stuck", stuck},   {"why", why},
+        {"follows", follows},
     };
     g_auto(GStrv) words = g_strsplit(question, " ", 2);
 
