@@ -83,9 +83,7 @@ unsigned fencer_node_id(fencer_t *f, const char *name)
 
 static void forget_node(fencer_t *f, const xmlNode *request)
 {
-    int id = xml_int_or(request, "id", 0);
-
-    peers_reap(f->peers, id > 0 ? (uint32_t)id : 0, xml_get(request, "uname"));
+    peers_reap(f->peers, xml_get_unsigned(request, "id"), xml_get(request, "uname"));
 }
 
 static bool is_reply(const xmlNode *msg)

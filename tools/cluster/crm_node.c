@@ -23,7 +23,7 @@
 static struct {
     struct tool_args common;
     char command;               /* option letter, 0 = none */
-    int id;
+    uint32_t id;
     char *target;
     gboolean force, corosync;
 } options;
@@ -44,7 +44,9 @@ static gboolean take_command(const gchar *option, const gchar *value, gpointer d
         }
     }
     if (options.command == 'N') {
-        options.id = (int)strtol(value, NULL, 10);
+        long long number = strtoll(value, NULL, 10);
+
+        options.id = (uint32_t)CLAMP(number, 0, UINT32_MAX);
     } else if (options.command == 'R') {
         g_free(options.target);
         options.target = g_strdup(value);
@@ -90,7 +92,7 @@ static void add_options(GOptionContext *context)
 /* ---- questions to the controller ---- */
 
 /* Ask the controller; *data points into *answer, the caller's. */
-static crm_exit_t ask(const char *task, int id, const char *expected, xmlNode **answer, xmlNode **data)
+static crm_exit_t ask(const char *task, uint32_t id, const char *expected, xmlNode **answer, xmlNode **data)
 {
     XML_AUTO xmlNode *request = NULL;
     int rc = 0;
@@ -258,16 +260,16 @@ static crm_exit_t list_nodes(bool partition)
 /* ---- removal ---- */
 
 /* The id and the name the target gives, one of which is known: id 0 or name NULL. */
-static void target_parts(int *id, const char **name)
+static void target_parts(uint32_t *id, const char **name)
 {
     char *end = NULL;
-    long number = strtol(options.target, &end, 10);
+    long long number = strtoll(options.target, &end, 10);
 
-    *id = *end == '\0' && number > 0 && number < INT32_MAX ? (int)number : 0;
+    *id = *end == '\0' && number > 0 && number <= UINT32_MAX ? (uint32_t)number : 0;
     *name = *id > 0 ? NULL : options.target;
 }
 
-static int forget_in_controller(int id, const char *name)
+static int forget_in_controller(uint32_t id, const char *name)
 {
     XML_AUTO xmlNode *request = NULL;
     int rc = 0;
@@ -286,7 +288,7 @@ static int forget_in_controller(int id, const char *name)
     return rc;
 }
 
-static int forget_in_daemon(const char *service, int id, const char *name)
+static int forget_in_daemon(const char *service, uint32_t id, const char *name)
 {
     int rc = 0;
     ipc_conn_t *conn = ipc_connect(service, 0, NULL, NULL, &rc);
@@ -308,7 +310,7 @@ static int forget_in_daemon(const char *service, int id, const char *name)
     return rc;
 }
 
-static int delete_entry(cib_t *cib, const char *section, const char *element, int id, const char *name)
+static int delete_entry(cib_t *cib, const char *section, const char *element, uint32_t id, const char *name)
 {
     XML_AUTO xmlNode *node = xml_new(element);
 
@@ -322,7 +324,7 @@ static int delete_entry(cib_t *cib, const char *section, const char *element, in
     return rc == -ENXIO ? 0 : rc;
 }
 
-static int delete_from_cib(int id, const char *name)
+static int delete_from_cib(uint32_t id, const char *name)
 {
     cib_t *cib = cib_new();
     int rc = cib_connect(cib, program_name(), CIB_CHANNEL_RW);
@@ -340,7 +342,7 @@ static int delete_from_cib(int id, const char *name)
     cib_free(cib);
     if (rc < 0) {
         if (id > 0) {
-            snprintf(label, sizeof(label), "[%d]", id);
+            snprintf(label, sizeof(label), "[%u]", id);
         }
         out_err(out, "Could not remove %s%s from nodes: %s", name != NULL ? name : "", label,
                 pcmk_strerror(rc));
@@ -352,7 +354,7 @@ static crm_exit_t remove_node(void)
 {
     static const char *const services[] = {SYS_STONITH, "attrd", SYS_PACEMAKERD};
     const char *name = NULL;
-    int id = 0;
+    uint32_t id = 0;
     crm_exit_t status = CRM_EX_OK;
 
     if (!options.force) {
@@ -372,7 +374,7 @@ static crm_exit_t remove_node(void)
     }
     for (size_t i = 0; i < sizeof(services) / sizeof(services[0]); i++) {
         if (strcmp(services[i], "attrd") == 0) {
-            rc = attrd_client_peer_remove(name, (unsigned)id);
+            rc = attrd_client_peer_remove(name, id);
         } else {
             rc = forget_in_daemon(services[i], id, name);
         }

@@ -71,6 +71,15 @@ def newer_forms(env):
             tap.equal(command + " with CIB_file needs no daemon", status, 0)
 
 
+def large_node_ids(env, folder):
+    env = dict(env, CIB_file=folder + "/large.xml")
+    for nodeid in 2 ** 31 - 1, 2 ** 31, 2 ** 32 - 1:
+        with open(env["CIB_file"], "w") as f:
+            f.write(CIB.replace('<node id="1"', '<node id="%d"' % nodeid))
+        run("crm_node --force -R %d" % nodeid, env)
+        tap.equal("crm_node -R takes the id %d" % nodeid, run("cibadmin -Q -o nodes", env).stdout, "<nodes/>\n")
+
+
 def spare_the_cluster(env, folder):
     with open(folder + "/shadow.draft", "w") as f:
         f.write(CIB)
@@ -309,6 +318,7 @@ def main():
         any_locale(env)
         newer_forms(env)
         spare_the_cluster(env, folder)
+        large_node_ids(env, folder)
         old_schema(env, folder)
         logging(env)
         shadow(env, folder)
