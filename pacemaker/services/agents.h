@@ -27,9 +27,10 @@ char **rsc_list_standards(void);
 char **rsc_list_providers(const char *agent); /* agent NULL = all OCF providers, else those that have it */
 char **rsc_list_agents(const char *standard, const char *provider); /* standard NULL = every class */
 
-/* Metadata XML text of an agent into *output (malloc'ed); timeout_ms 0 = 30000. params (may be NULL) are
- * passed to OCF agents. -EINVAL missing parts, -ENOENT no such agent, -ETIME, -EIO agent failed. */
-int rsc_get_metadata(const char *standard, const char *provider, const char *type, GHashTable *params,
+/* Metadata XML text of an agent into *output (malloc'ed); timeout_ms 0 = 30000. An OCF agent gets node,
+ * unless that is NULL, as CRM_meta_on_node: some need it for every action.
+ * -EINVAL missing parts, -ENOENT no such agent, -ETIME, -EIO agent failed. */
+int rsc_get_metadata(const char *standard, const char *provider, const char *type, const char *node,
                      unsigned timeout_ms, char **output);
 
 #endif

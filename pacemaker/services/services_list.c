@@ -354,9 +354,10 @@ static int lsb_metadata(const char *type, char **output)
 
 /* ---- metadata of the other classes ---- */
 
-static int ocf_metadata(const char *provider, const char *type, GHashTable *params, unsigned timeout_ms,
+static int ocf_metadata(const char *provider, const char *type, const char *node, unsigned timeout_ms,
                         char **output)
 {
+    g_autoptr(GHashTable) params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     svc_request_t request = {
         .rsc_id = type, .standard = "ocf", .provider = provider, .agent = type, .action = "meta-data",
         .timeout_ms = timeout_ms, .params = params,
@@ -364,6 +365,9 @@ static int ocf_metadata(const char *provider, const char *type, GHashTable *para
     svc_result_t result = {0};
     int rc = 0;
 
+    if (node != NULL) {
+        g_hash_table_insert(params, g_strdup("CRM_meta_on_node"), g_strdup(node));
+    }
     svc_run(&request, &result);
     if (result.status == EXEC_NOT_INSTALLED) {
         rc = -ENOENT;
@@ -392,7 +396,7 @@ static int nagios_metadata(const char *type, char **output)
     return rc;
 }
 
-int rsc_get_metadata(const char *standard, const char *provider, const char *type, GHashTable *params,
+int rsc_get_metadata(const char *standard, const char *provider, const char *type, const char *node,
                       unsigned timeout_ms, char **output)
 {
     unsigned limit = timeout_ms != 0 ? timeout_ms : METADATA_TIMEOUT_MS;
@@ -403,7 +407,7 @@ int rsc_get_metadata(const char *standard, const char *provider, const char *typ
     }
     switch (rsc_class_resolve(rsc_class(standard), type)) {
         case CLASS_OCF:
-            return ocf_metadata(provider, type, params, limit, output);
+            return ocf_metadata(provider, type, node, limit, output);
         case CLASS_LSB:
             return lsb_metadata(type, output);
         case CLASS_SYSTEMD:

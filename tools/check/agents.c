@@ -18,9 +18,9 @@ const xmlNode *metadata_of(struct cluster *c, const char *provider, const char *
 
     if (!g_hash_table_contains(c->metadata, key)) {
         char *text = NULL;
-        int rc = provider != NULL
-                     ? rsc_get_metadata("ocf", provider, type, NULL, METADATA_TIMEOUT_S * 1000, &text)
-                     : fence_agent_metadata(type, METADATA_TIMEOUT_S, &text);
+        int rc = provider != NULL ? rsc_get_metadata("ocf", provider, type, g_get_host_name(),
+                                                     METADATA_TIMEOUT_S * 1000, &text)
+                                  : fence_agent_metadata(type, METADATA_TIMEOUT_S, &text);
 
         g_hash_table_insert(c->metadata, g_strdup(key), rc == 0 ? xml_parse(text, NULL) : NULL);
         free(text);

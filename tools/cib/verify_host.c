@@ -49,8 +49,8 @@ static void ask(const pe_rsc *r, struct answer *answer)
         agent_flaws_of_file(answer->flaws, path);
     }
     if ((r->fencedev ? g_str_has_prefix(r->type, "fence_") : class == CLASS_OCF) && installed(NULL, r)) {
-        int rc =
-            rsc_get_metadata(r->class, r->provider, r->type, NULL, METADATA_TIMEOUT_MS, &answer->metadata);
+        int rc = rsc_get_metadata(r->class, r->provider, r->type, g_get_host_name(), METADATA_TIMEOUT_MS,
+                                  &answer->metadata);
 
         if (class == CLASS_OCF && rc != -ETIME) {
             xmlFreeDoc(agent_flaws_of_metadata(answer->flaws, answer->metadata));

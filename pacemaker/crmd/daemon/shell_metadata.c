@@ -115,12 +115,12 @@ static void on_ended(pid_t pid, int exit_status, int signo, bool timed_out, void
     finish(agent);
 }
 
-static _Noreturn void run_child(int fd, const struct lrmd_rsc_info *info)
+static _Noreturn void run_child(int fd, const struct lrmd_rsc_info *info, const char *node)
 {
     char *text = NULL;
     size_t done = 0, length;
 
-    if (rsc_get_metadata(info->class, info->provider, info->type, NULL, TIMEOUT_MS, &text) < 0 ||
+    if (rsc_get_metadata(info->class, info->provider, info->type, node, TIMEOUT_MS, &text) < 0 ||
         text == NULL) {
         _exit(1);
     }
@@ -138,6 +138,7 @@ static _Noreturn void run_child(int fd, const struct lrmd_rsc_info *info)
 
 static pid_t start_child(struct agent *agent, const struct lrmd_rsc_info *info)
 {
+    const cluster_t *cluster = agent->shell->cluster;
     int fds[2];
     pid_t pid;
 
@@ -147,7 +148,7 @@ static pid_t start_child(struct agent *agent, const struct lrmd_rsc_info *info)
     pid = fork();
     if (pid == 0) {
         close(fds[0]);
-        run_child(fds[1], info);
+        run_child(fds[1], info, cluster ? cluster_local_name(cluster) : NULL);
     }
     close(fds[1]);
     if (pid < 0) {

@@ -28,10 +28,16 @@ int stat(const char *path, struct stat *out)
     return strstr(path, "/heartbeat/IPaddr2") ? 0 : -1;
 }
 
-int rsc_get_metadata(const char *standard, const char *provider, const char *type, GHashTable *params,
+const char *cluster_local_name(const cluster_t *cluster)
+{
+    return "alpha";
+}
+
+/* This agent fails without the name of its node. */
+int rsc_get_metadata(const char *standard, const char *provider, const char *type, const char *node,
                      unsigned timeout_ms, char **output)
 {
-    *output = version[0] == '\0' ? NULL : g_strdup(version);
+    *output = version[0] == '\0' || g_strcmp0(node, "alpha") != 0 ? NULL : g_strdup(version);
     return *output ? 0 : -EIO;
 }
 
@@ -74,6 +80,7 @@ static void agent_says(const char *text)
 
 static int begin(void **state)
 {
+    shell.cluster = (cluster_t *)&shell; /* never looked into */
     shell.agents = shell_agents_new();
     return 0;
 }
