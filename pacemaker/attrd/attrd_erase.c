@@ -175,7 +175,7 @@ static gboolean write_again(gpointer key, gpointer data, gpointer arg)
 
     if (value != NULL && value->current != NULL && !attribute->private &&
         (search->gone->back || value->as_of > search->gone->position)) {
-        write_attribute(search->a, attribute, true);
+        restore_value(search->a, attribute, search->gone->name);
     }
     return FALSE;
 }

@@ -116,6 +116,8 @@ char *xpath_literal(const char *text);
 void write_or_elect(attrd_t *a, struct attribute *attribute);
 void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay);
 void write_attributes(attrd_t *a, bool all, bool ignore_delay);
+void restore_value(attrd_t *a, struct attribute *attribute, const char *node);
+void restore_attributes(attrd_t *a);    /* all, but while a delay runs only the value of this node */
 
 /* attrd_peer.c */
 void attrd_check(const attrd_t *a);              /* what holds between two events */

@@ -270,6 +270,8 @@ void attrd_request(attrd_t *a, xmlNode *request, struct attrd_answer *answer)
         change(a, request, point, answer);
     } else if (strcmp(task, "peer-remove") == 0) {
         peer_remove(a, request);
+    } else if (strcmp(task, "refresh") == 0 && xml_get_true(request, "attr_keep_delays")) {
+        restore_attributes(a);
     } else if (strcmp(task, "refresh") == 0) {
         log_info("Updating all attributes");
         write_attributes(a, true, true);

@@ -103,7 +103,7 @@ static void settle(attrd_t *a, const xmlNode *set, const xmlNode *pair, xmlNode 
     xml_set_int(value_to_xml(sync, attribute, value, false), "attr_in_cib", 1);
     attribute->changed = true;
     if (a->foreign_writer) {
-        write_attribute(a, attribute, true); /* it takes for unset already what it never heard of */
+        restore_value(a, attribute, a->own_name); /* it takes for unset already what it never heard of */
     } else {
         write_or_elect(a, attribute);
     }

@@ -274,16 +274,44 @@ static int send_requests(const struct writing *w)
     return a->ops->write(a->arg, attribute->name, w->update, attribute->user);
 }
 
+static struct writing writing_begin(attrd_t *a, struct attribute *attribute)
+{
+    return (struct writing){
+        .a = a, .attribute = attribute, .update = xml_new("status"), .removal = g_string_new("")};
+}
+
+/* Whether a request has gone to the CIB. */
+static bool writing_end(struct writing *w)
+{
+    struct attribute *attribute = w->attribute;
+    int call = 0;
+
+    if (w->values > 0) {
+        must_hold(!attribute->private, "the private attribute %s goes to the CIB", attribute->name);
+        call = send_requests(w);
+        if (call > 0) {
+            attribute->call = call;
+            log_info("Sent CIB request %d with %u change%s for %s | set=%s", call, w->values,
+                     w->values == 1 ? "" : "s", attribute->name,
+                     attribute->set != NULL ? attribute->set : "none");
+        } else {
+            log_err("Could not send the CIB request for %s: %s", attribute->name, pcmk_strerror(call));
+            retry_later(w->a, attribute);
+        }
+    }
+    xml_free(w->update);
+    g_string_free(w->removal, TRUE);
+    return call > 0;
+}
+
 void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay)
 {
-    struct writing w = {.a = a, .attribute = attribute};
-
     if (must_wait(a, attribute, ignore_delay)) {
         return;
     }
+    struct writing w = writing_begin(a, attribute);
+
     attribute->changed = attribute->unknown_uuid = attribute->force_write = false;
-    w.update = xml_new("status");
-    w.removal = g_string_new("");
     g_tree_foreach(attribute->values, collect, &w);
     if (!attribute->private) {
         g_tree_foreach(attribute->left, collect_ended, &w);
@@ -294,24 +322,41 @@ void write_attribute(attrd_t *a, struct attribute *attribute, bool ignore_delay)
                  w.private_values == 1 ? "" : "s", attribute->name,
                  attribute->set != NULL ? attribute->set : "none");
     }
-    if (w.values > 0) {
-        must_hold(!attribute->private, "the private attribute %s goes to the CIB", attribute->name);
-
-        int call = send_requests(&w);
-
-        if (call > 0) {
-            attribute->call = call;
-            log_info("Sent CIB request %d with %u change%s for %s | set=%s", call, w.values,
-                     w.values == 1 ? "" : "s", attribute->name,
-                     attribute->set != NULL ? attribute->set : "none");
-            g_tree_foreach(attribute->values, raise_alert, &w);
-        } else {
-            log_err("Could not send the CIB request for %s: %s", attribute->name, pcmk_strerror(call));
-            retry_later(a, attribute);
-        }
+    if (writing_end(&w)) {
+        g_tree_foreach(attribute->values, raise_alert, &w);
     }
-    xml_free(w.update);
-    g_string_free(w.removal, TRUE);
+}
+
+/* The CIB may have lost this node's value, so that cannot wait. A change on another node may yet be undone
+ * within the delay, and has to. */
+void restore_value(attrd_t *a, struct attribute *attribute, const char *node)
+{
+    struct value *value = value_find(attribute, node);
+
+    if (!attribute->timer_running || attribute->retry_timer) {
+        write_attribute(a, attribute, true);
+    } else if (value != NULL && attribute->call == 0) {
+        struct writing w = writing_begin(a, attribute);
+
+        collect(NULL, value, &w);
+        writing_end(&w);
+    }
+}
+
+static gboolean restore_own_value(gpointer key, gpointer attribute, gpointer arg)
+{
+    attrd_t *a = arg;
+
+    if (((struct attribute *)attribute)->timer_running) {
+        restore_value(a, attribute, a->own_name);
+    }
+    return FALSE;
+}
+
+void restore_attributes(attrd_t *a)
+{
+    write_attributes(a, true, false);
+    g_tree_foreach(a->attributes, restore_own_value, a);
 }
 
 struct all {

@@ -212,7 +212,10 @@ static void do_attr_purge(void *arg, const char *node)
 
 static void do_attr_refresh(void *arg)
 {
-    tell_attrd(arg, attrd_refresh_request());
+    xmlNode *request = attrd_refresh_request();
+
+    xml_set_bool(request, "attr_keep_delays", true);
+    tell_attrd(arg, request);
 }
 
 static bool do_attr_pending(void *arg)

@@ -505,7 +505,10 @@ static void on_attr_purge(void *arg, const char *node)
 
 static void on_attr_refresh(void *arg)
 {
-    tell_attrd(arg, attrd_request_new("refresh", NULL, false));
+    xmlNode *request = attrd_request_new("refresh", NULL, false);
+
+    xml_set_bool(request, "attr_keep_delays", true);
+    tell_attrd(arg, request);
 }
 
 static void try_attrd(void *owner, void *data)

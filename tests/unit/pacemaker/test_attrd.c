@@ -428,6 +428,23 @@ static void test_dampening(void **state)
     shown(1, "a", "n1=3");
 }
 
+static void test_a_join_ends_no_delay(void **state)
+{
+    join(1);
+    ask(1, "<x task='update-both' attr_name='a' attr_value='0' attr_dampening='5s'/>", NULL);
+    join(2);
+    forget(&story);
+    ask(2, "<x task='refresh' attr_keep_delays='true'/>", NULL);
+    expect_story(&story, "");
+    set(2, "a", "2");
+    forget(&story);
+    ask(2, "<x task='refresh' attr_keep_delays='true'/>", NULL);
+    written(2, 0);
+    expect_story(&story, "n2 writes a: 2:status-2-a=2\n");
+    attrd_timer_expired(nodes[1].attrd, "a");
+    expect_story(&story, "n1 writes a: 1:status-1-a=0 2:status-2-a=2\n");
+}
+
 static void test_unset_and_private(void **state)
 {
     join(1);
@@ -1660,6 +1677,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_alone),            TEST(test_one_write_at_a_time), TEST(test_failed_write),
+        TEST(test_dampening),        TEST(test_a_join_ends_no_delay),   TEST(test_arithmetic),
         TEST(test_dampening),        TEST(test_unset_and_private),   TEST(test_arithmetic),
         TEST(test_an_old_write_is_made_good),
         TEST(test_replaced_manager_knows_its_node_by_id),
