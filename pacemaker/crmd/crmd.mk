@@ -20,6 +20,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/membership/membership.h \
 	pacemaker/crmd/membership/membership_private.h \
 	pacemaker/crmd/membership/node_times.c \
+	pacemaker/crmd/membership/start_state.c \
 	pacemaker/crmd/membership/wishes.c \
 	pacemaker/crmd/executor/alerts.c \
 	pacemaker/crmd/executor/executor.h \

@@ -225,6 +225,8 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
         crmd_set_flag(c, F_PEER_DATA);
         if (what == PEER_PROCESSES) {
             greet_peer(c, peer, old_processes);
+        } else if (what == PEER_STATE) {
+            note_glimpse(c, peer);
         }
     }
     if (peer->name == NULL) {

@@ -109,9 +109,9 @@ static void make_offer(peer_t *peer, void *arg)
     if (!peer_active(peer)) {
         log_info("Not making join-%d offer to inactive node %s", join_round(c),
                  text_or(peer->name, "with unknown name"));
-        if (peer->expected == NULL && peer->state == PEER_LOST) {
-            /* whose controller we never met may have started it since, alone like us */
-            set_expected(c, peer, peer->met && !peer->went_dark ? "down" : "member");
+        /* Of a node whose controller we never met, the CIB knows more than we do. */
+        if (peer->expected == NULL && peer->state == PEER_LOST && peer->met) {
+            set_expected(c, peer, peer->went_dark ? "member" : "down");
         }
         return;
     }

@@ -11,6 +11,7 @@ struct membership *membership_new(void)
 
     members->gone = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     members->quorate_with = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    members->glimpsed = g_hash_table_new(NULL, NULL);
     members->with_lineage = name_table(NULL);
     members->generations = name_table(g_free);
     members->known_nodes = name_table(g_free);
@@ -23,6 +24,7 @@ void membership_free(struct membership *members)
     election_free(members->election);
     g_hash_table_destroy(members->gone);
     g_hash_table_destroy(members->quorate_with);
+    g_hash_table_destroy(members->glimpsed);
     g_hash_table_destroy(members->with_lineage);
     g_hash_table_destroy(members->generations);
     g_hash_table_destroy(members->known_nodes);
@@ -127,10 +129,60 @@ bool accept_dc(struct crmd *c, const xmlNode *msg)
 
 /* ---- node_state ---- */
 
+/* A controller that starts just as the network splits finds nodes in the ring whose controllers it can no
+ * longer meet. So a node that is lost before our first join counts as never seen: the CIB says whether it has
+ * left in order, and startup fencing applies if the CIB says nothing. A node that is lost later really had no
+ * controller, and one that starts there applies this rule to us.
+ *
+ * Of two nodes both may keep quorum, each with a CIB in which the other is still down. They have to fence. */
+void note_glimpse(struct crmd *c, peer_t *peer)
+{
+    bool lost_unmet = peer->state == PEER_LOST && !peer->met && peer->expected == NULL;
+
+    if (!lost_unmet || c->first_join_done) {
+        g_hash_table_remove(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
+    } else if (peers_count(c->peers, false) == 2) {
+        set_expected(c, peer, "member");
+    } else {
+        g_hash_table_add(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
+    }
+}
+
+static bool is_glimpsed(const struct crmd *c, const peer_t *peer)
+{
+    return !peer->remote && g_hash_table_contains(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
+}
+
+static bool is_unseen(const struct crmd *c, const peer_t *peer)
+{
+    return peer == NULL || peer->state == PEER_UNKNOWN || (peer->expected == NULL && is_glimpsed(c, peer));
+}
+
+/* Without a name in corosync.conf, a peer has none until its controller speaks. The nodes section may have
+ * one. That name stays out of the peer cache, because the host may have been renamed since. */
+static const char *name_for_state(const struct crmd *c, const peer_t *peer)
+{
+    GHashTableIter iter;
+    gpointer name, uuid;
+
+    if (peer->name) {
+        return peer->name;
+    }
+    g_hash_table_iter_init(&iter, c->members->known_nodes);
+    while (g_hash_table_iter_next(&iter, &name, &uuid)) {
+        if (same_text(uuid, peer->uuid)) {
+            return name;
+        }
+    }
+    return NULL;
+}
+
 xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, unsigned flags,
                         const char *source)
 {
-    if (peer == NULL || peer->state == PEER_UNKNOWN || peer->name == NULL || peer->uuid == NULL) {
+    const char *name = is_unseen(c, peer) ? NULL : name_for_state(c, peer);
+
+    if (name == NULL || peer->uuid == NULL) {
         return NULL;
     }
 
@@ -140,7 +192,10 @@ xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, uns
         xml_set(node, "remote_node", "true");
     }
     xml_set(node, "id", peer->uuid);
-    xml_set(node, "uname", peer->name);
+    xml_set(node, "uname", name);
+    if (is_glimpsed(c, peer)) {
+        flags |= UPDATE_CLUSTER | UPDATE_PEER; /* this may be its first state, after its fencing */
+    }
     node_times_write(c, node, peer, flags);
     if (!peer->remote) {
         if (peer->state == PEER_LOST) {
@@ -287,41 +342,6 @@ void erase_node_state(struct crmd *c, const char *node, enum state_section what,
     core_cib_call(c, "cib_delete", xpath, NULL,
                   CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE | extra_options, erase_done, xpath,
                   g_free);
-}
-
-/* PCMK_node_start_state: the permanent standby attribute (§6.4). */
-void apply_start_state(struct crmd *c, const char *remote, const char *wanted)
-{
-    const char *name = text_or(remote, c->name), *uuid = text_or(remote, c->uuid);
-    const char *standby = NULL;
-
-    if (wanted == NULL || strcasecmp(wanted, "default") == 0) {
-        return;
-    }
-    if (strcasecmp(wanted, "standby") == 0) {
-        standby = "on";
-    } else if (strcasecmp(wanted, "online") == 0) {
-        standby = "off";
-    } else {
-        log_warn("Unrecognized start state '%s', using 'default' (%s)", wanted, name);
-        return;
-    }
-    log_notice("Forcing node %s into %s state", name, wanted);
-
-    xmlNode *nodes XML_AUTO = xml_new("nodes");
-    xmlNode *node = xml_add(nodes, "node");
-    xmlNode *set = xml_add(node, "instance_attributes");
-    xmlNode *pair = xml_add(set, "nvpair");
-
-    xml_set(node, "id", uuid);
-    xml_set(node, "uname", remote);
-    xml_set(node, "type", remote ? "remote" : NULL);
-    xml_setf(set, "id", "nodes-%s", uuid);
-    xml_setf(pair, "id", "nodes-%s-standby", uuid);
-    xml_set(pair, "name", "standby");
-    xml_set(pair, "value", standby);
-    core_cib_call(c, "cib_modify", "nodes", nodes, CIB_QUORUM_OVERRIDE, cib_check_error,
-                  (void *)"Start state update", NULL);
 }
 
 /* ---- quorum and membership ---- */
@@ -492,19 +512,40 @@ void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
         return;
     }
     if (appeared && !crmd_has(c, F_THE_DC)) {
+        /* A loss that fencing has settled does not count against the node a second time. */
+        peer->went_dark = peer->went_dark && !same_text(peer->expected, "down");
         g_clear_pointer(&peer->expected, free);
     } else if (!appeared && (peer->went_dark ? unmet || peer->wants_down : unmet && peer->ran_apart)) {
         set_expected(c, peer, "member");
     }
+    if (!appeared && !(peer->processes & PEER_PROC_CPG)) {
+        peer->ran_apart = false;
+    }
 }
 
-/* ---- nodes lost unseen ---- */
+/* ---- nodes that came or went unseen ---- */
 
-static bool is_absent(const struct crmd *c, const xmlNode *state)
+/* A new DC writes the states before it has read the nodes section, and so leaves out peers without a name. */
+static void correct_nameless_states(struct crmd *c, xmlNode *cib, xmlNode *update)
 {
-    const peer_t *peer = peers_find_uuid(c->peers, xml_id(state));
+    xmlNode *status = xml_first(cib, "status");
 
-    return peer == NULL || peer->state == PEER_UNKNOWN;
+    xml_foreach(node, xml_first(xml_first(cib, "configuration"), "nodes"), "node") {
+        const peer_t *peer = peers_find_uuid(c->peers, xml_id(node));
+
+        if (status == NULL || peer == NULL || peer->name != NULL) {
+            continue;
+        }
+        xmlNode *stored = xml_find(status, "node_state", "id", peer->uuid);
+        bool is_current = xml_get(stored, "in_ccm") != NULL
+                          && node_state_is_member(stored) == (peer->state == PEER_MEMBER)
+                          && node_state_controller_online(stored) == ((peer->processes & PEER_PROC_CPG) != 0);
+        const xmlNode *state = is_current ? NULL : node_state_add(c, update, peer, UPDATE_ALL, __func__);
+
+        if (state) {
+            xml_copy_attrs(stored ? stored : xml_add(status, "node_state"), state);
+        }
+    }
 }
 
 void correct_unseen_states(struct crmd *c, xmlNode *cib)
@@ -513,7 +554,7 @@ void correct_unseen_states(struct crmd *c, xmlNode *cib)
 
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         if (xml_get_true(state, "remote_node") || !node_state_is_member(state) || xml_id(state) == NULL
-            || !is_absent(c, state)) {
+            || !is_unseen(c, peers_find_uuid(c->peers, xml_id(state)))) {
             continue;
         }
         log_notice("Node %s was lost while there was no DC", text_or(xml_get(state, "uname"), xml_id(state)));
@@ -522,9 +563,10 @@ void correct_unseen_states(struct crmd *c, xmlNode *cib)
         xml_set(state, "join", "down");
         xml_copy_attrs(xml_add(status, "node_state"), state);
     }
+    correct_nameless_states(c, cib, status);
     if (xml_first(status, NULL)) {
         core_cib_call(c, "cib_modify", "status", status, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE,
-                      cib_check_error, (void *)"Update of lost nodes", NULL);
+                      cib_check_error, (void *)"Update of unseen nodes", NULL);
     }
 }
 

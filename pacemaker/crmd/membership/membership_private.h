@@ -13,6 +13,7 @@ struct membership {
     GHashTable *known_nodes;      /* name -> uuid of the CIB's nodes section */
     GHashTable *gone;             /* names of peers whose process left since the last FSA run */
     GHashTable *quorate_with;     /* nodes that have been here since there was quorum */
+    GHashTable *glimpsed;         /* ids of nodes that count as never seen, see note_glimpse() */
     long long controller_left_at; /* mono_ms: when a peer's controller last left the group */
     long long pending_due;        /* epoch seconds at which CRMD_TIMER_NODE_PENDING runs out */
 

@@ -60,7 +60,7 @@ static void a_leaving_dc_says_so_and_remains_a_member(void **state)
     assert_true(is_expected(1, "member"));
 }
 
-static void an_absent_node_is_safe_only_if_it_was_seen_to_leave(void **state)
+static void an_absent_node_is_expected_if_its_controller_was_lost(void **state)
 {
     begin_member();
     node_comes(4);
@@ -74,7 +74,8 @@ static void an_absent_node_is_safe_only_if_it_was_seen_to_leave(void **state)
     assert_int_equal(times("join_offer"), 2);
     complete_join();
     assert_true(is_expected(4, "down"));
-    assert_true(is_expected(5, "member") && is_expected(6, "member") && is_expected(2, "member"));
+    assert_true(is_expected(5, "member") && is_expected(2, "member"));
+    assert_true(cib_has("//node_state[@id=6][not(@expected)]"));
     assert_true(cib_has("//node_state[@id=7][not(@expected)]"));
 }
 
@@ -717,7 +718,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(no_step_begins_before_all_nodes_have_done_the_last),
         cmocka_unit_test(a_leaving_dc_says_so_and_remains_a_member),
-        cmocka_unit_test(an_absent_node_is_safe_only_if_it_was_seen_to_leave),
+        cmocka_unit_test(an_absent_node_is_expected_if_its_controller_was_lost),
         cmocka_unit_test(a_node_without_a_name_does_not_block_the_join),
         cmocka_unit_test(a_newcomer_is_compared_with_the_dc_and_disturbs_nobody_else),
         cmocka_unit_test(the_dc_gets_no_second_offer_before_it_has_answered),

@@ -254,6 +254,27 @@ static void only_the_first_join_resets_the_node(void **state)
     }
 }
 
+static void the_start_state_changes_the_pair_that_the_node_has(void **state)
+{
+    static const struct {
+        const char *set, *pair;
+    } cases[] = {{"nodes-1", "nodes-1-standby"}, {"nodes-1", "p"}, {"s", "nodes-1-standby"}, {"s", "p"}};
+
+    for_each(ids, cases) {
+        start_with((struct crmd_settings){.node_start_state = "standby"});
+        cib_modify("nodes", text("<node id='1' uname='node1'><instance_attributes id='%s'>"
+                                 "<nvpair id='site' name='site' value='a'/>"
+                                 "<nvpair id='%s' name='standby' value='off'/></instance_attributes></node>",
+                                 ids->set, ids->pair));
+        hear_offer(2, "");
+        hear_welcome(2, "");
+        assert_int_equal(matches(solo.cib, "//nvpair[@name='standby']"), 1);
+        assert_true(cib_has("//*[@id='%s']/nvpair[@id='%s'][@value='on']", ids->set, ids->pair));
+        assert_true(cib_has("//nvpair[@id='site'][@value='a']"));
+        assert_state("S_NOT_DC");
+    }
+}
+
 static void a_join_does_not_cancel_a_shutdown(void **state)
 {
     begin_pending();
@@ -337,6 +358,7 @@ int main(void)
         cmocka_unit_test(a_deposed_dc_does_not_follow_its_own_welcome),
         cmocka_unit_test(a_dc_that_said_it_would_leave_is_not_fenced),
         cmocka_unit_test(only_the_first_join_resets_the_node),
+        cmocka_unit_test(the_start_state_changes_the_pair_that_the_node_has),
         cmocka_unit_test(a_join_does_not_cancel_a_shutdown),
         cmocka_unit_test(a_new_attribute_manager_gets_what_the_old_one_knew),
         cmocka_unit_test(services_of_the_former_controller_are_not_left_running),

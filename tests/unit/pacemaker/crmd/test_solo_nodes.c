@@ -2,6 +2,7 @@
 #include "tests/unit/pacemaker/crmd/solo.h"
 
 #define NODE3 "//node_state[@id=3]"
+#define NODE4 "//node_state[@id=4]"
 
 static void begin_alone(void)
 {
@@ -70,6 +71,100 @@ static void a_node_lost_without_a_dc_is_offline(void **state)
     take_over();
     assert_true(cib_has("//node_state[@id=4][@in_ccm='false'][@crmd='offline'][@expected='member']"));
     assert_true(cib_has(NODE3 "[@in_ccm='true']"));
+}
+
+static void corosync_is(peer_t *node, enum peer_state state)
+{
+    peers_set_state(solo.peers, node, state, 0, WALL_START);
+    new_ring();
+}
+
+static void corosync_comes_and_goes(unsigned id)
+{
+    corosync_is(peer(id), PEER_MEMBER);
+    corosync_is(peer(id), PEER_LOST);
+}
+
+static void the_cib_says_what_to_expect_of_a_node_whose_controller_was_never_met(void **state)
+{
+    static const char *const stored[] = {"down", "member", ""};
+    static void (*const beginnings[])(void) = {begin_pending, begin_member, begin_dc};
+
+    for_each(begin, beginnings) {
+        for_each(expected, stored) {
+            (*begin)();
+            cib_modify("status", text("<node_state id='4' uname='node4' in_ccm='true' %s/>",
+                                      **expected ? text("expected='%s'", *expected) : ""));
+            corosync_comes_and_goes(4);
+            take_over();
+            assert_true(input_has(NODE4 "[@in_ccm='false'][string(@expected)='%s']", *expected));
+        }
+    }
+}
+
+/* Its controller may have run services all along. Without a state, startup fencing applies. */
+static void a_node_that_is_lost_before_the_first_join_counts_as_never_seen(void **state)
+{
+    begin_pending();
+    corosync_comes_and_goes(4);
+    take_over();
+    assert_true(input_has("//nodes/node[@id=4]"));
+    assert_false(input_has(NODE4));
+    hear_of_fencing((struct crmd_fence_event){.target = "node4"});
+    assert_true(cib_has(NODE4 "[@in_ccm='false'][@expected='down']"));
+}
+
+static void one_of_two_nodes_does_not_trust_the_cib_before_its_first_join(void **state)
+{
+    create((struct crmd_settings){0});
+    settle();
+    node_comes(1);
+    cib_modify("status", "<node_state id='4' uname='node4' in_ccm='true' expected='down'/>");
+    corosync_comes_and_goes(4);
+    pass(MINUTE);
+    assert_true(input_has(NODE4 "[@expected='member']"));
+}
+
+static void a_loss_counts_against_a_node_only_until_it_is_fenced(void **state)
+{
+    for (int fenced = 0; fenced <= 1; fenced++) {
+        begin_member();
+        node_vanishes(3);
+        if (fenced) {
+            hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+        }
+        corosync_comes_and_goes(3);
+        take_over();
+        assert_true(input_has(NODE3 "[@expected='%s']", fenced ? "down" : "member"));
+    }
+}
+
+static void a_merge_counts_against_a_node_only_until_its_controller_has_left(void **state)
+{
+    begin_member();
+    peer(3)->ran_apart = true;
+    hear(3, "req_shutdown", "", "");
+    node_leaves(3);
+    corosync_is(peer(3), PEER_MEMBER);
+    take_over();
+    corosync_is(peer(3), PEER_LOST);
+    assert_true(cib_has(NODE3 "[@in_ccm='false'][not(@expected='member')]"));
+}
+
+static void a_member_without_a_name_has_that_of_the_nodes_section(void **state)
+{
+    begin_pending();
+    cib_modify("nodes", "<node id='4' uname='node4'/>");
+    corosync_is(peers_get(solo.peers, 4, NULL), PEER_MEMBER);
+    corosync_is(peers_get(solo.peers, 5, NULL), PEER_MEMBER);
+    take_over();
+    assert_true(input_has(NODE4 "[@uname='node4'][@in_ccm='true'][@crmd='offline'][not(@expected)]"));
+    assert_true(cib_has(NODE4 "[@in_ccm='true']"));
+    assert_false(cib_has("//node_state[@id=5]"));
+    decide();
+    assert_false(did("cib_modify" NODE4));
+    corosync_is(peers_get(solo.peers, 4, NULL), PEER_LOST);
+    assert_true(cib_has(NODE4 "[@in_ccm='false'][not(@expected)]"));
 }
 
 /* The partition with quorum may have fenced it meanwhile. */
@@ -183,6 +278,12 @@ int main(void)
         cmocka_unit_test(another_dc_that_was_only_met_has_not_left_in_good_order),
         cmocka_unit_test(attributes_of_a_node_without_a_name_are_erased),
         cmocka_unit_test(a_node_lost_without_a_dc_is_offline),
+        cmocka_unit_test(the_cib_says_what_to_expect_of_a_node_whose_controller_was_never_met),
+        cmocka_unit_test(a_node_that_is_lost_before_the_first_join_counts_as_never_seen),
+        cmocka_unit_test(one_of_two_nodes_does_not_trust_the_cib_before_its_first_join),
+        cmocka_unit_test(a_loss_counts_against_a_node_only_until_it_is_fenced),
+        cmocka_unit_test(a_merge_counts_against_a_node_only_until_its_controller_has_left),
+        cmocka_unit_test(a_member_without_a_name_has_that_of_the_nodes_section),
         cmocka_unit_test(a_node_that_comes_to_a_partition_without_quorum_is_marked),
         cmocka_unit_test(a_lost_node_is_down_at_once_but_expected),
         cmocka_unit_test(the_dc_waits_a_moment_for_a_new_controller),
