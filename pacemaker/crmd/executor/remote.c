@@ -20,6 +20,12 @@ struct remote_cmd {
     GHashTable *params;
 };
 
+/* What the digests need of the agent's metadata. It is built in, so no connection waits for a process. */
+static const char agent_metadata[] =
+    "<resource-agent><version>1.1</version><parameters>"
+    "<parameter name='server'/><parameter name='port'/><parameter name='reconnect_interval' reloadable='1'/>"
+    "</parameters><actions><action name='reload-agent'/></actions></resource-agent>";
+
 bool remote_agent(const struct lrmd_rsc_info *info)
 {
     return same_text(info->class, "ocf") && same_text(info->provider, "pacemaker")
@@ -117,6 +123,9 @@ int remote_register(struct crmd *c, const struct lrmd_rsc_info *info)
 {
     struct exec_node *node = lrm_node_add(c, info->id);
 
+    if (metadata_find(c, info) == NULL) {
+        metadata_store(c, info, agent_metadata);
+    }
     if (node->remote == NULL) {
         node->remote = g_new0(struct remote_conn, 1);
         node->remote->rsc_id = g_strdup(info->id);
