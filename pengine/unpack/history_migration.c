@@ -158,6 +158,51 @@ static bool was_completed(struct evaluation *e, const xmlNode *to)
     return stop != NULL && history_same_transition(stop, to);
 }
 
+/* Whether that node has a result for the resource that a later transition asked for. */
+static bool has_result_after(struct evaluation *e, const char *node, const xmlNode *reference)
+{
+    xml_foreach(op, pe_history_of(e->s, node, e->r->id), "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+
+        if (entry.status == EXEC_DONE && entry_shows(&entry) != SHOWS_NOTHING &&
+            history_earlier_transition(reference, op)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A recurring monitor begins only where the cluster has accepted the resource as started. */
+static bool is_monitored_after(struct evaluation *e, const char *node, const xmlNode *to)
+{
+    xml_foreach(op, pe_history_of(e->s, node, e->r->id), "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+
+        if (entry.recurs && entry.status == EXEC_DONE && entry.rc == OCF_OK &&
+            history_earlier_transition(to, op)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The entry of a migrate_to stays for good, but a refresh or a restart of the target erases the arrival. Once
+ * the source has gone on, and the target has been looked at since, their own histories tell all. An earlier
+ * probe does not count: it may have seen a resource that was on its way, or half received. */
+static bool is_superseded(struct evaluation *e, const xmlNode *to, const char *target)
+{
+    xml_foreach(op, to->parent, "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+        bool goes_on = entry_shows(&entry) == SHOWS_STOPPED || entry_is(&entry, "start");
+
+        if (goes_on && newer(op, to, true) &&
+            (has_result_after(e, target, op) || is_monitored_after(e, target, to))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void history_migrate_to_success(struct evaluation *e, xmlNode *op)
 {
     const char *source = xml_get(op, "migrate_source"), *target = xml_get(op, "migrate_target");
@@ -170,7 +215,7 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
     }
     newer_source = non_monitor_newer(e, source, op, true);
     from = find_arrival(e, op, source, target);
-    if (newer_source && from != NULL) {
+    if (from != NULL ? newer_source : is_superseded(e, op, target)) {
         return;
     }
     newer_target = newer_state(e, target, op, from);
@@ -189,8 +234,9 @@ void history_migrate_to_success(struct evaluation *e, xmlNode *op)
             lost_migration(e, op);
         }
     } else if (target_node != NULL && target_node->online && unknown_on(e, target)) {
-        e->r->migratable = false;       /* it left, but nothing is known of it there: it may run nowhere */
-        return;
+        if (!newer_source) {
+            e->r->migratable = false;   /* it left, but nothing is known of it there: it may run nowhere */
+        }
     } else if (!newer_target && target_node != NULL && target_node->online) {
         pe_node *source_node = pe_node_by_name(e->s, source);
 

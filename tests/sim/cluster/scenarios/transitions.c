@@ -9,8 +9,8 @@ static const struct plan remote_unfenced = {.singles = 1, .no_quorum_policy = "s
 static const struct plan with_bundle = {.fencing = true, .no_quorum_policy = "stop", .bundle = true};
 
 /* The connection migrates from a node whose clock is ahead, and its new host restarts. By the clocks, that
- * host's probe is older than the migration, so the scheduler assumes the connection there. No node may run it
- * any more, and the stop of the service goes to a controller that has never heard of the service. */
+ * host's probe is older than the migration, but the scheduler must not assume the connection there. No node
+ * may run it any more, so the service's stop would go to a controller that has never heard of it. */
 static bool stop_without_a_connection(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *source = remote_router(remote);
@@ -29,7 +29,7 @@ static bool stop_without_a_connection(struct world *c)
     host_kill_corosync(target);
     admin_standby(dc_of(c), target->name, true);
     seconds(c, 30);
-    return reached(c, "by operation single1_stop_0 'stop' on far: Event failed") &&
+    return expect(c, !has_logged(c, "single1_stop_0 'stop' on far: Event failed"), "the stop has failed") &&
            expect(c, c->scheduler_runs - before < FEW_RUNS, "the DC schedules without end");
 }
 
@@ -169,7 +169,7 @@ const struct scenario transitions_scenarios[] = {
     {"transitions/join-beside-slow-start", 1, 3, &two_singles, node_joins_beside_a_slow_start,
      "a node that joins during a start of 15 minutes disturbs nothing"},
     {"transitions/stop-without-connection", 1, 3, &remote_unfenced, stop_without_a_connection,
-     "a stop that fails for lack of a remote connection is not planned again and again"},
+     "no stop is sent through a migrated connection whose host has restarted"},
     {"transitions/stop-after-half-migration", 3, 3, &remote_unfenced, stop_after_half_a_migration,
      "a stop through the target of an aborted migration of the connection is not repeated"},
     {"transitions/replica-announces-end", 2, 3, &with_bundle, replica_announces_its_end,
