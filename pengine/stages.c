@@ -264,6 +264,7 @@ void pe_plan(pe_sched *s)
         pe_order_remote_actions,
         pe_fence_and_shutdown,
         pe_apply_orderings,
+        pe_probe_before_recovery,
         pe_summary_log_pass,
         pe_make_graph,
         check_plan,

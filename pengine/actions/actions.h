@@ -45,6 +45,10 @@ bool pe_probes_before_move(const pe_action *a);
 enum pe_remote_state { REMOTE_UNKNOWN, REMOTE_ALIVE, REMOTE_RESTING, REMOTE_FAILED, REMOTE_STOPPED };
 enum pe_remote_state pe_remote_state(const pe_node *n);
 
+/* ---- unprobed.c ---- */
+void pe_connect_guests(pe_sched *s);        /* before the probes are created */
+void pe_probe_before_recovery(pe_sched *s); /* when it is known which actions are required */
+
 /* ---- fencing.c ---- */
 void pe_fence_and_shutdown(pe_sched *s);
 

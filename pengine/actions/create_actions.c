@@ -505,6 +505,7 @@ static void forget_orphan_failures(pe_sched *s)
 void pe_create_all_actions(pe_sched *s)
 {
     pe_deferred_checks(s);
+    pe_connect_guests(s);
     pe_create_probes(s);
     pe_fence_for_claims(s);
     forget_orphan_failures(s);

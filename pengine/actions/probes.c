@@ -67,6 +67,12 @@ static void probe_clone(pe_sched *s, pe_rsc *r, pe_node *n)
     }
 }
 
+/* Then the probes of its connection decide whether the container is restarted, so they cannot follow that. */
+static bool works_unconnected(const struct pe_replica *p)
+{
+    return p->container->running.n > 0 && p->remote->running.n == 0 && p->node->running.n > 0;
+}
+
 static void probe_bundle(pe_sched *s, pe_rsc *r, pe_node *n)
 {
     for (uint32_t i = 0; i < r->bundle->n; i++) {
@@ -88,7 +94,7 @@ static void probe_bundle(pe_sched *s, pe_rsc *r, pe_node *n)
         }
         pe_action *probe = p->remote != NULL ? probe_primitive(s, p->remote, n) : NULL;
 
-        if (probe != NULL) {
+        if (probe != NULL && !works_unconnected(p)) {
             pe_order_full(s, NULL, p->container, pe_key(s, p->container, TASK_START), NULL, p->remote, NULL,
                           probe, LF_PROBE);
         }

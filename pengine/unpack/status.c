@@ -2,6 +2,7 @@
  * order in which histories are read (scheduler input §8 - §10). */
 #include "pengine/unpack/unpack.h"
 
+#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/config/node_state.h"
 
 /* ---- tickets ---- */
@@ -242,6 +243,29 @@ bool pe_is_connected(const pe_rsc *connection)
            (connection->container == NULL || connection->container->role == ROLE_STARTED);
 }
 
+/* Its container runs well, and the cluster node that would hold its connection has no record of one that
+ * failed or was stopped. That node was refreshed, or has a new controller: the guest may be well. */
+bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n)
+{
+    if (!pe_is_guest(n) || n->reset_needed || n->conn->failed || n->conn->running.n > 0) {
+        return false;
+    }
+    const pe_rsc *container = n->conn->container;
+
+    if (container->failed || container->start_pending || container->running.n != 1) {
+        return false;
+    }
+    const pe_node *host = container->running.v[0];
+    const pe_node *router = host->conn != NULL ? pe_current(host->conn, NULL, NULL) : host;
+
+    if (router == NULL || !pe_clean(host) || !pe_clean(router)) {
+        return false;
+    }
+    const struct history_entry last = entry_latest(pe_history_of(s, router->name, n->conn->id));
+
+    return last.xml == NULL || entry_is(&last, "monitor");
+}
+
 void pe_remote_online(pe_node *n)
 {
     pe_rsc *conn = n->conn, *container = conn != NULL ? conn->container : NULL;
@@ -292,6 +316,9 @@ static void remote_attributes(pe_sched *s, pe_node *n, xmlNode *state)
     }
     if (bool_true(pe_attr(n, "maintenance")) || (n->conn != NULL && !n->conn->managed)) {
         n->maintenance = true;
+    }
+    if (pe_guest_awaits_connection(s, n) && !n->conn->container->managed) {
+        n->maintenance = true; /* as before the connection's history was lost */
     }
     discovery = pe_attr(n, "resource-discovery-enabled");
     if (discovery != NULL && !bool_true(discovery)) {

@@ -49,7 +49,8 @@ bool pe_unpack_bundle(pe_sched *s, pe_rsc *r);
 void pe_unpack_status(pe_sched *s);
 bool pe_shutdown_requested(const pe_node *n);   /* its attribute "shutdown" says so */
 bool pe_is_connected(const pe_rsc *connection); /* and its machine, if it has one, runs */
-void pe_remote_online(pe_node *n);              /* whether a remote or guest node is up, by its connection */
+bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n);
+void pe_remote_online(pe_node *n); /* whether a remote or guest node is up, by its connection */
 pe_ticket *pe_ticket_get(pe_sched *s, const char *id, bool create);
 
 /* ---- history.c ---- */

@@ -10,7 +10,7 @@ extern const struct scenario by_hand_scenarios[], cib_scenarios[], daemons_scena
     fencing_scenarios[], known_scenarios[], losses_scenarios[], membership_scenarios[], migration_scenarios[],
     orders_scenarios[], reasons_scenarios[], remote_scenarios[], remote_stop_scenarios[],
     resources_scenarios[], restarts_scenarios[], shutdown_scenarios[], transitions_scenarios[],
-    watchdog_scenarios[];
+    unprobed_scenarios[], watchdog_scenarios[];
 
 /* ---- plans ---- */
 

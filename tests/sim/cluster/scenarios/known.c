@@ -22,9 +22,6 @@ static const struct plan without_a_device = {.fencing = true,
 static const struct plan migrating_guest = {
     .singles = 1, .no_quorum_policy = "stop", .guest = true, .migration = true};
 
-static const struct plan bundle_and_remote = {
-    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .bundle = true};
-
 static bool still_happens(struct world *c, bool fault)
 {
     return expect(c, fault, "the fault is gone: move the scenario to its subject, and take it off the list");
@@ -119,23 +116,6 @@ static bool guest_outlasts_quorum(struct world *c)
     return still_happens(c, host_of(c, "single1") == NULL && host_of(c, "vm") == carrier);
 }
 
-static bool host_of_a_connection_is_lost(struct world *c)
-{
-    struct host *remote = host_find(c, REMOTE_NAME), *router = remote_router(remote);
-
-    admin_move(router, REMOTE_NAME, router->name);
-    for (unsigned i = 0; i < c->n; i++) {
-        admin_standby(router, c->host[i].name, &c->host[i] != router);
-    }
-    seconds(c, 120);
-    for (unsigned i = 0; i < c->n; i++) {
-        admin_standby(router, c->host[i].name, false);
-    }
-    seconds(c, 120);
-    c->plan.stays_off = true;
-    return still_happens(c, !rehearsal_foresees(c, router, "box"));
-}
-
 const struct scenario known_scenarios[] = {
     {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
      "a node that has switched itself off is fenced by the others, too"},
@@ -151,7 +131,5 @@ const struct scenario known_scenarios[] = {
      "a node whose fence agent succeeds after the request's timeout is fenced again"},
     {"known/guest-outlasts-quorum", 1, 3, &migrating_guest, guest_outlasts_quorum,
      "without quorum, a guest keeps running if a service was about to migrate live from it"},
-    {"known/what-if-lost-connection", 1, 3, &bundle_and_remote, host_of_a_connection_is_lost,
-     "the what-if analysis misplaces a replica when the host of a remote node's connection is lost"},
     {0},
 };

@@ -1,0 +1,190 @@
+/* Remote and guest nodes that seem to be down only because history is missing (decisions §11.3).
+ *
+ * A refresh, a cleanup or a new controller erases what a host knew of a connection or a container, while the
+ * node behind it goes on running resources. So the cluster looks before it recovers anything. */
+#include "pacemaker/common/config/claim.h"
+#include "pengine/actions/actions.h"
+
+/* ---- a container that runs without a connection ---- */
+
+static bool must_do(pe_rsc *r, enum pe_task task)
+{
+    const pe_action *a = pe_find_first(r, task, NULL);
+
+    return a != NULL && !(a->flags & AF_OPTIONAL);
+}
+
+/* Whether the connection can start, and will then find the same machine. */
+static bool can_connect(pe_sched *s, pe_rsc *connection)
+{
+    pe_rsc *container = connection->container;
+
+    if (connection->assigned == NULL || pe_effective_quorum_policy(s, connection) != QUORUM_IGNORE) {
+        return false;
+    }
+    if (container->assigned == NULL || must_do(container, TASK_STOP) || must_do(container, TASK_START)) {
+        return false;
+    }
+    return pe_runs_on(container, container->assigned) || pe_moves_live(container);
+}
+
+/* The connection's start does not wait for that of its container. */
+static void drop_ordering(pe_sched *s, pe_rsc *connection)
+{
+    const struct pe_keyset *first = pe_key(s, connection->container, TASK_START);
+    const struct pe_keyset *then = pe_key(s, connection, TASK_START);
+
+    for (uint32_t i = 0; i < s->n_orderings; i++) {
+        pe_ordering *o = s->orderings[i];
+
+        if (o->first_key == first && o->then_key == then) {
+            o->flags = LF_NONE;
+        }
+    }
+}
+
+/* An ordering may yet restart the container, and the guest's resources have to stop before that. So the
+ * connection comes first. Its start ends the transition, and the next one has an ordinary guest node. */
+static void connect_or_fence(pe_sched *s, pe_node *guest)
+{
+    pe_rsc *connection = guest->conn;
+
+    if (!can_connect(s, connection)) {
+        pe_fence_request(s, guest, "resources are active there, and it cannot be connected", false);
+    } else if (!pe_moves_live(connection->container)) {
+        drop_ordering(s, connection);
+        pe_order(s, connection, TASK_START, connection->container, TASK_STOP, LF_SEQ);
+    }
+}
+
+static bool runs_managed(const pe_node *n)
+{
+    for (uint32_t i = 0; i < n->running.n; i++) {
+        if (n->running.v[i]->managed) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void pe_connect_guests(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        pe_node *n = s->nodes.v[i];
+
+        if (pe_guest_awaits_connection(s, n) && runs_managed(n)) {
+            connect_or_fence(s, n);
+        }
+    }
+}
+
+/* ---- a recovery that a probe may make needless ---- */
+
+/* The container or connection whose absence is why n is to be fenced, or NULL. */
+static pe_rsc *missing_part(const pe_node *n)
+{
+    pe_rsc *connection = n->conn;
+
+    if (connection == NULL || connection->failed || !n->reset_needed) {
+        return NULL;
+    }
+    if (!pe_is_guest(n) && !n->unclean) {
+        return NULL; /* its fencing is revoked */
+    }
+    if (pe_is_guest(n) && connection->container->running.n == 0) {
+        return connection->container;
+    }
+    return connection->running.n == 0 ? connection : NULL;
+}
+
+static bool has_claim(const pe_sched *s, const pe_node *n)
+{
+    xml_foreach(claim, claims_of(s->cib), "claim") {
+        if (claim_counts(claim) && same_text(xml_get(claim, "node"), n->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Such an action closes no circle, whatever waits for it. */
+static bool begins_at_once(pe_sched *s, const pe_action *a)
+{
+    for (uint32_t i = 0; i < a->before.n; i++) {
+        uint32_t flags = a->before.v[i].action->flags;
+
+        if (!(flags & AF_OPTIONAL) || (flags & AF_PRINT)) {
+            return false;
+        }
+    }
+    return pe_eligible(s, a);
+}
+
+static pe_action *planned_fencing(const pe_sched *s, const pe_node *n)
+{
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        pe_action *a = s->actions.v[i];
+
+        if (a->task == TASK_STONITH && a->node == n && !(a->flags & AF_OPTIONAL) &&
+            !same_text(pe_table_get(&a->meta, "stonith_action"), "on")) {
+            return a;
+        }
+    }
+    return NULL;
+}
+
+/* Orders the fencing of n after the probes of r, and collects these. */
+static void probe_before_fencing(pe_sched *s, pe_rsc *r, pe_node *n, struct pe_action_vec *probes)
+{
+    const struct pe_action_vec *monitors = pe_actions_of(r, TASK_MONITOR);
+    pe_action *fencing = planned_fencing(s, n);
+
+    for (uint32_t i = 0; i < monitors->n; i++) {
+        if (begins_at_once(s, monitors->v[i])) {
+            PE_PUSH(s, probes, monitors->v[i]);
+            pe_link(s, monitors->v[i], fencing, LF_SEQ);
+        }
+    }
+}
+
+/* Notifications are pseudo actions at this stage. A connection's stop waits for its container's probes. */
+static bool disturbs_a_service(pe_sched *s, const pe_action *a)
+{
+    if (a->rsc == NULL || a->rsc->is_conn || !pe_eligible(s, a)) {
+        return false;
+    }
+    if (a->flags & AF_PSEUDO) {
+        return a->task == TASK_NOTIFY;
+    }
+    return a->task == TASK_STOP || a->task == TASK_DEMOTE || a->task == TASK_MIGRATE_TO;
+}
+
+/* A probe that finds the missing part aborts the transition. Any resource may have been moved or stopped for
+ * the loss of the node, so all of them wait. One pseudo action in between keeps the links few. A node
+ * without a claim runs nothing that is worth the wait. */
+void pe_probe_before_recovery(pe_sched *s)
+{
+    struct pe_action_vec probes = {0};
+    pe_action *probed = NULL;
+
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        pe_rsc *missing = missing_part(s->nodes.v[i]);
+
+        if (missing != NULL && has_claim(s, s->nodes.v[i])) {
+            probe_before_fencing(s, missing, s->nodes.v[i], &probes);
+        }
+    }
+    if (probes.n == 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        if (disturbs_a_service(s, s->actions.v[i])) {
+            probed = pe_pseudo(s, "remote_nodes_probed", "remote_nodes_probed");
+            probed->flags &= ~(uint32_t)AF_OPTIONAL;
+            pe_link(s, probed, s->actions.v[i], LF_SEQ);
+        }
+    }
+    for (uint32_t i = 0; i < probes.n; i++) {
+        pe_link(s, probes.v[i], probed, LF_SEQ);
+    }
+}
