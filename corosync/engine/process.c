@@ -199,16 +199,37 @@ static void touch_stack(void)
     }
 }
 
+/*
+ * Under a limit that binds, locking future memory makes later allocations fail, such as a client's buffers.
+ * So a limit that cannot be lifted is 0 during the call: the kernel then accepts it only from a process that
+ * is exempt. Capabilities would not show that, because those of a user namespace do not count.
+ */
+static int lock_unless_limited(void)
+{
+    const int flags = MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT;
+    struct rlimit limit = {RLIM_INFINITY, RLIM_INFINITY};
+
+    if (setrlimit(RLIMIT_MEMLOCK, &limit) == 0) {
+        return mlockall(flags) == 0 ? 0 : -errno;
+    }
+    if (getrlimit(RLIMIT_MEMLOCK, &limit) != 0 ||
+        setrlimit(RLIMIT_MEMLOCK, &(struct rlimit){0, limit.rlim_max}) != 0) {
+        return -errno;
+    }
+    int rc = mlockall(flags) == 0 ? 0 : -errno;
+
+    (void)setrlimit(RLIMIT_MEMLOCK, &limit);
+    return rc;
+}
+
 /* Other pages are locked when first touched, so that large buffers cost only what is used of them. */
 void process_lock_memory(void)
 {
-    struct rlimit limit = {RLIM_INFINITY, RLIM_INFINITY};
-    int no_limit = setrlimit(RLIMIT_MEMLOCK, &limit) == 0 ? 0 : errno;
+    int rc = lock_unless_limited();
 
-    /* with the right to lock memory the limit does not matter */
-    if (mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) != 0) {
+    if (rc < 0) {
         log_msg(SUBSYS_MAIN, LOG_WARNING, "Could not lock memory of service to avoid page faults: %s (%d)%s",
-                strerror(errno), errno, no_limit != 0 ? "; RLIMIT_MEMLOCK could not be increased" : "");
+                strerror(-rc), -rc, rc == -EPERM ? "; RLIMIT_MEMLOCK could not be increased" : "");
         return;
     }
     read_programs();

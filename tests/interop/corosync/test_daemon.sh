@@ -232,6 +232,18 @@ if [ "${1-}" = --second ]; then
         kill $second
         wait $second
     done
+    # The error shows that the limit was not tried: too low a limit would give "Cannot allocate memory".
+    if ! grep -q libasan "$corosync"; then
+        STATE_DIRECTORY=/run/other prlimit --memlock=65536 setpriv --bounding-set -ipc_lock,-sys_resource \
+            "$corosync" -f -c /run/conf >$NODE_DIR/log3 2>&1 &
+        second=$!
+        within 15 grep -qs 'ready to provide service' $NODE_DIR/log3 &&
+            grep -q 'Could not lock memory.*not permitted.*RLIMIT_MEMLOCK' $NODE_DIR/log3 &&
+            grep -q '^VmLck:\s*0 kB' /proc/$second/status
+        result "under a limit that binds, no memory is locked"
+        kill $second
+        wait $second
+    fi
     exit 0
 fi
 
