@@ -561,7 +561,7 @@ void proc_kill(proc_t *proc)
     }
     g_source_remove(proc->child_source);
     proc->child_source = 0;
-    kill_program(pid, false);
+    kill_program(pid, proc->kill_child_only);
     for (unsigned waited = 0; !reaped && waited < REAP_PATIENCE_MS; waited++) {
         reaped = waitpid(pid, NULL, WNOHANG) != 0;
         if (!reaped) {
@@ -579,7 +579,7 @@ void proc_abandon(proc_t *proc)
 {
     if (proc->waiting == NULL) {
         g_clear_handle_id(&proc->child_source, g_source_remove);
-        kill_program(proc->pid, false);
+        kill_program(proc->pid, proc->kill_child_only);
         g_child_watch_add(proc->pid, reap_quietly, NULL);
     }
     proc_free(proc);

@@ -22,7 +22,7 @@ typedef struct {
     const char *input;           /* text for stdin; NULL: stdin is inherited */
     unsigned timeout_ms;         /* 0 = no limit */
     size_t output_max;           /* bytes kept of stdout, 0 = PROC_OUTPUT_MAX */
-    bool kill_child_only;        /* at the limit kill the process, not its process group */
+    bool kill_child_only;        /* only the process is ever killed, not its process group */
     bool as_user;                /* run as uid/gid below, without supplementary groups */
     uid_t uid;
     gid_t gid;
@@ -52,7 +52,7 @@ void proc_raise_descriptor_limit(void);
  * many run for the limit of descriptors it waits, without a process id; its time counts from its start. */
 proc_t *proc_start(const proc_spec_t *spec, proc_done_fn done, void *arg, int *error);
 pid_t proc_pid(const proc_t *proc);
-/* Kill its process group, reap and free; no callback. */
+/* Kill it as at its time limit, reap and free; no callback. */
 void proc_kill(proc_t *proc);
 /* The same, without waiting for its end. */
 void proc_abandon(proc_t *proc);

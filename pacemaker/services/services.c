@@ -236,7 +236,7 @@ char *svc_agent_path(rsc_class_t class, const char *provider, const char *agent)
         case CLASS_LSB:
             return agent[0] == '/' ? g_strdup(agent) : g_build_filename(LSB_DIR, agent, NULL);
         case CLASS_NAGIOS:
-            return g_build_filename(NAGIOS_DIR, agent, NULL);
+            return agent[0] == '/' ? g_strdup(agent) : g_build_filename(NAGIOS_DIR, agent, NULL);
         default:
             return NULL;
     }

@@ -75,7 +75,7 @@ rsc_class_t rsc_class_resolve(rsc_class_t class, const char *agent)
     if (class != CLASS_SERVICE) {
         return class;
     }
-    char *path = g_build_filename(LSB_DIR, agent, NULL);
+    char *path = svc_agent_path(CLASS_LSB, NULL, agent);
     bool is_script = access(path, F_OK) == 0;
 
     g_free(path);

@@ -206,6 +206,13 @@ static bool program_exists(const char *folder, const char *name)
     return entry_matches(folder, name, ENTRY_PROGRAM);
 }
 
+static bool agent_file_exists(rsc_class_t class, const char *type)
+{
+    g_autofree char *path = svc_agent_path(class, NULL, type);
+
+    return program_exists("/", path);
+}
+
 bool rsc_agent_exists(const char *standard, const char *provider, const char *type)
 {
     if (standard == NULL || type == NULL) {
@@ -219,13 +226,13 @@ bool rsc_agent_exists(const char *standard, const char *provider, const char *ty
             return found;
         }
         case CLASS_LSB:
-            return program_exists(type[0] == '/' ? "/" : LSB_DIR, type);
+            return agent_file_exists(CLASS_LSB, type);
         case CLASS_SYSTEMD:
             return systemd_unit_exists(type);
         case CLASS_SERVICE:
-            return program_exists(LSB_DIR, type) || systemd_unit_exists(type);
+            return agent_file_exists(CLASS_LSB, type) || systemd_unit_exists(type);
         case CLASS_NAGIOS:
-            return program_exists(NAGIOS_DIR, type);
+            return agent_file_exists(CLASS_NAGIOS, type);
         case CLASS_STONITH:
             return fence_agent_exists(type);
         default:
@@ -334,7 +341,7 @@ static char *lsb_metadata_text(const char *type, const lsb_header_t *header)
 static int lsb_metadata(const char *type, char **output)
 {
     lsb_header_t header = {.long_desc = g_string_new(NULL)};
-    char *path = type[0] == '/' ? g_strdup(type) : g_build_filename(LSB_DIR, type, NULL);
+    char *path = svc_agent_path(CLASS_LSB, NULL, type);
     FILE *file = fopen(path, "re");
     int rc = file == NULL ? -errno : 0;
 

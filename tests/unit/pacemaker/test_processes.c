@@ -25,7 +25,9 @@
 
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/pacemakerd/process.h"
+#include "pacemaker/services/agents.h"
 #include "pacemaker/services/proc.h"
+#include "pacemaker/services/services.h"
 
 #define HANGS 2000u                     /* ms; a busy machine has to say who was started in that time */
 
@@ -96,6 +98,39 @@ static void what_an_earlier_run_started_lives_on(void **state)
     assert_true(alive(daemon));
     kill(daemon, SIGKILL);
     free(out);
+}
+
+/* A member of the agent's group ends by the first fatal signal that it is sent. */
+static void a_cancellation_kills_what_a_time_out_would(void **state)
+{
+    char *const argv[] = {"sleep", "1000", NULL};
+
+    for (int child_only = 0; child_only < 2; child_only++) {
+        const proc_spec_t spec = {.path = "sleep", .argv = argv, .kill_child_only = child_only};
+        int error = 0, status = 0;
+        proc_t *proc = proc_start(&spec, NULL, NULL, &error);
+        pid_t member = fork();
+
+        while (member == 0) {
+            pause();
+        }
+        assert_true(member > 0);
+        setpgid(member, proc_pid(proc));
+        proc_kill(proc);
+        kill(member, SIGTERM);
+        waitpid(member, &status, 0);
+        assert_int_equal(WTERMSIG(status), child_only ? SIGTERM : SIGKILL);
+    }
+}
+
+static void a_program_may_be_named_by_its_full_path(void **state)
+{
+    g_autofree char *path = svc_agent_path(CLASS_NAGIOS, NULL, "/bin/sh");
+
+    assert_string_equal(path, "/bin/sh");
+    assert_true(rsc_agent_exists("nagios", NULL, "/bin/sh"));
+    assert_true(rsc_agent_exists("lsb", NULL, "/bin/sh"));
+    assert_true(rsc_agent_exists("service", NULL, "/bin/sh"));
 }
 
 /* Of the agent: descriptor 200, blocked and ignored signals up to 28, whether it leads a process group. */
@@ -328,6 +363,8 @@ int main(int argc, char **argv)
         cmocka_unit_test(descriptors_close_without_close_range),
         cmocka_unit_test(nothing_of_ours_is_left_in_an_agent),
         cmocka_unit_test(agents_wait_for_descriptors_and_get_the_usual_limit),
+        cmocka_unit_test(a_cancellation_kills_what_a_time_out_would),
+        cmocka_unit_test(a_program_may_be_named_by_its_full_path),
     };
 
     if (argc > 1 && strcmp(argv[1], "--few-descriptors") == 0) {
