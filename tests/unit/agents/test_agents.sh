@@ -197,10 +197,21 @@ same "$(legacy action=reboot nodename=n2 hostname=h)" 0 "fence_legacy: reboot"
 same "$(legacy action=off nodename=n2 hostname=dead)" 1 "fence_legacy: the plug-in fails"
 same "$(legacy action=list hostname=h)" 0 "fence_legacy: list"
 same "$(legacy action=off)" 1 "fence_legacy: off needs a node"
-same "$(legacy 'a b=c')" 2 "fence_legacy: a name with a blank"
+same "$(legacy '=c')" 2 "fence_legacy: a value without a name"
 same "$(calls)" "stonith -t external/x -E -T reset n2 host=h
 stonith -t external/x -E -T off n2 host=dead
 stonith -t external/x -E -l host=h" "fence_legacy: calls of the plug-in"
+cat >"$work/bin/stonith" <<'END'
+#!/bin/sh
+echo "$*"
+tr '\0' '\n' </proc/$$/environ | grep -e =my -e ^FENCE_LEGACY | LC_ALL=C sort
+echo warning >&2
+END
+legacy action=LIST 'a b=my 1' ' mib-version = my=2 ' UID=my3 IFS=my4 -i=my5 >/dev/null
+same "$(tr '\n' '|' <"$work/out")" "-t external/x -E -l|-i=my5|IFS=my4|UID=my3|a b=my 1|mib-version=my=2|" \
+    "fence_legacy: any name is passed on, and a list has no warnings"
+legacy action=off nodename=n2 node=my1 >/dev/null
+same "$(sed -n 2,3p "$work/out")" $'-t external/x -E -T off n2\nnode=my1' "fence_legacy: node is no target"
 same "$(agent o2cb validate-all A=b)" 5 "o2cb: not installed"
 
 alert() {
