@@ -399,6 +399,41 @@ proc_t *fence_agent_start_metadata(const char *agent, unsigned timeout_s, proc_d
     return proc;
 }
 
+/* Move all elements of a name into the root's section for them. */
+static void gather(xmlNode *root, const char *name, const char *section_name)
+{
+    g_autofree char *path = g_strconcat("/*//", name, NULL);
+    xpath_result_t *found = xpath_eval(root, path, NULL);
+    xmlNode *section = xml_first(root, section_name);
+
+    if (found == NULL) {
+        return;
+    }
+    if (section == NULL) {
+        section = xml_add(root, section_name);
+    }
+    for (size_t i = 0; i < xpath_count(found); i++) {
+        xmlNode *element = xpath_get(found, i);
+
+        xmlUnlinkNode(element);
+        xmlAddChild(section, element);
+    }
+    xpath_free(found);
+}
+
+/* A stray tag in a description, such as <ip>, is never closed, so all that follows it lies too deep. Upstream
+ * finds actions and parameters at any depth. */
+xmlNode *fence_agent_parse_metadata(const char *text)
+{
+    xmlNode *root = xml_parse(text, NULL);
+
+    if (root != NULL) {
+        gather(root, "parameter", "parameters");
+        gather(root, "action", "actions");
+    }
+    return root;
+}
+
 /* NULL when the agent gives none. */
 static xmlNode *read_metadata(const char *agent, unsigned timeout_s)
 {
@@ -407,7 +442,7 @@ static xmlNode *read_metadata(const char *agent, unsigned timeout_s)
     g_autofree char *text = answered ? touch_up(run.out) : NULL;
 
     proc_result_clear(&run);
-    return text != NULL ? xml_parse(text, NULL) : NULL;
+    return text != NULL ? fence_agent_parse_metadata(text) : NULL;
 }
 
 int fence_agent_validate(const char *rsc_id, const char *agent, GHashTable *params, unsigned timeout_s,

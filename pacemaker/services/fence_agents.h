@@ -20,6 +20,8 @@ int fence_agent_metadata(const char *agent, unsigned timeout_s, char **output);
  * result. */
 proc_t *fence_agent_start_metadata(const char *agent, unsigned timeout_s, proc_done_fn done, void *arg);
 int fence_agent_take_metadata(const char *agent, const proc_result_t *run, char **output);
+/* That text as a tree, with every action and parameter in its section; NULL: it is no XML. */
+xmlNode *fence_agent_parse_metadata(const char *text);
 /* For those who configure a resource. For a plug-in, the functions above give fence_legacy's metadata, which
  * has the actions that the fencer can use; this one gives the plug-in's, which has the parameters. */
 int fence_agent_resource_metadata(const char *agent, unsigned timeout_s, char **output);

@@ -46,7 +46,7 @@ static void on_metadata(proc_t *proc, proc_result_t *run, void *arg)
     if (rc < 0) {
         fencer_on_metadata(fenced.fencer, reader->agent, NULL, rc);
     } else {
-        fencer_on_metadata(fenced.fencer, reader->agent, xml_parse(text, NULL), -EPROTO);
+        fencer_on_metadata(fenced.fencer, reader->agent, fence_agent_parse_metadata(text), -EPROTO);
     }
     reader_free(reader);
 }

@@ -420,11 +420,14 @@ bool device_may_do(const device_t *device, const char *action, const char *targe
     return device_may_do_alone(device, action, target, own_name, allow_suicide);
 }
 
+bool device_lacks(const device_t *device, unsigned flag)
+{
+    return (device->metadata_known || device->metadata_failed) && (device->flags & flag) == 0;
+}
+
 const char *device_real_action(const device_t *device, const char *action)
 {
-    return strcmp(action, "reboot") == 0 && device->metadata_known && (device->flags & DEVICE_REBOOT) == 0
-               ? "off"
-               : action;
+    return strcmp(action, "reboot") == 0 && device_lacks(device, DEVICE_REBOOT) ? "off" : action;
 }
 
 bool device_requires_on(const device_t *device, const char *action)

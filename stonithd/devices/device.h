@@ -32,6 +32,7 @@ typedef struct device {
     unsigned flags;                      /* DEVICE_* */
     bool metadata_known;
     bool metadata_awaited;               /* commands and searches wait for it */
+    bool metadata_failed;                /* its agent was asked for it in vain */
     bool automatic_unfencing;
     bool wants_nodeid;
     GPtrArray *on_target_actions;        /* char *: run on the target only */
@@ -67,6 +68,8 @@ bool device_may_do(const device_t *device, const char *action, const char *targe
 /* The same for that action alone; above a reboot may also be done as off and on. */
 bool device_may_do_alone(const device_t *device, const char *action, const char *target, const char *own_name,
                          bool allow_suicide);
+/* Has its agent been asked, and not declared this (DEVICE_*)? One without metadata declares nothing. */
+bool device_lacks(const device_t *device, unsigned flag);
 /* What really runs: reboot becomes off on agents without it. */
 const char *device_real_action(const device_t *device, const char *action);
 bool device_requires_on(const device_t *device, const char *action);      /* must unfence in any case */

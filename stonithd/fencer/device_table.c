@@ -51,6 +51,7 @@ static void load_metadata(fencer_t *f, device_t *device)
     } else if (strcmp(device->agent, FENCE_WATCHDOG_AGENT) != 0 ||
                f->fx->agent_exists(f->arg, device->agent)) {
         device->metadata_awaited = metadata_read(f, device->agent);
+        device->metadata_failed = !device->metadata_awaited;
     }
 }
 
@@ -67,6 +68,7 @@ bool devices_take_metadata(fencer_t *f, const char *agent, const xmlNode *metada
         }
         needed = true;
         device->metadata_awaited = false;
+        device->metadata_failed = metadata == NULL;
         if (metadata != NULL) {
             device_apply_metadata(device, metadata);
         }

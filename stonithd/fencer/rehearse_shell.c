@@ -231,7 +231,7 @@ static bool fx_run_agent(void *arg, const fencer_run_t *run, fence_result_t *fai
 
     if (same_text(run->call.action, "list")) {
         succeeds = true;
-        output = has_target ? q->target : "";
+        output = has_target ? text_or(device_alias(device, q->target), q->target) : "";
     } else if (same_text(run->call.action, "status")) {
         succeeds = has_target;
     } else if (node->shell->op->phase != PHASE_ON) {

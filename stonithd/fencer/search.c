@@ -50,11 +50,12 @@ static void judge(search_t *search, const char *id, bool capable)
     }
 }
 
+/* Has the agent listed the plug that it would be given? */
 static bool in_list(const device_t *device, const char *target)
 {
     const char *alias = device_alias(device, target);
 
-    return (alias != NULL && device_has_target(device, alias)) || device_has_target(device, target);
+    return device->listed && device_has_target(device, alias != NULL ? alias : target);
 }
 
 static void close_probe(probe_t *probe)
@@ -151,8 +152,7 @@ static void look_at(device_t *device, search_t *search)
         judge(search, device->id, false);
     } else if (device->metadata_awaited) {
         suspend(search, device->id);
-    } else if (search->action != NULL && strcmp(search->action, "on") == 0 && device->metadata_known &&
-               (device->flags & DEVICE_ON) == 0) {
+    } else if (same_text(search->action, "on") && device_lacks(device, DEVICE_ON)) {
         judge(search, device->id, false);
     } else if (!device_may_do(device, search->action, search->target, f->own_name, search->allow_suicide)) {
         judge(search, device->id, false);

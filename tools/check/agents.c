@@ -21,8 +21,12 @@ const xmlNode *metadata_of(struct cluster *c, const char *provider, const char *
         int rc = provider != NULL ? rsc_get_metadata("ocf", provider, type, g_get_host_name(),
                                                      METADATA_TIMEOUT_S * 1000, &text)
                                   : fence_agent_metadata(type, METADATA_TIMEOUT_S, &text);
+        xmlNode *metadata = NULL;
 
-        g_hash_table_insert(c->metadata, g_strdup(key), rc == 0 ? xml_parse(text, NULL) : NULL);
+        if (rc == 0) {
+            metadata = provider != NULL ? xml_parse(text, NULL) : fence_agent_parse_metadata(text);
+        }
+        g_hash_table_insert(c->metadata, g_strdup(key), metadata);
         free(text);
     }
     return g_hash_table_lookup(c->metadata, key);

@@ -19,7 +19,7 @@ static void expect_input(const char *declared, const char *action, const char *c
 {
     g_autofree char *text = g_strdup_printf("<resource-agent><parameters>%s</parameters></resource-agent>",
                                             declared != NULL ? declared : "");
-    XML_AUTO xmlNode *metadata = declared != NULL ? xml_parse(text, NULL) : NULL;
+    XML_AUTO xmlNode *metadata = declared != NULL ? fence_agent_parse_metadata(text) : NULL;
     g_autoptr(GHashTable) params = g_hash_table_new(g_str_hash, g_str_equal);
     g_auto(GStrv) pairs = g_strsplit(configured, " ", -1);
 
@@ -40,6 +40,8 @@ static void the_target_is_supplied(void **state)
 {
     expect_input(BOTH, "off", "ip=a", "action=off nodename=n1 port=n1 ip=a");
     expect_input("<parameter name='plug'/>", "off", "", "action=off nodename=n1 plug=n1");
+    expect_input("<parameter name='ip'>an <address></parameter><parameter name='plug'/>", "off", "",
+                 "action=off nodename=n1 plug=n1");
     expect_input(BOTH, "off", "pcmk_host_argument=uuid", "action=off nodename=n1 uuid=n1");
     expect_input(BOTH, "off", "pcmk_host_argument=None", "action=off nodename=n1");
     expect_input(BOTH, "validate-all", "pcmk_host_argument=none", "action=validate-all nodename=n1 port=n1");

@@ -133,6 +133,10 @@ static void agents_are_asked_for_their_targets(void **state)
     ANSWER("a, level 0: p?", .devices = DEVICE("p", "fence_x", ""));
     ANSWER("a, level 0: p?", .devices = DEVICE("p", "fence_x", PAIR("pcmk_host_check", "status")));
     ANSWER("a, level 0: p?",
+           .devices =
+               DEVICE("p", "fence_x", PAIR("pcmk_host_check", "dynamic-list") PAIR("pcmk_host_map", "c:2")));
+    /* no list has two plugs as one name */
+    ANSWER(NO_DEVICE,
            .devices = DEVICE("p", "fence_x",
                              PAIR("pcmk_host_check", "dynamic-list") PAIR("pcmk_host_map", "c:2,3")));
     ANSWER("a, level 0: p?", .devices = DEVICE("p", "fence_x", PAIR("pcmk_host_check", "None")));

@@ -296,6 +296,17 @@ static void a_reboot_that_is_run_as_off_has_the_settings_of_off(void **state)
     expect("run a off node3 50s\nrun a off node3 49s\nrun a off node3 48s\n" FAILED("a"));
 }
 
+static void an_agent_without_metadata_gets_off_for_a_reboot(void **state)
+{
+    add_device("a", "fence_slow", "pcmk_off_timeout=50");
+    metadata_ends("fence_slow", false);
+    add_device("later", "fence_slow", "pcmk_off_timeout=50");
+    forget();
+    order("st_device_action=reboot st_device_id=a");
+    order("st_device_action=reboot st_device_id=later");
+    expect("run a off node3 50s\nrun later off node3 50s\n");
+}
+
 static void the_return_of_a_node_that_corosync_does_not_name_is_noticed(void **state)
 {
     add_device("a", "fence_plain", "");
@@ -326,6 +337,7 @@ int main(void)
         TEST(a_device_is_verified_by_a_successful_check),
         TEST(a_fencer_that_stops_fails_only_what_has_not_begun),
         TEST(a_reboot_that_is_run_as_off_has_the_settings_of_off),
+        TEST(an_agent_without_metadata_gets_off_for_a_reboot),
         TEST(the_return_of_a_node_that_corosync_does_not_name_is_noticed),
     };
 

@@ -20,7 +20,7 @@ static void a_device_is_offered_only_for_what_it_can_do(void **state)
         {"fence_off", "", "st_device_action", true},
         {"fence_off", "", "st_device_action=on", false},
         {"fence_plain", "", "st_device_action=on", true},
-        {"fence_missing", "", "st_device_action=on", true},
+        {"fence_missing", "", "st_device_action=on", false},
         {"fence_plain", "", "st_target=node1", false},
         {"fence_plain", "", "st_target=node1 st_callopt=2", true},
         {"fence_slow", "pcmk_host_list=node2", "", false},
@@ -34,11 +34,11 @@ static void a_device_is_offered_only_for_what_it_can_do(void **state)
     }
 }
 
-static void a_list_must_name_the_target_or_its_port(void **state)
+static void a_list_must_name_the_port_of_a_mapped_target(void **state)
 {
     static const struct {
         const char *list, *offer;
-    } cases[] = {{"vm2\nvm3", LIST "offer a*\n"}, {"node3", LIST "offer a*\n"}, {"vm2", LIST "offer\n"}};
+    } cases[] = {{"vm2\nvm3", LIST "offer a*\n"}, {"node3", LIST "offer\n"}, {"vm2", LIST "offer\n"}};
 
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         start_over();
@@ -155,7 +155,7 @@ static void searches_and_commands_wait_for_their_own_agents_metadata(void **stat
     metadata_ends("fence_slow1", true);
     expect(RUN("a", "off"));
     metadata_ends("fence_slow2", false);
-    expect("offer a b\n" RUN("b", "reboot"));
+    expect("offer a b\n" RUN("b", "off"));
 }
 
 static void a_search_goes_on_when_a_hanging_agent_is_replaced(void **state)
@@ -183,7 +183,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_device_is_offered_only_for_what_it_can_do),
-        TEST(a_list_must_name_the_target_or_its_port),
+        TEST(a_list_must_name_the_port_of_a_mapped_target),
         TEST(a_list_is_trusted_for_a_minute_or_until_there_is_a_better_one),
         TEST(status_replaces_a_list_that_never_worked_unless_that_is_configured),
         TEST(status_must_find_the_target_on_or_off),
