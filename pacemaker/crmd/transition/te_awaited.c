@@ -79,7 +79,7 @@ static void add_later(xmlNode *parent, const struct te_graph *graph, const struc
 }
 
 /* The graph that follows an aborted one waits for all actions in flight. After a failure it waits only for
- * those that cannot be carried over (te_carry.c), unless the aborted graph runs on without such an obstacle. */
+ * those that cannot be carried over (te_carry.c), unless there is none and the graph runs on. */
 static bool holds_all(const struct listing *listing, struct te_action *action)
 {
     if (!listing->is_aborted) {
