@@ -130,53 +130,14 @@ int file_connect(cib_t *cib)
 
 /* ---- writing ---- */
 
-/* A complete copy beside the file, on disk, with the file's owner and mode. None exists for a pipe or a link,
- * or after a failure. */
-static new_file_t write_copy(const char *path, const char *bytes, size_t size)
-{
-    g_autofree char *pattern = g_strdup_printf("%s.XXXXXX%s", path, is_compressed(path) ? ".bz2" : "");
-    struct stat info;
-
-    if (lstat(path, &info) != 0 || !S_ISREG(info.st_mode) || info.st_nlink != 1) {
-        return NEW_FILE_NONE;
-    }
-    new_file_t copy = new_file_write(pattern, bytes, size, 0600);
-
-    if (copy.rc != 0 || fchown(copy.fd, info.st_uid, info.st_gid) != 0
-        || fchmod(copy.fd, info.st_mode & 07777) != 0 || new_file_sync(&copy) != 0) {
-        new_file_end(&copy);
-    }
-    return copy;
-}
-
-/* pcs reads the result through the file it has kept open: such a file must not be replaced.
- * The kernel gives a lease for writing only while nobody else has the file open. */
-static bool opened_elsewhere(const char *path)
-{
-    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    bool sole = fd >= 0 && fcntl(fd, F_SETLEASE, F_WRLCK) == 0;
-
-    if (fd >= 0) {
-        close(fd);
-    }
-    return !sole;
-}
-
-/* A crash leaves the old text or the new one: the file is replaced by a complete copy.
- * Where it cannot be replaced the copy stays until the file is written. */
 static int write_bytes(const char *path, const char *bytes, size_t size)
 {
-    g_auto(new_file_t) copy = write_copy(path, bytes, size);
-
-    if (copy.exists && !opened_elsewhere(path) && new_file_rename(&copy, path) == 0) {
-        return file_sync_folder_of(path);
-    }
-    int rc = file_overwrite(path, bytes, size);
+    g_autofree char *copy = NULL;
+    int rc = file_update(path, bytes, size, 0666, &copy);
 
     if (rc != 0) {
-        log_err("Could not write %s: %s%s%s", path, strerror(-rc), copy.exists ? "; the whole is in " : "",
-                copy.exists ? copy.path : "");
-        new_file_keep(&copy);
+        log_err("Could not write %s: %s%s%s", path, strerror(-rc), copy != NULL ? "; the whole is in " : "",
+                copy != NULL ? copy : "");
     }
     return rc;
 }

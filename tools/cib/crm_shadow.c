@@ -143,7 +143,7 @@ static void parse_options(struct settings *settings, int argc, char **argv)
 static int save(output_t *out, const char *file, const xmlNode *tree)
 {
     char *text = xml_text_pretty(tree);
-    int rc = file_replace(file, text, strlen(text), 0600);
+    int rc = file_update(file, text, strlen(text), 0600, NULL);
 
     if (rc != 0) {
         out_err(out, "Could not write %s: %s", file, strerror(-rc));

@@ -4,7 +4,11 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/limits.h>
 #include <stdio.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 static int write_all(int fd, const char *data, size_t size)
@@ -118,4 +122,79 @@ int file_replace(const char *path, const void *data, size_t size, mode_t mode)
         return file.rc;
     }
     return file_sync_folder_of(path);
+}
+
+/* ---- a user's file ---- */
+
+static bool copy_extended_attributes(const char *from, int to)
+{
+    g_autofree char *names = g_malloc(XATTR_LIST_MAX);
+    g_autofree char *value = g_malloc(XATTR_SIZE_MAX);
+    ssize_t length = listxattr(from, names, XATTR_LIST_MAX);
+
+    if (length < 0) {
+        return errno == ENOTSUP;
+    }
+    (void)fremovexattr(to, "system.posix_acl_access"); /* inherited from the folder */
+    for (const char *name = names; name < names + length; name += strlen(name) + 1) {
+        ssize_t size = getxattr(from, name, value, XATTR_SIZE_MAX);
+
+        if (size < 0 || fsetxattr(to, name, value, (size_t)size, 0) != 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* A complete copy beside the file, on disk, with the file's rights. None exists for a pipe or a link, or
+ * after a failure. Readers recognise a compressed file by its name. */
+static new_file_t write_copy(const char *path, const struct stat *info, const void *data, size_t size)
+{
+    if (!S_ISREG(info->st_mode) || info->st_nlink != 1) {
+        return NEW_FILE_NONE;
+    }
+    g_autofree char *pattern =
+        g_strconcat(path, ".XXXXXX", g_str_has_suffix(path, ".bz2") ? ".bz2" : "", NULL);
+    new_file_t copy = new_file_write(pattern, data, size, 0600);
+    bool has_rights = copy.rc == 0 && fchown(copy.fd, info->st_uid, info->st_gid) == 0 &&
+                      copy_extended_attributes(path, copy.fd) && fchmod(copy.fd, info->st_mode & 07777) == 0;
+
+    if (!has_rights || new_file_sync(&copy) != 0) {
+        new_file_end(&copy);
+    }
+    return copy;
+}
+
+/* pcs reads the result through the file it has kept open: such a file must not be replaced.
+ * The kernel gives a lease for writing only while nobody else has the file open. */
+static bool opened_elsewhere(const char *path)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
+    bool sole = fd >= 0 && fcntl(fd, F_SETLEASE, F_WRLCK) == 0;
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    return !sole;
+}
+
+int file_update(const char *path, const void *data, size_t size, mode_t mode, char **kept)
+{
+    struct stat info;
+
+    if (lstat(path, &info) != 0) {
+        return file_replace(path, data, size, mode);
+    }
+    g_auto(new_file_t) copy = write_copy(path, &info, data, size);
+
+    if (copy.exists && !opened_elsewhere(path) && new_file_rename(&copy, path) == 0) {
+        return file_sync_folder_of(path);
+    }
+    int rc = file_overwrite(path, data, size);
+
+    if (rc != 0 && copy.exists && kept != NULL) {
+        *kept = g_strdup(copy.path);
+        new_file_keep(&copy);
+    }
+    return rc;
 }

@@ -16,6 +16,11 @@ int file_replace(const char *path, const void *data, size_t size, mode_t mode);
  * but a full disk is noticed before the old contents are touched, if the file system can tell. */
 int file_overwrite(const char *path, const void *data, size_t size);
 
+/* For a user's file, which keeps its owner, mode, extended attributes and links; mode is for a new one. It is
+ * replaced where that preserves all of them, and otherwise overwritten. If the latter fails, a complete copy
+ * may remain: *kept then gets its name, unless kept is NULL. */
+int file_update(const char *path, const void *data, size_t size, mode_t mode, char **kept);
+
 /* Of a file or a folder. It is no failure if the file system cannot sync. */
 int file_sync(const char *path);
 int file_sync_folder_of(const char *path);

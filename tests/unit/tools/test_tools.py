@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """What all tools do alike, on a CIB file and without a cluster: output that cannot be written is an error,
 the logging variables are obeyed, and crm_mon does not outlive its terminal. Speaks TAP."""
+import contextlib
 import os
 import pty
 import re
@@ -151,6 +152,28 @@ def shadow(env, folder):
         after = f.read()
     tap.report("crm_simulate -L --in-place writes to the shadow CIB",
                p.returncode == 0 and 'uname="n2"' in after, after)
+
+
+def files_keep_rights(env, folder):
+    def rights(path):
+        info = os.stat(path)
+        return info.st_uid, info.st_mode, {name: os.getxattr(path, name) for name in os.listxattr(path)}
+
+    path, link = folder + "/shadow.rights", folder + "/shadow.link"
+    os.symlink(path, link)
+    for command, more in (("crm_attribute -n note -v 1", {"CIB_file": path}),
+                          ("crm_shadow --batch --force --create-empty rights", {}),
+                          ("crm_shadow --batch --force --create-empty link", {})):
+        with open(path, "w") as file:
+            file.write(CIB)
+        os.chmod(path, 0o660)
+        with contextlib.suppress(OSError):      # not every file system and user can
+            os.setxattr(path, "user.note", b"1")
+            os.chown(path, 1, 1)
+        before = rights(path)
+        run(command, dict(env, CIB_shadow_dir=folder, **more))
+        with open(path) as file:
+            tap.report("the file keeps its rights: " + command, file.read() != CIB and rights(path) == before)
 
 
 def tickets(env, folder):
@@ -322,6 +345,7 @@ def main():
         old_schema(env, folder)
         logging(env)
         shadow(env, folder)
+        files_keep_rights(env, folder)
         tickets(env, folder)
         own_attributes(env, folder)
         failcount(env)
