@@ -121,6 +121,7 @@ static void run(const char *token, const char *name, const char *const *argument
     } else if (running >= MAX_COMMANDS || (pid = process_fork()) < 0) {
         problem = "75\ntoo much is running: try again soon";
     } else if (pid == 0) {
+        process_drop_sockets(answer);
         _exit(run_as(user, name, line, answer));
     } else {
         running++;

@@ -153,6 +153,7 @@ static void check_account(const struct account *account)
     struct session *session;
 
     if (pid == 0) {
+        process_drop_sockets(-1);
         _exit(is_as_it_was(account) ? 0 : 1);
     }
     if (pid < 0) {
@@ -276,6 +277,7 @@ static bool start_login(const char *user, const char *password, const char *addr
     *login = (struct login){{.user = g_strdup(user)}, answer};
     pid = process_fork();
     if (pid == 0) {
+        process_drop_sockets(-1);
         _exit(check_password(&login->account, password, address));
     }
     if (pid < 0) {

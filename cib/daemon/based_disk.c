@@ -4,8 +4,10 @@
 #include "cib/daemon/based.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include "cib/schema/schema.h"
@@ -18,6 +20,8 @@
 /* Seconds until a failed write is tried again: doubled each time. */
 #define RETRY_MIN 1u
 #define RETRY_MAX 60u
+#define LOAD_PATIENCE_MS 5000u
+#define LOAD_RETRY_MS 50u
 
 static unsigned retry_seconds;      /* 0 = the last write worked */
 static guint retry_timer;
@@ -38,11 +42,17 @@ static int exit_code(int rc)
     }
 }
 
+/* A writer can outlive its daemon. The lock keeps it from replacing what the next daemon has written. */
 static int write_now(void)
 {
     g_autofree char *stamp = cib_core_stamp(based.core);
+    int folder = open(based.dir, O_RDONLY | O_CLOEXEC);
 
-    return store_write_stamped(based.dir, cib_core_cib(based.core), stamp);
+    (void)TEMP_FAILURE_RETRY(flock(folder, LOCK_EX));
+    int rc = store_write_stamped(based.dir, cib_core_cib(based.core), stamp);
+
+    close(folder);
+    return rc;
 }
 
 static void start_writer(void);
@@ -115,7 +125,7 @@ static void start_writer(void)
     cib_core_write_begins(based.core);
     pid = fork();
     if (pid == 0) {
-        /* only files from here on: connections belong to the parent */
+        process_drop_sockets(-1);
         _exit(exit_code(write_now()));
     }
     if (pid < 0) {
@@ -198,10 +208,26 @@ static void complete(xmlNode *cib)
     }
 }
 
+/* If that writer is stuck, the files are as after a power cut. */
+static void await_earlier_writer(void)
+{
+    int folder = open(based.dir, O_RDONLY | O_CLOEXEC);
+
+    for (unsigned ms = 0; flock(folder, LOCK_SH | LOCK_NB) != 0 && errno == EAGAIN; ms += LOAD_RETRY_MS) {
+        if (ms >= LOAD_PATIENCE_MS) {
+            log_warn("Reading the configuration although an earlier CIB manager is still writing it");
+            break;
+        }
+        g_usleep(LOAD_RETRY_MS * G_TIME_SPAN_MILLISECOND);
+    }
+    close(folder);
+}
+
 xmlNode *based_disk_load(int *status)
 {
     xmlNode *cib;
 
+    await_earlier_writer();
     *status = store_load(based.dir, &cib);
     if (*status == -PCMK_ERR_CIB_MODIFIED) {
         return NULL;

@@ -66,6 +66,7 @@ static bool begin_check(login_t *login)
     pid_t pid = process_fork();
 
     if (pid == 0) {
+        process_drop_sockets(-1);
         _exit(account_has_password(service, login->user, login->password, NULL) ? 0 : 1);
     }
     if (pid < 0) {

@@ -42,6 +42,10 @@ pid_t process_fork(void);
  * between fork and exec. */
 void process_close_from(int first);
 
+/* For a child that does not exec: gives up all sockets but kept (-1: none) and the standard streams. While a
+ * child holds them, nobody notices the end of its parent, and no new daemon can listen. */
+void process_drop_sockets(int kept);
+
 /* A child process watched by the main loop. */
 typedef struct child child_t;
 /* ended(pid, wait status bits decoded): signo 0 when it exited by itself; timed_out true when we killed it at

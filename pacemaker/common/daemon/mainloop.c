@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include "pacemaker/common/daemon/daemon.h"
@@ -135,6 +136,28 @@ pid_t process_fork(void)
     return pid;
 }
 
+static void foreach_descriptor(int first, int skipped, int (*fn)(int fd))
+{
+    DIR *open_ones = opendir("/proc/self/fd");
+    struct dirent *entry;
+
+    for (int fd = first; open_ones == NULL && fd < FDS_WITHOUT_PROC; fd++) {
+        if (fd != skipped) {
+            fn(fd);
+        }
+    }
+    while (open_ones != NULL && (entry = readdir(open_ones)) != NULL) {
+        int fd = atoi(entry->d_name);
+
+        if (fd >= first && fd != skipped && fd != dirfd(open_ones)) {
+            fn(fd);
+        }
+    }
+    if (open_ones != NULL) {
+        closedir(open_ones);
+    }
+}
+
 void process_close_from(int first)
 {
 #ifdef HAVE_CLOSE_RANGE
@@ -142,22 +165,30 @@ void process_close_from(int first)
         return;
     }
 #endif
-    DIR *open_ones = opendir("/proc/self/fd");
-    struct dirent *entry;
+    foreach_descriptor(first, -1, close);
+}
 
-    for (int fd = first; open_ones == NULL && fd < FDS_WITHOUT_PROC; fd++) {
-        close(fd);
-    }
-    while (open_ones != NULL && (entry = readdir(open_ones)) != NULL) {
-        int fd = atoi(entry->d_name);
+/* The number stays in use: syslog() remembers its own, and would close a file that has got it since. */
+static int drop_if_socket(int fd)
+{
+    struct stat info;
 
-        if (fd >= first && fd != dirfd(open_ones)) {
-            close(fd);
-        }
+    if (fstat(fd, &info) != 0 || !S_ISSOCK(info.st_mode)) {
+        return 0;
     }
-    if (open_ones != NULL) {
-        closedir(open_ones);
+    close(fd);
+    int nothing = open("/dev/null", O_RDWR | O_CLOEXEC);
+
+    if (nothing >= 0 && nothing != fd) {
+        (void)dup3(nothing, fd, O_CLOEXEC);
+        close(nothing);
     }
+    return 0;
+}
+
+void process_drop_sockets(int kept)
+{
+    foreach_descriptor(STDERR_FILENO + 1, kept, drop_if_socket);
 }
 
 struct child {

@@ -148,6 +148,7 @@ static pid_t start_child(struct agent *agent, const struct lrmd_rsc_info *info)
     pid = fork();
     if (pid == 0) {
         close(fds[0]);
+        process_drop_sockets(-1);
         run_child(fds[1], info, cluster ? cluster_local_name(cluster) : NULL);
     }
     close(fds[1]);

@@ -17,6 +17,7 @@
 #include <sys/mount.h>
 #include <sys/prctl.h>
 #include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -258,6 +259,25 @@ static void refuse_close_range(int error)
     }
 }
 
+static void a_child_keeps_its_files_and_one_socket(void **state)
+{
+    int status = 0;
+    pid_t pid = fork();
+
+    if (pid == 0) {
+        int ends[2], file = open("/dev/zero", O_RDONLY);
+        char byte;
+
+        (void)socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, ends);
+        process_drop_sockets(ends[0]);
+        bool has_ended = recv(ends[0], &byte, 1, 0) == 0, number_is_taken = fcntl(ends[1], F_GETFD) >= 0;
+
+        _exit(has_ended && number_is_taken && read(file, &byte, 1) == 1 ? 0 : 1);
+    }
+    assert_int_equal(waitpid(pid, &status, 0), pid);
+    assert_int_equal(status, 0);
+}
+
 static void descriptors_close_without_close_range(void **state)
 {
     const int errors[] = {0, ENOSYS, EPERM};
@@ -360,6 +380,7 @@ int main(int argc, char **argv)
         cmocka_unit_test(what_an_earlier_run_started_lives_on),
         cmocka_unit_test(an_id_that_is_used_again_is_another_process),
         cmocka_unit_test(a_process_that_spins_is_told_from_one_that_is_stopped),
+        cmocka_unit_test(a_child_keeps_its_files_and_one_socket),
         cmocka_unit_test(descriptors_close_without_close_range),
         cmocka_unit_test(nothing_of_ours_is_left_in_an_agent),
         cmocka_unit_test(agents_wait_for_descriptors_and_get_the_usual_limit),
