@@ -25,6 +25,8 @@ struct child {
     bool yielded;               /* another process serves its end-point; tolerated once */
     bool served;                /* it has answered a check */
     unsigned restarts, failures, excuses;
+    unsigned vain_starts;       /* since it last answered a check */
+    unsigned pause_s;           /* until it may be started again */
 };
 
 struct launcher {
@@ -101,6 +103,12 @@ static void report(const launcher_t *l, enum fact_kind kind, int number, const c
     }
 }
 
+/* Without a pause, a fault of a few seconds would use up all restarts. */
+static unsigned pause_after(unsigned vain_starts)
+{
+    return vain_starts > RESTARTS_AT_ONCE ? MIN(vain_starts - RESTARTS_AT_ONCE, RESTART_PAUSE_MAX_S) : 0;
+}
+
 static void start_child(launcher_t *l, unsigned i)
 {
     struct child *child = &l->children[i];
@@ -110,6 +118,8 @@ static void start_child(launcher_t *l, unsigned i)
     child->failures = child->excuses = 0;
     child->pid = pid > 0 ? pid : 0;
     if (pid > 0) {
+        child->vain_starts++;
+        child->pause_s = pause_after(child->vain_starts);
         log_info("Forked process %d for subdaemon %s", (int)pid, child_defs[i].name);
     }
 }
@@ -264,6 +274,10 @@ static void replace_child(launcher_t *l, unsigned i)
 {
     struct child *child = &l->children[i];
     pid_t pid = 0;
+
+    if (child->pause_s > 0) {
+        return;                         /* count_pauses() comes back */
+    }
     enum check_result result = child->yielded ? CHECK_GONE : l->ops->check(l->arg, i, &pid);
 
     if (result == CHECK_OK || result == CHECK_PID_ONLY) {
@@ -381,6 +395,21 @@ static void start_waiting(launcher_t *l)
     }
 }
 
+static void count_pauses(launcher_t *l)
+{
+    for (unsigned i = 0; i < CHILDREN; i++) {
+        struct child *child = &l->children[i];
+
+        if (child->pause_s == 0) {
+            continue;
+        }
+        child->pause_s--;
+        if (child->pid == 0 && child->respawn) {
+            replace_child(l, i);
+        }
+    }
+}
+
 /* ---- checks ---- */
 
 static void give_up(launcher_t *l)
@@ -393,6 +422,7 @@ static void give_up(launcher_t *l)
 static void has_answered(struct child *child)
 {
     child->served = true;
+    child->vain_starts = child->pause_s = 0;
     child->failures = child->excuses = 0;
 }
 
@@ -496,6 +526,7 @@ static void watch_leaving(launcher_t *l)
     if (pid > 0 && pid != l->asked && l->ops->check(l->arg, CONTROLLER, &pid) == CHECK_OK) {
         ask_to_stop(l, CONTROLLER);
     }
+    count_pauses(l);
     start_waiting(l);
     check_next(l, controller->pid == l->asked ? CONTROLLER : CHILDREN);
 }
@@ -527,6 +558,7 @@ void launcher_tick(launcher_t *l)
     if (l->state == LAUNCHER_SHUTTING_DOWN) {
         watch_stopping(l);
     } else if (l->state == LAUNCHER_RUNNING) {
+        count_pauses(l);
         start_waiting(l);
         check_next(l, CHILDREN);
     } else if (l->state != LAUNCHER_DOWN) {

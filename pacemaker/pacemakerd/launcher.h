@@ -12,6 +12,8 @@
 #define CHECK_EXCUSES_MAX 50u           /* failed checks that do not count: five minutes or more */
 #define STARVED_PERCENT 10u             /* of a processor */
 #define RESTARTS_MAX 100u
+#define RESTARTS_AT_ONCE 5u             /* in a row, of a daemon that ends before it has answered a check */
+#define RESTART_PAUSE_MAX_S 10u
 #define STOP_LIMIT_MS 180000u           /* a daemon but the controller gets to stop */
 
 struct child_def {

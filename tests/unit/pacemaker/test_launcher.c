@@ -13,7 +13,7 @@ static launcher_t *l;
 static pid_t next_pid;
 static pid_t serving[CHILDREN];             /* who answers at the end-points, 0 = nobody */
 static enum check_result results[CHILDREN]; /* CHECK_GONE = by serving[] */
-static bool cluster, no_fork;
+static bool cluster, no_fork, never_answers;
 static long long moment;
 static struct activity doing;               /* of a daemon that does not answer */
 
@@ -35,7 +35,7 @@ static enum check_result check(void *arg, unsigned child, pid_t *pid)
         return results[child];
     }
     *pid = serving[child];
-    return serving[child] > 0 ? CHECK_OK : CHECK_GONE;
+    return serving[child] > 0 && !never_answers ? CHECK_OK : CHECK_GONE;
 }
 
 static void kill_child(void *arg, unsigned child, pid_t pid, int signum)
@@ -81,7 +81,7 @@ static int begin(void **state)
     forget(&story);
     next_pid = 11;
     cluster = true;
-    no_fork = false;
+    no_fork = never_answers = false;
     moment = 1000;
     doing = (struct activity){0};
     for (unsigned i = 0; i < CHILDREN; i++) {
@@ -160,14 +160,41 @@ static void test_respawn(void **state)
         &story, "start pacemaker-controld as 17\nstart pacemaker-based as 18\nstart pacemaker-based as 19\n");
 }
 
+static unsigned seconds_to_replace(unsigned child)
+{
+    unsigned seconds = 0;
+
+    for (ended(child, 1, 0); serving[child] == 0 && seconds < 60; seconds++) {
+        launcher_tick(l);
+    }
+    return seconds;
+}
+
+static void test_restarts_in_vain_pause(void **state)
+{
+    static const unsigned pauses[] = {0, 0, 0, 0, 0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 10};
+
+    started();
+    never_answers = true;
+    for (size_t i = 0; i < sizeof(pauses) / sizeof(pauses[0]); i++) {
+        assert_int_equal(seconds_to_replace(2), pauses[i]);
+    }
+    never_answers = false;
+    for (unsigned i = 0; i < CHILDREN; i++) {
+        launcher_tick(l);
+    }
+    assert_int_equal(seconds_to_replace(2), 0);
+    assert_int_equal(seconds_to_replace(2), 0);
+}
+
 static void test_too_many_restarts(void **state)
 {
     started();
     for (unsigned i = 0; i < RESTARTS_MAX; i++) {
-        ended(2, 1, 0);
+        seconds_to_replace(2);
     }
     forget(&story);
-    ended(2, 1, 0);
+    seconds_to_replace(2);
     expect_story(&story, "");
 }
 
@@ -506,6 +533,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_start),           TEST(test_adopting),       TEST(test_foreign_process),
+        TEST(test_restarts_in_vain_pause),
         TEST(test_respawn),         TEST(test_too_many_restarts), TEST(test_fail_fast),
         TEST(test_waits_for_corosync), TEST(test_fatal_exit),  TEST(test_panic_exit),
         TEST(test_shutdown),        TEST(test_shutdown_of_adopted), TEST(test_hanging_daemon),
