@@ -31,6 +31,7 @@
 #define HANDSHAKE_TIMEOUT_MS 10000u
 #define QUEUE_BYTES_MAX ((size_t)4 * REMOTE_MSG_MAX) /* beyond that, the daemon waits for the line */
 #define SHUTDOWN_PATIENCE_MS 20000u
+#define SILENCE_S 5u                 /* as long as upstream waits for the attribute manager */
 #define CLIENTS_MAX 100u             /* connections at one time; more wait to be accepted */
 
 struct remote_peer {
@@ -40,7 +41,9 @@ struct remote_peer {
     remote_stream_t stream;
     bool ready;                      /* handshake done */
     bool provider;                   /* will proxy IPC */
-    guint source, timer;
+    guint source;
+    guint timer;                     /* limits the handshake; later it watches a replaced provider */
+    unsigned silent_s;
     guint output;                    /* waits for room in the socket; 0: nothing is queued */
 };
 
@@ -53,13 +56,6 @@ static guint shutdown_timer;
 static void accept_while_room(void);
 
 /* ---- one connection ---- */
-
-static void finish_shutdown(void)
-{
-    if (shutting_down && remoted_provider() == NULL) {
-        execd_quit();
-    }
-}
 
 static void peer_free(remote_peer_t *peer)
 {
@@ -80,6 +76,8 @@ static void peer_free(remote_peer_t *peer)
 /* The connection is over. Its monitors go on for a host that has taken over, which does not ask again. */
 static void peer_lost(remote_peer_t *peer)
 {
+    bool was_host = peer == remoted_provider();
+
     log_notice("Cleaning up after remote client %s disconnected", peer->name != NULL ? peer->name : peer->id);
     peers = g_list_remove(peers, peer);
     if (peer->provider) {
@@ -90,7 +88,37 @@ static void peer_lost(remote_peer_t *peer)
     }
     peer_free(peer);
     accept_while_room();
-    finish_shutdown();
+    if (shutting_down && was_host) {    /* a host that it had replaced will stop nothing */
+        execd_quit();
+    }
+}
+
+/* The kernel of a host acknowledges data also while its daemons pause, so this tells dead from slow. */
+bool remoted_stays_silent(const remote_peer_t *peer, unsigned *seconds)
+{
+    struct tcp_info tcp = {0};
+    socklen_t size = sizeof(tcp);
+
+    (void)getsockopt(peer->fd, IPPROTO_TCP, TCP_INFO, &tcp, &size);
+    bool is_retrying = tcp.tcpi_retransmits > 0 || tcp.tcpi_probes > 0;
+
+    *seconds = is_retrying ? *seconds + 1 : 0;
+    return *seconds >= SILENCE_S && tcp.tcpi_last_ack_recv >= SILENCE_S * 1000;
+}
+
+/* TCP would keep the sessions with a dead host for a quarter of an hour. The host has something to
+ * acknowledge, since it was told of the new client. */
+static gboolean watch_replaced(gpointer data)
+{
+    remote_peer_t *peer = data;
+
+    if (!remoted_stays_silent(peer, &peer->silent_s) || peer == remoted_provider()) {
+        return G_SOURCE_CONTINUE;
+    }
+    log_warn("Disconnecting remote client %s: another host has taken over, and it does not answer", peer->id);
+    peer->timer = 0;
+    peer_lost(peer);
+    return G_SOURCE_REMOVE;
 }
 
 /* A broken connection is left to on_readable(), which sees it too. */
@@ -368,6 +396,11 @@ int execd_remote_set_provider(const execd_client_t *client, const char *protocol
 
     if (peer == NULL) {
         return -EACCES;
+    }
+    remote_peer_t *earlier = remoted_provider();
+
+    if (earlier != NULL && earlier != peer && earlier->timer == 0) {
+        earlier->timer = g_timeout_add(1000, watch_replaced, earlier);
     }
     peer->provider = true;
     peers = g_list_remove(peers, peer);

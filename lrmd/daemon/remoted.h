@@ -11,6 +11,9 @@ typedef struct remote_peer remote_peer_t;
 /* The connection that proxies IPC for new clients, NULL = none. */
 remote_peer_t *remoted_provider(void);
 int remoted_notify_peer(remote_peer_t *peer, const xmlNode *msg);
+/* To be asked each second, with a count that begins at 0: has the peer's machine acknowledged nothing of
+ * what was sent for five seconds? */
+bool remoted_stays_silent(const remote_peer_t *peer, unsigned *seconds);
 /* The cluster answered to our wish to end. */
 void remoted_shutdown_answer(bool ack);
 

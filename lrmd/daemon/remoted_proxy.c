@@ -18,6 +18,9 @@
 /* A program of this host that talks to a daemon of the cluster. */
 typedef struct {
     remote_peer_t *provider;         /* NULL once it is gone */
+    guint watch;                     /* runs while the attribute manager's response is due */
+    uint32_t awaited;                /* the id of that request */
+    unsigned silent_s;
 } session_t;
 
 static const char *const services[] = {
@@ -79,6 +82,26 @@ static void on_connected(ipc_client_t *client)
     }
 }
 
+/* Monitors set attributes, and must not time out because the connection's host is lost. Upstream's client
+ * gives up after 5 s in any case. Clients of the other daemons outlast a break of the network, as there. */
+static gboolean watch_attribute_request(gpointer data)
+{
+    ipc_client_t *client = data;
+    session_t *session = client->data;
+
+    if (!remoted_stays_silent(session->provider, &session->silent_s)) {
+        /* The host may have died after it had got the request. It ignores the end of an unknown session. */
+        XML_AUTO xmlNode *probe = remoted_proxy_message("destroy", "0");
+
+        remoted_notify_peer(session->provider, probe);
+        return G_SOURCE_CONTINUE;
+    }
+    log_warn("The request of %s has timed out: the connection's host does not answer", client->name);
+    session->watch = 0;
+    ipc_ack(client, session->awaited, IPC_FLAG_CLIENT_RESPONSE, "ack", CRM_EX_TIMEOUT);
+    return G_SOURCE_REMOVE;
+}
+
 static void on_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
 {
     session_t *session = client->data;
@@ -93,6 +116,12 @@ static void on_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNod
     xml_set_int(out, "lrmd_ipc_msg_flags", flags | IPC_FLAG_PROXIED);
     xml_add_copy(xml_add(out, "lrmd_ipc_msg"), msg);
     remoted_notify_peer(session->provider, out);
+    if ((flags & IPC_FLAG_CLIENT_RESPONSE) != 0 && strcmp(ipc_server_name(client->server), "attrd") == 0) {
+        g_clear_handle_id(&session->watch, g_source_remove);
+        session->awaited = id;
+        session->silent_s = 0;
+        session->watch = g_timeout_add(1000, watch_attribute_request, client);
+    }
 }
 
 static void on_closed(ipc_client_t *client)
@@ -102,6 +131,9 @@ static void on_closed(ipc_client_t *client)
     if (session != NULL && session->provider != NULL && !stopping) {
         XML_AUTO xmlNode *msg = remoted_proxy_message("destroy", client->id);
         remoted_notify_peer(session->provider, msg);
+    }
+    if (session != NULL) {
+        g_clear_handle_id(&session->watch, g_source_remove);
     }
     g_free(session);
     client->data = NULL;
@@ -134,10 +166,14 @@ static void forward_event(ipc_client_t *client, const xmlNode *payload)
 
 static void forward_response(ipc_client_t *client, const xmlNode *msg, const xmlNode *payload)
 {
+    session_t *session = client->data;
     long long id = 0;
     int rc = -EBADMSG;
 
     if (payload != NULL && xml_get_int(msg, "lrmd_ipc_msg_id", &id) == 0 && id > 0 && id <= INT32_MAX) {
+        if (session != NULL && session->awaited == id) {
+            g_clear_handle_id(&session->watch, g_source_remove);
+        }
         rc = ipc_respond(client, (uint32_t)id, IPC_FLAG_CLIENT_RESPONSE, payload);
     }
     if (rc < 0) {
@@ -221,6 +257,7 @@ static void collect_client(ipc_client_t *client, void *arg)
 
     if (session != NULL && session->provider == collect->provider) {
         session->provider = NULL;
+        g_clear_handle_id(&session->watch, g_source_remove);
         g_ptr_array_add(collect->ids, g_strdup(client->id));
     }
 }

@@ -90,6 +90,18 @@ def no_alert_is_dropped():
             await_text(WORK / "arrived", "here", count)
 
 
+def the_shutdown_waits_for_no_replaced_host(daemon):
+    provide = CONNECT.replace("connect", "provide") + "wait 120000\n" * 9
+    with client(provide) as replaced:
+        await_text(WORK / "said", "3121: 0")
+        replaced.send_signal(signal.SIGSTOP)
+        with client(provide):
+            await_text(WORK / "said", "3121: 0")
+            daemon.terminate()
+            await_text(LOG, "acknowledged our shutdown")
+        wait_until(lambda: daemon.poll() is not None, 60, "the daemon to end")
+
+
 def main():
     if "PRIVATE_DIR" not in os.environ:
         status = subprocess.run([tree.source("tests/interop/private.sh"), sys.executable,
@@ -101,9 +113,11 @@ def main():
     LOG.write_text("")
     os.environ["PCMK_logfile"] = str(LOG)
     steps = [a_large_result_waits_for_a_slow_reader, connections_wait_for_their_turn, no_alert_is_dropped]
-    with running("pacemaker-remoted"):
+    with running("pacemaker-remoted") as daemon:
         await_text(LOG, "accepting connections")
-        return run_steps([(step.__name__.replace("_", " "), step) for step in steps],
+        last = ("the shutdown waits for no replaced host",
+                lambda: the_shutdown_waits_for_no_replaced_host(daemon))
+        return run_steps([*((step.__name__.replace("_", " "), step) for step in steps), last],
                          lambda: LOG.read_text()[-2000:])
 
 
