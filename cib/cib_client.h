@@ -92,7 +92,7 @@ char *cib_shadow_path(const char *name);
 /* name: our client name (program name). -ENOTCONN daemon not running, -ENXIO missing file,
  * -PCMK_ERR_SCHEMA_VALIDATION unusable file. Connecting a connected object does nothing. */
 int cib_connect(cib_t *cib, const char *name, enum cib_channel channel);
-/* cib_connect() waits for a slow local daemon without a limit. After this call it ends with -ETIME after
+/* cib_connect() waits for a slow local daemon for two minutes. After this call it ends with -ETIME after
  * some seconds: for reports, and for callers that try again. */
 void cib_connect_briefly(cib_t *cib);
 /* Write a changed file back, drop the connection; calls under way end with -ENOTCONN without callback. */

@@ -53,6 +53,7 @@ static cib_t *new_object(enum cib_kind kind)
 {
     cib_t *cib = g_new0(cib_t, 1);
 
+    cib->connect_limit_ms = IPC_PATIENCE_MS;
     cib->kind = kind;
     cib->next_call = 1;
     cib->user = g_strdup(variable("CIB_user"));

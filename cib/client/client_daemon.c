@@ -186,7 +186,7 @@ int daemon_set_notify(cib_t *cib, const char *event, bool on)
     if (cib->only_configuration) {
         xml_set(request, "cib_notify_only", "configuration");
     }
-    rc = ipc_call(cib->ipc, request, IPC_FLAG_CLIENT_RESPONSE, IPC_NO_LIMIT, &reply);
+    rc = ipc_call(cib->ipc, request, IPC_FLAG_CLIENT_RESPONSE, IPC_PATIENCE_MS, &reply);
     if (rc < 0) {
         rc = send_failed(rc);
     } else {

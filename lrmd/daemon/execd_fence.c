@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "lrmd/client/lrmd_client.h"
+#include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "stonithd/client/stonith_client.h"
@@ -24,6 +25,7 @@ typedef struct {
 static lrmd_core_t *core;
 static stonith_client_t *fencer;
 static GList *waiting;               /* request_t: until we are connected */
+static gint64 patient_until; /* with a fencer that is there, and does not answer */
 static guint connect_timer;
 static unsigned attempts;
 
@@ -192,7 +194,7 @@ static gboolean try_connect(gpointer data)
     int rc = stonith_connect(fencer, "pacemaker-execd", true);
     bool is_only_slow = rc == -ETIME;
 
-    if (is_only_slow || (rc < 0 && ++attempts < CONNECT_ATTEMPTS)) {
+    if (is_only_slow ? g_get_monotonic_time() < patient_until : rc < 0 && ++attempts < CONNECT_ATTEMPTS) {
         log_debug("Cannot connect to the fencer yet: %s", pcmk_strerror(rc));
         connect_timer = g_timeout_add(CONNECT_PAUSE_MS, try_connect, NULL);
         return G_SOURCE_REMOVE;
@@ -239,6 +241,7 @@ void execd_fence_execute(lrmd_op_t *op)
     waiting = g_list_append(waiting, request);
     if (connect_timer == 0) {
         attempts = 0;
+        patient_until = g_get_monotonic_time() + IPC_PATIENCE_MS * G_TIME_SPAN_MILLISECOND;
         connect_timer = g_idle_add(try_connect, NULL);
     }
 }

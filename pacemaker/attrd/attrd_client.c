@@ -47,13 +47,13 @@ static int call(xmlNode *request, xmlNode **reply)
         if (conn == NULL) {
             break;
         }
-        rc = ipc_call(conn, request, 0, IPC_NO_LIMIT, reply);
+        rc = ipc_call(conn, request, 0, IPC_PATIENCE_MS, reply);
     }
     if (rc < 0) {
         log_debug("Request %s to the attribute manager failed: %s", xml_get(request, "task"),
                   pcmk_strerror(rc));
     }
-    if (rc == -ENOTCONN) {
+    if (rc == -ENOTCONN || rc == -ETIMEDOUT) {
         attrd_client_close();
     }
     xml_free(request);
@@ -201,7 +201,7 @@ int attrd_client_query(const char *name, const char *node,
         return rc;
     }
     if (xml_get(reply, "attr_name") == NULL) {
-        return -ENXIO;
+        return attrd_ack_result(reply) == -ETIMEDOUT ? -ETIMEDOUT : -ENXIO;
     }
     xml_foreach(entry, reply, "node") {
         fn(xml_get(entry, "attr_host"), name, xml_get(entry, "attr_value"), arg);

@@ -1,7 +1,7 @@
 /* Client side of the attribute manager (messaging.md §5.2).
  *
  * One connection a process, made at the first call and remade after a loss. Calls wait for the
- * manager's acknowledgement, without a limit. That only says that the request was accepted; values
+ * manager's acknowledgement, for two minutes. That only says that the request was accepted; values
  * arrive in the CIB later. An update with a sync point waits for that. All return 0 or a
  * negative errno: -ENOTCONN / -ECONNREFUSED manager not running, -EINVAL bad arguments, -ETIMEDOUT the sync
  * point was not reached. */

@@ -289,7 +289,7 @@ static crm_exit_t stop_running(output_t *out)
         XML_AUTO xmlNode *request = message_request("quit", NULL, NULL, SYS_PACEMAKERD, DAEMON_NAME, uuid);
         XML_AUTO xmlNode *ack = NULL;
 
-        rc = ipc_call(conn, request, 0, IPC_NO_LIMIT, &ack);
+        rc = ipc_call(conn, request, 0, IPC_PATIENCE_MS, &ack);
         if (rc >= 0) {
             rc = is_obeyed() ? wait_for_end(conn) : -EACCES;
         }

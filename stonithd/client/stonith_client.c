@@ -169,6 +169,7 @@ stonith_client_t *stonith_client_new(stonith_event_fn event, void *arg)
 {
     stonith_client_t *client = g_new0(stonith_client_t, 1);
 
+    client->connect_limit_ms = IPC_PATIENCE_MS;
     client->event = event;
     client->arg = arg;
     client->pending = g_hash_table_new_full(NULL, NULL, NULL, pending_free);
@@ -281,7 +282,7 @@ int stonith_subscribe(stonith_client_t *client, const char *type, bool on)
     xml_set(msg, "__name__", "stonith_command");
     xml_set(msg, "st_op", "st_notify");
     xml_set(msg, on ? "st_notify_activate" : "st_notify_deactivate", type);
-    return ipc_call(client->ipc, msg, 0, IPC_NO_LIMIT, NULL);
+    return ipc_call(client->ipc, msg, 0, IPC_PATIENCE_MS, NULL);
 }
 
 /* ---- calls ---- */

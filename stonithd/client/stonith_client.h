@@ -90,7 +90,7 @@ int stonith_connect(stonith_client_t *client, const char *name, bool attach);
 /* 2 s apart, attached. */
 int stonith_connect_retry(stonith_client_t *client, const char *name,
                           unsigned attempts);
-/* stonith_connect() waits for a slow fencer without a limit. After this call it ends with -ETIME after some
+/* stonith_connect() waits for a slow fencer for two minutes. After this call it ends with -ETIME after some
  * seconds: for reports, and for callers that try again. */
 void stonith_connect_briefly(stonith_client_t *client);
 void stonith_disconnect(stonith_client_t *client); /* no event; outstanding calls end with -ENOTCONN */

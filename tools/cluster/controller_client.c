@@ -68,7 +68,7 @@ static int say_hello(controller_client_t *client)
 
 controller_client_t *controller_open(const char *service, const char *name, output_t *out, int *rc)
 {
-    return controller_open_within(IPC_NO_LIMIT, service, name, out, rc);
+    return controller_open_within(IPC_PATIENCE_MS, service, name, out, rc);
 }
 
 controller_client_t *controller_open_within(int limit_ms, const char *service, const char *name,

@@ -84,15 +84,17 @@ typedef struct {
     void (*response)(ipc_conn_t *conn, xmlNode *msg, void *arg);  /* to ipc_ask(); NULL: event() gets it */
 } ipc_conn_ops_t;
 
-/* A slow daemon has not failed, and pacemakerd replaces one that hangs, so a client waits without a limit.
- * Only a caller that tries again, or that ends a report without the daemon's part, waits for one attempt. */
+/* A slow daemon has not failed, so a client waits well beyond the time in which pacemakerd replaces one that
+ * hangs. The limit is for a pacemakerd that hangs too. Only a caller that tries again, or that ends a report
+ * without the daemon's part, waits for one attempt. A call without a limit needs another end. */
+#define IPC_PATIENCE_MS 120000
 #define IPC_NO_LIMIT 0
 #define IPC_ATTEMPT_MS 5000
 
 /* Connect and check the server's credentials. buffer: minimum bytes wanted, 0 = default.
- * NULL and *rc: -ECONNREFUSED not running, -EACCES, -ECONNABORTED not our daemon. */
+ * NULL and *rc: -ECONNREFUSED not running, -EACCES, -ECONNABORTED not our daemon, -ETIME no answer. */
 ipc_conn_t *ipc_connect(const char *service, size_t buffer, const ipc_conn_ops_t *ops, void *arg, int *rc);
-/* The same; -ETIME if the server has not answered within limit_ms. */
+/* The same, with limit_ms in the place of IPC_PATIENCE_MS. */
 ipc_conn_t *ipc_connect_within(int limit_ms, const char *service, size_t buffer, const ipc_conn_ops_t *ops,
                                void *arg, int *rc);
 /* An attached connection that never makes its owner wait, and so is not for ipc_call(). Requests are queued

@@ -124,7 +124,7 @@ ipc_conn_t *ipc_connect_within(int limit_ms, const char *service, size_t buffer,
 
 ipc_conn_t *ipc_connect(const char *service, size_t buffer, const ipc_conn_ops_t *ops, void *arg, int *rc)
 {
-    return ipc_connect_within(IPC_NO_LIMIT, service, buffer, ops, arg, rc);
+    return ipc_connect_within(IPC_PATIENCE_MS, service, buffer, ops, arg, rc);
 }
 
 static int send_waiting(ipc_conn_t *conn, long long deadline);
@@ -402,7 +402,7 @@ static void deliver_event(ipc_conn_t *conn, size_t size)
         return;
     }
     bool is_response = (buffered_flags(conn, size) & IPC_FLAG_PROXIED_RELAY) != 0;
-    int rc = decode(conn, size, NO_DEADLINE, &msg);
+    int rc = decode(conn, size, monotonic_ms() + IPC_PATIENCE_MS, &msg);
 
     if (rc < 0) {
         log_err("Ignoring an unusable event of %zu bytes from '%s'", size, conn->service);
@@ -631,7 +631,7 @@ static int send_request(ipc_conn_t *conn, const xmlNode *msg, uint32_t flags, bo
     int32_t id = 0;
 
     if (!ipc_conn_alive(conn) || conn->source == 0) {
-        return transmit(conn, msg, flags, NO_DEADLINE, &id);
+        return transmit(conn, msg, flags, monotonic_ms() + IPC_PATIENCE_MS, &id);
     }
     int rc = post(conn, msg, next_id(), flags, is_replaceable);
 

@@ -15,6 +15,7 @@
 #include "pacemaker/common/tls/tls_session.h"
 #include "pacemaker/common/xml/xml.h"
 
+#define SEND_PATIENCE_MS 120000 /* with a peer that takes nothing */
 #define FRAME_MARK 0xBADADBBDu
 #define FRAME_VERSION 1u
 #define READ_ROUNDS_MAX 1000u
@@ -152,7 +153,13 @@ int remote_stream_send(remote_stream_t *stream, const xmlNode *msg)
         struct pollfd fd = {.events = POLLOUT};
 
         fd.fd = stream->session != NULL ? gnutls()->transport_get_int(stream->session) : stream->fd;
-        rc = poll(&fd, 1, -1) >= 0 || errno == EINTR ? 0 : -errno;
+        int ready = poll(&fd, 1, SEND_PATIENCE_MS);
+
+        if (ready == 0) {
+            (void)shutdown(fd.fd, SHUT_RDWR); /* the rest of a failed request must not arrive later */
+            return -ETIMEDOUT;
+        }
+        rc = ready > 0 || errno == EINTR ? 0 : -errno;
     }
     return rc;
 }

@@ -27,7 +27,7 @@ void remote_stream_init_clear(remote_stream_t *stream, int fd); /* fd stays the 
 void remote_stream_clear(remote_stream_t *stream);              /* ends the session */
 
 /* One whole message: header and text in records of their own. 0 or negative errno; waits while the peer reads
- * slowly. */
+ * slowly, and ends the connection if it takes nothing for two minutes. */
 int remote_stream_send(remote_stream_t *stream, const xmlNode *msg);
 /* The same without waiting: queue it, then flush; 1: again when the socket takes more. */
 int remote_stream_queue(remote_stream_t *stream, const xmlNode *msg);

@@ -60,7 +60,7 @@ static int do_connect(void *arg)
         cib_on_lost(shell->cib, on_lost, shell);
     }
     rc = cib_connect(shell->cib, "crmd", CIB_CHANNEL_RW);
-    for (unsigned i = 0; rc < 0 && i < 20; i++) {
+    for (unsigned i = 0; rc < 0 && rc != -ETIME && i < 20; i++) {
         /* it may just be starting, like ourselves */
         g_usleep(G_USEC_PER_SEC / 20);
         rc = cib_connect(shell->cib, "crmd", CIB_CHANNEL_RW);
