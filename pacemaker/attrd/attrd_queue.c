@@ -13,6 +13,8 @@
 #include "pacemaker/common/xml/xml.h"
 
 #define RECONNECT_MS 500u
+/* pacemakerd replaces a daemon at once, or within 6 s if it has adopted it or could not fork. */
+#define REPLACEMENT_MS 10000u
 /* Acknowledgements come as events, and the manager evicts a client that leaves 500 events unread. */
 #define SENT_MAX 100u
 /* This only bounds memory. The manager itself keeps no more attributes than that. */
@@ -24,6 +26,7 @@ struct attrd_queue {
     void *arg;
     ipc_conn_t *conn;
     guint reconnect_timer;
+    guint64 absent_ms;
     GQueue requests; /* the oldest first */
     unsigned sent;   /* so many of the oldest were sent on this connection */
 };
@@ -71,6 +74,8 @@ static void acknowledged(ipc_conn_t *conn, xmlNode *ack, void *arg)
     send_more(queue);
     if (attrd_queue_is_empty(queue)) {
         queue->ops->emptied(queue->arg);
+    } else {
+        queue->ops->answered(queue->arg);
     }
 }
 
@@ -89,6 +94,10 @@ static gboolean reconnect(gpointer arg)
     attrd_queue_t *queue = arg;
 
     if (!open_connection(queue)) {
+        queue->absent_ms += RECONNECT_MS;
+        if (queue->absent_ms >= REPLACEMENT_MS && !attrd_queue_is_empty(queue)) {
+            queue->ops->missing(queue->arg);
+        }
         return G_SOURCE_CONTINUE;
     }
     queue->reconnect_timer = 0;
@@ -100,6 +109,7 @@ static gboolean reconnect(gpointer arg)
 static void await_manager(attrd_queue_t *queue)
 {
     log_notice("The attribute manager is gone: our attributes will be set again when it is back");
+    queue->absent_ms = 0;
     queue->reconnect_timer = g_timeout_add(RECONNECT_MS, reconnect, queue);
 }
 

@@ -10,7 +10,9 @@ typedef struct attrd_queue attrd_queue_t;
 
 struct attrd_queue_ops {
     void (*restarted)(void *arg); /* the manager is back after an absence */
+    void (*answered)(void *arg);  /* it has acknowledged a request, and others are queued */
     void (*emptied)(void *arg);   /* it has acknowledged all requests */
+    void (*missing)(void *arg);   /* requests are queued, and it is not being replaced; repeated */
 };
 
 /* The first request makes the connection. */

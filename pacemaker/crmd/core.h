@@ -36,6 +36,9 @@ enum crmd_timer {
     CRMD_TIMER_JOIN_QUERY,
     CRMD_TIMER_PE_QUERY,
     CRMD_TIMER_CARRY,
+    CRMD_TIMER_ATTRD,
+    CRMD_TIMER_UNDER_WAY,
+    CRMD_TIMER_LONG_WAIT,
     CRMD_TIMER_RECORD,
     CRMD_TIMER_WATCHDOG,
     CRMD_TIMER_JOIN_RETRY,
@@ -226,6 +229,10 @@ void crmd_sched_lost(crmd_t *c);
 void crmd_attrd_restarted(crmd_t *c);
 /* It has acknowledged all requests. */
 void crmd_attrd_caught_up(crmd_t *c);
+/* It has acknowledged one, and others are still queued. */
+void crmd_attrd_answered(crmd_t *c);
+/* Requests are queued, and it has ended and was not replaced. */
+void crmd_attrd_missing(crmd_t *c);
 
 void crmd_fencer_connected(crmd_t *c);
 void crmd_fencer_lost(crmd_t *c);

@@ -103,3 +103,13 @@ void start_shutdown(struct crmd *c)
     fsa_append(c, C_SHUTDOWN, I_SHUTDOWN, NULL, __func__);
     fsa_timer_run(c, CRMD_TIMER_ESCALATION);
 }
+
+/* Not during a shutdown: pacemakerd would no longer replace an attribute manager that hangs. */
+bool attrd_await(struct crmd *c)
+{
+    if (crmd_has(c, F_SHUTDOWN) || c->attrd_is_missing || !c->ops.attr_pending(c->arg)) {
+        return false;
+    }
+    fsa_timer_run(c, CRMD_TIMER_ATTRD);
+    return true;
+}

@@ -70,6 +70,7 @@ struct crmd {
     /* how far this controller has come */
     long long started_ms; /* by ops.mono_ms */
     bool first_join_done;
+    bool attrd_is_missing; /* nothing waits for the attribute manager until it answers again */
     bool leaves_after_join;
     bool signal_expected; /* SIGTERM will say what is known already */
 
@@ -92,15 +93,11 @@ static inline bool crmd_has(const struct crmd *c, unsigned flag)
     return (c->flags & flag) != 0;
 }
 
-/* Not during a shutdown: pacemakerd would no longer replace an attribute manager that hangs. */
-static inline bool attrd_is_awaited(const struct crmd *c)
-{
-    return !crmd_has(c, F_SHUTDOWN) && c->ops.attr_pending(c->arg);
-}
-
 /* ---- base.c ---- */
 void replace_text(char **slot, const char *text);  /* free and duplicate */
 GHashTable *name_table(GDestroyNotify free_value); /* owned text keys, compared without case */
+/* Is the caller to wait for the queued attributes? If so, the time for that begins to run. */
+bool attrd_await(struct crmd *c);
 void crmd_set_flag(struct crmd *c, unsigned flag);
 void crmd_clear_flag(struct crmd *c, unsigned flag);
 void crmd_quit(struct crmd *c, int status);

@@ -177,9 +177,26 @@ static void on_caught_up(void *arg)
     }
 }
 
+static void on_attrd_answered(void *arg)
+{
+    struct shell *shell = arg;
+
+    if (!shell->quitting) {
+        crmd_attrd_answered(shell->core);
+    }
+}
+
+static void on_attrd_missing(void *arg)
+{
+    struct shell *shell = arg;
+
+    crmd_attrd_missing(shell->core);
+}
+
 static void tell_attrd(struct shell *shell, xmlNode *request)
 {
-    static const struct attrd_queue_ops ops = {.restarted = on_attrd_restarted, .emptied = on_caught_up};
+    static const struct attrd_queue_ops ops = {.restarted = on_attrd_restarted, .answered = on_attrd_answered,
+                                               .emptied = on_caught_up, .missing = on_attrd_missing};
 
     if (shell->attrd == NULL) {
         shell->attrd = attrd_queue_new(ATTRD_SERVICE, &ops, shell);

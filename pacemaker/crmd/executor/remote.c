@@ -426,7 +426,7 @@ static void work(struct crmd *c, struct exec_node *node)
 
         /* A purge of the node's attributes that came after the result would erase those of its next life. */
         cmd->changed_node = cmd->changed_node || node_effect(c, node, cmd);
-        if (cmd->changed_node && attrd_is_awaited(c)) {
+        if (cmd->changed_node && attrd_await(c)) {
             return;
         }
         conn->done = g_list_delete_link(conn->done, conn->done);

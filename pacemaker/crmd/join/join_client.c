@@ -176,11 +176,35 @@ void crmd_attrd_restarted(crmd_t *c)
     }
 }
 
-void crmd_attrd_caught_up(crmd_t *c)
+static void end_attrd_wait(struct crmd *c, bool is_missing)
 {
     if (!c->stopped) {
+        c->attrd_is_missing = is_missing;
+        fsa_timer_halt(c, CRMD_TIMER_ATTRD);
         remote_report_results(c);
         te_resume(c);
+    }
+}
+
+void crmd_attrd_caught_up(crmd_t *c)
+{
+    end_attrd_wait(c, false);
+}
+
+void crmd_attrd_answered(crmd_t *c)
+{
+    c->attrd_is_missing = false;
+    if (!c->stopped && fsa_timer_running(c, CRMD_TIMER_ATTRD)) {
+        fsa_timer_halt(c, CRMD_TIMER_ATTRD);
+        fsa_timer_run(c, CRMD_TIMER_ATTRD);
+    }
+}
+
+void crmd_attrd_missing(crmd_t *c)
+{
+    if (!c->attrd_is_missing) {
+        log_err("Going on without the attribute manager, which neither answers nor is replaced");
+        end_attrd_wait(c, true);
     }
 }
 

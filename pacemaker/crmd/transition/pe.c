@@ -3,42 +3,36 @@
 #include "pacemaker/crmd/transition/former_probes.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 
-#define MAX_SCHEDULER_ABSENCE_MS 60000
-
 void act_pe_start(struct crmd *c, const struct fsa_entry *entry)
 {
     if (crmd_has(c, F_PE_CONNECTED)) {
         return;
     }
     crmd_set_flag(c, F_PE_REQUIRED);
-
-    int rc = c->ops.sched_connect(c->arg);
-    bool is_only_slow = rc == -ETIME;
-
-    if (rc == 0) {
+    if (c->ops.sched_connect(c->arg) == 0) {
         crmd_set_flag(c, F_PE_CONNECTED);
         c->te->sched_missing_since = 0;
         return;
     }
-    if (c->te->sched_missing_since == 0 || is_only_slow) {
+    if (c->te->sched_missing_since == 0) {
         c->te->sched_missing_since = c->ops.mono_ms(c->arg);
     }
-    if (c->ops.mono_ms(c->arg) - c->te->sched_missing_since < MAX_SCHEDULER_ABSENCE_MS) {
+    if (c->ops.mono_ms(c->arg) - c->te->sched_missing_since < MAX_SCHEDULER_WAIT_MS) {
         /* it is just being started again: a failure now would begin the join anew, again and again */
         log_warn("Could not connect to the scheduler, will retry");
         fsa_timer_run(c, CRMD_TIMER_WAIT);
         fsa_stall(c, entry, A_PE_START);
         return;
     }
-    log_err("Could not connect to the scheduler");
-    c->te->sched_missing_since = 0;
-    FSA_INTERNAL(c, I_FAIL);
+    log_crit("Could not connect to the scheduler within %d s, giving up", MAX_SCHEDULER_WAIT_MS / 1000);
+    crmd_quit(c, CRM_EX_FATAL);
 }
 
 void act_pe_stop(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
     crmd_clear_flag(c, F_PE_REQUIRED);
+    c->te->sched_missing_since = 0;
     if (crmd_has(c, F_PE_CONNECTED)) {
         crmd_clear_flag(c, F_PE_CONNECTED);
         c->ops.sched_disconnect(c->arg);
@@ -259,6 +253,14 @@ static bool may_invoke(struct crmd *c, const struct fsa_entry *entry)
     }
     if (!decision_wanted(c)) {
         log_notice("Not invoking the scheduler because in state %s", fsa_state_name(c->state));
+        return false;
+    }
+    /* Without fail counts a resource would be tried on the same node for ever. Upstream's DC ends so at the
+     * first update that fails. */
+    c->te->has_uncounted_failure = c->te->has_uncounted_failure && c->attrd_is_missing;
+    if (c->te->has_uncounted_failure) {
+        log_crit("Cannot count failures without the attribute manager, giving up");
+        crmd_quit(c, CRM_EX_FATAL);
         return false;
     }
     if (!crmd_has(c, F_HAVE_CIB)) {

@@ -55,6 +55,7 @@ static void update_failcount(struct crmd *c, const xmlNode *op, const char *node
         c->ops.attr_update(c->arg, node, peers_find_remote(c->peers, node) != NULL, attrs, ignore ? 1 : 2);
         if (!ignore) {
             te_note_failure(c);
+            c->te->has_uncounted_failure = c->attrd_is_missing;
         }
         g_free(fail_name);
         g_free(last_name);

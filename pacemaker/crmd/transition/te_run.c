@@ -76,6 +76,7 @@ static void graph_install(struct crmd *c, struct te_graph *graph)
     graph_free(c->te->graph);
     c->te->graph = graph;
     jobs_reset(c);
+    fsa_timer_halt(c, CRMD_TIMER_LONG_WAIT);
 }
 
 static void graph_replace(struct crmd *c, struct te_graph *graph)
@@ -123,6 +124,7 @@ void act_te_start(struct crmd *c, const struct fsa_entry *entry)
 void act_te_stop(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
+    fsa_timer_halt(c, CRMD_TIMER_UNDER_WAY);
     te_drop_graph(c);
     crmd_clear_flag(c, F_TE_CONNECTED);
 }
@@ -422,6 +424,7 @@ void crmd_run_graph(crmd_t *c)
         return;
     }
     if (c->te->graph->complete) {
+        fsa_timer_halt(c, CRMD_TIMER_LONG_WAIT);
         claims_graph_ends(c);
     } else if (c->te->claims->made > c->te->claims->sent) {
         claims_write(c);
@@ -430,10 +433,42 @@ void crmd_run_graph(crmd_t *c)
     if (result == PASS_ACTIVE) {
         te_trigger(c);
     } else if (result == PASS_PENDING) {
+        fsa_timer_run(c, CRMD_TIMER_LONG_WAIT);
         carry_consider(c);
     } else if (result == PASS_COMPLETE || result == PASS_TERMINATED) {
         te_graph_complete(c);
     }
+}
+
+/* ---- a transition that takes long ---- */
+
+#define REPORT_AGAIN_MS (5 * 60 * 1000)
+
+static bool is_awaited(struct te_action *action, const void *arg)
+{
+    (void)arg;
+    return te_is_awaited(action);
+}
+
+void te_log_wait(struct crmd *c)
+{
+    struct te_graph *graph = c->te->graph;
+
+    if (graph == NULL || graph->complete) {
+        return;
+    }
+    const struct te_action *action = graph_find(graph, is_awaited, NULL);
+
+    if (action != NULL) {
+        log_notice("Transition %d is waiting for %s on %s (actions under way: %u)", graph->id,
+                   text_or(te_key(action), "?"), text_or(te_node(action), "?"), graph->pending);
+    }
+    if (graph->holds_back) {
+        log_notice("Transition %d is waiting for %s", graph->id,
+                   fsa_timer_running(c, CRMD_TIMER_ATTRD) ? "the attribute manager to take an update"
+                                                          : "the CIB manager to store a claim");
+    }
+    fsa_timer_run_for(c, CRMD_TIMER_LONG_WAIT, REPORT_AGAIN_MS);
 }
 
 /* ---- initiating ---- */
@@ -441,9 +476,9 @@ void crmd_run_graph(crmd_t *c)
 /* While a fail count is queued, the scheduler decides without it, and would repeat a failed start again and
  * again. So the actions of resources wait; the new attribute then aborts the transition. What protects data
  * does not wait: a fencing, the end of a transition that a lost node has aborted, a stop without quorum. */
-static bool waits_for_attributes(const struct crmd *c, const struct te_graph *graph)
+static bool waits_for_attributes(struct crmd *c, const struct te_graph *graph)
 {
-    return c->quorate && graph->abort_priority == 0 && attrd_is_awaited(c);
+    return c->quorate && graph->abort_priority == 0 && attrd_await(c);
 }
 
 void te_resume(struct crmd *c)

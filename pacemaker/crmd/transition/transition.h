@@ -35,6 +35,7 @@ bool te_has_run(const struct crmd *c); /* a graph of the scheduler, since this n
 /* Adds an <awaited> element for each running action. */
 void te_list_awaited(const struct crmd *c, xmlNode *answer);
 void te_trigger(struct crmd *c);
+void te_log_wait(struct crmd *c);          /* what the transition waits for, if anything */
 void te_resume(struct crmd *c);            /* if an action is held back */
 void te_remote_integrated(struct crmd *c); /* aborts */
 /* detail: text between "aborted" and ": text" with its leading blank, or NULL. */

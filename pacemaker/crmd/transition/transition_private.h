@@ -94,8 +94,9 @@ struct transition {
     xmlNode *sched_reply;          /* reply waiting for TE_INVOKE */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
-    bool moves_known;  /* the last decision was based on live migrations, too */
-    bool looked_again; /* it was made because probes may have changed what they mean */
+    bool has_uncounted_failure; /* since the attribute manager went missing */
+    bool moves_known;           /* the last decision was based on live migrations, too */
+    bool looked_again;          /* it was made because probes may have changed what they mean */
 
     /* job limits */
     GHashTable *jobs;     /* node -> struct node_jobs */

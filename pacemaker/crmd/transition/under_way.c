@@ -7,7 +7,7 @@
  * A DC lets its own operations end before it decides anew. Those that an earlier DC had sent are known from
  * the history of their nodes: until they end, their resource is left alone, and no instance of its clone is
  * promoted while another one changes its role. Their result aborts the transition, and the scheduler decides
- * with it. */
+ * with it. If none comes, the DC decides again when it counts as lost. */
 #include "pacemaker/crmd/transition/transition_private.h"
 
 #include "pacemaker/common/config/node_state.h"
@@ -62,18 +62,28 @@ static long long longest_timeout_ms(const xmlNode *xml)
     return longest;
 }
 
-static bool is_result_lost(struct crmd *c, const xmlNode *cib, const xmlNode *op)
+/* What one reading of the CIB has found so far. */
+struct reading {
+    const xmlNode *cib;
+    long long longest_timeout_s;    /* -1 until it is needed */
+    long long next_loss_s;          /* from now; 0: nothing is under way */
+};
+
+/* 0: the result is lost. */
+static long long seconds_until_lost(struct crmd *c, struct reading *reading, const xmlNode *op)
 {
     long long now = c->ops.wall(c->arg), since = int_parse(xml_get(op, "last-rc-change"), now);
     long long limit = same_text(xml_get(op, "operation"), "migrate_to") ? MOVE_LIMIT_S : LIMIT_S;
 
-    if (since >= now - limit) {
-        return since > now + limit;
+    if (reading->longest_timeout_s < 0) {
+        reading->longest_timeout_s = longest_timeout_ms(xml_first(reading->cib, "configuration")) / 1000;
     }
-    return since < now - limit - longest_timeout_ms(xml_first(cib, "configuration")) / 1000;
+    long long oldest = now - limit - reading->longest_timeout_s;
+
+    return since < oldest || since > now + limit ? 0 : since - oldest + 1;
 }
 
-static void read_resource(struct crmd *c, const xmlNode *cib, const char *node, xmlNode *resource)
+static void read_resource(struct crmd *c, struct reading *reading, const char *node, xmlNode *resource)
 {
     xml_foreach(op, resource, "lrm_rsc_op") {
         bool move = same_text(xml_get(op, "operation"), "migrate_to");
@@ -81,11 +91,18 @@ static void read_resource(struct crmd *c, const xmlNode *cib, const char *node, 
         c->te->moves_known = c->te->moves_known || move;
 
         if (entry_status(op) != EXEC_PENDING
-            || !changes_state(xml_get(op, "operation")) || is_result_lost(c, cib, op)
+            || !changes_state(xml_get(op, "operation"))
             || xml_get(op, "under-way")) {      /* the graph to come has it */
             continue;
         }
-        log_info("%s of %s is under way on %s", xml_get(op, "operation"), xml_id(resource), node);
+        long long left_s = seconds_until_lost(c, reading, op);
+
+        if (left_s == 0) {
+            continue;
+        }
+        reading->next_loss_s = reading->next_loss_s > 0 ? MIN(reading->next_loss_s, left_s) : left_s;
+        log_notice("%s of %s is under way on %s: waiting up to %lld s for its result",
+                   xml_get(op, "operation"), xml_id(resource), node, left_s);
         xml_set(op, "under-way", "true");       /* what depends on it is to wait, too */
         g_hash_table_add(c->te->under_way, g_strdup(xml_id(resource)));
         g_hash_table_add(c->te->under_way, instance_key(node, xml_id(resource)));
@@ -145,6 +162,8 @@ static bool may_answer(const xmlNode *state)
 
 void under_way_read(struct crmd *c, xmlNode *cib)
 {
+    struct reading reading = {.cib = cib, .longest_timeout_s = -1};
+
     g_hash_table_remove_all(c->te->under_way);
     if (c->te->graph) {
         g_clear_pointer(&c->te->graph->machine_probes, g_ptr_array_unref);
@@ -159,10 +178,12 @@ void under_way_read(struct crmd *c, xmlNode *cib)
         }
         xml_foreach(resource, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             if (xml_id(resource)) {
-                read_resource(c, cib, node, resource);
+                read_resource(c, &reading, node, resource);
             }
         }
     }
+    fsa_timer_halt(c, CRMD_TIMER_UNDER_WAY);
+    fsa_timer_run_for(c, CRMD_TIMER_UNDER_WAY, (unsigned)MIN(reading.next_loss_s * 1000, G_MAXINT));
 }
 
 /* One that runs or may run at once: another may itself wait for the promotion or the start. */

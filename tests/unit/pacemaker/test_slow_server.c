@@ -126,6 +126,16 @@ static void on_emptied(void *arg)
     emptyings++;
 }
 
+static void on_answered(void *arg)
+{
+    responses++;
+}
+
+static void on_missing(void *arg)
+{
+    ends++;
+}
+
 static const ipc_conn_ops_t counting = {.event = on_event, .closed = on_closed, .response = on_response};
 
 static int received_in_order(void)
@@ -218,7 +228,8 @@ static void a_daemon_learns_that_the_server_ended_before_it_accepted(void **stat
 
 static attrd_queue_t *queue_of_requests(void)
 {
-    static const struct attrd_queue_ops ops = {.restarted = on_restart, .emptied = on_emptied};
+    static const struct attrd_queue_ops ops = {
+        .restarted = on_restart, .answered = on_answered, .emptied = on_emptied, .missing = on_missing};
     attrd_queue_t *queue = attrd_queue_new(service, &ops, NULL);
 
     for (int i = 0; i < REQUESTS; i++) {
@@ -240,6 +251,8 @@ static void expect_all_in_order(attrd_queue_t *queue)
     attrd_queue_drain(queue, -1);
     assert_int_equal(received_in_order(), REQUESTS);
     assert_int_equal(emptyings, 1);
+    assert_int_equal(responses, REQUESTS - 1);
+    assert_int_equal(ends, 0);
     attrd_queue_free(queue);
 }
 

@@ -304,14 +304,28 @@ static void old_announcements_call_no_election(void **state)
     }
 }
 
-static void the_winner_waits_for_a_slow_scheduler_without_a_limit(void **state)
+static void a_winner_without_a_scheduler_gives_up(void **state)
+{
+    static const int errors[] = {-ETIME, -ECONNREFUSED};
+
+    for_each(error, errors) {
+        begin_pending();
+        solo.scheduler_rc = *error;
+        hear_vote(2, 0);
+        expire(CRMD_TIMER_ELECTION);
+        pass(2 * MINUTE + 5000);
+        assert_true(did("quit[@status=100]"));
+    }
+}
+
+static void the_winner_waits_for_a_slow_scheduler(void **state)
 {
     begin_pending();
     solo.scheduler_rc = -ETIME;
     hear_vote(2, 0);
     expire(CRMD_TIMER_ELECTION);
-    for (int minute = 0; minute < 3; minute++) {
-        solo.now_ms += 61000;
+    for (int attempt = 0; attempt < 3; attempt++) {
+        solo.now_ms += 39000;
         expire(CRMD_TIMER_WAIT);
         assert_false(did("join_offer"));
     }
@@ -343,7 +357,8 @@ int main(void)
         cmocka_unit_test(a_node_outside_the_ring_is_awaited),
         cmocka_unit_test(a_node_without_a_name_is_awaited),
         cmocka_unit_test(a_node_that_leaves_or_votes_calls_no_election),
-        cmocka_unit_test(the_winner_waits_for_a_slow_scheduler_without_a_limit),
+        cmocka_unit_test(a_winner_without_a_scheduler_gives_up),
+        cmocka_unit_test(the_winner_waits_for_a_slow_scheduler),
         cmocka_unit_test(old_announcements_call_no_election),
     };
 

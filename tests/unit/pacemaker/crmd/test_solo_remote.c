@@ -263,6 +263,15 @@ static void attributes_stay_if_the_executor_is_older_than_the_loss(void **state)
     assert_false(attributes_outlive_the_host(NOBODY, 100));
 }
 
+static void a_start_ends_without_an_attribute_manager(void **state)
+{
+    begin_member();
+    solo.attrd_is_slow = true;
+    dc_requests("start", "node1", CONNECTION);
+    pass(MINUTE);
+    assert_logged("Result of start operation for far on node1: ok");
+}
+
 static void a_start_ends_when_the_former_attributes_are_purged(void **state)
 {
     begin_member();
@@ -372,6 +381,7 @@ int main(void)
         cmocka_unit_test(the_start_state_holds_once_for_each_executor),
         cmocka_unit_test(the_host_of_a_connection_makes_itself_known),
         cmocka_unit_test(attributes_stay_if_the_executor_is_older_than_the_loss),
+        cmocka_unit_test(a_start_ends_without_an_attribute_manager),
         cmocka_unit_test(a_start_ends_when_the_former_attributes_are_purged),
         cmocka_unit_test(a_client_gets_the_events_and_one_response_of_the_daemon),
         cmocka_unit_test(the_controller_answers_its_own_clients),

@@ -181,6 +181,45 @@ static void shut_down(void)
     crmd_shutdown_signal(solo.core);
 }
 
+static void the_wait_for_a_silent_attribute_manager_ends(void **state)
+{
+    begin_dc();
+    solo.attrd_is_slow = true;
+    carry_out("stop", "node2");
+    pass(35000);
+    assert_logged("is waiting for the attribute manager");
+    crmd_attrd_answered(solo.core);
+    pass(35000);
+    assert_false(sent("stop"));
+    pass(6000);
+    assert_true(sent("stop"));
+    assert_false(solo.has_quit);
+}
+
+static void an_attribute_manager_that_is_back_is_awaited_again(void **state)
+{
+    begin_dc();
+    solo.attrd_is_slow = true;
+    crmd_attrd_missing(solo.core);
+    carry_out("start", "node2");
+    assert_true(sent("start"));
+    crmd_attrd_caught_up(solo.core);
+    finish(1, 1);
+    carry_out("stop", "node2");
+    assert_false(sent("stop") || solo.has_quit);
+}
+
+static void a_dc_that_cannot_count_failures_gives_up(void **state)
+{
+    begin_dc();
+    solo.attrd_is_slow = true;
+    crmd_attrd_missing(solo.core);
+    carry_out("start", "node2");
+    assert_false(solo.has_quit);
+    finish(1, 1);
+    assert_true(did("quit[@status=100]"));
+}
+
 static void urgent_stops_wait_for_no_fail_count(void **state)
 {
     static void (*const causes[])(void) = {lose_quorum, shut_down};
@@ -407,6 +446,9 @@ int main(void)
         cmocka_unit_test(a_cancellation_is_confirmed_by_its_own_node_and_interval),
         cmocka_unit_test(the_end_of_an_old_monitor_does_not_confirm_a_new_one),
         cmocka_unit_test(resources_wait_for_a_queued_fail_count_and_fencing_does_not),
+        cmocka_unit_test(the_wait_for_a_silent_attribute_manager_ends),
+        cmocka_unit_test(an_attribute_manager_that_is_back_is_awaited_again),
+        cmocka_unit_test(a_dc_that_cannot_count_failures_gives_up),
         cmocka_unit_test(urgent_stops_wait_for_no_fail_count),
         cmocka_unit_test(an_aborted_transition_waits_for_no_fail_count),
         cmocka_unit_test(each_kind_of_failure_has_its_weight),

@@ -116,6 +116,15 @@ static void an_action_is_lost_after_its_timeout_and_the_cluster_delay(void **sta
     assert_state("S_IDLE");
 }
 
+static void a_long_transition_logs_what_it_waits_for(void **state)
+{
+    begin_dc();
+    carry_out("start", "node2");
+    assert_false(logged("is waiting"));
+    pass(30000);
+    assert_logged("is waiting for r_start_0 on node2");
+}
+
 static void an_action_on_a_lost_node_is_not_awaited(void **state)
 {
     begin_dc();
@@ -186,6 +195,19 @@ static void what_another_dc_asked_for_is_planned_with(void **state)
     assert_true(input_has("//lrm_rsc_op[@operation='stop'][@under-way]"));
 }
 
+static void the_dc_decides_by_itself_when_a_result_counts_as_lost(void **state)
+{
+    begin_dc();
+    set_option("cluster-recheck-interval", "0");
+    record("start", "node2", PENDING, .more = text("last-rc-change='%d'", WALL_START));
+    carry_out("start", "node2");
+    plan("start", "node2");
+    pass(9 * MINUTE);
+    assert_false(sent("start"));
+    pass(MINUTE + 5000);
+    assert_true(sent("start"));
+}
+
 static void no_result_counts_as_lost_before_its_timeout(void **state)
 {
     begin_dc();
@@ -247,10 +269,12 @@ int main(void)
         cmocka_unit_test(a_controller_ends_with_its_executor),
         cmocka_unit_test(a_start_waits_for_probes_of_virtual_machines),
         cmocka_unit_test(an_action_is_lost_after_its_timeout_and_the_cluster_delay),
+        cmocka_unit_test(a_long_transition_logs_what_it_waits_for),
         cmocka_unit_test(an_action_on_a_lost_node_is_not_awaited),
         cmocka_unit_test(a_transition_outlives_an_election_of_the_same_dc),
         cmocka_unit_test(the_dc_notifies_while_a_node_joins),
         cmocka_unit_test(a_member_notifies_during_an_election),
+        cmocka_unit_test(the_dc_decides_by_itself_when_a_result_counts_as_lost),
         cmocka_unit_test(no_result_counts_as_lost_before_its_timeout),
         cmocka_unit_test(what_another_dc_asked_for_is_planned_with),
         cmocka_unit_test(what_is_being_stopped_is_not_forgotten),
