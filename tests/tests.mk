@@ -21,6 +21,7 @@ LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/lab/test_secrets.py tests/lab/test_log_lines.py tests/lab/test_remote_rack.py \
 	tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py tests/lab/test_pause_matrix.py
 LONG_LAB_TESTS += tests/lab/test_waiting.py tests/lab/test_systemd_pauses.py tests/lab/test_hung_daemons.py
+LONG_LAB_TESTS += tests/lab/test_lasting_faults.py
 LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_commands13.py \
 	tests/lab/test_postgres.py tests/lab/test_guide_qdevice.py tests/lab/test_watchdog.py \
 	tests/lab/test_watchdog_record.py tests/lab/test_second_fencings.py tests/lab/test_false_successes.py \
