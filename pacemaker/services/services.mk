@@ -16,6 +16,8 @@ pacemaker_services_libservices_a_SOURCES = \
 	pacemaker/services/systemd.c pacemaker/services/systemd.h \
 	pacemaker/services/systemd_bus.c pacemaker/services/systemd_bus.h \
 	pacemaker/services/systemd_dropin.c pacemaker/services/systemd_dropin.h \
+	pacemaker/services/systemd_order.c pacemaker/services/systemd_order.h \
+	pacemaker/services/systemd_survey.c pacemaker/services/systemd_survey.h \
 	pacemaker/services/systemd_unit.c pacemaker/services/systemd_unit.h \
 	pacemaker/services/systemd_list.c pacemaker/services/systemd_settings.h \
 	pacemaker/services/fence_agents.c pacemaker/services/fence_agents.h

@@ -7,8 +7,6 @@
 #include "config.h"
 #include "pacemaker/services/systemd.h"
 
-#include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 #include <systemd/sd-daemon.h>
@@ -17,13 +15,13 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/systemd_bus.h"
 #include "pacemaker/services/systemd_dropin.h"
-#include "pacemaker/services/systemd_unit.h"
+#include "pacemaker/services/systemd_order.h"
+#include "pacemaker/services/systemd_survey.h"
 
 #define RETRY_MS   200u               /* until a call that did not reach systemd is made again */
 #define LOOK_MS    2000u              /* between two looks at a unit without any signal */
-#define LEFT_MS    200u               /* between two looks at processes that outlive their unit */
-#define STEADY_MS  50u                /* see "is a service that was just started here to stay?" */
-#define STEADY_MAX_MS 2000u
+#define LEFT_MS    100u               /* between two looks at processes that outlive their unit */
+#define SETTLE_MS  2000u              /* see systemd_settled_ms() */
 #define ANSWER_MS  25000u             /* for the looks after the time limit; the default of D-Bus */
 
 typedef enum {
@@ -31,31 +29,40 @@ typedef enum {
 } op_kind_t;
 
 typedef enum {
-    STEP_ORDER,                       /* a stop: would it wait for that of the cluster? */
-    STEP_PREPARE,                     /* is systemd's idea of the unit that of the files? */
+    STEP_DROPIN,                      /* a start: write the drop-in that fits the unit's order */
+    STEP_PREPARE,                     /* read what has to be known before the job */
     STEP_QUEUE,                       /* ask for the job */
     STEP_WATCH,                       /* look until the unit has come to rest */
 } op_step_t;
 
+typedef enum {
+    RELOAD_NONE,
+    RELOAD_WANTED,                    /* before the next step */
+    RELOAD_SENT,                      /* the one under way serves this operation */
+} op_reload_t;
+
+typedef void (*op_units_fn)(systemd_op_t *op, const GPtrArray *units);
+
 struct systemd_op {
-    char *agent, *action, *unit, *path;
-    char *job;                        /* path of the one to wait for, or NULL */
+    char *agent, *action, *unit;
+    char own_job[UNIT_WORD_MAX];      /* path of the one that it has asked for */
+    char job[UNIT_WORD_MAX];          /* path of the one to wait for */
     op_kind_t kind;
     op_step_t step;
     unsigned timeout_ms;
-    bool reloaded, awaits_reload;
-    bool cluster_stops;               /* a stop: the drop-in has to go first */
+    op_reload_t reload;
+    bool reloaded;
     uint32_t main_pid;                /* a stop: the main process that it is to end, or 0 */
     bool main_survives;               /* that was still there after the unit had stopped */
-    bool waiting;                     /* its job had not begun at the last look */
     bool unreached;                   /* systemd did not answer when it was asked last */
-    bool no_process;                  /* active without a process that could end */
-    bool doubtful;                    /* it failed right after its last start */
-    int64_t active_since;             /* monotonic, us: when a look first found it active; 0 = not yet */
+    int64_t queued;                   /* monotonic, us: when systemd answered the request for the job */
+    int64_t settled;                  /* monotonic, us: see settling_ms(); 0 = not known yet */
     int64_t due;                      /* monotonic, us: the time limit */
     bool overdue;                     /* that has passed */
     bool last_look;                   /* the next look decides */
-    sd_bus_slot *slot;                /* the call in flight */
+    sd_bus_slot *slot;                /* the request for the job, while in flight */
+    survey_t *survey;                 /* the questions in flight */
+    op_units_fn surveyed;             /* takes their answers */
     GSource *next, *limit;            /* the next try or look; end of the operation's time */
     bool finished;
     svc_result_t result;
@@ -115,15 +122,19 @@ static void start_timer(GSource **timer, unsigned ms, GSourceFunc expired, syste
     g_source_attach(*timer, g_main_context_get_thread_default());
 }
 
+static void drop_calls(systemd_op_t *op)
+{
+    op->slot = sd_bus_slot_unref(op->slot);
+    g_clear_pointer(&op->survey, systemd_survey_free);
+}
+
 static void op_free(systemd_op_t *op)
 {
     ops = g_list_remove(ops, op);
-    sd_bus_slot_unref(op->slot);
+    drop_calls(op);
     stop_timer(&op->next);
     stop_timer(&op->limit);
     svc_result_clear(&op->result);
-    free(op->path);
-    g_free(op->job);
     g_free(op->agent);
     g_free(op->action);
     g_free(op->unit);
@@ -143,7 +154,7 @@ static gboolean report(gpointer data)
 static void op_end(systemd_op_t *op)
 {
     op->finished = true;
-    op->slot = sd_bus_slot_unref(op->slot);
+    drop_calls(op);
     stop_timer(&op->limit);
     stop_timer(&op->next);
     if (op->done != NULL) {
@@ -202,7 +213,6 @@ static systemd_op_t *op_new(const svc_request_t *request, systemd_done_fn done, 
     op->action = g_strdup(rsc_class_action(CLASS_SYSTEMD, request->action));
     op->kind = kind_of(op->action);
     op->unit = systemd_unit_name(request->agent, false);
-    (void)sd_bus_path_encode(SYSTEMD_PATH "/unit", op->unit, &op->path);
     op->timeout_ms = request->timeout_ms;
     op->done = done;
     op->arg = arg;
@@ -243,7 +253,7 @@ static gboolean on_time_limit(gpointer data)
     op->overdue = true;
     start_timer(&op->limit, ANSWER_MS, on_time_limit, op);
     if (op->step == STEP_WATCH) {
-        op->slot = sd_bus_slot_unref(op->slot);     /* its answer may be from before the pause */
+        drop_calls(op);                  /* its answer may be from before the pause */
         step_after(op, 0);
     }
     return G_SOURCE_REMOVE;
@@ -272,54 +282,55 @@ static void on_news(const char *job)
     }
     for (GList *item = ops; item != NULL; item = item->next) {
         systemd_op_t *op = item->data;
+        bool concerned = job == NULL || (op->step == STEP_WATCH && strcmp(op->job, job) == 0);
 
-        if (!op->finished && job == NULL) {
-            op->slot = sd_bus_slot_unref(op->slot);
-            op->awaits_reload = false;
-            step_after(op, 0);
-        } else if (!op->finished && op->step == STEP_WATCH && g_strcmp0(op->job, job) == 0) {
+        if (concerned && !op->finished) {
+            drop_calls(op);
             step_after(op, 0);
         }
     }
 }
 
-/* Whether the answer is none, so that the step is made again later. */
-static bool unanswered(systemd_op_t *op, sd_bus_message *reply)
+static void ask_again(systemd_op_t *op)
 {
-    const sd_bus_error *error = sd_bus_message_get_error(reply);
-
-    op->unreached = error != NULL && systemd_unreached(error);
-    if (!op->unreached) {
-        return false;
-    }
-    log_info("%s of %s: systemd does not answer now, asking again: %s", op->action, op->unit,
-             error->message != NULL ? error->message : error->name);
+    log_info("%s of %s: systemd does not answer now, asking again", op->action, op->unit);
     step_after(op, RETRY_MS);
-    return true;
 }
 
-/* Send a call; what cannot be sent is tried again. */
-static void op_call(systemd_op_t *op, sd_bus_message *call, sd_bus_message_handler_t handler)
+static void on_surveyed(const GPtrArray *units, void *arg)
 {
-    op->slot = sd_bus_slot_unref(op->slot);
-    if (call == NULL || sd_bus_call_async(systemd_bus(), &op->slot, call, handler, op, UINT64_MAX) < 0) {
+    systemd_op_t *op = arg;
+
+    op->unreached = units == NULL;
+    if (op->unreached) {
+        ask_again(op);
+    } else {
+        op->surveyed(op, units);
+    }
+}
+
+/* If the survey does not get through, the step is made again. */
+static void survey_units(systemd_op_t *op, const char *const *names, const survey_plan_t *plan,
+                         op_units_fn surveyed)
+{
+    drop_calls(op);
+    op->surveyed = surveyed;
+    op->survey = systemd_survey(names, plan, on_surveyed, op);
+    if (op->survey == NULL) {
         step_after(op, RETRY_MS);
     }
-    sd_bus_message_unref(call);
 }
 
-static void ask_properties(systemd_op_t *op, const char *method, const char *interface, const char *property,
-                           sd_bus_message_handler_t handler)
+/* The operation's own unit is the first in the answer. */
+static void survey_unit(systemd_op_t *op, const survey_plan_t *plan, op_units_fn surveyed)
 {
-    sd_bus_message *call = systemd_call(op->path, "org.freedesktop.DBus.Properties", method);
+    survey_units(op, (const char *const[]){op->unit, NULL}, plan, surveyed);
+}
 
-    if (call != NULL) {
-        (void)sd_bus_message_append(call, "s", interface);
-    }
-    if (call != NULL && property != NULL) {
-        (void)sd_bus_message_append(call, "s", property);
-    }
-    op_call(op, call, handler);
+static void go_to(systemd_op_t *op, op_step_t step)
+{
+    op->step = step;
+    op_step(op);
 }
 
 /* ---- status ---- */
@@ -342,152 +353,151 @@ static void no_such_object(systemd_op_t *op)
     op_end(op);
 }
 
-static int on_state(sd_bus_message *reply, void *data, sd_bus_error *ret)
-{
-    systemd_op_t *op = data;
-    const char *state = NULL;
+static const survey_plan_t state_plan = {.questions = {ASK_STATE}};
 
-    if (unanswered(op, reply)) {
-        return 1;
-    }
-    if (sd_bus_message_read(reply, "v", "s", &state) < 0) {
+static void on_state(systemd_op_t *op, const GPtrArray *units)
+{
+    const unit_t *unit = units->pdata[0];
+
+    if (unit->state[0] == '\0') {
         no_such_object(op);
-        return 1;
+        return;
     }
-    systemd_state_result(&op->result, state);
+    systemd_state_result(&op->result, unit->state);
     op_end(op);
-    return 1;
 }
 
-/* ---- files that changed are read again first ---- */
+/* ---- the files on disk count ----
+ *
+ * systemd is reloaded before every job. NeedDaemonReload cannot spare that: it says nothing about the other
+ * units that the job starts or stops, and systemd 252 misses a new drop-in folder. */
 
 static int on_reloaded(sd_bus_message *reply, void *data, sd_bus_error *ret)
 {
+    const sd_bus_error *error = sd_bus_message_get_error(reply);
+    /* LimitsExceeded is also how systemd refuses a reload beyond its ReloadLimitBurst. */
+    bool lost = systemd_unreached(error) && !sd_bus_error_has_name(error, SD_BUS_ERROR_LIMITS_EXCEEDED);
+
+    if (error != NULL && !lost) {
+        log_warn("systemd refuses to reload, so it may use outdated unit files: %s",
+                 error->message != NULL ? error->message : error->name);
+    }
     reload_slot = sd_bus_slot_unref(reload_slot);
     for (GList *item = ops; item != NULL; item = item->next) {
         systemd_op_t *op = item->data;
 
-        if (op->awaits_reload) {
-            op->awaits_reload = false;
-            step_after(op, 0);
+        if (op->finished || op->reload == RELOAD_NONE) {
+            continue;
         }
+        if (op->reload == RELOAD_SENT && !lost) {
+            op->reload = RELOAD_NONE;
+            op->reloaded = true;
+        }
+        op->unreached = lost;
+        step_after(op, lost ? RETRY_MS : 0);
     }
     return 1;
 }
 
-/* One reload serves everybody who needs one now. */
-static void reload_units(void)
+/* One reload serves all operations that want one when it is sent. The others get the next one, because this
+ * one may have missed their files. Returns whether one is under way. */
+static bool reload_units(void)
 {
-    sd_bus_message *call =
-        reload_slot == NULL ? systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "Reload") : NULL;
-
-    if (call != NULL) {
-        (void)sd_bus_call_async(systemd_bus(), &reload_slot, call, on_reloaded, NULL, UINT64_MAX);
-        sd_bus_message_unref(call);
+    if (reload_slot != NULL) {
+        return true;
     }
-}
+    for (GList *item = ops; item != NULL; item = item->next) {
+        systemd_op_t *op = item->data;
 
-/* ---- a stop while the cluster itself stops ----
- *
- * The drop-in orders a unit before the cluster's own, so systemd would let its stop wait for that of the
- * cluster, which waits for the unit. Then the drop-in has to go first, which costs a reload. */
-
-/* Whether systemd has a job for one of the units listed. */
-static bool any_job(sd_bus_message *reply)
-{
-    uint32_t job = 0;
-
-    if (sd_bus_message_enter_container(reply, 'a', "(ssssssouso)") < 0) {
-        return true;                     /* who knows */
-    }
-    while (job == 0 && sd_bus_message_enter_container(reply, 'r', "ssssssouso") > 0) {
-        if (sd_bus_message_skip(reply, "sssssso") < 0 || sd_bus_message_read(reply, "u", &job) < 0
-            || sd_bus_message_skip(reply, "so") < 0 || sd_bus_message_exit_container(reply) < 0) {
-            return true;
+        if (op->reload == RELOAD_WANTED) {
+            op->reload = RELOAD_SENT;
         }
     }
-    return job != 0;
+    sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "Reload");
+
+    return systemd_send(call, &reload_slot, on_reloaded, NULL);
 }
 
-static int on_cluster_units(sd_bus_message *reply, void *data, sd_bus_error *ret)
-{
-    systemd_op_t *op = data;
+/* ---- the drop-in closes no cycle and holds up no job ---- */
 
-    if (unanswered(op, reply)) {
-        return 1;
+/* The step is repeated after the reload, which may have changed the order. */
+static void on_earlier_units(systemd_op_t *op, const GPtrArray *units)
+{
+    bool changed = systemd_dropin_write(op->unit, op->agent, !systemd_order_reaches_cluster(units));
+
+    if (changed || !op->reloaded) {
+        op->reload = RELOAD_WANTED;
+        go_to(op, STEP_DROPIN);
+    } else {
+        go_to(op, STEP_PREPARE);
     }
-    if (sd_bus_message_is_method_error(reply, NULL) || any_job(reply)) {
-        (void)systemd_dropin_remove(op->unit);
-        op->cluster_stops = true;
-    }
-    op->step = STEP_PREPARE;
-    op_step(op);
-    return 1;
 }
 
-static void ask_cluster_units(systemd_op_t *op)
-{
-    sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "ListUnitsByNames");
+static const survey_plan_t job_plan = {.questions = {ASK_JOB}};
 
-    if (call != NULL) {
-        (void)sd_bus_message_append(call, "as", 2, "pacemaker.service", "pacemaker_remote.service");
+static void on_later_units(systemd_op_t *op, const GPtrArray *units)
+{
+    if (systemd_order_release(units)) {
+        op->reload = RELOAD_WANTED;
+        op_step(op);
+    } else {
+        await_unit(op, LOOK_MS);
     }
-    op_call(op, call, on_cluster_units);
+}
+
+static void on_cluster_jobs(systemd_op_t *op, const GPtrArray *units)
+{
+    for (guint i = 0; i < units->len; i++) {
+        if (systemd_unit_has_job(units->pdata[i])) {
+            survey_unit(op, &systemd_later_units, on_later_units);
+            return;
+        }
+    }
+    await_unit(op, LOOK_MS);
 }
 
 /* ---- before the job ---- */
 
-/* NeedDaemonReload alone is not enough: systemd 252 misses a new drop-in folder of a unit in its memory. */
-static bool needs_reload(const systemd_op_t *op, const unit_t *unit)
-{
-    if (op->kind == KIND_STOP) {
-        return op->cluster_stops && (unit->stale || unit->has_dropin);
-    }
-    return unit->stale || (op->kind == KIND_START && !unit->has_dropin);
-}
+static const survey_plan_t settings_plan = {.questions = {ASK_LOAD, ASK_RESTART, ASK_BEFORE}};
+static const survey_plan_t main_plan = {.questions = {ASK_KILL_MODE, ASK_MAIN_PID}};
 
 /* The drop-in may be unwritable, or overridden by one of the administrator's. The unit runs even so. */
-static void warn_of_settings(const systemd_op_t *op, const unit_t *unit)
+static void warn_of_settings(const unit_t *unit, bool before_cluster)
 {
-    if (op->kind != KIND_START || strcmp(unit->load, "loaded") != 0) {
-        return;
-    }
     if (unit->restart[0] != '\0' && strcmp(unit->restart, "no") != 0) {
         log_warn("%s keeps Restart=%s, so the cluster may miss its failures: see 'systemctl cat %s'",
-                 op->unit, unit->restart, op->unit);
+                 unit->name, unit->restart, unit->name);
     }
-    if (!unit->before_cluster) {
+    if (!before_cluster) {
         log_warn("%s lacks Before=pacemaker.service, so a shutdown of the host may stop it before the "
-                 "cluster does: see 'systemctl cat %s'", op->unit, op->unit);
+                 "cluster does: see 'systemctl cat %s'", unit->name, unit->name);
     }
 }
 
-static void prepare(systemd_op_t *op, const unit_t *unit)
+static void on_settings(systemd_op_t *op, const GPtrArray *units)
 {
-    op->doubtful = strcmp(unit->state, "failed") == 0 && unit->down > unit->up
-                   && unit->down - unit->up < STEADY_MAX_MS * 1000;
-    if (!needs_reload(op, unit) || op->reloaded) {
-        warn_of_settings(op, unit);
-        op->step = STEP_QUEUE;
-        op_step(op);
+    const unit_t *unit = units->pdata[0];
+
+    if (unit->load[0] == '\0') {
+        no_such_object(op);
         return;
     }
-    /* one that is under way may have begun before our files were written: look once more after it */
-    op->reloaded = reload_slot == NULL;
-    reload_units();
-    op->awaits_reload = reload_slot != NULL;
-    if (!op->awaits_reload) {
-        step_after(op, RETRY_MS);
+    if (op->kind == KIND_START && strcmp(unit->load, "loaded") == 0) {
+        warn_of_settings(unit, systemd_order_reaches_cluster(units));
     }
+    go_to(op, STEP_QUEUE);
+}
+
+/* Once systemd has given up on the main process it names none, so it is noted before the stop. */
+static void on_main_process(systemd_op_t *op, const GPtrArray *units)
+{
+    const unit_t *unit = units->pdata[0];
+
+    op->main_pid = strcmp(unit->kill_mode, "none") == 0 ? 0 : unit->main_pid;
+    go_to(op, STEP_QUEUE);
 }
 
 /* ---- the job ---- */
-
-static bool unit_missing(const char *error)
-{
-    return strstr(error, "systemd1.InvalidName") != NULL || strstr(error, "systemd1.LoadFailed") != NULL
-           || strstr(error, "systemd1.NoSuchUnit") != NULL;
-}
 
 /* systemd refuses the job. */
 static void job_refused(systemd_op_t *op, const sd_bus_error *error)
@@ -495,14 +505,13 @@ static void job_refused(systemd_op_t *op, const sd_bus_error *error)
     const char *words = error->message != NULL ? error->message : error->name;
     g_autofree char *own = g_strdup_printf("Unit %s not found", op->unit);
 
-    if (!unit_missing(error->name)) {
+    if (!systemd_unit_missing(error->name)) {
         log_err("systemd %s of %s failed: %s", op->action, op->unit, words);
         svc_result_setf(&op->result, OCF_UNKNOWN_ERROR, EXEC_ERROR,
                         "Unable to invoke systemd DBus method: %s", words);
         op_end(op);
     } else if (op->kind == KIND_STOP) {
-        op->step = STEP_WATCH;           /* has it stopped even so? */
-        op_step(op);
+        go_to(op, STEP_WATCH);           /* has it stopped even so? */
     } else if (!g_str_has_prefix(words, own)) { /* one that it requires */
         svc_result_setf(&op->result, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, "systemd cannot %s %s: %s",
                         op->action, op->agent, words);
@@ -517,15 +526,21 @@ static void job_refused(systemd_op_t *op, const sd_bus_error *error)
 static int on_queued(sd_bus_message *reply, void *data, sd_bus_error *ret)
 {
     systemd_op_t *op = data;
+    const sd_bus_error *error = sd_bus_message_get_error(reply);
+    const char *job = "";
 
-    if (unanswered(op, reply)) {
-        return 1;
-    }
-    if (sd_bus_message_is_method_error(reply, NULL)) {
-        job_refused(op, sd_bus_message_get_error(reply));
+    op->queued = g_get_monotonic_time();
+    op->settled = 0;
+    op->unreached = systemd_unreached(error);
+    if (op->unreached) {
+        ask_again(op);
+    } else if (error != NULL) {
+        job_refused(op, error);
     } else {
-        op->step = STEP_WATCH;
-        op_step(op);
+        (void)sd_bus_message_read(reply, "o", &job);
+        g_strlcpy(op->own_job, job, sizeof(op->own_job));
+        g_strlcpy(op->job, job, sizeof(op->job));
+        go_to(op, STEP_WATCH);
     }
     return 1;
 }
@@ -539,184 +554,187 @@ static void queue_job(systemd_op_t *op)
     if (call != NULL) {
         (void)sd_bus_message_append(call, "ss", op->unit, "replace");
     }
-    op_call(op, call, on_queued);
+    if (!systemd_send(call, &op->slot, on_queued, op)) {
+        step_after(op, RETRY_MS);
+    }
 }
 
-/* ---- is a service that was just started here to stay? ----
+/* ---- time to settle ----
  *
- * systemd calls a simple service active as soon as it is forked. It counts as started when it still runs
- * after STEADY_MS and waits for something instead of being busy with its start, or after STEADY_MAX_MS. One
- * that failed soon after its last start has to last that long, so that a service that cannot run here fails
- * to start instead of being repaired for ever. */
+ * systemd calls a simple service active as soon as it is forked, and an init script inactive as soon as it
+ * has sent a signal. Pacemaker 2.1.5 and 3.0.0 look at a unit only every 2 s, or every tenth of the timeout,
+ * and clusters rely on that time without knowing it. So where the end of the job proves nothing, the
+ * operation lasts until the look at which those versions would notice that end. */
 
-/* Whether the process waits for something, instead of being busy, waiting for a processor, or about to become
- * the program: systemd's child has a name in brackets until then. */
-static bool process_waits(uint32_t pid)
+int64_t systemd_settled_ms(int64_t job_ms, unsigned timeout_ms)
 {
-    char *path = g_strdup_printf("/proc/%u/stat", pid);
-    char *text = NULL;
-    const char *end = g_file_get_contents(path, &text, NULL, NULL) ? strrchr(text, ')') : NULL;
-    bool waits = end != NULL && g_str_has_prefix(end, ") S") && strstr(text, " ((") == NULL;
+    int64_t period = timeout_ms == 0 ? SETTLE_MS : CLAMP(timeout_ms / 10, 1, SETTLE_MS);
 
-    g_free(text);
-    g_free(path);
-    return waits;
+    return (job_ms / period + 1) * period;
 }
 
-static void started(systemd_op_t *op)
+/* What is left of that time. The first call marks the end of the job. After a pause the wait may outlast the
+ * time limit, but it ends well before on_time_limit() gives up. */
+static unsigned settling_ms(systemd_op_t *op)
 {
-    svc_result_set(&op->result, OCF_OK, EXEC_DONE, NULL);
-    op_end(op);
-}
+    int64_t now = g_get_monotonic_time();
 
-static int on_main_pid(sd_bus_message *reply, void *data, sd_bus_error *ret)
-{
-    systemd_op_t *op = data;
-    uint32_t pid = 0;
-    unsigned enough = op->timeout_ms == 0 ? STEADY_MAX_MS : MIN(STEADY_MAX_MS, op->timeout_ms / 10);
-    int64_t up_ms = (g_get_monotonic_time() - op->active_since) / 1000;
-
-    if (unanswered(op, reply)) {
-        return 1;
+    if (op->settled == 0) {
+        op->settled = op->queued + systemd_settled_ms((now - op->queued) / 1000, op->timeout_ms) * 1000;
     }
-    if (sd_bus_message_read(reply, "v", "u", &pid) < 0 || pid == 0) {
-        op->no_process = true;           /* never had one, or it ended after the last look at the unit */
-        step_after(op, 0);
-    } else if (up_ms >= enough || (up_ms >= STEADY_MS && !op->doubtful && process_waits(pid))) {
-        started(op);
-    } else {
-        step_after(op, op->doubtful ? enough : STEADY_MS);
+    bool out_of_time = op->overdue && (now - op->due) / 1000 > ANSWER_MS / 2;
+
+    if (out_of_time || now >= op->settled) {
+        return 0;
     }
-    return 1;
+    return (unsigned)((op->settled - now + 999) / 1000);
 }
 
-/* ---- watching ---- */
+/* ---- after the job of a start ---- */
 
-/* The unit is down, and the cluster's no more. */
-static void release(const systemd_op_t *op)
+static const survey_plan_t failure_plan = {.questions = {ASK_STATE, ASK_RESULT, ASK_MAIN_STATUS}};
+static const survey_plan_t readiness_plan = {
+    .questions = {ASK_TYPE, ASK_PROCESSES, ASK_CONSISTS_OF, ASK_BOUND_BY}};
+
+static void on_failure(systemd_op_t *op, const GPtrArray *units)
 {
-    if (systemd_dropin_remove(op->unit)) {
-        reload_units();
+    g_autofree char *why = systemd_unit_failure(units->pdata[0]);
+
+    if (systemd_dropin_remove(op->unit)) { /* nobody may stop it: it may have been removed meanwhile */
+        (void)reload_units();
     }
+    op_fail(op, OCF_UNKNOWN_ERROR, EXEC_DONE, why);
 }
 
-static void watch_start(systemd_op_t *op, const unit_t *unit)
+static void on_readiness(systemd_op_t *op, const GPtrArray *units)
 {
-    systemd_state_result(&op->result, unit->state);
-    if (op->result.rc == OCF_NOT_RUNNING) {
-        release(op);                    /* nobody may stop it: it may have been removed meanwhile */
-        g_autofree char *why = systemd_unit_failure(unit);
-
-        svc_result_set(&op->result, OCF_UNKNOWN_ERROR, EXEC_DONE, why);
+    if (systemd_unit_reports_readiness(units->pdata[0])) {
         op_end(op);
+    } else {
+        step_after(op, settling_ms(op));
+    }
+}
+
+static void watch_start(systemd_op_t *op)
+{
+    if (op->result.rc != OCF_OK) {
+        survey_unit(op, &failure_plan, on_failure);
+    } else if (settling_ms(op) > 0) {
+        survey_unit(op, &readiness_plan, on_readiness);
+    } else {
+        op_end(op);
+    }
+}
+
+/* ---- after the job of a stop ---- */
+
+static bool is_ending(const unit_t *unit)
+{
+    return systemd_unit_has_job(unit) || systemd_unit_may_have_processes(unit);
+}
+
+static bool nothing_found_yet(const unit_t *from, const char *part)
+{
+    return !is_ending(from);
+}
+
+/* The units that stop with this one count as well: Debian's postgresql.service has no process, and is
+ * inactive before its instances begin to stop. */
+static const survey_plan_t leftovers_plan = {
+    .questions = {ASK_JOB, ASK_PROCESSES, ASK_CONSISTS_OF, ASK_BOUND_BY, ASK_REQUIRED_BY,
+                  ASK_PROPAGATES_STOP_TO},
+    .follows = nothing_found_yet};
+
+static void warn_of_leftovers(const systemd_op_t *op, const unit_t *unit)
+{
+    if (strcmp(unit->name, op->unit) != 0) {
+        log_warn("%s has stopped, but %s, which stops with it, has not ended yet: see 'systemctl status %s'",
+                 op->unit, unit->name, unit->name);
+    } else if (unit->processes_unknown) {
+        log_warn("%s has stopped, but its processes could not be listed", op->unit);
+    } else if (unit->processes->len > 0) {
+        log_warn("%s has stopped, but %u of its processes remain, such as %u: see 'systemctl status %s'",
+                 op->unit, unit->processes->len, g_array_index(unit->processes, uint32_t, 0), op->unit);
+    }
+}
+
+static const unit_t *first_ending(const GPtrArray *units)
+{
+    for (guint i = 0; i < units->len; i++) {
+        if (is_ending(units->pdata[i])) {
+            return units->pdata[i];
+        }
+    }
+    return NULL;
+}
+
+/* A main process that systemd failed to end is the service itself, which must not start elsewhere. It has
+ * until the operation's time limit. Nothing says what any other process is for, so that has only the time to
+ * settle, and is then logged. */
+static void on_leftovers(systemd_op_t *op, const GPtrArray *units)
+{
+    const unit_t *ending = first_ending(units);
+    unsigned left_ms = settling_ms(op);
+
+    op->main_survives = op->main_pid != 0 && systemd_unit_has_process(units->pdata[0], op->main_pid);
+    if (op->main_survives) {
+        await_unit(op, LEFT_MS);
         return;
     }
-    if (op->active_since == 0) {
-        op->active_since = g_get_monotonic_time();
+    if (ending != NULL && left_ms > 0) {
+        step_after(op, MIN(left_ms, LEFT_MS));
+        return;
     }
-    if (g_str_has_suffix(op->unit, ".service") && !op->no_process) {
-        ask_properties(op, "Get", SYSTEMD_SERVICE, "MainPID", on_main_pid);
-    } else {
-        started(op);
+    if (ending != NULL) {
+        warn_of_leftovers(op, ending);
     }
-}
-
-static void stopped(systemd_op_t *op)
-{
-    release(op);
     op->result.rc = OCF_OK;
     op_end(op);
 }
 
-/* A main process that systemd failed to end is the service itself, which must not start elsewhere. It has
- * until the operation's time limit. Nothing says what any other process is for, so that is only logged. */
-static int on_processes(sd_bus_message *reply, void *data, sd_bus_error *ret)
-{
-    systemd_op_t *op = data;
-    const sd_bus_error *error = sd_bus_message_get_error(reply);
-    unit_leftovers_t left = {0};
-
-    if (unanswered(op, reply)) {
-        return 1;
-    }
-    if (error != NULL && unit_missing(error->name)) {
-        stopped(op);                     /* systemd forgets a unit only when it has no processes */
-    } else if (error != NULL || systemd_unit_read_leftovers(reply, op->main_pid, &left) < 0) {
-        log_warn("%s has stopped, but its processes could not be listed: %s", op->unit,
-                 error != NULL ? error->name : "unusable reply");
-        stopped(op);
-    } else if (left.has_main) {
-        op->main_survives = true;
-        release(op);
-        await_unit(op, LEFT_MS);
-    } else {
-        if (left.count > 0) {
-            log_warn("%s has stopped, but %u of its processes remain, such as %u: see 'systemctl status %s'",
-                     op->unit, left.count, (unsigned)left.first, op->unit);
-        }
-        stopped(op);
-    }
-    return 1;
-}
-
-static void ask_processes(systemd_op_t *op)
-{
-    sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitProcesses");
-
-    if (call != NULL) {
-        (void)sd_bus_message_append(call, "s", op->unit);
-    }
-    op_call(op, call, on_processes);
-}
-
 /* The unit's Result does not count: "timeout" may be that of its start or of RuntimeMaxSec, and after that of
  * a stop SIGKILL has usually ended everything. */
-static void watch_stop(systemd_op_t *op, const unit_t *unit)
+static void watch_stop(systemd_op_t *op)
 {
-    systemd_state_result(&op->result, unit->state);
     if (op->result.rc == OCF_OK) {       /* another job took the place of ours */
         op->step = STEP_QUEUE;
         await_unit(op, LOOK_MS);
-    } else if (unit->has_cgroup) {
-        ask_processes(op);
     } else {
-        stopped(op);
+        survey_unit(op, &leftovers_plan, on_leftovers);
     }
 }
 
-static int on_unit(sd_bus_message *reply, void *data, sd_bus_error *ret)
-{
-    systemd_op_t *op = data;
-    unit_t unit = {0};
-    g_autofree char *dropin = systemd_dropin_path(op->unit);
-    int rc = sd_bus_message_is_method_error(reply, NULL) ? -EIO : systemd_unit_read(reply, dropin, &unit);
+/* ---- watching ---- */
 
-    if (unanswered(op, reply)) {
-        return 1;
-    }
-    /* Once systemd has given up on the main process it names none, so it is noted before the stop. */
-    if (rc >= 0 && op->kind == KIND_STOP && op->step == STEP_PREPARE) {
-        op->main_pid = strcmp(unit.kill_mode, "none") == 0 ? 0 : unit.main_pid;
-    }
-    if (rc < 0) {
+/* The job comes first: if there is none, the state is from after its end. */
+static const survey_plan_t watch_plan = {.questions = {ASK_JOB, ASK_STATE}};
+
+/* A unit that has started may already have its next job, such as the stop by a shutdown of the host. */
+static bool awaits_job(const systemd_op_t *op, const unit_t *unit)
+{
+    bool started = op->kind != KIND_STOP && op->result.rc == OCF_OK && strcmp(unit->job, op->own_job) != 0;
+
+    return systemd_unit_has_job(unit) && !started;
+}
+
+static void on_unit(systemd_op_t *op, const GPtrArray *units)
+{
+    const unit_t *unit = units->pdata[0];
+    bool begun = strcmp(unit->state, op->kind == KIND_STOP ? "deactivating" : "activating") == 0;
+
+    g_strlcpy(op->job, unit->job, sizeof(op->job));
+    systemd_state_result(&op->result, unit->state);
+    if (unit->state[0] == '\0') {
         no_such_object(op);
-    } else if (op->step == STEP_PREPARE) {
-        prepare(op, &unit);
-    } else if (unit.job_id != 0 || strcmp(unit.state, "activating") == 0
-               || strcmp(unit.state, "deactivating") == 0) {
-        g_free(op->job);
-        op->job = g_strdup(unit.job);
-        if (op->kind == KIND_STOP && strcmp(unit.state, "active") == 0 && op->waiting) {
-            op->step = STEP_ORDER;       /* the cluster began to stop in the same moment? */
-        }
-        op->waiting = strcmp(unit.state, "active") == 0;
-        await_unit(op, op->step == STEP_ORDER ? 0 : LOOK_MS);
+    } else if (awaits_job(op, unit) && !begun) {
+        survey_units(op, systemd_cluster_units, &job_plan, on_cluster_jobs);
+    } else if (op->result.status == EXEC_PENDING) {
+        await_unit(op, LOOK_MS);
     } else if (op->kind == KIND_STOP) {
-        watch_stop(op, &unit);
+        watch_stop(op);
     } else {
-        watch_start(op, &unit);
+        watch_start(op);
     }
-    return 1;
 }
 
 /* Do what is due; called again when it did not get through. */
@@ -728,13 +746,21 @@ static void op_step(systemd_op_t *op)
     }
     systemd_bus_attach(g_main_context_get_thread_default(), on_news);
     if (op->kind == KIND_STATUS) {
-        ask_properties(op, "Get", SYSTEMD_UNIT, "ActiveState", on_state);
-    } else if (op->step == STEP_ORDER) {
-        ask_cluster_units(op);
+        survey_unit(op, &state_plan, on_state);
+    } else if (op->reload != RELOAD_NONE) {
+        if (!reload_units()) {
+            step_after(op, RETRY_MS);
+        }
+    } else if (op->step == STEP_DROPIN) {
+        survey_unit(op, &systemd_earlier_units, on_earlier_units);
+    } else if (op->step == STEP_PREPARE && op->kind == KIND_STOP) {
+        survey_unit(op, &main_plan, on_main_process);
+    } else if (op->step == STEP_PREPARE) {
+        survey_unit(op, &settings_plan, on_settings);
     } else if (op->step == STEP_QUEUE) {
         queue_job(op);
     } else {
-        ask_properties(op, "GetAll", "", NULL, on_unit);       /* of all interfaces */
+        survey_unit(op, &watch_plan, on_unit);
     }
 }
 
@@ -752,11 +778,13 @@ static void op_begin(systemd_op_t *op)
         op_fail(op, OCF_UNKNOWN_ERROR, EXEC_ERROR, "No DBus connection");
         return;
     }
-    if (op->kind == KIND_START) {
-        systemd_dropin_write(op->unit, op->agent);
+    if (op->kind == KIND_STOP) {
+        (void)systemd_dropin_remove(op->unit);
     }
-    op->step = op->kind == KIND_STOP ? STEP_ORDER : STEP_PREPARE;
-    op_step(op);
+    if (op->kind == KIND_STOP || op->kind == KIND_RESTART) {
+        op->reload = RELOAD_WANTED;
+    }
+    go_to(op, op->kind == KIND_START ? STEP_DROPIN : STEP_PREPARE);
 }
 
 systemd_op_t *systemd_start(const svc_request_t *request, systemd_done_fn done, void *arg)

@@ -3,6 +3,7 @@
 #define PCMK_SERVICES_SYSTEMD_H
 
 #include <stdbool.h>
+#include <stdint.h>
 #include "pacemaker/services/services.h"
 
 /* LoadState loaded or masked; also when a running systemd does not answer now. */
@@ -17,6 +18,10 @@ const char *systemd_unit_suffix(const char *name); /* of a unit that can be a re
 
 /* What a monitor reports for a unit with that ActiveState. */
 void systemd_state_result(svc_result_t *result, const char *state);
+
+/* How long after the request for its job an operation ends that has to let its unit settle, if the job took
+ * job_ms. A timeout of 0 is none. */
+int64_t systemd_settled_ms(int64_t job_ms, unsigned timeout_ms);
 
 typedef struct systemd_op systemd_op_t;
 typedef void (*systemd_done_fn)(systemd_op_t *op, svc_result_t *result, void *arg);

@@ -166,6 +166,15 @@ sd_bus_message *systemd_call(const char *path, const char *interface, const char
     return call;
 }
 
+bool systemd_send(sd_bus_message *call, sd_bus_slot **slot, sd_bus_message_handler_t handler, void *arg)
+{
+    *slot = sd_bus_slot_unref(*slot);
+    bool sent = call != NULL && sd_bus_call_async(bus, slot, call, handler, arg, UINT64_MAX) >= 0;
+
+    sd_bus_message_unref(call);
+    return sent;
+}
+
 bool systemd_unreached(const sd_bus_error *error)
 {
     /* what the bus or our side of it says, not systemd */

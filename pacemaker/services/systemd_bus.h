@@ -27,5 +27,7 @@ bool systemd_unreached(const sd_bus_error *error);
 
 /* A call to systemd; the caller appends, sends and releases it. NULL when there is no memory or bus. */
 sd_bus_message *systemd_call(const char *path, const char *interface, const char *method);
+/* Send and release a call, which may be NULL, in place of the one in *slot. False: it was not sent. */
+bool systemd_send(sd_bus_message *call, sd_bus_slot **slot, sd_bus_message_handler_t handler, void *arg);
 
 #endif

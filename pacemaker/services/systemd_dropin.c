@@ -13,6 +13,7 @@
 
 #define UNIT_ROOT "/run/systemd/system"
 #define FILE_NAME "50-pacemaker.conf"
+#define ORDER     "Before=pacemaker.service pacemaker_remote.service\n"
 
 /* Folder of the unit's drop-ins, g_free(); NULL for what is no name of a unit. */
 static char *dropin_dir(const char *unit)
@@ -25,50 +26,68 @@ static char *dropin_dir(const char *unit)
     return g_strdup_printf(UNIT_ROOT "/%s.d", unit);
 }
 
-char *systemd_dropin_path(const char *unit)
+/* The text, g_free(); NULL if there is none. */
+static char *load(const char *dir)
 {
-    g_autofree char *dir = dropin_dir(unit);
+    g_autofree char *file = g_build_filename(dir, FILE_NAME, NULL);
+    char *text = NULL;
 
-    return dir != NULL ? g_build_filename(dir, FILE_NAME, NULL) : NULL;
+    return g_file_get_contents(file, &text, NULL, NULL) ? text : NULL;
+}
+
+static bool store(const char *dir, const char *text)
+{
+    g_autofree char *file = g_build_filename(dir, FILE_NAME, NULL);
+    g_autoptr(GError) error = NULL;
+    mode_t mask = umask(S_IWGRP | S_IWOTH);
+    bool stored = false;
+
+    if (g_mkdir_with_parents(dir, 0755) < 0) {
+        log_warn("Could not create folder %s for what the cluster adds to the unit: %s", dir,
+                 strerror(errno));
+    } else if (!g_file_set_contents_full(file, text, -1, G_FILE_SET_CONTENTS_CONSISTENT, 0644, &error)) {
+        log_warn("Could not write what the cluster adds to the unit: %s", error->message);
+    } else {
+        stored = true;
+    }
+    umask(mask);
+    return stored;
 }
 
 /* When the host goes down, the cluster stops first, and with it the unit. While it runs, nobody but the
  * cluster restarts it, as often as the cluster wants. */
-static char *dropin_text(const char *unit, const char *agent)
+static char *dropin_text(const char *unit, const char *agent, bool ordered)
 {
-    return g_strdup_printf("[Unit]\nDescription=Cluster Controlled %s\n"
-                           "Before=pacemaker.service pacemaker_remote.service\nStartLimitIntervalSec=0\n%s",
-                           agent, g_str_has_suffix(unit, ".service") ? "\n[Service]\nRestart=no\n" : "");
+    return g_strdup_printf("[Unit]\nDescription=Cluster Controlled %s\n%sStartLimitIntervalSec=0\n%s", agent,
+                           ordered ? ORDER : "",
+                           g_str_has_suffix(unit, ".service") ? "\n[Service]\nRestart=no\n" : "");
 }
 
-void systemd_dropin_write(const char *unit, const char *agent)
+bool systemd_dropin_write(const char *unit, const char *agent, bool ordered)
 {
-    char *dir = dropin_dir(unit);
+    g_autofree char *dir = dropin_dir(unit);
 
     if (dir == NULL) {
-        return;
+        return false;
     }
-    char *file = g_build_filename(dir, FILE_NAME, NULL);
-    char *text = dropin_text(unit, agent);
-    char *old = NULL;
-    GError *error = NULL;
+    g_autofree char *text = dropin_text(unit, agent, ordered);
+    g_autofree char *old = load(dir);
 
-    mode_t mask = umask(S_IWGRP | S_IWOTH);
+    return g_strcmp0(old, text) != 0 && store(dir, text);
+}
 
-    if (!g_file_get_contents(file, &old, NULL, NULL) || strcmp(old, text) != 0) {
-        if (g_mkdir_with_parents(dir, 0755) < 0) {
-            log_warn("Could not create folder %s for what the cluster adds to the unit: %s", dir,
-                     strerror(errno));
-        } else if (!g_file_set_contents_full(file, text, -1, G_FILE_SET_CONTENTS_CONSISTENT, 0644, &error)) {
-            log_warn("Could not write what the cluster adds to the unit: %s", error->message);
-            g_error_free(error);
-        }
+bool systemd_dropin_remove_order(const char *unit)
+{
+    g_autofree char *dir = dropin_dir(unit);
+    g_autofree char *old = dir != NULL ? load(dir) : NULL;
+    const char *order = old != NULL ? strstr(old, ORDER) : NULL;
+
+    if (order == NULL) {
+        return false;
     }
-    umask(mask);
-    g_free(old);
-    g_free(text);
-    g_free(file);
-    g_free(dir);
+    g_autofree char *text = g_strdup_printf("%.*s%s", (int)(order - old), old, order + strlen(ORDER));
+
+    return store(dir, text);
 }
 
 bool systemd_dropin_remove(const char *unit)

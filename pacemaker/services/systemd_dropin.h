@@ -4,9 +4,10 @@
 
 #include <stdbool.h>
 
-/* unit: full name; agent: as the cluster knows it. Failures are logged: the unit runs without, too. */
-void systemd_dropin_write(const char *unit, const char *agent);
-bool systemd_dropin_remove(const char *unit);           /* false: there was none */
-char *systemd_dropin_path(const char *unit);            /* g_free(); NULL for what is no name of a unit */
+/* Each returns whether it has changed the file. Failures are logged: the unit runs without, too.
+ * unit: full name; agent: as the cluster knows it; ordered: before the cluster's own units. */
+bool systemd_dropin_write(const char *unit, const char *agent, bool ordered);
+bool systemd_dropin_remove_order(const char *unit);
+bool systemd_dropin_remove(const char *unit);
 
 #endif

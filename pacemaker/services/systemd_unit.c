@@ -1,92 +1,205 @@
-/* Reading systemd's replies about a unit (systemd_unit.h). */
+/* Questions to systemd about a unit, and their answers (systemd_unit.h). */
 #include "config.h"
 #include "pacemaker/services/systemd_unit.h"
 
-#include <glib.h>
+#include <stdlib.h>
 #include <string.h>
 
-static int read_word(sd_bus_message *reply, char word[UNIT_WORD_MAX])
-{
-    const char *text = "";
-    int rc = sd_bus_message_read(reply, "v", "s", &text);
+#include "pacemaker/services/systemd_bus.h"
 
-    g_strlcpy(word, text, UNIT_WORD_MAX);
-    return rc;
+static const struct {
+    const char *name;
+    bool of_kind; /* in the interface of services, mounts and so on, not in that of all units */
+} properties[] = {
+    [ASK_JOB] = {"Job", false},
+    [ASK_STATE] = {"ActiveState", false},
+    [ASK_LOAD] = {"LoadState", false},
+    [ASK_TYPE] = {"Type", true},
+    [ASK_RESTART] = {"Restart", true},
+    [ASK_RESULT] = {"Result", true},
+    [ASK_KILL_MODE] = {"KillMode", true},
+    [ASK_MAIN_PID] = {"MainPID", true},
+    [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
+    [ASK_BEFORE] = {"Before", false},
+    [ASK_AFTER] = {"After", false},
+    [ASK_CONSISTS_OF] = {"ConsistsOf", false},
+    [ASK_BOUND_BY] = {"BoundBy", false},
+    [ASK_REQUIRED_BY] = {"RequiredBy", false},
+    [ASK_PROPAGATES_STOP_TO] = {"PropagatesStopTo", false},
+};
+
+unit_t *systemd_unit_new(const char *name)
+{
+    unit_t *unit = g_new0(unit_t, 1);
+
+    unit->name = g_strdup(name);
+    unit->processes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    unit->related = g_ptr_array_new_with_free_func(g_free);
+    return unit;
 }
 
-/* Whether a property that is a list of strings contains the wanted one. */
-static int read_contains(sd_bus_message *reply, const char *wanted, bool *found)
+void systemd_unit_free(void *data)
+{
+    unit_t *unit = data;
+
+    g_ptr_array_unref(unit->related);
+    g_array_unref(unit->processes);
+    g_free(unit->name);
+    g_free(unit);
+}
+
+/* ---- questions ---- */
+
+static char *interface_of(const unit_t *unit, unit_question_t question)
+{
+    const char *dot = strrchr(unit->name, '.');
+
+    if (!properties[question].of_kind || dot == NULL || dot[1] == '\0') {
+        return g_strdup(SYSTEMD_UNIT);
+    }
+    return g_strdup_printf(SYSTEMD_NAME ".%c%s", g_ascii_toupper(dot[1]), dot + 2);
+}
+
+static sd_bus_message *ask_property(const unit_t *unit, unit_question_t question)
+{
+    g_autofree char *interface = interface_of(unit, question);
+    char *path = NULL;
+
+    if (sd_bus_path_encode(SYSTEMD_PATH "/unit", unit->name, &path) < 0) {
+        return NULL;
+    }
+    sd_bus_message *call = systemd_call(path, "org.freedesktop.DBus.Properties", "Get");
+
+    if (call != NULL) {
+        (void)sd_bus_message_append(call, "ss", interface, properties[question].name);
+    }
+    free(path);
+    return call;
+}
+
+sd_bus_message *systemd_unit_ask(const unit_t *unit, unit_question_t question)
+{
+    if (question != ASK_PROCESSES) {
+        return ask_property(unit, question);
+    }
+    sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "GetUnitProcesses");
+
+    if (call != NULL) {
+        (void)sd_bus_message_append(call, "s", unit->name);
+    }
+    return call;
+}
+
+/* ---- answers ---- */
+
+bool systemd_unit_missing(const char *error)
+{
+    return strstr(error, "systemd1.InvalidName") != NULL || strstr(error, "systemd1.LoadFailed") != NULL ||
+           strstr(error, "systemd1.NoSuchUnit") != NULL;
+}
+
+static void read_word(sd_bus_message *reply, char word[UNIT_WORD_MAX])
 {
     const char *text = NULL;
-    int rc = sd_bus_message_enter_container(reply, 'v', "as");
 
-    rc = rc < 0 ? rc : sd_bus_message_enter_container(reply, 'a', "s");
-    while (rc >= 0 && (rc = sd_bus_message_read(reply, "s", &text)) > 0) {
-        *found = *found || g_strcmp0(text, wanted) == 0;
+    if (sd_bus_message_read(reply, "v", "s", &text) > 0) {
+        g_strlcpy(word, text, UNIT_WORD_MAX);
     }
-    rc = rc < 0 ? rc : sd_bus_message_exit_container(reply);
-    return rc < 0 ? rc : sd_bus_message_exit_container(reply);
 }
 
-/* One of the properties; the others are skipped. */
-static int read_property(sd_bus_message *reply, const char *name, const char *dropin, unit_t *unit)
+static void read_job(sd_bus_message *reply, unit_t *unit)
 {
-    const char *text = "";
-    int stale = 0;
-    int rc = 0;
+    uint32_t id = 0;
+    const char *path = NULL;
 
-    if (strcmp(name, "ActiveState") == 0) {
-        rc = read_word(reply, unit->state);
-    } else if (strcmp(name, "LoadState") == 0) {
-        rc = read_word(reply, unit->load);
-    } else if (strcmp(name, "Restart") == 0) {
-        rc = read_word(reply, unit->restart);
-    } else if (strcmp(name, "Result") == 0) {
-        rc = read_word(reply, unit->result);
-    } else if (strcmp(name, "ExecMainStatus") == 0) {
-        rc = sd_bus_message_read(reply, "v", "i", &unit->main_status);
-    } else if (strcmp(name, "Job") == 0) {
-        rc = sd_bus_message_read(reply, "v", "(uo)", &unit->job_id, &text);
-        g_strlcpy(unit->job, text, sizeof(unit->job));
-    } else if (strcmp(name, "NeedDaemonReload") == 0) {
-        rc = sd_bus_message_read(reply, "v", "b", &stale);
-        unit->stale = stale != 0;
-    } else if (strcmp(name, "DropInPaths") == 0) {
-        rc = read_contains(reply, dropin, &unit->has_dropin);
-    } else if (strcmp(name, "Before") == 0) {
-        rc = read_contains(reply, "pacemaker.service", &unit->before_cluster);
-    } else if (strcmp(name, "ControlGroup") == 0) {
-        rc = sd_bus_message_read(reply, "v", "s", &text);
-        unit->has_cgroup = text[0] != '\0';
-    } else if (strcmp(name, "ActiveEnterTimestampMonotonic") == 0) {
-        rc = sd_bus_message_read(reply, "v", "t", &unit->up);
-    } else if (strcmp(name, "ActiveExitTimestampMonotonic") == 0) {
-        rc = sd_bus_message_read(reply, "v", "t", &unit->down);
-    } else if (strcmp(name, "MainPID") == 0) {
-        rc = sd_bus_message_read(reply, "v", "u", &unit->main_pid);
-    } else if (strcmp(name, "KillMode") == 0) {
-        rc = read_word(reply, unit->kill_mode);
-    } else {
-        rc = sd_bus_message_skip(reply, "v");
+    if (sd_bus_message_read(reply, "v", "(uo)", &id, &path) > 0 && id != 0) {
+        g_strlcpy(unit->job, path, sizeof(unit->job));
     }
-    return rc;
 }
 
-int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit)
+static void read_related(sd_bus_message *reply, unit_t *unit)
 {
     const char *name = NULL;
-    int rc = sd_bus_message_enter_container(reply, 'a', "{sv}");
 
-    while (rc >= 0 && (rc = sd_bus_message_enter_container(reply, 'e', "sv")) > 0) {
-        rc = sd_bus_message_read(reply, "s", &name);
-        if (rc >= 0) {
-            rc = read_property(reply, name, dropin, unit);
-        }
-        if (rc >= 0) {
-            rc = sd_bus_message_exit_container(reply);
+    if (sd_bus_message_enter_container(reply, 'v', "as") <= 0 ||
+        sd_bus_message_enter_container(reply, 'a', "s") <= 0) {
+        return;
+    }
+    while (sd_bus_message_read(reply, "s", &name) > 0) {
+        g_ptr_array_add(unit->related, g_strdup(name));
+    }
+}
+
+static void read_processes(sd_bus_message *reply, unit_t *unit)
+{
+    const sd_bus_error *error = sd_bus_message_get_error(reply);
+    uint32_t pid = 0;
+
+    if (error != NULL) {
+        /* systemd forgets a unit only when it has no processes. */
+        unit->processes_unknown = !systemd_unit_missing(error->name);
+        return;
+    }
+    int rc = sd_bus_message_enter_container(reply, 'a', "(sus)");
+
+    while (rc >= 0 && (rc = sd_bus_message_read(reply, "(sus)", NULL, &pid, NULL)) > 0) {
+        g_array_append_val(unit->processes, pid);
+    }
+    unit->processes_unknown = rc < 0;
+}
+
+void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *reply)
+{
+    switch (question) {
+    case ASK_JOB: read_job(reply, unit); break;
+    case ASK_STATE: read_word(reply, unit->state); break;
+    case ASK_LOAD: read_word(reply, unit->load); break;
+    case ASK_TYPE: read_word(reply, unit->type); break;
+    case ASK_RESTART: read_word(reply, unit->restart); break;
+    case ASK_RESULT: read_word(reply, unit->result); break;
+    case ASK_KILL_MODE: read_word(reply, unit->kill_mode); break;
+    case ASK_MAIN_PID: (void)sd_bus_message_read(reply, "v", "u", &unit->main_pid); break;
+    case ASK_MAIN_STATUS: (void)sd_bus_message_read(reply, "v", "i", &unit->main_status); break;
+    case ASK_PROCESSES: read_processes(reply, unit); break;
+    default: read_related(reply, unit); break;
+    }
+}
+
+/* ---- what they mean ---- */
+
+bool systemd_unit_has_job(const unit_t *unit)
+{
+    return unit->job[0] != '\0';
+}
+
+bool systemd_unit_has_process(const unit_t *unit, uint32_t pid)
+{
+    for (guint i = 0; i < unit->processes->len; i++) {
+        if (g_array_index(unit->processes, uint32_t, i) == pid) {
+            return true;
         }
     }
-    return rc;
+    return false;
+}
+
+bool systemd_unit_may_have_processes(const unit_t *unit)
+{
+    return unit->processes->len > 0 || unit->processes_unknown;
+}
+
+bool systemd_unit_reports_readiness(const unit_t *unit)
+{
+    static const char *const reporting[] = {"notify", "notify-reload", "dbus", NULL};
+
+    if (!g_str_has_suffix(unit->name, ".service")) {
+        return true;
+    }
+    /* The end of a command says nothing about a server that it has put into the background, nor about the
+     * instances for which a unit such as openvpn.service stands. */
+    if (strcmp(unit->type, "oneshot") == 0) {
+        return !systemd_unit_may_have_processes(unit) && unit->related->len == 0;
+    }
+    return g_strv_contains(reporting, unit->type);
 }
 
 char *systemd_unit_failure(const unit_t *unit)
@@ -100,20 +213,4 @@ char *systemd_unit_failure(const unit_t *unit)
     }
     return g_strdup_printf("%s: systemd's result is %s, status %d", unit->state, unit->result,
                            (int)unit->main_status);
-}
-
-int systemd_unit_read_leftovers(sd_bus_message *reply, uint32_t main_pid, unit_leftovers_t *left)
-{
-    uint32_t pid = 0;
-    int rc = sd_bus_message_enter_container(reply, 'a', "(sus)");
-
-    *left = (unit_leftovers_t){0};
-    while (rc >= 0 && (rc = sd_bus_message_read(reply, "(sus)", NULL, &pid, NULL)) > 0) {
-        if (left->count == 0) {
-            left->first = pid;
-        }
-        left->count++;
-        left->has_main = left->has_main || (main_pid != 0 && pid == main_pid);
-    }
-    return rc < 0 ? rc : 0;
 }

@@ -1,46 +1,73 @@
-/* What systemd reports about a unit, read from its replies (executor.md §8.1). */
+/* What systemd reports about a unit: the questions, and their answers (executor.md §8.1). */
 #ifndef PCMK_SERVICES_SYSTEMD_UNIT_H
 #define PCMK_SERVICES_SYSTEMD_UNIT_H
 
+#include <glib.h>
 #include <stdbool.h>
 #include <stdint.h>
 #include <systemd/sd-bus.h>
 
-#define UNIT_WORD_MAX 32
-#define UNIT_JOB_MAX 64
+#define UNIT_WORD_MAX 64
 
-/* A property that the reply does not have stays empty. */
+/* Each is one call. Properties.GetAll would fail as a whole if systemd cannot send one property, such as a
+ * command that is not UTF-8. */
+typedef enum {
+    ASK_END, /* ends a list of questions */
+    ASK_JOB,
+    ASK_STATE,
+    ASK_LOAD,
+    ASK_TYPE,
+    ASK_RESTART,
+    ASK_RESULT,
+    ASK_KILL_MODE,
+    ASK_MAIN_PID,
+    ASK_MAIN_STATUS,
+    ASK_PROCESSES,
+    /* These add to unit_t.related. */
+    ASK_BEFORE,
+    ASK_AFTER,
+    ASK_CONSISTS_OF,
+    ASK_BOUND_BY,
+    ASK_REQUIRED_BY,
+    ASK_PROPAGATES_STOP_TO,
+} unit_question_t;
+
+/* What was not asked for, or could not be read, stays empty. */
 typedef struct {
+    char *name;
+    char job[UNIT_WORD_MAX];       /* the path of its waiting or running job */
     char state[UNIT_WORD_MAX];     /* ActiveState */
     char load[UNIT_WORD_MAX];      /* LoadState */
-    char restart[UNIT_WORD_MAX];   /* Restart, of a service */
+    char type[UNIT_WORD_MAX];      /* Type */
+    char restart[UNIT_WORD_MAX];   /* Restart */
     char result[UNIT_WORD_MAX];    /* Result of its last run */
-    int32_t main_status;           /* ExecMainStatus: an exit status, or a signal */
-    uint32_t job_id;               /* waiting or running, 0 = none */
-    char job[UNIT_JOB_MAX];        /* its path */
-    bool stale;                    /* NeedDaemonReload, which can miss a new drop-in folder */
-    bool has_dropin;               /* systemd has read the cluster's drop-in */
-    bool before_cluster;           /* it is ordered before pacemaker.service */
-    bool has_cgroup;               /* so it may have processes */
-    uint64_t up, down;             /* when it became and ceased to be active, monotonic us; 0 = never */
-    uint32_t main_pid;             /* MainPID, of a service; 0 = none */
     char kill_mode[UNIT_WORD_MAX]; /* KillMode */
+    uint32_t main_pid;             /* MainPID */
+    int32_t main_status;           /* ExecMainStatus: an exit status, or a signal */
+    GArray *processes;             /* the ids, as uint32_t */
+    bool processes_unknown;        /* systemd could not list them */
+    GPtrArray *related;            /* names of other units */
 } unit_t;
 
-/* From the reply to Properties.GetAll; dropin is the path of the cluster's drop-in, or NULL. */
-int systemd_unit_read(sd_bus_message *reply, const char *dropin, unit_t *unit);
+unit_t *systemd_unit_new(const char *name);
+void systemd_unit_free(void *data);
+
+/* The call for a question, as from systemd_call(). */
+sd_bus_message *systemd_unit_ask(const unit_t *unit, unit_question_t question);
+void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *reply);
+
+/* Whether this D-Bus error says that there is no such unit. */
+bool systemd_unit_missing(const char *error);
+
+bool systemd_unit_has_job(const unit_t *unit);
+bool systemd_unit_has_process(const unit_t *unit, uint32_t pid);
+bool systemd_unit_may_have_processes(const unit_t *unit);
+
+/* Whether "active" means that the unit is ready. This needs its type, its processes, and its parts as the
+ * related units. */
+bool systemd_unit_reports_readiness(const unit_t *unit);
 
 /* The state of a unit whose start has failed, with what systemd knows of the reason. To g_free(). */
 char *systemd_unit_failure(const unit_t *unit);
-
-/* The processes that remain of a unit that has stopped. */
-typedef struct {
-    unsigned count;
-    uint32_t first;
-    bool has_main; /* the one that was asked for is among them */
-} unit_leftovers_t;
-
-/* From the reply to Manager.GetUnitProcesses. */
-int systemd_unit_read_leftovers(sd_bus_message *reply, uint32_t main_pid, unit_leftovers_t *left);
 
 #endif

@@ -20,6 +20,7 @@ KINDS = {
     "once": {"once.service": "[Service]\nType=oneshot\nExecStart=/bin/true\n"},
     "notify": {"notify.service": "[Service]\nType=notify\nNotifyAccess=all\n"
                                  "ExecStart=/bin/sh -c 'sleep 1; systemd-notify --ready; sleep 9999'\n"},
+    "bytes": {"bytes.service": "[Service]\nExecStartPre=/bin/echo \\xff\n" + SLEEPS},
     "template@one": {"template@.service": "[Service]\n" + SLEEPS},
     "masked": {"masked.service": None},
     "missing": {},
@@ -180,26 +181,6 @@ class Systemd:
         self.resources(self.ours, "")
         self.rest()
 
-    def group(self):
-        """How long five units take; told, not judged."""
-        for c in self.clusters:
-            h = c.hosts[0]
-            write_units(h, {"g%d.service" % i: "[Service]\n" + SLEEPS for i in range(1, 6)})
-            begin = time.monotonic()
-            members = "".join(primitive("g%d" % i) for i in range(1, 6))
-            self.resources(h, cibs.group("group", members))
-            L.wait_until(lambda: self.active(h) == 5, 60, "the group to run on " + h.name, interval=0.02)
-            up = time.monotonic()
-            h.run("crm_resource", "-r", "group", "--meta", "-p", "target-role", "-v", "Stopped")
-            L.wait_until(lambda: self.active(h) == 0, 60, "the group to end on " + h.name, interval=0.02)
-            tap.note("five units in a group, %s: started in %.1f s, stopped in %.1f s" % (
-                h.stack, up - begin, time.monotonic() - up))
-
-    @staticmethod
-    def active(host):
-        return host.run("systemctl", "is-active", *["g%d" % i for i in range(1, 6)],
-                        check=False).stdout.split().count("active")
-
     def no_failures(self):
         text = self.clusters[0].mon(self.ours, "-f")
         expect("fail-count" not in text and "Failed" not in text, text)
@@ -257,13 +238,12 @@ class Systemd:
         expect(all(": ok" in line for line in stops.splitlines()), stops)
 
     def late(self):
-        """A service that cannot run here, which shows only after a second, fails to start in the end."""
+        """A service that cannot run here, which shows only after a second, fails to start."""
         write_units(self.ours, {"late.service": "[Service]\nExecStart=/bin/sh -c 'sleep 1; exit 1'\n"})
         self.resources(self.ours, primitive("late", "1s"))
         L.wait_until(lambda: self.results(self.ours).get(("late", "start", "0"), "0")[0] == "1", 60,
                      "the start to fail")
         self.clusters[0].wait_rest()
-        self.ours.run("crm_resource", "-C", "-r", "late")
 
     def in_memory(self):
         """systemd has read the unit before it becomes a resource, since another is ordered after it."""
@@ -279,20 +259,6 @@ class Systemd:
         expect("Restart=no" in shown and "pacemaker.service" in shown, shown)
         warned = self.ours.sh("grep -o '[a-z.]* keeps Restart=[a-z]*' /var/log/pacemaker/pacemaker.log")
         expect(warned.stdout.strip() == "overridden.service keeps Restart=always", warned.stdout)
-
-    def no_needless_reload(self):
-        """A unit that systemd reads together with its drop-in starts without a reload."""
-        def reloads():
-            return self.ours.out("systemctl", "show", "-p", "UnitsLoadTimestampMonotonic")
-
-        self.resources(self.ours, "")
-        self.clusters[0].wait_rest()
-        write_units(self.ours, {"fresh.service": "[Service]\n" + SLEEPS})
-        before = reloads()
-        self.resources(self.ours, primitive("fresh"))
-        self.clusters[0].wait_rest()
-        self.ours.run("systemctl", "is-active", "fresh")
-        expect("=" in before and reloads() == before, "systemd was reloaded")
 
     def stop_results(self, host, names):
         results = self.results(host)
@@ -369,13 +335,11 @@ class Systemd:
                 ("units of every kind start as Debian's", self.every_kind),
                 ("and stop as Debian's", self.every_kind_stops),
                 ("a unit that cannot start is explained in systemd's words", self.reasons),
-                ("a group of five units", self.group),
                 ("systemd and the bus start anew", self.anew),
                 ("a unit that waits for another", self.waiting),
                 ("the cluster stops with units running", self.cluster_stops),
                 ("a unit that fails late", self.late),
                 ("the drop-in counts for a unit that systemd has in memory", self.in_memory),
-                ("any other unit starts without a reload", self.no_needless_reload),
                 ("a stop fails only if the main process was to end and still runs", self.stops),
                 ("upstream accepts the other leftovers too",
                  lambda: self.stops_on(self.clusters[1], LEFTOVERS)),

@@ -1,4 +1,4 @@
-/* What a monitor makes of each ActiveState of a systemd unit (executor.md §8). */
+/* What a monitor makes of each ActiveState of a systemd unit, and when a start may end (executor.md §8). */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -6,6 +6,7 @@
 #include <cmocka.h>
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/systemd.h"
+#include "pacemaker/services/systemd_unit.h"
 
 static void expect_result(const char *unit_state, int rc, int status)
 {
@@ -34,11 +35,56 @@ static void no_other_state_counts_as_running(void **state)
     expect_result("maintenance", OCF_NOT_RUNNING, EXEC_DONE);
 }
 
+static void a_unit_settles_until_upstream_would_look_next(void **state)
+{
+    assert_int_equal(systemd_settled_ms(0, 100000), 2000);
+    assert_int_equal(systemd_settled_ms(1999, 100000), 2000);
+    assert_int_equal(systemd_settled_ms(2000, 100000), 4000);
+    assert_int_equal(systemd_settled_ms(10, 5000), 500);
+    assert_int_equal(systemd_settled_ms(700, 5000), 1000);
+    assert_int_equal(systemd_settled_ms(10, 0), 2000);
+    assert_int_equal(systemd_settled_ms(10, 5), 11);
+}
+
+static bool reports(const char *name, const char *type, uint32_t pid, const char *part)
+{
+    unit_t *unit = systemd_unit_new(name);
+
+    g_strlcpy(unit->type, type, sizeof(unit->type));
+    if (pid != 0) {
+        g_array_append_val(unit->processes, pid);
+    }
+    if (part != NULL) {
+        g_ptr_array_add(unit->related, g_strdup(part));
+    }
+    bool result = systemd_unit_reports_readiness(unit);
+
+    systemd_unit_free(unit);
+    return result;
+}
+
+static void only_some_units_report_their_readiness(void **state)
+{
+    assert_true(reports("a.service", "notify", 7, NULL));
+    assert_true(reports("a.service", "notify-reload", 7, NULL));
+    assert_true(reports("a.service", "dbus", 7, NULL));
+    assert_true(reports("a.service", "oneshot", 0, NULL));
+    assert_true(reports("a.mount", "ext4", 0, NULL));
+    assert_false(reports("a.service", "simple", 7, NULL));
+    assert_false(reports("a.service", "exec", 7, NULL));
+    assert_false(reports("a.service", "forking", 0, NULL));
+    assert_false(reports("a.service", "", 7, NULL));
+    assert_false(reports("a.service", "oneshot", 7, NULL));
+    assert_false(reports("a.service", "oneshot", 0, "a@one.service"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_unit_runs_while_it_is_reloaded_or_refreshed),
         cmocka_unit_test(no_other_state_counts_as_running),
+        cmocka_unit_test(a_unit_settles_until_upstream_would_look_next),
+        cmocka_unit_test(only_some_units_report_their_readiness),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,172 @@
+#!/usr/bin/env python3
+"""Units that rely on how Pacemaker 2.1.5 drives systemd: on its pace, on its reloads, and on a drop-in that
+spares a type with a suffix. Each step runs on Quorate, and then on upstream (TAP)."""
+import re
+
+from lib import cibs
+from lib.hosts import labtest
+from lib.hosts import lab as L
+from lib.hosts.cluster import Cluster
+from lib.tap import expect
+
+SLEEPS = "[Service]\nExecStart=/bin/sleep infinity\n"
+ONESHOT = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=%s\n"
+# It serves while /run/NAME.up exists, and needs a moment both to begin and to end.
+SERVER = """#!/bin/sh
+trap 'sleep 0.7; rm /run/$1.up; exit' TERM
+sleep 0.7
+: >/run/$1.up
+while :; do sleep 0.1; done
+"""
+BACKGROUND = "/bin/sh -c '/opt/server %N & echo $$! >/run/%N.pid'"
+SIGNALS = "KillMode=process\nExecStop=/bin/sh -c 'kill $$(cat /run/%N.pid)'\n"
+UNHURRIED = {
+    "simple": "[Service]\nExecStart=/opt/server %N\n",
+    "prepared": "[Service]\nType=exec\nExecStartPre=/bin/sleep 2.1\nExecStart=/opt/server %N\n",
+    "script": "[Service]\nType=forking\nGuessMainPID=no\nExecStart=%s\n" % BACKGROUND + SIGNALS,
+    "launcher": ONESHOT % BACKGROUND + SIGNALS,
+    "umbrella": "[Unit]\nWants=instance.service\n" + ONESHOT % "/bin/true",
+}
+INSTANCE = "[Unit]\nPartOf=umbrella.service\n[Service]\nExecStart=/opt/server umbrella\n"
+# It notes the name of the server if that is not as a neighbour in its group needs it.
+NEIGHBOUR = """#!/bin/sh
+state=/run/$OCF_RESOURCE_INSTANCE.state
+server=${OCF_RESOURCE_INSTANCE#*-}
+case $1-$OCF_RESOURCE_INSTANCE in
+start-above-*) [ -e /run/$server.up ] || echo "$server is not ready" >>/var/log/neighbours;;
+stop-below-*) [ ! -e /run/$server.up ] || echo "$server still runs" >>/var/log/neighbours;;
+esac
+case $1 in
+meta-data) echo '<resource-agent name="Neighbour"><parameters/><actions/></resource-agent>';;
+monitor) [ -e $state ] || exit 7;;
+start) touch $state;;
+stop) rm -f $state;;
+esac
+"""
+LOG = "/var/log/pacemaker/pacemaker.log"
+
+
+def unit(kind):
+    name = kind.split(".")[0]
+    ops = cibs.op(name, "start", timeout="60s") + cibs.op(name, "stop", timeout="60s")
+    return cibs.primitive(name, "systemd:" + kind, ops=ops)
+
+
+def between_neighbours(name):
+    below, above = (cibs.primitive(side + name, "ocf:lab:Neighbour") for side in ("below-", "above-"))
+    return below + unit(name) + above
+
+
+class Habits:
+    def __init__(self, stack, build):
+        self.stack, self.build = stack, build
+
+    def form(self):
+        self.cluster = Cluster(L.new_lab("t-habits", [self.stack], self.build))
+        self.host = self.cluster.hosts[0]
+        L.configure_corosync([self.host])
+        self.host.write("/opt/server", SERVER, 0o755)
+        self.host.write("/usr/lib/ocf/resource.d/lab/Neighbour", NEIGHBOUR, 0o755)
+        self.host.write("/var/log/neighbours", "")
+        self.cluster.boot()
+        self.cluster.form()
+        self.host.run("crm_attribute", "-n", "stonith-enabled", "-v", "false")
+
+    def write(self, **units):
+        for name, text in units.items():
+            self.host.write("/etc/systemd/system/%s.service" % name, text)
+
+    def configure(self, *resources):
+        section = cibs.element("resources", "".join(resources))
+        self.host.run("cibadmin", "-R", "-o", "resources", "-X", section)
+
+    def run(self, *resources):
+        self.configure(*resources)
+        self.cluster.wait_rest()
+        self.nothing_failed()
+
+    def nothing_failed(self):
+        results = re.findall(r"Result of (?:start|stop) operation .*", self.host.read(LOG))
+        expect(all(": ok" in line for line in results), "\n".join(results))
+
+    def show(self, name, key):
+        return self.host.out("systemctl", "show", "-P", key, name).strip()
+
+    def pace(self):
+        self.write(instance=INSTANCE, **UNHURRIED)
+        self.run(cibs.group("all", *map(between_neighbours, UNHURRIED)))
+        self.host.run("crm_resource", "-r", "all", "--meta", "-p", "target-role", "-v", "Stopped")
+        self.cluster.wait_rest()
+        expect(not self.host.read("/var/log/neighbours"), self.host.read("/var/log/neighbours"))
+        self.nothing_failed()
+
+    def files_on_disk(self):
+        self.write(setup=ONESHOT % "/bin/false",
+                   edited="[Unit]\nRequires=setup.service\nAfter=setup.service\n" + SLEEPS)
+        self.host.run("systemctl", "start", "setup", check=False)
+        self.write(setup=ONESHOT % "/bin/true")
+        self.run(unit("edited"))
+        self.host.write("/etc/systemd/system/edited.service.d/new.conf",
+                        "[Service]\nExecStop=/bin/touch /run/new-stop\n")
+        self.run()
+        self.host.run("ls", "/run/new-stop")
+
+    def waiting_stop(self):
+        self.write(whole="[Unit]\nWants=part.service\n" + SLEEPS,
+                   part="[Unit]\nPartOf=whole.service\nAfter=whole.service\n" + SLEEPS + "ExecStop=sleep 5\n")
+        self.run(unit("whole"))
+        self.host.run("systemd-run", "-u", "calls", "-p", "StandardOutput=file:/var/log/calls",
+                      "-p", "Type=exec", "dbus-monitor", "--system", "member=StopUnit")
+        L.wait_until(lambda: "NameLost" in self.host.read("/var/log/calls"), 20, "the monitor of the bus")
+        self.run()
+        count = self.host.read("/var/log/calls").count('"whole.service"')
+        expect(count == 1, "%d calls of StopUnit" % count)
+
+    def suffix(self):
+        """[systemd-suffix]"""
+        self.write(worker=SLEEPS + "Restart=always\n")
+        self.run(unit("worker.service"))
+        restart = self.show("worker", "Restart")
+        expect(restart == ("no" if self.stack == "ours" else "always"), "Restart=" + restart)
+
+    def start_while_cluster_stops(self):
+        self.write(gate=ONESHOT % "/bin/sh -c 'until systemctl list-jobs | grep pacemaker; do sleep 1; done'",
+                   gated="[Unit]\nWants=gate.service\nAfter=gate.service\n" + SLEEPS)
+        self.configure(unit("gated.service"))
+        L.wait_until(lambda: self.show("gate", "ActiveState") == "activating", 60, "the start to begin")
+        self.host.run("systemctl", "stop", "pacemaker")
+        self.nothing_failed()
+        self.host.run("systemctl", "start", "pacemaker")
+        self.cluster.wait_complete()
+
+    def power_off(self):
+        """systemd orders `late` after the cluster, and `first` after `second`, each through another unit."""
+        after = "[Unit]\nWants={0}.service\nAfter={0}.service\n" + SLEEPS
+        self.write(plain=SLEEPS, late=after.format("relay"), relay=after.format("pacemaker"),
+                   first=after.format("link"), link="[Unit]\nAfter=second.service\n" + SLEEPS, second=SLEEPS)
+        self.run(cibs.group("ordered", unit("plain"), unit("first.service"), unit("second.service"),
+                            unit("late.service")))
+        expect("pacemaker.service" in self.show("plain", "Before"), "plain is not before the cluster")
+        expect("pacemaker.service" not in self.show("late", "Before"), "late is in a cycle")
+        self.host.run("systemctl", "poweroff", check=False)
+        L.wait_until(lambda: not self.host.running(), 90, "the host to go down")
+        expect("Result of stop operation for plain " in self.host.read(LOG), "the cluster did not stop plain")
+        self.nothing_failed()
+
+    def steps(self):
+        steps = [("a cluster forms", self.form),
+                 ("servers get a moment to begin and to end", self.pace),
+                 ("unit files count without daemon-reload", self.files_on_disk),
+                 ("a stop that has to wait is asked for once", self.waiting_stop),
+                 ("Restart= of a type with a suffix", self.suffix)]
+        if self.stack == "ours":  # upstream fails any start that has to wait for another unit
+            steps.append(("a start ends while the cluster stops", self.start_while_cluster_stops))
+        steps.append(("no order among the units holds up a poweroff", self.power_off))
+        return [("%s: %s" % (self.stack, name), step) for name, step in steps]
+
+    def report(self):
+        return "\n".join(self.host.read(LOG).splitlines()[-20:])
+
+
+if __name__ == "__main__":
+    labtest.main(lambda args: [Habits(stack, args.build) for stack in ("ours", "debian")])
