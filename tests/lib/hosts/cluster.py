@@ -10,7 +10,7 @@ from lib.tap import expect
 
 VIP = "10.77.0.100"
 EXAMPLES = tree.source("doc/examples")
-UPSTREAM_CONTROLLERS = ("debian", "debian+schedulerd", "ours-corosync")
+UPSTREAM_CONTROLLERS = ("debian", "debian+schedulerd", "debian+servers", "ours-corosync")
 # No fencing, since a node may start later than the short wait ends
 START_OPTIONS = {"dc-deadtime": "5s", "stonith-enabled": "false"}
 FIRST_CIB = cibs.document(cibs.configuration("", options=START_OPTIONS, nodes=""))

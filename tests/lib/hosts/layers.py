@@ -68,6 +68,8 @@ def recipe(stack):
         return "none", [], upstream_of_machine()
     if stack == "ours+shells":
         return "debian", [], L.REPLACED_PACKAGES
+    if stack == "ours+servers":
+        return "debian+servers", [], L.REPLACED_PACKAGES
     return "none", L.STACK_PACKAGES[stack], L.REPLACED_PACKAGES if stack.startswith("ours+") else []
 
 
