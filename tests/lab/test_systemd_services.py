@@ -4,7 +4,7 @@ with the same results; then ours runs them while systemd and the bus start anew 
 import time
 import xml.etree.ElementTree as ET
 
-from lib import cibs, tap
+from lib import cibs
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
