@@ -27,6 +27,7 @@ void fsa_timers_init(struct crmd *c)
         [CRMD_TIMER_SCHEDULER] = {"Scheduler reply", I_NULL, MAX_SCHEDULER_WAIT_MS, false},
         [CRMD_TIMER_FENCE_SYNC_SHORT] = {"Fence history sync (short)", I_NULL, 5000, false},
         [CRMD_TIMER_FENCE_SYNC_LONG] = {"Fence history sync (long)", I_NULL, 30000, false},
+        [CRMD_TIMER_FENCE_PAUSE] = {"Pause between fencing attempts", I_NULL, 1000, false},
         [CRMD_TIMER_DELAYED_ABORT] = {"Delayed abort", I_NULL, 5000, false},
         [CRMD_TIMER_THROTTLE] = {"Throttle", I_NULL, 30000, false},
         [CRMD_TIMER_JOIN_QUERY] = {"Join query", I_NULL, 1000, false},

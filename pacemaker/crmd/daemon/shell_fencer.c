@@ -63,6 +63,8 @@ static int connect_now(struct shell *shell, unsigned attempts)
     }
     if (rc == 0) {
         crmd_fencer_connected(shell->core);
+    } else {
+        stonith_disconnect(shell->fencer);       /* or the next attempt would not subscribe */
     }
     return rc;
 }

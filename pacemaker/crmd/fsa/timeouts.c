@@ -80,6 +80,7 @@ static void other_timer_popped(struct crmd *c, unsigned id)
     case CRMD_TIMER_SCHEDULER: scheduler_reply_missing(c); break;
     case CRMD_TIMER_FENCE_SYNC_SHORT:
     case CRMD_TIMER_FENCE_SYNC_LONG: c->ops.fencer_sync_history(c->arg); break;
+    case CRMD_TIMER_FENCE_PAUSE: te_resume(c); break;
     case CRMD_TIMER_DELAYED_ABORT: te_delayed_abort_fire(c); break;
     case CRMD_TIMER_THROTTLE: fsa_timer_run(c, id); break;
     case CRMD_TIMER_JOIN_QUERY: join_query_now(c); break;

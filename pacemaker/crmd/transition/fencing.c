@@ -35,6 +35,15 @@ static unsigned failures(const struct crmd *c, const char *target)
 static void count_failure(struct crmd *c, const char *target)
 {
     g_hash_table_replace(c->te->fence_failures, g_strdup(target), GUINT_TO_POINTER(failures(c, target) + 1));
+    fsa_timer_halt(c, CRMD_TIMER_FENCE_PAUSE);
+    fsa_timer_run(c, CRMD_TIMER_FENCE_PAUSE);
+}
+
+/* Without a pause, a fault of a moment would use up stonith-max-attempts. */
+bool fence_must_pause(const struct crmd *c, const struct te_action *action)
+{
+    return fsa_timer_running(c, CRMD_TIMER_FENCE_PAUSE) && same_text(te_task(action), "stonith")
+           && failures(c, text_or(te_node(action), "")) > 0;
 }
 
 void fence_reset_count(struct crmd *c, const char *target)

@@ -490,6 +490,10 @@ void te_resume(struct crmd *c)
 
 bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
+    if (fence_must_pause(c, action)) {
+        graph->holds_back = true;
+        return false;
+    }
     if (action->type != TE_RSC) {
         return !under_way_blocks_shutdown(graph, action);
     }

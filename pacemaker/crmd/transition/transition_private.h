@@ -196,6 +196,7 @@ bool jobs_allowed(struct crmd *c, const struct te_graph *graph, const struct te_
 char *jobs_lane(const struct te_action *action);
 
 /* ---- fencing.c ---- */
+bool fence_must_pause(const struct crmd *c, const struct te_action *action);
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);
 void fence_update_node(struct crmd *c, const char *target, const char *uuid);
 bool fence_is_awaited(struct crmd *c); /* the running transition has requested one that has no result yet */

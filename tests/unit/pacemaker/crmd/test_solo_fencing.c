@@ -22,8 +22,16 @@ static void lose_node3(void)
     forget();
 }
 
+static void end_pause(void)
+{
+    if (solo.timers[CRMD_TIMER_FENCE_PAUSE] > 0) {
+        expire(CRMD_TIMER_FENCE_PAUSE);
+    }
+}
+
 static void request_fencing(void)
 {
+    end_pause();
     plan("stonith", "node3");
     plan("start", "node2", .after = 1);
     decide();
@@ -292,9 +300,11 @@ static void a_node_is_assumed_unused_only_if_unseen_and_without_a_device(void **
 
 static bool is_retried_after_a_failure(const char *node)
 {
+    end_pause();
     plan("stonith", node);
     decide();
     fencer_answers(CRM_EX_ERROR, EXEC_DONE);
+    end_pause();
     return did("pe_calc");
 }
 
@@ -761,6 +771,22 @@ static void a_fenced_node_that_runs_a_service_does_not_join_again(void **state)
     }
 }
 
+static void only_the_next_attempt_for_that_target_pauses(void **state)
+{
+    lose_node3();
+    request_fencing();
+    fencer_answers(CRM_EX_ERROR, EXEC_ERROR);
+    plan("stonith", "node3");
+    plan("stonith", "node2");
+    decide();
+    assert_true(did("fence[@target='node2']"));
+    succeed();
+    pass(999);
+    assert_false(did("fence[@target='node3']"));
+    pass(1);
+    assert_true(did("fence[@target='node3']"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -806,6 +832,7 @@ int main(void)
         cmocka_unit_test(a_fenced_node_stays_down_unless_it_has_started_since),
         cmocka_unit_test(a_fencing_without_a_device_is_not_retried),
         cmocka_unit_test(a_fenced_node_that_runs_a_service_does_not_join_again),
+        cmocka_unit_test(only_the_next_attempt_for_that_target_pauses),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);
