@@ -108,6 +108,11 @@ unit_tests += tests/unit/stonithd/devices/test_topology
 tests_unit_stonithd_devices_test_topology_LDADD = $(libfencingcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/stonithd/test_rehearse
 tests_unit_stonithd_test_rehearse_LDADD = $(libfencer) $(CMOCKA_LIBS)
+unit_tests += tests/unit/stonithd/test_client_waits
+tests_unit_stonithd_test_client_waits_LDADD = $(libstonithclient) $(CMOCKA_LIBS)
+tests_unit_stonithd_test_client_waits_LDFLAGS = $(AM_LDFLAGS) \
+	-Wl,--wrap=ipc_connect_within,--wrap=ipc_disconnect,--wrap=ipc_call,--wrap=ipc_send,--wrap=ipc_conn_fd \
+	-Wl,--wrap=ipc_conn_alive,--wrap=ipc_conn_dispatch,--wrap=g_timeout_add_full,--wrap=poll
 unit_tests += tests/unit/stonithd/test_agent_error
 tests_unit_stonithd_test_agent_error_LDADD = $(libfencer) $(CMOCKA_LIBS)
 endif

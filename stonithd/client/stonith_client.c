@@ -3,6 +3,7 @@
 #include "stonithd/client/stonith_client.h"
 
 #include <errno.h>
+#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -26,6 +27,10 @@ typedef struct {
     void *arg;
     stonith_done_fn fn;
     void (*free_arg)(void *);
+    unsigned wait_s;                 /* until the next check of the fencer */
+    guint timer;                     /* for that, in a main loop */
+    bool probed;                     /* the fencer has been asked, and has been silent since */
+    xmlNode **reply;                 /* gets a copy of the whole answer; may be NULL */
 } pending_t;
 
 struct stonith_client {
@@ -36,6 +41,7 @@ struct stonith_client {
     bool attached;
     char *token;
     int last_call_id;
+    unsigned last_timeout_s;
     GHashTable *pending;             /* call id -> pending_t */
 };
 
@@ -45,6 +51,7 @@ static void pending_free(gpointer data)
 {
     pending_t *call = data;
 
+    g_clear_handle_id(&call->timer, g_source_remove);
     if (call->free_arg != NULL) {
         call->free_arg(call->arg);
     }
@@ -60,13 +67,76 @@ static void finish_call(pending_t *call, const fence_result_t *result, const xml
     pending_free(call);
 }
 
-void stonith_on_done(stonith_client_t *client, int call_id, void *arg, stonith_done_fn fn,
-                     void (*free_arg)(void *))
+static void fail_call(pending_t *call, int op_status, const char *reason)
+{
+    fence_result_t result = {0};
+
+    fence_result_set(&result, CRM_EX_ERROR, op_status, reason);
+    finish_call(call, &result, NULL);
+    fence_result_clear(&result);
+}
+
+/* Only the fencer knows the devices' timeouts and queues, so a call outlasts its own timeout while the fencer
+ * answers a question each minute. False: it has not, and the call has ended. */
+static bool check_fencer(pending_t *call)
+{
+    if (call->probed) {
+        log_err("The fencer has not answered call %d, nor anything else for %us", call->call_id,
+                call->wait_s);
+        fail_call(call, EXEC_TIMEOUT, "The fencer does not answer");
+        return false;
+    }
+    XML_AUTO xmlNode *of_no_node = xml_new("history");
+
+    xml_set(of_no_node, "st_target", "#none");
+    call->probed = true;
+    call->wait_s = EXTRA_TIMEOUT_S;
+    (void)stonith_call(call->client, "st_fence_history", of_no_node, ST_OPT_NONE, 0, NULL);
+    return true;
+}
+
+static void note_answer(gpointer call_id, gpointer call, gpointer unused)
+{
+    ((pending_t *)call)->probed = false;
+}
+
+static gboolean on_check_due(gpointer data);
+
+/* A client that has paused reads its messages first. */
+static void arm_check(pending_t *call)
+{
+    call->timer = g_timeout_add_full(G_PRIORITY_LOW, call->wait_s * 1000, on_check_due, call, NULL);
+}
+
+static gboolean on_check_due(gpointer data)
+{
+    pending_t *call = data;
+
+    call->timer = 0;
+    if (check_fencer(call)) {
+        arm_check(call);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+static pending_t *add_pending(stonith_client_t *client, int call_id, void *arg, stonith_done_fn fn)
 {
     pending_t *call = g_new(pending_t, 1);
 
-    *call = (pending_t){.client = client, .call_id = call_id, .arg = arg, .fn = fn, .free_arg = free_arg};
+    *call = (pending_t){
+        .client = client, .call_id = call_id, .arg = arg, .fn = fn, .wait_s = MAX(client->last_timeout_s, 1),
+    };
     g_hash_table_replace(client->pending, GINT_TO_POINTER(call_id), call);
+    return call;
+}
+
+void stonith_on_done(stonith_client_t *client, int call_id, void *arg, stonith_done_fn fn,
+                     void (*free_arg)(void *))
+{
+    pending_t *call = add_pending(client, call_id, arg, fn);
+
+    call->free_arg = free_arg;
+    arm_check(call);
 }
 
 static void handle_reply(stonith_client_t *client, const xmlNode *msg)
@@ -75,12 +145,16 @@ static void handle_reply(stonith_client_t *client, const xmlNode *msg)
     pending_t *call = g_hash_table_lookup(client->pending, GINT_TO_POINTER(call_id));
     fence_result_t result = {0};
 
+    g_hash_table_foreach(client->pending, note_answer, NULL);
     if (call == NULL) {
         log_debug("Nobody waits for the result of fencer call %d", call_id);
         return;
     }
     if (!fence_result_from_xml(msg, &result)) {
         fence_result_set(&result, CRM_EX_ERROR, EXEC_ERROR, "Fencer reply contained no result");
+    }
+    if (call->reply != NULL) {
+        *call->reply = xml_copy(msg);
     }
     finish_call(call, &result, message_child(msg, "st_calldata"));
     fence_result_clear(&result);
@@ -135,16 +209,13 @@ static void on_event(ipc_conn_t *conn, xmlNode *msg, void *arg)
 
 static void fail_pending(stonith_client_t *client)
 {
-    fence_result_t result = {0};
     GHashTableIter iter;
     gpointer call;
 
-    fence_result_set(&result, CRM_EX_ERROR, EXEC_NOT_CONNECTED, "Lost connection to fencer");
     for (g_hash_table_iter_init(&iter, client->pending); g_hash_table_iter_next(&iter, NULL, &call);
          g_hash_table_iter_init(&iter, client->pending)) {
-        finish_call(call, &result, NULL);
+        fail_call(call, EXEC_NOT_CONNECTED, "Lost connection to fencer");
     }
-    fence_result_clear(&result);
 }
 
 static void on_closed(ipc_conn_t *conn, void *arg)
@@ -313,19 +384,41 @@ static int next_call_id(stonith_client_t *client)
 }
 
 /* A request that may run an agent waits for the device's queue and has the device's own timeouts. */
-static int wait_limit_ms(const char *op, unsigned timeout_s)
+static bool may_run_agent(const char *op)
 {
-    if (strcmp(op, "st_fence") == 0 || strcmp(op, "st_execute") == 0 || strcmp(op, "st_query") == 0) {
-        return IPC_NO_LIMIT;
+    return strcmp(op, "st_fence") == 0 || strcmp(op, "st_execute") == 0 || strcmp(op, "st_query") == 0;
+}
+
+static void keep_rc(stonith_client_t *client, int call_id, const fence_result_t *result, const xmlNode *data,
+                    void *rc)
+{
+    *(int *)rc = result->op_status == EXEC_NOT_CONNECTED ? -ECOMM : fence_result_legacy(result);
+}
+
+/* As stonith_on_done(), without a main loop. */
+static int await_result(stonith_client_t *client, int call_id, xmlNode **reply)
+{
+    int rc = -ECOMM;
+    pending_t *call = add_pending(client, call_id, &rc, keep_rc);
+
+    call->reply = reply;
+    while ((call = g_hash_table_lookup(client->pending, GINT_TO_POINTER(call_id))) != NULL) {
+        struct pollfd input = {.fd = ipc_conn_fd(client->ipc), .events = POLLIN};
+
+        if (poll(&input, 1, (int)(call->wait_s * 1000)) == 0) {
+            (void)check_fencer(call);
+        } else if (ipc_conn_dispatch(client->ipc) < 0 || (input.revents & ~POLLIN) != 0) {
+            fail_pending(client);
+        }
     }
-    return (int)((MIN(timeout_s, TIMEOUT_MAX_S) + EXTRA_TIMEOUT_S) * 1000);
+    return rc;
 }
 
 static int call_and_wait(stonith_client_t *client, const xmlNode *msg, unsigned timeout_s, xmlNode **reply)
 {
     XML_AUTO xmlNode *answer = NULL;
     fence_result_t result = {0};
-    int rc = ipc_call(client->ipc, msg, 0, wait_limit_ms(xml_get(msg, "st_op"), timeout_s), &answer);
+    int rc = ipc_call(client->ipc, msg, 0, (int)((timeout_s + EXTRA_TIMEOUT_S) * 1000), &answer);
 
     if (rc < 0) {
         log_err("Could not call the fencer (%s): %s", xml_get(msg, "st_op"), pcmk_strerror(rc));
@@ -347,14 +440,20 @@ int stonith_call(stonith_client_t *client, const char *op, const xmlNode *data, 
         return -ENOTCONN;
     }
     int call_id = next_call_id(client);
+    bool waits_for_agent = (options & ST_OPT_SYNC_CALL) != 0 && may_run_agent(op);
+
+    if (waits_for_agent) {
+        options &= ~ST_OPT_SYNC_CALL;    /* the connection must stay free for check_fencer() */
+    }
     XML_AUTO xmlNode *msg = new_command(client, call_id, op, data, options, timeout_s);
+    client->last_timeout_s = MIN(timeout_s, TIMEOUT_MAX_S);
     if ((options & ST_OPT_SYNC_CALL) != 0) {
-        return call_and_wait(client, msg, timeout_s, reply);
+        return call_and_wait(client, msg, client->last_timeout_s, reply);
     }
     int rc = ipc_send(client->ipc, msg, 0);
     if (rc < 0) {
         log_err("Could not call the fencer (%s): %s", op, pcmk_strerror(rc));
         return rc;
     }
-    return call_id;
+    return waits_for_agent ? await_result(client, call_id, reply) : call_id;
 }

@@ -103,8 +103,8 @@ int stonith_subscribe(stonith_client_t *client, const char *type, bool on);
 /* data: st_calldata's element or NULL; all valid only during the callback. */
 typedef void (*stonith_done_fn)(stonith_client_t *client, int call_id, const fence_result_t *result,
                                 const xmlNode *data, void *arg);
-/* The call ends with the fencer's answer or with the connection. Only the fencer knows the devices' timeouts
- * and queues, so the client has no timer. free_arg may be NULL. */
+/* For the call that was just made. It ends with the fencer's answer, with the connection, or when the fencer
+ * has been silent for a minute after the call's timeout. free_arg may be NULL. */
 void stonith_on_done(stonith_client_t *client, int call_id, void *arg, stonith_done_fn fn,
                      void (*free_arg)(void *));
 
