@@ -16,6 +16,8 @@
 #include "stonithd/devices/device.h"
 
 #define TIMEOUT_TEXT "Fencing did not complete in the time allowed for all its devices together"
+#define HEARTBEAT_S 20u
+#define SILENCE_S 60u                    /* beyond a request's own time, as upstream's clients wait */
 
 /* What holds between two events. */
 static void check(const fencing_t *f)
@@ -38,7 +40,9 @@ static void notify_history(fencing_t *f)
 
 /* ---- the end, as every node sees it ---- */
 
-static void finish(fencing_op_t *op, const xmlNode *broadcast, bool merged);
+static void report_end(fencing_op_t *op, const xmlNode *broadcast);
+static void record_end(fencing_op_t *op, bool merged);
+static void start(fencing_op_t *op);
 static void resume_predecessors(const fencing_op_t *successor);
 
 static void finish_merged(fencing_op_t *op, const xmlNode *broadcast)
@@ -51,7 +55,8 @@ static void finish_merged(fencing_op_t *op, const xmlNode *broadcast)
         text_replace(&other->delegate, op->delegate);
         fence_result_copy(&other->result, &op->result);
         other->grounds.by_watchdog = op->grounds.by_watchdog;
-        finish(other, broadcast, true);
+        record_end(other, true);
+        report_end(other, broadcast);
     }
 }
 
@@ -72,18 +77,23 @@ static void log_end(const fencing_op_t *op, bool merged)
     g_free(text);
 }
 
-/* The result is in op: time it, say it, tell our clients. */
-static void finish(fencing_op_t *op, const xmlNode *broadcast, bool merged)
+/* The result is in op. */
+static void record_end(fencing_op_t *op, bool merged)
 {
     fencing_t *f = op->fencing;
-    XML_AUTO xmlNode *data = NULL;
 
     op_release_progress(op);
     f->ops->now(f->arg, &op->completed, &op->completed_nsec);
     op->state = fence_result_ok(&op->result) ? FENCING_DONE : FENCING_FAILED;
     log_end(op, merged);
+}
+
+static void report_end(fencing_op_t *op, const xmlNode *broadcast)
+{
+    fencing_t *f = op->fencing;
+    XML_AUTO xmlNode *data = op_notify_data(op, false);
+
     op_reply_client(op, broadcast);
-    data = op_notify_data(op, false);
     if (same_word(op->target, f->own_name)) {
         xml_set(data, "st_age_ms", message_value(broadcast, "st_age_ms"));
     }
@@ -125,7 +135,37 @@ void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
     fence_result_clear(&result);
     op->target_joined = op->target_joined || xml_get_true(data, "st_target_joined");
     fence_grounds_from_xml(data, &op->grounds);
-    finish(op, msg, xml_get_true(msg, "st_op_merged"));
+    record_end(op, xml_get_true(msg, "st_op_merged"));
+    if (op->state == FENCING_DONE) {
+        op->unreported = xml_copy(msg);
+        op_arm(op, TIMER_CATCH_UP, 0);
+    } else {
+        report_end(op, msg);
+    }
+}
+
+/* A fencer that has paused reads a request or a success while the target's return still waits in the ring's
+ * messages, and the target may serve again. So a success is reported, and a merge stands, only when those
+ * have been read. A merge precedes the success that it shares, and so does its check. */
+static void caught_up(fencing_op_t *op)
+{
+    XML_AUTO xmlNode *success = g_steal_pointer(&op->unreported);
+    fencing_op_t *shared = op->merged_into;
+
+    if (success != NULL) {
+        report_end(op, success);
+    } else if (shared != NULL && shared->target_joined) {
+        log_notice("Undoing the merge for client %s: %s may have returned before the request", op_client(op),
+                   op->target);
+        shared->merged = g_list_remove(shared->merged, op);
+        op_disarm(op, TIMER_SILENCE);
+        op->merged_into = NULL;
+        op->state = FENCING_QUERY;
+        op->target_joined = false;
+        op->total_timeout_s = 0;
+        op->replies_expected = op->fencing->ops->active_peers(op->fencing->arg);
+        start(op);
+    }
 }
 
 /* ---- topology levels ---- */
@@ -320,6 +360,7 @@ static void wait_for_watchdog(fencing_op_t *op, unsigned watchdog_s, unsigned wa
                op->action, op_client(op));
     op->watchdog_wait = true;
     op->watchdog_s = watchdog_s;
+    op->target_stays = waited_s == 0 && op->fencing->ops->peer_active(op->fencing->arg, op->target);
     allow_for_watchdog(op, watchdog_s - waited_s);
     op_arm(op, TIMER_DEVICE, watchdog_s - waited_s);
 }
@@ -559,7 +600,10 @@ void fencing_peer_joined(fencing_t *f, const char *node)
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        op->target_joined = op->target_joined || same_word(op->target, node);
+        if (same_word(op->target, node)) {
+            op->target_joined = true;
+            op->target_stays = false;
+        }
     }
 }
 
@@ -587,6 +631,7 @@ void op_stop_following(fencing_op_t *op)
         op_reply_client(op, NULL);
     }
     op->followed = false;
+    op_disarm(op, TIMER_SILENCE);
     while (op->merged != NULL) {
         fencing_op_t *merged = op->merged->data;
 
@@ -596,12 +641,12 @@ void op_stop_following(fencing_op_t *op)
     }
 }
 
-/* A target that leaves while it uses its own devices may only be cut off. Like any lost node it has the whole
- * time for its watchdog from now, and no second wait follows. */
+/* A target that leaves while it uses its own devices, or after it has failed to reset itself, may only be cut
+ * off. Like any lost node it has the whole time for its watchdog from now, and no second wait follows. */
 static void count_wait_from_loss(fencing_op_t *op)
 {
     log_notice("%s has left: its watchdog has %us from now", op->target, op->watchdog_s);
-    op->runs_agent = false;
+    op->runs_agent = op->reset_doubted = false;
     allow_for_watchdog(op, op->watchdog_s);
     op_arm(op, TIMER_DEVICE, op->watchdog_s);
 }
@@ -616,8 +661,11 @@ void fencing_peer_left(fencing_t *f, const char *node)
         }
         if (op->followed && same_word(op->originator, node)) {
             op_stop_following(op);
-        } else if (op->watchdog_wait && op->runs_agent && same_word(op->target, node)) {
-            count_wait_from_loss(op);
+        } else if (op->watchdog_wait && same_word(op->target, node)) {
+            op->target_stays = false;
+            if (op->runs_agent || op->reset_doubted) {
+                count_wait_from_loss(op);
+            }
         }
     }
 }
@@ -663,6 +711,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
     if (op->only_watchdog && same_word(from, op->target)) {
         log_warn("%s answered instead of resetting itself: waiting for its sbd", from);
         op->reset_ordered = false;
+        op->reset_doubted = true;
         return;
     }
     op_disarm(op, TIMER_DEVICE);
@@ -701,6 +750,22 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
     }
 }
 
+/* A node that is reset leaves the ring. One that is still a member has refused the order or has not read it,
+ * or the ring has yet to miss it. It has at least one more wait, and more within the request's timeout. */
+static void order_reset_again(fencing_op_t *op, unsigned watchdog_s)
+{
+    fencing_t *f = op->fencing;
+    bool is_overdue = f->ops->monotonic_ms(f->arg) - op->created_ms >= op->base_timeout_s * 1000LL;
+
+    if (op->reset_doubted && is_overdue) {
+        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target stayed in the cluster instead of resetting itself");
+        return;
+    }
+    log_warn("%s is still a member after the wait for its watchdog", op->target);
+    op->reset_doubted = true;
+    leave_to_watchdog(op, watchdog_s);
+}
+
 /* The target's record may have changed during the wait, so it is read again. */
 static void end_watchdog_wait(fencing_op_t *op)
 {
@@ -714,6 +779,8 @@ static void end_watchdog_wait(fencing_op_t *op)
         fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target rejoined the cluster, and may not have been reset");
     } else if (op->runs_agent) {
         leave_to_watchdog(op, needed_s); /* the target may still be waiting for a delay or for its device */
+    } else if (op->target_stays) {
+        order_reset_again(op, needed_s);
     } else if (needed_s > op->watchdog_s) {
         wait_for_watchdog(op, needed_s, op->watchdog_s);
     } else {
@@ -724,13 +791,33 @@ static void end_watchdog_wait(fencing_op_t *op)
     }
 }
 
+static void give_up_silent_owner(fencing_op_t *request)
+{
+    fencing_op_t *shared = request->merged_into != NULL ? request->merged_into : request;
+
+    if (shared->unreported == NULL) {
+        log_warn("The fencer of %s has been silent about its '%s' targeting %s for too long | id=%.8s",
+                 shared->originator, shared->action, shared->target, shared->id);
+        op_stop_following(shared);
+    }
+}
+
 void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
 {
     op->armed[timer] = false;
+    if (timer == TIMER_CATCH_UP) {
+        caught_up(op);
+        return;
+    }
     if (op_finished(op)) {
         return;
     }
-    if (timer == TIMER_QUERY) {
+    if (timer == TIMER_HEARTBEAT) {
+        op_send_heartbeat(op);
+        op_arm(op, TIMER_HEARTBEAT, HEARTBEAT_S);
+    } else if (timer == TIMER_SILENCE) {
+        give_up_silent_owner(op);
+    } else if (timer == TIMER_QUERY) {
         if (op->state == FENCING_QUERY || op->waiting) {
             if (op->peers != NULL) {
                 op_continue(op, NULL);
@@ -820,7 +907,29 @@ static int estimate_timeout(const fencing_op_t *op, const fencing_op_t *shared)
     return (int)(TIMEOUT_FACTOR * needed_s) + requested_delay(shared);
 }
 
-/* A merged request has no timer. It ends with the operation that it shares, or with that one's owner. */
+/* The owner may hang and stay a member. A request cannot know the devices' timeouts, so it limits only the
+ * time between the owner's heartbeats. */
+static void await_heartbeat(fencing_op_t *request, const fencing_op_t *shared)
+{
+    op_arm(request, TIMER_SILENCE, (unsigned)estimate_timeout(request, shared) + SILENCE_S);
+}
+
+void fencing_on_heartbeat(fencing_t *f, const char *id)
+{
+    fencing_op_t *op = fencing_find(f, id);
+
+    if (op == NULL || !op->followed || op_finished(op)) {
+        return;
+    }
+    if (same_word(op->target, f->own_name)) {    /* we may have relayed it */
+        await_heartbeat(op, op);
+    }
+    for (GList *item = op->merged; item != NULL; item = item->next) {
+        await_heartbeat(item->data, op);
+    }
+}
+
+/* A merged request ends with the operation that it shares, or when that one's owner leaves or is silent. */
 static bool merge(fencing_op_t *op)
 {
     fencing_op_t *other = find_equal(op);
@@ -837,6 +946,10 @@ static bool merge(fencing_op_t *op)
     other->merged = g_list_append(other->merged, op);
     op->merged_into = other;
     op->state = FENCING_DUPLICATE;
+    op_arm(op, TIMER_CATCH_UP, 0);
+    if (!other->owner) {
+        await_heartbeat(op, other);
+    }
     op_report_timeout(op);
     return true;
 }
@@ -860,6 +973,7 @@ static void start(fencing_op_t *op)
     log_notice("Requesting peer fencing (%s) targeting %s | id=%.8s state=%d base_timeout=%ds", op->action,
                op->target, op->id, op->state, op->base_timeout_s);
     op_send_query(op);
+    op_arm(op, TIMER_HEARTBEAT, HEARTBEAT_S);
     check_ends(op);
 }
 
@@ -969,6 +1083,7 @@ void fencing_on_query(fencing_t *f, const xmlNode *query)
     }
     if (fencing_find(f, id) == NULL && op_create(f, query, true) != NULL) {
         fencing_find(f, id)->followed = true;
+        fencing_on_heartbeat(f, id);
         notify_history(f);
     }
     if (fencing_find(f, id) != NULL) {

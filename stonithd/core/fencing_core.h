@@ -21,7 +21,15 @@
 typedef struct fencing fencing_t;
 typedef struct fencing_op fencing_op_t;
 
-enum fencing_timer { TIMER_QUERY, TIMER_TOTAL, TIMER_DEVICE, TIMER_COUNT };
+enum fencing_timer {
+    TIMER_QUERY,
+    TIMER_TOTAL,
+    TIMER_DEVICE,
+    TIMER_CATCH_UP,                      /* 0 s: the ring's waiting messages have been read */
+    TIMER_HEARTBEAT,                     /* the owner tells its peers that the operation goes on */
+    TIMER_SILENCE,                       /* a request that waits for a peer's operation misses that */
+    TIMER_COUNT
+};
 
 /* What an action is to the operation: with several devices a level's reboot becomes off, then on. */
 enum fencing_phase { PHASE_REQUESTED, PHASE_OFF, PHASE_ON, PHASE_COUNT };
@@ -55,6 +63,7 @@ struct fencing_op {
     int client_call_id;
     bool client_answered;
     bool result_under_way;               /* this node has broadcast it, and has not received it yet */
+    xmlNode *unreported;                 /* the broadcast of its success, until TIMER_CATCH_UP */
     unsigned options;                    /* ST_OPT_* */
     int base_timeout_s, delay_s, total_timeout_s;
     bool owner;                          /* we drive it */
@@ -81,6 +90,8 @@ struct fencing_op {
     unsigned watchdog_s;                 /* the length of that wait */
     bool only_watchdog;                  /* and no device is left to try */
     bool reset_ordered;                  /* the target's own fencer was told to reset its node */
+    bool target_stays;                   /* its fencer has been a member since the wait began */
+    bool reset_doubted;                  /* ... and has refused the order, or outlived a wait */
     bool runs_agent;                     /* the peer that was asked may use more than the watchdog */
     char *relay_id;                      /* placeholder at the node that relayed this to us */
     char *successor_id;                  /* an equal operation that began after the target had joined */
@@ -97,7 +108,7 @@ typedef struct {
     void (*reply)(void *arg, const char *client_id, unsigned options, const xmlNode *msg);
     /* Notify subscribed clients; result may be NULL. */
     void (*notify)(void *arg, const char *type, const fence_result_t *result, const xmlNode *data);
-    /* Replaces that timer if it runs. */
+    /* Replaces that timer if it runs. It expires only after the ring's waiting messages have been read. */
     void (*arm)(void *arg, fencing_op_t *op, enum fencing_timer timer, unsigned seconds);
     void (*disarm)(void *arg, fencing_op_t *op, enum fencing_timer timer);
     void (*now)(void *arg, long long *seconds, long *nsec);      /* wall clock */
@@ -138,6 +149,7 @@ void fencing_on_query_reply(fencing_t *fencing, const char *from, const xmlNode 
 void fencing_on_exec_reply(fencing_t *fencing, const char *from, const xmlNode *reply);
 void fencing_on_broadcast(fencing_t *fencing, const char *from, const xmlNode *msg);
 void fencing_on_relay(fencing_t *fencing, xmlNode *request);
+void fencing_on_heartbeat(fencing_t *fencing, const char *id);               /* id may be NULL */
 void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer);
 
 /* A node's fencer was not there, and is now. */

@@ -28,7 +28,7 @@ static gint newest_first(gconstpointer a, gconstpointer b)
  * seconds, since the ring stands still after a member's power is cut. */
 static bool may_be_forgotten(const fencing_op_t *op)
 {
-    return op_finished(op) && !op->result_under_way;
+    return op_finished(op) && !op->result_under_way && op->unreported == NULL;
 }
 
 void history_trim(fencing_t *f)

@@ -38,6 +38,7 @@ void op_disarm(fencing_op_t *op, enum fencing_timer timer);
 
 void op_send_query(fencing_op_t *op);                        /* arms TIMER_QUERY */
 void op_send_execute(fencing_op_t *op, const char *peer, const char *device, int timeout_s);
+void op_send_heartbeat(const fencing_op_t *op);
 /* tells the client how long it may take in all */
 void op_report_timeout(fencing_op_t *op);
 xmlNode *op_notify_data(const fencing_op_t *op, bool with_result);   /* the caller frees it */

@@ -73,6 +73,15 @@ void op_send_execute(fencing_op_t *op, const char *peer, const char *device, int
     f->ops->send(f->arg, peer, msg);
 }
 
+/* A poke, because every fencer that does not know heartbeats ignores it. */
+void op_send_heartbeat(const fencing_op_t *op)
+{
+    XML_AUTO xmlNode *msg = new_command("poke", op);
+
+    xml_set_int(msg, "st_callopt", ST_OPT_NONE);
+    op->fencing->ops->send(op->fencing->arg, NULL, msg);
+}
+
 /* Tell the client how long it may take in all (§9). */
 void op_report_timeout(fencing_op_t *op)
 {

@@ -109,6 +109,7 @@ static void op_free(fencing_op_t *op)
     }
     fence_result_clear(&op->result);
     fence_grounds_clear(&op->grounds);
+    xml_free(op->unreported);
     g_free(op->id);
     g_free(op->target);
     g_free(op->asked_action);

@@ -64,7 +64,9 @@ static gboolean on_timer(gpointer timer)
 
 static uint64_t arm(void *arg, fencer_timer_t *timer, unsigned seconds)
 {
-    return g_timeout_add(MIN(seconds, TIMER_MAX_S) * 1000, on_timer, timer);
+    const int after_the_ring = G_PRIORITY_DEFAULT + 1;
+
+    return g_timeout_add_full(after_the_ring, MIN(seconds, TIMER_MAX_S) * 1000, on_timer, timer, NULL);
 }
 
 static void disarm(void *arg, uint64_t handle)

@@ -212,7 +212,10 @@ void fencer_on_agent_end(fencer_t *f, unsigned run_id, int pid, const proc_resul
 {
     command_t *command = find_run(f, run_id);
 
-    must_hold(command != NULL, "run %u of a fence agent has ended, but no command waits for it", run_id);
+    if (command == NULL) {
+        log_info("Process %d of a fence agent has ended after it was given up", pid);
+        return;
+    }
     const device_t *device = command->device;
     g_autofree char *errors =
         agent_errors_shown(end->err, device->params, command->params, metadata_known(f, device->agent));
@@ -254,7 +257,12 @@ static bool load_params(command_t *command)
     return f->fx->load_secrets == NULL || f->fx->load_secrets(f->arg, command->device->id, command->params);
 }
 
-/* Start the agent, or end the command when that is impossible. */
+static void on_agent_stuck(void *command)
+{
+    end_with(command, CRM_EX_ERROR, EXEC_TIMEOUT, "Fence agent timed out, and does not end");
+}
+
+/* A start that fails, as for a shortage of processes, counts as an attempt. */
 static void run_agent(command_t *command, int timeout_s)
 {
     fencer_t *f = command->fencer;
@@ -283,10 +291,12 @@ static void run_agent(command_t *command, int timeout_s)
     command->attempts++;
     command->target_joins = 0;
     command->run_id = run.id;
-    if (!f->fx->run_agent(f->arg, &run, &failure)) {
+    if (f->fx->run_agent(f->arg, &run, &failure)) {
+        fencer_arm(f, &command->timer, run.timeout_s + KILLED_AGENT_WAIT_S, on_agent_stuck, command);
+    } else if (failure.op_status == EXEC_NOT_INSTALLED || !retry(command)) {
         command_end(command, &failure);
-        fence_result_clear(&failure);
     }
+    fence_result_clear(&failure);
 }
 
 /* Final only when the command begins: by then the metadata has said which action is run. */

@@ -37,7 +37,8 @@ typedef struct {
     /* To the clients that have subscribed to that type. NULL: there are none. */
     void (*notify)(void *arg, const char *type, const xmlNode *msg);
 
-    /* Leads to fencer_on_timer(), with 0 seconds as the next event. It returns what disarm gets. */
+    /* Leads to fencer_on_timer(), but only after the ring's waiting messages and changes of membership.
+     * Timers of 0 seconds keep their order. It returns what disarm gets. */
     uint64_t (*arm)(void *arg, fencer_timer_t *timer, unsigned seconds);
     void (*disarm)(void *arg, uint64_t handle);
     int64_t (*wall_us)(void *arg);

@@ -5,6 +5,10 @@
 #include "stonithd/core/fencing_core.h"
 #include "stonithd/fencer/fencer.h"
 
+/* An agent is killed at its timeout, but one that is stuck in the kernel does not end. It can do nothing any
+ * more, and is awaited only so much longer. */
+#define KILLED_AGENT_WAIT_S 10U
+
 struct fencer {
     const fencer_effects_t *fx;
     void *arg;

@@ -71,8 +71,19 @@ void fencer_on_metadata(fencer_t *f, const char *agent, xmlNode *metadata, int r
 {
     agent_t *known = g_hash_table_lookup(f->agents, agent);
 
+    fencer_disarm(f, &known->retry);
     known->metadata = metadata;
     settle(known, rc);
+}
+
+/* The devices go on without it. The next attempt follows when this one has ended. */
+static void on_stuck(void *data)
+{
+    agent_t *agent = data;
+
+    log_err("Could not get metadata of fence agent %s: it timed out, and does not end", agent->name);
+    agent->failed = true;
+    devices_take_metadata(agent->fencer, agent->name, NULL);
 }
 
 static void on_not_started(void *agent)
@@ -88,6 +99,8 @@ static void start(agent_t *agent)
     agent->timeout_s = next_s > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : next_s;
     if (!f->fx->read_metadata(f->arg, agent->name, agent->timeout_s)) {
         fencer_arm(f, &agent->retry, 0, on_not_started, agent); /* when its device is in the table */
+    } else {
+        fencer_arm(f, &agent->retry, agent->timeout_s + KILLED_AGENT_WAIT_S, on_stuck, agent);
     }
 }
 

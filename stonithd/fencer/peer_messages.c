@@ -223,6 +223,7 @@ static void peer_request(fencer_t *f, const char *from, xmlNode *msg, const char
     } else if (strcmp(op, "rm_node_cache") == 0) {
         forget_node(f, msg);
     } else if (strcmp(op, "poke") == 0) {
+        fencing_on_heartbeat(f->core, xml_get(msg, "st_remote_op"));
         fencing_peer_booted(f->core, from, xml_get(msg, "st_boot_id"));
         f->poke_under_way = f->poke_under_way && strcasecmp(from, f->own_name) != 0;
     } else {

@@ -251,9 +251,11 @@ static long long fx_own_sbd_ms(void *arg)
     return ASSUMED_SBD_MS;
 }
 
-/* The asker waits for the watchdog's timeout whether or not the target obeys. */
 static void fx_reset_self(void *arg)
 {
+    const node_t *node = arg;
+
+    fencing_peer_left(node->shell->nodes[0].fencer->core, node->user->name);
 }
 
 static const fencer_effects_t effects = {

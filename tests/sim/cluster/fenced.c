@@ -22,6 +22,7 @@ struct fenced_shell {
     unsigned tries;
     bool querying, again; /* a query is under way; the CIB has changed since */
     unsigned rounds_done; /* of await_cib(), which still wait for that query */
+    GQueue overtaking;    /* xmlNode: requests to fence that have come during a pause */
 };
 
 static struct host *host_of(void *daemon)
@@ -114,6 +115,18 @@ static void take_request(void *owner, void *data)
     fencer_on_request(fencer_of(owner), data, true);
 }
 
+/* The daemon serves its clients before its peers. */
+static void take_overtaking(void *owner, void *data)
+{
+    GQueue *requests = &host_of(owner)->fenced->overtaking;
+
+    while (!g_queue_is_empty(requests)) {
+        XML_AUTO xmlNode *request = g_queue_pop_head(requests);
+
+        take_request(owner, request);
+    }
+}
+
 int fenced_call(struct host *h, int client, xmlNode *request)
 {
     struct daemon *d = daemon_of(h, FENCED);
@@ -129,6 +142,9 @@ int fenced_call(struct host *h, int client, xmlNode *request)
     xml_set(request, "st_clientname", name);
     if (client == EXECD) { /* it has waited for the channel already */
         daemon_task(d, 0, take_request, request, free_tree);
+    } else if (d->paused_until != 0 && same_text(xml_get(request, "st_op"), "st_fence")) {
+        g_queue_push_tail(&h->fenced->overtaking, request);
+        daemon_post(d, client, take_overtaking, NULL, NULL);
     } else {
         daemon_post(d, client, take_request, request, free_tree);
     }
@@ -161,6 +177,7 @@ static void send_to_peer(void *arg, const char *node, const xmlNode *msg)
 void fenced_message(struct daemon *d, peer_t *from, xmlNode *msg)
 {
     if (fencer_of(d) != NULL) {
+        take_overtaking(d, NULL);
         fencer_on_message(fencer_of(d), from, msg);
     }
 }
@@ -413,6 +430,7 @@ void fenced_stop(struct daemon *d)
         fencer_free(f->fencer);
         f->fencer = NULL;
     }
+    g_queue_clear_full(&f->overtaking, free_tree);
     xml_free(f->cib);
     peers_free(d->peers);
     d->peers = NULL;

@@ -220,6 +220,58 @@ static bool queued_after_the_return(struct world *c)
            expect(c, h->fencings == 2, "the node was not fenced again");
 }
 
+/* ---- a fencer that is behind ---- */
+
+/* The device runs on the third node. Returns the rebooted node, which serves again while the DC's fencer has
+ * yet to read the result. */
+static struct host *reboot_during_a_pause(struct world *c, bool dc_is_owner)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c), *other = third(c, dc, h);
+
+    admin_prefer(dc, "Fencing", dc->name, "-INFINITY");
+    fetch(c, h);
+    host_stop_stack(h);
+    seconds(c, 60);
+    c->plan.boot_ms = 2000;
+    admin_fence(dc_is_owner ? dc : other, h->name);
+    cluster_advance(c, 250 * SIM_MS);
+    daemon_pause(daemon_of(dc, FENCED), c->sim->now + 24 * SIM_SECOND);
+    seconds(c, 16);
+    expect(c, h->fencings == 1 && host_of(c, "single1") == h && dc_of(c) == dc,
+           "the node does not serve again under the same DC");
+    return h;
+}
+
+static bool is_fenced_for_a_failed_stop(struct world *c, struct host *h)
+{
+    agent_file_set(h, "single1", AGENT_NOT_EXECUTABLE);
+    admin_standby(h, h->name, true);
+    seconds(c, 5);
+    agent_file_set(h, "single1", AGENT_SOUND);
+    c->last_fault_at = c->sim->now;
+    return is_recovered(c, h) && reached(c, "may have returned before the request") &&
+           expect(c, h->fencings == 2 && c->fencings == 2, "not just that node was fenced again");
+}
+
+static bool merged_with_an_earlier_life(struct world *c)
+{
+    return is_fenced_for_a_failed_stop(c, reboot_during_a_pause(c, true));
+}
+
+static bool merged_with_an_unread_result(struct world *c)
+{
+    return is_fenced_for_a_failed_stop(c, reboot_during_a_pause(c, false));
+}
+
+static bool result_is_read_after_the_return(struct world *c)
+{
+    struct host *h = reboot_during_a_pause(c, false);
+
+    seconds(c, 60);
+    return reached(c, "came back while it was being fenced") &&
+           expect(c, c->fencings == 1 && host_of(c, "single1") == h, "the node was not left alone");
+}
+
 /* ---- slow devices ---- */
 
 /* Returns the owner of a request by hand, with which the DC's own has been merged. */
@@ -253,6 +305,21 @@ static bool owner_of_the_shared_one_dies(struct world *c)
 
     daemon_kill(daemon_of(share_a_slow_fencing(c, h), FENCED));
     return is_recovered(c, h);
+}
+
+static bool owner_of_the_shared_one_hangs(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_move(h, "Fencing", dc_of(c)->name);
+    struct host *owner = share_a_slow_fencing(c, h);
+
+    for (unsigned i = 0; i < 1200; i++) { /* in steps, so that pacemakerd does not replace it */
+        daemon_pause(daemon_of(owner, FENCED), c->sim->now + 200 * SIM_MS);
+        cluster_advance(c, 100 * SIM_MS);
+    }
+    return expect(c, host_of(c, "single1") != NULL, "the service is still down") &&
+           reached(c, "has been silent");
 }
 
 static bool monitor_waits_for_its_turn(struct world *c)
@@ -400,10 +467,18 @@ const struct scenario devices_scenarios[] = {
      "a request for a node that is booting shares the result of its reboot"},
     {"devices/queued-after-return", 1, 3, FENCED_BY(&run_by_node1), queued_after_the_return,
      "a request for a node that has served again does not share that result"},
+    {"devices/behind-own-reboot", 1, 3, FENCED_BY(&one_switch), merged_with_an_earlier_life,
+     "a paused fencer takes a request before it reads that the target of its reboot is back"},
+    {"devices/behind-peers-reboot", 1, 3, FENCED_BY(&one_switch), merged_with_an_unread_result,
+     "the same with a peer's reboot, which has ended before the target's return"},
+    {"devices/behind-result", 1, 3, FENCED_BY(&one_switch), result_is_read_after_the_return,
+     "a paused fencer reads the result of a reboot when the target serves again"},
     {"devices/merged-with-slow", 1, 3, FENCED_BY(&cloud), merged_with_a_slow_one,
      "the DC's request shares another node's, whose agent takes minutes"},
     {"devices/shared-owner-dies", 1, 3, FENCED_BY(&cloud), owner_of_the_shared_one_dies,
      "a merged request ends with the fencer whose operation it shares"},
+    {"devices/shared-owner-hangs", 1, 3, FENCED_BY(&cloud), owner_of_the_shared_one_hangs,
+     "a merged request ends when that fencer hangs and stays a member"},
     {"devices/monitor-waits", 1, 3, FENCED_BY(&cloud_of_node1), monitor_waits_for_its_turn,
      "a device's monitor waits behind a slow fencing"},
     {"devices/stop-behind-monitor", 1, 3, FENCED_BY(&cloud_of_node1), stop_behind_a_waiting_monitor,

@@ -169,6 +169,44 @@ static bool watchdog_target_returns_in_time(struct world *c)
     return expect(c, h->sbd.resets == 0 && host_of(c, "single1") == h, "the service has not stayed");
 }
 
+static bool is_reset_once(struct world *c, struct host *h)
+{
+    seconds(c, 120);
+    return reached(c, "is still a member") &&
+           expect(c, h->sbd.resets == 1 && c->fencings == 1, "not just that node was reset") &&
+           expect(c, h->successes_reported > 0 && h->failures_reported == 0, "the fencing has failed");
+}
+
+/* Its new fencer has not read the CIB yet, and so lacks the device. sbd sees a healthy node. */
+static bool target_refuses_the_reset(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    daemon_pause(daemon_of(h, BASED), c->sim->now + 8 * SIM_SECOND);
+    daemon_kill(daemon_of(h, FENCED));
+    seconds(c, 4);
+    admin_fence(dc_of(c), h->name);
+    return is_reset_once(c, h) && reached(c, "answered instead of resetting itself");
+}
+
+static bool target_reads_the_order_late(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    admin_fence(dc_of(c), h->name);
+    for (unsigned steps = 0; steps < 100000 && !has_logged(c, "to self-fence"); steps++) {
+        cluster_advance(c, SIM_MS / 100);
+    }
+    daemon_pause(daemon_of(h, FENCED), c->sim->now + 24 * SIM_SECOND);
+    return is_reset_once(c, h);
+}
+
 static bool watchdog_at_a_cold_start(struct world *c)
 {
     cold_start_without(c, &c->host[2]);
@@ -560,6 +598,10 @@ const struct scenario watchdog_scenarios[] = {
      "a node without corosync is reset by its watchdog"},
     {"watchdog/quorum-returns", 92, 3, &sbd_only, watchdog_target_returns_in_time,
      "a node has quorum again before its watchdog fires"},
+    {"watchdog/order-refused", 92, 3, &self_fencing, target_refuses_the_reset,
+     "a member answers instead of resetting itself, and its sbd does not act"},
+    {"watchdog/order-unread", 92, 3, &self_fencing, target_reads_the_order_late,
+     "a member's fencer pauses for longer than the wait for its watchdog"},
     {"watchdog/cold-start", 93, 3, &self_fencing, watchdog_at_a_cold_start,
      "a node with sbd is missing at a cold start"},
     {"watchdog/negative-timeout", 94, 3, &sbd_only, watchdog_is_slower_on_the_target,

@@ -9,6 +9,7 @@
 
 struct world world;
 static GString *narration, *observed;
+static GQueue catching_up; /* fencing_op_t */
 
 /* ---- effects ---- */
 
@@ -81,14 +82,22 @@ static const char *const timer_names[] = {"query", "total", "device"};
 
 static void w_arm(void *arg, fencing_op_t *op, enum fencing_timer timer, unsigned seconds)
 {
-    tell("timer %s %u", timer_names[timer], seconds);
+    if (timer == TIMER_CATCH_UP) {
+        g_queue_push_tail(&catching_up, op);
+        return;
+    }
+    if (timer < G_N_ELEMENTS(timer_names)) {
+        tell("timer %s %u", timer_names[timer], seconds);
+    }
     world.timers[timer] = op;
     world.seconds[timer] = seconds;
 }
 
 static void w_disarm(void *arg, fencing_op_t *op, enum fencing_timer timer)
 {
-    if (world.timers[timer] == op) {
+    if (timer == TIMER_CATCH_UP) {
+        g_queue_remove(&catching_up, op);
+    } else if (world.timers[timer] == op) {
         world.timers[timer] = NULL;
     }
 }
@@ -201,6 +210,20 @@ int owner_end(void **state)
     return 0;
 }
 
+void catch_up(void)
+{
+    while (!g_queue_is_empty(&catching_up)) {
+        fencing_on_timer(g_queue_pop_head(&catching_up), TIMER_CATCH_UP);
+    }
+}
+
+static void end_event(void)
+{
+    if (!world.behind) {
+        catch_up();
+    }
+}
+
 bool request_as(const char *client, const char *target, const char *action, unsigned timeout,
                 unsigned options, unsigned tolerance, fence_result_t *result)
 {
@@ -218,7 +241,10 @@ bool request_as(const char *client, const char *target, const char *action, unsi
     xml_set(data, "st_device_action", action);
     xml_set_int(data, "st_tolerance", tolerance);
     fencing_name_target(world.fencing, msg);
-    return fencing_request(world.fencing, msg, result);
+    bool is_taken = fencing_request(world.fencing, msg, result);
+
+    end_event();
+    return is_taken;
 }
 
 void ask(const char *target, const char *action, unsigned timeout)
@@ -273,6 +299,7 @@ void deliver(void)
     world.broadcast = NULL;
     assert_non_null(msg);
     fencing_on_broadcast(world.fencing, "node1", msg);
+    end_event();
     xml_free(msg);
 }
 
@@ -349,6 +376,7 @@ void peer_ends(const char *id, int rc, int status, const char *attributes)
     XML_AUTO xmlNode *msg = xml_parse(text, NULL);
 
     fencing_on_broadcast(world.fencing, "node2", msg);
+    end_event();
 }
 
 /* ---- observations ---- */

@@ -47,6 +47,7 @@ extern struct world {
     int delay_max_s;   /* of each device, in node1's own table */
     int asked_delay_s; /* in every request of a client */
     unsigned watchdog_s;
+    bool behind;        /* the ring's messages wait until catch_up() */
     const char *lost;   /* the node without a fencer */
     const char *remote; /* the name of a remote node */
 
@@ -80,6 +81,7 @@ void succeeds(const char *from, const char *device);
 void fails(const char *from, const char *device);
 /* node1 receives its own broadcast. */
 void deliver(void);
+void catch_up(void);
 void ring(enum fencing_timer timer);
 /* The query and the result of another node's operation. The result comes from node2. */
 void peer_begins(const char *id, const char *owner, const char *target, const char *action);

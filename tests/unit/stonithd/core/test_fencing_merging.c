@@ -40,10 +40,7 @@ static void begin_two_operations(const char *later_action)
 
 static void end_later_operation(int rc)
 {
-    XML_AUTO xmlNode *msg = xml_parse("<st-reply st_remote_op='later' op-status='0'/>", NULL);
-
-    xml_set_int(msg, "rc-code", rc);
-    fencing_on_broadcast(world.fencing, "node2", msg);
+    peer_ends("later", rc, EXEC_DONE, "");
 }
 
 static void test_no_retry_after_a_later_success(void **state)
@@ -393,6 +390,84 @@ static void a_relayed_request_ends_with_its_owner(void **state)
     assert_string_equal(history("exit-reason"), LOST_CONTACT " -");
 }
 
+static void a_request_that_overtakes_the_targets_return_gets_its_own_fencing(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    world.behind = true;
+    ask("node3", "off", 10);
+    peer_ends("theirs", 0, EXEC_DONE, "");
+    fencing_peer_joined(world.fencing, "node3");
+    world.peers = 3;
+    catch_up();
+    expect_steps(QUERY("off") "notify off of node3 by node2 state=2\nit was back meanwhile\n");
+    assert_null(world.timers[TIMER_SILENCE]);
+    fencing_history_clean(world.fencing, NULL);
+    answer("node1", "");
+    answer("node2", "");
+    answer("node3", DEVICE("a"));
+    succeeds("node3", "a");
+    expect_steps(ASK("node3", "off", "-") SUCCEEDED("off"));
+    assert_string_equal(sent("st_target_joined"), "-");
+}
+
+static void a_return_after_the_request_does_not_undo_its_merge(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    ask("node3", "off", 10);
+    fencing_peer_joined(world.fencing, "node3");
+    peer_ends("theirs", 0, EXEC_DONE, "");
+    assert_string_equal(history("st_state"), "2 2");
+}
+
+static void a_success_that_is_not_reported_yet_is_not_lost(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    ask("node3", "off", 10);
+    world.behind = true;
+    peer_ends("theirs", 0, EXEC_DONE, "");
+    fencing_history_clean(world.fencing, NULL);
+    fencing_peer_left(world.fencing, "node2");
+    ring(TIMER_SILENCE);
+    catch_up();
+    assert_string_equal(history("st_state"), "2 2");
+}
+
+static void an_owner_sends_heartbeats_until_the_end(void **state)
+{
+    under_way("off", "", DEVICE("a"));
+    ring(TIMER_HEARTBEAT);
+    ring(TIMER_HEARTBEAT);
+    assert_string_equal(sent("st_op"), "poke");
+    assert_string_equal(sent("st_remote_op"), last_id());
+    assert_true(is_merged("other.2", "node3", "off"));
+    world.uuids = 1;
+    fencing_on_heartbeat(world.fencing, last_id());
+    assert_null(world.timers[TIMER_SILENCE]);
+    succeeds("node2", "a");
+    assert_null(world.timers[TIMER_HEARTBEAT]);
+}
+
+static void a_merged_request_ends_when_the_heartbeats_do(void **state)
+{
+    peer_begins("theirs", "node2", "node3", "off");
+    assert_null(world.timers[TIMER_SILENCE]);
+    assert_true(is_merged("admin.1", "node3", "off"));
+    assert_int_equal(world.seconds[TIMER_SILENCE], 72);
+    world.seconds[TIMER_SILENCE] = 1;
+    fencing_on_heartbeat(world.fencing, "theirs");
+    assert_int_equal(world.seconds[TIMER_SILENCE], 72);
+    ring(TIMER_SILENCE);
+    expect(OWNER_LOST);
+    assert_false(is_merged("admin.1", "node3", "off"));
+}
+
+static void a_relayed_request_ends_when_the_heartbeats_do(void **state)
+{
+    peer_begins("theirs", "node2", "node1", "off");
+    ring(TIMER_SILENCE);
+    assert_string_equal(history("exit-reason"), LOST_CONTACT);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -423,6 +498,12 @@ int main(void)
         TEST(a_peers_history_leaves_no_request_without_an_end),
         TEST(a_request_on_the_target_is_merged_there),
         TEST(a_relayed_request_ends_with_its_owner),
+        TEST(a_request_that_overtakes_the_targets_return_gets_its_own_fencing),
+        TEST(a_return_after_the_request_does_not_undo_its_merge),
+        TEST(a_success_that_is_not_reported_yet_is_not_lost),
+        TEST(an_owner_sends_heartbeats_until_the_end),
+        TEST(a_merged_request_ends_when_the_heartbeats_do),
+        TEST(a_relayed_request_ends_when_the_heartbeats_do),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

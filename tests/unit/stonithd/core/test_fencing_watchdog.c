@@ -110,6 +110,8 @@ static void test_watchdog_target_that_refuses_is_left_to_sbd(void **state)
     wait_for_the_watchdog("ask node3 to reboot node3 using watchdog within 15\n");
     done("node3", NULL, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
     expect("");
+    fencing_peer_left(world.fencing, "node3");
+    expect("timer device 15\n");
     ring(TIMER_DEVICE);
     expect("broadcast reboot of node3: rc=0 status=0\n");
 }
@@ -268,6 +270,7 @@ static void a_target_that_still_waits_for_its_own_device_is_not_fenced(void **st
             ring(TIMER_DEVICE);
             expect_steps("ask node3 to off node3 using watchdog within 5\n");
         }
+        fencing_peer_left(world.fencing, "node3");
         ring(TIMER_DEVICE);
         expect_steps(SUCCEEDED("off"));
     }
@@ -404,6 +407,7 @@ static void a_target_that_returns_in_the_same_boot_has_missed_its_order(void **s
         ask_the_target_itself(NULL, DEVICE("watchdog"));
         fencing_peer_joined(world.fencing, cases[i].joins);
         fencing_peer_booted(world.fencing, "node3", cases[i].boot);
+        fencing_peer_left(world.fencing, "node3");
         ring(TIMER_DEVICE);
         expect(cases[i].result);
     }
@@ -417,6 +421,36 @@ static void a_return_counts_however_the_name_is_capitalized(void **state)
     fencing_peer_joined(world.fencing, "NODE3");
     ring(TIMER_DEVICE);
     expect(REJOINED);
+}
+
+#define RESET_ORDER "ask node3 to off node3 using watchdog within 5\n"
+
+static void a_target_that_stays_a_member_was_not_reset(void **state)
+{
+    world.watchdog_s = 5;
+    under_way("off", "", "");
+    fails("node3", "watchdog");
+    fencing_peer_left(world.fencing, "node2");
+    world.now += 5;
+    ring(TIMER_DEVICE);
+    expect_steps(RESET_ORDER);
+    world.now += 5;
+    ring(TIMER_DEVICE);
+    expect("broadcast off of node3: rc=1 status=4 because The target stayed in the cluster instead of "
+           "resetting itself\n");
+}
+
+static void a_target_that_the_ring_misses_late_is_fenced(void **state)
+{
+    world.watchdog_s = 5;
+    under_way("off", "", "");
+    world.now += 10;
+    ring(TIMER_DEVICE);
+    expect_steps(RESET_ORDER);
+    fencing_peer_left(world.fencing, "node3");
+    expect("timer device 5\n");
+    ring(TIMER_DEVICE);
+    expect(SUCCEEDED("off"));
 }
 
 int main(void)
@@ -451,6 +485,8 @@ int main(void)
         TEST(the_loss_of_the_target_revives_no_wait_that_has_ended),
         TEST(a_target_that_returns_in_the_same_boot_has_missed_its_order),
         TEST(a_return_counts_however_the_name_is_capitalized),
+        TEST(a_target_that_stays_a_member_was_not_reset),
+        TEST(a_target_that_the_ring_misses_late_is_fenced),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

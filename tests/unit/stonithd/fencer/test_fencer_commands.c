@@ -319,6 +319,55 @@ static void the_return_of_a_node_that_corosync_does_not_name_is_noticed(void **s
     expect(SUCCEEDED("a") RUN("a", "off"));
 }
 
+static bool cannot_fork(void *arg, const fencer_run_t *run, fence_result_t *failure)
+{
+    fence_result_set(failure, CRM_EX_ERROR, EXEC_ERROR, NULL);
+    return false;
+}
+
+static void a_failed_fork_is_retried_after_a_pause(void **state)
+{
+    const fencer_effects_t usual = shell.effects;
+
+    add_device("a", "fence_plain", "");
+    shell.effects.run_agent = cannot_fork;
+    order("");
+    expect("");
+    pass(1);
+    expect("node2 hears 1/4 of a\n");
+    order("");
+    shell.effects = usual;
+    pass(1);
+    expect("run a off node3 9s\n");
+}
+
+static void an_agent_that_cannot_be_killed_frees_its_device(void **state)
+{
+    add_device("a", "fence_plain", "");
+    order("");
+    order("");
+    pass(19);
+    expect(RUN("a", "off"));
+    pass(1);
+    expect("node2 hears 1/2 of a: Fence agent timed out, and does not end\n" RUN("a", "off"));
+    agent_exits("a", 0);
+    expect("");
+    agent_exits("a", 0);
+    expect(SUCCEEDED("a"));
+}
+
+static void metadata_that_never_ends_holds_no_device_up(void **state)
+{
+    add_device("a", "fence_slow", "");
+    order("st_device_id=a");
+    pass(19);
+    expect("read fence_slow\n");
+    pass(1);
+    add_device("b", "fence_slow", "");
+    order("st_device_id=b");
+    expect(RUN("a", "off") RUN("b", "off"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -339,6 +388,9 @@ int main(void)
         TEST(a_reboot_that_is_run_as_off_has_the_settings_of_off),
         TEST(an_agent_without_metadata_gets_off_for_a_reboot),
         TEST(the_return_of_a_node_that_corosync_does_not_name_is_noticed),
+        TEST(a_failed_fork_is_retried_after_a_pause),
+        TEST(an_agent_that_cannot_be_killed_frees_its_device),
+        TEST(metadata_that_never_ends_holds_no_device_up),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

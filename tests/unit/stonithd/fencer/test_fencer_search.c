@@ -105,6 +105,7 @@ static void a_status_that_did_not_run_has_not_found_the_target_off(void **state)
     shell.effects.run_agent = refuse_arguments;
     add_device("a", "fence_list", "pcmk_host_check=status");
     query("");
+    pass(1);
     expect("offer\n");
 }
 
