@@ -9,6 +9,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 
+#define EXECUTOR 2u
 #define CONTROLLER 5u
 
 const struct child_def child_defs[CHILDREN] = {
@@ -270,6 +271,15 @@ void launcher_stop_expired(launcher_t *l)
 
 /* ---- ends of daemons ---- */
 
+/* A controller without an executor never completes its join, and the DC decides nothing while one after the
+ * other tries. Without a controller the node is fenced, and the cluster goes on. */
+static bool lacks_executor(const launcher_t *l)
+{
+    const struct child *executor = &l->children[EXECUTOR];
+
+    return executor->vain_starts > RESTARTS_AT_ONCE || executor->restarts > RESTARTS_MAX;
+}
+
 static void replace_child(launcher_t *l, unsigned i)
 {
     struct child *child = &l->children[i];
@@ -277,6 +287,10 @@ static void replace_child(launcher_t *l, unsigned i)
 
     if (child->pause_s > 0) {
         return;                         /* count_pauses() comes back */
+    }
+    if (i == CONTROLLER && child->vain_starts > 0 && lacks_executor(l)) {
+        log_warn("Not respawning %s while %s cannot start", child_defs[i].name, child_defs[EXECUTOR].name);
+        return;
     }
     enum check_result result = child->yielded ? CHECK_GONE : l->ops->check(l->arg, i, &pid);
 

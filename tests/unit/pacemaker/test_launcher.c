@@ -187,6 +187,22 @@ static void test_restarts_in_vain_pause(void **state)
     assert_int_equal(seconds_to_replace(2), 0);
 }
 
+static void test_no_controllers_without_an_executor(void **state)
+{
+    started();
+    never_answers = true;
+    for (unsigned i = 0; i < RESTARTS_AT_ONCE; i++) {
+        seconds_to_replace(2);
+    }
+    seconds_to_replace(5);
+    assert_int_equal(serving[5], 0);
+    never_answers = false;
+    for (unsigned i = 0; i < 2 * CHILDREN; i++) {
+        launcher_tick(l);
+    }
+    assert_int_not_equal(serving[5], 0);
+}
+
 static void test_too_many_restarts(void **state)
 {
     started();
@@ -534,6 +550,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_start),           TEST(test_adopting),       TEST(test_foreign_process),
         TEST(test_restarts_in_vain_pause),
+        TEST(test_no_controllers_without_an_executor),
         TEST(test_respawn),         TEST(test_too_many_restarts), TEST(test_fail_fast),
         TEST(test_waits_for_corosync), TEST(test_fatal_exit),  TEST(test_panic_exit),
         TEST(test_shutdown),        TEST(test_shutdown_of_adopted), TEST(test_hanging_daemon),
