@@ -128,8 +128,7 @@ int file_replace(const char *path, const void *data, size_t size, mode_t mode)
 
 static bool copy_extended_attributes(const char *from, int to)
 {
-    g_autofree char *names = g_malloc(XATTR_LIST_MAX);
-    g_autofree char *value = g_malloc(XATTR_SIZE_MAX);
+    char names[XATTR_LIST_MAX], value[XATTR_SIZE_MAX];
     ssize_t length = listxattr(from, names, XATTR_LIST_MAX);
 
     if (length < 0) {
