@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Twelve of Debian's servers run as a group of systemd units, on Quorate and on Pacemaker 2.1.5 (TAP).
+"""Twelve systemd units of Debian's servers run as a group, on Quorate and on Pacemaker 2.1.5 (TAP).
 
 A witness stands between each two units. When it starts, it records whether the server before it listens. When
 it stops, it records whether a process of the server after it is left. Through a start, a move, a kill and a
@@ -16,9 +16,11 @@ from lib.hosts.fenced import OCF_FOLDER, PORT_A, configuration, device
 from lib.hosts.power import PowerSwitch
 from lib.tap import expect
 
-# The type, the name of the processes, and the port. tftpd-hpa and webfs have only init scripts.
+# The type, the name of the processes, and the port. tftpd-hpa has only an init script.
 SERVERS = {
     "memcached": ("simple", "memcached", 11211),
+    # Upstream fails the start of postgresql.service if that has to wait 2 s for its instance.
+    "postgresql@15-main": ("forking", "postgres", 5432),
     "postgresql": ("oneshot", "postgres", 5432),
     "redis-server": ("notify", "redis-server", 6379),
     "tftpd-hpa": ("forking", "in.tftpd", 69),
@@ -27,7 +29,6 @@ SERVERS = {
     "dnsmasq": ("forking", "dnsmasq", 53),
     "rsync": ("simple", "rsync", 873),
     "mosquitto": ("notify", "mosquitto", 1883),
-    "webfs": ("forking", "webfsd", 8000),
     "vsftpd": ("simple", "vsftpd", 21),
     "tinyproxy": ("simple", "tinyproxy", 8888),
 }
@@ -54,12 +55,16 @@ esac
 """.format(record=RECORD)
 
 
+def resource_id(unit):
+    return unit.replace("@", "-")
+
+
 def operations(name, interval="1h"):
     return "".join(cibs.op(name, *op, timeout="100s") for op in (["start"], ["stop"], ["monitor", interval]))
 
 
 def witness(before, after):
-    name = "before-" + after if after else "last"
+    name = "before-" + resource_id(after) if after else "last"
     values = {"before": before, "port": before and SERVERS[before][2],
               "after": after, "process": after and SERVERS[after][1]}
     return cibs.primitive(name, "ocf:lab:Witness", values, ops=operations(name))
@@ -69,8 +74,8 @@ def group():
     """Only the first unit is monitored often, so that the kill of all servers causes one recovery."""
     members, before = [], None
     for name in SERVERS:
-        ops = operations(name, "3s" if name == FIRST else "1h")
-        members += [witness(before, name), cibs.primitive(name, "systemd:" + name, ops=ops)]
+        ops = operations(resource_id(name), "3s" if name == FIRST else "1h")
+        members += [witness(before, name), cibs.primitive(resource_id(name), "systemd:" + name, ops=ops)]
         before = name
     return cibs.group("servers", *members, witness(before, None))
 
@@ -92,7 +97,7 @@ def records(cluster):
 def harms(cluster):
     """(resource, what went wrong)"""
     failed = re.findall(r'<failure op_key="([^"]+)_([a-z]+)_\d+"', cluster.mon(None, "--output-as=xml"))
-    return ({(name, found) for name, found in records(cluster) if found not in ("ready", "gone")} |
+    return ({(resource_id(name), found) for name, found in records(cluster) if found not in ("ready", "gone")} |
             {(name, "failed " + action) for name, action in failed})
 
 
@@ -113,9 +118,9 @@ class Servers:
         types = self.quorate.hosts[0].out("systemctl", "show", "-P", "Type", *SERVERS).split()
         expect(types == [kind for kind, _, _ in SERVERS.values()], "the units' types are %s" % types)
 
-    def compare(self, event, stops=True):
-        """After event(first host, second host), each unit stops and starts once."""
-        wanted = ([*SERVERS] if stops else []) + [*SERVERS]
+    def compare(self, event, stops=tuple(SERVERS)):
+        """After event(first host, second host), the witnesses see these stops, and one start of each unit."""
+        wanted = [*stops, *SERVERS]
         for c in self.clusters:
             for host in c.hosts:
                 host.write(RECORD, "")
@@ -155,9 +160,10 @@ class Servers:
 
     def steps(self):
         return [("two clusters of two nodes form", self.form),
-                ("the group starts", lambda: self.compare(self.start, stops=False)),
+                ("the group starts", lambda: self.compare(self.start, stops=())),
                 ("it moves", lambda: self.compare(self.move)),
-                ("its servers are killed", lambda: self.compare(self.kill)),
+                # the witness before the first unit keeps running
+                ("its servers are killed", lambda: self.compare(self.kill, stops=set(SERVERS) - {FIRST})),
                 ("its host is powered off in order", lambda: self.compare(self.power_off))]
 
     def report(self):

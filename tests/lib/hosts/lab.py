@@ -49,7 +49,7 @@ STACK_PACKAGES = {
                      "netcat-openbsd", "openssh-server", "fence-agents", "crmsh", "pcs"],
     "debian+servers": ["corosync", "pacemaker", "pacemaker-cli-utils", "avahi-daemon", "dnsmasq", "lighttpd",
                        "memcached", "mosquitto", "postgresql", "redis-server", "rsync", "tftpd-hpa",
-                       "tinyproxy", "vsftpd", "webfs"],
+                       "tinyproxy", "vsftpd"],
     # a remote node of Debian's
     "debian-remote": ["pacemaker-remote", "pacemaker-cli-utils"],
     # Debian's pacemaker and tools on our corosync and its libraries
