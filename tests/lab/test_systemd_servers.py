@@ -97,8 +97,8 @@ def records(cluster):
 def harms(cluster):
     """(resource, what went wrong)"""
     failed = re.findall(r'<failure op_key="([^"]+)_([a-z]+)_\d+"', cluster.mon(None, "--output-as=xml"))
-    return ({(resource_id(name), found) for name, found in records(cluster) if found not in ("ready", "gone")} |
-            {(name, "failed " + action) for name, action in failed})
+    seen = {(resource_id(name), found) for name, found in records(cluster) if found not in ("ready", "gone")}
+    return seen | {(name, "failed " + action) for name, action in failed}
 
 
 class Servers:
