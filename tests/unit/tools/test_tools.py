@@ -78,7 +78,8 @@ def large_node_ids(env, folder):
         with open(env["CIB_file"], "w") as f:
             f.write(CIB.replace('<node id="1"', '<node id="%d"' % nodeid))
         run("crm_node --force -R %d" % nodeid, env)
-        tap.equal("crm_node -R takes the id %d" % nodeid, run("cibadmin -Q -o nodes", env).stdout, "<nodes/>\n")
+        tap.equal("crm_node -R takes the id %d" % nodeid,
+                  run("cibadmin -Q -o nodes", env).stdout, "<nodes/>\n")
 
 
 def spare_the_cluster(env, folder):
