@@ -30,7 +30,7 @@ LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_com
 	tests/lab/test_manual.py tests/lab/test_guide_pcs.py
 LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py tests/lab/test_first_cluster.py
 LONG_LAB_TESTS += tests/twin/forms/test_on_files.py tests/twin/forms/test_live_forms.py \
-	tests/twin/forms/test_node_states.py
+	tests/twin/forms/test_node_states.py tests/twin/live/test_healthy.py
 LONG_LAB_TESTS += tests/lab/test_slow_fencing.py tests/lab/test_shell_commands.py tests/lab/test_guide_pcs_remote.py
 # On virtual machines; the longest first
 MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \

@@ -28,6 +28,8 @@ dc=$(crmadmin --dc_lookup --quiet --timeout 2000 2>&1) && crmadmin --status "$dc
 
 
 class Side:
+    BOOTED = MEMBERS + (REMOTE,)        # the hosts that have power at first
+
     def __init__(self, title, lab_name, stacks, build=None):
         """stacks: of the members, and of the remote node."""
         self.title, self.stacks, self.build = title, stacks, build
@@ -49,7 +51,10 @@ class Side:
         for host in self.hosts.values():
             shutil.copy(library, host.path(CLOCK_LIBRARY))
             self.equip(host)
-        self.switch = PowerSwitch(self.lab, baseline.PORT, lambda hosts: None)
+        self.switch = self.new_switch()
+
+    def new_switch(self):
+        return PowerSwitch(self.lab, baseline.PORT, lambda hosts: None)
 
     def equip(self, host):
         with open(HERE + "/Service") as f:
@@ -63,8 +68,8 @@ class Side:
         host.write("/etc/pacemaker/authkey", self.key, 0o640)
         L.run("chroot", host.root, "chgrp", "haclient", "/etc/pacemaker", "/etc/pacemaker/authkey")
 
-    def start_afresh(self):
-        """Whatever state the hosts are in: cut their power, and start them with the baseline."""
+    def start_afresh(self, cib=None):
+        """Whatever state the hosts are in: cut their power, and start them with this CIB or the baseline."""
         for thread in self.switch.booting:
             thread.join()
         for host in self.hosts.values():
@@ -74,13 +79,14 @@ class Side:
         for host in members:
             for stored in glob.glob(host.path(os.path.dirname(CIB) + "/*")):
                 os.unlink(stored)
-            host.write(CIB, baseline.cib(), 0o600)
+            host.write(CIB, cib or baseline.cib(), 0o600)
             L.run("chroot", host.root, "chown", "hacluster:haclient", CIB)
         for host in self.hosts.values():
             host.write(CLOCK, struct.pack("q", 0))
-            host.start()
-        for host in self.hosts.values():
-            host.wait_booted()
+        for name in self.BOOTED:
+            self.hosts[name].start()
+        for name in self.BOOTED:
+            self.hosts[name].wait_booted()
         for host in members:
             host.run("systemctl", "start", "corosync")
         L.wait_until(lambda: all(name in members[0].out("corosync-quorumtool", "-l") for name in MEMBERS), 30,
@@ -144,7 +150,8 @@ class Side:
             if role and action in ("stop", "reload-agent") or (role, action) == ("Promoted", "demote"):
                 disturbed.add((service, node, action))
         fenced = sorted({name for at, _, name in self.switch.requests if at >= self.began})
-        return Outcome(self.statuses, self.said, rests, self.view, calls, disturbed, fenced)
+        return Outcome(self.statuses, self.said, rests, self.view, calls, disturbed, fenced,
+                       self.before.running)
 
     def calls(self):
         with contextlib.suppress(FileNotFoundError), open(self.lab.shared + "/calls") as f:

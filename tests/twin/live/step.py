@@ -27,3 +27,4 @@ class Outcome:
     calls: list             # the lines that the agents have recorded
     disturbed: set          # (service, node, action): a stop, demotion or reload of what ran before the step
     fenced: list
+    ran_before: dict        # View.running

@@ -18,11 +18,11 @@ from lib.hosts import labtest
 import compare
 import handwork
 import newcomer
+import options
 import routines
 from admin import Admin, Impossible
 from twins import Twins
 
-SAMPLE = 1
 STEPS = 30
 routines.WEIGHTS[newcomer.joins_from_another_cluster] = 1
 SHOWN_LINES = 12        # of a command's output, and of the agents' calls
@@ -140,16 +140,9 @@ class Run:
 
 
 def main():
-    parser = labtest.parser(steps=False)
-    parser.add_argument("--seed", type=int, help="the first seed")
+    parser = options.parser("t-twin")
     parser.add_argument("--steps", type=int, default=STEPS, help="a seed begins no routine after so many")
-    parser.add_argument("--minutes", type=float, help="go on with the next seeds for so long")
-    parser.add_argument("--only", default="", metavar="REGEX", help="only the routines with such a name")
-    parser.add_argument("--logs", metavar="FOLDER", help="keep the logs and CIBs of each difference there")
-    parser.add_argument("--lab", default="t-twin", help="how the names of the two labs begin")
-    args = parser.parse_args()
-    if args.seed is None:
-        args.seed = int(time.time()) if args.minutes else SAMPLE
+    args = options.parse(parser)
     run = Run(args)
     if not run.weights and not run.in_turn:
         parser.error("no routine matches; there are: " +

@@ -11,9 +11,9 @@ LAG = 5 * L.PATIENCE        # seconds in which a cluster that seemed to rest may
 
 
 class Twins:
-    def __init__(self, lab_name, build):
-        self.upstream = Side("upstream", lab_name + "-u", ("debian", "debian-remote"))
-        self.quorate = Side("Quorate", lab_name + "-q", ("ours+shells", "ours+shells"), build)
+    def __init__(self, lab_name, build, side=Side):
+        self.upstream = side("upstream", lab_name + "-u", ("debian", "debian-remote"))
+        self.quorate = side("Quorate", lab_name + "-q", ("ours+shells", "ours+shells"), build)
         self.sides = self.upstream, self.quorate
         self.first_view = None
 
