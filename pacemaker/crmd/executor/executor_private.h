@@ -29,6 +29,7 @@ struct pending_op {
     long long start_time, lock_time;
     long long request_time; /* by the DC's clock; 0 = unknown */
     bool remove, cancelled;
+    bool inherited;      /* from an earlier connection: only its op_key is known, and it is kept under that */
     unsigned unrecorded; /* 0: recorded in the CIB, or needs not be; else how often lrm_record_slow() waits */
     GHashTable *params;
 };
@@ -105,6 +106,9 @@ void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg,
                      const char *reason);
 
 /* ---- lrm_cancel.c ---- */
+struct exec_call;
+void lrm_inherit_recurring(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                           const xmlNode *list);
 bool lrm_cancel_recurring(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *key,
                           const xmlNode *request);
 void lrm_cancel_before_probe(struct crmd *c, struct exec_node *node, const char *rsc_id);

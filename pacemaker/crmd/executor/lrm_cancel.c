@@ -9,6 +9,31 @@ struct cancel_data {
     bool in_progress;
 };
 
+/* A remote executor goes on with the monitors that a former host has started. This host has to cancel them
+ * like its own, or they fail when the resource changes its role. */
+void lrm_inherit_recurring(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                           const xmlNode *list)
+{
+    xml_foreach(rsc, list, "lrmd_rsc") {
+        xml_foreach(op, rsc, "lrmd_rsc_op") {
+            const char *id = xml_get(rsc, "lrmd_rsc_id"), *task = xml_get(op, "lrmd_rsc_action");
+            unsigned interval_ms = xml_get_unsigned(op, "lrmd_rsc_interval");
+
+            if (id == NULL || task == NULL || interval_ms == 0) {
+                continue;
+            }
+            struct pending_op *pending = g_new0(struct pending_op, 1);
+
+            pending->info.id = g_strdup(id);
+            pending->op_type = g_strdup(task);
+            pending->op_key = op_key_text(id, task, interval_ms);
+            pending->interval_ms = interval_ms;
+            pending->inherited = true;
+            g_hash_table_replace(node->pending, g_strdup(pending->op_key), pending);
+        }
+    }
+}
+
 static gboolean is_cancelled(gpointer id, gpointer value, gpointer op_key)
 {
     const struct pending_op *pending = value;
@@ -149,7 +174,13 @@ void lrm_cancel(struct crmd *c, struct exec_node *node, const xmlNode *msg, cons
     interval_ms = (unsigned)int_parse(interval, 0);
     key = op_key_text(info->id, task, interval_ms);
     log_debug("The DC requested that op %s be cancelled (call %d)", key, call_id);
-    if (call_id <= 0) {
+    struct pending_op *inherited = g_hash_table_lookup(node->pending, key);
+
+    if (inherited != NULL) {
+        /* It is confirmed at once, for this host does not know whether it has an entry to remove. */
+        inherited->remove = true;
+        lrm_cancel_recurring(c, node, info->id, key, NULL);
+    } else if (call_id <= 0) {
         in_progress = lrm_cancel_recurring(c, node, info->id, key, msg);
     } else {
         char *id = pending_key(info->id, call_id);

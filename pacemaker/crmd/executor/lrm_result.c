@@ -356,13 +356,24 @@ static char *words_to_record(struct crmd *c, const lrmd_event_t *event, const st
     return output_escape(chosen);
 }
 
+/* Under which the operation of that result is pending. An inherited one has no call id here. */
+static char *key_of_result(const struct exec_node *node, const lrmd_event_t *event)
+{
+    g_autofree char *key = pending_key(event->rsc_id, event->call_id);
+
+    if (g_hash_table_contains(node->pending, key)) {
+        return g_steal_pointer(&key);
+    }
+    return op_key_text(event->rsc_id, event->op_type, event->interval_ms);
+}
+
 void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *given,
                        struct pending_op *pending)
 {
     lrmd_event_t event = *given;
     struct lrmd_rsc_info found = {0};
     const struct lrmd_rsc_info *info;
-    char *id = g_strdup_printf("%s:%d", event.rsc_id, event.call_id);
+    char *id = key_of_result(node, &event);
     bool over = event.interval_ms == 0 || event.status == EXEC_CANCELLED;
     int update;
 
@@ -545,7 +556,7 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
             .params = op->params,
         };
 
-        if (!has_reported(node, op)) {
+        if (!op->inherited && !has_reported(node, op)) {
             lrm_handle_result(c, node, &event, op);
         }
     }

@@ -290,6 +290,13 @@ static bool may_be_in_use(const struct exec_node *node)
     return false;
 }
 
+/* The node's attributes then go with the stop, as upstream. A purge after the fencing would also erase those
+ * that the fence agent sets, such as the mark by which OpenStack evacuates a compute node. */
+static bool calls_for_fencing(struct crmd *c, const struct remote_conn *conn)
+{
+    return conn->failed_call != 0 && !conn->guest && option_true(c, "fencing-enabled");
+}
+
 /* What was asked for after the stop is still answered: the controller could not leave before. */
 static void stop_now(struct crmd *c, struct exec_node *node)
 {
@@ -305,7 +312,7 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     } else {
         lrm_drop_pending(c, node);
     }
-    if (node->connected || end->handed_over) {
+    if (node->connected || end->handed_over || conn->was_fenced || calls_for_fencing(c, conn)) {
         replace_text(&conn->life, NULL);
     }
     /* a dropped connection may come back to the same executor: the next start finds out */
@@ -665,7 +672,7 @@ void remote_fenced(struct crmd *c, const char *name)
     if (node == NULL || node->remote == NULL) {
         return;
     }
-    c->ops.attr_purge(c->arg, name);
+    node->remote->was_fenced = true;
     if (remote_is_wanted(node->remote)) {
         fail_monitors(c, node->remote, "Lost connection to remote executor");
     }

@@ -48,6 +48,7 @@ struct remote_conn {
     char *last_life;    /* that the CIB has its node's attributes from */
     char *start_state;  /* what it asks for; NULL = nothing */
     long long uptime_s; /* when it was connected; 0 = unknown */
+    bool was_fenced;    /* since the node was last up, so the CIB has lost its attributes */
 };
 
 /* What the stop of a connection has found. */

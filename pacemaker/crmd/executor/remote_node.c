@@ -48,6 +48,7 @@ static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *o
 
     if (rc == 0 && node && node->remote) {
         replace_text(&node->remote->last_life, xml_get(output, "executor_life"));
+        node->remote->was_fenced |= xml_int_or(output, "node_fenced", 0) != 0;
     }
 }
 
@@ -57,6 +58,7 @@ void remote_read_last_life(struct crmd *c, struct exec_node *node)
     g_autofree char *xpath = g_strdup_printf(STATE_PATH, node->name);
 
     replace_text(&node->remote->last_life, NULL);
+    node->remote->was_fenced = false;
     core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, last_life_read,
                   g_strdup(node->name), g_free);
 }
@@ -80,11 +82,13 @@ void remote_node_up(struct crmd *c, struct exec_node *node)
     struct crmd_attr probed = {"probe_complete", NULL};
 
     log_info("Announcing Pacemaker Remote node %s", name);
-    if (same) {
+    if (!same) {
+        apply_start_state(c, name, conn->start_state);
+    }
+    if (same && !conn->was_fenced) {
         log_info("Keeping the attributes of %s: only the connection was away", name);
         erase_node_state(c, name, locked ? STATE_LRM_UNLOCKED : STATE_LRM, CIB_SCOPE_LOCAL);
     } else {
-        apply_start_state(c, name, conn->start_state);
         c->ops.attr_purge(c->arg, name);
         erase_node_state(c, name, locked ? STATE_ALL_UNLOCKED : STATE_ALL, CIB_SCOPE_LOCAL);
     }
@@ -92,13 +96,16 @@ void remote_node_up(struct crmd *c, struct exec_node *node)
     set_remote_state(c, name, PEER_MEMBER);
     tell_dc(c, name, true);
     write_remote_state(c, name, "0", conn->life ? conn->life : "", conn->guest ? NULL : "true");
+    node->remote->was_fenced = false;
+    exec_list_recurring(c, node, lrm_inherit_recurring);
 }
 
 /* An executor ends all monitors with its last connection, and the former host's may have ended before ours
  * was made. Without their entries the scheduler asks for them again. */
-static void forget_ended_monitors(struct crmd *c, struct exec_node *node, const struct exec_call *call,
-                                  int rc, const xmlNode *reply)
+static void take_over_monitors(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                               const xmlNode *reply)
 {
+    lrm_inherit_recurring(c, node, call, rc, reply);
     if (rc != 0 || xml_find_below(reply, "lrmd_rsc_op", 2) != NULL) {
         return;
     }
@@ -120,7 +127,7 @@ void remote_node_taken_over(struct crmd *c, struct exec_node *node)
     }
     set_remote_state(c, node->name, PEER_MEMBER);
     tell_dc(c, node->name, true);
-    exec_list_recurring(c, node, forget_ended_monitors);
+    exec_list_recurring(c, node, take_over_monitors);
 }
 
 static void mark_down(struct crmd *c, const char *name, bool empty)
@@ -210,7 +217,7 @@ void remote_mark_unseen(xmlNode *cib)
 
 void remote_assume_unused(struct crmd *c, const char *node)
 {
-    log_warn("Assuming that nothing runs on remote node %s: it was never seen, and no device can fence it",
+    log_warn("Assuming that nothing runs on remote node %s: nothing is known to, and no device can fence it",
              node);
     write_remote_state(c, node, NULL, NULL, "false");
 }

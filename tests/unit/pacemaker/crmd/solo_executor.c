@@ -173,9 +173,19 @@ static int op_cancel(void *arg, const char *node, const char *rsc, const char *t
     return reply_with(node, 0, NULL);
 }
 
+/* It lists only the monitor of r. */
 static int op_list_recurring(void *arg, const char *node)
 {
-    return -EOPNOTSUPP;
+    const xmlNode *recurring = find("run", node, "r");
+
+    if (recurring == NULL) {
+        return -EOPNOTSUPP;
+    }
+    XML_AUTO xmlNode *list = parsed(text("<reply><lrmd_rsc lrmd_rsc_id='r'><lrmd_rsc_op lrmd_rsc_action='%s' "
+                                         "lrmd_rsc_interval='%s'/></lrmd_rsc></reply>",
+                                         xml_get(recurring, "task"), xml_get(recurring, "interval")));
+
+    return reply_with(node, 0, list);
 }
 
 void monitor_finds(const char *rsc, int rc)

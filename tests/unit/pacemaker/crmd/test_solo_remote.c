@@ -205,6 +205,37 @@ static void attributes_outlive_a_connection_but_not_the_executor(void **state)
     assert_false(cib_has(FAR "//nvpair"));
 }
 
+/* A fence agent may set an attribute for its target, as fence_compute does. */
+static void attributes_are_purged_before_the_fencing_and_not_after_it(void **state)
+{
+    for (int fencing = 0; fencing <= 1; fencing++) {
+        begin_connected();
+        set_option("stonith-enabled", fencing ? "true" : "false");
+        connect_again("first");
+        carry_out("monitor", "node1", CONNECTION, .interval = 5000);
+        lose_connection();
+        carry_out("stop", "node1", CONNECTION);
+        assert_int_equal(did("purge"), fencing);
+        forget();
+        hear_of_fencing((struct crmd_fence_event){.target = "far"});
+        assert_false(did("purge"));
+        carry_out("start", "node1", CONNECTION);
+        assert_true(did("purge"));
+    }
+}
+
+static void a_fencing_by_hand_leaves_the_purge_to_the_stop(void **state)
+{
+    begin_connected();
+    connect_again("first");
+    lose_connection();
+    forget();
+    hear_of_fencing((struct crmd_fence_event){.target = "far"});
+    assert_false(did("purge"));
+    carry_out("stop", "node1", CONNECTION);
+    assert_true(did("purge"));
+}
+
 static void the_start_state_holds_once_for_each_executor(void **state)
 {
     static const char standby[] = "//nodes/node[@uname='far'][@type='remote']//nvpair[@name='standby']";
@@ -378,6 +409,8 @@ int main(void)
         cmocka_unit_test(the_former_host_of_a_removed_node_does_not_bring_it_back),
         cmocka_unit_test(attributes_of_an_earlier_life_go),
         cmocka_unit_test(attributes_outlive_a_connection_but_not_the_executor),
+        cmocka_unit_test(attributes_are_purged_before_the_fencing_and_not_after_it),
+        cmocka_unit_test(a_fencing_by_hand_leaves_the_purge_to_the_stop),
         cmocka_unit_test(the_start_state_holds_once_for_each_executor),
         cmocka_unit_test(the_host_of_a_connection_makes_itself_known),
         cmocka_unit_test(attributes_stay_if_the_executor_is_older_than_the_loss),

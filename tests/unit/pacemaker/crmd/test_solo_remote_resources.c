@@ -42,6 +42,49 @@ static void a_stop_of_the_connection_fails_what_runs_but_not_what_recurs(void **
     assert_logged("Result of start operation for r on far: Internal communication failure");
 }
 
+/* ---- monitors that were started through an earlier connection ---- */
+
+static void inherit_a_monitor(const char *connects_by)
+{
+    begin_connected();
+    carry_out("start", "far", ROUTED);
+    carry_out("monitor", "far", ROUTED, .interval = 5000);
+    carry_out(connects_by, "node1", CONNECTION);
+    assert_false(did("cancel"));
+}
+
+static void an_inherited_monitor_is_cancelled_on_request(void **state)
+{
+    for (int by_call = 0; by_call <= 1; by_call++) {
+        inherit_a_monitor("migrate_from");
+        carry_out("cancel", "far", ROUTED, .interval = 5000,
+                  .meta = text("CRM_meta_operation='monitor' %s", by_call ? "CRM_meta_call_id='2'" : ""));
+        assert_int_equal(times("cancel[@node='far'][@interval=5000]"), 1);
+        assert_false(cib_has(HISTORY "/*[@interval=5000]"));
+        assert_state("S_IDLE");
+    }
+}
+
+static void an_inherited_monitor_ends_before_the_next_operation(void **state)
+{
+    static const char *const tasks[] = {"promote", "demote", "monitor"};
+
+    for_each(task, tasks) {
+        for (int moved = 0; moved <= 1; moved++) {
+            inherit_a_monitor(moved ? "migrate_from" : "start");
+            carry_out(*task, "far", ROUTED);
+            assert_true(did("cancel[@interval=5000]/following-sibling::run[@task='%s']", *task));
+        }
+    }
+}
+
+static void an_inherited_monitor_does_not_fail_with_the_connection(void **state)
+{
+    inherit_a_monitor("migrate_from");
+    carry_out("stop", "node1", CONNECTION);
+    assert_false(logged("operation for r on far"));
+}
+
 /* ---- a start is recorded first: if the host is lost, nobody else knows of it ---- */
 
 static void start_waits_for_the_cib(void)
@@ -212,6 +255,9 @@ int main(void)
         cmocka_unit_test(a_node_restarts_while_its_connection_moves),
         cmocka_unit_test(the_former_host_does_not_record_what_begins),
         cmocka_unit_test(a_stop_of_the_connection_fails_what_runs_but_not_what_recurs),
+        cmocka_unit_test(an_inherited_monitor_is_cancelled_on_request),
+        cmocka_unit_test(an_inherited_monitor_ends_before_the_next_operation),
+        cmocka_unit_test(an_inherited_monitor_does_not_fail_with_the_connection),
         cmocka_unit_test(nothing_begins_before_the_cib_knows_or_after_the_dc_has_given_up),
         cmocka_unit_test(a_stop_does_not_overtake_a_start_that_waits_for_the_cib),
         cmocka_unit_test(a_start_is_refused_after_it_was_recorded),
