@@ -11,6 +11,7 @@ enum loss {
     STOPS_EARLY,   /* a service stops before it is known that its next node can be reached */
     STOPS_UNASKED, /* ... before it is known what runs on a remote node */
     ASKS_LATER,    /* a node is asked through its next connection */
+    MAY_RESTART,   /* a live migration may lose its connection, and end as a stop and a start */
     INDISPENSABLE,
 };
 
@@ -60,6 +61,10 @@ static enum loss loss_without(const struct step *step)
     if (first->task == TASK_MONITOR && first->interval == 0 && first->node != NULL &&
         first->node->conn != NULL) {
         return first->node->conn != then->rsc ? STOPS_UNASKED : ASKS_LATER;
+    }
+    if ((first->flags & AF_MIG) && then->task == TASK_MIGRATE_TO && first->node != NULL &&
+        first->node->conn == then->rsc) {
+        return MAY_RESTART;
     }
     return INDISPENSABLE;
 }

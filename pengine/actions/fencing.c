@@ -194,6 +194,13 @@ struct plan {
     struct pe_action_vec fencing, shutdowns;
 };
 
+/* A remote node that has no state yet is fenced when the first start of its connection fails. The stop of the
+ * connection gives it a state, so the next decision can go on even if no device can fence it. */
+static bool is_unseen_remote(const pe_node *n)
+{
+    return n->state == NULL && n->conn != NULL && n->conn->failed && n->conn->running.n > 0;
+}
+
 /* False: n is unclean and stays so. */
 static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
 {
@@ -208,6 +215,9 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
     if (n->unclean && managed && pe_can_fence(s, n)) {
         a = pe_fence_action(s, n, NULL, false, "node is unclean", false);
         pe_warn(s, "schedule_fencing", "Scheduling node %s for fencing", n->name);
+        if (is_unseen_remote(n)) {
+            pe_table_set(s, &a->meta, "unseen", "true");
+        }
         order_resources(s, a, n);
         if (n->is_dc) {
             p->dc_down = a;

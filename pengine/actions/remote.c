@@ -36,8 +36,35 @@ enum pe_remote_state pe_remote_state(const pe_node *n)
     return REMOTE_ALIVE;
 }
 
-/* The connection is stopped because it could not be made. Services may run there that nobody has looked for.
- */
+static bool lacks_probe(pe_sched *s, pe_rsc *r, pe_node *n)
+{
+    if (r->variant == PE_PRIMITIVE) {
+        return pe_may_probe(s, r, n);
+    }
+    bool any = false, all = r->children.n > 0;
+
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        bool is_contained = r->variant == PE_BUNDLE && r->children.v[i] == r->bundle->child;
+        bool lacks = !is_contained && lacks_probe(s, r->children.v[i], n);
+
+        any = any || lacks;
+        all = all && lacks;
+    }
+    return pe_is_anonymous_clone(r) ? all : any; /* one instance answers for all */
+}
+
+/* Services may run there that nobody has looked for. */
+static bool may_hide_services(pe_sched *s, pe_node *n)
+{
+    for (uint32_t i = 0; n->discovery_enabled && i < s->resources.n; i++) {
+        if (lacks_probe(s, s->resources.v[i], n)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The connection is stopped because it could not be made. */
 static bool is_abandoned(pe_sched *s, const pe_node *n)
 {
     if (!(n->in_use || n->use_unknown) || n->was_fenced || !s->stonith_enabled ||
@@ -52,13 +79,26 @@ static bool is_abandoned(pe_sched *s, const pe_node *n)
     return false;
 }
 
+/* If no device can fence the node, the DC records it as unused, and the next decision does not fence it. That
+ * holds for a failed connection only if this transition stops it. */
+static bool can_do_without_fencing(pe_sched *s, pe_node *n)
+{
+    if (n->use_unknown) {
+        return true;
+    }
+    bool dc_records_use = xml_get(n->state, "in_use") != NULL;
+    bool is_empty = !pe_has_resources(s, n) && !(n->in_use && may_hide_services(s, n));
+
+    return dc_records_use && is_empty && n->conn->assigned == NULL && n->conn->running.n > 0;
+}
+
 void pe_fence_if_unreachable(pe_sched *s, pe_node *n)
 {
-    if (pe_remote_state(n) != REMOTE_FAILED && !is_abandoned(s, n)) {
+    if (pe_remote_state(n) != REMOTE_FAILED && !(is_abandoned(s, n) && may_hide_services(s, n))) {
         return;
     }
     pe_fence_request(s, n, "the connection is unrecoverable", false);
-    if (n->use_unknown) {
+    if (can_do_without_fencing(s, n)) {
         pe_table_set(s, &pe_fence_action(s, n, NULL, true, NULL, false)->meta, "unseen", "true");
     }
 }
@@ -71,6 +111,9 @@ static void after_start(pe_sched *s, pe_rsc *x, pe_action *a, uint32_t extra)
 static void before_stop(pe_sched *s, pe_action *a, pe_rsc *x, uint32_t extra)
 {
     pe_order_full(s, NULL, a->rsc, NULL, a, x, pe_key(s, x, TASK_STOP), NULL, LF_KEEP | extra);
+    if (a->flags & AF_MIG) { /* the old host loses a connection that migrates before it stops it */
+        pe_order_full(s, NULL, a->rsc, NULL, a, x, pe_key(s, x, TASK_MIGRATE_TO), NULL, LF_KEEP | LF_SEQ);
+    }
 }
 
 static enum pe_task effective_task(const pe_action *a)

@@ -11,6 +11,7 @@ bool pe_threshold_reached(pe_sched *s, pe_rsc *r, pe_node *n, pe_rsc **banned);
 /* ---- assign.c ---- */
 /* An assignment that is not final is an attempt: finding no node does not stop the resource. */
 void pe_assign_all(pe_sched *s);
+bool pe_has_resources(const pe_sched *s, const pe_node *n); /* by its history or by a claim */
 pe_node *pe_assign(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final);
 void pe_undo_assignment(pe_sched *s, pe_rsc *r); /* back to undecided, members too */
 bool pe_unassign(pe_sched *s, pe_rsc *r);        /* forced to none, recursively; whether something changed */

@@ -16,8 +16,10 @@ static bool leaves_first(const pe_action *a)
     if (task == TASK_NOTIFY) {
         task = pe_task_of(pe_table_get(&a->meta, "notify_operation"));
     }
-    return task == TASK_CANCEL || task == TASK_STOP || task == TASK_DEMOTE || task == TASK_MIGRATE_FROM ||
-           task == TASK_MIGRATE_TO;
+    if (task == TASK_MIGRATE_FROM) {
+        return a->rsc->partial_target != NULL; /* a new migration waits for the connection's move */
+    }
+    return task == TASK_CANCEL || task == TASK_STOP || task == TASK_DEMOTE || task == TASK_MIGRATE_TO;
 }
 
 static const pe_node *router(const pe_action *a)

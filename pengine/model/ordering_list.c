@@ -46,6 +46,10 @@ static void add_migration_orderings(pe_sched *s, const pe_ordering *o)
         is_ancestor(first, then) || is_ancestor(then, first)) {
         return;
     }
+    if (o->first != NULL && (o->first->flags & AF_MIG) && o->first->node != NULL &&
+        o->first->node->conn == then) {
+        return; /* it needs that connection also if it migrates: before_stop() in actions/remote.c */
+    }
     first_task = side_task(o->first, o->first_key, first);
     then_task = side_task(o->then, o->then_key, then);
     if (first->migratable) {

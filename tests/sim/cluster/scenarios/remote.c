@@ -150,6 +150,8 @@ static bool remote_node_without_a_device_is_off(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
 
+    admin_option(dc_of(c), "cluster-recheck-interval", "0");
+    seconds(c, 10);
     host_power_off(remote, "power fails");
     start_anew_without(c, remote);
     seconds(c, 1800);
