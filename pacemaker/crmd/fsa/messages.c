@@ -176,6 +176,9 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
     if (same_name(sender, c->name) && is_system(xml_get(msg, "crm_task"), "hello")) {
         c->machine->hello_under_way = false;
     }
+    if (same_name(sender, c->name)) {
+        note_own_message(c, msg);
+    }
     watchdog_peer_message(c, sender, msg);
     note_generation(c, msg);
     remote_hosts_learn(c, msg);

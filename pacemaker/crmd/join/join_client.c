@@ -18,6 +18,7 @@ void join_query_now(struct crmd *c)
 {
     /* somebody may have offered or won meanwhile */
     if (c->state == S_PENDING && !crmd_has(c, F_SHUTDOWN | F_THE_DC) && c->dc == NULL) {
+        note_first_announcement(c);
         announce(c);
     }
 }

@@ -129,17 +129,35 @@ bool accept_dc(struct crmd *c, const xmlNode *msg)
 
 /* ---- node_state ---- */
 
+/* While a split is not detected, no message comes back. The first one may come with the new ring, ahead of
+ * the news of the lost nodes. The announcement that is sent after that one follows the news. */
+void note_own_message(struct crmd *c, const xmlNode *msg)
+{
+    if (c->members->ring == RING_UNTRIED) {
+        c->members->ring = RING_HEARD;
+    } else if (c->members->ring == RING_ASKED && same_text(xml_get(msg, "crm_task"), "join_announce")) {
+        c->members->ring = RING_WORKS;
+    }
+}
+
+void note_first_announcement(struct crmd *c)
+{
+    if (c->members->ring == RING_HEARD) {
+        c->members->ring = RING_ASKED;
+    }
+}
+
 /* A controller that starts just as the network splits finds nodes in the ring whose controllers it can no
- * longer meet. So a node that is lost before our first join counts as never seen: the CIB says whether it has
- * left in order, and startup fencing applies if the CIB says nothing. A node that is lost later really had no
- * controller, and one that starts there applies this rule to us.
+ * longer meet. So a node that is lost before the ring is known to work counts as never seen: the CIB says
+ * whether it has left in order, and startup fencing applies if the CIB says nothing. A node that is lost
+ * later really had no controller, and one that starts there applies this rule to us.
  *
  * Of two nodes both may keep quorum, each with a CIB in which the other is still down. They have to fence. */
 void note_glimpse(struct crmd *c, peer_t *peer)
 {
     bool lost_unmet = peer->state == PEER_LOST && !peer->met && peer->expected == NULL;
 
-    if (!lost_unmet || c->first_join_done) {
+    if (!lost_unmet || c->first_join_done || c->members->ring == RING_WORKS) {
         g_hash_table_remove(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
     } else if (peers_count(c->peers, false) == 2) {
         set_expected(c, peer, "member");

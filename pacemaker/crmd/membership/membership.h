@@ -62,6 +62,8 @@ void refresh_node_caches(struct crmd *c, xmlNode *cib);
 /* A node may be lost while there is no DC: one whose controller started later never saw it, and the CIB still
  * has it as a member. */
 void correct_unseen_states(struct crmd *c, xmlNode *cib);
+void note_own_message(struct crmd *c, const xmlNode *msg); /* it has come back from the ring */
+void note_first_announcement(struct crmd *c);
 void note_glimpse(struct crmd *c, peer_t *peer); /* it has entered or left the ring */
 /* Those that came to a part without quorum: the part that has it may take them for down, and free to be
  * replaced. */

@@ -10,9 +10,10 @@
 #include "pacemaker/crmd/membership/membership.h"
 
 struct membership {
-    GHashTable *known_nodes;      /* name -> uuid of the CIB's nodes section */
-    GHashTable *gone;             /* names of peers whose process left since the last FSA run */
-    GHashTable *quorate_with;     /* nodes that have been here since there was quorum */
+    GHashTable *known_nodes;  /* name -> uuid of the CIB's nodes section */
+    GHashTable *gone;         /* names of peers whose process left since the last FSA run */
+    GHashTable *quorate_with; /* nodes that have been here since there was quorum */
+    enum { RING_UNTRIED, RING_HEARD, RING_ASKED, RING_WORKS } ring; /* see note_own_message() */
     GHashTable *glimpsed;         /* ids of nodes that count as never seen, see note_glimpse() */
     long long controller_left_at; /* mono_ms: when a peer's controller last left the group */
     long long pending_due;        /* epoch seconds at which CRMD_TIMER_NODE_PENDING runs out */

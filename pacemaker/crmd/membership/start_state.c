@@ -1,12 +1,13 @@
 /* PCMK_node_start_state: the permanent standby attribute of a node that starts (controller.md §6.4).
  *
  * The usual pair is written without a query, so that the change precedes the node's arrival in the CIB. If
- * the node has a pair with other ids, that write selects nothing, and a query finds the pair to change. */
+ * the node has a pair with other ids, that write selects nothing, and a query finds the pair to change. A set
+ * with a rule is a schedule, and stays as it is. */
 #include "pacemaker/crmd/membership/membership_private.h"
 
 #define NODE_PATH "/cib/configuration/nodes/node[@id='%s']"
 #define OTHER_PAIRS                                                                                          \
-    "instance_attributes/nvpair[@name='standby'][@id!='nodes-%s-standby' or ../@id!='nodes-%s']"
+    "instance_attributes[not(rule)]/nvpair[@name='standby'][@id!='nodes-%s-standby' or ../@id!='nodes-%s']"
 
 static void check_update(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
@@ -23,7 +24,7 @@ static void change_pairs(struct crmd *c, int call_id, int rc, const xmlNode *nod
     }
     xml_foreach(set, node, "instance_attributes") {
         xml_foreach(pair, set, "nvpair") {
-            if (same_text(xml_get(pair, "name"), "standby")) {
+            if (same_text(xml_get(pair, "name"), "standby") && xml_first(set, "rule") == NULL) {
                 XML_AUTO xmlNode *change = xml_copy(pair);
 
                 xml_set(change, "value", value);

@@ -338,6 +338,17 @@ static void without_a_dc_the_former_history_is_not_requested_for_ever(void **sta
     assert_int_equal(times(HISTORY_QUERY), 1);
 }
 
+static void the_start_state_leaves_a_scheduled_standby_alone(void **state)
+{
+    start_with((struct crmd_settings){.node_start_state = "online"});
+    cib_modify("nodes", "<node id='1' uname='node1'><instance_attributes id='s'><rule id='night'/>"
+                        "<nvpair id='p' name='standby' value='on'/></instance_attributes></node>");
+    hear_offer(2, "");
+    hear_welcome(2, "");
+    assert_true(cib_has("//nvpair[@id='p'][@value='on']"));
+    assert_true(cib_has("//nvpair[@id='nodes-1-standby'][@value='off']"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -363,6 +374,7 @@ int main(void)
         cmocka_unit_test(a_new_attribute_manager_gets_what_the_old_one_knew),
         cmocka_unit_test(services_of_the_former_controller_are_not_left_running),
         cmocka_unit_test(without_a_dc_the_former_history_is_not_requested_for_ever),
+        cmocka_unit_test(the_start_state_leaves_a_scheduled_standby_alone),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);

@@ -270,6 +270,19 @@ static void a_start_does_not_end_a_recovery_that_waits_for_fencing(void **state)
     assert_true(cib_has(NODE3 "[@recovered - @lost = 100]"));
 }
 
+static void a_node_that_had_no_controller_in_a_working_ring_is_not_doubted(void **state)
+{
+    create((struct crmd_settings){0});
+    settle();
+    node_comes(1);
+    corosync_is(peer(4), PEER_MEMBER);
+    pass(5000);
+    assert_state("S_PENDING");
+    corosync_is(peer(4), PEER_LOST);
+    pass(MINUTE);
+    assert_true(input_has(NODE4 "[@in_ccm='false'][not(@expected='member')]"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -290,6 +303,7 @@ int main(void)
         cmocka_unit_test(the_next_dc_records_how_long_the_recovery_took),
         cmocka_unit_test(each_loss_of_a_node_counts),
         cmocka_unit_test(a_start_does_not_end_a_recovery_that_waits_for_fencing),
+        cmocka_unit_test(a_node_that_had_no_controller_in_a_working_ring_is_not_doubted),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);
