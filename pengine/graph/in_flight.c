@@ -14,6 +14,19 @@ void pe_hold_action(const pe_action *a, const pe_rsc *holder)
     }
 }
 
+/* Of the actions that the graph lacks, only these pass an order on: they stand for the operation's end in its
+ * group or clone, or for clone-min. Any other has been done, and what follows it need not wait. */
+static bool marks_the_end(const pe_action *a, const pe_rsc *r)
+{
+    enum pe_task end = r->activation == TASK_START ? TASK_STARTED : TASK_PROMOTED;
+
+    if (!(a->flags & AF_PSEUDO) || a->rsc == NULL) {
+        return (a->flags & AF_PSEUDO) != 0;
+    }
+    return pe_outer(a->rsc) == pe_outer(r) &&
+           (a->task == end || a->task == TASK_NOTIFY || a->task == TASK_NOTIFIED);
+}
+
 /* An earlier DC has requested the start or promotion. The history counts it as done, so the graph makes
  * nothing wait for it. The links of the action still show what would have waited. A fencing never waits,
  * because the operation may need it in order to end. */
@@ -30,8 +43,10 @@ static void hold_followers(const pe_rsc *r, const struct pe_keyset *awaited, GHa
         }
         pe_hold_action(a, r);
         for (uint32_t i = 0; i < a->after.n; i++) {
-            if (a->after.v[i].flags != LF_NONE) {
-                g_queue_push_tail(&open, a->after.v[i].action);
+            pe_action *next = a->after.v[i].action;
+
+            if (a->after.v[i].flags != LF_NONE && ((next->flags & AF_IN_GRAPH) || marks_the_end(next, r))) {
+                g_queue_push_tail(&open, next);
             }
         }
     }

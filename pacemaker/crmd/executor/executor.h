@@ -22,6 +22,7 @@ bool lrm_has_begun(const struct crmd *c); /* something that may run now */
 
 /* ---- requests ---- */
 void lrm_invoke(struct crmd *c, const xmlNode *msg); /* §5.3 */
+bool lrm_wants_pending(const char *setting);         /* by an action's record-pending, which may be NULL */
 /* An administrator (who: user and node) vouches that the resource is not active on that offline node. */
 typedef void (*lrm_vouched_fn)(struct crmd *c, const char *rsc, const char *node, const char *who);
 void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg, lrm_vouched_fn vouched); /* mode="cib" */

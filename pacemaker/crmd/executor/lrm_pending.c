@@ -6,13 +6,17 @@ char *pending_key(const char *rsc_id, int call_id)
     return g_strdup_printf("%s:%d", rsc_id, call_id);
 }
 
+bool lrm_wants_pending(const char *setting)
+{
+    return setting == NULL || bool_parse(setting) != 0;
+}
+
 /* Where the connection has moved on, its new host gets the result, and may record that before. */
 bool lrm_records_pending(const struct exec_node *node, const lrmd_event_t *event)
 {
     const char *wanted = g_hash_table_lookup(event->params, "CRM_meta_record_pending");
 
-    return op_recordable(event->op_type) && (wanted == NULL || bool_parse(wanted) != 0) &&
-           !remote_ignores_results(node);
+    return op_recordable(event->op_type) && lrm_wants_pending(wanted) && !remote_ignores_results(node);
 }
 
 static bool changes_state(const char *op, unsigned interval_ms)

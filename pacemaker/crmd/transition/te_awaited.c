@@ -88,7 +88,7 @@ static bool holds_all(const struct listing *listing, struct te_action *action)
     if (!listing->graph->after_failure) {
         return true;
     }
-    return listing->has_obstacle ? carry_is_obstacle(action, NULL) : !listing->graph->deciding;
+    return listing->has_obstacle ? carry_is_obstacle(action, listing->graph) : !listing->graph->deciding;
 }
 
 static void add_awaited(struct te_action *action, void *arg)
@@ -119,7 +119,7 @@ void te_list_awaited(const struct crmd *c, xmlNode *answer)
         return;
     }
     struct listing listing = {graph, answer, .is_aborted = graph->abort_priority > 0,
-                              .has_obstacle = graph_find(graph, carry_is_obstacle, NULL) != NULL};
+                              .has_obstacle = graph_find(graph, carry_is_obstacle, graph) != NULL};
 
     graph_foreach(graph, add_awaited, &listing);
 }

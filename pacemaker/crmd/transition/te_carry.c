@@ -2,8 +2,8 @@
  * (doc/design/transitions.md).
  *
  * 1. The DC decides early only because an operation has failed or a node was lost.
- * 2. It does so only if all that it awaits are starts and stops of plain resources. Any other action brings
- *    back an answer that the decision needs, or is one step of several that belong together.
+ * 2. It does so only if all that it awaits are starts, stops and monitors of plain resources. Any other
+ *    action brings back an answer that the decision needs, or is one step of several that belong together.
  * 3. The scheduler holds every action that is tied to one in flight. The new graph runs the others.
  * 4. The actions in flight are carried into the new graph, and the end of each brings another decision. */
 #include "pacemaker/crmd/transition/transition_private.h"
@@ -37,16 +37,29 @@ static bool is_of_plain_resource(const struct te_action *action)
            !is_in_guest && !te_is_remote_connection(action);
 }
 
-static bool can_be_carried(const struct te_action *action)
-{
-    return is_of_plain_resource(action) && action->synapse->actions->len == 1 &&
-           (same_text(te_task(action), "start") || same_text(te_task(action), "stop"));
-}
-
-bool carry_is_obstacle(struct te_action *action, const void *arg)
+static bool is_reload(struct te_action *action, const void *arg)
 {
     (void)arg;
-    return te_is_awaited(action) && !can_be_carried(action);
+    return same_text(te_task(action), "reload-agent") || same_text(te_task(action), "reload");
+}
+
+/* A reload is recorded as a start, and only the monitor after it shows the resource's state. */
+static bool can_be_carried(const struct te_graph *graph, const struct te_action *action)
+{
+    bool is_recorded = lrm_wants_pending(te_meta(action, "CRM_meta_record_pending"));
+
+    if (!is_of_plain_resource(action) || !is_recorded || action->synapse->actions->len != 1) {
+        return false;
+    }
+    if (action->interval_ms > 0 && same_text(te_task(action), "monitor")) {
+        return graph_find_of((struct te_graph *)graph, rsc_of(action), is_reload, NULL) == NULL;
+    }
+    return same_text(te_task(action), "start") || same_text(te_task(action), "stop");
+}
+
+bool carry_is_obstacle(struct te_action *action, const void *graph)
+{
+    return te_is_awaited(action) && !can_be_carried(graph, action);
 }
 
 static bool is_awaited(struct te_action *action, const void *arg)
@@ -67,7 +80,7 @@ static bool may_decide(struct crmd *c)
                         crmd_has(c, F_PE_CONNECTED) && fsa_timer_period(c, CRMD_TIMER_TRANSITION) == 0;
 
     return wants_decision && can_schedule && graph_find(graph, is_awaited, NULL) != NULL &&
-           graph_find(graph, carry_is_obstacle, NULL) == NULL;
+           graph_find(graph, carry_is_obstacle, graph) == NULL;
 }
 
 void te_note_failure(struct crmd *c)
@@ -152,21 +165,6 @@ static xmlNode *recorded(struct crmd *c, const xmlNode *cib, const struct te_act
     return op;
 }
 
-/* Where it runs is then told by the histories of several nodes together. */
-static bool has_migrated(const xmlNode *cib, const char *rsc)
-{
-    xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
-        const xmlNode *resource = xml_find(resources, "lrm_resource", "id", rsc);
-
-        if (xml_find(resource, "lrm_rsc_op", "operation", "migrate_to") ||
-            xml_find(resource, "lrm_rsc_op", "operation", "migrate_from")) {
-            return true;
-        }
-    }
-    return false;
-}
-
 struct marking {
     struct crmd *c;
     xmlNode *cib;
@@ -183,9 +181,7 @@ static void mark(struct te_action *action, void *arg)
         return;
     }
     op = recorded(marking->c, marking->cib, action);
-    if (has_migrated(marking->cib, rsc_of(action))) {
-        marking->complete = false;
-    } else if (op && entry_status(op) == EXEC_PENDING) {
+    if (op && entry_status(op) == EXEC_PENDING) {
         xml_set(op, "under-way", "true");
         xml_set(op, "carried", "true");
         action->decided = true;
@@ -241,10 +237,11 @@ static bool is_held_change(struct te_action *action, const void *old_graph)
            graph_find_of((struct te_graph *)old_graph, rsc_of(action), is_same_operation, action) == NULL;
 }
 
-static bool will_be_obstacle(struct te_action *action, const void *arg)
+/* A cancellation runs no agent. Upstream's starts wait for a fencing too. */
+static bool will_be_obstacle(struct te_action *action, const void *graph)
 {
-    return action->type == TE_RSC && is_left_to_do(action, arg) && !is_monitor(action) &&
-           !can_be_carried(action);
+    return action->type == TE_RSC && is_left_to_do(action, NULL) && !same_text(te_task(action), "cancel") &&
+           !can_be_carried(graph, action);
 }
 
 static bool will_migrate(struct te_action *action, const void *arg)
@@ -262,7 +259,7 @@ const char *carry_objection(struct te_graph *old, struct te_graph *graph)
         return "their results could interrupt a live migration";
     }
     /* Upstream begins the held actions as soon as those in flight have ended. */
-    if (graph_find(graph, will_be_obstacle, NULL) && graph_find(graph, is_held_change, old)) {
+    if (graph_find(graph, will_be_obstacle, graph) && graph_find(graph, is_held_change, old)) {
         return "the recovery could delay what follows them";
     }
     return NULL;
@@ -318,7 +315,7 @@ struct te_action *carry_find(struct te_graph *graph, const char *key)
  * interrupted: by carry_objection() only monitors are held beside it. */
 void carry_ended(struct crmd *c)
 {
-    if (graph_find(c->te->graph, will_be_obstacle, NULL) == NULL) {
+    if (graph_find(c->te->graph, will_be_obstacle, c->te->graph) == NULL) {
         te_note_failure(c);
         te_abort(c, SCORE_INF, DONE_RESTART, "Action of an earlier transition ended", NULL);
     }

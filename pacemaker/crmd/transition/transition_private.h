@@ -171,7 +171,7 @@ void te_number_graph(struct crmd *c, struct te_graph *graph);
 /* ---- te_carry.c: early decisions ---- */
 bool te_is_awaited(const struct te_action *action); /* sent, and without a result */
 /* For graph_find(): it is awaited, and no new graph can take it over. */
-bool carry_is_obstacle(struct te_action *action, const void *arg);
+bool carry_is_obstacle(struct te_action *action, const void *graph);
 void carry_consider(struct crmd *c); /* the graph waits for actions */
 void carry_recorded(struct crmd *c); /* the CIB tells of another pending operation */
 bool te_is_remote_connection(const struct te_action *action);

@@ -100,9 +100,12 @@ static void only_an_unfinished_recovery_goes_on_after_a_change(void **state)
 static void answers_that_the_decision_needs_are_awaited(void **state)
 {
     static const struct op obstacles[] = {
-        {.task = "monitor", .node = "node2"},        {.task = "monitor", .node = "node2", .interval = 10000},
-        {.task = "reload-agent", .node = "node2"},   {.task = "start", .node = "node2", INSTANCE},
-        {.task = "stop", .node = "node2", INSTANCE}, {.task = "promote", .node = "node2"},
+        {.task = "monitor", .node = "node2"},
+        {.task = "monitor", .node = "node2", .interval = 10000, INSTANCE},
+        {.task = "reload-agent", .node = "node2"},
+        {.task = "start", .node = "node2", INSTANCE},
+        {.task = "stop", .node = "node2", INSTANCE},
+        {.task = "promote", .node = "node2"},
     };
 
     for_each(op, obstacles) {
@@ -182,6 +185,37 @@ static void the_early_recovery_of_a_clone_is_not_interrupted(void **state)
     assert_true(did("pe_calc"));
 }
 
+static void a_first_monitor_is_carried_unless_it_follows_a_reload(void **state)
+{
+    for (int reloads = 0; reloads <= 1; reloads++) {
+        begin_dc();
+        plan(reloads ? "reload-agent" : "start", "node2");
+        carry_out("monitor", "node2", .interval = 10000, .after = 1);
+        finish(1, OCF_OK);
+        record_pending(solo.planned[2]);
+        s_fails();
+        assert_int_equal(did("pe_calc"), !reloads);
+    }
+}
+
+static void a_resource_that_once_migrated_is_carried(void **state)
+{
+    begin_slow_start();
+    record("migrate_to", "node3", .uuid = OTHER_UUID);
+    s_fails();
+    assert_true(did("pe_calc"));
+}
+
+static void a_recovery_that_is_not_recorded_delays_no_start(void **state)
+{
+    begin_slow_start();
+    scheduler_knows("r");
+    plan("stop", "node3", .rsc = "s", .meta = "CRM_meta_record_pending='false'");
+    plan("start", "node2", .rsc = "next", .held_by = "r");
+    s_fails();
+    assert_false(sent("stop"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -196,6 +230,9 @@ int main(void)
         cmocka_unit_test(what_was_held_does_not_wait_for_the_recovery),
         cmocka_unit_test(a_clone_is_not_recovered_early_if_that_could_delay_a_start),
         cmocka_unit_test(the_early_recovery_of_a_clone_is_not_interrupted),
+        cmocka_unit_test(a_first_monitor_is_carried_unless_it_follows_a_reload),
+        cmocka_unit_test(a_resource_that_once_migrated_is_carried),
+        cmocka_unit_test(a_recovery_that_is_not_recorded_delays_no_start),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);
