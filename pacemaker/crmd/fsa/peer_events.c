@@ -137,6 +137,10 @@ static unsigned orderly_down(struct crmd *c, peer_t *peer, struct te_action *dow
     } else {
         log_info("do_shutdown of peer %s in progress", peer->name);
     }
+    /* A probe that waits for other actions has not kept the node, and would get no answer. */
+    if (alive <= 0 && !peer->remote) {
+        te_fail_incompletable(c, peer->uuid);
+    }
     return flags;
 }
 

@@ -52,6 +52,20 @@ static void a_node_leaves_only_when_its_probes_found_nothing(void **state)
     }
 }
 
+static void no_probe_is_sent_to_a_node_that_has_left(void **state)
+{
+    begin_dc();
+    hear(3, "req_shutdown", "", "");
+    plan("start", "node2", .rsc = "container");
+    plan("monitor", "node3", .target_rc = OCF_NOT_RUNNING, .after = 1);
+    carry_out("do_shutdown", "node3", SHUTDOWN);
+    assert_true(did("do_shutdown[@to='node3']"));
+    node_leaves(3);
+    finish(1, OCF_OK);
+    assert_false(did("lrm_invoke[@to='node3']"));
+    assert_true(did("pe_calc"));
+}
+
 static void the_dc_leaves_at_the_end_of_its_transition(void **state)
 {
     begin_dc();
@@ -131,6 +145,7 @@ int main(void)
         cmocka_unit_test(a_member_leaves_when_the_dc_says_so),
         cmocka_unit_test(the_dc_lets_a_member_leave),
         cmocka_unit_test(a_node_leaves_only_when_its_probes_found_nothing),
+        cmocka_unit_test(no_probe_is_sent_to_a_node_that_has_left),
         cmocka_unit_test(the_dc_leaves_at_the_end_of_its_transition),
         cmocka_unit_test(a_dc_that_fails_while_it_leaves_has_not_left_in_good_order),
         cmocka_unit_test(the_executor_dies_while_the_dc_leaves),
