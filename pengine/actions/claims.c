@@ -141,6 +141,14 @@ static bool is_later_than(const xmlNode *op, const xmlNode *claim)
     return requested > claimed;
 }
 
+/* A reload is recorded as a start, in place of the promotion. Only a later call shows the role again. */
+static bool is_hidden_by_reload(const xmlNode *op)
+{
+    const struct history_entry entry = entry_of(op), latest = entry_latest(op->parent);
+
+    return entry_is(&latest, "start") && !entry_is_later(&entry, &latest);
+}
+
 /* The history gives the resource a state there, and is later than the claim. The DC has not checked whether
  * an entry under another name is from another partition, so that counts only where no probe is possible. */
 static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, const pe_node *n)
@@ -148,7 +156,7 @@ static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, cons
     const char *name = pe_clean(n) ? xml_get(claim, "rsc") : present_name(s, xml_get(claim, "rsc"), r, n);
 
     xml_foreach(op, pe_known_on(r, n) ? pe_history_of(s, n->name, name) : NULL, "lrm_rsc_op") {
-        if (is_later_than(op, claim)) {
+        if (is_later_than(op, claim) && !(claim_is_for_promotion(claim) && is_hidden_by_reload(op))) {
             return true;
         }
     }

@@ -1,4 +1,4 @@
-/* Remote and guest nodes that seem to be down only because history is missing (decisions §11.3).
+/* Nodes and resources that seem to be down only because history is missing (decisions §11.3).
  *
  * A refresh, a cleanup or a new controller erases what a host knew of a connection or a container, while the
  * node behind it goes on running resources. So the cluster looks before it recovers anything. */
@@ -159,13 +159,32 @@ static bool disturbs_a_service(pe_sched *s, const pe_action *a)
     return a->task == TASK_STOP || a->task == TASK_DEMOTE || a->task == TASK_MIGRATE_TO;
 }
 
-/* A probe that finds the missing part aborts the transition. Any resource may have been moved or stopped for
- * the loss of the node, so all of them wait. One pseudo action in between keeps the links few. A node
- * without a claim runs nothing that is worth the wait. */
-void pe_probe_before_recovery(pe_sched *s)
+/* A probe that finds what is missing aborts the transition. Any resource may have been moved or stopped for
+ * that loss, so all of them wait. One pseudo action in between keeps the links few. */
+static void await_probes(pe_sched *s, const struct pe_action_vec *probes, const char *name,
+                         bool (*has_to_wait)(pe_sched *s, const pe_action *a))
+{
+    pe_action *probed = NULL;
+
+    if (probes->n == 0) {
+        return;
+    }
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        if (has_to_wait(s, s->actions.v[i])) {
+            probed = pe_pseudo(s, name, name);
+            probed->flags &= ~(uint32_t)AF_OPTIONAL;
+            pe_link(s, probed, s->actions.v[i], LF_SEQ);
+        }
+    }
+    for (uint32_t i = 0; i < probes->n; i++) {
+        pe_link(s, probes->v[i], probed, LF_SEQ);
+    }
+}
+
+/* A node without a claim runs nothing that is worth the wait. */
+static void probe_missing_nodes_first(pe_sched *s)
 {
     struct pe_action_vec probes = {0};
-    pe_action *probed = NULL;
 
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_rsc *missing = missing_part(s->nodes.v[i]);
@@ -174,17 +193,46 @@ void pe_probe_before_recovery(pe_sched *s)
             probe_before_fencing(s, missing, s->nodes.v[i], &probes);
         }
     }
-    if (probes.n == 0) {
-        return;
-    }
-    for (uint32_t i = 0; i < s->actions.n; i++) {
-        if (disturbs_a_service(s, s->actions.v[i])) {
-            probed = pe_pseudo(s, "remote_nodes_probed", "remote_nodes_probed");
-            probed->flags &= ~(uint32_t)AF_OPTIONAL;
-            pe_link(s, probed, s->actions.v[i], LF_SEQ);
+    await_probes(s, &probes, "remote_nodes_probed", disturbs_a_service);
+}
+
+/* ---- a resource that probably runs, although the history does not show it ---- */
+
+static bool disturbs_a_sound_service(pe_sched *s, const pe_action *a)
+{
+    return disturbs_a_service(s, a) && !a->rsc->failed;
+}
+
+/* The stops for a lost node or a lost quorum are due whatever a probe finds. */
+static bool is_whole(const pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->nodes.v[i]->unclean) {
+            return false;
         }
     }
-    for (uint32_t i = 0; i < probes.n; i++) {
-        pe_link(s, probes.v[i], probed, LF_SEQ);
+    return s->quorum;
+}
+
+/* The plan starts or promotes that resource again, and restarts what is ordered after it. */
+static void probe_claimed_resources_first(pe_sched *s)
+{
+    struct pe_action_vec probes = {0};
+
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        pe_action *answer = s->doubts.v[i].answer;
+
+        if (answer != NULL && answer->task == TASK_MONITOR && begins_at_once(s, answer)) {
+            PE_PUSH(s, &probes, answer);
+        }
+    }
+    await_probes(s, &probes, "claims_probed", disturbs_a_sound_service);
+}
+
+void pe_probe_before_recovery(pe_sched *s)
+{
+    probe_missing_nodes_first(s);
+    if (is_whole(s)) {
+        probe_claimed_resources_first(s);
     }
 }

@@ -51,11 +51,15 @@ static bool is_known_to_be_later(const xmlNode *op, const xmlNode *claim)
 
 static bool is_open(const xmlNode *cib, const xmlNode *claim)
 {
+    const xmlNode *history = history_of(cib, xml_get(claim, "rsc"), xml_get(claim, "node"));
+    const struct history_entry latest = entry_latest(history);
+    bool was_reloaded = claim_is_for_promotion(claim) && entry_is(&latest, "start");
+
     if (xml_get(claim, "from") != NULL) {
         return true;
     }
-    xml_foreach(op, history_of(cib, xml_get(claim, "rsc"), xml_get(claim, "node")), "lrm_rsc_op") {
-        if (is_known_to_be_later(op, claim)) {
+    xml_foreach(op, history, "lrm_rsc_op") {
+        if ((!was_reloaded || entry_of(op).call_id > latest.call_id) && is_known_to_be_later(op, claim)) {
             return false;
         }
     }
