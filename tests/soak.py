@@ -19,7 +19,8 @@ SIMULATORS = {
     "rings": ("totem/totem-sim", 200, [""]),
     "clusters": ("cluster/cluster-sim", 10,
                  ["", "--rough", "--dense", "--disks", "--watchdog", "--slow 20", "--guests 60",
-                  "--fencing", "--pauses", "--rehearsals", "--rehearsals --fencing"]),
+                  "--fencing", "--pauses", "--rehearsals", "--rehearsals --fencing", "--healthy",
+                  "--healthy --one-failure"]),
 }
 # the faults of tests/sim/README.md, "Known and not fixed", by the check that finds them
 KNOWN = {

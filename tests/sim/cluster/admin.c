@@ -3,6 +3,7 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include "cib/cib_client.h"
+#include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/message.h"
 
 #define STREAM STREAM_ADMIN
@@ -344,6 +345,29 @@ void admin_refresh_offline(struct host *h, const char *node)
     refresh(h, node, "", true);
 }
 
+void admin_reprobe(struct host *h, struct host *node)
+{
+    const struct host *router = node != NULL && host_is_remote(node) ? remote_router(node) : node;
+    XML_AUTO xmlNode *data = xml_new("data_for_probe_again");
+    xmlNode *msg;
+
+    if (node != NULL && router == NULL) {
+        return;
+    }
+    note(h, "administrator: reprobe %s", node != NULL ? node->name : "all nodes");
+    for (unsigned i = 0; i < h->cluster->n + h->cluster->remotes; i++) {
+        h->cluster->host[i].history_lost_at = h->cluster->sim->now;
+    }
+    if (node != NULL) {
+        xml_set(data, "on_node", node->name);
+        xml_set(data, "router_node", router != node ? router->name : NULL);
+    }
+    msg = message_request("probe_again", NULL, router ? router->name : NULL, "crmd", "crm_resource", "1");
+    message_add_child(msg, "crm_xml", data);
+    clear_failures(h);
+    controld_request(h, msg);
+}
+
 static bool has_failure(const xmlNode *lrm_resource)
 {
     xml_foreach (op, lrm_resource, "lrm_rsc_op") {
@@ -360,7 +384,21 @@ static bool has_failure(const xmlNode *lrm_resource)
     return false;
 }
 
-void admin_cleanup(struct world *c, struct host *h)
+static bool has_failed_operation(const xmlNode *lrm_resource)
+{
+    xml_foreach (op, lrm_resource, "lrm_rsc_op") {
+        int rc = xml_int_or(op, "rc-code", 0);
+        bool is_probe = g_str_has_suffix(xml_get(op, "operation_key"), "_monitor_0");
+        bool is_found = is_probe && (rc == OCF_OK || rc == OCF_RUNNING_PROMOTED);
+
+        if (g_str_has_suffix(xml_id(op), "_last_failure_0") && !is_found) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void clean_up(struct host *h, bool (*is_chosen)(const xmlNode *lrm_resource))
 {
     const xmlNode *cib = based_cib(h);
 
@@ -372,12 +410,22 @@ void admin_cleanup(struct world *c, struct host *h)
     xml_foreach (state, xml_first(cib, "status"), "node_state") {
         xml_foreach (lrm, state, "lrm") {
             xml_foreach (rsc, xml_first(lrm, "lrm_resources"), "lrm_resource") {
-                if (has_failure(rsc)) {
+                if (is_chosen(rsc)) {
                     forget_resource(h, xml_get(state, "uname"), rsc, false);
                 }
             }
         }
     }
+}
+
+void admin_cleanup(struct world *c, struct host *h)
+{
+    clean_up(h, has_failure);
+}
+
+void admin_cleanup_failed(struct host *h)
+{
+    clean_up(h, has_failed_operation);
 }
 
 /* ---- at random ---- */

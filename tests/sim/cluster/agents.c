@@ -7,6 +7,7 @@
 #include "tests/sim/cluster/fencing.h"
 
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/truth.h"
 
 #define STREAM STREAM_AGENTS
@@ -265,7 +266,7 @@ static void act(struct agent *a)
             && (service->state == SERVICE_STARTED || service->state == SERVICE_PROMOTED)) {
             set_promotion_score(a->host, service, true);
         }
-    } else if (is(a, "notify") || is(a, "meta-data") || is(a, "validate-all")) {
+    } else if (is(a, "notify") || is(a, "reload-agent") || is(a, "meta-data") || is(a, "validate-all")) {
         return;
     } else if (a->rc != OCF_OK) {
         if (service->state != SERVICE_STOPPED) {
@@ -303,6 +304,9 @@ static void end(void *owner, void *data)
     }
     if (a->runs) {
         act(a);
+    }
+    if (a->host->cluster->healthy != NULL) {
+        healthy_call_ends(a->host, a->service->name, a->rc);
     }
     guests_follow(a->host->cluster);
     a->done(a->arg, a->rc, a->status, a->reason);
@@ -390,21 +394,21 @@ static void fail_to_execute(struct agent *a)
     }
 }
 
-struct agent *agent_start(struct host *h, const char *rsc, const char *type, const char *action,
-                          unsigned timeout_ms, const char *migrate_target, agent_done done, void *arg)
+struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, void *arg)
 {
+    const char *rsc = op->rsc->id, *action = op->action;
     struct agent *a = g_new0(struct agent, 1);
     uint64_t us;
 
     a->host = h;
     a->service = service_get(h, rsc);
-    a->service->promotable = strcmp(type, "Stateful") == 0;
+    a->service->promotable = strcmp(op->rsc->type, "Stateful") == 0;
     a->done = done;
     a->arg = arg;
-    a->migrate_target = host_find(h->cluster, migrate_target);
+    a->migrate_target = host_find(h->cluster, g_hash_table_lookup(op->params, "CRM_meta_migrate_target"));
     a->target_boot = a->migrate_target != NULL ? a->migrate_target->boot : 0;
     snprintf(a->action, sizeof a->action, "%s", action);
-    us = decide(h->cluster, a, timeout_ms);
+    us = h->cluster->healthy ? healthy_call_begins(h, op, &a->rc) : decide(h->cluster, a, op->timeout_ms);
     if (!is(a, "monitor")) {
         note(h, "agent %s %s", rsc, action);
         a->service->agent = a;

@@ -38,6 +38,22 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/graphs.c \
 	tests/sim/cluster/groups.c \
 	tests/sim/cluster/guests.c \
+	tests/sim/cluster/healthy/agents.c \
+	tests/sim/cluster/healthy/configuration.c \
+	tests/sim/cluster/healthy/exceptions.c \
+	tests/sim/cluster/healthy/failure.c \
+	tests/sim/cluster/healthy/generate.c \
+	tests/sim/cluster/healthy/harm.c \
+	tests/sim/cluster/healthy/healthy.h \
+	tests/sim/cluster/healthy/model.c \
+	tests/sim/cluster/healthy/model.h \
+	tests/sim/cluster/healthy/notifications.c \
+	tests/sim/cluster/healthy/orders.c \
+	tests/sim/cluster/healthy/requests.c \
+	tests/sim/cluster/healthy/routines.c \
+	tests/sim/cluster/healthy/run.c \
+	tests/sim/cluster/healthy/stacks.c \
+	tests/sim/cluster/healthy/waiting.c \
 	tests/sim/cluster/host.c \
 	tests/sim/cluster/incidents.c tests/sim/cluster/incidents.h \
 	tests/sim/cluster/invariants.c \
@@ -88,4 +104,4 @@ tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wra
 tests_sim_cluster_cluster_sim_LDADD = $(libincidents) \
 	$(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
 	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal) $(libfencer)
-TESTS += tests/sim/test_names.sh
+TESTS += tests/sim/test_names.sh tests/sim/test_healthy_schema.py

@@ -20,6 +20,7 @@
  *   claims.c       what must hold of claims;  caution.c: of what they change in a decision
  *   fence_reports.c  what must hold of a successful fencing;  fence_rehearsals.c: of the tools' forecast
  *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
+ *   healthy/       runs without faults, in which services must be left alone
  *   sweep.c        one fault at every moment
  *   traffic.c      the messages of a start, by the number of nodes
  *   rehearsals.c   what the rehearsal says and what really happens
@@ -125,6 +126,7 @@ struct host {
     bool power;
     bool leaving;                   /* an orderly stop is under way */
     bool stays_on;                  /* ... of the stack alone, or that is down: the services keep running */
+    bool keeps_corosync;            /* ... or only of Pacemaker */
     uint32_t boot;                  /* grows when the power comes or goes */
     uint64_t powered_at, lost_power_at;
     unsigned strips_off;            /* a bit for each of its two power supplies */
@@ -242,6 +244,7 @@ struct plan {                       /* what a seed or a scenario chose */
     bool admin;
     bool daemon_kills, power, partitions, clocks, pauses, corosync_kills;
     bool only_pauses;               /* the run is that of pauses.c */
+    bool healthy, one_failure;      /* the run is that of healthy/run.c; with a failure in each round */
     bool spared[FAULTS];            /* these are never drawn */
 };
 
@@ -251,6 +254,7 @@ struct world {
     struct host host[HOSTS_MAX + REMOTES_MAX];
     struct plan plan;
     struct fence_plan *fence;       /* the devices as they are now */
+    struct healthy *healthy;        /* NULL in the other modes */
     GHashTable *fence_operations;   /* fence_reports.c */
     unsigned fenced_beforehand;     /* reports of a success whose target was last down before the request */
     bool chaos;                     /* agents may fail, faults come */
@@ -463,8 +467,7 @@ const char *schedulerd_at_rest(struct world *c); /* NULL, or an operation that a
 
 typedef void (*agent_done)(void *arg, int rc, int status, const char *reason);
 /* Run an agent; done is called later unless it is abandoned. */
-struct agent *agent_start(struct host *h, const char *rsc, const char *type, const char *action,
-                          unsigned timeout_ms, const char *migrate_target, agent_done done, void *arg);
+struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, void *arg);
 void agent_abandon(struct agent *agent);    /* it is killed */
 void services_power_off(struct host *h);
 void services_lose_data(struct host *h);
@@ -501,12 +504,16 @@ xmlNode *config_new(struct world *c);
 void config_pair(xmlNode *parent, const char *prefix, const char *name, const char *value);
 void config_operation(xmlNode *operations, const char *rsc, const char *name, const char *interval,
                       const char *timeout, const char *role);
+void config_default(xmlNode *configuration, const char *section, const char *name, const char *value);
+void config_bundle(xmlNode *resources);
 void config_ban(xmlNode *constraints, const char *rsc, const char *name);
 
 void admin_act(struct world *c);          /* something at random */
 const struct change *admin_change(struct world *c, struct host *h);
 const struct change *admin_repeat(struct host *h, const struct change *change);
 void admin_cleanup(struct world *c, struct host *h);
+void admin_cleanup_failed(struct host *h);  /* not what a probe has only found running */
+void admin_reprobe(struct host *h, struct host *node);  /* crm_resource --refresh; NULL: on all nodes */
 void admin_refresh(struct host *h, const char *node);   /* all that runs there is looked for anew */
 void admin_refresh_some(struct host *h, const char *node, const char *prefix);  /* of the resources' names */
 void admin_refresh_offline(struct host *h, const char *node);   /* all resources, one by one */
@@ -566,6 +573,8 @@ void cluster_end(struct world *c);
 void cluster_advance(struct world *c, uint64_t us);
 /* Power on all hosts with the configuration of c->plan, and wait until everything is at rest. */
 bool cluster_start(struct world *c);
+void cluster_begin(struct world *c);        /* without the wait */
+bool cluster_rests(struct world *c);        /* only the wait */
 /* Faults are over: repair, start and tidy everything, and wait until it is at rest. */
 bool cluster_calm(struct world *c);
 bool scenario_seed(struct world *c);

@@ -1,6 +1,7 @@
 /* What a seed chooses: resources, options, how often agents fail; and the configuration that follows. */
 #include "tests/sim/cluster/fencing.h"
 
+#include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
 
@@ -142,6 +143,14 @@ static xmlNode *set_of(xmlNode *parent, const char *kind, const char *id)
     return set;
 }
 
+void config_default(xmlNode *configuration, const char *section, const char *name, const char *value)
+{
+    xmlNode *set = xml_add(xml_add(configuration, section), "meta_attributes");
+
+    xml_set(set, "id", section);
+    config_pair(set, section, name, value);
+}
+
 /* Meta attributes and more that single resources get. */
 static void complete_single(const struct plan *p, xmlNode *rsc, const char *id)
 {
@@ -220,7 +229,7 @@ static void add_guest(const struct plan *p, xmlNode *resources)
     }
 }
 
-static void add_bundle(xmlNode *resources)
+void config_bundle(xmlNode *resources)
 {
     xmlNode *bundle = with_meta(resources, "bundle", "box");
     xmlNode *docker = xml_add(bundle, "docker");
@@ -263,7 +272,7 @@ static void add_resources(struct world *c, xmlNode *resources)
         add_guest(p, resources);
     }
     if (p->bundle) {
-        add_bundle(resources);
+        config_bundle(resources);
     }
     if (p->shapes) {
         shape_add(resources, (struct shape){0});
@@ -360,9 +369,15 @@ xmlNode *config_new(struct world *c)
     config_pair(set, "opt", "cluster-recheck-interval", "5min");
     xml_add(configuration, "nodes");
     xml_add(configuration, "resources");
-    add_constraints(c, xml_add(configuration, "constraints"));
-    fence_plan_configure(c, configuration);
-    add_resources(c, xml_first(configuration, "resources"));
+    xml_add(configuration, "constraints");
+    if (p->healthy) {
+        fence_plan_configure(c, configuration);
+        healthy_configure(c, configuration);
+    } else {
+        add_constraints(c, xml_first(configuration, "constraints"));
+        fence_plan_configure(c, configuration);
+        add_resources(c, xml_first(configuration, "resources"));
+    }
     if (p->only_pauses) {
         pauses_configure(configuration);
     }

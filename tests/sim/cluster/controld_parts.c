@@ -8,6 +8,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/agents.h"
 #include "tests/sim/cluster/fencing.h"
+#include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pauses.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
@@ -232,7 +233,9 @@ static const char dummy_metadata[] =
 
 static void metadata_read(void *owner, void *data)
 {
-    crmd_metadata_done(controld_of(owner)->core, GPOINTER_TO_UINT(data), dummy_metadata);
+    const char *text = host_of(owner)->cluster->healthy != NULL ? healthy_metadata : dummy_metadata;
+
+    crmd_metadata_done(controld_of(owner)->core, GPOINTER_TO_UINT(data), text);
 }
 
 static void on_metadata(void *arg, unsigned cookie, const struct lrmd_rsc_info *info)

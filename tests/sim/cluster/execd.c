@@ -156,13 +156,10 @@ static void on_execute(void *arg, lrmd_op_t *op)
     if (op->rsc->fencing) {
         fence_op_start(d, op);
     } else {
-        const char *target = g_hash_table_lookup(op->params, "CRM_meta_migrate_target");
-
         if (op->interval_ms > 0) {
             service_is_monitored(d->host, op->rsc->id);
         }
-        op->data = agent_start(d->host, op->rsc->id, op->rsc->type, op->action, op->timeout_ms, target,
-                               agent_ended, op);
+        op->data = agent_start(d->host, op, agent_ended, op);
     }
 }
 

@@ -292,7 +292,7 @@ static void stopped(void *owner, void *data)
 {
     struct host *h = owner;
 
-    if (h->node->alive) {
+    if (h->node->alive && !h->keeps_corosync) {
         node_leave(h->cluster->sim, h->node);
     }
     if (h->stays_on) {
@@ -445,6 +445,7 @@ void host_start_stack(struct host *h)
     if (h->stays_on && h->launcher == NULL) {
         note(h, "starts its stack");
         h->stays_on = h->leaving = false;
+        h->attrd_boot = h->controld_boot = 0;       /* they are not respawned */
         host_task(h, 0, start_corosync, NULL, NULL);
     }
 }

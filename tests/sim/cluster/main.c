@@ -3,7 +3,7 @@
  *   cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list] [--nodes N] [--trace] [--verbose]
  *               [--inputs FOLDER] [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
  *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks | --fencing | --pauses]
- *               [--starts]
+ *               [--healthy [--one-failure]] [--starts]
  *
  * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
@@ -17,6 +17,7 @@
  * or failing while the configuration is changed often. With --fencing all clusters have levels, delays or
  * other devices than one power switch, and --rehearsals compares who can be fenced.
  * With --pauses the only faults are slow disks and daemons that pause.
+ * With --healthy nothing fails, and services must be left alone; --one-failure adds one failure at a time.
  * --starts only counts the messages of a start. */
 #include "tests/sim/cluster/fencing.h"
 
@@ -29,6 +30,7 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/memory.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/scenarios/scenarios.h"
@@ -218,6 +220,8 @@ static void print_command(const struct job *job)
                : worsen == plan_watchdog ? " --watchdog"
                : worsen == plan_disks    ? " --disks"
                : worsen == plan_pauses   ? " --pauses"
+               : worsen == plan_healthy  ? " --healthy"
+               : worsen == plan_one_failure ? " --healthy --one-failure"
                : worsen == plan_fencing  ? " --fencing"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
@@ -365,7 +369,8 @@ static struct options parse_options(int argc, char **argv)
         {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'},
         {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'},
         {"list", no_argument, NULL, 'L'}, {"fencing", no_argument, NULL, 'F'},
-        {"pauses", no_argument, NULL, 'Z'}, {NULL, 0, NULL, 0},
+        {"pauses", no_argument, NULL, 'Z'}, {"healthy", no_argument, NULL, 'H'},
+        {"one-failure", no_argument, NULL, 'O'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true,
@@ -396,6 +401,8 @@ static struct options parse_options(int argc, char **argv)
         case 'd': worsen = plan_disks; break;
         case 'F': worsen = plan_fencing; break;
         case 'Z': worsen = plan_pauses; break;
+        case 'H': worsen = worsen == plan_one_failure ? worsen : plan_healthy; break;
+        case 'O': worsen = plan_one_failure; break;
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'r':
@@ -411,7 +418,8 @@ static struct options parse_options(int argc, char **argv)
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
                         "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
-                        "                    --pauses] [--starts] [--nodes 2..32] [--verbose]\n");
+                        "                    --pauses | --healthy [--one-failure]]\n"
+                        "                   [--starts] [--nodes 2..32] [--verbose]\n");
         exit(2);
     }
     return o;

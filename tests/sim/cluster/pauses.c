@@ -35,14 +35,6 @@ void plan_pauses(struct world *c)
     c->plan.meddle = (unsigned)(10 + sim_below(c->sim, 600));
 }
 
-static void set_default(xmlNode *configuration, const char *section, const char *name, const char *value)
-{
-    xmlNode *set = xml_add(xml_add(configuration, section), "meta_attributes");
-
-    xml_set(set, "id", section);
-    config_pair(set, section, name, value);
-}
-
 static void lengthen_timeouts(xmlNode *parent)
 {
     xml_foreach(child, parent, NULL) {
@@ -56,8 +48,8 @@ static void lengthen_timeouts(xmlNode *parent)
 void pauses_configure(xmlNode *configuration)
 {
     lengthen_timeouts(configuration);
-    set_default(configuration, "op_defaults", "timeout", TIMEOUT);
-    set_default(configuration, "rsc_defaults", "resource-stickiness", "1000");
+    config_default(configuration, "op_defaults", "timeout", TIMEOUT);
+    config_default(configuration, "rsc_defaults", "resource-stickiness", "1000");
 }
 
 /* ---- faults and work ---- */

@@ -5,6 +5,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
 #include "tests/sim/cluster/by_hand.h"
+#include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
@@ -430,7 +431,7 @@ static void add_guests(struct world *c)
     }
 }
 
-static void begin(struct world *c)
+void cluster_begin(struct world *c)
 {
     c->sim->calm = true;
     if (c->plan.token_ms > 0) {
@@ -452,8 +453,13 @@ static void begin(struct world *c)
 
 bool cluster_start(struct world *c)
 {
-    begin(c);
+    cluster_begin(c);
     return wait_for_rest(c, START_LIMIT_S, "after the start");
+}
+
+bool cluster_rests(struct world *c)
+{
+    return wait_for_rest(c, START_LIMIT_S, "in the end");
 }
 
 bool scenario_seed(struct world *c)
@@ -472,8 +478,11 @@ bool scenario_seed(struct world *c)
     if (c->plan.only_pauses) {
         return pauses_run(c);
     }
+    if (c->plan.healthy) {
+        return healthy_run(c);
+    }
     if (c->plan.early) {
-        begin(c);
+        cluster_begin(c);
     } else if (!cluster_start(c)) {
         return false;
     }

@@ -5,6 +5,7 @@
 #include "pengine/fence_reasons.h"
 #include "pengine/pengine.h"
 #include "tests/sim/cluster/caution.h"
+#include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/reasons.h"
 #include "tests/sim/cluster/recorders.h"
 #include "tests/sim/cluster/statements.h"
@@ -74,6 +75,9 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     d->host->scheduler_transition = input.transition_id + 1;
     xml_setf(cib, "execution-date", "%lld", host_wall(d->host));
     save_input(d->host, cib);
+    if (c->healthy != NULL) {
+        healthy_see_decision(d->host, cib);
+    }
     s = pe_schedule(&input);
     invariants_graph(d->host, s->graph);
     caution_check(d->host, &input, s);

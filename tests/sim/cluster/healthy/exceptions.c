@@ -1,0 +1,244 @@
+/* The harm that upstream does too, and that doc/safety.md excepts from the guarantee. Each exception
+ * has a cause, which is looked for at every decision. It excuses only its own kinds of harm, to the resources
+ * that the cause can reach, and mostly only until the next decision. */
+#include <stdio.h>
+#include "tests/sim/cluster/healthy/model.h"
+
+#define NEEDLESS                                                                                             \
+    (1U << NEEDLESS_STOP | 1U << NEEDLESS_DEMOTION | 1U << NEEDLESS_PROMOTION | 1U << NEEDLESS_MIGRATION)
+#define DISORDER (1U << EARLY_START | 1U << EARLY_STOP | 1U << OVERLAP | 1U << HALF_OF_THE_ANSWERS)
+
+struct decision {
+    struct healthy *m;
+    const xmlNode *cib;
+    bool has_new_dc;
+};
+
+static const xmlNode *state_of(const struct decision *d, const struct copy *copy)
+{
+    return xml_find(xml_first(d->cib, "status"), "node_state", "uname", copy->host->name);
+}
+
+static bool has_pair(const xmlNode *parent, const char *name, const char *value)
+{
+    xml_foreach(set, parent, NULL) {
+        if (same_text(xml_get(xml_find(set, "nvpair", "name", name), "value"), value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A guest is in maintenance with its container, and a remote node with its connection. */
+static bool is_unmanaged(const struct decision *d, const struct copy *copy)
+{
+    const xmlNode *configuration = xml_first(d->cib, "configuration");
+    const xmlNode *rsc = xml_find(xml_first(configuration, "resources"), NULL, "id", copy->member->unit->id);
+    const xmlNode *node = xml_find(xml_first(configuration, "nodes"), "node", "uname", copy->host->name);
+    const struct copy *base = base_of(d->m, copy->host);
+
+    return has_pair(xml_first(configuration, "crm_config"), "maintenance-mode", "true") ||
+           has_pair(node, "maintenance", "true") || has_pair(rsc, "maintenance", "true") ||
+           has_pair(rsc, "is-managed", "false") || (base != NULL && is_unmanaged(d, base));
+}
+
+/* The units that this one follows directly. */
+static unit_set leaders_of(struct healthy *m, const struct unit *u)
+{
+    unit_set leaders = 0;
+
+    foreach_unit(other, m) {
+        if ((other->followers & u->bit) != 0) {
+            leaders |= other->bit;
+        }
+    }
+    return leaders;
+}
+
+/* ---- causes: each returns the units that may be harmed because of this copy ---- */
+
+static unit_set any_of_collectives(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    unit_set units = 0;
+
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        bool is_in_set = order->either != NULL && (u == order->first || u == order->either);
+        bool is_counted = order->minimum > 0 && u == order->first;
+
+        if ((is_in_set && is_cloned(u)) || ((is_in_set || is_counted) && u->n_members > 1)) {
+            units |= order->then->bit | u->bit;
+        }
+    }
+    return units;
+}
+
+/* Another instance is promoted, so the clone keeps its role, and a dependent that need not move stays. */
+static unit_set switchover_beneath(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        bool is_colocated = (order->then->followers & u->bit) != 0;
+
+        if (order->first == u && order->action == PROMOTE && !is_colocated && !u->is_disabled) {
+            return u->bit;
+        }
+    }
+    return 0;
+}
+
+/* The graph lacks the link from the clone's last notification to the stop that should follow. */
+static unit_set restart_of_notifying_clone(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    unit_set units = 0;
+
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (order->then == u && u->notifies && !order->first->is_disabled && !u->is_disabled) {
+            units |= order->first->bit | u->bit;
+        }
+    }
+    return units;
+}
+
+static unit_set absent_in_maintenance(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    if (host_is_remote(copy->host) || copy->role == DOWN ||
+        same_text(xml_get(state_of(d, copy), "join"), "member")) {
+        return 0;
+    }
+    return with_followers(d->m, u->followers | residents_of(d->m, u));
+}
+
+/* No probe can restore its history and attributes while maintenance keeps the connection down. */
+static unit_set remote_state_lost(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    if (!d->m->has_restarted || !host_is_remote(copy->host) || true_role(copy) == DOWN) {
+        return 0;
+    }
+    const xmlNode *set = xml_first(xml_first(state_of(d, copy), "transient_attributes"), NULL);
+    g_autofree char *name = g_strconcat(u->kind == PROMOTABLE ? "master-" : "", copy->member->id, NULL);
+    const xmlNode *histories = xml_first(xml_first(state_of(d, copy), "lrm"), "lrm_resources");
+    bool lacks_value = copy->value > 0 && xml_get(xml_find(set, "nvpair", "name", name), "value") == NULL;
+    bool lacks_history = xml_find(histories, "lrm_resource", "id", copy->member->id) == NULL;
+
+    return lacks_value || lacks_history ? with_followers(d->m, u->bit) : 0;
+}
+
+static unit_set unmanaged_in_between(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    if (!is_unmanaged(d, copy) || true_role(copy) == DOWN) {
+        return 0;
+    }
+    return u->bit | leaders_of(d->m, u);
+}
+
+/* The transition was aborted between two members, and the next one has nothing left to do for the first. */
+static unit_set interrupted_group(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    return u->n_members > 1 && copy->owed != 0 ? u->bit : 0;
+}
+
+/* The graph sends these notifications through the connection's old host, and the move does not await them. */
+static unit_set connection_moved(const struct decision *d, const struct copy *copy)
+{
+    bool has_moved = copy->router != NULL && copy->router != remote_router(copy->host);
+
+    return has_moved && (copy->owed & (1U << STOP | 1U << DEMOTE)) != 0 ? copy->member->unit->bit : 0;
+}
+
+static unit_set new_dc_amid_actions(const struct decision *d, const struct copy *copy)
+{
+    bool is_at_work =
+        (running_call(copy) != NO_ACTION && (running_call(copy) != MONITOR || copy->last != MONITOR)) ||
+        copy->owed != 0;
+
+    return d->has_new_dc && is_at_work ? copy->member->unit->family : 0;
+}
+
+static const struct {
+    const char *name;
+    unit_set (*cause)(const struct decision *d, const struct copy *copy);
+    unsigned harms;
+    bool lasts; /* until the round ends */
+} exceptions[] = {
+    {"any-of-collectives", any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
+    {"switchover-beneath", switchover_beneath, 1U << EARLY_STOP, false},
+    {"restart-of-notifying-clone", restart_of_notifying_clone, 1U << EARLY_STOP, false},
+    {"absent-in-maintenance", absent_in_maintenance, NEEDLESS, false},
+    {"remote-state-lost", remote_state_lost, NEEDLESS, false},
+    {"unmanaged-in-between", unmanaged_in_between, 1U << EARLY_STOP | 1U << LOST_NOTIFICATION, true},
+    {"interrupted-group", interrupted_group, 1U << LOST_NOTIFICATION, true},
+    {"connection-moved", connection_moved, 1U << LOST_NOTIFICATION, true},
+    {"new-dc-amid-actions", new_dc_amid_actions, NEEDLESS | DISORDER | 1U << LOST_NOTIFICATION, true},
+};
+
+/* ---- excuses ---- */
+
+struct excuses {
+    const struct host *dc; /* of the last decision */
+    unit_set units[G_N_ELEMENTS(exceptions)];
+    bool was_used[G_N_ELEMENTS(exceptions)];
+};
+
+void excuses_reset(struct healthy *m)
+{
+    if (m->excuses == NULL) {
+        m->excuses = g_new0(struct excuses, 1);
+    }
+    memset(m->excuses->units, 0, sizeof m->excuses->units);
+}
+
+static unit_set reach_of(const struct decision *d, size_t exception)
+{
+    unit_set units = 0;
+
+    foreach_unit(u, d->m) {
+        foreach_member(p, u) {
+            foreach_copy(copy, d->m, p) {
+                units |= exceptions[exception].cause(d, copy);
+            }
+        }
+    }
+    return units;
+}
+
+void healthy_see_decision(struct host *dc, const xmlNode *cib)
+{
+    struct excuses *excuses = dc->cluster->healthy->excuses;
+    const struct decision d = {dc->cluster->healthy, cib, dc != excuses->dc};
+
+    excuses->dc = dc;
+    for (size_t i = 0; i < G_N_ELEMENTS(exceptions); i++) {
+        excuses->units[i] = reach_of(&d, i) | (exceptions[i].lasts ? excuses->units[i] : 0);
+    }
+}
+
+/* What follows from an excused harm is no new one. */
+bool is_excused(struct healthy *m, enum harm harm, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(exceptions); i++) {
+        if ((exceptions[i].harms & 1U << harm) == 0 || (m->excuses->units[i] & u->bit) == 0) {
+            continue;
+        }
+        if (!m->excuses->was_used[i]) {
+            printf("# exception %s in seed %llu\n", exceptions[i].name, (unsigned long long)m->c->sim->seed);
+        }
+        m->excuses->was_used[i] = true;
+        note(copy->host, "%s excuses harm to %s", exceptions[i].name, copy->member->id);
+        release(m, u->bit | residents_of(m, u));
+        return true;
+    }
+    return false;
+}
