@@ -330,7 +330,7 @@ def terminal(env):
 
 
 def main():
-    tap.plan(30)
+    tap.plan(36)
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/cib.xml"
         with open(path, "w") as f:
