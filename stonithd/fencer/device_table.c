@@ -141,6 +141,9 @@ int devices_add(fencer_t *f, device_t *device, bool from_cib)
         device_free(device);
         return rc > 0 ? 0 : rc;
     }
+    if (old != NULL && !from_cib) { /* it is being started, perhaps because its agent is installed now */
+        metadata_retry(f, device->agent);
+    }
     if (old != NULL && device_equal(old, device)) {
         log_info("Device '%s' already in device list (%u active devices)", old->id, f->devices->len);
         keep(old, from_cib);

@@ -105,6 +105,7 @@ const xmlNode *metadata_known(fencer_t *f, const char *name); /* NULL: not yet *
 /* Starts to read it, unless that is under way. After a failure it is tried again while devices need it.
  * False: it has failed already, and nobody should wait for it. */
 bool metadata_read(fencer_t *f, const char *name);
+void metadata_retry(fencer_t *f, const char *name); /* now, if the last attempt has failed */
 
 /* ---- commands.c: a queue for each device ---- */
 

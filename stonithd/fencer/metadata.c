@@ -19,6 +19,7 @@ typedef struct {
     fencer_timer_t retry;
     unsigned timeout_s; /* of the last attempt, and the pause after it; 0 = there was none */
     bool failed;        /* an attempt has: nobody waits for the next */
+    bool pausing;       /* between two attempts */
 } agent_t;
 
 static void agent_free(gpointer data)
@@ -61,6 +62,7 @@ static void settle(agent_t *agent, int rc)
     }
     bool needed = devices_take_metadata(f, agent->name, agent->metadata);
     if (agent->metadata == NULL && needed) {
+        agent->pausing = true;
         fencer_arm(f, &agent->retry, agent->timeout_s, on_retry, agent);
     } else if (agent->metadata == NULL) {
         g_hash_table_remove(f->agents, agent->name);
@@ -96,11 +98,22 @@ static void start(agent_t *agent)
     fencer_t *f = agent->fencer;
     unsigned next_s = agent->timeout_s == 0 ? TIMEOUT_S : agent->timeout_s * 2;
 
+    agent->pausing = false;
     agent->timeout_s = next_s > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : next_s;
     if (!f->fx->read_metadata(f->arg, agent->name, agent->timeout_s)) {
         fencer_arm(f, &agent->retry, 0, on_not_started, agent); /* when its device is in the table */
     } else {
         fencer_arm(f, &agent->retry, agent->timeout_s + KILLED_AGENT_WAIT_S, on_stuck, agent);
+    }
+}
+
+void metadata_retry(fencer_t *f, const char *name)
+{
+    agent_t *agent = g_hash_table_lookup(f->agents, name);
+
+    if (agent != NULL && agent->pausing) {
+        fencer_disarm(f, &agent->retry);
+        start(agent);
     }
 }
 

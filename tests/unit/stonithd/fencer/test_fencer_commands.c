@@ -307,6 +307,16 @@ static void an_agent_without_metadata_gets_off_for_a_reboot(void **state)
     expect("run a off node3 50s\nrun later off node3 50s\n");
 }
 
+static void the_start_of_a_device_asks_for_missing_metadata_again(void **state)
+{
+    add_device("a", "fence_slow", "");
+    metadata_ends("fence_slow", false);
+    forget();
+    add_device("a", "fence_slow", "");
+    add_device("a", "fence_slow", "");
+    expect("read fence_slow\n");
+}
+
 static void the_return_of_a_node_that_corosync_does_not_name_is_noticed(void **state)
 {
     add_device("a", "fence_plain", "");
@@ -386,6 +396,7 @@ int main(void)
         TEST(a_device_is_verified_by_a_successful_check),
         TEST(a_fencer_that_stops_fails_only_what_has_not_begun),
         TEST(a_reboot_that_is_run_as_off_has_the_settings_of_off),
+        TEST(the_start_of_a_device_asks_for_missing_metadata_again),
         TEST(an_agent_without_metadata_gets_off_for_a_reboot),
         TEST(the_return_of_a_node_that_corosync_does_not_name_is_noticed),
         TEST(a_failed_fork_is_retried_after_a_pause),
