@@ -52,6 +52,7 @@ struct systemd_op {
     unsigned timeout_ms;
     op_reload_t reload;
     bool reloaded;
+    bool ordered;                     /* a start: its drop-in has Before= */
     uint32_t main_pid;                /* a stop: the main process that it is to end, or 0 */
     bool main_survives;               /* that was still there after the unit had stopped */
     bool unreached;                   /* systemd did not answer when it was asked last */
@@ -74,6 +75,7 @@ static GList *ops;                    /* under way */
 static sd_bus_slot *reload_slot;      /* a reload under way */
 
 static void op_step(systemd_op_t *op);
+static bool reload_units(void);
 static gboolean on_time_limit(gpointer data);
 
 /* ---- names ---- */
@@ -355,6 +357,17 @@ static void no_such_object(systemd_op_t *op)
 
 static const survey_plan_t state_plan = {.questions = {ASK_STATE}};
 
+static void on_present_order(systemd_op_t *op, const GPtrArray *units)
+{
+    if (systemd_order_reaches_cluster(units) && systemd_dropin_remove_order(op->unit)) {
+        log_notice("%s is now ordered after the cluster, so its drop-in no longer orders it before", op->unit);
+        (void)reload_units();
+    }
+    op_end(op);
+}
+
+/* A unit can be edited while it runs. Only with a suffix does an order after the cluster work on upstream,
+ * so the other monitors are spared the questions. */
 static void on_state(systemd_op_t *op, const GPtrArray *units)
 {
     const unit_t *unit = units->pdata[0];
@@ -364,7 +377,11 @@ static void on_state(systemd_op_t *op, const GPtrArray *units)
         return;
     }
     systemd_state_result(&op->result, unit->state);
-    op_end(op);
+    if (op->result.rc == OCF_OK && systemd_unit_suffix(op->agent) != NULL) {
+        survey_unit(op, &systemd_earlier_units, on_present_order);
+    } else {
+        op_end(op);
+    }
 }
 
 /* ---- the files on disk count ----
@@ -423,9 +440,11 @@ static bool reload_units(void)
 /* The step is repeated after the reload, which may have changed the order. */
 static void on_earlier_units(systemd_op_t *op, const GPtrArray *units)
 {
-    bool changed = systemd_dropin_write(op->unit, op->agent, !systemd_order_reaches_cluster(units));
+    bool ordered = !systemd_order_reaches_cluster(units);
 
-    if (changed || !op->reloaded) {
+    if (!op->reloaded || ordered != op->ordered) {
+        op->ordered = ordered;
+        (void)systemd_dropin_write(op->unit, op->agent, ordered);
         op->reload = RELOAD_WANTED;
         go_to(op, STEP_DROPIN);
     } else {
@@ -462,13 +481,13 @@ static const survey_plan_t settings_plan = {.questions = {ASK_LOAD, ASK_RESTART,
 static const survey_plan_t main_plan = {.questions = {ASK_KILL_MODE, ASK_MAIN_PID}};
 
 /* The drop-in may be unwritable, or overridden by one of the administrator's. The unit runs even so. */
-static void warn_of_settings(const unit_t *unit, bool before_cluster)
+static void warn_of_settings(const unit_t *unit, bool lacks_order)
 {
     if (unit->restart[0] != '\0' && strcmp(unit->restart, "no") != 0) {
         log_warn("%s keeps Restart=%s, so the cluster may miss its failures: see 'systemctl cat %s'",
                  unit->name, unit->restart, unit->name);
     }
-    if (!before_cluster) {
+    if (lacks_order) {
         log_warn("%s lacks Before=pacemaker.service, so a shutdown of the host may stop it before the "
                  "cluster does: see 'systemctl cat %s'", unit->name, unit->name);
     }
@@ -483,7 +502,7 @@ static void on_settings(systemd_op_t *op, const GPtrArray *units)
         return;
     }
     if (op->kind == KIND_START && strcmp(unit->load, "loaded") == 0) {
-        warn_of_settings(unit, systemd_order_reaches_cluster(units));
+        warn_of_settings(unit, op->ordered && !systemd_order_reaches_cluster(units));
     }
     go_to(op, STEP_QUEUE);
 }
@@ -593,8 +612,7 @@ static unsigned settling_ms(systemd_op_t *op)
 /* ---- after the job of a start ---- */
 
 static const survey_plan_t failure_plan = {.questions = {ASK_STATE, ASK_RESULT, ASK_MAIN_STATUS}};
-static const survey_plan_t readiness_plan = {
-    .questions = {ASK_TYPE, ASK_PROCESSES, ASK_CONSISTS_OF, ASK_BOUND_BY}};
+static const survey_plan_t readiness_plan = {.questions = {ASK_TYPE, ASK_CONSISTS_OF, ASK_BOUND_BY}};
 
 static void on_failure(systemd_op_t *op, const GPtrArray *units)
 {
@@ -668,6 +686,25 @@ static const unit_t *first_ending(const GPtrArray *units)
     return NULL;
 }
 
+static bool has_stopped(const unit_t *from, const char *needed)
+{
+    return strcmp(from->state, "inactive") == 0 || strcmp(from->state, "failed") == 0;
+}
+
+/* One with StopWhenUnneeded= gets its job when the unit that needed it has stopped. */
+static const survey_plan_t needed_plan = {.questions = {ASK_JOB, ASK_STATE, ASK_REQUIRES, ASK_WANTS},
+                                          .follows = has_stopped};
+
+static void on_needed_units(systemd_op_t *op, const GPtrArray *units)
+{
+    if (first_ending(units) != NULL && settling_ms(op) > 0) {
+        step_after(op, LEFT_MS);
+        return;
+    }
+    op->result.rc = OCF_OK;
+    op_end(op);
+}
+
 /* A main process that systemd failed to end is the service itself, which must not start elsewhere. It has
  * until the operation's time limit. Nothing says what any other process is for, so that has only the time to
  * settle, and is then logged. */
@@ -688,8 +725,7 @@ static void on_leftovers(systemd_op_t *op, const GPtrArray *units)
     if (ending != NULL) {
         warn_of_leftovers(op, ending);
     }
-    op->result.rc = OCF_OK;
-    op_end(op);
+    survey_unit(op, &needed_plan, on_needed_units);
 }
 
 /* The unit's Result does not count: "timeout" may be that of its start or of RuntimeMaxSec, and after that of

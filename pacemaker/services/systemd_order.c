@@ -43,7 +43,19 @@ static bool may_hold_up(const unit_t *from, const char *later)
     return systemd_unit_has_job(from) && !g_strv_contains(systemd_cluster_units, later);
 }
 
-const survey_plan_t systemd_later_units = {.questions = {ASK_JOB, ASK_BEFORE}, .follows = may_hold_up};
+const survey_plan_t systemd_later_units = {.questions = {ASK_JOB, ASK_NAMES, ASK_BEFORE},
+                                           .follows = may_hold_up};
+
+/* The drop-in is under the name that the resource uses, which may be an alias. */
+static bool remove_order(const unit_t *unit)
+{
+    bool changed = systemd_dropin_remove_order(unit->name);
+
+    for (guint i = 0; i < unit->names->len; i++) {
+        changed = systemd_dropin_remove_order(unit->names->pdata[i]) || changed;
+    }
+    return changed;
+}
 
 bool systemd_order_release(const GPtrArray *units)
 {
@@ -53,7 +65,7 @@ bool systemd_order_release(const GPtrArray *units)
     for (guint i = 0; i < units->len; i++) {
         const unit_t *unit = units->pdata[i];
 
-        if (systemd_unit_has_job(unit) && systemd_dropin_remove_order(unit->name)) {
+        if (systemd_unit_has_job(unit) && remove_order(unit)) {
             log_notice("%s no longer waits for the cluster to stop, because the cluster waits for %s",
                        unit->name, awaited->name);
             changed = true;

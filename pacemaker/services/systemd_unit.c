@@ -20,12 +20,15 @@ static const struct {
     [ASK_KILL_MODE] = {"KillMode", true},
     [ASK_MAIN_PID] = {"MainPID", true},
     [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
+    [ASK_NAMES] = {"Names", false},
     [ASK_BEFORE] = {"Before", false},
     [ASK_AFTER] = {"After", false},
     [ASK_CONSISTS_OF] = {"ConsistsOf", false},
     [ASK_BOUND_BY] = {"BoundBy", false},
     [ASK_REQUIRED_BY] = {"RequiredBy", false},
     [ASK_PROPAGATES_STOP_TO] = {"PropagatesStopTo", false},
+    [ASK_REQUIRES] = {"Requires", false},
+    [ASK_WANTS] = {"Wants", false},
 };
 
 unit_t *systemd_unit_new(const char *name)
@@ -34,6 +37,7 @@ unit_t *systemd_unit_new(const char *name)
 
     unit->name = g_strdup(name);
     unit->processes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    unit->names = g_ptr_array_new_with_free_func(g_free);
     unit->related = g_ptr_array_new_with_free_func(g_free);
     return unit;
 }
@@ -43,6 +47,7 @@ void systemd_unit_free(void *data)
     unit_t *unit = data;
 
     g_ptr_array_unref(unit->related);
+    g_ptr_array_unref(unit->names);
     g_array_unref(unit->processes);
     g_free(unit->name);
     g_free(unit);
@@ -117,7 +122,7 @@ static void read_job(sd_bus_message *reply, unit_t *unit)
     }
 }
 
-static void read_related(sd_bus_message *reply, unit_t *unit)
+static void read_names(sd_bus_message *reply, GPtrArray *names)
 {
     const char *name = NULL;
 
@@ -126,7 +131,7 @@ static void read_related(sd_bus_message *reply, unit_t *unit)
         return;
     }
     while (sd_bus_message_read(reply, "s", &name) > 0) {
-        g_ptr_array_add(unit->related, g_strdup(name));
+        g_ptr_array_add(names, g_strdup(name));
     }
 }
 
@@ -161,7 +166,8 @@ void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *r
     case ASK_MAIN_PID: (void)sd_bus_message_read(reply, "v", "u", &unit->main_pid); break;
     case ASK_MAIN_STATUS: (void)sd_bus_message_read(reply, "v", "i", &unit->main_status); break;
     case ASK_PROCESSES: read_processes(reply, unit); break;
-    default: read_related(reply, unit); break;
+    case ASK_NAMES: read_names(reply, unit->names); break;
+    default: read_names(reply, unit->related); break;
     }
 }
 
@@ -194,12 +200,9 @@ bool systemd_unit_reports_readiness(const unit_t *unit)
     if (!g_str_has_suffix(unit->name, ".service")) {
         return true;
     }
-    /* The end of a command says nothing about a server that it has put into the background, nor about the
-     * instances for which a unit such as openvpn.service stands. */
-    if (strcmp(unit->type, "oneshot") == 0) {
-        return !systemd_unit_may_have_processes(unit) && unit->related->len == 0;
-    }
-    return g_strv_contains(reporting, unit->type);
+    /* The end of a oneshot's command says nothing about a server that it has launched, which may even be in
+     * another unit or in a container. And no unit reports for its parts. */
+    return g_strv_contains(reporting, unit->type) && unit->related->len == 0;
 }
 
 char *systemd_unit_failure(const unit_t *unit)

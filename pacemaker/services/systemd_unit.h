@@ -23,6 +23,7 @@ typedef enum {
     ASK_MAIN_PID,
     ASK_MAIN_STATUS,
     ASK_PROCESSES,
+    ASK_NAMES,
     /* These add to unit_t.related. */
     ASK_BEFORE,
     ASK_AFTER,
@@ -30,6 +31,8 @@ typedef enum {
     ASK_BOUND_BY,
     ASK_REQUIRED_BY,
     ASK_PROPAGATES_STOP_TO,
+    ASK_REQUIRES,
+    ASK_WANTS,
 } unit_question_t;
 
 /* What was not asked for, or could not be read, stays empty. */
@@ -46,6 +49,7 @@ typedef struct {
     int32_t main_status;           /* ExecMainStatus: an exit status, or a signal */
     GArray *processes;             /* the ids, as uint32_t */
     bool processes_unknown;        /* systemd could not list them */
+    GPtrArray *names;              /* its own, with the aliases */
     GPtrArray *related;            /* names of other units */
 } unit_t;
 
@@ -63,8 +67,7 @@ bool systemd_unit_has_job(const unit_t *unit);
 bool systemd_unit_has_process(const unit_t *unit, uint32_t pid);
 bool systemd_unit_may_have_processes(const unit_t *unit);
 
-/* Whether "active" means that the unit is ready. This needs its type, its processes, and its parts as the
- * related units. */
+/* Whether "active" means that the unit is ready. This needs its type, and its parts as the related units. */
 bool systemd_unit_reports_readiness(const unit_t *unit);
 
 /* The state of a unit whose start has failed, with what systemd knows of the reason. To g_free(). */

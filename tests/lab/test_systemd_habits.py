@@ -26,7 +26,10 @@ UNHURRIED = {
     "script": "[Service]\nType=forking\nGuessMainPID=no\nExecStart=%s\n" % BACKGROUND + SIGNALS,
     "launcher": ONESHOT % BACKGROUND + SIGNALS,
     "umbrella": "[Unit]\nWants=instance.service\n" + ONESHOT % "/bin/true",
+    "wrapper": ONESHOT % "systemd-run -u wrapped /opt/server %N" + "ExecStop=systemctl stop wrapped\n",
+    "needy": "[Unit]\nRequires=helper.service\nAfter=helper.service\n" + SLEEPS,
 }
+HELPER = "[Unit]\nStopWhenUnneeded=yes\n[Service]\nExecStart=/opt/server needy\n"
 INSTANCE = "[Unit]\nPartOf=umbrella.service\n[Service]\nExecStart=/opt/server umbrella\n"
 # It notes the name of the server if that is not as a neighbour in its group needs it.
 NEIGHBOUR = """#!/bin/sh
@@ -93,7 +96,7 @@ class Habits:
         return self.host.out("systemctl", "show", "-P", key, name).strip()
 
     def pace(self):
-        self.write(instance=INSTANCE, **UNHURRIED)
+        self.write(instance=INSTANCE, helper=HELPER, **UNHURRIED)
         self.run(cibs.group("all", *map(between_neighbours, UNHURRIED)))
         self.host.run("crm_resource", "-r", "all", "--meta", "-p", "target-role", "-v", "Stopped")
         self.cluster.wait_rest()
@@ -129,6 +132,18 @@ class Habits:
         restart = self.show("worker", "Restart")
         expect(restart == ("no" if self.stack == "ours" else "always"), "Restart=" + restart)
 
+    def two_spellings(self):
+        self.write(twice=SLEEPS)
+        self.run(unit("twice"), cibs.primitive("again", "systemd:twice.service"))
+
+    def edited_order(self):
+        self.write(grown=SLEEPS)
+        self.run(cibs.primitive("grown", "systemd:grown.service",
+                                ops=cibs.op("grown", "monitor", interval="2s")))
+        self.write(grown="[Unit]\nAfter=pacemaker.service\n" + SLEEPS)
+        self.host.run("systemctl", "daemon-reload")
+        L.wait_until(lambda: "pacemaker.service" not in self.show("grown", "Before"), 60, "the cycle to end")
+
     def start_while_cluster_stops(self):
         self.write(gate=ONESHOT % "/bin/sh -c 'until systemctl list-jobs | grep pacemaker; do sleep 1; done'",
                    gated="[Unit]\nWants=gate.service\nAfter=gate.service\n" + SLEEPS)
@@ -144,7 +159,8 @@ class Habits:
         after = "[Unit]\nWants={0}.service\nAfter={0}.service\n" + SLEEPS
         self.write(plain=SLEEPS, late=after.format("relay"), relay=after.format("pacemaker"),
                    first=after.format("link"), link="[Unit]\nAfter=second.service\n" + SLEEPS, second=SLEEPS)
-        self.run(cibs.group("ordered", unit("plain"), unit("first.service"), unit("second.service"),
+        self.host.run("ln", "-s", "first.service", "/etc/systemd/system/alias.service")
+        self.run(cibs.group("ordered", unit("plain"), unit("alias.service"), unit("second.service"),
                             unit("late.service")))
         expect("pacemaker.service" in self.show("plain", "Before"), "plain is not before the cluster")
         expect("pacemaker.service" not in self.show("late", "Before"), "late is in a cycle")
@@ -158,6 +174,8 @@ class Habits:
                  ("servers get a moment to begin and to end", self.pace),
                  ("unit files count without daemon-reload", self.files_on_disk),
                  ("a stop that has to wait is asked for once", self.waiting_stop),
+                 ("two resources name one unit", self.two_spellings),
+                 ("an order that is added later closes no cycle", self.edited_order),
                  ("Restart= of a type with a suffix", self.suffix)]
         if self.stack == "ours":  # upstream fails any start that has to wait for another unit
             steps.append(("a start ends while the cluster stops", self.start_while_cluster_stops))

@@ -68,14 +68,13 @@ static void only_some_units_report_their_readiness(void **state)
     assert_true(reports("a.service", "notify", 7, NULL));
     assert_true(reports("a.service", "notify-reload", 7, NULL));
     assert_true(reports("a.service", "dbus", 7, NULL));
-    assert_true(reports("a.service", "oneshot", 0, NULL));
     assert_true(reports("a.mount", "ext4", 0, NULL));
     assert_false(reports("a.service", "simple", 7, NULL));
     assert_false(reports("a.service", "exec", 7, NULL));
     assert_false(reports("a.service", "forking", 0, NULL));
     assert_false(reports("a.service", "", 7, NULL));
-    assert_false(reports("a.service", "oneshot", 7, NULL));
-    assert_false(reports("a.service", "oneshot", 0, "a@one.service"));
+    assert_false(reports("a.service", "oneshot", 0, NULL));
+    assert_false(reports("a.service", "notify", 7, "a@one.service"));
 }
 
 int main(void)
