@@ -583,13 +583,14 @@ static void queue_job(systemd_op_t *op)
  * systemd calls a simple service active as soon as it is forked, and an init script inactive as soon as it
  * has sent a signal. Pacemaker 2.1.5 and 3.0.0 look at a unit only every 2 s, or every tenth of the timeout,
  * and clusters rely on that time without knowing it. So where the end of the job proves nothing, the
- * operation lasts until the look at which those versions would notice that end. */
+ * operation lasts until the look at which those versions would notice that end. A job that ends just before
+ * a look here may end just after it there, so the unit always gets most of a period. */
 
 int64_t systemd_settled_ms(int64_t job_ms, unsigned timeout_ms)
 {
     int64_t period = timeout_ms == 0 ? SETTLE_MS : CLAMP(timeout_ms / 10, 1, SETTLE_MS);
 
-    return (job_ms / period + 1) * period;
+    return MAX((job_ms / period + 1) * period, job_ms + period * 3 / 4);
 }
 
 /* What is left of that time. The first call marks the end of the job. After a pause the wait may outlast the

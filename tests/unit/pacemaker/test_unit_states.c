@@ -38,10 +38,10 @@ static void no_other_state_counts_as_running(void **state)
 static void a_unit_settles_until_upstream_would_look_next(void **state)
 {
     assert_int_equal(systemd_settled_ms(0, 100000), 2000);
-    assert_int_equal(systemd_settled_ms(1999, 100000), 2000);
+    assert_int_equal(systemd_settled_ms(1999, 100000), 3499);
     assert_int_equal(systemd_settled_ms(2000, 100000), 4000);
     assert_int_equal(systemd_settled_ms(10, 5000), 500);
-    assert_int_equal(systemd_settled_ms(700, 5000), 1000);
+    assert_int_equal(systemd_settled_ms(600, 5000), 1000);
     assert_int_equal(systemd_settled_ms(10, 0), 2000);
     assert_int_equal(systemd_settled_ms(10, 5), 11);
 }
