@@ -38,6 +38,10 @@ const char *te_router(struct crmd *c, const struct te_action *action)
     if (router) {
         return router;
     }
+    /* No host has a connection to that node, so only the monitor's entry is left to remove. */
+    if (same_text(te_task(action), "cancel") && peers_find_remote(c->peers, text_or(te_node(action), ""))) {
+        return c->name;
+    }
     /* the node of a change that is made only in the CIB is offline */
     return same_text(xml_get(action->xml, "mode"), "cib") ? c->name : te_node(action);
 }

@@ -136,6 +136,18 @@ static void an_action_on_a_lost_node_is_not_awaited(void **state)
     assert_state("S_IDLE");
 }
 
+/* Maintenance keeps a guest's connection down. The shutdown must not be skipped for the cancellation. */
+static void a_monitor_on_an_unconnected_node_is_cancelled_in_the_cib(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    record("monitor", "far", .interval = 10000);
+    plan("cancel", "far", .interval = 10000, .meta = "CRM_meta_operation='monitor' CRM_meta_call_id='1'");
+    carry_out("do_shutdown", "node3", .element = "crm_event", .meta = "CRM_meta_op_no_wait='true'");
+    assert_true(did("do_shutdown"));
+    assert_true(did("cib_delete[contains(@section, 'r_monitor_10000')]"));
+}
+
 /* ---- an election or a join while r is promoted ---- */
 
 static void begin_slow_promotion(void)
@@ -271,6 +283,7 @@ int main(void)
         cmocka_unit_test(an_action_is_lost_after_its_timeout_and_the_cluster_delay),
         cmocka_unit_test(a_long_transition_logs_what_it_waits_for),
         cmocka_unit_test(an_action_on_a_lost_node_is_not_awaited),
+        cmocka_unit_test(a_monitor_on_an_unconnected_node_is_cancelled_in_the_cib),
         cmocka_unit_test(a_transition_outlives_an_election_of_the_same_dc),
         cmocka_unit_test(the_dc_notifies_while_a_node_joins),
         cmocka_unit_test(a_member_notifies_during_an_election),
