@@ -113,12 +113,11 @@ static unit_set absent_in_maintenance(const struct decision *d, const struct cop
     return with_followers(d->m, u->followers | residents_of(d->m, u));
 }
 
-/* No probe can restore its history and attributes while maintenance keeps the connection down. */
-static unit_set remote_state_lost(const struct decision *d, const struct copy *copy)
+static unit_set lacks_remote_state(const struct decision *d, const struct copy *copy)
 {
     const struct unit *u = copy->member->unit;
 
-    if (!d->m->has_restarted || !host_is_remote(copy->host) || true_role(copy) == DOWN) {
+    if (!host_is_remote(copy->host) || true_role(copy) == DOWN) {
         return 0;
     }
     const xmlNode *set = xml_first(xml_first(state_of(d, copy), "transient_attributes"), NULL);
@@ -128,6 +127,24 @@ static unit_set remote_state_lost(const struct decision *d, const struct copy *c
     bool lacks_history = xml_find(histories, "lrm_resource", "id", copy->member->id) == NULL;
 
     return lacks_value || lacks_history ? with_followers(d->m, u->bit) : 0;
+}
+
+/* No probe can restore its history and attributes while maintenance keeps the connection down. */
+static unit_set remote_state_lost(const struct decision *d, const struct copy *copy)
+{
+    return d->m->has_restarted ? lacks_remote_state(d, copy) : 0;
+}
+
+/* The connection restarts when its machine migrates, and that erases the guest's history and attributes. */
+static unit_set guest_migrated(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *machine = unit_of_kind(d->m, MACHINE);
+    const struct copy *base = base_of(d->m, copy->host);
+
+    if (base == NULL || base->member->unit != machine || (d->m->released & machine->bit) == 0) {
+        return 0;
+    }
+    return lacks_remote_state(d, copy);
 }
 
 static unit_set unmanaged_in_between(const struct decision *d, const struct copy *copy)
@@ -146,6 +163,14 @@ static unit_set interrupted_group(const struct decision *d, const struct copy *c
     const struct unit *u = copy->member->unit;
 
     return u->n_members > 1 && copy->owed != 0 ? u->bit : 0;
+}
+
+/* The same between two stops of an ordered clone that was to restart. The next transition stops no more. */
+static unit_set interrupted_restart(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    return u->ordered && (copy->owed & 1U << STOP) != 0 ? u->bit : 0;
 }
 
 /* The graph sends these notifications through the connection's old host, and the move does not await them. */
@@ -176,8 +201,10 @@ static const struct {
     {"restart-of-notifying-clone", restart_of_notifying_clone, 1U << EARLY_STOP, false},
     {"absent-in-maintenance", absent_in_maintenance, NEEDLESS, false},
     {"remote-state-lost", remote_state_lost, NEEDLESS, false},
+    {"guest-migrated", guest_migrated, NEEDLESS, false},
     {"unmanaged-in-between", unmanaged_in_between, 1U << EARLY_STOP | 1U << LOST_NOTIFICATION, true},
     {"interrupted-group", interrupted_group, 1U << LOST_NOTIFICATION, true},
+    {"interrupted-restart", interrupted_restart, 1U << LOST_NOTIFICATION, true},
     {"connection-moved", connection_moved, 1U << LOST_NOTIFICATION, true},
     {"new-dc-amid-actions", new_dc_amid_actions, NEEDLESS | DISORDER | 1U << LOST_NOTIFICATION, true},
 };

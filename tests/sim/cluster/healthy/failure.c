@@ -3,6 +3,7 @@
 #include "tests/sim/cluster/healthy/model.h"
 
 #define MONITOR_SEES_US (32 * SIM_SECOND) /* its interval, and the slowest agent */
+#define CONTAINER_SEES_US (72 * SIM_SECOND)
 
 static void release_failed(struct healthy *m, const struct unit *u)
 {
@@ -21,7 +22,8 @@ static void kill_a_service(struct healthy *m)
         if (copy->role != DOWN && running_call(copy) == NO_ACTION) {
             release_failed(m, u);
             service_die(copy->host, p->id);
-            m->busy_until = MAX(m->busy_until, m->c->sim->now + MONITOR_SEES_US);
+            m->busy_until = MAX(m->busy_until,
+                                m->c->sim->now + (u->kind == BUNDLE ? CONTAINER_SEES_US : MONITOR_SEES_US));
             return;
         }
     }

@@ -172,6 +172,7 @@ static void add_colocation(struct healthy *m, struct unit *primary, struct unit 
             primary->kind == PROMOTABLE && !is_cloned(u) ? " with-rsc-role='Promoted'" : "");
     }
     primary->followers |= u->bit;
+    u->attracts |= primary->attracts | (primary->kind == PROMOTABLE ? primary->bit : 0);
     if (primary->kind != CLONE && !is_cloned(u)) { /* a dependent that has to move takes its primary along */
         u->followers |= primary->bit;
     }

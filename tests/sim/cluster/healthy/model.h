@@ -83,6 +83,7 @@ struct unit {
     unsigned delay_s;    /* of its attributes */
     struct unit *sensor; /* a rule needs the attribute of that clone, or NULL */
     unit_set family;     /* all that constraints may tie it to */
+    unit_set attracts;   /* promotable clones that it is colocated with, directly or not */
     unit_set followers;  /* what a constraint may stop or move when this one does */
 };
 

@@ -37,7 +37,7 @@ static void move(struct healthy *m, const struct unit *u)
                         "score='INFINITY'/>",
                         u->id, u->id, role == PROMOTED ? "Promoted" : "Started", to->name);
 
-    release(m, u->bit);
+    release(m, u->bit | u->attracts); /* its preference counts for their promotion */
     admin_modify(console(m), "constraints", text);
 }
 
