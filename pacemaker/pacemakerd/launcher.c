@@ -197,6 +197,9 @@ static void stop_next(launcher_t *l)
         }
         struct child *child = &l->children[l->stopping];
 
+        if (l->stopping == CONTROLLER && child->pid == 0 && child->respawn && child->restarts > 0) {
+            l->unfinished = true;       /* it has died, and its replacement was still waiting */
+        }
         child->respawn = l->stopping == CONTROLLER && child->pid > 0;
         child->wait_cluster = false;
         if (child->pid > 0) {

@@ -87,7 +87,8 @@ static bool can_do_without_fencing(pe_sched *s, pe_node *n)
         return true;
     }
     bool dc_records_use = xml_get(n->state, "in_use") != NULL;
-    bool is_empty = !pe_has_resources(s, n) && !(n->in_use && may_hide_services(s, n));
+    bool may_be_running = n->in_use && !n->was_fenced;
+    bool is_empty = !pe_has_resources(s, n) && !(may_be_running && may_hide_services(s, n));
 
     return dc_records_use && is_empty && n->conn->assigned == NULL && n->conn->running.n > 0;
 }

@@ -463,7 +463,7 @@ void te_log_wait(struct crmd *c)
         log_notice("Transition %d is waiting for %s on %s (actions under way: %u)", graph->id,
                    text_or(te_key(action), "?"), text_or(te_node(action), "?"), graph->pending);
     }
-    if (graph->holds_back) {
+    if (graph->holds_back && !fsa_timer_running(c, CRMD_TIMER_FENCE_PAUSE)) {
         log_notice("Transition %d is waiting for %s", graph->id,
                    fsa_timer_running(c, CRMD_TIMER_ATTRD) ? "the attribute manager to take an update"
                                                           : "the CIB manager to store a claim");
