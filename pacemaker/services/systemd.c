@@ -360,7 +360,7 @@ static const survey_plan_t state_plan = {.questions = {ASK_STATE}};
 static void on_present_order(systemd_op_t *op, const GPtrArray *units)
 {
     if (systemd_order_reaches_cluster(units) && systemd_dropin_remove_order(op->unit)) {
-        log_notice("%s is now ordered after the cluster, so its drop-in no longer orders it before", op->unit);
+        log_notice("%s is now ordered after the cluster, so it is no longer ordered before it", op->unit);
         (void)reload_units();
     }
     op_end(op);
