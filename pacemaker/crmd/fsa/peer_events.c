@@ -71,6 +71,7 @@ static void post_membership(struct crmd *c, uint64_t sequence)
     crmd_set_flag(c, F_MEMBERSHIP);
     if (crmd_has(c, F_THE_DC)) {
         write_node_states(c, UPDATE_CLUSTER | UPDATE_PEER | UPDATE_EXPECTED, __func__);
+        te_ring_changed(c);
     }
     fsa_add_actions(c, A_ELECTION_CHECK);
     send_noop(c);
@@ -164,6 +165,21 @@ static void unexpected_down(struct crmd *c, peer_t *peer)
     }
 }
 
+/* A graph keeps its fencing until the next decision, and by then the node may have returned. No decision
+ * comes while the join waits for a controller that has ended. But a node that was back before the result may
+ * be about to lose its power: if its next controller joined, it would be fenced again. */
+static void fencing_target_changed(struct crmd *c, peer_t *peer)
+{
+    bool owes_answer = peer->join_phase == JOIN_WELCOMED || peer->join_phase == JOIN_FINALIZED;
+
+    log_info("Node return implies fencing of %s is in progress or done", peer->name);
+    if (owes_answer && !peer_active(peer) && !fence_counted_as_reboot(c, peer)) {
+        log_info("Node %s has left during its join", peer->name);
+        join_phase_set(c, peer, JOIN_NONE, __func__);
+        join_check(c, __func__);
+    }
+}
+
 /* What the DC does about any change of a peer. */
 static void dc_peer_changed(struct crmd *c, peer_t *peer, bool appeared)
 {
@@ -178,7 +194,7 @@ static void dc_peer_changed(struct crmd *c, peer_t *peer, bool appeared)
         const char *task = te_task(down);
 
         if (same_text(task, "stonith")) {
-            log_info("Node return implies fencing of %s is in progress or done", peer->name);
+            fencing_target_changed(c, peer);
         } else if (!appeared && same_text(task, "do_shutdown")) {
             flags |= orderly_down(c, peer, down, alive);
         }

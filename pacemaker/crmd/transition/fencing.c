@@ -230,14 +230,19 @@ static bool count_as_reboot(struct crmd *c, const char *target)
     return request->rebooted;
 }
 
-/* The node that is back may be the one whose power was cut: then its request to join, which has waited for
- * the transition, is from before the fencing. With it the node would be fenced again when it is missed. */
-bool fence_voids_join_request(struct crmd *c, const peer_t *peer)
+bool fence_counted_as_reboot(struct crmd *c, const peer_t *peer)
 {
     const struct fence_request *request = g_hash_table_lookup(c->te->fence_lives, peer->name);
 
     return request != NULL && request->rebooted && c->te->graph != NULL
-           && c->te->graph->id == request->transition && peer->join_phase == JOIN_NONE;
+           && c->te->graph->id == request->transition;
+}
+
+/* The node that is back may be the one whose power was cut: then its request to join, which has waited for
+ * the transition, is from before the fencing. With it the node would be fenced again when it is missed. */
+bool fence_voids_join_request(struct crmd *c, const peer_t *peer)
+{
+    return fence_counted_as_reboot(c, peer) && peer->join_phase == JOIN_NONE;
 }
 
 /* A fence agent may answer when the node has long been up again, and may run services. If it is lost by then

@@ -3,6 +3,8 @@
 #include "pacemaker/crmd/transition/former_probes.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 
+#include "pacemaker/common/config/node_state.h"
+
 void act_pe_start(struct crmd *c, const struct fsa_entry *entry)
 {
     if (crmd_has(c, F_PE_CONNECTED)) {
@@ -147,6 +149,28 @@ static void force_option(xmlNode *cib, const char *name, const char *value)
     xml_set(pair, "value", value);
 }
 
+static bool has_fenced_member(struct crmd *c, const xmlNode *cib)
+{
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        const peer_t *peer = xml_id(state) != NULL ? peers_find_uuid(c->peers, xml_id(state)) : NULL;
+
+        if (peer != NULL && !peer->remote && peer->state == PEER_LOST && node_state_is_member(state)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A fenced node that is still in the ring is pending for the scheduler, and starts wait for probes there.
+ * The peer cache has it as lost already, so no change of a peer causes a decision when it leaves. */
+void te_ring_changed(struct crmd *c)
+{
+    if (c->te->had_fenced_member && c->te->graph != NULL) {
+        te_schedule_again(c, "Fenced node has left");
+    }
+    c->te->had_fenced_member = false;
+}
+
 static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
 {
     xmlNode *msg XML_AUTO = message_request("pe_calc", NULL, NULL, SYS_PENGINE, "pacemaker-controld",
@@ -161,6 +185,7 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
     node_times_convert(c, cib);
     node_pending_review(c);
     mark_late_nodes(c, cib);
+    c->te->had_fenced_member = has_fenced_member(c, cib);
     remote_mark_unseen(cib);
     remote_drop_ended_requests(c, cib);
     former_probes_forget(c, cib);

@@ -37,6 +37,7 @@ void te_list_awaited(const struct crmd *c, xmlNode *answer);
 void te_trigger(struct crmd *c);
 void te_log_wait(struct crmd *c);          /* what the transition waits for, if anything */
 void te_resume(struct crmd *c);            /* if an action is held back */
+void te_ring_changed(struct crmd *c);      /* DC: after it has written the nodes' states */
 void te_remote_integrated(struct crmd *c); /* aborts */
 /* detail: text between "aborted" and ": text" with its leading blank, or NULL. */
 void te_abort(struct crmd *c, int priority, enum completion completion, const char *text, const char *detail);
@@ -72,6 +73,8 @@ void claims_merge(struct crmd *c, const xmlNode *confirmation);
 /* ---- fencing ---- */
 void fence_connect(struct crmd *c);
 bool fence_voids_join_request(struct crmd *c, const peer_t *peer);
+/* The present graph has fenced that node, which was back before the result. */
+bool fence_counted_as_reboot(struct crmd *c, const peer_t *peer);
 void fence_cleanup_execute(struct crmd *c);
 void fence_cleanup_purge(struct crmd *c);
 void fence_cleanup_remove(struct crmd *c, const char *target);
