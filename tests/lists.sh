@@ -32,7 +32,7 @@ script_tests() {
 modes() {
     printf "tests/sim/cluster/cluster-sim --seed 1000 --seeds $1 %s\n" \
         "" --rough --dense "--slow 20" "--guests 60" --watchdog --disks --fencing --pauses --rehearsals \
-        "--rehearsals --fencing"
+        "--rehearsals --fencing" --unattended
     printf "tests/sim/cluster/cluster-sim --seed 1000 --seeds $(($1 < 20 ? ($1 + 1) / 2 : 10)) %s\n" \
         --healthy "--healthy --one-failure"
 }

@@ -246,7 +246,7 @@ int attrd_call(struct host *h, xmlNode *request, xmlNode **reply)
         xml_free(request);
         return -ENOTCONN;
     }
-    if (h->cluster->plan.only_pauses && reply == NULL) {    /* it is queued, and the caller goes on */
+    if (h->cluster->plan.pause_odds > 0 && reply == NULL) { /* it is queued, and the caller goes on */
         daemon_post(d, TOOL, take_request, request, (GDestroyNotify)xml_free);
         return 0;
     }

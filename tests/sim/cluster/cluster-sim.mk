@@ -55,6 +55,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/healthy/stacks.c \
 	tests/sim/cluster/healthy/waiting.c \
 	tests/sim/cluster/host.c \
+	tests/sim/cluster/idle.c tests/sim/cluster/idle.h \
 	tests/sim/cluster/incidents.c tests/sim/cluster/incidents.h \
 	tests/sim/cluster/invariants.c \
 	tests/sim/cluster/main.c \
@@ -99,7 +100,12 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/texts.c tests/sim/cluster/texts.h \
 	tests/sim/cluster/traffic.c \
 	tests/sim/cluster/trees.c \
-	tests/sim/cluster/truth.c tests/sim/cluster/truth.h
+	tests/sim/cluster/truth.c tests/sim/cluster/truth.h \
+	tests/sim/cluster/unattended/exceptions.c \
+	tests/sim/cluster/unattended/lasting.c \
+	tests/sim/cluster/unattended/run.c \
+	tests/sim/cluster/unattended/services.c \
+	tests/sim/cluster/unattended/unattended.h
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
 tests_sim_cluster_cluster_sim_LDADD = $(libincidents) \
 	$(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \

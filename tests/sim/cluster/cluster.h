@@ -21,6 +21,7 @@
  *   fence_reports.c  what must hold of a successful fencing;  fence_rehearsals.c: of the tools' forecast
  *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
  *   healthy/       runs without faults, in which services must be left alone
+ *   unattended/    runs in which the faults stay;  idle.c: what must hold of an idle DC
  *   sweep.c        one fault at every moment
  *   traffic.c      the messages of a start, by the number of nodes
  *   rehearsals.c   what the rehearsal says and what really happens
@@ -118,6 +119,28 @@ struct sbd {
 
 enum disk_health { DISK_GOOD, DISK_SLOW, DISK_STALLED, DISK_FULL, DISK_FAILING };
 
+/* A fault that stays (unattended/lasting.c). Those of a daemon come last. */
+enum lasting { NO_LASTING_FAULT, STAYS_OFF, STAYS_CUT_OFF, STAYS_MUTE, STAYS_DEAF, DISK_STAYS_STALLED,
+               DAEMON_HANGS, DAEMON_CANNOT_START, DAEMON_KEEPS_ENDING };
+
+struct placement {
+    unsigned basis;                 /* a hash of the configuration's version and the usable nodes */
+    unsigned places;                /* a hash of each resource's node and role */
+    unsigned active, promoted;
+};
+
+/* A DC's last decision, and what has followed it (idle.c). */
+struct idle {
+    long long decided_at;           /* by its own clock */
+    struct placement placement;
+    bool had_work;
+    bool remote_leaves[REMOTES_MAX];
+    bool had_unclean_remote;
+    bool gave_up_fencing;
+    unsigned seconds;               /* for which it has been idle */
+    const char *complaint;
+};
+
 struct host {
     struct world *cluster;
     struct sim_node *node;          /* its corosync */
@@ -165,6 +188,11 @@ struct host {
     xmlNode *replaced;              /* the last configuration that was kept because another replaced it */
     char container[24];             /* of a guest's: the service that it is; empty: a machine */
     struct remote_line line[HOSTS_MAX];     /* of a remote node's */
+
+    enum lasting lasting;
+    enum part broken_part;          /* if that is a fault of a daemon */
+    bool launcher_hangs;            /* until the power goes */
+    struct idle idle;
 
     struct sbd sbd;
     bool corosync_only;             /* Pacemaker waits to be started */
@@ -245,6 +273,10 @@ struct plan {                       /* what a seed or a scenario chose */
     bool daemon_kills, power, partitions, clocks, pauses, corosync_kills;
     bool only_pauses;               /* the run is that of pauses.c */
     bool healthy, one_failure;      /* the run is that of healthy/run.c; with a failure in each round */
+    bool unattended;                /* the run is that of unattended/run.c */
+    unsigned pause_odds;            /* after one event in so many a daemon pauses, 0 = never */
+    unsigned pending_timeout_s;     /* node-pending-timeout, 0 = not set */
+    unsigned reconnect_s;           /* reconnect_interval of the remote node, 0 = not set */
     bool spared[FAULTS];            /* these are never drawn */
 };
 
@@ -301,6 +333,7 @@ task_id world_task(struct world *c, uint64_t us, task_fn run, void *data, GDestr
 void task_cancel(task_id id);               /* 0, or one that ran already: nothing */
 void task_needs(task_id id, struct daemon *d);  /* it also waits while that daemon is paused */
 void daemon_pause(struct daemon *d, uint64_t until);
+void daemon_end_pause(struct daemon *d);    /* its process has ended */
 void task_run(struct world *c, struct task *task);
 void task_free(struct task *task);
 /* Virtual time that a message of this connection needs; messages of one connection stay in order. */
@@ -461,7 +494,6 @@ void answers_check(struct world *c, bool at_rest);
 bool invariants_standing(struct world *c);
 /* All nodes have joined, and the DC has decided nothing for so long. */
 bool invariants_idle(struct world *c, uint64_t us);
-const char *schedulerd_at_rest(struct world *c); /* NULL, or an operation that a new decision would run */
 
 /* ---- agents.c ---- */
 

@@ -218,6 +218,16 @@ static xmlNode *with_meta(xmlNode *parent, const char *element, const char *id)
     return node;
 }
 
+static void add_remote(const struct plan *p, xmlNode *resources)
+{
+    xmlNode *rsc = primitive(resources, REMOTE_NAME, "remote");
+    g_autofree char *interval = g_strdup_printf("%us", p->reconnect_s);
+
+    if (p->reconnect_s > 0) {
+        config_pair(set_of(rsc, "instance_attributes", "params"), "params", "reconnect_interval", interval);
+    }
+}
+
 /* A virtual machine that is a node itself. */
 static void add_guest(const struct plan *p, xmlNode *resources)
 {
@@ -247,7 +257,7 @@ static void add_resources(struct world *c, xmlNode *resources)
     char id[24];
 
     if (p->remote) {
-        primitive(resources, REMOTE_NAME, "remote");
+        add_remote(p, resources);
     }
     for (unsigned i = 0; i < p->singles; i++) {
         snprintf(id, sizeof id, "single%u", i + 1);
@@ -363,10 +373,15 @@ xmlNode *config_new(struct world *c)
         snprintf(text, sizeof text, "%d", p->watchdog_s);
         config_pair(set, "opt", "stonith-watchdog-timeout", text);
     }
+    if (p->pending_timeout_s > 0) {
+        g_autofree char *text = g_strdup_printf("%us", p->pending_timeout_s);
+
+        config_pair(set, "opt", "node-pending-timeout", text);
+    }
     config_pair(set, "opt", "dc-deadtime", "5s");
     config_pair(set, "opt", "stonith-timeout", c->fence->long_timeout ? "900s" : "30s");
     config_pair(set, "opt", "start-failure-is-fatal", p->start_not_fatal ? "false" : "true");
-    config_pair(set, "opt", "cluster-recheck-interval", "5min");
+    config_pair(set, "opt", "cluster-recheck-interval", p->unattended ? "0" : "5min");
     xml_add(configuration, "nodes");
     xml_add(configuration, "resources");
     xml_add(configuration, "constraints");

@@ -12,6 +12,7 @@
 #include "tests/sim/cluster/pauses.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
+#define EXECUTOR_REPLY_US (30 * SIM_SECOND)
 #define ATTRD_RETRY_US (500 * SIM_MS)
 
 static struct host *host_of(void *arg)
@@ -132,6 +133,12 @@ static int exec_call(void *arg, const char *node, const char *op, const xmlNode 
 {
     if (node != NULL) {
         return remote_call(arg, node, op, data, options);
+    }
+    uint64_t gives_up_at = host_of(arg)->cluster->sim->now + EXECUTOR_REPLY_US;
+
+    if (daemon_of(host_of(arg), EXECD)->paused_until > gives_up_at) {
+        daemon_pause(arg, gives_up_at);
+        return -ETIME;
     }
     XML_AUTO xmlNode *answer =
         controld_of(arg)->executor ? execd_call(host_of(arg), EXECD_LOCAL_CLIENT, op, data, options) : NULL;

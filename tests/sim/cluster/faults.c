@@ -313,10 +313,7 @@ void faults_after_event(struct daemon *d)
 {
     struct world *c = d->host->cluster;
 
-    if (c->plan.only_pauses) {
-        pauses_strike(d, c->plan.meddle);
-        return;
-    }
+    pauses_strike(d, c->plan.pause_odds);
     if (c->plan.snipe > 0 && draw_below(c, STREAM, c->plan.snipe) == 0) {
         snipe(d);
     }

@@ -11,6 +11,7 @@
 #define COROSYNC_POLL_US (100 * SIM_MS)
 #define CHECK_US (2 * SIM_SECOND)   /* pacemakerd waits so long for an answer */
 #define EXIT_US (2 * SIM_MS)
+#define VAIN_START_US (50 * SIM_MS) /* a daemon that keeps ending does so within this */
 
 static const struct {
     const char *name;
@@ -96,17 +97,37 @@ static void clear_channels(struct host *h, int part)
     }
 }
 
+static bool has_fault(const struct daemon *d, enum lasting fault)
+{
+    return d->host->lasting == fault && d->host->broken_part == d->part;
+}
+
+static void fail_to_start(void *owner, void *data)
+{
+    daemon_exit_soon(owner, CRM_EX_ERROR);
+}
+
+static void report_end(struct daemon *d, int status, int signo);
+
 static pid_t start_process(struct host *h, unsigned child)
 {
     struct daemon *d = &h->daemon[child];
 
+    d->pid = ++h->cluster->next_pid;
+    if (has_fault(d, DAEMON_CANNOT_START)) {
+        note(h, "%s cannot start", parts[child].name);
+        report_end(d, CRM_EX_ERROR, 0);
+        return d->pid;
+    }
     d->running = true;
     d->serving = d->ending = false;
     d->life++;
-    d->pid = ++h->cluster->next_pid;
     clear_channels(h, (int)child);
     note(h, "%s starts", parts[child].name);
     parts[child].start(d);
+    if (has_fault(d, DAEMON_KEEPS_ENDING)) {
+        daemon_task(d, sim_below(h->cluster->sim, VAIN_START_US), fail_to_start, NULL, NULL);
+    }
     return d->pid;
 }
 
@@ -125,9 +146,16 @@ static void reap(void *owner, void *data)
     struct host *h = owner;
     const struct ending *ending = data;
 
-    if (h->launcher != NULL) {
+    if (h->launcher != NULL && !h->launcher_hangs) {
         launcher_child_ended(h->launcher, ending->pid, ending->status, ending->signo);
     }
+}
+
+static void report_end(struct daemon *d, int status, int signo)
+{
+    const struct ending ending = {d->pid, status, signo};
+
+    host_task(d->host, EXIT_US, reap, g_memdup2(&ending, sizeof ending), g_free);
 }
 
 static void closed(void *owner, void *data)
@@ -149,7 +177,6 @@ static void closed(void *owner, void *data)
 static void end_process(struct daemon *d, int status, int signo, bool told)
 {
     struct host *h = d->host;
-    struct ending *ending;
 
     if (!d->running) {
         return;
@@ -164,6 +191,7 @@ static void end_process(struct daemon *d, int status, int signo, bool told)
     if (parts[d->part].stop != NULL) {
         parts[d->part].stop(d);
     }
+    daemon_end_pause(d);
     if (told && host_is_remote(h)) {
         remote_executor_ended(h);
     }
@@ -175,9 +203,7 @@ static void end_process(struct daemon *d, int status, int signo, bool told)
             daemon_post(&h->daemon[i], (int)d->part, closed, GINT_TO_POINTER(d->part), NULL);
         }
     }
-    ending = g_new(struct ending, 1);
-    *ending = (struct ending){d->pid, status, signo};
-    host_task(h, EXIT_US, reap, ending, g_free);
+    report_end(d, status, signo);
 }
 
 void daemon_kill(struct daemon *d)
@@ -214,6 +240,13 @@ static pid_t on_start(void *arg, unsigned child)
     return start_process(arg, child);
 }
 
+static bool is_starting(struct daemon *d)
+{
+    const crmd_t *core = d->part == CONTROLD ? controld_core(d->host) : NULL;
+
+    return !d->serving || (core != NULL && strcmp(crmd_state_name(core), "S_STARTING") == 0);
+}
+
 static enum check_result on_check(void *arg, unsigned child, pid_t *pid)
 {
     struct daemon *d = &((struct host *)arg)->daemon[child];
@@ -222,6 +255,9 @@ static enum check_result on_check(void *arg, unsigned child, pid_t *pid)
         return CHECK_GONE;
     }
     *pid = d->pid;
+    if (d->host->lasting >= DAEMON_HANGS && is_starting(d)) {
+        return CHECK_PID_ONLY;      /* it waits for the broken one */
+    }
     /* a daemon that only starts up answers soon */
     return d->paused_until > d->host->cluster->sim->now + CHECK_US ? CHECK_PID_ONLY : CHECK_OK;
 }
@@ -261,7 +297,7 @@ static void stop_expired(void *owner, void *data)
     struct host *h = owner;
 
     h->launcher_stop = 0;
-    if (h->launcher != NULL) {
+    if (h->launcher != NULL && !h->launcher_hangs) {
         launcher_stop_expired(h->launcher);
     }
 }
@@ -319,10 +355,10 @@ static long long on_now(void *arg)
     return host_wall(arg);
 }
 
-/* As under SIGSTOP, for which the launcher has no excuse. */
+/* A pause is as under SIGSTOP, for which the launcher has no excuse. */
 static struct activity on_activity(void *arg, unsigned child)
 {
-    return (struct activity){0};
+    return (struct activity){.slept_again = ((struct host *)arg)->daemon[child].paused_until == 0};
 }
 
 static const launcher_ops_t launcher_ops = {
@@ -335,7 +371,7 @@ static void tick(void *owner, void *data)
 {
     struct host *h = owner;
 
-    if (h->launcher != NULL) {
+    if (h->launcher != NULL && !h->launcher_hangs) {
         launcher_tick(h->launcher);
         if (group_ready(h)) {
             launcher_cluster_restored(h->launcher);
@@ -381,7 +417,7 @@ static void start_corosync(void *owner, void *data)
 
 void host_power_on(struct host *h, uint64_t boot_us)
 {
-    if (h->power) {
+    if (h->power || h->lasting == STAYS_OFF) {
         return;
     }
     note(h, "power on");
@@ -409,7 +445,7 @@ void host_power_off(struct host *h, const char *why)
         return;
     }
     note(h, "%s", why);
-    h->power = h->stays_on = false;
+    h->power = h->stays_on = h->launcher_hangs = false;
     h->boot++;
     h->lost_power_at = h->cluster->sim->now;
     drop_launcher(h);

@@ -5,6 +5,7 @@
 #include "cib/document/version.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/claims.h"
+#include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
 
@@ -73,10 +74,13 @@ static bool lost_lately(struct world *c)
 }
 
 /* B never starts before A. But a start that was sent before the ring missed A's host is carried out, and with
- * the slowest agents, daemons and token that takes up to two minutes: so long the check pauses. */
+ * the slowest agents, daemons and token that takes up to two minutes: so long the check pauses. A start
+ * that has waited in a paused daemon is late too. */
 static void check_order(struct host *h, const char *first, const char *then)
 {
-    if (runs_on(h->cluster, first, NULL) == NULL && !lost_lately(h->cluster)) {
+    bool was_held = h->cluster->plan.unattended && h->cluster->sim->now < h->cluster->next_pause_at;
+
+    if (runs_on(h->cluster, first, NULL) == NULL && !was_held && !lost_lately(h->cluster)) {
         cluster_fail(h->cluster, h, "%s starts although %s runs nowhere", then, first);
     }
 }
@@ -139,9 +143,11 @@ static void check_quorum(struct host *h)
     }
 }
 
+/* A controller that is paused cannot give up the role. */
 static bool is_dc(struct host *h)
 {
-    return h->power && h->node->alive && controld_core(h) != NULL && crmd_is_dc(controld_core(h));
+    return h->power && h->node->alive && controld_core(h) != NULL && crmd_is_dc(controld_core(h))
+           && daemon_of(h, CONTROLD)->paused_until == 0;
 }
 
 static void check_dcs(struct world *c)
@@ -167,6 +173,7 @@ void invariants_tick(struct world *c)
 {
     for (unsigned i = 0; i < c->n; i++) {
         check_quorum(&c->host[i]);
+        idle_check(&c->host[i]);
     }
     check_dcs(c);
 }
@@ -459,7 +466,7 @@ const char *invariants_rest(struct world *c, bool *moving)
     const char *(*const rests[])(struct world *) = {    /* what takes long to find out comes last */
         rest_of_daemons, rest_of_controllers, rest_of_remote, rest_of_services, rest_of_monitors,
         shapes_at_rest, rest_of_attributes, rest_of_histories, claims_at_rest, rest_of_cibs,
-        schedulerd_at_rest,
+        idle_at_rest,
     };
 
     *moving = c->sim->now - c->last_scheduler_run < QUIET_US;

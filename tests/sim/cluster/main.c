@@ -3,7 +3,7 @@
  *   cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list] [--nodes N] [--trace] [--verbose]
  *               [--inputs FOLDER] [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
  *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks | --fencing | --pauses]
- *               [--healthy [--one-failure]] [--starts]
+ *               [--healthy [--one-failure]] [--unattended] [--starts]
  *
  * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
@@ -18,6 +18,7 @@
  * other devices than one power switch, and --rehearsals compares who can be fenced.
  * With --pauses the only faults are slow disks and daemons that pause.
  * With --healthy nothing fails, and services must be left alone; --one-failure adds one failure at a time.
+ * With --unattended some faults stay, and the healthy majority must recover without an administrator.
  * --starts only counts the messages of a start. */
 #include "tests/sim/cluster/fencing.h"
 
@@ -35,6 +36,7 @@
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/scenarios/scenarios.h"
 #include "tests/sim/cluster/statements.h"
+#include "tests/sim/cluster/unattended/unattended.h"
 #include "tests/sim/totem/names.h"
 
 #define SEEDS_PER_TEST 10u
@@ -222,6 +224,7 @@ static void print_command(const struct job *job)
                : worsen == plan_pauses   ? " --pauses"
                : worsen == plan_healthy  ? " --healthy"
                : worsen == plan_one_failure ? " --healthy --one-failure"
+               : worsen == plan_unattended ? " --unattended"
                : worsen == plan_fencing  ? " --fencing"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
@@ -370,7 +373,7 @@ static struct options parse_options(int argc, char **argv)
         {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'},
         {"list", no_argument, NULL, 'L'}, {"fencing", no_argument, NULL, 'F'},
         {"pauses", no_argument, NULL, 'Z'}, {"healthy", no_argument, NULL, 'H'},
-        {"one-failure", no_argument, NULL, 'O'}, {NULL, 0, NULL, 0},
+        {"one-failure", no_argument, NULL, 'O'}, {"unattended", no_argument, NULL, 'U'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true,
@@ -403,6 +406,7 @@ static struct options parse_options(int argc, char **argv)
         case 'Z': worsen = plan_pauses; break;
         case 'H': worsen = worsen == plan_one_failure ? worsen : plan_healthy; break;
         case 'O': worsen = plan_one_failure; break;
+        case 'U': worsen = plan_unattended; break;
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'r':
@@ -418,7 +422,7 @@ static struct options parse_options(int argc, char **argv)
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
                         "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
-                        "                    --pauses | --healthy [--one-failure]]\n"
+                        "                    --pauses | --healthy [--one-failure] | --unattended]\n"
                         "                   [--starts] [--nodes 2..32] [--verbose]\n");
         exit(2);
     }

@@ -7,6 +7,7 @@
 #define PAUSE_MAX_US (24 * SIM_SECOND)
 #define REMOTE_PAUSE_MAX_US (9 * SIM_SECOND) /* a reply is due within 10 s, as with upstream */
 #define RECOVERY_US (7 * SIM_SECOND)         /* between two pauses: pacemakerd checks each daemon once */
+#define TOO_LONG_US (60 * SIM_SECOND)        /* beside other faults: pacemakerd replaces the daemon */
 #define TIMEOUT "60s"
 #define MOVED "single1" /* the one service that the administrator moves and stops */
 
@@ -32,7 +33,7 @@ void plan_pauses(struct world *c)
         .chaos_s = 300,
     };
     c->plan.remote = sim_chance(c->sim, 70);
-    c->plan.meddle = (unsigned)(10 + sim_below(c->sim, 600));
+    c->plan.pause_odds = (unsigned)(10 + sim_below(c->sim, 600));
 }
 
 static void lengthen_timeouts(xmlNode *parent)
@@ -63,7 +64,7 @@ static enum part some_part(struct world *c)
 void pauses_strike(struct daemon *d, unsigned odds)
 {
     struct world *c = d->host->cluster;
-    bool may_pause = c->plan.only_pauses && c->chaos && c->sim->now >= c->next_pause_at;
+    bool may_pause = c->plan.pause_odds > 0 && c->chaos && c->sim->now >= c->next_pause_at;
 
     if (!may_pause || draw_below(c, STREAM_FAULTS, odds) != 0) {
         return;
@@ -71,6 +72,10 @@ void pauses_strike(struct daemon *d, unsigned odds)
     bool is_remote = host_is_remote(d->host);
     struct daemon *victim = is_remote ? d : daemon_of(d->host, some_part(c));
     uint64_t longest = is_remote ? REMOTE_PAUSE_MAX_US : PAUSE_MAX_US;
+
+    if (!c->plan.only_pauses && draw_chance(c, STREAM_FAULTS, 30)) {
+        longest = TOO_LONG_US;
+    }
     uint64_t us = draw_chance(c, STREAM_FAULTS, 50) ? longest : draw_below(c, STREAM_FAULTS, longest);
 
     daemon_pause(victim, c->sim->now + us);
@@ -115,7 +120,8 @@ void pauses_check_service(struct host *h, const struct service *service)
 {
     bool stops = service->state == SERVICE_STOPPING || service->state == SERVICE_STOPPED;
 
-    if (h->cluster->next_pause_at > 0 && stops && strcmp(service->name, MOVED) != 0) {
+    if (h->cluster->plan.only_pauses && h->cluster->next_pause_at > 0 && stops &&
+        strcmp(service->name, MOVED) != 0) {
         cluster_fail(h->cluster, h, "%s stops because of a pause", service->name);
     }
 }

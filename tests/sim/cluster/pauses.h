@@ -7,7 +7,7 @@
 void plan_pauses(struct world *c);
 void pauses_configure(xmlNode *configuration);
 bool pauses_run(struct world *c);
-/* That daemon is at work. In this mode, one time in `odds` a daemon of its host pauses. */
+/* That daemon is at work. If the plan has such pauses, one time in `odds` a daemon of its host pauses. */
 void pauses_strike(struct daemon *d, unsigned odds);
 void pauses_check_service(struct host *h, const struct service *service);
 

@@ -174,7 +174,7 @@ void power_repair(struct world *c)
 static bool is_undisturbed_since(const struct world *c, uint64_t since)
 {
     const struct sim *s = c->sim;
-    bool disturbed = c->last_fault_at == 0 || c->last_fault_at >= since || s->loss > 0;
+    bool disturbed = c->last_fault_at == 0 || MAX(c->last_fault_at, c->next_pause_at) >= since || s->loss > 0;
 
     for (unsigned i = 0; i < c->n; i++) {
         disturbed = disturbed || c->host[i].node->paused_until >= since;

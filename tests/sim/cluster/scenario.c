@@ -6,9 +6,11 @@
 #include "pacemaker/common/xml/message.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/healthy/healthy.h"
+#include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
+#include "tests/sim/cluster/unattended/unattended.h"
 
 #define START_LIMIT_S 300u
 #define CALM_LIMIT_S 1800u
@@ -62,6 +64,9 @@ static void sink(const struct log_site *site, va_list args)
     }
     if (present == NULL || site->level > LOG_INFO) {
         return;
+    }
+    if (present->speaker != NULL) {
+        idle_see_log(present->speaker->host, site->format);
     }
     present->elections += strncmp(site->format, "Unset DC", 8) == 0;
     present->offers += strncmp(site->format, "Sending join-", 13) == 0;
@@ -160,6 +165,9 @@ void cluster_init(struct world *c, struct sim *s, unsigned nodes)
     c->n = nodes > 0 ? nodes : pick_size(s);
     if (nodes == 0 && c->worsen != NULL) {
         c->n = MIN(c->n, ROUGH_HOSTS_MAX);
+    }
+    if (nodes == 0 && c->worsen == plan_unattended && c->n == 2) {
+        c->n = ROUGH_HOSTS_MAX;     /* two nodes have no minority */
     }
     s->n_nodes = c->n;
     c->changes = g_ptr_array_new_with_free_func(g_free);
@@ -480,6 +488,9 @@ bool scenario_seed(struct world *c)
     }
     if (c->plan.healthy) {
         return healthy_run(c);
+    }
+    if (c->plan.unattended) {
+        return unattended_run(c);
     }
     if (c->plan.early) {
         cluster_begin(c);

@@ -6,6 +6,7 @@
 #include "pengine/pengine.h"
 #include "tests/sim/cluster/caution.h"
 #include "tests/sim/cluster/healthy/healthy.h"
+#include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/reasons.h"
 #include "tests/sim/cluster/recorders.h"
 #include "tests/sim/cluster/statements.h"
@@ -81,6 +82,7 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     s = pe_schedule(&input);
     invariants_graph(d->host, s->graph);
     caution_check(d->host, &input, s);
+    idle_see_decision(d->host, s);
     reasons_check(d->host, s);
     recorders_see_decision(d->host, s);
     if (xml_get_true(msg, "fence-reasons")) {
@@ -97,33 +99,4 @@ void schedulerd_request(struct daemon *d, xmlNode *msg)
     c->scheduler_runs++;
     c->last_scheduler_run = c->sim->now;
     daemon_task(d, THINKING_MIN_US + sim_below(c->sim, THINKING_SPREAD_US), calculated, reply, free_tree);
-}
-
-static const xmlNode *first_operation(const xmlNode *graph)
-{
-    xml_foreach(synapse, graph, "synapse") {
-        const xmlNode *action = xml_first(xml_first(synapse, "action_set"), "rsc_op");
-
-        if (action != NULL && xml_first(xml_first(synapse, "inputs"), "trigger") == NULL) {
-            return action;
-        }
-    }
-    return NULL;
-}
-
-const char *schedulerd_at_rest(struct world *c)
-{
-    static char complaint[200];
-    xmlNode *cib XML_AUTO = xml_copy(based_cib(&c->host[0]));
-    struct host *dc = &c->host[int_parse(xml_get(cib, "dc-uuid"), 1) - 1];
-    struct pe_input input = {.cib = cib, .now = {.epoch = host_wall(dc)}};
-    pe_sched *s = pe_schedule(&input);
-    const xmlNode *action = first_operation(s->graph);
-
-    if (action != NULL) {
-        snprintf(complaint, sizeof complaint, "the DC is idle, but %s could run on %s",
-                 xml_get(action, "operation_key"), xml_get(action, "on_node"));
-    }
-    pe_free(s);
-    return action != NULL ? complaint : NULL;
 }

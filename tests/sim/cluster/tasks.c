@@ -128,6 +128,14 @@ void daemon_pause(struct daemon *d, uint64_t until)
     }
 }
 
+void daemon_end_pause(struct daemon *d)
+{
+    if (d->paused_until != 0) {
+        d->paused_until = 0;
+        world_task(d->host->cluster, 0, resume, d, NULL);
+    }
+}
+
 static bool hold(struct daemon *d, struct task *task)
 {
     if (d == NULL || d->paused_until == 0) {

@@ -1,5 +1,6 @@
 /* Scenarios of daemons that die while their node keeps running. */
 #include "tests/sim/cluster/scenarios/common.h"
+#include "tests/sim/cluster/unattended/unattended.h"
 
 /* A promotable service that takes long to say whether it runs. */
 static const struct plan pensive = {
@@ -122,6 +123,29 @@ static bool dies_when_it_is_met(struct world *c)
     return true;
 }
 
+/* The last graph still had the node's fencing, so the DC ignored the end of its new controller. It waited for
+ * the answer to its join offer until both timeouts of the join were over, which takes 33 minutes. */
+static bool ends_in_join_after_fencing(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    host_power_off(h, "power fails");
+    for (unsigned i = 0; i < 1200000 && strcmp(crmd_state_name(controld_core(dc)), "S_INTEGRATION") != 0;
+         i++) {
+        cluster_advance(c, SIM_MS / 10);
+    }
+    uint64_t starts = c->starts;
+
+    lasting_strike(h, DAEMON_CANNOT_START, CONTROLD);
+    seconds(c, 30);
+    h->lasting = NO_LASTING_FAULT;
+    return expect(c, strcmp(crmd_state_name(controld_core(dc)), "S_IDLE") == 0,
+                  "the DC waits for the join") &&
+           reached(c, "has left during its join") &&
+           expect(c, c->fencings == 1 && c->starts == starts,
+                  "a node was fenced again, or a service restarted");
+}
+
 const struct scenario daemons_scenarios[] = {
     {"daemons/scheduler-away", 4, 3, &plain, scheduler_is_away, "the scheduler of a new DC is away"},
     {"daemons/each-dies", 7, 3, &plain, every_daemon_dies, "each daemon of each node dies"},
@@ -133,5 +157,7 @@ const struct scenario daemons_scenarios[] = {
      "a service is promoted on a node that has not joined"},
     {"daemons/dies-before-join", 59, 2, &quick, dies_when_it_is_met,
      "a controller from another partition dies before it has joined"},
+    {"daemons/ends-in-join-after-fencing", 1, 3, &plain, ends_in_join_after_fencing,
+     "the controller of a fenced node returns, and ends for good before it has joined"},
     {0},
 };

@@ -240,6 +240,24 @@ static bool claims_are_read_before_their_release(struct world *c)
     return expect(c, former->fencings == 1, "the former DC was not fenced once");
 }
 
+/* The DC decided while the ring still had the fenced node, so the starts waited for probes there. It did not
+ * decide again when the node was gone. */
+static bool decides_before_the_ring(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!fetch(c, h)) {
+        return false;
+    }
+    h->lasting = STAYS_OFF;
+    c->plan.power_lasts_ms = 2000;
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 60);
+    h->lasting = NO_LASTING_FAULT;
+    return expect(c, host_of(c, "single1") != NULL, "the service was not recovered") &&
+           reached(c, "Scheduling again after") && expect(c, c->fencings == 1, "more than one fencing");
+}
+
 const struct scenario fencing_scenarios[] = {
     {"fencing/dc-power-fails", 2, 3, &plain, dc_dies, "the DC's power fails"},
     {"fencing/back-at-once", 19, 3, &quick, returns_at_once,
@@ -264,5 +282,7 @@ const struct scenario fencing_scenarios[] = {
      "a node asks to join between the request for its fencing and the power cut"},
     {"fencing/query-overtakes-release", 1, 3, &for_good, claims_are_read_before_their_release,
      "a new DC reads the claims of its fenced predecessor while it releases them"},
+    {"fencing/decided-before-the-ring", 1, 3, &plain, decides_before_the_ring,
+     "the DC decides while a fenced node is still in the ring, and that node stays off"},
     {0},
 };

@@ -1,4 +1,5 @@
 /* Scenarios of remote nodes, guest nodes and bundles. */
+#include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/scenarios/common.h"
 
 static const struct plan with_remote = {
@@ -419,7 +420,7 @@ static bool former_source_is_probed(struct world *c)
     return expect(c, xml_find(history, "lrm_rsc_op", "operation", "migrate_to") != NULL, "no migration") &&
            expect(c, xml_find(history, "lrm_rsc_op", "operation", "stop") == NULL, "no probe") &&
            expect(c, host_of(c, "single1") != NULL, "the service does not run") &&
-           expect(c, schedulerd_at_rest(c) == NULL, "the next transition would restart the service");
+           expect(c, idle_at_rest(c) == NULL, "the next transition would restart the service");
 }
 
 /* The executor ended the monitors of the host that had given its connection away, and nobody asked again: the

@@ -1,0 +1,264 @@
+/* When the DC has been idle for 10 s, a new decision has nothing to run. Otherwise that work would wait for
+ * cluster-recheck-interval, or for ever. */
+#include "tests/sim/cluster/idle.h"
+
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/crmd/executor/executor.h"
+#include "pacemaker/crmd/membership/membership.h"
+
+#define IDLE_S 10U
+
+/* ---- what a graph would run ---- */
+
+static const xmlNode *action_of(const xmlNode *synapse)
+{
+    return xml_first(xml_first(synapse, "action_set"), NULL);
+}
+
+static bool is_ready(const xmlNode *synapse, GHashTable *done)
+{
+    xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
+        if (!g_hash_table_contains(done, xml_id(xml_first(trigger, NULL)))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The first action that waits for nothing but pseudo-actions, or NULL. */
+static const xmlNode *first_work(const xmlNode *graph)
+{
+    g_autoptr(GHashTable) done = g_hash_table_new(g_str_hash, g_str_equal);
+    guint before;
+
+    do {
+        before = g_hash_table_size(done);
+        xml_foreach(synapse, graph, "synapse") {
+            const xmlNode *action = action_of(synapse);
+
+            if (!is_ready(synapse, done)) {
+                continue;
+            }
+            if (!xml_is(action, "pseudo_event")) {
+                return action;
+            }
+            g_hash_table_add(done, (gpointer)xml_id(action));
+        }
+    } while (g_hash_table_size(done) > before);
+    return NULL;
+}
+
+static const char *complaint_about(const xmlNode *action)
+{
+    static char complaint[200];
+
+    if (action == NULL) {
+        return NULL;
+    }
+    snprintf(complaint, sizeof complaint, "the DC is idle, but %s could run on %s",
+             xml_get(action, "operation_key"), xml_get(action, "on_node"));
+    return complaint;
+}
+
+/* ---- what the DC did last ---- */
+
+static void add_places(struct placement *p, const struct pe_rsc_vec *resources)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        const pe_rsc *rsc = resources->v[i];
+
+        add_places(p, &rsc->children);
+        if (rsc->children.n == 0 && rsc->assigned != NULL) {
+            bool is_promoted = rsc->next == ROLE_PROMOTED;
+            unsigned hash = g_str_hash(xml_id(rsc->xml)) + is_promoted;
+
+            p->places += hash * g_str_hash(rsc->assigned->name);
+            p->active++;
+            p->promoted += is_promoted;
+        }
+    }
+}
+
+static struct placement placement_of(const pe_sched *s)
+{
+    struct placement p = {.basis = (unsigned)xml_int_or(s->cib, "epoch", 0)};
+
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        const pe_node *node = s->nodes.v[i];
+
+        if (node->online && !node->unclean && !node->shutdown) {
+            p.basis += g_str_hash(node->name);
+        }
+    }
+    add_places(&p, &s->resources);
+    return p;
+}
+
+void idle_see_decision(struct host *dc, const pe_sched *s)
+{
+    const struct world *c = dc->cluster;
+
+    dc->idle = (struct idle){
+        .decided_at = host_wall(dc),
+        .placement = placement_of(s),
+        .had_work = first_work(s->graph) != NULL,
+    };
+    for (unsigned i = 0; i < c->remotes; i++) {
+        const pe_node *node = pe_node_by_name(s, c->host[c->n + i].name);
+
+        dc->idle.remote_leaves[i] = node != NULL && node->shutdown;
+        dc->idle.had_unclean_remote |= node != NULL && node->unclean;
+    }
+}
+
+void idle_see_log(struct host *h, const char *format)
+{
+    if (strstr(format, "to fence %s, giving up") != NULL || strstr(format, "giving up for now") != NULL) {
+        h->idle.gave_up_fencing = true;
+    }
+}
+
+/* ---- the exceptions ---- */
+
+/* The DC leaves a remote node time to reboot after an orderly stop of its daemon. */
+static bool awaits_remote_reboot(const struct host *dc, const xmlNode *graph)
+{
+    const struct world *c = dc->cluster;
+
+    for (unsigned i = 0; i < c->remotes; i++) {
+        g_autofree char *start = g_strdup_printf("%s_start_0", c->host[c->n + i].name);
+
+        xml_foreach(synapse, graph, "synapse") {
+            if (dc->idle.remote_leaves[i] && same_text(xml_get(action_of(synapse), "operation_key"), start)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The scheduler's choice depends on where resources run, so it can dislike the result of its own graph. */
+static bool only_rebalances(const struct host *dc, const pe_sched *s)
+{
+    const struct placement last = dc->idle.placement, next = placement_of(s);
+
+    return dc->idle.had_work && next.basis == last.basis && next.places != last.places &&
+           next.active == last.active && next.promoted == last.promoted;
+}
+
+bool idle_overlooks_return(const struct host *dc, const struct host *h)
+{
+    const peer_t *peer = peers_find(dc->daemon[CONTROLD].peers, 0, h->name);
+
+    return h->lasting >= DAEMON_CANNOT_START && host_quorate(h) && peer != NULL && peer->state == PEER_LOST;
+}
+
+static const char *exception_for(const struct host *dc, const pe_sched *s)
+{
+    const xmlNode *work = first_work(s->graph);
+    const struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
+
+    if (dc->idle.gave_up_fencing) {
+        return "fencing-given-up";
+    }
+    if (awaits_remote_reboot(dc, s->graph)) {
+        return "remote-stopped";
+    }
+    if (!host_quorate(dc) && same_text(xml_get(work, "operation_key"), GUEST_NAME "_stop_0") &&
+        dc->cluster->plan.migration) {
+        return "guest-outlasts-quorum";
+    }
+    if (dc->idle.had_unclean_remote && !s->stonith_enabled) {
+        return "remote-lost-without-fencing";
+    }
+    if (same_text(xml_get(work, "operation"), "delete") && dc->idle.had_work) {
+        return "orphan-history";
+    }
+    if (target != NULL && idle_overlooks_return(dc, target)) {
+        return "back-before-fenced";
+    }
+    if (only_rebalances(dc, s)) {
+        return "rebalance";
+    }
+    return NULL;
+}
+
+/* ---- the checks ---- */
+
+/* A DC that awaits an operation of an earlier DC is in S_IDLE too. The result makes it decide again. */
+static bool has_pending_operation(const xmlNode *parent)
+{
+    xml_foreach(child, parent, NULL) {
+        bool is_pending = xml_int_or(child, "op-status", 0) == EXEC_PENDING &&
+                          !same_text(xml_get(child, "operation"), "monitor");
+
+        if (is_pending || has_pending_operation(child)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* While a daemon is paused, the DC may not have heard of a change yet. */
+static bool is_idle_dc(struct host *h)
+{
+    for (unsigned part = 0; part < PARTS; part++) {
+        if (h->daemon[part].paused_until != 0) {
+            return false;
+        }
+    }
+    return controld_core(h) != NULL && same_text(crmd_state_name(controld_core(h)), "S_IDLE") &&
+           based_cib(h) != NULL && h->node->paused_until <= h->cluster->sim->now;
+}
+
+/* The new decision gets the time of the last one: what only time brings is left to the recheck timer. */
+pe_sched *idle_decide(struct host *dc, xmlNode *cib)
+{
+    mark_late_nodes(controld_core(dc), cib);
+    remote_mark_unseen(cib);
+    xml_set(cib, "dc-uuid", dc->uuid);
+    xml_set_bool(cib, "have-quorum", host_quorate(dc));
+    return pe_schedule(&(struct pe_input){.cib = cib, .now = {.epoch = dc->idle.decided_at}});
+}
+
+static void decide_again(struct host *dc)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
+    pe_sched *s = idle_decide(dc, cib);
+    const char *complaint = complaint_about(first_work(s->graph));
+    const char *exception = exception_for(dc, s);
+
+    if (complaint != NULL && exception != NULL) {
+        note(dc, "exception %s: %s", exception, complaint);
+    } else if (complaint != NULL) {
+        dc->idle.complaint = g_intern_string(complaint);
+    }
+    pe_free(s);
+}
+
+/* The verdict waits two seconds, since the news of a change may just be on its way to the controller. */
+void idle_check(struct host *h)
+{
+    if (!is_idle_dc(h)) {
+        h->idle.seconds = 0;
+        h->idle.complaint = NULL;
+    } else if (++h->idle.seconds == IDLE_S && has_pending_operation(xml_first(based_cib(h), "status"))) {
+        h->idle.seconds = 0;
+    } else if (h->idle.seconds == IDLE_S) {
+        decide_again(h);
+    } else if (h->idle.seconds == IDLE_S + 2 && h->idle.complaint != NULL) {
+        cluster_fail(h->cluster, h, "[idle-with-work] %s", h->idle.complaint);
+    }
+}
+
+const char *idle_at_rest(struct world *c)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(&c->host[0]));
+    const struct host *dc = &c->host[int_parse(xml_get(cib, "dc-uuid"), 1) - 1];
+    pe_sched *s = pe_schedule(&(struct pe_input){.cib = cib, .now = {.epoch = host_wall(dc)}});
+    const char *complaint = complaint_about(first_work(s->graph));
+
+    pe_free(s);
+    return complaint;
+}

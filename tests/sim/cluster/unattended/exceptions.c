@@ -1,0 +1,118 @@
+/* The stalls that doc/limits.md lists, each recognised by its cause. */
+#include "pacemaker/common/text.h"
+#include "tests/sim/cluster/controld.h"
+#include "tests/sim/cluster/idle.h"
+#include "tests/sim/cluster/unattended/unattended.h"
+
+static bool hangs(struct host *h, enum part part)
+{
+    return h->launcher_hangs && daemon_of(h, part)->paused_until != 0 && host_quorate(h);
+}
+
+static bool is_absent(const struct host *h, enum part part)
+{
+    return h->lasting >= DAEMON_CANNOT_START && h->broken_part == part;
+}
+
+/* A fencer needs its CIB manager. */
+static bool lacks_fencer(struct host *h)
+{
+    return hangs(h, FENCED) || hangs(h, BASED) || is_absent(h, FENCED) || is_absent(h, BASED);
+}
+
+static bool wants_fencing(const struct host *dc, const pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->nodes.v[i]->unclean) {
+            return true;
+        }
+    }
+    return g_hash_table_size(dc->controld->fence_calls) > 0;
+}
+
+static const char *cause_on_node(struct host *h, struct host *dc, const pe_sched *s)
+{
+    const struct plan *p = &h->cluster->plan;
+    const pe_node *node = pe_node_by_name(s, h->name);
+
+    if (h == dc && lacks_fencer(h) && wants_fencing(dc, s)) {
+        return "dc-without-fencer";
+    }
+    if (idle_overlooks_return(dc, h)) {
+        return "back-before-fenced";
+    }
+    /* node-pending-timeout applies only where in_ccm has a time */
+    if (node != NULL && node->pending && h->lasting >= DAEMON_CANNOT_START &&
+        same_text(xml_get(node->state, "in_ccm"), "true")) {
+        return "pending-node";
+    }
+    if (node != NULL && node->unclean && p->no_switch && lacks_fencer(h)) {
+        return "watchdog-target-without-fencer";
+    }
+    if (p->no_switch && h->lasting >= DAEMON_CANNOT_START && h->sbd.resets > 1 && h->failures_reported > 0 &&
+        wants_fencing(dc, s)) {
+        return "watchdog-target-returns";
+    }
+    if (p->watchdog_s != 0 && (p->no_switch || p->remote_unfenced) && hangs(h, FENCED) &&
+        wants_fencing(dc, s)) {
+        return "watchdog-awaits-fencer";
+    }
+    return NULL;
+}
+
+static const char *cause_on_remote(const struct host *dc, const pe_sched *s)
+{
+    const struct plan *p = &dc->cluster->plan;
+    const pe_node *node = pe_node_by_name(s, REMOTE_NAME);
+
+    if (node == NULL || node->was_fenced) {
+        return NULL;
+    }
+    if (p->remote_unfenced && dc->idle.had_unclean_remote && node->in_use) {
+        return "remote-without-device";
+    }
+    bool is_off = !host_find(dc->cluster, REMOTE_NAME)->power;
+
+    if (is_off && p->reconnect_s > 0 && p->reconnect_s < OPERATION_S && node->conn->assigned != NULL) {
+        return "remote-retried";
+    }
+    return NULL;
+}
+
+static const char *cause_in_decision(struct host *dc)
+{
+    struct world *c = dc->cluster;
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
+    pe_sched *s = idle_decide(dc, cib);
+    const char *cause = cause_on_remote(dc, s);
+
+    for (unsigned i = 0; i < c->n && cause == NULL; i++) {
+        cause = cause_on_node(&c->host[i], dc, s);
+    }
+    pe_free(s);
+    return cause;
+}
+
+static bool is_joining(struct host *dc)
+{
+    const char *state = crmd_state_name(controld_core(dc));
+
+    return strcmp(state, "S_ELECTION") == 0 || strcmp(state, "S_INTEGRATION") == 0 ||
+           strcmp(state, "S_FINALIZE_JOIN") == 0;
+}
+
+const char *stall_exception(struct world *c, struct host *dc)
+{
+    for (struct host *h = c->host; h < c->host + c->n; h++) {
+        if (h == dc && (hangs(h, CONTROLD) || hangs(h, BASED))) {
+            return "dc-hangs";
+        }
+        if (dc != NULL && hangs(dc, SCHEDULERD) && h->lasting >= DAEMON_CANNOT_START) {
+            return "scheduler-wait-renewed";
+        }
+        if ((dc == NULL || is_joining(dc)) && (hangs(h, CONTROLD) || hangs(h, BASED))) {
+            return "member-hangs-in-join";
+        }
+    }
+    return dc != NULL && based_cib(dc) != NULL ? cause_in_decision(dc) : NULL;
+}

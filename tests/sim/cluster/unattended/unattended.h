@@ -1,0 +1,29 @@
+/* The mode --unattended: from some moment on the faults stay, and no administrator comes. Files:
+ *   run.c          the cluster, and the course of a run
+ *   lasting.c      the faults that stay
+ *   services.c     which services must run
+ *   exceptions.c   the stalls that doc/limits.md lists
+ */
+#ifndef TESTS_SIM_CLUSTER_UNATTENDED_H
+#define TESTS_SIM_CLUSTER_UNATTENDED_H
+
+#include "tests/sim/cluster/cluster.h"
+
+#define OPERATION_S 20U /* the timeout in config.c */
+
+void plan_unattended(struct world *c);
+bool unattended_run(struct world *c);
+
+/* The part matters only for a fault of a daemon. */
+void lasting_strike(struct host *h, enum lasting fault, enum part part);
+/* Ends the random faults. A minority of the nodes, and perhaps the remote node, get one that stays. */
+void lasting_begin(struct world *c);
+char *lasting_describe(const struct world *c);
+
+const char *services_missing(struct world *c); /* one that could run and does not, or NULL */
+void services_kill_one(struct world *c);       /* on a healthy node */
+
+/* The name of the known cause, or NULL. dc is that of the majority, or NULL. */
+const char *stall_exception(struct world *c, struct host *dc);
+
+#endif
