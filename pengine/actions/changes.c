@@ -1,5 +1,4 @@
 /* Differences between what ran and what is configured now (decisions §8). */
-#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/text.h"
 #include "pengine/actions/actions.h"
@@ -122,29 +121,6 @@ static bool only_secret(pe_sched *s, const struct pe_digest *d, xmlNode *op)
            pe_digest_matches(s, secure, d->secure, &d->secure_params);
 }
 
-/* A probe that finds its resource active is also recorded as the last failure, and there without a restart
- * digest. The entry of the last operation has that digest, if it ran with the same parameters. */
-static bool may_reload_what_was_found(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
-{
-    const struct history_entry entry = entry_of(op);
-    bool is_active = entry.rc == OCF_OK || entry.rc == OCF_RUNNING_PROMOTED;
-
-    if (!entry_is(&entry, "monitor") || !is_active) {
-        return false;
-    }
-    xml_foreach(other, op->parent, "lrm_rsc_op") {
-        const char *recorded = pe_op_restart_digest(s, other);
-
-        if (recorded != NULL && same_text(xml_get(other, "op-digest"), xml_get(op, "op-digest"))) {
-            /* not from the cache, which has no restart digest if it was filled for the probe */
-            const struct pe_digest *d = pe_digest_now(s, r, entry.task, 0, n, other, NULL);
-
-            return pe_digest_matches(s, recorded, d->restart, &d->restart_params);
-        }
-    }
-    return false;
-}
-
 static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
 {
     const char *task = xml_get(op, "operation");
@@ -174,7 +150,7 @@ static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
         default:
             if (interval > 0) {
                 reschedule(s, r, task, interval, n);
-            } else if (pe_op_restart_digest(s, op) != NULL || may_reload_what_was_found(s, r, n, op)) {
+            } else if (pe_op_restart_digest(s, op) != NULL) {
                 pe_trigger_unfencing(s, r, n, "Device parameters changed (reload)", NULL);
                 pe_schedule_reload(s, r, n);
             } else {

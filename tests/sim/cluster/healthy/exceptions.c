@@ -73,6 +73,22 @@ static unit_set any_of_collectives(const struct decision *d, const struct copy *
     return units;
 }
 
+/* A probe that finds its resource active is recorded as the last failure, without a restart digest. */
+static unit_set reload_after_probe(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    const xmlNode *histories = xml_first(xml_first(state_of(d, copy), "lrm"), "lrm_resources");
+    const xmlNode *history = xml_find(histories, "lrm_resource", "id", copy->member->id);
+    g_autofree char *id = g_strconcat(copy->member->id, "_last_failure_0", NULL);
+    const xmlNode *entry = xml_find(history, "lrm_rsc_op", "id", id);
+    bool was_found = g_str_has_suffix(text_or(xml_get(entry, "operation_key"), ""), "_monitor_0");
+
+    if (!was_found || (d->m->reloaded & u->bit) == 0) {
+        return 0;
+    }
+    return with_followers(d->m, u->bit | residents_of(d->m, u));
+}
+
 /* Another instance is promoted, so the clone keeps its role, and a dependent that need not move stays. */
 static unit_set switchover_beneath(const struct decision *d, const struct copy *copy)
 {
@@ -197,6 +213,7 @@ static const struct {
     bool lasts; /* until the round ends */
 } exceptions[] = {
     {"any-of-collectives", any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
+    {"reload-after-probe", reload_after_probe, NEEDLESS, true},
     {"switchover-beneath", switchover_beneath, 1U << EARLY_STOP, false},
     {"restart-of-notifying-clone", restart_of_notifying_clone, 1U << EARLY_STOP, false},
     {"absent-in-maintenance", absent_in_maintenance, NEEDLESS, false},

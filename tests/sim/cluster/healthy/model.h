@@ -108,6 +108,7 @@ struct healthy {
     unsigned workers;        /* the other cluster nodes, which come first */
     struct host *in_standby; /* by the request of this round, or NULL */
     unit_set released;       /* what a request or the failure of this round may stop or move */
+    unit_set reloaded;       /* a reloadable parameter was changed in this round */
     bool has_restarted;      /* Pacemaker on a worker, in this round */
     action_set doomed;       /* the next of these calls fails */
     uint64_t busy_until;     /* an attribute's delay runs, or a monitor has yet to see a death */

@@ -156,6 +156,7 @@ static void reload(struct healthy *m)
                                             "</primitive>",
                                             id, id, id, name, name, 60 + ++m->serial);
 
+    m->reloaded |= u->bit;
     admin_modify(console(m), "resources", text);
 }
 

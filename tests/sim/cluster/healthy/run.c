@@ -54,7 +54,7 @@ static void play_round(struct healthy *m)
     bool fails = m->c->plan.one_failure;
 
     sim_note(m->c->sim, NULL, "* a round begins");
-    m->released = 0;
+    m->released = m->reloaded = 0;
     m->has_restarted = false;
     excuses_reset(m);
     if (chance(m, fails ? 80 : 50)) {
