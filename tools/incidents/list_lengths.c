@@ -13,8 +13,20 @@
 #define ROUNDING_S 1
 #define LINK_SHARE 4 /* a link goes down within about that part of the time in which a ring misses a node */
 
+/* A node can be reset, return and run services before the result of its fencing arrives. It then leaves the
+ * ring in order, and its services go on. Its leave message shows that it had power. */
+static bool has_outlived(incident_list_t *list, const struct loss *loss, const struct event *fencing)
+{
+    const struct node_fact *leaving = list_leaving_of(list, loss);
+
+    if (leaving == NULL || leaving->kind != FACT_PEER_LEFT) {
+        return false;
+    }
+    return leaving->at > fencing->at || (leaving->at == fencing->at && loss->recorded_after == fencing);
+}
+
 /* From when that node has run nothing; G_MAXINT64 if the entry does not show that. */
-static long long silenced_at(const struct entry *e, const struct loss *loss)
+static long long silenced_at(incident_list_t *list, const struct entry *e, const struct loss *loss)
 {
     long long at = loss->event->loss.written_off ? loss->at : G_MAXINT64;
 
@@ -22,7 +34,8 @@ static long long silenced_at(const struct entry *e, const struct loss *loss)
         const struct event *event = e->fencings->pdata[i];
         bool is_of_loss = event->at >= loss->at || event == loss->fencing;
 
-        if (is_of_loss && !event->fencing.failed && same_name(event->node, loss->event->node)) {
+        if (is_of_loss && !event->fencing.failed && same_name(event->node, loss->event->node) &&
+            !has_outlived(list, loss, event)) {
             at = MIN(at, event->at);
         }
     }
@@ -65,7 +78,7 @@ static long long earliest_begin(incident_list_t *list, const struct spell *spell
     return unreachable > 0 ? MIN(begin, unreachable - spell->down->unnoticed / LINK_SHARE) : begin;
 }
 
-static long long sure_begin(const struct outage *outage, const struct spell *spell)
+static long long sure_begin(incident_list_t *list, const struct outage *outage, const struct spell *spell)
 {
     const struct entry *e = outage->entry;
     long long begin = spell_begin(spell);
@@ -75,7 +88,7 @@ static long long sure_begin(const struct outage *outage, const struct spell *spe
         bool may_have_instance = outage->of_instances && !outage->promoted && loss->at <= spell->down->at;
 
         if ((spell->loss != NULL && loss == spell->loss) || may_have_instance) {
-            begin = MAX(begin, silenced_at(e, loss));
+            begin = MAX(begin, silenced_at(list, e, loss));
         }
     }
     return begin;
@@ -141,9 +154,9 @@ static bool may_lack_start(const incident_list_t *list, const struct outage *out
     return false;
 }
 
-static void measure_open(const incident_list_t *list, struct outage *outage, const struct spell *spell)
+static void measure_open(incident_list_t *list, struct outage *outage, const struct spell *spell)
 {
-    long long certain = sure_begin(outage, spell);
+    long long certain = sure_begin(list, outage, spell);
 
     outage->since = spell_begin(spell);
     if (certain != G_MAXINT64) {
@@ -175,7 +188,7 @@ void outage_measure(incident_list_t *list, struct outage *outage)
         bool is_seen =
             !repeats && is_seen_from(list, spell, spell_begin(spell)) && !may_lack_start(list, outage, spell);
         bool is_sure = is_seen && !spell->resumed;
-        long long sure_from = sure_begin(outage, spell);
+        long long sure_from = sure_begin(list, outage, spell);
         long long least = is_sure ? spell->end - MIN(spell->end, sure_from) : 0;
         /* a lost node that was not fenced by then may have run it all the time, or not */
         bool count_is_unsure =
