@@ -844,6 +844,9 @@ static bool lost_with(struct crmd *c, const struct te_action *action, const char
     if (action->type == TE_PSEUDO || action->confirmed || same_text(te_task(action), "stonith")) {
         return false;
     }
+    if (action->executed && same_text(te_task(action), "do_shutdown")) {
+        return false;           /* the node's departure confirms it */
+    }
     if (same_text(te_node_uuid(action), uuid)) {
         return true;
     }
