@@ -162,6 +162,9 @@ AC_ARG_ENABLE([werror],
 AC_ARG_ENABLE([sanitizers],
   [AS_HELP_STRING([--enable-sanitizers], [build with the address and undefined behaviour sanitizers])],
   [], [enable_sanitizers=no])
+AC_ARG_ENABLE([hardening],
+  [AS_HELP_STRING([--disable-hardening], [add no flags for the stack protector, _FORTIFY_SOURCE, PIE and RELRO])],
+  [], [enable_hardening=yes])
 AC_ARG_WITH([daemon-user],
   [AS_HELP_STRING([--with-daemon-user=USER], [user the unprivileged cluster daemons run as @<:@hacluster@:>@])],
   [], [with_daemon_user=hacluster])
@@ -224,6 +227,46 @@ AS_IF([test "$enable_sanitizers" = yes],
    QUORATE_NEED_FLAGS([$SAN_FLAGS])])
 AC_SUBST([SAN_FLAGS])
 
+dnl QUORATE_HARDEN(VARIABLE, FLAGS, PATTERN, CONDITION): adds the flags if a program with a buffer links with them.
+dnl It adds nothing if the builder has chosen already: by flags that match the shell pattern, or by a default of
+dnl the compiler, which the preprocessor's condition detects.
+AC_DEFUN([QUORATE_HARDEN],
+  [AC_MSG_CHECKING([whether to add $2])
+   added=no
+   AS_CASE([" $CC $CPPFLAGS $CFLAGS $LDFLAGS "], [$3], [],
+     [AC_COMPILE_IFELSE([AC_LANG_SOURCE([[#if $4
+                                          #error not needed
+                                          #endif
+                                          extern int needed;]])],
+        [flags_before=$CFLAGS
+         CFLAGS="$CFLAGS -fPIC $2"
+         AC_LINK_IFELSE([AC_LANG_SOURCE([[#include <stdio.h>
+                                          int main(int count, char **words) {
+                                              char text[64];
+                                              snprintf(text, sizeof(text), "%s", words[count - 1]);
+                                              return puts(text);
+                                          }]])],
+           [added=yes
+            $1="$$1 $2"])
+         CFLAGS=$flags_before])])
+   AC_MSG_RESULT([$added])])
+
+HARDEN_CFLAGS= HARDEN_LDFLAGS= PIE_LDFLAGS=
+AS_IF([test "$enable_hardening" = yes],
+  [QUORATE_HARDEN([HARDEN_CFLAGS], [-fstack-protector-strong], [*-fstack-protector*|*-fno-stack-protector*],
+                  [defined(__SSP_STRONG__) || defined(__SSP_ALL__)])
+   # The fortified calls need the optimizer, and would bypass the address sanitizer's own checks.
+   AS_IF([test "$enable_sanitizers" != yes],
+     [QUORATE_HARDEN([HARDEN_CFLAGS], [-D_FORTIFY_SOURCE=2], [*_FORTIFY_SOURCE*|*-fsanitize=*address*],
+                     [defined(_FORTIFY_SOURCE) || !defined(__OPTIMIZE__)])])
+   QUORATE_HARDEN([PIE_LDFLAGS], [-pie], [*no-pie*|*no-PIE*|*" -static "*], [0])
+   QUORATE_HARDEN([HARDEN_LDFLAGS], [-Wl,-z,relro], [*norelro*], [0])
+   QUORATE_HARDEN([HARDEN_LDFLAGS], [-Wl,-z,now], [*,lazy*|*"-z lazy"*|*-zlazy*], [0])])
+AC_SUBST([HARDEN_CFLAGS])
+AC_SUBST([HARDEN_LDFLAGS])
+AC_SUBST([PIE_LDFLAGS])
+hardening=$(echo $HARDEN_CFLAGS $PIE_LDFLAGS $HARDEN_LDFLAGS)
+
 AC_CONFIG_FILES([Makefile config_defaults.h:packaging/config_defaults.h.in])
 AC_OUTPUT
 
@@ -246,6 +289,7 @@ AC_MSG_NOTICE([$PACKAGE_STRING will be built with:
   nozzle devices              $(part $have_nozzle $enable_nozzle libnozzle and libltdl)
   quorate-web                 $(part $have_web $enable_web libmicrohttpd 0.9.75)
   C unit tests                $(part $have_cmocka auto cmocka and libxslt)
+  added for hardening         ${hardening:-nothing}
   sanitizers                  $enable_sanitizers
   warnings as errors          $enable_werror
 
