@@ -490,6 +490,20 @@ static void a_join_request_from_before_the_fencing_causes_no_second_one(void **s
     assert_true(is_recorded_as_fenced(3));
 }
 
+static void the_join_waits_only_once_for_a_fenced_node_whose_controller_has_ended(void **state)
+{
+    lose_node3();
+    request_fencing();
+    node_returns(3);
+    succeed();
+    peers_set_processes(solo.peers, peer(3), 0);
+    settle();
+    assert_state("S_INTEGRATION");
+    forget();
+    expire(CRMD_TIMER_INTEGRATION);
+    assert_true(did("pe_calc"));
+}
+
 /* The transition ends without the result, so the node can be put to work. */
 static void node3_outlives_a_request(void)
 {
@@ -816,6 +830,7 @@ int main(void)
         cmocka_unit_test(a_node_that_was_back_for_a_moment_does_not_delay_the_recovery),
         cmocka_unit_test(a_node_whose_history_the_fencing_erases_is_asked_for_it_again),
         cmocka_unit_test(a_join_request_from_before_the_fencing_causes_no_second_one),
+        cmocka_unit_test(the_join_waits_only_once_for_a_fenced_node_whose_controller_has_ended),
         cmocka_unit_test(a_late_answer_counts_only_when_the_node_is_lost_for_the_second_time),
         cmocka_unit_test(an_answer_that_did_not_count_does_not_count_after_a_further_loss),
         cmocka_unit_test(the_end_of_an_earlier_request_is_not_taken_for_that_of_the_last),
