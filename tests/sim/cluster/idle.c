@@ -26,21 +26,50 @@ static bool is_ready(const xmlNode *synapse, GHashTable *done)
     return true;
 }
 
-/* The first action that waits for nothing but pseudo-actions, or NULL. */
-static const xmlNode *first_work(const xmlNode *graph)
+static bool node_has(const pe_sched *s, const xmlNode *action, const char *path)
+{
+    g_autofree char *whole =
+        g_strdup_printf("//node_state[@uname='%s']//%s", xml_get(action, "on_node"), path);
+    xpath_result_t *found = xpath_eval(s->cib, whole, NULL);
+    bool has = xpath_count(found) > 0;
+
+    xpath_free(found);
+    return has;
+}
+
+/* An entry of a last failure causes two actions that change no service, also with upstream's schedulers. In
+ * maintenance, every decision cancels a failed monitor again. And a probe that has found a connection active
+ * expires after reconnect_interval, which clears a fail count that is not there. */
+static bool is_bookkeeping(const pe_sched *s, const xmlNode *action)
+{
+    const char *task = xml_get(action, "operation");
+
+    if (same_text(task, "cancel")) {
+        g_autofree char *entry = g_strdup_printf("lrm_rsc_op[@id='%s']", xml_get(action, "operation_key"));
+
+        return !node_has(s, action, entry);
+    }
+    return same_text(xml_get(action, "operation_key"), REMOTE_NAME "_clear_failcount_0") &&
+           !node_has(s, action,
+                     "lrm_rsc_op[@id='" REMOTE_NAME "_last_failure_0'][@rc-code!=0 or @op-status!=0]") &&
+           !node_has(s, action, "nvpair[starts-with(@name, 'fail-count-" REMOTE_NAME "#')][@value]");
+}
+
+/* The first action that waits for nothing but pseudo-actions and bookkeeping, or NULL. */
+static const xmlNode *first_work(const pe_sched *s)
 {
     g_autoptr(GHashTable) done = g_hash_table_new(g_str_hash, g_str_equal);
     guint before;
 
     do {
         before = g_hash_table_size(done);
-        xml_foreach(synapse, graph, "synapse") {
+        xml_foreach(synapse, s->graph, "synapse") {
             const xmlNode *action = action_of(synapse);
 
             if (!is_ready(synapse, done)) {
                 continue;
             }
-            if (!xml_is(action, "pseudo_event")) {
+            if (!xml_is(action, "pseudo_event") && !is_bookkeeping(s, action)) {
                 return action;
             }
             g_hash_table_add(done, (gpointer)xml_id(action));
@@ -102,7 +131,7 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
     dc->idle = (struct idle){
         .decided_at = host_wall(dc),
         .placement = placement_of(s),
-        .had_work = first_work(s->graph) != NULL,
+        .had_work = first_work(s) != NULL,
     };
     for (unsigned i = 0; i < c->remotes; i++) {
         const pe_node *node = pe_node_by_name(s, c->host[c->n + i].name);
@@ -156,7 +185,7 @@ bool idle_overlooks_return(const struct host *dc, const struct host *h)
 
 static const char *exception_for(const struct host *dc, const pe_sched *s)
 {
-    const xmlNode *work = first_work(s->graph);
+    const xmlNode *work = first_work(s);
     const struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
 
     if (dc->idle.gave_up_fencing) {
@@ -177,6 +206,10 @@ static const char *exception_for(const struct host *dc, const pe_sched *s)
     }
     if (target != NULL && idle_overlooks_return(dc, target)) {
         return "back-before-fenced";
+    }
+    if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
+        target->daemon[CONTROLD].paused_until != 0) {
+        return "clearing-unread";
     }
     if (only_rebalances(dc, s)) {
         return "rebalance";
@@ -226,7 +259,7 @@ static void decide_again(struct host *dc)
 {
     XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
     pe_sched *s = idle_decide(dc, cib);
-    const char *complaint = complaint_about(first_work(s->graph));
+    const char *complaint = complaint_about(first_work(s));
     const char *exception = exception_for(dc, s);
 
     if (complaint != NULL && exception != NULL) {
@@ -257,7 +290,7 @@ const char *idle_at_rest(struct world *c)
     XML_AUTO xmlNode *cib = xml_copy(based_cib(&c->host[0]));
     const struct host *dc = &c->host[int_parse(xml_get(cib, "dc-uuid"), 1) - 1];
     pe_sched *s = pe_schedule(&(struct pe_input){.cib = cib, .now = {.epoch = host_wall(dc)}});
-    const char *complaint = complaint_about(first_work(s->graph));
+    const char *complaint = complaint_about(first_work(s));
 
     pe_free(s);
     return complaint;

@@ -30,6 +30,23 @@ static bool wants_fencing(const struct host *dc, const pe_sched *s)
     return g_hash_table_size(dc->controld->fence_calls) > 0;
 }
 
+/* By the node's history something runs there that has died, or it is connected to a machine that is off. */
+static bool hides_failure(struct host *h, const pe_node *node)
+{
+    for (uint32_t i = 0; i < node->running.n; i++) {
+        const char *name = xml_id(node->running.v[i]->xml);
+        const struct service *service = service_find(h, name);
+        const struct host *far = host_find(h->cluster, name);
+        bool has_died =
+            service != NULL && service->state != SERVICE_STARTED && service->state != SERVICE_PROMOTED;
+
+        if (has_died || (far != NULL && !far->power)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *cause_on_node(struct host *h, struct host *dc, const pe_sched *s)
 {
     const struct plan *p = &h->cluster->plan;
@@ -41,8 +58,12 @@ static const char *cause_on_node(struct host *h, struct host *dc, const pe_sched
     if (idle_overlooks_return(dc, h)) {
         return "back-before-fenced";
     }
+    if (node != NULL && (hangs(h, EXECD) || hangs(h, CONTROLD) || hangs(h, BASED)) &&
+        hides_failure(h, node)) {
+        return "failure-unreported";
+    }
     /* node-pending-timeout applies only where in_ccm has a time */
-    if (node != NULL && node->pending && h->lasting >= DAEMON_CANNOT_START &&
+    if (node != NULL && node->pending && (h->lasting >= DAEMON_CANNOT_START || h->launcher_hangs) &&
         same_text(xml_get(node->state, "in_ccm"), "true")) {
         return "pending-node";
     }
