@@ -1,6 +1,8 @@
 # shellcheck shell=bash disable=SC2154
-# Sourced by ./check and tests/cores: which tests run in $mode, going by the Makefile in $build.
+# Sourced by ./check, quickcheck.sh and tests/cores: which tests run in $mode, going by the Makefile in
+# $build.
 
+unit_programs='^tests/unit/[^.]*$'
 # These take long, and --quick leaves them out.
 slow='_cases$|test_remedies|test_configure|check-dist|outside\.py'
 
@@ -11,7 +13,8 @@ listed() {
 
 list_tests() {
     printf 'include Makefile\nprint-%%:\n\t@echo $* $($*)\n' | make -s --no-print-directory -C "$build" -f - \
-        print-{{,LAB_,LONG_LAB_,LONG_,DEBIAN13_,MACHINE_}TESTS,PURE_LIBS,AM_CPPFLAGS} >"$build/test-lists"
+        print-{{,LAB_,LONG_LAB_,LONG_,DEBIAN13_,PORT_,MACHINE_}TESTS,PURE_LIBS,AM_CPPFLAGS} \
+        >"$build/test-lists"
 }
 
 # chosen GREP-ARGUMENT...: those of the Makefile's TESTS, for this mode
@@ -20,7 +23,7 @@ chosen() {
 }
 
 unit_tests() {
-    chosen '^tests/unit/[^.]*$'
+    chosen "$unit_programs"
 }
 
 script_tests() {

@@ -3,14 +3,15 @@
 build_packages="autoconf automake libtool pkg-config gcc libc6-dev make libqb-dev libknet-dev libnozzle-dev
  python3 libxml2-dev libglib2.0-dev libgnutls28-dev libltdl-dev libsystemd-dev
  libbz2-dev libncurses-dev uuid-dev libmicrohttpd-dev libpam0g-dev"
-package_packages="build-essential debhelper"
+package_packages="build-essential debhelper libcmocka-dev libxslt1-dev"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
 test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-utils xsltproc openssl
  debootstrap python3-clang"
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 machine_packages="qemu-system-x86 socat e2fsprogs $package_packages"
 full_packages="clang libclang-rt-dev chromium chromium-driver groff-base man-db $package_packages"
-long_packages="valgrind gcovr rpm rpmlint qemu-user"
+long_packages="valgrind rpm rpmlint"
+port_packages="gcovr qemu-user"
 
 need_root() {
     if [ "$(id -u)" != 0 ]; then

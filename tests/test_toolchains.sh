@@ -13,7 +13,7 @@ command -v micromamba >/dev/null || skip_all "no micromamba, which fetches the t
 [ "$(uname -m)" = x86_64 ] || skip_all "the toolchains are for x86-64"
 [ ! -e "$top_srcdir/config.status" ] || skip_all "the source folder is configured itself"
 unset MAKEFLAGS MAKELEVEL LD_LIBRARY_PATH
-export mode=--rest QUORATE_SAMPLE=few PYTHONDONTWRITEBYTECODE=1
+export mode=--ports QUORATE_SAMPLE=few PYTHONDONTWRITEBYTECODE=1
 arch=x86_64-linux-gnu
 
 declare -A packages=(

@@ -7,17 +7,18 @@ Without options it runs a few cells; with --all, all of them.
 """
 import concurrent.futures
 import contextlib
+import json
 import os
 import re
 import sys
 import traceback
 
-from lib import tap
-from lib.hosts import labtest
+from lib import tap, tree
+from lib.hosts import cache, labtest
 from lib.hosts import lab as L
 from lib.tap import expect, run_steps
 
-from matrix_cluster import SETUPS, MatrixCluster
+from matrix_cluster import SETUPS, MatrixCluster, Result
 from matrix_faults import FAULTS
 
 STACKS = {"Quorate": "ours+shells", "upstream": "debian"}
@@ -61,6 +62,21 @@ def measure_stack(setup, stack, faults, args):
     results = run_faults(setup, stack, faults, args)
     if stack == "upstream":
         results.update(run_faults(setup, stack, [f for f in faults if isinstance(results[f], str)], args))
+    return results
+
+
+def measure_or_recall(setup, stack, faults, args):
+    """As measure_stack(). With --cached, upstream gets only the faults of which the cache has no result."""
+    if stack != "upstream" or not args.cached:
+        return measure_stack(setup, stack, faults, args)
+    path = os.path.join(cache.results_folder("faults", tree.source("tests/lab/matrix_*.py")), setup + ".json")
+    results = {}
+    with contextlib.suppress(FileNotFoundError), open(path) as f:
+        results = {fault: Result(*figures) for fault, figures in json.load(f).items()}
+    results.update(measure_stack(setup, stack, [fault for fault in faults if fault not in results], args))
+    with open(path + ".new", "w") as f:
+        json.dump({fault: result for fault, result in results.items() if isinstance(result, Result)}, f)
+    os.replace(path + ".new", path)
     return results
 
 
@@ -115,12 +131,13 @@ def main():
     parser.add_argument("--fault", help="the faults that match this: " + "; ".join(FAULTS))
     parser.add_argument("--jobs", type=int, default=2 * os.cpu_count(), help="clusters at a time")
     parser.add_argument("--logs", help="a folder for the daemons' logs after each fault")
+    parser.add_argument("--cached", action="store_true", help="keep upstream's results in the lab's cache")
     args = parser.parse_args()
     cells = chosen(args)
     if not cells:
         parser.error("no setup and fault match")
     with concurrent.futures.ProcessPoolExecutor(args.jobs) as pool:
-        runs = {(setup, stack): pool.submit(measure_stack, setup, stack, faults, args)
+        runs = {(setup, stack): pool.submit(measure_or_recall, setup, stack, faults, args)
                 for setup, faults in cells.items() for stack in STACKS}
     results = {key: run.result() for key, run in runs.items()}
     status = run_steps([("%s, %s: no worse than upstream" % (setup, fault),

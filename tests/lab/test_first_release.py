@@ -31,7 +31,7 @@ class FirstRelease(Migration):
         self.decisions, self.stored = {}, {}
 
     def make(self):
-        self.installed = installed_release(FIRST, self.work)
+        self.installed = installed_release(FIRST)
         program = "tests/interop/api_calls.c"       # where that release has it
         L.run("sh", "-ec", 'git -C "$0" archive "$1" "$2" | tar -x -C "$3"', TOP, FIRST, program, self.work)
         self.compile(os.path.join(self.work, program))

@@ -28,7 +28,9 @@ class Installed(Source):
     """A clone, its packages, and two hosts with what `make install` has left in its root."""
 
     def __init__(self, release, work):
-        super().__init__(release, work)
+        # test_fresh_clone.py runs the unit tests on the other release.
+        options = "" if release == roots.machine_release() else "DEB_BUILD_OPTIONS=nocheck "
+        super().__init__(release, work, options + "./package")
         self.lab, self.c = L.Lab(NAME), None
 
     def lintian(self):
@@ -36,7 +38,7 @@ class Installed(Source):
                 "/root/quorate/build/packages/*.deb")
 
     def install(self):
-        self.sh("cd /root/quorate\n" + manual_commands())
+        self.sh("cd /root/quorate\nexport CFLAGS=-O0\n" + manual_commands())
         self.sh("corosync -v; crm_mon --version; id hacluster")
 
     def start(self):

@@ -16,8 +16,8 @@ import tempfile
 import time
 import traceback
 
-from lib import tap
-from lib.hosts import labtest
+from lib import tap, tree
+from lib.hosts import cache, labtest
 from lib.hosts import lab as L
 
 from pause_cells import EVENTS, cells
@@ -35,6 +35,12 @@ class Results:
 
     def __init__(self, folder):
         self.folder = folder
+
+    def share_upstream_with_cache(self):
+        os.makedirs(self.folder, exist_ok=True)
+        for stack in STACKS.keys() - {"Quorate"} - set(os.listdir(self.folder)):
+            os.symlink(cache.results_folder("pauses-" + stack, tree.source("tests/lab/pause_*.py")),
+                       os.path.join(self.folder, stack))
 
     def path(self, stack, cell):
         return os.path.join(self.folder, stack, re.sub(r"\W+", "-", str(cell)))
@@ -174,6 +180,7 @@ def options():
     parser.add_argument("--jobs", type=int, help="clusters of each stack at a time (4 with --all, or 2)")
     parser.add_argument("--results", metavar="FOLDER", help="keep results and logs there, run only the cells "
                         "that it lacks, and compare all stacks that it has")
+    parser.add_argument("--cached", action="store_true", help="keep upstream's results in the lab's cache")
     parser.add_argument("--again", action="store_true", help="also run the cells that the folder has")
     parser.add_argument("--lab", default="t-pm", help="how the names of the labs begin")
     return parser
@@ -188,6 +195,8 @@ def main():
         parser.error("--cell: no cell has such a name")
     with labtest.teardown(), tempfile.TemporaryDirectory() as temporary:
         results = Results(args.results or temporary)
+        if args.cached:
+            results.share_upstream_with_cache()
         stacks = set(args.stack or (["Quorate"] if few else STACKS))
         measure(stacks, chosen, args.jobs or (4 if args.all else 2), results, args)
         known = [stack for stack in STACKS if stack in os.listdir(results.folder)]

@@ -17,7 +17,7 @@ from lib.hosts.guide import commands
 from lib.hosts.migration import Migration
 from lib.hosts.packages import DEBIANS, INSTALL, SERVICE
 from lib.hosts.power import PowerSwitch
-from lib.hosts.source import BUILD_TIME, TOP, Source
+from lib.hosts.source import Source, packaged_release
 from lib.tap import expect
 
 NAME = "t-trip"
@@ -100,7 +100,7 @@ class RoundTrip(Migration):
             package = FOLDER + "/quorate_1.deb"
             copy_package(self.packages, root + package)
             if self.origin.packages != DEBIANS:
-                copy_package(self.earlier, root + self.origin.packages[0])
+                copy_package(self.earlier or packaged_release(RELEASE), root + self.origin.packages[0])
             roots.apt(root, "update")
             roots.apt(root, "--no-install-recommends", "install", *self.origin.packages, *SERVICE)
             replaced = re.findall(r"(?m)^Remv (\S+)", roots.apt(root, "-s", "install", package).stdout)
@@ -241,32 +241,13 @@ class RoundTrip(Migration):
         return [("%s: %s" % (self.origin.title, name), step) for name, step in steps]
 
 
-class EarlierRelease:
-    """From this repository's history."""
-
-    def __init__(self, work):
-        self.source = os.path.join(work, RELEASE)
-        self.packages = os.path.join(self.source, "build", "packages")
-
-    def package(self):
-        L.run("git", "clone", "-q", "--no-checkout", TOP, self.source)
-        L.run("git", "-C", self.source, "checkout", "-q", RELEASE)
-        L.run(os.path.join(self.source, "package"), timeout=BUILD_TIME)
-
-    def steps(self):
-        return [("release %s is packaged" % RELEASE, self.package)]
-
-
 def parts(args):
     names, work = args.origin or list(ORIGINS), labtest.work_folder(NAME)
-    source, old, builds = Source(debian13.RELEASE, work), EarlierRelease(work), []
-    if "debian13" in names and not args.later:
-        builds.append(source)
-    if RELEASE in names and not args.earlier:
-        builds.append(old)
+    source = Source(debian13.RELEASE, work)
+    builds = [source] if "debian13" in names and not args.later else []
     packages = {"bookworm": args.packages, debian13.RELEASE: args.later or source.packages}
-    return builds + [RoundTrip(ORIGINS[name], packages[ORIGINS[name].release], args.earlier or old.packages,
-                               work) for name in names]
+    return builds + [RoundTrip(ORIGINS[name], packages[ORIGINS[name].release], args.earlier, work)
+                     for name in names]
 
 
 if __name__ == "__main__":

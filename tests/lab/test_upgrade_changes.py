@@ -2,23 +2,23 @@
 """Three nodes of each earlier release move to this version, one after the other. Meanwhile the configuration
 is changed on old and on new nodes, nodes miss changes, and the power fails. No change may be lost (TAP).
 
---release: only that one. With $RELEASES set, the releases are built into that folder once."""
+--release: only that one. Each release is built once, into the lab's cache."""
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.changes import Changes
 from lib.hosts.source import installed_release
 
 NAME = "t-upgrade"
-RELEASES = ("e4b239d", "12271e2", "3bf5c6d8", "0762961d", "847b8b46", "ec704305")
+RELEASES = ("e4b239d", "12271e2", "3bf5c6d8", "0762961d", "847b8b46", "ec704305", "f7eb30aa")
 
 
 class Upgrade(Changes):
-    def __init__(self, release, build, work):
+    def __init__(self, release, build):
         super().__init__(NAME)
-        self.release, self.build, self.work = release, build, work
+        self.release, self.build = release, build
 
     def begin(self):
-        self.form(installed_release(self.release, self.work))
+        self.form(installed_release(self.release))
         self.change(*self.hosts)
         self.all_are_kept()
 
@@ -81,8 +81,7 @@ class Upgrade(Changes):
 
 
 def upgrades(args):
-    work = labtest.work_folder(NAME)
-    return [Upgrade(release, args.build, work) for release in args.release or RELEASES]
+    return [Upgrade(release, args.build) for release in args.release or RELEASES]
 
 
 if __name__ == "__main__":

@@ -1,7 +1,9 @@
 """What the tests fetch or make once, and keep in /var/cache/quorate-lab."""
 import fcntl
+import glob
 import hashlib
 import os
+import pathlib
 import shutil
 
 from lib.hosts import lab as L
@@ -32,3 +34,10 @@ def folder(name, fill, is_valid=os.path.isdir):
             finally:
                 shutil.rmtree(part, ignore_errors=True)
     return path
+
+
+def results_folder(name, sources):
+    """A folder for upstream's results of a test. Another takes its place when a file that matches the pattern
+    `sources` changes. Upstream's packages are in this cache too, so they are as old as the results."""
+    texts = [pathlib.Path(file).read_text() for file in sorted(glob.glob(sources))]
+    return folder("%s-%s" % (name, key("".join(texts))), lambda empty: None)

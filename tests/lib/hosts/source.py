@@ -3,15 +3,17 @@ import contextlib
 import glob
 import os
 import shutil
+import tempfile
 
 from lib import tree
-from lib.hosts import cluster
+from lib.hosts import cache, cluster
 from lib.hosts import lab as L
 from lib.hosts import roots
 from lib.tap import expect
 
 TOP = tree.SOURCE
 BUILD_TIME = 3600 * L.PATIENCE      # seconds; four minutes on two quiet cores
+PACKAGE_QUICKLY = "DEB_BUILD_OPTIONS='nocheck noopt noautodbgsym' ./package"
 INSTALL = """
 . tests/prepare.sh
 top=$PWD build_log=$PWD/build.log
@@ -21,18 +23,23 @@ make_in build install DESTDIR="$1"
 """
 
 
-def installed_release(commit, work):
-    """The folder into which that release is installed, built from this repository's history. It is below
-    work, or below $RELEASES, where later runs find it."""
-    installed = os.path.join(os.path.abspath(os.environ.get("RELEASES") or work), commit, "installed")
-    if not os.path.isdir(installed):
-        source = os.path.join(work, "source-" + commit)
-        os.makedirs(source)
-        L.run("sh", "-ec", 'git -C "$0" archive "$1" | tar -x -C "$2"', TOP, commit, source)
-        L.run("bash", "-ec", 'cd "$0"' + INSTALL, source, installed + ".new", timeout=BUILD_TIME)
-        os.rename(installed + ".new", installed)
-        shutil.rmtree(source)
-    return installed
+def built_release(commit, kind, script):
+    """A folder of the cache. The script fills it, as $1, from a clone of that release."""
+    def fill(folder):
+        with tempfile.TemporaryDirectory() as source:
+            L.run("git", "clone", "-q", "--no-checkout", TOP, source)
+            L.run("git", "-C", source, "checkout", "-q", commit)
+            L.run("bash", "-ec", 'cd "$0"\n' + script, source, folder, timeout=BUILD_TIME)
+
+    return cache.folder("release-%s-%s-%s" % (commit, kind, roots.machine_release()), fill)
+
+
+def installed_release(commit):
+    return built_release(commit, "installed", INSTALL)
+
+
+def packaged_release(commit):
+    return built_release(commit, "packages", PACKAGE_QUICKLY + '\ncp build/packages/* "$1"')
 
 
 def start_service(lab, roots_of_host):
@@ -51,7 +58,8 @@ def start_service(lab, roots_of_host):
 class Source:
     """A chroot with the clone; what is made of it stays in the folder work."""
 
-    def __init__(self, release, work):
+    def __init__(self, release, work, packaging=PACKAGE_QUICKLY):
+        self.packaging = packaging
         self.release, self.layer = release, os.path.join(work, "source-" + release)
         self.packages = os.path.join(work, "packages-" + release)
         self.chroots, self.root = contextlib.ExitStack(), None
@@ -71,7 +79,7 @@ class Source:
         self.sh("apt-get -q update; apt-get -q install git; git clone -q file:///quorate.git /root/quorate")
 
     def package(self):
-        self.sh("cd /root/quorate && ./package")
+        self.sh("cd /root/quorate && " + self.packaging)
         L.run("cp", "-a", self.root + "/root/quorate/build/packages", self.packages)
         expect(glob.glob(self.packages + "/quorate_*.deb"), "no package quorate")
         self.sh("cd /root/quorate && dpkg-deb --fsys-tarfile build/packages/quorate_*.deb | "
