@@ -9,9 +9,10 @@ TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-mem
 	tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py \
 	tests/lint/check-links.py tests/lint/check-differences.py tests/lint/check-dist.sh
 TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_configure.sh \
-	tests/unit/test_make_targets.py tests/cores/test_bugs.py
-LONG_TESTS += tests/lint/check-libxml2.sh tests/distcheck.sh tests/test_coverage.sh tests/lab/test_cross.py
-LONG_TESTS += tests/test_toolchains.sh
+	tests/unit/test_make_targets.py tests/unit/test_hardening.sh tests/cores/test_bugs.py
+LONG_TESTS += tests/distcheck.sh
+# For ./check --ports
+PORT_TESTS = tests/test_toolchains.sh tests/lab/test_cross.py tests/test_coverage.sh tests/lint/check-libxml2.sh
 
 LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/twin/live/test_routines.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
@@ -41,6 +42,11 @@ MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py te
 compile_commands.json: Makefile tests/compile_commands.py | $(BUILT_SOURCES)
 	$(AM_V_GEN)$(PYTHON) $(srcdir)/tests/compile_commands.py >$@.$$$$.tmp && mv $@.$$$$.tmp $@
 CLEANFILES += compile_commands.json
+
+quickcheck: all
+	@$(MAKE) $(AM_MAKEFLAGS) -s $(check_PROGRAMS)
+	@PYTHON='$(PYTHON)' $(srcdir)/tests/quickcheck.sh $(TESTS)
+.PHONY: quickcheck
 
 coverage:
 	@$(srcdir)/tests/coverage.sh coverage $(filter tests/unit/% tests/conformance/% tests/sim/%,$(TESTS))

@@ -88,12 +88,14 @@ BuildRequires:  python3 >= 3.9
 BuildRequires:  make
 BuildRequires:  pam-devel
 BuildRequires:  pkgconfig(bzip2)
+BuildRequires:  pkgconfig(cmocka)
 BuildRequires:  pkgconfig(glib-2.0) >= 2.68
 BuildRequires:  pkgconfig(gnutls) >= 3.7
 BuildRequires:  pkgconfig(libknet) >= 1.20
 BuildRequires:  pkgconfig(libqb) >= 2.0.5
 BuildRequires:  pkgconfig(libsystemd)
 BuildRequires:  pkgconfig(libxml-2.0)
+BuildRequires:  pkgconfig(libxslt)
 BuildRequires:  pkgconfig(ncurses)
 BuildRequires:  pkgconfig(uuid)
 %if %{with web}
@@ -233,6 +235,9 @@ sed -i 's|^/var/log/corosync/corosync.log|& /var/log/cluster/corosync.log|' %{bu
 sed -i '/^logdir=/s|/corosync$|/cluster|' %{buildroot}%{_libdir}/pkgconfig/corosync.pc
 # rpm derives the dependency on an interpreter from its path
 grep -rlIZ '^#!/usr/bin/env ' %{buildroot} | xargs -0r sed -i '1s|^#!/usr/bin/env |#!/usr/bin/|'
+
+%check
+%make_build quickcheck
 
 # An upgrade ($1 > 1) stops and restarts nothing. A first installation enables and starts nothing, unless it
 # replaces upstream's packages. Those are erased after this one is unpacked, and may disable the units then.

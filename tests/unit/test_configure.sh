@@ -83,6 +83,12 @@ too_old() {
     refused "$@"
 }
 
+# hardened_by FLAGS SETTING...: configure adds exactly those
+hardened_by() {
+    rm -f cache
+    configure "${@:2}" && grep -xE -e "  added for hardening +$1" configured
+}
+
 export PYTHON=$work/chosen-python
 ln -s "$(python3 -c 'import sys; print(sys.executable)')" "$PYTHON"
 check "configure takes Red Hat's layout" configure --with-configdir=/etc/sysconfig --with-pam-style=redhat \
@@ -122,6 +128,8 @@ check "a default that is no boolean is refused" refused "true or false, not 'on'
 check "a stickiness that C would misread is refused" \
     refused "from 0 to 1000000, not '010'" --with-resource-stickiness-default=010
 check "the id of root is refused" refused "from 1 to 65533, not '0'" --with-daemon-user-id=0
+check "a distribution's own choice of hardening stays" hardened_by -Wl,-z,relro \
+    CFLAGS="-O2 -fno-stack-protector -Wp,-D_FORTIFY_SOURCE=3" LDFLAGS="-no-pie -Wl,-z,lazy"
 mkdir old && printf 'Name: libqb\nDescription: old\nVersion: 1.0\n' >old/libqb.pc
 check "an old library is refused" too_old "error: libqb >= 2.0.5 is required" "PKG_CONFIG_PATH=$work/old"
 check "an old gcc is refused" too_old "gcc 11 or later" "CC=gcc -U__GNUC__ -D__GNUC__=7"

@@ -74,6 +74,14 @@ class Packages:
         expect({"corosync.service", "pacemaker.service"} <= set(enabled) and
                "pacemaker_remote.service" not in enabled, "enabled are " + " ".join(enabled))
 
+    def debug_symbols(self):
+        package = max(glob.glob(os.path.join(self.packages, "quorate-dbgsym_*.deb")), default=None)
+        expect(package, "no package quorate-dbgsym in " + self.packages)
+        known = L.run("dpkg-deb", "-f", package, "Build-Ids").stdout.split()
+        for program in ("/usr/sbin/corosync", "/usr/lib/pacemaker/pacemaker-controld"):
+            notes = L.run("readelf", "-n", self.root + program).stdout.split()
+            expect(set(known) & set(notes), "it has no symbols for " + program)
+
     def web_view(self):
         package = max(glob.glob(os.path.join(self.packages, "quorate-web_*.deb")), default=None)
         if not package:
@@ -301,6 +309,7 @@ class Packages:
 
     def steps(self):
         return [("apt installs the stack on a bare host by one name", self.install),
+                ("the debug symbols of its daemons are a package of their own", self.debug_symbols),
                 ("the web view is a package of its own", self.web_view),
                 ("apt-get check, upgrade and autoremove find nothing to do", self.apt_is_content),
                 (" ".join(DEPENDENTS) + " keep it", self.dependents),
