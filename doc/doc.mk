@@ -10,9 +10,10 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/resources.md doc/guide/sbd.md doc/guide/troubleshooting.md doc/guide/two-nodes.md \
 	doc/guide/last-node.md doc/guide/links.md doc/guide/outage.md doc/guide/report.md doc/guide/whole-cluster.md \
 	doc/guide/virtual-fencing.md doc/guide/virtual-machines.md doc/guide/watchdog.md \
+	doc/guide/changes.md doc/guide/status.md \
 	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
 	doc/reference/meta-attributes.md doc/reference/operations.md \
-	doc/design/reasons.md \
+	doc/design/README.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
 	doc/design/fencing.md doc/design/speed.md doc/design/transitions.md \
 	doc/examples/counter-agent doc/examples/leader-agent \

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The oldest toolchain that doc/platforms.md promises, and the newest ones, from conda-forge. Each builds
+# The oldest toolchain of doc/design/packaging.md, and the newest ones, from conda-forge. Each builds
 # everything without a warning, and runs the unit tests, the recorded states and seeds of both simulators.
 #
 #   test_toolchains.sh [oldest | newest | clang | old-python | knet-2]...       default: all

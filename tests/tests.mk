@@ -33,6 +33,7 @@ LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py 
 LONG_LAB_TESTS += tests/twin/forms/test_on_files.py tests/twin/forms/test_live_forms.py \
 	tests/twin/forms/test_node_states.py tests/twin/live/test_healthy.py
 LONG_LAB_TESTS += tests/lab/test_slow_fencing.py tests/lab/test_shell_commands.py tests/lab/test_guide_pcs_remote.py
+LONG_LAB_TESTS += tests/lab/test_guide_weekly.py
 # On virtual machines; the longest first
 MACHINE_TESTS = tests/machines/test_power_cuts.py tests/machines/test_gfs2.py tests/machines/test_drbd_nfs.py \
 	tests/machines/test_levels.py tests/machines/test_iscsi.py tests/machines/test_ocfs2.py \

@@ -41,6 +41,8 @@ PAGES = {
     "guide/outage.md": "test_guide_tasks.py",
     "guide/report.md": "test_guide_tasks.py",
     "guide/whole-cluster.md": "test_guide_tasks.py",
+    "guide/changes.md": "test_guide_weekly.py",
+    "guide/status.md": "test_guide_weekly.py",
     "guide/virtual-fencing.md": "test_guide_libvirt.py",
     "guide/virtual-machines.md": "test_guide_libvirt.py",
     "guide/watchdog.md": "../machines/test_guide_watchdog.py",
@@ -94,6 +96,16 @@ def block_commands(section, block):
     return found
 
 
+def quoted_commands(text):
+    return [span for span in re.findall(r"`([^`]+)`", text) if PROGRAM.match(span)]
+
+
+def rows(page, column):
+    """For each row of the page's tables with commands in that column: its first cell, and the commands."""
+    table = [line.split("|") for line in read(page).splitlines() if line.startswith("|")]
+    return [(cells[1].strip(), found) for cells in table if (found := quoted_commands(cells[column]))]
+
+
 def commands(page):
     """The commands of a page, in order."""
     section, found = "", []
@@ -101,8 +113,8 @@ def commands(page):
         if line.startswith("#"):
             section = line.lstrip("# ")
         elif line:
-            spans = re.findall(r"`([^`]+)`", line.split("|")[2] if line.startswith("|") else line)
-            found += [Command(section, span, "", []) for span in spans if PROGRAM.match(span)]
+            text = line.split("|")[2] if line.startswith("|") else line
+            found += [Command(section, span, "", []) for span in quoted_commands(text)]
         elif not FILE.match(block):
             found += block_commands(section, block)
     expect(found, page + " has no commands")
