@@ -464,6 +464,7 @@ static void on_proc_done(proc_t *proc, proc_result_t *run, void *arg)
     svc_t *svc = arg;
 
     svc->proc = NULL;
+    g_clear_pointer(&svc->systemd, systemd_abandon);
     set_run_result(svc, run);
     adjust_nagios(svc);
     svc_finish(svc);
@@ -512,6 +513,8 @@ static void start_program(svc_t *svc, const svc_request_t *original)
         if (svc->proc == NULL) {
             set_errno_result(&svc->result, error, svc->path);
             svc_defer(svc);
+        } else {
+            svc->systemd = systemd_watch_agent(original);
         }
         free_spec(&spec);
     }

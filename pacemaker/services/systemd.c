@@ -26,6 +26,7 @@
 
 typedef enum {
     KIND_STATUS, KIND_START, KIND_STOP, KIND_RESTART, KIND_UNKNOWN,
+    KIND_AGENT,                       /* see systemd_watch_agent() */
 } op_kind_t;
 
 typedef enum {
@@ -52,6 +53,7 @@ struct systemd_op {
     unsigned timeout_ms;
     op_reload_t reload;
     bool reloaded;
+    bool begun;                       /* its job is running, and no longer waits for others */
     bool ordered;                     /* a start: its drop-in has Before= */
     uint32_t main_pid;                /* a stop: the main process that it is to end, or 0 */
     bool main_survives;               /* that was still there after the unit had stopped */
@@ -73,6 +75,7 @@ struct systemd_op {
 
 static GList *ops;                    /* under way */
 static sd_bus_slot *reload_slot;      /* a reload under way */
+static bool has_resources;            /* an operation was started in the main loop */
 
 static void op_step(systemd_op_t *op);
 static bool reload_units(void);
@@ -464,15 +467,36 @@ static void on_later_units(systemd_op_t *op, const GPtrArray *units)
     }
 }
 
+static void on_callers(systemd_op_t *op, const GPtrArray *units)
+{
+    g_auto(GStrv) awaited = systemd_order_awaited(units);
+
+    if (awaited[0] != NULL) {
+        survey_units(op, (const char *const *)awaited, &systemd_later_units, on_later_units);
+    } else {
+        await_unit(op, LOOK_MS);
+    }
+}
+
+/* While the cluster stops, find the jobs that the operation waits for: its own, or those of a systemctl that
+ * the agent or the unit's command runs. Agents are processes of the cluster's unit. */
 static void on_cluster_jobs(systemd_op_t *op, const GPtrArray *units)
 {
+    static const survey_plan_t callers_plan = {.questions = {ASK_PROCESSES}};
+    bool cluster_has_job = false;
+
     for (guint i = 0; i < units->len; i++) {
-        if (systemd_unit_has_job(units->pdata[i])) {
-            survey_unit(op, &systemd_later_units, on_later_units);
-            return;
-        }
+        cluster_has_job = cluster_has_job || systemd_unit_has_job(units->pdata[i]);
     }
-    await_unit(op, LOOK_MS);
+    if (!cluster_has_job) {
+        await_unit(op, LOOK_MS);
+    } else if (op->kind == KIND_AGENT) {
+        survey_units(op, systemd_cluster_units, &callers_plan, on_callers);
+    } else if (op->begun) {
+        survey_unit(op, &callers_plan, on_callers);
+    } else {
+        survey_unit(op, &systemd_later_units, on_later_units);
+    }
 }
 
 /* ---- before the job ---- */
@@ -757,13 +781,13 @@ static bool awaits_job(const systemd_op_t *op, const unit_t *unit)
 static void on_unit(systemd_op_t *op, const GPtrArray *units)
 {
     const unit_t *unit = units->pdata[0];
-    bool begun = strcmp(unit->state, op->kind == KIND_STOP ? "deactivating" : "activating") == 0;
 
+    op->begun = strcmp(unit->state, op->kind == KIND_STOP ? "deactivating" : "activating") == 0;
     g_strlcpy(op->job, unit->job, sizeof(op->job));
     systemd_state_result(&op->result, unit->state);
     if (unit->state[0] == '\0') {
         no_such_object(op);
-    } else if (awaits_job(op, unit) && !begun) {
+    } else if (awaits_job(op, unit)) {
         survey_units(op, systemd_cluster_units, &job_plan, on_cluster_jobs);
     } else if (op->result.status == EXEC_PENDING) {
         await_unit(op, LOOK_MS);
@@ -788,6 +812,8 @@ static void op_step(systemd_op_t *op)
         if (!reload_units()) {
             step_after(op, RETRY_MS);
         }
+    } else if (op->kind == KIND_AGENT) {
+        survey_units(op, systemd_cluster_units, &job_plan, on_cluster_jobs);
     } else if (op->step == STEP_DROPIN) {
         survey_unit(op, &systemd_earlier_units, on_earlier_units);
     } else if (op->step == STEP_PREPARE && op->kind == KIND_STOP) {
@@ -828,7 +854,21 @@ systemd_op_t *systemd_start(const svc_request_t *request, systemd_done_fn done, 
 {
     systemd_op_t *op = op_new(request, done, arg);
 
+    has_resources = true;
     op_begin(op);
+    return op;
+}
+
+systemd_op_t *systemd_watch_agent(const svc_request_t *request)
+{
+    if (!has_resources || sd_booted() <= 0) {
+        return NULL;
+    }
+    const svc_request_t unlimited = {.agent = request->agent, .action = request->action};
+    systemd_op_t *op = op_new(&unlimited, NULL, NULL);
+
+    op->kind = KIND_AGENT;
+    step_after(op, LOOK_MS);
     return op;
 }
 

@@ -32,4 +32,8 @@ void systemd_abandon(systemd_op_t *op);           /* no callback */
 /* The same, waiting. */
 void systemd_run(const svc_request_t *request, svc_result_t *result);
 
+/* While an agent of another class runs, keep the drop-ins from holding up its systemctl. Only
+ * systemd_abandon() ends that. Returns NULL in a process that has had no systemd resource. */
+systemd_op_t *systemd_watch_agent(const svc_request_t *request);
+
 #endif

@@ -2,6 +2,8 @@
 #include "config.h"
 #include "pacemaker/services/systemd_order.h"
 
+#include <string.h>
+
 #include "pacemaker/common/log.h"
 #include "pacemaker/services/systemd_dropin.h"
 
@@ -72,4 +74,62 @@ bool systemd_order_release(const GPtrArray *units)
         }
     }
     return changed;
+}
+
+/* The words of a process's command line; none if it has ended. To g_strfreev(). */
+static char **command_of(uint32_t pid)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%u/cmdline", (unsigned)pid);
+    g_autofree char *text = NULL;
+    GPtrArray *words = g_ptr_array_new();
+    gsize length = 0;
+
+    if (g_file_get_contents(path, &text, &length, NULL)) {
+        for (gsize at = 0; at < length; at += strlen(text + at) + 1) {
+            g_ptr_array_add(words, g_strdup(text + at));
+        }
+    }
+    g_ptr_array_add(words, NULL);
+    return (char **)g_ptr_array_free(words, FALSE);
+}
+
+static void add_awaited(GPtrArray *names, const char *const *command)
+{
+    static const char *const waiting[] = {"stop", "start", "restart", "try-restart", NULL};
+    static const char *const waiting_with_now[] = {"disable", "enable", "mask", NULL};
+
+    if (command[0] == NULL || !g_str_has_suffix(command[0], "systemctl") ||
+        g_strv_contains(command, "--no-block")) {
+        return;
+    }
+    const char *const *verbs = g_strv_contains(command, "--now") ? waiting_with_now : waiting;
+    bool after_verb = false;
+
+    for (const char *const *word = command; *word != NULL; word++) {
+        if (!after_verb) {
+            after_verb = g_strv_contains(verbs, *word);
+        } else if (**word != '-') {
+            if (strchr(*word, '.') != NULL) { /* a suffix, or a name such as php8.2-fpm */
+                g_ptr_array_add(names, g_strdup(*word));
+            }
+            g_ptr_array_add(names, g_strconcat(*word, ".service", NULL));
+        }
+    }
+}
+
+char **systemd_order_awaited(const GPtrArray *units)
+{
+    GPtrArray *names = g_ptr_array_new();
+
+    for (guint i = 0; i < units->len; i++) {
+        const unit_t *unit = units->pdata[i];
+
+        for (guint k = 0; k < unit->processes->len; k++) {
+            g_auto(GStrv) command = command_of(g_array_index(unit->processes, uint32_t, k));
+
+            add_awaited(names, (const char *const *)command);
+        }
+    }
+    g_ptr_array_add(names, NULL);
+    return (char **)g_ptr_array_free(names, FALSE);
 }

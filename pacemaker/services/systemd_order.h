@@ -22,4 +22,9 @@ extern const survey_plan_t systemd_later_units;
  * have a job, and returns whether a drop-in has changed. */
 bool systemd_order_release(const GPtrArray *units);
 
+/* The names of the units whose jobs a systemctl among the surveyed processes waits for. systemd does not
+ * report who waits for a job, so they come from the command lines, and some may name nothing.
+ * To g_strfreev(). */
+char **systemd_order_awaited(const GPtrArray *units);
+
 #endif

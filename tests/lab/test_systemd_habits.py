@@ -31,13 +31,15 @@ UNHURRIED = {
 }
 HELPER = "[Unit]\nStopWhenUnneeded=yes\n[Service]\nExecStart=/opt/server needy\n"
 INSTANCE = "[Unit]\nPartOf=umbrella.service\n[Service]\nExecStart=/opt/server umbrella\n"
-# It notes the name of the server if that is not as a neighbour in its group needs it.
+# It notes the name of the server if that is not as a neighbour in its group needs it. A caller starts
+# and stops that unit itself.
 NEIGHBOUR = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE.state
 server=${OCF_RESOURCE_INSTANCE#*-}
 case $1-$OCF_RESOURCE_INSTANCE in
 start-above-*) [ -e /run/$server.up ] || echo "$server is not ready" >>/var/log/neighbours;;
 stop-below-*) [ ! -e /run/$server.up ] || echo "$server still runs" >>/var/log/neighbours;;
+start-caller-*|stop-caller-*) systemctl $1 $server || exit 1;;
 esac
 case $1 in
 meta-data) echo '<resource-agent name="Neighbour"><parameters/><actions/></resource-agent>';;
@@ -169,6 +171,24 @@ class Habits:
         expect("Result of stop operation for plain " in self.host.read(LOG), "the cluster did not stop plain")
         self.nothing_failed()
 
+    def power_off_with_callers(self):
+        """An agent and a unit each call systemctl for a unit that systemd stops only after a resource."""
+        if not self.host.running():
+            self.host.boot()
+            self.cluster.start_stack([self.host])
+            self.cluster.wait_complete()
+        after = "[Unit]\nAfter=%s.service\n" + SLEEPS
+        self.write(bystander=SLEEPS, one=after % "called", called=SLEEPS, two=after % "inner", inner=SLEEPS,
+                   outer=ONESHOT % "systemctl start inner" + "ExecStop=systemctl -q stop inner.service\n")
+        self.run(cibs.group("callers", unit("bystander"), unit("two.service"), unit("outer"),
+                            unit("one.service"), cibs.primitive("caller-called", "ocf:lab:Neighbour")))
+        self.host.run("systemctl", "poweroff", check=False)
+        L.wait_until(lambda: self.nothing_failed() or not self.host.running(), 90, "the host to go down")
+        self.nothing_failed()
+        log = self.host.read(LOG)
+        expect("Result of stop operation for bystander " in log, "the cluster did not stop bystander")
+        expect("bystander.service no longer waits" not in log, "bystander has lost its order")
+
     def steps(self):
         steps = [("a cluster forms", self.form),
                  ("servers get a moment to begin and to end", self.pace),
@@ -180,6 +200,7 @@ class Habits:
         if self.stack == "ours":  # upstream fails any start that has to wait for another unit
             steps.append(("a start ends while the cluster stops", self.start_while_cluster_stops))
         steps.append(("no order among the units holds up a poweroff", self.power_off))
+        steps.append(("nor does it hold up a call of systemctl", self.power_off_with_callers))
         return [("%s: %s" % (self.stack, name), step) for name, step in steps]
 
     def report(self):
