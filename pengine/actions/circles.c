@@ -12,6 +12,7 @@ enum loss {
     STOPS_UNASKED, /* ... before it is known what runs on a remote node */
     ASKS_LATER,    /* a node is asked through its next connection */
     MAY_RESTART,   /* a live migration may lose its connection, and end as a stop and a start */
+    CLOSES_EARLY,  /* the old host closes a connection that has migrated before a service has stopped */
     INDISPENSABLE,
 };
 
@@ -33,6 +34,11 @@ static bool takes_down(const pe_action *a)
 {
     return a->task == TASK_STOP || a->task == TASK_STOPPED || a->task == TASK_DEMOTE ||
            a->task == TASK_DEMOTED || a->task == TASK_MIGRATE_TO;
+}
+
+static bool ends_connection_migration(const pe_action *a)
+{
+    return a->task == TASK_STOP && (a->flags & AF_MIG) && a->rsc != NULL && a->rsc->is_conn;
 }
 
 static enum loss loss_without(const struct step *step)
@@ -65,6 +71,9 @@ static enum loss loss_without(const struct step *step)
     if ((first->flags & AF_MIG) && then->task == TASK_MIGRATE_TO && first->node != NULL &&
         first->node->conn == then->rsc) {
         return MAY_RESTART;
+    }
+    if (takes_down(first) && ends_connection_migration(then)) {
+        return CLOSES_EARLY;
     }
     return INDISPENSABLE;
 }

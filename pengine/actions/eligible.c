@@ -53,6 +53,18 @@ static bool anti_accepted(const pe_action *then, struct pe_link *l)
     return true;
 }
 
+/* A connection's stop is ordered after the migrations on its node. One that cannot run is replaced by the
+ * resource's stop, for which the connection waits as well. */
+static bool awaits_dropped_migration(const pe_action *then, const pe_action *first)
+{
+    bool is_migration = first->task == TASK_MIGRATE_TO || first->task == TASK_MIGRATE_FROM;
+
+    if (!is_migration || (first->flags & AF_RUNNABLE) || first->node == NULL) {
+        return false;
+    }
+    return then->task == TASK_STOP && then->rsc != NULL && then->rsc == first->node->conn;
+}
+
 bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l)
 {
     const pe_action *a = l->action;
@@ -60,7 +72,7 @@ bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l)
     if (l->accepted) {
         return true;
     }
-    if (l->flags == LF_NONE) {
+    if (l->flags == LF_NONE || awaits_dropped_migration(then, a)) {
         return false;
     }
     if (!(a->flags & AF_RUNNABLE) && (!(l->flags & ~(uint32_t)(LF_SHOW_FIRST | LF_SHOW_THEN | LF_SEQ)) ||
