@@ -4,6 +4,7 @@ PURE_LIBS += pengine/libpengine.a
 pengine_libpengine_a_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/simulate.h pengine/summary.h \
 	pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
+	pengine/display.h pengine/display.c \
 	pengine/candidates.h pengine/candidates.c \
 	pengine/model/pe.h pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c \
 	pengine/model/lookup.c pengine/model/messages.c pengine/model/options.c pengine/model/nodes.c \

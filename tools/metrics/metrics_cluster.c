@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "pengine/display.h"
 #include "stonithd/client/stonith_client.h"
 #include "tools/metrics/metrics_internal.h"
 #include "pacemaker/common/daemon/local_time.h"
@@ -178,7 +179,7 @@ void metrics_cluster(metrics_t *m, xmlNode *cib, bool live)
     if (cib != NULL) {
         const struct pe_input input = {.cib = cib, .now = local_time_now()};
 
-        s = pe_unpack(&input);
+        s = pe_unpack_for_display(&input);
         collect_options(m, s);
         collect_constraints(m, s);
         for (uint32_t i = 0; i < s->nodes.n; i++) {

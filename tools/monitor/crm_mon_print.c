@@ -11,6 +11,7 @@
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/display.h"
 #include "pengine/inspect.h"
 #include "tools/status/status_fencing.h"
 
@@ -135,7 +136,7 @@ static struct pe_input input_of(const struct mon_data *data, xmlNode **upgraded)
 
 static pe_sched *unpack(const struct pe_input *input, bool constraints)
 {
-    pe_sched *s = pe_unpack(input);
+    pe_sched *s = pe_unpack_for_display(input);
 
     if (constraints) {
         pe_unpack_constraints(s);

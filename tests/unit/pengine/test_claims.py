@@ -118,6 +118,19 @@ def a_closed_connection():
           [["start b"], ["Fencing far", "start b"]])
 
 
+def an_abandoned_remote_node():
+    """No host can connect to a node that was in use."""
+    def outcome(histories):
+        text = cluster(THREE, dummy("web") + primitive("far", REMOTE), "",
+                       {n: {"fail-count-far#start_0": "INFINITY"} for n in THREE},
+                       running={n: CLOSED + absent("web") for n in THREE},
+                       status="<node_state id='far' uname='far' remote_node='true' in_ccm='false' "
+                       "in_use='true'><lrm><lrm_resources>%s</lrm_resources></lrm></node_state>" % histories)
+        return "Fencing far" in steps(text, "web"), "far: UNCLEAN" in run(text, "crm_mon", "-1")
+    equal("crm_mon calls a remote node unclean if starts wait for its fencing",
+          [outcome(""), outcome(absent("web"))], [(True, True), (False, False)])
+
+
 def promotion():
     text = cluster(THREE, DB, "", {"a": {"master-db": "10"}}, running={n: started("db", 1) for n in THREE})
     equal("an instance that may be promoted is probed before another is",
@@ -223,6 +236,6 @@ def an_agent_that_cannot_be_executed():
 if __name__ == "__main__":
     for part in (the_rule, a_later_history, without_quorum, a_closed_connection, promotion,
                  what_a_claim_names, simulated_events, what_nobody_watches, a_claim_that_blocks,
-                 an_agent_that_cannot_be_executed):
+                 an_agent_that_cannot_be_executed, an_abandoned_remote_node):
         part()
     sys.exit(tap.finish())
