@@ -194,10 +194,6 @@ static const char *exception_for(const struct host *dc, const pe_sched *s)
     if (awaits_remote_reboot(dc, s->graph)) {
         return "remote-stopped";
     }
-    if (!host_quorate(dc) && same_text(xml_get(work, "operation_key"), GUEST_NAME "_stop_0") &&
-        dc->cluster->plan.migration) {
-        return "guest-outlasts-quorum";
-    }
     if (dc->idle.had_unclean_remote && !s->stonith_enabled) {
         return "remote-lost-without-fencing";
     }

@@ -19,9 +19,6 @@ static const struct plan without_a_device = {.fencing = true,
                                              .remote_cuts = true,
                                              .remote_unfenced = true};
 
-static const struct plan migrating_guest = {
-    .singles = 1, .no_quorum_policy = "stop", .guest = true, .migration = true};
-
 static bool still_happens(struct world *c, bool fault)
 {
     return expect(c, fault, "the fault is gone: move the scenario to its subject, and take it off the list");
@@ -98,24 +95,6 @@ static bool agent_answers_too_late(struct world *c)
     return reached(c, "Fencing operation %d for %s failed") && still_happens(c, h->fencings > 1);
 }
 
-static bool guest_outlasts_quorum(struct world *c)
-{
-    struct host *guest = host_find(c, GUEST_NAME), *carrier = guest_carrier(guest);
-
-    admin_move(carrier, "vm", carrier->name);
-    if (!fetch(c, guest)) {
-        return false;
-    }
-    for (unsigned i = 0; i < c->n; i++) {
-        if (&c->host[i] != carrier) {
-            host_power_off(&c->host[i], "power fails");
-        }
-    }
-    admin_move(carrier, "single1", carrier->name);
-    seconds(c, 60);
-    return still_happens(c, host_of(c, "single1") == NULL && host_of(c, "vm") == carrier);
-}
-
 const struct scenario known_scenarios[] = {
     {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
      "a node that has switched itself off is fenced by the others, too"},
@@ -129,7 +108,5 @@ const struct scenario known_scenarios[] = {
      "the service of a lost remote node that nothing can fence stays down"},
     {"known/answer-after-the-timeout", 1, 3, &plain, agent_answers_too_late,
      "a node whose fence agent succeeds after the request's timeout is fenced again"},
-    {"known/guest-outlasts-quorum", 1, 3, &migrating_guest, guest_outlasts_quorum,
-     "without quorum, a guest keeps running if a service was about to migrate live from it"},
     {0},
 };

@@ -319,6 +319,27 @@ static bool changed_while_source_is_fenced(struct world *c)
     return target != NULL && is_started_again(c, target);
 }
 
+static const struct plan migrating_guest = {
+    .singles = 1, .no_quorum_policy = "stop", .guest = true, .migration = true};
+
+static bool guest_stops_without_quorum(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME), *carrier = guest_carrier(guest);
+
+    admin_move(carrier, "vm", carrier->name);
+    if (!fetch(c, guest)) {
+        return false;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != carrier) {
+            host_power_off(&c->host[i], "power fails");
+        }
+    }
+    admin_move(carrier, "single1", carrier->name);
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") == NULL && host_of(c, "vm") == NULL, "something still runs");
+}
+
 const struct scenario migration_scenarios[] = {
     {"migration/source-lost-halfway", 1, 3, &moving_slowly, source_is_lost_halfway,
      "a half-received guest is stopped on the target when its source is fenced"},
@@ -350,5 +371,7 @@ const struct scenario migration_scenarios[] = {
      "a service has migrated onward from a node whose history is in doubt"},
     {"migration/source-refreshed", 62, 4, &moving, source_is_refreshed_before_it_joins,
      "a service has migrated when its source is refreshed before it has joined"},
+    {"migration/guest-without-quorum", 1, 3, &migrating_guest, guest_stops_without_quorum,
+     "without quorum, a guest stops although a service was about to migrate live from it"},
     {0},
 };
