@@ -149,6 +149,17 @@ static bool is_hidden_by_reload(const xmlNode *op)
     return entry_is(&latest, "start") && !entry_is_later(&entry, &latest);
 }
 
+/* 1. A refresh erases the history of a promoted instance. 2. Its recurring monitor fails before the probe is
+ * sent, so no probe follows. 3. A plain error names no role, and the instance counts as unpromoted. Such a
+ * result does not answer the claim for the promotion (a_failed_monitor_does_not_hide_a_promoted_instance). */
+static bool hides_role(const xmlNode *op)
+{
+    const struct history_entry entry = entry_of(op);
+    bool names_role = entry.status == EXEC_DONE && (entry.rc == OCF_OK || entry.rc == OCF_NOT_RUNNING);
+
+    return is_hidden_by_reload(op) || (entry.recurs && !names_role && entry_latest(op->parent).xml == NULL);
+}
+
 /* The history gives the resource a state there, and is later than the claim. The DC has not checked whether
  * an entry under another name is from another partition, so that counts only where no probe is possible. */
 static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, const pe_node *n)
@@ -156,7 +167,7 @@ static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, cons
     const char *name = pe_clean(n) ? xml_get(claim, "rsc") : present_name(s, xml_get(claim, "rsc"), r, n);
 
     xml_foreach(op, pe_known_on(r, n) ? pe_history_of(s, n->name, name) : NULL, "lrm_rsc_op") {
-        if (is_later_than(op, claim) && !(claim_is_for_promotion(claim) && is_hidden_by_reload(op))) {
+        if (is_later_than(op, claim) && !(claim_is_for_promotion(claim) && hides_role(op))) {
             return true;
         }
     }

@@ -229,8 +229,78 @@ static void probe_claimed_resources_first(pe_sched *s)
     await_probes(s, &probes, "claims_probed", disturbs_a_sound_service);
 }
 
+/* ---- a promoted instance that nobody remembers ---- */
+
+static void add_with_followers(GHashTable *actions, pe_action *first)
+{
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+
+    for (g_ptr_array_add(open, first); open->len > 0;) {
+        pe_action *a = g_ptr_array_steal_index(open, open->len - 1);
+
+        if (!g_hash_table_add(actions, a)) {
+            continue;
+        }
+        for (uint32_t i = 0; i < a->after.n; i++) {
+            g_ptr_array_add(open, a->after.v[i].action);
+        }
+    }
+}
+
+/* A remote node may be dead, so its probe is awaited only if the cluster knows nothing of its past. */
+static void collect_probes(pe_sched *s, pe_rsc *r, struct pe_action_vec *probes)
+{
+    const struct pe_action_vec *monitors = pe_actions_of(r, TASK_MONITOR);
+
+    for (uint32_t i = 0; i < monitors->n; i++) {
+        pe_action *probe = monitors->v[i];
+
+        if (pe_eligible(s, probe) && (!pe_is_remote(probe->node) || probe->node->use_unknown)) {
+            PE_PUSH(s, probes, probe);
+        }
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        collect_probes(s, r->children.v[i], probes);
+    }
+}
+
+/* 1. All nodes restart Pacemaker in maintenance, which loses the claims. 2. The promoted instance is on a node
+ * that is probed late. 3. Nothing is to start there, so the order of probes before starts does not hold the
+ * promotion back. It gets an order of its own, unless the probe has to follow it. */
+static void probe_before_promotion(pe_sched *s, pe_action *promotion)
+{
+    struct pe_action_vec probes = {0};
+
+    collect_probes(s, pe_top(promotion->rsc), &probes);
+    if (probes.n == 0) {
+        return;
+    }
+    g_autoptr(GHashTable) later = g_hash_table_new(NULL, NULL);
+
+    add_with_followers(later, promotion);
+    for (uint32_t i = 0; i < probes.n; i++) {
+        if (!g_hash_table_contains(later, probes.v[i]) && !pe_known_on(probes.v[i]->rsc, probes.v[i]->node)) {
+            pe_link(s, probes.v[i], promotion, LF_SEQ);
+        }
+    }
+}
+
+static void probe_before_promotions(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        pe_action *a = s->actions.v[i];
+
+        if (a->task == TASK_PROMOTE && !(a->flags & AF_PSEUDO) && pe_eligible(s, a)) {
+            probe_before_promotion(s, a);
+        }
+    }
+}
+
 void pe_probe_before_recovery(pe_sched *s)
 {
+    if (claims_of(s->cib) != NULL) {
+        probe_before_promotions(s);
+    }
     probe_missing_nodes_first(s);
     if (is_whole(s)) {
         probe_claimed_resources_first(s);

@@ -55,7 +55,7 @@ static bool is_open(const xmlNode *cib, const xmlNode *claim)
     const struct history_entry latest = entry_latest(history);
     bool was_reloaded = claim_is_for_promotion(claim) && entry_is(&latest, "start");
 
-    if (xml_get(claim, "from") != NULL) {
+    if (xml_get(claim, "from") != NULL || (claim_is_for_promotion(claim) && latest.xml == NULL)) {
         return true;
     }
     xml_foreach(op, history, "lrm_rsc_op") {
