@@ -146,7 +146,7 @@ static void update_state(struct evaluation *e, xmlNode *op, const char *task, in
         r->role = ROLE_STARTED;
         clear = true;
     } else if (strcmp(task, "migrate_to") == 0) {
-        history_migrate_to_success(e, op);
+        history_migration(e, op, DEPARTED);
     } else if (r->role < ROLE_STARTED) {
         set_active(r);
     }
@@ -197,9 +197,9 @@ static void failure(struct evaluation *e, xmlNode *op, int rc)
     if (strcmp(task, "stop") == 0) {
         pe_ban(e->s, r, e->node, WHY_STOP_FAILED);
     } else if (strcmp(task, "migrate_to") == 0) {
-        history_migrate_to_failure(e, op);
+        history_migration(e, op, DEPARTURE_FAILED);
     } else if (strcmp(task, "migrate_from") == 0) {
-        history_migrate_from_failure(e, op);
+        history_migration(e, op, ARRIVAL_FAILED);
     } else if (strcmp(task, "promote") == 0) {
         r->role = ROLE_PROMOTED;
     } else if (strcmp(task, "demote") == 0) {

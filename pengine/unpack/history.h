@@ -62,9 +62,8 @@ void history_connect_fillers(pe_sched *s, xmlNode *list);
 
 /* ---- history_migration.c: migrations (§11.6) ---- */
 
-void history_migrate_to_success(struct evaluation *e, xmlNode *op);
-void history_migrate_to_failure(struct evaluation *e, xmlNode *op);
-void history_migrate_from_failure(struct evaluation *e, xmlNode *op);
+enum migration_entry { DEPARTED, DEPARTURE_FAILED, ARRIVAL_FAILED };
+void history_migration(struct evaluation *e, const xmlNode *op, enum migration_entry entry);
 
 /* ---- history_apply.c: what follows from all entries together (§11.8, §11.9) ---- */
 

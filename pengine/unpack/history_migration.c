@@ -1,101 +1,196 @@
-/* What entries about migrations say about source and target (scheduler input §11.6). */
+/* What the history says of a live migration (scheduler input §11.6).
+ *
+ * A migration has a departure (migrate_to, on the source), an arrival (migrate_from, on the target), and a
+ * stop on the source. The entries of the first two stay for good, and a refresh or a restart can erase the
+ * history of either node. read_migration() gives the migration one state, and apply() draws the consequences.
+ * tests/unit/pengine/decisions/migration_states.txt has cases for each step. */
 #include "pengine/unpack/history.h"
 
 #include "pacemaker/common/config/history_entry.h"
 
-static xmlNode *find_op(struct evaluation *e, const char *task, const char *node, const char *source, int rc)
+enum migration_state {
+    MIGRATION_SETTLED,      /* later entries say where the resource is */
+    MIGRATION_LOCAL,        /* it was active on this node, and the migration says nothing of the other */
+    MIGRATION_ARRIVED,      /* only the stop on the source is left */
+    MIGRATION_UNFINISHED,   /* it has left, and its arrival can still be requested */
+    MIGRATION_UNPROBED,     /* it has left for a node that has yet to be probed */
+    MIGRATION_OUT_OF_REACH, /* it has left for a node that has yet to be fenced or connected */
+    MIGRATION_BROKEN,       /* one half has failed, so it may be active on both nodes */
+    MIGRATION_STRANDED,     /* the departure has failed, and only the source needs a stop */
+    MIGRATION_LOST,         /* it has left, and is not on the target */
+};
+
+struct migration {
+    struct evaluation *e;
+    enum migration_entry entry; /* the one that is being read, in the history of e->node */
+    const char *source, *target;
+    const xmlNode *departure, *arrival; /* the half of the other node may be NULL */
+};
+
+/* ---- finding entries ---- */
+
+static const xmlNode *history_on(const struct migration *m, const char *node)
 {
-    xmlNode *found = NULL;
+    return pe_history_of(m->e->s, node, m->e->r->id);
+}
 
-    xml_foreach(op, pe_history_of(e->s, node, e->r->id), "lrm_rsc_op") {
-        const char *t = xml_get(op, "operation"), *other = NULL;
+/* The one entry of that task there; two count as none. A half of a migration must name the partner. */
+static const xmlNode *only_entry(const struct migration *m, const char *task, const char *node,
+                                 const char *partner)
+{
+    const char *field = same_text(task, "migrate_to") ? "migrate_target" : "migrate_source";
+    const xmlNode *found = NULL;
 
-        if (t == NULL || strcmp(t, task) != 0) {
+    xml_foreach(op, history_on(m, node), "lrm_rsc_op") {
+        if (!same_text(xml_get(op, "operation"), task) ||
+            (partner != NULL && !same_word(xml_get(op, field), partner))) {
             continue;
-        }
-        if (source != NULL) {
-            other = xml_get(op, strcmp(task, "migrate_to") == 0 ? "migrate_target" : "migrate_source");
-            if (other == NULL || strcasecmp(other, source) != 0) {
-                continue;
-            }
         }
         if (found != NULL) {
             return NULL;
         }
         found = op;
     }
-    if (found != NULL && rc >= 0 && (pe_history_rc(found) != rc || history_status(found) != 0)) {
-        return NULL;
-    }
     return found;
 }
 
-/* The arrival of an earlier migration from the same source says nothing about this one. */
-static xmlNode *find_arrival(struct evaluation *e, const xmlNode *to, const char *source, const char *target)
+static bool has_returned(const xmlNode *op, int rc)
 {
-    xmlNode *from = find_op(e, "migrate_from", target, source, -1);
-
-    return from != NULL && history_earlier_transition(from, to) ? NULL : from;
+    return op != NULL && pe_history_rc(op) == rc && history_status(op) == EXEC_DONE;
 }
 
-static bool newer(const xmlNode *op, const xmlNode *reference, bool same_node)
+static const xmlNode *if_successful(const xmlNode *op)
 {
-    return same_node ? history_compare(op, reference, true) > 0 : history_surely_later(op, reference);
+    return has_returned(op, OCF_OK) ? op : NULL;
 }
 
-static bool non_monitor_newer(struct evaluation *e, const char *node, xmlNode *reference, bool same_node)
+/* False: the entry lacks a node's name, or is in the history of another node than the one that ran it. */
+static bool find_halves(struct migration *m, const xmlNode *op)
 {
-    xml_foreach(op, pe_history_of(e->s, node, e->r->id), "lrm_rsc_op") {
-        const char *task = xml_get(op, "operation");
+    m->source = xml_get(op, "migrate_source");
+    m->target = xml_get(op, "migrate_target");
+    if (m->source == NULL || m->target == NULL ||
+        !same_word(m->entry == ARRIVAL_FAILED ? m->target : m->source, m->e->node->name)) {
+        return false;
+    }
+    if (m->entry == ARRIVAL_FAILED) {
+        m->departure = if_successful(only_entry(m, "migrate_to", m->source, m->target));
+        m->arrival = op;
+        return true;
+    }
+    m->departure = op;
+    m->arrival = only_entry(m, "migrate_from", m->target, m->source);
+    if (m->entry == DEPARTURE_FAILED) {
+        m->arrival = if_successful(m->arrival);
+    } else if (m->arrival != NULL && history_earlier_transition(m->arrival, op)) {
+        m->arrival = NULL; /* it belongs to an earlier migration from the same source */
+    }
+    return true;
+}
 
-        if (task != NULL && (strcmp(task, "start") == 0 || strcmp(task, "stop") == 0 ||
-                             strcmp(task, "migrate_to") == 0 || strcmp(task, "migrate_from") == 0) &&
-            newer(op, reference, same_node)) {
+/* ---- what has happened since ---- */
+
+/* An entry is compared with its own node's half of the migration, and with the other if that is missing. */
+static bool is_later(const struct migration *m, const char *node, const xmlNode *op)
+{
+    bool is_target = same_word(node, m->target);
+    const xmlNode *own = is_target ? m->arrival : m->departure,
+                  *other = is_target ? m->departure : m->arrival;
+
+    return own != NULL ? history_compare(op, own, true) > 0 : history_surely_later(op, other);
+}
+
+static bool has_acted_since(const struct migration *m, const char *node)
+{
+    static const char *const tasks[] = {"start", "stop", "migrate_to", "migrate_from", NULL};
+
+    xml_foreach(op, history_on(m, node), "lrm_rsc_op") {
+        if (g_strv_contains(tasks, text_or(xml_get(op, "operation"), "")) && is_later(m, node, op)) {
             return true;
         }
     }
     return false;
 }
 
-static bool newer_state(struct evaluation *e, const char *node, xmlNode *to, xmlNode *from)
+/* The node has acted since, or has found the resource stopped. */
+static bool has_gone_on(const struct migration *m, const char *node)
 {
-    xmlNode *reference = to, *monitor;
-    const char *source, *target;
-    bool same_node = false;
+    const xmlNode *monitor = only_entry(m, "monitor", node, NULL);
 
-    source = xml_get(from != NULL ? from : to, "migrate_source");
-    target = xml_get(from != NULL ? from : to, "migrate_target");
-    if (target != NULL && strcasecmp(node, target) == 0) {
-        reference = from != NULL ? from : to;
-        same_node = from != NULL;
-    } else if (source != NULL && strcasecmp(node, source) == 0) {
-        reference = to != NULL ? to : from;
-        same_node = to != NULL;
-    }
-    if (non_monitor_newer(e, node, reference, same_node)) {
-        return true;
-    }
-    monitor = find_op(e, "monitor", node, NULL, 7);
-    return monitor != NULL && newer(monitor, reference, same_node);
+    return has_acted_since(m, node) || (has_returned(monitor, OCF_NOT_RUNNING) && is_later(m, node, monitor));
 }
 
-/* Nothing but pending operations (rc 193) is recorded there. */
-static bool unknown_on(struct evaluation *e, const char *node)
+/* Anything but pending operations is recorded there. */
+static bool is_known_on(const struct migration *m, const char *node)
 {
-    xml_foreach(op, pe_history_of(e->s, node, e->r->id), "lrm_rsc_op") {
-        const char *rc = xml_get(op, "rc-code");
-
-        if (rc != NULL && strcmp(rc, "193") != 0) {
-            return false;
+    xml_foreach(op, history_on(m, node), "lrm_rsc_op") {
+        if (xml_get(op, "rc-code") != NULL && pe_history_rc(op) != OCF_UNKNOWN) {
+            return true;
         }
     }
-    return true;
+    return false;
 }
 
-/* A remote node's history may be read before it is known whether the other one is up. */
-static pe_node *other_node(struct evaluation *e, const char *name)
+/* A recurring monitor begins only where the cluster has accepted the resource as started. Any other result
+ * must be later than the source's: a probe before that may have seen a resource that was half received. */
+static bool has_looked_at_target(const struct migration *m, const xmlNode *on_source)
 {
-    pe_node *n = pe_node_by_name(e->s, name);
+    xml_foreach(op, history_on(m, m->target), "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+        bool is_result = entry.status == EXEC_DONE && entry_shows(&entry) != SHOWS_NOTHING;
+        bool is_monitored = entry.recurs && has_returned(op, OCF_OK);
+
+        if ((is_result && history_earlier_transition(on_source, op)) ||
+            (is_monitored && history_earlier_transition(m->departure, op))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The source has stopped or started the resource since, and the cluster has looked at the target too. */
+static bool is_superseded(const struct migration *m)
+{
+    xml_foreach(op, m->departure->parent, "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+        bool sets_state = entry_shows(&entry) == SHOWS_STOPPED || entry_is(&entry, "start");
+
+        if (sets_state && is_later(m, m->source, op) && has_looked_at_target(m, op)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The migration's own transition went on to the stop on the source, which waits for the arrival. */
+static bool was_completed(const struct migration *m)
+{
+    const xmlNode *stop = if_successful(only_entry(m, "stop", m->source, NULL));
+
+    return stop != NULL && history_same_transition(stop, m->departure);
+}
+
+/* A probe for a claim takes the place of the stop that followed the departure. */
+static bool was_source_found_empty(const struct migration *m)
+{
+    const struct history_entry last = entry_latest(m->departure->parent);
+    int departed = entry_transition(m->departure);
+
+    return departed >= 0 && entry_transition(last.xml) > departed && entry_is(&last, "monitor") &&
+           entry_shows(&last) == SHOWS_STOPPED;
+}
+
+/* ---- the other node ---- */
+
+static const char *other_name(const struct migration *m)
+{
+    return m->entry == ARRIVAL_FAILED ? m->source : m->target;
+}
+
+/* A remote node's own history may be read later, so this finds out whether that node is up. */
+static pe_node *other_node(const struct migration *m)
+{
+    pe_node *n = pe_node_by_name(m->e->s, other_name(m));
 
     if (n != NULL && n->type == PE_REMOTE && !n->unpacked) {
         pe_remote_online(n);
@@ -103,216 +198,152 @@ static pe_node *other_node(struct evaluation *e, const char *name)
     return n;
 }
 
-static void dangle(struct evaluation *e)
+static bool is_online(const pe_node *n)
+{
+    return n != NULL && n->online;
+}
+
+/* The target is not online, and may run all the same: it awaits its fencing, or nobody is connected to it. */
+static bool may_run_unseen(const struct migration *m, const pe_node *n)
+{
+    if (n->unclean && !n->was_fenced) {
+        return true;
+    }
+    if (was_completed(m)) {
+        return false;
+    }
+    if (pe_is_guest(n)) {
+        return n->conn->container->role >= ROLE_STARTED && n->conn->container->running.n > 0;
+    }
+    return pe_is_remote(n) && m->e->s->stonith_enabled && !n->was_fenced && is_known_on(m, n->name);
+}
+
+/* ---- the state ---- */
+
+static enum migration_state read_migration(const struct migration *m)
+{
+    bool source_has_acted = has_acted_since(m, m->source);
+    bool other_is_known = is_known_on(m, other_name(m));
+    bool other_has_gone_on = has_gone_on(m, other_name(m));
+
+    /* 1. A failed half may have left the resource on the other node too, unless that has gone on since. */
+    if (m->entry != DEPARTED && other_is_known && !other_has_gone_on) {
+        return is_online(other_node(m)) ? MIGRATION_BROKEN : MIGRATION_LOCAL;
+    }
+    /* 2. Otherwise a failed half concerns only its own node. The other steps read a successful departure. */
+    if (m->entry != DEPARTED) {
+        return m->entry == DEPARTURE_FAILED && !source_has_acted ? MIGRATION_STRANDED : MIGRATION_LOCAL;
+    }
+    /* 3. The migration is over if both nodes have gone on. The entry of the arrival may be erased by now. */
+    if ((m->arrival != NULL ? source_has_acted : is_superseded(m)) ||
+        (other_has_gone_on && has_gone_on(m, m->source))) {
+        return MIGRATION_SETTLED;
+    }
+    const pe_node *target = other_node(m);
+    bool arrival_has_ended = m->arrival != NULL && history_status(m->arrival) != EXEC_PENDING;
+
+    /* 4. The arrival has succeeded. */
+    if (has_returned(m->arrival, OCF_OK)) {
+        return MIGRATION_ARRIVED;
+    }
+    /* 5. The target has no history, so the resource may run there or nowhere. Its probe will show which. */
+    if (is_online(target) && !other_is_known && !arrival_has_ended) {
+        return source_has_acted ? MIGRATION_LOCAL : MIGRATION_UNPROBED;
+    }
+    /* 6. The target has done nothing since, so it has the resource. */
+    if (is_online(target) && !other_has_gone_on) {
+        return arrival_has_ended ? MIGRATION_BROKEN : MIGRATION_UNFINISHED;
+    }
+    /* 7. So may a target that cannot be asked. */
+    if (target != NULL && !other_has_gone_on && !arrival_has_ended && may_run_unseen(m, target)) {
+        return MIGRATION_OUT_OF_REACH;
+    }
+    /* 8. The target does not have it. That is a failure, unless the source has nothing left to recover: no
+     *    stop would be sent there, and every decision would restart the resource wherever it runs. */
+    return source_has_acted || was_source_found_empty(m) ? MIGRATION_LOCAL : MIGRATION_LOST;
+}
+
+/* ---- what follows from it ---- */
+
+static void request_stop_here(struct evaluation *e)
 {
     struct pe_node_vec *v = &e->r->dangling;
 
     PE_PUSH(e->s, v, e->node);
-    memmove(&v->v[1], &v->v[0], (v->n - 1) * sizeof(*v->v));
+    for (uint32_t i = v->n - 1; i > 0; i--) {
+        v->v[i] = v->v[i - 1];
+    }
     v->v[0] = e->node;
 }
 
-/* The entry of a migrate_to stays for good, and a probe for a claim takes the place of the stop that followed
- * it. Nothing is left to recover on a source where that probe has found nothing. No stop would be sent there,
- * so the resource would count as failed, and be restarted by every transition wherever it runs. */
-static void lost_migration(struct evaluation *e, const xmlNode *to)
+static void apply(const struct migration *m, enum migration_state state)
 {
-    const struct history_entry last = entry_latest(to->parent);
-    bool is_later = entry_transition(to) >= 0 && entry_transition(last.xml) > entry_transition(to);
+    struct evaluation *e = m->e;
+    pe_rsc *r = e->r;
 
-    if (is_later && entry_is(&last, "monitor") && entry_shows(&last) == SHOWS_STOPPED) {
-        return;
-    }
-    e->r->failed = e->r->stop_wanted = true;
-    e->r->migratable = false;
-}
-
-/* An entry of another node's migration, or without names, says nothing. */
-static bool of_this_node(const struct evaluation *e, const char *here, const char *other)
-{
-    return here != NULL && other != NULL && strcasecmp(here, e->node->name) == 0;
-}
-
-/* A guest node whose machine runs, or a remote node that has neither left nor been fenced, though nobody is
- * connected to it. */
-static bool runs_unseen(struct evaluation *e, const pe_node *n)
-{
-    if (pe_is_guest(n)) {
-        return !n->online && n->conn->container->role >= ROLE_STARTED && n->conn->container->running.n > 0;
-    }
-    return pe_is_remote(n) && !n->online && e->s->stonith_enabled && !n->was_fenced &&
-           !unknown_on(e, n->name);
-}
-
-/* Every node counts as unclean until its state is read, and that of a remote node is read late. */
-static bool awaits_fencing(const pe_node *n)
-{
-    return n->unclean && !n->was_fenced;
-}
-
-/* The transition of the move went on to the stop at its source. Its entry stays for good all the same. */
-static bool was_completed(struct evaluation *e, const xmlNode *to)
-{
-    const xmlNode *stop = find_op(e, "stop", e->node->name, NULL, 0);
-
-    return stop != NULL && history_same_transition(stop, to);
-}
-
-/* Whether that node has a result for the resource that a later transition asked for. */
-static bool has_result_after(struct evaluation *e, const char *node, const xmlNode *reference)
-{
-    xml_foreach(op, pe_history_of(e->s, node, e->r->id), "lrm_rsc_op") {
-        const struct history_entry entry = entry_of(op);
-
-        if (entry.status == EXEC_DONE && entry_shows(&entry) != SHOWS_NOTHING &&
-            history_earlier_transition(reference, op)) {
-            return true;
+    r->role = state == MIGRATION_ARRIVED ? ROLE_STOPPED : ROLE_STARTED;
+    switch (state) {
+    case MIGRATION_SETTLED:
+    case MIGRATION_LOCAL: break;
+    case MIGRATION_ARRIVED:
+    case MIGRATION_STRANDED: request_stop_here(e); break;
+    case MIGRATION_UNFINISHED:
+        pe_add_running(e->s, r, other_node(m), false);
+        if (e->node->online) {
+            r->partial_source = e->node;
+            r->partial_target = other_node(m);
+            e->move_completed = was_completed(m);
         }
+        break;
+    case MIGRATION_UNPROBED: r->migratable = false; break;
+    case MIGRATION_OUT_OF_REACH:
+        pe_add_running(e->s, r, other_node(m), false);
+        r->migratable = false;
+        break;
+    case MIGRATION_BROKEN: pe_add_running(e->s, r, other_node(m), m->entry != DEPARTURE_FAILED); break;
+    case MIGRATION_LOST:
+        r->failed = r->stop_wanted = true;
+        r->migratable = false;
+        break;
     }
-    return false;
 }
 
-/* A recurring monitor begins only where the cluster has accepted the resource as started. */
-static bool is_monitored_after(struct evaluation *e, const char *node, const xmlNode *to)
+void history_migration(struct evaluation *e, const xmlNode *op, enum migration_entry entry)
 {
-    xml_foreach(op, pe_history_of(e->s, node, e->r->id), "lrm_rsc_op") {
-        const struct history_entry entry = entry_of(op);
+    static const char *const names[] = {
+        [MIGRATION_LOCAL] = "local",
+        [MIGRATION_ARRIVED] = "arrived",
+        [MIGRATION_UNFINISHED] = "unfinished",
+        [MIGRATION_UNPROBED] = "unprobed",
+        [MIGRATION_OUT_OF_REACH] = "out of reach",
+        [MIGRATION_BROKEN] = "broken",
+        [MIGRATION_STRANDED] = "stranded",
+        [MIGRATION_LOST] = "lost",
+    };
+    struct migration m = {.e = e, .entry = entry};
+    enum migration_state state = find_halves(&m, op) ? read_migration(&m) : MIGRATION_SETTLED;
 
-        if (entry.recurs && entry.status == EXEC_DONE && entry.rc == OCF_OK &&
-            history_earlier_transition(to, op)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The entry of a migrate_to stays for good, but a refresh or a restart of the target erases the arrival. Once
- * the source has gone on, and the target has been looked at since, their own histories tell all. An earlier
- * probe does not count: it may have seen a resource that was on its way, or half received. */
-static bool is_superseded(struct evaluation *e, const xmlNode *to, const char *target)
-{
-    xml_foreach(op, to->parent, "lrm_rsc_op") {
-        const struct history_entry entry = entry_of(op);
-        bool goes_on = entry_shows(&entry) == SHOWS_STOPPED || entry_is(&entry, "start");
-
-        if (goes_on && newer(op, to, true) &&
-            (has_result_after(e, target, op) || is_monitored_after(e, target, to))) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void history_migrate_to_success(struct evaluation *e, xmlNode *op)
-{
-    const char *source = xml_get(op, "migrate_source"), *target = xml_get(op, "migrate_target");
-    pe_node *target_node;
-    bool newer_source, newer_target;
-    xmlNode *from;
-
-    if (!of_this_node(e, source, target)) {
-        return;
-    }
-    newer_source = non_monitor_newer(e, source, op, true);
-    from = find_arrival(e, op, source, target);
-    if (from != NULL ? newer_source : is_superseded(e, op, target)) {
-        return;
-    }
-    newer_target = newer_state(e, target, op, from);
-    if (newer_target && newer_state(e, source, op, from)) {
-        return;
-    }
-    e->r->role = ROLE_STARTED;
-    target_node = other_node(e, target);
-    if (from != NULL && pe_history_rc(from) == 0 && history_status(from) == 0) {
-        e->r->role = ROLE_STOPPED;
-        dangle(e);
-    } else if (from != NULL && history_status(from) != -1) {
-        if (!newer_target && target_node != NULL && target_node->online) {
-            pe_add_running(e->s, e->r, target_node, true);
-        } else {
-            lost_migration(e, op);
-        }
-    } else if (target_node != NULL && target_node->online && unknown_on(e, target)) {
-        if (!newer_source) {
-            e->r->migratable = false;   /* it left, but nothing is known of it there: it may run nowhere */
-        }
-    } else if (!newer_target && target_node != NULL && target_node->online) {
-        pe_node *source_node = pe_node_by_name(e->s, source);
-
-        pe_add_running(e->s, e->r, target_node, false);
-        if (source_node != NULL && source_node->online) {
-            e->r->partial_target = target_node;
-            e->r->partial_source = source_node;
-            e->move_completed = was_completed(e, op);
-        }
-    } else if (!newer_target && target_node != NULL &&
-               (awaits_fencing(target_node) || (runs_unseen(e, target_node) && !was_completed(e, op)))) {
-        pe_add_running(e->s, e->r, target_node, false);         /* until it is fenced, or looked into */
-        e->r->migratable = false;
-    } else if (!newer_source) {
-        lost_migration(e, op);
+    if (state != MIGRATION_SETTLED) {
+        pe_message(e->s, PE_INFO, __func__, "The migration of %s from %s to %s is recorded on %s as %s",
+                   e->r->id, m.source, m.target, e->node->name, names[state]);
+        apply(&m, state);
     }
 }
 
-void history_migrate_to_failure(struct evaluation *e, xmlNode *op)
-{
-    const char *source = xml_get(op, "migrate_source"), *target = xml_get(op, "migrate_target");
-    xmlNode *from;
-
-    if (!of_this_node(e, source, target)) {
-        return;
-    }
-    e->r->role = ROLE_STARTED;
-    from = find_op(e, "migrate_from", target, source, 0);
-    if (!unknown_on(e, target) && !newer_state(e, target, op, from)) {
-        pe_node *n = other_node(e, target);
-
-        if (n != NULL && n->online) {
-            pe_add_running(e->s, e->r, n, false);
-        }
-    } else if (!non_monitor_newer(e, source, op, true)) {
-        dangle(e);
-    }
-}
-
-void history_migrate_from_failure(struct evaluation *e, xmlNode *op)
-{
-    const char *source = xml_get(op, "migrate_source"), *target = xml_get(op, "migrate_target");
-    xmlNode *to;
-
-    if (!of_this_node(e, target, source)) {
-        return;
-    }
-    e->r->role = ROLE_STARTED;
-    to = find_op(e, "migrate_to", source, target, 0);
-    if (!unknown_on(e, source) && !newer_state(e, source, to, op)) {
-        pe_node *n = other_node(e, source);
-
-        if (n != NULL && n->online) {
-            pe_add_running(e->s, e->r, n, true);
-        }
-    }
-}
-
-/* Of a lost node that is not fenced nothing is known, but where a service went before it was lost. */
+/* Of a lost node that is not fenced nothing is known, but where a resource went before the node was lost. */
 void pe_unpack_departures(pe_sched *s, pe_node *node, xmlNode *state)
 {
     xml_foreach(lrm_rsc, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
         struct evaluation e = {.s = s, .r = pe_rsc_by_id(s, xml_id(lrm_rsc)), .node = node};
-        xmlNode *to = xml_find(lrm_rsc, "lrm_rsc_op", "operation", "migrate_to");
-        const char *source = xml_get(to, "migrate_source"), *target = xml_get(to, "migrate_target");
-        pe_node *target_node;
+        struct migration m = {.e = &e, .entry = DEPARTED};
+        const xmlNode *op = if_successful(xml_find(lrm_rsc, "lrm_rsc_op", "operation", "migrate_to"));
 
-        if (e.r == NULL || e.r->variant != PE_PRIMITIVE || to == NULL || !of_this_node(&e, source, target)
-            || pe_history_rc(to) != 0 || history_status(to) != 0) {
+        if (e.r == NULL || e.r->variant != PE_PRIMITIVE || op == NULL || !find_halves(&m, op)) {
             continue;
         }
-        target_node = other_node(&e, target);
-        if (target_node != NULL && target_node->online && !unknown_on(&e, target)
-            && find_arrival(&e, to, source, target) == NULL && !newer_state(&e, target, to, NULL)) {
-            pe_add_running(s, e.r, target_node, false);
-            e.r->role = e.r->role < ROLE_STARTED ? ROLE_STARTED : e.r->role;
+        if (m.arrival == NULL && read_migration(&m) == MIGRATION_UNFINISHED) {
+            pe_add_running(s, e.r, other_node(&m), false);
+            e.r->role = MAX(e.r->role, ROLE_STARTED);
         }
     }
 }

@@ -408,7 +408,7 @@ static bool is_in_reasons(struct run *run, const char *text)
 static unsigned times_said(struct run *run, const char *text)
 {
     pe_sched *s =
-        decide(run->cib, &(struct pe_hooks){.message = log_message, .least = PE_NOTICE, .arg = run->seen});
+        decide(run->cib, &(struct pe_hooks){.message = log_message, .least = PE_INFO, .arg = run->seen});
     unsigned times = 0;
 
     pe_summary(s, log_summary, run->seen);
