@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Fails when no test cites a name of doc/differences.md (TAP).
 
-A citation is [NAME], or the name as the first argument of row(), beside() or Named(). The bare word does not
-count, since some names are also values of options."""
+A citation is [NAME], or the name as the first argument of row(), beside(), Named() or Cause(). The bare word
+does not count, since some names are also values of options."""
 import collections
 import os
 import re
@@ -11,7 +11,7 @@ import sys
 from lib import register, tap, tree
 from tracked import tracked
 
-CITATION = re.compile(r"""(?:^|[\s"])\[([a-z0-9-]+)\]|\b(?:row|beside|Named)\("([a-z0-9-]+)",""", re.M)
+CITATION = re.compile(r"""(?:^|[\s"])\[([a-z0-9-]+)\]|\b(?:row|beside|Named|Cause)\("([a-z0-9-]+)",""", re.M)
 
 
 def main():
