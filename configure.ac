@@ -75,7 +75,7 @@ AC_DEFUN([QUORATE_NEED],
   [PKG_CHECK_MODULES([$1], [$2], [],
      [AC_MSG_ERROR([$2 is required: $(echo "${$1_PKG_ERRORS:-pkg-config is missing}" | head -n 1)])])])
 
-# doc/platforms.md says what each library is for.
+# doc/design/packaging.md says what each library is for.
 QUORATE_NEED([QB], [libqb >= 2.0.5])
 QUORATE_NEED([KNET], [libknet >= 1.20])
 QUORATE_NEED([XML], [libxml-2.0 >= 2.9])
@@ -183,7 +183,7 @@ AC_SUBST([daemon_group], [$with_daemon_group])
 AC_DEFINE_UNQUOTED([DAEMON_USER], ["$with_daemon_user"], [user of the unprivileged cluster daemons])
 AC_DEFINE_UNQUOTED([DAEMON_GROUP], ["$with_daemon_group"], [group that may use the cluster daemons])
 
-# What Red Hat and SUSE build in. The RPM spec chooses it; doc/platforms.md has the table.
+# What Red Hat and SUSE build in. The RPM spec chooses it; doc/design/packaging.md has the table.
 dnl QUORATE_WITH_BOOLEAN(OPTION, VARIABLE, HELP): VARIABLE becomes 1 or 0
 AC_DEFUN([QUORATE_WITH_BOOLEAN],
   [AC_ARG_WITH([$1], [AS_HELP_STRING([--with-$1=BOOLEAN], [$3 @<:@false@:>@])],

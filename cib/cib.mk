@@ -6,7 +6,8 @@ cib_libcibcore_a_SOURCES = \
 	cib/replication/cib_core.c cib/replication/cib_core.h cib/replication/core_private.h cib/replication/core_commit.c \
 	cib/replication/core_exchange.c cib/replication/core_stamp.c cib/replication/core_size.c cib/replication/core_sync.c \
 	cib/document/compare.c cib/document/compare.h cib/replication/stamp.c cib/replication/stamp.h \
-	cib/replication/stamp_text.c cib/replication/core_calls.c \
+	cib/replication/stamp_text.c cib/replication/core_calls.c cib/replication/core_log.c \
+	cib/document/change_words.c cib/document/change_words.h \
 	cib/document/id_index.c cib/document/id_index.h cib/document/id_path.c \
 	cib/document/merge.c cib/document/ops.c cib/document/ops.h cib/document/sections.c \
 	cib/document/patch.c cib/document/patch.h cib/document/patch1.c cib/document/patch_apply.c \
@@ -85,6 +86,8 @@ tests_unit_cib_test_cib_term_cases_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/cib/test_cib_terms
 tests_unit_cib_test_cib_terms_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 
+unit_tests += tests/unit/cib/test_change_log
+tests_unit_cib_test_change_log_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/cib/test_cib_core
 tests_unit_cib_test_cib_core_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 

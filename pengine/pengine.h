@@ -592,6 +592,7 @@ const char *pe_attr(const pe_node *n, const char *name);
  * PE_FC_FILLERS adds those of contained resources. */
 enum { PE_FC_EFFECTIVE = 1, PE_FC_FILLERS = 2 };
 int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags, xmlNode *op);
+bool pe_is_banned_by_start(pe_sched *s, const pe_rsc *r, const pe_node *node); /* by one that has failed */
 /* The id without an instance number; valid until the working set is freed. */
 const char *pe_base_name(pe_sched *s, const char *id);
 bool pe_parse_op_key(pe_sched *s, const char *key, const char **rsc, const char **task, uint32_t *interval);

@@ -8,6 +8,7 @@ tests/unit/%.o: CFLAGS += $(if $(filter %_cases.o,$@),,-O0 -Wp,-U_FORTIFY_SOURCE
 TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh \
 	tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py \
 	tests/lint/check-links.py tests/lint/check-differences.py tests/lint/check-dist.sh
+TESTS += tests/conformance/simulated.py
 TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_configure.sh \
 	tests/unit/test_make_targets.py tests/unit/test_hardening.sh tests/cores/test_bugs.py
 LONG_TESTS += tests/distcheck.sh
@@ -32,7 +33,7 @@ LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_com
 	tests/lab/test_manual.py tests/lab/test_guide_pcs.py
 LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py tests/lab/test_first_cluster.py
 LONG_LAB_TESTS += tests/twin/forms/test_on_files.py tests/twin/forms/test_live_forms.py \
-	tests/twin/forms/test_node_states.py tests/twin/live/test_healthy.py
+	tests/twin/forms/test_node_states.py tests/twin/live/test_healthy.py tests/twin/live/test_log_kinds.py
 LONG_LAB_TESTS += tests/lab/test_slow_fencing.py tests/lab/test_shell_commands.py tests/lab/test_guide_pcs_remote.py
 LONG_LAB_TESTS += tests/lab/test_guide_weekly.py
 # On virtual machines; the longest first

@@ -252,6 +252,7 @@ static void serve(void)
     based.serving = true;
     based_remote_start(cib_core_cib(based.core));
     log_notice("The CIB daemon has started%s", based.alone ? " stand-alone" : "");
+    log_notice("Pacemaker CIB manager successfully started and accepting connections"); /* for log scanners */
 }
 
 void based_serve_if_current(void)
@@ -306,6 +307,7 @@ int main(int argc, char **argv)
         log_crit("Could not use directory %s: %s", based.dir, strerror(errno));
         daemon_exit(CRM_EX_FATAL);
     }
+    log_notice("Starting Pacemaker CIB manager");
     mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */
     based.loop = g_main_loop_new(NULL, FALSE);
     mainloop_add_signal(SIGTERM, terminate);

@@ -27,6 +27,7 @@ static unsigned retry_seconds;      /* 0 = the last write worked */
 static guint retry_timer;
 static bool wanted;                 /* something to write that the running child does not have */
 static pid_t writer;                /* 0 = none */
+static struct cib_version written;  /* by that child */
 static bool start_pending;          /* the main loop starts a writer next */
 
 /* ---- writing ---- */
@@ -93,6 +94,7 @@ static void write_succeeded(void)
     if (retry_seconds != 0) {
         log_notice("The configuration is written to disk again");
     }
+    log_info("Wrote version %lld.%lld.0 of the CIB to disk", written.admin_epoch, written.epoch);
     retry_seconds = 0;
     cib_core_write_ends(based.core, true);
     cib_core_tell_unsaved(based.core, 0);
@@ -119,6 +121,7 @@ static void writer_ended(pid_t pid, int exit_status, int signo, bool timed_out, 
 
 static void start_writer(void)
 {
+    written = cib_version_of(cib_core_cib(based.core), 0);
     pid_t pid;
 
     wanted = false;

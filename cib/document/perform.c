@@ -398,6 +398,8 @@ static void perform_edit(struct cib_env *env, const struct cib_change *change, c
     conclude(env, change, current, saved != NULL ? saved : current, args->cib, result);
     if (result->rc != 0 && reach == REACHES_CONFIGURATION) {
         undo(current, saved);
+    } else if (reach == REACHES_CONFIGURATION) {
+        result->before = g_steal_pointer(&saved);
     }
 }
 
@@ -439,6 +441,7 @@ void cib_perform(struct cib_env *env, const struct cib_change *change, xmlNode *
 void cib_result_clear(struct cib_result *result)
 {
     xml_free(result->cib);
+    xml_free(result->before);
     xml_free(result->output);
     xml_free(result->patch);
     memset(result, 0, sizeof(*result));

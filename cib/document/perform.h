@@ -45,6 +45,7 @@ struct cib_result {
     int rc;
     xmlNode *cib;               /* the tree after the operation, owned by the caller; NULL when unchanged */
     bool in_place;              /* the current tree itself was edited */
+    xmlNode *before;            /* then: its former root and configuration, if that could change; owned */
     bool status_only;           /* no other section can have changed */
     xmlNode *output, *patch;    /* owned by the caller; may be NULL */
     bool config_changed;

@@ -376,6 +376,9 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     } else if (strcmp(change->op, CIB_OP_ERASE) == 0 && result->patch != NULL) {
         *refreshed = CIB_CHANGED_NODES | CIB_CHANGED_ALERTS | CIB_CHANGED_STATUS;
     }
+    if (configured || replace) {
+        core_log_change(core, change, result, is_copy(change));
+    }
     if (is_copy(change) && result->cib != NULL) {
         has_all = core_follow_copy(core, change->message, result->cib);
     }
@@ -468,6 +471,9 @@ static void execute_change(cib_core_t *core, const struct cib_change *change, st
         activate(core, change, result, &was, &refreshed);
     } else {
         check_unchanged(core, &was, change->op);
+    }
+    if (!dry && !is_copy(change)) {
+        core_log_refusal(change, result->rc);
     }
     if (dry || (change->options & CIB_OPT_INHIBIT_NOTIFY) != 0) {
         return;

@@ -110,8 +110,8 @@ static char *lacking_nodes(const cib_core_t *core, uint64_t write)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();
 
-    xml_foreach(node, core->alone ? NULL : section_find(core->cib, "nodes"), "node") {
-        if (g_strcmp0(xml_get(node, "type"), "remote") != 0) {
+    xml_foreach(node, section_find(core->cib, "nodes"), "node") {
+        if (!core->alone && g_strcmp0(xml_get(node, "type"), "remote") != 0) {
             add_if_lacking(core, names, xml_get(node, "uname"), write);
         }
     }

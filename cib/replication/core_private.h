@@ -198,4 +198,9 @@ void calls_replaced(cib_core_t *core, bool has_all);
 void calls_timer(cib_core_t *core);
 void calls_clear(cib_core_t *core);
 
+/* core_log.c. A change is logged before a new tree takes the place of the present one. */
+void core_log_change(const cib_core_t *core, const struct cib_change *change, const struct cib_result *result,
+                     bool is_copy);
+void core_log_refusal(const struct cib_change *change, int rc);
+
 #endif

@@ -17,6 +17,7 @@
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/services/agents.h"
+#include "pacemaker/common/config/op_result.h"
 
 #define OPT_ORIG_ONLY      2u
 #define OPT_DROP_RECURRING 3u
@@ -96,21 +97,35 @@ static bool is_news(const lrmd_op_t *op, const svc_result_t *result)
 
 bool lrmd_op_reports_failure(const lrmd_op_t *op, const svc_result_t *result)
 {
-    int rc = result->rc;
-    bool is_active = rc == OCF_OK || rc == OCF_RUNNING_PROMOTED || rc == OCF_DEGRADED
-                     || rc == OCF_DEGRADED_PROMOTED;
-    bool is_expected = rc == transition_key_target_rc(op->user_data, OCF_OK)
-                       || (is_probe(op) && (is_active || rc == OCF_NOT_RUNNING));
+    int expected = transition_key_target_rc(op->user_data, is_probe(op) ? OCF_NOT_RUNNING : OCF_OK);
+    const struct op_result meant = {is_probe(op), result->status, result->rc, expected};
+    bool warns = rc_is_degraded(result->rc) && !is_probe(op); /* the status lists it among the failures */
 
-    return is_news(op, result) && result->status != EXEC_PENDING
-           && (result->status != EXEC_DONE || !is_expected);
+    return is_news(op, result) && (result_is_unwanted(meant) || warns);
+}
+
+/* Upstream gives no duration for a later run of a recurring operation. One that has failed gets it here,
+ * because it bounds the time for which the service was down unnoticed. */
+static long long exec_ms_of(const lrmd_op_t *op)
+{
+    int rc = rc_undegraded(op->result.rc);
+
+    if (op->ended_ms == 0) {
+        return 0;
+    }
+    if (op->started_ms != 0) {
+        return op->ended_ms - op->started_ms;
+    }
+    bool has_failed = op->result.status != EXEC_CANCELLED && rc != OCF_OK && rc != OCF_RUNNING_PROMOTED;
+
+    return has_failed && !op->rsc->fencing ? MAX(1, op->ended_ms - op->first_start_ms) : 0;
 }
 
 static xmlNode *result_message(const lrmd_op_t *op)
 {
     xmlNode *msg = xml_new("lrmd_notify");
     g_autofree char *words = output_escape(op->result.words);
-    long long exec_ms = op->started_ms != 0 && op->ended_ms != 0 ? op->ended_ms - op->started_ms : 0;
+    long long exec_ms = exec_ms_of(op);
     long long queue_ms = op->started_ms != 0 ? op->first_start_ms - op->queued_ms : 0;
 
     xml_set(msg, "lrmd_origin", "send_cmd_complete_notify");
@@ -246,6 +261,9 @@ static void execute(lrmd_op_t *op)
               op->rsc->id);
     op->blocked = false;
     op->executing = true;
+    if (op->started_ms == 0) {
+        op->first_start_ms = now_ms(core);
+    }
     if (op->interval_ms == 0 && strcmp(op->asked_action, "monitor") != 0) {
         log_info("executing - rsc:%s action:%s call_id:%d", op->rsc->id, op->action, op->call_id);
     } else {

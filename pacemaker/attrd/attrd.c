@@ -22,6 +22,7 @@
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/daemon/local_time.h"
 
 #define DAEMON_NAME "pacemaker-attrd"
 #define SERVICE "attrd"
@@ -230,11 +231,6 @@ static void cpu_time(void *arg, long long *sec, long long *usec)
 static long long monotonic_seconds(void *arg)
 {
     return g_get_monotonic_time() / G_USEC_PER_SEC;
-}
-
-static long long epoch_seconds(void)
-{
-    return (long long)time(NULL);
 }
 
 /* ---- events for the core ---- */

@@ -8,6 +8,7 @@
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/text.h"
 
 #define ELECTION_PERIOD_MS 120000
 #define AWAIT_WRITER_MS 2000
@@ -116,12 +117,12 @@ static gboolean drop_value(gpointer key, gpointer data, gpointer arg)
     return FALSE;
 }
 
-static void forget_node(attrd_t *a, const char *node, bool reap)
+static void forget_node(attrd_t *a, const char *node, const char *asker, bool reap)
 {
     char *name = g_strdup(node);
     struct forgotten forgotten = {a, name};
 
-    log_notice("Removing all %s attributes for node %s", name, name);
+    log_notice("Removing all %s attributes for peer %s", name, text_or(asker, "unknown"));
     g_tree_foreach(a->attributes, drop_value, &forgotten);
     note_departure(a, name);
     node_gone(a, name);
@@ -277,7 +278,7 @@ void attrd_peer_message(attrd_t *a, const peer_t *from, xmlNode *msg)
     } else if (strcmp(task, "clear-failure") == 0) {
         handle_clear_failure(a, from, msg);
     } else if (strcmp(task, "peer-remove") == 0 && node != NULL) {
-        forget_node(a, node, xml_get(msg, "reap") == NULL || xml_get_true(msg, "reap"));
+        forget_node(a, node, from->name, xml_get(msg, "reap") == NULL || xml_get_true(msg, "reap"));
     } else if (strcmp(task, "flush") != 0) {
         log_err("Processing peer message from %s: unknown task %s",
                 from->name != NULL ? from->name : "unknown peer", task);

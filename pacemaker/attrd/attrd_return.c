@@ -40,7 +40,7 @@ void node_left(attrd_t *a, const char *node)
     char *name = g_strdup(node);
     struct node left = {.name = name, .spoke = protocol != NULL && value_find(protocol, name) != NULL};
 
-    log_notice("Removing all %s attributes for node %s", name, name);
+    log_notice("Removing all %s attributes for peer loss", name);
     g_tree_foreach(a->attributes, keep_aside, &left);
     note_departure(a, name);
     g_free(name);
@@ -152,7 +152,10 @@ void attrd_recover(attrd_t *a, const xmlNode *status)
             continue;
         }
         xml_foreach(set, xml_first(state, "transient_attributes"), NULL) {
-            xml_foreach(pair, is_attribute_set(set) ? set : NULL, "nvpair") {
+            if (!is_attribute_set(set)) {
+                continue;
+            }
+            xml_foreach(pair, set, "nvpair") {
                 take_value(a, state, set, pair);
             }
         }

@@ -1,8 +1,12 @@
-/* Values of this node that the CIB has and no manager knows. They come with a copy of the CIB that others had
- * while they were apart, or that an administrator had kept; the node may have begun a new life since. A stale
- * "shutdown" would stop it. Its own manager knows best what it has, and has the writer remove the others. But
- * when it replaces one that died together with the CIB manager, they are what that one had. What a client
- * has written into the CIB directly in this life of the node is not stale. */
+/* Values of this node that are in the CIB, although no attribute manager knows them.
+ *
+ * 1. A node has a transient attribute, such as "shutdown". Another partition, or an administrator, keeps a
+ *    copy of the CIB from that time.
+ * 2. The node restarts, which ends its attributes.
+ * 3. The copy replaces the CIB and brings the value back. A stale "shutdown" would stop the node.
+ *
+ * The node's own manager knows which values it has, so it has the writer remove the others
+ * (test_stale_value_in_the_cib). All scenarios named here are in tests/unit/pacemaker/test_attrd.c. */
 #include "config.h"
 
 #include <string.h>
@@ -25,7 +29,10 @@ static void note_direct(attrd_t *a, const xmlNode *xml)
     }
 }
 
-/* A replacement does not count: it may be a saved copy. */
+/* 1. A client writes a value of this node into the status with cibadmin, so no manager hears of it.
+ * 2. The next comparison would remove that value as stale. So such edits are remembered.
+ * A replacement of the CIB does not count, because it may be a saved copy. Scenario:
+ * test_value_that_was_written_directly. */
 void attrd_cib_changed(attrd_t *a, const char *client, const char *op, const xmlNode *patch)
 {
     static const char *const edits[] = {"cib_create", "cib_modify", "cib_apply_diff", NULL};
@@ -56,7 +63,10 @@ static bool is_known(const attrd_t *a, const xmlNode *pair)
 static bool knows_all(const attrd_t *a, const xmlNode *transient)
 {
     xml_foreach(set, transient, NULL) {
-        xml_foreach(pair, is_attribute_set(set) ? set : NULL, "nvpair") {
+        if (!is_attribute_set(set)) {
+            continue;
+        }
+        xml_foreach(pair, set, "nvpair") {
             if (!is_known(a, pair)) {
                 return false;
             }
@@ -73,7 +83,10 @@ static void forget_question(attrd_t *a)
     a->in_cib_mark = NULL;
 }
 
-/* What was written may still be on its way to us: that is known when a mark that we send now is back. */
+/* 1. Another node sets a value for this one, and the writer stores it.
+ * 2. This manager reads the CIB before it has read the message with that value, so the value seems stale.
+ * 3. So it sends a mark through the ring. When that is back, all earlier messages have been read.
+ * Scenario: test_new_value_in_the_cib. */
 void attrd_compare(attrd_t *a, const xmlNode *transient)
 {
     attrd_check(a);
@@ -84,6 +97,11 @@ void attrd_compare(attrd_t *a, const xmlNode *transient)
     }
 }
 
+/* Removes the value, with one exception.
+ * 1. This node's attribute manager and its CIB manager die together, and no peer knows the values.
+ * 2. The new attribute manager finds no status when it starts, so it is an orphan.
+ * 3. The values that a later CIB brings are those of the manager that died, so it takes them over.
+ * Scenario: test_manager_is_replaced_without_cib. */
 static void settle(attrd_t *a, const xmlNode *set, const xmlNode *pair, xmlNode *sync)
 {
     struct attribute *attribute = attribute_in_cib(a, xml_id(a->in_cib), set, pair);
@@ -103,7 +121,9 @@ static void settle(attrd_t *a, const xmlNode *set, const xmlNode *pair, xmlNode 
     xml_set_int(value_to_xml(sync, attribute, value, false), "attr_in_cib", 1);
     attribute->changed = true;
     if (a->foreign_writer) {
-        restore_value(a, attribute, a->own_name); /* it takes for unset already what it never heard of */
+        /* An upstream writer has never heard of the value. It would take the removal for no change, and
+         * write nothing (test_stale_value_and_a_foreign_writer). */
+        restore_value(a, attribute, a->own_name);
     } else {
         write_or_elect(a, attribute);
     }
@@ -119,7 +139,10 @@ void settle_unknown(attrd_t *a, const char *mark)
     xml_set(sync, "task", "sync-response");
     xml_set(sync, "attr_as_of", mark);
     xml_foreach(set, a->in_cib, NULL) {
-        xml_foreach(pair, is_attribute_set(set) ? set : NULL, "nvpair") {
+        if (!is_attribute_set(set)) {
+            continue;
+        }
+        xml_foreach(pair, set, "nvpair") {
             if (!is_known(a, pair)) {
                 settle(a, set, pair, sync);
             }
@@ -132,7 +155,10 @@ void settle_unknown(attrd_t *a, const char *mark)
     forget_question(a);
 }
 
-/* Who replaces a manager that died has now heard what others know of that one. */
+/* 1. This manager replaces one that has died, and compares the CIB before its peers have answered.
+ * 2. All values of the node would seem stale, so settle_unknown() has ignored the first mark.
+ * 3. The peers have now sent their values, and a new mark repeats the comparison.
+ * Scenario: test_replaced_manager_compares_later. */
 void now_informed(attrd_t *a)
 {
     if (!a->informed && a->in_cib != NULL) {

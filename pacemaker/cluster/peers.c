@@ -44,14 +44,6 @@ static void notify(peers_t *peers, enum peer_change what, peer_t *peer, enum pee
     }
 }
 
-static void set_text(char **field, const char *text)
-{
-    char *copy = g_strdup(text);
-
-    free(*field);
-    *field = copy;
-}
-
 static void append(struct table *table, peer_t *peer)
 {
     if (table->count == table->capacity) {
@@ -190,7 +182,7 @@ static void learn_id(peer_t *peer, uint32_t id)
 
     peer->id = id;
     snprintf(uuid, sizeof(uuid), "%u", (unsigned)id);
-    set_text(&peer->uuid, uuid);
+    replace_text(&peer->uuid, uuid);
     log_info("Node %s has uuid %s", shown(peer), uuid);
 }
 
@@ -222,7 +214,7 @@ static void learn_name(peers_t *peers, peer_t *peer, const char *name)
             break;
         }
     }
-    set_text(&peer->name, name);
+    replace_text(&peer->name, name);
     log_info("Node %u is now known as %s", (unsigned)peer->id, name);
     notify(peers, PEER_NAME, peer, peer->state, peer->processes);
 }
@@ -275,8 +267,8 @@ peer_t *peers_get_remote(peers_t *peers, const char *name)
         }
         peer = g_malloc0(sizeof(*peer));
         peer->remote = true;
-        set_text(&peer->name, name);
-        set_text(&peer->uuid, name);
+        replace_text(&peer->name, name);
+        replace_text(&peer->uuid, name);
         append(&peers->remote, peer);
         notify(peers, PEER_NAME, peer, peer->state, peer->processes);
         return by_name(&peers->remote, name);

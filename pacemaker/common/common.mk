@@ -4,6 +4,8 @@ PURE_LIBS += pacemaker/common/libpcmkpure.a
 pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/ipc/bz.c pacemaker/common/ipc/bz.h \
 	pacemaker/common/generation.c pacemaker/common/generation.h \
+	pacemaker/common/iso8601.c pacemaker/common/iso8601.h \
+	pacemaker/common/score.c pacemaker/common/score.h \
 	pacemaker/common/ipc/ipc_wire.c pacemaker/common/ipc/ipc_wire.h \
 	pacemaker/common/log.c pacemaker/common/log.h \
 	pacemaker/common/xml/message.c pacemaker/common/xml/message.h \
@@ -90,11 +92,9 @@ pacemaker_common_libpcmkrules_a_SOURCES = \
 	pacemaker/common/config/alert_config.c pacemaker/common/config/alert_config.h \
 	pacemaker/common/config/cluster_option_table.c \
 	pacemaker/common/config/cluster_options.c pacemaker/common/config/cluster_options.h \
-	pacemaker/common/iso8601.c pacemaker/common/iso8601.h \
 	pacemaker/common/config/nvsets.c pacemaker/common/config/nvsets.h \
 	pacemaker/common/config/option_def.h \
-	pacemaker/common/config/rules.c pacemaker/common/config/rules.h \
-	pacemaker/common/score.c pacemaker/common/score.h
+	pacemaker/common/config/rules.c pacemaker/common/config/rules.h
 libpcmkrules = pacemaker/common/libpcmkrules.a $(libpcmkpure)
 
 if HAVE_CMOCKA
@@ -125,4 +125,5 @@ tests_unit_pacemaker_test_daemon_log_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 endif
 
 EXTRA_DIST += pacemaker/common/transition_key.h pacemaker/common/config/claim.h
-EXTRA_DIST += pacemaker/common/config/history_entry.h
+EXTRA_DIST += pacemaker/common/config/history_entry.h pacemaker/common/config/op_result.h \
+	pacemaker/common/config/connection.h

@@ -1,7 +1,8 @@
-/* Whether two texts are the same; either may be missing. */
+/* Comparing and keeping texts, of which any may be missing. */
 #ifndef PCMK_TEXT_H
 #define PCMK_TEXT_H
 
+#include <glib.h>
 #include <stdbool.h>
 #include <string.h>
 #include <strings.h>
@@ -27,6 +28,15 @@ static inline bool same_name(const char *a, const char *b)
 static inline const char *text_or(const char *text, const char *other)
 {
     return text != NULL ? text : other;
+}
+
+/* Frees what the slot has, and gives it a copy. */
+static inline void replace_text(char **slot, const char *text)
+{
+    char *copy = g_strdup(text);
+
+    g_free(*slot);
+    *slot = copy;
 }
 
 #endif

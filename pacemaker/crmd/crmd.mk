@@ -110,6 +110,8 @@ libcrmdsolo = tests/unit/libcrmdsolo.a $(libcibcore) $(libcrmdcore) $(CMOCKA_LIB
 
 unit_tests += tests/unit/pacemaker/crmd/test_solo_claim_copies
 tests_unit_pacemaker_crmd_test_solo_claim_copies_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/test_result_readers
+tests_unit_pacemaker_test_result_readers_LDADD = $(libincidents) $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_claims
 tests_unit_pacemaker_crmd_test_solo_claims_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_clients

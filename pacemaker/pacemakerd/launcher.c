@@ -82,16 +82,6 @@ long long launcher_progress(const launcher_t *l)
     return l->progress;
 }
 
-bool launcher_is_child(const launcher_t *l, pid_t pid)
-{
-    for (unsigned i = 0; i < CHILDREN; i++) {
-        if (pid > 0 && l->children[i].pid == pid) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void progress(launcher_t *l)
 {
     l->progress = l->ops->now(l->arg);

@@ -84,6 +84,5 @@ void launcher_stop_expired(launcher_t *l);
 
 enum launcher_state launcher_state(const launcher_t *l);
 long long launcher_progress(const launcher_t *l);   /* epoch seconds of the last check that went well */
-bool launcher_is_child(const launcher_t *l, pid_t pid);
 
 #endif

@@ -20,6 +20,7 @@
 #include "pacemaker/pacemakerd/host.h"
 #include "pacemaker/pacemakerd/launcher.h"
 #include "pacemaker/pacemakerd/service.h"
+#include "pacemaker/common/daemon/local_time.h"
 
 #define DAEMON_NAME "pacemakerd"
 #define MAP_TRIES 5
@@ -133,11 +134,6 @@ static void down(void *arg, bool fatal)
     if (fatal || !service_wait_for_sbd()) {
         g_main_loop_quit(self.loop);
     }
-}
-
-static long long epoch_seconds(void)
-{
-    return (long long)time(NULL);
 }
 
 static long long now(void *arg)

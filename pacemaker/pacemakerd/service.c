@@ -14,6 +14,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/daemon/watchdog.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/score.h"
 
 static ipc_server_t *server;
 static launcher_t *launcher;
@@ -25,7 +26,7 @@ static bool waiting_for_sbd;
 bool service_syncs_with_sbd(void)
 {
     const char *setting = getenv("SBD_SYNC_RESOURCE_STARTUP");
-    bool is_wanted = setting != NULL ? crm_is_true(setting) : DEFAULT_SBD_SYNC;
+    bool is_wanted = setting != NULL ? bool_true(setting) : DEFAULT_SBD_SYNC;
 
     return is_wanted && sbd_pid() > 0;
 }

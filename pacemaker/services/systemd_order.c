@@ -102,12 +102,12 @@ static void add_awaited(GPtrArray *names, const char *const *command)
         g_strv_contains(command, "--no-block")) {
         return;
     }
-    const char *const *verbs = g_strv_contains(command, "--now") ? waiting_with_now : waiting;
-    bool after_verb = false;
+    bool has_now = g_strv_contains(command, "--now"), after_verb = false;
 
     for (const char *const *word = command; *word != NULL; word++) {
         if (!after_verb) {
-            after_verb = g_strv_contains(verbs, *word);
+            after_verb =
+                g_strv_contains(waiting, *word) || (has_now && g_strv_contains(waiting_with_now, *word));
         } else if (**word != '-') {
             if (strchr(*word, '.') != NULL) { /* a suffix, or a name such as php8.2-fpm */
                 g_ptr_array_add(names, g_strdup(*word));

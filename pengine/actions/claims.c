@@ -1,6 +1,8 @@
-/* The scheduler's rules for claims (doc/design/claims.md). It says what a claim names. Where the history does
- * not account for a claim, the state of the resource on that node is unknown. The node is probed if it can be
- * reached, and else fenced. Starts and promotions wait for that. */
+/* The scheduler's rules for claims (doc/design/claims.md). It says what a claim names. Where the history
+ * does not account for a claim, the state of the resource on that node is unknown. The node is probed if
+ * it can be reached, and else fenced. Starts and promotions wait for that.
+ *
+ * The scenarios that the comments name are in tests/unit/pengine/decisions/claims.txt. */
 #include "pacemaker/common/config/claim.h"
 #include "pengine/actions/actions.h"
 #include "pengine/unpack/history.h"
@@ -12,8 +14,8 @@ static bool is_anonymous(const pe_rsc *r)
     return pe_is_anonymous_clone(pe_top((pe_rsc *)r));
 }
 
-/* What the clone around r has in its place: r itself and its like in the other instances. NULL after the
- * last. */
+/* The primitive that corresponds to r in instance i of its clone. A resource outside a clone is its own
+ * only instance. NULL after the last instance. */
 static pe_rsc *instance_of(pe_sched *s, pe_rsc *r, uint32_t i)
 {
     pe_rsc *top = pe_top(r);
@@ -24,7 +26,8 @@ static pe_rsc *instance_of(pe_sched *s, pe_rsc *r, uint32_t i)
     return i < top->children.n ? pe_find_member(s, top->children.v[i], pe_config_id(s, r)) : NULL;
 }
 
-/* The instances of an anonymous clone have one name, and the one that counts is the one on that node. */
+/* The instances of an anonymous clone have one name. The claim is for the instance that runs on n, or else
+ * for the one that has a history there (a_claim_is_probed_once_and_for_its_own_instance). */
 static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
 {
     pe_rsc *r = pe_rsc_by_id(s, id), *instance, *known = NULL;
@@ -59,7 +62,10 @@ static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
     xml_foreach(history, xml_first(xml_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {
         const char *id = xml_id(history) != NULL ? xml_id(history) : "";
 
-        xml_foreach(op, strcmp(pe_base_name(s, id), plain) == 0 ? history : NULL, "lrm_rsc_op") {
+        if (strcmp(pe_base_name(s, id), plain) != 0) {
+            continue;
+        }
+        xml_foreach(op, history, "lrm_rsc_op") {
             if (entry_transition(op) > latest) {
                 latest = entry_transition(op);
                 name = id;
@@ -69,8 +75,11 @@ static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
     return name;
 }
 
-/* The name under which n reports on r. In an anonymous clone that has no instance number, unless the executor
- * still knows one from the time when the clone was unique. */
+/* The name under which n reports on r.
+ * 1. A unique clone runs as db:1 on n, and the claim has that name.
+ * 2. The administrator makes the clone anonymous. After its next stop the node reports on it as db.
+ * 3. No result would ever release the claim for db:1, so it takes the new name.
+ * Scenario: a_claim_of_an_anonymous_clone_takes_the_name_that_its_node_reports. */
 static const char *present_name(pe_sched *s, const char *claimed, const pe_rsc *r, const pe_node *n)
 {
     bool runs_as_claimed;
@@ -85,7 +94,9 @@ static const char *present_name(pe_sched *s, const char *claimed, const pe_rsc *
     return runs_as_claimed ? claimed : latest_name(s, r, n);
 }
 
-/* NULL: no evidence will ever come, since nobody probes what is not configured and has no history. */
+/* 1. A resource is deleted, and a refresh erases its history before it has stopped.
+ * 2. Nobody probes what is not configured, so no result will come. NULL has the DC drop the claim.
+ * Scenario: a_claim_that_no_result_would_release_is_dropped. */
 static const char *name_of_claim(pe_sched *s, const xmlNode *claim, const pe_node *n)
 {
     const char *claimed = xml_get(claim, "rsc"), *name;
@@ -119,7 +130,11 @@ void pe_report_misnamed_claims(pe_sched *s)
 
 /* ---- which claims are in doubt ---- */
 
-/* Whether the result of that entry is known to be later than the claim. */
+/* Whether the result of that entry is known to be later than the claim.
+ * 1. A probe finds nothing on a node. The DC then starts the resource there.
+ * 2. The result of the start is lost, as with a controller that dies, so the probe is the latest entry.
+ * 3. To believe that probe would start a second copy. Only a result of a later request counts.
+ * Scenario: only_a_later_result_answers_a_claim. */
 static bool is_later_than(const xmlNode *op, const xmlNode *claim)
 {
     const struct history_entry entry = entry_of(op);
@@ -128,7 +143,8 @@ static bool is_later_than(const xmlNode *op, const xmlNode *claim)
     if (entry.status == EXEC_PENDING) {
         return false;
     }
-    /* When such a failure expires, the scheduler reads the older entry that it has not replaced. */
+    /* A failed half of a migration does not replace the older entry. When the failure expires, the
+     * scheduler believes that older entry again (a_failed_half_of_a_migration_answers_no_claim). */
     if (g_str_has_prefix(entry.task, "migrate_") && entry.rc != OCF_OK) {
         return false;
     }
@@ -141,7 +157,10 @@ static bool is_later_than(const xmlNode *op, const xmlNode *claim)
     return requested > claimed;
 }
 
-/* A reload is recorded as a start, in place of the promotion. Only a later call shows the role again. */
+/* 1. A promoted instance is reloaded. That is recorded as a start, in place of the promotion.
+ * 2. The transition is aborted before the monitor has shown the role again.
+ * 3. The instance seems unpromoted, so another could be promoted. Only a call after the reload counts.
+ * Scenario: a_reload_does_not_hide_a_promoted_instance. */
 static bool is_hidden_by_reload(const xmlNode *op)
 {
     const struct history_entry entry = entry_of(op), latest = entry_latest(op->parent);
@@ -149,24 +168,31 @@ static bool is_hidden_by_reload(const xmlNode *op)
     return entry_is(&latest, "start") && !entry_is_later(&entry, &latest);
 }
 
-/* 1. A refresh erases the history of a promoted instance. 2. Its recurring monitor fails before the probe is
- * sent, so no probe follows. 3. A plain error names no role, and the instance counts as unpromoted. Such a
- * result does not answer the claim for the promotion (a_failed_monitor_does_not_hide_a_promoted_instance). */
+/* 1. A refresh erases the history of a promoted instance.
+ * 2. Its recurring monitor fails before the probe is sent, so no probe follows.
+ * 3. A plain error names no role, and the instance seems unpromoted. That result does not count either.
+ * Scenario: a_failed_monitor_does_not_hide_a_promoted_instance. */
 static bool hides_role(const xmlNode *op)
 {
     const struct history_entry entry = entry_of(op);
-    bool names_role = entry.status == EXEC_DONE && (entry.rc == OCF_OK || entry.rc == OCF_NOT_RUNNING);
+    bool names_role = entry.status == EXEC_DONE && rc_names_role(entry.rc);
 
     return is_hidden_by_reload(op) || (entry.recurs && !names_role && entry_latest(op->parent).xml == NULL);
 }
 
-/* The history gives the resource a state there, and is later than the claim. The DC has not checked whether
- * an entry under another name is from another partition, so that counts only where no probe is possible. */
+/* The history gives the resource a state there, and is later than the claim.
+ * 1. Partitions number their transitions separately, so an entry from the other one can seem later.
+ * 2. The DC checks that when the node joins, but only for entries under the claim's own name.
+ * 3. So an entry under another name counts only if the node cannot be probed.
+ * Scenario: an_answer_under_another_name_counts_only_where_no_probe_is_possible. */
 static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, const pe_node *n)
 {
     const char *name = pe_clean(n) ? xml_get(claim, "rsc") : present_name(s, xml_get(claim, "rsc"), r, n);
 
-    xml_foreach(op, pe_known_on(r, n) ? pe_history_of(s, n->name, name) : NULL, "lrm_rsc_op") {
+    if (!pe_known_on(r, n)) {
+        return false;
+    }
+    xml_foreach(op, pe_history_of(s, n->name, name), "lrm_rsc_op") {
         if (is_later_than(op, claim) && !(claim_is_for_promotion(claim) && hides_role(op))) {
             return true;
         }
@@ -174,13 +200,19 @@ static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, cons
     return false;
 }
 
-/* NULL: the claim is not for a migration that may still go on. */
+/* The source of a migration that may still go on, or NULL.
+ * 1. The source begins a live migration, and its history is lost.
+ * 2. A probe or a stop on the target finds nothing, and the resource arrives afterwards.
+ * 3. So no result on the target counts until the source shows that the migration has ended.
+ * Scenario: no_result_on_the_target_counts_before_a_migration_has_ended. */
 static pe_node *open_source(pe_sched *s, const xmlNode *claim)
 {
     pe_node *source = xml_get(claim, "from") != NULL ? pe_node_by_name(s, xml_get(claim, "from")) : NULL;
 
-    xml_foreach(op, source != NULL ? pe_history_of(s, source->name, xml_get(claim, "rsc")) : NULL,
-                "lrm_rsc_op") {
+    if (source == NULL) {
+        return NULL;
+    }
+    xml_foreach(op, pe_history_of(s, source->name, xml_get(claim, "rsc")), "lrm_rsc_op") {
         if (claim_migration_ended(op, xml_int_or(claim, "transition", 0))) {
             return NULL;
         }
@@ -207,14 +239,16 @@ static void unpack_claim(pe_sched *s, const xmlNode *claim)
     if (r == NULL) {
         return;
     }
-    /* After a failed migration and a stop on its source, the resource is listed on the target but counts as
-     * stopped, so nothing would stop it there. */
+    /* After a failed migration and a stop on its source, the resource is listed on the target but counts
+     * as stopped, so nothing would stop it there
+     * (the_target_of_a_failed_migration_is_probed_if_only_the_source_was_stopped). */
     shown = pe_runs_on(r, n) && r->role != ROLE_STOPPED &&
             (!claim_is_for_promotion(claim) || r->role == ROLE_PROMOTED);
     if (!shown && (source != NULL || !is_answered(s, claim, r, n))) {
         add_doubt(s, (struct pe_doubt){.claim = claim, .rsc = r, .node = n});
     }
-    /* Only the source can tell that the migration has ended. One that is known to be at it will. */
+    /* Only the source can show that the migration has ended, so it is probed too. That is needless if its
+     * history has the migration as pending, because the result will come. */
     r = source != NULL ? claimed_resource(s, xml_get(claim, "rsc"), source) : NULL;
     if (r != NULL && r->arrives_from != source) {
         add_doubt(s, (struct pe_doubt){.claim = claim, .rsc = r, .node = source});
@@ -243,6 +277,10 @@ static bool can_probe(pe_sched *s, const struct pe_doubt *doubt)
            (!pe_is_guest(doubt->node) || pe_guest_allows_probe(s, doubt->rsc, doubt->node));
 }
 
+/* 1. A resource starts on a node, and a cleanup erases that history.
+ * 2. The node leaves before its probe. By the history it ran nothing, so nobody would fence it.
+ * 3. The claim has it fenced before the resource starts elsewhere.
+ * Scenario: a_claimed_node_out_of_reach_is_fenced_or_nothing_starts. */
 void pe_fence_for_claims(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {
@@ -277,6 +315,8 @@ static pe_action *planned_answer(pe_sched *s, const struct pe_doubt *doubt)
     return NULL;
 }
 
+/* Starts wait for probes anyway. Promotions do not, so they get that order here
+ * (nothing_is_promoted_while_another_instance_may_be). */
 static void probe_before(pe_sched *s, const struct pe_doubt *doubt)
 {
     pe_node *target = pe_node_by_name(s, xml_get(doubt->claim, "node"));
@@ -290,15 +330,18 @@ static void probe_before(pe_sched *s, const struct pe_doubt *doubt)
             pe_link(s, doubt->answer, promotions->v[k], LF_SEQ);
         }
     }
-    /* a node that has left can only be fenced */
+    /* If the node left before its probe, only a fencing could settle the claim. So its shutdown waits
+     * (a_claimed_node_is_probed_before_the_resource_starts_elsewhere). */
     if (target->type == PE_MEMBER && pe_clean(target) && target->shutdown) {
         pe_link(s, doubt->answer, pe_shutdown_action(s, target), LF_SEQ);
     }
 }
 
-/* A probe ends the recurring monitor, and none is started for an unmanaged resource that does not run. That
- * monitor has to see the administrator start the service again. The cluster starts nothing meanwhile, so the
- * probe waits until the resource is managed again, or its node is about to leave. */
+/* 1. The administrator stops an unmanaged service by hand.
+ * 2. A probe would end its recurring monitor, and none is started for an unmanaged resource that is down.
+ * 3. Nothing would see the administrator start it again, and the cluster would later start a second copy.
+ * So the probe waits until the resource is managed again, or its node is about to leave. The cluster
+ * starts nothing meanwhile. Scenario: no_probe_ends_the_monitor_of_what_an_administrator_handles. */
 static bool is_in_administrators_hands(const struct pe_doubt *doubt)
 {
     const pe_rsc *r = doubt->rsc;
@@ -351,6 +394,9 @@ static void block(pe_sched *s, const struct pe_doubt *doubt, pe_rsc *r, enum pe_
     }
 }
 
+/* A node that is joining or in maintenance may be neither probed nor fenced in this transition. Then
+ * nothing can be ordered before the start, so it is blocked until a later decision
+ * (a_recovery_waits_for_a_claimed_node_that_is_still_joining). */
 void pe_block_for_claims(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {

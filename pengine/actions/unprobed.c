@@ -247,7 +247,20 @@ static void add_with_followers(GHashTable *actions, pe_action *first)
     }
 }
 
-/* A remote node may be dead, so its probe is awaited only if the cluster knows nothing of its past. */
+/* A remote node may be dead, and a guest may take minutes to boot. So they are awaited only if the cluster
+ * knows nothing of their past: a guest's machine was found running, and not started. */
+static bool has_unknown_past(pe_sched *s, const pe_node *n)
+{
+    if (!pe_is_guest(n)) {
+        return n->type == PE_MEMBER || n->use_unknown;
+    }
+    const pe_node *host = pe_current(n->conn->container, NULL, NULL);
+    const struct history_entry latest =
+        entry_latest(host != NULL ? pe_history_of(s, host->name, n->conn->container->id) : NULL);
+
+    return entry_is(&latest, "monitor");
+}
+
 static void collect_probes(pe_sched *s, pe_rsc *r, struct pe_action_vec *probes)
 {
     const struct pe_action_vec *monitors = pe_actions_of(r, TASK_MONITOR);
@@ -255,7 +268,7 @@ static void collect_probes(pe_sched *s, pe_rsc *r, struct pe_action_vec *probes)
     for (uint32_t i = 0; i < monitors->n; i++) {
         pe_action *probe = monitors->v[i];
 
-        if (pe_eligible(s, probe) && (!pe_is_remote(probe->node) || probe->node->use_unknown)) {
+        if (pe_eligible(s, probe) && has_unknown_past(s, probe->node)) {
             PE_PUSH(s, probes, probe);
         }
     }

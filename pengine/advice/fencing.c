@@ -90,12 +90,9 @@ struct reach {
 
 static struct reach reach_with(const device_t *device, const pe_node *target)
 {
-    int base, max;
+    const struct fence_delay delay = device_whole_delay(device, target->name);
 
-    device_delays(device, "reboot", target->name, &base, &max);
-    int delay_s = MIN(base, max) + int_parse_min(device_param(device, "delay"), 0) % 86400;
-
-    return (struct reach){device->id, delay_s, max > base};
+    return (struct reach){device->id, (int)MIN(delay.least_s, 86400), delay.most_s > delay.least_s};
 }
 
 static struct reach reach_of(fence_survey_t *survey, const pe_node *target)

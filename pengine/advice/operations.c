@@ -226,7 +226,10 @@ void advise_on_operations(struct adviser *a)
     for (guint i = 0; i < a->histories->len; i++) {
         const struct history *h = &g_array_index(a->histories, struct history, i);
 
-        xml_foreach(entry, h->rsc->fencedev ? NULL : h->xml, "lrm_rsc_op") {
+        if (h->rsc->fencedev) {
+            continue;
+        }
+        xml_foreach(entry, h->xml, "lrm_rsc_op") {
             check_duration(a, h->rsc, h->node, entry);
         }
     }

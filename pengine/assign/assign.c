@@ -330,6 +330,9 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
         finalise(s, r, NULL, true, final);
     } else if (r->provisional) {
         finalise(s, r, choose_node(s, r, prefer), false, final);
+        if (r->assigned == NULL && final && !r->orphan) {
+            pe_message(s, PE_INFO, "pcmk__primitive_assign", "Resource %s cannot run anywhere", r->id);
+        }
     }
     r->assigning = false;
     if (r->is_conn) {

@@ -25,6 +25,7 @@
 #include "pengine/rehearsal/live_quorum.h"
 #include "pengine/rehearsal/rehearsal.h"
 #include "pengine/summary.h"
+#include "pacemaker/common/score.h"
 
 #define ATTRIBUTE "survives-node-loss"
 #define PAUSE_FACTOR 3   /* it rests so much longer than it works: a quarter of a processor */
@@ -92,7 +93,7 @@ static int lose_each(rehearsal_t *r)
 
 static bool is_wanted(const pe_sched *s)
 {
-    return crm_is_true(pe_table_get(&s->options, REHEARSAL_OPTION));
+    return bool_true(pe_table_get(&s->options, REHEARSAL_OPTION));
 }
 
 /* Without quorum the services run elsewhere or nowhere: what would become of them is not known here. */
@@ -148,7 +149,7 @@ static pe_sched *wait_for_rest(struct pe_input *input)
             return s;
         }
         /* a cluster whose fencing keeps failing never comes to rest */
-        if (looks >= PATIENCE && s->dc != NULL && crm_is_true(pe_attr(s->dc, ATTRIBUTE))) {
+        if (looks >= PATIENCE && s->dc != NULL && bool_true(pe_attr(s->dc, ATTRIBUTE))) {
             (void)publish(s, NULL);
         }
         pe_free(s);

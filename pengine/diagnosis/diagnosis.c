@@ -521,6 +521,7 @@ const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
 
     f->recovering = f->recovering && !has_code(&q, CAUSE_DC_IDLE) && !has_code(&q, CAUSE_KEEPS_FAILING) &&
                     !has_code(&q, CAUSE_UNIT_IN_TRANSITION) && !awaits_administrator(&q);
+    f->unwatched = f->state <= DIAGNOSIS_PROMOTED ? unwatched_text(d->s, r) : NULL;
     conclude(&q, f, is, r, NULL);
     g_ptr_array_unref(census.nodes);
     g_ptr_array_unref(census.promoted_on);
@@ -656,6 +657,11 @@ static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagno
         f->recovering = true;
     } else if (pe_node_health(q->s, n) < 0) {
         why_unhealthy(q, n);
+    }
+    /* Only corosync knows why a node is not in the ring. */
+    if (n->type == PE_MEMBER && !n->online && !q->s->quorum && !has_code(q, CAUSE_VOTES) &&
+        !has_code(q, CAUSE_WAIT_FOR_ALL)) {
+        why_quorum_is_missing(q);
     }
     bool takes_resources = q->clauses->len == 0;
 

@@ -45,12 +45,13 @@ struct diagnosis_remedy {
 /* A failed operation that the status still records. */
 struct diagnosis_failure {
     const char *resource, *node, *task;
-    const char *text;   /* a clause without a full stop, with the exit reason */
-    const char *output; /* the agent's last lines, or NULL */
-    const char *log;    /* of a unit: the command that shows its journal on that node; else NULL */
-    int64_t at;         /* epoch seconds; 0: unknown */
-    const char *age;    /* such as "5 min ago", or NULL */
-    bool is_cause;      /* the reason names it; otherwise it is an earlier one of the subject */
+    const char *text;    /* a clause without a full stop, with the exit reason */
+    const char *output;  /* the agent's last lines, or NULL */
+    const char *log;     /* of a unit: the command that shows its journal on that node; else NULL */
+    int64_t at;          /* epoch seconds; 0: unknown */
+    const char *age;     /* such as "5 min ago", or NULL */
+    const char *outlook; /* after a restart in place: a sentence on when it would move; else NULL */
+    bool is_cause;       /* the reason names it; otherwise it is an earlier one of the subject */
 };
 
 /* Whether a tool may offer to confirm that a node is off, or why not. */
@@ -77,6 +78,7 @@ struct diagnosis_finding {
     const char *summary;   /* the first words of that: "NAME is STATE" */
     const char *cause_key; /* equal for problems with the same faults at their roots; NULL: there are none */
     const char *reason;    /* the part of the text after "NAME is STATE: "; NULL: there are no causes */
+    const char *unwatched; /* a sentence on the parts that run without a recurring monitor, or NULL */
     bool may_be_active;    /* of a node that is not active: resources may run there all the same */
     enum diagnosis_confirmation confirmation;
     const struct diagnosis_cause *causes;
@@ -108,11 +110,13 @@ struct diagnosis_quorum {
 
 /* What the fencer's history has of a node. */
 struct diagnosis_fencings {
-    int64_t succeeded; /* when it was last fenced, in epoch seconds; 0: never */
-    unsigned failed;   /* how often that has failed since */
-    const char *words; /* the latest reason for that, or NULL */
-    bool is_pending;   /* an attempt is under way */
-    bool is_unknown;   /* there is a fencer, but its history could not be read */
+    int64_t succeeded;           /* when it was last fenced, in epoch seconds; 0: never */
+    unsigned failed;             /* how often that has failed since */
+    const char *words;           /* the latest reason for that, or NULL */
+    bool is_pending;             /* an attempt is under way */
+    bool is_unknown;             /* there is a fencer, but its history could not be read */
+    unsigned unfencings_failed;  /* since the last one that has succeeded */
+    const char *unfencing_words; /* the latest reason for that, or NULL */
 };
 
 /* What the running cluster knows beyond its CIB. Each callback may be NULL, and is called only when its
@@ -181,6 +185,8 @@ char *diagnosis_text(const struct diagnosis_finding *finding);
 /* The same for one of a list of findings: it repeats no long cause and no remedy of those before it. told:
  * a set of strings that owns them, empty before the first finding. */
 char *diagnosis_text_once(const struct diagnosis_finding *finding, GHashTable *told);
+/* The same with less evidence: one quotation for each fault, and few lines of a unit's journal. */
+char *diagnosis_text_short(const struct diagnosis_finding *finding, GHashTable *told);
 /* Adds <finding kind="resource|node" id state should-run active lacks-promoted recovering text> to parent,
  * with its causes, failures and remedies inside (doc/diagnosis.md). */
 xmlNode *diagnosis_add_finding(xmlNode *parent, const struct diagnosis_finding *finding);

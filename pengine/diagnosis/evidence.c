@@ -4,6 +4,7 @@
 
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/op_result.h"
 
 #define DETAIL_LOG (LOCALSTATEDIR "/log/pacemaker/pacemaker.log")
 #define LOG_LEAD_S 60  /* of the log before a failure */
@@ -50,6 +51,15 @@ const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r)
     return found != NULL ? found : &none;
 }
 
+/* For journalctl on any node, whatever its time zone. */
+static const char *since_text(pe_sched *s, int64_t epoch)
+{
+    const struct iso_time time = iso_from_epoch(epoch, 0);
+    char text[48];
+
+    return pe_printf(s, "%.19s UTC", iso_text(&time, text));
+}
+
 /* ---- units ---- */
 
 /* The class "service" stands for an init script if that has left words. */
@@ -67,7 +77,7 @@ static long long earliest_cause(const struct pe_failed_op *failed)
 static const char *unit_log_command(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r)
 {
     long long from = earliest_cause(failed) - LOG_LEAD_S;
-    const char *since = from > 0 ? pe_printf(s, "@%lld", from) : NULL;
+    const char *since = from > 0 ? since_text(s, from) : NULL;
     g_autofree char *command = shell_command(
         (const char *[]){"journalctl", "--unit", r->type, since != NULL ? "--since" : NULL, since, NULL});
 
@@ -148,7 +158,7 @@ void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struc
 {
     const pe_rsc *r = clause->rsc;
     long long began = xml_int_or(failed->xml, "last-rc-change", 0);
-    const char *since = began > LOG_LEAD_S ? pe_printf(q->s, "@%lld", began - LOG_LEAD_S) : NULL;
+    const char *since = began > LOG_LEAD_S ? since_text(q->s, began - LOG_LEAD_S) : NULL;
     g_autofree char *output = output_of_history(failed->xml);
 
     if (clause->node == NULL || r->is_conn || r->fencedev) {
@@ -177,6 +187,23 @@ static bool is_listed(const GArray *list, const struct diagnosis_failure *failur
     return false;
 }
 
+/* Why a resource was restarted where it had failed, and did not move. */
+static const char *outlook_of(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    int count = pe_fail_count(s, (pe_rsc *)r, (pe_node *)n, NULL, PE_FC_EFFECTIVE, NULL);
+    bool has_threshold = r->threshold > 0 && r->threshold < SCORE_INF;
+
+    if (has_threshold && count >= r->threshold && count < SCORE_INF) {
+        return pe_printf(s, "That has reached its migration-threshold (%d) there.", r->threshold);
+    }
+    if (count <= 0 || r->assigned != n || !r->managed || r->fail_ignored) {
+        return NULL;
+    }
+    return has_threshold ? pe_printf(s, "That was failure %d of %d there (migration-threshold), so it stays.",
+                                     count, r->threshold)
+                         : "Without a migration-threshold, it never leaves a node for such failures.";
+}
+
 static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_failed_op *failed, bool is_cause)
 {
     pe_sched *s = d->s;
@@ -186,7 +213,7 @@ static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_fail
     struct diagnosis_failure failure = {
         .resource = name_of(s, clause.rsc),
         .node = failed->node,
-        .task = same_text(task, "monitor") && pe_op_interval(failed->xml) == 0 ? "probe" : task,
+        .task = task_word(task, pe_op_interval(failed->xml)),
         .output = output != NULL ? pe_strdup(s, output) : NULL,
         .at = xml_int_or(failed->xml, "last-rc-change", 0),
         .is_cause = is_cause,
@@ -202,6 +229,7 @@ static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_fail
         failure.log = unit_log_command(s, failed, clause.rsc);
     }
     failure.text = clause_text(s, &clause);
+    failure.outlook = !is_cause ? outlook_of(s, clause.rsc, clause.node) : NULL;
     failure.age = failure.at > 0 ? age_text(s, failure.at) : NULL;
     g_array_append_val(list, failure);
 }
@@ -237,4 +265,44 @@ void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const p
     }
     f->failures = kept;
     f->n_failures = list->len;
+}
+
+/* ---- what is only believed to run ---- */
+
+static bool is_watched(const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < r->actions.n; i++) {
+        const pe_action *a = r->actions.v[i];
+
+        if (a->task == TASK_MONITOR && a->interval > 0 && a->node != NULL && pe_runs_on(r, a->node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_unwatched(pe_sched *s, const pe_rsc *r, GPtrArray *names)
+{
+    bool stays = r->variant == PE_PRIMITIVE && r->assigned != NULL && pe_runs_on(r, r->assigned);
+
+    if (stays && !r->fencedev && !is_watched(r) &&
+        !g_ptr_array_find_with_equal_func(names, name_of(s, r), g_str_equal, NULL)) {
+        g_ptr_array_add(names, (gpointer)name_of(s, r));
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        add_unwatched(s, r->children.v[i], names);
+    }
+}
+
+const char *unwatched_text(pe_sched *s, const pe_rsc *r)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+
+    add_unwatched(s, r, names);
+    if (names->len == 0) {
+        return NULL;
+    }
+    return pe_printf(
+        s, "No recurring monitor checks %s, so the cluster would not notice a failure since the start.",
+        list_text(s, names));
 }

@@ -184,28 +184,21 @@ static const pe_rsc *counted_one(pe_sched *s, const pe_rsc *r, const pe_node *n)
     return NULL;
 }
 
-/* The history may be gone while the count stays; its name still has the operation. */
-static bool start_has_failed(pe_sched *s, const pe_rsc *r, const pe_node *n)
-{
-    g_autofree char *name = g_strdup_printf("fail-count-%s#start_0", name_of(s, r));
-
-    return score_parse(pe_attr(n, name), NULL) > 0;
-}
-
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
     const pe_rsc *counted = counted_one(q->s, r->unique ? r : pe_top(r), n);
     struct clause clause = {CAUSE_FAIL_COUNT, .node = n, .says = "has failed on"};
     bool told = why_failed(q, r, n);
+    bool by_start = counted != NULL && pe_is_banned_by_start(q->s, counted, n); /* whatever the threshold */
+    bool by_threshold = counted != NULL && counted->threshold < SCORE_INF && !by_start;
 
-    /* one failed start is enough, whatever the threshold */
-    if (told && (counted == NULL || counted->threshold >= SCORE_INF)) {
+    if (told && !by_threshold) {
         return;
     }
     r = counted != NULL ? counted : r->unique ? r : pe_top(r);
-    if (counted != NULL && r->threshold < SCORE_INF) {
+    if (by_threshold) {
         clause.says = pe_printf(q->s, "has reached its migration-threshold (%d) on", r->threshold);
-    } else if (start_has_failed(q->s, r, n)) {
+    } else if (by_start) {
         clause.code = CAUSE_START_FAILED;
         clause.says = "failed to start on";
     }

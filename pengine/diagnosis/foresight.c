@@ -3,7 +3,7 @@
 
 #define DECISIONS_MAX 100u
 
-enum interruption { STOPS, RESTARTS, MOVES, DEMOTES, INTERRUPTIONS };
+enum interruption { FENCES, STOPS, RESTARTS, MOVES, DEMOTES, INTERRUPTIONS };
 
 struct foresight {
     pe_sched *s;
@@ -60,10 +60,9 @@ static enum interruption interruption_of(const pe_rsc *r, const pe_node *n)
     return !will_serve(r) ? STOPS : r->assigned == n ? RESTARTS : MOVES;
 }
 
-static void note(foresight_t *f, pe_sched *s, const pe_rsc *r, const pe_node *n, struct interruptions *found)
+static void note(foresight_t *f, enum interruption kind, const char *name, const pe_node *n,
+                 struct interruptions *found)
 {
-    enum interruption kind = r->fencedev ? INTERRUPTIONS : interruption_of(r, n);
-    const char *name = name_of(s, r);
     g_autofree char *key = g_strdup_printf("%d %s %s", (int)kind, name, n->name);
 
     if (kind == INTERRUPTIONS || (f->anyway != NULL && g_hash_table_contains(f->anyway, key))) {
@@ -77,7 +76,7 @@ static void note(foresight_t *f, pe_sched *s, const pe_rsc *r, const pe_node *n,
 
 static const char *in_words(pe_sched *s, const struct interruptions *found)
 {
-    static const char *const verbs[] = {"stops", "restarts", "moves", "demotes"};
+    static const char *const verbs[] = {"fences", "stops", "restarts", "moves", "demotes"};
     g_autoptr(GString) text = g_string_new(NULL);
 
     for (int kind = 0; kind < INTERRUPTIONS; kind++) {
@@ -100,8 +99,15 @@ static const char *decide(foresight_t *f, xmlNode *cib, GHashTable **seen)
     }
     mark_stuck_actions(s);
     for (uint32_t i = 0; i < s->nodes.n; i++) {
-        for (uint32_t k = 0; k < s->nodes.v[i]->running.n; k++) {
-            note(f, s, s->nodes.v[i]->running.v[k], s->nodes.v[i], &found);
+        pe_node *n = s->nodes.v[i];
+
+        if (n->unclean && !pe_is_guest(n) && pe_can_fence(s, n)) {
+            note(f, FENCES, n->name, n, &found);
+        }
+        for (uint32_t k = 0; k < n->running.n; k++) {
+            const pe_rsc *r = n->running.v[k];
+
+            note(f, r->fencedev ? INTERRUPTIONS : interruption_of(r, n), name_of(s, r), n, &found);
         }
     }
     const char *text = in_words(f->s, &found);
@@ -134,7 +140,7 @@ static const char *effect_of(foresight_t *f, const struct remedy *remedy)
     g_autoptr(GHashTable) seen = NULL;
     const char *roughly = foresee_roughly(f->s, remedy);
 
-    if (roughly == NULL || f->decisions_left == 0) {
+    if (remedy->kind == REMEDY_OUTSIDE || f->decisions_left == 0) {
         return roughly;
     }
     f->decisions_left--;

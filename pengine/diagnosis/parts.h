@@ -188,6 +188,7 @@ const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r);
 void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struct clause *clause);
 /* Those of the causes, and then the other ones of r (may be NULL) on n (NULL: anywhere). */
 void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const pe_rsc *r, const pe_node *n);
+const char *unwatched_text(pe_sched *s, const pe_rsc *r); /* for the finding's field of that name */
 
 /* ---- settings.c ---- */
 

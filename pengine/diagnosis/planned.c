@@ -8,7 +8,7 @@
 struct prerequisites {
     const pe_action *nearest; /* NULL: it waits for nothing */
     const pe_action *retried; /* the nearest one of another resource that has failed before, or NULL */
-    struct pe_node_vec to_fence;
+    struct pe_node_vec to_fence, to_unfence;
 };
 
 /* Notifications, and the beginning and end of recurring monitors, only accompany other actions. */
@@ -35,6 +35,12 @@ static bool has_failed_before(diagnosis_t *d, const pe_action *a)
     return false;
 }
 
+static bool is_unfencing(const pe_action *a)
+{
+    return a->task == TASK_STONITH && a->node != NULL &&
+           same_text(pe_table_get(&a->meta, "stonith_action"), "on");
+}
+
 static void add_prerequisite(diagnosis_t *d, struct prerequisites *found, const pe_action *a,
                              const pe_rsc *waiting)
 {
@@ -42,6 +48,8 @@ static void add_prerequisite(diagnosis_t *d, struct prerequisites *found, const 
 
     if (a->task == TASK_STONITH && a->node != NULL && a->node->unclean) {
         PE_PUSH(d->s, &found->to_fence, a->node);
+    } else if (is_unfencing(a)) {
+        PE_PUSH(d->s, &found->to_unfence, a->node);
     }
     if (!is_work(a)) {
         return;
@@ -84,6 +92,19 @@ static bool any_unclean(const pe_sched *s)
     return false;
 }
 
+static bool any_unfencing_fails(const diagnosis_t *d)
+{
+    if (!d->s->unfencing_enabled) {
+        return false;
+    }
+    for (uint32_t i = 0; i < d->s->nodes.n; i++) {
+        if (fencings_of(d, d->s->nodes.v[i]).unfencings_failed > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- in words ---- */
 
 static const char *next_attempt(pe_sched *s)
@@ -100,8 +121,11 @@ static const char *next_attempt(pe_sched *s)
 
 static const char *action_text(pe_sched *s, const pe_action *a)
 {
+    if (a->task == TASK_STONITH) {
+        return pe_printf(s, "the %s of %s", is_unfencing(a) ? "unfencing" : "fencing", a->node->name);
+    }
     if (a->rsc == NULL) {
-        return pe_printf(s, "%s for %s", a->task == TASK_STONITH ? "a fence action" : a->key, a->node->name);
+        return pe_printf(s, "%s for %s", a->key, a->node->name);
     }
     return pe_printf(s, "the %s of %s", a->task == TASK_MONITOR ? "probe" : pe_task_text(a->task),
                      name_of(s, a->rsc));
@@ -158,6 +182,33 @@ static bool tell_fencings(struct inquiry *q, struct clause clause, const struct 
     return true;
 }
 
+/* False: none of them has failed. */
+static bool tell_unfencings(struct inquiry *q, const struct pe_node_vec *to_unfence)
+{
+    bool has_failed = false;
+
+    for (uint32_t i = 0; i < to_unfence->n; i++) {
+        const pe_node *n = to_unfence->v[i];
+        const struct diagnosis_fencings fencings = fencings_of(q->d, n);
+        const char *words = fencings.unfencing_words;
+
+        if (fencings.unfencings_failed == 0) {
+            continue;
+        }
+        tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n,
+                                .says = "has to be unfenced first, but that has failed",
+                                .say = "have to be unfenced first, but that has failed",
+                                .evidence = words != NULL ? pe_strdup(q->s, words) : NULL});
+        if (!has_failed) {
+            offer_outside(q,
+                          pe_printf(q->s, "The cluster tries again %s. To test a repair", next_attempt(q->s)),
+                          "stonith_admin", "--unfence", n->name);
+        }
+        has_failed = true;
+    }
+    return has_failed;
+}
+
 /* Of a group, that of the first member which needs it. */
 static const pe_action *planned_action(const pe_rsc *r, const pe_node *n, enum pe_task task)
 {
@@ -175,13 +226,13 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_
     const pe_action *a = planned_action(r, n, task);
     struct clause clause = {task == TASK_START ? CAUSE_STARTING : CAUSE_PROMOTING, .rsc = r, .node = n};
     /* The search is long in a large cluster that starts, where it would add nothing. */
-    bool is_troubled = q->s->n_failed > 0 || any_unclean(q->s);
+    bool is_troubled = q->s->n_failed > 0 || any_unclean(q->s) || any_unfencing_fails(q->d);
     struct prerequisites first = {0};
 
     if (a != NULL && is_troubled) {
         first = prerequisites_of(q->d, a);
     }
-    if (tell_fencings(q, clause, &first.to_fence)) {
+    if (tell_fencings(q, clause, &first.to_fence) || tell_unfencings(q, &first.to_unfence)) {
         return; /* without a question to the DC, which may be the lost node */
     }
     if (task == TASK_START && r->start_pending) {

@@ -1,7 +1,22 @@
 /* Why a partition has no quorum: the CIB says only that, and the local corosync knows the rest. */
 #include "pengine/diagnosis/parts.h"
 
-#define ONLY_IF_OFF "Only if the missing nodes are switched off for certain, or services may run twice"
+/* With quorum, the cluster fences the nodes that are unclean. */
+static const char *forcing_condition(pe_sched *s)
+{
+    g_autoptr(GPtrArray) unclean = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->stonith_enabled && s->nodes.v[i]->unclean && s->nodes.v[i]->type == PE_MEMBER) {
+            g_ptr_array_add(unclean, (gpointer)s->nodes.v[i]->name);
+        }
+    }
+    return pe_printf(
+        s,
+        "Only if you are sure that the missing nodes are off, since services could otherwise run "
+        "twice%s",
+        unclean->len > 0 ? pe_printf(s, " (this gets %s fenced)", list_text(s, unclean)) : "");
+}
 
 static void why_absent(struct inquiry *q, const struct diagnosis_quorum *quorum,
                        const struct diagnosis_peer *peer)
@@ -56,7 +71,10 @@ void why_quorum_is_missing(struct inquiry *q)
                                                   "(wait_for_all%s)",
                                                   quorum->two_node ? ", which two_node implies" : "")});
         if (!others_alive) {
-            offer_outside(q, ONLY_IF_OFF, "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all", "u8", "1");
+            offer_outside(q, "To start the cluster, on each missing node", "systemctl", "start", "corosync",
+                          "pacemaker");
+            offer_outside(q, forcing_condition(q->s), "corosync-cmapctl", "-s", "quorum.cancel_wait_for_all",
+                          "u8", "1");
         }
     }
     if (quorum->votes < quorum->needed) {
@@ -64,7 +82,8 @@ void why_quorum_is_missing(struct inquiry *q)
                                 .says = pe_printf(q->s, "this partition has %u of %u votes and needs %u",
                                                   quorum->votes, quorum->expected, quorum->needed)});
         if (!others_alive && !quorum->device_silent) {
-            offer_outside(q, ONLY_IF_OFF, "corosync-quorumtool", "-e", pe_printf(q->s, "%u", quorum->votes));
+            offer_outside(q, forcing_condition(q->s), "corosync-quorumtool", "-e",
+                          pe_printf(q->s, "%u", quorum->votes));
         }
     }
     if (quorum->device_silent) {

@@ -139,13 +139,11 @@ static bool is_left_by_move(const struct change *c, const xmlNode *element)
 
 /* ---- the status ---- */
 
-static void add_primitives(GHashTable *ids, const xmlNode *resource)
+static void add_primitives(GHashTable *ids, const pe_rsc *r)
 {
-    if (xml_is(resource, "primitive") && xml_id(resource) != NULL) {
-        g_hash_table_add(ids, g_strdup(xml_id(resource)));
-    }
-    xml_foreach(part, resource, NULL) {
-        add_primitives(ids, part);
+    g_hash_table_add(ids, g_strndup(r->id, strcspn(r->id, ":")));
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        add_primitives(ids, r->children.v[i]);
     }
 }
 
@@ -212,11 +210,15 @@ static void forget(struct change *c)
     g_autoptr(GHashTable) meant = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
     if (resource != NULL) {
-        char *id = g_strdup(resource); /* with a number, it is one instance of a unique clone */
+        g_autofree char *instance = g_strconcat(resource, ":0", NULL);
+        const pe_rsc *r = pe_rsc_by_id(c->model, resource);
 
+        r = r != NULL ? r : pe_rsc_by_id(c->model, instance);
         c->meant = meant;
-        g_hash_table_add(c->meant, id);
-        add_primitives(c->meant, find(xml_first(c->configuration, "resources"), NULL, id));
+        g_hash_table_add(c->meant, g_strdup(resource));
+        if (r != NULL) {
+            add_primitives(c->meant, pe_top(r)); /* as crm_resource does without --force */
+        }
     }
     xml_foreach(state, c->status, "node_state") {
         if (node != NULL && !same_text(node, xml_get(state, "uname"))) {

@@ -47,7 +47,7 @@ static const char *activity_text(pe_sched *s, const char *task)
         {"demote", "is being demoted on"},
         {"migrate_to", "is in a live migration from"},
         {"migrate_from", "is completing a live migration to"},
-        {"stonith", "is the target of a fence action"},
+        {"stonith", "is being fenced or unfenced"},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {

@@ -46,17 +46,12 @@ static bool has_failed_too_often(const pe_rsc *r, const void *on)
     return r->threshold > 0 && fail_count(r, on) >= r->threshold;
 }
 
-static bool has_failed_to_start(pe_sched *s, const pe_rsc *r, const pe_node *n)
-{
-    return score_parse(pe_attr(n, pe_printf(s, "fail-count-%s#start_0", name_of(s, r))), NULL) >= SCORE_INF;
-}
-
 static void trace_threshold(struct trace *t, const pe_rsc *banned, const pe_node *n)
 {
     const struct counting on = {t->s, n};
     const pe_rsc *r = trace_find(t, banned, has_failed_too_often, &on);
 
-    if (r != NULL && t->s->start_failure_fatal && has_failed_to_start(t->s, r, n)) {
+    if (r != NULL && pe_is_banned_by_start(t->s, r, n)) {
         trace_end(t, ROOT_THRESHOLD, "a failed start had banned %s from %s (start-failure-is-fatal)",
                   name_of(t->s, r), n->name);
     } else if (r != NULL) {
@@ -81,9 +76,9 @@ void trace_failure_note(struct trace *t, const pe_rsc *r, const struct pe_note *
     case WHY_ON_FAIL_STOP:
         trace_say(t, "%s kept %s stopped", r->reconnect_ms > 0 ? "reconnect_interval" : "on-fail", name);
         break;
-    case WHY_FATAL_ERROR: trace_say(t, "a fatal error of the agent ruled out every node"); break;
+    case WHY_FATAL_ERROR: trace_say(t, "a fatal error of the agent had banned %s everywhere", name); break;
     case WHY_NOT_INSTALLED: trace_say(t, "the agent was not installed on %s", node); break;
-    default: trace_say(t, "the result of an operation ruled out %s for %s", node, name); break;
+    default: trace_say(t, "the agent's error had banned %s from %s", name, node); break;
     }
 }
 

@@ -8,6 +8,7 @@
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/model/pe.h"
 #include "pengine/simulate.h"
+#include "pacemaker/common/text.h"
 
 /* so often in a row all is found where it was: then what is still done is what the simulation leaves no trace
  * of, such as unfencing */
@@ -33,6 +34,7 @@ struct fate {
 };
 
 struct attempt {
+    const xmlNode *other_side; /* the <failure> as the lost nodes see it, if they go on unfenced; or NULL */
     const rehearsal_t *r;
     const char *const *lost;
     size_t n_lost;
@@ -293,8 +295,18 @@ static void report_service(const struct attempt *a, guint i, xmlNode *failure)
     if (what == OUTCOME_NONE) {
         return;
     }
+    const char *id = ((pe_rsc *)g_ptr_array_index(a->r->services, i))->id;
+    const xmlNode *there = xml_find(a->other_side, "service", "id", id);
+    bool runs_there = a->other_side != NULL && !same_text(xml_get(there, "outcome"), outcome_text(what));
+
+    if (what == OUTCOME_STOPS && runs_there) {
+        if (there != NULL) {
+            xml_add_copy(failure, there);
+        }
+        return;
+    }
     xml = xml_add(failure, "service");
-    xml_set(xml, "id", ((pe_rsc *)g_ptr_array_index(a->r->services, i))->id);
+    xml_set(xml, "id", id);
     xml_set(xml, "outcome", outcome_text(what));
     if (what == OUTCOME_STOPS) {
         if (fate->up_to_agent) {
@@ -532,10 +544,10 @@ static void mark_outsiders(const struct attempt *a)
     }
 }
 
-xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *what)
+static xmlNode *rehearse_side(rehearsal_t *r, const struct rehearsal_failure *what, const xmlNode *other_side)
 {
-    struct attempt a = {
-        .r = r, .lost = (const char *const *)what->nodes, .n_lost = what->n_nodes, .standby = what->standby};
+    struct attempt a = {.other_side = other_side, .r = r, .lost = (const char *const *)what->nodes,
+                        .n_lost = what->n_nodes, .standby = what->standby};
 
     begin_status(&a);
     if (what->ticket != NULL) {
@@ -550,4 +562,28 @@ xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *what)
         mark_outsiders(&a);
     }
     return perform(&a, what);
+}
+
+/* If nothing fences the nodes that are cut off, a service is down only if neither side runs it.
+ * So their side is played first. */
+xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *what)
+{
+    if (!what->split || r->present->stonith_enabled) {
+        return rehearse_side(r, what, NULL);
+    }
+    g_autoptr(GPtrArray) others = g_ptr_array_new();
+
+    for (guint i = 0; i < r->nodes->len; i++) {
+        const pe_node *n = r->nodes->pdata[i];
+
+        if (n->type == PE_MEMBER && !failure_loses(what, n->name)) {
+            g_ptr_array_add(others, (gpointer)n->name);
+        }
+    }
+    const struct rehearsal_failure mirrored = {(const char **)others->pdata, others->len, what->ticket,
+                                               .split = true};
+    bool has_two_sides = others->len > 0 && others->len < r->online;
+    XML_AUTO xmlNode *other_side = has_two_sides ? rehearse_side(r, &mirrored, NULL) : NULL;
+
+    return rehearse_side(r, what, other_side);
 }

@@ -94,13 +94,13 @@ static int64_t fixed_delay(const rehearsal_t *r, const pe_node *target)
 {
     const GPtrArray *devices = fence_ask_if_lost(r->fencing, target->name, AGENTS_WORK)->devices;
     const device_t *device = devices->len > 0 ? devices->pdata[0] : NULL;
-    int base, max;
 
     if (device == NULL || device->automatic_unfencing) {
         return -1;
     }
-    device_delays(device, "off", target->name, &base, &max);
-    return max > base ? -1 : max + CLAMP(int_parse(device_param(device, "delay"), 0), 0, INT32_MAX);
+    const struct fence_delay delay = device_whole_delay(device, target->name);
+
+    return delay.most_s > delay.least_s ? -1 : delay.most_s;
 }
 
 static bool would_race(const rehearsal_t *r, const pe_node *one, const pe_node *other)

@@ -11,6 +11,7 @@
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/unpack/unpack.h"
 #include "pengine/simulate/sim_history.h"
+#include "pacemaker/common/config/connection.h"
 
 struct synapse {
     xmlNode *xml;
@@ -245,7 +246,7 @@ static bool resource_action(struct run *run, xmlNode *action)
         pretend_failure(run, action, &entry, failing);
     }
     sim_add_history(&entry);
-    return rc < 0 && !(sim->ends_at_connections && strcmp(task, "start") == 0 && pe_is_connection_xml(rsc));
+    return rc < 0 && !(sim->ends_at_connections && strcmp(task, "start") == 0 && xml_is_connection(rsc));
 }
 
 static void record_fencing(struct run *run, const xmlNode *action, const char *node)

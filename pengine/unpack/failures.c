@@ -1,6 +1,8 @@
 /* Fail counts and the expiry of failures (scheduler input §11.10, §12). */
 #include "config.h"
 #include "pengine/unpack/unpack.h"
+#include "pacemaker/common/config/op_result.h"
+#include "pacemaker/common/config/history_entry.h"
 
 #include <ctype.h>
 #include <regex.h>
@@ -169,6 +171,15 @@ static bool blocks_failure(pe_sched *s, pe_rsc *r, pe_node *node, xmlNode *entry
     return false;
 }
 
+/* The history may be gone while the count stays; its name still has the operation. With
+ * start-failure-is-fatal, the DC sets that count to INFINITY. */
+bool pe_is_banned_by_start(pe_sched *s, const pe_rsc *r, const pe_node *node)
+{
+    g_autofree char *name = g_strdup_printf("fail-count-%s#start_0", failure_name(s, r));
+
+    return score_parse(pe_attr(node, name), NULL) >= SCORE_INF;
+}
+
 int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags, xmlNode *op)
 {
     int count = 0;
@@ -277,14 +288,16 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure
     bool recorded = false;
     enum pcmk_role role;
 
-    if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc == 190 || rc == 191 ||
+    if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc_is_degraded(rc) ||
         pe_op_on_fail(s, r, task, interval, task, &role) == ONFAIL_IGNORE) {
         return false;
     }
     xml_foreach(op, failure->parent, "lrm_rsc_op") {
         int64_t other = int_parse(xml_get(op, "call-id"), -1);
+        bool is_new_success = other > call && entry_status(op) == EXEC_DONE && !entry_is_failure(op) &&
+                              pe_op_interval(op) == interval;
 
-        if ((pe_op_interval(op) == 0 && (other < 0 || other > call)) ||
+        if (is_new_success || (pe_op_interval(op) == 0 && (other < 0 || other > call)) ||
             (other == call && int_parse(xml_get(op, "last-rc-change"), -1) > changed)) {
             return false;
         }
@@ -355,8 +368,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
             pe_link(s, pe_fence_action(s, remote, NULL, true, NULL, false), a, LF_PULL_THEN);
         }
     }
-    if (expired && interval == 0 && task != NULL && strcmp(task, "monitor") == 0 &&
-        (rc == 0 || rc == 7 || rc == 8 || rc == 190 || rc == 191)) {
+    if (expired && interval == 0 && task != NULL && strcmp(task, "monitor") == 0 && rc_names_role(rc)) {
         expired = false;
     }
     return expired;

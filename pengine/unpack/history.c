@@ -1,7 +1,7 @@
 /* What the operation history says about a resource on a node, entry by entry (scheduler input §11). */
 #include "pengine/unpack/history.h"
 
-#include "pacemaker/common/results.h"
+#include "pacemaker/common/config/op_result.h"
 
 /* ---- what is said of an entry ---- */
 
@@ -231,8 +231,8 @@ static void failure(struct evaluation *e, xmlNode *op, int rc)
 /* Result and status as the scheduler understands them. */
 static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int target)
 {
-    if (*rc == 190 || *rc == 191) {
-        *rc = *rc == 190 ? 0 : 8;
+    if (rc_is_degraded(*rc)) {
+        *rc = rc_undegraded(*rc);
         if (!e->expired) {
             record_failure(e, op);
         }
@@ -244,20 +244,18 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
     if (*status != 0 && *status != 4) {
         return;
     }
-    *status = target == *rc ? 0 : 4;
+    const struct op_result result = {target != *rc && history_is_probe(op), *status, *rc, target};
+
+    *status = result_is_unwanted(result) ? EXEC_ERROR : EXEC_DONE;
     if (target < 0) {
         pe_message(e->s, PE_WARNING, "remap_operation", "Expected result not found for %s on %s (corrupt or "
                    "obsolete CIB?)", key_of_entry(op), e->node->name);
-        *status = 4;
     }
     switch (*rc) {
         case 0:
-            if (target == 7 && history_is_probe(op)) {
-                *status = 0;
-            }
             break;
         case 7:
-            if (target == 7 || !e->r->managed || history_is_probe(op)) {
+            if (*status == EXEC_DONE || !e->r->managed) {
                 *status = 0;
                 e->r->role = ROLE_STOPPED;
                 e->on_fail = ONFAIL_IGNORE;
@@ -265,9 +263,6 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
             }
             break;
         case 8:
-            if (history_is_probe(op)) {
-                *status = 0;
-            }
             if (!e->expired || target == 8) {
                 e->r->role = ROLE_PROMOTED;
             }

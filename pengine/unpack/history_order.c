@@ -3,6 +3,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/transition_key.h"
 #include "pengine/unpack/history.h"
+#include "pacemaker/common/config/op_result.h"
 
 #include <stdio.h>
 
@@ -83,7 +84,7 @@ bool history_is_probe(const xmlNode *op)
 
 bool history_maskable_probe(const xmlNode *op, int rc, int status)
 {
-    return (rc == 5 || rc == 2 || status == 7) && history_is_probe(op);
+    return result_says_cannot_run(status, rc) && history_is_probe(op);
 }
 
 bool pe_maskable_probe(const xmlNode *op)

@@ -1,5 +1,6 @@
 /* Remote and guest nodes: implied by resources, and linked to them (scheduler input §6.3 - §6.5). */
 #include "pengine/unpack/unpack.h"
+#include "pacemaker/common/config/connection.h"
 
 static void add_nvpair(xmlNode *block, pe_sched *s, const char *name, const char *value)
 {
@@ -94,15 +95,6 @@ static void read_guest(xmlNode *primitive, struct guest *g)
     }
 }
 
-bool pe_is_connection_xml(const xmlNode *xml)
-{
-    const char *class = xml_get(xml, "class"), *provider = xml_get(xml, "provider"),
-               *type = xml_get(xml, "type");
-
-    return class != NULL && provider != NULL && type != NULL && strcasecmp(class, "ocf") == 0 &&
-           strcasecmp(provider, "pacemaker") == 0 && strcasecmp(type, "remote") == 0;
-}
-
 static void need_node(pe_sched *s, const char *name)
 {
     if (name != NULL && pe_node_by_name(s, name) == NULL) {
@@ -149,7 +141,7 @@ void pe_unpack_remote_nodes(pe_sched *s)
         }
     }
     xml_foreach(xml, s->priv->resources, NULL) {
-        if (pe_is_connection_xml(xml)) {       /* a template of connections makes a node of its name, too */
+        if (xml_is_connection(xml)) {       /* a template of connections makes a node of its name, too */
             need_node(s, xml_id(xml));
         } else if (xml_is(xml, "primitive")) {
             unpack_guest(s, xml, ids, &n, &cap);

@@ -1,5 +1,6 @@
 /* Resources: what all kinds have in common when unpacked (scheduler input §7.1, §7.2). */
 #include "pengine/unpack/unpack.h"
+#include "pacemaker/common/config/connection.h"
 
 #include <ctype.h>
 #include <limits.h>
@@ -511,9 +512,7 @@ pe_rsc *pe_unpack_rsc(pe_sched *s, xmlNode *xml, pe_rsc *parent, int clone_numbe
     value = pe_meta(r, "critical");
     r->critical = value == NULL || bool_true(value);
     r->notify = pe_is_true_meta(r, "notify");
-    r->is_conn = variant == PE_PRIMITIVE && r->type != NULL && strcasecmp(r->type, "remote") == 0 &&
-                 r->provider != NULL && strcasecmp(r->provider, "pacemaker") == 0 && r->class != NULL &&
-                 strcasecmp(r->class, "ocf") == 0;
+    r->is_conn = variant == PE_PRIMITIVE && agent_is_connection(r->class, r->provider, r->type);
     value = pe_meta(r, "allow-migrate");
     r->migratable = value != NULL ? bool_true(value) : r->is_conn && !pe_is_guest_conn(r);
     unpack_managed(s, r);

@@ -62,11 +62,6 @@ bool pe_shutdown_requested(const pe_node *n)
     return value != NULL && strcmp(value, "0") != 0;
 }
 
-static bool text_is(const char *a, const char *b)
-{
-    return a != NULL && strcasecmp(a, b) == 0;
-}
-
 static bool online_without_fencing(pe_sched *s, pe_node *n, xmlNode *state)
 {
     const char *join = xml_get(state, "join");
@@ -75,7 +70,7 @@ static bool online_without_fencing(pe_sched *s, pe_node *n, xmlNode *state)
         return false;
     }
     if (node_state_controller_online(state)) {
-        return text_is(join, "member");
+        return same_word(join, "member");
     }
     if (n->expected_up) {
         pe_fence_request(s, n, "peer is unexpectedly down", false);
@@ -118,13 +113,13 @@ static bool online_with_fencing(pe_sched *s, pe_node *n, xmlNode *state)
     }
     if (member_since < 0) {
         pe_fence_request(s, n, "peer has not been seen by the cluster", false);
-    } else if (text_is(join, "banned")) {
+    } else if (same_word(join, "banned")) {
         pe_fence_request(s, n, "peer failed Pacemaker membership criteria", false);
     } else if (fencing_requested(s, n)) {
-        if (member || crmd || !text_is(join, "down")) {
+        if (member || crmd || !same_word(join, "down")) {
             pe_fence_request(s, n, "fencing was requested", false);
         }
-    } else if (expected == NULL || text_is(expected, "down")) {
+    } else if (expected == NULL || same_word(expected, "down")) {
         if (member && !crmd && pending_too_long(s, member_since)) {
             pe_fence_request(s, n, "peer pending timed out on joining the process group", false);
         } else if (member || crmd) {
@@ -134,9 +129,9 @@ static bool online_with_fencing(pe_sched *s, pe_node *n, xmlNode *state)
         pe_fence_request(s, n, "peer is no longer part of the cluster", true);
     } else if (!crmd) {
         pe_fence_request(s, n, "peer process is no longer available", false);
-    } else if (text_is(join, "member")) {
+    } else if (same_word(join, "member")) {
         return true;
-    } else if (text_is(join, "pending") || text_is(join, "down")) {
+    } else if (same_word(join, "pending") || same_word(join, "down")) {
         n->standby = n->pending = true;
     } else {
         pe_fence_request(s, n, "peer was in an unknown state", false);
@@ -164,7 +159,7 @@ static void cluster_node_state(pe_sched *s, pe_node *n, xmlNode *state)
     n->never_met = xml_get(state, "expected") == NULL;
     if (pe_shutdown_requested(n)) {
         n->shutdown = true;
-    } else if (text_is(xml_get(state, "expected"), "member")) {
+    } else if (same_word(xml_get(state, "expected"), "member")) {
         n->expected_up = true;
     }
     if (n->type == PE_PING) {
@@ -229,7 +224,7 @@ static void first_pass(pe_sched *s, xmlNode *state)
     if (n->type == PE_REMOTE) {
         n->was_fenced = int_parse_min(xml_get(state, "node_fenced"), 0);
         n->in_use = xml_get_true(state, "in_use");
-        n->use_unknown = s->startup_fencing && text_is(xml_get(state, "in_use"), "unknown");
+        n->use_unknown = s->startup_fencing && same_word(xml_get(state, "in_use"), "unknown");
         return;
     }
     cluster_node_state(s, n, state);
@@ -438,7 +433,7 @@ static bool may_be_split(const pe_sched *s)
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         const pe_node *n = s->nodes.v[i];
 
-        if (n->type == PE_MEMBER && !n->online && !text_is(xml_get(n->state, "expected"), "down")) {
+        if (n->type == PE_MEMBER && !n->online && !same_word(xml_get(n->state, "expected"), "down")) {
             return true;
         }
     }

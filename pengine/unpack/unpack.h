@@ -14,7 +14,6 @@ void pe_node_attributes(pe_sched *s, pe_node *n, xmlNode *element, bool overwrit
 
 /* ---- remote_nodes.c ---- */
 void pe_unpack_remote_nodes(pe_sched *s);
-bool pe_is_connection_xml(const xmlNode *xml); /* a primitive of ocf:pacemaker:remote */
 xmlNode *pe_make_connection_xml(pe_sched *s, const char *name, const char *container, const char *migratable,
                                 const char *managed, const char *start_timeout, const char *server,
                                 const char *port);

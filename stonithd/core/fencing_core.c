@@ -52,7 +52,7 @@ static void finish_merged(fencing_op_t *op, const xmlNode *broadcast)
 
         op->merged = g_list_delete_link(op->merged, op->merged);
         other->merged_into = NULL;
-        text_replace(&other->delegate, op->delegate);
+        replace_text(&other->delegate, op->delegate);
         fence_result_copy(&other->result, &op->result);
         other->grounds.by_watchdog = op->grounds.by_watchdog;
         record_end(other, true);
@@ -129,7 +129,7 @@ void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
         delegate = from;
     }
     if (delegate != NULL) {
-        text_replace(&op->delegate, delegate);
+        replace_text(&op->delegate, delegate);
     }
     fence_result_copy(&op->result, &result);
     fence_result_clear(&result);
@@ -185,7 +185,7 @@ bool op_next_level(fencing_op_t *op)
     if (op->phase != PHASE_REQUESTED) {
         log_info("Undoing remap of reboot targeting %s", op->target);
         op->phase = PHASE_REQUESTED;
-        text_replace(&op->action, op->asked_action);
+        replace_text(&op->action, op->asked_action);
     }
     op_free_level(op);
     if (entry == NULL) {
@@ -207,10 +207,10 @@ bool op_next_level(fencing_op_t *op)
     for (guint i = 0; i < ids->len; i++) {
         op->devices = g_list_append(op->devices, g_strdup(g_ptr_array_index(ids, i)));
     }
-    if (ids->len > 1 && text_is(op->asked_action, "reboot")) {
+    if (ids->len > 1 && same_text(op->asked_action, "reboot")) {
         log_info("Remapping multiple-device reboot targeting %s | id=%.8s", op->target, op->id);
         op->phase = PHASE_OFF;
-        text_replace(&op->action, "off");
+        replace_text(&op->action, "off");
     }
     return true;
 }
@@ -223,7 +223,7 @@ static void begin_on_phase(fencing_op_t *op)
     log_info("Remapped 'off' targeting %s complete, remapping to 'on' for %s | id=%.8s", op->target,
              op_client(op), op->id);
     op->phase = PHASE_ON;
-    text_replace(&op->action, "on");
+    replace_text(&op->action, "on");
     for (GList *item = op->used; item != NULL; item = item->next) {
         const char *id = item->data;
 
@@ -260,7 +260,7 @@ static void take_required(fencing_op_t *op)
  * use, follow as if they were a level. */
 static bool has_more_to_unfence(fencing_op_t *op, const char *done_by)
 {
-    if (!text_is(op->asked_action, "on")) {
+    if (!same_text(op->asked_action, "on")) {
         return false;
     }
     for (GList *item = op->peers; item != NULL; item = item->next) {
@@ -277,13 +277,13 @@ static bool has_more_to_unfence(fencing_op_t *op, const char *done_by)
 static void next_device(fencing_op_t *op)
 {
     if (op->devices != NULL) {
-        if (text_is(op->asked_action, "on")) {
+        if (same_text(op->asked_action, "on")) {
             drop_required(op, op_device(op));
         }
         op->used = g_list_append(op->used, op->devices->data);
         op->devices = g_list_delete_link(op->devices, op->devices);
     }
-    if (op->devices == NULL && text_is(op->asked_action, "on")) {
+    if (op->devices == NULL && same_text(op->asked_action, "on")) {
         take_required(op);
     }
     if (op->devices == NULL && op->phase == PHASE_OFF) {
@@ -369,20 +369,20 @@ static void wait_for_watchdog(fencing_op_t *op, unsigned watchdog_s, unsigned wa
 static unsigned watchdog_wait(const fencing_op_t *op, const fencing_peer_t *peer, const char *device)
 {
     fencing_t *f = op->fencing;
-    bool itself = same_word(peer->host, op->target) && !text_is(op->action, "on");
+    bool itself = same_word(peer->host, op->target) && !same_text(op->action, "on");
 
-    return text_is(device, WATCHDOG_DEVICE) || itself ? f->ops->watchdog_s(f->arg, op->target) : 0;
+    return same_text(device, WATCHDOG_DEVICE) || itself ? f->ops->watchdog_s(f->arg, op->target) : 0;
 }
 
 /* Without a device's name the peer tries all that it has. */
 static bool may_run_agent(const fencing_peer_t *peer, const char *device)
 {
     if (device != NULL) {
-        return !text_is(device, WATCHDOG_DEVICE);
+        return !same_text(device, WATCHDOG_DEVICE);
     }
     const fencing_device_t *first = g_ptr_array_index(peer->devices, 0);
 
-    return peer->devices->len > 1 || !text_is(first->id, WATCHDOG_DEVICE);
+    return peer->devices->len > 1 || !same_text(first->id, WATCHDOG_DEVICE);
 }
 
 static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
@@ -445,7 +445,7 @@ static void nobody_left(fencing_op_t *op)
 {
     fencing_t *f = op->fencing;
     unsigned watchdog_s = f->ops->watchdog_s(f->arg, op->target);
-    bool has_watchdog = watchdog_s > 0 && !text_is(op->action, "on");
+    bool has_watchdog = watchdog_s > 0 && !same_text(op->action, "on");
 
     if (has_watchdog && sbd_would_not_act(op)) {
         /* not "no device", after which a DC that shares this result would give up */
@@ -454,6 +454,8 @@ static void nobody_left(fencing_op_t *op)
     } else if (has_watchdog) {
         leave_to_watchdog(op, watchdog_s);
     } else if (op->state == FENCING_QUERY) {
+        log_notice("Couldn't find anyone to fence (%s) %s using any device | for client %s", op->action,
+                   op->target, op_client(op));
         log_warn("No peers (out of %u) have devices capable of '%s' targeting %s for client %s", op->replies,
                  op->action, op->target, op_client(op));
         fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, NULL);
@@ -505,7 +507,7 @@ void fencing_on_query_reply(fencing_t *f, const char *from, const xmlNode *reply
     }
     op->replies++;
     if (same_word(from, op->target)) {
-        text_replace(&op->target_boot, xml_get(reply, "st_boot_id"));
+        replace_text(&op->target_boot, xml_get(reply, "st_boot_id"));
     }
     fencing_peer_t *peer = peer_from_reply(op, from, reply);
     if (peer->devices->len == 0) {
@@ -523,7 +525,7 @@ void fencing_on_query_reply(fencing_t *f, const char *from, const xmlNode *reply
     }
     if (all_in) {
         op_continue(op, NULL);
-    } else if (text_is(op->asked_action, "on")) {
+    } else if (same_text(op->asked_action, "on")) {
         return;                          /* any answer may name a device that is required */
     } else if (op_uses_topology(op)) {
         if (op->state == FENCING_QUERY && op_topology_covered(op)) {
@@ -540,10 +542,10 @@ static void note_successor(fencing_t *f, const fencing_op_t *later)
 {
     for (GList *item = f->order.head; item->data != later; item = item->next) {
         fencing_op_t *op = item->data;
-        bool equal = same_word(op->target, later->target) && text_is(op->asked_action, later->asked_action);
+        bool equal = same_word(op->target, later->target) && same_text(op->asked_action, later->asked_action);
 
         if (equal && op->owner && op->target_joined && action_fences(op->asked_action)) {
-            text_replace(&op->successor_id, later->id);
+            replace_text(&op->successor_id, later->id);
         }
     }
 }
@@ -558,7 +560,7 @@ static void try_again(fencing_op_t *op)
     } else if (successor->state == FENCING_DONE) {
         log_notice("Not retrying '%s' targeting %s for %s: a later request has succeeded", op->asked_action,
                    op->target, op_client(op));
-        text_replace(&op->delegate, successor->delegate);
+        replace_text(&op->delegate, successor->delegate);
         fence_result_copy(&op->result, &successor->result);
         op_broadcast_result(op, true);
     } else {
@@ -572,7 +574,7 @@ static void resume_predecessors(const fencing_op_t *successor)
     for (GList *item = successor->fencing->order.head; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        if (op->awaits_successor && !op_finished(op) && text_is(op->successor_id, successor->id)) {
+        if (op->awaits_successor && !op_finished(op) && same_text(op->successor_id, successor->id)) {
             op_disarm(op, TIMER_DEVICE);
             try_again(op);
         }
@@ -588,11 +590,11 @@ static bool enough_alone(const fencing_op_t *op, const char *device)
     for (unsigned level = 1; entry != NULL && level <= TOPOLOGY_LEVEL_MAX; level++) {
         const GPtrArray *ids = entry->levels[level];
 
-        if (ids != NULL && ids->len == 1 && text_is(g_ptr_array_index(ids, 0), device)) {
-            return !text_is(op->asked_action, "on");
+        if (ids != NULL && ids->len == 1 && same_text(g_ptr_array_index(ids, 0), device)) {
+            return !same_text(op->asked_action, "on");
         }
     }
-    return !op_uses_topology(op) && !text_is(op->asked_action, "on");
+    return !op_uses_topology(op) && !same_text(op->asked_action, "on");
 }
 
 void fencing_peer_joined(fencing_t *f, const char *node)
@@ -615,7 +617,7 @@ void fencing_peer_booted(fencing_t *f, const char *node, const char *boot_id)
         if (!same_word(op->target, node) || op->target_boot == NULL || boot_id == NULL) {
             continue;
         }
-        op->target_rebooted = !text_is(op->target_boot, boot_id);
+        op->target_rebooted = !same_text(op->target_boot, boot_id);
         if (op->target_joined && !op->target_rebooted) {
             op->reset_ordered = false;   /* the order was lost with its fencer or with the network */
         }
@@ -682,7 +684,7 @@ static void take_late_result(fencing_op_t *op, const char *from, const char *dev
         log_notice("Action '%s' targeting %s using %s succeeded on %s after its time limit", op->asked_action,
                    op->target, text_or(device, "any device"), from);
         const char *delegate = message_value(reply, "st_delegate");
-        text_replace(&op->delegate, delegate != NULL ? delegate : from);
+        replace_text(&op->delegate, delegate != NULL ? delegate : from);
         fence_result_copy(&op->result, &result);
         op->completed = 0;
         op_broadcast_result(op, false);
@@ -704,7 +706,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
         log_debug("Ignoring fencing result of %s: this node owns no such operation", from);
         return;
     }
-    if (op_finished(op) || (op_uses_topology(op) && device != NULL && !text_is(device, op_device(op)))) {
+    if (op_finished(op) || (op_uses_topology(op) && device != NULL && !same_text(device, op_device(op)))) {
         take_late_result(op, from, device, reply);
         return;
     }
@@ -722,7 +724,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
     const char *delegate = message_value(reply, "st_delegate");
     bool ok = fence_result_ok(&op->result);
     if (ok) {
-        text_replace(&op->delegate, delegate != NULL ? delegate : from);
+        replace_text(&op->delegate, delegate != NULL ? delegate : from);
     }
     log_notice("Action '%s' targeting %s%s%s on behalf of %s@%s: %s%s%s", op->action, op->target,
                device != NULL ? " using " : "", text_or(device, ""), op_client(op), op->originator,
@@ -874,8 +876,9 @@ static fencing_op_t *find_equal(const fencing_op_t *op)
         fencing_op_t *other = item->data;
 
         if (other == op || !is_under_way(other)
-            || !same_word(op->target, other->target) || !text_is(op->asked_action, other->asked_action)
-            || text_is(op->client_name, other->client_name) || same_word(other->target, other->originator)) {
+            || !same_word(op->target, other->target) || !same_text(op->asked_action, other->asked_action)
+            || (op->client_name != NULL && same_text(op->client_name, other->client_name))
+            || same_word(other->target, other->originator)) {
             continue;
         }
         if (!f->ops->peer_active(f->arg, other->originator)) {
@@ -987,7 +990,7 @@ static bool tolerated(fencing_t *f, const char *target, const char *action, int 
     for (GList *item = f->order.head; tolerance_s > 0 && item != NULL; item = item->next) {
         const fencing_op_t *op = item->data;
 
-        if (op->state == FENCING_DONE && same_word(op->target, target) && text_is(op->action, action)
+        if (op->state == FENCING_DONE && same_word(op->target, target) && same_text(op->action, action)
             && op->completed <= now && op->completed + tolerance_s >= now) {
             log_notice("Target %s was fenced (%s) less than %ds ago by %s on behalf of %s", target, action,
                        tolerance_s, op->delegate, op->originator);
@@ -1019,7 +1022,7 @@ static void relay(fencing_t *f, xmlNode *request, const char *peer)
 static void confirm_manually(fencing_op_t *op)
 {
     log_notice("Received manual confirmation that %s has been fenced", op->target);
-    text_replace(&op->delegate, "a human");
+    replace_text(&op->delegate, "a human");
     fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
     op_broadcast_result(op, false);
 }
@@ -1039,6 +1042,9 @@ bool fencing_request(fencing_t *f, xmlNode *request, fence_result_t *result)
     if ((options & ST_OPT_MANUAL_ACK) == 0) {
         const char *peer = f->ops->other_peer(f->arg);
 
+        log_notice("Client %s wants to fence (%s) %s using %s",
+                   text_or(xml_get(request, "st_clientname"), "unknown client"), action, target,
+                   text_or(xml_get(data, "st_device_id"), "any device"));
         if (tolerated(f, target, action, xml_int_or(data, "st_tolerance", 0))) {
             fence_result_set(result, CRM_EX_OK, EXEC_DONE, NULL);
             return false;
@@ -1063,8 +1069,8 @@ void fencing_on_relay(fencing_t *f, xmlNode *request)
 
     if (op != NULL) {
         op->relay_id = g_strdup(message_value(request, "st_remote_op"));
-        text_replace(&op->grounds.relayed_for, op->client_name);
-        text_replace(&op->client_name, f->own_client_name);
+        replace_text(&op->grounds.relayed_for, op->client_name);
+        replace_text(&op->client_name, f->own_client_name);
         log_notice("Received forwarded fencing request from %s to fence (%s) peer %s",
                    xml_get(request, "src"), op->action, op->target);
         start(op);

@@ -74,7 +74,7 @@ void fencing_history_list(fencing_t *f, const char *target, xmlNode *parent, boo
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         const fencing_op_t *op = item->data;
 
-        if (target == NULL || text_is(op->target, target)) {
+        if (target == NULL || same_text(op->target, target)) {
             list_op(op, parent, with_ids);
         }
     }
@@ -87,7 +87,7 @@ void fencing_history_clean(fencing_t *f, const char *target)
     for (GList *item = all; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        if (may_be_forgotten(op) && (target == NULL || text_is(op->target, target))) {
+        if (may_be_forgotten(op) && (target == NULL || same_text(op->target, target))) {
             op_remove(op);
         }
     }

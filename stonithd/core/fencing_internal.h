@@ -20,9 +20,6 @@ struct fencing {
 
 /* ---- fencing_op.c ---- */
 
-bool text_is(const char *a, const char *b);                  /* exactly */
-void text_replace(char **target, const char *value);         /* frees what was there */
-
 fencing_op_t *op_create(fencing_t *fencing, const xmlNode *msg, bool from_peer);
 void op_remove(fencing_op_t *op);
 bool op_finished(const fencing_op_t *op);

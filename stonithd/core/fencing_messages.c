@@ -144,7 +144,7 @@ void op_broadcast_result(fencing_op_t *op, bool merged)
     op->state = fence_result_ok(&op->result) ? FENCING_DONE : FENCING_FAILED;
     op->result_under_way = true;
     op->phase = PHASE_REQUESTED;
-    text_replace(&op->action, op->asked_action);
+    replace_text(&op->action, op->asked_action);
     op_release_progress(op);
     XML_AUTO xmlNode *data = op_notify_data(op, true);
     fence_grounds_to_xml(data, &op->grounds);

@@ -13,11 +13,6 @@
 
 /* ---- small helpers ---- */
 
-bool text_is(const char *a, const char *b)
-{
-    return a != NULL && b != NULL && strcmp(a, b) == 0;
-}
-
 const char *op_client(const fencing_op_t *op)
 {
     return text_or(op->client_name, "(unknown)");
@@ -41,14 +36,6 @@ const char *op_device(const fencing_op_t *op)
 const char *message_value(const xmlNode *node, const char *attribute)
 {
     return xml_get(xml_find_with(node, attribute, DATA_DEPTH), attribute);
-}
-
-void text_replace(char **target, const char *value)
-{
-    char *new_value = g_strdup(value);
-
-    g_free(*target);
-    *target = new_value;
 }
 
 void op_arm(fencing_op_t *op, enum fencing_timer timer, unsigned seconds)
@@ -175,7 +162,7 @@ fencing_op_t *op_create(fencing_t *f, const xmlNode *msg, bool from_peer)
     }
     fence_result_set(&op->result, CRM_EX_ERROR, EXEC_UNKNOWN, NULL);
     f->ops->now(f->arg, &op->created, &nsec);
-    bool begins_now = !from_peer || text_is(xml_get(msg, "st_op"), "st_query");
+    bool begins_now = !from_peer || same_text(xml_get(msg, "st_op"), "st_query");
     op->grounds.asked = begins_now ? op->created : 0;
     fence_grounds_from_xml(data, &op->grounds);
     fencing_op_t *old = fencing_find(f, op->id);

@@ -9,6 +9,7 @@
 #include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/score.h"
 
 #define SUPPORTS_ON 32
 #define TIMEOUT_MAX_S 100000000
@@ -43,7 +44,7 @@ static bool get_flag(const xmlNode *node, const char *name)
 {
     const char *value = xml_get(node, name);
 
-    return value != NULL && (crm_is_true(value) || atoi(value) != 0);
+    return value != NULL && (bool_true(value) || atoi(value) != 0);
 }
 
 /* The longest delay before the action. Debian's fencers say 0 for every one, so we look at our own table. */
@@ -80,9 +81,9 @@ static fencing_device_t *read_device(const fencing_op_t *op, const xmlNode *node
     device->supports_on = (flags & SUPPORTS_ON) != 0;
     read_phase(op, device, PHASE_REQUESTED, node);
     xml_foreach (action, node, "st_device_action") {
-        if (text_is(xml_id(action), "off")) {
+        if (same_text(xml_id(action), "off")) {
             read_phase(op, device, PHASE_OFF, action);
-        } else if (text_is(xml_id(action), "on")) {
+        } else if (same_text(xml_id(action), "on")) {
             read_phase(op, device, PHASE_ON, action);
         }
     }
@@ -170,7 +171,7 @@ static fencing_device_t *find_device(const fencing_peer_t *peer, const char *id)
 static bool usable(const fencing_op_t *op, const fencing_device_t *device, bool verified_only)
 {
     return device != NULL && !device->phase[op->phase].executed && !device->phase[op->phase].disallowed
-           && (!verified_only || device->verified) && (device->supports_on || !text_is(op->action, "on"));
+           && (!verified_only || device->verified) && (device->supports_on || !same_text(op->action, "on"));
 }
 
 static bool is_target(const fencing_op_t *op, const fencing_peer_t *peer)
@@ -327,7 +328,7 @@ static long long topology_timeout(const fencing_op_t *op, const topology_entry_t
 
     for (unsigned level = 1; level <= TOPOLOGY_LEVEL_MAX; level++) {
         const GPtrArray *ids = entry->levels[level];
-        bool remapped = ids != NULL && ids->len > 1 && text_is(op->asked_action, "reboot");
+        bool remapped = ids != NULL && ids->len > 1 && same_text(op->asked_action, "reboot");
 
         for (guint i = 0; ids != NULL && i < ids->len; i++) {
             const fencing_device_t *device = first_device(op, g_ptr_array_index(ids, i));
@@ -366,7 +367,7 @@ int op_total_timeout(const fencing_op_t *op, const fencing_peer_t *peer)
                       : peer != NULL ? op_peer_timeout(op, peer)
                                      : 0;
 
-    if (entry != NULL || text_is(op->asked_action, "on")) {
+    if (entry != NULL || same_text(op->asked_action, "on")) {
         total += required_timeout(op, entry, peer);
     }
     return total <= 0 ? op->base_timeout_s : total > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : (int)total;

@@ -10,6 +10,7 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/fence_devices.h"
+#include "pacemaker/common/score.h"
 
 #define SEARCH_DEPTH 12u
 
@@ -172,4 +173,26 @@ bool cib_patch_matters(const xmlNode *patch)
         }
     }
     return false;
+}
+
+struct delay_search {
+    const char *target;
+    bool is_delayed;
+};
+
+static void look_for_delay(device_t *device, const char *node, void *arg)
+{
+    struct delay_search *search = arg;
+
+    search->is_delayed = search->is_delayed || device_whole_delay(device, search->target).most_s > 0;
+    device_free(device);
+}
+
+bool has_fence_delay(xmlNode *cib, const char *target, struct iso_now now)
+{
+    const char *by_priority = cib_option(cib, "priority-fencing-delay");
+    struct delay_search search = {target, interval_parse(by_priority, NULL) > 0};
+
+    cib_devices(cib, NULL, now, look_for_delay, &search);
+    return search.is_delayed;
 }

@@ -16,6 +16,8 @@ typedef void (*cib_device_fn)(device_t *device, const char *node, void *arg);
 
 /* What pe_fence_devices() allows that node, or each cluster node if it is NULL. */
 void cib_devices(xmlNode *cib, const char *node, struct iso_now now, cib_device_fn fn, void *arg);
+/* Whether a device of any node, or priority-fencing-delay, may delay the fencing of that target. */
+bool has_fence_delay(xmlNode *cib, const char *target, struct iso_now now);
 
 /* Value of a cluster option anywhere in the CIB, NULL = not set. */
 const char *cib_option(xmlNode *cib, const char *name);

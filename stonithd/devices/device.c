@@ -537,6 +537,15 @@ void device_delays(const device_t *device, const char *action, const char *targe
     *max_s = max > 0 ? max : *base_s;
 }
 
+struct fence_delay device_whole_delay(const device_t *device, const char *target)
+{
+    long long of_agent = CLAMP(int_parse(device_param(device, "delay"), 0), 0, INT32_MAX);
+    int base, max;
+
+    device_delays(device, "off", target, &base, &max);
+    return (struct fence_delay){MIN(base, max) + of_agent, max + of_agent};
+}
+
 /* ---- values nobody can read ---- */
 
 static bool delay_valid(const char *value)

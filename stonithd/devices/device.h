@@ -79,6 +79,11 @@ int device_action_limit(const device_t *device);                          /* < 0
 int device_retries(const device_t *device, const char *action);           /* attempts in all */
 /* Configured delays of fencing target, seconds: it waits from base to max, which wins over a longer base. */
 void device_delays(const device_t *device, const char *action, const char *target, int *base_s, int *max_s);
+/* The least and the most seconds until the target is switched off, with the agent's own parameter "delay". */
+struct fence_delay {
+    long long least_s, most_s;
+};
+struct fence_delay device_whole_delay(const device_t *device, const char *target);
 /* Log each parameter for the fencer whose value cannot be read; how many there are. */
 unsigned device_check_values(const device_t *device);
 

@@ -98,8 +98,13 @@ static void trigger(fencer_t *f, device_t *device);
 static void log_result(const command_t *command, const fence_result_t *result)
 {
     const char *target = command->target != NULL ? command->target : "";
+    bool only_looks = same_text(command->action, "monitor") || same_text(command->action, "list") ||
+                      same_text(command->action, "status") || same_text(command->action, "metadata");
 
-    if (fence_result_ok(result)) {
+    if (fence_result_ok(result) && only_looks) {
+        log_debug("Operation '%s' using %s returned %d", command->action, command->device->id,
+                  result->exit_status);
+    } else if (fence_result_ok(result)) {
         log_notice("Operation '%s'%s%s using %s returned %d", command->action,
                    target[0] != '\0' ? " targeting " : "", target, command->device->id, result->exit_status);
     } else {

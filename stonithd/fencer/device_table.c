@@ -170,8 +170,8 @@ int devices_add(fencer_t *f, device_t *device, bool from_cib)
         insert(f, device);
         load_metadata(f, device);
     }
-    log_info("Added '%s' to device list (%u active device%s)", device->id, f->devices->len,
-             f->devices->len == 1 ? "" : "s");
+    log_notice("Added '%s' to device list (%u active device%s)", device->id, f->devices->len,
+               f->devices->len == 1 ? "" : "s");
     return 0;
 }
 

@@ -3,6 +3,7 @@
  * process would send them. The first byte chooses the decoder. A message that is accepted must
  * survive being made anew from its tree.
  *
+ * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c
  * fuzz-sources: pacemaker/common/generation.c pacemaker/common/ipc/ipc_parts.c pacemaker/common/ipc/bz.c
  * fuzz-sources: pacemaker/common/ipc/ipc_wire.c pacemaker/common/log.c pacemaker/common/xml/xml.c
  * fuzz-sources: pacemaker/common/xml/xml_parse.c

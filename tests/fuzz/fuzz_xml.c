@@ -1,6 +1,7 @@
 /*
  * Feeds the XML parser with text from anywhere: what is well-formed can be written and read again.
  *
+ * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c
  * fuzz-sources: pacemaker/common/log.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c
  */

@@ -105,7 +105,7 @@ class Incidents:
         b.wait("document.querySelector('.incident')", "the incident")
         if self.screenshot:
             b.screenshot(self.screenshot)
-        for text in ("services were up again after", self.dc.name + " was fenced", "db was down for"):
+        for text in (self.dc.name + " was lost; ", self.dc.name + " was fenced", "db was down for"):
             expect(text in b.text(".incident"), b.text(".incident"))
         b.click("button", "Changes")
         b.wait("!document.querySelector('.incident') && document.querySelector('.change')", "only changes")

@@ -179,7 +179,8 @@ class Habits:
             self.cluster.wait_complete()
         after = "[Unit]\nAfter=%s.service\n" + SLEEPS
         self.write(bystander=SLEEPS, one=after % "called", called=SLEEPS, two=after % "inner", inner=SLEEPS,
-                   outer=ONESHOT % "systemctl start inner" + "ExecStop=systemctl -q stop inner.service\n")
+                   outer=ONESHOT % "systemctl start inner" +
+                   "ExecStop=systemctl -q stop --now inner.service\n")
         self.run(cibs.group("callers", unit("bystander"), unit("two.service"), unit("outer"),
                             unit("one.service"), cibs.primitive("caller-called", "ocf:lab:Neighbour")))
         self.host.run("systemctl", "poweroff", check=False)

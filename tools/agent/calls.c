@@ -15,6 +15,7 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
+#include "pacemaker/common/config/op_result.h"
 
 #define DEFAULT_TIMEOUT_MS 20000u
 #define MONITOR_INTERVAL_MS 10000u
@@ -306,11 +307,8 @@ static void run(struct test *t, struct call *c, GHashTable *params)
 
 bool returned(const struct call *c, int rc)
 {
-    int got = c->result.rc;
+    int got = same_text(c->action, "monitor") ? rc_undegraded(c->result.rc) : c->result.rc;
 
-    if (same_text(c->action, "monitor") && (got == OCF_DEGRADED || got == OCF_DEGRADED_PROMOTED)) {
-        got = got == OCF_DEGRADED ? OCF_OK : OCF_RUNNING_PROMOTED;
-    }
     return c->result.status == EXEC_DONE && got == rc;
 }
 

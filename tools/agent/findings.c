@@ -8,6 +8,7 @@
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/config/op_result.h"
 
 #define RUNS "An agent is an executable file."
 #define UNDESCRIBED                                                                                          \
@@ -145,7 +146,7 @@ static const struct kind *kind_of(const char *id)
 
 static const char *name_of(const struct call *c)
 {
-    return same_text(c->action, "monitor") && c->interval_ms == 0 ? "probe" : c->action;
+    return task_word(c->action, c->interval_ms);
 }
 
 static char *result_text(const struct call *c)

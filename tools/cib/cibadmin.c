@@ -36,7 +36,7 @@ struct settings {
     const char *section, *host, *user, *schema;
     const char *file, *text;
     bool standard_input, force, dangerous, sync;
-    bool usage_error;
+    bool usage_error, has_command;
     GPtrArray *words;               /* those that belong to no option, and NULL */
     uint32_t options;
     unsigned timeout;
@@ -140,6 +140,7 @@ static void print_help(FILE *out)
 static void command(struct settings *settings, const char *op)
 {
     settings->action = ACTION_CALL;
+    settings->has_command = true;
     settings->op = op;
 }
 
@@ -550,6 +551,12 @@ static crm_exit_t check_settings(const struct settings *settings, char *const *r
 
     if (stray || settings->usage_error) {
         print_help(stderr);
+        return CRM_EX_USAGE;
+    }
+    bool has_input = settings->file != NULL || settings->text != NULL || settings->standard_input;
+
+    if (has_input && settings->action == ACTION_CALL && !settings->has_command) {
+        out_err(settings->out, "Must specify a command option, such as --modify or --replace, for that XML");
         return CRM_EX_USAGE;
     }
     if (settings->access != ACCESS_NONE && settings->user == NULL) {

@@ -366,21 +366,39 @@ static void print_attribute(const struct target *target, const char *name, const
         fprintf(target->out->dest, "%s\n", value != NULL ? value : "");
     } else {
         fprintf(target->out->dest, "scope=%s %s%s name=%s value=%s\n", target->section,
-                id != NULL ? "id=" : "", id != NULL ? id : "", name != NULL ? name : "(null)",
+                id != NULL ? "id=" : "", id != NULL ? id : "", name != NULL ? name : "",
                 value != NULL ? value : "");
     }
 }
 
 /* ---- commands ---- */
 
+/* Those that the pattern was tried on. */
+static unsigned count_attributes(const struct target *target, xmlNode *tree)
+{
+    g_autoptr(GPtrArray) all = g_ptr_array_new();
+    g_autoptr(GString) base = g_string_new(NULL);
+    const char *type = set_type(target, base);
+
+    xml_foreach(child, tree, NULL) {
+        collect(target, child, type, NULL, all);
+    }
+    return all->len;
+}
+
+/* A pattern without a match has upstream's status, which depends on the attributes that it was tried on. With
+ * none the default applies, with one the query succeeds without output, and with more it fails. */
 static int query(const struct target *target)
 {
     XML_AUTO xmlNode *tree = NULL;
     GPtrArray *found = g_ptr_array_new();
     int rc = find_attributes(target, &tree, found);
+    unsigned unmatched = rc == -ENXIO && opt.pattern != NULL ? count_attributes(target, tree) : 0;
 
-    if ((rc == 0 || rc == -ENXIO) && found->len == 0 && opt.fallback != NULL) {
-        print_attribute(target, target->name, opt.fallback);
+    if (unmatched > 0) {
+        rc = unmatched == 1 ? 0 : rc;
+    } else if (rc == -ENXIO && opt.fallback != NULL) {
+        print_attribute(target, target->name != NULL ? target->name : opt.pattern, opt.fallback);
         rc = 0;
     }
     for (guint i = 0; i < found->len; i++) {

@@ -495,7 +495,7 @@ static bool change_allowed(const struct site *site)
     if (opt.force || (granted == NULL && !deleted)) {
         return true;
     }
-    if (crm_is_true(granted)) {
+    if (bool_true(granted)) {
         warn_before_grant(site);
     } else {
         warn_before_revoke(site);
@@ -531,7 +531,7 @@ static void apply_changes(xmlNode *state)
     g_hash_table_iter_init(&iter, opt.sets);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         xml_set(state, name, value);
-        if (strcmp(name, "granted") == 0 && !was_granted && crm_is_true(value)) {
+        if (strcmp(name, "granted") == 0 && !was_granted && bool_true(value)) {
             xml_set_int(state, "last-granted", (long long)time(NULL));
         }
     }

@@ -17,6 +17,7 @@
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
+#include "pacemaker/common/daemon/local_time.h"
 
 #define FORMATS "text,xml"
 
@@ -427,11 +428,6 @@ static crm_exit_t run(GOptionContext *context)
             tool_usage(context);
             return CRM_EX_USAGE;
     }
-}
-
-static long long epoch_seconds(void)
-{
-    return (long long)time(NULL);
 }
 
 static const char notes[] =

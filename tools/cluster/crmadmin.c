@@ -15,6 +15,7 @@
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
+#include "pacemaker/common/daemon/local_time.h"
 
 #define FORMATS "text,xml"
 
@@ -310,11 +311,6 @@ static crm_exit_t run(GOptionContext *context)
         out_err(out, "error: Command failed: %s", pcmk_strerror(rc));
     }
     return pcmk_rc_to_exit(rc);
-}
-
-static long long epoch_seconds(void)
-{
-    return (long long)time(NULL);
 }
 
 int main(int argc, char **argv)

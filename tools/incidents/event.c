@@ -91,6 +91,7 @@ static void read_service(struct reading *r, struct event *event)
     event->service.clone = flag(r, "clone");
     event->service.found = flag(r, "found");
     event->service.untimed = number(r, "untimed");
+    event->service.stopping = number(r, "stopping");
     event->service.seen_since = number(r, "seen-since");
 }
 

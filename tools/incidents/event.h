@@ -41,6 +41,7 @@ struct service_event {
     bool promoted, clone;
     bool found;           /* EVENT_DOWN: it had gone down at an unknown time before */
     long long untimed;    /* EVENT_DOWN: seconds to add to `unnoticed` if its monitor was slow */
+    long long stopping;   /* for so many seconds its stop had been under way when its node was lost */
     long long seen_since; /* EVENT_UP: until then it may have run, or stopped, unseen */
 };
 

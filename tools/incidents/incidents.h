@@ -52,8 +52,6 @@ xmlNode *change_event(const xmlNode *before, const xmlNode *cib, GHashTable *dec
  * belongs to one of them. */
 GHashTable *configured_resources(const xmlNode *configuration);
 bool is_configured(GHashTable *ids, const char *resource);
-/* Whether any setting in that part of the configuration may delay a fencing. */
-bool has_fence_delay(const xmlNode *xml);
 /* Sets an attribute to a text from outside, cut short and without control characters. NULL sets nothing. */
 void event_set_text(xmlNode *event, const char *name, const char *text);
 void event_set_long_text(xmlNode *event, const char *name, const char *text, unsigned characters);

@@ -3,12 +3,12 @@ noinst_LIBRARIES += tools/libincidents.a tools/libincidentrecord.a
 PURE_LIBS += tools/libincidents.a
 tools_libincidents_a_SOURCES = tools/incidents/changes.c tools/incidents/incidents.h tools/incidents/list.c \
 	tools/incidents/list_parts.h tools/incidents/observer.c tools/incidents/subject.c
-libincidents = tools/libincidents.a $(libcibcore) $(libpengine)
+libincidents = tools/libincidents.a $(libcibcore) $(libfencedevice)
 tools_libincidents_a_SOURCES += tools/incidents/list_nodes.c tools/incidents/observer_nodes.c \
 	tools/incidents/observer_parts.h tools/incidents/list_facts.c tools/incidents/node_facts.c \
 	tools/incidents/node_facts.h tools/incidents/event.c tools/incidents/event.h \
 	tools/incidents/list_outages.c tools/incidents/reason_words.c tools/incidents/summary.c \
-	tools/incidents/summary.h tools/incidents/summary_words.c tools/incidents/trouble.c \
+	tools/incidents/summary.h tools/incidents/summary_words.c tools/incidents/outage_words.c tools/incidents/trouble.c \
 	tools/incidents/trouble.h tools/incidents/trouble_words.c tools/incidents/list_losses.c \
 	tools/incidents/list_lengths.c
 tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h \

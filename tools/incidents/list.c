@@ -108,6 +108,10 @@ static struct entry *stuck_entry(const incident_list_t *list, const struct event
     if (event->kind == EVENT_FENCING && e == NULL && event->fencing.client == NULL) {
         e = g_hash_table_lookup(list->returned, event->node);
     }
+    /* A node that returns reads the whole fencing history, which may have the answer to an earlier loss. */
+    if (e != NULL && event->at < e->at) {
+        e = NULL;
+    }
     /* the CIB may show that fencing before the fencer's history does */
     if (event->kind == EVENT_LOST && event->loss.written_off) {
         e = g_hash_table_lookup(list->returned, event->node);

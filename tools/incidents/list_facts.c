@@ -559,12 +559,10 @@ static bool is_daemon_fault(const struct node_fact *f)
     return f->kind == FACT_DAEMON_HUNG || f->kind == FACT_DAEMON_KILLED || f->kind == FACT_DAEMON_EXITED;
 }
 
-static bool is_fault(const struct join *j, int i)
+bool node_fact_is_fault(const struct node_fact *f)
 {
-    const struct node_fact *f = &j->facts[i];
-
     return is_daemon_fault(f) || f->kind == FACT_PAUSED || f->kind == FACT_STALLED || f->kind == FACT_PANIC ||
-           is_corosync_lost(f) || node_fact_blames_interface(f) || is_sudden_boot(j, i);
+           is_corosync_lost(f) || node_fact_blames_interface(f);
 }
 
 static struct entry *incident_at(incident_list_t *list, long long at, long long end)
@@ -632,7 +630,7 @@ void list_join_facts(incident_list_t *list)
         add_departures(&j, list->entries->pdata[i]);
     }
     for (int i = 0; i < j.count; i++) {
-        if (!listed[i] && is_fault(&j, i)) {
+        if (!listed[i] && (node_fact_is_fault(&j.facts[i]) || is_sudden_boot(&j, i))) {
             add_fault(&j, i);
         }
     }

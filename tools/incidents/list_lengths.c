@@ -42,10 +42,12 @@ static long long silenced_at(incident_list_t *list, const struct entry *e, const
     return at;
 }
 
-/* No monitor runs while its machine pauses. Returns how long that was since the monitor's previous run.
+/* While a machine pauses, none of its monitors runs, and it misses no node. Returns how long that was since
+ * the last look.
  * A pause is recorded at its end, and perhaps twice: by corosync and by the recorder. */
-static long long paused_before(const incident_list_t *list, const struct event *down)
+static long long paused_before(const incident_list_t *list, const struct spell *spell)
 {
+    const struct event *down = spell->down;
     long long unwatched = down->unnoticed + down->service.untimed;
     long long paused = 0, counted_from = down->at;
 
@@ -54,7 +56,7 @@ static long long paused_before(const incident_list_t *list, const struct event *
         long long begin = pause->at - pause->number / 1000, end = MIN(pause->at, counted_from);
         bool is_since_run = end + ROUNDING_S >= down->at - unwatched - paused;
 
-        if (begin < end && is_since_run && same_name(pause->node, down->node)) {
+        if (begin < end && is_since_run && (spell->loss != NULL || same_name(pause->node, down->node))) {
             paused += end - begin;
             counted_from = begin;
         }
@@ -67,12 +69,14 @@ static long long paused_before(const incident_list_t *list, const struct event *
 static long long earliest_begin(incident_list_t *list, const struct spell *spell)
 {
     if (spell->loss == NULL) {
-        return spell->down->at - spell->down->unnoticed - paused_before(list, spell->down);
+        return spell->down->at - spell->down->unnoticed - paused_before(list, spell);
     }
     const struct node_fact *leaving = list_leaving_of(list, spell->loss);
     bool was_late = leaving != NULL && leaving->at + ROUNDING_S < spell_begin(spell);
     bool was_silent = leaving != NULL && leaving->kind == FACT_PEER_SILENT;
-    long long begin = (was_late ? leaving->at : spell_begin(spell)) - spell->down->unnoticed;
+    bool was_announced = leaving != NULL && leaving->kind == FACT_PEER_LEFT; /* so no timeout has passed */
+    long long unnoticed = was_announced ? spell->down->service.stopping : spell->down->unnoticed;
+    long long begin = (was_late ? leaving->at : spell_begin(spell)) - unnoticed - paused_before(list, spell);
     long long unreachable = was_silent ? list_unreachable_since(list, leaving) : 0;
 
     return unreachable > 0 ? MIN(begin, unreachable - spell->down->unnoticed / LINK_SHARE) : begin;
@@ -154,6 +158,16 @@ static bool may_lack_start(const incident_list_t *list, const struct outage *out
     return false;
 }
 
+/* Whether this node has seen the service go down. It may have missed a start after that, which would only
+ * make the outage shorter. */
+static bool has_known_begin(const incident_list_t *list, const struct spell *spell, long long from)
+{
+    bool is_in_order = spell->end + ROUNDING_S >= spell_begin(spell);
+    bool is_recorded = list->replayed || !list_meets_gap(list, from, spell_begin(spell));
+
+    return is_in_order && is_recorded && !spell->down->service.found;
+}
+
 static void measure_open(incident_list_t *list, struct outage *outage, const struct spell *spell)
 {
     long long certain = sure_begin(list, outage, spell);
@@ -201,6 +215,11 @@ void outage_measure(incident_list_t *list, struct outage *outage)
             !is_seen_from(list, spell, outage->earliest - spells[0].down->service.untimed)) {
             outage->incomplete = true;
         }
+        /* what this node has not seen between two spells may have been a third */
+        bool may_lack_spell = i > 0 && outage->incomplete;
+
+        outage->unbounded |= repeats || may_lack_spell || !has_known_begin(list, spell, from);
+        outage->incomplete = outage->incomplete || outage->unbounded;
         /* a stop that is found late can be dated after the start that has followed it */
         bool has_lasted = spell->end >= spell_begin(spell);
 

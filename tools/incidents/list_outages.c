@@ -74,7 +74,7 @@ void list_begin_outage(incident_list_t *list, const struct event *down)
                                   .spells = g_array_new(FALSE, FALSE, sizeof(struct spell))};
         g_hash_table_add(e->outages, outage);
     }
-    outage->incomplete = outage->incomplete || outage->deleted; /* the time until its new start is missing */
+    outage->unbounded = outage->unbounded || outage->deleted; /* the time until its new start is missing */
     outage->open = true;
     outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
     outage->loss = with_its_node ? list->loss : NULL;

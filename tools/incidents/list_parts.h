@@ -52,7 +52,8 @@ struct outage {
     long long untimed;            /* and so much more, if a monitor of unknown duration was slow */
     long long certain;            /* if open: no lost node has run it since then; 0: one may have */
     const char *may_run_on;       /* if open: its node, while that is lost and not fenced; or NULL */
-    bool incomplete;              /* this node has not seen all of it, so it may have been longer still */
+    bool incomplete;              /* this node has not seen all of it, so it may have been several */
+    bool unbounded;               /* and it may have been longer than the upper end */
 };
 
 static inline struct spell *last_spell(const struct outage *outage)

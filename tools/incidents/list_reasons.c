@@ -141,6 +141,47 @@ static unsigned changes_until(const incident_list_t *list, long long at)
     return low;
 }
 
+/* Whether the change has edited that primitive, apart from what only pauses its management. */
+static bool edits(const struct event *change, const char *resource)
+{
+    g_autofree char *id = g_regex_escape_string(resource, (int)strcspn(resource, ":"));
+    g_autofree char *pattern =
+        g_strdup_printf("^\\w+ (?!(maintenance|is-managed|target-role) )\\S+ of primitive %s[: ]", id);
+
+    for (unsigned i = 0; i < change->change.parts->len; i++) {
+        if (g_regex_match_simple(pattern, change->change.parts->pdata[i], 0, 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool ends_maintenance(const struct event *change)
+{
+    return change->change.parts->len > 0 &&
+           g_regex_match_simple("^\\w+ (maintenance|is-managed)", change->change.parts->pdata[0], 0, 0);
+}
+
+/* A new definition restarts an unmanaged resource only when it is managed again, so the change that the
+ * scheduler names is not the cause. end: of the changes that may be. */
+static void prefer_deferred_edit(const incident_list_t *list, const struct event *reason, unsigned end,
+                                 GPtrArray *changes)
+{
+    if (!same_text(reason->reason.cause, "definition") || changes->len != 1 ||
+        !ends_maintenance(changes->pdata[0])) {
+        return;
+    }
+    for (unsigned i = end; i > 0 && i + CHANGES_SEARCHED > end; i--) {
+        struct event *change = list->changes->pdata[i - 1];
+
+        if (version_compare(text_or(change->change.version, ""), reason->reason.version) <= 0 &&
+            edits(change, reason->resource)) {
+            changes->pdata[0] = change;
+            return;
+        }
+    }
+}
+
 GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reason)
 {
     const char *after = text_or(reason->reason.after, ""), *until = reason->reason.version;
@@ -162,6 +203,7 @@ GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reas
             g_ptr_array_add(changes, change);
         }
     }
+    prefer_deferred_edit(list, reason, end, changes);
     return changes;
 }
 

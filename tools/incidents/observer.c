@@ -14,6 +14,7 @@
 #include "pacemaker/common/transition_key.h"
 #include "pengine/pengine.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/connection.h"
 
 #define OP_TIMEOUT_MS 20000    /* of an operation for which none is configured */
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
@@ -26,6 +27,7 @@ struct place {
     bool is_dlm;         /* what uses its locks waits until a lost node is fenced */
     bool deleted;        /* from the configuration */
     bool only_probed;    /* a probe may take the rest of a broken migration for the service */
+    enum role left_as;   /* when its node left in order, until something shows its end */
     long long seen;
     long long well_at;     /* the end of its latest operation that has succeeded */
     long long in_doubt_at; /* the beginning of a migration, if that is its latest operation; or 0 */
@@ -199,17 +201,46 @@ static void tell_down(observer_t *o, const struct result *r, enum role role, boo
 
     set_if_positive(event, "unnoticed", unnoticed_of(r));
     set_if_positive(event, "untimed", untimed_of(r));
+    if (r->op == NULL && r->place->leaving_at > 0) {
+        set_if_positive(event, "stopping", r->at - r->place->leaving_at);
+    }
     set_if_true(event, "clone", observer_copies_of(o, r->resource) == COPIES_MANY);
-    /* nothing bounds the time until the loss of a remote node is noticed */
+    /* only the monitor of its connection bounds the time until the loss of a remote node is noticed */
+    const struct node *n = observer_node(o, r->node);
     bool is_remote_fault =
-        observer_node(o, r->node)->remote && (r->op == NULL || entry_shown_status(r->op) != EXEC_DONE);
+        n->remote && (r->op == NULL ? n->last_answer == 0 : entry_shown_status(r->op) != EXEC_DONE);
     /* a node that sees its own loss may have been reset long before */
-    bool is_own_loss = observer_node(o, r->node)->own && r->op == NULL;
+    bool is_own_loss = n->own && r->op == NULL;
 
     set_if_true(event, "found", is_found || is_remote_fault || is_own_loss || r->place->only_probed);
     observer_emit(o, event);
     if (r->place->deleted) {
         observer_emit(o, event_new("deleted", at, NULL, r->resource));
+    }
+}
+
+/* A service that its node had left running has ended, at that time or unobserved before. */
+static void end_left_running(observer_t *o, const struct result *r)
+{
+    for (enum role role = r->place->left_as; role > STOPPED; role--) {
+        if (instances(o, r->resource, role) == 0) {
+            tell_down(o, r, role, true);
+        }
+    }
+    r->place->left_as = STOPPED;
+}
+
+static void forget_left_running(observer_t *o, const char *resource, enum role role)
+{
+    GHashTableIter iter;
+    gpointer n;
+
+    for (g_hash_table_iter_init(&iter, o->nodes); g_hash_table_iter_next(&iter, NULL, &n);) {
+        struct place *place = g_hash_table_lookup(((struct node *)n)->places, resource);
+
+        if (place != NULL) {
+            place->left_as = MIN(place->left_as, role - 1);
+        }
     }
 }
 
@@ -245,6 +276,7 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
         if (tell && count == 0) {
             tell_down(o, r, level, is_probe(r->op));
         } else if (tell && count == 1 && step > 0) {
+            forget_left_running(o, r->resource, level);
             tell_up(o, r, level);
         }
     }
@@ -260,36 +292,20 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
 
 /* ---- results of operations ---- */
 
-/* A degraded service still runs. */
-static long long plain_rc(const xmlNode *op)
-{
-    long long rc = event_number(op, "rc-code");
-
-    return rc == OCF_DEGRADED ? OCF_OK : rc == OCF_DEGRADED_PROMOTED ? OCF_RUNNING_PROMOTED : rc;
-}
-
-static bool has_failed(const xmlNode *op)
-{
-    long long rc = plain_rc(op), status = entry_shown_status(op);
-
-    if (is_probe(op)) { /* whatever it finds is an answer, also that the software is not there */
-        return rc != OCF_OK && rc != OCF_NOT_RUNNING && rc != OCF_RUNNING_PROMOTED && rc != OCF_NOT_INSTALLED;
-    }
-    return status != EXEC_DONE || rc != transition_key_target_rc(xml_get(op, "transition-key"), OCF_OK);
-}
-
 static enum role role_after(const xmlNode *op, enum role before)
 {
     if (is_task(op, "monitor")) {
         if (entry_shown_status(op) != EXEC_DONE && !is_probe(op)) {
             return STOPPED;
         }
-        return plain_rc(op) == OCF_OK ? STARTED : plain_rc(op) == OCF_RUNNING_PROMOTED ? PROMOTED : STOPPED;
+        int rc = rc_undegraded(entry_of(op).rc);
+
+        return rc == OCF_OK ? STARTED : rc == OCF_RUNNING_PROMOTED ? PROMOTED : STOPPED;
     }
     if (is_task(op, "migrate_to")) {
         return before;
     }
-    if (has_failed(op) || is_task(op, "stop")) {
+    if (entry_is_failure(op) || is_task(op, "stop")) {
         return STOPPED;
     }
     if (is_task(op, "start") || is_task(op, "migrate_from")) {
@@ -304,7 +320,8 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
     int status = entry_shown_status(r->op);
 
     event_set_text(event, "task", is_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
-    xml_set_int(event, "took", event_number(r->op, "exec-time"));
+    /* a recurring monitor has the time of its end */
+    xml_set_int(event, "took", event_number(r->op, "interval") > 0 ? 0 : event_number(r->op, "exec-time"));
     xml_set_int(event, "call", r->call);
     if (is_departing_task(xml_get(r->op, "operation")) && entry_transition(r->op) < 0) {
         xml_set(event, "dc", "upstream");
@@ -349,9 +366,21 @@ static bool may_have_on_fail(observer_t *o, const char *resource, const char *va
            NULL;
 }
 
+/* A remote node has last answered the run of its connection's monitor before the one that fails. */
+static void see_connection(observer_t *o, const struct result *r, bool failed)
+{
+    struct node *remote = observer_node(o, r->resource);
+
+    if (failed && event_number(r->op, "interval") > 0) {
+        remote->last_answer = earliest(remote->last_answer, r->at - unnoticed_of(r) - MAX(0, untimed_of(r)));
+    } else if (role_after(r->op, STOPPED) != STOPPED) {
+        remote->last_answer = 0;
+    }
+}
+
 static void take_result(observer_t *o, const struct result *r)
 {
-    bool failed = has_failed(r->op);
+    bool failed = entry_is_failure(r->op);
 
     if (failed || !(is_task(r->op, "monitor") || is_task(r->op, "notify"))) {
         tell_result(o, r, failed);
@@ -359,6 +388,13 @@ static void take_result(observer_t *o, const struct result *r)
     if (is_task(r->op, "notify")) {
         return;
     }
+    if (xml_is_connection(r->op->parent)) {
+        see_connection(o, r, failed);
+    }
+    if (is_probe(r->op) && role_after(r->op, STOPPED) == STOPPED) {
+        end_left_running(o, r);
+    }
+    r->place->left_as = STOPPED;
     tell_if_second_copy(o, r);
     bool confirms = !failed && !is_probe(r->op) && !is_task(r->op, "migrate_to");
     bool only_probed = r->place->role == STOPPED ? is_probe(r->op) : r->place->only_probed && !confirms;
@@ -428,13 +464,16 @@ static long long unwatched_s(observer_t *o, const char *resource, const xmlNode 
     return interval > 0 ? (interval + ran) / 1000 : 0;
 }
 
-/* Only the first run of a recurring monitor has an exec-time. A later one has ended within its timeout. */
+/* With upstream's executor, only the first run of a recurring monitor has an exec-time. A later one has ended
+ * within its timeout. */
 static long long untimed_s(observer_t *o, const char *resource, const xmlNode *op)
 {
     long long interval = event_number(op, "interval");
     bool is_timed = event_number(op, "exec-time") > 0 || entry_shown_status(op) == EXEC_TIMEOUT;
 
-    return interval > 0 && !is_timed && has_failed(op) ? monitor_timeout_ms(o, resource, interval) / 1000 : 0;
+    return interval > 0 && !is_timed && entry_is_failure(op)
+               ? monitor_timeout_ms(o, resource, interval) / 1000
+               : 0;
 }
 
 /* Another partition's copy can bring back a success that this one had dropped, such as a monitor from before
@@ -444,7 +483,7 @@ static void drop_superseded(GArray *fresh, unsigned from, const struct result *k
     for (unsigned i = fresh->len; i > from; i--) {
         const struct result *r = &g_array_index(fresh, struct result, i - 1);
 
-        if (r->call > 0 && r->call < known->call && r->at <= known->at && !has_failed(r->op)) {
+        if (r->call > 0 && r->call < known->call && r->at <= known->at && !entry_is_failure(r->op)) {
             g_array_remove_index(fresh, i - 1);
         }
     }
@@ -553,7 +592,22 @@ void observer_end_resources(observer_t *o, const char *name, bool in_order, long
         /* the result of a stop is lost with its node */
         r.unnoticed = r.place->leaving_at > 0 ? MAX(unnoticed, o->now - r.place->leaving_at) : unnoticed;
         r.place->when_lost = r.place->role;
+        r.place->left_as = MAX(r.place->left_as, in_order ? r.place->role : STOPPED);
         set_role(o, &r, STOPPED, !in_order);
+    }
+}
+
+void observer_end_left_running(observer_t *o, const char *name, long long fenced_at)
+{
+    const struct node *n = observer_node(o, name);
+    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
+
+    for (const GList *i = resources; i != NULL; i = i->next) {
+        const struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = fenced_at};
+
+        if (fenced_at >= n->gone_at) {
+            end_left_running(o, &r);
+        }
     }
 }
 
@@ -665,7 +719,8 @@ static gboolean is_forgotten(gpointer name, gpointer value, gpointer observer)
 {
     const struct place *place = value;
 
-    return place->role == STOPPED && place->seen < ((observer_t *)observer)->now - FORGET_S;
+    return place->role == STOPPED && place->left_as == STOPPED &&
+           place->seen < ((observer_t *)observer)->now - FORGET_S;
 }
 
 /* A whole CIB can bring all of a shutdown at once. Its stops came before the node went. */

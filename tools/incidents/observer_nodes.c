@@ -58,6 +58,7 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
     set_if_true(event, "written-off", !in_order && may_go && !n->leaving && !n->remote);
     set_if_positive(event, "asked", in_order ? 0 : n->asked);
     set_if_true(event, "given-up", !in_order && n->given_up > 0 && o->now - n->given_up <= GIVEN_UP_S);
+    n->gone_at = o->now;
     n->shutdown = in_order ? 0 : n->shutdown;
     add_circumstances(event, n);
     observer_emit(o, event);
@@ -103,7 +104,9 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
         if (n->leaving && observer_node_use(n).busy) { /* unmanaged services, or an unfinished shutdown */
             observer_ask_why_fenced(o, state->parent->parent);
         }
-        node_gone(o, name, n, leaving || remote, remote ? 0 : o->noticing);
+        long long unanswered = n->last_answer > 0 ? o->now - n->last_answer : 0;
+
+        node_gone(o, name, n, leaving || remote, remote ? unanswered : o->noticing);
     } else if (n->known && !n->present && present) {
         observer_emit(o, event_new("joined", o->now, name, NULL));
         if (n->unfenced) {
@@ -206,6 +209,9 @@ static void tell_fencing(observer_t *o, const stonith_history_t *f)
         xml_free(event);
     } else {
         observer_emit(o, event);
+    }
+    if (f->state == FENCING_DONE && !same_text(f->action, "on")) {
+        observer_end_left_running(o, f->target, f->completed);
     }
 }
 

@@ -42,7 +42,7 @@ static void append_changes(GString *text, const incident_list_t *list, const str
 }
 
 /* names: a set of texts. To g_free(). */
-static char *set_text(GHashTable *names, char **for_programs)
+static char *set_words(GHashTable *names, char **for_programs)
 {
     g_autoptr(GList) sorted = g_list_sort(g_hash_table_get_keys(names), (GCompareFunc)strcmp);
     g_autoptr(GPtrArray) array = g_ptr_array_new();
@@ -62,7 +62,7 @@ static const char *plan_words(const char *plan)
     static const char *const words[][2] = {{"move", "to move from"},
                                            {"restart", "to restart on"},
                                            {"demote", "to be demoted on"},
-                                           {"keep-off", "then not to start again on"}};
+                                           {"keep-off", "kept off"}};
 
     for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
         if (same_text(plan, words[i][0])) {
@@ -85,7 +85,7 @@ static const char *loss_words(const struct loss *loss)
 void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct reason_line *line)
 {
     g_autofree char *ids = NULL, *unames = NULL;
-    g_autofree char *resources = set_text(line->resources, &ids), *nodes = set_text(line->nodes, &unames);
+    g_autofree char *resources = set_words(line->resources, &ids), *nodes = set_words(line->nodes, &unames);
     g_autoptr(GString) text = g_string_new(NULL);
     const struct reason_event *reason = &line->event->reason;
     xmlNode *xml = xml_add(entry, "reason");

@@ -16,6 +16,8 @@
 #include "pacemaker/common/text.h"
 #include "tools/incidents/fact_writer.h"
 #include "tools/incidents/relay.h"
+#include "pacemaker/common/daemon/local_time.h"
+#include "stonithd/devices/cib_devices.h"
 
 #define CLIENT "crm_incidents"
 #define CALL_S 10
@@ -178,7 +180,7 @@ static void report_own_requests(const GPtrArray *history)
         bool is_own = same_name(f->origin, self.own) && !same_name(f->target, self.own);
 
         if (is_own && f->completed == 0 && f->grounds.asked > reported && !same_text(f->action, "on")) {
-            bool is_undelayed = self.copy != NULL && !has_fence_delay(xml_first(self.copy, "configuration"));
+            bool is_undelayed = self.copy != NULL && !has_fence_delay(self.copy, f->target, local_time_now());
 
             fact_report(FACT_FENCING_ASKED, 0, is_undelayed, f->target);
             self.last_asked = MAX(self.last_asked, f->grounds.asked);

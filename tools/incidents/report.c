@@ -7,6 +7,7 @@
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/text.h"
 #include "tools/incidents/record.h"
+#include "tools/incidents/node_facts.h"
 
 #define END_BYTES (1024L * 1024) /* of each series: the last thousand restarts or more */
 #define LINE_WORDS 25            /* a longer line is printed as steps */
@@ -14,8 +15,10 @@
 
 static void print_more(output_t *out, const xmlNode *item, const char *name, const char *what)
 {
-    if (event_number(item, name) > 0) {
-        out_info(out, "    and %lld more %s", event_number(item, name), what);
+    long long more = event_number(item, name);
+
+    if (more > 0) {
+        out_info(out, "    and %lld more %s%s", more, what, more > 1 ? "s" : "");
     }
 }
 
@@ -75,6 +78,22 @@ struct line {
     enum rank rank;
 };
 
+/* A node can boot before the result of its fencing arrives. That line then has the time of the request. */
+static long long fenced_at(const xmlNode *fencing)
+{
+    long long asked = event_number(fencing, "asked"), at = event_number(fencing, "at");
+
+    xml_foreach(other, fencing->parent, "trouble") {
+        bool is_boot = same_text(xml_get(other, "fact"), node_fact_name(FACT_RECORDER_STARTED)) &&
+                       same_name(xml_get(other, "node"), xml_get(fencing, "node"));
+
+        if (is_boot && asked > 0 && asked <= event_number(other, "at") && event_number(other, "at") < at) {
+            return asked;
+        }
+    }
+    return at;
+}
+
 static struct line line_of(const xmlNode *xml)
 {
     long long at = MAX(event_number(xml, "at"), event_number(xml, "end"));
@@ -82,6 +101,9 @@ static struct line line_of(const xmlNode *xml)
 
     if (same_text(kind, "hint")) {
         return (struct line){xml, G_MAXINT64, RANK_HINT};
+    }
+    if (same_text(kind, "fenced")) {
+        return (struct line){xml, fenced_at(xml), RANK_TROUBLE};
     }
     if (xml_is(xml, "trouble")) {
         return (struct line){xml, at, same_text(kind, "seen") ? RANK_SEEN : RANK_TROUBLE};
@@ -99,10 +121,15 @@ static int earlier_first(gconstpointer a, gconstpointer b)
     return x->at != y->at ? (x->at > y->at) - (x->at < y->at) : (int)x->rank - (int)y->rank;
 }
 
+static const char *brief_of(const xmlNode *xml)
+{
+    return text_or(xml_get(xml, "brief"), xml_get(xml, "text"));
+}
+
 /* To g_free(). */
 static char *line_text(const xmlNode *xml, bool verbose)
 {
-    const char *text = text_or(xml_get(xml, "brief"), xml_get(xml, "text"));
+    const char *text = verbose && xml_is(xml, "service") ? xml_get(xml, "text") : brief_of(xml);
 
     if (xml_is(xml, "action")) {
         g_autofree char *took = g_strdup_printf("took %.1f s", (double)event_number(xml, "took") / 1000);
@@ -114,7 +141,7 @@ static char *line_text(const xmlNode *xml, bool verbose)
         return g_strdup_printf("%s (%lld times)", text, event_number(xml, "count"));
     }
     if (event_number(xml, "times") > 1) {
-        return g_strdup_printf("%s (in %lld outages)", text, event_number(xml, "times"));
+        return g_strdup_printf("%s, in %lld outages", text, event_number(xml, "times"));
     }
     return g_strdup(text);
 }
@@ -128,6 +155,22 @@ static const char *clock_text(long long at, const char *heading, char out[48])
     return strncmp(out, heading, date) == 0 ? out + date : out;
 }
 
+/* A resource that fails on one node after the other gives the same reason on each, and the failures have
+ * their own lines. */
+static bool repeats_reason(const xmlNode *xml)
+{
+    if (!xml_is(xml, "reason") || !same_text(xml_get(xml, "cause"), "threshold")) {
+        return false;
+    }
+    xml_foreach(earlier, xml->parent, "reason") {
+        if (same_text(xml_get(earlier, "cause"), xml_get(xml, "cause")) &&
+            same_text(xml_get(earlier, "resources"), xml_get(xml, "resources"))) {
+            return earlier != xml;
+        }
+    }
+    return false;
+}
+
 /* Unless all are asked for, an action is printed only if no outage tells what became of its resource. */
 static void print_lines(output_t *out, const xmlNode *entry, const char *heading, bool verbose,
                         const char *shown)
@@ -139,6 +182,9 @@ static void print_lines(output_t *out, const xmlNode *entry, const char *heading
     xml_foreach(xml, entry, NULL) {
         struct line line = line_of(xml);
 
+        if (!verbose && repeats_reason(xml)) {
+            continue;
+        }
         if (line.rank != RANK_ACTION || verbose ||
             (with_actions && xml_find(entry, "service", "id", xml_get(xml, "resource")) == NULL)) {
             g_array_append_val(lines, line);
@@ -152,11 +198,11 @@ static void print_lines(output_t *out, const xmlNode *entry, const char *heading
         print_steps(out, line->rank == RANK_HINT ? "Hint:" : clock_text(line->at, heading, room), text);
         print_output(out, xml_get(line->xml, "output"), shown);
     }
-    print_more(out, entry, "more-troubles", "events");
-    print_more(out, entry, "more-reasons", "reasons");
-    print_more(out, entry, "more-services", "services");
+    print_more(out, entry, "more-troubles", "event");
+    print_more(out, entry, "more-reasons", "reason");
+    print_more(out, entry, "more-services", "service");
     if (with_actions || verbose) {
-        print_more(out, entry, "more-actions", "actions, which succeeded");
+        print_more(out, entry, "more-actions", "successful action");
     }
 }
 
@@ -166,18 +212,32 @@ void report_print(output_t *out, const xmlNode *report, bool verbose, const char
 
     xml_foreach(item, report, NULL) {
         tool_time_text(event_number(item, xml_is(item, "gap") ? "end" : "at"), heading);
-        out_info(out, "%s  %s", heading, xml_get(item, "text"));
+        out_info(out, "%s  %s", heading, brief_of(item));
         if (xml_is(item, "change")) {
             xml_foreach(part, item, "part") {
                 out_info(out, "    %s", xml_get(part, "text"));
             }
-            print_more(out, item, "more", "differences");
+            print_more(out, item, "more", "difference");
         } else {
             print_lines(out, item, heading, verbose, shown);
         }
     }
     if (event_number(report, "omitted") > 0) {
         out_info(out, "%lld older entries are left out: see --limit", event_number(report, "omitted"));
+    }
+}
+
+void report_print_latest(output_t *out, const xmlNode *report)
+{
+    const xmlNode *entry = xml_first(report, "incident"), *change = xml_next(entry, NULL);
+    char time[48];
+
+    out_info(out, "%s  %s", tool_time_text(event_number(entry, "at"), time), brief_of(entry));
+    if (xml_is(change, "change") && xml_first(change, "part") != NULL) {
+        const xmlNode *part = xml_first(change, "part");
+
+        out_info(out, "%s  %s: %s%s", tool_time_text(event_number(change, "at"), time), brief_of(change),
+                 brief_of(part), xml_next(part, "part") != NULL ? "; and more" : "");
     }
 }
 

@@ -9,9 +9,11 @@
 
 #define RECORD_FOLDER PCMK_STATE_DIR "/incidents"
 
-/* verbose: with every action, and how long it took. shown (may be NULL): a text whose quotations of
+/* verbose: with every action and reason, and ranges. shown (may be NULL): a text whose quotations of
  * agents are not repeated. */
 void report_print(output_t *out, const xmlNode *report, bool verbose, const char *shown);
+/* Only the heading of the latest incident, which must exist, and the change before it. */
+void report_print_latest(output_t *out, const xmlNode *report);
 /* incident_list_about(), from the end of the record in that folder. NULL: there is no record,
  * or this user may not read it. */
 xmlNode *report_about(const char *folder, const struct incident_subject *subject, long long now);

@@ -37,8 +37,10 @@ static long long end_of(const struct entry *e)
     return e->incident ? last_moment(e) : e->end;
 }
 
-static void count_outage(struct summary *s, long long seconds, long long unnoticed)
+static void count_outage(struct summary *s, long long seconds, long long unnoticed, struct figure figure)
 {
+    s->longest = figure.seconds >= s->longest.seconds ? figure : s->longest;
+    s->unbounded = s->unbounded || figure.bound == AT_LEAST;
     s->has_outage = true;
     s->least = MAX(s->least, seconds);
     s->most = MAX(s->most, seconds + unnoticed);
@@ -68,14 +70,16 @@ struct summary summary_of(const incident_list_t *list, const struct entry *e, GH
 
     summary_add_reasons(&s, resources);
     if (e->note != NULL) {
-        count_outage(&s, 0, e->note->took_ms / 1000 + e->note->unnoticed);
+        long long most = e->note->took_ms / 1000 + e->note->unnoticed;
+
+        count_outage(&s, 0, most, (struct figure){UP_TO, most});
     }
     for (const GList *i = outages; i != NULL; i = i->next) {
         const struct outage *outage = i->data;
 
         s.not_back += outage->open;
         if (!outage->open && !outage->deleted) {
-            count_outage(&s, outage->seconds, outage->unnoticed);
+            count_outage(&s, outage->seconds, outage->unnoticed, outage_figure(outage));
         }
         if (!is_among(resources, outage->resource)) {
             s.excerpt = true;

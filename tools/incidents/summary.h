@@ -15,6 +15,12 @@ struct reason_line {
     GHashTable *resources, *nodes; /* sets of names */
 };
 
+/* The one duration that a person would quote. */
+struct figure {
+    enum { ABOUT, UP_TO, AT_LEAST } bound;
+    long long seconds;
+};
+
 struct summary {
     const struct entry *entry;
     long long at, end;
@@ -22,6 +28,8 @@ struct summary {
     unsigned more_troubles, more_actions, more_reasons, more_outages;
     bool has_outage; /* that has ended; then the longest lasted from `least` to `most` seconds */
     long long least, most;
+    struct figure longest;
+    bool unbounded; /* an outage has no known upper end */
     unsigned not_back;
     bool planned, partial;
     bool excerpt; /* the entry has outages of other resources too */
@@ -59,6 +67,13 @@ void report_add_entry(xmlNode *report, const incident_list_t *list, const struct
 void report_add_change(xmlNode *report, const struct event *event, unsigned most_parts);
 void report_add_gap(xmlNode *report, const struct event *event);
 void report_add_lately(xmlNode *report, const struct incident_subject *subject, const struct share *share);
+
+/* ---- outage_words.c ---- */
+
+const char *length_text(long long seconds, char out[48]);
+struct figure outage_figure(const struct outage *outage);
+void report_add_outage(xmlNode *entry, const struct outage *outage, bool is_partial);
+void report_add_heading(xmlNode *entry, const struct summary *s);
 
 /* ---- reason_words.c ---- */
 

@@ -4,112 +4,6 @@
 
 #include "pacemaker/common/text.h"
 
-static const char *length_text(long long seconds, char out[48])
-{
-    if (seconds < 120) {
-        g_snprintf(out, 48, "%lld s", seconds);
-    } else if (seconds < 7200) {
-        g_snprintf(out, 48, "%lld min %lld s", seconds / 60, seconds % 60);
-    } else {
-        g_snprintf(out, 48, "%lld h %lld min", seconds / 3600, seconds / 60 % 60);
-    }
-    return out;
-}
-
-/* Nobody knows when a fault began that a monitor or the token timeout has found. To g_free(). */
-static char *range_text(long long least, long long most)
-{
-    char room[2][48];
-
-    if (strcmp(length_text(least, room[0]), length_text(most, room[1])) != 0) {
-        return g_strdup_printf("%s to %s", room[0], room[1]);
-    }
-    return g_strdup(least > 0 ? room[0] : "about 1 s or less");
-}
-
-static void word_not_back(xmlNode *service, const struct outage *outage)
-{
-    const char *id = outage->resource;
-
-    if (outage->may_run_on != NULL) {
-        xml_setf(service, "text", "%s may still %s on %s, which is lost and not fenced", id,
-                 outage->promoted ? "be promoted" : "run", outage->may_run_on);
-    } else if (outage->certain == 0) {
-        xml_setf(service, "text", "%s has not been seen %s since", id,
-                 outage->promoted ? "promoted" : "running");
-    } else {
-        xml_setf(service, "text", "%s has not %s since%s", id, outage->promoted ? "been promoted" : "run",
-                 outage->certain > outage->since ? " the fencing" : "");
-    }
-}
-
-static void word_service(xmlNode *service, const struct outage *outage)
-{
-    const char *id = outage->resource, *from = outage->from, *to = outage->open ? NULL : outage->to;
-    bool promoted = outage->promoted, incident = outage->entry->incident;
-    g_autofree char *length = range_text(outage->seconds, outage->seconds + outage->unnoticed);
-
-    if (!outage->open && outage->deleted) {
-        xml_setf(service, "text", "%s was %s for %s and then deleted", id, promoted ? "not promoted" : "down",
-                 length);
-    } else if (to == NULL && incident) {
-        word_not_back(service, outage);
-    } else if (to == NULL) {
-        xml_setf(service, "text", "%s was %s on %s", id, promoted ? "demoted" : "stopped", from);
-    } else if (last_spell(outage)->resumed && outage->times == 1) {
-        xml_setf(service, "text", "%s was %s for %s: %s came back with it", id,
-                 promoted ? "not promoted" : "down", length, to);
-    } else if (promoted) {
-        xml_setf(service, "text", "%s was promoted on %s after %s without a promoted instance (before: %s)",
-                 id, to, length, from);
-    } else if (same_text(from, to)) {
-        xml_setf(service, "text", "%s was down for %s and started again on %s", id, length, to);
-    } else if (outage->of_instances) {
-        xml_setf(service, "text", "%s was down for %s and started again, first on %s", id, length, to);
-    } else {
-        xml_setf(service, "text", "%s was down for %s and moved from %s to %s", id, length, from, to);
-    }
-}
-
-static void add_doubts(xmlNode *service, const struct outage *outage, bool is_partial)
-{
-    g_autoptr(GString) text = g_string_new(xml_get(service, "text"));
-    long long if_slow = outage->seconds + outage->unnoticed + outage->untimed;
-    char room[48];
-
-    if (outage->open ? is_partial && outage->entry->incident : outage->incomplete) {
-        g_string_append(text, ", as far as this node saw");
-        xml_set_bool(service, "incomplete", true);
-    } else if (!outage->open && outage->untimed > 0) {
-        g_string_append_printf(text, " (up to %s if its monitor was slow)", length_text(if_slow, room));
-        xml_set_int(service, "outage-if-slow", if_slow);
-    }
-    xml_set(service, "text", text->str);
-}
-
-static void add_service(xmlNode *entry, const struct outage *outage, bool is_partial)
-{
-    xmlNode *service = xml_add(entry, "service");
-
-    xml_set(service, "id", outage->resource);
-    xml_set_int(service, "at", outage->since);
-    xml_set_int(service, "earliest", outage->earliest);
-    xml_set_int(service, "began", outage->first);
-    set_if_positive(service, "certain", outage->certain);
-    xml_set(service, "role", outage->promoted ? "promoted" : NULL);
-    xml_set(service, "from", outage->from);
-    set_if_true(service, "instances", outage->of_instances);
-    xml_set_int(service, "times", outage->times);
-    if (!outage->open) {
-        xml_set(service, "to", outage->to);
-        set_if_true(service, "deleted", outage->deleted);
-        xml_set_int(service, "outage", outage->seconds);
-        xml_set_int(service, "outage-at-most", outage->seconds + outage->unnoticed);
-    }
-    word_service(service, outage);
-    add_doubts(service, outage, is_partial);
-}
-
 static void add_action(xmlNode *entry, const struct event *done)
 {
     xmlNode *action = xml_add(entry, "action");
@@ -121,36 +15,9 @@ static void add_action(xmlNode *entry, const struct event *done)
     xml_set_int(action, "took", done->took_ms);
 }
 
-/* To g_free(). */
-static char *heading_of(const struct summary *s)
-{
-    g_autofree char *length = range_text(s->least, s->most);
-
-    if (!s->entry->incident) {
-        return g_strdup(s->planned ? "Planned activity" : "Activity");
-    }
-    if (s->excerpt) {
-        return g_strdup("Incident that concerned other services too");
-    }
-    if (s->not_back > 0) {
-        return g_strdup("Incident: not all services are back");
-    }
-    if (s->has_outage) {
-        return g_strdup_printf("Incident: services were up again after %s", length);
-    }
-    if (g_hash_table_size(s->entry->outages) > 0) {
-        return g_strdup("Incident: what went down was deleted");
-    }
-    if (s->entry->locks != NULL) {
-        return g_strdup("Incident: shared storage had to wait");
-    }
-    return g_strdup(s->partial ? "Incident" : "Incident: no service went down");
-}
-
 void report_add_entry(xmlNode *report, const incident_list_t *list, const struct summary *s)
 {
     xmlNode *entry = xml_add(report, s->entry->incident ? "incident" : "activity");
-    g_autofree char *heading = heading_of(s);
 
     set_if_positive(entry, "more-troubles", s->more_troubles);
     set_if_positive(entry, "more-reasons", s->more_reasons);
@@ -166,7 +33,7 @@ void report_add_entry(xmlNode *report, const incident_list_t *list, const struct
     xml_set_int(entry, "more-actions", s->more_actions);
     xml_set_bool(entry, "partial", s->partial);
     set_if_true(entry, "excerpt", s->excerpt);
-    xml_setf(entry, "text", "%s%s", heading, s->partial ? " (not recorded in full on this node)" : "");
+    report_add_heading(entry, s);
     for (unsigned i = 0; i < s->troubles->len; i++) {
         trouble_report(entry, s->troubles->pdata[i], list->time_text, s->at);
     }
@@ -177,7 +44,7 @@ void report_add_entry(xmlNode *report, const incident_list_t *list, const struct
         report_add_reason(entry, list, s->reasons->pdata[i]);
     }
     for (unsigned i = 0; i < s->outages->len; i++) {
-        add_service(entry, s->outages->pdata[i], s->partial && !list->replayed);
+        report_add_outage(entry, s->outages->pdata[i], s->partial && !list->replayed);
     }
 }
 

@@ -66,9 +66,17 @@ void trouble_add_request(struct trouble *t, const struct event *fencing);
 bool trouble_is_fenced(const struct trouble *t);
 bool trouble_is_own(const struct trouble *t);
 
+/* ---- list_facts.c ---- */
+
+/* It is an incident by itself. */
+bool node_fact_is_fault(const struct node_fact *f);
+
 /* ---- trouble_words.c ---- */
 
 /* entry_at: times of that day are written without their date. */
 void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_text, long long entry_at);
+/* A few words on the fault with which an incident began, and on the first failure of that resource (which may
+ * be NULL) if that is another; or NULL. To g_free(). */
+char *trouble_causes(const GPtrArray *troubles, const char *resource);
 
 #endif

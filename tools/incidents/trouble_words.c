@@ -22,13 +22,19 @@ G_GNUC_PRINTF(3, 4) static struct wording say(const char *kind, const char *fact
     return (struct wording){kind, fact, text};
 }
 
+static const char *task_of(const struct trouble *t)
+{
+    const char *task = t->event->operation.task;
+
+    return same_text(task, "asyncmon") ? "external check" : or_unknown(task);
+}
+
 static struct wording say_failure(const struct trouble *t)
 {
     const struct operation_event *op = &t->event->operation;
 
-    return say("failed", NULL, "%s of %s on %s failed (%s)%s%s",
-               same_text(op->task, "asyncmon") ? "external check" : or_unknown(op->task), t->resource,
-               t->node, text_or(op->result, "unknown"), op->exit_reason != NULL ? ": " : "",
+    return say("failed", NULL, "%s of %s on %s failed (%s)%s%s", task_of(t), t->resource, t->node,
+               text_or(op->result, "unknown"), op->exit_reason != NULL ? ": " : "",
                text_or(op->exit_reason, ""));
 }
 
@@ -239,4 +245,64 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
     }
     g_free(wording.text);
     g_free(brief.text);
+}
+
+/* ---- for a heading ---- */
+
+/* Of one second, a fault comes before the fencing or the loss of quorum that it causes. 0: it is no cause. */
+static int weight_of(const struct trouble *t)
+{
+    switch (t->kind) {
+    case TROUBLE_FAILED:
+    case TROUBLE_MULTIPLE:
+    case TROUBLE_LOST: return 3;
+    case TROUBLE_FENCING: return t->event->fencing.unfencing && !t->event->fencing.failed ? 0 : 2;
+    case TROUBLE_NO_QUORUM:
+    case OWN_SUDDEN_BOOT: return 1;
+    case OWN_FACT: return node_fact_is_fault(&t->fact) ? 4 : 0;
+    default: return 0;
+    }
+}
+
+static long long begin_of(const struct trouble *t)
+{
+    return t->kind == TROUBLE_FENCING ? MIN(earliest(t->asked, t->at) + 1, t->at) : t->at;
+}
+
+static char *cause_text(const struct trouble *t)
+{
+    const char *node = text_or(t->node, "this node");
+
+    switch (t->kind) {
+    case TROUBLE_FAILED: return g_strdup_printf("%s of %s on %s failed", task_of(t), t->resource, node);
+    case TROUBLE_MULTIPLE: return g_strdup_printf("%s was active on several nodes", t->resource);
+    case TROUBLE_FENCING:
+        if (!t->event->fencing.failed) {
+            return g_strdup_printf("%s was fenced", node);
+        }
+        return g_strdup_printf("the %sfencing of %s failed", t->event->fencing.unfencing ? "un" : "", node);
+    case TROUBLE_NO_QUORUM: return g_strdup("this partition lost quorum");
+    case OWN_SUDDEN_BOOT: return g_strdup_printf("%s booted without a shutdown", node);
+    default: return wording_of(t, "", "").text;
+    }
+}
+
+char *trouble_causes(const GPtrArray *troubles, const char *resource)
+{
+    const struct trouble *first = NULL, *own = NULL;
+
+    for (unsigned i = 0; i < troubles->len; i++) {
+        const struct trouble *t = troubles->pdata[i];
+        bool precedes = first == NULL || begin_of(t) < begin_of(first) ||
+                        (begin_of(t) == begin_of(first) && weight_of(t) > weight_of(first));
+
+        first = weight_of(t) > 0 && precedes ? t : first;
+        own = own == NULL && t->kind == TROUBLE_FAILED && same_text(t->resource, resource) ? t : own;
+    }
+    if (first == NULL || own == NULL || same_text(first->resource, resource)) {
+        return first != NULL ? cause_text(first) : NULL;
+    }
+    g_autofree char *of_first = cause_text(first), *of_own = cause_text(own);
+
+    return g_strdup_printf("%s, and %s", of_first, of_own);
 }

@@ -92,6 +92,24 @@ static GPtrArray *read_fencings(void)
     return history;
 }
 
+/* The history has the latest first. */
+static void count_unfencings(const GPtrArray *history, const char *node, struct diagnosis_fencings *found)
+{
+    for (guint i = 0; i < history->len; i++) {
+        const stonith_history_t *f = history->pdata[i];
+
+        if (!same_name(f->target, node) || !same_text(f->action, "on")) {
+            continue;
+        }
+        if (f->state == FENCING_DONE) {
+            return;
+        }
+        if (f->state == FENCING_FAILED && found->unfencings_failed++ == 0) {
+            found->unfencing_words = f->result.exit_reason;
+        }
+    }
+}
+
 static struct diagnosis_fencings fencings(void *arg, const char *node)
 {
     live_facts_t *facts = arg;
@@ -102,7 +120,11 @@ static struct diagnosis_fencings fencings(void *arg, const char *node)
         facts->fencings = read_fencings();
     }
     found.is_unknown = facts->fencings == NULL;
-    for (guint i = 0; facts->fencings != NULL && i < facts->fencings->len; i++) {
+    if (found.is_unknown) {
+        return found;
+    }
+    count_unfencings(facts->fencings, node, &found);
+    for (guint i = 0; i < facts->fencings->len; i++) {
         const stonith_history_t *f = facts->fencings->pdata[i];
 
         if (!same_name(f->target, node) || same_text(f->action, "on")) {

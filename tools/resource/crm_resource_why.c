@@ -15,7 +15,14 @@ struct answer {
     GString *shown;     /* the text of the findings so far */
     GHashTable *firsts; /* their cause keys -> the first subject with each */
     GHashTable *told;   /* for diagnosis_text_once() */
+    bool has_failure_as_cause;
 };
+
+/* To g_free(). */
+static char *text_of(struct answer *a, const struct diagnosis_finding *f)
+{
+    return a->r->o.args.verbosity > 0 ? diagnosis_text_once(f, a->told) : diagnosis_text_short(f, a->told);
+}
 
 /* To g_free(). A node's finding was asked for by name, and earlier failures are the resource's own. */
 static char *text_once(struct answer *a, const struct diagnosis_finding *f)
@@ -23,7 +30,7 @@ static char *text_once(struct answer *a, const struct diagnosis_finding *f)
     bool has_earlier_failure = f->n_failures > 0 && !f->failures[f->n_failures - 1].is_cause;
 
     if (f->cause_key == NULL || f->of_node || has_earlier_failure) {
-        return diagnosis_text_once(f, a->told);
+        return text_of(a, f);
     }
     const char *first = g_hash_table_lookup(a->firsts, f->cause_key);
 
@@ -31,7 +38,7 @@ static char *text_once(struct answer *a, const struct diagnosis_finding *f)
         return g_strdup_printf("%s: see %s above.", f->summary, first);
     }
     g_hash_table_insert(a->firsts, (char *)f->cause_key, (char *)f->subject);
-    return diagnosis_text_once(f, a->told);
+    return text_of(a, f);
 }
 
 /* Inside an element that is open, or as lines of text where there is something to say. */
@@ -67,6 +74,32 @@ static void show_absence(struct answer *a, xmlNode *parent)
     }
 }
 
+static void add_sound_parts(GPtrArray *ids, const pe_rsc *rsc)
+{
+    for (uint32_t i = 0; i < rsc->children.n; i++) {
+        const pe_rsc *part = rsc->children.v[i];
+
+        if (part->running.n > 0 && !part->failed && !part->running.v[0]->unclean) {
+            g_ptr_array_add(ids, (char *)part->id);
+        }
+    }
+}
+
+/* Upstream's line says "running", and the finding will say "down". */
+static void resolve_contradiction(struct res *r, const pe_rsc *rsc)
+{
+    g_autoptr(GPtrArray) ids = g_ptr_array_new();
+
+    add_sound_parts(ids, rsc);
+    if (rsc->variant == PE_GROUP && ids->len > 0) {
+        g_autofree char *names = names_text(ids);
+
+        out_list_item(r->out, "diagnosis", "That is true only of a part of the group: %s.", names);
+    } else {
+        out_list_item(r->out, "diagnosis", "It counts as running until all of it is known to be stopped.");
+    }
+}
+
 static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
 {
     struct res *r = a->r;
@@ -95,11 +128,15 @@ static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
         }
     }
     if (running && f != NULL && !f->active && f->state > DIAGNOSIS_UNMANAGED) {
-        out_list_item(r->out, "diagnosis", "It counts as running until all of it is known to be stopped.");
+        resolve_contradiction(r, rsc);
     }
+    a->has_failure_as_cause = f != NULL && !f->active && f->n_failures > 0 && f->failures[0].is_cause;
     /* for one node, its own failures there come with the reason */
     if (where == NULL || running || (f != NULL && f->state > DIAGNOSIS_PROMOTED)) {
         show_finding(a, f, NULL);
+    }
+    if (running && f != NULL && f->unwatched != NULL && r->rsc != NULL) {
+        out_list_item(r->out, "diagnosis", "%s", f->unwatched);
     }
 }
 
@@ -154,6 +191,10 @@ static void show_history(struct answer *a)
     }
     if (r->out->kind == OUTPUT_XML) {
         out_xml_copy(r->out, history);
+    } else if (r->rsc != NULL && a->has_failure_as_cause && r->o.args.verbosity == 0 &&
+               xml_first(history, "incident") != NULL) {
+        out_info(r->out, "What has happened (-V shows more):");
+        report_print_latest(r->out, history);
     } else {
         out_info(r->out, "What has happened, the latest first:");
         report_print(r->out, history, r->o.args.verbosity > 0, a->shown->str);
@@ -165,8 +206,9 @@ crm_exit_t res_cmd_why(struct res *r)
     g_autoptr(GString) shown = g_string_new(NULL);
     g_autoptr(GHashTable) firsts = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct answer a = {r, diagnosis_new(&(struct pe_input){.cib = r->scheduled, .now = r->s->now}), shown,
-                       firsts, told};
+    struct answer a = {r,     diagnosis_new(&(struct pe_input){.cib = r->scheduled, .now = r->s->now}),
+                       shown, firsts,
+                       told,  false};
     g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(a.d, r->scheduled) : NULL;
     g_autoptr(unit_lines_t) units = facts != NULL ? unit_lines_for(a.d) : NULL;
     bool is_there = r->rsc != NULL && r->node != NULL && pe_runs_on(r->rsc, r->node);

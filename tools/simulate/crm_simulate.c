@@ -19,6 +19,7 @@
 #include "pengine/rehearsal/live_quorum.h"
 #include "pengine/simulate.h"
 #include "tools/status/status.h"
+#include "pacemaker/common/score.h"
 
 #define FORMATS "text,xml"
 #define VALUE_LETTERS "udfiFtqwgrbeIOGDxPN"
@@ -483,7 +484,7 @@ static bool asks_cluster(void)
 static enum rehearsal_quorum quorum_left(void)
 {
     if (opt.quorum != NULL) {
-        return crm_is_true(opt.quorum) ? REHEARSAL_QUORATE : REHEARSAL_INQUORATE;
+        return bool_true(opt.quorum) ? REHEARSAL_QUORATE : REHEARSAL_INQUORATE;
     }
     return REHEARSAL_COUNT_VOTES;
 }

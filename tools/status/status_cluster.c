@@ -11,6 +11,7 @@
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/self_fencing.h"
+#include "pacemaker/common/score.h"
 
 static const char *yes(bool b)
 {
@@ -132,10 +133,10 @@ static void summary_rehearsal(const struct status_view *v)
         out_list_item(v->out, "Rehearsal",
                       "NOT checked whether services survive the loss of a node (see crm_simulate --what-if)");
     } else {
-        out_list_item(v->out, "Rehearsal", "%s%s", crm_is_true(survives) ?
+        out_list_item(v->out, "Rehearsal", "%s%s", bool_true(survives) ?
                       "all services survive the loss of any one node" :
                       "NOT all services survive the loss of any one node (see crm_simulate --what-if)",
-                      crm_is_true(survives) && !v->s->stonith_enabled ?
+                      bool_true(survives) && !v->s->stonith_enabled ?
                       " (if it is really off: nothing fences)" : "");
     }
 }

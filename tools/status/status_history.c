@@ -9,6 +9,7 @@
 #include "pacemaker/common/table_order.h"
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/op_result.h"
 
 /* ---- texts ---- */
 
@@ -58,7 +59,7 @@ static void failure_friendly(const struct status_view *v, const struct failure *
     if (f->interval != 0) {
         text_add(&t, "%s-interval ", interval_text(f->interval, span, sizeof(span)));
     }
-    text_add(&t, "%s on %s", f->interval == 0 && strcmp(f->task, "monitor") == 0 ? "probe" : f->task,
+    text_add(&t, "%s on %s", task_word(f->task, f->interval),
              f->node);
     if (status_is_error(f->status)) {
         text_add(&t, " could not be executed (%s%s%s)", exec_status_str(f->status),

@@ -1,5 +1,5 @@
 // A service or a node: how it is, why, and what can be done about it.
-import {h, sign, run, listed, lasting, plural, clock, update} from "/dom.js";
+import {h, sign, run, listed, lasting, plural, clock, timeText, update} from "/dom.js";
 import {cluster, findService, readFinding} from "/cluster.js";
 import {offer, mayAct, remedies} from "/do.js";
 import {ifItFails} from "/whatif.js";
@@ -135,8 +135,9 @@ function explained(xml, finding) {
 /** What went down and why, from this node's record. */
 function historyPart(xml) {
     const items = [...xml.querySelectorAll("history > *")];
-    const line = element => h("li", element.getAttribute("text"), element.hasAttribute("output") && h("pre.output", element.getAttribute("output")));
-    const item = element => h("li", h("strong", new Date(element.getAttribute("at") * 1000).toLocaleString()), " " + element.getAttribute("text"),
+    const brief = element => element.getAttribute("brief") ?? element.getAttribute("text");
+    const line = element => h("li", brief(element), element.hasAttribute("output") && h("pre.output", element.getAttribute("output")));
+    const item = element => h("li", h("strong", timeText(Number(element.getAttribute("at")), Date.now() / 1000)), " " + brief(element),
         h("ul", [...element.querySelectorAll("[text]")].map(line)));
     return items.length > 0 ? [h("section", h("h3", "What happened"), h("ul.scores", items.map(item)))] : [];
 }

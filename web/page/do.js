@@ -4,9 +4,12 @@ import {cluster, stale} from "/cluster.js";
 
 export const mayAct = () => cluster.mayChange && !stale();
 
+/** A line breaks only between the words. */
+const commandCode = command => h("code", command.split(" ").map((word, i) => [i ? " " : "", h("span", word)]));
+
 /** The commands that the diagnosis offers. */
 export function remedies(list) {
-    return list.length > 0 && h("ul.remedies", list.map(remedy => h("li", h("span.soft", (remedy.when ?? "To change that") + (remedy.effect ? ` (this ${remedy.effect}): ` : ": ")), h("code", remedy.command))));
+    return list.length > 0 && h("ul.remedies", list.map(remedy => h("li", h("span.soft", (remedy.when ?? "To change that") + (remedy.effect ? ` (this ${remedy.effect}): ` : ": ")), commandCode(remedy.command))));
 }
 
 const explanations = {

@@ -137,5 +137,5 @@ export const timeOf = text => new Date((text ?? "").replace(" ", "T").replace(" 
 /** The same, as the viewer's clock has it. */
 export function clock(text) {
     const time = timeOf(text);
-    return isNaN(time) ? text ?? "" : time.toLocaleString();
+    return isNaN(time) ? text ?? "" : timeText(time / 1000, Date.now() / 1000);
 }

@@ -9,7 +9,7 @@ const views = {"Everything": () => true, "Incidents": name => name === "incident
 const SLACK_S = 2;      // between a decision and what it leads to, by two clocks
 const MOST_DECISIONS = 5, MOST_LINES = 4, MOST_ACTIONS = 8;
 
-const text = element => element.getAttribute("text");
+const text = element => element.tagName !== "trouble" && element.getAttribute("brief") || element.getAttribute("text");
 const dateOf = entry => new Date(number(entry, entry.tagName === "gap" ? "end" : "at") * 1000);
 const dayOf = date => date.toLocaleDateString(undefined, {weekday: "long", day: "numeric", month: "long"});
 

@@ -32,11 +32,25 @@ function nodeHead(node) {
             h("span.words", broken && node.state === "started" ? linkWords(node) : node.words), node.dc && h("abbr.dc", {title: "leads the cluster"}, "DC"))));
 }
 
+/** A service that is down is marked where it has failed. */
+function emptyCell(service, node) {
+    const failure = isDown(service) && service.finding?.failures.find(item => item.node === node.name);
+    if (!failure) return h("td");
+    const words = failure.task + " of " + failure.resource + " failed";
+    return h("td", {title: service.id + " on " + node.name + ": " + words}, sign("failed", words));
+}
+
 function cell(service, node) {
     const here = service.places.filter(place => place.node === node.name);
-    if (!here.length) return h("td");
+    if (!here.length) return emptyCell(service, node);
     const place = here.find(p => p.state === "failed") ?? here.find(p => p.state === "working") ??
         here.find(p => p.state === "promoted") ?? here[0];
+    const isMissing = member => !member.places.some(p => p.node) && member.state !== "off";
+    const missing = service.kind === "group" ? service.children.filter(isMissing) : [];
+    if (missing.length > 0 && place.state === "started") {
+        const words = "runs in part, without " + listed(missing.map(member => member.id));
+        return h("td.warning", {title: service.id + " on " + node.name + ": " + words}, sign("warning", words));
+    }
     return h("td." + place.state, {title: service.id + " on " + node.name + ": " + place.words}, sign(place.state, place.words),
         place.state === "working" && h("span.words", place.words));
 }
@@ -106,10 +120,11 @@ function alsoAffected(subjects) {
 /** told: the commands that an item above has offered, and its long causes. */
 function problemItem([first, ...others], told) {
     const {finding, severe} = first;
-    const fresh = finding.remedies.filter(remedy => !told.has(remedy.command)).slice(0, 2);
+    const isBeside = location.hash === "#now/service/" + encodeURIComponent(first.id);     // the panel has all of it
+    const fresh = finding.remedies.filter(remedy => !isBeside && !told.has(remedy.command)).slice(0, 2);
     fresh.forEach(remedy => told.add(remedy.command));
     const long = finding.causes.filter(cause => cause.shortened).map(cause => cause.code + " " + cause.node);
-    const text = finding.brief && long.every(cause => told.has(cause)) ? finding.brief : finding.text;
+    const text = isBeside ? finding.summary + "." : finding.brief && long.every(cause => told.has(cause)) ? finding.brief : finding.text;
     long.forEach(cause => told.add(cause));
     return h("li.finding" + (severe ? ".severe" : ""), sign(severe ? "failed" : "warning"), h("div",
         h("p", linked(first, text)), others.length > 0 && alsoAffected(others), remedies(fresh)));

@@ -15,6 +15,7 @@
 #include "corosync/engine/conf/conf_lint.h"
 
 #define LINE_BUFFER 512                 /* longest line with newline and NUL */
+#define NO_BREAK_SPACE "\xc2\xa0"
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"  /* some editors put it before UTF-8 */
 #define BLANKS " \t\xa0"                /* with the no-break space of ISO 8859-1 */
 
@@ -217,8 +218,15 @@ static int parse_lines(struct conf_parser *parser, FILE *stream)
 
     while (parser->line++, (more = read_line(parser, stream, line)) > 0) {
         bool marked = parser->line == 1 && strncmp(line, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0;
+        bool has_no_break_space = strstr(line, NO_BREAK_SPACE) != NULL;
 
         if (parse_line(parser, marked ? line + strlen(BYTE_ORDER_MARK) : line) != 0) {
+            size_t used = strlen(parser->error);
+
+            if (has_no_break_space) {
+                snprintf(parser->error + used, sizeof(parser->error) - used,
+                         " (the line has an invisible no-break space, U+00A0: replace it with a space)");
+            }
             return -1;
         }
     }

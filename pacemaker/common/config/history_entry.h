@@ -10,7 +10,7 @@
 #include <glib.h>
 #include <limits.h>
 
-#include "pacemaker/common/results.h"
+#include "pacemaker/common/config/op_result.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/xml/xml.h"
@@ -53,6 +53,18 @@ static inline struct history_entry entry_of(const xmlNode *op)
 static inline bool entry_is(const struct history_entry *entry, const char *task)
 {
     return same_text(entry->task, task);
+}
+
+static inline bool entry_is_failure(const xmlNode *op)
+{
+    const struct history_entry entry = entry_of(op);
+
+    return result_is_failure((struct op_result){
+        .is_probe = entry_is(&entry, "monitor") && !entry.recurs,
+        .status = entry_shown_status(op),
+        .rc = entry.rc,
+        .expected = transition_key_target_rc(xml_get(op, "transition-key"), OCF_OK),
+    });
 }
 
 /* The transition that requested the operation, in the count that DCs of Quorate hand on; -1: it is of another
@@ -103,20 +115,27 @@ enum entry_shows {
     SHOWS_PROMOTED, /* likewise */
 };
 
+/* Here the claims are stricter than the scheduler, on purpose. An agent that rejects its parameters has not
+ * looked for the service, which may still run with earlier ones. Neither has one that did not answer. */
+static inline bool may_overlook_service(const struct history_entry *entry)
+{
+    return entry->status == EXEC_DONE ? entry->rc == OCF_INVALID_PARAM : entry->status != EXEC_NOT_INSTALLED;
+}
+
 static inline enum entry_shows monitor_shows(const struct history_entry *entry)
 {
-    if (entry->status != EXEC_DONE) {
-        return entry->status == EXEC_NOT_INSTALLED ? SHOWS_STOPPED : SHOWS_NOTHING;
+    if (may_overlook_service(entry)) {
+        return SHOWS_NOTHING;
     }
-    switch (entry->rc) {
-    case OCF_NOT_RUNNING:
-    case OCF_NOT_INSTALLED: return SHOWS_STOPPED;
+    if (result_says_cannot_run(entry->status, entry->rc)) {
+        return SHOWS_STOPPED;
+    }
+    switch (rc_undegraded(entry->rc)) {
+    case OCF_NOT_RUNNING: return SHOWS_STOPPED;
     case OCF_OK:
-    case OCF_UNKNOWN_ERROR:
-    case OCF_DEGRADED: return SHOWS_ACTIVE;
+    case OCF_UNKNOWN_ERROR: return SHOWS_ACTIVE;
     case OCF_RUNNING_PROMOTED:
-    case OCF_FAILED_PROMOTED:
-    case OCF_DEGRADED_PROMOTED: return SHOWS_PROMOTED;
+    case OCF_FAILED_PROMOTED: return SHOWS_PROMOTED;
     default: return SHOWS_NOTHING;
     }
 }

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <uuid/uuid.h>
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/score.h"
 
 #define TASK_COMM_SIZE 16                /* of the kernel, with the terminating zero */
 
@@ -50,7 +51,7 @@ bool env_option_enabled(const char *daemon, const char *name)
 {
     const char *value = env_option(name);
 
-    return value != NULL && (crm_is_true(value) || (daemon != NULL && strstr(value, daemon) != NULL));
+    return value != NULL && (bool_true(value) || (daemon != NULL && strstr(value, daemon) != NULL));
 }
 
 void env_option_set(const char *name, const char *value)

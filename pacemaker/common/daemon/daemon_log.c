@@ -237,26 +237,6 @@ static void blackbox_signal(int signum)
 
 /* ---- targets ---- */
 
-static int facility_number(const char *name)
-{
-    static const struct {
-        const char *name;
-        int facility;
-    } facilities[] = {{"daemon", LOG_DAEMON}, {"user", LOG_USER},     {"local0", LOG_LOCAL0},
-                      {"local1", LOG_LOCAL1}, {"local2", LOG_LOCAL2}, {"local3", LOG_LOCAL3},
-                      {"local4", LOG_LOCAL4}, {"local5", LOG_LOCAL5}, {"local6", LOG_LOCAL6},
-                      {"local7", LOG_LOCAL7}, {"auth", LOG_AUTH},     {"cron", LOG_CRON},
-                      {"kern", LOG_KERN},     {"lpr", LOG_LPR},       {"mail", LOG_MAIL},
-                      {"news", LOG_NEWS},     {"syslog", LOG_SYSLOG}};
-
-    for (size_t i = 0; i < sizeof(facilities) / sizeof(facilities[0]); i++) {
-        if (g_ascii_strcasecmp(name, facilities[i].name) == 0) {
-            return facilities[i].facility;
-        }
-    }
-    return -1;
-}
-
 static int severity_number(const char *name)
 {
     static const char *const names[] = {"emerg",  "alert", "crit",  "error", "warning",
@@ -394,7 +374,8 @@ static void start_syslog(const char *default_facility)
 {
     const char *facility = env_option("logfacility");
     const char *priority = env_option("logpriority");
-    int number = facility_number(facility != NULL ? facility : default_facility);
+    g_autofree char *name = g_ascii_strdown(facility != NULL ? facility : default_facility, -1);
+    int number = qb_log_facility2int(name);
 
     qb_log_ctl(QB_LOG_SYSLOG, QB_LOG_CONF_ENABLED, QB_FALSE);
     if (number < 0) {
@@ -456,6 +437,9 @@ void daemon_log_init(const char *name, unsigned verbosity)
     daemon_log_stderr(verbosity > 0 || env_option_enabled(name, "stderr"));
     open_file(file != NULL ? file : LOG_DEFAULT_FILE);
     log_notice("This is %s", quorate_identity);
+    if (file_target >= 0) {
+        log_notice("Additional logging available in %s", file != NULL ? file : LOG_DEFAULT_FILE);
+    }
     export_destinations();
     setenv("PCMK_service", name, 1);
     if (works_for_the_cluster() && chdir(PCMK_STATE_DIR "/cores") < 0) {

@@ -13,6 +13,12 @@ static inline struct iso_now local_time_at(time_t epoch)
     return (struct iso_now){.epoch = epoch, .offset = (int32_t)fields.tm_gmtoff};
 }
 
+/* For message_set_clock(). */
+static inline long long epoch_seconds(void)
+{
+    return (long long)time(NULL);
+}
+
 static inline struct iso_now local_time_now(void)
 {
     return local_time_at(time(NULL));

@@ -2,6 +2,7 @@
 #include "config.h"
 
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/score.h"
 #include <errno.h>
 #include <glib.h>
 #include <limits.h>
@@ -259,7 +260,7 @@ unsigned xml_get_unsigned(const xmlNode *node, const char *name)
 
 bool xml_get_true(const xmlNode *node, const char *name)
 {
-    return crm_is_true(xml_get(node, name));
+    return bool_true(xml_get(node, name));
 }
 
 /* Nearly every element has its id first. */
@@ -351,16 +352,4 @@ const xmlNode *xml_find_with(const xmlNode *node, const char *attribute, unsigne
         }
     }
     return NULL;
-}
-
-bool crm_is_true(const char *text)
-{
-    static const char *const words[] = {"true", "on", "yes", "y", "1"};
-
-    for (size_t i = 0; text != NULL && i < sizeof(words) / sizeof(words[0]); i++) {
-        if (strcasecmp(text, words[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
 }

@@ -57,7 +57,7 @@ int xml_get_int(const xmlNode *node, const char *name, long long *value); /* 0, 
 /* missing: absent, no number, beyond int */
 int xml_int_or(const xmlNode *node, const char *name, int missing);
 unsigned xml_get_unsigned(const xmlNode *node, const char *name); /* 0: absent, no number, out of range */
-bool xml_get_true(const xmlNode *node, const char *name); /* crm_is_true() of the value; false if absent */
+bool xml_get_true(const xmlNode *node, const char *name); /* bool_true() of the value; false if absent */
 const char *xml_id(const xmlNode *node);                       /* attribute "id" */
 void xml_copy_attrs(xmlNode *target, const xmlNode *source);   /* overwrite/add all of source's */
 
@@ -116,8 +116,5 @@ char *xml_digest_pairs(const char *element, const struct xml_pair *pairs, size_t
 bool xml_value_spellings_differ(const char *value);
 bool xml_spellings_differ(const xmlNode *node);
 char *md5_hex(const void *data, size_t length);
-
-/* true for "true", "on", "yes", "y", "1" in any case. */
-bool crm_is_true(const char *text);
 
 #endif

@@ -1,14 +1,6 @@
 /* What every part needs of the controller: its flags and identity, and how it begins to stop or quits. */
 #include "pacemaker/crmd/base/base.h"
 
-void replace_text(char **slot, const char *text)
-{
-    char *copy = g_strdup(text);
-
-    g_free(*slot);
-    *slot = copy;
-}
-
 static guint name_hash(gconstpointer key)
 {
     char *lower = g_ascii_strdown(key, -1);

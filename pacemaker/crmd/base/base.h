@@ -94,7 +94,6 @@ static inline bool crmd_has(const struct crmd *c, unsigned flag)
 }
 
 /* ---- base.c ---- */
-void replace_text(char **slot, const char *text);  /* free and duplicate */
 GHashTable *name_table(GDestroyNotify free_value); /* owned text keys, compared without case */
 /* Is the caller to wait for the queued attributes? If so, the time for that begins to run. */
 bool attrd_await(struct crmd *c);

@@ -20,6 +20,7 @@
 #include "pacemaker/common/places.h"
 #include "pacemaker/crmd/daemon/shell.h"
 #include "pacemaker/services/proc.h"
+#include "pacemaker/common/daemon/local_time.h"
 
 static struct shell shell;
 
@@ -49,11 +50,6 @@ static void on_sigterm(int signum)
 {
     (void)signum;
     crmd_shutdown_signal(shell.core);
-}
-
-static long long clock_seconds(void)
-{
-    return (long long)time(NULL);
 }
 
 static int positive_option(const char *name)
@@ -132,7 +128,7 @@ int main(int argc, char **argv)
     }
     require_writable(PCMK_STATE_DIR "/pengine");
     require_writable(PCMK_STATE_DIR "/cib");
-    message_set_clock(clock_seconds);
+    message_set_clock(epoch_seconds);
     setenv("OCF_OUTPUT_FORMAT", "log", 1);          /* for agents that we ask for their metadata */
     signal(SIGPIPE, SIG_IGN);
     mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */

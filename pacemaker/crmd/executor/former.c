@@ -1,11 +1,19 @@
-/* What an earlier controller left running here.
+/* The services that an earlier controller has left running on this node.
  *
- * Only a DC stops services in order, so a node that is to stop has to join first when its controller has just
- * started. The DC then forgets what the earlier controller did, and looks for it anew; but it may give the
- * node its leave before it has the answers. So the new controller says what the CIB knew. */
+ * 1. The controller dies while Pacemaker is stopping, and pacemakerd starts a new one.
+ * 2. Only the DC stops services in order, so the new controller joins first. It has no history, and the
+ *    join replaces the node's history in the CIB with that empty one.
+ * 3. The DC plans probes, but it may let the node shut down before they have answered. The services would
+ *    stay running, and be started elsewhere too.
+ *
+ * So the new controller reads the node's history from the CIB first, and reports that when it joins.
+ * Scenarios: shutdown/daemons-die in the simulator, and
+ * services_of_the_former_controller_are_not_left_running. The other names below are in
+ * test_solo_shutdown.c. */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/connection.h"
 
 int former_query(struct crmd *c, const char *host, core_cib_done_fn done)
 {
@@ -28,7 +36,10 @@ void former_keep(struct crmd *c, const xmlNode *history)
     c->lrm->former_history = xml_copy(history);
 }
 
-/* Nobody heard how a stop or a demotion ended, or the service moved: it may run here as before. */
+/* 1. The controller dies during a stop, a demotion or a migration, so nobody hears the result.
+ * 2. The operation may have failed, and the service may still run here.
+ * 3. It is reported as running in its earlier role, so that the DC stops it.
+ * Scenario: an_operation_with_an_unknown_end_counts_as_not_done. */
 static bool leaves_in_doubt(const xmlNode *op)
 {
     int status = entry_status(op);
@@ -55,13 +66,6 @@ static void write_as_running(xmlNode *op, const char *rsc_id)
     g_free(key);
 }
 
-/* To a remote node: it has ended with its controller. */
-static bool is_connection(const xmlNode *resource)
-{
-    return same_text(xml_get(resource, "provider"), "pacemaker") &&
-           same_text(xml_get(resource, "type"), "remote");
-}
-
 static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *last)
 {
     const char *rsc_id = xml_id(former);
@@ -86,20 +90,29 @@ static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *l
     g_free(id);
 }
 
-/* One entry a resource, which comes before all that follow: a new executor counts its calls anew. What
- * recurred has ended with its controller. That a resource was stopped may not hold any more, for it can have
- * arrived by live migration: the DC asks. */
+/* Each resource gets one entry, with the call ID 0: a new executor counts its calls from 1 again, and
+ * their results must come later. Recurring monitors and connections to remote nodes have ended with the
+ * earlier controller, and are left out. So is a stopped resource:
+ * 1. A probe here has found nothing, and the resource then arrives by live migration.
+ * 2. The controller dies before it has recorded that, and the source is gone too.
+ * 3. The old result would hide the resource. Without any entry, the DC probes again.
+ * Scenario: a_new_controller_does_not_repeat_what_was_not_running. */
 void former_add(const struct crmd *c, xmlNode *resources)
 {
     xml_foreach(former, xml_first(c->lrm->former_history, "lrm_resources"), "lrm_resource") {
         const struct history_entry last = entry_latest(former);
 
-        if (last.xml && entry_shows(&last) != SHOWS_STOPPED && !is_connection(former)) {
+        if (last.xml && entry_shows(&last) != SHOWS_STOPPED && !xml_is_connection(former)) {
             add_last(resources, former, last.xml);
         }
     }
 }
 
+/* 1. The new controller has found no earlier history, because the CIB manager had died too.
+ * 2. The DC lets the node shut down, and a probe then finds a service running.
+ * 3. The controller exits with a status for which pacemakerd starts one more, which has the service
+ *    stopped.
+ * Scenario: shutdown/last-node in the simulator. */
 bool former_overlooked(const struct crmd *c)
 {
     GHashTableIter iter;

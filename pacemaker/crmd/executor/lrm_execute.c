@@ -1,5 +1,6 @@
 /* Beginning an operation, or refusing it (controller.md §5.4). */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/config/op_result.h"
 
 #include <stdlib.h>
 
@@ -268,7 +269,8 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
             lrm_cancel_before_probe(c, node, info->id);
         }
         log_notice("Requesting local execution of %s operation for %s on %s | transition_key=%s op_key=%s",
-                   op, info->id, text_or(node->name, c->name), text_or(event.user_data, ""), key);
+                   task_word(op, event.interval_ms), info->id, text_or(node->name, c->name),
+                   text_or(event.user_data, ""), key);
         start_operation(c, node, msg, info, &event);
     }
     g_free(key);

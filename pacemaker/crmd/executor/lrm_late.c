@@ -98,7 +98,10 @@ void lrm_late_stored(struct crmd *c, const xmlNode *patchset)
 {
     GPtrArray *records = c->lrm->late_records;
 
-    xml_foreach(change, records ? patchset : NULL, "change") {
+    if (records == NULL) {
+        return;
+    }
+    xml_foreach(change, patchset, "change") {
         if (!has_our_history(c, change)) {
             continue;
         }

@@ -4,6 +4,7 @@
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/services/services.h"
+#include "pacemaker/common/config/op_result.h"
 
 #define CLOCKS_AGREE_S 30 /* clocks that differ by less count as equal */
 
@@ -13,6 +14,8 @@ bool op_recordable(const char *op)
            && strcmp(op, "meta-data") != 0;
 }
 
+/* Whether the history keeps the result as the last failure. That is upstream's format, and not its meaning
+ * (op_result.h): a probe that finds a healthy service is kept there too. */
 bool op_failed(int rc, int status, int target_rc)
 {
     switch (status) {
@@ -82,9 +85,7 @@ static void old_dc_status(const struct crmd *c, lrmd_event_t *event)
 static void normalise(const struct crmd *c, lrmd_event_t *event)
 {
     old_dc_status(c, event);
-    if (event->status == EXEC_ERROR
-        && (event->rc == OCF_NOT_RUNNING || event->rc == OCF_RUNNING_PROMOTED || event->rc == OCF_DEGRADED
-            || event->rc == OCF_DEGRADED_PROMOTED)) {
+    if (event->status == EXEC_ERROR && event->rc != OCF_OK && rc_names_role(event->rc)) {
         event->status = EXEC_DONE;
     }
 }
@@ -164,6 +165,7 @@ static void log_result(const struct crmd *c, const struct exec_node *node,
 {
     const char *text = event->status == EXEC_DONE ? ocf_exit_str(event->rc) : exec_status_str(event->status);
     const char *reason = event->exit_reason && event->exit_reason[0] ? event->exit_reason : NULL;
+    const char *task = task_word(event->op_type, event->interval_ms);
     char *tail = g_strdup_printf("%s%.0dgraph action %sconfirmed; call=%d key=%s_%s_%u",
                                  update ? "CIB update, " : "", 0, confirmed ? "" : "un", event->call_id,
                                  event->rsc_id, event->op_type, event->interval_ms);
@@ -172,7 +174,7 @@ static void log_result(const struct crmd *c, const struct exec_node *node,
                                                   : LOG_ERR;
 
 #define RESULT_ARGS                                                                        \
-    event->op_type, event->rsc_id, text_or(node->name, c->name), text, reason ? " (" : "", \
+    task, event->rsc_id, text_or(node->name, c->name), text, reason ? " (" : "", \
         reason ? reason : "", reason ? ")" : "", tail, event->rc
 #define RESULT_FORMAT "Result of %s operation for %s on %s: %s%s%s%s | %s rc=%d"
     if (level == LOG_NOTICE) {
@@ -214,10 +216,8 @@ static bool find_info(struct crmd *c, struct exec_node *node, const char *rsc_id
 static void date_failed_probe(lrmd_event_t *event, const struct pending_op *pending)
 {
     bool probe = event->interval_ms == 0 && same_text(event->op_type, "monitor");
-    bool found_state = event->rc == OCF_OK || event->rc == OCF_NOT_RUNNING || event->rc == OCF_DEGRADED
-                       || event->rc == OCF_RUNNING_PROMOTED || event->rc == OCF_DEGRADED_PROMOTED;
 
-    if (probe && !found_state && pending->request_time - CLOCKS_AGREE_S > event->run_time) {
+    if (probe && !rc_names_role(event->rc) && pending->request_time - CLOCKS_AGREE_S > event->run_time) {
         event->run_time = pending->request_time;
     }
 }

@@ -1,6 +1,7 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
  * the events of a connection (controller.md §5.13). */
 #include "pacemaker/crmd/executor/remote.h"
+#include "pacemaker/common/config/connection.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000
@@ -28,8 +29,7 @@ static const char agent_metadata[] =
 
 bool remote_agent(const struct lrmd_rsc_info *info)
 {
-    return same_text(info->class, "ocf") && same_text(info->provider, "pacemaker")
-           && same_text(info->type, "remote");
+    return agent_is_connection(info->class, info->provider, info->type);
 }
 
 bool remote_is_connection(struct crmd *c, const char *rsc_id)

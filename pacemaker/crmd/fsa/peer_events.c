@@ -131,7 +131,7 @@ static unsigned orderly_down(struct crmd *c, peer_t *peer, struct te_action *dow
         join_check(c, __func__);
     }
     if (alive < 0) {
-        log_info("do_shutdown of peer %s is complete | action=%d", peer->name, te_id(down));
+        log_notice("do_shutdown of peer %s is complete | action=%d", peer->name, te_id(down));
         te_confirm(c, down);
         claims_node_left(c, peer->name);
         te_trigger(c);

@@ -401,7 +401,10 @@ void note_quorate_peers(struct crmd *c)
 
 void mark_late_nodes(struct crmd *c, xmlNode *cib)
 {
-    xml_foreach(state, c->quorate ? NULL : xml_first(cib, "status"), "node_state") {
+    if (c->quorate) {
+        return;
+    }
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
         const char *name = xml_get(state, "uname");
 
         if (name && !g_hash_table_contains(c->members->quorate_with, name)) {
@@ -451,6 +454,7 @@ static void process_left(struct crmd *c, peer_t *peer)
     } else if (c->dc && same_name(peer->name, c->dc)) {
         bool old = c->dc_version && version_compare(c->dc_version, "3.0.9") <= 0;
 
+        log_notice("Our peer on the DC (%s) is dead", peer->name);
         fsa_append(c, C_CRMD_STATUS_CALLBACK, I_ELECTION, NULL, __func__);
         if (!old) {
             erase_node_state(c, peer->name, STATE_ATTRS, CIB_SCOPE_LOCAL);

@@ -4,6 +4,7 @@
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/op_key.h"
+#include "pacemaker/common/config/connection.h"
 
 /* So many released claims stay in the CIB: always, and while a lost node may still remember them. */
 #define RELEASED_KEPT 100u
@@ -12,8 +13,7 @@
 /* A fence device does no harm where it is twice, and a connection ends with its controller. */
 static bool needs_claims(const xmlNode *rsc)
 {
-    return xml_id(rsc) != NULL && !same_text(xml_get(rsc, "class"), "stonith") &&
-           !(same_text(xml_get(rsc, "provider"), "pacemaker") && same_text(xml_get(rsc, "type"), "remote"));
+    return xml_id(rsc) != NULL && !same_text(xml_get(rsc, "class"), "stonith") && !xml_is_connection(rsc);
 }
 
 /* All that has been requested so far has this number or a lower one. */

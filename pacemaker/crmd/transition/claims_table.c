@@ -308,7 +308,10 @@ static void decide_after_order(struct crmd *c, const xmlNode *claim)
 
 void claims_cib_changed(struct crmd *c, const xmlNode *patchset)
 {
-    xml_foreach(change, c->te->claims->kept ? patchset : NULL, "change") {
+    if (!c->te->claims->kept) {
+        return;
+    }
+    xml_foreach(change, patchset, "change") {
         const xmlNode *result = xml_first(change, "change-result");
         const xmlNode *element = xml_first(result != NULL ? result : change, NULL);
 

@@ -6,6 +6,8 @@
 #include "pacemaker/crmd/transition/transition_private.h"
 
 #include "pacemaker/common/config/node_state.h"
+#include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/crmd/transition/claims.h"
 
 /* So old a loss is not ours to tell of: another DC has seen to it, of a kind that does not write it down. */
 #define LIMIT_S 3600
@@ -13,12 +15,36 @@
 
 struct loss {
     long long since, fenced; /* epoch seconds; 0: not fenced */
+    GHashTable *services;    /* those that the node had a claim for -> the enum entry_shows of their role */
 };
+
+void recovery_loss_free(void *loss)
+{
+    g_hash_table_unref(((struct loss *)loss)->services);
+    g_free(loss);
+}
+
+static GHashTable *services_of(const struct crmd *c, const char *node)
+{
+    GHashTable *services = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GPtrArray) claims = claims_all(c);
+
+    for (guint i = 0; i < claims->len; i++) {
+        const struct claim *claim = claims->pdata[i];
+        bool is_news = claim->promoted || !g_hash_table_contains(services, claim->rsc);
+
+        if (same_name(claim->node, node) && is_news) {
+            g_hash_table_insert(services, g_strdup(claim->rsc),
+                                GINT_TO_POINTER(claim->promoted ? SHOWS_PROMOTED : SHOWS_ACTIVE));
+        }
+    }
+    return services;
+}
 
 void recovery_node_lost(struct crmd *c, const peer_t *peer)
 {
     if (!peer->remote && peer->went_dark && !g_hash_table_contains(c->te->losses, peer->name)) {
-        struct loss loss = {.since = c->ops.wall(c->arg)};
+        struct loss loss = {.since = c->ops.wall(c->arg), .services = services_of(c, peer->name)};
 
         g_hash_table_insert(c->te->losses, g_strdup(peer->name), g_memdup2(&loss, sizeof loss));
     }
@@ -49,8 +75,10 @@ static long long last_start(const xmlNode *status, long long since)
 
     xml_foreach(state, status, "node_state") {
         xml_foreach(resource, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
-            xml_foreach(op, same_text(xml_get(resource, "class"), "stonith") ? NULL : resource,
-                        "lrm_rsc_op") {
+            if (same_text(xml_get(resource, "class"), "stonith")) {
+                continue;
+            }
+            xml_foreach(op, resource, "lrm_rsc_op") {
                 long long began = int_parse(xml_get(op, "last-rc-change"), 0);
 
                 if (began >= since && is_start(op)) {
@@ -66,6 +94,41 @@ static long long last_start(const xmlNode *status, long long since)
 static bool is_settled(const xmlNode *state)
 {
     return node_state_controller_online(state) || same_text(xml_get(state, "expected"), "down");
+}
+
+static void drop_if_running(GHashTable *services, const xmlNode *history)
+{
+    const char *id = text_or(xml_id(history), "");
+    const struct history_entry latest = entry_latest(history);
+    bool has_succeeded = latest.status == EXEC_DONE && !entry_is_failure(latest.xml);
+
+    if (has_succeeded && (int)entry_shows(&latest) >= GPOINTER_TO_INT(g_hash_table_lookup(services, id))) {
+        g_hash_table_remove(services, id);
+    }
+}
+
+/* Of a node that ran nothing, or whose services only an upstream DC knew, there is nothing to say. */
+static void log_outcome(const xmlNode *status, const char *name, GHashTable *services, long long seconds)
+{
+    if (g_hash_table_size(services) == 0) {
+        return;
+    }
+    xml_foreach(state, status, "node_state") {
+        if (!node_state_is_member(state)) {
+            continue;
+        }
+        xml_foreach(history, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
+            drop_if_running(services, history);
+        }
+    }
+    g_autoptr(GList) missing = g_list_sort(g_hash_table_get_keys(services), (GCompareFunc)strcmp);
+
+    if (missing == NULL) {
+        log_notice("Services were recovered %lld s after the loss of %s was noticed", seconds, name);
+    } else {
+        log_warn("The cluster is idle after the loss of %s, and has not recovered %s%s", name,
+                 (const char *)missing->data, missing->next != NULL ? " and others" : "");
+    }
 }
 
 /* False: its services are still to be recovered. */
@@ -93,7 +156,7 @@ static bool write_recovery(struct crmd *c, const xmlNode *status, const char *na
     xml_setf(entry, "recovered", "%lld", last);
     core_cib_call(c, "cib_modify", "status", change, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE, cib_check_error,
                   (void *)"Time of a recovery", NULL);
-    log_notice("Services were recovered %lld s after the loss of %s", last - since, name);
+    log_outcome(status, name, loss->services, last - since);
     return true;
 }
 

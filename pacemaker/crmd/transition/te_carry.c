@@ -9,6 +9,7 @@
 #include "pacemaker/crmd/transition/transition_private.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/connection.h"
 
 bool te_is_awaited(const struct te_action *action)
 {
@@ -22,10 +23,7 @@ static const char *rsc_of(const struct te_action *action)
 
 bool te_is_remote_connection(const struct te_action *action)
 {
-    const xmlNode *primitive = xml_first(action->xml, "primitive");
-
-    return same_text(xml_get(primitive, "provider"), "pacemaker") &&
-           same_text(xml_get(primitive, "type"), "remote");
+    return xml_is_connection(xml_first(action->xml, "primitive"));
 }
 
 static bool is_of_plain_resource(const struct te_action *action)

@@ -6,6 +6,7 @@
 #include "pacemaker/common/op_key.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/op_result.h"
 
 /* ---- fail counts ---- */
 
@@ -216,11 +217,6 @@ static void log_result(const struct result *r)
     }
 }
 
-static int mapped_rc(int rc)
-{
-    return rc == OCF_DEGRADED ? OCF_OK : rc == OCF_DEGRADED_PROMOTED ? OCF_RUNNING_PROMOTED : rc;
-}
-
 const char *name_of_uuid(struct crmd *c, const char *uuid)
 {
     peer_t *peer = uuid ? peers_find_uuid(c->peers, uuid) : NULL;
@@ -243,7 +239,7 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
         carry_recorded(c);
         return;
     }
-    r.rc = mapped_rc((int)int_parse(xml_get(op, "rc-code"), OCF_UNKNOWN_ERROR));
+    r.rc = rc_undegraded((int)int_parse(xml_get(op, "rc-code"), OCF_UNKNOWN_ERROR));
     r.call_id = (int)int_parse(xml_get(op, "call-id"), 0);
     r.interval_ms = int_parse(xml_get(op, "interval"), 0);
     if (!transition_key_parse(r.key, &r.asked) || r.asked.uuid[0] == '\0') {

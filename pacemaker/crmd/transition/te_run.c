@@ -31,7 +31,7 @@ void te_init(struct crmd *c)
     struct transition *te = g_new0(struct transition, 1);
 
     te->claims = claims_new();
-    te->losses = name_table(g_free);
+    te->losses = name_table(recovery_loss_free);
     te->under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     te->jobs = name_table(g_free);
     te->throttle = name_table(g_free);

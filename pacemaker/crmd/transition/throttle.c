@@ -103,6 +103,16 @@ static enum throttle_mode cpu_mode(struct crmd *c, double loadavg)
     return mode_for(loadavg, threshold * cores * 1.2, threshold * cores * 1.6, threshold * cores * 2.0, 0);
 }
 
+/* At each measurement, because people look for these lines at the time of a timeout or a fencing. */
+static void log_load(const char *kind, enum throttle_mode mode, double load)
+{
+    if (mode >= MODE_HIGH) {
+        log_notice("%s %s load detected: %f", mode == MODE_HIGH ? "High" : "Extreme", kind, load);
+    } else if (mode == MODE_MEDIUM) {
+        log_info("Moderate %s load detected: %f", kind, load);
+    }
+}
+
 void crmd_load(crmd_t *c, double cib_share, double loadavg)
 {
     enum throttle_mode cib, mode;
@@ -112,6 +122,8 @@ void crmd_load(crmd_t *c, double cib_share, double loadavg)
     }
     cib = cib_mode(c, cib_share);
     mode = cpu_mode(c, loadavg);
+    log_load("CIB", cib, cib_share);
+    log_load("CPU", mode, loadavg);
     mode = cib > mode ? cib : mode;
     if ((int)mode == c->te->own_mode) {
         return;

@@ -56,6 +56,7 @@ void te_confirm(struct crmd *c, struct te_action *action);   /* stop timer, conf
 void recovery_node_lost(struct crmd *c, const peer_t *peer); /* or its process: only the former counts */
 void recovery_node_fenced(struct crmd *c, const char *name);
 void recovery_at_rest(struct crmd *c);
+void recovery_loss_free(void *loss);
 
 /* ---- claims ---- */
 void claims_cib_changed(struct crmd *c, const xmlNode *patchset);

@@ -307,9 +307,15 @@ static void keep_off_all(const struct plan *p, xmlNode *constraints, const char 
         xml_unset(constraints->last, "rsc");
         xml_set(constraints->last, "rsc-pattern", "^" SHAPE_PREFIX);
     }
-    config_ban(constraints, "web", remote);
-    config_ban(constraints, "store-clone", remote);
-    config_ban(constraints, "db-clone", remote);
+    if (p->group) {
+        config_ban(constraints, "web", remote);
+    }
+    if (p->clone) {
+        config_ban(constraints, "store-clone", remote);
+    }
+    if (p->promotable) {
+        config_ban(constraints, "db-clone", remote);
+    }
 }
 
 static void add_constraints(struct world *c, xmlNode *constraints)

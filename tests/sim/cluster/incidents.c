@@ -12,9 +12,10 @@
 #define ROUNDING_S 2 /* of one outage: the record has whole seconds */
 #define LATE_S 300   /* by which a loss may reach the CIB */
 #define NEAR_S 10
+#define SETTLED_US (30 * (int64_t)SIM_SECOND) /* after a start, until its result is in the list */
 
 static GRand *dice; /* NULL: nothing is watched */
-static task_id next_reading;
+static task_id next_reading, next_look;
 
 static struct period period_of(const struct host *reader, long long from, long long to)
 {
@@ -40,10 +41,11 @@ static void check_range(struct host *reader, const xmlNode *service, const struc
                         truth->fewest_times, truth->most_times, times);
     bool too_much = event_number(service, "outage") > most + rounding || times > MAX(1, truth->most_times);
     long long upper = MAX(event_number(service, "outage-at-most"), event_number(service, "outage-if-slow"));
-    bool too_little = upper < least - rounding || times < truth->fewest_times;
+    bool too_short = upper < least - rounding && !xml_get_true(service, "unbounded");
+    bool too_few = times < truth->fewest_times && !is_minimum;
 
     statements_count(OF_OUTAGES, is_minimum);
-    if (too_much || (too_little && !is_minimum)) {
+    if (too_much || too_short || too_few) {
         refute(reader, service, words);
     }
 }
@@ -70,6 +72,68 @@ static void check_outage(struct host *reader, const xmlNode *service)
         (truth.start_failed || (!was_to_last && truth_has_mishap(from, MISHAP_FENCED, period)))) {
         refute(reader, service, "a fault has prolonged a planned outage");
     }
+}
+
+/* ---- outages that the list lacks ---- */
+
+struct search {
+    struct host *reader;
+    const xmlNode *list;
+};
+
+static bool overlaps(const struct host *reader, struct period period, long long from, long long to)
+{
+    const struct period other = period_of(reader, from - ROUNDING_S, to + ROUNDING_S);
+
+    return other.from <= period.to && period.from <= other.to;
+}
+
+/* The list has that outage, or says itself that it may lack what happened then. */
+static bool accounts_for(const struct search *search, const xmlNode *item, const char *name,
+                         struct period outage)
+{
+    const xmlNode *service = xml_find(item, "service", "id", name);
+    bool admits_gap = xml_is(item, "gap") || xml_get_true(item, "partial") ||
+                      xml_find(item, "trouble", "kind", "no-quorum") != NULL;
+    bool is_open = service != NULL ? xml_get(service, "outage") == NULL : xml_get_true(item, "open");
+    long long end = MAX(event_number(item, "end"), event_number(service, "at"));
+
+    return (service != NULL || admits_gap) && overlaps(search->reader, outage, event_number(item, "at"),
+                                                       is_open ? host_wall(search->reader) : end);
+}
+
+static void check_is_listed(const char *name, struct period outage, void *arg)
+{
+    const struct search *search = arg;
+    struct host *reader = search->reader;
+    const struct period around = {outage.from - NEAR_S * (int64_t)SIM_SECOND, outage.to + SETTLED_US};
+
+    if (outage.to - outage.from < ROUNDING_S * (int64_t)SIM_SECOND ||
+        around.to > (int64_t)reader->cluster->sim->now || truth_has_mishap(reader, MISHAP_APART, around)) {
+        return;
+    }
+    xml_foreach(item, search->list, NULL) {
+        if (accounts_for(search, item, name, outage)) {
+            statements_count(OF_OUTAGES, xml_find(item, "service", "id", name) == NULL);
+            return;
+        }
+    }
+    cluster_fail(reader->cluster, reader, "%s was down from %lld to %lld s, but the list lacks that outage",
+                 name, (long long)(outage.from / (int64_t)SIM_SECOND),
+                 (long long)(outage.to / (int64_t)SIM_SECOND));
+}
+
+/* A node cannot know what happens in a partition that it is not in. */
+static void note_readers_apart(void *owner, void *data)
+{
+    struct world *c = owner;
+
+    for (unsigned i = 0; i < READERS; i++) {
+        if (!host_quorate(&c->host[i]) || based_cib(&c->host[i]) == NULL) {
+            truth_mishap(&c->host[i], MISHAP_APART);
+        }
+    }
+    next_look = world_task(c, 2 * SIM_SECOND, note_readers_apart, NULL, NULL);
 }
 
 /* ---- nodes ---- */
@@ -120,6 +184,7 @@ static void check_list(struct host *reader)
             check_trouble(reader, trouble);
         }
     }
+    truth_each_outage(check_is_listed, &(struct search){reader, list});
 }
 
 static void read_one(void *owner, void *data)
@@ -147,6 +212,7 @@ void incidents_watch(struct world *c)
     }
     dice = g_rand_new_with_seed((guint32)c->sim->seed);
     recorders_start_some(c, READERS);
+    note_readers_apart(c, NULL);
     read_one(c, NULL);
 }
 
@@ -159,6 +225,7 @@ void incidents_unwatch(struct world *c)
         check_list(&c->host[i]);
     }
     task_cancel(next_reading);
+    task_cancel(next_look);
     recorders_stop(c);
     truth_stop();
     g_rand_free(g_steal_pointer(&dice));

@@ -200,6 +200,20 @@ bool truth_downtime(const char *name, bool promoted, struct period period, struc
     return true;
 }
 
+void truth_each_outage(void (*fn)(const char *name, struct period outage, void *arg), void *arg)
+{
+    GHashTableIter iter;
+    gpointer name, steps;
+
+    for (g_hash_table_iter_init(&iter, services); g_hash_table_iter_next(&iter, &name, &steps);) {
+        g_autoptr(GArray) sure = outages_of(steps, false, false);
+
+        for (unsigned i = 1; i < sure->len && g_array_index(sure, struct period, i).to != G_MAXINT64; i++) {
+            fn(name, g_array_index(sure, struct period, i), arg);
+        }
+    }
+}
+
 /* ---- hosts ---- */
 
 void truth_mishap(const struct host *h, enum mishap mishap)

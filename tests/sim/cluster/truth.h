@@ -32,6 +32,8 @@ struct downtime {
 
 /* False: no agent has managed such a service. */
 bool truth_downtime(const char *name, bool promoted, struct period period, struct downtime *downtime);
+/* Those that are sure, and have ended. */
+void truth_each_outage(void (*fn)(const char *name, struct period outage, void *arg), void *arg);
 
 /* ---- hosts ---- */
 
@@ -39,6 +41,7 @@ enum mishap {
     MISHAP_FENCED,    /* it has lost its power so */
     MISHAP_LEFT,      /* a ring or its corosync, and not by its fencing */
     MISHAP_OUTVOTED,  /* the same, and it was not in a majority */
+    MISHAP_APART,     /* it lacks quorum or a CIB manager; noted every few seconds */
     MISHAP_UNWRITTEN, /* a fact has not reached its disk, and the record can show that */
 };
 

@@ -299,18 +299,22 @@ static unsigned marks_of(const struct sim *s, const struct loss *loss, const xml
 static void compare(struct trial *t, const struct loss *loss, const xmlNode *failure, const char *how)
 {
     struct sim *s = t->sim;
-    unsigned quorate = 0, marks = marks_of(s, loss, failure);
+    unsigned quorate = 0, quorate_beyond = 0, marks = marks_of(s, loss, failure);
     bool right;
 
     for (unsigned i = 0; i < s->n_nodes; i++) {
         quorate += s->node[i].alive && !loss->lost[i] && s->node[i].quorate;
+        quorate_beyond += s->node[i].alive && loss->lost[i] && s->node[i].quorate;
     }
     if ((marks & NOT_CHECKED) != 0) {
         right = may_be_unchecked(t, loss, quorate > 0 && quorate < loss->remaining);
     } else {
         right = quorate == ((marks & SURVIVES) != 0 ? loss->remaining : 0);
     }
-    if ((marks & SURVIVES) == 0 && (xml_get_true(failure, "quorum") || xml_get_true(failure, "survives"))) {
+    /* nothing fences the nodes that are cut off, so the service survives if they have quorum */
+    bool survives_here = xml_get_true(failure, "survives") && quorate_beyond == 0;
+
+    if ((marks & SURVIVES) == 0 && (xml_get_true(failure, "quorum") || survives_here)) {
         sim_fail(s, NULL, "%s: the service survives without a known quorum", how);
     } else if (!right) {
         sim_fail(s, NULL, "%s: \"%s\", but %u of the %u remaining nodes are quorate", how,

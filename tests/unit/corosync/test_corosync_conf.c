@@ -58,6 +58,9 @@ static void test_structure_errors(void **state)
     expect_error("}\n", "parser error: f:1: Unexpected closing brace");
     expect_error("\ngarbage\n", "parser error: f:2: Line is not opening or closing section or key value");
     expect_error("foo {\nbar: 1\n", "parser error: f:2: Missing closing brace");
+    expect_error("foo {\xc2\xa0\n}\n",
+                 "parser error: f:1: Extra characters after opening bracket '{' (the line has an invisible "
+                 "no-break space, U+00A0: replace it with a space)");
     expect_error("foo: a{b\n", "parser error: f:1: Extra characters after opening bracket '{'");
     expect_error(
         "foo {\n b@d: 1\n}\n",

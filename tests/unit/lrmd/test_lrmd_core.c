@@ -295,7 +295,7 @@ static void test_life(void **state)
     pass(1);
     expect("run monitor of r\n");
     end_full("r", "monitor", 7, EXEC_DONE, "it is gone", false);
-    expect("tell all: monitor of r call=3 rc=7 status=0 because it is gone\n");
+    expect("tell all: monitor of r call=3 rc=7 status=0 because it is gone timed\n");
     ask("r", "stop", 0);
     expect("tell all: monitor of r call=3 rc=7 status=1\n"
            "run stop of r\n");
@@ -372,7 +372,7 @@ static void test_changes_only(void **state)
            "tell all: monitor of r call=2 rc=0 status=0\n"
            "run monitor of r\n"
            "run monitor of r\n"
-           "tell all: monitor of r call=2 rc=7 status=0\n");
+           "tell all: monitor of r call=2 rc=7 status=0 timed\n");
 }
 
 static void test_only_the_asker_hears(void **state)

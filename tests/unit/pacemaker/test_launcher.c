@@ -122,8 +122,6 @@ static void test_start(void **state)
                  "start pacemaker-attrd as 14\nstart pacemaker-schedulerd as 15\n"
                  "start pacemaker-controld as 16\n");
     assert_string_equal(launcher_state_text(launcher_state(l)), "running");
-    assert_true(launcher_is_child(l, 13));
-    assert_false(launcher_is_child(l, 99));
 }
 
 static void test_adopting(void **state)

@@ -41,9 +41,13 @@ static bool dc_is_idle(void *live)
 static struct diagnosis_fencings fencings(void *live, const char *node)
 {
     (void)node;
-    return (struct diagnosis_fencings){
-        xml_int_or(live, "fenced", 0), (unsigned)xml_get_unsigned(live, "failed-fencings"),
-        xml_get(live, "words"), xml_get_true(live, "pending"), xml_get_true(live, "silent-fencer")};
+    return (struct diagnosis_fencings){xml_int_or(live, "fenced", 0),
+                                       (unsigned)xml_get_unsigned(live, "failed-fencings"),
+                                       xml_get(live, "words"),
+                                       xml_get_true(live, "pending"),
+                                       xml_get_true(live, "silent-fencer"),
+                                       xml_get_unsigned(live, "unfencings"),
+                                       xml_get(live, "words")};
 }
 
 static const struct diagnosis_quorum *quorum(void *live)

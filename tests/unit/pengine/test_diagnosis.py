@@ -271,7 +271,43 @@ def states():
     why("nothing is added where all is well", text, "ip")
 
 
+def says(what, text, rsc, words):
+    answer = run(text, "crm_resource", "--why", "-r", rsc)
+    tap.report(what, words in answer, answer)
+
+
+def plain_answers():
+    banned = {node: {"fail-count-web#start_0": "INFINITY"} for node in TWO}
+    limited = meta("web", "migration-threshold", "5")
+    says("one failed start is not put down to the threshold", cluster(TWO, limited, "", banned), "web",
+         "it failed to start on a and b")
+    recovered = then(cibs.ran("web", "monitor", rc=7, interval=10000, id="web_last_failure_0"),
+                     entry("web", "start", 9))
+    says("a restart in place is explained",
+         cluster(["a"], limited, "", {"a": {"fail-count-web#monitor_10000": 2}}, running={"a": recovered}),
+         "web", "That was failure 2 of 5 there")
+    says("what no monitor watches is only believed to run",
+         cluster(["a"], cibs.primitive("web"), running={"a": cibs.ran("web", "start")}), "web",
+         "No recurring monitor checks web")
+    unit = cibs.primitive("web", "systemd:web")
+    broken = {node: then(cibs.ran("web", "start", "systemd:web", rc=1, id="web_last_failure_0",
+                                  last_rc_change=cibs.NOW - age), entry("web", "stop", 9))
+              for age, node in enumerate(THREE)}
+    text = cluster(THREE, group("front", dummy("ip"), unit), "", dict.fromkeys(THREE, banned["a"]),
+                   running={**broken, "a": started("ip", 1) + broken["a"]})
+    says("upstream's first line is resolved", text, "front", "running\nThat is true only of a part")
+    equal("a unit that fails on three nodes gets one command for its log, and three with -V",
+          [run(text, "crm_resource", "--why", "-r", "front", *more).count("journalctl")
+           for more in ([], ["-V"])], [1, 3])
+    disk = cibs.primitive("disk", "stonith:fence_scsi", meta={"provides": "unfencing"})
+    with tempfile.NamedTemporaryFile("w", suffix=".xml") as f:
+        f.write(cib(["a"], disk + dummy("web")))
+        f.flush()
+        told = diagnose(f.name, "<live unfencings='2' words='no key'/>").find("*[@id='web']").get("text")
+    tap.report("a failed unfencing is named", "unfenced first, but that has failed" in told, told)
+
+
 if __name__ == "__main__":
-    for part in failures, evidence, constraints, the_cluster, promotion, idle_dc, states:
+    for part in plain_answers, failures, evidence, constraints, the_cluster, promotion, idle_dc, states:
         part()
     sys.exit(tap.finish())

@@ -144,6 +144,9 @@ def races():
 
 
 def without_fencing():
+    says("a service goes on in the part that is cut off",
+         cib(TWO, dummy("job"), ban("job", "b"), running=JOB_ON_A,
+             options={**NO_FENCING, "no-quorum-policy": "ignore"}), "--what-if=link:a", never=["stays down"])
     site = group("site", dummy("data"), dummy("vip"))
     text = cib(TWO, site, "", NO_FENCING, {"a": started("data", 1) + started("vip", 1)})
     text = text.replace("Dummy", "Filesystem")

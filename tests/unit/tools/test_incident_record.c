@@ -20,6 +20,7 @@
 #include "pacemaker/common/results.h"
 #include "tools/incidents/fact_writer.h"
 #include "tools/incidents/record.h"
+#include "stonithd/devices/cib_devices.h"
 
 #define OP(task, call, rc, at)                                                                               \
     "<lrm_rsc_op id='db_" task "' operation='" task "' call-id='" #call "' rc-code='" #rc "' op-status='0' " \
@@ -518,7 +519,7 @@ static bool delays_fencing(const char *name, const char *value)
 
     xml_set(pair, "name", name);
     xml_set(pair, "value", value);
-    return has_fence_delay(configuration);
+    return has_fence_delay(cib, "b", (struct iso_now){0});
 }
 
 static void test_fencing_is_undelayed_only_without_any_delay(void **state)
@@ -532,6 +533,7 @@ static void test_fencing_is_undelayed_only_without_any_delay(void **state)
         assert_false(delays_fencing(names[i], NULL));
     }
     assert_true(delays_fencing("pcmk_delay_base", "a:0s;b:5s"));
+    assert_false(delays_fencing("pcmk_delay_base", "node1:5s;b:0s"));
     assert_false(delays_fencing("pcmk_reboot_timeout", "10"));
 }
 

@@ -90,7 +90,7 @@ def failures():
     many = [state(0, resources=resources), state(9, starts, resources=resources)]
     equal("the last of 55 starts, which fails, is listed", told("incident", *many),
           ["Incident: not all services are back", "start of vm54 on a failed (error)",
-           "vm54 has not run since"])
+           "vm54 has not run since this time"])
     route = ET.fromstring(run([sys.executable, HISTORY], many).stdout)
     equal("and is among the transition's actions, which count the rest",
           ([e.get("resource") for e in route.iterfind("transition/done[@failed='true']")],
@@ -173,7 +173,7 @@ def outages():
     equal("a failed migration does not confirm what a probe has found",
           told("incident", state(0, probed), state(3, ran("db", "migrate_to", 1, 1)),
                state(9, ran("db", "stop", 4), ran("db", "start", 6)))[-1],
-          "db was down for 3 s to 6 s and moved from a to b, as far as this node saw")
+          "db was down for at least 3 s and moved from a to b, as far as this node saw")
     equal("a guest runs on during a migration that fails",
           told("incident", RUNS, state(41, ran("db", "migrate_to", 1, 1, took=40)),
                state(50, ran("db", "stop", 42), ran("db", "start", 44)))[-1],
@@ -249,7 +249,7 @@ def fenced_partition():
 
     equal("a fenced node does not claim that the services of the other partition were down",
           [services(*alone, own, *later) for later in ([], [restarted])],
-          [["www has not run since, as far as this node saw"]] * 2)
+          [["www has not run since this time, as far as this node saw"]] * 2)
     equal("unless their node was fenced too, and a third node's fencing changes nothing",
           [len(services(*alone, *more)) for more in ([fenced % ("b", ""), own], [fenced % ("c", "")])],
           [3, 3])
@@ -267,7 +267,7 @@ def lost_nodes():
               fencing % (1009, 1000, "true"), fencing % (1009, 1000, "false"),
               '<joined at="1009" node="a"/>')],
           [["db may still run on a, which is lost and not fenced"], ["db has not run since the fencing"],
-           ["db has not been seen running since"]])
+           ["db has not been seen running since the loss of its node"]])
     first = [fencing % (999, 990, "false"), lost[0]]
     again = [fencing % (1020, 1012, "false"), '<lost at="1025" node="a"/>']
     gap = '<gap at="1002" end="%d"/>'
@@ -336,7 +336,7 @@ def overlapping_faults():
         return [told(kind + "/service", record=record) for kind in ("activity", "incident")]
 
     equal("an outage that a fault prolongs belongs to the incident", [switch("move", *start), switch("move")],
-          [[[], ["db was down for 62 s and moved from a to b"]], [[], ["db has not run since"]]])
+          [[[], ["db was down for 62 s and moved from a to b"]], [[], ["db has not run since this time"]]])
     equal("but not a stop that was to last", switch("stop"), [["db was stopped on a"], []])
 
 
@@ -445,6 +445,46 @@ def reasons():
           ["the scheduler's reason for db is not known: the DC ran upstream Pacemaker, which passes on none"])
 
 
+def headings():
+    def heading(*events, facts=""):
+        return tool(record={**recorded(*events), "facts-v8": facts}).stdout.splitlines()[0][22:]
+
+    lost = ['<lost at="1000" node="a"/>', '<down at="1000" node="a" resource="db" unnoticed="18"/>']
+    failed = '<failed at="%d" node="a" resource="%s" task="monitor" result="not running"/>'
+    down = '<down at="1000" node="a" resource="db" %s/>'
+    fencing, up = '<fencing at="%d" node="a" action="off"/>', '<up at="1002" node="b" resource="db"/>'
+    equal("a power cut has one duration", heading(*lost, fencing % 1001, up),
+          "Incident: a was lost; db was down for about 20 s")
+    remote = '<lost at="1000" node="a" remote="true"/>'
+    equal("that is an upper end for a remote node, and if the node could go on for long",
+          [heading(remote, lost[1], fencing % 1001, up).split(" for ")[1],
+           heading(*lost, fencing % 1060, up.replace("1002", "1061")).split(" for ")[1]],
+          ["up to 20 s", "up to 79 s"])
+    equal("-V has its range", "1 s to 20 s" in tool("-V", record=recorded(*lost, fencing % 1001, up)).stdout,
+          True)
+    equal("a leave message adds no timeout",
+          heading(*lost, fencing % 1001, up, facts='<fact at="1000" kind="peer-left" node="b" peer="a"/>\n'),
+          "Incident: a was lost; db was down for about 2 s")
+    equal("a monitor gives an upper end, and a probe none",
+          [heading(failed % (1000, "db"), down % more, up).split("; ")[1]
+           for more in ('unnoticed="10"', 'unnoticed="10" untimed="20"', 'found="true"')],
+          ["db was down for " + length for length in ("up to 12 s", "up to 32 s", "at least 2 s")])
+    equal("an outage is not put down to another service's failure",
+          heading(failed % (995, "www"), failed % (1000, "db"), down % ""),
+          "Incident: monitor of www on a failed, and monitor of db on a failed; db is down")
+    equal("an earlier fencing is no part of a later loss",
+          len(told("incident", record=recorded(lost[0], fencing % 900))), 4)
+    edits = recorded('<done at="1000" node="a" resource="db" task="stop"/>',
+                     '<reason at="1000" node="a" resource="db" plan="restart" cause="definition" text="x" '
+                     'after="0.9" version="0.10"/>')
+    edits["changes-v1"] = "".join('<change at="%d" version="0.%d"><part text="changed %s"/></change>\n' % edit
+                                  for edit in [(500, 9, "port of primitive db from 1 to 2"),
+                                               (999, 10, "maintenance-mode of the cluster from 1 to 0")])
+    equal("a restart after maintenance names the changed parameter", told("activity/reason", record=edits),
+          ["db was to restart on a because x; this followed configuration 0.9 "
+           "(changed port of primitive db from 1 to 2)"])
+
+
 def layout():
     def printed(record, *options):
         return [line[4:] for line in tool(*options, record=record).stdout.splitlines()[1:]]
@@ -459,7 +499,7 @@ def layout():
            "23:59:55  a dropped out of the ring without a leave message; from outside, a network fault looks "
            "the same as a node that has halted",
            "23:59:55  a was lost", "23:59:58  a was fenced (off)",
-           "23:59:59  db was down for 1 s to 9 s and moved from a to b",
+           "23:59:59  db was down for about 9 s and moved from a to b (counted from when a last answered)",
            "1970-01-02 00:00:05  start of www on b failed (error)",
            "Hint:     for what a saw itself, run crm_incidents there when it is back"])
 
@@ -538,7 +578,7 @@ def records():
           told("gap[@open]", record={"events-v1": ""})[0].split(":")[0], "This node is not recording")
     equal("damaged lines are counted, and the rest is read",
           tool(record=recorded("<lost at=", "\0\0", '<later-kind at="1"/>', lost[0])).stdout.splitlines(),
-          ["1970-01-01 00:16:40Z  Incident: no service went down", "    00:16:40  a was lost",
+          ["1970-01-01 00:16:40Z  Incident: a was lost; no service went down", "    00:16:40  a was lost",
            "2 damaged lines of the record are left out"])
     equal("so is a fencing without a node, which release 0.6 has written",
           tool(record=recorded('<fencing at="1000" action="off" failed="false"/>')).stdout,
@@ -585,7 +625,7 @@ def clusters():
                           line % (5000, name, version, resources), '<lost at="6000" node="new"/>')
         record["changes-v1"] = '<change at="950" version="0.30"/>\n'
         return [line.split()[1] for line in tool(*options, record=record).stdout.splitlines()
-                if "was lost" in line]
+                if line.endswith("was lost")]
 
     equal("the incidents of a destroyed cluster are not the next one's",
           [listed("web", "0.5", 0), listed("other", "0.99", 3)], [["new"], ["new"]])
@@ -596,6 +636,6 @@ def clusters():
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
-             clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings):
+             clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings, headings):
     part()
 sys.exit(tap.finish())

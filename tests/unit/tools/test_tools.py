@@ -60,6 +60,11 @@ def examples(env):
 def newer_forms(env):
     """Those of Pacemaker 3.0.1 and 3.0.2, which Debian does not have for a comparison."""
     tap.report("cibadmin without a command queries", '<node id="1"' in run("cibadmin -o nodes", env).stdout)
+    tap.equal("but not if it is given XML",
+              [run("cibadmin " + form, env).returncode for form in ("-X <nodes/>", "-x /dev/null", "-p")],
+              [64] * 3)
+    tap.equal("a pattern stands for the name of its default",
+              run("crm_attribute -N n1 -z -G -P ^no -d x", env).stdout, "scope=nodes  name=^no value=x\n")
     tap.equal("a duration may have colons", run("iso8601 -D P0001-02-03T04:05:06", env).stdout,
               run("iso8601 -D P1Y2M3DT4H5M6S", env).stdout)
     tap.equal("cibsecret takes --no-cib",
@@ -330,7 +335,7 @@ def terminal(env):
 
 
 def main():
-    tap.plan(36)
+    tap.plan(38)
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/cib.xml"
         with open(path, "w") as f:

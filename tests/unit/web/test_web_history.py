@@ -46,7 +46,7 @@ def history(saved, now):
 
 
 def main():
-    tap.plan(3)
+    tap.plan(7)
     lost = (LATER, ["n2 was lost"], [], None)
     equal("a node that never led tells what the cluster remembers",
           history([], CIB % (0, STOP + START, LOST)),
@@ -57,6 +57,10 @@ def main():
     away = CIB % (SAVED, "", ""), CIB % (SAVED + 9, FOUND, "")
     equal("a probe that finds a service running has not failed", history(away, away[1])[0],
           (SAVED + 9, [], [], None))
+    for code, causes in ((2, []), (5, []), (190, []), (1, ["monitor of web on n1 failed"])):
+        probed = CIB % (SAVED + 9, FOUND.replace('rc-code="0"', 'rc-code="%d"' % code), "")
+        equal("a probe that returns %d has the scheduler's meaning" % code,
+              history([away[0], probed], probed)[0][1], causes)
     return tap.finish()
 
 

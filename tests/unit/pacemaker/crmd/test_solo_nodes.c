@@ -244,6 +244,21 @@ static void the_next_dc_records_how_long_the_recovery_took(void **state)
     assert_true(cib_has("//node_state[@id=2][@recovered - @lost = 7]"));
 }
 
+static void the_log_has_a_recovery_only_if_the_services_run_again(void **state)
+{
+    for (int rc = OCF_OK; rc <= OCF_UNKNOWN_ERROR; rc++) {
+        begin_dc();
+        carry_out("start", "node3");
+        finish(1, OCF_OK);
+        plan("start", "node2");
+        node_vanishes(3);
+        finish(1, rc);
+        pass(MINUTE);
+        assert_int_equal(logged("Services were recovered"), rc == OCF_OK);
+        assert_int_equal(logged("has not recovered r"), rc != OCF_OK);
+    }
+}
+
 static void each_loss_of_a_node_counts(void **state)
 {
     begin_dc();
@@ -302,6 +317,7 @@ int main(void)
         cmocka_unit_test(the_dc_waits_a_moment_for_a_new_controller),
         cmocka_unit_test(the_next_dc_records_how_long_the_recovery_took),
         cmocka_unit_test(each_loss_of_a_node_counts),
+        cmocka_unit_test(the_log_has_a_recovery_only_if_the_services_run_again),
         cmocka_unit_test(a_start_does_not_end_a_recovery_that_waits_for_fencing),
         cmocka_unit_test(a_node_that_had_no_controller_in_a_working_ring_is_not_doubted),
     };

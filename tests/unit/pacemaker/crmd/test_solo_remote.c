@@ -136,7 +136,7 @@ static void what_is_asked_for_after_a_stop_is_answered(void **state)
     begin_connected();
     plan("stop", "node1", CONNECTION);
     carry_out("monitor", "node1", CONNECTION);
-    assert_logged("Result of monitor operation for far on node1: not running");
+    assert_logged("Result of probe operation for far on node1: not running");
 }
 
 static void a_remote_node_that_the_cib_lacks_is_forgotten(void **state)

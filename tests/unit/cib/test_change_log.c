@@ -1,0 +1,117 @@
+/* What the CIB managers of three nodes log of a change. */
+#include "config.h"
+
+#include "pacemaker/common/log.h"
+#include "tests/unit/cib/cib_managers.h"
+
+#define ALICE "cib_user='alice'"
+#define WEB(name, value)                                                                                     \
+    "<primitive id='web' class='ocf'><instance_attributes id='set'><nvpair id='pair' name='" name            \
+    "' value='" value "'/></instance_attributes></primitive>"
+
+static GString *system_log, *detail_log;
+
+static void collect(const struct log_site *site, va_list args)
+{
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
+    g_autofree char *line = g_strdup_vprintf(site->format, args);
+#pragma GCC diagnostic pop
+
+    g_string_append_printf(site->level <= LOG_NOTICE ? system_log : detail_log, "%s\n", line);
+}
+
+static void change(const char *op, const char *section, const char *xml)
+{
+    g_string_truncate(system_log, 0);
+    g_string_truncate(detail_log, 0);
+    log_set_sink(collect);
+    request(1, op, section, xml, ALICE);
+    deliver();
+}
+
+static unsigned count(const GString *log, const char *text)
+{
+    unsigned found = 0;
+
+    for (const char *at = log->str; (at = strstr(at, text)) != NULL; at++) {
+        found++;
+    }
+    return found;
+}
+
+static void each_node_logs_the_change_and_its_author(void **state)
+{
+    change(CIB_OP_CREATE, "resources", WEB("port", "80"));
+    assert_int_equal(count(system_log, "by alice with test on n2: added primitive web: class=ocf\n"), 3);
+    assert_int_equal(count(system_log, "port"), 0);
+    assert_int_equal(count(detail_log, "added port of primitive web: 80\n"), 3);
+    change(CIB_OP_MODIFY, "resources", WEB("port", "81"));
+    assert_int_equal(count(system_log, "changed port of primitive web from 80 to 81\n"), 3);
+    change(CIB_OP_REPLACE, "resources", "<resources><group id='g'>" WEB("port", "81") "</group></resources>");
+    assert_int_equal(count(system_log, "moved primitive web into group g\n"), 3);
+    assert_int_equal(count(system_log, "removed") + count(system_log, "added primitive"), 0);
+    change(CIB_OP_DELETE, "resources", "<group id='g'/>");
+    assert_int_equal(count(system_log, "removed primitive web"), 3);
+}
+
+static void the_status_is_not_logged(void **state)
+{
+    change(CIB_OP_CREATE, "status", "<node_state id='9' uname='n9'/>");
+    assert_string_equal(system_log->str, "");
+}
+
+static void a_refusal_names_the_client(void **state)
+{
+    change(CIB_OP_CREATE, "resources", "<bogus id='a'/>");
+    assert_int_equal(count(system_log, "Refused a change of the CIB (cib_create) by alice with test"), 3);
+    assert_int_equal(count(system_log, "added"), 0);
+}
+
+static void secrets_are_masked(void **state)
+{
+    change(CIB_OP_CREATE, "resources", WEB("password", "hidden1"));
+    assert_int_equal(count(detail_log, "password of primitive web: ****\n"), 3);
+    change(CIB_OP_CREATE, "status",
+           "<node_state id='9'><lrm_rsc_op id='o' op-secure-params=' pin '/></node_state>");
+    change(CIB_OP_MODIFY, "resources", WEB("pin", "hidden2"));
+    change(CIB_OP_MODIFY, "resources", WEB("pin", "hidden3"));
+    assert_int_equal(count(system_log, "changed pin of primitive web: ****\n"), 3);
+    assert_int_equal(count(system_log, "hidden") + count(detail_log, "hidden"), 0);
+}
+
+static void a_value_cannot_begin_a_line(void **state)
+{
+    change(CIB_OP_CREATE, "resources", WEB("motto", "a"));
+    change(CIB_OP_MODIFY, "resources", WEB("motto", "b&#10;crit: forged&#13;&#x2028;%s"));
+    assert_int_equal(count(system_log, "\n"), 3);
+    assert_int_equal(count(system_log, "to b crit: forged"), 3);
+}
+
+static void a_large_change_has_few_and_short_lines(void **state)
+{
+    g_autoptr(GString) xml = g_string_new("<resources>");
+
+    for (int i = 0; i < 500; i++) {
+        g_string_append_printf(xml, "<primitive id='r%d' class='ocf' description='%01000d'/>", i, 0);
+    }
+    change(CIB_OP_REPLACE, "resources", g_string_append(xml, "</resources>")->str);
+    assert_int_equal(count(system_log, "460 further changes\n"), 3);
+    assert_true(system_log->len < 50000);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        story_test(each_node_logs_the_change_and_its_author),
+        story_test(the_status_is_not_logged),
+        story_test(a_refusal_names_the_client),
+        story_test(secrets_are_masked),
+        story_test(a_value_cannot_begin_a_line),
+        story_test(a_large_change_has_few_and_short_lines),
+    };
+
+    system_log = g_string_new(NULL);
+    detail_log = g_string_new(NULL);
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
