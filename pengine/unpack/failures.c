@@ -292,12 +292,15 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure
         pe_op_on_fail(s, r, task, interval, task, &role) == ONFAIL_IGNORE) {
         return false;
     }
+    /* an expired failure that stays in the history has its monitor started again in each transition */
+    bool is_clearable = r->managed && !n->maintenance && pe_fail_count(s, r, n, NULL, 0, failure) != 0;
+
     xml_foreach(op, failure->parent, "lrm_rsc_op") {
         int64_t other = int_parse(xml_get(op, "call-id"), -1);
         bool is_new_success = other > call && entry_status(op) == EXEC_DONE && !entry_is_failure(op) &&
                               pe_op_interval(op) == interval;
 
-        if (is_new_success || (pe_op_interval(op) == 0 && (other < 0 || other > call)) ||
+        if ((is_new_success && is_clearable) || (pe_op_interval(op) == 0 && (other < 0 || other > call)) ||
             (other == call && int_parse(xml_get(op, "last-rc-change"), -1) > changed)) {
             return false;
         }

@@ -136,7 +136,7 @@ class Evidence:
         self.stays_in_journal(name, "index of books", self.two)
         self.two.sh("useradd -G haclient watcher; useradd -G haclient,systemd-journal reader")
         for user in "watcher", "reader":
-            said = self.two.out("runuser", "-u", user, "--", "crm_resource", "--why", "-r", name)
+            said = self.two.out("runuser", "-u", user, "--", "crm_resource", "--why", "-r", name, "-V")
             expect(("index of books" in said) == (user == "reader") and "journalctl --unit" in said, said)
 
     def recovered_unit(self):

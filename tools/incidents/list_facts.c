@@ -461,9 +461,12 @@ static void add_own_hint(const struct join *j, struct entry *e, const struct dep
     if (d->lost == 0 || was_asked_before(d, d->lost)) {
         return;
     }
+    /* only the next fact would say that some could not be written */
+    bool has_later_fact = j->count > 0 && j->facts[j->count - 1].at >= d->at;
+
     if (ends_early(j, e, d)) {
         add_line(e, HINT_UNRECORDED, j->own, d->at);
-    } else if (heard != NULL) {
+    } else if (heard != NULL && has_later_fact) {
         entry_add(e, &(struct trouble){HINT_HALTED, d->at, j->own, .fact = *heard});
     } else if (account->unreached && !account->interface_failed && !account->paused) {
         add_line(e, HINT_UNREACHED, j->own, d->at);

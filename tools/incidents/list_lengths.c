@@ -64,6 +64,18 @@ static long long paused_before(const incident_list_t *list, const struct spell *
     return paused;
 }
 
+/* The first sign of the loss in the record, without the ring's facts. A node that was reset and is back in the
+ * ring leaves the CIB only with the result of its fencing. And the DC's note may be of a later loss. */
+static long long first_sign(const struct spell *spell, bool was_seen_leaving)
+{
+    const struct event *fencing = was_seen_leaving ? NULL : spell->loss->recorded_after;
+    long long at = MIN(spell_begin(spell), spell->down->at);
+    bool went_with_result =
+        fencing != NULL && same_name(fencing->node, spell->down->node) && fencing->at + ROUNDING_S >= at;
+
+    return went_with_result && !spell->loss->event->remote ? earliest(fencing->fencing.asked, at) : at;
+}
+
 /* The CIB shows a loss only while there is a DC, so the ring may have had it much earlier. And the ring
  * takes longer than its timeouts if other nodes come or go meanwhile; the links do not. */
 static long long earliest_begin(incident_list_t *list, const struct spell *spell)
@@ -72,11 +84,12 @@ static long long earliest_begin(incident_list_t *list, const struct spell *spell
         return spell->down->at - spell->down->unnoticed - paused_before(list, spell);
     }
     const struct node_fact *leaving = list_leaving_of(list, spell->loss);
-    bool was_late = leaving != NULL && leaving->at + ROUNDING_S < spell_begin(spell);
+    long long lost_at = first_sign(spell, leaving != NULL);
+    bool was_late = leaving != NULL && leaving->at + ROUNDING_S < lost_at;
     bool was_silent = leaving != NULL && leaving->kind == FACT_PEER_SILENT;
     bool was_announced = leaving != NULL && leaving->kind == FACT_PEER_LEFT; /* so no timeout has passed */
     long long unnoticed = was_announced ? spell->down->service.stopping : spell->down->unnoticed;
-    long long begin = (was_late ? leaving->at : spell_begin(spell)) - unnoticed - paused_before(list, spell);
+    long long begin = (was_late ? leaving->at : lost_at) - unnoticed - paused_before(list, spell);
     long long unreachable = was_silent ? list_unreachable_since(list, leaving) : 0;
 
     return unreachable > 0 ? MIN(begin, unreachable - spell->down->unnoticed / LINK_SHARE) : begin;

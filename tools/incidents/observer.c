@@ -172,7 +172,7 @@ bool observer_is_active(observer_t *o, const char *node, const char *resource)
 static long long unnoticed_of(const struct result *r)
 {
     if (r->place->in_doubt_at > 0) {
-        return r->at - r->place->in_doubt_at;
+        return MAX(r->at - r->place->in_doubt_at, r->op == NULL ? r->unnoticed : 0);
     }
     return r->op != NULL ? MIN(r->unnoticed, r->at - r->place->well_at) : r->unnoticed;
 }

@@ -460,6 +460,8 @@ def headings():
           [heading(remote, lost[1], fencing % 1001, up).split(" for ")[1],
            heading(*lost, fencing % 1060, up.replace("1002", "1061")).split(" for ")[1]],
           ["up to 20 s", "up to 79 s"])
+    equal("a node that goes with the result of its fencing may have been off since the request",
+          heading('<fencing at="1000" node="a" action="off" asked="970"/>', *lost, up).split()[-2], "50")
     equal("-V has its range", "1 s to 20 s" in tool("-V", record=recorded(*lost, fencing % 1001, up)).stdout,
           True)
     equal("a leave message adds no timeout",

@@ -105,6 +105,9 @@ def of_itself():
           ["a at 01:00:50Z: corosync had not been scheduled for 60.0 s"])
     equal("a machine that halts", [line[:20] for line in listed(OWN_LOSS, [booted()])],
           [boot[:20], "a recorded no fault "])
+    earlier_boot = fact(3585, "recorder-started", text="second", number=3584, alive=3570)
+    equal("a record that has not gone on since the loss proves no halt",
+          listed(OWN_LOSS, [earlier_boot], ["hint"]), [])
     equal("facts that could not be written prove no halt", listed(OWN_LOSS, [booted(unwritten=3601)]),
           ["a at 01:01:00Z: the machine booted",
            "a at 01:00:01Z: it could not write to its disk, so some of what it saw until then is missing"])
