@@ -16,8 +16,10 @@
 static void judge(xmlNode *xml)
 {
     if (xml_is(xml, "lrm_rsc_op")) {
-        /* the status lists a degraded result among the failures */
-        xml_set_bool(xml, "is-failure", entry_is_failure(xml) || rc_is_degraded(entry_of(xml).rc));
+        const struct history_entry entry = entry_of(xml);
+
+        /* the status lists a degraded monitor among the failures */
+        xml_set_bool(xml, "is-failure", entry_is_failure(xml) || (entry.recurs && rc_is_degraded(entry.rc)));
     } else if (xml_is(xml, "node_state")) {
         xml_set_bool(xml, "is-online", node_state_is_member(xml) && node_state_controller_online(xml));
     } else if (xml_is(xml, "nvpair")) {

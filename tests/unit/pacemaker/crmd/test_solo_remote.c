@@ -2,7 +2,7 @@
 #include "tests/unit/pacemaker/crmd/solo.h"
 
 #define FAILURE "//lrm_rsc_op[@id='far_last_failure_0']"
-#define LOST "Result of monitor operation for far on node1: Error (Lost connection to remote"
+#define LOST "Result of probe operation for far on node1: Error (Lost connection to remote"
 
 static void lose_connection(void)
 {
