@@ -1,7 +1,7 @@
 /* quorate-web-cib: the cluster's own rules, for the scripts of the web view. It reads a CIB from standard
  * input, and prints a changed one.
  *
- *   judge             adds is-failure to each result, is-online to each node_state, and is-true to each nvpair
+ *   judge             adds is-failure to each result, is-online to each node_state, is-true to each nvpair
  *   cleanup RESOURCE  as it would be after crm_resource --cleanup
  *   confirm NODE      as it would be after stonith_admin --confirm */
 #include "config.h"

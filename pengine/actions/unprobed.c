@@ -277,9 +277,10 @@ static void collect_probes(pe_sched *s, pe_rsc *r, struct pe_action_vec *probes)
     }
 }
 
-/* 1. All nodes restart Pacemaker in maintenance, which loses the claims. 2. The promoted instance is on a node
- * that is probed late. 3. Nothing is to start there, so the order of probes before starts does not hold the
- * promotion back. It gets an order of its own, unless the probe has to follow it. */
+/* 1. All nodes restart Pacemaker in maintenance, which loses the claims.
+ * 2. The promoted instance is on a node that is probed late.
+ * 3. Nothing is to start there, so the order of probes before starts does not hold the promotion back.
+ * It gets an order of its own, unless the probe has to follow it. */
 static void probe_before_promotion(pe_sched *s, pe_action *promotion)
 {
     struct pe_action_vec probes = {0};

@@ -19,13 +19,16 @@ TICKET_STATE = re.compile(r'(<ticket id="[^"]*" status="\w+" standby="\w+"(?: la
 # and then what has happened
 FINDING = re.compile(r'^ *<(?:finding|absence) [^>]*/>\n|'
                      r'^ *<(finding|absence|history)\b.*\n(?: *<.*\n)*? *</\1>\n|'
-                     r'^(?:It counts as running until .*\n)?'
+                     r'^No recurring monitor checks .*\n|'
+                     r'^(?:(?:It counts as running until|That is true only of) .*\n)?'
                      r'\S+ (?:is disabled|is down|may be down|is blocked|is degraded|'
                      r'may still be active on (?=.*not managed)|may still be running|may still have its|'
                      r'is [a-z, ]*not managed|is running, but|has no promoted|\w+ no resources|'
                      r'is not placed on|is running on (?=.*\nEarlier))[^\n]*\.\n'
-                     r'(?:(?:To change|To see|When|Only if) [^\n]*: .*\n|(?:Output of|Earlier|  \|).*\n)*|'
-                     r'^What has happened, the latest first:\n(?:(?:\d{4}-|    ).*\n)*', re.MULTILINE)
+                     r'(?:(?:To change|To see|To start|When|Only if) [^\n]*: .*\n|'
+                     r'(?:Output of|Earlier|  \|).*\n)*|'
+                     r'^What has happened(?:, the latest first| \(-V shows more\)):\n'
+                     r'(?:(?:\d{4}-|    ).*\n)*', re.MULTILINE)
 # Quorate's own, in text and in XML; tests/unit/pengine/test_advice.py checks it
 ADVICE = re.compile(r'(?m)^(advice \[.*| *<advice .*/>)\n')
 # crm_verify's line after those of the validator; tests/unit/tools/test_schema_fault.py checks it

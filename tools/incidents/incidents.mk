@@ -29,7 +29,7 @@ tools_crm_incidents_LDADD = $(libfactwriter) \
 # The scheduler's reasons
 tools_libincidents_a_SOURCES += tools/incidents/list_reasons.c tools/incidents/observer_copies.c \
 	tools/incidents/observer_reasons.c
-tools_crm_incidents_SOURCES += tools/incidents/relay.c tools/incidents/relay.h
+tools_crm_incidents_SOURCES += tools/incidents/relay.c
 tools_crm_incidents_LDADD += corosync/client/libcpg.la
 
 nodist_systemdsystemunit_DATA += tools/incidents/quorate-incidents.service

@@ -64,8 +64,8 @@ static long long paused_before(const incident_list_t *list, const struct spell *
     return paused;
 }
 
-/* The first sign of the loss in the record, without the ring's facts. A node that was reset and is back in the
- * ring leaves the CIB only with the result of its fencing. And the DC's note may be of a later loss. */
+/* The first sign of the loss in the record, without the ring's facts. A node that was reset and is back in
+ * the ring leaves the CIB only with the result of its fencing. And the DC's note may be of a later loss. */
 static long long first_sign(const struct spell *spell, bool was_seen_leaving)
 {
     const struct event *fencing = was_seen_leaving ? NULL : spell->loss->recorded_after;

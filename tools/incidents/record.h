@@ -79,4 +79,10 @@ int recorder_run(const char *folder, bool takes_facts);
  * cluster remembers. */
 int replay_inputs(const char *folder, long long now, event_fn fn, void *arg);
 
+/* ---- relay.c: the reasons of the DC's scheduler reach all nodes (doc/design/reasons.md) ---- */
+
+/* Connects what is not connected, and sends what had to wait. `receive` gets the <decision> of each node's
+ * scheduler, perhaps in parts. `again` asks for another call, about a second later. */
+void relay_tick(void (*receive)(const xmlNode *decision), void (*again)(void));
+
 #endif

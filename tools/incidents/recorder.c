@@ -15,7 +15,6 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "tools/incidents/fact_writer.h"
-#include "tools/incidents/relay.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "stonithd/devices/cib_devices.h"
 

@@ -1,7 +1,7 @@
 /* The recorder subscribes to its node's scheduler, and sends what it gets to a process group that only
  * recorders join. No daemon reads that group, so neither they nor upstream's nodes see anything new. */
 #include "config.h"
-#include "tools/incidents/relay.h"
+#include "tools/incidents/record.h"
 
 #include <glib-unix.h>
 #include <stdlib.h>

@@ -37,7 +37,7 @@ function failureItem(failure) {
     const task = failure.task ?? failure.op_key;
     return h("li", sign("failed"), h("div", h("strong", (task === "asyncmon" ? "Reported as failed" : task) + " on " + failure.node), " ", clock(failure["last-rc-change"]),
         failure.exitreason && failure.exitreason !== "none" && h("blockquote", failure.exitreason),
-        h("span.soft", "Result: " + failure.exitstatus + (failure.exec ? ", after " + lasting(Number(failure.exec)) : ""))));
+        h("div.soft", "Result: " + failure.exitstatus + (failure.exec ? ", after " + lasting(Number(failure.exec)) : ""))));
 }
 
 function serviceFacts(service) {
