@@ -148,7 +148,12 @@ static void tell_added(const struct change *change, const xmlNode *element, bool
         tell_moved(change, old, element);
         return;
     }
-    if (!is_wrapper(element) && !is_noise(element)) {
+    if (is_detail && xml_is(element, "nvpair") && xml_is(element->parent, "instance_attributes")) {
+        GString *text = g_string_new("added ");
+
+        append_name(text, element);
+        add_part(change, text, true);
+    } else if (!is_wrapper(element) && !is_noise(element)) {
         add_part(change, whole_text(change, element, "added "), is_detail);
     }
     xml_foreach(child, element, NULL) {

@@ -7,7 +7,7 @@
 #include "pacemaker/common/xml/xml.h"
 
 /* A detail is a part of something that was added whole, such as a parameter of a new resource. No agent has
- * run for that yet, so a private parameter with an ordinary name is not masked there. */
+ * said yet whether such a parameter is private, so its value is left out. */
 typedef void (*change_part_fn)(const char *text, bool is_detail, void *arg);
 
 /* before and after: <configuration>. declared: as in secrets.h. */

@@ -176,7 +176,7 @@ class Systemd:
         self.resources(self.ours, "".join(map(primitive, wanted)))
         self.clusters[0].wait_rest()
         for name, words in wanted.items():
-            why = self.ours.out("crm_resource", "--why", "-r", name)
+            why = self.ours.out("crm_resource", "--why", "-r", name, "-V")
             expect(words in why and "journalctl --unit " + name in why, why)
         self.resources(self.ours, "")
         self.rest()

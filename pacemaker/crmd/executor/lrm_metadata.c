@@ -294,11 +294,43 @@ static void add_restart(const struct crmd *c, xmlNode *op, const struct agent_me
     g_free(list);
 }
 
+/* The CIB manager logs a new resource without the values of its parameters: only the agent's metadata says
+ * which are private. So they follow with the result of its probe. */
+static void log_parameters(const xmlNode *op, GHashTable *params, const char *private_list)
+{
+    enum { MOST_BYTES = 400 };
+    const char *key = text_or(xml_get(op, "operation_key"), "");
+    g_autoptr(GString) line = g_string_new(NULL);
+    GHashTableIter iter;
+    gpointer name, value;
+
+    if (params == NULL || !g_str_has_suffix(key, "_monitor_0") || same_text(xml_get(op, "op-status"), "-1")) {
+        return;
+    }
+    g_hash_table_iter_init(&iter, params);
+    while (line->len < MOST_BYTES && g_hash_table_iter_next(&iter, &name, &value)) {
+        if (g_str_has_prefix(name, "CRM_meta_") || same_text(name, "crm_feature_set")) {
+            continue;
+        }
+        g_autofree char *word = g_strconcat(" ", name, " ", NULL);
+        bool is_secret = strstr(private_list, word) != NULL || secret_name(name, NULL) ||
+                         secret_inside(text_or(value, ""));
+
+        g_string_append_printf(line, " %s=%s", (char *)name, is_secret ? SECRET_MASK : text_or(value, ""));
+    }
+    if (line->len > 0) {
+        g_autofree char *escaped = g_strescape(line->str, "\"");
+
+        log_info("Parameters of %s:%.*s", key, MOST_BYTES, escaped);
+    }
+}
+
 static void add_secure(const struct crmd *c, xmlNode *op, const struct agent_metadata *metadata,
                        GHashTable *params, const char *feature_set)
 {
     char *list = parameter_list(metadata, is_private);
 
+    log_parameters(op, params, text_or(list, ""));
     if (list) {
         struct secure_choice choice = {metadata, is_recurring(params),
                                        version_compare(feature_set, "3.16.0") < 0};

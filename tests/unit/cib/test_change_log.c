@@ -45,7 +45,7 @@ static void each_node_logs_the_change_and_its_author(void **state)
     change(CIB_OP_CREATE, "resources", WEB("port", "80"));
     assert_int_equal(count(system_log, "by alice with test on n2: added primitive web: class=ocf\n"), 3);
     assert_int_equal(count(system_log, "port"), 0);
-    assert_int_equal(count(detail_log, "added port of primitive web: 80\n"), 3);
+    assert_int_equal(count(detail_log, "added port of primitive web\n"), 3);
     change(CIB_OP_MODIFY, "resources", WEB("port", "81"));
     assert_int_equal(count(system_log, "changed port of primitive web from 80 to 81\n"), 3);
     change(CIB_OP_REPLACE, "resources", "<resources><group id='g'>" WEB("port", "81") "</group></resources>");
@@ -71,7 +71,7 @@ static void a_refusal_names_the_client(void **state)
 static void secrets_are_masked(void **state)
 {
     change(CIB_OP_CREATE, "resources", WEB("password", "hidden1"));
-    assert_int_equal(count(detail_log, "password of primitive web: ****\n"), 3);
+    assert_int_equal(count(detail_log, "password of primitive web\n"), 3);
     change(CIB_OP_CREATE, "status",
            "<node_state id='9'><lrm_rsc_op id='o' op-secure-params=' pin '/></node_state>");
     change(CIB_OP_MODIFY, "resources", WEB("pin", "hidden2"));
