@@ -5,21 +5,6 @@
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/text.h"
 
-char *printable_line(const char *text, unsigned characters)
-{
-    g_autofree char *valid = g_utf8_make_valid(text, -1);
-    GString *kept = g_string_new(NULL);
-    const char *c = valid;
-
-    for (unsigned n = 0; *c != '\0' && n < characters; c = g_utf8_next_char(c), n++) {
-        gunichar character = g_utf8_get_char(c);
-
-        g_string_append_unichar(kept, g_unichar_isprint(character) ? character : ' ');
-    }
-    g_string_append(kept, *c != '\0' ? "..." : "");
-    return g_string_free(kept, FALSE);
-}
-
 /* The comparison of two configurations. */
 struct change {
     GHashTable *declared;

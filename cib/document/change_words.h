@@ -14,7 +14,4 @@ typedef void (*change_part_fn)(const char *text, bool is_detail, void *arg);
 void change_words(const xmlNode *before, const xmlNode *after, GHashTable *declared, change_part_fn fn,
                   void *arg);
 
-/* At most so many characters of valid UTF-8, with a space for each that does not print. To g_free(). */
-char *printable_line(const char *text, unsigned characters);
-
 #endif

@@ -7,6 +7,7 @@
 #include "cib/document/change_words.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/printable.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 

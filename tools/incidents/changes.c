@@ -3,6 +3,7 @@
 #include "tools/incidents/incidents.h"
 
 #include "cib/document/change_words.h"
+#include "pacemaker/common/printable.h"
 #include "pacemaker/common/text.h"
 
 #define MAX_TEXT 300 /* characters */

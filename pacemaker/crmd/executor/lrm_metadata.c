@@ -2,6 +2,7 @@
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/config/op_digest.h"
 #include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/printable.h"
 
 #define MAX_PARAMETERS 10000u
 
@@ -298,7 +299,7 @@ static void add_restart(const struct crmd *c, xmlNode *op, const struct agent_me
  * which are private. So they follow with the result of its probe. */
 static void log_parameters(const xmlNode *op, GHashTable *params, const char *private_list)
 {
-    enum { MOST_BYTES = 400 };
+    enum { MOST_CHARACTERS = 400 };
     const char *key = text_or(xml_get(op, "operation_key"), "");
     g_autoptr(GString) line = g_string_new(NULL);
     GHashTableIter iter;
@@ -308,7 +309,7 @@ static void log_parameters(const xmlNode *op, GHashTable *params, const char *pr
         return;
     }
     g_hash_table_iter_init(&iter, params);
-    while (line->len < MOST_BYTES && g_hash_table_iter_next(&iter, &name, &value)) {
+    while (g_hash_table_iter_next(&iter, &name, &value)) {
         if (g_str_has_prefix(name, "CRM_meta_") || same_text(name, "crm_feature_set")) {
             continue;
         }
@@ -319,9 +320,9 @@ static void log_parameters(const xmlNode *op, GHashTable *params, const char *pr
         g_string_append_printf(line, " %s=%s", (char *)name, is_secret ? SECRET_MASK : text_or(value, ""));
     }
     if (line->len > 0) {
-        g_autofree char *escaped = g_strescape(line->str, "\"");
+        g_autofree char *shown = printable_line(line->str, MOST_CHARACTERS);
 
-        log_info("Parameters of %s:%.*s", key, MOST_BYTES, escaped);
+        log_info("Parameters of %s:%s", key, shown);
     }
 }
 

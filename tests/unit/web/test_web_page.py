@@ -9,7 +9,7 @@ import xml.etree.ElementTree as ET
 
 from lib import tap, tree
 from lib.cibs import LOST, ban, clone, group, location, order, pairs, ran
-from lib.sched.small import TWO, cluster, dummy, meta, promoted, started
+from lib.sched.small import TWO, cluster, dummy, failed, meta, promoted, started
 from lib.tap import equal
 
 FEED, ACTION = (tree.program("web/quorate-web-" + name) for name in ("feed", "action"))
@@ -122,6 +122,24 @@ def moves():
             "The agent does not offer b")
 
 
+def after_cleanup(resource):
+    """The histories that the preview counts on"""
+    with open(FILE, "rb") as file:
+        cib = subprocess.check_output([tree.program("web/quorate-web-cib"), "cleanup", resource], stdin=file,
+                                      env=ENV)
+    return {(node.get("uname"), history.get("id")) for node in ET.fromstring(cib).iter("node_state")
+            for history in node.iter("lrm_resource")}
+
+
+def cleanup():
+    given(group("site", dummy("ip"), dummy("www")) + dummy("other"),
+          running={"a": failed("ip", "start", 1) + failed("other", "start", 1), "b": ran("ip", "stop")})
+    left = after_cleanup("www")
+    equal("the cleanup of a member erases its group's failures, and no others",
+          (("a", "ip") in left, ("a", "other") in left), (False, True))
+    equal("a history without a failure stays", ("b", "ip") in left, True)
+
+
 def fencing():
     a_is_lost = {"a": dict(LOST, join="member")}
     on_a = {"a": started("web", 1)}
@@ -142,6 +160,6 @@ def fencing():
 
 
 with folder:
-    for test in the_feed, secrets, settings, moves, fencing:
+    for test in the_feed, secrets, settings, moves, cleanup, fencing:
         test()
 sys.exit(tap.finish())

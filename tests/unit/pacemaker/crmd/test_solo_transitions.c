@@ -26,6 +26,16 @@ static void a_resource_is_started_and_monitored(void **state)
     assert_true(cib_has(MONITOR "[@op-digest='68ec1086298c0c3572f7e0f449305a53']"));
 }
 
+static void a_probe_logs_the_parameters_as_text_without_secrets(void **state)
+{
+    begin_dc();
+    carry_out("monitor", "node1", .meta = "state='café&#10;error: forged' passwd='hidden'");
+    assert_logged("Parameters of r_monitor_0:");
+    assert_logged(" state=café error: forged");
+    assert_logged(" passwd=****");
+    assert_int_equal(logged("hidden"), 0);
+}
+
 /* node3 was a DC out of reach, and what it asked for then comes now. */
 static void only_the_own_dc_is_obeyed(void **state)
 {
@@ -274,6 +284,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_resource_is_started_and_monitored),
+        cmocka_unit_test(a_probe_logs_the_parameters_as_text_without_secrets),
         cmocka_unit_test(only_the_own_dc_is_obeyed),
         cmocka_unit_test(a_failed_start_is_recorded_and_counted),
         cmocka_unit_test(a_monitor_fails_later),
