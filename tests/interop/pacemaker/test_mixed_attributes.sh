@@ -43,6 +43,14 @@ if [ "${1-}" = --beside ]; then
         result "$what: a value that only an old CIB has is removed"
     }
 
+    # A replaced CIB causes an election, and each node sets an attribute when it joins again. If a DC of
+    # Pacemaker 2.1.5 has no attribute manager just then, it shuts its node's stack down.
+    all_have_joined() {
+        local id
+        found=$(for id in 1 2; do on $id crmadmin -S n$id -q 2>&1; done | sort | paste -sd' ')
+        [ "$found" = "S_IDLE S_NOT_DC" ]
+    }
+
     started 1
     started 2
     within 90 prints 'Online: . n1 n2 ' on 1 crm_mon -1
@@ -64,6 +72,8 @@ if [ "${1-}" = --beside ]; then
     # whoever is writer: kill one manager, then the other
     for id in 1 2; do
         other=$((3 - id))
+        within 30 all_have_joined
+        report "$what: the cluster is idle before the manager of node $id dies" $? "$found"
         on $id killall -9 pacemaker-attrd
         within 30 quietly on $id attrd_updater -n new$id -U 1
         both "a new value after the manager of node $id died" new$id "host=\"n$id\" value=\"1\""
