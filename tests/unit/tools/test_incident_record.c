@@ -195,6 +195,18 @@ static void see_a(const char *in_ccm, const char *crmd, long long now)
     observer_see_all(t.observer, t.cib, now);
 }
 
+/* Pacemaker stops in maintenance. The service and its promoted role each go down only with the fencing. */
+static void test_promoted_instance_that_was_left_running_ends_with_its_node(void **state)
+{
+    patch("create", DB_ON_A, OP("promote", 2, 0, 90));
+    expect_told("done a 90;up a 90;");
+    see_a("true", "online", 104);
+    see_a("true", "offline", 105);
+    expect_told("left a 105;");
+    fence_a();
+    assert_non_null(strstr(t.told->str, "down a 110;down a 110;"));
+}
+
 /* Until it has joined, the CIB expects a node that was fenced to be down. */
 static void test_fencing_before_a_return_explains_no_later_end(void **state)
 {
@@ -556,6 +568,7 @@ int main(void)
         TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
         TEST(test_next_fact_says_once_that_some_were_not_written),
         TEST(test_refused_mark_is_set_when_the_disk_recovers),
+        TEST(test_promoted_instance_that_was_left_running_ends_with_its_node),
         TEST(test_fencing_before_a_return_explains_no_later_end),
         TEST(test_fencing_under_way_explains_an_end_after_a_return),
         TEST(test_fencing_without_an_answer_may_be_carried_out_later),
