@@ -181,6 +181,8 @@ def options():
     parser.add_argument("--results", metavar="FOLDER", help="keep results and logs there, run only the cells "
                         "that it lacks, and compare all stacks that it has")
     parser.add_argument("--cached", action="store_true", help="keep upstream's results in the lab's cache")
+    parser.add_argument("--on-harm", action="store_true", help="run upstream only in the cells in which "
+                        "Quorate suffers harm; in the others it cannot be worse")
     parser.add_argument("--again", action="store_true", help="also run the cells that the folder has")
     parser.add_argument("--lab", default="t-pm", help="how the names of the labs begin")
     return parser
@@ -198,11 +200,17 @@ def main():
         if args.cached:
             results.share_upstream_with_cache()
         stacks = set(args.stack or (["Quorate"] if few else STACKS))
-        measure(stacks, chosen, args.jobs or (4 if args.all else 2), results, args)
+        jobs, compared = args.jobs or (4 if args.all else 2), chosen
+        if args.on_harm:
+            measure({"Quorate"}, chosen, jobs, results, args)
+            stacks.discard("Quorate")
+            compared = [cell for cell in chosen if results.read("Quorate", cell)]
+        measure(stacks, compared, jobs, results, args)
         known = [stack for stack in STACKS if stack in os.listdir(results.folder)]
         tap.plan(len(chosen))
         for cell in chosen:
-            tap.empty(str(cell), problems({stack: results.read(stack, cell) for stack in known}))
+            judged = known if cell in compared else ["Quorate"]
+            tap.empty(str(cell), problems({stack: results.read(stack, cell) for stack in judged}))
         tap.note(table(known, chosen, results))
     return tap.finish()
 
