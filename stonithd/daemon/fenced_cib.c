@@ -41,11 +41,20 @@ static void on_root_fetched(cib_t *client, int call_id, int rc, xmlNode *output,
     next_root = rc >= 0 && output != NULL ? xml_copy(output) : NULL;
 }
 
+/* Requests to fence wait for the first copy. Without it this process ends, and pacemakerd starts another. */
+static void fetch_failed(int rc)
+{
+    log_err("Cannot read the CIB: %s", pcmk_strerror(rc));
+    if (fenced.cib == NULL && !fenced.stopping) {
+        daemon_exit(CRM_EX_OK);
+    }
+}
+
 static void on_fetched(cib_t *client, int call_id, int rc, xmlNode *output, void *arg)
 {
     querying = false;
     if (rc < 0 || output == NULL || next_root == NULL) {
-        log_err("Cannot read the CIB: %s", pcmk_strerror(rc));
+        fetch_failed(rc);
     } else {
         xml_free(fenced.cib);
         fenced.cib = g_steal_pointer(&next_root);
@@ -72,7 +81,7 @@ static void fetch(void)
                       on_fetched, NULL, NULL);
     }
     if (rc < 0) {
-        log_err("Cannot ask for the CIB: %s", pcmk_strerror(rc));
+        fetch_failed(rc);
     } else {
         querying = true;
     }
@@ -132,6 +141,7 @@ int fenced_cib_start(void)
         return rc;
     }
     cib_on_lost(cib, on_lost, NULL);
+    fencer_expect_configuration(fenced.fencer);
     fetch();
     return 0;
 }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
@@ -112,6 +113,34 @@ static void update_devices(fencer_t *f, struct iso_now now)
     devices_end_cib_update(f, before);
 }
 
+void fencer_expect_configuration(fencer_t *f)
+{
+    f->expects_configuration = true;
+}
+
+bool fencer_postpone_fencing(fencer_t *f, const xmlNode *request)
+{
+    if (f->expects_configuration) {
+        log_info("A request to fence waits until the configuration has been read");
+        g_queue_push_tail(&f->early_fencings, xml_copy(request));
+    }
+    return f->expects_configuration;
+}
+
+static void begin_early_fencings(fencer_t *f)
+{
+    f->expects_configuration = false;
+    while (!g_queue_is_empty(&f->early_fencings)) {
+        XML_AUTO xmlNode *request = g_queue_pop_head(&f->early_fencings);
+
+        if (same_text(xml_get(request, "st_op"), "st_relay")) {
+            fencing_on_relay(f->core, request);
+        } else {
+            fencer_on_request(f, request, false); /* st_fence needs no privilege */
+        }
+    }
+}
+
 void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
 {
     f->cib = cib;
@@ -120,6 +149,7 @@ void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
         topology_read(fencing_topology(f->core), cib_section(cib, "fencing-topology"), on_level_added, f);
     }
     update_devices(f, now);
+    begin_early_fencings(f);
 }
 
 void fencer_configure_located(fencer_t *f, xmlNode *cib, const GPtrArray *devices)

@@ -25,6 +25,8 @@ struct fencer {
     long long watchdog_ms;       /* watchdog_timeout_of(); 0: no watchdog fencing */
     GPtrArray *watchdog_targets; /* char *; empty: every node */
     GQueue awaiting_cib;         /* xmlNode: queries that wait for fencer_on_cib_current() */
+    bool expects_configuration;
+    GQueue early_fencings; /* xmlNode: st_fence of clients and st_relay of peers, which wait for that */
 
     GHashTable *device_by_id;
     GPtrArray *devices; /* device_t, in the order of registration */
@@ -79,6 +81,9 @@ void fencer_broadcast_history(fencer_t *f);
 void fencer_broadcast_cleanup(fencer_t *f, const char *target);
 
 /* ---- configuration.c ---- */
+
+/* True: the levels are not known yet, and the first fencer_configure() will take the request up again. */
+bool fencer_postpone_fencing(fencer_t *f, const xmlNode *request);
 
 /* In place of the first fencer_configure(), if the caller has located this node's devices (device_t, which
  * are taken). The levels are left to the caller too. */

@@ -187,7 +187,7 @@ static void forward_timeout(fencer_t *f, const xmlNode *msg)
 }
 
 /* Nodes are unfenced the moment a device that needs it is configured, and only once: it must not be missed.
- * Fencing does not wait for the CIB. */
+ * Other queries do not wait for the CIB. */
 static void peer_query(fencer_t *f, const char *from, const xmlNode *query)
 {
     bool unfences = g_strcmp0(message_value(query, "st_device_action"), "on") == 0;
@@ -215,7 +215,9 @@ static void peer_request(fencer_t *f, const char *from, xmlNode *msg, const char
     } else if (strcmp(op, "st_fence") == 0) {
         job_fence(f, msg, from);
     } else if (strcmp(op, "st_relay") == 0) {
-        fencing_on_relay(f->core, msg);
+        if (!fencer_postpone_fencing(f, msg)) {
+            fencing_on_relay(f->core, msg);
+        }
     } else if (strcmp(op, "st_timeout_update") == 0) {
         forward_timeout(f, msg);
     } else if (strcmp(op, "st_fence_history") == 0) {

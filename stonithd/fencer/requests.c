@@ -41,7 +41,7 @@ static void do_fence(call_t *call)
     call->answered = true;
     if (fencer_stands_alone(f)) {
         job_fence(f, call->request, NULL);
-    } else {
+    } else if (!fencer_postpone_fencing(f, call->request)) {
         call->answered = fencing_request(f->core, call->request, &call->result);
     }
 }

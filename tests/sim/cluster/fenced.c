@@ -322,6 +322,8 @@ static void fetched(struct daemon *d, int call, int rc, const xmlNode *output, v
             hide_from_upstream(f->cib);
         }
         fencer_configure(f->fencer, f->cib, (struct iso_now){.epoch = host_wall(d->host)});
+    } else if (f->cib == NULL) {
+        daemon_exit_soon(d, CRM_EX_OK);
     }
     if (f->again) {
         fetch(d);
@@ -410,6 +412,7 @@ static void begin(void *owner, void *data)
         return;
     }
     d->host->fenced->fencer = fencer_new(d->host->name, (int)d->pid, d->peers, &effects, d);
+    fencer_expect_configuration(d->host->fenced->fencer);
     daemon_serves(d);
     connect_cib(d, NULL);
 }

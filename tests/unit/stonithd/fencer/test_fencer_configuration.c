@@ -256,9 +256,27 @@ static void the_fencing_of_another_node_never_resets_this_one(void **state)
     }
 }
 
+static void fencing_waits_for_the_first_configuration(void **state)
+{
+    for (int is_relayed = 0; is_relayed <= 1; is_relayed++) {
+        start_over();
+        fencer_expect_configuration(shell.fencer);
+        if (is_relayed) {
+            peer_asks("node3", "st_relay", "st_device_action=reboot");
+        } else {
+            client_asks("st_fence", "st_device_action=reboot");
+        }
+        assert_string_not_equal(field(shell.sent, "st_op"), "st_query");
+        configure(LEVEL("a,b"));
+        expect_fields(shell.sent, "st_op=st_query st_target=node3");
+        assert_true(xml_int_or(shell.sent, "st_callopt", 0) & ST_OPT_TOPOLOGY);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(fencing_waits_for_the_first_configuration),
         TEST(a_device_stays_while_it_is_configured_or_only_registered),
         TEST(a_waiting_command_follows_only_a_started_devices_new_configuration),
         TEST(a_delayed_command_uses_the_corrected_password),
