@@ -307,6 +307,7 @@ void incident_list_add(void *arg, const xmlNode *line)
     }
     if (event_may_repeat(event) && !g_hash_table_add(list->known, event)) {
         list->last = NULL;
+        list->repeated = event;
         return;
     }
     add_event(list, event);

@@ -108,7 +108,8 @@ static bool may_lack_request(const incident_list_t *list, const struct loss *los
     for (unsigned i = 0; i < list->gaps->len; i++) {
         const struct event *gap = list->gaps->pdata[i];
 
-        if (gap->at > 0 && gap->gap.end <= loss->at && loss->at <= gap->gap.end + UNHEARD_S) {
+        if (gap->at > 0 && gap->gap.end <= MAX(loss->at, loss->event->at) &&
+            loss->at <= gap->gap.end + UNHEARD_S) {
             return true;
         }
     }

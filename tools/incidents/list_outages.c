@@ -44,14 +44,19 @@ static bool drop_open_spell(struct outage *outage)
     return outage->spells->len > 0;
 }
 
+static bool belongs_to(const struct event *down, const struct event *cause)
+{
+    return down->at <= cause->at + cause->took_ms / 1000 + QUIET_S;
+}
+
 void list_begin_outage(incident_list_t *list, const struct event *down)
 {
     struct entry *e = list->last;
 
-    if (e == NULL) {
+    if (e == NULL && list->repeated != NULL && belongs_to(down, list->repeated)) {
         return;
     }
-    if (down->at > e->end + QUIET_S) { /* a probe has found it, and that is no event */
+    if (e == NULL || down->at > e->end + QUIET_S) { /* a probe has found it, and that is no event */
         e = entry_for(list, down, false);
     }
     struct outage *open = outage_find(list->open, down->resource, down->service.promoted);

@@ -104,17 +104,18 @@ struct incident_list {
     long long begin;    /* of what is reported */
     time_text_fn time_text;
 
-    const struct event *fencing; /* the latest event of that kind */
-    struct trouble *fenced;      /* its trouble */
-    struct entry *fenced_in;     /* and its entry */
-    struct loss *loss;           /* while the EVENT_DOWN of its services follow */
-    GHashTable *open;            /* outages, a set as in an entry */
-    GHashTable *unfenced;        /* entries by the node that was lost */
-    GHashTable *returned;        /* the same, if it has joined again without a fencing */
-    GHashTable *joins;           /* the latest EVENT_JOINED by node */
-    const struct event *done;    /* the latest event of that kind */
-    long long fault_at;          /* of the latest event that makes an incident; it ends earlier activity */
-    struct entry *last;          /* of the latest event, which the EVENT_DOWN after it belongs to; or NULL */
+    const struct event *fencing;  /* the latest event of that kind */
+    struct trouble *fenced;       /* its trouble */
+    struct entry *fenced_in;      /* and its entry */
+    struct loss *loss;            /* while the EVENT_DOWN of its services follow */
+    GHashTable *open;             /* outages, a set as in an entry */
+    GHashTable *unfenced;         /* entries by the node that was lost */
+    GHashTable *returned;         /* the same, if it has joined again without a fencing */
+    GHashTable *joins;            /* the latest EVENT_JOINED by node */
+    const struct event *done;     /* the latest event of that kind */
+    long long fault_at;           /* of the latest event that makes an incident; it ends earlier activity */
+    struct entry *last;           /* of the latest event, which the EVENT_DOWN after it belongs to; or NULL */
+    const struct event *repeated; /* the latest event that was in the list already */
 };
 
 /* ---- list.c ---- */

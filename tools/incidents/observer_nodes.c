@@ -229,11 +229,20 @@ static void see_request(const observer_t *o, struct node *n, const stonith_histo
         return;
     }
     n->being_fenced = true;
+    n->last_asked = MAX(n->last_asked, f->grounds.asked);
     if (o->now - f->grounds.asked <= TARGETED_S) {
         n->asked = earliest(n->asked, f->grounds.asked);
     } else {
         n->given_up = MAX(n->given_up, f->grounds.asked);
     }
+}
+
+/* A reboot with several devices has the action "on" in its second half. */
+static bool is_unfencing(const struct node *n, const stonith_history_t *f)
+{
+    bool began_as_fencing = f->completed == 0 && f->grounds.asked > 0 && f->grounds.asked <= n->last_asked;
+
+    return same_text(f->action, "on") && !began_as_fencing;
 }
 
 static void see_requests(observer_t *o, const GPtrArray *history)
@@ -251,7 +260,7 @@ static void see_requests(observer_t *o, const GPtrArray *history)
         const stonith_history_t *f = history->pdata[i];
         struct node *n = g_hash_table_lookup(o->nodes, text_or(f->target, ""));
 
-        if (n != NULL && !same_text(f->action, "on")) {
+        if (n != NULL && !is_unfencing(n, f)) {
             see_request(o, n, f);
         }
     }

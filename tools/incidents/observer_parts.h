@@ -14,6 +14,7 @@ struct node {
     long long targeted;    /* when its fencing was last seen under way or ending */
     long long joined;      /* when it was last seen to return; 0: never */
     long long asked;       /* for the fencing that is under way; 0: none is */
+    long long last_asked;  /* for the latest fencing that was seen under way */
     long long given_up;    /* when a fencing of it was last left without its device's answer; 0: never */
     long long shutdown;    /* when it asked for that; 0: it has not since it joined */
     long long lost;        /* the DC's note of its latest loss */

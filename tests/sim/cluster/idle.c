@@ -183,6 +183,22 @@ bool idle_overlooks_return(const struct host *dc, const struct host *h)
     return h->lasting >= DAEMON_CANNOT_START && host_quorate(h) && peer != NULL && peer->state == PEER_LOST;
 }
 
+/* Each decision probes the target of a migration whose source is lost, but no result counts before that is
+ * fenced. Without quorum the probe brings nothing forward. */
+static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNode *work)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const xmlNode *claim = s->doubts.v[i].claim;
+        const pe_node *source = pe_node_by_name(s, xml_get(claim, "from"));
+        g_autofree char *probe = g_strdup_printf("%s_monitor_0", xml_get(claim, "rsc"));
+
+        if (source != NULL && source->unclean && same_text(xml_get(work, "operation_key"), probe)) {
+            return !host_quorate(dc);
+        }
+    }
+    return false;
+}
+
 static const char *exception_for(const struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
@@ -206,6 +222,9 @@ static const char *exception_for(const struct host *dc, const pe_sched *s)
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
         target->daemon[CONTROLD].paused_until != 0) {
         return "clearing-unread";
+    }
+    if (probes_in_vain(dc, s, work)) {
+        return "open-migration";
     }
     if (only_rebalances(dc, s)) {
         return "rebalance";

@@ -56,7 +56,8 @@ static void check_outage(struct host *reader, const xmlNode *service)
     bool has_ended = xml_get(service, "outage") != NULL && !xml_get_true(service, "deleted");
     struct downtime truth;
 
-    if (!has_ended || !truth_downtime(xml_id(service), xml_get(service, "role") != NULL, period, &truth)) {
+    if (!has_ended ||
+        !truth_downtime(reader, xml_id(service), xml_get(service, "role") != NULL, period, &truth)) {
         return;
     }
     check_range(reader, service, &truth);
@@ -96,10 +97,12 @@ static bool accounts_for(const struct search *search, const xmlNode *item, const
     bool admits_gap = xml_is(item, "gap") || xml_get_true(item, "partial") ||
                       xml_find(item, "trouble", "kind", "no-quorum") != NULL;
     bool is_open = service != NULL ? xml_get(service, "outage") == NULL : xml_get_true(item, "open");
+    long long begin = event_number(item, "at"), began = event_number(service, "began");
     long long end = MAX(event_number(item, "end"), event_number(service, "at"));
 
-    return (service != NULL || admits_gap) && overlaps(search->reader, outage, event_number(item, "at"),
-                                                       is_open ? host_wall(search->reader) : end);
+    return (service != NULL || admits_gap) &&
+           overlaps(search->reader, outage, began > 0 ? MIN(begin, began) : begin,
+                    is_open ? host_wall(search->reader) : end);
 }
 
 static void check_is_listed(const char *name, struct period outage, void *arg)
@@ -123,13 +126,15 @@ static void check_is_listed(const char *name, struct period outage, void *arg)
                  (long long)(outage.to / (int64_t)SIM_SECOND));
 }
 
-/* A node cannot know what happens in a partition that it is not in. */
+/* A node cannot know what happens in a partition that it is not in, or while its machine is paused. */
 static void note_readers_apart(void *owner, void *data)
 {
     struct world *c = owner;
 
     for (unsigned i = 0; i < READERS; i++) {
-        if (!host_quorate(&c->host[i]) || based_cib(&c->host[i]) == NULL) {
+        bool is_paused = c->host[i].node->paused_until > c->sim->now;
+
+        if (is_paused || !host_quorate(&c->host[i]) || based_cib(&c->host[i]) == NULL) {
             truth_mishap(&c->host[i], MISHAP_APART);
         }
     }
@@ -184,7 +189,7 @@ static void check_list(struct host *reader)
             check_trouble(reader, trouble);
         }
     }
-    truth_each_outage(check_is_listed, &(struct search){reader, list});
+    truth_each_outage(reader, check_is_listed, &(struct search){reader, list});
 }
 
 static void read_one(void *owner, void *data)

@@ -54,7 +54,7 @@ static void record(void *host, const xmlNode *event)
         int64_t at = recorders_moment(h, event_number(event, "at") + 1);
 
         if (same_text(xml_get(event, "task"), "monitor")) {
-            truth_found_dead(place, xml_get(event, "resource"));
+            truth_found_dead(h, place, xml_get(event, "resource"));
         }
         truth_doubt(place, xml_get(event, "resource"), MIN(at, (int64_t)h->cluster->sim->now));
     }

@@ -10,6 +10,7 @@ struct step {
     enum service_state state;
     bool is_doubt; /* then the state before may still count */
     bool is_death;
+    uint64_t known_to;   /* a bit for each reader for which that death is beyond doubt */
     bool is_unconfirmed; /* then the state may not count yet */
 };
 
@@ -81,7 +82,7 @@ void truth_doubt(const struct host *h, const char *name, int64_t at)
     g_array_insert_val(steps, i, step);
 }
 
-void truth_found_dead(const struct host *h, const char *name)
+void truth_found_dead(const struct host *reader, const struct host *h, const char *name)
 {
     GArray *steps = steps_of(name);
 
@@ -89,7 +90,7 @@ void truth_found_dead(const struct host *h, const char *name)
         struct step *step = &g_array_index(steps, struct step, i - 1);
 
         if (step->host == h->index) {
-            step->is_doubt = step->is_doubt && !step->is_death;
+            step->known_to |= step->is_death ? 1ULL << reader->index : 0;
             return;
         }
     }
@@ -100,19 +101,20 @@ struct givers {
     uint64_t surely, perhaps;
 };
 
-static void take_step(struct givers *givers, const struct step *step, bool promoted)
+static void take_step(const struct host *reader, struct givers *givers, const struct step *step,
+                      bool promoted)
 {
     uint64_t host = 1ULL << step->host;
     bool gives = step->state == SERVICE_PROMOTED || (step->state == SERVICE_STARTED && !promoted);
 
     givers->surely = gives && !step->is_unconfirmed ? givers->surely | host : givers->surely & ~host;
-    if (!step->is_doubt) {
+    if (!step->is_doubt || (step->known_to & 1ULL << reader->index) != 0) {
         givers->perhaps = gives ? givers->perhaps | host : givers->perhaps & ~host;
     }
 }
 
 /* The periods in which no host gives the service surely, or none even perhaps. */
-static GArray *outages_of(const GArray *steps, bool promoted, bool with_doubts)
+static GArray *outages_of(const struct host *reader, const GArray *steps, bool promoted, bool with_doubts)
 {
     GArray *outages = g_array_new(FALSE, FALSE, sizeof(struct period));
     struct period outage = {0, G_MAXINT64};
@@ -123,7 +125,7 @@ static GArray *outages_of(const GArray *steps, bool promoted, bool with_doubts)
     for (unsigned i = 0; i < steps->len; i++) {
         const struct step *step = &g_array_index(steps, struct step, i);
 
-        take_step(&givers, step, promoted);
+        take_step(reader, &givers, step, promoted);
         bool is_down = (with_doubts ? givers.surely : givers.perhaps) == 0;
 
         if (is_down && !was_down) {
@@ -166,7 +168,8 @@ static bool may_be_one(const GArray *possible, struct period first, struct perio
     return false;
 }
 
-bool truth_downtime(const char *name, bool promoted, struct period period, struct downtime *downtime)
+bool truth_downtime(const struct host *reader, const char *name, bool promoted, struct period period,
+                    struct downtime *downtime)
 {
     const GArray *steps = steps_of(name);
     const int64_t second = SIM_SECOND; /* the period comes from whole seconds, rounded down */
@@ -174,8 +177,8 @@ bool truth_downtime(const char *name, bool promoted, struct period period, struc
     if (steps == NULL) {
         return false;
     }
-    g_autoptr(GArray) sure = outages_of(steps, promoted, false);
-    g_autoptr(GArray) possible = outages_of(steps, promoted, true);
+    g_autoptr(GArray) sure = outages_of(reader, steps, promoted, false);
+    g_autoptr(GArray) possible = outages_of(reader, steps, promoted, true);
 
     *downtime = (struct downtime){.start_failed = has_failed_start(steps, period)};
     /* the time before the first start is no outage */
@@ -200,13 +203,14 @@ bool truth_downtime(const char *name, bool promoted, struct period period, struc
     return true;
 }
 
-void truth_each_outage(void (*fn)(const char *name, struct period outage, void *arg), void *arg)
+void truth_each_outage(const struct host *reader,
+                       void (*fn)(const char *name, struct period outage, void *arg), void *arg)
 {
     GHashTableIter iter;
     gpointer name, steps;
 
     for (g_hash_table_iter_init(&iter, services); g_hash_table_iter_next(&iter, &name, &steps);) {
-        g_autoptr(GArray) sure = outages_of(steps, false, false);
+        g_autoptr(GArray) sure = outages_of(reader, steps, false, false);
 
         for (unsigned i = 1; i < sure->len && g_array_index(sure, struct period, i).to != G_MAXINT64; i++) {
             fn(name, g_array_index(sure, struct period, i), arg);

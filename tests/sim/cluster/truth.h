@@ -20,8 +20,8 @@ void truth_service(const struct host *h, const struct service *service);
 void truth_unconfirmed(const struct host *h, const char *name);
 /* It may count as down from then on, because an operation has failed or a demotion has begun. */
 void truth_doubt(const struct host *h, const char *name, int64_t at);
-/* Until a monitor finds a service dead, it may count as running. */
-void truth_found_dead(const struct host *h, const char *name);
+/* Until a reader hears that a monitor has found a service dead, it may count the service as running. */
+void truth_found_dead(const struct host *reader, const struct host *h, const char *name);
 
 /* Of the outages that reach into a period. The two ends differ by the times of doubt. */
 struct downtime {
@@ -31,9 +31,11 @@ struct downtime {
 };
 
 /* False: no agent has managed such a service. */
-bool truth_downtime(const char *name, bool promoted, struct period period, struct downtime *downtime);
+bool truth_downtime(const struct host *reader, const char *name, bool promoted, struct period period,
+                    struct downtime *downtime);
 /* Those that are sure, and have ended. */
-void truth_each_outage(void (*fn)(const char *name, struct period outage, void *arg), void *arg);
+void truth_each_outage(const struct host *reader,
+                       void (*fn)(const char *name, struct period outage, void *arg), void *arg);
 
 /* ---- hosts ---- */
 
@@ -41,7 +43,7 @@ enum mishap {
     MISHAP_FENCED,    /* it has lost its power so */
     MISHAP_LEFT,      /* a ring or its corosync, and not by its fencing */
     MISHAP_OUTVOTED,  /* the same, and it was not in a majority */
-    MISHAP_APART,     /* it lacks quorum or a CIB manager; noted every few seconds */
+    MISHAP_APART,     /* it is paused, or lacks quorum or a CIB manager; noted every few seconds */
     MISHAP_UNWRITTEN, /* a fact has not reached its disk, and the record can show that */
 };
 

@@ -620,6 +620,17 @@ def evidence():
           ["                | port in use", "                | giving up"])
 
 
+def found_by_a_probe():
+    found = ['<down at="5000" node="a" resource="db" found="true"/>',
+             '<done at="5003" node="a" resource="db" task="start" call="9"/>',
+             '<up at="5003" node="a" resource="db"/>']
+    earlier = '<done at="900" node="a" resource="web" task="start" call="1"/>'
+    for what, before in ("as the first event", []), ("after an event that was recorded twice", [earlier] * 2):
+        lines = told("*", record=recorded(*before, *found))
+        equal("an outage that a probe finds is listed " + what,
+              sum(line.startswith("db was down") for line in lines), 1)
+
+
 def clusters():
     def listed(name, version, resources, *options):
         line = '<cluster at="%d" name="%s" version="%s" resources="%d"/>'
@@ -638,6 +649,7 @@ def clusters():
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
-             clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings, headings):
+             clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings, headings,
+             found_by_a_probe):
     part()
 sys.exit(tap.finish())
