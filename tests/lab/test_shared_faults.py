@@ -98,11 +98,27 @@ def member_hangs(s):
     expect("S_ELECTION" in s.witness.out("crmadmin", "-S", s.witness.name), "the election has ended")
 
 
+def lost_in_maintenance(s):
+    s.add(SERVICE, cibs.location("service", s.member.name, 100) + cibs.location("switch", s.dc.name, 100))
+    s.wait_writer([s.member.name])
+    s.dc.run("crm_attribute", "--node", s.member.name, "--name", "maintenance", "--update", "true")
+    s.c.wait_rest()
+    s.dc.run("crm_attribute", "--name", "stonith-action", "--update", "off")
+    s.member.power_off()
+    L.wait_until(lambda: s.member.name + ": OFFLINE" in s.c.mon(s.dc), 120, "the fencing")
+    time.sleep(WATCH_S)
+    others = [h.name for h in s.others(s.member)]
+    expect(s.writer() not in others, "the service has started")
+    s.dc.run("crm_attribute", "--name", "any-change", "--update", "1")
+    s.wait_writer(others)
+
+
 FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "a power switch counts for a storage device whose list fails": switch_unfences,
           "starts wait for a member whose controller cannot start": member_stays_pending,
           "nothing starts while the DC's controller hangs with pacemakerd": dc_hangs,
-          "such a hang on another node stalls an election": member_hangs}
+          "such a hang on another node stalls an election": member_hangs,
+          "services of a node that is lost in maintenance wait for the next decision": lost_in_maintenance}
 
 
 class SharedFaults:

@@ -136,6 +136,7 @@ struct idle {
     bool had_work;
     bool remote_leaves[REMOTES_MAX];
     bool had_unclean_remote;
+    bool had_unclean_in_maintenance;
     bool gave_up_fencing;
     unsigned seconds;               /* for which it has been idle */
     const char *complaint;

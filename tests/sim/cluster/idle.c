@@ -139,6 +139,9 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
         dc->idle.remote_leaves[i] = node != NULL && node->shutdown;
         dc->idle.had_unclean_remote |= node != NULL && node->unclean;
     }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        dc->idle.had_unclean_in_maintenance |= s->nodes.v[i]->unclean && s->nodes.v[i]->maintenance;
+    }
 }
 
 void idle_see_log(struct host *h, const char *format)
@@ -222,6 +225,9 @@ static const char *exception_for(const struct host *dc, const pe_sched *s)
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
         target->daemon[CONTROLD].paused_until != 0) {
         return "clearing-unread";
+    }
+    if (dc->idle.had_unclean_in_maintenance && dc->idle.had_work) {
+        return "lost-in-maintenance";
     }
     if (probes_in_vain(dc, s, work)) {
         return "open-migration";
