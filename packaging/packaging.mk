@@ -59,7 +59,7 @@ DEBIAN13_TESTS += tests/lab/test_watchdog.py tests/lab/test_guide_sbd.py tests/l
 # The packages on bare hosts
 LAB_TESTS += tests/lab/test_packages.py
 LONG_LAB_TESTS += tests/lab/test_generations.py
-LONG_TESTS += tests/lab/test_from_source.py tests/lab/test_fresh_clone.py
+LONG_TESTS += tests/lab/test_from_source.py
 
 LONG_TESTS += tests/lab/test_round_trip.py
 

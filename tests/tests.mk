@@ -11,9 +11,9 @@ TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-mem
 TESTS += tests/conformance/simulated.py
 TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_configure.sh \
 	tests/unit/test_make_targets.py tests/unit/test_hardening.sh tests/cores/test_bugs.py
-LONG_TESTS += tests/distcheck.sh
 # For ./check --ports
-PORT_TESTS = tests/test_toolchains.sh tests/lab/test_cross.py tests/test_coverage.sh tests/lint/check-libxml2.sh
+PORT_TESTS = tests/test_toolchains.sh tests/lab/test_cross.py tests/test_coverage.sh tests/lint/check-libxml2.sh \
+	tests/distcheck.sh tests/lab/test_fresh_clone.py
 
 LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/twin/live/test_routines.py tests/lab/test_with_debian.py tests/lab/test_remote.py \

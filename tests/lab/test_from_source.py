@@ -28,7 +28,7 @@ class Installed(Source):
     """A clone, its packages, and two hosts with what `make install` has left in its root."""
 
     def __init__(self, release, work):
-        # test_fresh_clone.py optimises, and runs the unit tests, on the other release.
+        # test_fresh_clone.py has the optimised build and the unit tests on the other release.
         options = "" if release == roots.machine_release() else "DEB_BUILD_OPTIONS='nocheck noopt' "
         super().__init__(release, work, options + "./package")
         self.lab, self.c = L.Lab(NAME), None
