@@ -212,6 +212,25 @@ static void decide_again(struct crmd *c)
     te_abort(c, SCORE_INF, DONE_RESTART, "Interrupted live migration ended", NULL);
 }
 
+/* Whether the result of a migrate_to also ends a migration of an earlier transition from that node.
+ * 1. A migration is claimed, but a controller ends before it begins.
+ * 2. The resource then migrates to another node. Only that result shows that the first migration is over.
+ * 3. The first target is now due for a probe, which no other event would bring about.
+ * Shown by cluster-sim --sweep 0 --every 1. */
+static bool ends_earlier_migration(const struct crmd *c, const char *source, const char *rsc,
+                                   const xmlNode *op)
+{
+    for (guint i = 0; i < c->te->claims->migrating->len; i++) {
+        const struct claim *claim = c->te->claims->migrating->pdata[i];
+
+        if (same_name(claim->from, source) && same_text(claim->rsc, rsc) &&
+            claim->transition < entry_transition(op)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void claims_result(struct crmd *c, const xmlNode *op, const char *node)
 {
     g_autofree char *rsc = NULL;
@@ -221,8 +240,13 @@ void claims_result(struct crmd *c, const xmlNode *op, const char *node)
         return;
     }
     rsc = g_strndup(parts.rsc, parts.rsc_length);
-    if (end_migrations(c, node, rsc, op) && !same_text(xml_get(op, "operation"), "migrate_to")) {
+    bool is_of_earlier = ends_earlier_migration(c, node, rsc, op);
+    bool any_ended = end_migrations(c, node, rsc, op);
+
+    if (any_ended && !same_text(xml_get(op, "operation"), "migrate_to")) {
         decide_again(c);
+    } else if (any_ended && is_of_earlier) {
+        te_schedule_again(c, "An earlier live migration has ended");
     }
     for (struct claim *claim = claims_at(c, rsc, node), *next; claim != NULL; claim = next) {
         next = claim->next;
