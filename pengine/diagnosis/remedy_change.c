@@ -189,17 +189,6 @@ static bool is_failure(const struct change *c, const xmlNode *entry)
     return false;
 }
 
-/* A refresh erases any history, and a cleanup only one with a failure. */
-static bool is_erased(const struct change *c, const xmlNode *history)
-{
-    xml_foreach(entry, history, "lrm_rsc_op") {
-        if (is_failure(c, entry)) {
-            return true;
-        }
-    }
-    return c->remedy->kind == REMEDY_REFRESH;
-}
-
 /* Where a resource runs well, the probe after a cleanup finds that again. */
 static bool is_forgotten(const struct change *c, const xmlNode *element)
 {
@@ -212,8 +201,7 @@ static bool is_forgotten(const struct change *c, const xmlNode *element)
     if (xml_is(element, "lrm_rsc_op")) {
         return is_meant(c, xml_id(element->parent)) && is_failure(c, element);
     }
-    return xml_is(element, "lrm_resource") && is_meant(c, xml_id(element)) && is_erased(c, element) &&
-           !is_well_on(c, element);
+    return xml_is(element, "lrm_resource") && is_meant(c, xml_id(element)) && !is_well_on(c, element);
 }
 
 static void forget(struct change *c)

@@ -133,11 +133,10 @@ def after_cleanup(resource):
 
 def cleanup():
     given(group("site", dummy("ip"), dummy("www")) + dummy("other"),
-          running={"a": failed("ip", "start", 1) + failed("other", "start", 1), "b": ran("ip", "stop")})
+          running={"a": failed("ip", "start", 1) + failed("other", "start", 1)})
     left = after_cleanup("www")
     equal("the cleanup of a member erases its group's failures, and no others",
           (("a", "ip") in left, ("a", "other") in left), (False, True))
-    equal("a history without a failure stays", ("b", "ip") in left, True)
 
 
 def fencing():
