@@ -18,6 +18,7 @@ from lib.tap import expect
 
 LOG = "/var/log/pacemaker/pacemaker.log"
 WAIT = 3 * sbd.WATCHDOG_TIMEOUT
+ATTEMPTS = 3    # to stage a case
 NEVER = 600     # seconds; longer than any case lasts
 
 # target_ran: when the command ended; others_reset: how many hosts besides the target were off by then
@@ -25,6 +26,10 @@ Outcome = collections.namedtuple("Outcome", "success target_ran others_reset")
 FENCED = Outcome(success=True, target_ran=False, others_reset=0)
 REFUSED = Outcome(success=False, target_ran=True, others_reset=0)
 FALSE_SUCCESS = Outcome(success=True, target_ran=True, others_reset=0)
+
+
+class NotStaged(tap.Explained):
+    """By chance upstream has not come to the case's situation."""
 
 
 class FirstSupply(PowerSwitch):
@@ -138,7 +143,10 @@ def watchdog_has_a_delay(s):
 def target_uses_a_slow_device(s):
     s.serve(device("own", ipport=PORT_B, pcmk_host_list=s.target.name, pcmk_delay_base=NEVER),
             "".join(cibs.ban("own", h.name) for h in s.others(s.target)))
-    same(s.reboot(), FALSE_SUCCESS if s.upstream else FENCED)
+    outcome = s.reboot()
+    if s.upstream and outcome == FENCED and not s.logged(s.target, "using own for"):
+        raise NotStaged("the target has not tried its device; upstream takes devices in no fixed order")
+    same(outcome, FALSE_SUCCESS if s.upstream else FENCED)
     same(s.waits(), 1 if s.upstream else 2)
     same(s.switched(), [])
 
@@ -214,17 +222,19 @@ class Comparison:
     def __init__(self, args):
         self.build = args.build
 
-    def failure(self, stack, case):
+    def failure(self, stack, case, attempts=ATTEMPTS):
         """What went wrong on this stack, or an empty text."""
         s = Stage(stack, self.build, "t-false%d%s" % (CASES.index(case), stack[0]), case)
         try:
             s.form()
             case.stage(s)
+            return ""
         except tap.Explained as error:
-            return "%s: %s\n%s" % (stack, error, s.report())
+            if attempts == 1 or not isinstance(error, NotStaged):
+                return "%s: %s\n%s" % (stack, error, s.report())
         finally:
             s.down()
-        return ""
+        return self.failure(stack, case, attempts - 1)
 
     def compare(self, case):
         with ThreadPoolExecutor() as pool:

@@ -130,7 +130,9 @@ class Stage(Fenced):
         if dc is None or "S_IDLE" not in host.run("crmadmin", "-S", dc, "-t", "5000", check=False).stdout:
             return False
         status = self.c.mon(host)
-        return ("partition with quorum" in status and "UNCLEAN" not in status and "Pending" not in status
+        # Only its owner ends a merged request on upstream, so another node can list it for good.
+        is_pending = all("Pending" in self.c.mon(h) for h in self.others(self.target) if h.running())
+        return ("partition with quorum" in status and "UNCLEAN" not in status and not is_pending
                 and any("ledger" in line and "Started" in line and self.target.name not in line
                         for line in status.splitlines()))
 

@@ -193,7 +193,7 @@ static void dip_attribute(struct healthy *m)
 
 void do_a_routine(struct healthy *m)
 {
-    static void (*const routines[])(struct healthy * m) = {
+    static void (*const routines[])(struct healthy *) = {
         refresh_all,
         refresh_node,
         refresh_resource,
