@@ -25,7 +25,7 @@ LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 LONG_LAB_TESTS += tests/lab/test_systemd_habits.py tests/lab/test_systemd_servers.py
 LONG_LAB_TESTS += tests/lab/test_waiting.py tests/lab/test_systemd_pauses.py tests/lab/test_hung_daemons.py
 LONG_LAB_TESTS += tests/lab/test_lasting_faults.py
-LONG_LAB_TESTS += tests/lab/test_shared_faults.py
+LONG_LAB_TESTS += tests/lab/test_shared_faults.py tests/lab/test_starting_fencer.py
 LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_commands13.py \
 	tests/lab/test_postgres.py tests/lab/test_guide_qdevice.py tests/lab/test_watchdog.py \
 	tests/lab/test_watchdog_record.py tests/lab/test_second_fencings.py tests/lab/test_false_successes.py \

@@ -41,7 +41,7 @@ static void on_root_fetched(cib_t *client, int call_id, int rc, xmlNode *output,
     next_root = rc >= 0 && output != NULL ? xml_copy(output) : NULL;
 }
 
-/* Requests to fence wait for the first copy. Without it this process ends, and pacemakerd starts another. */
+/* Requests wait for the first copy. Without it this process ends, and pacemakerd starts another. */
 static void fetch_failed(int rc)
 {
     log_err("Cannot read the CIB: %s", pcmk_strerror(rc));

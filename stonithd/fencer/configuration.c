@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
@@ -118,26 +117,46 @@ void fencer_expect_configuration(fencer_t *f)
     f->expects_configuration = true;
 }
 
-bool fencer_postpone_fencing(fencer_t *f, const xmlNode *request)
+struct postponed {
+    xmlNode *request;
+    char *from;
+    request_fn resume;
+};
+
+static void postponed_free(gpointer data)
 {
-    if (f->expects_configuration) {
-        log_info("A request to fence waits until the configuration has been read");
-        g_queue_push_tail(&f->early_fencings, xml_copy(request));
-    }
-    return f->expects_configuration;
+    struct postponed *p = data;
+
+    xml_free(p->request);
+    g_free(p->from);
+    g_free(p);
 }
 
-static void begin_early_fencings(fencer_t *f)
+bool fencer_postpone(fencer_t *f, const xmlNode *request, const char *from, request_fn resume)
+{
+    if (!f->expects_configuration) {
+        return false;
+    }
+    struct postponed p = {xml_copy(request), g_strdup(from), resume};
+
+    log_info("The request %s waits until the configuration has been read", xml_get(request, "st_op"));
+    g_queue_push_tail(&f->postponed, g_memdup2(&p, sizeof p));
+    return true;
+}
+
+void fencer_drop_postponed(fencer_t *f)
+{
+    g_queue_clear_full(&f->postponed, postponed_free);
+}
+
+static void resume_postponed(fencer_t *f)
 {
     f->expects_configuration = false;
-    while (!g_queue_is_empty(&f->early_fencings)) {
-        XML_AUTO xmlNode *request = g_queue_pop_head(&f->early_fencings);
+    while (!g_queue_is_empty(&f->postponed)) {
+        struct postponed *p = g_queue_pop_head(&f->postponed);
 
-        if (same_text(xml_get(request, "st_op"), "st_relay")) {
-            fencing_on_relay(f->core, request);
-        } else {
-            fencer_on_request(f, request, false); /* st_fence needs no privilege */
-        }
+        p->resume(f, p->request, p->from);
+        postponed_free(p);
     }
 }
 
@@ -149,7 +168,7 @@ void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
         topology_read(fencing_topology(f->core), cib_section(cib, "fencing-topology"), on_level_added, f);
     }
     update_devices(f, now);
-    begin_early_fencings(f);
+    resume_postponed(f);
 }
 
 void fencer_configure_located(fencer_t *f, xmlNode *cib, const GPtrArray *devices)

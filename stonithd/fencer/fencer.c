@@ -312,9 +312,7 @@ void fencer_free(fencer_t *f)
     while (!g_queue_is_empty(&f->awaiting_cib)) {
         xml_free(g_queue_pop_head(&f->awaiting_cib));
     }
-    while (!g_queue_is_empty(&f->early_fencings)) {
-        xml_free(g_queue_pop_head(&f->early_fencings));
-    }
+    fencer_drop_postponed(f);
     g_hash_table_unref(f->agents);
     g_ptr_array_unref(f->devices);
     g_hash_table_unref(f->device_by_id);

@@ -73,7 +73,8 @@ void fencer_free(fencer_t *f);
 /* ---- events ---- */
 
 /* A configuration is on its way. No fencing begins here before it: without the levels, one of two power
- * supplies would count for both. The shell must end the fencer if it cannot get one. */
+ * supplies would count for both. No query is answered either: without the devices, a peer's fencing would
+ * fail. The shell must end the fencer if it cannot get one. */
 void fencer_expect_configuration(fencer_t *f);
 /* A new configuration; the status is not read. The caller keeps cib unchanged until the next call. */
 void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now);

@@ -26,7 +26,7 @@ struct fencer {
     GPtrArray *watchdog_targets; /* char *; empty: every node */
     GQueue awaiting_cib;         /* xmlNode: queries that wait for fencer_on_cib_current() */
     bool expects_configuration;
-    GQueue early_fencings; /* xmlNode: st_fence of clients and st_relay of peers, which wait for that */
+    GQueue postponed; /* the requests that wait for that */
 
     GHashTable *device_by_id;
     GPtrArray *devices; /* device_t, in the order of registration */
@@ -82,8 +82,12 @@ void fencer_broadcast_cleanup(fencer_t *f, const char *target);
 
 /* ---- configuration.c ---- */
 
-/* True: the levels are not known yet, and the first fencer_configure() will take the request up again. */
-bool fencer_postpone_fencing(fencer_t *f, const xmlNode *request);
+/* from is a peer, or NULL for a client. */
+typedef void (*request_fn)(fencer_t *f, xmlNode *request, const char *from);
+
+/* True: the devices and levels are not known yet, and the first fencer_configure() will call resume. */
+bool fencer_postpone(fencer_t *f, const xmlNode *request, const char *from, request_fn resume);
+void fencer_drop_postponed(fencer_t *f);
 
 /* In place of the first fencer_configure(), if the caller has located this node's devices (device_t, which
  * are taken). The levels are left to the caller too. */

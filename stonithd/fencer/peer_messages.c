@@ -187,14 +187,14 @@ static void forward_timeout(fencer_t *f, const xmlNode *msg)
 }
 
 /* Nodes are unfenced the moment a device that needs it is configured, and only once: it must not be missed.
- * Other queries do not wait for the CIB. */
-static void peer_query(fencer_t *f, const char *from, const xmlNode *query)
+ * Other queries wait only for the first copy of the CIB. */
+static void peer_query(fencer_t *f, xmlNode *query, const char *from)
 {
     bool unfences = g_strcmp0(message_value(query, "st_device_action"), "on") == 0;
 
     if (unfences && f->fx->await_cib != NULL && f->fx->await_cib(f->arg)) {
         g_queue_push_tail(&f->awaiting_cib, xml_copy(query));
-    } else {
+    } else if (!fencer_postpone(f, query, from, peer_query)) {
         query_answer(f, query, from);
     }
 }
@@ -206,18 +206,23 @@ void fencer_on_cib_current(fencer_t *f)
     query_answer(f, query, xml_get(query, "src"));
 }
 
+static void peer_relay(fencer_t *f, xmlNode *request, const char *from)
+{
+    if (!fencer_postpone(f, request, from, peer_relay)) {
+        fencing_on_relay(f->core, request);
+    }
+}
+
 static void peer_request(fencer_t *f, const char *from, xmlNode *msg, const char *op)
 {
     fencing_name_target(f->core, msg);
     if (strcmp(op, "st_query") == 0) {
         fencing_on_query(f->core, msg);
-        peer_query(f, from, msg);
+        peer_query(f, msg, from);
     } else if (strcmp(op, "st_fence") == 0) {
         job_fence(f, msg, from);
     } else if (strcmp(op, "st_relay") == 0) {
-        if (!fencer_postpone_fencing(f, msg)) {
-            fencing_on_relay(f->core, msg);
-        }
+        peer_relay(f, msg, from);
     } else if (strcmp(op, "st_timeout_update") == 0) {
         forward_timeout(f, msg);
     } else if (strcmp(op, "st_fence_history") == 0) {

@@ -28,10 +28,18 @@ static void do_execute(call_t *call)
     call->answered = job_execute(call->fencer, call->request, &call->result);
 }
 
+/* What is postponed needs no privilege. */
+static void resume(fencer_t *f, xmlNode *request, const char *from)
+{
+    fencer_on_request(f, request, false);
+}
+
 static void do_query(call_t *call)
 {
     call->answered = true;
-    query_answer(call->fencer, call->request, NULL);
+    if (!fencer_postpone(call->fencer, call->request, NULL, resume)) {
+        query_answer(call->fencer, call->request, NULL);
+    }
 }
 
 static void do_fence(call_t *call)
@@ -41,7 +49,7 @@ static void do_fence(call_t *call)
     call->answered = true;
     if (fencer_stands_alone(f)) {
         job_fence(f, call->request, NULL);
-    } else if (!fencer_postpone_fencing(f, call->request)) {
+    } else if (!fencer_postpone(f, call->request, NULL, resume)) {
         call->answered = fencing_request(f->core, call->request, &call->result);
     }
 }

@@ -273,9 +273,26 @@ static void fencing_waits_for_the_first_configuration(void **state)
     }
 }
 
+static void queries_wait_for_the_first_configuration(void **state)
+{
+    for (int of_peer = 0; of_peer <= 1; of_peer++) {
+        start_over();
+        fencer_expect_configuration(shell.fencer);
+        if (of_peer) {
+            query("st_target");
+        } else {
+            client_asks("st_query", "st_target");
+        }
+        expect("");
+        configure(A_AT("1"));
+        expect("offer a\n");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(queries_wait_for_the_first_configuration),
         TEST(fencing_waits_for_the_first_configuration),
         TEST(a_device_stays_while_it_is_configured_or_only_registered),
         TEST(a_waiting_command_follows_only_a_started_devices_new_configuration),
