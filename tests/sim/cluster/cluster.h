@@ -135,6 +135,7 @@ struct idle {
     struct placement placement;
     bool had_work;
     bool remote_leaves[REMOTES_MAX];
+    bool guest_restarts[REMOTES_MAX];
     bool had_unclean_remote;
     bool had_unclean_in_maintenance;
     bool gave_up_fencing;

@@ -124,6 +124,18 @@ static struct placement placement_of(const pe_sched *s)
     return p;
 }
 
+static bool starts_connection(const xmlNode *graph, const char *node)
+{
+    g_autofree char *start = g_strdup_printf("%s_start_0", node);
+
+    xml_foreach(synapse, graph, "synapse") {
+        if (same_text(xml_get(action_of(synapse), "operation_key"), start)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void idle_see_decision(struct host *dc, const pe_sched *s)
 {
     const struct world *c = dc->cluster;
@@ -137,6 +149,8 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
         const pe_node *node = pe_node_by_name(s, c->host[c->n + i].name);
 
         dc->idle.remote_leaves[i] = node != NULL && node->shutdown;
+        dc->idle.guest_restarts[i] =
+            node != NULL && pe_is_guest(node) && starts_connection(s->graph, node->name);
         dc->idle.had_unclean_remote |= node != NULL && node->unclean;
     }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
@@ -159,12 +173,8 @@ static bool awaits_remote_reboot(const struct host *dc, const xmlNode *graph)
     const struct world *c = dc->cluster;
 
     for (unsigned i = 0; i < c->remotes; i++) {
-        g_autofree char *start = g_strdup_printf("%s_start_0", c->host[c->n + i].name);
-
-        xml_foreach(synapse, graph, "synapse") {
-            if (dc->idle.remote_leaves[i] && same_text(xml_get(action_of(synapse), "operation_key"), start)) {
-                return true;
-            }
+        if (dc->idle.remote_leaves[i] && starts_connection(graph, c->host[c->n + i].name)) {
+            return true;
         }
     }
     return false;
@@ -202,6 +212,27 @@ static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNo
     return false;
 }
 
+static bool probes_restarted_guest(const struct host *dc, const struct host *target, const xmlNode *work)
+{
+    return target != NULL && host_is_remote(target) &&
+           dc->idle.guest_restarts[target->index - dc->cluster->n] &&
+           g_str_has_suffix(text_or(xml_get(work, "operation_key"), ""), "_monitor_0");
+}
+
+/* The demotion has replaced the entry of the start or promotion that showed the recovery. */
+static bool recovers_from_old_failure(const pe_sched *s, const xmlNode *work)
+{
+    if (!same_text(xml_get(work, "operation"), "stop")) {
+        return false;
+    }
+    g_autofree char *history =
+        g_strdup_printf("lrm_resource[@id='%s'][lrm_rsc_op[@operation='demote'][@rc-code=0]/@call-id > "
+                        "lrm_rsc_op[contains(@id, '_last_failure_')]/@call-id]",
+                        xml_id(xml_first(work, "primitive")));
+
+    return node_has(s, work, history);
+}
+
 static const char *exception_for(const struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
@@ -228,6 +259,12 @@ static const char *exception_for(const struct host *dc, const pe_sched *s)
     }
     if (dc->idle.had_unclean_in_maintenance && dc->idle.had_work) {
         return "lost-in-maintenance";
+    }
+    if (probes_restarted_guest(dc, target, work)) {
+        return "restarted-guest";
+    }
+    if (dc->idle.had_work && recovers_from_old_failure(s, work)) {
+        return "demoted-after-failure";
     }
     if (probes_in_vain(dc, s, work)) {
         return "open-migration";

@@ -177,7 +177,7 @@ static bool is_reset_once(struct world *c, struct host *h)
            expect(c, h->successes_reported > 0 && h->failures_reported == 0, "the fencing has failed");
 }
 
-/* Its new fencer has not read the CIB yet, and so lacks the device. sbd sees a healthy node. */
+/* Its fencer has not heard of the new option yet, and so lacks the device. sbd sees a healthy node. */
 static bool target_refuses_the_reset(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -186,7 +186,7 @@ static bool target_refuses_the_reset(struct world *c)
         return false;
     }
     daemon_pause(daemon_of(h, BASED), c->sim->now + 8 * SIM_SECOND);
-    daemon_kill(daemon_of(h, FENCED));
+    admin_option(dc_of(c), "stonith-watchdog-timeout", "10");
     seconds(c, 4);
     admin_fence(dc_of(c), h->name);
     return is_reset_once(c, h) && reached(c, "answered instead of resetting itself");
@@ -598,7 +598,7 @@ const struct scenario watchdog_scenarios[] = {
      "a node without corosync is reset by its watchdog"},
     {"watchdog/quorum-returns", 92, 3, &sbd_only, watchdog_target_returns_in_time,
      "a node has quorum again before its watchdog fires"},
-    {"watchdog/order-refused", 92, 3, &self_fencing, target_refuses_the_reset,
+    {"watchdog/order-refused", 92, 3, &sbd_only, target_refuses_the_reset,
      "a member answers instead of resetting itself, and its sbd does not act"},
     {"watchdog/order-unread", 92, 3, &self_fencing, target_reads_the_order_late,
      "a member's fencer pauses for longer than the wait for its watchdog"},
