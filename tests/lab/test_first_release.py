@@ -94,6 +94,7 @@ class FirstRelease(Migration):
     def tools(self):
         host = self.c.hosts[0]
         L.run("cp", "-a", self.installed, host.path(FOLDER))
+        self.c.wait_rest()      # the page is served before its start has been recorded
         differ = []
         for command in TOOLS:
             old, new = self.both(host, command)
