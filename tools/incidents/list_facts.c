@@ -113,18 +113,41 @@ const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss
     return leaving >= 0 ? &j.facts[leaving] : NULL;
 }
 
-long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence)
+static bool is_of_link(const struct node_fact *f)
+{
+    return (f->kind == FACT_LINK_DOWN || f->kind == FACT_LINK_UP) && f->number >= 0 && f->number < LINKS;
+}
+
+/* While nodes come and go, no ring forms, and the peer can reboot before it is missed. So a link that comes
+ * up ends the search only if all links were then calm for long enough that a ring would have missed it. */
+long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence, long long unnoticed)
 {
     struct join j = join_of(list);
+    long long since = 0, next_change = silence->at;
+    unsigned links_up = 0; /* a bit for each link to the peer that is known to be up after fact i */
+    bool was_calm = false;
 
     for (int i = (int)(silence - j.facts) - 1; i >= 0 && j.facts[i].at >= silence->at - BEFORE_S; i--) {
         const struct node_fact *f = &j.facts[i];
 
-        if (same_name(f->peer, silence->peer)) {
-            return f->kind == FACT_LINK_DOWN ? f->at : 0;
+        if (is_of_link(f)) {
+            was_calm = was_calm || next_change - f->at > unnoticed;
+            next_change = f->at;
+        }
+        if (!same_name(f->peer, silence->peer)) {
+            continue;
+        }
+        if (!is_of_link(f) || (f->kind == FACT_LINK_UP && was_calm)) {
+            break;
+        }
+        if (f->kind == FACT_LINK_UP) {
+            links_up &= ~(1U << f->number);
+        } else {
+            since = links_up == 0 ? f->at : since;
+            links_up |= 1U << f->number;
         }
     }
-    return 0;
+    return since;
 }
 
 /* Those that were down when the peer left the ring, and had gone down before that time. */
@@ -135,9 +158,8 @@ static void add_links(const struct join *j, struct entry *e, int leaving, long l
 
     for (int i = leaving; i >= 0 && j->facts[i].kind != FACT_HEARD; i--) {
         const struct node_fact *f = &j->facts[i];
-        bool of_link = (f->kind == FACT_LINK_DOWN || f->kind == FACT_LINK_UP) && same_name(f->peer, peer);
 
-        if (of_link && f->number >= 0 && f->number < LINKS && latest[f->number] == NULL) {
+        if (is_of_link(f) && same_name(f->peer, peer) && latest[f->number] == NULL) {
             latest[f->number] = f;
         }
         if (f->unwritten > 0) { /* a link may have come up unrecorded */

@@ -90,7 +90,7 @@ static long long earliest_begin(incident_list_t *list, const struct spell *spell
     bool was_announced = leaving != NULL && leaving->kind == FACT_PEER_LEFT; /* so no timeout has passed */
     long long unnoticed = was_announced ? spell->down->service.stopping : spell->down->unnoticed;
     long long begin = (was_late ? leaving->at : lost_at) - unnoticed - paused_before(list, spell);
-    long long unreachable = was_silent ? list_unreachable_since(list, leaving) : 0;
+    long long unreachable = was_silent ? list_unreachable_since(list, leaving, unnoticed) : 0;
 
     return unreachable > 0 ? MIN(begin, unreachable - spell->down->unnoticed / LINK_SHARE) : begin;
 }

@@ -173,8 +173,9 @@ void list_finish_losses(incident_list_t *list);
 
 /* The fact with which the node left this node's ring at that loss, or NULL. */
 const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss *loss);
-/* When the last link to that peer went down, shortly before it dropped out; or 0. */
-long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence);
+/* When the last link to that peer went down, shortly before it dropped out; or 0. unnoticed: the seconds in
+ * which an undisturbed ring misses a node. */
+long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence, long long unnoticed);
 void list_join_facts(incident_list_t *list);
 
 #endif

@@ -368,6 +368,17 @@ def unseen_events():
            for at in (994, 985, 500)],
           ["db was down for 9 s to 18 s", "db was down for 9 s to 27 s", "db was down for 9 s to 18 s"])
 
+    def longest(*changes):
+        facts = ['<fact at="%d" kind="link-%s" node="b" peer="%s" number="%d"/>' % c for c in changes]
+        return outages(*fenced, *runs(1010, "b"), facts=[*facts, silence])[0].split()[7]
+
+    reboot = [(960, "down", "a", 0), (985, "up", "a", 0)]
+    equal("a node may have rebooted while other nodes kept the ring from forming, but not in a calm ring",
+          [longest(*reboot, (992, "down", "c", 0)), longest(*reboot, (992, "down", "a", 0)),
+           longest(*reboot), longest(*reboot, (994, "down", "a", 0))], ["52", "52", "18", "18"])
+    equal("nor while another link to it was up",
+          longest(*reboot, (992, "down", "a", 1), (992, "down", "a", 0)), "20")
+
     doubt = ["db was down for 0 s to 33 s and moved from a to b, as far as this node saw"]
     equal("a start whose result never came, or one on a remote node that is lost, may have ended an outage",
           [outages(*fenced, meanwhile, *runs(1025, "b")) for meanwhile in (
