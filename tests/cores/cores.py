@@ -30,7 +30,7 @@ CORES = {
     "replication": Core(
         sources("cib/replication", "cib_core core_calls core_commit core_exchange core_stamp core_sync "
                                    "stamp"),
-        tests=r"test_cib_(core|terms|generations)|test_replication|cluster-sim",
+        tests=r"test_cib_(core|terms|generations)|test_replication|test_change_log|cluster-sim",
         left_out="log_verdict",
     ),
     "scheduler": Core(

@@ -372,6 +372,23 @@ static void the_result_of_a_migration_does_not_interrupt_it(void **state)
     assert_false(is_migrating());
 }
 
+static void a_migration_that_ends_an_earlier_one_is_followed_by_a_decision(void **state)
+{
+    for (int has_earlier = 0; has_earlier <= 1; has_earlier++) {
+        begin_dc();
+        if (has_earlier) {
+            store_claim("node1", 5, "from='node2'");
+        }
+        plan("migrate_to", "node2", .meta = TO_NODE3);
+        plan("migrate_from", "node3", .after = 1);
+        decide();
+        finish(1, OCF_OK);
+        assert_true(sent("migrate_from"));
+        finish(2, OCF_OK);
+        assert_int_equal(did("pe_calc"), has_earlier);
+    }
+}
+
 static void only_an_answer_of_the_source_ends_a_migration(void **state)
 {
     static const struct {
@@ -517,6 +534,7 @@ int main(void)
         cmocka_unit_test(a_removed_node_blocks_nothing),
         cmocka_unit_test(a_node_that_leaves_with_a_claim_is_not_overlooked),
         cmocka_unit_test(the_result_of_a_migration_does_not_interrupt_it),
+        cmocka_unit_test(a_migration_that_ends_an_earlier_one_is_followed_by_a_decision),
         cmocka_unit_test(only_an_answer_of_the_source_ends_a_migration),
         cmocka_unit_test(a_probe_from_before_the_end_of_a_migration_releases_nothing),
         cmocka_unit_test(a_lost_source_may_go_on_until_it_is_fenced),
