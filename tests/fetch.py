@@ -5,7 +5,7 @@ import argparse
 import concurrent.futures
 import sys
 
-from lib import tap, upstream
+from lib import stand_ins, tap, upstream
 from lib.hosts import bmc, certificates, debian13, layers, roots, sbd, unpacked
 from lib.hosts import lab as L
 
@@ -18,9 +18,9 @@ def layers_of(*stacks):
     return lambda: [layers.archive(stack, say) for stack in stacks]
 
 
-USUAL = [layers_of("none"), lambda: upstream.commands("bookworm"), L.fencing_library, upstream.pcs]
-FULL = [lambda: upstream.commands("trixie"),
-        layers_of("debian", "ours+shells", "debian-remote", "ours-corosync"),
+USUAL = [layers_of("none"), lambda: upstream.commands("bookworm"), L.fencing_library, upstream.pcs,
+         lambda: upstream.commands("trixie"), stand_ins.ocf_functions]
+FULL = [layers_of("debian", "ours+shells", "debian-remote", "ours-corosync"),
         lambda: roots.bare_root(roots.machine_release()),
         lambda: [unpacked.fence_agents(release) for release in upstream.PACKAGES],
         lambda: unpacked.files(roots.machine_release(), *bmc.SIMULATOR),

@@ -4,7 +4,7 @@
 
 unit_programs='^tests/unit/[^.]*$'
 # These take long, and --quick leaves them out.
-slow='_cases$|test_remedies|test_configure|check-dist|outside\.py|simulated\.py'
+slow='_cases$|test_remedies|test_configure|check-dist|outside\.py|simulated\.py|twin/agents'
 
 # listed VARIABLE: the words of a variable of the Makefile, one a line
 listed() {

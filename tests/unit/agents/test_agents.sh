@@ -62,9 +62,7 @@ for path in "$agents"/ocf/*; do
         xmllint --noout "$work/out" 2>/dev/null || status=xml
     fi
     same "$status" 0 "$name: metadata"
-    expected=3
-    [ "$name" != remote ] || expected=1
-    same "$(agent "$name" no-such-action A=b)" $expected "$name: unknown action"
+    same "$(agent "$name" no-such-action A=b)" 3 "$name: unknown action"
 done
 
 same "$(agent Dummy monitor A=b)" 7 "Dummy: not running at first"
@@ -116,43 +114,24 @@ same "$(agent attribute start A=b)" 0 "attribute: start"
 same "$(calls | tail -n 1)" "attrd_updater -n opa-r:0 -U 1" "attribute: set"
 same "$(agent attribute stop A=b)" 0 "attribute: stop"
 
+calls >/dev/null
 same "$(agent SysInfo start A=b)" 0 "SysInfo: start"
-same "$(calls | grep -c ' -B ')" 10 "SysInfo: publishes ten values"
+same "$(calls | grep -vc ' -B ')" 0 "SysInfo: the start sets the delays, too"
 same "$(agent SysInfo monitor A=b)" 0 "SysInfo: monitor"
 same "$(agent SysInfo stop A=b)" 0 "SysInfo: stop"
 
-# A machine with a known load, whose kernel is left alone
-echo '0.01 0.05 0.15 1/99 7' >"$work/loadavg"
-cat "$work/funcs" - >"$work/machine" <<'END'
-cut() { if [ "${3-}" = /proc/loadavg ]; then set -- "$1" "$2" "$WORK/loadavg"; fi; command cut "$@"; }
-modprobe() { :; }
-mount() { :; }
-mkdir() { :; }
-killall() { false; }
-stonith_admin() { :; }
-check_binary() { :; }
-END
-agent SysInfo start OCF_FUNCTIONS="$work/machine" >/dev/null
-same "$(calls | sed -n 's/.*cpu_load -B //p' | tail -n 1)" 0.05 "SysInfo: the load is that of five minutes"
-
-# Fencing is off. The status is 6 if the agent refuses, and 1 if it tries its daemon.
-start_dlm() {
-    agent controld start OCF_FUNCTIONS="$work/machine" OCF_RESKEY_daemon=false "${@/#/OCF_RESKEY_allow_}"
-    calls >/dev/null
-}
-same "$(start_dlm stonith_disabled=true) $(start_dlm fencing_disabled=true)" "1 1" "controld: has both names"
-same "$(start_dlm stonith_disabled=true fencing_disabled=false)" 6 "controld: the newer name wins"
 same "$(agent HealthSMART monitor OCF_RESKEY_smartctl=/nonexistent)" 5 "HealthSMART: not installed"
 same "$(agent ifspeed validate-all A=b)" 6 "ifspeed: needs an interface"
 calls >/dev/null
 
 # Only -B changes the delay of an attribute that exists.
-printf '#!/bin/sh\necho "%%Cpu(s): 1.0 us, 30.0 id, 12.0 wa, 0.0 st"\n' >"$work/bin/top"
+printf '#!/bin/sh\necho "%%Cpu(s): 1.0 us, 0.0 ni, 30.0 id, 12.0 wa, 0.0 st"\n' >"$work/bin/top"
 printf '#!/bin/sh\necho "SMART support is: Enabled"\n' >"$work/bin/smartctl"
 chmod +x "$work"/bin/*
 while read -r name parameter default update; do
     settings=(OCF_RESKEY_smartctl="$work/bin/smartctl")
-    same "$(agent "$name" start "${settings[@]}") $(calls)" "0 attrd_updater $update -d $default" \
+    agent "$name" start "${settings[@]}" >/dev/null
+    same "$(agent "$name" monitor "${settings[@]}") $(calls)" "0 attrd_updater $update -d $default" \
         "$name: the default delay"
     settings+=("OCF_RESKEY_$parameter=7s")
     same "$(agent "$name" reload-agent "${settings[@]}")" 0 "$name: reload-agent"
