@@ -17,7 +17,7 @@ if [ "$(id -u)" = 0 ]; then
     check 'its hash fits' "$tools/cib/cibsecret" -C check rsc passwd
     echo x >>"$work/secrets/rsc/passwd"
     check 'a changed file does not pass' ends 104 "$tools/cib/cibsecret" -C check rsc passwd
-    check 'a missing secret is no object' ends 105 "$tools/cib/cibsecret" -C get rsc other
+    check 'a missing secret has no hash' ends 72 "$tools/cib/cibsecret" -C get rsc other
     check 'no path leads out of the folder' ends 64 "$tools/cib/cibsecret" -C get ../.. etc
     check 'stash needs the CIB' ends 64 "$tools/cib/cibsecret" -C stash rsc passwd
     check 'an unknown command is refused' ends 64 "$tools/cib/cibsecret" frob
@@ -193,9 +193,32 @@ check 'a report is made again' "$tools/cluster/crm_report" -S -d -f "$since" "$w
 check 'and the former one is kept' gives mine cat "$work/rotated.~1~/notes"
 check 'a final slash names a folder' "$tools/cluster/crm_report" -S -f "$since" "$work/home/"
 check 'which gets the archive' test -s "$work"/home/pcmk-*.tar.bz2
-chmod 644 "$work/story.tar.bz2"
-check 'an archive is made again' "$tools/cluster/crm_report" -S -f "$since" "$work/story"
-check 'and only its owner can read it' gives 600 stat -c %a "$work/story.tar.bz2"
+check 'only its owner can read an archive' gives 600 stat -c %a "$work/story.tar.bz2"
+echo first >"$work/story.tar.bz2"
+check 'an existing archive is refused' ends 1 "$tools/cluster/crm_report" -S -f "$since" "$work/story"
+check 'and kept' gives first cat "$work/story.tar.bz2"
+
+# What the site has configured, and the programs beside the stack
+etc=$CRM_REPORT_ROOT/etc
+mkdir -p "$etc/booth" "$etc/default" "$state/blackbox" "$state/cores" "$work/bin"
+echo 'PCMK_logfile="/var/log/detail"' >"$etc/default/pacemaker"
+echo '    logfile: /var/log/ring.log' >>"$etc/corosync/corosync.conf"
+logged 'shown passwd=HUSH' | tee "$CRM_REPORT_ROOT/var/log/detail" >"$CRM_REPORT_ROOT/var/log/ring.log"
+printf 'ticket = shown\nauthfile = "/etc/booth/shared"\n' >"$etc/booth/site.conf"
+echo HUSH | tee "$etc/booth/shared" "$etc/booth/authkey" "$state/cores/core.7" \
+    >"$state/blackbox/pacemakerd-7.1"
+for tool in drbdadm dlm_tool qb-blackbox gdb; do
+    printf '#!/bin/sh\necho shown passwd=HUSH\n' >"$work/bin/$tool"
+done
+echo 'echo "shared-secret \"HUSH\";"' >>"$work/bin/drbdadm"
+chmod +x "$work"/bin/*
+PATH=$work/bin:$PATH check 'a report of such a site' \
+    "$tools/cluster/crm_report" -S -d -f "$since" -p 'one *two' "$work/site"
+for file in detail.log ring.log booth/site.conf drbd.txt dlm.txt blackbox-pacemakerd-7.1.log \
+    backtraces.txt; do
+    check "has $file" grep -q shown "$work/site/$(uname -n)/$file"
+done
+check 'but no key, core file or password' sh -c "! grep -r HUSH '$work/site'"
 check 'a start time is needed' ends 64 "$tools/cluster/crm_report" -S
 check 'a bad time is refused' ends 1 "$tools/cluster/crm_report" -S -f yesteryear
 finish
