@@ -503,7 +503,7 @@ static void on_sigterm(int signum)
 
 static bool usable(const char *value)
 {
-    return value != NULL && strcmp(value, "none") != 0 && strcmp(value, "/dev/null") != 0;
+    return value != NULL && strcasecmp(value, "none") != 0 && strcmp(value, "/dev/null") != 0;
 }
 
 /* Variables agents use for their own logging. */

@@ -175,7 +175,7 @@ struct crmd_ops {
 struct crmd_settings {
     const char *dc_version;             /* what this node writes as DC; must outlive the core */
     const char *node_start_state;       /* PCMK_node_start_state or NULL */
-    int node_action_limit;              /* PCMK_node_action_limit, 0 = unset */
+    const char *node_action_limit;      /* PCMK_node_action_limit or NULL */
     unsigned cib_timeout_s;             /* PCMK_cib_timeout, at least 30 */
     unsigned cores;
     int pid;

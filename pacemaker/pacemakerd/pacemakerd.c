@@ -13,6 +13,7 @@
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/daemon/watchdog.h"
@@ -112,12 +113,13 @@ static void panic(void *arg)
 /* An operator may want logs to reach the disk before the next reboot. */
 static void shutdown_delay(void)
 {
-    const char *text = env_option("shutdown_delay");
-    long seconds = text != NULL ? strtol(text, NULL, 10) : 0;
+    int64_t delay_ms = msec_parse(env_option("shutdown_delay"));
 
-    if (seconds > 0) {
+    if (delay_ms > 0) {
+        struct timespec delay = {.tv_sec = (time_t)(delay_ms / 1000), .tv_nsec = delay_ms % 1000 * 1000000};
+
         sync();
-        sleep((unsigned)seconds);
+        nanosleep(&delay, NULL);
     }
 }
 

@@ -230,7 +230,7 @@ export LT_SYS_LIBRARY_PATH=%{_libdir}:
 %make_install
 find %{buildroot} -name '*.la' -delete
 # pcs writes this folder into corosync.conf on these systems
-echo 'd %{_localstatedir}/log/cluster 0755 root root -' >>%{buildroot}%{tmpfiles_dir}/quorate.conf
+echo 'd %{_localstatedir}/log/cluster - - - -' >>%{buildroot}%{tmpfiles_dir}/quorate.conf
 sed -i 's|^/var/log/corosync/corosync.log|& /var/log/cluster/corosync.log|' %{buildroot}%{_sysconfdir}/logrotate.d/corosync*
 sed -i '/^logdir=/s|/corosync$|/cluster|' %{buildroot}%{_libdir}/pkgconfig/corosync.pc
 # rpm derives the dependency on an interpreter from its path

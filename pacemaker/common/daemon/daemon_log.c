@@ -320,7 +320,8 @@ static char *log_file_behind(const char *path)
 static void share_log_file(const char *path)
 {
     const char *mode_text = env_option("logfile_mode");
-    mode_t mode = mode_text != NULL ? (mode_t)strtoul(mode_text, NULL, 8) : 0660;
+    mode_t chosen = mode_text != NULL ? (mode_t)strtoul(mode_text, NULL, 8) & ALLPERMS : 0;
+    mode_t mode = chosen != 0 ? chosen : 0660;
     struct stat info;
     uid_t user = 0;
     gid_t group = 0;
@@ -331,17 +332,20 @@ static void share_log_file(const char *path)
     if (fd < 0) {
         return;
     }
-    if (geteuid() == 0 && fstat(fd, &info) == 0 && daemon_user_ids(&user, &group) == 0 &&
-        (info.st_gid != group || (info.st_mode & (S_IRGRP | S_IWGRP)) != (S_IRGRP | S_IWGRP)) &&
-        (fchown(fd, user, group) < 0 || fchmod(fd, mode) < 0)) {
-        log_warn("Could not share log file %s with group " DAEMON_GROUP ": %s", path, strerror(errno));
+    if (geteuid() == 0 && fstat(fd, &info) == 0 && daemon_user_ids(&user, &group) == 0) {
+        bool shared = info.st_gid == group && (info.st_mode & (S_IRGRP | S_IWGRP)) == (S_IRGRP | S_IWGRP);
+        bool has_chosen_mode = chosen == 0 || (info.st_mode & ALLPERMS) == mode;
+
+        if (!(shared && has_chosen_mode) && (fchown(fd, user, group) < 0 || fchmod(fd, mode) < 0)) {
+            log_warn("Could not share log file %s with group " DAEMON_GROUP ": %s", path, strerror(errno));
+        }
     }
     close(fd);
 }
 
 static void open_file(const char *path)
 {
-    if (strcmp(path, "none") == 0 || strcmp(path, "/dev/null") == 0) {
+    if (g_ascii_strcasecmp(path, "none") == 0 || strcmp(path, "/dev/null") == 0) {
         return;
     }
     share_log_file(path);

@@ -67,7 +67,7 @@ static void create_core(void)
     struct crmd_settings settings = {
         .dc_version = dc_version,
         .node_start_state = env_option("node_start_state"),
-        .node_action_limit = positive_option("node_action_limit"),
+        .node_action_limit = env_option("node_action_limit"),
         .cib_timeout_s = (unsigned)positive_option("cib_timeout"),
         .cores = (unsigned)sysconf(_SC_NPROCESSORS_ONLN),
         .pid = (int)getpid(),

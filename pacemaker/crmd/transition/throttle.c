@@ -53,11 +53,9 @@ void throttle_init(struct crmd *c)
 
 void throttle_options(struct crmd *c)
 {
-    int limit = c->settings.node_action_limit;
+    const char *of_node = c->settings.node_action_limit;
+    int limit = int_parse_min(of_node != NULL ? of_node : option_text(c, "node-action-limit"), 0);
 
-    if (limit <= 0) {
-        limit = (int)int_parse(option_text(c, "node-action-limit"), 0);
-    }
     c->te->job_max = limit > 0 ? limit : 2 * (int)c->settings.cores;
 }
 

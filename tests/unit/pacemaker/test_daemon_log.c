@@ -146,12 +146,48 @@ static void a_link_of_others_gives_nothing_away(void **state)
     run_apart(log_behind_foreign_link);
 }
 
+static int log_with_chosen_mode(int syslog_fd)
+{
+    struct stat info;
+    int fd = creat(LOG_FILE, 0600);
+
+    if (fd < 0 || fchown(fd, CLUSTER_ID, CLUSTER_ID) < 0 || fchmod(fd, 0660) < 0) {
+        return 2;
+    }
+    setenv("PCMK_logfile", LOG_FILE, 1);
+    setenv("PCMK_logfile_mode", "0644", 1);
+    daemon_log_init("pacemakerd", 0);
+    return fstat(fd, &info) == 0 && (info.st_mode & 0777) == 0644 ? 0 : 1;
+}
+
+static void an_existing_log_gets_the_chosen_mode(void **state)
+{
+    run_apart(log_with_chosen_mode);
+}
+
+static int log_to_none(int syslog_fd)
+{
+    if (chdir("/dev/disk") < 0) {
+        return 2;
+    }
+    setenv("PCMK_logfile", "NONE", 1);
+    daemon_log_init("pacemakerd", 0);
+    return access("/dev/disk/NONE", F_OK) < 0 ? 0 : 1;
+}
+
+static void none_in_capitals_is_no_file(void **state)
+{
+    run_apart(log_to_none);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(syslog_gets_the_first_part),
         cmocka_unit_test(a_linked_log_file_is_shared),
         cmocka_unit_test(a_link_of_others_gives_nothing_away),
+        cmocka_unit_test(an_existing_log_gets_the_chosen_mode),
+        cmocka_unit_test(none_in_capitals_is_no_file),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -83,6 +83,19 @@ static void a_busy_node_gets_one_action_at_a_time_and_the_others_go_on(void **st
     assert_int_equal(times("lrm_invoke[@to='node3']"), 2);
 }
 
+/* A node that has not reported its load gets half of the DC's own limit. The DC has four cores. */
+static void a_limit_of_0_on_the_node_overrides_the_option(void **state)
+{
+    start_with((struct crmd_settings){.first_life = true, .node_action_limit = "0"});
+    take_over();
+    set_option("node-action-limit", "1");
+    for (int i = 0; i < 6; i++) {
+        plan("start", "node2", .rsc = text("r%d", i));
+    }
+    decide();
+    assert_int_equal(times("lrm_invoke"), 4);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -92,6 +105,7 @@ int main(void)
         cmocka_unit_test(policy_fence_is_suicide),
         cmocka_unit_test(only_extreme_load_of_one_node_limits_the_others),
         cmocka_unit_test(a_busy_node_gets_one_action_at_a_time_and_the_others_go_on),
+        cmocka_unit_test(a_limit_of_0_on_the_node_overrides_the_option),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);
