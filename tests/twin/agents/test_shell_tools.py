@@ -62,7 +62,7 @@ WITH_SSH = [
      "0 1"),
     ("crm_report for sos", "report --sos-mode -M -x r; ls r.tar.bz2", "0 r.tar.bz2"),
     ("crm_master --uname", "status crm_master -r db --uname node2 -l forever -v 5; "
-     "crm_master -r db --uname=node2 -l forever -G -q", "0 5"),
+     "crm_master -r db -N node2 -l forever -G -q 2>/dev/null", "0 5", "64"),
     ("fence_watchdog", "status fence_watchdog --action metadata; status fence_watchdog -ometadata; "
      "status fence_watchdog </dev/null; status fence_watchdog -o off -n node2", "0 0 1 1"),
     ("corosync's folders keep their mode", "chmod 750 /etc/corosync /var/log/corosync; "
