@@ -96,7 +96,8 @@ LAST = [
      "until quietly crm_node -n; do sleep 1; done; systemctl stop pacemaker; "
      "stat -c %a /var/log/pacemaker/site.log", "644"),
     ("crm_report with only corosync", "mkdir -p /etc/booth; echo booth-setting >/etc/booth/site.conf; "
-     "report -S -d r; has ^runtime.members; has booth-setting; find r -name site.log | wc -l", "0 has has 1"),
+     "report -S -d r; has ^runtime.members; has booth-setting; find r -name 'site.log*' | wc -l",
+     "0 has has 1"),
 ]
 
 
