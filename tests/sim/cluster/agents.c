@@ -7,6 +7,7 @@
 #include "tests/sim/cluster/fencing.h"
 
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/truth.h"
 
@@ -308,6 +309,9 @@ static void end(void *owner, void *data)
     if (a->host->cluster->healthy != NULL) {
         healthy_call_ends(a->host, a->service->name, a->rc);
     }
+    if (a->host->cluster->plan.busy) {
+        busy_call_ends(a->host, a->service->name, a->action, a->rc);
+    }
     guests_follow(a->host->cluster);
     a->done(a->arg, a->rc, a->status, a->reason);
 }
@@ -408,7 +412,11 @@ struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, 
     a->migrate_target = host_find(h->cluster, g_hash_table_lookup(op->params, "CRM_meta_migrate_target"));
     a->target_boot = a->migrate_target != NULL ? a->migrate_target->boot : 0;
     snprintf(a->action, sizeof a->action, "%s", action);
-    us = h->cluster->healthy ? healthy_call_begins(h, op, &a->rc) : decide(h->cluster, a, op->timeout_ms);
+    if (h->cluster->healthy != NULL) {
+        us = healthy_call_begins(h, op, &a->rc);
+    } else {
+        us = h->cluster->plan.busy ? busy_call_begins(h, op) : decide(h->cluster, a, op->timeout_ms);
+    }
     if (!is(a, "monitor")) {
         note(h, "agent %s %s", rsc, action);
         a->service->agent = a;

@@ -19,6 +19,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/agents.c \
 	tests/sim/cluster/attrd.c \
 	tests/sim/cluster/based.c \
+	tests/sim/cluster/busy/busy.h tests/sim/cluster/busy/delay.c tests/sim/cluster/busy/run.c \
 	tests/sim/cluster/by_hand.c tests/sim/cluster/by_hand.h \
 	tests/sim/cluster/caution.c tests/sim/cluster/caution.h \
 	tests/sim/cluster/changes.c \

@@ -21,6 +21,7 @@
  *   fence_reports.c  what must hold of a successful fencing;  fence_rehearsals.c: of the tools' forecast
  *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
  *   healthy/       runs without faults, in which services must be left alone
+ *   busy/          runs that are never at rest, in which time counts
  *   unattended/    runs in which the faults stay;  idle.c: what must hold of an idle DC
  *   sweep.c        one fault at every moment
  *   traffic.c      the messages of a start, by the number of nodes
@@ -90,6 +91,7 @@ struct service {
     enum service_state state;
     bool promotable;
     bool died;                      /* nobody stopped it: it is down and the cluster may not know */
+    bool was_found_dead;            /* ... but a monitor has seen it (busy/run.c) */
     bool by_hand;                   /* the administrator has brought it into its state */
     bool half_received;             /* a live migration has left a paused guest, which is not the service */
     struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */
@@ -276,6 +278,7 @@ struct plan {                       /* what a seed or a scenario chose */
     bool only_pauses;               /* the run is that of pauses.c */
     bool healthy, one_failure;      /* the run is that of healthy/run.c; with a failure in each round */
     bool unattended;                /* the run is that of unattended/run.c */
+    bool busy;                      /* the run is that of busy/run.c */
     unsigned pause_odds;            /* after one event in so many a daemon pauses, 0 = never */
     unsigned pending_timeout_s;     /* node-pending-timeout, 0 = not set */
     unsigned reconnect_s;           /* reconnect_interval of the remote node, 0 = not set */
@@ -289,6 +292,7 @@ struct world {
     struct plan plan;
     struct fence_plan *fence;       /* the devices as they are now */
     struct healthy *healthy;        /* NULL in the other modes */
+    struct delays *delays;          /* of a busy run that has begun, or NULL */
     GHashTable *fence_operations;   /* fence_reports.c */
     unsigned fenced_beforehand;     /* reports of a success whose target was last down before the request */
     bool chaos;                     /* agents may fail, faults come */

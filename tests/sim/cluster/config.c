@@ -1,6 +1,7 @@
 /* What a seed chooses: resources, options, how often agents fail; and the configuration that follows. */
 #include "tests/sim/cluster/fencing.h"
 
+#include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
@@ -401,6 +402,9 @@ xmlNode *config_new(struct world *c)
     }
     if (p->only_pauses) {
         pauses_configure(configuration);
+    }
+    if (p->busy) {
+        busy_configure(configuration);
     }
     xml_add(cib, "status");
     return cib;

@@ -3,7 +3,7 @@
  *   cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list] [--nodes N] [--trace] [--verbose]
  *               [--inputs FOLDER] [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
  *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks | --fencing | --pauses]
- *               [--healthy [--one-failure]] [--unattended] [--starts]
+ *               [--healthy [--one-failure]] [--unattended] [--busy] [--starts]
  *
  * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
@@ -19,6 +19,7 @@
  * With --pauses the only faults are slow disks and daemons that pause.
  * With --healthy nothing fails, and services must be left alone; --one-failure adds one failure at a time.
  * With --unattended some faults stay, and the healthy majority must recover without an administrator.
+ * With --busy the cluster is never at rest, and the DC must begin each recovery in time.
  * --starts only counts the messages of a start. */
 #include "tests/sim/cluster/fencing.h"
 
@@ -31,6 +32,7 @@
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
+#include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/memory.h"
 #include "tests/sim/cluster/pauses.h"
@@ -225,6 +227,7 @@ static void print_command(const struct job *job)
                : worsen == plan_healthy  ? " --healthy"
                : worsen == plan_one_failure ? " --healthy --one-failure"
                : worsen == plan_unattended ? " --unattended"
+               : worsen == plan_busy     ? " --busy"
                : worsen == plan_fencing  ? " --fencing"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
@@ -373,7 +376,8 @@ static struct options parse_options(int argc, char **argv)
         {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'},
         {"list", no_argument, NULL, 'L'}, {"fencing", no_argument, NULL, 'F'},
         {"pauses", no_argument, NULL, 'Z'}, {"healthy", no_argument, NULL, 'H'},
-        {"one-failure", no_argument, NULL, 'O'}, {"unattended", no_argument, NULL, 'U'}, {NULL, 0, NULL, 0},
+        {"one-failure", no_argument, NULL, 'O'}, {"unattended", no_argument, NULL, 'U'},
+        {"busy", no_argument, NULL, 'B'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
     struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true,
@@ -407,6 +411,7 @@ static struct options parse_options(int argc, char **argv)
         case 'H': worsen = worsen == plan_one_failure ? worsen : plan_healthy; break;
         case 'O': worsen = plan_one_failure; break;
         case 'U': worsen = plan_unattended; break;
+        case 'B': worsen = plan_busy; break;
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'r':
@@ -422,7 +427,7 @@ static struct options parse_options(int argc, char **argv)
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
                         "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
-                        "                    --pauses | --healthy [--one-failure] | --unattended]\n"
+                        "                    --pauses | --healthy [--one-failure] | --unattended | --busy]\n"
                         "                   [--starts] [--nodes 2..32] [--verbose]\n");
         exit(2);
     }

@@ -4,6 +4,7 @@
 #include <stdarg.h>
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
+#include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/idle.h"
@@ -491,6 +492,9 @@ bool scenario_seed(struct world *c)
     }
     if (c->plan.unattended) {
         return unattended_run(c);
+    }
+    if (c->plan.busy) {
+        return busy_run(c);
     }
     if (c->plan.early) {
         cluster_begin(c);
