@@ -246,10 +246,7 @@ struct pe_rsc {
     bool failed, stop_wanted;       /* its state is bad; only a stop mends it */
     bool supposed;                  /* to be active, since a probe failed: nobody has seen it run */
     bool start_pending;             /* a start has no result yet */
-    bool stop_under_way;            /* awaited by the DC that wants this decision */
-    pe_node *activating_on;         /* where it awaits a start or promotion, or NULL ... */
-    enum pe_task activation;        /* ... and which of the two */
-    bool carried;                   /* the DC decides early, while an operation of its own runs */
+    bool stop_under_way;            /* an earlier DC has requested it */
     bool stop_unexpected;           /* active on several nodes: stop it where it should not be */
     bool reload;                    /* changed parameters take effect without a restart */
     bool nested_ok;                 /* connection into a bundle: may run on a remote node itself */
@@ -378,6 +375,7 @@ struct pe_action {
     uint32_t n_inputs;
     xmlNode *triggers;              /* the accepted ones in its synapse, while the graph is made */
     bool sorted;
+    bool answers_claim;             /* a probe */
     bool needs_recovery;            /* forgets a failure: not before something is done about it */
     int required_runnable, runnable_before;
     const char *created_by;         /* for explanations, as are the next two */
@@ -464,6 +462,14 @@ struct pe_doubt {
 };
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt);      /* nobody can probe there now */
 
+/* An operation that an earlier DC has requested, and whose result the present DC awaits. */
+struct pe_in_flight {
+    pe_rsc *rsc;
+    pe_node *node;
+    enum pe_task task;
+    pe_node *target;                /* of a migrate_to */
+};
+
 struct pe_sched {
     struct pe_arena *arena;
     xmlNode *cib;
@@ -517,6 +523,10 @@ struct pe_sched {
         struct pe_doubt *v;
         uint32_t n, cap;
     } doubts;
+    struct {
+        struct pe_in_flight *v;
+        uint32_t n, cap;
+    } in_flight;
     int n_disabled, n_blocked, n_instances;
     int64_t recheck_by;             /* epoch seconds, 0 none */
 
@@ -573,6 +583,7 @@ int pe_node_health(const pe_sched *s, const pe_node *n);          /* -1 red, 0 y
 pe_rsc *pe_top(const pe_rsc *r);            /* outermost ancestor below any bundle */
 pe_rsc *pe_outer(const pe_rsc *r);          /* outermost ancestor, bundles included */
 bool pe_bundled(const pe_rsc *r);
+bool pe_carries_node(const pe_rsc *r);      /* a connection, a guest's machine, or a part of a bundle */
 static inline bool pe_is_clone(const pe_rsc *r)
 {
     return r != NULL && r->variant == PE_CLONE;

@@ -20,7 +20,7 @@ SIMULATORS = {
     "clusters": ("cluster/cluster-sim", 10,
                  ["", "--rough", "--dense", "--disks", "--watchdog", "--slow 20", "--guests 60",
                   "--fencing", "--pauses", "--rehearsals", "--rehearsals --fencing", "--healthy",
-                  "--healthy --one-failure", "--unattended"]),
+                  "--healthy --one-failure", "--unattended", "--busy"]),
 }
 # the faults of tests/sim/README.md, "Known and not fixed", by the check that finds them
 KNOWN = {

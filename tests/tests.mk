@@ -19,7 +19,7 @@ LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/twin/live/test_routines.py tests/lab/test_with_debian.py tests/lab/test_remote.py \
 	tests/lab/test_fencing.py tests/lab/test_migration.py tests/lab/chaos.py \
 	tests/lab/test_bundle.py tests/lab/test_guest.py tests/lab/test_systemd_services.py \
-	tests/lab/test_sbd_sync.py tests/lab/test_repair.py tests/lab/test_linked_build.py tests/lab/test_answers.py \
+	tests/lab/test_sbd_sync.py tests/lab/test_linked_build.py tests/lab/test_answers.py \
 	tests/lab/test_secrets.py tests/lab/test_log_lines.py tests/lab/test_remote_rack.py \
 	tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py tests/lab/test_pause_matrix.py
 LONG_LAB_TESTS += tests/lab/test_systemd_habits.py tests/lab/test_systemd_servers.py

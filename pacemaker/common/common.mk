@@ -10,6 +10,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/log.c pacemaker/common/log.h \
 	pacemaker/common/xml/message.c pacemaker/common/xml/message.h \
 	pacemaker/common/must_hold.h \
+	pacemaker/common/config/dc_view.c pacemaker/common/config/dc_view.h \
 	pacemaker/common/config/fence_action.h \
 	pacemaker/common/config/node_state.h \
 	pacemaker/common/config/op_digest.c pacemaker/common/config/op_digest.h \

@@ -56,9 +56,8 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/transition/fencing.c \
 	pacemaker/crmd/transition/former_probes.c pacemaker/crmd/transition/former_probes.h \
 	pacemaker/crmd/transition/outage_time.c \
-	pacemaker/crmd/transition/pe.c \
+	pacemaker/crmd/transition/pe.c pacemaker/crmd/transition/pe_input.c \
 	pacemaker/crmd/transition/te_awaited.c \
-	pacemaker/crmd/transition/te_carry.c \
 	pacemaker/crmd/transition/te_diff.c \
 	pacemaker/crmd/transition/te_graph.c \
 	pacemaker/crmd/transition/te_number.c \
@@ -149,8 +148,6 @@ unit_tests += tests/unit/pacemaker/crmd/test_solo_results
 tests_unit_pacemaker_crmd_test_solo_results_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_shutdown
 tests_unit_pacemaker_crmd_test_solo_shutdown_LDADD = $(libcrmdsolo)
-unit_tests += tests/unit/pacemaker/crmd/test_solo_early
-tests_unit_pacemaker_crmd_test_solo_early_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_transitions
 tests_unit_pacemaker_crmd_test_solo_transitions_LDADD = $(libcrmdsolo)
 

@@ -40,7 +40,8 @@ void pe_order_remote_actions(pe_sched *s);
 bool pe_host_in_doubt(const pe_rsc *connection);
 void pe_fence_if_unreachable(pe_sched *s, pe_node *remote); /* one that is offline */
 void pe_order_after_connection(pe_sched *s, pe_action *start);
-/* Of a guest node that is about to move live: it is made where the connection is before. */
+bool pe_guest_is_connected(const pe_node *guest);
+/* A probe on a guest node that precedes any stop of the connection, and so goes through its present host. */
 bool pe_probes_before_move(const pe_action *a);
 enum pe_remote_state { REMOTE_UNKNOWN, REMOTE_ALIVE, REMOTE_RESTING, REMOTE_FAILED, REMOTE_STOPPED };
 enum pe_remote_state pe_remote_state(const pe_node *n);
@@ -48,6 +49,12 @@ enum pe_remote_state pe_remote_state(const pe_node *n);
 /* ---- unprobed.c ---- */
 void pe_connect_guests(pe_sched *s);        /* before the probes are created */
 void pe_probe_before_recovery(pe_sched *s); /* when it is known which actions are required */
+
+/* ---- probe_waits.c ---- */
+/* The top-level resources whose plan may change if one of those is found running, as a new set. */
+GHashTable *pe_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted);
+/* The stops and demotions of failed resources, and the actions that they wait for. Likewise. */
+GHashTable *pe_recovery_steps(const pe_sched *s);
 
 /* ---- fencing.c ---- */
 void pe_fence_and_shutdown(pe_sched *s);

@@ -273,8 +273,10 @@ bool pe_doubt_needs_fencing(const struct pe_doubt *doubt)
 
 static bool can_probe(pe_sched *s, const struct pe_doubt *doubt)
 {
-    return pe_clean(doubt->node) &&
-           (!pe_is_guest(doubt->node) || pe_guest_allows_probe(s, doubt->rsc, doubt->node));
+    const pe_node *n = doubt->node;
+
+    return pe_clean(n) &&
+           (!pe_is_guest(n) || pe_guest_is_connected(n) || pe_guest_allows_probe(s, doubt->rsc, n));
 }
 
 /* 1. A resource starts on a node, and a cleanup erases that history.
@@ -340,7 +342,7 @@ static void probe_before(pe_sched *s, const struct pe_doubt *doubt)
 /* 1. The administrator stops an unmanaged service by hand.
  * 2. A probe would end its recurring monitor, and none is started for an unmanaged resource that is down.
  * 3. Nothing would see the administrator start it again, and the cluster would later start a second copy.
- * So the probe waits until the resource is managed again, or its node is about to leave. The cluster
+ * So the claim adds no probe until the resource is managed again, or its node is about to leave. The cluster
  * starts nothing meanwhile. Scenario: no_probe_ends_the_monitor_of_what_an_administrator_handles. */
 static bool is_in_administrators_hands(const struct pe_doubt *doubt)
 {
@@ -354,14 +356,15 @@ void pe_probe_for_claims(pe_sched *s)
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         struct pe_doubt *doubt = &s->doubts.v[i];
 
-        if (!can_probe(s, doubt) || is_in_administrators_hands(doubt)) {
+        if (!can_probe(s, doubt)) {
             continue;
         }
         doubt->answer = planned_answer(s, doubt);
-        if (doubt->answer == NULL) {
+        if (doubt->answer == NULL && !is_in_administrators_hands(doubt)) {
             doubt->answer = pe_probe_action(s, doubt->rsc, doubt->node);
         }
-        if (doubt->answer->task == TASK_MONITOR) {
+        if (doubt->answer != NULL && doubt->answer->task == TASK_MONITOR) {
+            doubt->answer->answers_claim = true;
             probe_before(s, doubt);
         }
     }

@@ -139,12 +139,27 @@ static bool known_task(enum pe_task t)
     }
 }
 
+bool pe_guest_is_connected(const pe_node *guest)
+{
+    const pe_rsc *connection = guest->conn, *machine = connection->container;
+    bool connection_works = connection->running.n == 1 && pe_clean(connection->running.v[0]) &&
+                            !connection->failed && !connection->start_pending;
+
+    return connection_works && machine->running.n > 0 && !machine->failed && !guest->reset_needed;
+}
+
+/* What a claim names probably runs, and has to be stopped before its machine is. */
 bool pe_probes_before_move(const pe_action *a)
 {
     const pe_rsc *connection = a->node->conn;
 
-    return a->task == TASK_MONITOR && a->interval == 0 && connection->container != NULL &&
-           connection->running.n > 0 && !connection->failed && pe_moves_live(connection->container);
+    if (a->task != TASK_MONITOR || a->interval > 0 || connection->container == NULL) {
+        return false;
+    }
+    if (a->answers_claim && pe_guest_is_connected(a->node)) {
+        return true;
+    }
+    return connection->running.n > 0 && !connection->failed && pe_moves_live(connection->container);
 }
 
 /* Its machine goes on, so that nothing can be asked for in it before it is connected again. */

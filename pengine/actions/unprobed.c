@@ -159,25 +159,51 @@ static bool disturbs_a_service(pe_sched *s, const pe_action *a)
     return a->task == TASK_STOP || a->task == TASK_DEMOTE || a->task == TASK_MIGRATE_TO;
 }
 
-/* A probe that finds what is missing aborts the transition. Any resource may have been moved or stopped for
- * that loss, so all of them wait. One pseudo action in between keeps the links few. */
+/* A probe that finds what is missing aborts the transition. One pseudo action between the probes and what
+ * waits for them keeps the links few. */
 static void await_probes(pe_sched *s, const struct pe_action_vec *probes, const char *name,
-                         bool (*has_to_wait)(pe_sched *s, const pe_action *a))
+                         const struct pe_action_vec *waiting)
 {
-    pe_action *probed = NULL;
-
-    if (probes->n == 0) {
+    if (probes->n == 0 || waiting->n == 0) {
         return;
     }
-    for (uint32_t i = 0; i < s->actions.n; i++) {
-        if (has_to_wait(s, s->actions.v[i])) {
-            probed = pe_pseudo(s, name, name);
-            probed->flags &= ~(uint32_t)AF_OPTIONAL;
-            pe_link(s, probed, s->actions.v[i], LF_SEQ);
-        }
+    pe_action *probed = pe_pseudo(s, name, name);
+
+    probed->flags &= ~(uint32_t)AF_OPTIONAL;
+    for (uint32_t i = 0; i < waiting->n; i++) {
+        pe_link(s, probed, waiting->v[i], LF_SEQ);
     }
     for (uint32_t i = 0; i < probes->n; i++) {
         pe_link(s, probes->v[i], probed, LF_SEQ);
+    }
+}
+
+/* The actions that may be needless if those resources run after all. except: a set of actions, or NULL. */
+static struct pe_action_vec disturbances(pe_sched *s, const struct pe_rsc_vec *doubted, GHashTable *except)
+{
+    g_autoptr(GHashTable) related = pe_related_to(s, doubted);
+    struct pe_action_vec found = {0};
+
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        pe_action *a = s->actions.v[i];
+        bool is_excepted = except != NULL && g_hash_table_contains(except, a);
+
+        if (disturbs_a_service(s, a) && g_hash_table_contains(related, pe_outer(a->rsc)) && !is_excepted) {
+            PE_PUSH(s, &found, a);
+        }
+    }
+    return found;
+}
+
+static void add_resources_of(pe_sched *s, const pe_node *n, struct pe_rsc_vec *resources)
+{
+    for (uint32_t i = 0; i < n->running.n; i++) {
+        PE_PUSH(s, resources, n->running.v[i]);
+    }
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (s->doubts.v[i].node == n) {
+            PE_PUSH(s, resources, s->doubts.v[i].rsc);
+        }
     }
 }
 
@@ -185,23 +211,25 @@ static void await_probes(pe_sched *s, const struct pe_action_vec *probes, const 
 static void probe_missing_nodes_first(pe_sched *s)
 {
     struct pe_action_vec probes = {0};
+    struct pe_rsc_vec doubted = {0};
 
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_rsc *missing = missing_part(s->nodes.v[i]);
 
         if (missing != NULL && has_claim(s, s->nodes.v[i])) {
             probe_before_fencing(s, missing, s->nodes.v[i], &probes);
+            PE_PUSH(s, &doubted, missing);
+            add_resources_of(s, s->nodes.v[i], &doubted);
         }
     }
-    await_probes(s, &probes, "remote_nodes_probed", disturbs_a_service);
+    if (probes.n > 0) {
+        const struct pe_action_vec waiting = disturbances(s, &doubted, NULL);
+
+        await_probes(s, &probes, "remote_nodes_probed", &waiting);
+    }
 }
 
 /* ---- a resource that probably runs, although the history does not show it ---- */
-
-static bool disturbs_a_sound_service(pe_sched *s, const pe_action *a)
-{
-    return disturbs_a_service(s, a) && !a->rsc->failed;
-}
 
 /* The stops for a lost node or a lost quorum are due whatever a probe finds. */
 static bool is_whole(const pe_sched *s)
@@ -218,15 +246,74 @@ static bool is_whole(const pe_sched *s)
 static void probe_claimed_resources_first(pe_sched *s)
 {
     struct pe_action_vec probes = {0};
+    struct pe_rsc_vec doubted = {0};
 
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         pe_action *answer = s->doubts.v[i].answer;
 
         if (answer != NULL && answer->task == TASK_MONITOR && begins_at_once(s, answer)) {
             PE_PUSH(s, &probes, answer);
+            PE_PUSH(s, &doubted, s->doubts.v[i].rsc);
         }
     }
-    await_probes(s, &probes, "claims_probed", disturbs_a_sound_service);
+    if (probes.n > 0) {
+        g_autoptr(GHashTable) recovery = pe_recovery_steps(s);
+        const struct pe_action_vec waiting = disturbances(s, &doubted, recovery);
+
+        await_probes(s, &probes, "claims_probed", &waiting);
+    }
+}
+
+/* ---- a machine or a node that nobody has looked at ---- */
+
+/* The machine may run although it is not to start, and so may whatever would be probed in it. */
+static void probe_machine_before_starts(pe_sched *s, pe_node *guest)
+{
+    pe_rsc *machine = guest->conn->container;
+    const struct pe_action_vec *monitors = pe_actions_of(machine, TASK_MONITOR);
+    struct pe_action_vec probes = {0}, starts = {0};
+
+    for (uint32_t i = 0; i < monitors->n; i++) {
+        if (begins_at_once(s, monitors->v[i])) {
+            PE_PUSH(s, &probes, monitors->v[i]);
+        }
+    }
+    for (uint32_t i = 0; probes.n > 0 && i < s->actions.n; i++) {
+        pe_action *a = s->actions.v[i];
+
+        if (a->task == TASK_START && !(a->flags & AF_PSEUDO) && pe_wants_probe(a->rsc, guest) &&
+            pe_eligible(s, a)) {
+            PE_PUSH(s, &starts, a);
+        }
+    }
+    await_probes(s, &probes, pe_printf(s, "%s_probed", machine->id), &starts);
+}
+
+/* A node that has shut down counts as running nothing, so it stays until its probes have answered. One that
+ * finds a resource aborts the transition, and the next one stops that resource first. */
+static void probe_before_shutdown(pe_sched *s, pe_node *n)
+{
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        pe_action *a = s->actions.v[i];
+
+        if (a->task == TASK_MONITOR && a->interval == 0 && a->node == n && begins_at_once(s, a)) {
+            pe_link(s, a, pe_shutdown_action(s, n), LF_SEQ);
+        }
+    }
+}
+
+static void probe_nodes_first(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        pe_node *n = s->nodes.v[i];
+        bool is_machine = pe_is_guest(n) && !pe_bundled(n->conn->container);
+
+        if (is_machine && n->discovery_enabled && n->conn->container->running.n == 0) {
+            probe_machine_before_starts(s, n);
+        } else if (n->type == PE_MEMBER && pe_clean(n) && n->shutdown) {
+            probe_before_shutdown(s, n);
+        }
+    }
 }
 
 /* ---- a promoted instance that nobody remembers ---- */
@@ -268,7 +355,7 @@ static void collect_probes(pe_sched *s, pe_rsc *r, struct pe_action_vec *probes)
     for (uint32_t i = 0; i < monitors->n; i++) {
         pe_action *probe = monitors->v[i];
 
-        if (pe_eligible(s, probe) && has_unknown_past(s, probe->node)) {
+        if (begins_at_once(s, probe) || (pe_eligible(s, probe) && has_unknown_past(s, probe->node))) {
             PE_PUSH(s, probes, probe);
         }
     }
@@ -314,6 +401,7 @@ void pe_probe_before_recovery(pe_sched *s)
 {
     if (claims_of(s->cib) != NULL) {
         probe_before_promotions(s);
+        probe_nodes_first(s);
     }
     probe_missing_nodes_first(s);
     if (is_whole(s)) {

@@ -37,9 +37,9 @@ bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n)
     return true;
 }
 
-bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n)
+bool pe_wants_probe(const pe_rsc *r, const pe_node *n)
 {
-    struct pe_entry *e = pe_entry_of(&r->allowed, n);
+    const struct pe_entry *e = pe_entry_of(&r->allowed, n);
     bool guest = pe_is_guest(n);
 
     if (n->type == PE_REMOTE && (r->fencedev || r->is_conn || (guest && never_on_guests(r)))) {
@@ -51,10 +51,12 @@ bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n)
     if ((r->exclusive || pe_top(r)->exclusive) && (e == NULL || e->discover != DISCOVER_EXCLUSIVE)) {
         return false;
     }
-    if ((e != NULL ? (enum pe_discover)e->discover : n->discover) == DISCOVER_NEVER) {
-        return false;
-    }
-    return !guest || pe_guest_allows_probe(s, r, n);
+    return (e != NULL ? (enum pe_discover)e->discover : n->discover) != DISCOVER_NEVER;
+}
+
+bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n)
+{
+    return pe_wants_probe(r, n) && (!pe_is_guest(n) || pe_guest_allows_probe(s, r, n));
 }
 
 bool pe_known_anywhere(const pe_rsc *r, const pe_node *n)

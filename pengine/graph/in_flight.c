@@ -1,37 +1,87 @@
-/* Marks the actions that have to wait for an operation in flight (doc/design/transitions.md). The DC does not
- * run them. It decides again when that operation has ended. */
+/* Decides which actions wait for an operation of an earlier DC (doc/design/transitions.md), and marks them.
+ * The DC does not run them. It decides again when that operation has ended. */
 #include "pengine/graph/graph.h"
 
-static const char *history_name(const pe_rsc *r)
-{
-    return r->hname != NULL ? r->hname : r->id;
-}
+#include "pacemaker/common/text.h"
 
-void pe_hold_action(const pe_action *a, const pe_rsc *holder)
+static void hold(const pe_action *a, const struct pe_in_flight *op)
 {
     if (a->triggers != NULL) {
-        xml_set(a->triggers->parent, "held-by", history_name(holder));
+        xml_set(a->triggers->parent, "held-by", op->rsc->hname != NULL ? op->rsc->hname : op->rsc->id);
     }
 }
 
+/* ---- actions of the same resource ---- */
+
+static bool is_of_same_primitive(pe_sched *s, const pe_action *a, const struct pe_in_flight *op)
+{
+    return a->rsc == op->rsc || same_text(pe_config_id(s, a->rsc), pe_config_id(s, op->rsc));
+}
+
+/* The instances of an anonymous clone have one name, so on one node they are one service. */
+static bool is_of_same_service(const pe_action *a, const struct pe_in_flight *op, const pe_node *node)
+{
+    return a->rsc == op->rsc || (!a->rsc->unique && a->node == node);
+}
+
+static bool has_to_wait(const pe_action *a, const struct pe_in_flight *op)
+{
+    bool is_on_target = a->node == op->target && is_of_same_service(a, op, op->target);
+    bool is_same_service = is_of_same_service(a, op, op->node);
+
+    switch (a->task) {
+    case TASK_MONITOR:
+        /* A probe could report "not running" just before the resource arrives. */
+        return a->interval == 0 && is_on_target;
+    case TASK_STOP:
+        /* With this priority the scheduler has given up on the source, which reports no result. If the
+         * service arrives after this stop, the migration's claim has the target probed. */
+        return is_same_service && !(is_on_target && a->priority == SCORE_INF);
+    case TASK_PROMOTE: return is_same_service || op->task == TASK_PROMOTE || op->task == TASK_DEMOTE;
+    case TASK_START:
+    case TASK_DEMOTE:
+    case TASK_MIGRATE_TO:
+    case TASK_MIGRATE_FROM: return is_same_service;
+    case TASK_DELETE:
+        /* If a stop fails, the resource must not have been forgotten. */
+        return is_same_service && a->node == op->node;
+    default: return false;
+    }
+}
+
+static void hold_own_actions(pe_sched *s, const struct pe_in_flight *op)
+{
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        const pe_action *a = s->actions.v[i];
+        bool is_for_an_agent = a->rsc != NULL && a->node != NULL && !(a->flags & AF_PSEUDO);
+
+        if (is_for_an_agent && a->triggers != NULL && has_to_wait(a, op) && is_of_same_primitive(s, a, op)) {
+            hold(a, op);
+        }
+    }
+}
+
+/* ---- what is ordered after a start or promotion ---- */
+
 /* Of the actions that the graph lacks, only these pass an order on: they stand for the operation's end in its
  * group or clone, or for clone-min. Any other has been done, and what follows it need not wait. */
-static bool marks_the_end(const pe_action *a, const pe_rsc *r)
+static bool marks_the_end(const pe_action *a, const struct pe_in_flight *op)
 {
-    enum pe_task end = r->activation == TASK_START ? TASK_STARTED : TASK_PROMOTED;
+    enum pe_task end = op->task == TASK_START ? TASK_STARTED : TASK_PROMOTED;
 
     if (!(a->flags & AF_PSEUDO) || a->rsc == NULL) {
         return (a->flags & AF_PSEUDO) != 0;
     }
-    return pe_outer(a->rsc) == pe_outer(r) &&
+    return pe_outer(a->rsc) == pe_outer(op->rsc) &&
            (a->task == end || a->task == TASK_NOTIFY || a->task == TASK_NOTIFIED);
 }
 
-/* An earlier DC has requested the start or promotion. The history counts it as done, so the graph makes
- * nothing wait for it. The links of the action still show what would have waited. A fencing never waits,
- * because the operation may need it in order to end. */
-static void hold_followers(const pe_rsc *r, const struct pe_keyset *awaited, GHashTable *seen)
+/* The history counts the operation as done, so the graph makes nothing wait for it. The links of the action
+ * still show what would have waited. A fencing never waits, because the operation may need it in order to
+ * end. */
+static void hold_followers(pe_sched *s, const struct pe_in_flight *op, GHashTable *seen)
 {
+    const struct pe_keyset *awaited = pe_key(s, op->rsc, op->task);
     GQueue open = G_QUEUE_INIT;
 
     for (uint32_t i = 0; i < awaited->actions.n; i++) {
@@ -41,49 +91,32 @@ static void hold_followers(const pe_rsc *r, const struct pe_keyset *awaited, GHa
         if (a->task == TASK_STONITH || !g_hash_table_add(seen, a)) {
             continue;
         }
-        pe_hold_action(a, r);
+        hold(a, op);
         for (uint32_t i = 0; i < a->after.n; i++) {
             pe_action *next = a->after.v[i].action;
 
-            if (a->after.v[i].flags != LF_NONE && ((next->flags & AF_IN_GRAPH) || marks_the_end(next, r))) {
+            if (a->after.v[i].flags != LF_NONE && ((next->flags & AF_IN_GRAPH) || marks_the_end(next, op))) {
                 g_queue_push_tail(&open, next);
             }
         }
     }
 }
 
-/* No result comes from a node that is to be fenced. */
-static bool activation_will_end(const pe_rsc *r)
-{
-    return r->activating_on != NULL && pe_clean(r->activating_on);
-}
-
-static void list_resources(GPtrArray *list, const struct pe_rsc_vec *resources)
-{
-    for (uint32_t i = 0; i < resources->n; i++) {
-        g_ptr_array_add(list, resources->v[i]);
-        list_resources(list, &resources->v[i]->children);
-    }
-}
-
 void pe_hold_for_in_flight(pe_sched *s)
 {
-    g_autoptr(GPtrArray) resources = g_ptr_array_new();
-    g_autoptr(GPtrArray) carried = g_ptr_array_new();
     g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
 
-    list_resources(resources, &s->resources);
-    for (guint i = 0; i < resources->len; i++) {
-        pe_rsc *r = resources->pdata[i];
+    for (uint32_t i = 0; i < s->in_flight.n; i++) {
+        const struct pe_in_flight *op = &s->in_flight.v[i];
+        bool is_fenced = pe_is_guest(op->node) ? op->node->reset_needed : op->node->unclean;
+        bool activates = op->task == TASK_START || op->task == TASK_PROMOTE;
 
-        if (r->carried) {
-            g_ptr_array_add(carried, r);
-            xml_set(xml_add(s->graph, "carried"), "id", history_name(r));
-        } else if (activation_will_end(r)) {
-            hold_followers(r, pe_key(s, r, r->activation), seen);
+        if (is_fenced) { /* no result will come */
+            continue;
         }
-    }
-    if (carried->len > 0) {
-        pe_hold_tied(s, resources, carried);
+        hold_own_actions(s, op);
+        if (activates && op->node->online && !pe_carries_node(op->rsc)) {
+            hold_followers(s, op, seen);
+        }
     }
 }

@@ -22,6 +22,11 @@ bool pe_bundled(const pe_rsc *r)
     return pe_top(r)->parent != NULL;
 }
 
+bool pe_carries_node(const pe_rsc *r)
+{
+    return r->is_container || r->is_conn || pe_bundled(r);
+}
+
 bool pe_is_anonymous_clone(const pe_rsc *r)
 {
     return pe_is_clone(r) && !r->unique;

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "pacemaker/common/config/dc_view.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/model/pe.h"
@@ -371,6 +372,29 @@ static void report_verdict(const struct attempt *a, xmlNode *failure)
     }
 }
 
+static bool is_lost(const struct attempt *a, const char *node)
+{
+    for (size_t i = 0; node != NULL && i < a->n_lost; i++) {
+        if (strcasecmp(a->lost[i], node) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only the nodes that vote in this partition have. The state of any other is about to be marked. */
+static bool has_shared_quorum(const void *arg, const char *name)
+{
+    const struct attempt *a = arg;
+    const pe_node *n = pe_node_by_name(a->r->present, name);
+
+    if (n == NULL || (n->type == PE_MEMBER && n->online && !is_lost(a, name))) {
+        return true;
+    }
+    touch(a->r, name);
+    return false;
+}
+
 /* Rehearses what was written into the status of the working CIB. */
 static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
 {
@@ -383,11 +407,8 @@ static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
     a->fenced = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     a->fates = g_new0(struct fate, n + 1);
     a->unclean = g_new0(bool, a->n_lost + 1);
-    xml_set(a->r->work, "have-quorum", quorate ? "1" : "0");
-    /* as a DC that has had quorum tells its scheduler: only then does no-quorum-policy=fence count */
-    if (a->r->present->quorum) {
-        xml_set(a->r->work, "no-quorum-panic", quorate ? "0" : "1");
-    }
+    dc_view_apply(&(struct dc_view){.quorate = quorate, .had_quorum = a->r->present->quorum,
+                                    .shared_quorum = has_shared_quorum, .arg = a}, a->r->work);
     settled = play(a);
     xml_set(failure, "survives", "true");
     quorum_add_xml(failure, &a->quorum);
@@ -418,16 +439,6 @@ static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
 }
 
 /* ---- what fails ---- */
-
-static bool is_lost(const struct attempt *a, const char *node)
-{
-    for (size_t i = 0; node != NULL && i < a->n_lost; i++) {
-        if (strcasecmp(a->lost[i], node) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
 
 static void replace(xmlNode *old, const xmlNode *by)
 {
@@ -529,21 +540,6 @@ static void enter_standby(const rehearsal_t *r, const char *node)
     xml_set(transient_attribute(state, "standby"), "value", "on");
 }
 
-/* As the controller does without quorum (mark_late_nodes()): nothing moves to a node that does not vote in
- * this partition, remote nodes above all. */
-static void mark_outsiders(const struct attempt *a)
-{
-    xml_foreach(state, xml_first(a->r->work, "status"), "node_state") {
-        const char *name = xml_get(state, "uname");
-        const pe_node *n = name != NULL ? pe_node_by_name(a->r->present, name) : NULL;
-
-        if (n != NULL && (n->type != PE_MEMBER || !n->online || is_lost(a, name))) {
-            touch(a->r, name);
-            xml_set(state, "never-quorate", "true");
-        }
-    }
-}
-
 static xmlNode *rehearse_side(rehearsal_t *r, const struct rehearsal_failure *what, const xmlNode *other_side)
 {
     struct attempt a = {.other_side = other_side, .r = r, .lost = (const char *const *)what->nodes,
@@ -558,9 +554,6 @@ static xmlNode *rehearse_side(rehearsal_t *r, const struct rehearsal_failure *wh
     }
     lose(&a);
     a.quorum = quorum_after(r, what);
-    if (!plays_quorate(&a)) {
-        mark_outsiders(&a);
-    }
     return perform(&a, what);
 }
 

@@ -297,19 +297,21 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
 
 /* An operation that the DC awaits will end: a start is as good as done, though what depends on it waits; what
  * stops has to be started again when it is still wanted. Where nodes live is not decided before it ended. */
-static void under_way(struct evaluation *e, const char *task)
+static void under_way(struct evaluation *e, const xmlNode *op)
 {
-    if (e->r->is_container || e->r->is_conn || pe_bundled(e->r)) {
+    enum pe_task task = pe_task_of(xml_get(op, "operation"));
+    pe_node *target = task == TASK_MIGRATE_TO ? pe_node_by_name(e->s, xml_get(op, "migrate_target")) : NULL;
+
+    if (task == TASK_MONITOR) { /* only inputs that earlier releases have saved mark one */
         return;
     }
-    if (strcmp(task, "start") == 0) {
-        e->r->activating_on = e->node;
-        e->r->activation = TASK_START;
+    PE_PUSH(e->s, &e->s->in_flight, ((struct pe_in_flight){e->r, e->node, task, target}));
+    if (pe_carries_node(e->r)) {
+        return;
+    }
+    if (task == TASK_START) {
         clear_failure(e);
-    } else if (strcmp(task, "promote") == 0) {
-        e->r->activating_on = e->node;
-        e->r->activation = TASK_PROMOTE;
-    } else if (strcmp(task, "stop") == 0) {
+    } else if (task == TASK_STOP) {
         e->r->stop_under_way = true;
         clear_failure(e);
         if (e->r->role < ROLE_STARTED) {
@@ -334,8 +336,7 @@ static void pending(struct evaluation *e, xmlNode *op)
     const char *task = xml_get(op, "operation");
 
     if (bool_true(xml_get(op, "under-way"))) {
-        e->r->carried = e->r->carried || bool_true(xml_get(op, "carried"));
-        under_way(e, task);
+        under_way(e, op);
     } else if (has_failed_since(e, op)) {
         return;
     }

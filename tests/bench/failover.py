@@ -1,4 +1,4 @@
-"""Three lab hosts with a service that costs nothing: how long their start, a failover and a repair take."""
+"""Three lab hosts with a service that costs nothing: how long their start and a failover take."""
 import os
 import re
 import time
@@ -12,12 +12,6 @@ RESOURCE = """<configuration><crm_config><cluster_property_set id="cib-bootstrap
 <nvpair id="o-s" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><resources>
 <primitive id="flag" class="ocf" provider="lab" type="Flag"><operations>
 <op id="flag-m" name="monitor" interval="1s"/></operations></primitive></resources></configuration>"""
-REPAIR = """<configuration><resources>
-<primitive id="flag" class="ocf" provider="lab" type="Flag"><operations>
-<op id="flag-m" name="monitor" interval="1s"/></operations></primitive>
-<primitive id="slow" class="ocf" provider="lab" type="Slow"><operations>
-<op id="slow-s" name="start" interval="0" timeout="60s"/></operations></primitive></resources>
-</configuration>"""
 AGENT = """#!/bin/sh
 # A service that costs nothing: a mark on the host, and its owner on the disk the hosts share
 mark=/run/lab-flag
@@ -46,26 +40,6 @@ def seconds_until(condition, since):
     return time.monotonic() - since
 
 
-SLOW = """#!/bin/sh
-# A service that takes long to start
-mark=/run/lab-slow
-case "$1" in
-meta-data) cat <<END
-<?xml version="1.0"?><resource-agent name="Slow"><version>1.1</version>
-<longdesc>Slow</longdesc><shortdesc>Slow</shortdesc>
-<parameters/><actions><action name="start" timeout="60s"/><action name="stop" timeout="20s"/>
-<action name="monitor" timeout="20s" interval="10s"/><action name="meta-data" timeout="5s"/></actions>
-</resource-agent>
-END
-;;
-start) touch $mark; sleep 30 ;;
-stop) rm -f $mark ;;
-monitor) [ -e $mark ] || exit 7 ;;
-*) exit 3 ;;
-esac
-"""
-
-
 class Run:
     def __init__(self, stack, build, name):
         self.lab = L.new_lab(name, [stack] * 3, build)
@@ -74,7 +48,6 @@ class Run:
         L.configure_corosync(self.c.hosts)
         for h in self.c.hosts:
             h.write("/usr/lib/ocf/resource.d/lab/Flag", AGENT, 0o755)
-            h.write("/usr/lib/ocf/resource.d/lab/Slow", SLOW, 0o755)
 
     def owner(self):
         try:
@@ -116,16 +89,3 @@ class Run:
         host.power_off()
         gone = seconds_until(lambda: any(self.in_log(h, lost) for h in rest), begin)
         return gone, seconds_until(lambda: self.owner() not in ("", host.name), begin)
-
-    def repair(self):
-        """Seconds until a service that fails is there again while another starts."""
-        time.sleep(5)       # the original may overlook a failure right after the start of the monitor
-        survivor = self.c.up_hosts()[0]
-        survivor.write("/root/repair.xml", REPAIR)
-        survivor.run("cibadmin", "-M", "-c", "-o", "configuration", "-x", "/root/repair.xml")
-        seconds_until(lambda: any(h.run("test", "-e", "/run/lab-slow", check=False).returncode == 0
-                                  for h in self.c.up_hosts()), time.monotonic())
-        host = next(h for h in self.c.hosts if h.name == self.owner())
-        begin = time.monotonic()
-        host.run("rm", "/run/lab-flag", FLAG)
-        return seconds_until(self.owner, begin)

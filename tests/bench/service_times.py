@@ -5,7 +5,7 @@ usage: service_times.py [--build DIR] [--minutes N] [--rings 3,16,32,48] [--reso
                         [--stacks ours,debian,debian13]
 
 Everything runs on this machine, in lab hosts and network namespaces: rings of many corosync daemons, a power
-cut and a failure in a cluster of three hosts, many resources started at once. Progress is told on standard
+cut in a cluster of three hosts, many resources started at once. Progress is told on standard
 error, the table comes at the end on standard output, as doc/performance.md has it. A part that fails is tried
 once more at the end. After --minutes (default: 24) it ends, and what was not reached is missing from the
 table. Without --build the tree in $top_builddir (default: build) is installed
@@ -66,7 +66,6 @@ LOST = "power cut in a ring of %d: known to all"
 LOST_EARLY = "power cut in a ring of %d with detect_silent_nodes: known to all"
 FORMED = "start of %d daemons: one ring"
 ELSEWHERE = "membership known: service up elsewhere"
-REPAIRED = "a service fails while another takes 30 s to start: repaired"
 MANY = "%d resources probed, started and monitored on three hosts"
 CPU = "processor time of the three corosync meanwhile"
 MEMORY = "memory of one host's daemons then (PSS), MB"
@@ -98,7 +97,6 @@ def failures(table, stack, build):
         table.note(STARTED, stack, run.first_start())
         gone, moved = run.failover()
         table.note(ELSEWHERE, stack, moved - gone)
-        table.note(REPAIRED, stack, run.repair())
     finally:
         run.lab.down()
 
@@ -160,7 +158,7 @@ def main():
     args.groups = args.resources // 3
     args.build = args.build or install(tree.BUILD)
     table = Table([row % n for row in (LOST, LOST_EARLY, FORMED) for n in rings] +
-                  [STARTED, ELSEWHERE, REPAIRED, MANY % (3 * args.groups), CPU, MEMORY, RING_MEMORY],
+                  [STARTED, ELSEWHERE, MANY % (3 * args.groups), CPU, MEMORY, RING_MEMORY],
                   args.stacks)
     for number in (signal.SIGALRM, signal.SIGTERM):
         signal.signal(number, time_is_up)

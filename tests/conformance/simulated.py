@@ -48,12 +48,11 @@ def states(first_seed, per_run):
 
 
 def remove_live_marks(cib):
-    """No upstream DC has claims, or decides while actions run. The simulator checks what those change."""
+    """No upstream DC has claims, or awaits an earlier DC's operations. The simulator checks what those change."""
     for claims in cib.findall("status/claims"):
         cib.find("status").remove(claims)
     for entry in cib.iter("lrm_rsc_op"):
         entry.attrib.pop("under-way", None)
-        entry.attrib.pop("carried", None)
 
 
 def actions(program, cib):

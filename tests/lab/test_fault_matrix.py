@@ -116,6 +116,18 @@ def tables(cells, results):
             yield from ("| %s | %s |" % (fault, " | ".join(row)) for fault, row in rows.items())
 
 
+def slower_cells(cells, results):
+    """To be looked into. They fail no test, since the seconds depend on the machine's load."""
+    yield "Cells in which Quorate is without service for a quarter and 3 s longer than upstream:"
+    for setup, faults in cells.items():
+        for fault in faults:
+            quorate, upstream = (results[setup, stack][fault] for stack in STACKS)
+            if not isinstance(quorate, Result) or not isinstance(upstream, Result):
+                continue
+            if quorate.outage > max(1.25 * upstream.outage, upstream.outage + 3):
+                yield "%s, %s: %.0f / %.0f" % (setup, fault, quorate.outage, upstream.outage)
+
+
 def chosen(args):
     """{setup: faults}"""
     if not (args.all or args.setup or args.fault):
@@ -144,6 +156,7 @@ def main():
                          lambda s=setup, f=fault: compare(*(results[s, stack][f] for stack in STACKS)))
                         for setup, faults in cells.items() for fault in faults])
     tap.note(tables(cells, results))
+    tap.note(slower_cells(cells, results))
     return status
 
 

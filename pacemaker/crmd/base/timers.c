@@ -33,7 +33,6 @@ void fsa_timers_init(struct crmd *c)
         [CRMD_TIMER_JOIN_QUERY] = {"Join query", I_NULL, 1000, false},
         [CRMD_TIMER_PE_QUERY] = {"Scheduler query", I_NULL, 1000, false},
         /* most actions end sooner */
-        [CRMD_TIMER_CARRY] = {"Decision with actions under way", I_NULL, 200, false},
         /* pacemakerd replaces a daemon that hangs after about 35 s */
         [CRMD_TIMER_ATTRD] = {"Answer of the attribute manager", I_NULL, 40000, false},
         [CRMD_TIMER_UNDER_WAY] = {"Operations of an earlier DC", I_NULL, 0, false},

@@ -64,8 +64,6 @@ void remote_state_message(struct crmd *c, const xmlNode *msg);
 void remote_record_maintenance(struct crmd *c, const xmlNode *action);
 void remote_guest_down(struct crmd *c, const char *node);
 void remote_fenced(struct crmd *c, const char *node);
-/* In the scheduler's input: what may run on a remote node is not known before it was connected. */
-void remote_mark_unseen(xmlNode *cib);
 /* The DC deletes the attributes of remote nodes that asked to be shut down, and have no connection now. */
 void remote_drop_ended_requests(struct crmd *c, const xmlNode *cib);
 /* Else a remote node without a fencing device that is off at the start would hold up everything. */

@@ -206,15 +206,6 @@ void remote_drop_ended_requests(struct crmd *c, const xmlNode *cib)
     }
 }
 
-void remote_mark_unseen(xmlNode *cib)
-{
-    xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        if (xml_get_true(state, "remote_node") && xml_get(state, "in_use") == NULL) {
-            xml_set(state, "in_use", "unknown");
-        }
-    }
-}
-
 void remote_assume_unused(struct crmd *c, const char *node)
 {
     log_warn("Assuming that nothing runs on remote node %s: nothing is known to, and no device can fence it",

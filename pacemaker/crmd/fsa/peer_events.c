@@ -156,9 +156,6 @@ static void unexpected_down(struct crmd *c, peer_t *peer)
         join_phase_set(c, peer, JOIN_NONE, __func__);
         join_check(c, __func__);
     }
-    if (same_text(peer->expected, "member")) {
-        te_note_failure(c);
-    }
     te_abort(c, SCORE_INF, DONE_RESTART, "Node failure", NULL);
     if (peer->uuid) {
         te_fail_incompletable(c, peer->uuid);

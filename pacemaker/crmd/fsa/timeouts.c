@@ -95,7 +95,6 @@ static void other_timer_popped(struct crmd *c, unsigned id)
     case CRMD_TIMER_THROTTLE: fsa_timer_run(c, id); break;
     case CRMD_TIMER_JOIN_QUERY: join_query_now(c); break;
     case CRMD_TIMER_PE_QUERY: pe_query_retry(c); break;
-    case CRMD_TIMER_CARRY: carry_decide(c); break;
     case CRMD_TIMER_ATTRD: crmd_attrd_missing(c); break;
     case CRMD_TIMER_UNDER_WAY: te_abort(c, SCORE_INF, DONE_RESTART, "Pending operation lost", NULL); break;
     case CRMD_TIMER_LONG_WAIT: te_log_wait(c); break;

@@ -399,18 +399,9 @@ void note_quorate_peers(struct crmd *c)
     peers_foreach(c->peers, note_quorate, c);
 }
 
-void mark_late_nodes(struct crmd *c, xmlNode *cib)
+bool was_quorate_with(const struct crmd *c, const char *node)
 {
-    if (c->quorate) {
-        return;
-    }
-    xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        const char *name = xml_get(state, "uname");
-
-        if (name && !g_hash_table_contains(c->members->quorate_with, name)) {
-            xml_set(state, "never-quorate", "true");
-        }
-    }
+    return g_hash_table_contains(c->members->quorate_with, node);
 }
 
 /* ---- changes of single peers (§2.4) ---- */

@@ -44,7 +44,7 @@ unsigned missing_controller_wait_ms(struct crmd *c);
 /* A peer's controller has come or gone. False: that has no further consequence. */
 bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old);
 void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared);
-void note_quorate_peers(struct crmd *c); /* for mark_late_nodes() */
+void note_quorate_peers(struct crmd *c); /* for was_quorate_with() */
 void forget_gone(struct crmd *c);        /* the peers that have left so far did not leave with the DC */
 void node_times_note(struct crmd *c, peer_t *peer);
 
@@ -65,9 +65,8 @@ void correct_unseen_states(struct crmd *c, xmlNode *cib);
 void note_own_message(struct crmd *c, const xmlNode *msg); /* it has come back from the ring */
 void note_first_announcement(struct crmd *c);
 void note_glimpse(struct crmd *c, peer_t *peer); /* it has entered or left the ring */
-/* Those that came to a part without quorum: the part that has it may take them for down, and free to be
- * replaced. */
-void mark_late_nodes(struct crmd *c, xmlNode *cib);
+/* Whether that node has been in this partition while it had quorum. */
+bool was_quorate_with(const struct crmd *c, const char *node);
 /* DC: brings in_ccm and crmd into its own form, in the scheduler's input and in the CIB. */
 void node_times_convert(struct crmd *c, xmlNode *cib);
 

@@ -529,10 +529,12 @@ void claims_review(struct crmd *c, xmlNode *cib)
 
     xml_free(xml_first(status, "claims"));
     all = claims_all(c);
-    claims = status != NULL && all->len > 0 ? xml_add(status, "claims") : NULL;
-    for (guint i = 0; claims != NULL && i < all->len; i++) {
+    if (status != NULL) { /* even without a claim: the scheduler then orders probes for this DC's guarantee */
+        claims = xml_add(status, "claims");
         xml_set(claims, "dc", c->uuid);
-        claim_add_xml(claims, all->pdata[i]);
+        for (guint i = 0; i < all->len; i++) {
+            claim_add_xml(claims, all->pdata[i]);
+        }
     }
     g_hash_table_destroy(review.states);
     g_hash_table_destroy(review.histories);

@@ -1,9 +1,5 @@
 /* From "something changed" to a graph: asking the scheduler (controller.md §4.1). */
-#include "pacemaker/crmd/transition/claims.h"
-#include "pacemaker/crmd/transition/former_probes.h"
 #include "pacemaker/crmd/transition/transition_private.h"
-
-#include "pacemaker/common/config/node_state.h"
 
 void act_pe_start(struct crmd *c, const struct fsa_entry *entry)
 {
@@ -108,59 +104,6 @@ void crmd_sched_lost(crmd_t *c)
     fsa_error(c, C_FSA_INTERNAL, I_ERROR, NULL, "save_cib_contents");
 }
 
-static bool decision_wanted(const struct crmd *c)
-{
-    return c->state == S_POLICY_ENGINE || carry_deciding(c);
-}
-
-/* ---- the document sent to the scheduler ---- */
-
-static void force_option(xmlNode *cib, const char *name, const char *value)
-{
-    xmlNode *config = xml_first(xml_first(cib, "configuration"), "crm_config");
-    bool found = false;
-
-    if (config == NULL) {
-        return;
-    }
-    xml_foreach(set, config, "cluster_property_set") {
-        xml_foreach(pair, set, "nvpair") {
-            if (same_text(xml_get(pair, "name"), name)) {
-                xml_set(pair, "value", value);
-                found = true;
-            }
-        }
-    }
-    if (found) {
-        return;
-    }
-
-    xmlNode *set = xml_first(config, "cluster_property_set");
-
-    if (set == NULL) {
-        set = xml_add(config, "cluster_property_set");
-        xml_set(set, "id", "cib-bootstrap-options");
-    }
-
-    xmlNode *pair = xml_add(set, "nvpair");
-
-    xml_setf(pair, "id", "%s-%s", text_or(xml_id(set), "cib-bootstrap-options"), name);
-    xml_set(pair, "name", name);
-    xml_set(pair, "value", value);
-}
-
-static bool has_fenced_member(struct crmd *c, const xmlNode *cib)
-{
-    xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        const peer_t *peer = xml_id(state) != NULL ? peers_find_uuid(c->peers, xml_id(state)) : NULL;
-
-        if (peer != NULL && !peer->remote && peer->state == PEER_LOST && node_state_is_member(state)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A fenced node that is still in the ring is pending for the scheduler, and starts wait for probes there.
  * The peer cache has it as lost already, so no change of a peer causes a decision when it leaves. */
 void te_ring_changed(struct crmd *c)
@@ -177,29 +120,9 @@ static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
                                             c->uuid);
     xmlNode *cib = xml_add_moved(xml_add(msg, "crm_xml"), (xmlNode *)stored);
 
-    if (carry_deciding(c) && !carry_mark(c, cib)) {
-        return;
-    }
-    refresh_node_caches(c, cib);
-    correct_unseen_states(c, cib);
-    node_times_convert(c, cib);
-    node_pending_review(c);
-    mark_late_nodes(c, cib);
-    c->te->had_fenced_member = has_fenced_member(c, cib);
-    remote_mark_unseen(cib);
-    remote_drop_ended_requests(c, cib);
-    former_probes_forget(c, cib);
-    under_way_read(c, cib);
-    te_number_read(c, cib);
-    claims_review(c, cib);
+    pe_input_prepare(c, cib);
     xml_set_int(msg, "next-transition", c->te->next_transition);
     xml_set_bool(msg, "fence-reasons", true);
-    xml_set(cib, "dc-uuid", c->uuid);
-    xml_set(cib, "have-quorum", c->quorate ? "1" : "0");
-    force_option(cib, "have-watchdog", c->ops.have_watchdog(c->arg) ? "true" : "false");
-    if (c->ever_quorate && !c->quorate) {
-        xml_set(cib, "no-quorum-panic", "1");
-    }
 
     int rc = c->ops.sched_send(c->arg, msg);
 
@@ -227,7 +150,7 @@ static void query_done(struct crmd *c, int call_id, int rc, const xmlNode *outpu
         FSA_ERROR(c, I_ERROR);
         return;
     }
-    if (!crmd_has(c, F_THE_DC) || !crmd_has(c, F_PE_CONNECTED) || !decision_wanted(c)) {
+    if (!crmd_has(c, F_THE_DC) || !crmd_has(c, F_PE_CONNECTED) || c->state != S_POLICY_ENGINE) {
         log_debug("No need to invoke the scheduler in state %s", fsa_state_name(c->state));
         c->te->pe_query = 0;
         return;
@@ -244,7 +167,7 @@ static void query_done(struct crmd *c, int call_id, int rc, const xmlNode *outpu
 
 void pe_query_retry(struct crmd *c)
 {
-    if (decision_wanted(c)) {
+    if (c->state == S_POLICY_ENGINE) {
         fsa_add_actions(c, A_PE_INVOKE);
     }
 }
@@ -276,7 +199,7 @@ static bool may_invoke(struct crmd *c, const struct fsa_entry *entry)
         }
         return false;
     }
-    if (!decision_wanted(c)) {
+    if (c->state != S_POLICY_ENGINE) {
         log_notice("Not invoking the scheduler because in state %s", fsa_state_name(c->state));
         return false;
     }

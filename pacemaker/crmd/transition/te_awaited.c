@@ -8,7 +8,6 @@ struct listing {
     struct te_graph *graph;
     xmlNode *answer;
     unsigned count;
-    bool is_aborted, has_obstacle;
 };
 
 static bool is_listed(const struct te_action *action)
@@ -42,20 +41,6 @@ static void add_successors(const struct te_graph *graph, const struct te_action 
     }
 }
 
-static void add_held(const struct te_graph *graph, const struct te_action *action, GHashTable *seen,
-                     GPtrArray *found)
-{
-    const char *rsc = xml_id(xml_first(action->xml, "primitive"));
-
-    for (guint i = 0; i < graph->synapses->len; i++) {
-        struct te_synapse *synapse = graph->synapses->pdata[i];
-
-        if (same_text(synapse->held_by, rsc) && g_hash_table_add(seen, synapse)) {
-            g_ptr_array_extend(found, synapse->actions, NULL, NULL);
-        }
-    }
-}
-
 /* What the graph orders after the action, the nearest first. */
 static void add_later(xmlNode *parent, const struct te_graph *graph, const struct te_action *action)
 {
@@ -64,9 +49,6 @@ static void add_later(xmlNode *parent, const struct te_graph *graph, const struc
     unsigned count = 0;
 
     add_successors(graph, action, seen, found);
-    if (action->sent_as != NULL) {
-        add_held(graph, action, seen, found);
-    }
     for (guint i = 0; i < found->len && count < LATER_MAX; i++) {
         const struct te_action *later = found->pdata[i];
 
@@ -76,19 +58,6 @@ static void add_later(xmlNode *parent, const struct te_graph *graph, const struc
         }
         add_successors(graph, later, seen, found);
     }
-}
-
-/* The graph that follows an aborted one waits for all actions in flight. After a failure it waits only for
- * those that cannot be carried over (te_carry.c), unless there is none and the graph runs on. */
-static bool holds_all(const struct listing *listing, struct te_action *action)
-{
-    if (!listing->is_aborted) {
-        return false;
-    }
-    if (!listing->graph->after_failure) {
-        return true;
-    }
-    return listing->has_obstacle ? carry_is_obstacle(action, listing->graph) : !listing->graph->deciding;
 }
 
 static void add_awaited(struct te_action *action, void *arg)
@@ -104,7 +73,7 @@ static void add_awaited(struct te_action *action, void *arg)
     if (action->type == TE_RSC) { /* only the fencer knows how long a fencing may take */
         xml_set_int(xml, "timeout", action->timeout_ms);
     }
-    if (holds_all(listing, action)) {
+    if (listing->graph->abort_priority > 0) { /* the next decision waits for all actions in flight */
         xml_set_bool(xml, "holds-all", true);
     } else {
         add_later(xml, listing->graph, action);
@@ -118,8 +87,7 @@ void te_list_awaited(const struct crmd *c, xmlNode *answer)
     if (graph == NULL || graph->complete) {
         return;
     }
-    struct listing listing = {graph, answer, .is_aborted = graph->abort_priority > 0,
-                              .has_obstacle = graph_find(graph, carry_is_obstacle, graph) != NULL};
+    struct listing listing = {graph, answer, 0};
 
     graph_foreach(graph, add_awaited, &listing);
 }

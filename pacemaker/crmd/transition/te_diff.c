@@ -234,7 +234,8 @@ static bool only_executor_leaves(struct crmd *c, const struct te_action *down)
     if (machine == NULL) {
         return te_is_remote_connection(down);
     }
-    return is_guest_machine(c, machine) && graph_find_of(c->te->graph, machine, is_stop, NULL) == NULL;
+    return g_hash_table_contains(c->te->guest_machines, machine) &&
+           graph_find_of(c->te->graph, machine, is_stop, NULL) == NULL;
 }
 
 /* A cluster node that is down returns by a join, which has its own decision. A remote or guest node returns

@@ -1,5 +1,6 @@
 /* The transition graph: reading it, and finding its actions (controller.md §4.2). */
 #include "pacemaker/crmd/transition/transition_private.h"
+#include "pacemaker/common/config/connection.h"
 
 int te_id(const struct te_action *action)
 {
@@ -14,6 +15,16 @@ const char *te_meta(const struct te_action *action, const char *name)
 const char *te_task(const struct te_action *action)
 {
     return xml_get(action->xml, "operation");
+}
+
+bool te_is_awaited(const struct te_action *action)
+{
+    return action->executed && !action->confirmed && !action->synapse->failed;
+}
+
+bool te_is_remote_connection(const struct te_action *action)
+{
+    return xml_is_connection(xml_first(action->xml, "primitive"));
 }
 
 const char *te_key(const struct te_action *action)
@@ -96,7 +107,6 @@ static void action_free(gpointer data)
 {
     struct te_action *action = data;
 
-    g_free(action->sent_as);
     g_free(action);
 }
 
@@ -194,7 +204,6 @@ static struct te_graph *graph_new(void)
     graph->inputs_by_id = lists_new(g_int_hash, g_int_equal);
     graph->by_resource = lists_new(g_str_hash, g_str_equal);
     graph->by_key = lists_new(g_str_hash, g_str_equal);
-    graph->carried = g_ptr_array_new();
     return graph;
 }
 
@@ -264,30 +273,6 @@ struct te_graph *graph_parse(const xmlNode *xml, const char *source)
     return graph;
 }
 
-static void find_last_id(struct te_action *action, void *arg)
-{
-    int *last = arg;
-
-    *last = action->id > *last ? action->id : *last;
-}
-
-struct te_action *graph_add(struct te_graph *graph, const xmlNode *action, int priority)
-{
-    xmlNode *synapse = xml_add(graph->xml, "synapse");
-    xmlNode *copy = xml_add_copy(xml_add(synapse, "action_set"), action);
-    struct te_synapse *added;
-    unsigned count = 0;
-    int last = 0;
-
-    graph_foreach(graph, find_last_id, &last);
-    xml_set_int(synapse, "id", graph->synapses->len);
-    xml_set_int(synapse, "priority", priority);
-    xml_set_int(copy, "id", last + 1);
-    synapse_parse(graph, synapse, &count);
-    added = g_ptr_array_index(graph->synapses, graph->synapses->len - 1);
-    return g_ptr_array_index(added->actions, 0);
-}
-
 void graph_free(struct te_graph *graph)
 {
     if (graph == NULL) {
@@ -299,8 +284,6 @@ void graph_free(struct te_graph *graph)
     g_hash_table_destroy(graph->inputs_by_id);
     g_hash_table_destroy(graph->by_resource);
     g_hash_table_destroy(graph->by_key);
-    g_ptr_array_unref(graph->carried);
-    g_clear_pointer(&graph->machine_probes, g_ptr_array_unref);
     g_ptr_array_free(graph->synapses, TRUE);
     xml_free(graph->xml);
     g_free(graph->source);

@@ -55,7 +55,6 @@ static void update_failcount(struct crmd *c, const xmlNode *op, const char *node
                  ignore ? "last failure" : "failcount", rsc, node, task, rc, value, now);
         c->ops.attr_update(c->arg, node, peers_find_remote(c->peers, node) != NULL, attrs, ignore ? 1 : 2);
         if (!ignore) {
-            te_note_failure(c);
             c->te->has_uncounted_failure = c->attrd_is_missing;
         }
         g_free(fail_name);
@@ -152,8 +151,6 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
         int priority = action->synapse->priority;
 
         abort_for_result(c, r, priority < SCORE_INF ? priority + 1 : SCORE_INF, "Event failed");
-    } else if (action->sent_as != NULL) {
-        carry_ended(c);
     }
     return true;
 }
@@ -174,7 +171,6 @@ static bool seen_before(struct crmd *c, const struct result *r)
 static bool classify(struct crmd *c, struct result *r, bool *forced)
 {
     bool ours = transition_key_is_from(&r->asked, c->te->uuid);
-    struct te_action *earlier = c->te->graph->complete ? NULL : carry_find(c->te->graph, r->key);
 
     if (r->asked.transition == -1) {
         if (seen_before(c, r)) {
@@ -184,8 +180,6 @@ static bool classify(struct crmd *c, struct result *r, bool *forced)
         abort_for_result(c, r, SCORE_INF, "Unexpected event");
     } else if (r->asked.action < 0 || !ours) {
         abort_for_result(c, r, SCORE_INF, "Foreign event");
-    } else if (earlier) {
-        return result_of_graph(c, r, earlier);
     } else if (r->asked.transition != c->te->graph->id || c->te->graph->complete) {
         if (r->interval_ms != 0 && r->status == EXEC_CANCELLED) {
             te_confirm_cancel(c, xml_get(r->op, "operation_key"), r->node);
@@ -236,7 +230,6 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     }
     r.status = entry_status(op);
     if (r.status == EXEC_PENDING) {
-        carry_recorded(c);
         return;
     }
     r.rc = rc_undegraded((int)int_parse(xml_get(op, "rc-code"), OCF_UNKNOWN_ERROR));

@@ -32,7 +32,7 @@ void te_init(struct crmd *c)
 
     te->claims = claims_new();
     te->losses = name_table(recovery_loss_free);
-    te->under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    te->guest_machines = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     te->jobs = name_table(g_free);
     te->throttle = name_table(g_free);
     te->fence_failures = name_table(NULL);
@@ -51,7 +51,7 @@ void te_clear(struct crmd *c)
     graph_free(te->graph);
     claims_free(te->claims);
     g_hash_table_destroy(te->losses);
-    g_hash_table_destroy(te->under_way);
+    g_hash_table_destroy(te->guest_machines);
     g_hash_table_destroy(te->jobs);
     g_hash_table_destroy(te->throttle);
     g_hash_table_destroy(te->fence_failures);
@@ -68,17 +68,6 @@ void te_clear(struct crmd *c)
     g_free(te);
 }
 
-static void graph_install(struct crmd *c, struct te_graph *graph)
-{
-    if (c->te->graph && !c->te->graph->complete) {
-        graph_log_given_up(c->te->graph);
-    }
-    graph_free(c->te->graph);
-    c->te->graph = graph;
-    jobs_reset(c);
-    fsa_timer_halt(c, CRMD_TIMER_LONG_WAIT);
-}
-
 static void graph_replace(struct crmd *c, struct te_graph *graph)
 {
     GHashTableIter iter;
@@ -89,7 +78,13 @@ static void graph_replace(struct crmd *c, struct te_graph *graph)
         c->ops.timer_stop(c->arg, GPOINTER_TO_UINT(id));
     }
     g_hash_table_remove_all(c->te->action_timers);
-    graph_install(c, graph);
+    if (c->te->graph && !c->te->graph->complete) {
+        graph_log_given_up(c->te->graph);
+    }
+    graph_free(c->te->graph);
+    c->te->graph = graph;
+    jobs_reset(c);
+    fsa_timer_halt(c, CRMD_TIMER_LONG_WAIT);
 }
 
 void te_drop_graph(struct crmd *c)
@@ -155,36 +150,6 @@ static void begin_graph(struct crmd *c)
     te_trigger(c);
 }
 
-static void count_job(struct te_action *action, void *arg)
-{
-    if (action->sent_as && !action->confirmed) {
-        jobs_add(arg, action, 1);
-    }
-}
-
-/* The old graph was aborted and its actions are still under way: they go on in the new one, or it goes on. */
-static void continue_with_new_graph(struct crmd *c)
-{
-    const char *source = xml_get(c->te->sched_reply, "crm-tgraph-in");
-    struct te_graph *graph = graph_parse(message_data(c->te->sched_reply), source);
-    const char *objection = graph ? carry_objection(c->te->graph, graph) : "the new graph is invalid";
-
-    c->te->graph->deciding = false;
-    if (objection != NULL) {
-        log_info("Waiting for the actions of transition %d: %s", c->te->graph->id, objection);
-        graph_free(graph);
-        te_trigger(c);
-        return;
-    }
-    te_number_graph(c, graph);
-    carry_over(c, graph);
-    log_notice("Transition %d goes on as %d | actions under way: %u", c->te->graph->id, graph->id,
-               graph->carried->len);
-    graph_install(c, graph);
-    graph_foreach(graph, count_job, c);
-    begin_graph(c);
-}
-
 static void run_new_graph(struct crmd *c)
 {
     const xmlNode *reply = c->te->sched_reply;
@@ -217,15 +182,12 @@ void act_te_invoke(struct crmd *c, const struct fsa_entry *entry)
         log_info("No need to invoke the transition engine in state %s", fsa_state_name(c->state));
         return;
     }
-    if (carry_deciding(c)) {
-        continue_with_new_graph(c);
-    } else if (c->te->graph && !c->te->graph->complete) {
+    if (c->te->graph && !c->te->graph->complete) {
         log_info("Another transition is already active");
         te_abort(c, SCORE_INF, DONE_RESTART, "Transition Active", NULL);
         return;
-    } else {
-        run_new_graph(c);
     }
+    run_new_graph(c);
     xml_free(c->te->sched_reply);
     c->te->sched_reply = NULL;
 }
@@ -296,8 +258,6 @@ void te_abort(struct crmd *c, int priority, enum completion completion, const ch
     }
     log_abort(c->te->graph, text, detail, raise_abort(c->te->graph, priority, completion, text));
     c->te->graph->connects_until = 0;
-    carry_forget(c);
-    c->te->graph->undecided = true;
     te_trigger(c);
 }
 
@@ -306,7 +266,7 @@ void te_schedule_again(struct crmd *c, const char *text)
     struct te_graph *graph = c->te->graph;
 
     log_info("Scheduling again after transition %d: %s", graph->id, text);
-    if (graph->complete || graph->deciding) {
+    if (graph->complete) {
         te_abort(c, SCORE_INF, DONE_RESTART, text, NULL);
     } else {
         raise_abort(graph, 0, DONE_RESTART, text);
@@ -387,7 +347,6 @@ void te_graph_complete(struct crmd *c)
     struct te_graph *graph = c->te->graph;
     enum completion completion = graph->completion;
 
-    carry_forget(c);
     if (completion == DONE_SHUTDOWN) {
         if (crmd_has(c, F_SHUTDOWN)) {
             FSA_INTERNAL(c, I_STOP);
@@ -434,7 +393,6 @@ void crmd_run_graph(crmd_t *c)
         te_trigger(c);
     } else if (result == PASS_PENDING) {
         fsa_timer_run(c, CRMD_TIMER_LONG_WAIT);
-        carry_consider(c);
     } else if (result == PASS_COMPLETE || result == PASS_TERMINATED) {
         te_graph_complete(c);
     }
@@ -495,9 +453,9 @@ bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action
         return false;
     }
     if (action->type != TE_RSC) {
-        return !under_way_blocks_shutdown(graph, action);
+        return true;
     }
-    if (under_way_blocks(c, graph, action) || !jobs_allowed(c, graph, action)) {
+    if (!jobs_allowed(c, graph, action)) {
         return false;
     }
     if (waits_for_attributes(c, graph) || !claims_allow(c, action)) {
@@ -505,6 +463,12 @@ bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action
         return false;
     }
     return true;
+}
+
+char *te_transition_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action)
+{
+    return transition_key_text(action->id, graph->id,
+                               (int)int_parse(te_meta(action, "CRM_meta_op_target_rc"), 0), c->te->uuid);
 }
 
 void te_stop_timer(struct crmd *c, struct te_action *action)
@@ -533,7 +497,6 @@ void te_confirm(struct crmd *c, struct te_action *action)
     }
     te_stop_timer(c, action);
     action->confirmed = true;
-    c->te->graph->undecided = true;
     graph_update(c->te->graph, action);
     te_trigger(c);
 }
@@ -601,7 +564,7 @@ static bool record_action(struct crmd *c, const struct te_action *action, int st
         return false;
     }
 
-    char *key = carry_key(c, c->te->graph, action);
+    char *key = te_transition_key(c, c->te->graph, action);
     GHashTable *params = status == EXEC_PENDING ? request_params(action->xml) : NULL;
     struct lrmd_rsc_info info = {
         .id = (char *)(long_id ? long_id : rsc), .class = (char *)xml_get(primitive, "class"),
@@ -707,7 +670,7 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
         return false;
     }
 
-    char *key = carry_key(c, graph, action);
+    char *key = te_transition_key(c, graph, action);
     bool local = same_name(router, c->name);
 
     claims_action_sent(c, action);
@@ -768,7 +731,7 @@ static bool initiate_cluster(struct crmd *c, struct te_graph *graph, struct te_a
     }
 
     xmlNode *msg XML_AUTO = message_request(task, action->xml, router, SYS_CRMD, SYS_TENGINE, NULL);
-    char *key = carry_key(c, graph, action);
+    char *key = te_transition_key(c, graph, action);
 
     log_notice("Requesting %s of %s operation on %s | action %d", "execution", task, router, action->id);
     xml_set(msg, "transition-key", key);
@@ -784,8 +747,8 @@ static bool initiate_cluster(struct crmd *c, struct te_graph *graph, struct te_a
 
 bool te_initiate(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
-    must_hold(!action->confirmed && action->sent_as == NULL, "action %d (%s) of transition %d is begun twice",
-              action->id, text_or(te_key(action), "?"), graph->id);
+    must_hold(!action->confirmed, "action %d (%s) of transition %d is begun twice", action->id,
+              text_or(te_key(action), "?"), graph->id);
     switch (action->type) {
         case TE_PSEUDO:
             initiate_pseudo(c, action);
@@ -830,7 +793,6 @@ void te_action_timeout(struct crmd *c, unsigned timer)
             action->timeout_ms + c->te->graph->network_delay_ms);
     action->failed = true;
     te_confirm(c, action);
-    te_note_failure(c);
     te_abort(c, SCORE_INF, DONE_RESTART, "Action lost", NULL);
     if (action->type == TE_RSC) {
         record_lost(c, action);

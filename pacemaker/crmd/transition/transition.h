@@ -22,8 +22,7 @@ void pe_query_ready(struct crmd *c);
 void pe_query_answered(struct crmd *c, int call_id); /* any call, forgotten or not */
 void pe_queries_dropped(struct crmd *c);             /* with the connection to the CIB manager */
 void recheck_timer_run(struct crmd *c);
-void carry_decide(struct crmd *c);
-void te_note_failure(struct crmd *c); /* of an operation or a node: it allows an early decision */
+void pe_input_add_view(struct crmd *c, xmlNode *cib); /* the one pass that changes nothing but the input */
 
 /* ---- the running transition ---- */
 void act_te_start(struct crmd *c, const struct fsa_entry *entry);

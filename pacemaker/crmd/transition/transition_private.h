@@ -27,8 +27,6 @@ struct te_action {
     unsigned interval_ms;
     unsigned timer; /* running timer's id, 0 = none */
     bool executed, confirmed, failed, counted;
-    char *sent_as; /* its transition key when an earlier graph sent it, or NULL */
-    bool decided;  /* the decision asked for knows that it is under way */
 };
 
 enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };
@@ -37,7 +35,7 @@ struct te_synapse {
     int id;
     int priority;
     bool executed, confirmed, failed;
-    const char *held_by; /* it is skipped for this resource's operation in flight; or NULL */
+    const char *held_by; /* it is skipped for an earlier DC's operation of this resource; or NULL */
     GPtrArray *actions;  /* of struct te_action, owned */
     GPtrArray *inputs;   /* of struct te_action, owned */
     unsigned number;     /* its place in the graph, from 1 */
@@ -55,10 +53,7 @@ struct te_graph {
     long long connects_until; /* monotonic ms until which connections are made in spite of the abort */
     enum completion completion;
     char *reason;
-    bool after_failure; /* an operation has failed or a node was lost, and the recovery has not ended */
-    bool undecided;     /* something changed since the last decision was asked for */
-    bool holds_back;    /* an action of this pass waits for its claim, or for the attribute manager */
-    bool deciding;      /* aborted, and a new one is asked for while actions are under way */
+    bool holds_back; /* an action of this pass waits for its claim, or for the attribute manager */
     unsigned network_delay_ms, stonith_timeout_ms;
     int batch_limit, migration_limit;
     unsigned completed, pending, fired, skipped, incomplete;
@@ -68,17 +63,15 @@ struct te_graph {
     GHashTable *lanes; /* the same again, in one tree for each jobs_lane() */
     /* These have a GPtrArray of struct te_action for each key, in the order of the graph. */
     GHashTable *by_id, *inputs_by_id, *by_resource, *by_key;
-    GPtrArray *carried;        /* the actions with sent_as */
-    GPtrArray *machine_probes; /* see under_way.c; NULL until it is needed */
 };
 
 struct transition {
     char uuid[37];
     int next_transition; /* number of the next one, at least */
     struct te_graph *graph;
-    struct claims *claims;     /* claims.h */
-    GHashTable *action_timers; /* timer id -> struct te_action */
-    GHashTable *under_way;     /* "RSC" and "NODE\nRSC", see under_way.c */
+    struct claims *claims;      /* claims.h */
+    GHashTable *action_timers;  /* timer id -> struct te_action */
+    GHashTable *guest_machines; /* resources of the last input that are guest nodes; a bundle has none */
     char *failed_stop_offset, *failed_start_offset;
     char *delayed_abort;   /* text, or NULL */
     char *last_unexpected; /* identity of the last result nobody asked for */
@@ -119,8 +112,6 @@ enum pass_result { PASS_ACTIVE, PASS_PENDING, PASS_COMPLETE, PASS_TERMINATED };
 struct te_graph *graph_parse(const xmlNode *xml, const char *source); /* NULL on nonsense */
 struct te_graph *graph_blank(void);
 void graph_free(struct te_graph *graph);
-/* A copy of the action alone in a synapse, with an id of its own. */
-struct te_action *graph_add(struct te_graph *graph, const xmlNode *action, int priority);
 /* What a pass may do; initiate returns false when the action could not be started. */
 struct graph_fns {
     bool (*allowed)(struct crmd *c, struct te_graph *graph, struct te_action *action);
@@ -151,6 +142,9 @@ struct te_action *actions_find(const GPtrArray *actions, te_match_fn match, cons
 void graph_foreach(struct te_graph *graph, void (*fn)(struct te_action *action, void *arg), void *arg);
 
 /* ---- te ---- */
+bool te_is_awaited(const struct te_action *action); /* sent, and without a result */
+bool te_is_remote_connection(const struct te_action *action);
+char *te_transition_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action);
 void te_stop_timer(struct crmd *c, struct te_action *action);
 bool te_initiate(struct crmd *c, struct te_graph *graph, struct te_action *action);
 bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action);
@@ -169,24 +163,6 @@ void te_number_read(struct crmd *c, const xmlNode *cib);       /* go on after wh
 void te_number_pass(struct crmd *c, int transition, bool own); /* and after that one */
 void te_number_graph(struct crmd *c, struct te_graph *graph);
 
-/* ---- te_carry.c: early decisions ---- */
-bool te_is_awaited(const struct te_action *action); /* sent, and without a result */
-/* For graph_find(): it is awaited, and no new graph can take it over. */
-bool carry_is_obstacle(struct te_action *action, const void *graph);
-void carry_consider(struct crmd *c); /* the graph waits for actions */
-void carry_recorded(struct crmd *c); /* the CIB tells of another pending operation */
-bool te_is_remote_connection(const struct te_action *action);
-bool carry_deciding(const struct crmd *c);
-void carry_forget(struct crmd *c); /* the decision asked for is of no use any more */
-/* Tell the scheduler what is under way; false: not now. */
-bool carry_mark(struct crmd *c, xmlNode *cib);
-/* Why the old graph's actions have to end before the new graph may run, or NULL. */
-const char *carry_objection(struct te_graph *old, struct te_graph *graph);
-void carry_over(struct crmd *c, struct te_graph *graph); /* the actions in flight, into that graph */
-void carry_ended(struct crmd *c);                        /* one of them has its result */
-char *carry_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action);
-struct te_action *carry_find(struct te_graph *graph, const char *key); /* sent with this transition key */
-
 /* ---- throttle.c ---- */
 int throttle_batch_limit(struct crmd *c, int limit);
 int throttle_job_limit(struct crmd *c, const char *node);
@@ -202,10 +178,9 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
 void fence_update_node(struct crmd *c, const char *target, const char *uuid);
 bool fence_is_awaited(struct crmd *c); /* the running transition has requested one that has no result yet */
 
-/* ---- under_way.c ---- */
-void under_way_read(struct crmd *c, xmlNode *cib);               /* what the scheduler is given */
-bool is_guest_machine(const struct crmd *c, const char *rsc_id); /* by that input; a bundle has none */
-bool under_way_blocks(struct crmd *c, struct te_graph *graph, const struct te_action *action);
-bool under_way_blocks_shutdown(struct te_graph *graph, const struct te_action *action);
+/* ---- pe_input.c, under_way.c ---- */
+void pe_input_prepare(struct crmd *c, xmlNode *cib);
+void under_way_mark(struct crmd *c, xmlNode *cib);
+bool state_can_report(const xmlNode *state); /* that node may yet record a result */
 
 #endif

@@ -4,8 +4,7 @@
 
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/crmd/executor/executor.h"
-#include "pacemaker/crmd/membership/membership.h"
+#include "pacemaker/crmd/transition/transition.h"
 
 #define IDLE_S 10U
 
@@ -306,10 +305,7 @@ static bool is_idle_dc(struct host *h)
 /* The new decision gets the time of the last one: what only time brings is left to the recheck timer. */
 pe_sched *idle_decide(struct host *dc, xmlNode *cib)
 {
-    mark_late_nodes(controld_core(dc), cib);
-    remote_mark_unseen(cib);
-    xml_set(cib, "dc-uuid", dc->uuid);
-    xml_set_bool(cib, "have-quorum", host_quorate(dc));
+    pe_input_add_view(controld_core(dc), cib);
     return pe_schedule(&(struct pe_input){.cib = cib, .now = {.epoch = dc->idle.decided_at}});
 }
 

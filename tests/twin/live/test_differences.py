@@ -217,16 +217,6 @@ def what_is_done_when_a_recovered_failure_expires(side):
     return actions_since(side, call)
 
 
-@row("prompt-recovery", upstream=False, quorate=True)
-def a_service_is_recovered_while_another_stops(side):
-    first, second, _ = members(side)
-    first.run("touch", STATE + "s-a1.hold-stop")
-    first.run("crm_resource", "-r", "a1", "--meta", "-p", "target-role", "-v", "Stopped")
-    L.wait_until(lambda: "Stopping" in first.out("crm_mon", "-1", "-r"), 30, "the stop")
-    second.run("rm", STATE + "s-b1")
-    return happens(lambda: succeeds(second, "test", "-e", STATE + "s-b1"))
-
-
 @row("clock-back", upstream=False, quorate=True)
 def a_failure_is_recovered_after_the_clocks_were_set_back(side):
     first = members(side)[0]

@@ -1,4 +1,5 @@
-/* Whole graphs of early decisions. decisions/in_flight.txt has the single rules. */
+/* Whole graphs while an operation of an earlier DC is in flight. decisions/in_flight.txt has the single rules.
+ * The entries also have the mark "carried" of inputs that release 0.8 has saved, which is ignored. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -81,19 +82,6 @@ static void what_is_ordered_after_a_start_waits(void **state)
              "t_start_0 on a\n");
 }
 
-static void the_members_of_a_set_are_tied(void **state)
-{
-    (void)state;
-    graph_is(DUMMY("r") DUMMY("s") DUMMY("t"),
-             "<rsc_order id='o' kind='Serialize'><resource_set id='set'><resource_ref id='s'/>"
-             "<resource_ref id='r'/></resource_set></rsc_order>",
-             UNDER_WAY("r", "start") NOT_THERE("s") NOT_THERE("t"),
-             NOT_THERE("r") NOT_THERE("s") NOT_THERE("t"),
-             "r_start_0 on a < s_start_0 (held)\n"
-             "s_start_0 on b (held)\n"
-             "t_start_0 on a\n");
-}
-
 static void what_stops_is_started_again(void **state)
 {
     (void)state;
@@ -115,7 +103,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_is_ordered_after_a_start_waits),
-        cmocka_unit_test(the_members_of_a_set_are_tied),
         cmocka_unit_test(what_stops_is_started_again),
         cmocka_unit_test(a_start_that_is_not_wanted_is_undone),
     };

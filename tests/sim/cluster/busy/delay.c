@@ -23,6 +23,8 @@ struct trouble {
 struct delays {
     GQueue troubles;
     uint64_t busy_until[HOSTS_MAX]; /* when each host's present calls end */
+    const struct host *dc;
+    uint64_t foreign_until; /* when the calls end that an earlier DC has requested */
     unsigned judged;
 };
 
@@ -158,7 +160,7 @@ static bool is_first_step(const struct trouble *t, const struct host *h, const c
     bool takes_down = same_text(action, "stop") || same_text(action, "demote");
 
     if (t->kind == SERVICE_HAS_FAILED) {
-        return takes_down && same_text(family, t->family);
+        return (takes_down || same_text(action, "monitor")) && same_text(family, t->family);
     }
     return takes_down && t->kind == NODE_WANTS_TO_LEAVE && h == t->host;
 }
@@ -167,8 +169,9 @@ static bool is_first_step(const struct trouble *t, const struct host *h, const c
 static void check_not_early(struct world *c, const struct trouble *t, const char *family, const char *action)
 {
     bool follows_an_action = same_text(action, "notify");
+    bool has_requested_all = t->dc != NULL && t->known_at > c->delays->foreign_until;
 
-    if (t->dc != NULL && c->sim->now < end_of_flight(c, t) && !follows_an_action) {
+    if (has_requested_all && c->sim->now < end_of_flight(c, t) && !follows_an_action) {
         cluster_fail(c, t->dc, "[early] %s of %s begins after %s, while older actions are in flight", action,
                      family, text_of(t));
     }
@@ -213,10 +216,23 @@ static void check_not_late(struct world *c, struct trouble *t, struct host *dc)
     }
 }
 
+/* A new DC does not wait for the actions of an earlier one. */
+static void note_dc(struct world *c, const struct host *dc)
+{
+    if (dc != NULL && dc == c->delays->dc) {
+        return;
+    }
+    c->delays->dc = dc;
+    for (unsigned i = 0; i < c->n; i++) {
+        c->delays->foreign_until = MAX(c->delays->foreign_until, c->delays->busy_until[i]);
+    }
+}
+
 void delays_check(struct world *c)
 {
     struct host *dc = working_dc(c);
 
+    note_dc(c, dc);
     for (GList *item = c->delays->troubles.head, *next; item != NULL; item = next) {
         struct trouble *t = item->data;
 
@@ -227,9 +243,6 @@ void delays_check(struct world *c)
             check_not_late(c, t, dc);
         } else if (has_missed(dc, t->host)) {
             becomes_known(c, t);
-            t->dc = t->excused_until == 0 ? dc : NULL; /* a new DC does not wait for another's actions */
-        } else if (dc == NULL) {
-            t->excused_until = c->sim->now;
         }
     }
 }

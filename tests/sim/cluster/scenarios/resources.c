@@ -21,29 +21,6 @@ static const struct plan slow_far = {
 static const struct plan with_ticket = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .ticket = true};
 
-static bool is_starting(struct world *c, const char *name)
-{
-    struct host *h = host_of(c, name);
-
-    return h != NULL && service_find(h, name)->state == SERVICE_STARTING;
-}
-
-/* What failed once stayed down until all that was under way had ended. */
-static bool fails_while_another_starts(struct world *c)
-{
-    admin_role(dc_of(c), "single2", "Stopped");
-    seconds(c, 60);
-    admin_role(dc_of(c), "single2", "Started");
-    seconds(c, 1);
-    if (!expect(c, host_of(c, "single1") && is_starting(c, "single2"), "the services are not there")) {
-        return false;
-    }
-    service_die(host_of(c, "single1"), "single1");
-    seconds(c, 13); /* a monitor sees it after 10 s at most, the start takes 15 s */
-    return expect(c, is_starting(c, "single2") && is_starting(c, "single1"),
-                  "the repair of a service waits for the start of another");
-}
-
 /* A cleanup of a removed resource that failed to stop says that the administrator has dealt with it. */
 static bool removed_and_cleaned_up(struct world *c)
 {
@@ -224,8 +201,6 @@ static bool ticket_comes_and_goes(struct world *c)
 }
 
 const struct scenario resources_scenarios[] = {
-    {"resources/recovery-during-start", 18, 3, &slow, fails_while_another_starts,
-     "a service is recovered while another starts"},
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
     {"resources/removed-empty-history", 1, 3, &plain, removed_with_an_empty_history,

@@ -97,22 +97,6 @@ static void a_controller_ends_with_its_executor(void **state)
     assert_true(did("quit[@status=1]"));
 }
 
-/* The resource may run inside a virtual machine that nobody remembers. */
-static void a_start_waits_for_probes_of_virtual_machines(void **state)
-{
-    for (int runs = 0; runs <= 1; runs++) {
-        begin_dc();
-        cib_modify("resources",
-                   "<primitive id='vm' class='ocf' type='VirtualDomain'><meta_attributes id='m'>"
-                   "<nvpair id='g' name='remote-node' value='guest'/></meta_attributes></primitive>");
-        plan("monitor", "node2", .rsc = "vm", .target_rc = OCF_NOT_RUNNING);
-        carry_out("start", "node3");
-        assert_false(sent("start"));
-        finish(1, runs ? OCF_OK : OCF_NOT_RUNNING);
-        assert_int_equal(sent("start"), !runs);
-    }
-}
-
 static void an_action_is_lost_after_its_timeout_and_the_cluster_delay(void **state)
 {
     begin_dc();
@@ -217,17 +201,20 @@ static void what_another_dc_asked_for_is_planned_with(void **state)
     assert_true(input_has("//lrm_rsc_op[@operation='stop'][@under-way]"));
 }
 
+#define AWAITED "//lrm_rsc_op[@under-way]"
+
 static void the_dc_decides_by_itself_when_a_result_counts_as_lost(void **state)
 {
     begin_dc();
     set_option("cluster-recheck-interval", "0");
     record("start", "node2", PENDING, .more = text("last-rc-change='%d'", WALL_START));
-    carry_out("start", "node2");
+    carry_out("start", "node2", .held_by = "r");
+    assert_true(input_has(AWAITED));
     plan("start", "node2");
     pass(9 * MINUTE);
     assert_false(sent("start"));
     pass(MINUTE + 5000);
-    assert_true(sent("start"));
+    assert_true(sent("start") && !input_has(AWAITED));
 }
 
 static void no_result_counts_as_lost_before_its_timeout(void **state)
@@ -237,34 +224,22 @@ static void no_result_counts_as_lost_before_its_timeout(void **state)
                             "<op id='o' name='start' interval='0' timeout='1h'/></operations></primitive>");
     record("start", "node2", PENDING, .more = text("last-rc-change='%d'", WALL_START));
     pass(59 * MINUTE);
-    carry_out("start", "node2");
-    assert_false(sent("start"));
+    run_plan();
+    assert_true(input_has(AWAITED));
     pass(12 * MINUTE);
-    carry_out("start", "node2");
-    assert_true(sent("start"));
+    run_plan();
+    assert_false(input_has(AWAITED));
 }
 
-/* When the stop fails the resource may still run. */
-static void what_is_being_stopped_is_not_forgotten(void **state)
+static void a_held_action_is_skipped_and_the_result_brings_a_decision(void **state)
 {
     begin_dc();
     record("stop", "node2", PENDING);
-    carry_out("delete", "node2");
+    carry_out("delete", "node2", .held_by = "r");
     assert_false(sent("delete") || did("pe_calc"));
-    assert_logged("Incomplete=1, Source=input): Terminated");
+    assert_logged("Skipped=1, Incomplete=0, Source=input): Stopped");
     record("stop", "node2", .uuid = UPSTREAM_UUID, .status = EXEC_ERROR, .rc = 1);
     assert_true(input_has("//lrm_rsc_op[@rc-code=1]"));
-}
-
-static void one_is_promoted_when_the_other_is_demoted(void **state)
-{
-    begin_dc();
-    record("demote", "node2", .rsc = "r:0", PENDING);
-    carry_out("promote", "node3", .rsc = "r:1", .meta = "CRM_meta_clone='1'");
-    assert_false(sent("promote"));
-    record("demote", "node2", .rsc = "r:0", .uuid = UPSTREAM_UUID);
-    carry_out("promote", "node3", .rsc = "r:1", .meta = "CRM_meta_clone='1'");
-    assert_true(sent("promote"));
 }
 
 /* The state of a remote node names no controller. */
@@ -273,11 +248,31 @@ static void what_a_remote_node_is_doing_is_awaited(void **state)
     begin_dc();
     add_remote_node();
     record("stop", "far", PENDING);
-    carry_out("start", "node3");
-    assert_false(sent("start"));
+    run_plan();
+    assert_true(input_has(AWAITED));
     record("stop", "far", .uuid = UPSTREAM_UUID);
-    carry_out("start", "node3");
-    assert_true(sent("start"));
+    assert_false(input_has(AWAITED));
+}
+
+/* The scheduler holds starts and shutdowns for probes only for a DC that keeps claims. */
+static void the_input_says_that_claims_are_kept_although_there_is_none(void **state)
+{
+    begin_dc();
+    run_plan();
+    assert_true(input_has("//claims[@dc=../../@dc-uuid][not(claim)]"));
+}
+
+/* Whatever began now, the next failure would have to wait for it. */
+static void a_recovery_waits_for_the_actions_in_flight(void **state)
+{
+    begin_dc();
+    carry_out("start", "node2");
+    record("start", "node2", .status = EXEC_PENDING, .rc = OCF_UNKNOWN);
+    record("monitor", "node3", .rsc = "s", .interval = 10000, .rc = OCF_NOT_RUNNING, .uuid = UPSTREAM_UUID);
+    pass(10000);
+    assert_false(did("pe_calc"));
+    finish(1, OCF_OK);
+    assert_true(did("pe_calc"));
 }
 
 int main(void)
@@ -290,7 +285,6 @@ int main(void)
         cmocka_unit_test(a_monitor_fails_later),
         cmocka_unit_test(a_failed_promotion_waits_for_the_recheck),
         cmocka_unit_test(a_controller_ends_with_its_executor),
-        cmocka_unit_test(a_start_waits_for_probes_of_virtual_machines),
         cmocka_unit_test(an_action_is_lost_after_its_timeout_and_the_cluster_delay),
         cmocka_unit_test(a_long_transition_logs_what_it_waits_for),
         cmocka_unit_test(an_action_on_a_lost_node_is_not_awaited),
@@ -301,8 +295,9 @@ int main(void)
         cmocka_unit_test(the_dc_decides_by_itself_when_a_result_counts_as_lost),
         cmocka_unit_test(no_result_counts_as_lost_before_its_timeout),
         cmocka_unit_test(what_another_dc_asked_for_is_planned_with),
-        cmocka_unit_test(what_is_being_stopped_is_not_forgotten),
-        cmocka_unit_test(one_is_promoted_when_the_other_is_demoted),
+        cmocka_unit_test(a_held_action_is_skipped_and_the_result_brings_a_decision),
+        cmocka_unit_test(the_input_says_that_claims_are_kept_although_there_is_none),
+        cmocka_unit_test(a_recovery_waits_for_the_actions_in_flight),
         cmocka_unit_test(what_a_remote_node_is_doing_is_awaited),
     };
 

@@ -86,7 +86,6 @@ static const char *meaning_of(const char *word)
         {"joining", "in_ccm=true crmd=online join=pending expected=down"},
         {"pending", "op-status=-1 rc-code=193 call-id=-1"},
         {"awaited", "pending under-way=true"},
-        {"carried", "pending under-way=true carried=true"},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(meanings); i++) {
