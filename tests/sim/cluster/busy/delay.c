@@ -228,6 +228,17 @@ static void note_dc(struct world *c, const struct host *dc)
     }
 }
 
+/* The stop of a clone is ordered after the fencing of a node that has an instance. */
+static bool is_answered_by_fencing(const struct trouble *t, const struct host *dc)
+{
+    bool is_of_clone = same_text(t->family, "store") || same_text(t->family, "db");
+
+    if (t->kind == NODE_IS_LOST) {
+        return is_fencing(dc) || t->host->power;
+    }
+    return is_of_clone && is_fencing(dc) && !t->awaits_fencing;
+}
+
 void delays_check(struct world *c)
 {
     struct host *dc = working_dc(c);
@@ -237,7 +248,7 @@ void delays_check(struct world *c)
         struct trouble *t = item->data;
 
         next = item->next;
-        if (t->kind == NODE_IS_LOST && (is_fencing(dc) || t->host->power)) {
+        if (is_answered_by_fencing(t, dc)) {
             close_trouble(c->delays, t, true);
         } else if (t->known_at != 0) {
             check_not_late(c, t, dc);

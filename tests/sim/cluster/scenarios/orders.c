@@ -160,7 +160,7 @@ const struct scenario orders_scenarios[] = {
      "the same in maintenance mode, with a refresh each time"},
     {"orders/clone-becomes-anonymous", 4, 3, &shapes, leaves_after_the_clone_became_anonymous,
      "a node leaves after its unique clone has become anonymous"},
-    {"orders/claim-of-stopped-instance", 1, 3, &shapes, claim_names_a_stopped_instance,
+    {"orders/claim-of-stopped-instance", 11, 3, &shapes, claim_names_a_stopped_instance,
      "a unique clone becomes anonymous while an instance is claimed that has not started"},
     {"orders/offline-refresh-on-dc", 5, 3, &plain, moved_by_hand_and_told_the_dc,
      "a node that has left in maintenance mode is refreshed from the DC"},

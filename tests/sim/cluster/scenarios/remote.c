@@ -515,7 +515,7 @@ static bool source_reboots_unseen(struct world *c)
     seconds(c, 200);
     return expect(c, remote->fencings == 0, "the source was fenced") &&
            expect(c, host_of(c, "single1") == target, "the guest was not started on the target") &&
-           reached(c, "does not wait for the migration");
+           reached(c, "is under way on");
 }
 
 const struct scenario remote_scenarios[] = {

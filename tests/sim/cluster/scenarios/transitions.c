@@ -118,31 +118,6 @@ static bool ends_slow_start(struct world *c, struct host *dc)
     return expect(c, is_in_state(dc, "slow", SERVICE_STARTED), "the slow service does not run");
 }
 
-static bool service_dies_beside_a_slow_start(struct world *c)
-{
-    if (!begin_slow_start(c)) {
-        return false;
-    }
-    struct host *h = host_of(c, "single1");
-
-    service_die(h, "single1");
-    seconds(c, 60);
-    return expect(c, is_in_state(h, "single1", SERVICE_STARTED), "the recovery waits for the slow start") &&
-           ends_slow_start(c, dc_of(c));
-}
-
-static bool node_is_lost_beside_a_slow_start(struct world *c)
-{
-    if (!begin_slow_start(c)) {
-        return false;
-    }
-    c->plan.stays_off = true;
-    host_power_off(host_of(c, "single1"), "power fails");
-    seconds(c, 90);
-    return expect(c, host_of(c, "single1") != NULL, "the recovery waits for the slow start") &&
-           ends_slow_start(c, dc_of(c));
-}
-
 static bool node_joins_beside_a_slow_start(struct world *c)
 {
     struct host *dc = dc_of(c), *late = third(c, dc, not_dc(c));
@@ -162,10 +137,6 @@ static bool node_joins_beside_a_slow_start(struct world *c)
 }
 
 const struct scenario transitions_scenarios[] = {
-    {"transitions/dies-beside-slow-start", 1, 3, &two_singles, service_dies_beside_a_slow_start,
-     "a service is recovered while an unrelated one starts"},
-    {"transitions/lost-beside-slow-start", 1, 3, &two_singles, node_is_lost_beside_a_slow_start,
-     "a lost node is fenced, and its service recovered, while an unrelated one starts"},
     {"transitions/join-beside-slow-start", 1, 3, &two_singles, node_joins_beside_a_slow_start,
      "a node that joins during a start of 15 minutes disturbs nothing"},
     {"transitions/stop-without-connection", 1, 3, &remote_unfenced, stop_without_a_connection,

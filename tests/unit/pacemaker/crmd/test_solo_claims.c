@@ -184,7 +184,7 @@ static void what_the_history_shows_is_claimed_once(void **state)
         assert_int_equal(matches(solo.input, CLAIM "[@node='node2'][@role]"), c->promoted);
         assert_int_equal(matches(solo.input, ON_NODE3 "[@from='node2']"), c->arriving);
         assert_int_equal(matches(solo.cib, "//claim"), c->active + c->promoted + c->arriving);
-        assert_int_equal(input_has("//claims"), c->active);
+        assert_int_equal(input_has("//claims/claim"), c->active);
     }
 }
 

@@ -45,7 +45,7 @@ static void a_node_leaves_only_when_its_probes_found_nothing(void **state)
         begin_dc();
         hear(3, "req_shutdown", "", "");
         plan("monitor", "node3", .target_rc = OCF_NOT_RUNNING);
-        carry_out("do_shutdown", "node3", SHUTDOWN);
+        carry_out("do_shutdown", "node3", SHUTDOWN, .after = 1);
         assert_false(did("do_shutdown"));
         finish(1, found ? OCF_OK : OCF_NOT_RUNNING);
         assert_int_equal(did("do_shutdown"), !found);
