@@ -48,7 +48,7 @@ def states(first_seed, per_run):
 
 
 def remove_live_marks(cib):
-    """No upstream DC has claims, or awaits an earlier DC's operations. The simulator checks what those change."""
+    """No upstream DC has claims, or awaits an earlier DC's operations. The simulator checks those."""
     for claims in cib.findall("status/claims"):
         cib.find("status").remove(claims)
     for entry in cib.iter("lrm_rsc_op"):

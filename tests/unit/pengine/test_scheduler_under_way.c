@@ -1,4 +1,4 @@
-/* Whole graphs while an operation of an earlier DC is in flight. decisions/in_flight.txt has the single rules.
+/* Whole graphs beside an operation of an earlier DC. decisions/in_flight.txt has the single rules.
  * The entries also have the mark "carried" of inputs that release 0.8 has saved, which is ignored. */
 #include <setjmp.h>
 #include <stdarg.h>
