@@ -74,7 +74,9 @@ EXTRA_DIST += corosync/client/check-abi.sh corosync/client/abi.list
 # Programs of the interoperability tests and measurements
 check_PROGRAMS += tests/interop/corosync/api_calls tests/interop/corosync/cpg_traffic \
 	tests/interop/corosync/cpg_slow tests/bench/cpg_speed \
-	tests/interop/corosync/client_signals tests/interop/corosync/cpg_watch
+	tests/interop/corosync/client_signals tests/interop/corosync/cpg_watch tests/interop/corosync/cpg_pulse
+tests_interop_corosync_cpg_pulse_LDADD = corosync/client/libcpg.la corosync/client/libquorum.la \
+	corosync/client/libcorosync_common.la
 tests_interop_corosync_cpg_watch_LDADD = corosync/client/libcpg.la corosync/client/libcorosync_common.la
 tests_interop_corosync_client_signals_LDADD = corosync/client/libcpg.la corosync/client/libcmap.la \
 	corosync/client/libcfg.la corosync/client/libquorum.la corosync/client/libvotequorum.la \
