@@ -305,16 +305,31 @@ static void warn_of_ports(const struct net_conf *now, const struct net_conf *nex
     }
 }
 
-/* The ring waits meanwhile: a name that is not resolved in time keeps the address it has. */
-static int read_without_blocking(struct icmap *staging, struct engine_conf *next, char *err, size_t err_size)
+static bool changes_keys(const struct icmap *staging)
+{
+    struct net_crypto crypto;
+    char err[TOTEM_CONF_ERROR_MAX];
+
+    return totem_conf_read_crypto(staging, &crypto, err, sizeof(err)) != 0 ||
+           !crypto_equal(&crypto, &engine.conf->net.crypto);
+}
+
+/*
+ * The ring waits meanwhile: a name that is not resolved in time keeps the address it has. A reload that
+ * changes the keys cannot go on later (may_wait()), so it holds the ring for a new name, as upstream does.
+ */
+static int read_with_names(struct icmap *staging, struct engine_conf *next, char *err, size_t err_size)
 {
     struct totem_conf_warnings warnings;
     char kept[KEPT_NAMES_MAX];
     int result;
 
     if (file.waiting == NULL) {
-        totem_conf_ask_names(staging);
+        totem_conf_ask_names(staging, engine.conf->net.transport);
         names_wait(MIN(engine.conf->totem.token / NAMES_TOKEN_SHARE, NAMES_WAIT_MAX_MS));
+        if (changes_keys(staging)) {
+            names_wait_for_new();
+        }
     } else {
         names_wait(0);
     }
@@ -334,11 +349,7 @@ static int read_without_blocking(struct icmap *staging, struct engine_conf *next
  */
 static bool may_wait(const struct icmap *staging)
 {
-    struct net_crypto crypto;
-    char err[TOTEM_CONF_ERROR_MAX];
-
-    if (totem_conf_read_crypto(staging, &crypto, err, sizeof(err)) == 0 &&
-        crypto_equal(&crypto, &engine.conf->net.crypto)) {
+    if (!changes_keys(staging)) {
         return true;
     }
     log_msg(SUBSYS_CFG, LOG_ERR, "A reload that changes the encryption cannot wait for the name '%s'. Reload "
@@ -353,7 +364,7 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
     char err[TOTEM_CONF_ERROR_MAX];
     const char *reason;
     bool plain;
-    int result = read_without_blocking(staging, next, err, sizeof(err));
+    int result = read_with_names(staging, next, err, sizeof(err));
 
     if (result != 0 && names_missing() != NULL && (file.waiting != NULL || may_wait(staging))) {
         log_msg(SUBSYS_CFG, LOG_NOTICE, "The reload waits for the address of '%s'", names_missing());

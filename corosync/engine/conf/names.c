@@ -203,10 +203,12 @@ void names_ask(const char *text, enum net_ip_version version)
     pthread_mutex_unlock(&table.lock);
 }
 
-static bool all_answered(void)
+static bool all_answered(bool only_new)
 {
     for (const struct name *name = table.names; name != NULL; name = name->next) {
-        if (name->wanted && (name->state == NAME_ASKED || name->state == NAME_BUSY)) {
+        bool is_open = name->wanted && (name->state == NAME_ASKED || name->state == NAME_BUSY);
+
+        if (is_open && !(only_new && net_addr_set(&name->addr))) {
             return false;
         }
     }
@@ -218,12 +220,21 @@ void names_wait(uint32_t limit_ms)
     struct timespec until = deadline_after_ms(limit_ms);
 
     pthread_mutex_lock(&table.lock);
-    while (!all_answered() && pthread_cond_clockwait(&table.answered, &table.lock, CLOCK_MONOTONIC,
-                                                     &until) != ETIMEDOUT) {
+    while (!all_answered(false) &&
+           pthread_cond_clockwait(&table.answered, &table.lock, CLOCK_MONOTONIC, &until) != ETIMEDOUT) {
     }
     pthread_mutex_unlock(&table.lock);
     table.missing = NULL;
     table.answering = true;
+}
+
+void names_wait_for_new(void)
+{
+    pthread_mutex_lock(&table.lock);
+    while (!all_answered(true) && table.threads > 0) {
+        pthread_cond_wait(&table.answered, &table.lock);
+    }
+    pthread_mutex_unlock(&table.lock);
 }
 
 void names_end(char *kept, size_t size)

@@ -19,6 +19,8 @@ void names_begin(void);
 void names_ask(const char *name, enum net_ip_version version);
 /* Waits for the answers, at most so long. Later ones are used the next time. */
 void names_wait(uint32_t limit_ms);
+/* Then waits for the names that have never had an address, as long as the resolver takes. */
+void names_wait_for_new(void);
 /* It has been read; kept gets the names that only have the address they had before, with blanks between. */
 void names_end(char *kept, size_t size);
 

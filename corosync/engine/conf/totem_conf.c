@@ -614,10 +614,9 @@ void totem_conf_find_scripts(const char *config_path, struct net_conf *net)
     snprintf(net->nozzle.scripts, sizeof(net->nozzle.scripts), "%.*supdown.d", folder, config_path);
 }
 
-void totem_conf_ask_names(const struct icmap *map)
+void totem_conf_ask_names(const struct icmap *map, enum net_transport transport)
 {
-    bool udp = strcmp(get_string(map, "totem.transport", ""), "udp") == 0;
-    enum net_ip_version version = read_ip_version(map, udp ? NET_UDP : NET_KNET);
+    enum net_ip_version version = read_ip_version(map, transport);
     struct icmap_iter iter;
     struct icmap_value value;
     const char *key;
@@ -633,7 +632,9 @@ void totem_conf_ask_names(const struct icmap *map)
         }
         if (is_ring_addr(field + 1, &link)) {
             names_ask(value.data, version);
-            names_ask(value.data, NET_IPV4);        /* numbers a node that has no nodeid */
+            if (transport != NET_KNET) {
+                names_ask(value.data, NET_IPV4);    /* numbers a node that has no nodeid */
+            }
         } else if (strcmp(field, ".bindnetaddr") == 0 || strcmp(field, ".mcastaddr") == 0) {
             names_ask(value.data, version);
         }

@@ -34,7 +34,7 @@ int totem_conf_read(struct icmap *map, bool reload, struct engine_conf *conf,
                     struct totem_conf_warnings *warnings, char *err, size_t err_size);
 
 /* Before a reload: asks for all host names in map (names.h). */
-void totem_conf_ask_names(const struct icmap *map);
+void totem_conf_ask_names(const struct icmap *map, enum net_transport transport);
 
 /* Only the timers, constants and knet parameters of totem. (a key was written at run time). Does not fail. */
 void totem_conf_read_values(const struct icmap *map, struct engine_conf *conf);
