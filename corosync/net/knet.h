@@ -98,7 +98,7 @@ bool knet_worker_pass_log(bool knet, int priority, const char *text);
 void knet_links_init(struct net_knet *knet);
 /* Add, change and remove hosts and links until libknet matches conf. */
 void knet_links_apply(struct net_knet *knet, const struct net_conf *conf);
-/* How often a node is pinged depends on whether it is away, or has just come. */
+/* Ends the fast pings, which begin with the start and with a reload, for nodes that have been reached. */
 void knet_links_pace(struct net_knet *knet);
 /* False also when the link could not be made, for example with a protocol the kernel has not. */
 bool knet_has_link(struct net_knet *knet, uint32_t nodeid, unsigned number);

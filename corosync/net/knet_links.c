@@ -22,8 +22,8 @@
 
 /*
  * A new link is pinged fast, and one answer is enough, until it is up: a cluster that starts forms its ring
- * at once. A node that is away is pinged fast, too: when it is back the ring forms anew, which takes until
- * everybody can reach it. Only our own pings change, so peers see nothing of it.
+ * at once. A node that has been reached and is lost again is pinged as upstream pings it. Fast pings would
+ * bring up a link that loses most packets again and again, and the ring would stall instead of dropping it.
  */
 #define FAST_PING_INTERVAL KNET_TICK
 #define FAST_PONG_COUNT 1
@@ -33,7 +33,7 @@
 /*
  * A peer's libknet learns of a restart from the packet numbers in pings, and misses it if this process ends
  * before a ping has followed its first frames. It then drops as many frames of the next process as
- * duplicates, and rings form and break. So a node that has come is pinged fast for so much longer.
+ * duplicates, and rings form and break. So a node that is first reached is pinged fast for so much longer.
  */
 #define GREET_NS (2000 * 1000000ull)
 
@@ -197,8 +197,8 @@ static void set_link_values(struct net_knet *knet, const struct net_link *link, 
 {
     knet_node_id_t id = (knet_node_id_t)nodeid;
     uint8_t link_id = (uint8_t)number;
-    bool settling = knet->settle_until != 0;
-    bool fast = link->ping_interval > FAST_PING_INTERVAL && (settling || hurry);
+    bool settling = hurry && knet->settle_until != 0;
+    bool fast = hurry && link->ping_interval > FAST_PING_INTERVAL;
 
     complain(knet, knet_link_set_priority(knet->handle, id, link_id, link->priority),
              "knet_link_set_priority", nodeid, number);
@@ -343,7 +343,8 @@ static void add_or_update(struct net_knet *knet, const struct net_conf *conf, co
             add_link(knet, conf, node, number);
         } else {
             set_policy(knet, conf, node->nodeid);
-            set_link_values(knet, &conf->links[number], node->nodeid, number, true);
+            set_link_values(knet, &conf->links[number], node->nodeid, number,
+                            knet_reachable(knet, node->nodeid));
         }
     }
 }
@@ -400,7 +401,7 @@ void knet_links_pace(struct net_knet *knet)
         if (nodeid == knet->nodeid) {
             continue;
         }
-        if (!knet_reachable(knet, nodeid)) {
+        if (hurried && !knet_reachable(knet, nodeid)) {
             knet->fast_until[i] = now + GREET_NS;
         } else if (now >= knet->fast_until[i]) {
             knet->fast_until[i] = 0;
@@ -411,7 +412,7 @@ void knet_links_pace(struct net_knet *knet)
     }
 }
 
-/* add_or_update() has set the fast pace for every node. */
+/* add_or_update() has set the fast pace for every node that is not lost. */
 static void remember(struct net_knet *knet, const struct net_conf *conf)
 {
     struct net_node *nodes = calloc(conf->node_count, sizeof(*nodes));
@@ -419,14 +420,17 @@ static void remember(struct net_knet *knet, const struct net_conf *conf)
     if (nodes == NULL) {
         return;
     }
+    for (size_t i = 0; i < conf->node_count; i++) {
+        uint32_t nodeid = conf->nodes[i].nodeid;
+        bool is_lost = net_conf_node(&knet->applied, nodeid) != NULL && !knet_reachable(knet, nodeid);
+
+        knet->fast_until[i] = is_lost ? 0 : qb_util_nano_current_get() + GREET_NS;
+    }
     memcpy(nodes, conf->nodes, conf->node_count * sizeof(*nodes));
     net_conf_free(&knet->applied);
     knet->applied = *conf;
     knet->applied.nodes = nodes;
     explicit_bzero(&knet->applied.crypto, sizeof(knet->applied.crypto));
-    for (size_t i = 0; i < conf->node_count; i++) {
-        knet->fast_until[i] = qb_util_nano_current_get() + GREET_NS;
-    }
 }
 
 void knet_links_apply(struct net_knet *knet, const struct net_conf *conf)

@@ -4,22 +4,14 @@
  * Any frame of another ring starts a merge, and nothing is delivered until the merge ends. If it must fail,
  * because two nodes do not reach each other or one cannot receive, it fails after the consensus time and
  * starts again at once. So a node notes why others were left out while a ring formed. Once that ring is
- * installed, it does not try again before there is a sign that the cause is gone.
+ * installed, it pauses for one consensus time, or until there is a sign that the cause is gone. Two rings can
+ * each wait for the other's sign, so a longer pause would keep them apart on a sound network.
  *
  * These rules only postpone merges. No node stays in a ring or keeps quorum longer because of them.
  */
 #include "internal.h"
 
-#include <inttypes.h>
-
-#define FIRST_PAUSE 8u     /* consensus times for which a node is avoided at most ... */
-#define PAUSE_DOUBLINGS 4u /* ... doubled so often while the cause remains */
-#define REST_DOUBLINGS 3u  /* the same for the rest after a failure to receive */
-
-static uint64_t doubled(uint64_t ms, unsigned times, unsigned at_most)
-{
-    return ms << (times < at_most ? times : at_most);
-}
+#define LONGEST_DEFERRAL 128u /* consensus times */
 
 static void stop_avoiding(struct apart *apart)
 {
@@ -27,7 +19,6 @@ static void stop_avoiding(struct apart *apart)
     node_list_clear(&apart->refused);
     node_list_clear(&apart->probed);
     apart->quiet = false;
-    apart->rest = 0;
 }
 
 /* ---- while a ring forms ---- */
@@ -126,37 +117,18 @@ void apart_refuse(struct totem *t, uint32_t outsider)
     node_list_add(&t->apart.refused, outsider);
 }
 
-/*
- * I have failed to receive. The first time I return at once, as upstream does. If it happens again soon, the
- * others get time to work without me. One other node does not: both might be quorate (two_node).
- */
-void apart_failed_to_receive(struct totem *t)
-{
-    struct apart *apart = &t->apart;
-    uint64_t now = totem_now(t), patience = stall_patience(t);
-
-    if (now - apart->failed_at > 2 * (patience << REST_DOUBLINGS)) {
-        apart->failures = 0;
-    }
-    if (apart->failures > 0 && t->proc.n > 2) {
-        apart->rest = doubled(patience, apart->failures - 1, REST_DOUBLINGS);
-    }
-    apart->failures++;
-    apart->failed_at = now;
-}
-
 /* ---- in the installed ring ---- */
 
 /*
  * A node that I hear but a member of my ring does not is left to that member, which starts the merge when it
  * hears the node. The member that was the first to fail the node defers to nobody. Should lost joins hide
- * that members defer to each other, the longest pause ends it.
+ * that members defer to each other, LONGEST_DEFERRAL ends it.
  */
 static void defer_to_accusers(struct totem *t)
 {
     struct apart *apart = &t->apart;
 
-    apart->deferred_until = totem_now(t) + ((uint64_t)FIRST_PAUSE * t->cfg.consensus << PAUSE_DOUBLINGS);
+    apart->deferred_until = totem_now(t) + (uint64_t)LONGEST_DEFERRAL * t->cfg.consensus;
     for (unsigned i = 0; i < apart->accused.n; i++) {
         uint32_t id = apart->accused.id[i];
 
@@ -178,27 +150,19 @@ static void drop_members(const struct totem *t, struct node_list *list)
 void apart_installed(struct totem *t)
 {
     struct apart *apart = &t->apart;
-    uint64_t pause = apart->rest;
     char text[1024];
 
     defer_to_accusers(t);
     drop_members(t, &apart->avoided);
     drop_members(t, &apart->probed);
-    if (apart->rest > 0) {
-        totem_log(t, LOG_WARNING, "Failed to receive again: staying out of the ring for %" PRIu64 " ms.",
-                  pause);
-    } else if (apart->avoided.n > 0) {
-        pause = doubled((uint64_t)FIRST_PAUSE * t->cfg.consensus, apart->pauses, PAUSE_DOUBLINGS);
-        totem_log(t, LOG_WARNING,
-                  "Cannot form a ring with node(s) %s: trying again when the network changes, "
-                  "or in %" PRIu64 " ms.",
-                  node_list_text(&apart->avoided, text, sizeof(text)), pause);
-    } else {
-        apart->pauses = 0;
+    if (apart->avoided.n == 0) {
         stop_avoiding(apart);
         return;
     }
-    apart->until = totem_now(t) + pause;
+    totem_log(t, LOG_WARNING,
+              "Cannot form a ring with node(s) %s: trying again when the network changes, or in %u ms.",
+              node_list_text(&apart->avoided, text, sizeof(text)), t->cfg.consensus);
+    apart->until = totem_now(t) + t->cfg.consensus;
     arm_timer(t, TOTEM_TIMER_APART, t->cfg.merge);
 }
 
@@ -211,7 +175,6 @@ void apart_expired(struct totem *t)
         return;
     }
     if (totem_now(t) >= apart->until) {
-        apart->pauses++;
         stop_avoiding(apart);
         return;
     }
@@ -227,7 +190,7 @@ bool apart_ignores_join(const struct totem *t, uint32_t from)
     const struct apart *apart = &t->apart;
     bool deferred = node_list_has(&apart->deferred, from) && totem_now(t) < apart->deferred_until;
 
-    return deferred || apart->rest > 0 || node_list_has(&apart->refused, from);
+    return deferred || node_list_has(&apart->refused, from);
 }
 
 /* In OPERATIONAL: multicasts and merge detects of another ring. */
@@ -242,5 +205,5 @@ bool apart_ignores_foreign(const struct totem *t, uint32_t from)
  */
 bool apart_is_quiet(const struct totem *t)
 {
-    return t->new_memb.n == 1 && (t->apart.quiet || t->apart.rest > 0);
+    return t->new_memb.n == 1 && t->apart.quiet;
 }

@@ -152,11 +152,7 @@ struct apart {
     struct node_list refused;               /* of these, not even their joins do */
     struct node_list probed;                /* get merge detects while others are avoided */
     bool quiet;                             /* the avoided keep a node that I do not hear */
-    uint64_t rest;                          /* ms to stay alone after a failure to receive, 0 = none */
-    uint64_t until;                         /* ms; end of avoiding and of the rest */
-    unsigned pauses;                        /* that ended without curing the cause */
-    unsigned failures;                      /* to receive, each soon after the one before ... */
-    uint64_t failed_at;                     /* ... and the time of the last, ms */
+    uint64_t until;                         /* ms; end of avoiding */
 };
 
 /* The best of the failed lists that contradict each other, dispute.c. */
@@ -375,7 +371,6 @@ void apart_note_foreign(struct totem *t, uint32_t from);
 void apart_accuse(struct totem *t, uint32_t nodeid, uint32_t accuser);
 void apart_excluded(struct totem *t, const struct join *join);
 void apart_refuse(struct totem *t, uint32_t outsider);
-void apart_failed_to_receive(struct totem *t);
 void apart_installed(struct totem *t);
 void apart_expired(struct totem *t);
 bool apart_ignores_join(const struct totem *t, uint32_t from);
@@ -388,7 +383,6 @@ void dispute_judge(struct totem *t, const struct join *join);
 /* stall.c */
 uint32_t stall_delay(struct totem *t);
 void stall_reset(struct totem *t);
-uint64_t stall_patience(const struct totem *t);
 bool stall_gives_up(struct totem *t, const struct token *token);
 
 /* order.c */

@@ -241,7 +241,6 @@ static bool update_token_aru(struct totem *t, struct token *token, uint32_t prev
     t->failed_to_recv = true;
     node_list_add(&t->failed, t->my_id);
     enter_gather(t, GATHER_FAILED_TO_RECEIVE);
-    apart_failed_to_receive(t);
     return false;
 }
 

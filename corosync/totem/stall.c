@@ -7,10 +7,10 @@
  */
 #include "internal.h"
 
-#define FAST_RETRIES 8u      /* rotations at full speed in which the missing frame is sent again */
-#define SLOWEST_SHIFT 5u     /* then the time of a rotation doubles, from 1 ms to 2^5 ms */
-#define PATIENCE_TOKENS 4u   /* token times for which a member always waits ... */
-#define PATIENCE_ROTATION 4u /* ... and ms for each of fail_recv_const rotations */
+#define FAST_RETRIES 8u    /* rotations at full speed in which the missing frame is sent again */
+#define SLOWEST_SHIFT 5u   /* then the time of a rotation doubles, from 1 ms to 2^5 ms */
+#define PATIENCE_TOKENS 4u /* token times for which a member always waits ... */
+#define PATIENCE_SHARE 8u  /* ... and the share of fail_recv_const rotations that the slow token must make */
 
 /*
  * How long the token stays here before it is forwarded, in ms. The rule is a least time for a rotation, so
@@ -39,14 +39,6 @@ void stall_reset(struct totem *t)
     t->stall.bursts = 0;
 }
 
-uint64_t stall_patience(const struct totem *t)
-{
-    uint64_t by_token = (uint64_t)PATIENCE_TOKENS * t->cfg.token;
-    uint64_t by_rotations = (uint64_t)PATIENCE_ROTATION * t->cfg.fail_recv_const;
-
-    return by_token > by_rotations ? by_token : by_rotations;
-}
-
 /* Upstream's token rotates freely after each new message until it is held, and then once in a hold time. */
 static uint64_t upstream_rotations(const struct totem *t, uint64_t waited)
 {
@@ -54,13 +46,16 @@ static uint64_t upstream_rotations(const struct totem *t, uint64_t waited)
 }
 
 /*
- * At every accepted token: whether this node gives up and leaves the ring. It waits for stall_patience() in
- * any case. After that it leaves if the others cannot go on without it, and else when an upstream node would.
+ * At every accepted token: whether this node gives up and leaves the ring. It does so when an upstream node
+ * would, but time alone is no reason: on a sender's lossy link the token is rare too, and the frame has
+ * hardly been asked for. Where pace_stop() keeps new messages back, upstream's token would not be held.
  */
 bool stall_gives_up(struct totem *t, const struct token *token)
 {
     uint64_t waited = totem_now(t) - t->stall.since;
-    bool blocks_others = t->state == TOTEM_RECOVERY || t->waiting_trans_ack || pace_stop(t, token);
+    bool has_asked_often = t->aru_count > t->cfg.fail_recv_const / PATIENCE_SHARE;
+    bool has_waited = waited > (uint64_t)PATIENCE_TOKENS * t->cfg.token;
+    bool upstream_spins = pace_stop(t, token) || t->cfg.cancel_token_hold_on_retransmit;
 
     if (t->aru != t->stall.aru || t->aru == token->seq) {
         stall_reset(t);
@@ -70,6 +65,6 @@ bool stall_gives_up(struct totem *t, const struct token *token)
         t->stall.seq = token->seq;
         t->stall.bursts++;
     }
-    return waited > stall_patience(t) &&
-           (blocks_others || upstream_rotations(t, waited) > t->cfg.fail_recv_const);
+    return has_asked_often && has_waited &&
+           (upstream_spins || upstream_rotations(t, waited) > t->cfg.fail_recv_const);
 }

@@ -122,7 +122,7 @@ struct totem_config {
     uint32_t window_size;                   /* frames a rotation */
     uint32_t max_messages;                  /* frames a node and visit */
     uint32_t miss_count_const;              /* token visits before a gap is asked for */
-    bool cancel_token_hold_on_retransmit;   /* not used: the core never holds such a token */
+    bool cancel_token_hold_on_retransmit;   /* the core never holds such a token; see stall_gives_up() */
     bool detect_silent_nodes;               /* section 8.9 */
     uint32_t link_patience;                 /* ms for which the links' own settings want the ring to wait */
     /* results of totem_config_derive */

@@ -142,11 +142,42 @@ void heavy_loss(struct sim *s)
     sim_note(s, NULL, "%llu messages delivered", (unsigned long long)s->node[0].delivered_count);
 }
 
-/* Node 2 has a lasting fault. For most of ten minutes the others work, and few rings form. */
-static void work_without(struct sim *s, uint64_t most_rings, uint64_t rejoin_limit)
+/* Each direction of one node's links comes and goes by itself, as libknet's do under loss. */
+static void flicker(struct sim *s, unsigned node, unsigned changes)
+{
+    for (unsigned i = 0; i < changes && !s->failed; i++) {
+        unsigned peer = (node + 1 + (unsigned)sim_below(s, s->n_nodes - 1)) % s->n_nodes;
+        bool cut = sim_chance(s, 60);
+
+        if (sim_chance(s, 50)) {
+            s->link[node][peer].cut = cut;
+        } else {
+            s->link[peer][node].cut = cut;
+        }
+        scenario_advance(s, s->now + sim_below(s, s->config.token * SIM_MS / 2), NULL);
+    }
+}
+
+/* A round that has begun may still fail, and one pause may follow it. */
+void lossy_node_repaired(struct sim *s)
+{
+    start_cluster(s, 3);
+    load(s, SIM_SECOND);
+    for (unsigned run = 0; run < 600 && !s->failed; run++) {
+        s->app_budget = run % 2 == 0 ? 0 : UINT64_MAX;
+        flicker(s, run % 3, 10 + (unsigned)sim_below(s, 40));
+        memset(s->link, 0, sizeof(s->link));
+        s->app_budget = 0;
+        wait_settled(s, detection_time(s) + s->config.consensus * SIM_MS, "after the repair");
+    }
+}
+
+/* Node 2 has a lasting fault. The others work in the pauses between the merges, which is half of the time. */
+static void work_without(struct sim *s)
 {
     const struct sim_node *n = &s->node[0];
     uint64_t rings = rings_of(n);
+    uint64_t most_rings = 1 + 600 * SIM_SECOND / (2 * s->config.consensus * SIM_MS);
     unsigned working = 0;
 
     for (unsigned second = 0; second < 600 && !s->failed; second++) {
@@ -157,12 +188,12 @@ static void work_without(struct sim *s, uint64_t most_rings, uint64_t rejoin_lim
     }
     rings = rings_of(n) - rings;
     sim_note(s, n, "worked for %u s, in %llu rings", working, (unsigned long long)rings);
-    if (!s->failed && (working < 450 || rings > most_rings)) {
+    if (!s->failed && (working < 300 || rings > most_rings)) {
         sim_fail(s, n, "worked for %u s of 600, in %llu rings", working, (unsigned long long)rings);
     }
     memset(s->link, 0, sizeof(s->link));
     s->app_budget = 0;
-    wait_settled(s, rejoin_limit, "after the fault");
+    wait_settled(s, detection_time(s), "after the fault");
 }
 
 void lasting_multicast_loss(struct sim *s)
@@ -173,7 +204,7 @@ void lasting_multicast_loss(struct sim *s)
     watch_quorum(s, 30 * SIM_SECOND);
     expect_quorum_without(s, &s->node[1]);
     s->app_interval = 100000;
-    work_without(s, 8, detection_time(s));
+    work_without(s);
 }
 
 void deaf_node(struct sim *s)
@@ -181,14 +212,25 @@ void deaf_node(struct sim *s)
     start_cluster(s, 3);
     load(s, 100000);
     network_cut_node(s, &s->node[1], false, true);
-    work_without(s, 8, detection_time(s));
+    work_without(s);
 }
 
-/* The frames of the synchronisation are too large as well, so a ring with that node never gets to work. */
+/*
+ * The node leaves and returns. The frames of the synchronisation are too large as well, and the ring then
+ * waits as upstream's does: no node can tell whether it is itself at fault, or the sender.
+ */
 void large_frames_never_arrive(struct sim *s)
 {
     start_cluster(s, 3);
+    uint64_t rings = rings_of(&s->node[0]);
+
     load(s, 100000);
     network_limit_size(s, &s->node[1], 500);
-    work_without(s, 18, 120 * SIM_SECOND);
+    scenario_advance(s, s->now + 120 * SIM_SECOND, NULL);
+    if (!s->failed && (rings_of(&s->node[0]) != rings + 2 || !in_ring(&s->node[0], &s->node[2]))) {
+        sim_fail(s, &s->node[0], "has not seen node 2 leave and return once");
+    }
+    memset(s->link, 0, sizeof(s->link));
+    s->app_budget = 0;
+    wait_settled(s, SIM_SECOND, "after the fault");
 }

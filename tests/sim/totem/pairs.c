@@ -63,18 +63,18 @@ void watch_quorum(struct sim *s, uint64_t time)
     }
 }
 
-static void expect_stable_majority(struct sim *s, uint64_t time)
+static void expect_stable_majority(struct sim *s)
 {
     uint64_t before = gathers(s);
 
-    scenario_advance(s, s->now + time, NULL);
+    scenario_advance(s, s->now + 120 * SIM_SECOND, NULL);
     if (!s->failed && (!has_majority(s) || gathers(s) != before)) {
         sim_fail(s, NULL, "no majority that stays");
     }
 }
 
-/* For so many seconds the same nodes are quorate. The merge is tried again only when a pause ends. */
-static void expect_same_majority(struct sim *s, unsigned seconds)
+/* For so many seconds the same nodes are quorate. They stand still for at most `most_idle` of them. */
+static void expect_same_majority(struct sim *s, unsigned seconds, unsigned most_idle)
 {
     bool quorate[SIM_MAX_NODES] = {false};
     unsigned idle = 0;
@@ -91,9 +91,15 @@ static void expect_same_majority(struct sim *s, unsigned seconds)
             }
         }
     }
-    if (!s->failed && idle > seconds / 10) {
+    if (!s->failed && idle > most_idle) {
         sim_fail(s, NULL, "no working majority for %u s of %u", idle, seconds);
     }
+}
+
+/* A merge that fails and the pause after it each take a consensus time. */
+static void expect_majority_between_merges(struct sim *s)
+{
+    expect_same_majority(s, 45, 27);
 }
 
 static void expect_whole_ring(struct sim *s)
@@ -103,11 +109,8 @@ static void expect_whole_ring(struct sim *s)
     wait_settled(s, 2 * detection_time(s), "when the network is whole");
 }
 
-/*
- * Each pair in turn, or each step of the token, in an idle ring and in a busy one. The majority is
- * undisturbed for `stable`.
- */
-static void each_pair(struct sim *s, bool both_ways, uint64_t settling, uint64_t stable)
+/* Each pair in turn, or each step of the token, in an idle ring and in a busy one. */
+static void each_pair(struct sim *s, bool both_ways, void (*expect_majority)(struct sim *))
 {
     load(s, 500000);
     for (unsigned run = 0; run < 2 * s->n_nodes * s->n_nodes && !s->failed; run++) {
@@ -117,8 +120,8 @@ static void each_pair(struct sim *s, bool both_ways, uint64_t settling, uint64_t
             s->app_budget = run % 2 == 0 ? 0 : UINT64_MAX;
             scenario_advance(s, s->now + sim_below(s, 3 * SIM_SECOND), NULL);
             cut_pair(s, a, b, both_ways);
-            watch_quorum(s, settling);
-            expect_stable_majority(s, stable);
+            watch_quorum(s, 2 * detection_time(s));
+            expect_majority(s);
             expect_whole_ring(s);
         }
     }
@@ -156,7 +159,7 @@ static void start(struct sim *s)
 static void cut_both_ways(struct sim *s)
 {
     start(s);
-    each_pair(s, true, 2 * detection_time(s), 120 * SIM_SECOND);
+    each_pair(s, true, expect_stable_majority);
 }
 
 void pair_cut(struct sim *s)
@@ -167,16 +170,16 @@ void pair_cut(struct sim *s)
 }
 
 /* An old node in the majority tries the merge whenever the other side's pause ends. */
-static void cut_for_one_pause(struct sim *s)
+static void cut_beside_old_node(struct sim *s)
 {
     start(s);
-    each_pair(s, true, 2 * detection_time(s), 20 * SIM_SECOND);
+    each_pair(s, true, expect_majority_between_merges);
 }
 
 void pair_cut_in_mixed_ring(struct sim *s)
 {
     for (unsigned old = 0; old < 3 && !s->failed; old++) {
-        with_cluster(s, 3, 1u << old, cut_for_one_pause);
+        with_cluster(s, 3, 1u << old, cut_beside_old_node);
     }
 }
 
@@ -189,7 +192,7 @@ static void start_with_cut(struct sim *s)
         boot(s, i, sim_below(s, sim_chance(s, 50) ? SIM_MS : 5 * SIM_SECOND));
     }
     scenario_advance(s, 3 * detection_time(s), NULL);
-    expect_same_majority(s, 300);
+    expect_majority_between_merges(s);
     expect_whole_ring(s);
 }
 
@@ -216,7 +219,7 @@ static void halves_meet(struct sim *s)
     memset(s->link, 0, sizeof(s->link));
     cut_pair(s, a, b, true);
     scenario_advance(s, s->now + 2 * detection_time(s), NULL);
-    expect_same_majority(s, 300);
+    expect_same_majority(s, 300, 30);
     expect_whole_ring(s);
 }
 
@@ -237,7 +240,7 @@ static void old_node_starts_with_cut(struct sim *s)
         boot(s, i, i == late ? SIM_SECOND : 0);
     }
     scenario_advance(s, 2 * detection_time(s), NULL);
-    expect_same_majority(s, 300);
+    expect_majority_between_merges(s);
     expect_whole_ring(s);
 }
 
@@ -251,7 +254,7 @@ void pair_cut_when_old_node_starts(struct sim *s)
 static void cut_one_way(struct sim *s)
 {
     start(s);
-    each_pair(s, false, 2 * detection_time(s), 20 * SIM_SECOND);
+    each_pair(s, false, expect_majority_between_merges);
 }
 
 void pair_cut_one_way(struct sim *s)

@@ -514,6 +514,7 @@ void ring_in_state(uint32_t id, const char *members, enum totem_state state)
 void fail_to_receive(void)
 {
     token.seq += 1000;
+    rotate_times(PATIENCE_VISITS + 2);
     pass(PATIENCE_MS + 1);
     rotate();
     expect_state(TOTEM_GATHER);

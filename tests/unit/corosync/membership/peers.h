@@ -29,7 +29,8 @@ enum {
     JOIN_MS = 50,
     CONSENSUS_MS = 1200,
     MERGE_MS = 200,
-    PATIENCE_MS = 10000, /* for a frame that does not arrive */
+    PATIENCE_MS = 4 * TOKEN_MS, /* for a frame that does not arrive ... */
+    PATIENCE_VISITS = 2500 / 8, /* ... and the visits of the token that must not bring it */
     NOT_ARMED = -1,
 };
 

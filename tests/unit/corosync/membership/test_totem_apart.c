@@ -6,8 +6,8 @@
 enum {
     LATE_MS = CONSENSUS_MS / 2,
     DISPUTE_MS = 4 * JOIN_MS,
-    PAUSE_MS = 8 * CONSENSUS_MS,
-    LONGEST_PAUSE_MS = 128 * CONSENSUS_MS,
+    PAUSE_MS = CONSENSUS_MS,
+    LONGEST_DEFERRAL_MS = 128 * CONSENSUS_MS,
 };
 
 enum verdict {
@@ -235,7 +235,7 @@ static void a_loser_is_not_kept_out_for_ever(void **state)
 {
     node_2_loses_to_node_1();
     settle();
-    pass(LONGEST_PAUSE_MS - 1);
+    pass(LONGEST_DEFERRAL_MS - 1);
     assert_int_equal(verdict_on(2), IGNORED);
     pass(1);
     assert_int_equal(verdict_on(2), WELCOME);
@@ -420,64 +420,32 @@ static void a_node_returns_when_the_majority_has_lost_the_one_it_cannot_reach(vo
     assert_int_equal(verdict_on(2), WELCOME);
 }
 
-static void pauses_grow_to_a_limit_and_only_while_the_cause_remains(void **state)
+static void the_pause_does_not_grow(void **state)
 {
-    static const uint32_t factors[] = {1, 2, 4, 8, 16, 16};
-
     ring_of(3, "123");
-    for (size_t i = 0; i < ROWS(factors); i++) {
+    for (unsigned i = 0; i < 3; i++) {
         be_left_out();
-        expect_pause(factors[i] * PAUSE_MS);
+        expect_pause(PAUSE_MS);
     }
     assert_int_equal(verdict_on(2), WELCOME);
     settle();
     assert_int_equal(due_in(TOTEM_TIMER_APART), NOT_ARMED);
-    be_left_out();
-    expect_pause(PAUSE_MS);
 }
 
 /* ---- the node fails to receive ---- */
 
-static void return_and_fail(const char *others)
+static void a_node_that_keeps_failing_returns_at_once(void **state)
 {
-    join(1, others, "");
-    expect_state(TOTEM_GATHER);
-    settle();
-    fail_to_receive();
-    settle();
-}
-
-static void a_node_that_keeps_failing_lets_the_others_work(void **state)
-{
-    static const uint32_t factors[] = {1, 2, 4, 8, 8};
-
     ring_of(2, "2");
-    return_and_fail("13");
-    for (size_t i = 0; i < ROWS(factors); i++) {
-        return_and_fail("13");
-        assert_true(is_quiet());
-        assert_int_equal(verdict_on(1), IGNORED);
-        expect_pause(factors[i] * PATIENCE_MS);
+    for (unsigned i = 0; i < 3; i++) {
+        join(1, "13", "");
+        expect_state(TOTEM_GATHER);
+        settle();
+        fail_to_receive();
+        settle();
     }
-}
-
-static void one_of_two_nodes_never_stays_away(void **state)
-{
-    ring_of(2, "2");
-    return_and_fail("1");
-    return_and_fail("1");
+    assert_false(is_quiet());
     assert_int_equal(verdict_on(1), WELCOME);
-}
-
-static void a_failure_long_ago_keeps_no_node_away(void **state)
-{
-    for (uint32_t beyond = 0; beyond <= 1; beyond++) {
-        ring_of(2, "2");
-        return_and_fail("13");
-        pass(16 * PATIENCE_MS + beyond - (PATIENCE_MS + 1));
-        return_and_fail("13");
-        assert_int_equal(verdict_on(1), beyond ? WELCOME : IGNORED);
-    }
 }
 
 int main(void)
@@ -504,10 +472,8 @@ int main(void)
         TEST(the_looks_for_silent_nodes_send_no_probes),
         TEST(a_node_that_does_not_hear_this_one_is_probed_itself),
         TEST(a_node_returns_when_the_majority_has_lost_the_one_it_cannot_reach),
-        TEST(pauses_grow_to_a_limit_and_only_while_the_cause_remains),
-        TEST(a_node_that_keeps_failing_lets_the_others_work),
-        TEST(one_of_two_nodes_never_stays_away),
-        TEST(a_failure_long_ago_keeps_no_node_away),
+        TEST(the_pause_does_not_grow),
+        TEST(a_node_that_keeps_failing_returns_at_once),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

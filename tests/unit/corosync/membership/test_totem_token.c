@@ -284,6 +284,7 @@ static void without_a_clock_no_token_is_slowed_down(void **state)
 
 static void expect_to_give_up_after(uint32_t ms)
 {
+    rotate_times(PATIENCE_VISITS + 2);
     pass(ms);
     rotate();
     assert_int_not_equal(totem_state(node), TOTEM_GATHER);
@@ -292,24 +293,42 @@ static void expect_to_give_up_after(uint32_t ms)
     expect("join 123/2");
 }
 
-static void a_node_that_blocks_the_others_leaves_after_its_patience(void **state)
+static void a_node_leaves_after_its_patience_where_upstream_would_not_hold_the_token(void **state)
 {
-    ring_in_state(2, "123", TOTEM_COMMIT);
-    pass(PATIENCE_MS);
-    advance_to(TOTEM_RECOVERY);
-    token.seq = 1;
-    expect_to_give_up_after(PATIENCE_MS);
-
-    ring_in_state(2, "123", TOTEM_COMMIT);
-    advance_to(TOTEM_OPERATIONAL); /* the services synchronise */
-    token.seq = 1;
-    expect_to_give_up_after(PATIENCE_MS);
-
-    config.token = PATIENCE_MS;
     ring_of(2, "123");
     token.seq = 301;
-    expect_to_give_up_after(4 * config.token);
+    expect_to_give_up_after(PATIENCE_MS);
     assert_int_equal(stats().recovery_token_lost, 0);
+
+    config.cancel_token_hold_on_retransmit = true;
+    ring_of(2, "123");
+    token.seq = 1;
+    expect_to_give_up_after(PATIENCE_MS);
+}
+
+/* The sender's link may be the one that is at fault. */
+static void a_node_that_has_seldom_seen_the_token_does_not_leave(void **state)
+{
+    ring_of(2, "123");
+    token.seq = 301;
+    rotate();
+    pass(100 * PATIENCE_MS);
+    rotate_times(PATIENCE_VISITS - 1);
+    expect_state(TOTEM_OPERATIONAL);
+    rotate_times(2);
+    expect_state(TOTEM_GATHER);
+}
+
+static void a_node_waits_as_long_as_upstream_in_a_new_ring(void **state)
+{
+    static const enum totem_state states[] = {TOTEM_RECOVERY, TOTEM_OPERATIONAL /* synchronising */};
+
+    for (size_t i = 0; i < ROWS(states); i++) {
+        ring_in_state(2, "123", TOTEM_COMMIT);
+        advance_to(states[i]);
+        token.seq = 1;
+        expect_to_give_up_after((2501 - 31) * HOLD_MS - 1);
+    }
 }
 
 static void a_node_that_lacks_nothing_or_catches_up_does_not_leave(void **state)
@@ -327,7 +346,7 @@ static void a_node_that_lacks_nothing_or_catches_up_does_not_leave(void **state)
 }
 
 /* Upstream counts 31 rotations for each new message and one for each hold time, and bears 2500. */
-static void a_node_that_blocks_nobody_waits_as_long_as_upstream(void **state)
+static void a_node_waits_as_long_as_upstream(void **state)
 {
     ring_of(2, "123");
     rotate_with(1, 1);
@@ -356,9 +375,11 @@ int main(void)
         TEST(the_statistics_show_how_long_the_token_takes),
         TEST(a_token_that_brings_no_progress_does_not_spin),
         TEST(without_a_clock_no_token_is_slowed_down),
-        TEST(a_node_that_blocks_the_others_leaves_after_its_patience),
+        TEST(a_node_leaves_after_its_patience_where_upstream_would_not_hold_the_token),
+        TEST(a_node_that_has_seldom_seen_the_token_does_not_leave),
+        TEST(a_node_waits_as_long_as_upstream_in_a_new_ring),
         TEST(a_node_that_lacks_nothing_or_catches_up_does_not_leave),
-        TEST(a_node_that_blocks_nobody_waits_as_long_as_upstream),
+        TEST(a_node_waits_as_long_as_upstream),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
