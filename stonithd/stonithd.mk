@@ -1,11 +1,11 @@
 # Targets of stonithd/ (stonithd)
 
-# What a fencing command's result is; used by the fencer and its clients
+# Results and messages; used by the fencer and its clients
 noinst_LIBRARIES += stonithd/libfenceresult.a
 PURE_LIBS += stonithd/libfenceresult.a
 stonithd_libfenceresult_a_SOURCES = stonithd/client/fence_result.c stonithd/client/stonith_client.h \
-	stonithd/client/fence_history.c
-libfenceresult = stonithd/libfenceresult.a $(libpcmkpure)
+	stonithd/client/fence_history.c stonithd/client/fence_message.c stonithd/client/fence_message.h
+libfenceresult = stonithd/libfenceresult.a $(libagentdata) $(libpcmkpure)
 
 noinst_LIBRARIES += stonithd/libstonithclient.a
 stonithd_libstonithclient_a_SOURCES = \
@@ -88,6 +88,8 @@ unit_tests += tests/unit/stonithd/core/test_fencing_unfencing
 tests_unit_stonithd_core_test_fencing_unfencing_LDADD = $(libfencingowner)
 unit_tests += tests/unit/stonithd/core/test_fencing_watchdog
 tests_unit_stonithd_core_test_fencing_watchdog_LDADD = $(libfencingowner)
+unit_tests += tests/unit/stonithd/test_fence_message
+tests_unit_stonithd_test_fence_message_LDADD = $(libfenceresult) $(CMOCKA_LIBS)
 unit_tests += tests/unit/stonithd/fencer/test_fencer_commands
 tests_unit_stonithd_fencer_test_fencer_commands_LDADD = $(libfencershell)
 unit_tests += tests/unit/stonithd/fencer/test_fencer_configuration

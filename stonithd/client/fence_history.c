@@ -1,6 +1,6 @@
-/* An entry of the fencing history, as attributes of the fencer's messages (fencer.md §10). Pure. */
+/* What Quorate adds to an entry of the fencing history (fencer.md §10). Pure. */
 #include "config.h"
-#include "stonithd/client/stonith_client.h"
+#include "stonithd/client/fence_message.h"
 
 #include "pacemaker/common/xml/xml.h"
 
@@ -40,50 +40,10 @@ void fence_grounds_clear(fence_grounds_t *grounds)
     *grounds = (fence_grounds_t){0};
 }
 
-static void history_free(gpointer data)
+void fence_grounds_complete(fence_grounds_t *grounds, const fence_grounds_t *more)
 {
-    stonith_history_t *event = data;
-
-    g_free(event->target);
-    g_free(event->action);
-    g_free(event->origin);
-    g_free(event->delegate);
-    g_free(event->client);
-    fence_result_clear(&event->result);
-    fence_grounds_clear(&event->grounds);
-    g_free(event);
-}
-
-static char *get_copy(const xmlNode *node, const char *name)
-{
-    const char *value = xml_get(node, name);
-    return g_strdup(value);
-}
-
-static stonith_history_t *history_event(const xmlNode *node)
-{
-    stonith_history_t *event = g_malloc0(sizeof(*event));
-    long long number = 0;
-
-    event->target = get_copy(node, "st_target");
-    event->action = get_copy(node, "st_device_action");
-    event->origin = get_copy(node, "st_origin");
-    event->delegate = get_copy(node, "st_delegate");
-    event->client = get_copy(node, "st_clientname");
-    (void)xml_get_int(node, "st_date", &event->completed);
-    event->completed_nsec = xml_get_int(node, "st_date_nsec", &number) == 0 ? (long)number : 0;
-    event->state = xml_get_int(node, "st_state", &number) == 0 ? (int)number : FENCING_FAILED;
-    fence_result_from_xml(node, &event->result);
-    fence_grounds_from_xml(node, &event->grounds);
-    return event;
-}
-
-GPtrArray *stonith_history_from_xml(const xmlNode *history)
-{
-    GPtrArray *list = g_ptr_array_new_with_free_func(history_free);
-
-    xml_foreach(node, history, NULL) {
-        g_ptr_array_add(list, history_event(node));
-    }
-    return list;
+    take_text(&grounds->why, more->why);
+    take_text(&grounds->relayed_for, more->relayed_for);
+    grounds->asked = grounds->asked != 0 ? grounds->asked : more->asked;
+    grounds->by_watchdog = grounds->by_watchdog || more->by_watchdog;
 }

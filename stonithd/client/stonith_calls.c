@@ -9,7 +9,6 @@
 
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
@@ -22,15 +21,12 @@
 int stonith_fence(stonith_client_t *client, unsigned options, const char *target, const char *action,
                   unsigned timeout_s, unsigned tolerance_s, int delay_s, const char *why)
 {
-    XML_AUTO xmlNode *data = xml_new("stonith_fence");
+    g_autofree char *reason = g_strdup(why);
+    fence_message_t request = {.kind = ST_FENCE, .target = target, .action = action, .grounds.why = reason,
+                               .timeout_s = (int)timeout_s, .tolerance_s = (int)tolerance_s,
+                               .delay_s = delay_s};
 
-    xml_set(data, "st_target", target);
-    xml_set(data, "st_device_action", action);
-    xml_set_int(data, "st_timeout", timeout_s);
-    xml_set_int(data, "st_tolerance", tolerance_s);
-    xml_set_int(data, "st_delay", delay_s);
-    xml_set(data, "st_why", why);
-    return stonith_call(client, "st_fence", data, options, timeout_s, NULL);
+    return stonith_call(client, options, &request, NULL, NULL);
 }
 
 int stonith_confirm(stonith_client_t *client, unsigned options, const char *target)
@@ -40,22 +36,22 @@ int stonith_confirm(stonith_client_t *client, unsigned options, const char *targ
 
 /* ---- one device ---- */
 
+static void take_output(const fence_message_t *reply, void *output)
+{
+    *(char **)output = g_strdup(reply->result.output);
+}
+
 static int device_action(stonith_client_t *client, unsigned options, const char *device, const char *action,
                          const char *target, unsigned timeout_s, char **output)
 {
-    XML_AUTO xmlNode *data = xml_new("device_action");
-    XML_AUTO xmlNode *reply = NULL;
+    fence_message_t request = {.kind = ST_EXECUTE, .device = device, .action = action, .target = target,
+                               .timeout_s = (int)timeout_s};
 
-    xml_set(data, "st_origin", "stonith_api_call");
-    xml_set(data, "st_device_id", device);
-    xml_set(data, "st_device_action", action);
-    xml_set(data, "st_target", target);
-    int rc = stonith_call(client, "st_execute", data, options, timeout_s, &reply);
-    if (output != NULL) {
-        const char *text = xml_get(reply, "st_output");
-        *output = g_strdup(text);
+    if (output == NULL) {
+        return stonith_call(client, options, &request, NULL, NULL);
     }
-    return rc;
+    *output = NULL;
+    return stonith_call(client, options, &request, take_output, output);
 }
 
 int stonith_list(stonith_client_t *client, unsigned options, const char *device, unsigned timeout_s,
@@ -69,61 +65,41 @@ int stonith_monitor(stonith_client_t *client, unsigned options, const char *devi
     return device_action(client, options, device, "monitor", NULL, timeout_s, NULL);
 }
 
-static void collect_devices(const xmlNode *node, GPtrArray *ids, unsigned depth)
+static void take_ids(const fence_message_t *reply, void *ids)
 {
-    xml_foreach (child, node, NULL) {
-        const char *agent = xml_get(child, "agent");
-
-        if (agent != NULL && xml_id(child) != NULL && ids->len < DEVICES_MAX) {
-            g_ptr_array_add(ids, g_strdup(xml_id(child)));
-        } else if (depth > 0) {
-            collect_devices(child, ids, depth - 1);
-        }
+    for (guint i = 0; i < MIN(reply->offers->len, DEVICES_MAX); i++) {
+        g_ptr_array_add(ids, g_strdup(g_array_index(reply->offers, fence_device_info_t, i).id));
     }
 }
 
 int stonith_query(stonith_client_t *client, const char *target, unsigned timeout_s, char ***devices)
 {
-    XML_AUTO xmlNode *data = xml_new("stonith_query");
-    XML_AUTO xmlNode *reply = NULL;
-
-    *devices = NULL;
-    xml_set(data, "st_origin", "stonith_api_query");
-    xml_set(data, "st_target", target);
-    xml_set(data, "st_device_action", "off");
-    int rc = stonith_call(client, "st_query", data, ST_OPT_SYNC_CALL | ST_OPT_ALLOW_SUICIDE, timeout_s,
-                          &reply);
-    if (rc < 0) {
-        return rc;
-    }
-    GPtrArray *ids = g_ptr_array_new();
-    collect_devices(reply, ids, 8);
+    fence_message_t request = {.kind = ST_FIND, .target = target, .action = "off",
+                               .timeout_s = (int)timeout_s};
+    GPtrArray *ids = g_ptr_array_new_with_free_func(g_free);
+    int rc = stonith_call(client, ST_OPT_SYNC_CALL | ST_OPT_ALLOW_SUICIDE, &request, take_ids, ids);
     int count = (int)ids->len;
+
     g_ptr_array_add(ids, NULL);
-    *devices = (char **)g_ptr_array_free(ids, FALSE);
-    return count;
+    *devices = (char **)g_ptr_array_free(ids, rc < 0);
+    return rc < 0 ? rc : count;
 }
 
 int stonith_register_device(stonith_client_t *client, unsigned options, const char *id,
                             const char *name_space, const char *agent, GHashTable *params)
 {
-    XML_AUTO xmlNode *data = xml_new("st_device_id");
+    fence_message_t request = {
+        .kind = ST_DEVICE_ADD, .origin = program_name(),
+        .definition = {.id = id, .agent = agent, .name_space = name_space, .params = params}};
 
-    xml_set(data, "id", id);
-    xml_set(data, "st_origin", program_name());
-    xml_set(data, "agent", agent);
-    xml_set(data, "namespace", name_space);
-    rsc_params_to_xml(data, params);
-    return stonith_call(client, "st_device_register", data, options, 0, NULL);
+    return stonith_call(client, options, &request, NULL, NULL);
 }
 
 int stonith_remove_device(stonith_client_t *client, unsigned options, const char *id)
 {
-    XML_AUTO xmlNode *data = xml_new("st_device_id");
+    fence_message_t request = {.kind = ST_DEVICE_REMOVE, .origin = program_name(), .definition.id = id};
 
-    xml_set(data, "st_origin", program_name());
-    xml_set(data, "id", id);
-    return stonith_call(client, "st_device_remove", data, options, 0, NULL);
+    return stonith_call(client, options, &request, NULL, NULL);
 }
 
 /* ---- topology ---- */
@@ -133,7 +109,6 @@ static xmlNode *level_data(const char *node, const char *pattern, const char *at
 {
     xmlNode *data = xml_new("fencing-level");
 
-    xml_set(data, "st_origin", program_name());
     xml_set_int(data, "id", level);
     xml_set_int(data, "index", level);
     if (node != NULL) {
@@ -162,7 +137,8 @@ int stonith_register_level(stonith_client_t *client, unsigned options, const cha
     char *list = g_strjoinv(",", (char **)(uintptr_t)devices);
     xml_set(data, "devices", list);
     g_free(list);
-    return stonith_call(client, "st_level_add", data, options, 0, NULL);
+    fence_message_t request = {.kind = ST_LEVEL_ADD, .origin = program_name(), .level = data};
+    return stonith_call(client, options, &request, NULL, NULL);
 }
 
 int stonith_remove_level(stonith_client_t *client, unsigned options, const char *node, const char *pattern,
@@ -172,39 +148,31 @@ int stonith_remove_level(stonith_client_t *client, unsigned options, const char 
         return -EINVAL;
     }
     XML_AUTO xmlNode *data = level_data(node, pattern, attr, value, level);
-    return stonith_call(client, "st_level_remove", data, options, 0, NULL);
+    fence_message_t request = {.kind = ST_LEVEL_REMOVE, .origin = program_name(), .level = data};
+    return stonith_call(client, options, &request, NULL, NULL);
 }
 
 /* ---- history ---- */
 
-static const xmlNode *find_history(const xmlNode *reply)
+static void take_records(const fence_message_t *reply, void *list)
 {
-    const xmlNode *data = message_child(reply, "st_calldata");
-
-    return xml_is(data, "st_history") ? data : xml_first(data, "st_history");
+    if (list != NULL && fence_result_ok(&reply->result)) {
+        *(GPtrArray **)list = g_ptr_array_ref(reply->records);
+    }
 }
 
 int stonith_history(stonith_client_t *client, unsigned options, const char *target, unsigned timeout_s,
                     GPtrArray **list)
 {
-    XML_AUTO xmlNode *data = NULL;
-    XML_AUTO xmlNode *reply = NULL;
+    fence_message_t request = {.kind = ST_HISTORY, .target = target, .timeout_s = (int)timeout_s};
 
-    if (target != NULL) {
-        data = xml_new("history");
-        xml_set(data, "st_target", target);
-    }
-    int rc = stonith_call(client, "st_fence_history", data, options | ST_OPT_SYNC_CALL, timeout_s, &reply);
-    if (rc < 0 || list == NULL) {
-        return rc;
-    }
-    *list = stonith_history_from_xml(find_history(reply));
-    return 0;
+    return stonith_call(client, options | ST_OPT_SYNC_CALL, &request, take_records, list);
 }
 
 int stonith_sync_history(stonith_client_t *client, unsigned timeout_s)
 {
-    int rc = stonith_call(client, "st_fence_history", NULL, ST_OPT_BROADCAST, timeout_s, NULL);
+    fence_message_t request = {.kind = ST_HISTORY, .timeout_s = (int)timeout_s};
+    int rc = stonith_call(client, ST_OPT_BROADCAST, &request, NULL, NULL);
 
     return rc < 0 ? rc : 0;
 }

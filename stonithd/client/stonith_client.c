@@ -11,7 +11,6 @@
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/client/stonith_internal.h"
@@ -30,7 +29,8 @@ typedef struct {
     unsigned wait_s;                 /* until the next check of the fencer */
     guint timer;                     /* for that, in a main loop */
     bool probed;                     /* the fencer has been asked, and has been silent since */
-    xmlNode **reply;                 /* gets a copy of the whole answer; may be NULL */
+    stonith_take_fn take;            /* gets the whole answer; may be NULL */
+    void *take_arg;
 } pending_t;
 
 struct stonith_client {
@@ -86,12 +86,11 @@ static bool check_fencer(pending_t *call)
         fail_call(call, EXEC_TIMEOUT, "The fencer does not answer");
         return false;
     }
-    XML_AUTO xmlNode *of_no_node = xml_new("history");
+    fence_message_t of_no_node = {.kind = ST_HISTORY, .target = "#none"};
 
-    xml_set(of_no_node, "st_target", "#none");
     call->probed = true;
     call->wait_s = EXTRA_TIMEOUT_S;
-    (void)stonith_call(call->client, "st_fence_history", of_no_node, ST_OPT_NONE, 0, NULL);
+    (void)stonith_call(call->client, ST_OPT_NONE, &of_no_node, NULL, NULL);
     return true;
 }
 
@@ -139,71 +138,63 @@ void stonith_on_done(stonith_client_t *client, int call_id, void *arg, stonith_d
     arm_check(call);
 }
 
-static void handle_reply(stonith_client_t *client, const xmlNode *msg)
+static void handle_reply(stonith_client_t *client, fence_message_t *reply)
 {
-    int call_id = xml_int_or(msg, "st_callid", 0);
-    pending_t *call = g_hash_table_lookup(client->pending, GINT_TO_POINTER(call_id));
-    fence_result_t result = {0};
+    pending_t *call = g_hash_table_lookup(client->pending, GINT_TO_POINTER(reply->caller.call_id));
 
     g_hash_table_foreach(client->pending, note_answer, NULL);
     if (call == NULL) {
-        log_debug("Nobody waits for the result of fencer call %d", call_id);
+        log_debug("Nobody waits for the result of fencer call %d", reply->caller.call_id);
         return;
     }
-    if (!fence_result_from_xml(msg, &result)) {
-        fence_result_set(&result, CRM_EX_ERROR, EXEC_ERROR, "Fencer reply contained no result");
+    if (!reply->has_result) {
+        fence_result_set(&reply->result, CRM_EX_ERROR, EXEC_ERROR, "Fencer reply contained no result");
     }
-    if (call->reply != NULL) {
-        *call->reply = xml_copy(msg);
+    if (call->take != NULL) {
+        call->take(reply, call->take_arg);
     }
-    finish_call(call, &result, message_child(msg, "st_calldata"));
-    fence_result_clear(&result);
+    finish_call(call, &reply->result, reply->payload);
 }
 
 /* ---- notifications ---- */
 
-static void handle_notification(stonith_client_t *client, const xmlNode *msg)
+static void handle_notification(stonith_client_t *client, const fence_message_t *notice, const xmlNode *xml)
 {
-    const char *type = xml_get(msg, "subt");
-    const xmlNode *data = message_child(msg, "st_calldata");
-    fence_result_t result = {0};
-
-    if (type == NULL || client->event == NULL) {
-        return;
-    }
-    fence_result_from_xml(msg, &result);
     stonith_event_t event = {
-        .type = type,
-        .operation_id = xml_get(data, "st_remote_op"),
-        .target = xml_get(data, "st_target"),
-        .action = xml_get(data, "st_device_action"),
-        .executioner = xml_get(data, "st_delegate"),
-        .origin = xml_get(data, "st_origin"),
-        .client_origin = xml_get(data, "st_clientname"),
-        .device = xml_get(data, "st_device_id"),
-        .state = xml_int_or(data, "state", FENCING_DONE),
-        .target_joined = xml_get_true(data, "st_target_joined"),
-        .age_ms = xml_int_or(data, "st_age_ms", 0),
-        .result = &result,
-        .xml = msg,
+        .type = notice->op,
+        .operation_id = notice->operation,
+        .target = notice->target,
+        .action = notice->action,
+        .executioner = notice->delegate,
+        .origin = notice->origin,
+        .client_origin = notice->caller.name,
+        .device = notice->device,
+        .state = (int)notice->state,
+        .target_joined = notice->target_joined,
+        .age_ms = (int)notice->age_ms,
+        .result = &notice->result,
+        .xml = xml,
     };
-    client->event(client, &event, client->arg);
-    fence_result_clear(&result);
+
+    if (client->event != NULL) {
+        client->event(client, &event, client->arg);
+    }
 }
 
-static void on_event(ipc_conn_t *conn, xmlNode *msg, void *arg)
+static void on_event(ipc_conn_t *conn, xmlNode *xml, void *arg)
 {
     stonith_client_t *client = arg;
-    const char *type = xml_get(msg, "t");
+    g_autoptr(fence_message_t) msg = fence_message_read(xml, SENT_BY_OWN_FENCER, NULL);
 
-    if (type == NULL) {
-        log_warn("Ignoring message of the fencer without type");
-    } else if (strcmp(type, "stonith-ng") == 0) {
+    if (msg->bad_field != NULL) {
+        return;
+    }
+    if (msg->kind == ST_REPLY) {
         handle_reply(client, msg);
-    } else if (strcmp(type, "st_notify") == 0) {
-        handle_notification(client, msg);
-    } else if (strcmp(type, "st-async-timeout-value") != 0) {
-        log_warn("Ignoring message of the fencer of type '%s'", type);
+    } else if (msg->kind == ST_NOTICE) {
+        handle_notification(client, msg, xml);
+    } else if (msg->kind != ST_TIMEOUT) {
+        log_warn("Ignoring unknown message '%s' of the fencer", msg->op);
     }
 }
 
@@ -279,23 +270,19 @@ bool stonith_connected(const stonith_client_t *client)
 
 static int say_hello(stonith_client_t *client, const char *name)
 {
-    XML_AUTO xmlNode *hello = xml_new("stonith_command");
+    XML_AUTO xmlNode *hello = fence_message_write(&(fence_message_t){.kind = ST_HELLO, .caller.name = name});
     XML_AUTO xmlNode *reply = NULL;
-
-    xml_set(hello, "t", "stonith-ng");
-    xml_set(hello, "st_op", "register");
-    xml_set(hello, "st_clientname", name);
     int rc = ipc_call(client->ipc, hello, 0, client->connect_limit_ms, &reply);
     if (rc < 0) {
         return rc == -ETIMEDOUT ? -ETIME : rc;
     }
-    const char *op = xml_get(reply, "st_op");
-    const char *token = xml_get(reply, "st_clientid");
-    if (op == NULL || strcmp(op, "register") != 0 || token == NULL) {
+    g_autoptr(fence_message_t) welcome = fence_message_read(reply, SENT_BY_OWN_FENCER, NULL);
+
+    if (welcome->kind != ST_WELCOME || welcome->bad_field != NULL) {
         log_err("The fencer gave an unexpected answer to our registration");
         return -EPROTO;
     }
-    client->token = g_strdup(token);
+    client->token = g_strdup(welcome->caller.id);
     return 0;
 }
 
@@ -345,37 +332,18 @@ int stonith_connect_retry(stonith_client_t *client, const char *name, unsigned a
 
 int stonith_subscribe(stonith_client_t *client, const char *type, bool on)
 {
-    XML_AUTO xmlNode *msg = xml_new("stonith_command");
+    const fence_message_t request = {
+        .kind = ST_SUBSCRIBE, .activate = on ? type : NULL, .deactivate = on ? NULL : type};
 
     if (!stonith_connected(client)) {
         return -ENOTCONN;
     }
-    xml_set(msg, "__name__", "stonith_command");
-    xml_set(msg, "st_op", "st_notify");
-    xml_set(msg, on ? "st_notify_activate" : "st_notify_deactivate", type);
+    XML_AUTO xmlNode *msg = fence_message_write(&request);
+
     return ipc_call(client->ipc, msg, 0, IPC_PATIENCE_MS, NULL);
 }
 
 /* ---- calls ---- */
-
-static xmlNode *new_command(const stonith_client_t *client, int call_id, const char *op, const xmlNode *data,
-                            unsigned options, unsigned timeout_s)
-{
-    xmlNode *msg = xml_new("stonith_command");
-
-    xml_set(msg, "__name__", "stonith_command");
-    xml_set(msg, "t", "stonith-ng");
-    xml_set(msg, "st_async_id", client->token);
-    xml_set(msg, "st_op", op);
-    xml_set_int(msg, "st_callid", call_id);
-    xml_set_int(msg, "st_callopt", options);
-    xml_set_int(msg, "st_timeout", timeout_s);
-    xml_set(msg, "st_delay", xml_get(data, "st_delay"));
-    if (data != NULL) {
-        message_add_child(msg, "st_calldata", data);
-    }
-    return msg;
-}
 
 static int next_call_id(stonith_client_t *client)
 {
@@ -384,9 +352,9 @@ static int next_call_id(stonith_client_t *client)
 }
 
 /* A request that may run an agent waits for the device's queue and has the device's own timeouts. */
-static bool may_run_agent(const char *op)
+static bool may_run_agent(enum fence_kind kind)
 {
-    return strcmp(op, "st_fence") == 0 || strcmp(op, "st_execute") == 0 || strcmp(op, "st_query") == 0;
+    return kind == ST_FENCE || kind == ST_EXECUTE || kind == ST_FIND;
 }
 
 static void keep_rc(stonith_client_t *client, int call_id, const fence_result_t *result, const xmlNode *data,
@@ -396,12 +364,13 @@ static void keep_rc(stonith_client_t *client, int call_id, const fence_result_t 
 }
 
 /* As stonith_on_done(), without a main loop. */
-static int await_result(stonith_client_t *client, int call_id, xmlNode **reply)
+static int await_result(stonith_client_t *client, int call_id, stonith_take_fn take, void *arg)
 {
     int rc = -ECOMM;
     pending_t *call = add_pending(client, call_id, &rc, keep_rc);
 
-    call->reply = reply;
+    call->take = take;
+    call->take_arg = arg;
     while ((call = g_hash_table_lookup(client->pending, GINT_TO_POINTER(call_id))) != NULL) {
         struct pollfd input = {.fd = ipc_conn_fd(client->ipc), .events = POLLIN};
 
@@ -414,46 +383,48 @@ static int await_result(stonith_client_t *client, int call_id, xmlNode **reply)
     return rc;
 }
 
-static int call_and_wait(stonith_client_t *client, const xmlNode *msg, unsigned timeout_s, xmlNode **reply)
+static int call_and_wait(stonith_client_t *client, const xmlNode *msg, stonith_take_fn take, void *arg)
 {
     XML_AUTO xmlNode *answer = NULL;
-    fence_result_t result = {0};
-    int rc = ipc_call(client->ipc, msg, 0, (int)((timeout_s + EXTRA_TIMEOUT_S) * 1000), &answer);
+    int rc = ipc_call(client->ipc, msg, 0, (int)((client->last_timeout_s + EXTRA_TIMEOUT_S) * 1000), &answer);
 
     if (rc < 0) {
-        log_err("Could not call the fencer (%s): %s", xml_get(msg, "st_op"), pcmk_strerror(rc));
+        log_err("Could not call the fencer (%s): %s", fence_message_name(msg), pcmk_strerror(rc));
         return rc == -ETIMEDOUT ? -ETIME : -ECOMM;
     }
-    rc = fence_result_from_xml(answer, &result) ? fence_result_legacy(&result) : -ENODATA;
-    fence_result_clear(&result);
-    if (reply != NULL) {
-        *reply = answer;
-        answer = NULL;
+    g_autoptr(fence_message_t) reply = fence_message_read(answer, SENT_BY_OWN_FENCER, NULL);
+
+    if (reply->kind != ST_REPLY || !reply->has_result) {
+        return -ENODATA;
     }
-    return rc;
+    if (take != NULL) {
+        take(reply, arg);
+    }
+    return fence_result_legacy(&reply->result);
 }
 
-int stonith_call(stonith_client_t *client, const char *op, const xmlNode *data, unsigned options,
-                 unsigned timeout_s, xmlNode **reply)
+int stonith_call(stonith_client_t *client, unsigned options, fence_message_t *request, stonith_take_fn take,
+                 void *arg)
 {
     if (!stonith_connected(client)) {
         return -ENOTCONN;
     }
     int call_id = next_call_id(client);
-    bool waits_for_agent = (options & ST_OPT_SYNC_CALL) != 0 && may_run_agent(op);
+    bool waits_for_agent = (options & ST_OPT_SYNC_CALL) != 0 && may_run_agent(request->kind);
 
     if (waits_for_agent) {
         options &= ~ST_OPT_SYNC_CALL;    /* the connection must stay free for check_fencer() */
     }
-    XML_AUTO xmlNode *msg = new_command(client, call_id, op, data, options, timeout_s);
-    client->last_timeout_s = MIN(timeout_s, TIMEOUT_MAX_S);
+    request->caller = (fence_caller_t){.token = client->token, .call_id = call_id, .options = options};
+    XML_AUTO xmlNode *msg = fence_message_write(request);
+    client->last_timeout_s = MIN((unsigned)request->timeout_s, TIMEOUT_MAX_S);
     if ((options & ST_OPT_SYNC_CALL) != 0) {
-        return call_and_wait(client, msg, client->last_timeout_s, reply);
+        return call_and_wait(client, msg, take, arg);
     }
     int rc = ipc_send(client->ipc, msg, 0);
     if (rc < 0) {
-        log_err("Could not call the fencer (%s): %s", op, pcmk_strerror(rc));
+        log_err("Could not call the fencer (%s): %s", fence_message_name(msg), pcmk_strerror(rc));
         return rc;
     }
-    return waits_for_agent ? await_result(client, call_id, reply) : call_id;
+    return waits_for_agent ? await_result(client, call_id, take, arg) : call_id;
 }

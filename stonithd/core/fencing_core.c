@@ -9,10 +9,8 @@
 
 #include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
 #include "stonithd/devices/device.h"
 
 #define TIMEOUT_TEXT "Fencing did not complete in the time allowed for all its devices together"
@@ -33,19 +31,14 @@ static void check_ends(const fencing_op_t *op)
               "nothing would ever end operation %.8s, which fences %s", op->id, op->target);
 }
 
-static void notify_history(fencing_t *f)
-{
-    f->ops->notify(f->arg, ST_NOTIFY_HISTORY, NULL, NULL);
-}
-
 /* ---- the end, as every node sees it ---- */
 
-static void report_end(fencing_op_t *op, const xmlNode *broadcast);
+static void report_end(fencing_op_t *op, const fence_message_t *broadcast);
 static void record_end(fencing_op_t *op, bool merged);
 static void start(fencing_op_t *op);
 static void resume_predecessors(const fencing_op_t *successor);
 
-static void finish_merged(fencing_op_t *op, const xmlNode *broadcast)
+static void finish_merged(fencing_op_t *op, const fence_message_t *broadcast)
 {
     while (op->merged != NULL) {
         fencing_op_t *other = op->merged->data;
@@ -88,56 +81,48 @@ static void record_end(fencing_op_t *op, bool merged)
     log_end(op, merged);
 }
 
-static void report_end(fencing_op_t *op, const xmlNode *broadcast)
+static void report_end(fencing_op_t *op, const fence_message_t *broadcast)
 {
     fencing_t *f = op->fencing;
-    XML_AUTO xmlNode *data = op_notify_data(op, false);
 
     op_reply_client(op, broadcast);
-    if (same_word(op->target, f->own_name)) {
-        xml_set(data, "st_age_ms", message_value(broadcast, "st_age_ms"));
-    }
-    f->ops->notify(f->arg, ST_NOTIFY_FENCE, &op->result, data);
+    op_notify_end(op, same_word(op->target, f->own_name) ? broadcast->age_ms : 0);
     notify_history(f);
     finish_merged(op, broadcast);
     resume_predecessors(op);
 }
 
-void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
+void fencing_on_broadcast(fencing_t *f, const fence_message_t *msg)
 {
-    const xmlNode *data = xml_find_with(msg, "rc-code", DATA_DEPTH);
-    fencing_op_t *op = fencing_find(f, message_value(msg, "st_remote_op"));
-    fence_result_t result = {0};
+    fencing_op_t *op = fencing_find(f, msg->operation);
+    const fence_result_t *result = &msg->result;
 
     check(f);
-    fence_result_from_xml(data, &result);
-    if (op == NULL && fence_result_ok(&result)) {
-        op = op_create(f, data, true);      /* we came too late for the query */
+    if (op == NULL && fence_result_ok(result)) {
+        op = op_create(f, msg, true);       /* we came too late for the query */
     }
     if (op != NULL) {
         op->result_under_way = false;
     }
-    bool late_success = op != NULL && op->state == FENCING_FAILED && fence_result_ok(&result);
+    bool late_success = op != NULL && op->state == FENCING_FAILED && fence_result_ok(result);
     if (op == NULL || (op_finished(op) && op->completed != 0 && !late_success)) {
-        log_debug("Ignoring result of an unknown or finished fencing operation from %s", from);
-        fence_result_clear(&result);
+        log_debug("Ignoring result of an unknown or finished fencing operation from %s", msg->from);
         return;
     }
-    const char *delegate = message_value(msg, "st_delegate");
-    if (delegate == NULL && result.op_status != EXEC_NO_FENCE_DEVICE
-        && !(result.op_status == EXEC_INVALID && result.exit_status == CRM_EX_EXPIRED)) {
-        delegate = from;
+    const char *delegate = msg->delegate;
+    if (delegate == NULL && result->op_status != EXEC_NO_FENCE_DEVICE
+        && !(result->op_status == EXEC_INVALID && result->exit_status == CRM_EX_EXPIRED)) {
+        delegate = msg->from;
     }
     if (delegate != NULL) {
         replace_text(&op->delegate, delegate);
     }
-    fence_result_copy(&op->result, &result);
-    fence_result_clear(&result);
-    op->target_joined = op->target_joined || xml_get_true(data, "st_target_joined");
-    fence_grounds_from_xml(data, &op->grounds);
-    record_end(op, xml_get_true(msg, "st_op_merged"));
+    fence_result_copy(&op->result, result);
+    op->target_joined = op->target_joined || msg->target_joined;
+    fence_grounds_complete(&op->grounds, &msg->grounds);
+    record_end(op, msg->merged);
     if (op->state == FENCING_DONE) {
-        op->unreported = xml_copy(msg);
+        op->unreported = fence_message_copy(msg);
         op_arm(op, TIMER_CATCH_UP, 0);
     } else {
         report_end(op, msg);
@@ -149,7 +134,7 @@ void fencing_on_broadcast(fencing_t *f, const char *from, const xmlNode *msg)
  * have been read. A merge precedes the success that it shares, and so does its check. */
 static void caught_up(fencing_op_t *op)
 {
-    XML_AUTO xmlNode *success = g_steal_pointer(&op->unreported);
+    g_autoptr(fence_message_t) success = g_steal_pointer(&op->unreported);
     fencing_op_t *shared = op->merged_into;
 
     if (success != NULL) {
@@ -496,9 +481,10 @@ void op_continue(fencing_op_t *op, fencing_peer_t *preferred)
     check_ends(op);
 }
 
-void fencing_on_query_reply(fencing_t *f, const char *from, const xmlNode *reply)
+void fencing_on_query_reply(fencing_t *f, const fence_message_t *reply)
 {
-    fencing_op_t *op = fencing_find(f, message_value(reply, "st_remote_op"));
+    fencing_op_t *op = fencing_find(f, reply->operation);
+    const char *from = reply->from;
 
     check(f);
     if (op == NULL || !op->owner || op_finished(op) || op->state == FENCING_DUPLICATE) {
@@ -507,9 +493,9 @@ void fencing_on_query_reply(fencing_t *f, const char *from, const xmlNode *reply
     }
     op->replies++;
     if (same_word(from, op->target)) {
-        replace_text(&op->target_boot, xml_get(reply, "st_boot_id"));
+        replace_text(&op->target_boot, reply->boot_id);
     }
-    fencing_peer_t *peer = peer_from_reply(op, from, reply);
+    fencing_peer_t *peer = peer_from_reply(op, reply);
     if (peer->devices->len == 0) {
         peer_free(peer);
         peer = NULL;
@@ -674,32 +660,29 @@ void fencing_peer_left(fencing_t *f, const char *node)
 
 /* The result of a device that we no longer wait for. A success counts all the same: the target was fenced.
  * Unless it is back: then it runs services again. */
-static void take_late_result(fencing_op_t *op, const char *from, const char *device, const xmlNode *reply)
+static void take_late_result(fencing_op_t *op, const fence_message_t *reply)
 {
-    fence_result_t result = {0};
+    const char *from = reply->from, *device = reply->device;
 
-    fence_result_from_xml(reply, &result);
-    if (op->state != FENCING_DONE && op->state != FENCING_DUPLICATE && fence_result_ok(&result)
+    if (op->state != FENCING_DONE && op->state != FENCING_DUPLICATE && fence_result_ok(&reply->result)
         && enough_alone(op, device) && !op->target_joined) {
         log_notice("Action '%s' targeting %s using %s succeeded on %s after its time limit", op->asked_action,
                    op->target, text_or(device, "any device"), from);
-        const char *delegate = message_value(reply, "st_delegate");
-        replace_text(&op->delegate, delegate != NULL ? delegate : from);
-        fence_result_copy(&op->result, &result);
+        replace_text(&op->delegate, text_or(reply->delegate, from));
+        fence_result_copy(&op->result, &reply->result);
         op->completed = 0;
         op_broadcast_result(op, false);
     } else {
         log_info("Ignoring outdated result of %s from %s (current device is %s)",
                  text_or(device, "any device"), from, text_or(op_device(op), "none"));
     }
-    fence_result_clear(&result);
 }
 
-void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
+void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
 {
-    fencing_op_t *op = fencing_find(f, message_value(reply, "st_remote_op"));
-    const char *device = message_value(reply, "st_device_id");
-    fence_result_t result = {0};
+    fencing_op_t *op = fencing_find(f, reply->operation);
+    const char *from = reply->from;
+    const char *device = reply->device;
 
     check(f);
     if (op == NULL || !op->owner) {
@@ -707,7 +690,7 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
         return;
     }
     if (op_finished(op) || (op_uses_topology(op) && device != NULL && !same_text(device, op_device(op)))) {
-        take_late_result(op, from, device, reply);
+        take_late_result(op, reply);
         return;
     }
     if (op->only_watchdog && same_word(from, op->target)) {
@@ -718,13 +701,10 @@ void fencing_on_exec_reply(fencing_t *f, const char *from, const xmlNode *reply)
     }
     op_disarm(op, TIMER_DEVICE);
     op->watchdog_wait = false;
-    fence_result_from_xml(reply, &result);
-    fence_result_copy(&op->result, &result);
-    fence_result_clear(&result);
-    const char *delegate = message_value(reply, "st_delegate");
+    fence_result_copy(&op->result, &reply->result);
     bool ok = fence_result_ok(&op->result);
     if (ok) {
-        replace_text(&op->delegate, delegate != NULL ? delegate : from);
+        replace_text(&op->delegate, text_or(reply->delegate, from));
     }
     log_notice("Action '%s' targeting %s%s%s on behalf of %s@%s: %s%s%s", op->action, op->target,
                device != NULL ? " using " : "", text_or(device, ""), op_client(op), op->originator,
@@ -1002,20 +982,19 @@ static bool tolerated(fencing_t *f, const char *target, const char *action, int 
 
 /* Let another node fence us; what we keep is only a placeholder (§8.9). A peer that merged the request would
  * not answer it, so that is done here. */
-static void relay(fencing_t *f, xmlNode *request, const char *peer)
+static void relay(fencing_t *f, const fence_message_t *request, const char *peer)
 {
     fencing_op_t *op = op_create(f, request, false);
 
-    if (op == NULL || merge(op)) {
+    if (merge(op)) {
         return;
     }
     log_notice("Forwarding self-fencing request to peer %s due to topology or suicide rules", peer);
     op->owner = false;
-    XML_AUTO xmlNode *msg = xml_copy(request);
-    xml_set(msg, "st_op", "st_relay");
-    xml_set(msg, "st_clientid", op->client_id);
-    xml_set(msg, "st_remote_op", op->id);
-    f->ops->send(f->arg, peer, msg);
+    fence_message_t msg = *request;
+    msg.kind = ST_RELAY;
+    msg.operation = op->id;
+    f->ops->send(f->arg, peer, &msg);
     op_arm(op, TIMER_QUERY, (unsigned)(op->base_timeout_s * TIMEOUT_FACTOR));
 }
 
@@ -1027,25 +1006,19 @@ static void confirm_manually(fencing_op_t *op)
     op_broadcast_result(op, false);
 }
 
-bool fencing_request(fencing_t *f, xmlNode *request, fence_result_t *result)
+bool fencing_request(fencing_t *f, const fence_message_t *request, fence_result_t *result)
 {
-    const xmlNode *data = xml_find_with(request, "st_target", DATA_DEPTH);
-    const char *target = xml_get(data, "st_target"), *action = xml_get(data, "st_device_action");
-    unsigned options = (unsigned)xml_int_or(request, "st_callopt", 0);
+    const char *target = request->target, *action = request->action;
+    unsigned options = request->caller.options;
 
     check(f);
-    if (target == NULL || action == NULL) {
-        fence_result_set(result, CRM_EX_PROTOCOL, EXEC_INVALID,
-                         "Fencer API request missing required information (bug?)");
-        return false;
-    }
     if ((options & ST_OPT_MANUAL_ACK) == 0) {
         const char *peer = f->ops->other_peer(f->arg);
 
         log_notice("Client %s wants to fence (%s) %s using %s",
-                   text_or(xml_get(request, "st_clientname"), "unknown client"), action, target,
-                   text_or(xml_get(data, "st_device_id"), "any device"));
-        if (tolerated(f, target, action, xml_int_or(data, "st_tolerance", 0))) {
+                   text_or(request->caller.name, "unknown client"), action, target,
+                   text_or(request->device, "any device"));
+        if (tolerated(f, target, action, request->tolerance_s)) {
             fence_result_set(result, CRM_EX_OK, EXEC_DONE, NULL);
             return false;
         }
@@ -1063,26 +1036,23 @@ bool fencing_request(fencing_t *f, xmlNode *request, fence_result_t *result)
     return true;
 }
 
-void fencing_on_relay(fencing_t *f, xmlNode *request)
+void fencing_on_relay(fencing_t *f, const fence_message_t *request)
 {
     fencing_op_t *op = op_create(f, request, false);
 
-    if (op != NULL) {
-        op->relay_id = g_strdup(message_value(request, "st_remote_op"));
-        replace_text(&op->grounds.relayed_for, op->client_name);
-        replace_text(&op->client_name, f->own_client_name);
-        log_notice("Received forwarded fencing request from %s to fence (%s) peer %s",
-                   xml_get(request, "src"), op->action, op->target);
-        start(op);
-    }
+    op->relay_id = g_strdup(request->operation);
+    replace_text(&op->grounds.relayed_for, op->client_name);
+    replace_text(&op->client_name, f->own_client_name);
+    log_notice("Received forwarded fencing request from %s to fence (%s) peer %s", request->from, op->action,
+               op->target);
+    start(op);
 }
 
-void fencing_on_query(fencing_t *f, const xmlNode *query)
+void fencing_on_query(fencing_t *f, const fence_message_t *query)
 {
-    const char *id = message_value(query, "st_remote_op");
-    const char *relay_id = message_value(query, "st_remote_op_relay");
-    const char *target = message_value(query, "st_target");
-    fencing_op_t *placeholder = same_word(target, f->own_name) ? fencing_find(f, relay_id) : NULL;
+    const char *id = query->operation;
+    bool is_target = same_word(query->target, f->own_name);
+    fencing_op_t *placeholder = is_target ? fencing_find(f, query->relayed) : NULL;
 
     if (placeholder != NULL && !placeholder->owner) {
         op_remove(placeholder);

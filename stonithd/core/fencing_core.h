@@ -8,14 +8,12 @@
 
 #include <stdbool.h>
 #include <glib.h>
-#include <libxml/tree.h>
-#include "stonithd/client/stonith_client.h"
+#include "stonithd/client/fence_message.h"
 #include "stonithd/devices/topology.h"
 
 #define FENCING_HISTORY_MAX 500u         /* operations kept ... */
 #define FENCING_HISTORY_KEEP 250u        /* ... of which that many completed ones survive trimming */
 #define FENCING_PEER_DEVICES_MAX 1000u   /* devices taken from one query reply */
-#define DATA_DEPTH 8u                    /* how deep a message is searched */
 #define CONTROLLER_CLIENT "pacemaker-controld."  /* and its process id */
 
 typedef struct fencing fencing_t;
@@ -63,7 +61,7 @@ struct fencing_op {
     int client_call_id;
     bool client_answered;
     bool result_under_way;               /* this node has broadcast it, and has not received it yet */
-    xmlNode *unreported;                 /* the broadcast of its success, until TIMER_CATCH_UP */
+    fence_message_t *unreported;         /* the broadcast of its success, until TIMER_CATCH_UP */
     unsigned options;                    /* ST_OPT_* */
     int base_timeout_s, delay_s, total_timeout_s;
     bool owner;                          /* we drive it */
@@ -103,11 +101,10 @@ struct fencing_op {
 
 typedef struct {
     /* To a node's fencer, or to all (node NULL, ourselves included). */
-    void (*send)(void *arg, const char *node, const xmlNode *msg);
-    /* Answer a client of this node; nothing if there is no such client. */
-    void (*reply)(void *arg, const char *client_id, unsigned options, const xmlNode *msg);
-    /* Notify subscribed clients; result may be NULL. */
-    void (*notify)(void *arg, const char *type, const fence_result_t *result, const xmlNode *data);
+    void (*send)(void *arg, const char *node, const fence_message_t *msg);
+    /* To the message's caller; nothing if that is no client of this node. */
+    void (*reply)(void *arg, const fence_message_t *msg);
+    void (*notify)(void *arg, const fence_message_t *notice);    /* to the clients that have subscribed */
     /* Replaces that timer if it runs. It expires only after the ring's waiting messages have been read. */
     void (*arm)(void *arg, fencing_op_t *op, enum fencing_timer timer, unsigned seconds);
     void (*disarm)(void *arg, fencing_op_t *op, enum fencing_timer timer);
@@ -137,18 +134,18 @@ void fencing_free(fencing_t *fencing);
 topology_t *fencing_topology(fencing_t *fencing);
 
 /* Every request of a client or peer comes here first: a corosync id as target becomes the node's name. */
-void fencing_name_target(fencing_t *fencing, xmlNode *request);
+void fencing_name_target(fencing_t *fencing, fence_message_t *request);
 
 /* st_fence of a client of ours. true: the core takes it, the client is answered later; false: *result is the
  * answer now. */
-bool fencing_request(fencing_t *fencing, xmlNode *request, fence_result_t *result);
+bool fencing_request(fencing_t *fencing, const fence_message_t *request, fence_result_t *result);
 
-/* Messages of peers; from is the sender's name. */
-void fencing_on_query(fencing_t *fencing, const xmlNode *query);             /* before it is answered */
-void fencing_on_query_reply(fencing_t *fencing, const char *from, const xmlNode *reply);
-void fencing_on_exec_reply(fencing_t *fencing, const char *from, const xmlNode *reply);
-void fencing_on_broadcast(fencing_t *fencing, const char *from, const xmlNode *msg);
-void fencing_on_relay(fencing_t *fencing, xmlNode *request);
+/* Well-formed messages of peers. */
+void fencing_on_query(fencing_t *fencing, const fence_message_t *query);     /* before it is answered */
+void fencing_on_query_reply(fencing_t *fencing, const fence_message_t *reply);
+void fencing_on_exec_reply(fencing_t *fencing, const fence_message_t *reply);
+void fencing_on_broadcast(fencing_t *fencing, const fence_message_t *msg);
+void fencing_on_relay(fencing_t *fencing, const fence_message_t *request);
 void fencing_on_heartbeat(fencing_t *fencing, const char *id);               /* id may be NULL */
 void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer);
 
@@ -158,15 +155,13 @@ void fencing_peer_left(fencing_t *fencing, const char *node);
 /* A node's fencer reports the id of its kernel's boot; NULL: it does not. */
 void fencing_peer_booted(fencing_t *fencing, const char *node, const char *boot_id);
 
-/* History (§10). */
-void fencing_history_list(fencing_t *fencing, const char *target, xmlNode *parent, bool with_ids);
+/* History (§10), as new arrays of fence_record_t. */
+GPtrArray *fencing_history_list(fencing_t *fencing, const char *target);
 void fencing_history_clean(fencing_t *fencing, const char *target);
 unsigned fencing_history_size(const fencing_t *fencing);
-/* A peer's history; returns what only we have as a new element (NULL = nothing). */
-xmlNode *fencing_history_merge(fencing_t *fencing, const xmlNode *remote);
+/* Takes a peer's history, and returns what only we have. */
+GPtrArray *fencing_history_merge(fencing_t *fencing, const GPtrArray *remote);
 
 fencing_op_t *fencing_find(fencing_t *fencing, const char *id);
-/* An attribute of the first element of a message that has it. */
-const char *message_value(const xmlNode *message, const char *attribute);
 
 #endif

@@ -7,7 +7,6 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
 
 unsigned fencing_history_size(const fencing_t *f)
 {
@@ -50,34 +49,38 @@ void history_trim(fencing_t *f)
     log_debug("Fencing history trimmed to %u operations", fencing_history_size(f));
 }
 
-static void list_op(const fencing_op_t *op, xmlNode *parent, bool with_id)
+static void list_op(const fencing_op_t *op, GPtrArray *records)
 {
-    xmlNode *node = xml_add(parent, "st_execute");
+    fence_record_t *record = g_new0(fence_record_t, 1);
 
-    if (with_id) {
-        xml_set(node, "st_remote_op", op->id);
-    }
-    xml_set(node, "st_target", op->target);
-    xml_set(node, "st_device_action", op->action);
-    xml_set(node, "st_origin", op->originator);
-    xml_set(node, "st_delegate", op->delegate);
-    xml_set(node, "st_clientname", op->client_name);
-    xml_set_int(node, "st_date", op->completed);
-    xml_set_int(node, "st_date_nsec", op->completed_nsec);
-    xml_set_int(node, "st_state", op->state);
-    fence_result_to_xml(node, &op->result);
-    fence_grounds_to_xml(node, &op->grounds);
+    record->id = g_strdup(op->id);
+    record->event = (stonith_history_t){
+        .target = g_strdup(op->target),
+        .action = g_strdup(op->action),
+        .origin = g_strdup(op->originator),
+        .delegate = g_strdup(op->delegate),
+        .client = g_strdup(op->client_name),
+        .completed = op->completed,
+        .completed_nsec = op->completed_nsec,
+        .state = (int)op->state,
+    };
+    fence_result_copy(&record->event.result, &op->result);
+    fence_grounds_complete(&record->event.grounds, &op->grounds);
+    g_ptr_array_add(records, record);
 }
 
-void fencing_history_list(fencing_t *f, const char *target, xmlNode *parent, bool with_ids)
+GPtrArray *fencing_history_list(fencing_t *f, const char *target)
 {
+    GPtrArray *records = fence_records_new();
+
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         const fencing_op_t *op = item->data;
 
         if (target == NULL || same_text(op->target, target)) {
-            list_op(op, parent, with_ids);
+            list_op(op, records);
         }
     }
+    return records;
 }
 
 void fencing_history_clean(fencing_t *f, const char *target)
@@ -92,7 +95,7 @@ void fencing_history_clean(fencing_t *f, const char *target)
         }
     }
     g_list_free(all);
-    f->ops->notify(f->arg, ST_NOTIFY_HISTORY, NULL, NULL);
+    notify_history(f);
 }
 
 /* ---- merging ---- */
@@ -103,46 +106,47 @@ static bool state_final(int state)
 }
 
 /* Take over what the peer knows. */
-static void update_op(fencing_op_t *op, const xmlNode *node)
+static void update_op(fencing_op_t *op, const stonith_history_t *event)
 {
-    const char *delegate = xml_get(node, "st_delegate");
-    int state = xml_int_or(node, "st_state", 0);
+    int state = event->state;
 
     op->state =
         state >= FENCING_QUERY && state <= FENCING_FAILED ? (enum fencing_state)state : FENCING_FAILED;
-    (void)xml_get_int(node, "st_date", &op->completed);
-    op->completed_nsec = xml_int_or(node, "st_date_nsec", 0);
-    if (delegate != NULL) {
-        g_free(op->delegate);
-        op->delegate = g_strdup(delegate);
+    op->completed = event->completed;
+    op->completed_nsec = event->completed_nsec;
+    if (event->delegate != NULL) {
+        replace_text(&op->delegate, event->delegate);
     }
-    fence_result_from_xml(node, &op->result);
+    fence_result_copy(&op->result, &event->result);
 }
 
 /* The peer knows as ended what is pending here. Whoever waits for it must still get an answer. A failure of
  * our own operation does not count: a peer that had lost us has only presumed it. */
-static void take_end(fencing_op_t *op, const xmlNode *node)
+static void take_end(fencing_op_t *op, const stonith_history_t *event)
 {
     if (!op->owner) {
         op_stop_following(op);
-        update_op(op, node);
-    } else if (xml_int_or(node, "st_state", 0) == FENCING_DONE) {
-        update_op(op, node);
+        update_op(op, event);
+    } else if (event->state == FENCING_DONE) {
+        update_op(op, event);
         op->completed = 0;               /* until the broadcast comes back */
         op_broadcast_result(op, false);
     }
 }
 
 /* An operation only the peer knows. */
-static void add_remote(fencing_t *f, const xmlNode *node)
+static void add_remote(fencing_t *f, const char *id, const stonith_history_t *event)
 {
-    fencing_op_t *op = op_create(f, node, true);
+    const fence_message_t known = {.operation = id, .origin = event->origin, .caller.name = event->client,
+                                   .target = event->target, .action = event->action,
+                                   .grounds = event->grounds};
+    fencing_op_t *op = op_create(f, &known, true);
 
     if (op == NULL) {
         log_warn("Ignoring incomplete entry in a peer's fencing history");
         return;
     }
-    update_op(op, node);
+    update_op(op, event);
     if (!op_finished(op) && same_word(op->originator, f->own_name)) {
         log_warn("Failing pending fencing of %s (%s) of an earlier fencer process here", op->target,
                  op->action);
@@ -153,27 +157,29 @@ static void add_remote(fencing_t *f, const xmlNode *node)
     }
 }
 
-xmlNode *fencing_history_merge(fencing_t *f, const xmlNode *remote)
+GPtrArray *fencing_history_merge(fencing_t *f, const GPtrArray *remote)
 {
     GHashTable *known = g_hash_table_new(g_str_hash, g_str_equal);
-    xmlNode *ours = NULL;
+    GPtrArray *ours = fence_records_new();
 
-    xml_foreach (node, remote, NULL) {
-        const char *id = xml_get(node, "st_remote_op");
+    for (guint i = 0; i < remote->len; i++) {
+        const fence_record_t *record = remote->pdata[i];
+        const stonith_history_t *event = &record->event;
+        const char *id = record->id;
         fencing_op_t *op = fencing_find(f, id);
-        bool remote_final = state_final(xml_int_or(node, "st_state", 0));
+        bool remote_final = state_final(event->state);
 
         if (id == NULL) {
             continue;
         }
         if (op != NULL) {
-            fence_grounds_from_xml(node, &op->grounds);
+            fence_grounds_complete(&op->grounds, &event->grounds);
         }
         if (op == NULL) {
-            add_remote(f, node);
+            add_remote(f, id, event);
             g_hash_table_add(known, (gpointer)(uintptr_t)id);
         } else if (!op_finished(op) && remote_final) {
-            take_end(op, node);
+            take_end(op, event);
             g_hash_table_add(known, (gpointer)(uintptr_t)id);
         } else if (op_finished(op) == remote_final) {
             g_hash_table_add(known, (gpointer)(uintptr_t)id);
@@ -183,11 +189,10 @@ xmlNode *fencing_history_merge(fencing_t *f, const xmlNode *remote)
         const fencing_op_t *op = item->data;
 
         if (!g_hash_table_contains(known, op->id)) {
-            ours = ours != NULL ? ours : xml_new("st_history");
-            list_op(op, ours, true);
+            list_op(op, ours);
         }
     }
     g_hash_table_unref(known);
-    f->ops->notify(f->arg, ST_NOTIFY_HISTORY, NULL, NULL);
+    notify_history(f);
     return ours;
 }

@@ -20,7 +20,7 @@ struct fencing {
 
 /* ---- fencing_op.c ---- */
 
-fencing_op_t *op_create(fencing_t *fencing, const xmlNode *msg, bool from_peer);
+fencing_op_t *op_create(fencing_t *fencing, const fence_message_t *msg, bool from_peer);
 void op_remove(fencing_op_t *op);
 bool op_finished(const fencing_op_t *op);
 bool op_uses_topology(const fencing_op_t *op);
@@ -38,8 +38,9 @@ void op_send_execute(fencing_op_t *op, const char *peer, const char *device, int
 void op_send_heartbeat(const fencing_op_t *op);
 /* tells the client how long it may take in all */
 void op_report_timeout(fencing_op_t *op);
-xmlNode *op_notify_data(const fencing_op_t *op, bool with_result);   /* the caller frees it */
-void op_reply_client(fencing_op_t *op, const xmlNode *broadcast);
+void op_notify_end(const fencing_op_t *op, long long age_ms);
+void notify_history(fencing_t *fencing);
+void op_reply_client(fencing_op_t *op, const fence_message_t *broadcast);
 /* The owner's verdict is op->result. This sets the state by it, and sends it to every fencer. */
 void op_broadcast_result(fencing_op_t *op, bool merged);
 
@@ -58,7 +59,7 @@ void history_trim(fencing_t *fencing);
 /* ---- fencing_peers.c ---- */
 
 void peer_free(fencing_peer_t *peer);
-fencing_peer_t *peer_from_reply(const fencing_op_t *op, const char *host, const xmlNode *reply);
+fencing_peer_t *peer_from_reply(const fencing_op_t *op, const fence_message_t *reply);
 void op_add_peer(fencing_op_t *op, fencing_peer_t *peer);
 bool op_has_all_replies(const fencing_op_t *op);
 /* Every device of every level can be had from some peer. */

@@ -9,7 +9,6 @@
 #include <strings.h>
 
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
 
 /* ---- small helpers ---- */
 
@@ -31,11 +30,6 @@ bool op_uses_topology(const fencing_op_t *op)
 const char *op_device(const fencing_op_t *op)
 {
     return op->devices != NULL ? op->devices->data : NULL;
-}
-
-const char *message_value(const xmlNode *node, const char *attribute)
-{
-    return xml_get(xml_find_with(node, attribute, DATA_DEPTH), attribute);
 }
 
 void op_arm(fencing_op_t *op, enum fencing_timer timer, unsigned seconds)
@@ -96,7 +90,7 @@ static void op_free(fencing_op_t *op)
     }
     fence_result_clear(&op->result);
     fence_grounds_clear(&op->grounds);
-    xml_free(op->unreported);
+    fence_message_free(op->unreported);
     g_free(op->id);
     g_free(op->target);
     g_free(op->asked_action);
@@ -120,12 +114,10 @@ void op_remove(fencing_op_t *op)
 }
 
 /* Record an operation: of a client's request, or a copy of a peer's. NULL: the message lacks something. */
-fencing_op_t *op_create(fencing_t *f, const xmlNode *msg, bool from_peer)
+fencing_op_t *op_create(fencing_t *f, const fence_message_t *msg, bool from_peer)
 {
-    const xmlNode *data = xml_find_with(msg, "st_target", DATA_DEPTH);
-    const char *id = from_peer ? message_value(msg, "st_remote_op") : NULL;
-    const char *target = xml_get(data, "st_target");
-    const char *action = xml_get(data, "st_device_action");
+    const char *id = from_peer ? msg->operation : NULL;
+    const char *target = msg->target, *action = msg->action, *origin = msg->origin;
     char uuid[37];
     long nsec = 0;
 
@@ -136,7 +128,6 @@ fencing_op_t *op_create(fencing_t *f, const xmlNode *msg, bool from_peer)
         f->ops->uuid(f->arg, uuid);
         id = uuid;
     }
-    const char *origin = message_value(msg, "st_origin");
     fencing_op_t *op = g_new0(fencing_op_t, 1);
     *op = (fencing_op_t){
         .fencing = f,
@@ -145,13 +136,13 @@ fencing_op_t *op_create(fencing_t *f, const xmlNode *msg, bool from_peer)
         .asked_action = g_strdup(action),
         .action = g_strdup(action),
         .originator = g_strdup(from_peer && origin != NULL ? origin : f->own_name),
-        .client_id = g_strdup(message_value(msg, "st_clientid")),
-        .client_name = g_strdup(message_value(msg, "st_clientname")),
-        .client_node = g_strdup(message_value(msg, "st_clientnode")),
-        .client_call_id = xml_int_or(msg, "st_callid", 0),
-        .options = (unsigned)xml_int_or(msg, "st_callopt", 0),
-        .base_timeout_s = xml_int_or(msg, "st_timeout", 0),
-        .delay_s = xml_int_or(msg, "st_delay", 0),
+        .client_id = g_strdup(msg->caller.id),
+        .client_name = g_strdup(msg->caller.name),
+        .client_node = g_strdup(msg->caller.node),
+        .client_call_id = msg->caller.call_id,
+        .options = msg->caller.options,
+        .base_timeout_s = msg->timeout_s,
+        .delay_s = msg->delay_s,
         .owner = !from_peer,
         .state = FENCING_QUERY,
         .created_ms = f->ops->monotonic_ms(f->arg),
@@ -162,9 +153,9 @@ fencing_op_t *op_create(fencing_t *f, const xmlNode *msg, bool from_peer)
     }
     fence_result_set(&op->result, CRM_EX_ERROR, EXEC_UNKNOWN, NULL);
     f->ops->now(f->arg, &op->created, &nsec);
-    bool begins_now = !from_peer || same_text(xml_get(msg, "st_op"), "st_query");
+    bool begins_now = !from_peer || msg->kind == ST_QUERY;
     op->grounds.asked = begins_now ? op->created : 0;
-    fence_grounds_from_xml(data, &op->grounds);
+    fence_grounds_complete(&op->grounds, &msg->grounds);
     fencing_op_t *old = fencing_find(f, op->id);
     if (old != NULL) {
         op_remove(old);

@@ -8,15 +8,13 @@
 
 #include "pacemaker/common/config/fence_action.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/score.h"
+#include "stonithd/devices/device.h"
 
-#define SUPPORTS_ON 32
 #define TIMEOUT_MAX_S 100000000
 
 /* ---- query replies ---- */
 
-static void device_free(gpointer data)
+static void offered_free(gpointer data)
 {
     fencing_device_t *device = data;
 
@@ -31,94 +29,48 @@ void peer_free(fencing_peer_t *peer)
     g_free(peer);
 }
 
-static int get_seconds(const xmlNode *node, const char *name)
-{
-    long long value = 0;
-
-    return xml_get_int(node, name, &value) != 0 || value < 0 ? 0
-           : value > TIMEOUT_MAX_S                           ? TIMEOUT_MAX_S
-                                                             : (int)value;
-}
-
-static bool get_flag(const xmlNode *node, const char *name)
-{
-    const char *value = xml_get(node, name);
-
-    return value != NULL && (bool_true(value) || atoi(value) != 0);
-}
-
 /* The longest delay before the action. Debian's fencers say 0 for every one, so we look at our own table. */
-static int delay_of(const fencing_op_t *op, const char *device, const char *action, const xmlNode *node)
+static int delay_of(const fencing_op_t *op, const char *device, const char *action,
+                    const fence_terms_t *terms)
 {
     fencing_t *f = op->fencing;
-    int told = get_seconds(node, "st_delay_max");
-    bool delays = xml_get(node, "st_delay_max") != NULL || xml_get(node, "st_delay_base") != NULL;
+    int told = terms->delay_max_s;
 
-    return told == 0 && delays ? f->ops->delay_max_s(f->arg, device, action, op->target) : told;
+    return told == 0 && terms->has_delay ? f->ops->delay_max_s(f->arg, device, action, op->target) : told;
 }
 
-static void read_phase(const fencing_op_t *op, fencing_device_t *device, enum fencing_phase phase,
-                       const xmlNode *node)
+static void take_terms(const fencing_op_t *op, fencing_device_t *device, enum fencing_phase phase,
+                       const fence_terms_t *terms)
 {
     const char *action = phase == PHASE_OFF ? "off" : phase == PHASE_ON ? "on" : op->asked_action;
 
-    device->phase[phase].timeout_s = get_seconds(node, "st_action_timeout");
-    device->phase[phase].delay_max_s = delay_of(op, device->id, action, node);
-    device->phase[phase].disallowed = get_flag(node, "st_action_disallowed");
-    if (get_flag(node, "st_required")) {
-        device->required = true;
-    }
+    device->phase[phase].timeout_s = terms->timeout_s;
+    device->phase[phase].delay_max_s = delay_of(op, device->id, action, terms);
+    device->phase[phase].disallowed = terms->disallowed;
+    device->required = device->required || terms->required;
 }
 
-static fencing_device_t *read_device(const fencing_op_t *op, const xmlNode *node)
+static fencing_device_t *take_offer(const fencing_op_t *op, const fence_device_info_t *offer)
 {
     fencing_device_t *device = g_new0(fencing_device_t, 1);
-    long long flags = SUPPORTS_ON;
 
-    (void)xml_get_int(node, "st_device_support_flags", &flags);
-    device->id = g_strdup(xml_id(node));
-    device->verified = get_flag(node, "st_monitor_verified");
-    device->supports_on = (flags & SUPPORTS_ON) != 0;
-    read_phase(op, device, PHASE_REQUESTED, node);
-    xml_foreach (action, node, "st_device_action") {
-        if (same_text(xml_id(action), "off")) {
-            read_phase(op, device, PHASE_OFF, action);
-        } else if (same_text(xml_id(action), "on")) {
-            read_phase(op, device, PHASE_ON, action);
-        }
-    }
+    device->id = g_strdup(offer->id);
+    device->verified = offer->verified;
+    device->supports_on = (offer->flags & DEVICE_ON) != 0;
+    take_terms(op, device, PHASE_REQUESTED, &offer->asked);
+    take_terms(op, device, PHASE_OFF, &offer->off);
+    take_terms(op, device, PHASE_ON, &offer->on);
     return device;
 }
 
-static const xmlNode *find_list(const xmlNode *node, unsigned depth)
+fencing_peer_t *peer_from_reply(const fencing_op_t *op, const fence_message_t *reply)
 {
-    if (xml_get(node, "st-available-devices") != NULL) {
-        return node;
-    }
-    xml_foreach (child, node, NULL) {
-        const xmlNode *found = depth > 0 ? find_list(child, depth - 1) : NULL;
-        if (found != NULL) {
-            return found;
-        }
-    }
-    return NULL;
-}
-
-fencing_peer_t *peer_from_reply(const fencing_op_t *op, const char *host, const xmlNode *reply)
-{
-    const xmlNode *list = find_list(reply, DATA_DEPTH);
     fencing_peer_t *peer = g_new0(fencing_peer_t, 1);
 
-    peer->host = g_strdup(host);
-    peer->devices = g_ptr_array_new_with_free_func(device_free);
-    if (list == NULL) {
-        log_err("Query reply of %s for fencing %s lists no devices", host, op->target);
-    }
-    for (const xmlNode *node = list != NULL ? xml_first(list, NULL) : NULL;
-         node != NULL && peer->devices->len < FENCING_PEER_DEVICES_MAX; node = xml_next(node, NULL)) {
-        if (xml_id(node) != NULL) {
-            g_ptr_array_add(peer->devices, read_device(op, node));
-        }
+    peer->host = g_strdup(reply->from);
+    peer->devices = g_ptr_array_new_with_free_func(offered_free);
+    for (guint i = 0; i < MIN(reply->offers->len, FENCING_PEER_DEVICES_MAX); i++) {
+        g_ptr_array_add(peer->devices, take_offer(op, &g_array_index(reply->offers, fence_device_info_t, i)));
     }
     return peer;
 }

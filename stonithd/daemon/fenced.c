@@ -41,17 +41,17 @@ void fenced_quit(int status)
 static void send_to_peer(void *arg, const char *node, const xmlNode *msg)
 {
     if (connection == NULL) {
-        log_debug("No cluster to send %s to", xml_get(msg, "st_op"));
+        log_debug("No cluster to send %s to", fence_message_name(msg));
         return;
     }
     const peer_t *to = node != NULL ? peers_find(known_peers, 0, node) : NULL;
     if (node != NULL && to == NULL) {
-        log_warn("Cannot send %s to %s: unknown node", xml_get(msg, "st_op"), node);
+        log_warn("Cannot send %s to %s: unknown node", fence_message_name(msg), node);
         return;
     }
     int rc = cluster_send(connection, to, CMSG_STONITH_NG, msg);
     if (rc < 0) {
-        log_err("Cannot send %s to %s: %s", xml_get(msg, "st_op"), node != NULL ? node : "all",
+        log_err("Cannot send %s to %s: %s", fence_message_name(msg), node != NULL ? node : "all",
                 pcmk_strerror(rc));
     }
 }

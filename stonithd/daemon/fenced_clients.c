@@ -91,26 +91,23 @@ void fenced_notify(void *arg, const char *type, const xmlNode *msg)
 
 static void answer_hello(ipc_client_t *client, uint32_t id, uint32_t flags)
 {
-    XML_AUTO xmlNode *reply = xml_new("reply");
+    const fence_message_t welcome = {.kind = ST_WELCOME, .caller.id = client->id};
+    XML_AUTO xmlNode *reply = fence_message_write(&welcome);
 
-    xml_set(reply, "st_op", "register");
-    xml_set(reply, "st_clientid", client->id);
     ipc_respond(client, id, flags, reply);
 }
 
-static void subscribe(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request)
+static void subscribe(ipc_client_t *client, uint32_t id, uint32_t flags, const fence_message_t *request)
 {
     client_data_t *data = client->data;
 
-    data->subscriptions |= subscription_bit(xml_get(request, "st_notify_activate"));
-    data->subscriptions &= ~subscription_bit(xml_get(request, "st_notify_deactivate"));
+    data->subscriptions |= subscription_bit(request->activate);
+    data->subscriptions &= ~subscription_bit(request->deactivate);
     ipc_ack(client, id, flags, "ack", CRM_EX_OK);
 }
 
-static void set_client_name(ipc_client_t *client, const xmlNode *msg)
+static void set_client_name(ipc_client_t *client, const char *name)
 {
-    const char *name = xml_get(msg, "st_clientname");
-
     if (client->name == NULL) {
         char *full = g_strdup_printf("%s.%u", name != NULL ? name : "unknown", (unsigned)client->pid);
         ipc_client_set_name(client, full);
@@ -126,22 +123,24 @@ static void on_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNod
         ipc_ack(client, id, flags, "nack", CRM_EX_PROTOCOL);
         return;
     }
-    set_client_name(client, msg);
-    if (same_text(xml_get(msg, "st_op"), "register")) {
+    g_autoptr(fence_message_t) request = fence_message_read(msg, SENT_BY_CLIENT, NULL);
+
+    set_client_name(client, request->caller.name);
+    if (request->kind == ST_HELLO) {
         answer_hello(client, id, flags);
         return;
     }
-    if (same_text(xml_get(msg, "st_op"), "st_notify")) {
-        subscribe(client, id, flags, msg);
+    if (request->kind == ST_SUBSCRIBE) {
+        subscribe(client, id, flags, request);
         return;
     }
-    if (((unsigned)xml_int_or(msg, "st_callopt", 0) & ST_OPT_SYNC_CALL) != 0) {
+    if ((request->caller.options & ST_OPT_SYNC_CALL) != 0) {
         data->sync_request = id;
         data->sync_flags = flags;
     }
-    xml_set(msg, "st_clientid", client->id);
-    xml_set(msg, "st_clientname", client->name);
-    fencer_on_request(fenced.fencer, msg, client->privileged);
+    request->caller.id = client->id;
+    request->caller.name = client->name;
+    fencer_on_request(fenced.fencer, request, client->privileged);
 }
 
 static int on_accept(ipc_server_t *server, uid_t uid, gid_t gid)

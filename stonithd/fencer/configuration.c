@@ -118,8 +118,7 @@ void fencer_expect_configuration(fencer_t *f)
 }
 
 struct postponed {
-    xmlNode *request;
-    char *from;
+    fence_message_t *request;
     request_fn resume;
 };
 
@@ -127,19 +126,18 @@ static void postponed_free(gpointer data)
 {
     struct postponed *p = data;
 
-    xml_free(p->request);
-    g_free(p->from);
+    fence_message_free(p->request);
     g_free(p);
 }
 
-bool fencer_postpone(fencer_t *f, const xmlNode *request, const char *from, request_fn resume)
+bool fencer_postpone(fencer_t *f, const fence_message_t *request, request_fn resume)
 {
     if (!f->expects_configuration) {
         return false;
     }
-    struct postponed p = {xml_copy(request), g_strdup(from), resume};
+    struct postponed p = {fence_message_copy(request), resume};
 
-    log_info("The request %s waits until the configuration has been read", xml_get(request, "st_op"));
+    log_info("The request %s waits until the configuration has been read", request->op);
     g_queue_push_tail(&f->postponed, g_memdup2(&p, sizeof p));
     return true;
 }
@@ -155,7 +153,7 @@ static void resume_postponed(fencer_t *f)
     while (!g_queue_is_empty(&f->postponed)) {
         struct postponed *p = g_queue_pop_head(&f->postponed);
 
-        p->resume(f, p->request, p->from);
+        p->resume(f, p->request);
         postponed_free(p);
     }
 }

@@ -8,7 +8,6 @@
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/fence_devices.h"
 #include "stonithd/devices/cib_devices.h"
@@ -61,75 +60,66 @@ const char *fencer_boot_id(const fencer_t *f)
 
 /* ---- messages ---- */
 
-void fencer_send(fencer_t *f, const char *node, const xmlNode *msg)
+void fencer_send(fencer_t *f, const char *node, const fence_message_t *msg)
 {
     if (!f->silent) {
-        f->fx->send(f->arg, node, msg);
+        XML_AUTO xmlNode *xml = fence_message_write(msg);
+
+        f->fx->send(f->arg, node, xml);
     }
 }
 
-void fencer_reply(fencer_t *f, const char *client_id, unsigned options, const xmlNode *msg)
+void fencer_reply(fencer_t *f, const fence_message_t *msg)
 {
     if (!f->silent) {
-        f->fx->reply(f->arg, client_id, options, msg);
+        XML_AUTO xmlNode *xml = fence_message_write(msg);
+
+        f->fx->reply(f->arg, msg->caller.id, msg->caller.options, xml);
     }
 }
 
-void fencer_answer(fencer_t *f, const xmlNode *request, const char *from, const xmlNode *reply)
+void fencer_answer(fencer_t *f, const fence_message_t *request, const fence_message_t *reply)
 {
-    if (from != NULL) {
-        fencer_send(f, from, reply);
+    if (request->from != NULL) {
+        fencer_send(f, request->from, reply);
     } else {
-        fencer_reply(f, xml_get(request, "st_clientid"), (unsigned)xml_int_or(request, "st_callopt", 0),
-                     reply);
+        fencer_reply(f, reply);
     }
 }
 
-void fencer_notify(fencer_t *f, const char *type, const fence_result_t *result, const xmlNode *data)
+void fencer_notify(fencer_t *f, const fence_message_t *notice)
 {
-    if (f->silent || f->fx->notify == NULL) {
-        return;
-    }
-    const fence_result_t ok = {.exit_status = CRM_EX_OK, .op_status = EXEC_DONE};
-    XML_AUTO xmlNode *msg = xml_new("notify");
+    if (!f->silent && f->fx->notify != NULL) {
+        XML_AUTO xmlNode *xml = fence_message_write(notice);
 
-    xml_set(msg, "t", "st_notify");
-    xml_set(msg, "subt", type);
-    xml_set(msg, "st_op", type);
-    fence_result_to_xml(msg, result != NULL ? result : &ok);
-    if (data != NULL) {
-        message_add_child(msg, "st_calldata", data);
+        f->fx->notify(f->arg, notice->op, xml);
     }
-    f->fx->notify(f->arg, type, msg);
+}
+
+void fencer_notify_history(fencer_t *f, const char *type)
+{
+    fencer_notify(f, &(fence_message_t){.kind = ST_NOTICE, .op = type});
 }
 
 void fencer_notify_change(fencer_t *f, const char *type, const fence_result_t *result, const char *id,
                           unsigned active)
 {
-    XML_AUTO xmlNode *data = xml_new(type);
+    const fence_message_t notice = {
+        .kind = ST_NOTICE, .op = type, .result = *result, .device = id, .count = active};
 
-    xml_set(data, "st_device_id", id);
-    xml_set_int(data, "st_active", active);
-    fencer_notify(f, type, result, data);
+    fencer_notify(f, &notice);
 }
 
-xmlNode *fencer_new_reply(const xmlNode *request, const fence_result_t *result, const xmlNode *data)
+fence_message_t fencer_new_reply(const fence_message_t *request, enum fence_kind kind)
 {
-    static const char *const copied[] = {
-        "st_op", "st_callid", "st_clientid", "st_clientname", "st_remote_op", "st_callopt", "st_delegate",
+    return (fence_message_t){
+        .kind = kind,
+        .op = request->op,
+        .caller = request->caller,
+        .operation = request->operation,
+        .target = request->target,
+        .action = request->action,
     };
-    xmlNode *reply = xml_new("st-reply");
-
-    xml_set(reply, "st_origin", "fenced_new_reply");
-    xml_set(reply, "t", "stonith-ng");
-    fence_result_to_xml(reply, result);
-    for (size_t i = 0; i < G_N_ELEMENTS(copied); i++) {
-        xml_set(reply, copied[i], xml_get(request, copied[i]));
-    }
-    if (data != NULL) {
-        message_add_child(reply, "st_calldata", data);
-    }
-    return reply;
 }
 
 void fencer_set_incomplete(fence_result_t *result)
@@ -140,19 +130,19 @@ void fencer_set_incomplete(fence_result_t *result)
 
 /* ---- what the operations ask for; arg is the fencer ---- */
 
-static void core_send(void *arg, const char *node, const xmlNode *msg)
+static void core_send(void *arg, const char *node, const fence_message_t *msg)
 {
     fencer_send(arg, node, msg);
 }
 
-static void core_reply(void *arg, const char *client_id, unsigned options, const xmlNode *msg)
+static void core_reply(void *arg, const fence_message_t *msg)
 {
-    fencer_reply(arg, client_id, options, msg);
+    fencer_reply(arg, msg);
 }
 
-static void core_notify(void *arg, const char *type, const fence_result_t *result, const xmlNode *data)
+static void core_notify(void *arg, const fence_message_t *notice)
 {
-    fencer_notify(arg, type, result, data);
+    fencer_notify(arg, notice);
 }
 
 typedef struct {
@@ -310,7 +300,7 @@ void fencer_free(fencer_t *f)
     f->silent = true; /* an agent that runs may yet succeed, so no result is reported for it */
     commands_abandon(f);
     while (!g_queue_is_empty(&f->awaiting_cib)) {
-        xml_free(g_queue_pop_head(&f->awaiting_cib));
+        fence_message_free(g_queue_pop_head(&f->awaiting_cib));
     }
     fencer_drop_postponed(f);
     g_hash_table_unref(f->agents);

@@ -13,7 +13,7 @@
 #include "pacemaker/cluster/peers.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/services/fence_agents.h"
-#include "stonithd/client/stonith_client.h"
+#include "stonithd/client/fence_message.h"
 #include "stonithd/devices/device.h"
 
 #define FENCED_NAME "pacemaker-fenced"
@@ -80,10 +80,10 @@ void fencer_expect_configuration(fencer_t *f);
 void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now);
 void fencer_on_cib_current(fencer_t *f);
 
-/* A client's request (fencer.md §3) with its st_clientid and st_clientname. The answer is a reply effect, now
- * or later. Only a privileged client may change devices and levels. */
-void fencer_on_request(fencer_t *f, xmlNode *request, bool privileged);
-void fencer_on_message(fencer_t *f, const peer_t *from, xmlNode *msg);
+/* A client's request (fencer.md §3) with its caller's id and name. The answer is a reply effect, now or
+ * later. Only a privileged client may change devices and levels. */
+void fencer_on_request(fencer_t *f, fence_message_t *request, bool privileged);
+void fencer_on_message(fencer_t *f, const peer_t *from, const xmlNode *xml);
 void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *peer, uint32_t old_processes);
 
 void fencer_on_timer(fencer_timer_t *timer);

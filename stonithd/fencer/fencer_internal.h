@@ -24,7 +24,7 @@ struct fencer {
     char *resources_text, *constraints_text, *topology_text; /* those sections as they were last read */
     long long watchdog_ms;       /* watchdog_timeout_of(); 0: no watchdog fencing */
     GPtrArray *watchdog_targets; /* char *; empty: every node */
-    GQueue awaiting_cib;         /* xmlNode: queries that wait for fencer_on_cib_current() */
+    GQueue awaiting_cib;         /* fence_message_t: queries that wait for fencer_on_cib_current() */
     bool expects_configuration;
     GQueue postponed; /* the requests that wait for that */
 
@@ -52,18 +52,18 @@ long long fencer_monotonic_s(const fencer_t *f);
 const char *fencer_boot_id(const fencer_t *f); /* NULL: unknown */
 bool fencer_stands_alone(const fencer_t *f);
 
-void fencer_send(fencer_t *f, const char *node, const xmlNode *msg); /* NULL: to all */
-void fencer_reply(fencer_t *f, const char *client_id, unsigned options, const xmlNode *msg);
-/* To the peer that has sent the request, or to its client if from is NULL. */
-void fencer_answer(fencer_t *f, const xmlNode *request, const char *from, const xmlNode *reply);
-/* result and data may be NULL. */
-void fencer_notify(fencer_t *f, const char *type, const fence_result_t *result, const xmlNode *data);
+void fencer_send(fencer_t *f, const char *node, const fence_message_t *msg); /* NULL: to all */
+void fencer_reply(fencer_t *f, const fence_message_t *msg);                  /* to its caller */
+/* To the peer that has sent the request, or to its client. */
+void fencer_answer(fencer_t *f, const fence_message_t *request, const fence_message_t *reply);
+void fencer_notify(fencer_t *f, const fence_message_t *notice);
+void fencer_notify_history(fencer_t *f, const char *type);
 /* Of a device or a level; active is their number afterwards. */
 void fencer_notify_change(fencer_t *f, const char *type, const fence_result_t *result, const char *id,
                           unsigned active);
-/* The st-reply to a request; data may be NULL. */
-xmlNode *fencer_new_reply(const xmlNode *request, const fence_result_t *result, const xmlNode *data);
-void fencer_set_incomplete(fence_result_t *result); /* the answer to a request that lacks a field */
+/* A success, with what it repeats of the request. */
+fence_message_t fencer_new_reply(const fence_message_t *request, enum fence_kind kind);
+void fencer_set_incomplete(fence_result_t *result); /* the answer to a malformed request */
 
 /* ---- peer_messages.c: the fencers of the other nodes ---- */
 
@@ -82,11 +82,10 @@ void fencer_broadcast_cleanup(fencer_t *f, const char *target);
 
 /* ---- configuration.c ---- */
 
-/* from is a peer, or NULL for a client. */
-typedef void (*request_fn)(fencer_t *f, xmlNode *request, const char *from);
+typedef void (*request_fn)(fencer_t *f, fence_message_t *request);
 
 /* True: the devices and levels are not known yet, and the first fencer_configure() will call resume. */
-bool fencer_postpone(fencer_t *f, const xmlNode *request, const char *from, request_fn resume);
+bool fencer_postpone(fencer_t *f, const fence_message_t *request, request_fn resume);
 void fencer_drop_postponed(fencer_t *f);
 
 /* In place of the first fencer_configure(), if the caller has located this node's devices (device_t, which
@@ -154,11 +153,11 @@ void search_start(fencer_t *f, const char *target, const char *action, bool allo
 /* The device's metadata is known, or cannot be had for now, or the device is gone. */
 void searches_resume(fencer_t *f, const char *id);
 
-/* ---- query.c, jobs.c: requests for this node's devices; from is a peer, or NULL for a client ---- */
+/* ---- query.c, jobs.c: requests for this node's devices ---- */
 
-void query_answer(fencer_t *f, const xmlNode *request, const char *from);
-void job_fence(fencer_t *f, const xmlNode *request, const char *from);
+void query_answer(fencer_t *f, const fence_message_t *request);
+void job_fence(fencer_t *f, const fence_message_t *request);
 /* st_execute. True: the job answers the client later; false: *result is the answer. */
-bool job_execute(fencer_t *f, const xmlNode *request, fence_result_t *result);
+bool job_execute(fencer_t *f, const fence_message_t *request, fence_result_t *result);
 
 #endif

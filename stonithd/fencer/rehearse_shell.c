@@ -304,19 +304,20 @@ static void send_request(shell_t *shell)
 {
     const fence_question_t *q = shell->trial->question;
     fencer_t *asker = shell->nodes[0].fencer;
-    XML_AUTO xmlNode *request = xml_new("stonith_command");
+    fence_message_t request = {
+        .kind = ST_FENCE,
+        .op = fence_kind_name(ST_FENCE),
+        .caller.name = CONTROLLER_CLIENT "0",
+        .caller.options = shell->trial->allow_suicide ? ST_OPT_ALLOW_SUICIDE : ST_OPT_NONE,
+        .target = q->target,
+        .action = text_or(q->action, "reboot"),
+        .timeout_s = q->timeout_s > 0 ? (int)MIN(q->timeout_s, TIMEOUT_MAX_S) : DEFAULT_TIMEOUT_S,
+    };
 
     if (shell->trial->levels != NULL) {
         topology_set(fencing_topology(asker->core), q->target, shell->trial->levels);
     }
-    xml_set(request, "st_op", "st_fence");
-    xml_set(request, "st_clientname", CONTROLLER_CLIENT "0");
-    xml_set(request, "st_target", q->target);
-    xml_set(request, "st_device_action", text_or(q->action, "reboot"));
-    xml_set_int(request, "st_callopt", shell->trial->allow_suicide ? ST_OPT_ALLOW_SUICIDE : ST_OPT_NONE);
-    xml_set_int(request, "st_timeout",
-                q->timeout_s > 0 ? MIN(q->timeout_s, TIMEOUT_MAX_S) : DEFAULT_TIMEOUT_S);
-    fencer_on_request(asker, request, true);
+    fencer_on_request(asker, &request, true);
     shell->op = fencing_find(asker->core, OPERATION_ID);
     must_hold(shell->op != NULL, "the rehearsed request to fence %s has made no operation", q->target);
 }

@@ -8,20 +8,26 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
 
 /* One request of a client, on its way. */
 typedef struct {
     fencer_t *fencer;
-    const char *client; /* its name */
     bool privileged;
-    xmlNode *request;
+    fence_message_t *request;
     fence_result_t result; /* the answer ... */
-    xmlNode *data;         /* ... and what goes with it; freed by the dispatcher */
+    GPtrArray *records;    /* ... and what goes with it; freed by the dispatcher */
     bool answered;         /* somebody else answers, now or later */
 } call_t;
+
+static bool refuses_malformed(call_t *call)
+{
+    if (call->request->bad_field == NULL) {
+        return false;
+    }
+    fencer_set_incomplete(&call->result);
+    call->answered = false;
+    return true;
+}
 
 static void do_execute(call_t *call)
 {
@@ -29,7 +35,7 @@ static void do_execute(call_t *call)
 }
 
 /* What is postponed needs no privilege. */
-static void resume(fencer_t *f, xmlNode *request, const char *from)
+static void resume(fencer_t *f, fence_message_t *request)
 {
     fencer_on_request(f, request, false);
 }
@@ -37,8 +43,11 @@ static void resume(fencer_t *f, xmlNode *request, const char *from)
 static void do_query(call_t *call)
 {
     call->answered = true;
-    if (!fencer_postpone(call->fencer, call->request, NULL, resume)) {
-        query_answer(call->fencer, call->request, NULL);
+    if (refuses_malformed(call)) {
+        return;
+    }
+    if (!fencer_postpone(call->fencer, call->request, resume)) {
+        query_answer(call->fencer, call->request);
     }
 }
 
@@ -48,8 +57,8 @@ static void do_fence(call_t *call)
 
     call->answered = true;
     if (fencer_stands_alone(f)) {
-        job_fence(f, call->request, NULL);
-    } else if (!fencer_postpone(f, call->request, NULL, resume)) {
+        job_fence(f, call->request);
+    } else if (!refuses_malformed(call) && !fencer_postpone(f, call->request, resume)) {
         call->answered = fencing_request(f->core, call->request, &call->result);
     }
 }
@@ -57,9 +66,12 @@ static void do_fence(call_t *call)
 static void do_history(call_t *call)
 {
     fencer_t *f = call->fencer;
-    unsigned options = (unsigned)xml_int_or(call->request, "st_callopt", 0);
-    const char *target = xml_get(message_child(call->request, "st_calldata"), "st_target");
+    unsigned options = call->request->caller.options;
+    const char *target = call->request->target;
 
+    if (refuses_malformed(call)) {
+        return;
+    }
     fence_result_set(&call->result, CRM_EX_OK, EXEC_DONE, NULL);
     if ((options & ST_OPT_CLEANUP) != 0) {
         if (fencer_stands_alone(f)) {
@@ -68,15 +80,10 @@ static void do_history(call_t *call)
             fencer_broadcast_cleanup(f, target);
         }
     } else if ((options & ST_OPT_BROADCAST) != 0) {
-        fencer_notify(f, ST_NOTIFY_HISTORY_SYNCED, NULL, NULL);
+        fencer_notify_history(f, ST_NOTIFY_HISTORY_SYNCED);
         fencer_broadcast_history(f);
     } else {
-        call->data = xml_new("st_history");
-        fencing_history_list(f->core, target, call->data, false);
-        if (xml_first(call->data, NULL) == NULL) {
-            xml_free(call->data);
-            call->data = NULL;
-        }
+        call->records = fencing_history_list(f->core, target);
     }
 }
 
@@ -85,31 +92,24 @@ static bool must_be_privileged(call_t *call, const char *text)
     if (call->privileged) {
         return true;
     }
-    log_warn("Rejecting request of unprivileged client %s", call->client);
+    log_warn("Rejecting request of unprivileged client %s", call->request->caller.name);
     fence_result_set(&call->result, CRM_EX_INSUFFICIENT_PRIV, EXEC_INVALID, text);
     return false;
 }
 
-static device_t *defined_device(const xmlNode *definition)
+static device_t *defined_device(const fence_device_info_t *definition)
 {
-    return device_new(xml_id(definition), xml_get(definition, "agent"), xml_get(definition, "namespace"),
-                      rsc_params_from_xml(xml_first(definition, "attributes")),
-                      same_word(xml_get(definition, "rsc_provides"), "unfencing"));
+    return device_new(definition->id, definition->agent, definition->name_space,
+                      g_hash_table_ref(definition->params), definition->provides_unfencing);
 }
 
 static void do_device_register(call_t *call)
 {
     fencer_t *f = call->fencer;
-    const xmlNode *definition = xml_find_below(call->request, "st_device_id", DATA_DEPTH);
+    const fence_device_info_t *definition = &call->request->definition;
 
-    if (!must_be_privileged(call, "Unprivileged users must register device via CIB")) {
-        fencer_notify_change(f, ST_NOTIFY_DEVICE_REGISTER, &call->result, xml_id(definition),
-                             f->devices->len);
-        return;
-    }
-    if (definition == NULL || xml_id(definition) == NULL || xml_get(definition, "agent") == NULL) {
-        fencer_set_incomplete(&call->result);
-    } else {
+    if (must_be_privileged(call, "Unprivileged users must register device via CIB") &&
+        !refuses_malformed(call)) {
         int rc = devices_add(f, defined_device(definition), false);
         fence_result_set(&call->result, rc == 0 ? CRM_EX_OK : CRM_EX_ERROR,
                          rc == 0         ? EXEC_DONE
@@ -117,34 +117,30 @@ static void do_device_register(call_t *call)
                                          : EXEC_ERROR,
                          rc == 0 ? NULL : pcmk_strerror(rc));
     }
-    fencer_notify_change(f, ST_NOTIFY_DEVICE_REGISTER, &call->result, xml_id(definition), f->devices->len);
+    fencer_notify_change(f, ST_NOTIFY_DEVICE_REGISTER, &call->result, definition->id, f->devices->len);
 }
 
 static void do_device_remove(call_t *call)
 {
     fencer_t *f = call->fencer;
-    const xmlNode *definition = xml_find_below(call->request, "st_device_id", DATA_DEPTH);
+    const char *id = call->request->definition.id;
 
-    if (must_be_privileged(call, "Unprivileged users must delete device via CIB")) {
-        devices_remove(f, xml_id(definition), false);
+    if (must_be_privileged(call, "Unprivileged users must delete device via CIB") &&
+        !refuses_malformed(call)) {
+        devices_remove(f, id, false);
         fence_result_set(&call->result, CRM_EX_OK, EXEC_DONE, NULL);
     }
-    fencer_notify_change(f, ST_NOTIFY_DEVICE_REMOVE, &call->result, xml_id(definition), f->devices->len);
+    fencer_notify_change(f, ST_NOTIFY_DEVICE_REMOVE, &call->result, id, f->devices->len);
 }
 
 static void change_level(call_t *call, const char *refusal, const char *type,
                          void (*change)(topology_t *, const xmlNode *, fence_result_t *, char **))
 {
     fencer_t *f = call->fencer;
-    const xmlNode *level = xml_find_below(call->request, "fencing-level", DATA_DEPTH);
     char *desc = NULL;
 
-    if (must_be_privileged(call, refusal)) {
-        if (level == NULL) {
-            fencer_set_incomplete(&call->result);
-        } else {
-            change(fencing_topology(f->core), level, &call->result, &desc);
-        }
+    if (must_be_privileged(call, refusal) && !refuses_malformed(call)) {
+        change(fencing_topology(f->core), call->request->level, &call->result, &desc);
     }
     fencer_notify_change(f, type, &call->result, desc, topology_size(fencing_topology(f->core)));
     g_free(desc);
@@ -161,64 +157,53 @@ static void do_level_remove(call_t *call)
                  topology_remove);
 }
 
-static const struct {
-    const char *op;
-    void (*handle)(call_t *call);
-} handlers[] = {
-    {"st_execute", do_execute},
-    {"st_query", do_query},
-    {"st_fence", do_fence},
-    {"st_fence_history", do_history},
-    {"st_device_register", do_device_register},
-    {"st_device_remove", do_device_remove},
-    {"st_level_add", do_level_add},
-    {"st_level_remove", do_level_remove},
-};
-
-static void dispatch(call_t *call, const char *op)
-{
-    for (size_t i = 0; i < G_N_ELEMENTS(handlers); i++) {
-        if (strcmp(op, handlers[i].op) == 0) {
-            handlers[i].handle(call);
-            return;
-        }
-    }
-    char *reason = g_strdup_printf("Unknown IPC request type '%s' (bug?)", op);
-    log_err("Unknown request type '%s' of client %s", op, call->client);
-    fence_result_set(&call->result, CRM_EX_PROTOCOL, EXEC_INVALID, reason);
-    g_free(reason);
-}
-
 /* Every fencer forgets the node, this one when the request comes back. */
-static void relay_node_removal(fencer_t *f, xmlNode *request)
+static void do_forget_node(call_t *call)
 {
-    xml_set(request, "t", "stonith-ng");
-    xml_set(request, "st_op", xml_get(request, "crm_task"));
-    fencer_send(f, NULL, request);
+    call->answered = true;
+    fencer_send(call->fencer, NULL, call->request);
 }
 
-void fencer_on_request(fencer_t *f, xmlNode *request, bool privileged)
+static void refuse_unknown(call_t *call)
 {
-    if (same_text(xml_get(request, "crm_task"), "rm_node_cache")) {
-        relay_node_removal(f, request);
-        return;
-    }
-    const char *op = text_or(xml_get(request, "st_op"), "");
-    unsigned options = (unsigned)xml_int_or(request, "st_callopt", 0);
-    call_t call = {.fencer = f,
-                   .client = xml_get(request, "st_clientname"),
-                   .privileged = privileged,
-                   .request = request};
+    g_autofree char *reason = g_strdup_printf("Unknown IPC request type '%s' (bug?)", call->request->op);
 
-    xml_set(request, "st_clientnode", f->own_name);
+    log_err("Unknown request type '%s' of client %s", call->request->op, call->request->caller.name);
+    fence_result_set(&call->result, CRM_EX_PROTOCOL, EXEC_INVALID, reason);
+}
+
+static void dispatch(call_t *call)
+{
+    switch (call->request->kind) {
+    case ST_EXECUTE: do_execute(call); break;
+    case ST_FIND: do_query(call); break;
+    case ST_FENCE: do_fence(call); break;
+    case ST_HISTORY: do_history(call); break;
+    case ST_DEVICE_ADD: do_device_register(call); break;
+    case ST_DEVICE_REMOVE: do_device_remove(call); break;
+    case ST_LEVEL_ADD: do_level_add(call); break;
+    case ST_LEVEL_REMOVE: do_level_remove(call); break;
+    case ST_FORGET_NODE: do_forget_node(call); break;
+    default: refuse_unknown(call); break;
+    }
+}
+
+void fencer_on_request(fencer_t *f, fence_message_t *request, bool privileged)
+{
+    call_t call = {.fencer = f, .privileged = privileged, .request = request};
+
+    request->caller.node = f->own_name;
     fencing_name_target(f->core, request);
-    log_debug("Processing %s of client %s (call options 0x%x)", op, call.client, options);
-    dispatch(&call, op);
-    if (!call.answered && (options & ST_OPT_DISCARD_REPLY) == 0) {
-        XML_AUTO xmlNode *reply = fencer_new_reply(request, &call.result, call.data);
+    log_debug("Processing %s of client %s (call options 0x%x)", request->op, request->caller.name,
+              request->caller.options);
+    dispatch(&call);
+    if (!call.answered && (request->caller.options & ST_OPT_DISCARD_REPLY) == 0) {
+        fence_message_t reply = fencer_new_reply(request, ST_REPLY);
 
-        fencer_answer(f, request, NULL, reply);
+        reply.result = call.result;
+        reply.records = call.records;
+        fencer_reply(f, &reply);
     }
-    xml_free(call.data);
+    g_clear_pointer(&call.records, g_ptr_array_unref);
     fence_result_clear(&call.result);
 }

@@ -112,7 +112,9 @@ xmlNode *fenced_command(int call, const char *op, unsigned options, unsigned tim
 
 static void take_request(void *owner, void *data)
 {
-    fencer_on_request(fencer_of(owner), data, true);
+    g_autoptr(fence_message_t) request = fence_message_read(data, SENT_BY_CLIENT, NULL);
+
+    fencer_on_request(fencer_of(owner), request, true);
 }
 
 /* The daemon serves its clients before its peers. */
@@ -156,10 +158,7 @@ GPtrArray *fenced_history(struct host *h)
     if (!daemon_of(h, FENCED)->serving) {
         return NULL;
     }
-    XML_AUTO xmlNode *history = xml_new("st_history");
-
-    fencing_history_list(h->fenced->fencer->core, NULL, history, false);
-    return stonith_history_from_xml(history);
+    return fencing_history_list(h->fenced->fencer->core, NULL); /* a record begins with its event */
 }
 
 /* ---- peers ---- */

@@ -31,8 +31,9 @@ static const char *get(const xmlNode *node, const char *name)
     return value != NULL ? value : "-";
 }
 
-static void w_send(void *arg, const char *node, const xmlNode *msg)
+static void w_send(void *arg, const char *node, const fence_message_t *message)
 {
+    XML_AUTO xmlNode *msg = fence_message_write(message);
     const char *op = get(msg, "st_op");
 
     xml_free(world.sent);
@@ -57,8 +58,11 @@ static void w_send(void *arg, const char *node, const xmlNode *msg)
     }
 }
 
-static void w_reply(void *arg, const char *client, unsigned options, const xmlNode *msg)
+static void w_reply(void *arg, const fence_message_t *message)
 {
+    XML_AUTO xmlNode *msg = fence_message_write(message);
+    const char *client = message->caller.id;
+
     if (xml_is(msg, "st-async-timeout-value")) {
         tell("client %s may have to wait %s", client, get(msg, "st_timeout"));
     } else {
@@ -66,8 +70,12 @@ static void w_reply(void *arg, const char *client, unsigned options, const xmlNo
     }
 }
 
-static void w_notify(void *arg, const char *type, const fence_result_t *result, const xmlNode *data)
+static void w_notify(void *arg, const fence_message_t *notice)
 {
+    XML_AUTO xmlNode *msg = fence_message_write(notice);
+    const xmlNode *data = message_child(msg, "st_calldata");
+    const char *type = notice->op;
+
     world.history_changes += strcmp(type, ST_NOTIFY_HISTORY) == 0;
     if (strcmp(type, ST_NOTIFY_FENCE) == 0) {
         tell("notify %s of %s by %s state=%s", get(data, "st_device_action"), get(data, "st_target"),
@@ -224,6 +232,51 @@ static void end_event(void)
     }
 }
 
+void hear(enum fence_kind kind, const char *from, const xmlNode *xml)
+{
+    XML_AUTO xmlNode *named = xml_copy(xml);
+
+    xmlNodeSetName(named, BAD_CAST(kind == ST_QUERY || kind == ST_RELAY ? "stonith_command" : "st-reply"));
+    xml_set(named, "st_op", fence_kind_name(kind));
+    g_autoptr(fence_message_t) msg = fence_message_read(named, SENT_BY_PEER, from);
+
+    assert_int_equal(msg->kind, kind);
+    if (msg->bad_field != NULL) {
+        return;
+    }
+    switch (kind) {
+    case ST_QUERY: fencing_on_query(world.fencing, msg); break;
+    case ST_RELAY: fencing_on_relay(world.fencing, msg); break;
+    case ST_OFFER: fencing_on_query_reply(world.fencing, msg); break;
+    case ST_JOB_RESULT: fencing_on_exec_reply(world.fencing, msg); break;
+    default: fencing_on_broadcast(world.fencing, msg); break;
+    }
+}
+
+/* The records are taken. */
+static const char *list_attribute(GPtrArray *records, const char *attribute)
+{
+    const fence_message_t history = {.kind = ST_PEER_HISTORY, .records = records};
+    XML_AUTO xmlNode *msg = fence_message_write(&history);
+
+    g_ptr_array_unref(records);
+    g_string_truncate(observed, 0);
+    xml_foreach(entry, message_child(msg, "st_calldata"), NULL) {
+        g_string_append_printf(observed, "%s%s", observed->len > 0 ? " " : "", get(entry, attribute));
+    }
+    return observed->str;
+}
+
+const char *hear_history(const xmlNode *list)
+{
+    XML_AUTO xmlNode *xml = xml_parse("<stonith_command st_op='st_fence_history'/>", NULL);
+
+    xmlNodeSetName(xml_add_copy(xml, list), BAD_CAST "st_history");
+    g_autoptr(fence_message_t) msg = fence_message_read(xml, SENT_BY_PEER, "node2");
+
+    return list_attribute(fencing_history_merge(world.fencing, msg->records), "st_target");
+}
+
 bool request_as(const char *client, const char *target, const char *action, unsigned timeout,
                 unsigned options, unsigned tolerance, fence_result_t *result)
 {
@@ -240,8 +293,12 @@ bool request_as(const char *client, const char *target, const char *action, unsi
     xml_set(data, "st_target", target);
     xml_set(data, "st_device_action", action);
     xml_set_int(data, "st_tolerance", tolerance);
-    fencing_name_target(world.fencing, msg);
-    bool is_taken = fencing_request(world.fencing, msg, result);
+    xml_set(msg, "st_op", "st_fence");
+    g_autoptr(fence_message_t) request = fence_message_read(msg, SENT_BY_CLIENT, NULL);
+
+    assert_null(request->bad_field);
+    fencing_name_target(world.fencing, request);
+    bool is_taken = fencing_request(world.fencing, request, result);
 
     end_event();
     return is_taken;
@@ -270,7 +327,7 @@ void answer(const char *from, const char *devices)
     XML_AUTO xmlNode *msg = xml_parse(text, NULL);
 
     xml_setf(msg, "st_boot_id", "first of %s", from);
-    fencing_on_query_reply(world.fencing, from, msg);
+    hear(ST_OFFER, from, msg);
     g_free(text);
 }
 
@@ -284,7 +341,7 @@ void done_because(const char *from, const char *device, int rc, int status, cons
     xml_set_int(msg, "rc-code", rc);
     xml_set_int(msg, "op-status", status);
     xml_set(msg, "exit-reason", reason);
-    fencing_on_exec_reply(world.fencing, from, msg);
+    hear(ST_JOB_RESULT, from, msg);
 }
 
 void done(const char *from, const char *device, int rc, int status)
@@ -298,7 +355,7 @@ void deliver(void)
 
     world.broadcast = NULL;
     assert_non_null(msg);
-    fencing_on_broadcast(world.fencing, "node1", msg);
+    hear(ST_RESULT, "node1", msg);
     end_event();
     xml_free(msg);
 }
@@ -366,7 +423,7 @@ void peer_begins(const char *id, const char *owner, const char *target, const ch
     xml_set(query, "st_target", target);
     xml_set(query, "st_device_action", action);
     xml_set(query, "st_clientname", "theirs.1");
-    fencing_on_query(world.fencing, query);
+    hear(ST_QUERY, "node2", query);
 }
 
 void peer_ends(const char *id, int rc, int status, const char *attributes)
@@ -375,7 +432,7 @@ void peer_ends(const char *id, int rc, int status, const char *attributes)
                                             id, rc, status, attributes);
     XML_AUTO xmlNode *msg = xml_parse(text, NULL);
 
-    fencing_on_broadcast(world.fencing, "node2", msg);
+    hear(ST_RESULT, "node2", msg);
     end_event();
 }
 
@@ -404,17 +461,10 @@ const char *take_narration(bool with_times)
 
 const char *sent(const char *attribute)
 {
-    return text_or(message_value(world.sent, attribute), "-");
+    return text_or(xml_get(xml_find_with(world.sent, attribute, FENCE_SEARCH_DEPTH), attribute), "-");
 }
 
 const char *history(const char *attribute)
 {
-    XML_AUTO xmlNode *list = xml_new("st_history");
-
-    fencing_history_list(world.fencing, NULL, list, true);
-    g_string_truncate(observed, 0);
-    xml_foreach(entry, list, NULL) {
-        g_string_append_printf(observed, "%s%s", observed->len > 0 ? " " : "", get(entry, attribute));
-    }
-    return observed->str;
+    return list_attribute(fencing_history_list(world.fencing, NULL), attribute);
 }

@@ -79,6 +79,10 @@ void done(const char *from, const char *device, int rc, int status);
 void done_because(const char *from, const char *device, int rc, int status, const char *reason);
 void succeeds(const char *from, const char *device);
 void fails(const char *from, const char *device);
+/* A peer's message of that kind, whatever its root is called. Malformed ones are dropped. */
+void hear(enum fence_kind kind, const char *from, const xmlNode *xml);
+/* A peer's <st_history>. Returns the targets of what only node1 has. */
+const char *hear_history(const xmlNode *list);
 /* node1 receives its own broadcast. */
 void deliver(void);
 void catch_up(void);

@@ -34,7 +34,7 @@ static void begin_two_operations(const char *later_action)
     answer("node1", "<st_device_id id='d1'/>");
     fencing_peer_joined(world.fencing, "node3");
     xml_set(query, "st_device_action", later_action);
-    fencing_on_query(world.fencing, query);
+    hear(ST_QUERY, "node2", query);
     forget();
 }
 
@@ -353,7 +353,7 @@ static void history_reports(const char *id, enum fencing_state op_state)
 
     xml_set(xml_first(list, NULL), "st_remote_op", id);
     xml_set_int(xml_first(list, NULL), "st_state", op_state);
-    xml_free(fencing_history_merge(world.fencing, list));
+    hear_history(list);
 }
 
 static void a_peers_history_leaves_no_request_without_an_end(void **state)
@@ -382,7 +382,7 @@ static void a_relayed_request_ends_with_its_owner(void **state)
                                         "st_device_action='off' st_clientid='admin.1' st_callid='2'/>",
                                         NULL);
 
-    fencing_on_query(world.fencing, query);
+    hear(ST_QUERY, "node2", query);
     fencing_peer_left(world.fencing, "node2");
     expect("client admin.1 hears rc=1 st_rc=-61\n");
     peer_begins("unrelated", "node2", "node3", "off");

@@ -247,7 +247,7 @@ static void an_answer_without_a_named_device_is_no_offer(void **state)
     world.peers = 4;
     under_way("off", "", "<st_device_id st_monitor_verified='1'/>");
     xml_set(no_list, "st_remote_op", last_id());
-    fencing_on_query_reply(world.fencing, "node4", no_list);
+    hear(ST_OFFER, "node4", no_list);
     ring(TIMER_QUERY);
     expect(TIMED_OUT("off", "No capable peers replied to device query within timeout"));
 }
@@ -255,7 +255,7 @@ static void an_answer_without_a_named_device_is_no_offer(void **state)
 static void devices_are_found_in_an_answer_down_to_a_limit(void **state)
 {
     world.peers = 1;
-    for (unsigned depth = DATA_DEPTH; depth <= DATA_DEPTH + 1; depth++) {
+    for (unsigned depth = FENCE_SEARCH_DEPTH; depth <= FENCE_SEARCH_DEPTH + 1; depth++) {
         XML_AUTO xmlNode *reply = xml_new("st-reply");
         xmlNode *list = reply;
 
@@ -267,7 +267,7 @@ static void devices_are_found_in_an_answer_down_to_a_limit(void **state)
         xml_set(xml_add(list, "st_device_id"), "id", "a");
         ask("node3", "off", 10);
         xml_set(reply, "st_remote_op", last_id());
-        fencing_on_query_reply(world.fencing, "node1", reply);
+        hear(ST_OFFER, "node1", reply);
     }
     expect_steps(QUERY("off") ASK("node1", "off", "-") QUERY("off") NO_DEVICE("off"));
 }

@@ -93,15 +93,12 @@ static void test_history_is_agreed(void **state)
                   " op-status='-1' rc-code='0'/>"
                   "<st_execute st_target='n7'/></st_history>",
                   NULL);
-    XML_AUTO xmlNode *ours = NULL;
 
     ask("node3", "off", 10);
     forget();
-    ours = fencing_history_merge(world.fencing, theirs);
+    assert_string_equal(hear_history(theirs), "node3"); /* what they do not have */
     expect("broadcast off of n8: rc=110 status=9 because Initiated by earlier fencer process and presumed "
            "failed\n");
-    assert_non_null(ours); /* what they do not have */
-    assert_string_equal(xml_get(xml_first(ours, NULL), "st_target"), "node3");
     assert_int_equal(fencing_history_size(world.fencing), 3);
     fencing_history_clean(world.fencing, "n9");
     assert_int_equal(fencing_history_size(world.fencing), 2);
@@ -130,19 +127,16 @@ static void test_odd_messages(void **state)
         "<st-reply st_remote_op='none' rc-code='x' op-status='y'/>",
         "<a><b><c st_target='t'/></b></a>",
     };
-    fence_result_t result = {0};
 
     for (size_t i = 0; i < sizeof(texts) / sizeof(texts[0]); i++) {
         XML_AUTO xmlNode *msg = xml_parse(texts[i], NULL);
 
-        fencing_on_query(world.fencing, msg);
-        fencing_on_query_reply(world.fencing, "node2", msg);
-        fencing_on_exec_reply(world.fencing, "node2", msg);
-        fencing_on_broadcast(world.fencing, "node2", msg);
-        fencing_on_relay(world.fencing, msg);
-        xml_free(fencing_history_merge(world.fencing, msg));
-        assert_false(fencing_request(world.fencing, msg, &result));
-        fence_result_clear(&result);
+        hear(ST_QUERY, "node2", msg);
+        hear(ST_OFFER, "node2", msg);
+        hear(ST_JOB_RESULT, "node2", msg);
+        hear(ST_RESULT, "node2", msg);
+        hear(ST_RELAY, "node2", msg);
+        hear_history(msg);
     }
     expect("");
 }
@@ -237,7 +231,7 @@ static void a_peer_may_name_the_node_that_has_fenced(void **state)
             ring(TIMER_TOTAL);
         }
         xml_set(reply, "st_remote_op", last_id());
-        fencing_on_exec_reply(world.fencing, "node2", reply);
+        hear(ST_JOB_RESULT, "node2", reply);
     }
     assert_string_equal(history("st_delegate"), "node4 node4");
 }
@@ -245,7 +239,7 @@ static void a_peer_may_name_the_node_that_has_fenced(void **state)
 static void subscribers_hear_once_of_each_beginning_and_end(void **state)
 {
     ask("node3", "off", 10);
-    fencing_on_query(world.fencing, world.sent);
+    hear(ST_QUERY, "node2", world.sent);
     assert_int_equal(world.history_changes, 1);
     peer_begins("theirs", "node2", "node4", "off");
     assert_int_equal(world.history_changes, 2);
@@ -262,7 +256,7 @@ static void a_timer_does_not_undo_a_success_from_a_peers_history(void **state)
 
     under_way("off", "", DEVICE("a"));
     xml_set(xml_first(theirs, NULL), "st_remote_op", last_id());
-    assert_null(fencing_history_merge(world.fencing, theirs));
+    assert_string_equal(hear_history(theirs), "");
     assert_null(world.timers[TIMER_TOTAL]);
     deliver();
     assert_non_null(strstr(take_narration(false), "client admin.1 hears rc=0"));
@@ -274,18 +268,9 @@ static void a_date_in_a_peers_history_does_not_hide_the_result(void **state)
     XML_AUTO xmlNode *theirs = xml_parse(
         "<h><e st_remote_op='theirs' st_origin='node2' st_state='1' st_date='9' " OFF_NODE3 "/></h>", NULL);
 
-    assert_null(fencing_history_merge(world.fencing, theirs));
+    assert_string_equal(hear_history(theirs), "");
     peer_ends("theirs", 0, EXEC_DONE, "");
     expect("notify off of node3 by node2 state=2\n");
-}
-
-static void an_incomplete_request_is_no_success(void **state)
-{
-    fence_result_t result = {0};
-
-    assert_false(request_as("admin.1", "node3", NULL, 10, 0, 0, &result));
-    assert_int_equal(result.exit_status, CRM_EX_PROTOCOL);
-    fence_result_clear(&result);
 }
 
 static void a_confirmation_is_never_relayed(void **state)
@@ -310,7 +295,7 @@ static void hear_query_for_relayed_request(const char *id, const char *target)
     xml_set(query, "st_remote_op", id);
     xml_set(query, "st_remote_op_relay", last_id());
     xml_set(query, "st_target", target);
-    fencing_on_query(world.fencing, query);
+    hear(ST_QUERY, "node2", query);
 }
 
 static void a_relayed_request_does_not_time_out_once_a_peer_has_it(void **state)
@@ -336,7 +321,7 @@ static void a_peers_relayed_request_is_carried_out(void **state)
 {
     XML_AUTO xmlNode *request = xml_parse("<r st_remote_op='theirs' st_clientname='c' " OFF_NODE3 "/>", NULL);
 
-    fencing_on_relay(world.fencing, request);
+    hear(ST_RELAY, "node2", request);
     expect_steps(QUERY("off"));
     assert_string_equal(sent("st_remote_op_relay"), "theirs");
     assert_string_equal(sent("st_clientname"), "pacemaker-fenced.1");
@@ -397,7 +382,6 @@ int main(void)
         TEST(subscribers_hear_once_of_each_beginning_and_end),
         TEST(a_timer_does_not_undo_a_success_from_a_peers_history),
         TEST(a_date_in_a_peers_history_does_not_hide_the_result),
-        TEST(an_incomplete_request_is_no_success),
         TEST(a_confirmation_is_never_relayed),
         TEST(a_lone_node_fences_itself),
         TEST(a_relayed_request_does_not_time_out_once_a_peer_has_it),

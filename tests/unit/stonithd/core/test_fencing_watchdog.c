@@ -82,7 +82,7 @@ static void test_request_merged_into_a_peers_outlasts_the_watchdog(void **state)
                   NULL);
 
     world.watchdog_s = 100;
-    fencing_on_query(world.fencing, query);
+    hear(ST_QUERY, "node2", query);
     ask("node3", "off", 10);
     expect("client admin.1 may have to wait 132\n");
 }

@@ -35,7 +35,7 @@ static struct {
 
 static void fx_send(void *arg, const char *node, const xmlNode *msg)
 {
-    const xmlNode *offer = xml_find_with(msg, "st-available-devices", DATA_DEPTH);
+    const xmlNode *offer = xml_find_with(msg, "st-available-devices", FENCE_SEARCH_DEPTH);
 
     xml_free(shell.sent);
     shell.sent = xml_copy(msg);
@@ -325,6 +325,13 @@ void configure(const char *sections)
     settle();
 }
 
+void take_request(const xmlNode *xml, bool privileged)
+{
+    g_autoptr(fence_message_t) request = fence_message_read(xml, SENT_BY_CLIENT, NULL);
+
+    fencer_on_request(shell.fencer, request, privileged);
+}
+
 static bool change_device(const char *op, const char *id, const char *agent, const char *params)
 {
     XML_AUTO xmlNode *request = xml_new("stonith_command");
@@ -335,7 +342,7 @@ static bool change_device(const char *op, const char *id, const char *agent, con
     xml_set(device, "id", id);
     xml_set(device, "agent", agent);
     set_fields(xml_add(device, "attributes"), params);
-    fencer_on_request(shell.fencer, request, true);
+    take_request(request, true);
     bool succeeded = same_text(xml_get(shell.sent, "rc-code"), "0");
 
     settle();
@@ -367,7 +374,7 @@ void client_asks(const char *op, const char *fields)
 {
     XML_AUTO xmlNode *request = new_request(op, fields);
 
-    fencer_on_request(shell.fencer, request, true);
+    take_request(request, true);
     settle();
 }
 
@@ -471,7 +478,7 @@ const char *take_narration(void)
 
 const char *field(const xmlNode *message, const char *name)
 {
-    return text_or(message_value(message, name), "-");
+    return text_or(xml_get(xml_find_with(message, name, FENCE_SEARCH_DEPTH), name), "-");
 }
 
 void expect_fields(const xmlNode *message, const char *fields)

@@ -66,6 +66,7 @@ void configure(const char *sections);
 /* These two leave the client's answer out of the narration. add_device() returns whether it was a success. */
 bool add_device(const char *id, const char *agent, const char *params);
 void remove_device(const char *id);
+void take_request(const xmlNode *xml, bool privileged);
 /* By default these ask for "off" of node3 within 10 s, without an own delay, for the client c1. */
 void client_asks(const char *op, const char *fields);
 void peer_asks(const char *peer, const char *op, const char *fields);

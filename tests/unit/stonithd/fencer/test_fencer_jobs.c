@@ -170,8 +170,21 @@ static void a_stand_alone_fencer_refuses_levels_for_attributes(void **state)
                   NULL);
 
     stand_alone();
-    fencer_on_request(shell.fencer, request, true);
+    take_request(request, true);
     expect("client hears 2/9 of -: Invalid target for topology level 'l'\n");
+}
+
+static void a_malformed_request_fences_nobody(void **state)
+{
+    static const char *const flaws[] = {"st_target", "st_device_action", "st_timeout=soon"};
+
+    add_device("a", "fence_plain", ONCE);
+    for (size_t i = 0; i < G_N_ELEMENTS(flaws); i++) {
+        client_asks("st_fence", flaws[i]);
+        peer_asks("node2", "st_relay", flaws[i]);
+        expect("client hears 76/9 of -: Fencer API request missing required information (bug?)\n");
+        assert_string_equal(field(shell.sent, "st_op"), "st_fence");
+    }
 }
 
 int main(void)
@@ -185,6 +198,7 @@ int main(void)
         TEST(the_owner_can_match_the_answer_to_its_order),
         TEST(a_target_that_asked_is_not_announced_as_fenced_after_half_a_level),
         TEST(a_client_monitors_only_a_device_that_was_started),
+        TEST(a_malformed_request_fences_nobody),
         TEST(a_stand_alone_fencer_notifies_of_each_result),
         TEST(a_stand_alone_fencer_refuses_levels_for_attributes),
     };
