@@ -24,6 +24,7 @@ stonithd_libfencingcore_a_SOURCES = \
 	stonithd/core/fencing_messages.c \
 	stonithd/core/fencing_op.c \
 	stonithd/core/fencing_peers.c \
+	stonithd/core/fencing_watchdog.c stonithd/core/fencing_watchdog.h \
 	stonithd/devices/topology.c stonithd/devices/topology.h
 libfencingcore = stonithd/libfencingcore.a $(libfenceresult)
 

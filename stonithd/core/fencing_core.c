@@ -288,7 +288,7 @@ static void next_device(fencing_op_t *op)
 
 /* ---- asking peers ---- */
 
-static void fail(fencing_op_t *op, int exit_status, int op_status, const char *reason)
+void op_fail(fencing_op_t *op, int exit_status, int op_status, const char *reason)
 {
     fence_result_set(&op->result, exit_status, op_status, reason);
     op_broadcast_result(op, false);
@@ -300,7 +300,7 @@ static int requested_delay(const fencing_op_t *op)
     return op->delay_s > 0 ? op->delay_s : 0;
 }
 
-static void set_total_timer(fencing_op_t *op, int total_s)
+void op_set_total_timer(fencing_op_t *op, int total_s)
 {
     op->total_timeout_s = total_s;
     op_arm(op, TIMER_TOTAL, (unsigned)total_s);
@@ -318,36 +318,9 @@ static void start_total_timer(fencing_op_t *op, const fencing_peer_t *peer)
     if (op->armed[TIMER_TOTAL]) {
         return;
     }
-    set_total_timer(op, (int)(TIMEOUT_FACTOR * op_total_timeout(op, peer)) + requested_delay(op));
+    op_set_total_timer(op, (int)(TIMEOUT_FACTOR * op_total_timeout(op, peer)) + requested_delay(op));
     log_info("Total timeout set to %ds for peer's fencing targeting %s for %s | id=%.8s",
              op->total_timeout_s, op->target, op_client(op), op->id);
-}
-
-/* Neither the operation nor its clients may give up before a watchdog that takes longer than their timeout,
- * or every attempt would fail. */
-static void allow_for_watchdog(fencing_op_t *op, unsigned watchdog_s)
-{
-    int allowed_s = op->total_timeout_s > 0 ? op->total_timeout_s : op->base_timeout_s;
-    long long now = 0;
-    long nsec = 0;
-
-    op->fencing->ops->now(op->fencing->arg, &now, &nsec);
-    if (now + watchdog_s < op->created + allowed_s) {
-        return;
-    }
-    set_total_timer(op, allowed_s + (int)(TIMEOUT_FACTOR * watchdog_s));
-}
-
-/* Begins the wait, or lengthens one of which waited_s are over. */
-static void wait_for_watchdog(fencing_op_t *op, unsigned watchdog_s, unsigned waited_s)
-{
-    log_notice("Waiting %us for %s to self-fence (%s) for client %s", watchdog_s - waited_s, op->target,
-               op->action, op_client(op));
-    op->watchdog_wait = true;
-    op->watchdog_s = watchdog_s;
-    op->target_stays = waited_s == 0 && op->fencing->ops->peer_active(op->fencing->arg, op->target);
-    allow_for_watchdog(op, watchdog_s - waited_s);
-    op_arm(op, TIMER_DEVICE, watchdog_s - waited_s);
 }
 
 /* Seconds after which the target's watchdog will have done it, 0 = that is not how it is fenced now. */
@@ -377,7 +350,6 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
                                                           : op_peer_timeout(op, peer)))
                     + requested_delay(op);
     unsigned watchdog_s = watchdog_wait(op, peer, device);
-    bool is_present = op->fencing->ops->peer_active(op->fencing->arg, peer->host);
 
     start_total_timer(op, peer);
     if (device != NULL) {
@@ -389,31 +361,16 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
         peer->tried = true;
     }
     op->state = FENCING_EXEC;
-    op->runs_agent = is_present && may_run_agent(peer, device);
-    op->reset_ordered = is_present && !op->runs_agent && same_word(peer->host, op->target);
+    replace_text(&op->asked_peer, peer->host);
     if (watchdog_s > 0) {
-        wait_for_watchdog(op, watchdog_s, 0);
+        enum watchdog_state of_target = may_run_agent(peer, device) ? WAIT_OWN_DEVICE : WAIT_ORDERED;
+
+        watchdog_begin(op, same_word(peer->host, op->target) ? of_target : WAIT_MEMBER, watchdog_s);
     } else {
-        op->watchdog_wait = false;
+        watchdog_end(op);
         op_arm(op, TIMER_DEVICE, (unsigned)timeout_s);
     }
     op_send_execute(op, peer->host, device, op_agent_timeout(op, peer, device));
-}
-
-/* sbd resets a member of the cluster only as long as the CIB shows it unclean, which a new controller there
- * ends; so a target whose fencer is here is told to reset itself. */
-static void leave_to_watchdog(fencing_op_t *op, unsigned watchdog_s)
-{
-    fencing_t *f = op->fencing;
-
-    op->state = FENCING_EXEC;
-    op->only_watchdog = true;
-    op->runs_agent = false;
-    wait_for_watchdog(op, watchdog_s, 0);
-    op->reset_ordered = f->ops->peer_active(f->arg, op->target);
-    if (op->reset_ordered) {
-        op_send_execute(op, op->target, WATCHDOG_DEVICE, (int)watchdog_s);
-    }
 }
 
 /* A remote node has no fencer that could be told to reset it. Its sbd acts when the cluster has given the
@@ -434,18 +391,18 @@ static void nobody_left(fencing_op_t *op)
 
     if (has_watchdog && sbd_would_not_act(op)) {
         /* not "no device", after which a DC that shares this result would give up */
-        fail(op, CRM_EX_ERROR, EXEC_ERROR,
-             "Only the watchdog is left, and a remote node cannot be told to reset itself");
+        op_fail(op, CRM_EX_ERROR, EXEC_ERROR,
+                "Only the watchdog is left, and a remote node cannot be told to reset itself");
     } else if (has_watchdog) {
-        leave_to_watchdog(op, watchdog_s);
+        watchdog_take_over(op, WAIT_ORDERED, watchdog_s);
     } else if (op->state == FENCING_QUERY) {
         log_notice("Couldn't find anyone to fence (%s) %s using any device | for client %s", op->action,
                    op->target, op_client(op));
         log_warn("No peers (out of %u) have devices capable of '%s' targeting %s for client %s", op->replies,
                  op->action, op->target, op_client(op));
-        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, NULL);
+        op_fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, NULL);
     } else if (op_uses_topology(op)) {
-        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, op->result.exit_reason);   /* of an earlier level */
+        op_fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, op->result.exit_reason); /* of an earlier level */
     } else {
         log_info("No peers can '%s' %s any more", op->action, op->target);
         op_broadcast_result(op, false);
@@ -472,7 +429,7 @@ void op_continue(fencing_op_t *op, fencing_peer_t *preferred)
         g_autofree char *reason =
             g_strjoin(": ", "All nodes failed, or are unable, to fence target", op->result.exit_reason, NULL);
 
-        fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, reason);
+        op_fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, reason);
     } else if (op_has_all_replies(op)) {
         nobody_left(op);
     } else {
@@ -590,7 +547,7 @@ void fencing_peer_joined(fencing_t *f, const char *node)
 
         if (same_word(op->target, node)) {
             op->target_joined = true;
-            op->target_stays = false;
+            watchdog_event(op, TARGET_RETURNS);
         }
     }
 }
@@ -600,12 +557,8 @@ void fencing_peer_booted(fencing_t *f, const char *node, const char *boot_id)
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        if (!same_word(op->target, node) || op->target_boot == NULL || boot_id == NULL) {
-            continue;
-        }
-        op->target_rebooted = !same_text(op->target_boot, boot_id);
-        if (op->target_joined && !op->target_rebooted) {
-            op->reset_ordered = false;   /* the order was lost with its fencer or with the network */
+        if (same_word(op->target, node) && op->target_boot != NULL && boot_id != NULL) {
+            watchdog_event(op, same_text(op->target_boot, boot_id) ? TARGET_SAME_BOOT : TARGET_NEW_BOOT);
         }
     }
 }
@@ -625,18 +578,8 @@ void op_stop_following(fencing_op_t *op)
 
         op->merged = g_list_delete_link(op->merged, op->merged);
         merged->merged_into = NULL;
-        fail(merged, CRM_EX_ERROR, EXEC_ERROR, reason);
+        op_fail(merged, CRM_EX_ERROR, EXEC_ERROR, reason);
     }
-}
-
-/* A target that leaves while it uses its own devices, or after it has failed to reset itself, may only be cut
- * off. Like any lost node it has the whole time for its watchdog from now, and no second wait follows. */
-static void count_wait_from_loss(fencing_op_t *op)
-{
-    log_notice("%s has left: its watchdog has %us from now", op->target, op->watchdog_s);
-    op->runs_agent = op->reset_doubted = false;
-    allow_for_watchdog(op, op->watchdog_s);
-    op_arm(op, TIMER_DEVICE, op->watchdog_s);
 }
 
 void fencing_peer_left(fencing_t *f, const char *node)
@@ -649,11 +592,8 @@ void fencing_peer_left(fencing_t *f, const char *node)
         }
         if (op->followed && same_word(op->originator, node)) {
             op_stop_following(op);
-        } else if (op->watchdog_wait && same_word(op->target, node)) {
-            op->target_stays = false;
-            if (op->runs_agent || op->reset_doubted) {
-                count_wait_from_loss(op);
-            }
+        } else if (same_word(op->target, node)) {
+            watchdog_event(op, TARGET_LEAVES);
         }
     }
 }
@@ -693,14 +633,13 @@ void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
         take_late_result(op, reply);
         return;
     }
-    if (op->only_watchdog && same_word(from, op->target)) {
+    if (op->watchdog != WAIT_NONE && op->asked_peer == NULL && same_word(from, op->target)) {
         log_warn("%s answered instead of resetting itself: waiting for its sbd", from);
-        op->reset_ordered = false;
-        op->reset_doubted = true;
+        watchdog_event(op, TARGET_ANSWERS);
         return;
     }
     op_disarm(op, TIMER_DEVICE);
-    op->watchdog_wait = false;
+    watchdog_end(op);
     fence_result_copy(&op->result, &reply->result);
     bool ok = fence_result_ok(&op->result);
     if (ok) {
@@ -729,47 +668,6 @@ void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
         op_broadcast_result(op, false);
     } else {
         try_again(op);
-    }
-}
-
-/* A node that is reset leaves the ring. One that is still a member has refused the order or has not read it,
- * or the ring has yet to miss it. It has at least one more wait, and more within the request's timeout. */
-static void order_reset_again(fencing_op_t *op, unsigned watchdog_s)
-{
-    fencing_t *f = op->fencing;
-    bool is_overdue = f->ops->monotonic_ms(f->arg) - op->created_ms >= op->base_timeout_s * 1000LL;
-
-    if (op->reset_doubted && is_overdue) {
-        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target stayed in the cluster instead of resetting itself");
-        return;
-    }
-    log_warn("%s is still a member after the wait for its watchdog", op->target);
-    op->reset_doubted = true;
-    leave_to_watchdog(op, watchdog_s);
-}
-
-/* The target's record may have changed during the wait, so it is read again. */
-static void end_watchdog_wait(fencing_op_t *op)
-{
-    unsigned needed_s = op->fencing->ops->watchdog_s(op->fencing->arg, op->target);
-
-    op->watchdog_wait = false;
-    if (needed_s == 0) {
-        fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, "The target's watchdog can no longer be counted on");
-    } else if (op->target_joined && !op->reset_ordered && !op->target_rebooted) {
-        /* it may have had quorum again before sbd acted, and then still runs its resources */
-        fail(op, CRM_EX_ERROR, EXEC_ERROR, "The target rejoined the cluster, and may not have been reset");
-    } else if (op->runs_agent) {
-        leave_to_watchdog(op, needed_s); /* the target may still be waiting for a delay or for its device */
-    } else if (op->target_stays) {
-        order_reset_again(op, needed_s);
-    } else if (needed_s > op->watchdog_s) {
-        wait_for_watchdog(op, needed_s, op->watchdog_s);
-    } else {
-        log_notice("Self-fencing (%s) by %s for %s assumed complete", op->action, op->target, op_client(op));
-        op->grounds.by_watchdog = true;
-        fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
-        op_broadcast_result(op, false);
     }
 }
 
@@ -804,8 +702,8 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
             if (op->peers != NULL) {
                 op_continue(op, NULL);
             } else {
-                fail(op, CRM_EX_ERROR, EXEC_TIMEOUT,
-                     "No capable peers replied to device query within timeout");
+                op_fail(op, CRM_EX_ERROR, EXEC_TIMEOUT,
+                        "No capable peers replied to device query within timeout");
             }
         }
     } else if (timer == TIMER_TOTAL) {
@@ -814,13 +712,13 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
             fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
             op_broadcast_result(op, false);
         } else {
-            fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, TIMEOUT_TEXT);
+            op_fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, TIMEOUT_TEXT);
         }
     } else if (op->awaits_successor) {
         g_clear_pointer(&op->successor_id, g_free);
         op_continue(op, NULL);
-    } else if (op->watchdog_wait) {
-        end_watchdog_wait(op);
+    } else if (op->watchdog != WAIT_NONE) {
+        watchdog_on_timer(op);
     } else {
         log_notice("Peer's '%s' action targeting %s for client %s timed out", op->action, op->target,
                    op_client(op));
@@ -949,7 +847,7 @@ static void start(fencing_op_t *op)
     if (topology_find(f->topology, op->target) != NULL) {
         op->options |= ST_OPT_TOPOLOGY;
         if (!op_next_level(op)) {
-            fail(op, CRM_EX_ERROR, EXEC_ERROR, "All topology levels failed");
+            op_fail(op, CRM_EX_ERROR, EXEC_ERROR, "All topology levels failed");
             return;
         }
     }
@@ -1084,6 +982,7 @@ fencing_t *fencing_new(const char *own_name, const char *own_client_name, const 
     f->own_client_name = g_strdup(own_client_name);
     f->ops = ops;
     f->arg = arg;
+    f->watchdog_rules = watchdog_rules;
     f->topology = topology_new(ops->node_has_attribute != NULL ? node_has_attribute : NULL, f);
     f->by_id = g_hash_table_new(g_str_hash, g_str_equal);
     g_queue_init(&f->order);

@@ -9,6 +9,7 @@
 #include <stdbool.h>
 #include <glib.h>
 #include "stonithd/client/fence_message.h"
+#include "stonithd/core/fencing_watchdog.h"
 #include "stonithd/devices/topology.h"
 
 #define FENCING_HISTORY_MAX 500u         /* operations kept ... */
@@ -73,7 +74,6 @@ struct fencing_op {
     long long created_ms;                /* monotonic */
     bool followed;                       /* a peer's: its query came, and its owner has been here since */
     char *target_boot;                   /* the boot id in the target's answer to the query, or NULL */
-    bool target_rebooted;                /* it has reported another one since */
     bool target_joined;                  /* since it was created */
     enum fencing_phase phase;
     unsigned level;                      /* current topology level, 0 = none yet */
@@ -84,13 +84,9 @@ struct fencing_op {
     unsigned replies, replies_expected;
     bool waiting;                        /* for more query replies */
     bool armed[TIMER_COUNT];
-    bool watchdog_wait;                  /* the device timer's expiry is success */
+    char *asked_peer;                    /* the last one; NULL: only the watchdog is left */
+    enum watchdog_state watchdog;        /* of the wait for the target's watchdog */
     unsigned watchdog_s;                 /* the length of that wait */
-    bool only_watchdog;                  /* and no device is left to try */
-    bool reset_ordered;                  /* the target's own fencer was told to reset its node */
-    bool target_stays;                   /* its fencer has been a member since the wait began */
-    bool reset_doubted;                  /* ... and has refused the order, or outlived a wait */
-    bool runs_agent;                     /* the peer that was asked may use more than the watchdog */
     char *relay_id;                      /* placeholder at the node that relayed this to us */
     char *successor_id;                  /* an equal operation that began after the target had joined */
     bool awaits_successor;               /* before its own next attempt */

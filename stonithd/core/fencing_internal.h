@@ -1,5 +1,6 @@
 /* Inside the fencing core: the files fencing_core.c (an operation's life), fencing_op.c (its fields and the
- * table), fencing_messages.c (what is said about it), fencing_peers.c (whom to ask) and fencing_history.c. */
+ * table), fencing_messages.c (what is said about it), fencing_peers.c (whom to ask), fencing_watchdog.c (the wait
+ * for a watchdog) and fencing_history.c. */
 #ifndef STONITHD_FENCING_INTERNAL_H
 #define STONITHD_FENCING_INTERNAL_H
 
@@ -13,6 +14,7 @@ struct fencing {
     char *own_client_name;           /* what we are called as client of an operation relayed to us */
     const fencing_ops_t *ops;
     void *arg;
+    const watchdog_rule_t *watchdog_rules;   /* a test weakens them */
     topology_t *topology;
     GHashTable *by_id;               /* operation id -> fencing_op_t */
     GQueue order;                    /* fencing_op_t, oldest first */
@@ -49,8 +51,20 @@ void op_broadcast_result(fencing_op_t *op, bool merged);
 /* Go on with the best peer and device, or give up. failed: the last result, NULL at the start. */
 void op_continue(fencing_op_t *op, fencing_peer_t *preferred);
 bool op_next_level(fencing_op_t *op);
+void op_fail(fencing_op_t *op, int exit_status, int op_status, const char *reason);
+void op_set_total_timer(fencing_op_t *op, int total_s);
 /* The result of a peer's operation will not be broadcast to this node: whoever waits for it here fails. */
 void op_stop_following(fencing_op_t *op);
+
+/* ---- fencing_watchdog.c ---- */
+
+/* The wait takes the place of a peer's timeout. if_asked is its state if the target's fencer is present. */
+void watchdog_begin(fencing_op_t *op, enum watchdog_state if_asked, unsigned seconds);
+/* No device is left. It begins a wait, and orders the target to reset itself. */
+void watchdog_take_over(fencing_op_t *op, enum watchdog_state if_ordered, unsigned seconds);
+void watchdog_end(fencing_op_t *op);
+void watchdog_event(fencing_op_t *op, enum watchdog_event event);
+void watchdog_on_timer(fencing_op_t *op);
 
 /* ---- fencing_history.c ---- */
 

@@ -72,6 +72,7 @@ void op_release_progress(fencing_op_t *op)
     for (int timer = 0; timer < TIMER_COUNT; timer++) {
         op_disarm(op, (enum fencing_timer)timer);
     }
+    op->watchdog = WAIT_NONE;
     free_peers(op);
     op_free_level(op);
     g_list_free_full(op->required, g_free);
@@ -101,6 +102,7 @@ static void op_free(fencing_op_t *op)
     g_free(op->client_node);
     g_free(op->delegate);
     g_free(op->target_boot);
+    g_free(op->asked_peer);
     g_free(op->relay_id);
     g_free(op->successor_id);
     g_free(op);
