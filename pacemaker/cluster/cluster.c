@@ -142,6 +142,21 @@ static void group_changed(cpg_handle_t handle, const struct cpg_name *group,
     }
 }
 
+static void ring_changed(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint32_t *ids)
+{
+    cluster_t *cluster = cluster_of(handle);
+
+    if (cluster == NULL || cluster->freed || cluster->ops->ring == NULL) {
+        return;
+    }
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+
+    for (uint32_t i = 0; i < count; i++) {
+        g_ptr_array_add(names, cluster_peer_name(ids[i]));
+    }
+    cluster->ops->ring(cluster, ids, (const char *const *)names->pdata, count, cluster->arg);
+}
+
 static gboolean cpg_ready(gint fd, GIOCondition condition, gpointer data)
 {
     cluster_t *cluster = data;
@@ -274,7 +289,8 @@ static bool again(cs_error_t rc)
 static cs_error_t initialize(cluster_t *cluster)
 {
     cpg_model_v1_data_t model = {
-        .model = CPG_MODEL_V1, .cpg_deliver_fn = deliver, .cpg_confchg_fn = group_changed};
+        .model = CPG_MODEL_V1, .cpg_deliver_fn = deliver, .cpg_confchg_fn = group_changed,
+        .cpg_totem_confchg_fn = ring_changed, .flags = CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF};
     cs_error_t rc = CS_OK;
 
     for (unsigned try = 1; try <= CONNECT_TRIES; try++) {

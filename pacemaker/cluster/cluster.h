@@ -27,6 +27,9 @@ typedef struct {
     void (*lost)(cluster_t *cluster, void *arg);         /* corosync connection gone or we were evicted */
     /* Quorum and membership from corosync, only after cluster_track_quorum(). */
     void (*quorum)(cluster_t *cluster, bool quorate, uint64_t ring_seq, void *arg);   /* may be NULL */
+    /* The members of the ring: at the start, and after the changes of the group that a new ring brings.
+     * A name is NULL if corosync has none. The function may be NULL. */
+    void (*ring)(cluster_t *cluster, const uint32_t *ids, const char *const *names, size_t count, void *arg);
 } cluster_ops_t;
 
 /* Connect and join group (e.g. "cib"). Retries as specified. NULL and *rc negative errno on failure.

@@ -369,17 +369,9 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
     } else {
         watchdog_end(op);
         op_arm(op, TIMER_DEVICE, (unsigned)timeout_s);
+        watchdog_begin_beside(op);
     }
     op_send_execute(op, peer->host, device, op_agent_timeout(op, peer, device));
-}
-
-/* A remote node has no fencer that could be told to reset it. Its sbd acts when the cluster has given the
- * node up, and only the controller's request shows that. */
-static bool sbd_would_not_act(const fencing_op_t *op)
-{
-    fencing_t *f = op->fencing;
-
-    return !g_str_has_prefix(op_client(op), CONTROLLER_CLIENT) && f->ops->is_remote(f->arg, op->target);
 }
 
 /* Nobody is left to ask, and every answer is in: maybe the target's watchdog does it. */
@@ -389,7 +381,7 @@ static void nobody_left(fencing_op_t *op)
     unsigned watchdog_s = f->ops->watchdog_s(f->arg, op->target);
     bool has_watchdog = watchdog_s > 0 && !same_text(op->action, "on");
 
-    if (has_watchdog && sbd_would_not_act(op)) {
+    if (has_watchdog && watchdog_would_not_act(op)) {
         /* not "no device", after which a DC that shares this result would give up */
         op_fail(op, CRM_EX_ERROR, EXEC_ERROR,
                 "Only the watchdog is left, and a remote node cannot be told to reset itself");
@@ -450,6 +442,7 @@ void fencing_on_query_reply(fencing_t *f, const fence_message_t *reply)
     }
     op->replies++;
     if (same_word(from, op->target)) {
+        op->target_answered = true;
         replace_text(&op->target_boot, reply->boot_id);
     }
     fencing_peer_t *peer = peer_from_reply(op, reply);
@@ -546,8 +539,10 @@ void fencing_peer_joined(fencing_t *f, const char *node)
         fencing_op_t *op = item->data;
 
         if (same_word(op->target, node)) {
+            bool is_upstream = op->target_answered && op->target_boot == NULL;
+
             op->target_joined = true;
-            watchdog_event(op, TARGET_RETURNS);
+            watchdog_event(op, is_upstream ? UPSTREAM_RETURNS : TARGET_RETURNS);
         }
     }
 }
@@ -587,12 +582,18 @@ void fencing_peer_left(fencing_t *f, const char *node)
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
-        if (op_finished(op)) {
-            continue;
-        }
-        if (op->followed && same_word(op->originator, node)) {
+        if (!op_finished(op) && op->followed && same_word(op->originator, node)) {
             op_stop_following(op);
-        } else if (same_word(op->target, node)) {
+        }
+    }
+}
+
+void fencing_member_left(fencing_t *f, const char *node)
+{
+    for (GList *item = f->order.head; item != NULL; item = item->next) {
+        fencing_op_t *op = item->data;
+
+        if (same_word(op->target, node)) {
             watchdog_event(op, TARGET_LEAVES);
         }
     }
@@ -618,6 +619,15 @@ static void take_late_result(fencing_op_t *op, const fence_message_t *reply)
     }
 }
 
+/* The history names the node whose agent has failed, so that its log can be found. */
+static void end_with_reply(fencing_op_t *op, const fence_message_t *reply)
+{
+    if (reply->result.op_status != EXEC_NO_FENCE_DEVICE) {
+        replace_text(&op->delegate, text_or(reply->delegate, reply->from));
+    }
+    op_broadcast_result(op, false);
+}
+
 void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
 {
     fencing_op_t *op = fencing_find(f, reply->operation);
@@ -636,6 +646,10 @@ void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
     if (op->watchdog != WAIT_NONE && op->asked_peer == NULL && same_word(from, op->target)) {
         log_warn("%s answered instead of resetting itself: waiting for its sbd", from);
         watchdog_event(op, TARGET_ANSWERS);
+        return;
+    }
+    if (!fence_result_ok(&reply->result) && op->state == FENCING_EXEC && !same_word(from, op->asked_peer)) {
+        log_info("Ignoring the late failure of %s, which has been given up", from);
         return;
     }
     op_disarm(op, TIMER_DEVICE);
@@ -659,15 +673,17 @@ void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
         } else if (op_next_level(op)) {
             try_again(op);
         } else {
-            op_broadcast_result(op, false);
+            end_with_reply(op, reply);
         }
     } else if (ok && has_more_to_unfence(op, from)) {
         op->options |= ST_OPT_TOPOLOGY;
         next_device(op);
-    } else if (ok || op->result.op_status == EXEC_TIMEOUT) {
+    } else if (ok) {
         op_broadcast_result(op, false);
-    } else {
+    } else if (op->result.op_status != EXEC_TIMEOUT) {
         try_again(op);
+    } else if (!watchdog_follows_timeout(op)) {
+        end_with_reply(op, reply);
     }
 }
 
@@ -679,6 +695,25 @@ static void give_up_silent_owner(fencing_op_t *request)
         log_warn("The fencer of %s has been silent about its '%s' targeting %s for too long | id=%.8s",
                  shared->originator, shared->action, shared->target, shared->id);
         op_stop_following(shared);
+    }
+}
+
+/* Its silence says nothing about the device, so another peer is asked for the same one. */
+static void give_up_silent_peer(fencing_op_t *op)
+{
+    bool level_has_failed = op_uses_topology(op) && !op_device_is_left(op);
+
+    log_notice("Peer's '%s' action targeting %s for client %s timed out", op->action, op->target,
+               op_client(op));
+    watchdog_end(op);
+    fence_result_set(&op->result, CRM_EX_ERROR, EXEC_TIMEOUT,
+                     "Peer did not return fence result within timeout");
+    if (op->phase == PHASE_ON) {
+        op_continue(op, NULL);
+    } else if (level_has_failed && !op_next_level(op)) {
+        op_broadcast_result(op, false);
+    } else {
+        try_again(op);
     }
 }
 
@@ -711,26 +746,20 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer)
             /* it was off: that is what fencing is for */
             fence_result_set(&op->result, CRM_EX_OK, EXEC_DONE, NULL);
             op_broadcast_result(op, false);
-        } else {
+        } else if (!watchdog_follows_timeout(op)) {
             op_fail(op, CRM_EX_ERROR, EXEC_TIMEOUT, TIMEOUT_TEXT);
+        }
+    } else if (timer == TIMER_BESIDE) {
+        if (op->watchdog == WAIT_BESIDE_DEVICE) {
+            watchdog_on_timer(op);
         }
     } else if (op->awaits_successor) {
         g_clear_pointer(&op->successor_id, g_free);
         op_continue(op, NULL);
-    } else if (op->watchdog != WAIT_NONE) {
+    } else if (watchdog_has_replaced_timeout(op)) {
         watchdog_on_timer(op);
     } else {
-        log_notice("Peer's '%s' action targeting %s for client %s timed out", op->action, op->target,
-                   op_client(op));
-        fence_result_set(&op->result, CRM_EX_ERROR, EXEC_TIMEOUT,
-                         "Peer did not return fence result within timeout");
-        if (op->phase == PHASE_ON) {
-            next_device(op);
-        } else if (op_uses_topology(op) && !op_next_level(op)) {
-            op_broadcast_result(op, false);
-        } else {
-            try_again(op);
-        }
+        give_up_silent_peer(op);
     }
 }
 
@@ -770,7 +799,8 @@ static fencing_op_t *find_equal(const fencing_op_t *op)
         if (!other->owner && !other->followed) {
             continue;                    /* it may have ended unheard, and nothing would end the request */
         }
-        return other;
+        /* no fencer hears of a remote node's return */
+        return action_fences(op->asked_action) && f->ops->is_remote(f->arg, op->target) ? NULL : other;
     }
     return NULL;
 }

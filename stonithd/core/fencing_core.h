@@ -24,6 +24,7 @@ enum fencing_timer {
     TIMER_QUERY,
     TIMER_TOTAL,
     TIMER_DEVICE,
+    TIMER_BESIDE,                        /* the wait for a watchdog, while TIMER_DEVICE is a peer's */
     TIMER_CATCH_UP,                      /* 0 s: the ring's waiting messages have been read */
     TIMER_HEARTBEAT,                     /* the owner tells its peers that the operation goes on */
     TIMER_SILENCE,                       /* a request that waits for a peer's operation misses that */
@@ -74,7 +75,8 @@ struct fencing_op {
     long long created_ms;                /* monotonic */
     bool followed;                       /* a peer's: its query came, and its owner has been here since */
     char *target_boot;                   /* the boot id in the target's answer to the query, or NULL */
-    bool target_joined;                  /* since it was created */
+    bool target_answered;
+    bool target_joined;                  /* the ring or the fencers, since it was created */
     enum fencing_phase phase;
     unsigned level;                      /* current topology level, 0 = none yet */
     GList *devices;                      /* char *: still to be used in this level, first is current */
@@ -109,6 +111,7 @@ typedef struct {
     void (*uuid)(void *arg, char out[37]);
     unsigned (*active_peers)(void *arg);                         /* fencers, ours included */
     bool (*peer_active)(void *arg, const char *node);
+    bool (*is_member)(void *arg, const char *node);              /* of the ring, with or without a fencer */
     const char *(*other_peer)(void *arg); /* name of an active fencer but us, NULL = none */
     /* Name of the cluster node with that corosync id, lost ones included, NULL = unknown. */
     const char *(*node_name)(void *arg, unsigned id);
@@ -120,6 +123,7 @@ typedef struct {
     bool (*node_has_attribute)(void *arg, const char *node, const char *attribute, const char *value);
     /* Seconds until the target's watchdog has surely fired, 0 = it is not fenced by watchdog. */
     unsigned (*watchdog_s)(void *arg, const char *target);
+    bool (*sbd_is_known)(void *arg, const char *node);           /* its record says that it runs sbd */
     bool (*is_remote)(void *arg, const char *node);              /* a remote or guest node */
 } fencing_ops_t;
 
@@ -145,9 +149,10 @@ void fencing_on_relay(fencing_t *fencing, const fence_message_t *request);
 void fencing_on_heartbeat(fencing_t *fencing, const char *id);               /* id may be NULL */
 void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer);
 
-/* A node's fencer was not there, and is now. */
+/* A node has joined the ring, or its fencer has joined the others. */
 void fencing_peer_joined(fencing_t *fencing, const char *node);
-void fencing_peer_left(fencing_t *fencing, const char *node);
+void fencing_peer_left(fencing_t *fencing, const char *node);    /* its fencer */
+void fencing_member_left(fencing_t *fencing, const char *node);  /* the ring */
 /* A node's fencer reports the id of its kernel's boot; NULL: it does not. */
 void fencing_peer_booted(fencing_t *fencing, const char *node, const char *boot_id);
 

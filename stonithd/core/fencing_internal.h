@@ -62,6 +62,12 @@ void op_stop_following(fencing_op_t *op);
 void watchdog_begin(fencing_op_t *op, enum watchdog_state if_asked, unsigned seconds);
 /* No device is left. It begins a wait, and orders the target to reset itself. */
 void watchdog_take_over(fencing_op_t *op, enum watchdog_state if_ordered, unsigned seconds);
+/* The wait runs beside a peer's timeout, if the target is certain to be reset. */
+void watchdog_begin_beside(fencing_op_t *op);
+/* The devices have used up their time. True: the target is lost, and the wait for its watchdog has begun. */
+bool watchdog_follows_timeout(fencing_op_t *op);
+bool watchdog_has_replaced_timeout(const fencing_op_t *op);
+bool watchdog_would_not_act(const fencing_op_t *op);
 void watchdog_end(fencing_op_t *op);
 void watchdog_event(fencing_op_t *op, enum watchdog_event event);
 void watchdog_on_timer(fencing_op_t *op);
@@ -78,6 +84,8 @@ void op_add_peer(fencing_op_t *op, fencing_peer_t *peer);
 bool op_has_all_replies(const fencing_op_t *op);
 /* Every device of every level can be had from some peer. */
 bool op_topology_covered(const fencing_op_t *op);
+/* A peer that has not been asked for it yet has the current device. */
+bool op_device_is_left(const fencing_op_t *op);
 bool peer_has_verified(const fencing_op_t *op, const fencing_peer_t *peer);
 /* The peer to ask next, its device marked used. NULL: *wait tells whether replies are still to come. */
 fencing_peer_t *op_choose_peer(fencing_op_t *op, bool *wait);

@@ -160,6 +160,16 @@ static bool device_available(const fencing_op_t *op, const char *id)
     return false;
 }
 
+bool op_device_is_left(const fencing_op_t *op)
+{
+    for (GList *item = op->peers; item != NULL; item = item->next) {
+        if (usable(op, find_device(item->data, op_device(op)), false)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool op_topology_covered(const fencing_op_t *op)
 {
     const topology_entry_t *entry = topology_find(op->fencing->topology, op->target);

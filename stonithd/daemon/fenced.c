@@ -149,7 +149,14 @@ static void on_cluster_lost(cluster_t *cluster, void *arg)
     }
 }
 
-static const cluster_ops_t cluster_ops = {.message = on_peer_message, .lost = on_cluster_lost};
+static void on_ring(cluster_t *cluster, const uint32_t *ids, const char *const *names, size_t count,
+                    void *arg)
+{
+    fencer_on_ring(fenced.fencer, ids, names, count);
+}
+
+static const cluster_ops_t cluster_ops = {
+    .message = on_peer_message, .lost = on_cluster_lost, .ring = on_ring};
 
 static void on_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer_state old_state,
                             uint32_t old_processes, void *arg)

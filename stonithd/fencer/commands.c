@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "pacemaker/common/config/fence_action.h"
+#include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
@@ -15,6 +16,7 @@
 #define QUEUE_MAX 10000u /* commands of one device */
 #define RETRY_PAUSE_S 1u
 #define DEFAULT_TIMEOUT_S 60
+#define WARNED_LINES_MAX 200U /* the last ones of a failed agent; the detail log has all */
 
 struct command {
     fencer_t *fencer;
@@ -213,6 +215,25 @@ static command_t *find_run(const fencer_t *f, unsigned run_id)
     return NULL;
 }
 
+/* A warning reaches the system log too. What a password script has printed cannot be masked. */
+static void log_errors(const command_t *command, int pid, const char *errors, bool succeeded)
+{
+    g_auto(GStrv) lines = g_strsplit(errors, "\n", -1);
+    guint count = g_strv_length(lines);
+    bool is_public = !succeeded && !secret_from_script(command->params);
+
+    for (guint i = 0; i < count; i++) {
+        if (lines[i][0] == '\0') {
+            continue;
+        }
+        if (is_public && count - i <= WARNED_LINES_MAX) {
+            log_warn("%s[%d] stderr: %s", command->device->agent, pid, lines[i]);
+        } else {
+            log_info("%s[%d] stderr: %s", command->device->agent, pid, lines[i]);
+        }
+    }
+}
+
 void fencer_on_agent_end(fencer_t *f, unsigned run_id, int pid, const proc_result_t *end)
 {
     command_t *command = find_run(f, run_id);
@@ -230,11 +251,9 @@ void fencer_on_agent_end(fencer_t *f, unsigned run_id, int pid, const proc_resul
     if (end->out_cut) {
         log_err("Output of %s for '%s' is too long: its middle is lost", device->id, command->action);
     }
-    if (errors[0] != '\0') {
-        log_info("%s[%d] stderr: %s", device->agent, pid, errors);
-    }
     shown.err = errors;
     set_result(command, &shown, command->timeout_s, &result);
+    log_errors(command, pid, errors, fence_result_ok(&result));
     if (fence_result_ok(&result) || end->timed_out || !retry(command)) {
         command_end(command, &result);
     }
@@ -498,6 +517,9 @@ void commands_merge(const command_t *command, const fence_result_t *result)
             log_info("Not merging '%s' for client %s: %s has joined since the agent began", other->action,
                      other->client_id, other->target);
             continue;
+        }
+        if (action_fences(other->action) && fencer_is_remote(command->fencer, other->target)) {
+            break; /* its return is not known here */
         }
         log_notice("Merging fencing action '%s' targeting %s originating from client %s with identical "
                    "fencing request",

@@ -227,11 +227,19 @@ static bool node_has_attribute(void *arg, const char *node, const char *attribut
     return cib_node_has_attribute(f->cib, node, attribute, value);
 }
 
-static bool is_remote(void *arg, const char *node)
+bool fencer_is_remote(void *arg, const char *node)
 {
     const fencer_t *f = arg;
 
     return pe_has_remote_node(f->cib, node);
+}
+
+static bool sbd_is_known(void *arg, const char *node)
+{
+    const fencer_t *f = arg;
+    long long sbd = sbd_recorded(f->cib, node);
+
+    return sbd != SBD_UNKNOWN && sbd != SBD_NONE;
 }
 
 static unsigned watchdog_s(void *arg, const char *target)
@@ -265,6 +273,7 @@ fencer_t *fencer_new(const char *own_name, int pid, peers_t *peers, const fencer
         .arg = arg,
         .own_name = g_strdup(own_name),
         .peers = peers,
+        .ring = g_hash_table_new_full(NULL, NULL, NULL, g_free),
         .watchdog_targets = g_ptr_array_new_with_free_func(g_free),
         .device_by_id = g_hash_table_new(g_str_hash, g_str_equal),
         .devices = g_ptr_array_new(),
@@ -281,13 +290,15 @@ fencer_t *fencer_new(const char *own_name, int pid, peers_t *peers, const fencer
         .uuid = core_uuid,
         .active_peers = fencer_active_peers,
         .peer_active = fencer_peer_active,
+        .is_member = fencer_is_member,
         .other_peer = fencer_other_peer,
         .node_name = fencer_node_name,
         .may_turn_on = may_turn_on,
         .delay_max_s = delay_max_s,
         .node_has_attribute = fencer_stands_alone(f) ? NULL : node_has_attribute,
         .watchdog_s = watchdog_s,
-        .is_remote = is_remote,
+        .sbd_is_known = sbd_is_known,
+        .is_remote = fencer_is_remote,
     };
     f->core = fencing_new(own_name, client_name, &f->core_ops, f);
     return f;
@@ -304,11 +315,13 @@ void fencer_free(fencer_t *f)
     }
     fencer_drop_postponed(f);
     g_hash_table_unref(f->agents);
+    g_hash_table_unref(f->ring);
     g_ptr_array_unref(f->devices);
     g_hash_table_unref(f->device_by_id);
     g_ptr_array_unref(f->watchdog_targets);
     free(f->resources_text);
     free(f->constraints_text);
+    free(f->defaults_text);
     free(f->topology_text);
     g_free(f->own_name);
     g_free(f);

@@ -85,6 +85,8 @@ void fencer_on_cib_current(fencer_t *f);
 void fencer_on_request(fencer_t *f, fence_message_t *request, bool privileged);
 void fencer_on_message(fencer_t *f, const peer_t *from, const xmlNode *xml);
 void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *peer, uint32_t old_processes);
+/* The members of the ring, with or without a fencer. A name is NULL if corosync has none for that node. */
+void fencer_on_ring(fencer_t *f, const uint32_t *ids, const char *const *names, size_t count);
 
 void fencer_on_timer(fencer_timer_t *timer);
 void fencer_on_agent_end(fencer_t *f, unsigned run_id, int pid, const proc_result_t *end);

@@ -14,14 +14,15 @@ struct fencer {
     void *arg;
     char *own_name;
     peers_t *peers;      /* NULL: stand-alone */
+    GHashTable *ring;    /* node id -> its name in corosync, or NULL */
     bool poke_under_way; /* the own one has not come back yet */
     bool silent;         /* it is being freed, and sends nothing any more */
 
     fencing_t *core; /* the operations and the levels */
     fencing_ops_t core_ops;
 
-    xmlNode *cib;                                            /* the shell's; NULL while unknown */
-    char *resources_text, *constraints_text, *topology_text; /* those sections as they were last read */
+    xmlNode *cib; /* the shell's; NULL while unknown */
+    char *resources_text, *constraints_text, *defaults_text, *topology_text; /* as they were last read */
     long long watchdog_ms;       /* watchdog_timeout_of(); 0: no watchdog fencing */
     GPtrArray *watchdog_targets; /* char *; empty: every node */
     GQueue awaiting_cib;         /* fence_message_t: queries that wait for fencer_on_cib_current() */
@@ -51,6 +52,7 @@ long long fencer_wall_s(const fencer_t *f);
 long long fencer_monotonic_s(const fencer_t *f);
 const char *fencer_boot_id(const fencer_t *f); /* NULL: unknown */
 bool fencer_stands_alone(const fencer_t *f);
+bool fencer_is_remote(void *arg, const char *node); /* arg is the fencer */
 
 void fencer_send(fencer_t *f, const char *node, const fence_message_t *msg); /* NULL: to all */
 void fencer_reply(fencer_t *f, const fence_message_t *msg);                  /* to its caller */
@@ -70,6 +72,7 @@ void fencer_set_incomplete(fence_result_t *result); /* the answer to a malformed
 /* For fencing_ops_t; arg is the fencer. */
 unsigned fencer_active_peers(void *arg);
 bool fencer_peer_active(void *arg, const char *node);
+bool fencer_is_member(void *arg, const char *node);
 const char *fencer_other_peer(void *arg);
 
 /* The name and id of a cluster node. Peers that are lost are forgotten, but they are what is fenced: the CIB

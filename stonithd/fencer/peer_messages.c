@@ -79,6 +79,63 @@ unsigned fencer_node_id(fencer_t *f, const char *name)
     return peer != NULL && peer->id > 0 ? peer->id : cib_node_id(f->cib, name);
 }
 
+static const char *member_name(fencer_t *f, gconstpointer id, const char *in_corosync)
+{
+    return in_corosync != NULL ? in_corosync : fencer_node_name(f, GPOINTER_TO_UINT(id));
+}
+
+bool fencer_is_member(void *arg, const char *node)
+{
+    fencer_t *f = arg;
+    GHashTableIter iter;
+    gpointer id, name;
+
+    g_hash_table_iter_init(&iter, f->ring);
+    while (g_hash_table_iter_next(&iter, &id, &name)) {
+        if (same_word(member_name(f, id, name), node)) {
+            return true;
+        }
+    }
+    return fencer_peer_active(f, node);
+}
+
+static void node_joined(fencer_t *f, const char *node)
+{
+    fencing_peer_joined(f->core, node);
+    commands_peer_joined(f, node);
+}
+
+static void node_left(fencer_t *f, const char *node)
+{
+    fencing_member_left(f->core, node);
+}
+
+static void report_missing(fencer_t *f, GHashTable *ring, GHashTable *other,
+                           void (*report)(fencer_t *f, const char *node))
+{
+    GHashTableIter iter;
+    gpointer id, name;
+
+    g_hash_table_iter_init(&iter, ring);
+    while (g_hash_table_iter_next(&iter, &id, &name)) {
+        if (!g_hash_table_contains(other, id) && member_name(f, id, name) != NULL) {
+            report(f, member_name(f, id, name));
+        }
+    }
+}
+
+void fencer_on_ring(fencer_t *f, const uint32_t *ids, const char *const *names, size_t count)
+{
+    g_autoptr(GHashTable) before = f->ring;
+
+    f->ring = g_hash_table_new_full(NULL, NULL, NULL, g_free);
+    for (size_t i = 0; i < count; i++) {
+        g_hash_table_insert(f->ring, GUINT_TO_POINTER(ids[i]), g_strdup(names[i]));
+    }
+    report_missing(f, before, f->ring, node_left);
+    report_missing(f, f->ring, before, node_joined);
+}
+
 /* Lets the peers learn this node's name and boot. One poke serves every peer that joins the group before it
  * is delivered. */
 static void poke_peers(fencer_t *f)
@@ -96,8 +153,7 @@ void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *pee
 
     /* A node without a name in corosync.conf is recognized only by its first message. */
     if ((was_absent || what == PEER_NAME) && active_fencer(peer)) {
-        fencing_peer_joined(f->core, peer->name);
-        commands_peer_joined(f, peer->name);
+        node_joined(f, peer->name);
     }
     if (what == PEER_REMOVED) { /* a fencer's cache drops every peer that leaves */
         fencing_peer_left(f->core, peer->name);

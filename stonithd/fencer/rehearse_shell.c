@@ -255,7 +255,7 @@ static void fx_reset_self(void *arg)
 {
     const node_t *node = arg;
 
-    fencing_peer_left(node->shell->nodes[0].fencer->core, node->user->name);
+    fencing_member_left(node->shell->nodes[0].fencer->core, node->user->name);
 }
 
 static const fencer_effects_t effects = {

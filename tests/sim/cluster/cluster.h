@@ -487,6 +487,7 @@ int attrd_call(struct host *h, xmlNode *request, xmlNode **reply);
 void fenced_start(struct daemon *d);
 void fenced_stop(struct daemon *d);
 void fenced_message(struct daemon *d, peer_t *from, xmlNode *msg);
+void fenced_take_ring(void *daemon, void *ids); /* a GArray */
 void fenced_cib_notify(struct daemon *d, const char *type, const xmlNode *message);
 xmlNode *fenced_command(int call, const char *op, unsigned options, unsigned timeout_s, const xmlNode *data);
 /* Takes the request of CONTROLD, EXECD or a TOOL. The daemons are answered by controld_fence_message() and

@@ -181,6 +181,19 @@ void fenced_message(struct daemon *d, peer_t *from, xmlNode *msg)
     }
 }
 
+void fenced_take_ring(void *daemon, void *ids)
+{
+    const GArray *ring = ids;
+    const char *names[SIM_MAX_NODES];
+
+    for (guint i = 0; i < ring->len; i++) {
+        names[i] = host_of(daemon)->cluster->host[g_array_index(ring, uint32_t, i) - 1].name;
+    }
+    if (fencer_of(daemon) != NULL) {
+        fencer_on_ring(fencer_of(daemon), (const uint32_t *)(const void *)ring->data, names, ring->len);
+    }
+}
+
 static void on_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer_state old_state,
                             uint32_t old_processes, void *arg)
 {

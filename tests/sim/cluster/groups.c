@@ -140,6 +140,13 @@ static void on_change(void *ctx, struct cpg_conn *conn, const struct cpg_change 
 static void on_totem_conf(void *ctx, struct cpg_conn *conn, const struct totem_ring *ring,
                           const uint32_t *members, size_t count)
 {
+    struct daemon *d = conn->user;
+
+    if (d->part == FENCED) {
+        daemon_post(d, COROSYNC, fenced_take_ring,
+                    g_array_append_vals(g_array_new(false, false, sizeof *members), members, (guint)count),
+                    (GDestroyNotify)g_array_unref);
+    }
 }
 
 static int on_send(void *ctx, const struct iovec *iov, unsigned n_iov)

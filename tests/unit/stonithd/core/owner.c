@@ -86,7 +86,7 @@ static void w_notify(void *arg, const fence_message_t *notice)
     }
 }
 
-static const char *const timer_names[] = {"query", "total", "device"};
+static const char *const timer_names[] = {"query", "total", "device", "beside"};
 
 static void w_arm(void *arg, fencing_op_t *op, enum fencing_timer timer, unsigned seconds)
 {
@@ -141,6 +141,16 @@ static bool w_peer_active(void *arg, const char *node)
     return g_strcmp0(node, world.lost) != 0;
 }
 
+static bool w_is_member(void *arg, const char *node)
+{
+    return w_peer_active(arg, node) || world.lost_is_member;
+}
+
+static bool w_sbd_is_known(void *arg, const char *node)
+{
+    return world.sbd_is_known;
+}
+
 static const char *w_other(void *arg)
 {
     return world.peers > 1 ? "node2" : NULL;
@@ -183,6 +193,8 @@ static const fencing_ops_t effects = {
     .uuid = w_uuid,
     .active_peers = w_active,
     .peer_active = w_peer_active,
+    .is_member = w_is_member,
+    .sbd_is_known = w_sbd_is_known,
     .other_peer = w_other,
     .node_name = w_node_name,
     .may_turn_on = w_may_turn_on,

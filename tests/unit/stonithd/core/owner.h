@@ -47,8 +47,10 @@ extern struct world {
     int delay_max_s;   /* of each device, in node1's own table */
     int asked_delay_s; /* in every request of a client */
     unsigned watchdog_s;
-    bool behind;        /* the ring's messages wait until catch_up() */
-    const char *lost;   /* the node without a fencer */
+    bool behind;         /* the ring's messages wait until catch_up() */
+    const char *lost;    /* the node without a fencer */
+    bool lost_is_member; /* of the ring */
+    bool sbd_is_known;
     const char *remote; /* the name of a remote node */
 
     /* The effects so far. */

@@ -372,6 +372,58 @@ static void a_late_success_of_the_last_level_counts(void **state)
     expect(TIMED_OUT("off", SILENT_PEER) SUCCEEDED("off"));
 }
 
+static void the_last_of_two_equal_levels_counts(void **state)
+{
+    XML_AUTO xmlNode *section = xml_parse("<t><fencing-level id='k' index='1' target='node3' devices='a'/>"
+                                          "<fencing-level id='l' index='1' target='node3' devices='b'/></t>",
+                                          NULL);
+
+    topology_read(fencing_topology(world.fencing), section, NULL, NULL);
+    under_way("reboot", "", DEVICE("a") DEVICE("b"));
+    assert_string_equal(sent("st_device_id"), "b");
+    succeeds("node2", "b");
+    expect_steps(SUCCEEDED("reboot"));
+}
+
+static void another_peer_is_asked_for_the_device_of_a_silent_one(void **state)
+{
+    level("node3", 1, "a");
+    level("node3", 2, "b");
+    under_way("off", DEVICE("a"), VERIFIED("a") DEVICE("b"));
+    ring(TIMER_DEVICE);
+    fails("node2", "a"); /* too late to end the level */
+    expect_steps(ASK("node1", "off", "a"));
+    ring(TIMER_DEVICE);
+    expect_steps(ASK("node2", "off", "b"));
+}
+
+static void another_peer_switches_on_in_place_of_a_silent_one(void **state)
+{
+    world.may_turn_on = true;
+    level("node3", 1, "a,b");
+    under_way("reboot", DEVICE("a"), VERIFIED("a") VERIFIED("b"));
+    succeeds("node2", "a");
+    succeeds("node2", "b");
+    forget();
+    ring(TIMER_DEVICE);
+    ring(TIMER_DEVICE);
+    expect_steps(ASK("node1", "on", "a") ASK("node2", "on", "b"));
+}
+
+static void a_failure_names_the_node_that_has_run_the_agent(void **state)
+{
+    under_way("off", "", DEVICE("a"));
+    done("node2", "a", 1, EXEC_TIMEOUT);
+    assert_string_equal(sent("st_delegate"), "node2");
+    level("node3", 1, "a");
+    under_way("off", "", DEVICE("a"));
+    fails("node2", "a");
+    assert_string_equal(sent("st_delegate"), "node2");
+    under_way("off", "", DEVICE("a"));
+    done("node2", "a", 1, EXEC_NO_FENCE_DEVICE);
+    assert_string_equal(sent("st_delegate"), "-");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -399,6 +451,10 @@ int main(void)
         TEST(levels_that_are_added_leave_a_running_operation_alone),
         TEST(levels_follow_a_nodes_attribute),
         TEST(a_late_success_of_the_last_level_counts),
+        TEST(the_last_of_two_equal_levels_counts),
+        TEST(another_peer_is_asked_for_the_device_of_a_silent_one),
+        TEST(another_peer_switches_on_in_place_of_a_silent_one),
+        TEST(a_failure_names_the_node_that_has_run_the_agent),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

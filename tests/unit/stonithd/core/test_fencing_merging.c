@@ -468,6 +468,15 @@ static void a_relayed_request_ends_when_the_heartbeats_do(void **state)
     assert_string_equal(history("exit-reason"), LOST_CONTACT);
 }
 
+static void only_the_unfencing_of_a_remote_node_is_merged(void **state)
+{
+    world.remote = "node3";
+    peer_begins("off", "node2", "node3", "off");
+    peer_begins("on", "node2", "node3", "on");
+    assert_false(is_merged("admin.1", "node3", "off"));
+    assert_true(is_merged("admin.1", "node3", "on"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -504,6 +513,7 @@ int main(void)
         TEST(an_owner_sends_heartbeats_until_the_end),
         TEST(a_merged_request_ends_when_the_heartbeats_do),
         TEST(a_relayed_request_ends_when_the_heartbeats_do),
+        TEST(only_the_unfencing_of_a_remote_node_is_merged),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -100,9 +100,9 @@ static void test_watchdog_target_that_returns_is_not_fenced(void **state)
 static void test_watchdog_target_that_is_here_is_told_to_reset(void **state)
 {
     wait_for_the_watchdog("ask node3 to reboot node3 using watchdog within 15\n");
-    fencing_peer_joined(world.fencing, "node3");
+    fencing_member_left(world.fencing, "node3");
     ring(TIMER_DEVICE);
-    expect("broadcast reboot of node3: rc=0 status=0\n");
+    expect("timer device 15\nbroadcast reboot of node3: rc=0 status=0\n");
 }
 
 static void test_watchdog_target_that_refuses_is_left_to_sbd(void **state)
@@ -110,7 +110,7 @@ static void test_watchdog_target_that_refuses_is_left_to_sbd(void **state)
     wait_for_the_watchdog("ask node3 to reboot node3 using watchdog within 15\n");
     done("node3", NULL, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
     expect("");
-    fencing_peer_left(world.fencing, "node3");
+    fencing_member_left(world.fencing, "node3");
     expect("timer device 15\n");
     ring(TIMER_DEVICE);
     expect("broadcast reboot of node3: rc=0 status=0\n");
@@ -161,7 +161,7 @@ static void a_target_that_falls_silent_is_fenced_only_with_a_watchdog(void **sta
         under_way(cases[i].action, "", "");
         answer("node3", DEVICE("watchdog"));
         assert_int_equal(world.seconds[TIMER_DEVICE], cases[i].wait_s);
-        fencing_peer_joined(world.fencing, "node3");
+        fencing_member_left(world.fencing, "node3");
         forget();
         ring(TIMER_DEVICE);
         expect(cases[i].result);
@@ -270,7 +270,7 @@ static void a_target_that_still_waits_for_its_own_device_is_not_fenced(void **st
             ring(TIMER_DEVICE);
             expect_steps("ask node3 to off node3 using watchdog within 5\n");
         }
-        fencing_peer_left(world.fencing, "node3");
+        fencing_member_left(world.fencing, "node3");
         ring(TIMER_DEVICE);
         expect_steps(SUCCEEDED("off"));
     }
@@ -287,17 +287,19 @@ static void a_target_that_returns_may_not_have_run_its_device(void **state)
 static void the_wait_for_a_target_that_leaves_counts_from_its_loss(void **state)
 {
     ask_the_target_itself(NULL, DEVICE("a"));
-    fencing_peer_left(world.fencing, "node2");
+    fencing_member_left(world.fencing, "node2");
     expect("");
     world.now += 7;
-    fencing_peer_left(world.fencing, "node3");
+    fencing_member_left(world.fencing, "node3");
     expect("timer total 18\nclient admin.1 may have to wait 18\ntimer device 5\n");
     ring(TIMER_DEVICE);
     expect(SUCCEEDED("off"));
 
     ask_the_target_itself(NULL, DEVICE("watchdog"));
-    fencing_peer_left(world.fencing, "node3");
+    fencing_peer_left(world.fencing, "node3"); /* only its fencer */
     expect("");
+    fencing_member_left(world.fencing, "node3");
+    expect("timer device 5\n");
 }
 
 static void a_target_that_has_left_before_its_turn_gets_one_wait(void **state)
@@ -310,7 +312,7 @@ static void a_target_that_has_left_before_its_turn_gets_one_wait(void **state)
         answer("node3", DEVICE("a"));
         forget();
         world.lost = "node3";
-        fencing_peer_left(world.fencing, "node3");
+        fencing_member_left(world.fencing, "node3");
         expect("");
         fails("node2", "a");
         fencing_peer_joined(world.fencing, rejoins ? "node3" : "node4");
@@ -333,7 +335,7 @@ static void only_another_boot_shows_that_a_returned_target_was_reset(void **stat
 
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         ask_the_target_itself(NULL, DEVICE("a"));
-        fencing_peer_left(world.fencing, "node3");
+        fencing_member_left(world.fencing, "node3");
         fencing_peer_joined(world.fencing, "node3");
         fencing_peer_booted(world.fencing, cases[i].node, cases[i].boot);
         forget();
@@ -380,7 +382,7 @@ static void the_loss_of_the_target_revives_no_wait_that_has_ended(void **state)
 {
     ask_the_target_itself(NULL, DEVICE("a"));
     ring(TIMER_TOTAL);
-    fencing_peer_left(world.fencing, "node3");
+    fencing_member_left(world.fencing, "node3");
     expect(TIMED_OUT("off", TOTAL_TIMEOUT));
 
     ask_the_target_itself(NULL, DEVICE("a"));
@@ -388,7 +390,7 @@ static void the_loss_of_the_target_revives_no_wait_that_has_ended(void **state)
     peer_begins("later", "node2", "node3", "off");
     fails("node3", "a");
     forget();
-    fencing_peer_left(world.fencing, "node3");
+    fencing_member_left(world.fencing, "node3");
     expect("");
 }
 
@@ -407,9 +409,9 @@ static void a_target_that_returns_in_the_same_boot_has_missed_its_order(void **s
         ask_the_target_itself(NULL, DEVICE("watchdog"));
         fencing_peer_joined(world.fencing, cases[i].joins);
         fencing_peer_booted(world.fencing, "node3", cases[i].boot);
-        fencing_peer_left(world.fencing, "node3");
+        fencing_member_left(world.fencing, "node3");
         ring(TIMER_DEVICE);
-        expect(cases[i].result);
+        expect_steps(cases[i].result);
     }
 }
 
@@ -430,7 +432,7 @@ static void a_target_that_stays_a_member_was_not_reset(void **state)
     world.watchdog_s = 5;
     under_way("off", "", "");
     fails("node3", "watchdog");
-    fencing_peer_left(world.fencing, "node2");
+    fencing_member_left(world.fencing, "node2");
     world.now += 5;
     ring(TIMER_DEVICE);
     expect_steps(RESET_ORDER);
@@ -447,10 +449,101 @@ static void a_target_that_the_ring_misses_late_is_fenced(void **state)
     world.now += 10;
     ring(TIMER_DEVICE);
     expect_steps(RESET_ORDER);
-    fencing_peer_left(world.fencing, "node3");
+    fencing_member_left(world.fencing, "node3");
     expect("timer device 5\n");
     ring(TIMER_DEVICE);
     expect(SUCCEEDED("off"));
+}
+
+static void ask_for_a_lost_node(const char *action)
+{
+    world.watchdog_s = 5;
+    world.lost = "node3";
+    under_way(action, DEVICE("a"), VERIFIED("a"));
+}
+
+static void the_wait_runs_beside_each_peer_until_that_answers(void **state)
+{
+    world.sbd_is_known = true;
+    ask_for_a_lost_node("off");
+    fails("node2", "a");
+    expect("timer device 12\ntimer beside 5\n" ASK("node1", "off", "-"));
+    ring(TIMER_BESIDE);
+    expect(SUCCEEDED("off"));
+    assert_string_equal(sent("st_by_watchdog"), "true");
+}
+
+static void the_wait_beside_a_device_needs_every_condition(void **state)
+{
+    enum { ALL, NO_RECORD, NOT_COVERED, MEMBER, WAS_BACK, ALONE, REMOTE, LEVELS, UNFENCING, CASES };
+
+    for (int lacking = ALL; lacking < CASES; lacking++) {
+        start_over();
+        world.lost = "node3";
+        world.sbd_is_known = lacking != NO_RECORD;
+        world.watchdog_s = lacking == NOT_COVERED ? 0 : 5;
+        world.lost_is_member = lacking == MEMBER;
+        world.peers = lacking == ALONE ? 1 : 2;
+        world.remote = lacking == REMOTE ? "node3" : NULL;
+        if (lacking == LEVELS) {
+            level("node3", 1, "a");
+        }
+        ask_as("pacemaker-controld.7", "node3", lacking == UNFENCING ? "on" : "off");
+        fencing_peer_joined(world.fencing, lacking == WAS_BACK ? "node3" : "node4");
+        answer("node1", VERIFIED("a"));
+        answer("node2", "");
+        assert_non_null(world.timers[TIMER_DEVICE]);
+        assert_int_equal(world.timers[TIMER_BESIDE] != NULL, lacking == ALL);
+    }
+}
+
+static void a_device_goes_on_if_the_wait_beside_it_no_longer_counts(void **state)
+{
+    enum { RETURNS, IS_SLOWER, LACKS_SBD, CASES };
+
+    for (int change = RETURNS; change < CASES; change++) {
+        start_over();
+        world.sbd_is_known = true;
+        ask_for_a_lost_node("off");
+        fencing_peer_joined(world.fencing, change == RETURNS ? "node3" : "node4");
+        world.watchdog_s = change == IS_SLOWER ? 6 : change == LACKS_SBD ? 0 : 5;
+        ring(TIMER_BESIDE);
+        expect("");
+        succeeds("node2", "a");
+        expect(SUCCEEDED("off"));
+        assert_string_equal(sent("st_by_watchdog"), "-");
+    }
+}
+
+static void a_lost_node_is_left_to_its_watchdog_after_a_timeout(void **state)
+{
+    for (int of_agent = 0; of_agent <= 1; of_agent++) {
+        start_over();
+        ask_for_a_lost_node("off");
+        if (of_agent) {
+            done("node2", "a", 1, EXEC_TIMEOUT);
+        } else {
+            ring(TIMER_TOTAL);
+            done("node2", "a", 1, EXEC_TIMEOUT);
+        }
+        expect("timer device 5\n");
+        ring(TIMER_DEVICE);
+        expect(SUCCEEDED("off"));
+    }
+}
+
+static void a_timeout_stays_a_failure_where_sbd_would_not_act(void **state)
+{
+    world.remote = "node3";
+    ask_for_a_lost_node("off");
+    ring(TIMER_TOTAL);
+    expect(TIMED_OUT("off", TOTAL_TIMEOUT));
+
+    start_over();
+    world.lost_is_member = true;
+    ask_for_a_lost_node("off");
+    ring(TIMER_TOTAL);
+    expect(TIMED_OUT("off", TOTAL_TIMEOUT));
 }
 
 int main(void)
@@ -487,6 +580,11 @@ int main(void)
         TEST(a_return_counts_however_the_name_is_capitalized),
         TEST(a_target_that_stays_a_member_was_not_reset),
         TEST(a_target_that_the_ring_misses_late_is_fenced),
+        TEST(the_wait_runs_beside_each_peer_until_that_answers),
+        TEST(the_wait_beside_a_device_needs_every_condition),
+        TEST(a_device_goes_on_if_the_wait_beside_it_no_longer_counts),
+        TEST(a_lost_node_is_left_to_its_watchdog_after_a_timeout),
+        TEST(a_timeout_stays_a_failure_where_sbd_would_not_act),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -2,6 +2,8 @@
 #include "config.h"
 #include "tests/unit/stonithd/fencer/shell.h"
 
+#include "pacemaker/common/log.h"
+
 static void only_an_agent_that_exits_with_0_in_time_has_succeeded(void **state)
 {
     static const struct {
@@ -378,6 +380,54 @@ static void metadata_that_never_ends_holds_no_device_up(void **state)
     expect(RUN("a", "off") RUN("b", "off"));
 }
 
+static void commands_for_a_remote_node_are_not_merged(void **state)
+{
+    configure(RESOURCES("<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>"));
+    add_device("a", "fence_plain", "");
+    order("st_target=far");
+    order("st_target=far st_clientname=c2");
+    forget();
+    agent_exits("a", 0);
+    expect(SUCCEEDED("a") "run a off far 10s\n");
+}
+
+static GString *warnings;
+
+static void keep_agents_warning(const struct log_site *site, va_list args)
+{
+    if (site->level == LOG_WARNING && strstr(site->format, "stderr") != NULL) {
+        g_string_append_vprintf(warnings, site->format, args);
+        g_string_append_c(warnings, '|');
+    }
+}
+
+static void a_failed_agents_lines_are_warnings_without_secrets(void **state)
+{
+    static const struct {
+        const char *params;
+        int status;
+        const char *warned;
+    } cases[] = {
+        {"password=sesame", 1, "fence_plain[1] stderr: no disk|fence_plain[1] stderr: **** is wrong|"},
+        {"password=sesame", 0, ""},
+        {"password_script=/bin/get", 1, ""},
+    };
+    log_sink_fn before = log_set_sink(keep_agents_warning);
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        char errors[] = "no disk\n\nsesame is wrong\n";
+
+        start_over();
+        warnings = g_string_new(NULL);
+        add_device("a", "fence_plain", cases[i].params);
+        order("");
+        agent_ends("a", (proc_result_t){.exit_status = cases[i].status, .err = errors});
+        assert_string_equal(warnings->str, cases[i].warned);
+        g_string_free(warnings, TRUE);
+    }
+    log_set_sink(before);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -402,6 +452,8 @@ int main(void)
         TEST(a_failed_fork_is_retried_after_a_pause),
         TEST(an_agent_that_cannot_be_killed_frees_its_device),
         TEST(metadata_that_never_ends_holds_no_device_up),
+        TEST(commands_for_a_remote_node_are_not_merged),
+        TEST(a_failed_agents_lines_are_warnings_without_secrets),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
