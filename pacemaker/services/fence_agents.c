@@ -32,13 +32,14 @@ static bool is_file(const char *path)
     return stat(path, &st) == 0 && S_ISREG(st.st_mode);
 }
 
-/* Scripts are external/NAME, the others are libraries, but for two that only load others. */
+/* Scripts are external/NAME or rhcs/NAME. The others are libraries, but for the two that load the scripts. */
 static bool is_plugin(const char *agent)
 {
-    bool external = g_str_has_prefix(agent, "external/");
-    const char *name = external ? agent + strlen("external/") : agent;
+    bool is_script = g_str_has_prefix(agent, "external/") || g_str_has_prefix(agent, "rhcs/");
+    const char *name = is_script ? strchr(agent, '/') + 1 : agent;
     bool loader = strcmp(agent, "external") == 0 || strcmp(agent, "rhcs") == 0;
-    char *path = external ? g_strdup_printf(PLUGIN_DIR "/external/%s", name) :
+    char *path = g_str_has_prefix(agent, "rhcs/") ? g_strdup_printf(PLUGIN_DIR "/rhcs/fence_%s", name) :
+                 is_script ? g_strdup_printf(PLUGIN_DIR "/external/%s", name) :
                  g_strdup_printf(PLUGIN_DIR "/stonith2/%s.so", name);
     bool found = !loader && name[0] != '\0' && strchr(name, '/') == NULL && is_file(path);
 

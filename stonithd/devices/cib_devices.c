@@ -88,22 +88,16 @@ unsigned cib_node_id(xmlNode *cib, const char *name)
     return node != NULL && !is_remote(node) ? xml_get_unsigned(node, "id") : 0;
 }
 
-static const char *attribute_below(const xmlNode *node, const char *block, const char *name)
-{
-    xml_foreach (set, node, block) {
-        const xmlNode *pair = find_nvpair(set, name, 2);
-        if (pair != NULL) {
-            return xml_get(pair, "value");
-        }
-    }
-    return NULL;
-}
-
 bool cib_node_has_attribute(xmlNode *cib, const char *node, const char *attribute, const char *value)
 {
-    const char *found = attribute_below(cib_node_entry(cib, node), "instance_attributes", attribute);
-
-    return found != NULL && strcmp(found, value) == 0;
+    xml_foreach (set, cib_node_entry(cib, node), "instance_attributes") {
+        xml_foreach (pair, set, "nvpair") {
+            if (same_text(xml_get(pair, "name"), attribute) && same_text(xml_get(pair, "value"), value)) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 /* ---- devices ---- */

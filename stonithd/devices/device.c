@@ -90,6 +90,20 @@ static char *without_backslashes(const char *text, size_t length)
     return result;
 }
 
+/* In "a:1,b:2" a comma has the place of a semicolon. Upstream takes neither node for a target. */
+static bool has_entry_after_comma(const char *value, const char *end)
+{
+    bool after_comma = false;
+
+    for (const char *p = value; p < end; p += *p == '\\' ? 2 : 1) {
+        if (after_comma && (*p == ':' || *p == '=')) {
+            return true;
+        }
+        after_comma = after_comma || *p == ',';
+    }
+    return false;
+}
+
 /* "node1:1;node2:2,3": both parts may be escaped with backslashes. */
 static void parse_map(device_t *device, const char *map)
 {
@@ -103,6 +117,9 @@ static void parse_map(device_t *device, const char *map)
             name = g_ascii_strdown(begin, p - begin);
             begin = p + 1;
         } else if (*p == '\0' || *p == ';' || *p == ' ' || *p == '\t') {
+            if (name != NULL && has_entry_after_comma(begin, p)) {
+                g_clear_pointer(&name, g_free);
+            }
             device->incomplete_mappings += name != NULL ? p == begin : p > begin;
             if (name != NULL && g_hash_table_size(device->aliases) < DEVICE_TARGETS_MAX) {
                 char *value = without_backslashes(begin, (size_t)(p - begin));
@@ -126,31 +143,13 @@ const char *device_param(const device_t *device, const char *name)
     return g_hash_table_lookup(device->params, name);
 }
 
-static void set_default(device_t *device, const char *name, const char *value)
+/* As Pacemaker 3.0 does. Run in place of a reboot, an action such as "status" would count as a fencing. */
+static void ignore_action(device_t *device)
 {
-    if (device_param(device, name) == NULL) {
-        g_hash_table_replace(device->params, g_strdup(name), g_strdup(value));
+    if (g_hash_table_remove(device->params, "action")) {
+        log_warn("Device %s: parameter 'action' is ignored; use pcmk_off_action or pcmk_reboot_action",
+                 device->id);
     }
-}
-
-/* A parameter "action" makes no sense: turn it into what was meant. */
-static void rewrite_action(device_t *device)
-{
-    char *value = g_strdup(device_param(device, "action"));
-
-    if (value == NULL) {
-        return;
-    }
-    log_warn("Device %s: parameter 'action' should not be set, use pcmk_off_action or pcmk_reboot_action",
-             device->id);
-    if (strcmp(value, "off") == 0) {
-        set_default(device, "pcmk_reboot_action", value);
-    } else if (value[0] != '\0' && strcmp(value, "reboot") != 0) {
-        set_default(device, "pcmk_off_action", value);
-        set_default(device, "pcmk_reboot_action", value);
-    }
-    g_hash_table_remove(device->params, "action");
-    g_free(value);
 }
 
 /* Without aliases and targets. */
@@ -175,7 +174,7 @@ device_t *device_new(const char *id, const char *agent, const char *name_space, 
 
     device->aliases = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     device->targets = g_ptr_array_new_with_free_func(g_free);
-    rewrite_action(device);
+    ignore_action(device);
     parse_target_list(device_param(device, "pcmk_host_list"), device->targets);
     if (device_param(device, "pcmk_host_map") != NULL) {
         parse_map(device, device_param(device, "pcmk_host_map"));
@@ -386,9 +385,11 @@ bool device_leaves_out(const device_t *device, const char *node)
 bool device_set_targets(device_t *device, const char *list, long long now)
 {
     forget_targets(device);
-    device->listed = true;
+    bool complete = parse_target_list(list, device->targets);
+
+    device->listed = device->targets->len > 0;       /* an agent that lists nobody is asked again */
     device->listed_at = now;
-    return parse_target_list(list, device->targets);
+    return complete;
 }
 
 /* ---- who may ---- */
@@ -494,11 +495,11 @@ static bool is_delay_map(const char *value)
 {
     bool is_duration = value[0] == 'P' && seconds_of(value) >= 0;
 
-    return strchr(value, ':') != NULL && !is_duration;
+    return value[strcspn(value, ":;")] != '\0' && !is_duration;
 }
 
 /* The delay that a map "node1:1s;node2:5" has for target: its own entry, else the first whose name target
- * begins with; 0 without any. */
+ * begins with, else a first word without a name; 0 without any. */
 static int mapped_delay(const char *map, const char *target)
 {
     char **entries = g_strsplit_set(map, "; \t", -1);
@@ -515,6 +516,9 @@ static int mapped_delay(const char *map, const char *target)
                 break;
             }
         }
+    }
+    if (delay < 0 && strchr(entries[0], ':') == NULL) {
+        delay = seconds_of(entries[0]);
     }
     g_strfreev(entries);
     return delay > 0 ? delay : 0;
@@ -556,8 +560,9 @@ static bool delay_valid(const char *value)
     for (char **entry = entries; map && *entry != NULL; entry++) {
         const char *colon = strchr(*entry, ':');
         bool complete = colon != NULL && colon > *entry && seconds_of(colon + 1) >= 0;
+        bool is_default = entry == entries && colon == NULL && seconds_of(*entry) >= 0;
 
-        valid = valid && (complete || (*entry)[0] == '\0');
+        valid = valid && (complete || is_default || (*entry)[0] == '\0');
     }
     g_strfreev(entries);
     return valid;

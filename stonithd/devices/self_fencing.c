@@ -17,8 +17,8 @@ long long watchdog_timeout_parse(const char *text)
 {
     long long ms = msec_parse(text);
 
-    if (text != NULL && text[0] == '-' && ms != 0) {
-        return -1;
+    if (ms < 0 && text != NULL && text[0] != '\0') {
+        return -1; /* also for a word such as "auto", as upstream */
     }
     return CLAMP(ms, 0, TIMEOUT_MAX_MS);
 }

@@ -22,7 +22,8 @@ enum {
     SBD_ASSUMED = -2, /* set by an administrator or by release 0.3 for a node that cannot report */
 };
 
-/* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout. */
+/* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout.
+ * A value that is no time counts as negative. */
 long long watchdog_timeout_parse(const char *text);
 long long watchdog_timeout_of(xmlNode *cib);
 /* The same for a node that knows only the name stonith-watchdog-timeout. */

@@ -157,6 +157,18 @@ void topology_add(topology_t *topology, const xmlNode *level, fence_result_t *re
     g_free(key);
 }
 
+/* Of two elements with the same target and index the last one counts, as upstream. */
+static void forget_earlier(topology_t *topology, const xmlNode *level)
+{
+    g_autofree char *key = level_key(level, level_kind(topology, level));
+    topology_entry_t *entry = key != NULL ? g_hash_table_lookup(topology->entries, key) : NULL;
+    unsigned index = xml_get_unsigned(level, "index");
+
+    if (entry != NULL && index <= TOPOLOGY_LEVEL_MAX) {
+        g_clear_pointer(&entry->levels[index], g_ptr_array_unref);
+    }
+}
+
 void topology_read(topology_t *topology, const xmlNode *section, topology_added_fn added, void *arg)
 {
     topology_clear(topology);
@@ -164,6 +176,7 @@ void topology_read(topology_t *topology, const xmlNode *section, topology_added_
         fence_result_t result = {0};
         g_autofree char *desc = NULL;
 
+        forget_earlier(topology, level);
         topology_add(topology, level, &result, added != NULL ? &desc : NULL);
         if (added != NULL) {
             added(arg, &result, desc);

@@ -95,14 +95,16 @@ static bool section_changed(fencer_t *f, const char *name, char **last)
     return changed;
 }
 
-/* Upstream's fencer keeps its devices when only an option, a default or a node attribute changes, so a
- * cluster can still fence after symmetric-cluster=false, for example. */
+/* Upstream's fencer keeps its devices when only an option or a node attribute changes, so a cluster can
+ * still fence after symmetric-cluster=false, for example. A new section of defaults does not count either. */
 static void update_devices(fencer_t *f, struct iso_now now)
 {
     bool new_resources = section_changed(f, "resources", &f->resources_text);
     bool new_constraints = section_changed(f, "constraints", &f->constraints_text);
+    bool had_defaults = f->defaults_text != NULL;
+    bool new_defaults = section_changed(f, "rsc_defaults", &f->defaults_text) && had_defaults;
 
-    if (!new_resources && !new_constraints) {
+    if (!new_resources && !new_constraints && !new_defaults) {
         add_devices(f, now);
         return;
     }

@@ -7,6 +7,9 @@
 #include <string.h>
 
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/xml.h"
+#include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 
 #define DEVICES_MAX 10000u
@@ -214,9 +217,20 @@ GPtrArray *devices_begin_cib_update(fencer_t *f)
         if (device->cib_registered) {
             g_ptr_array_add(before_update, g_strdup(device->id));
             device->cib_registered = false;
+            device->dynamic_to_status = false; /* its list gets another chance */
         }
     }
     return before_update;
+}
+
+static bool has_primitive(const xmlNode *parent, const char *id)
+{
+    xml_foreach(child, parent, NULL) {
+        if (xml_is(child, "primitive") ? same_text(xml_id(child), id) : has_primitive(child, id)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void devices_end_cib_update(fencer_t *f, GPtrArray *before_update)
@@ -225,7 +239,9 @@ void devices_end_cib_update(fencer_t *f, GPtrArray *before_update)
         device_t *device = devices_find(f, g_ptr_array_index(before_update, i));
 
         if (device != NULL && !device->cib_registered) {
-            device->api_registered = false; /* the configuration does not have it any more */
+            /* One that is banned or disabled goes at once. One that is deleted works until it is stopped. */
+            device->api_registered =
+                device->api_registered && !has_primitive(cib_section(f->cib, "resources"), device->id);
             drop_if_unused(f, device);
         }
     }

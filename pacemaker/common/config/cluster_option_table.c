@@ -15,12 +15,6 @@ static bool valid_positive(const char *value)
     return strcasecmp(value, "INFINITY") == 0 || (option_is_integer(value) && strtoll(value, NULL, 10) > 0);
 }
 
-/* Negative: twice the watchdog's own time. */
-static bool valid_watchdog_time(const char *value)
-{
-    return value[0] == '-' ? option_is_integer(value) : option_is_time(value);
-}
-
 const struct cluster_option cluster_options[] = {
     {.name = "dc-version",
      .type = "version",
@@ -124,7 +118,6 @@ const struct cluster_option cluster_options[] = {
      .since = "3.0.2",
      .type = "timeout",
      .default_value = "0",
-     .valid = valid_watchdog_time,
      .listed_by = OPTION_CONTROLLER,
      .also_read_by = OPTION_FENCER | OPTION_SCHEDULER,
      .short_desc = "How long before a node without quorum or contact is known to have rebooted itself by "

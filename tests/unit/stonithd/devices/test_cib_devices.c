@@ -180,6 +180,20 @@ static void test_remote_nodes(void **state)
     }
 }
 
+static void any_pair_gives_a_node_an_attribute(void **state)
+{
+    XML_AUTO xmlNode *cib =
+        xml_parse("<cib><configuration><nodes><node id='1' uname='node1'>"
+                  "<instance_attributes id='a'><nvpair id='a1' name='rack' value='1'/></instance_attributes>"
+                  "<instance_attributes id='b'><nvpair id='b1' name='rack' value='2'/>"
+                  "<nvpair id='b2' name='row' value='3'/></instance_attributes>"
+                  "</node></nodes></configuration></cib>",
+                  NULL);
+
+    assert_true(cib_node_has_attribute(cib, "node1", "rack", "2"));
+    assert_false(cib_node_has_attribute(cib, "node1", "rack", "3"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -188,6 +202,7 @@ int main(void)
         cmocka_unit_test(test_only_devices_are_unpacked),
         cmocka_unit_test(test_patches_that_matter),
         cmocka_unit_test(test_remote_nodes),
+        cmocka_unit_test(any_pair_gives_a_node_an_attribute),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -84,7 +84,7 @@ static void test_metadata(void **state)
     assert_true(d->automatic_unfencing && d->wants_nodeid);
     assert_string_equal(device_host_check(d), "dynamic-list");
     assert_string_equal(device_real_action(d, "reboot"), "off");
-    assert_string_equal(device_param(d, "pcmk_reboot_action"), "off");
+    assert_null(device_param(d, "pcmk_reboot_action"));
     assert_null(device_param(d, "action"));
     assert_true(device_may_do(d, "on", "me", "me", false));
     assert_false(device_may_do(d, "on", "you", "me", true));
@@ -163,6 +163,43 @@ static void test_long_list(void **state)
     device_free(d);
 }
 
+static void a_parameter_action_replaces_no_action(void **state)
+{
+    device_t *d = device_new("d", "fence_x", NULL, params("action", "status", NULL), false);
+
+    assert_int_equal(g_hash_table_size(d->params), 0);
+    device_free(d);
+}
+
+static void a_comma_separates_no_entries_of_a_map(void **state)
+{
+    device_t *d = device_new("d", "fence_x", NULL, params("pcmk_host_map", "a:1,b:2;c:vm:3,4", NULL), false);
+
+    assert_false(device_names_target(d, "a") || device_names_target(d, "b"));
+    assert_string_equal(device_alias(d, "c"), "vm:3,4");
+    assert_int_equal(device_check_values(d), 1);
+    device_free(d);
+}
+
+static void a_first_word_is_the_delay_of_all_other_nodes(void **state)
+{
+    static const struct {
+        const char *value;
+        int base_s;
+    } cases[] = {{"6;", 6}, {"6 other:0", 6}, {"6\tother:0", 6}, {"6;node1:0", 0}, {"6 s", 6}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        device_t *d =
+            device_new("d", "fence_x", NULL, params("pcmk_delay_base", cases[i].value, NULL), false);
+        int base_s = -1, max_s = -1;
+
+        device_delays(d, "off", "node1", &base_s, &max_s);
+        assert_int_equal(base_s, cases[i].base_s);
+        assert_int_equal(device_check_values(d), 0);
+        device_free(d);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -173,6 +210,9 @@ int main(void)
         cmocka_unit_test(test_delays_and_limits),
         cmocka_unit_test(test_unreadable_values),
         cmocka_unit_test(test_long_list),
+        cmocka_unit_test(a_parameter_action_replaces_no_action),
+        cmocka_unit_test(a_comma_separates_no_entries_of_a_map),
+        cmocka_unit_test(a_first_word_is_the_delay_of_all_other_nodes),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -50,7 +50,7 @@ static void no_node_counts_as_reset_before_its_sbd_has_acted(void **state)
         unsigned wait_s;
     } cases[] = {
         {"0", "5s", 5000, 0},
-        {"soon", "5s", 5000, 0},
+        {"soon", "5s", 5000, 10},
         {"10s", "none", 5000, 0},
         {"-1", "none", 5000, 0},
         {"10s", "5s", 60000, 10},
@@ -77,6 +77,18 @@ static void no_node_counts_as_reset_before_its_sbd_has_acted(void **state)
         assert_int_equal(self_fencing_wait_s(cib, "a", cases[i].own_ms), cases[i].wait_s);
     }
     assert_int_equal(watchdog_timeout_parse(NULL), 0);
+    assert_int_equal(watchdog_timeout_parse(""), 0);
+}
+
+static void a_value_that_is_no_time_counts_as_negative(void **state)
+{
+    static const char *const values[] = {"auto", "-1s", "PT20S"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(values); i++) {
+        XML_AUTO xmlNode *cib = cib_with(values[i], "7s", "", "");
+
+        assert_int_equal(self_fencing_wait_s(cib, "a", 5000), 14);
+    }
 }
 
 static void only_a_missing_or_slow_sbd_is_unsuitable(void **state)
@@ -177,6 +189,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(no_node_counts_as_reset_before_its_sbd_has_acted),
+        cmocka_unit_test(a_value_that_is_no_time_counts_as_negative),
         cmocka_unit_test(only_a_missing_or_slow_sbd_is_unsuitable),
         cmocka_unit_test(a_record_replaces_the_old_one_and_keeps_the_node),
         cmocka_unit_test(a_node_must_self_fence_if_any_fencer_counts_on_it),

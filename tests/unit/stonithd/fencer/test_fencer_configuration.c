@@ -2,6 +2,8 @@
 #include "config.h"
 #include "tests/unit/stonithd/fencer/shell.h"
 
+#include "pacemaker/common/text.h"
+
 #define A_AT(ip) RESOURCES(PRIMITIVE("a", "fence_plain", "ip", ip))
 #define TIMEOUT(value) OPTION("stonith-watchdog-timeout", value)
 #define WATCHDOG_FOR(list) RESOURCES(PRIMITIVE("watchdog", "fence_watchdog", "pcmk_host_list", list))
@@ -41,10 +43,11 @@ static void a_device_stays_while_it_is_configured_or_only_registered(void **stat
         const char *events, *ip;
         bool started;
     } cases[] = {
-        {"r", "-", false},   {"C", "1", false},  {"R", "1", true},    {"Rr", "-", false},
-        {"Rc", "1", true},   {"Cc", "-", false}, {"Cb", "-", false},  {"Co", "1", false},
-        {"oC", "1", false},  {"CR", "1", true},  {"CRr", "1", false}, {"RCr", "1", false},
-        {"CRc", "-", false}, {"CD", "2", false}, {"CRD", "2", true},  {"DR", "1", true},
+        {"r", "-", false},    {"C", "1", false},   {"R", "1", true},    {"Rr", "-", false},
+        {"Rc", "1", true},    {"Cc", "-", false},  {"Cb", "-", false},  {"Co", "1", false},
+        {"oC", "1", false},   {"CR", "1", true},   {"CRr", "1", false}, {"RCr", "1", false},
+        {"CRc", "1", true},   {"CD", "2", false},  {"CRD", "2", true},  {"DR", "1", true},
+        {"CRcr", "-", false}, {"CRb", "-", false},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
@@ -68,7 +71,7 @@ static void a_waiting_command_follows_only_a_started_devices_new_configuration(v
     } cases[] = {
         {"C", 'R', "", SUCCEEDED("a") RUN("a", "off")}, {"CR", 'D', RUN("a", "off"), SUCCEEDED("a")},
         {"C", 'D', REMOVED("a"), SUCCEEDED("a")},       {"RD", 'R', REMOVED("a"), SUCCEEDED("a")},
-        {"CR", 'c', REMOVED("a"), SUCCEEDED("a")},
+        {"CR", 'b', REMOVED("a"), SUCCEEDED("a")},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
@@ -289,6 +292,53 @@ static void queries_wait_for_the_first_configuration(void **state)
     }
 }
 
+#define DEFAULTS(pairs) "<rsc_defaults><meta_attributes id='m'>" pairs "</meta_attributes></rsc_defaults>"
+#define STOPPED "<nvpair id='t' name='target-role' value='Stopped'/>"
+
+static void a_change_of_existing_defaults_takes_devices_away(void **state)
+{
+    configure(A_AT("1"));
+    configure(A_AT("1") DEFAULTS(STOPPED));
+    assert_string_equal(all_devices(), "offer a\n");
+    configure(A_AT("1") DEFAULTS(""));
+    configure(A_AT("1") DEFAULTS(STOPPED));
+    assert_string_equal(all_devices(), "offer\n");
+}
+
+/* How node1's fencing of node3 ends, if no fencer has a device. "-": it has not ended after 60 s. */
+static const char *outcome_with_ring(const char *name_of_3, size_t members, size_t members_later)
+{
+    static const uint32_t ids[] = {1, 2, 3};
+    const char *const names[] = {"node1", "node2", name_of_3};
+
+    start_over();
+    configure(TIMEOUT("20"));
+    fencer_on_ring(shell.fencer, ids, names, members);
+    leaves("node2");
+    leaves("node3");
+    client_asks("st_fence", "");
+    loop_back(); /* the query */
+    loop_back(); /* the answer */
+    pass(5);
+    fencer_on_ring(shell.fencer, ids, names, members_later);
+    for (int i = 0; i < 60 && !same_text(field(shell.sent, "st_op"), "st_notify"); i++) {
+        pass(1);
+    }
+    return field(shell.sent, "rc-code");
+}
+
+static void only_a_node_outside_the_ring_is_left_to_its_watchdog(void **state)
+{
+    for (int unnamed = 0; unnamed <= 1; unnamed++) {
+        const char *name = unnamed ? NULL : "NODE3";
+
+        assert_string_equal(outcome_with_ring(name, 2, 2), "0");
+        assert_string_equal(outcome_with_ring(name, 3, 2), "0");
+        assert_string_equal(outcome_with_ring(name, 3, 3), "1");
+        assert_string_equal(outcome_with_ring(name, 2, 3), "1");
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -307,6 +357,8 @@ int main(void)
         TEST(an_order_to_reset_does_not_wait_for_metadata),
         TEST(a_node_that_leaves_the_list_no_longer_offers_its_watchdog),
         TEST(the_fencing_of_another_node_never_resets_this_one),
+        TEST(a_change_of_existing_defaults_takes_devices_away),
+        TEST(only_a_node_outside_the_ring_is_left_to_its_watchdog),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

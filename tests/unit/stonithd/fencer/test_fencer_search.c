@@ -180,6 +180,30 @@ static void metadata_is_read_again_only_while_a_device_needs_it(void **state)
     expect("");
 }
 
+static void an_empty_list_is_not_kept(void **state)
+{
+    add_device("a", "fence_list", "");
+    query("");
+    agent_prints("a", "\n");
+    expect(LIST "offer\n");
+    query("");
+    agent_prints("a", "node3");
+    expect(LIST "offer a*\n");
+}
+
+#define LISTING PRIMITIVE("a", "fence_list", "pcmk_list_retries", "1")
+
+static void a_change_of_the_resources_gives_a_failed_list_another_chance(void **state)
+{
+    configure(RESOURCES(LISTING));
+    query("");
+    agent_exits("a", 1);
+    configure(RESOURCES(LISTING "<primitive id='web' class='ocf' provider='p' type='t'/>"));
+    forget();
+    query("");
+    expect(LIST);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -195,6 +219,8 @@ int main(void)
         TEST(searches_and_commands_wait_for_their_own_agents_metadata),
         TEST(a_search_goes_on_when_a_hanging_agent_is_replaced),
         TEST(metadata_is_read_again_only_while_a_device_needs_it),
+        TEST(an_empty_list_is_not_kept),
+        TEST(a_change_of_the_resources_gives_a_failed_list_another_chance),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
