@@ -52,7 +52,8 @@ CORES = {
                  "log_result",
     ),
     "fencer": Core(
-        sources("stonithd", "core/fencing_core core/fencing_peers devices/self_fencing devices/topology")
+        sources("stonithd", "core/fencing_core core/fencing_peers core/fencing_watchdog")
+        + sources("stonithd/devices", "self_fencing topology")
         + sources("stonithd/fencer", "commands configuration device_table jobs search"),
         tests=r"unit/stonithd/[^.]*$|cluster-sim",
         left_out="log_end log_result",

@@ -3,6 +3,7 @@
 
 #include "cib/cib_client.h"
 #include "stonithd/devices/self_fencing.h"
+#include "tests/sim/cluster/fencing.h"
 
 static const struct plan self_fencing = {
     .fencing = true, .no_switch = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};
@@ -22,6 +23,8 @@ static const struct plan sbd_only_mixed = {.fencing = true,
                                            .singles = 1,
                                            .no_quorum_policy = "freeze",
                                            .upstream = 1U << 0};
+static const struct plan switch_and_sbd = {
+    .fencing = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};
 
 /* ---- steps ---- */
 
@@ -192,6 +195,15 @@ static bool target_refuses_the_reset(struct world *c)
     return is_reset_once(c, h) && reached(c, "answered instead of resetting itself");
 }
 
+static void order_reset_unread(struct world *c, struct host *h)
+{
+    admin_fence(dc_of(c), h->name);
+    for (unsigned steps = 0; steps < 100000 && !has_logged(c, "to self-fence"); steps++) {
+        cluster_advance(c, SIM_MS / 100);
+    }
+    daemon_pause(daemon_of(h, FENCED), c->sim->now + 24 * SIM_SECOND);
+}
+
 static bool target_reads_the_order_late(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -199,12 +211,54 @@ static bool target_reads_the_order_late(struct world *c)
     if (!bring(c, h)) {
         return false;
     }
-    admin_fence(dc_of(c), h->name);
-    for (unsigned steps = 0; steps < 100000 && !has_logged(c, "to self-fence"); steps++) {
-        cluster_advance(c, SIM_MS / 100);
-    }
-    daemon_pause(daemon_of(h, FENCED), c->sim->now + 24 * SIM_SECOND);
+    order_reset_unread(c, h);
     return is_reset_once(c, h);
+}
+
+/* The ring misses it shortly before the first wait ends, and its sbd needs 5 s from then. */
+static bool target_is_cut_off_with_the_order_unread(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    order_reset_unread(c, h);
+    seconds(c, 2);
+    return recovers_from(c, h) && expect(c, h->successes_reported > 0, "the node does not count as fenced");
+}
+
+static bool member_has_no_fencer(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    h->launcher_hangs = true;
+    daemon_kill(daemon_of(h, FENCED));
+    seconds(c, 2);
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 50);
+    bool is_spared = h->successes_reported == 0 && h->sbd.resets == 0;
+
+    host_power_off(h, "is switched off by the administrator");
+    return reached(c, "is still a member") && expect(c, is_spared, "the member counts as fenced");
+}
+
+static bool switch_loses_power_too(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    fence_device_find(c, "Fencing")->health = HANGS;
+    host_power_off(h, "power fails");
+    seconds(c, 60);
+    fence_device_find(c, "Fencing")->health = WORKS;
+    return reached(c, "unless %s answers first") &&
+           expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
 }
 
 static bool watchdog_at_a_cold_start(struct world *c)
@@ -602,6 +656,12 @@ const struct scenario watchdog_scenarios[] = {
      "a member answers instead of resetting itself, and its sbd does not act"},
     {"watchdog/order-unread", 92, 3, &self_fencing, target_reads_the_order_late,
      "a member's fencer pauses for longer than the wait for its watchdog"},
+    {"watchdog/order-cut-off", 92, 3, &self_fencing, target_is_cut_off_with_the_order_unread,
+     "a member is cut off before it has read the order to reset itself"},
+    {"watchdog/no-fencer", 92, 3, &self_fencing, member_has_no_fencer,
+     "a member whose fencer does not start again is to be reset"},
+    {"watchdog/dead-switch", 92, 3, &switch_and_sbd, switch_loses_power_too,
+     "a node loses its power together with its switch, whose agent hangs"},
     {"watchdog/cold-start", 93, 3, &self_fencing, watchdog_at_a_cold_start,
      "a node with sbd is missing at a cold start"},
     {"watchdog/negative-timeout", 94, 3, &sbd_only, watchdog_is_slower_on_the_target,
