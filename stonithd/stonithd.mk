@@ -118,6 +118,12 @@ tests_unit_stonithd_test_client_waits_LDADD = $(libstonithclient) $(CMOCKA_LIBS)
 tests_unit_stonithd_test_client_waits_LDFLAGS = $(AM_LDFLAGS) \
 	-Wl,--wrap=ipc_connect_within,--wrap=ipc_disconnect,--wrap=ipc_call,--wrap=ipc_send,--wrap=ipc_conn_fd \
 	-Wl,--wrap=ipc_conn_alive,--wrap=ipc_conn_dispatch,--wrap=g_timeout_add_full,--wrap=poll
+unit_tests += tests/unit/stonithd/test_first_read
+tests_unit_stonithd_test_first_read_SOURCES = tests/unit/stonithd/test_first_read.c stonithd/daemon/fenced_cib.c
+tests_unit_stonithd_test_first_read_LDADD = $(libfencer) $(libcibclient) $(CMOCKA_LIBS)
+tests_unit_stonithd_test_first_read_LDFLAGS = $(AM_LDFLAGS) \
+	-Wl,--wrap=cib_connect,--wrap=cib_attach,--wrap=cib_subscribe,--wrap=cib_send,--wrap=daemon_exit \
+	-Wl,--wrap=fencer_expect_configuration,--wrap=fencer_configure
 unit_tests += tests/unit/stonithd/test_agent_error
 tests_unit_stonithd_test_agent_error_LDADD = $(libfencer) $(CMOCKA_LIBS)
 endif
@@ -125,7 +131,7 @@ endif
 TESTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh \
 	tests/interop/stonithd/test_fencer_peers.sh
 TESTS += tests/interop/stonithd/test_device_location.py tests/interop/stonithd/test_rehearsed_fencing.py
-LONG_TESTS += tests/interop/stonithd/test_own_agents.py
+LONG_TESTS += tests/interop/stonithd/test_own_agents.py tests/interop/stonithd/test_device_settings.py
 LONG_LAB_TESTS += tests/lab/test_glue_plugin.py
 LONG_TESTS += tests/interop/stonithd/test_agent_options.py
 

@@ -32,6 +32,15 @@ def prepare():
 
 
 @contextlib.contextmanager
+def daemon(*command):
+    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
+        try:
+            yield
+        finally:
+            process.terminate()
+
+
+@contextlib.contextmanager
 def corosync():
     """Pacemaker 3.0's fencer does not start without one."""
     for folder in ("/etc/corosync", "/var/lib/corosync"):

@@ -4,7 +4,6 @@ fences it, and upstream's fencers do the same. Where those of Debian 12 and 13 d
 One node is left, and is asked to fence each of the others. Speaks TAP."""
 import argparse
 import concurrent.futures
-import contextlib
 import copy
 import json
 import os
@@ -16,7 +15,7 @@ import xml.etree.ElementTree as ET
 
 from lib import cibs, tap, tree, upstream
 from lib.hosts import lab as L
-from fencers import PRIVATE, RELEASES, corosync, prepare
+from fencers import PRIVATE, RELEASES, corosync, daemon, prepare
 
 TARGETS = ["far1", "far2", "far3", "far4"]
 DEVICES = ["one", "two", "three"]
@@ -72,15 +71,6 @@ class Case:
 
 
 # ---- the fencers, each in namespaces of its own ----
-
-@contextlib.contextmanager
-def daemon(*command):
-    with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL) as process:
-        try:
-            yield
-        finally:
-            process.terminate()
-
 
 def fenced_by(fencer, case):
     def is_fenced(target):
