@@ -22,9 +22,9 @@ void pe_summary(pe_sched *s, pe_summary_fn fn, void *arg);
 /* The line as text, its columns as wide as the model says; the caller's to g_free(). */
 char *pe_summary_text(const pe_sched *s, const struct pe_summary_line *line);
 
-/* Of a cluster that has decided: whether it will do the action, which is no mere milestone. */
+/* Of a cluster that has decided: whether it will do the action, which is no milestone or notification. */
 bool pe_action_left(const pe_action *a);
-/* Whether nothing is left to do and nothing under way but recurring monitors. */
+/* Whether nothing is left to do and nothing is under way, not even the first run of a monitor. */
 bool pe_at_rest(const pe_sched *s);
 
 #endif

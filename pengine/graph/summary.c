@@ -280,7 +280,27 @@ void pe_summary_log_pass(pe_sched *s)
 bool pe_action_left(const pe_action *a)
 {
     return (a->flags & (AF_OPTIONAL | AF_PSEUDO)) == 0 && (a->flags & AF_RUNNABLE) != 0 &&
-           (a->task != TASK_OTHER || a->rsc != NULL || a->node != NULL);
+           a->task != TASK_NOTIFY && (a->task != TASK_OTHER || a->rsc != NULL || a->node != NULL);
+}
+
+/* Whether an operation is pending for it, for a member or instance, or for a part of a replica. */
+static bool is_under_way(const pe_rsc *r)
+{
+    if (r == NULL) {
+        return false;
+    }
+    bool found = r->pending_task != NULL;
+
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        found = found || is_under_way(r->children.v[i]);
+    }
+    for (uint32_t i = 0; r->variant == PE_BUNDLE && i < r->bundle->n; i++) {
+        const struct pe_replica *b = &r->bundle->replicas[i];
+
+        found = found || is_under_way(b->ip) || is_under_way(b->container) || is_under_way(b->remote) ||
+                is_under_way(b->child);
+    }
+    return found;
 }
 
 bool pe_at_rest(const pe_sched *s)
@@ -291,9 +311,7 @@ bool pe_at_rest(const pe_sched *s)
         }
     }
     for (uint32_t i = 0; i < s->resources.n; i++) {
-        const char *task = s->resources.v[i]->pending_task;
-
-        if (task != NULL && strcmp(task, "monitor") != 0) {
+        if (is_under_way(s->resources.v[i])) {
             return false;
         }
     }

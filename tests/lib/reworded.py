@@ -102,6 +102,11 @@ TEXTS = {
         "Resource '{0}' is {1} on {2} nodes, so the cluster chooses which instance, if any, moves to {3}",
     "A value for '{}' [4] '{}', performing {} [4] '{}'":
         "'{0}' is set in the child '{1}', so the {2} applies to the child and not to '{3}'",
+    "WARNING: There is [5] '{}' called '{}' (id={}) [8] override":
+        "WARNING: '{0}' has a meta-attribute '{1}' (id={2})\nAdd --meta to change it, or --force to set a "
+        "parameter of the same name",
+    "{} is active on more [7] for {}":
+        "{0} is active on several nodes, so rules that ask for the node do not count for {1}",
     "The supplied command [2] dangerous.": "This command makes a change that cannot be undone.",
     "constraint '{}' with [6] {} on {}.":
         "constraint '{0}' for {1} on {2} (score -INFINITY).",

@@ -101,7 +101,7 @@ static const struct command commands[] = {
      "Forbid the resource on --node (default: where it runs) until --clear or --lifetime", NULL, false},
     {"clear", 'U', res_cmd_clear, NEED_CIB | NEED_RSC_IF_NAMED | NO_INSTANCE,
      "Undo --move and --ban, for --node or for all nodes", NULL, false},
-    {"restart", 0, res_cmd_restart, NEED_CIB | NEED_RSC,
+    {"restart", 0, res_cmd_restart, NEED_CIB | NEED_RSC | NO_INSTANCE,
      "Stop the resource and start it again, waiting for both; its dependents restart too", NULL, false},
     {"wait", 0, res_cmd_wait, NEED_CIB, "Return when the cluster has no action left to run", NULL, false},
     {"delete", 'D', res_cmd_delete, NEED_CIB | NEED_RSC | ANY_INSTANCE,
@@ -200,7 +200,7 @@ static const GOptionEntry additional_entries[] = {
     {"operation", 'n', 0, G_OPTION_ARG_STRING, &res.o.operation,
      "With --cleanup: only failures of this action, such as monitor (default: all)", "OPERATION"},
     {"interval", 'I', 0, G_OPTION_ARG_STRING, &res.o.interval,
-     "With --operation: only the one that recurs at this interval (seconds, or with a unit)", "N"},
+     "With --operation: its interval, in seconds or with a unit (default: 0, not recurring)", "N"},
     {"class", 0, 0, G_OPTION_ARG_STRING, &res.o.agent_class,
      "For --validate and --force-* without -r: the agent's class, such as ocf", "CLASS"},
     {"agent", 0, 0, G_OPTION_ARG_STRING, &res.o.agent_type, "With --class: the agent's name, such as IPaddr2",
@@ -229,8 +229,9 @@ static const GOptionEntry additional_entries[] = {
     {"recursive", 0, 0, G_OPTION_ARG_NONE, &res.o.recursive,
      "Follow colocation chains (with --constraints, -p -m)", NULL},
     {"force", 'f', 0, G_OPTION_ARG_NONE, &res.o.force,
-     "With --move: also ban the present node. With --cleanup, --refresh and --meta: the member, not its "
-     "parent. With --force-*: even for an active clone",
+     "With --move: also ban the present node. With --clear -N: also end a --move to another node. With "
+     "--cleanup, --refresh and --meta: the member, not its parent. With -p: even if a meta-attribute has "
+     "that name. With --force-*: even for an active clone",
      NULL},
     {"xml-file", 'x', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_FILENAME, &res.o.xml_file, NULL, "FILE"},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
@@ -474,6 +475,12 @@ static crm_exit_t check(void)
     return check_times();
 }
 
+/* Of a clone, or a member of one instance of a cloned group. */
+static bool names_instance(void)
+{
+    return pe_is_clone(pe_top(res.rsc)) && strchr(res.o.resource, ':') != NULL;
+}
+
 /* What -r and -N name must exist. */
 static crm_exit_t check_names(void)
 {
@@ -481,8 +488,7 @@ static crm_exit_t check_names(void)
         out_tool_err(res.out, "Resource '%s' not found", res.o.resource);
         return CRM_EX_NOSUCH;
     }
-    if ((command->need & NO_INSTANCE) != 0 && res.rsc != NULL && pe_is_clone(res.rsc->parent) &&
-        strchr(res.o.resource, ':') != NULL) {
+    if ((command->need & NO_INSTANCE) != 0 && res.rsc != NULL && names_instance()) {
         out_tool_err(res.out, "Cannot operate on clone resource instance '%s'", res.o.resource);
         return CRM_EX_INVALID_PARAM;
     }

@@ -80,9 +80,10 @@ void res_show_checks(struct res *r, const pe_rsc *rsc);
 int res_refresh(struct res *r);
 /* A CIB with only what decides the parameters of -r, the caller's. NULL: that takes the whole CIB. */
 xmlNode *res_excerpt(const struct res *r);
-/* Keep -r off a node without a word, as --ban does, and undo it. */
-int res_keep_off(struct res *r, const char *node);
-int res_let_back(struct res *r, const char *node);
+/* Keep -r off -N without a word, as --ban does, but leave a ban alone that is there already. *id: of the
+ * constraint, also after a failure; g_free(). */
+int res_keep_off(struct res *r, char **id);
+int res_remove_location(struct res *r, const char *id);
 /* The resource's element as the configuration has it, without what templates add, which rsc->xml has. NULL:
  * it has none, as the parts of bundles. */
 xmlNode *res_configured(const struct res *r, const pe_rsc *rsc);
@@ -93,7 +94,18 @@ xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *set
 int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
                      const char *value);
 
+/* ---- crm_resource_wait.c ---- */
+#define RES_POLL_MS 2000
+int64_t res_now_ms(void);
+/* When a command that begins to wait now has to give up. */
+int64_t res_deadline(const struct res *r);
+/* The scheduler's decision on a CIB, such as r->scheduled; pe_free() it before that CIB goes. */
+pe_sched *res_decide(const struct res *r, xmlNode *cib);
+
 /* ---- crm_resource_holders.c ---- */
+/* Adds rsc if it is a primitive, else its members, instances or the parts of its replicas. */
+void res_add_primitives(pe_rsc *rsc, GPtrArray *primitives);
+GPtrArray *res_all_primitives(const pe_sched *s);
 bool res_has_nvpair(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name);
 /* Adds all below rsc that have an nvpair of that name themselves, members before their group. */
 void res_add_members_with(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,

@@ -35,12 +35,12 @@ static const char *constraint_role(const struct res *r)
     return has_old_roles ? "Master" : "Promoted";
 }
 
-static xmlNode *constraint(const struct res *r, const char *prefix, const char *suffix)
+static xmlNode *constraint(const struct res *r, const char *id)
 {
     xmlNode *top = xml_new("constraints");
     xmlNode *location = xml_add(top, "rsc_location");
 
-    xml_setf(location, "id", "%s%s%s", prefix, r->o.resource, suffix);
+    xml_set(location, "id", id);
     xml_set(location, "rsc", r->o.resource);
     xml_set(location, "role", constraint_role(r));
     return location;
@@ -67,12 +67,17 @@ static void timed_rule(xmlNode *location, const char *const ids[3], const char *
     xml_set(e, "end", end);
 }
 
-/* One with a rule and one with a node cannot be merged, so an earlier one is replaced. */
-static int write_constraint(struct res *r, xmlNode *location)
+static bool has_location(const struct res *r, const char *id)
 {
     const xmlNode *constraints = xml_first(xml_first(r->doc, "configuration"), "constraints");
 
-    if (xml_find(constraints, "rsc_location", "id", xml_id(location)) != NULL) {
+    return xml_find(constraints, "rsc_location", "id", id) != NULL;
+}
+
+/* One with a rule and one with a node cannot be merged, so an earlier one is replaced. */
+static int write_constraint(struct res *r, xmlNode *location)
+{
+    if (has_location(r, xml_id(location))) {
         int rc = cib_replace(r->cib, "constraints", location, 0);
 
         if (rc != -ENXIO) {
@@ -84,7 +89,8 @@ static int write_constraint(struct res *r, xmlNode *location)
 
 static int prefer(struct res *r, const char *node)
 {
-    xmlNode *location = constraint(r, "cli-prefer-", ""), *top = location->parent;
+    g_autofree char *id = g_strconcat("cli-prefer-", r->o.resource, NULL);
+    xmlNode *location = constraint(r, id), *top = location->parent;
     char end[48];
     int rc;
 
@@ -121,11 +127,14 @@ static void ban_warning(struct res *r, const char *id, const char *node)
              id, r->o.resource, node, r->o.resource, what, node);
 }
 
-static int ban(struct res *r, const char *node, bool tell)
+static char *ban_id(const struct res *r, const char *node)
 {
-    char *suffix = g_strdup_printf("-on-%s", node);
-    xmlNode *location = constraint(r, "cli-ban-", suffix), *top = location->parent;
-    const char *id = xml_id(location);
+    return g_strdup_printf("cli-ban-%s-on-%s", r->o.resource, node);
+}
+
+static int write_ban(struct res *r, const char *id, const char *node, bool tell)
+{
+    xmlNode *location = constraint(r, id), *top = location->parent;
     char end[48];
     int rc;
 
@@ -150,8 +159,22 @@ static int ban(struct res *r, const char *node, bool tell)
     }
     rc = write_constraint(r, location);
     xml_free(top);
-    g_free(suffix);
     return rc;
+}
+
+static int ban(struct res *r, const char *node)
+{
+    g_autofree char *id = ban_id(r, node);
+
+    return write_ban(r, id, node, true);
+}
+
+int res_keep_off(struct res *r, char **id)
+{
+    g_autofree char *usual = ban_id(r, r->node->name);
+
+    *id = g_strconcat(usual, has_location(r, usual) ? "-restart" : "", NULL);
+    return write_ban(r, *id, r->node->name, false);
 }
 
 /* ---- clear ---- */
@@ -203,7 +226,18 @@ static bool is_ours(struct res *r, const xmlNode *location, const char *rsc, con
     if (r->o.expired && !rule_expired(r, location)) {
         return false;
     }
-    return node == NULL || (at != NULL ? strcasecmp(at, node) == 0 : rule_names_node(location, node));
+    if (node == NULL || (prefers && r->o.force && !r->o.expired)) {
+        return true;
+    }
+    return at != NULL ? strcasecmp(at, node) == 0 : rule_names_node(location, node);
+}
+
+int res_remove_location(struct res *r, const char *id)
+{
+    xmlNode *gone XML_AUTO = xml_new("rsc_location");
+
+    xml_set(gone, "id", id);
+    return cib_delete(r->cib, "constraints", gone, 0);
 }
 
 /* Removes constraints this tool made; returns how many, or a negative result. */
@@ -212,16 +246,13 @@ static int clear(struct res *r, const char *rsc, const char *node, bool prefers_
     int removed = 0;
 
     xml_foreach(location, xml_first(xml_first(r->doc, "configuration"), "constraints"), "rsc_location") {
-        xmlNode *gone XML_AUTO = NULL;
         int rc;
 
         if (!is_ours(r, location, rsc, node) ||
             (!prefers_too && g_str_has_prefix(xml_id(location), "cli-prefer-"))) {
             continue;
         }
-        gone = xml_new("rsc_location");
-        xml_set(gone, "id", xml_id(location));
-        rc = cib_delete(r->cib, "constraints", gone, 0);
+        rc = res_remove_location(r, xml_id(location));
         if (rc != 0) {
             return rc;
         }
@@ -241,19 +272,7 @@ crm_exit_t res_cmd_clear(struct res *r)
     return rc < 0 ? pcmk_rc_to_exit(rc) : CRM_EX_OK;
 }
 
-int res_let_back(struct res *r, const char *node)
-{
-    int rc = clear(r, r->o.resource, node, false, false);
-
-    return rc < 0 ? rc : 0;
-}
-
 /* ---- move, ban ---- */
-
-int res_keep_off(struct res *r, const char *node)
-{
-    return ban(r, node, false);
-}
 
 static void add_places(const pe_rsc *rsc, GPtrArray *places)
 {
@@ -285,10 +304,10 @@ static GPtrArray *places_of(const pe_rsc *rsc, bool promoted)
     return places;
 }
 
-/* The only node where it is active (with --promoted: promoted), else one of them. */
-static pe_node *only_active_node(const struct res *r, unsigned *count)
+/* The only node where it is active, or promoted, else one of them. */
+static pe_node *only_node(const struct res *r, bool promoted, unsigned *count)
 {
-    GPtrArray *places = places_of(r->rsc, r->o.promoted);
+    GPtrArray *places = places_of(r->rsc, promoted);
     pe_node *found = places->len > 0 ? places->pdata[0] : NULL;
 
     *count = places->len;
@@ -309,7 +328,7 @@ static pe_node *only_promoted_node(const struct res *r)
 crm_exit_t res_cmd_ban(struct res *r)
 {
     unsigned count = 1;
-    pe_node *node = r->node != NULL ? r->node : only_active_node(r, &count);
+    pe_node *node = r->node != NULL ? r->node : only_node(r, r->o.promoted, &count);
 
     if (count != 1) {
         node = only_promoted_node(r);
@@ -322,13 +341,14 @@ crm_exit_t res_cmd_ban(struct res *r)
                      r->o.resource, r->o.promoted ? "being promoted" : "running");
         return CRM_EX_USAGE;
     }
-    return pcmk_rc_to_exit(ban(r, node->name, true));
+    return pcmk_rc_to_exit(ban(r, node->name));
 }
 
 static crm_exit_t move_to(struct res *r, pe_node *target)
 {
     unsigned count;
-    pe_node *now = only_active_node(r, &count);
+    bool has_promoted = pe_is_clone(r->rsc) && pe_state(r->rsc, true) == ROLE_PROMOTED;
+    pe_node *now = only_node(r, r->o.promoted || has_promoted, &count);
     int rc;
 
     if (count == 1 && now == target && !r->o.force) {
@@ -340,7 +360,7 @@ static crm_exit_t move_to(struct res *r, pe_node *target)
     }
     if (rc == 0 && r->o.force) {
         if (count == 1 && now != target) {
-            rc = ban(r, now->name, true);
+            rc = ban(r, now->name);
         } else if (count > 1) {
             out_info(r->out,
                      "Resource '%s' is %s on %u nodes, so the cluster chooses which instance, if any, moves "
@@ -359,7 +379,7 @@ crm_exit_t res_cmd_move(struct res *r)
         return res_cmd_ban(r);
     }
     if (r->o.promoted && !(r->rsc->variant == PE_CLONE && r->rsc->promotable)) {
-        if (pe_top(r->rsc)->promotable && r->rsc->variant == PE_PRIMITIVE) {
+        if (pe_top(r->rsc)->promotable) {
             r->rsc = pe_top(r->rsc);    /* the constraint names what was typed, so that --clear finds it */
         } else {
             out_info(r->out, "Ignoring --promoted option: %s is not promotable", r->o.resource);

@@ -26,7 +26,7 @@ xmlNode *res_configured(const struct res *r, const pe_rsc *rsc)
     return xml;
 }
 
-static const char *value_in_effect(struct res *r, const char *name)
+static const char *value_in_effect(struct res *r, pe_node *node, const char *name)
 {
     if (r->o.in_element) {
         return xml_get(r->rsc->xml, name);
@@ -43,13 +43,21 @@ static const char *value_in_effect(struct res *r, const char *name)
     if (r->o.meta) {
         return pe_meta(r->rsc, name);
     }
-    return pe_table_get(pe_params(r->s, r->rsc, r->rsc->running.n > 0 ? r->rsc->running.v[0] : NULL), name);
+    return pe_table_get(pe_params(r->s, r->rsc, node), name);
 }
 
 crm_exit_t res_cmd_get_parameter(struct res *r)
 {
     const char *name = r->o.argument;
-    const char *value = value_in_effect(r, name);
+    unsigned places;
+    pe_node *node = pe_current(r->rsc, &places, NULL);
+
+    if (places > 1) {
+        out_err(r->out, "%s is active on several nodes, so rules that ask for the node do not count for %s",
+                r->rsc->id, name);
+        node = NULL;
+    }
+    const char *value = value_in_effect(r, node, name);
 
     if (value == NULL) {
         out_err(r->out, "Attribute '%s' not found for '%s'", name,
@@ -162,7 +170,7 @@ int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *tag, const ch
     return old != NULL ? delete_nvpair(r, rsc->xml, old) : 0;
 }
 
-/* With --recursive: the same change to everything that must be where this is. */
+/* With --recursive, a value is also given to everything that must be where this is. */
 static int write_recursive(struct res *r, const pe_rsc *rsc, const char *value, GHashTable *seen)
 {
     int rc = 0;
@@ -182,7 +190,7 @@ static int write_recursive(struct res *r, const pe_rsc *rsc, const char *value, 
             rc = 0;
         }
     }
-    for (guint k = 0; r->o.recursive && r->o.meta && k < holders->len; k++) {
+    for (guint k = 0; r->o.recursive && r->o.meta && value != NULL && k < holders->len; k++) {
         const pe_rsc *holder = holders->pdata[k];
 
         for (uint32_t i = 0; rc == 0 && i < holder->with_this.n; i++) {
@@ -287,13 +295,32 @@ static crm_exit_t write_parameter(struct res *r, const char *value)
     return pcmk_rc_to_exit(rc);
 }
 
+/* A forgotten --meta would change the parameters, and so restart the resource. */
+static bool refuses_as_meta(struct res *r)
+{
+    const pe_rsc *top = pe_top(r->rsc);
+    unsigned count;
+
+    if (r->o.meta || r->o.utilization || r->o.in_element || r->o.force) {
+        return false;
+    }
+    const xmlNode *pair = res_find_nvpair(r, top, "meta_attributes", r->o.argument, &count);
+
+    if (pair != NULL) {
+        out_err(r->out, "WARNING: '%s' has a meta-attribute '%s' (id=%s)", top->id, r->o.argument,
+                xml_id(pair));
+        out_err(r->out, "Add --meta to change it, or --force to set a parameter of the same name");
+    }
+    return pair != NULL;
+}
+
 crm_exit_t res_cmd_set_parameter(struct res *r)
 {
     if (r->o.value == NULL || *r->o.value == '\0') {
         out_tool_err(r->out, "You need to supply a value with the -v option");
         return CRM_EX_USAGE;
     }
-    return write_parameter(r, r->o.value);
+    return refuses_as_meta(r) ? CRM_EX_MULTIPLE : write_parameter(r, r->o.value);
 }
 
 crm_exit_t res_cmd_delete_parameter(struct res *r)

@@ -1,28 +1,18 @@
-/* crm_resource: what changes the cluster's state: forgetting history,
- * injecting failures, waiting, restarting. */
+/* crm_resource: requests to the controller: forgetting history, and injecting failures. */
 #include "config.h"
 #include "tools/resource/crm_resource.h"
 
 #include <errno.h>
-#include <signal.h>
-#include <stdlib.h>
 #include <string.h>
-#include <time.h>
-#include <unistd.h>
 
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/inspect.h"
-#include "pengine/summary.h"
 #include "tools/resource/controller_rsc.h"
 #include "tools/status/status.h"
 
 #define REPLY_TIMEOUT_MS 60000
-#define WAIT_DEFAULT_MS (60 * 60 * 1000)
-#define POLL_SECONDS 2
-
-/* ---- forgetting ---- */
 
 struct forget {
     struct res *r;
@@ -30,6 +20,7 @@ struct forget {
     unsigned replies;                  /* expected */
     bool failures_only;
     bool dry_run;
+    GHashTable *cleaned;               /* of cleaned_key() */
 };
 
 static struct controller_rsc controller_rsc_of(const pe_rsc *rsc)
@@ -43,10 +34,15 @@ static struct controller_rsc controller_rsc_of(const pe_rsc *rsc)
                                    .type = rsc->type};
 }
 
+static bool is_connected(const pe_node *remote)
+{
+    return remote->conn != NULL && remote->conn->running.n > 0;
+}
+
 /* The cluster node whose controller handles a node: itself, or where the remote node's connection runs. */
 static const char *router_of(const pe_node *n)
 {
-    if (n->type == PE_REMOTE && n->conn != NULL && n->conn->running.n > 0) {
+    if (n->type == PE_REMOTE && is_connected(n)) {
         return n->conn->running.v[0]->name;
     }
     return n->name;
@@ -64,7 +60,7 @@ static bool operation_matches(const struct res *r, const xmlNode *op)
         strcmp(task, r->o.operation) != 0) {
         return false;
     }
-    return r->o.interval == NULL || interval_parse(r->o.interval, NULL) == interval;
+    return interval_parse(r->o.interval, NULL) == interval;
 }
 
 static bool has_failure(const struct res *r, const pe_rsc *rsc, const pe_node *n)
@@ -113,42 +109,61 @@ static int forget_on(struct forget *f, pe_rsc *rsc, pe_node *n)
     return rc;
 }
 
-static int forget_resource(struct forget *f, pe_rsc *rsc)
+/* The instances of an anonymous clone share their name in the history, and their fail counts. */
+static char *cleaned_key(const pe_rsc *rsc, const pe_node *n)
 {
-    struct res *r = f->r;
+    return g_strdup_printf("%s %s", controller_rsc_of(rsc).id, n->name);
+}
+
+static bool has_history(const struct forget *f, pe_rsc *rsc, pe_node *n)
+{
+    return pe_known_on(rsc, n);
+}
+
+/* As with resource-discovery=never, or after the history alone was erased. */
+static bool has_only_fail_count(const struct forget *f, pe_rsc *rsc, pe_node *n)
+{
+    g_autofree char *key = cleaned_key(rsc, n);
+
+    return !g_hash_table_contains(f->cleaned, key) && pe_fail_count(f->r->s, rsc, n, NULL, 0, NULL) > 0;
+}
+
+/* To forget on an offline node is to say that nothing runs there, so such a node has to be named. */
+static int forget_where(struct forget *f, const GPtrArray *primitives,
+                        bool (*is_due)(const struct forget *f, pe_rsc *rsc, pe_node *n))
+{
+    const struct pe_node_vec *nodes = &f->r->s->nodes;
     int rc = 0;
 
-    for (uint32_t i = 0; i < rsc->children.n && rc == 0; i++) {
-        rc = forget_resource(f, rsc->children.v[i]);
-    }
-    if (rsc->children.n > 0 || rc != 0) {
-        return rc;
-    }
-    if (rsc->variant == PE_BUNDLE) {
-        for (uint32_t i = 0; i < rsc->bundle->n && rc == 0; i++) {
-            pe_rsc *const parts[] = {rsc->bundle->replicas[i].ip, rsc->bundle->replicas[i].child,
-                                     rsc->bundle->replicas[i].container, rsc->bundle->replicas[i].remote};
-
-            for (int k = 0; k < 4 && rc == 0; k++) {
-                rc = parts[k] != NULL ? forget_resource(f, parts[k]) : 0;
+    for (guint i = 0; i < primitives->len; i++) {
+        for (uint32_t k = 0; k < nodes->n && rc == 0; k++) {
+            if (nodes->v[k]->online && is_due(f, primitives->pdata[i], nodes->v[k])) {
+                g_hash_table_add(f->cleaned, cleaned_key(primitives->pdata[i], nodes->v[k]));
+                rc = forget_on(f, primitives->pdata[i], nodes->v[k]);
             }
         }
+    }
+    return rc;
+}
+
+static int forget_resource(struct forget *f, pe_rsc *rsc)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+    int rc = 0;
+
+    res_add_primitives(rsc, primitives);
+    if (f->r->node != NULL) {
+        for (guint i = 0; i < primitives->len && rc == 0; i++) {
+            rc = forget_on(f, primitives->pdata[i], f->r->node);
+        }
         return rc;
     }
-    if (rsc->variant != PE_PRIMITIVE) {
-        return 0;
+    f->cleaned = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    rc = forget_where(f, primitives, has_history);
+    if (rc == 0) {
+        rc = forget_where(f, primitives, has_only_fail_count);
     }
-    if (r->node != NULL) {
-        return forget_on(f, rsc, r->node);
-    }
-    for (uint32_t i = 0; i < r->s->nodes.n && rc == 0; i++) {
-        pe_node *n = r->s->nodes.v[i];
-
-        /* To forget on an offline node is to say that nothing runs there, so it has to be named. */
-        if (n->online && pe_known_on(rsc, n)) {
-            rc = forget_on(f, rsc, n);
-        }
-    }
+    g_clear_pointer(&f->cleaned, g_hash_table_unref);
     return rc;
 }
 
@@ -289,6 +304,9 @@ crm_exit_t res_cmd_refresh(struct res *r)
         if (rc == 0) {
             res_show_checks(r, rsc);
         }
+    } else if (r->node != NULL && r->node->type == PE_REMOTE && !is_connected(r->node)) {
+        out_err(r->out, "No cluster connection to Pacemaker Remote node %s detected", r->node->name);
+        rc = -ENXIO;
     } else if (f.dry_run) {
         out_info(r->out, "Dry run: skipping clean-up of %s due to CIB_file",
                  r->node != NULL ? r->node->name : "all nodes");
@@ -323,290 +341,11 @@ crm_exit_t res_cmd_fail(struct res *r)
         out_info(r->out, "Dry run: skipping failure of %s on %s due to CIB_file", r->rsc->id, r->node->name);
         return CRM_EX_OK;
     }
+    if (!r->node->online) {
+        out_err(r->out, "Node %s is not online", r->node->name);
+        return forget_close(&f, -ENOTCONN);
+    }
     c = controller_rsc_of(r->rsc);
     f.replies = 1;
     return forget_close(&f, controller_fail(f.controller, r->node->name, router_of(r->node), &c));
-}
-
-/* ---- waiting ---- */
-
-/* Whether the cluster still has something to do, as the scheduler sees it; prints it when print is set. */
-static bool is_busy(struct res *r, bool print)
-{
-    struct pe_input input = {.cib = r->scheduled, .now = r->s->now};
-    pe_sched *s = pe_schedule(&input);
-    bool busy = !pe_at_rest(s);
-    unsigned n = 0;
-
-    for (uint32_t i = 0; print && i < s->actions.n; i++) {
-        const pe_action *a = s->actions.v[i];
-
-        if (!pe_action_left(a)) {
-            continue;
-        }
-        if (n++ == 0) {
-            out_list_begin(r->out, NULL, NULL, "Pending actions");
-        }
-        out_list_item(r->out, NULL, "Action %d: %s%s%s", a->id, a->key, a->node != NULL ? "\ton " : "",
-                      a->node != NULL ? a->node->name : "");
-    }
-    pe_free(s);
-    if (n > 0) {
-        out_list_end(r->out);
-    }
-    return busy;
-}
-
-static long long now_ms(void)
-{
-    struct timespec t;
-
-    clock_gettime(CLOCK_MONOTONIC, &t);
-    return (long long)t.tv_sec * 1000 + t.tv_nsec / 1000000;
-}
-
-/* Signals that are held back while a resource is stopped because of us, and the one that came. */
-static sigset_t held_back;
-static int interrupted;
-
-/* An ignored signal (nohup) stays ignored. */
-static void hold_signals(void)
-{
-    static const int ends[] = {SIGINT, SIGTERM, SIGHUP};
-
-    sigemptyset(&held_back);
-    for (size_t i = 0; i < G_N_ELEMENTS(ends); i++) {
-        struct sigaction now;
-
-        if (sigaction(ends[i], NULL, &now) == 0 && now.sa_handler != SIG_IGN) {
-            sigaddset(&held_back, ends[i]);
-        }
-    }
-    sigprocmask(SIG_BLOCK, &held_back, NULL);
-}
-
-/* Ends the program when a signal came. */
-static void let_signals_through(void)
-{
-    if (interrupted != 0) {
-        raise(interrupted);
-    }
-    sigprocmask(SIG_UNBLOCK, &held_back, NULL);
-    sigemptyset(&held_back);
-}
-
-/* -EINTR when a signal that is held back ends the pause. */
-static int wait_a_little(void)
-{
-    const struct timespec pause = {.tv_sec = POLL_SECONDS};
-    int got = sigtimedwait(&held_back, NULL, &pause);
-
-    interrupted = got > 0 ? got : 0;
-    return got > 0 ? -EINTR : 0;
-}
-
-static int wait_idle(struct res *r, long long until)
-{
-    for (;;) {
-        int rc = res_refresh(r);
-
-        if (rc != 0) {
-            return rc;
-        }
-        if (!is_busy(r, false)) {
-            return 0;
-        }
-        if (now_ms() >= until) {
-            is_busy(r, true);
-            return -ETIME;
-        }
-        rc = wait_a_little();
-        if (rc != 0) {
-            return rc;
-        }
-    }
-}
-
-static long long limit_of(const struct res *r)
-{
-    return now_ms() + (r->o.timeout_ms > 0 ? (long long)r->o.timeout_ms : WAIT_DEFAULT_MS);
-}
-
-crm_exit_t res_cmd_wait(struct res *r)
-{
-    return pcmk_rc_to_exit(wait_idle(r, limit_of(r)));
-}
-
-/* ---- restart ---- */
-
-struct restart {
-    struct res *r;
-    char *id;               /* of the primitive, group, clone or bundle */
-    GPtrArray *holders;     /* ids of it and of its members with a target-role of their own */
-    GPtrArray *roles;       /* their own target-role before, or NULL */
-    const char *node;       /* only the instance there; NULL = wherever it runs */
-    long long until;        /* ms */
-};
-
-static bool runs(const struct restart *x)
-{
-    const pe_rsc *rsc = pe_rsc_by_id(x->r->s, x->id);
-
-    for (uint32_t i = 0; rsc != NULL && i < rsc->running.n; i++) {
-        if (x->node == NULL || strcmp(rsc->running.v[i]->name, x->node) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* A member with a target-role of its own would keep running if only its parent were stopped. */
-static void remember_roles(struct restart *x)
-{
-    g_autoptr(GPtrArray) holders = g_ptr_array_new();
-
-    res_add_members_with(x->r, x->r->rsc, "meta_attributes", "target-role", holders);
-    g_ptr_array_add(holders, x->r->rsc);
-    x->holders = g_ptr_array_new_with_free_func(g_free);
-    x->roles = g_ptr_array_new_with_free_func(g_free);
-    for (guint i = 0; i < holders->len; i++) {
-        const pe_rsc *rsc = holders->pdata[i];
-        unsigned count;
-        const xmlNode *pair = res_find_nvpair(x->r, rsc, "meta_attributes", "target-role", &count);
-
-        g_ptr_array_add(x->holders, g_strdup(rsc->id));
-        g_ptr_array_add(x->roles, g_strdup(xml_get(pair, "value")));
-    }
-}
-
-/* role NULL: as they were. One failure does not keep the others from being restored. */
-static int write_roles(struct restart *x, const char *role)
-{
-    int first_failure = 0;
-
-    for (guint i = 0; i < x->holders->len && (first_failure == 0 || role == NULL); i++) {
-        const pe_rsc *rsc = pe_rsc_by_id(x->r->s, x->holders->pdata[i]);
-        const char *value = role != NULL ? role : x->roles->pdata[i];
-        int rc = rsc != NULL ? res_write_nvpair(x->r, rsc, "meta_attributes", "target-role", value) : 0;
-
-        first_failure = first_failure != 0 ? first_failure : rc;
-    }
-    return first_failure;
-}
-
-/* Keep it stopped, by a ban where only one instance is meant. */
-static int stop_it(struct restart *x)
-{
-    if (x->node != NULL) {
-        return res_keep_off(x->r, x->node);
-    }
-    return write_roles(x, "stopped");
-}
-
-static int let_it_start(struct restart *x)
-{
-    int rc = res_refresh(x->r);
-
-    if (rc != 0) {
-        return rc;
-    }
-    return x->node != NULL ? res_let_back(x->r, x->node) : write_roles(x, NULL);
-}
-
-static void say_waiting(const struct restart *x, const char *what)
-{
-    if (x->node == NULL) {
-        out_info(x->r->out, "Waiting for 1 resources to %s:\n * %s", what, x->id);
-    }
-}
-
-/* Stop it and wait; whatever happens, it must not stay stopped because of us. */
-static int stop_for_a_while(struct restart *x)
-{
-    int rc, restored;
-
-    hold_signals();
-    rc = stop_it(x);
-    if (rc == 0) {
-        say_waiting(x, "stop");
-        rc = wait_idle(x->r, x->until);
-    }
-    while (rc == 0 && runs(x) && now_ms() < x->until) {
-        rc = wait_a_little();
-        rc = rc != 0 ? rc : wait_idle(x->r, x->until);
-    }
-    if (rc == -EINTR) {
-        out_err(x->r->out, "Interrupted: %s may start again", x->id);
-    }
-    restored = let_it_start(x);
-    let_signals_through();
-    return rc != 0 ? rc : restored;
-}
-
-static int restart(struct restart *x)
-{
-    int rc = stop_for_a_while(x);
-
-    if (rc == 0) {
-        say_waiting(x, "start again");
-        rc = wait_idle(x->r, x->until);
-    }
-    return rc;
-}
-
-/* A primitive of it that the cluster would not stop, or NULL. */
-static const pe_rsc *unmanaged_part(const pe_rsc *rsc, const pe_node *where)
-{
-    const pe_rsc *found = NULL;
-
-    for (uint32_t i = 0; i < rsc->children.n && found == NULL; i++) {
-        found = unmanaged_part(rsc->children.v[i], where);
-    }
-    for (uint32_t i = 0; rsc->variant == PE_BUNDLE && i < rsc->bundle->n && found == NULL; i++) {
-        found = unmanaged_part(rsc->bundle->replicas[i].container, where);
-    }
-    if (rsc->variant != PE_PRIMITIVE || rsc->managed || rsc->running.n == 0 ||
-        (where != NULL && !pe_runs_on(rsc, where))) {
-        return found;
-    }
-    return rsc;
-}
-
-crm_exit_t res_cmd_restart(struct res *r)
-{
-    struct restart x = {.r = r, .until = limit_of(r)};
-    const pe_rsc *unmanaged;
-    int rc;
-
-    if (pe_top(r->rsc)->variant == PE_CLONE || pe_top(r->rsc)->variant == PE_BUNDLE) {
-        r->rsc = pe_top(r->rsc);
-        g_free(r->o.resource);
-        r->o.resource = g_strdup(r->rsc->id);
-        x.node = r->o.node;
-    }
-    if (r->rsc->running.n == 0 || (r->o.node != NULL && (r->node == NULL || !pe_runs_on(r->rsc, r->node)))) {
-        if (r->o.node != NULL) {
-            out_err(r->out, "%s is not running on %s and so cannot be restarted", r->o.resource, r->o.node);
-        } else {
-            out_err(r->out, "%s is not running anywhere and so cannot be restarted", r->o.resource);
-        }
-        return CRM_EX_NOSUCH;
-    }
-    unmanaged = unmanaged_part(r->rsc, r->node);
-    if (unmanaged != NULL) {
-        out_tool_err(r->out, "%s cannot be restarted: %s is unmanaged, so the cluster would not stop it",
-                     r->o.resource, unmanaged->id);
-        return CRM_EX_UNSAFE;
-    }
-    r->o.meta = TRUE;
-    x.id = g_strdup(xml_id(r->rsc->xml));
-    remember_roles(&x);
-    rc = restart(&x);
-    if (rc != 0) {
-        out_tool_err(r->out, "Could not complete restart of %s: %s", x.id, pcmk_strerror(rc));
-    }
-    g_free(x.id);
-    g_ptr_array_unref(x.holders);
-    g_ptr_array_unref(x.roles);
-    return pcmk_rc_to_exit(rc);
 }

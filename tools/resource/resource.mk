@@ -4,6 +4,8 @@ crm_resource_SOURCES = tools/resource/crm_resource.c tools/resource/crm_resource
 	tools/resource/crm_resource_cts.c tools/resource/crm_resource_options.c tools/resource/crm_resource_holders.c \
 	tools/resource/crm_resource_digests.c \
 	tools/resource/crm_resource_excerpt.c tools/resource/crm_resource_runtime.c \
+	tools/resource/crm_resource_restart.c tools/resource/crm_resource_wait.c \
+	tools/resource/restart_watch.c tools/resource/restart_watch.h \
 	tools/resource/crm_resource_why.c tools/resource/controller_rsc.c tools/resource/controller_rsc.h \
 	tools/resource/unit_lines.c tools/resource/unit_lines.h
 crm_resource_LDADD = $(liblivefacts) $(libstatus) $(liboptionlist) $(libfencedoptions) $(liblrmdclient) \

@@ -122,9 +122,10 @@ class Cluster:
         return dc if dc and "S_IDLE" in dc.run("crmadmin", "-S", name, check=False).stdout else None
 
     def at_rest(self):
-        """The DC is idle, and what the CIB asks for is done."""
+        """The DC is idle, and what the CIB asks for is done. With a short timeout, Quorate looks at once."""
         dc = self.idle()
-        return dc and dc.run("crm_resource", "--wait", "--timeout=60s", check=False).returncode == 0
+        return dc and any(dc.run("crm_resource", "--wait", "--timeout=" + limit, check=False).returncode == 0
+                          for limit in ("1ms", "60s"))
 
     def wait_rest(self, timeout=120):
         L.wait_until(self.at_rest, timeout, lambda: "the cluster to come to rest; crm_mon says:\n" +
