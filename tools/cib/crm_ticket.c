@@ -519,15 +519,11 @@ static crm_exit_t check_names(const struct site *site)
     return CRM_EX_OK;
 }
 
-static void apply_changes(xmlNode *state)
+static void set_attributes(xmlNode *state, bool was_granted)
 {
-    bool was_granted = xml_get_true(state, "granted");
     GHashTableIter iter;
     gpointer name, value;
 
-    for (guint i = 0; i < opt.deletes->len; i++) {
-        xml_unset(state, opt.deletes->pdata[i]);
-    }
     g_hash_table_iter_init(&iter, opt.sets);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         xml_set(state, name, value);
@@ -537,24 +533,43 @@ static void apply_changes(xmlNode *state)
     }
 }
 
+static bool deletes_from(const xmlNode *state)
+{
+    for (guint i = 0; i < opt.deletes->len; i++) {
+        if (xml_get(state, opt.deletes->pdata[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int replace_state(const struct site *site, const xmlNode *old)
+{
+    XML_AUTO xmlNode *state = xml_copy(old);
+
+    for (guint i = 0; i < opt.deletes->len; i++) {
+        xml_unset(state, opt.deletes->pdata[i]);
+    }
+    set_attributes(state, xml_get_true(old, "granted"));
+    return cib_replace(site->cib, "status", state, call_options());
+}
+
+/* Only a replacement can delete an attribute. But it undoes what others have changed since the query, and
+ * makes all nodes join again, so any other change sends only its own attributes. */
 static int write_state(const struct site *site, const xmlNode *old)
 {
-    XML_AUTO xmlNode *status = NULL;
-    xmlNode *state;
+    if (deletes_from(old)) {
+        return replace_state(site, old);
+    }
+    if (g_hash_table_size(opt.sets) == 0) {
+        return 0;
+    }
+    XML_AUTO xmlNode *status = xml_new("status");
+    xmlNode *state = xml_add(xml_add(status, "tickets"), "ticket_state");
 
-    if (old == NULL && g_hash_table_size(opt.sets) == 0) {
-        return 0;               /* nothing to delete from */
-    }
-    if (old != NULL) {
-        status = state = xml_copy(old);
-    } else {
-        status = xml_new("status");
-        state = xml_add(xml_add(status, "tickets"), "ticket_state");
-        xml_set(state, "id", opt.ticket);
-    }
-    apply_changes(state);
-    return old != NULL ? cib_replace(site->cib, "status", status, call_options())
-                       : cib_modify(site->cib, "status", status, call_options());
+    xml_set(state, "id", opt.ticket);
+    set_attributes(state, xml_get_true(old, "granted"));
+    return cib_modify(site->cib, "status", status, call_options());
 }
 
 static crm_exit_t modify(const struct site *site)
