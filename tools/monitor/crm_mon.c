@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "pacemaker/common/daemon/daemon.h"
@@ -216,7 +217,7 @@ static const GOptionEntry mode_options[] = {
     {"pid-file", 'p', 0, G_OPTION_ARG_FILENAME, &options.pid_file,
      "With --daemonize: file for the process ID (default: /tmp/ClusterMon.pid)", "FILE"},
     {"external-agent", 'E', 0, G_OPTION_ARG_FILENAME, &options.agent,
-     "Run FILE for each result of an operation, with the facts in CRM_notify_* variables", "FILE"},
+     "Run FILE when an operation begins or ends, with the facts in CRM_notify_* variables", "FILE"},
     {"external-recipient", 'e', 0, G_OPTION_ARG_STRING, &options.recipient,
      "What --external-agent gets as CRM_notify_recipient", "RCPT"},
     {"watch-fencing", 'W', 0, G_OPTION_ARG_NONE, &options.watch_fencing,
@@ -463,8 +464,21 @@ static void redraw(void)
     }
 }
 
+static void cib_changed(cib_t *c, const char *event, xmlNode *msg, void *arg);
+
+/* Subscriptions end with their connection, so whoever connects has to subscribe. */
+static void follow_cib(void)
+{
+    if (cib_is_daemon(cib) &&
+        (cib_attach(cib) != 0 || cib_subscribe(cib, CIB_NOTIFY_DIFF, cib_changed, NULL) != 0)) {
+        cib_disconnect(cib);
+    }
+}
+
 static void refresh_now(void)
 {
+    bool was_connected = cib_connected(cib);
+
     if (data.live) {
         output_t *silent = output_new("none", "none", NULL, NULL, &(int){0});
 
@@ -472,6 +486,9 @@ static void refresh_now(void)
         output_free(silent);
     }
     fetch();
+    if (!was_connected && cib_connected(cib)) {
+        follow_cib();
+    }
     redraw();
 }
 
@@ -526,14 +543,6 @@ static void watch_fencing(void)
     }
 }
 
-static void attach_cib(void)
-{
-    if (cib_connected(cib) && cib_is_daemon(cib)) {
-        cib_attach(cib);
-        cib_subscribe(cib, CIB_NOTIFY_DIFF, cib_changed, NULL);
-    }
-}
-
 static void cib_lost(cib_t *c, void *arg)
 {
     (void)arg;
@@ -545,13 +554,8 @@ static void cib_lost(cib_t *c, void *arg)
 
 static gboolean tick(gpointer unused)
 {
-    bool was = cib_connected(cib);
-
     (void)unused;
     refresh_now();
-    if (!was) {
-        attach_cib();
-    }
     watch_fencing();
     return G_SOURCE_CONTINUE;
 }
@@ -691,7 +695,6 @@ static crm_exit_t run_loop(void)
         mon_agent_init(options.agent, options.recipient);
     }
     refresh_now();
-    attach_cib();
     watch_fencing();
     g_timeout_add(options.reconnect_ms, tick, NULL);
     g_main_loop_run(loop);
@@ -765,8 +768,11 @@ static crm_exit_t check_options(void)
         options.args.output_as = g_strdup("text");
     }
     if (options.agent != NULL && access(options.agent, X_OK) != 0) {
-        fprintf(stderr, "crm_mon: --external-agent %s cannot be run: %s\n", options.agent, strerror(errno));
-        return CRM_EX_INVALID_PARAM;
+        fprintf(stderr, "crm_mon: warning: --external-agent %s cannot be run now: %s\n", options.agent,
+                strerror(errno));
+    }
+    if (same_text(options.args.output_as, "html")) {
+        umask(S_IWGRP | S_IWOTH);   /* the page is for a web server */
     }
     if (options.daemonize && options.agent != NULL && options.args.output_to == NULL) {
         options.args.output_to = g_strdup("/dev/null");

@@ -59,6 +59,7 @@ static void run(const struct mon_event *event)
     tell_number("CRM_notify_rc", event->rc);
     tell_number("CRM_notify_target_rc", event->target_rc);
     tell_number("CRM_notify_status", event->status);
+    signal(SIGCHLD, SIG_DFL);       /* the program may wait for its own children */
     execl(agent, agent, (char *)NULL);
     fprintf(stderr, "crm_mon: could not run %s: %s\n", agent, strerror(errno));
     _exit(1);
@@ -136,8 +137,11 @@ static void report_operation(struct patch_walk *walk, const xmlNode *op)
     };
     char *rsc;
 
-    if (event.task == NULL || event.status == EXEC_PENDING || event.status == EXEC_UNKNOWN) {
+    if (event.task == NULL || event.status == EXEC_UNKNOWN) {
         return;
+    }
+    if (event.status == EXEC_DONE && event.rc == OCF_NOT_RUNNING && event.target_rc == OCF_NOT_RUNNING) {
+        return;     /* a probe has found what it expected */
     }
     if (event.status != EXEC_DONE) {
         event.desc = exec_status_str(event.status);

@@ -1,4 +1,4 @@
-/* crm_mon --external-agent: a program is run for each result of an operation,
+/* crm_mon --external-agent: a program is run when an operation begins or ends,
  * and for fencing when asked for. */
 #ifndef TOOLS_CRM_MON_AGENT_H
 #define TOOLS_CRM_MON_AGENT_H

@@ -88,6 +88,8 @@ static void a_changed_result_is_told(void **state)
            "admin n1 a_b monitor [not running] 7 0 0\n");
     expect(MODIFY("/cib/status/node_state[@id='9']/x", OP("web_stop_0", "stop", "1", "2")), 1,
            "admin 9 web stop [Timed Out] 1 0 2\n");
+    expect(MODIFY("/cib/status/node_state[@id='1']/x", OP("web_start_0", "start", "193", "-1")), 1,
+           "admin n1 web start [pending] 193 0 -1\n");
 }
 
 static void a_new_history_is_told(void **state)
@@ -101,7 +103,9 @@ static void a_new_history_is_told(void **state)
 static void other_changes_are_not(void **state)
 {
     (void)state;
-    expect(MODIFY("/cib/status/node_state[@id='1']/x", OP("web_start_0", "start", "193", "-1")), 0, "");
+    expect(MODIFY("/cib/status/node_state[@id='1']/x",
+                  "<lrm_rsc_op id='web_last_0' operation='monitor' rc-code='7' op-status='0' "
+                  "transition-key='4:2:7:uuid'/>"), 0, "");
     expect(MODIFY("/cib/configuration", "<nvpair id='x' name='y' value='z'/>"), 0, "");
     expect("<change operation='delete' path=\"/cib/status/node_state[@id='1']\"/>", 0, "");
     expect("<change operation='modify'/><change operation='create'/><change/>", 0, "");
