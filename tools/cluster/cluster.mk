@@ -18,7 +18,7 @@ crmadmin_LDADD = $(libcontrollerclient) $(libcibclient)
 
 sbin_PROGRAMS += stonith_admin
 stonith_admin_SOURCES = tools/cluster/stonith_admin.c
-stonith_admin_LDADD = $(libstonithclient) $(liblrmdclient)
+stonith_admin_LDADD = $(libfencedevice) $(libstonithclient) $(liblrmdclient)
 
 dist_sbin_SCRIPTS += tools/cluster/crm_report
 pcmkdaemon_PROGRAMS += tools/quorate-mask

@@ -11,6 +11,7 @@
 #include <unistd.h>
 #include "cib/cib_client.h"
 #include "pacemaker/attrd/attrd_client.h"
+#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/xml/message.h"
@@ -351,6 +352,45 @@ static int delete_from_cib(uint32_t id, const char *name)
     return rc;
 }
 
+/* Unknown counts as no: without the CIB, nothing is removed from it either. */
+static bool controller_is_online(const char *id)
+{
+    XML_AUTO xmlNode *status = NULL;
+    cib_t *cib = cib_new();
+
+    if (cib_connect(cib, program_name(), CIB_CHANNEL_RO) == 0) {
+        (void)cib_query(cib, "status", CIB_OPT_SCOPE_LOCAL, &status);
+    }
+    cib_free(cib);
+    return node_state_controller_online(xml_find(status, "node_state", "id", id));
+}
+
+/* The cluster would forget what runs on such a node, and start it a second time. The CIB alone does not
+ * decide, since it shows a DC that has left as online until the next one is elected. */
+static crm_exit_t refuse_member(uint32_t id, const char *name)
+{
+    XML_AUTO xmlNode *answer = NULL;
+    xmlNode *nodes = NULL;
+    crm_exit_t status = ask("list-nodes", 0, "nodes", &answer, &nodes);
+
+    if (status != CRM_EX_OK) {
+        return status;
+    }
+    xml_foreach(node, nodes, "node") {
+        const char *uname = xml_get(node, "uname");
+        bool is_meant =
+            name != NULL ? uname != NULL && strcasecmp(uname, name) == 0 : xml_get_unsigned(node, "id") == id;
+
+        if (is_meant && g_strcmp0(xml_get(node, "in_ccm"), "member") == 0 &&
+            controller_is_online(xml_id(node))) {
+            out_err(out, "Node %s was not removed, because Pacemaker runs there. Stop the cluster on that "
+                         "node first.", options.target);
+            return CRM_EX_UNSAFE;
+        }
+    }
+    return CRM_EX_OK;
+}
+
 static crm_exit_t remove_node(void)
 {
     static const char *const services[] = {SYS_STONITH, "attrd", SYS_PACEMAKERD};
@@ -366,6 +406,10 @@ static crm_exit_t remove_node(void)
     target_parts(&id, &name);
     if (tool_copy_variable() != NULL) {
         return pcmk_rc_to_exit(delete_from_cib(id, name));
+    }
+    status = refuse_member(id, name);
+    if (status != CRM_EX_OK) {
+        return status;
     }
 
     int rc = forget_in_controller(id, name);

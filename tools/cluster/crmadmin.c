@@ -141,6 +141,7 @@ static const char *friendly_state(const char *state)
         {"running", "Pacemaker is running"},
         {"shutting_down", "Pacemaker daemons are shutting down"},
         {"shutdown_complete", "Pacemaker daemons are shut down (reporting to SBD)"},
+        {"remote", "pacemaker-remoted is running (on a Pacemaker Remote node)"},
     };
 
     for (size_t i = 0; i < sizeof(states) / sizeof(states[0]); i++) {
@@ -151,17 +152,8 @@ static const char *friendly_state(const char *state)
     return "Invalid pacemakerd state";
 }
 
-static void show_launcher(const xmlNode *answer)
+static void show_daemon(const char *system, const char *state, const char *when)
 {
-    const xmlNode *data = message_data(answer);
-    const char *system = text_or(xml_get(data, "crm_subsystem"), "pacemakerd");
-    const char *state = text_or(xml_get(data, "pacemakerd_state"), "invalid");
-    long long epoch = 0;
-    char when[48] = "";
-
-    if (xml_get_int(data, "crm-timestamp", &epoch) == 0) {
-        tool_time_text(epoch, when);
-    }
     if (out->kind == OUTPUT_XML) {
         out_xml(out, "pacemakerd", "sys_from", system, "state", state, "last_updated", when, NULL);
     } else if (out->quiet) {
@@ -169,6 +161,19 @@ static void show_launcher(const xmlNode *answer)
     } else {
         out_info(out, "Status of %s: '%s' (last updated %s)", system, friendly_state(state), when);
     }
+}
+
+static void show_launcher(const xmlNode *answer)
+{
+    const xmlNode *data = message_data(answer);
+    long long epoch = 0;
+    char when[48] = "";
+
+    if (xml_get_int(data, "crm-timestamp", &epoch) == 0) {
+        tool_time_text(epoch, when);
+    }
+    show_daemon(text_or(xml_get(data, "crm_subsystem"), "pacemakerd"),
+                text_or(xml_get(data, "pacemakerd_state"), "invalid"), when);
 }
 
 static int ask(const char *service, const char *system, const char *node, void (*show)(const xmlNode *answer))
@@ -179,6 +184,12 @@ static int ask(const char *service, const char *system, const char *node, void (
     controller_client_t *client = controller_open(
         service, launcher && options.ipc_name != NULL ? options.ipc_name : "crmadmin", out, &rc);
 
+    if (client == NULL && launcher && rc == -EREMOTEIO) {   /* the refusal comes from the remote daemon */
+        char when[48];
+
+        show_daemon("pacemaker-remoted", "remote", tool_time_text(time(NULL), when));
+        return 0;
+    }
     if (client == NULL) {
         return rc;
     }

@@ -17,13 +17,14 @@
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/command/tool.h"
 #include "stonithd/client/stonith_client.h"
+#include "stonithd/devices/device.h"
 
 #define NAME "stonith_admin"
 #define FORMATS "text,html,xml"
 #define VALUE_LETTERS "adehilorstvyBCDFHQRTU"
 #define DEFAULT_TIMEOUT_S 120
 #define MAX_TIMEOUT_S ((int)(UINT32_MAX / 1000))
-#define INDEX_DEFAULT 1
+#define CONNECT_ATTEMPTS 10     /* before fencing: the fencer may be starting */
 
 static struct {
     struct tool_args common;
@@ -36,7 +37,7 @@ static struct {
     int index, timeout_s, delay_s;
     long long tolerance_ms;
     GHashTable *params;
-} options = {.index = INDEX_DEFAULT, .timeout_s = DEFAULT_TIMEOUT_S};
+} options = {.timeout_s = DEFAULT_TIMEOUT_S};
 
 static output_t *out;
 static stonith_client_t *fencer;
@@ -166,7 +167,7 @@ static const GOptionEntry additional_options[] = {
      "DEVICE"},
     {"index", 'i', 0, G_OPTION_ARG_INT, &options.index,
      "Number of the level; 1 to 9 are tried in this order\n"
-     "                                    (default: 1)",
+     "                                    (default: all, for --deregister-level)",
      "LEVEL"},
     {"timeout", 't', 0, G_OPTION_ARG_INT, &options.timeout_s,
      "Seconds that the command may take (default: 120)", "SECONDS"},
@@ -254,7 +255,6 @@ static int cmd_list_for(void)
     return list_devices(options.list_for, "Registered fence devices");
 }
 
-/* Output lines of a device's list travel with "\n" as two characters. */
 static int cmd_targets(void)
 {
     char *text = NULL;
@@ -265,21 +265,16 @@ static int cmd_targets(void)
         out_err(out, "Couldn't list targets: %s", pcmk_strerror(rc));
         return rc;
     }
-    char **parts = g_strsplit(text != NULL ? text : "", "\\n", -1);
-    char *joined = g_strjoinv("\n", parts);
-    char **lines = g_strsplit(joined, "\n", -1);
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+
+    if (!parse_target_list(text, names)) {
+        out_tool_err(out, "warning: The fencer uses only the first %u targets", names->len);
+    }
     out_list_begin(out, "fence target", "fence targets", "Fence Targets");
-    for (char **line = lines; *line != NULL; line++) {
-        char *name = g_strstrip(*line);
-        name[strcspn(name, ", \t")] = '\0';
-        if (name[0] != '\0') {
-            out_list_item(out, NULL, "%s", name);
-        }
+    for (guint i = 0; i < names->len; i++) {
+        out_list_item(out, NULL, "%s", (const char *)names->pdata[i]);
     }
     out_list_end(out);
-    g_strfreev(lines);
-    g_free(joined);
-    g_strfreev(parts);
     free(text);
     return 0;
 }
@@ -425,7 +420,8 @@ static void report_failure(const char *target, const char *action, int rc, const
 static int fence(const char *target, const char *action)
 {
     outcome_t outcome = {0};
-    int rc = tool_refuse_elsewhere(out) ? -ENOTCONN : stonith_connect(fencer, client_name(), true);
+    int rc = tool_refuse_elsewhere(out) ? -ENOTCONN
+                                        : stonith_connect_retry(fencer, client_name(), CONNECT_ATTEMPTS);
     int call = rc;
 
     if (rc == 0) {

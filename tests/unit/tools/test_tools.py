@@ -268,13 +268,13 @@ def in_private(env, name, script, programs, good):
 
 def remote_node(env):
     """There is no launcher to ask on a remote node."""
-    name = "crmadmin -P says once what a remote node lacks"
+    name = "crmadmin -P finds the daemon of a remote node"
     script = """mkdir -p /etc/pacemaker; echo key >/etc/pacemaker/authkey
         "$0" >/dev/null 2>&1 & daemon=$!
-        until "$1" -P 2>&1 | grep -q 'Remote I/O'; do sleep 0.1; done
-        "$1" -P; kill $daemon; wait $daemon"""
+        until "$1" -P 2>&1 | grep -q 'Remote'; do sleep 0.1; done
+        "$1" -Pq; echo $?; kill $daemon; wait $daemon"""
     in_private(env, name, script, ("pacemaker-remoted", "crmadmin"),
-               lambda text: text == "error: Command failed: Remote I/O error\n")
+               lambda text: text == "remote\n0\n")
 
 
 def live_cib(env):
