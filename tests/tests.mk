@@ -33,7 +33,8 @@ LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_com
 	tests/lab/test_manual.py tests/lab/test_guide_pcs.py
 LONG_LAB_TESTS += tests/lab/test_guide_tasks.py tests/lab/test_guide_libvirt.py tests/lab/test_first_cluster.py
 LONG_LAB_TESTS += tests/twin/forms/test_on_files.py tests/twin/forms/test_live_forms.py \
-	tests/twin/forms/test_node_states.py tests/twin/live/test_healthy.py tests/twin/live/test_log_kinds.py
+	tests/twin/forms/test_node_states.py tests/twin/live/test_healthy.py tests/twin/live/test_log_kinds.py \
+	tests/twin/live/test_restless.py
 LONG_LAB_TESTS += tests/lab/test_slow_fencing.py tests/lab/test_shell_commands.py tests/lab/test_guide_pcs_remote.py
 LONG_LAB_TESTS += tests/lab/test_guide_weekly.py
 # On virtual machines; the longest first
