@@ -207,6 +207,25 @@ static void add_resources_of(pe_sched *s, const pe_node *n, struct pe_rsc_vec *r
     }
 }
 
+/* 1. A cleanup erases the history of a guest's machine, and that of a bundle's container in the guest.
+ * 2. The container cannot be probed yet, and seems stopped, so the fencing of its node waits for nothing.
+ * 3. That would release the claims of services that still run in the container. */
+static void add_fencings_of_nested_guests(pe_sched *s, struct pe_action_vec *waiting)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+
+        for (uint32_t k = 0; missing_part(doubt->node) != NULL && k < doubt->rsc->fillers.n; k++) {
+            const pe_node *inner = pe_node_by_name(s, doubt->rsc->fillers.v[k]->id);
+            pe_action *fencing = inner != NULL ? planned_fencing(s, inner) : NULL;
+
+            if (fencing != NULL) {
+                PE_PUSH(s, waiting, fencing);
+            }
+        }
+    }
+}
+
 /* A node without a claim runs nothing that is worth the wait. */
 static void probe_missing_nodes_first(pe_sched *s)
 {
@@ -223,8 +242,9 @@ static void probe_missing_nodes_first(pe_sched *s)
         }
     }
     if (probes.n > 0) {
-        const struct pe_action_vec waiting = disturbances(s, &doubted, NULL);
+        struct pe_action_vec waiting = disturbances(s, &doubted, NULL);
 
+        add_fencings_of_nested_guests(s, &waiting);
         await_probes(s, &probes, "remote_nodes_probed", &waiting);
     }
 }
