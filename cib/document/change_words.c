@@ -1,8 +1,10 @@
-/* What differs between two configurations, in words and without secrets. Pure. */
+/* What differs between two configurations, in words. Pure. */
 #include "config.h"
 #include "cib/document/change_words.h"
 
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/output/meta_options.h"
 #include "pacemaker/common/text.h"
 
 /* The comparison of two configurations. */
@@ -22,6 +24,35 @@ static const char *shown(const struct change *change, const xmlNode *element, co
                                                                     : value;
 }
 
+/* The cluster itself reads these values, so they are switches, numbers and names. */
+static bool is_cluster_setting(const xmlNode *nvpair)
+{
+    const xmlNode *set = nvpair->parent;
+    const char *name = text_or(xml_get(nvpair, "name"), "");
+
+    if (xml_is(set, "cluster_property_set")) {
+        return cluster_option_find(name) != NULL;
+    }
+    if (xml_is(set, "meta_attributes")) {
+        return meta_option_find(name) != NULL;
+    }
+    if (xml_is(set, "instance_attributes")) {
+        return xml_is(set->parent, "node") && (same_text(name, "standby") || same_text(name, "maintenance"));
+    }
+    return xml_is(set, "utilization");
+}
+
+/* No rule can recognise each secret in a command line or a connect string. So free text is never public. */
+static bool is_public(const xmlNode *element, const char *attribute)
+{
+    static const char *const free_text[] = {"value", "options", "run-command", "description", NULL};
+
+    if (xml_is(element, "nvpair") && same_text(attribute, "value")) {
+        return is_cluster_setting(element);
+    }
+    return !g_strv_contains(free_text, attribute);
+}
+
 static bool is_set(const xmlNode *element)
 {
     return xml_is(element, "instance_attributes") || xml_is(element, "meta_attributes") ||
@@ -32,7 +63,10 @@ static bool is_set(const xmlNode *element)
 /* "primitive db", "node alpha", "rsc_defaults"; a set of values goes by what has it. */
 static void append_name(GString *text, const xmlNode *element)
 {
-    if (xml_is(element, "nvpair")) {
+    if (xml_get(element, "id-ref") != NULL) {
+        g_string_append_printf(text, "the reference to %s in ", xml_get(element, "id-ref"));
+        element = element->parent;
+    } else if (xml_is(element, "nvpair")) {
         g_string_append(text, xml_is(element->parent, "utilization") ? "utilization " : "");
         g_string_append_printf(text, "%s of ",
                                xml_get(element, "name") != NULL ? xml_get(element, "name") : "a value");
@@ -53,11 +87,10 @@ static void append_name(GString *text, const xmlNode *element)
     }
 }
 
-/* Takes the text. */
-static void add_part(const struct change *change, GString *text, bool is_detail)
+static void add_part(const struct change *change, const GString *public_text, const GString *text,
+                     bool is_detail)
 {
-    change->fn(text->str, is_detail, change->arg);
-    g_string_free(text, TRUE);
+    change->fn(&(struct change_part){public_text->str, text->str, is_detail}, change->arg);
 }
 
 /* Every cleanup sets it. */
@@ -82,27 +115,47 @@ static const xmlNode *counterpart(GHashTable *ids, const xmlNode *element)
 /* Only its parts are worth a line. */
 static bool is_wrapper(const xmlNode *element)
 {
-    return is_set(element) || (element->properties == NULL && xml_first(element, NULL) != NULL);
+    if (is_set(element)) {
+        return xml_get(element, "id-ref") == NULL;
+    }
+    return element->properties == NULL && xml_first(element, NULL) != NULL;
 }
 
-static GString *whole_text(const struct change *change, const xmlNode *element, const char *verb)
+static GString *whole_text(const struct change *change, const xmlNode *element, const char *verb,
+                           bool only_public)
 {
     GString *text = g_string_new(verb);
     const char *separator = ": ";
 
     append_name(text, element);
+    if (xml_get(element, "id-ref") != NULL) {
+        return text;
+    }
     if (xml_is(element, "nvpair")) {
-        g_string_append_printf(text, ": %s", shown(change, element, "value"));
+        if (!only_public || is_public(element, "value")) {
+            g_string_append_printf(text, ": %s", shown(change, element, "value"));
+        }
         return text;
     }
     for (const xmlAttr *a = element->properties; a != NULL; a = a->next) {
-        if (!same_text((const char *)a->name, "id")) {
-            g_string_append_printf(text, "%s%s=%s", separator, a->name,
-                                   shown(change, element, (const char *)a->name));
+        const char *name = (const char *)a->name;
+
+        if (!same_text(name, "id") && (!only_public || is_public(element, name))) {
+            g_string_append_printf(text, "%s%s=%s", separator, name, shown(change, element, name));
             separator = " ";
         }
     }
     return text;
+}
+
+static void tell_whole(const struct change *change, const xmlNode *element, const char *verb, bool is_detail)
+{
+    bool is_new_parameter =
+        is_detail && xml_is(element, "nvpair") && xml_is(element->parent, "instance_attributes");
+    g_autoptr(GString) public_text = whole_text(change, element, verb, true);
+    g_autoptr(GString) text = whole_text(change, element, verb, is_new_parameter);
+
+    add_part(change, public_text, text, is_detail);
 }
 
 static void compare(const struct change *change, const xmlNode *old, const xmlNode *new);
@@ -110,12 +163,12 @@ static void compare(const struct change *change, const xmlNode *old, const xmlNo
 static void tell_moved(const struct change *change, const xmlNode *old, const xmlNode *new)
 {
     bool stands_alone = xml_is(new->parent, "resources");
-    GString *text = g_string_new("moved ");
+    g_autoptr(GString) text = g_string_new("moved ");
 
     append_name(text, new);
     g_string_append(text, stands_alone ? " out of " : " into ");
     append_name(text, stands_alone ? old->parent : new->parent);
-    add_part(change, text, false);
+    add_part(change, text, text, false);
     compare(change, old, new);
 }
 
@@ -133,13 +186,8 @@ static void tell_added(const struct change *change, const xmlNode *element, bool
         tell_moved(change, old, element);
         return;
     }
-    if (is_detail && xml_is(element, "nvpair") && xml_is(element->parent, "instance_attributes")) {
-        GString *text = g_string_new("added ");
-
-        append_name(text, element);
-        add_part(change, text, true);
-    } else if (!is_wrapper(element) && !is_noise(element)) {
-        add_part(change, whole_text(change, element, "added "), is_detail);
+    if (!is_wrapper(element) && !is_noise(element)) {
+        tell_whole(change, element, "added ", is_detail);
     }
     xml_foreach(child, element, NULL) {
         tell_added(change, child, is_wrapper(element) ? is_detail : !is_member(child));
@@ -152,7 +200,7 @@ static void tell_removed(const struct change *change, const xmlNode *element)
         return;
     }
     if (!is_wrapper(element) && !is_noise(element)) {
-        add_part(change, whole_text(change, element, "removed "), false);
+        tell_whole(change, element, "removed ", false);
     }
     xml_foreach(child, element, NULL) {
         if (is_wrapper(element) || is_movable(child)) {
@@ -161,47 +209,66 @@ static void tell_removed(const struct change *change, const xmlNode *element)
     }
 }
 
+/* If cibsecret keeps one of the two values, the other is or was that secret. */
+static bool is_secret(const struct change *change, const xmlNode *element, const char *name)
+{
+    return secret_attribute(element, name, change->declared) ||
+           same_text(xml_get(element, name), SECRET_MARK);
+}
+
 static void compare_attribute(const struct change *change, const xmlNode *old, const xmlNode *new,
                               const char *name)
 {
     if (same_text(xml_get(old, name), xml_get(new, name)) || is_noise(new)) {
         return;
     }
-    GString *text = g_string_new("changed ");
+    g_autoptr(GString) subject = g_string_new("changed ");
 
     if (!xml_is(new, "nvpair") || !same_text(name, "value")) {
-        g_string_append_printf(text, "%s of ", name);
+        g_string_append_printf(subject, "%s of ", name);
     }
-    append_name(text, new);
-    if (secret_attribute(old, name, change->declared) || secret_attribute(new, name, change->declared)) {
+    append_name(subject, new);
+    g_autoptr(GString) text = g_string_new(subject->str);
+
+    if (is_secret(change, old, name) || is_secret(change, new, name)) {
         g_string_append(text, ": " SECRET_MASK);
     } else {
         g_string_append_printf(text, " from %s to %s", shown(change, old, name), shown(change, new, name));
     }
-    add_part(change, text, false);
+    add_part(change, is_public(old, name) && is_public(new, name) ? text : subject, text, false);
 }
 
-static char *key_of(const xmlNode *element)
+/* Siblings can be alike in all that names them, as two references to one resource are. They are then matched
+ * in their order. seen counts the earlier siblings by their names. */
+static char *key_of(const xmlNode *element, GHashTable *seen)
 {
-    return g_strconcat(xml_name(element), " ", xml_id(element), NULL);
+    const char *id = text_or(xml_id(element), text_or(xml_get(element, "id-ref"), ""));
+    char *name = g_strconcat(xml_name(element), " ", id, NULL);
+    unsigned earlier = GPOINTER_TO_UINT(g_hash_table_lookup(seen, name));
+    char *key = g_strdup_printf("%s %u", name, earlier);
+
+    g_hash_table_insert(seen, name, GUINT_TO_POINTER(earlier + 1));
+    return key;
 }
 
 static void compare_children(const struct change *change, const xmlNode *old, const xmlNode *new)
 {
     g_autoptr(GHashTable) places = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    g_autoptr(GHashTable) seen = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GPtrArray) unmatched = g_ptr_array_new();
     unsigned latest = 0;
     bool reordered = false;
 
     xml_foreach(child, old, NULL) {
         g_ptr_array_add(unmatched, child);
-        g_hash_table_insert(places, key_of(child), GUINT_TO_POINTER(unmatched->len));
+        g_hash_table_insert(places, key_of(child, seen), GUINT_TO_POINTER(unmatched->len));
     }
+    g_hash_table_remove_all(seen);
     xml_foreach(child, new, NULL) {
-        g_autofree char *key = key_of(child);
+        g_autofree char *key = key_of(child, seen);
         unsigned place = GPOINTER_TO_UINT(g_hash_table_lookup(places, key));
 
-        if (place == 0 || unmatched->pdata[place - 1] == NULL) {
+        if (place == 0) {
             tell_added(change, child, false);
             continue;
         }
@@ -215,10 +282,10 @@ static void compare_children(const struct change *change, const xmlNode *old, co
         }
     }
     if (reordered && (xml_is(new, "group") || xml_is(new, "resource_set"))) {
-        GString *text = g_string_new("changed the order in ");
+        g_autoptr(GString) text = g_string_new("changed the order in ");
 
         append_name(text, new);
-        add_part(change, text, false);
+        add_part(change, text, text, false);
     }
 }
 

@@ -1,4 +1,4 @@
-/* What differs between two configurations, in words and without secrets, for the log and the incidents. */
+/* What differs between two configurations, in words, for the log and the incidents. */
 #ifndef CIB_CHANGE_WORDS_H
 #define CIB_CHANGE_WORDS_H
 
@@ -6,9 +6,17 @@
 
 #include "pacemaker/common/xml/xml.h"
 
-/* A detail is a part of something that was added whole, such as a parameter of a new resource. No agent has
- * said yet whether such a parameter is private, so its value is left out. */
-typedef void (*change_part_fn)(const char *text, bool is_detail, void *arg);
+struct change_part {
+    /* For everybody who reads the system log. It has only those values that cannot hold a secret. */
+    const char *public_text;
+    /* For those who may read the CIB. It has all values but the known secrets. */
+    const char *text;
+    /* A part of something that was added whole, such as a parameter of a new resource. No agent has said yet
+     * whether such a parameter is private, so its value is left out of both texts. */
+    bool is_detail;
+};
+
+typedef void (*change_part_fn)(const struct change_part *part, void *arg);
 
 /* before and after: <configuration>. declared: as in secrets.h. */
 void change_words(const xmlNode *before, const xmlNode *after, GHashTable *declared, change_part_fn fn,

@@ -29,21 +29,32 @@ static char *author_of(const char *user, const char *client, const char *node)
     return g_strdup_printf("%s with %s on %s", shown_user, shown_client, shown_node);
 }
 
-/* Details stay out of the system log. Whoever may read the detail log may also read the CIB's files. */
-static void log_part(const char *text, bool is_detail, void *arg)
+static void log_line(const struct entry *entry, const char *text, bool is_public)
+{
+    g_autofree char *line = printable_line(text, MAX_CHARACTERS);
+
+    if (is_public) {
+        log_notice("Configuration %s %s: %s", entry->version, entry->author, line);
+    } else {
+        log_info("Configuration %s %s: %s", entry->version, entry->author, line);
+    }
+}
+
+/* Details and the values of parameters stay out of the system log. Whoever may read the detail log may also
+ * read the CIB's files. */
+static void log_part(const struct change_part *part, void *arg)
 {
     struct entry *entry = arg;
-    unsigned count = is_detail ? ++entry->details : ++entry->parts;
+    unsigned count = part->is_detail ? ++entry->details : ++entry->parts;
 
     if (count > MAX_LINES) {
         return;
     }
-    g_autofree char *line = printable_line(text, MAX_CHARACTERS);
-
-    if (is_detail) {
-        log_info("Configuration %s %s: %s", entry->version, entry->author, line);
-    } else {
-        log_notice("Configuration %s %s: %s", entry->version, entry->author, line);
+    if (!part->is_detail) {
+        log_line(entry, part->public_text, true);
+    }
+    if (part->is_detail || !same_text(part->text, part->public_text)) {
+        log_line(entry, part->text, false);
     }
 }
 
@@ -59,7 +70,7 @@ static void log_root_settings(struct entry *entry, const xmlNode *before, const 
             g_autofree char *text = g_strdup_printf("changed %s from %s to %s", names[i],
                                                     text_or(was, "(unset)"), text_or(is, "(unset)"));
 
-            log_part(text, false, entry);
+            log_part(&(struct change_part){.public_text = text, .text = text}, entry);
         }
     }
 }

@@ -60,8 +60,7 @@ libpcmkcommon = pacemaker/common/libpcmkcommon.a $(libidentity) $(libwritten) $(
 
 # --list-options
 noinst_LIBRARIES += pacemaker/common/liboptionlist.a
-pacemaker_common_liboptionlist_a_SOURCES = pacemaker/common/output/option_list.c pacemaker/common/output/option_list.h \
-	pacemaker/common/output/meta_options.c pacemaker/common/output/meta_options.h
+pacemaker_common_liboptionlist_a_SOURCES = pacemaker/common/output/option_list.c pacemaker/common/output/option_list.h
 liboptionlist = pacemaker/common/liboptionlist.a $(libpcmkcommon)
 
 # GnuTLS, and the system's crypto policy
@@ -93,6 +92,7 @@ pacemaker_common_libpcmkrules_a_SOURCES = \
 	pacemaker/common/config/alert_config.c pacemaker/common/config/alert_config.h \
 	pacemaker/common/config/cluster_option_table.c \
 	pacemaker/common/config/cluster_options.c pacemaker/common/config/cluster_options.h \
+	pacemaker/common/output/meta_options.c pacemaker/common/output/meta_options.h \
 	pacemaker/common/config/nvsets.c pacemaker/common/config/nvsets.h \
 	pacemaker/common/config/option_def.h \
 	pacemaker/common/config/rules.c pacemaker/common/config/rules.h

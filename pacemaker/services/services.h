@@ -14,7 +14,6 @@
 #define LSB_DIR "/etc/init.d"
 #define NAGIOS_METADATA_DIR "/usr/share/nagios/plugins-metadata"
 #define SECRETS_DIR PCMK_STATE_DIR "/lrm/secrets"
-#define SECRET_MARK "lrm://"        /* in the CIB, in the place of a value that cibsecret keeps */
 
 /* Resource class by its name, in any case. */
 typedef enum {

@@ -19,6 +19,7 @@
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
  * fuzz-sources: pacemaker/common/xml/xml_text.c cib/replication/core_log.c cib/document/change_words.c
  * fuzz-sources: pacemaker/common/config/secrets.c pacemaker/common/printable.c
+ * fuzz-sources: pacemaker/common/output/meta_options.c
  */
 #include <stdint.h>
 #include <stdlib.h>

@@ -40,13 +40,13 @@ void event_set_long_text(xmlNode *event, const char *name, const char *text, uns
     xml_set(event, name, line);
 }
 
-static void add_part(const char *text, bool is_detail, void *change)
+static void add_part(const struct change_part *part, void *change)
 {
-    if (is_detail) {
+    if (part->is_detail) {
         return;
     }
     if (xmlChildElementCount(change) < MAX_PARTS) {
-        event_set_text(xml_add(change, "part"), "text", text);
+        event_set_text(xml_add(change, "part"), "text", part->text);
     } else {
         xml_set_int(change, "more", event_number(change, "more") + 1);
     }

@@ -9,6 +9,7 @@
 #include "pacemaker/common/xml/xml.h"
 
 #define SECRET_MASK "****"
+#define SECRET_MARK "lrm://" /* in the CIB, in the place of a value that cibsecret keeps */
 
 /* The names of parameters that agents declare as private, in a set of strings that it owns. */
 GHashTable *secret_declared_new(void);
