@@ -20,7 +20,7 @@
 
 #define RETRY_MS   200u               /* until a call that did not reach systemd is made again */
 #define LOOK_MS    2000u              /* between two looks at a unit without any signal */
-#define LEFT_MS    100u               /* between two looks at processes that outlive their unit */
+#define LEFT_MS    100u               /* between two looks at a main process that outlives its unit */
 #define SETTLE_MS  2000u              /* see systemd_settled_ms() */
 #define ANSWER_MS  25000u             /* for the looks after the time limit; the default of D-Bus */
 
@@ -360,17 +360,34 @@ static void no_such_object(systemd_op_t *op)
 
 static const survey_plan_t state_plan = {.questions = {ASK_STATE}};
 
+static void warn_of_cycle(const systemd_op_t *op)
+{
+    log_warn("Omitting Before=pacemaker.service for %s, because it is ordered after the cluster: a shutdown "
+             "of the host will stop it before the resources that depend on it", op->unit);
+}
+
+/* A unit with a job may have lost its order to systemd_order_release(), and must not get it back. */
 static void on_present_order(systemd_op_t *op, const GPtrArray *units)
 {
-    if (systemd_order_reaches_cluster(units) && systemd_dropin_remove_order(op->unit)) {
-        log_notice("%s is now ordered after the cluster, so it is no longer ordered before it", op->unit);
+    bool changed = false;
+
+    if (systemd_order_closes_cycle(units)) {
+        changed = systemd_dropin_remove_order(op->unit);
+        if (changed) {
+            warn_of_cycle(op);
+        }
+    } else if (systemd_dropin_lacks_order(op->unit) && !systemd_unit_has_job(units->pdata[0])) {
+        log_notice("Ordering %s before the cluster again", op->unit);
+        changed = systemd_dropin_write(op->unit, op->agent, true);
+    }
+    if (changed) {
         (void)reload_units();
     }
     op_end(op);
 }
 
-/* A unit can be edited while it runs. Only with a suffix does an order after the cluster work on upstream,
- * so the other monitors are spared the questions. */
+/* While a unit runs, it can be edited, and the units before it start and stop. Only with a suffix does an
+ * order after the cluster work on upstream, so most monitors are spared the questions. */
 static void on_state(systemd_op_t *op, const GPtrArray *units)
 {
     const unit_t *unit = units->pdata[0];
@@ -380,7 +397,9 @@ static void on_state(systemd_op_t *op, const GPtrArray *units)
         return;
     }
     systemd_state_result(&op->result, unit->state);
-    if (op->result.rc == OCF_OK && systemd_unit_suffix(op->agent) != NULL) {
+    bool may_differ = systemd_unit_suffix(op->agent) != NULL || systemd_dropin_lacks_order(op->unit);
+
+    if (op->result.rc == OCF_OK && may_differ) {
         survey_unit(op, &systemd_earlier_units, on_present_order);
     } else {
         op_end(op);
@@ -443,16 +462,19 @@ static bool reload_units(void)
 /* The step is repeated after the reload, which may have changed the order. */
 static void on_earlier_units(systemd_op_t *op, const GPtrArray *units)
 {
-    bool ordered = !systemd_order_reaches_cluster(units);
+    bool ordered = !systemd_order_closes_cycle(units);
 
     if (!op->reloaded || ordered != op->ordered) {
         op->ordered = ordered;
         (void)systemd_dropin_write(op->unit, op->agent, ordered);
         op->reload = RELOAD_WANTED;
         go_to(op, STEP_DROPIN);
-    } else {
-        go_to(op, STEP_PREPARE);
+        return;
     }
+    if (!ordered) {
+        warn_of_cycle(op);
+    }
+    go_to(op, STEP_PREPARE);
 }
 
 static const survey_plan_t job_plan = {.questions = {ASK_JOB}};
@@ -526,7 +548,7 @@ static void on_settings(systemd_op_t *op, const GPtrArray *units)
         return;
     }
     if (op->kind == KIND_START && strcmp(unit->load, "loaded") == 0) {
-        warn_of_settings(unit, op->ordered && !systemd_order_reaches_cluster(units));
+        warn_of_settings(unit, op->ordered && !systemd_order_names_cluster(unit));
     }
     go_to(op, STEP_QUEUE);
 }
@@ -606,9 +628,11 @@ static void queue_job(systemd_op_t *op)
  *
  * systemd calls a simple service active as soon as it is forked, and an init script inactive as soon as it
  * has sent a signal. Pacemaker 2.1.5 and 3.0.0 look at a unit only every 2 s, or every tenth of the timeout,
- * and clusters rely on that time without knowing it. So where the end of the job proves nothing, the
- * operation lasts until the look at which those versions would notice that end. A job that ends just before
- * a look here may end just after it there, so the unit always gets most of a period. */
+ * and clusters rely on that time without knowing it. No type of unit makes it needless: a server can end just
+ * after it has reported that it is ready, and a stop can signal a process outside the unit. The time also
+ * keeps the cluster's restarts below systemd's start limit. So each operation lasts until the look at which
+ * those versions would notice the end of its job. A job that ends just before a look here may end just after
+ * it there, so the unit always gets most of a period. */
 
 int64_t systemd_settled_ms(int64_t job_ms, unsigned timeout_ms)
 {
@@ -637,7 +661,6 @@ static unsigned settling_ms(systemd_op_t *op)
 /* ---- after the job of a start ---- */
 
 static const survey_plan_t failure_plan = {.questions = {ASK_STATE, ASK_RESULT, ASK_MAIN_STATUS}};
-static const survey_plan_t readiness_plan = {.questions = {ASK_TYPE, ASK_CONSISTS_OF, ASK_BOUND_BY}};
 
 static void on_failure(systemd_op_t *op, const GPtrArray *units)
 {
@@ -649,85 +672,30 @@ static void on_failure(systemd_op_t *op, const GPtrArray *units)
     op_fail(op, OCF_UNKNOWN_ERROR, EXEC_DONE, why);
 }
 
-static void on_readiness(systemd_op_t *op, const GPtrArray *units)
-{
-    if (systemd_unit_reports_readiness(units->pdata[0])) {
-        op_end(op);
-    } else {
-        step_after(op, settling_ms(op));
-    }
-}
-
+/* The start may have activated units through which this one is ordered after the cluster. */
 static void watch_start(systemd_op_t *op)
 {
     if (op->result.rc != OCF_OK) {
         survey_unit(op, &failure_plan, on_failure);
     } else if (settling_ms(op) > 0) {
-        survey_unit(op, &readiness_plan, on_readiness);
+        step_after(op, settling_ms(op));
     } else {
-        op_end(op);
+        survey_unit(op, &systemd_earlier_units, on_present_order);
     }
 }
 
 /* ---- after the job of a stop ---- */
 
-static bool is_ending(const unit_t *unit)
-{
-    return systemd_unit_has_job(unit) || systemd_unit_may_have_processes(unit);
-}
+static const survey_plan_t leftovers_plan = {.questions = {ASK_PROCESSES}};
 
-static bool nothing_found_yet(const unit_t *from, const char *part)
+static void warn_of_leftovers(const unit_t *unit)
 {
-    return !is_ending(from);
-}
-
-/* The units that stop with this one count as well: Debian's postgresql.service has no process, and is
- * inactive before its instances begin to stop. */
-static const survey_plan_t leftovers_plan = {
-    .questions = {ASK_JOB, ASK_PROCESSES, ASK_CONSISTS_OF, ASK_BOUND_BY, ASK_REQUIRED_BY,
-                  ASK_PROPAGATES_STOP_TO},
-    .follows = nothing_found_yet};
-
-static void warn_of_leftovers(const systemd_op_t *op, const unit_t *unit)
-{
-    if (strcmp(unit->name, op->unit) != 0) {
-        log_warn("%s has stopped, but %s, which stops with it, has not ended yet: see 'systemctl status %s'",
-                 op->unit, unit->name, unit->name);
-    } else if (unit->processes_unknown) {
-        log_warn("%s has stopped, but its processes could not be listed", op->unit);
+    if (unit->processes_unknown) {
+        log_warn("%s has stopped, but its processes could not be listed", unit->name);
     } else if (unit->processes->len > 0) {
         log_warn("%s has stopped, but %u of its processes remain, such as %u: see 'systemctl status %s'",
-                 op->unit, unit->processes->len, g_array_index(unit->processes, uint32_t, 0), op->unit);
+                 unit->name, unit->processes->len, g_array_index(unit->processes, uint32_t, 0), unit->name);
     }
-}
-
-static const unit_t *first_ending(const GPtrArray *units)
-{
-    for (guint i = 0; i < units->len; i++) {
-        if (is_ending(units->pdata[i])) {
-            return units->pdata[i];
-        }
-    }
-    return NULL;
-}
-
-static bool has_stopped(const unit_t *from, const char *needed)
-{
-    return strcmp(from->state, "inactive") == 0 || strcmp(from->state, "failed") == 0;
-}
-
-/* One with StopWhenUnneeded= gets its job when the unit that needed it has stopped. */
-static const survey_plan_t needed_plan = {.questions = {ASK_JOB, ASK_STATE, ASK_REQUIRES, ASK_WANTS},
-                                          .follows = has_stopped};
-
-static void on_needed_units(systemd_op_t *op, const GPtrArray *units)
-{
-    if (first_ending(units) != NULL && settling_ms(op) > 0) {
-        step_after(op, LEFT_MS);
-        return;
-    }
-    op->result.rc = OCF_OK;
-    op_end(op);
 }
 
 /* A main process that systemd failed to end is the service itself, which must not start elsewhere. It has
@@ -735,22 +703,19 @@ static void on_needed_units(systemd_op_t *op, const GPtrArray *units)
  * settle, and is then logged. */
 static void on_leftovers(systemd_op_t *op, const GPtrArray *units)
 {
-    const unit_t *ending = first_ending(units);
+    const unit_t *unit = units->pdata[0];
     unsigned left_ms = settling_ms(op);
 
-    op->main_survives = op->main_pid != 0 && systemd_unit_has_process(units->pdata[0], op->main_pid);
+    op->main_survives = op->main_pid != 0 && systemd_unit_has_process(unit, op->main_pid);
     if (op->main_survives) {
         await_unit(op, LEFT_MS);
-        return;
+    } else if (left_ms > 0) {
+        step_after(op, left_ms);
+    } else {
+        warn_of_leftovers(unit);
+        op->result.rc = OCF_OK;
+        op_end(op);
     }
-    if (ending != NULL && left_ms > 0) {
-        step_after(op, MIN(left_ms, LEFT_MS));
-        return;
-    }
-    if (ending != NULL) {
-        warn_of_leftovers(op, ending);
-    }
-    survey_unit(op, &needed_plan, on_needed_units);
 }
 
 /* The unit's Result does not count: "timeout" may be that of its start or of RuntimeMaxSec, and after that of

@@ -55,11 +55,10 @@ static bool store(const char *dir, const char *text)
 }
 
 /* When the host goes down, the cluster stops first, and with it the unit. While it runs, nobody but the
- * cluster restarts it, as often as the cluster wants. */
+ * cluster restarts it. These are upstream's settings: any other could interfere with the administrator's. */
 static char *dropin_text(const char *unit, const char *agent, bool ordered)
 {
-    return g_strdup_printf("[Unit]\nDescription=Cluster Controlled %s\n%sStartLimitIntervalSec=0\n%s", agent,
-                           ordered ? ORDER : "",
+    return g_strdup_printf("[Unit]\nDescription=Cluster Controlled %s\n%s%s", agent, ordered ? ORDER : "",
                            g_str_has_suffix(unit, ".service") ? "\n[Service]\nRestart=no\n" : "");
 }
 
@@ -74,6 +73,14 @@ bool systemd_dropin_write(const char *unit, const char *agent, bool ordered)
     g_autofree char *old = load(dir);
 
     return g_strcmp0(old, text) != 0 && store(dir, text);
+}
+
+bool systemd_dropin_lacks_order(const char *unit)
+{
+    g_autofree char *dir = dropin_dir(unit);
+    g_autofree char *text = dir != NULL ? load(dir) : NULL;
+
+    return text != NULL && strstr(text, ORDER) == NULL;
 }
 
 bool systemd_dropin_remove_order(const char *unit)

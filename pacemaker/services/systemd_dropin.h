@@ -10,4 +10,6 @@ bool systemd_dropin_write(const char *unit, const char *agent, bool ordered);
 bool systemd_dropin_remove_order(const char *unit);
 bool systemd_dropin_remove(const char *unit);
 
+bool systemd_dropin_lacks_order(const char *unit); /* false if there is no drop-in */
+
 #endif

@@ -9,7 +9,7 @@
 
 const char *const systemd_cluster_units[] = {"pacemaker.service", "pacemaker_remote.service", NULL};
 
-static bool names_cluster(const unit_t *unit)
+bool systemd_order_names_cluster(const unit_t *unit)
 {
     for (guint i = 0; i < unit->related->len; i++) {
         if (g_strv_contains(systemd_cluster_units, unit->related->pdata[i])) {
@@ -19,26 +19,46 @@ static bool names_cluster(const unit_t *unit)
     return false;
 }
 
-bool systemd_order_reaches_cluster(const GPtrArray *units)
+static bool conflicts_with(const unit_t *unit, const char *target)
+{
+    return g_ptr_array_find_with_equal_func(unit->conflicts, target, g_str_equal, NULL);
+}
+
+/* systemd looks for cycles only among the units that have a job. */
+static bool gets_job_at_shutdown(const unit_t *unit)
+{
+    bool is_stopped_then = conflicts_with(unit, "shutdown.target") || conflicts_with(unit, "umount.target");
+
+    return is_stopped_then && !systemd_unit_is_down(unit);
+}
+
+bool systemd_order_closes_cycle(const GPtrArray *units)
 {
     for (guint i = 0; i < units->len; i++) {
-        if (names_cluster(units->pdata[i])) {
+        const unit_t *unit = units->pdata[i];
+
+        if (g_strv_contains(systemd_cluster_units, unit->name) && gets_job_at_shutdown(unit)) {
             return true;
         }
     }
     return false;
 }
 
-/* The cluster is itself ordered after the early boot, which has most of a host's units. */
+/* The resource's own unit may be yet to start. The cluster is itself ordered after the early boot, which has
+ * most of a host's units. */
 static bool may_follow_cluster(const unit_t *from, const char *earlier)
 {
     static const char *const early_boot[] = {"basic.target", "sysinit.target",          "local-fs.target",
                                              "system.slice", "systemd-journald.socket", NULL};
 
-    return !names_cluster(from) && !g_strv_contains(early_boot, earlier);
+    if (g_strv_contains(systemd_cluster_units, from->name) || g_strv_contains(early_boot, earlier)) {
+        return false;
+    }
+    return !from->was_followed || gets_job_at_shutdown(from);
 }
 
-const survey_plan_t systemd_earlier_units = {.questions = {ASK_AFTER}, .follows = may_follow_cluster};
+const survey_plan_t systemd_earlier_units = {.questions = {ASK_JOB, ASK_STATE, ASK_CONFLICTS, ASK_AFTER},
+                                             .follows = may_follow_cluster};
 
 static bool may_hold_up(const unit_t *from, const char *later)
 {
@@ -68,8 +88,8 @@ bool systemd_order_release(const GPtrArray *units)
         const unit_t *unit = units->pdata[i];
 
         if (systemd_unit_has_job(unit) && remove_order(unit)) {
-            log_notice("%s no longer waits for the cluster to stop, because the cluster waits for %s",
-                       unit->name, awaited->name);
+            log_warn("%s no longer waits for the cluster to stop, because the cluster waits for %s",
+                     unit->name, awaited->name);
             changed = true;
         }
     }
@@ -93,10 +113,25 @@ static char **command_of(uint32_t pid)
     return (char **)g_ptr_array_free(words, FALSE);
 }
 
+/* These are all verbs of systemctl that make a job for the units that they name, with the old synonyms. The
+ * others must not count: an agent that only asks whether a unit is active may still need it. */
 static void add_awaited(GPtrArray *names, const char *const *command)
 {
-    static const char *const waiting[] = {"stop", "start", "restart", "try-restart", NULL};
-    static const char *const waiting_with_now[] = {"disable", "enable", "mask", NULL};
+    static const char *const waiting[] = {"start",
+                                          "stop",
+                                          "condstop",
+                                          "restart",
+                                          "try-restart",
+                                          "condrestart",
+                                          "reload",
+                                          "condreload",
+                                          "force-reload",
+                                          "reload-or-restart",
+                                          "reload-or-try-restart",
+                                          "try-reload-or-restart",
+                                          "isolate",
+                                          NULL};
+    static const char *const waiting_with_now[] = {"disable", "enable", "reenable", "mask", NULL};
 
     if (command[0] == NULL || !g_str_has_suffix(command[0], "systemctl") ||
         g_strv_contains(command, "--no-block")) {

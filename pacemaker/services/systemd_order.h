@@ -6,13 +6,15 @@
 
 extern const char *const systemd_cluster_units[]; /* ends with NULL */
 
-/* Whether a surveyed unit has one of the cluster's among its related units. */
-bool systemd_order_reaches_cluster(const GPtrArray *units);
+/* Whether a unit has one of the cluster's among its related units. */
+bool systemd_order_names_cluster(const unit_t *unit);
 
-/* Finds the units that a unit is ordered after, directly or through others. If they reach the cluster,
- * Before= would close a cycle. At a shutdown systemd would break that by dropping a job, which can be the
- * stop of the cluster. */
+/* Finds the units that a unit is ordered after, directly or through others that a shutdown would stop now. */
 extern const survey_plan_t systemd_earlier_units;
+
+/* Whether these include the running cluster, so that Before= would close a cycle. At a shutdown systemd would
+ * break that by dropping a job, which can be the stop of the cluster. */
+bool systemd_order_closes_cycle(const GPtrArray *units);
 
 /* Finds the units whose stops a unit's job may wait for, directly or through others. */
 extern const survey_plan_t systemd_later_units;

@@ -17,10 +17,13 @@ struct survey {
 
 static int on_answer(sd_bus_message *reply, void *data, sd_bus_error *ret);
 
-static void add_unit(survey_t *survey, const char *name)
+static void add_unit(survey_t *survey, const char *name, bool was_followed)
 {
     if (g_hash_table_add(survey->names, g_strdup(name))) {
-        g_ptr_array_add(survey->units, systemd_unit_new(name));
+        unit_t *unit = systemd_unit_new(name);
+
+        unit->was_followed = was_followed;
+        g_ptr_array_add(survey->units, unit);
     }
 }
 
@@ -31,7 +34,7 @@ static void add_related(survey_t *survey, const unit_t *unit)
     }
     for (guint i = 0; i < unit->related->len; i++) {
         if (survey->plan->follows(unit, unit->related->pdata[i])) {
-            add_unit(survey, unit->related->pdata[i]);
+            add_unit(survey, unit->related->pdata[i], true);
         }
     }
 }
@@ -79,7 +82,7 @@ survey_t *systemd_survey(const char *const *names, const survey_plan_t *plan, su
     survey->done = done;
     survey->arg = arg;
     for (const char *const *name = names; *name != NULL; name++) {
-        add_unit(survey, *name);
+        add_unit(survey, *name, false);
     }
     if (!ask(survey)) {
         systemd_survey_free(survey);

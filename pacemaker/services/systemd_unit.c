@@ -14,21 +14,15 @@ static const struct {
     [ASK_JOB] = {"Job", false},
     [ASK_STATE] = {"ActiveState", false},
     [ASK_LOAD] = {"LoadState", false},
-    [ASK_TYPE] = {"Type", true},
     [ASK_RESTART] = {"Restart", true},
     [ASK_RESULT] = {"Result", true},
     [ASK_KILL_MODE] = {"KillMode", true},
     [ASK_MAIN_PID] = {"MainPID", true},
     [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
     [ASK_NAMES] = {"Names", false},
+    [ASK_CONFLICTS] = {"Conflicts", false},
     [ASK_BEFORE] = {"Before", false},
     [ASK_AFTER] = {"After", false},
-    [ASK_CONSISTS_OF] = {"ConsistsOf", false},
-    [ASK_BOUND_BY] = {"BoundBy", false},
-    [ASK_REQUIRED_BY] = {"RequiredBy", false},
-    [ASK_PROPAGATES_STOP_TO] = {"PropagatesStopTo", false},
-    [ASK_REQUIRES] = {"Requires", false},
-    [ASK_WANTS] = {"Wants", false},
 };
 
 unit_t *systemd_unit_new(const char *name)
@@ -38,6 +32,7 @@ unit_t *systemd_unit_new(const char *name)
     unit->name = g_strdup(name);
     unit->processes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     unit->names = g_ptr_array_new_with_free_func(g_free);
+    unit->conflicts = g_ptr_array_new_with_free_func(g_free);
     unit->related = g_ptr_array_new_with_free_func(g_free);
     return unit;
 }
@@ -47,6 +42,7 @@ void systemd_unit_free(void *data)
     unit_t *unit = data;
 
     g_ptr_array_unref(unit->related);
+    g_ptr_array_unref(unit->conflicts);
     g_ptr_array_unref(unit->names);
     g_array_unref(unit->processes);
     g_free(unit->name);
@@ -159,7 +155,6 @@ void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *r
     case ASK_JOB: read_job(reply, unit); break;
     case ASK_STATE: read_word(reply, unit->state); break;
     case ASK_LOAD: read_word(reply, unit->load); break;
-    case ASK_TYPE: read_word(reply, unit->type); break;
     case ASK_RESTART: read_word(reply, unit->restart); break;
     case ASK_RESULT: read_word(reply, unit->result); break;
     case ASK_KILL_MODE: read_word(reply, unit->kill_mode); break;
@@ -167,6 +162,7 @@ void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *r
     case ASK_MAIN_STATUS: (void)sd_bus_message_read(reply, "v", "i", &unit->main_status); break;
     case ASK_PROCESSES: read_processes(reply, unit); break;
     case ASK_NAMES: read_names(reply, unit->names); break;
+    case ASK_CONFLICTS: read_names(reply, unit->conflicts); break;
     default: read_names(reply, unit->related); break;
     }
 }
@@ -188,21 +184,9 @@ bool systemd_unit_has_process(const unit_t *unit, uint32_t pid)
     return false;
 }
 
-bool systemd_unit_may_have_processes(const unit_t *unit)
+bool systemd_unit_is_down(const unit_t *unit)
 {
-    return unit->processes->len > 0 || unit->processes_unknown;
-}
-
-bool systemd_unit_reports_readiness(const unit_t *unit)
-{
-    static const char *const reporting[] = {"notify", "notify-reload", "dbus", NULL};
-
-    if (!g_str_has_suffix(unit->name, ".service")) {
-        return true;
-    }
-    /* The end of a oneshot's command says nothing about a server that it has launched, which may even be in
-     * another unit or in a container. And no unit reports for its parts. */
-    return g_strv_contains(reporting, unit->type) && unit->related->len == 0;
+    return strcmp(unit->state, "inactive") == 0 || strcmp(unit->state, "failed") == 0;
 }
 
 char *systemd_unit_failure(const unit_t *unit)

@@ -16,7 +16,6 @@ typedef enum {
     ASK_JOB,
     ASK_STATE,
     ASK_LOAD,
-    ASK_TYPE,
     ASK_RESTART,
     ASK_RESULT,
     ASK_KILL_MODE,
@@ -24,24 +23,19 @@ typedef enum {
     ASK_MAIN_STATUS,
     ASK_PROCESSES,
     ASK_NAMES,
+    ASK_CONFLICTS,
     /* These add to unit_t.related. */
     ASK_BEFORE,
     ASK_AFTER,
-    ASK_CONSISTS_OF,
-    ASK_BOUND_BY,
-    ASK_REQUIRED_BY,
-    ASK_PROPAGATES_STOP_TO,
-    ASK_REQUIRES,
-    ASK_WANTS,
 } unit_question_t;
 
 /* What was not asked for, or could not be read, stays empty. */
 typedef struct {
     char *name;
+    bool was_followed;             /* a survey came to it from another unit */
     char job[UNIT_WORD_MAX];       /* the path of its waiting or running job */
     char state[UNIT_WORD_MAX];     /* ActiveState */
     char load[UNIT_WORD_MAX];      /* LoadState */
-    char type[UNIT_WORD_MAX];      /* Type */
     char restart[UNIT_WORD_MAX];   /* Restart */
     char result[UNIT_WORD_MAX];    /* Result of its last run */
     char kill_mode[UNIT_WORD_MAX]; /* KillMode */
@@ -50,6 +44,7 @@ typedef struct {
     GArray *processes;             /* the ids, as uint32_t */
     bool processes_unknown;        /* systemd could not list them */
     GPtrArray *names;              /* its own, with the aliases */
+    GPtrArray *conflicts;          /* Conflicts */
     GPtrArray *related;            /* names of other units */
 } unit_t;
 
@@ -65,10 +60,7 @@ bool systemd_unit_missing(const char *error);
 
 bool systemd_unit_has_job(const unit_t *unit);
 bool systemd_unit_has_process(const unit_t *unit, uint32_t pid);
-bool systemd_unit_may_have_processes(const unit_t *unit);
-
-/* Whether "active" means that the unit is ready. This needs its type, and its parts as the related units. */
-bool systemd_unit_reports_readiness(const unit_t *unit);
+bool systemd_unit_is_down(const unit_t *unit);
 
 /* The state of a unit whose start has failed, with what systemd knows of the reason. To g_free(). */
 char *systemd_unit_failure(const unit_t *unit);

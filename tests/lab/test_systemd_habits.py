@@ -11,6 +11,7 @@ from lib.tap import expect
 
 SLEEPS = "[Service]\nExecStart=/bin/sleep infinity\n"
 ONESHOT = "[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=%s\n"
+READY = "[Service]\nType=notify\nNotifyAccess=all\nExecStart=/bin/sh -c 'systemd-notify --ready; %s'\n"
 # It serves while /run/NAME.up exists, and needs a moment both to begin and to end.
 SERVER = """#!/bin/sh
 trap 'sleep 0.7; rm /run/$1.up; exit' TERM
@@ -27,12 +28,13 @@ UNHURRIED = {
     "launcher": ONESHOT % BACKGROUND + SIGNALS,
     "umbrella": "[Unit]\nWants=instance.service\n" + ONESHOT % "/bin/true",
     "wrapper": ONESHOT % "systemd-run -u wrapped /opt/server %N" + "ExecStop=systemctl stop wrapped\n",
+    "outsider": ONESHOT % "systemd-run -u outside /opt/server %N" + "ExecStop=systemctl kill outside\n",
     "needy": "[Unit]\nRequires=helper.service\nAfter=helper.service\n" + SLEEPS,
 }
 HELPER = "[Unit]\nStopWhenUnneeded=yes\n[Service]\nExecStart=/opt/server needy\n"
 INSTANCE = "[Unit]\nPartOf=umbrella.service\n[Service]\nExecStart=/opt/server umbrella\n"
 # It notes the name of the server if that is not as a neighbour in its group needs it. A caller starts
-# and stops that unit itself.
+# and stops that unit itself. A reloader gives its verb to systemctl when it stops.
 NEIGHBOUR = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE.state
 server=${OCF_RESOURCE_INSTANCE#*-}
@@ -40,6 +42,7 @@ case $1-$OCF_RESOURCE_INSTANCE in
 start-above-*) [ -e /run/$server.up ] || echo "$server is not ready" >>/var/log/neighbours;;
 stop-below-*) [ ! -e /run/$server.up ] || echo "$server still runs" >>/var/log/neighbours;;
 start-caller-*|stop-caller-*) systemctl $1 $server || exit 1;;
+stop-reloader-*) systemctl $OCF_RESKEY_verb $server || exit 1;;
 esac
 case $1 in
 meta-data) echo '<resource-agent name="Neighbour"><parameters/><actions/></resource-agent>';;
@@ -146,6 +149,77 @@ class Habits:
         self.host.run("systemctl", "daemon-reload")
         L.wait_until(lambda: "pacemaker.service" not in self.show("grown", "Before"), 60, "the cycle to end")
 
+    def order_follows_other_units(self):
+        """`db` is ordered after the cluster through `report`, and through a unit that no shutdown stops."""
+        def has_order():
+            return "pacemaker.service" in self.show("db", "Before")
+
+        self.write(db="[Unit]\nAfter=report.service lasting.service\n" + SLEEPS,
+                   report="[Unit]\nAfter=pacemaker.service\n" + SLEEPS,
+                   lasting="[Unit]\nAfter=pacemaker.service\nDefaultDependencies=no\n" + SLEEPS,
+                   either="[Unit]\nAfter=pacemaker_remote.service\n" + SLEEPS)
+        self.host.run("systemctl", "start", "lasting")
+        self.run(unit("db"), unit("either"))
+        expect(has_order(), "db is not before the cluster")
+        expect("pacemaker.service" in self.show("either", "Before"), "either is not before the cluster")
+        self.run()
+        self.host.run("systemctl", "start", "report")
+        self.run(cibs.primitive("db", "systemd:db", ops=cibs.op("db", "monitor", interval="2s")))
+        if self.stack == "ours":
+            expect(not has_order(), "db is in a cycle")
+            expect(re.search("warning: Omitting Before=.* db.service", self.host.read(LOG)), "no warning")
+        self.host.run("systemctl", "stop", "report")
+        L.wait_until(has_order, 60, "db to be before the cluster")
+
+    def settings(self):
+        self.write(usual=SLEEPS)
+        self.run(unit("usual"))
+        text = self.host.out("cat", "/run/systemd/system/usual.service.d/50-pacemaker.conf")
+        keys = re.findall(r"(?m)^(\w+)=", text)
+        expect(keys == ["Description", "Before", "Restart"], text)
+
+    def restarts(self):
+        """systemd's start limit is five in 10 s."""
+        self.write(often=READY % "exec sleep infinity")
+        self.run(unit("often"))
+        for _ in range(6):
+            self.host.run("crm_resource", "--restart", "-r", "often")
+        self.nothing_failed()
+
+    def fails(self, name, action):
+        """Afterwards the log is empty, so that the failure does not count for the next steps."""
+        try:
+            L.wait_until(lambda: re.search("Result of %s operation for %s .*: (not running|error)" % (
+                action, name), self.host.read(LOG)), 60, "the %s to fail" % action)
+        finally:
+            self.configure()
+            self.cluster.wait_rest()
+            self.host.run("truncate", "-s", "0", LOG)
+
+    def crash_loop(self):
+        self.write(looping="[Service]\nRestartForceExitStatus=1 KILL\n"
+                           "ExecStart=/bin/sh -c 'test ! -e /run/broken && exec sleep infinity'\n")
+        self.run(cibs.primitive("looping", "systemd:looping",
+                                ops=cibs.op("looping", "monitor", interval="5s")))
+        self.host.sh("touch /run/broken; systemctl kill -s KILL looping")
+        self.fails("looping", "monitor")
+
+    def ready_and_dead(self):
+        self.write(brief=READY % "sleep 0.5; exit 1")
+        self.configure(unit("brief"))
+        self.fails("brief", "start")
+
+    def reload_while_cluster_stops(self):
+        verbs = {"proxy": "reload", "cache": "force-reload", "queue": "condrestart"}
+        self.write(**{name: SLEEPS + "ExecReload=/bin/true\n" for name in verbs})
+        self.run(*(cibs.group("with-" + name, unit(name + ".service"),
+                              cibs.primitive("reloader-" + name, "ocf:lab:Neighbour", {"verb": verb}))
+                   for name, verb in verbs.items()))
+        self.host.run("systemctl", "stop", "--no-block", "pacemaker")
+        L.wait_until(lambda: self.nothing_failed() or not self.host.pids("pacemakerd"), 90, "the stop")
+        self.host.run("systemctl", "start", "pacemaker")
+        self.cluster.wait_complete()
+
     def start_while_cluster_stops(self):
         self.write(gate=ONESHOT % "/bin/sh -c 'until systemctl list-jobs | grep pacemaker; do sleep 1; done'",
                    gated="[Unit]\nWants=gate.service\nAfter=gate.service\n" + SLEEPS)
@@ -197,6 +271,12 @@ class Habits:
                  ("a stop that has to wait is asked for once", self.waiting_stop),
                  ("two resources name one unit", self.two_spellings),
                  ("an order that is added later closes no cycle", self.edited_order),
+                 ("only units that a shutdown stops can close a cycle", self.order_follows_other_units),
+                 ("the drop-in has three settings", self.settings),
+                 ("the cluster's restarts stay below the start limit", self.restarts),
+                 ("a unit in a crash loop fails", self.crash_loop),
+                 ("a unit that ends just after it is ready fails its start", self.ready_and_dead),
+                 ("an agent reloads a unit while the cluster stops", self.reload_while_cluster_stops),
                  ("Restart= of a type with a suffix", self.suffix)]
         if self.stack == "ours":  # upstream fails any start that has to wait for another unit
             steps.append(("a start ends while the cluster stops", self.start_while_cluster_stops))

@@ -6,7 +6,6 @@
 #include <cmocka.h>
 #include "pacemaker/common/results.h"
 #include "pacemaker/services/systemd.h"
-#include "pacemaker/services/systemd_unit.h"
 
 static void expect_result(const char *unit_state, int rc, int status)
 {
@@ -46,44 +45,12 @@ static void a_unit_settles_until_upstream_would_look_next(void **state)
     assert_int_equal(systemd_settled_ms(10, 5), 11);
 }
 
-static bool reports(const char *name, const char *type, uint32_t pid, const char *part)
-{
-    unit_t *unit = systemd_unit_new(name);
-
-    g_strlcpy(unit->type, type, sizeof(unit->type));
-    if (pid != 0) {
-        g_array_append_val(unit->processes, pid);
-    }
-    if (part != NULL) {
-        g_ptr_array_add(unit->related, g_strdup(part));
-    }
-    bool result = systemd_unit_reports_readiness(unit);
-
-    systemd_unit_free(unit);
-    return result;
-}
-
-static void only_some_units_report_their_readiness(void **state)
-{
-    assert_true(reports("a.service", "notify", 7, NULL));
-    assert_true(reports("a.service", "notify-reload", 7, NULL));
-    assert_true(reports("a.service", "dbus", 7, NULL));
-    assert_true(reports("a.mount", "ext4", 0, NULL));
-    assert_false(reports("a.service", "simple", 7, NULL));
-    assert_false(reports("a.service", "exec", 7, NULL));
-    assert_false(reports("a.service", "forking", 0, NULL));
-    assert_false(reports("a.service", "", 7, NULL));
-    assert_false(reports("a.service", "oneshot", 0, NULL));
-    assert_false(reports("a.service", "notify", 7, "a@one.service"));
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_unit_runs_while_it_is_reloaded_or_refreshed),
         cmocka_unit_test(no_other_state_counts_as_running),
         cmocka_unit_test(a_unit_settles_until_upstream_would_look_next),
-        cmocka_unit_test(only_some_units_report_their_readiness),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
