@@ -22,7 +22,7 @@ LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/lab/test_sbd_sync.py tests/lab/test_linked_build.py tests/lab/test_answers.py \
 	tests/lab/test_secrets.py tests/lab/test_log_lines.py tests/lab/test_remote_rack.py \
 	tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py tests/lab/test_pause_matrix.py
-LONG_LAB_TESTS += tests/lab/test_systemd_habits.py tests/lab/test_systemd_servers.py
+LONG_LAB_TESTS += tests/lab/test_systemd_habits.py tests/lab/test_systemd_servers.py tests/lab/test_operations.py
 LONG_LAB_TESTS += tests/lab/test_waiting.py tests/lab/test_systemd_pauses.py tests/lab/test_hung_daemons.py
 LONG_LAB_TESTS += tests/lab/test_lasting_faults.py
 LONG_LAB_TESTS += tests/lab/test_shared_faults.py tests/lab/test_starting_fencer.py

@@ -31,7 +31,7 @@ struct remote_client {
     void *arg;
     enum phase phase;
     int fd;                          /* -1 = none */
-    char *failure;                   /* of TLS, or NULL */
+    char *failure;                   /* of TLS or of the name's lookup, or NULL */
     remote_stream_t stream;
     long long last_id;               /* of our requests */
     GQueue asked;                    /* ids of the requests whose replies are to be handed out */
@@ -170,6 +170,14 @@ static int start_tls(remote_client_t *c)
     return 0;
 }
 
+/* One end does not accept the other's key or certificate. A connection that is merely closed says no such
+ * thing: a container's port is open before its daemon listens. */
+static bool is_refusal(int handshake_rc)
+{
+    return handshake_rc == GNUTLS_E_FATAL_ALERT_RECEIVED ||
+           handshake_rc == GNUTLS_E_CERTIFICATE_VERIFICATION_ERROR;
+}
+
 /* One step further after the socket became ready. 0: connected; 1: wait on (*writing says for what); else
  * error. */
 static int advance(remote_client_t *c, bool *writing)
@@ -196,7 +204,7 @@ static int advance(remote_client_t *c, bool *writing)
     if (rc < 0) {
         c->failure = tls_handshake_failure(c->stream.session, rc);
         log_warn("TLS handshake with remote node %s failed: %s", c->server, c->failure);
-        return -EPROTO;
+        return is_refusal(rc) ? -EKEYREJECTED : -EPROTO;
     }
     c->phase = PHASE_READY;
     return 0;
@@ -212,8 +220,9 @@ static void reset(remote_client_t *c)
 static int begin(remote_client_t *c, int lookup_rc, struct addrinfo *addresses)
 {
     if (lookup_rc != 0) {
-        log_warn("Cannot resolve remote node %s: %s", c->server, gai_strerror(lookup_rc));
-        return -EHOSTUNREACH;
+        c->failure = g_strdup_printf("Cannot resolve remote node %s: %s", c->server, gai_strerror(lookup_rc));
+        log_warn("%s", c->failure);
+        return -ENXIO;
     }
     c->address = c->addresses = addresses;
     return next_address(c, true);

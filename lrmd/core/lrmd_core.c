@@ -45,12 +45,6 @@ static bool is_recurring(const lrmd_op_t *op)
     return op->interval_ms > 0;
 }
 
-/* A start whose completion is being watched with monitors. */
-static bool is_watching(const lrmd_op_t *op)
-{
-    return strcmp(op->action, op->asked_action) != 0;
-}
-
 static bool is_probe(const lrmd_op_t *op)
 {
     return op->interval_ms == 0 && same_word(op->action, "monitor");
@@ -73,7 +67,6 @@ static void op_free(lrmd_op_t *op)
     g_hash_table_unref(op->params);
     free(op->client_id);
     free(op->user_data);
-    free(op->asked_action);
     free(op->action);
     svc_result_clear(&op->result);
     free(op);
@@ -142,7 +135,7 @@ static xmlNode *result_message(const lrmd_op_t *op)
     xml_set_int(msg, "lrmd_queue_time", queue_ms);
     xml_set(msg, "lrmd_op", "lrmd_rsc_exec");
     xml_set(msg, "lrmd_rsc_id", op->rsc->id);
-    xml_set(msg, "lrmd_rsc_action", op->asked_action);
+    xml_set(msg, "lrmd_rsc_action", op->action);
     xml_set(msg, "lrmd_rsc_userdata_str", op->user_data);
     xml_set_substituted(msg, "lrmd_rsc_exit_reason", op->result.reason);
     xml_set_substituted(msg, "lrmd_rsc_output", output_of(&op->result));
@@ -157,16 +150,16 @@ static void notify(lrmd_op_t *op)
     XML_AUTO xmlNode *msg = NULL;
 
     if (!is_news(op, &op->result)) {
-        log_debug("Result of %s of %s is unchanged: no notification", op->asked_action, op->rsc->id);
+        log_debug("Result of %s of %s is unchanged: no notification", op->action, op->rsc->id);
         return;
     }
     /* crmsh's "history" looks for "finished - rsc:" and "executing - rsc:" */
     log_info("%s %s of %s (call %d, interval %ums): %s (%s%s%s) | %s - rsc:%s action:%s call_id:%d "
              "exit-code:%d",
-             op->cancelled ? "Cancelled" : "Finished", op->asked_action, op->rsc->id, op->call_id,
+             op->cancelled ? "Cancelled" : "Finished", op->action, op->rsc->id, op->call_id,
              op->interval_ms, ocf_exit_str(op->result.rc), exec_status_str(op->result.status),
              op->result.reason != NULL ? ": " : "", op->result.reason != NULL ? op->result.reason : "",
-             op->cancelled ? "cancelled" : "finished", op->rsc->id, op->asked_action, op->call_id,
+             op->cancelled ? "cancelled" : "finished", op->rsc->id, op->action, op->call_id,
              op->result.rc);
     op->notified = true;
     op->notified_rc = op->result.rc;
@@ -232,8 +225,8 @@ static void rsc_release(lrmd_rsc_t *rsc)
 static void note_activity(const lrmd_op_t *op, const svc_result_t *result)
 {
     GHashTable *active = op->rsc->core->active;
-    bool is_stop = g_str_equal(op->asked_action, "stop");
-    bool is_probe = g_str_equal(op->asked_action, "monitor") && op->interval_ms == 0;
+    bool is_stop = g_str_equal(op->action, "stop");
+    bool is_probe = g_str_equal(op->action, "monitor") && op->interval_ms == 0;
     bool done = result != NULL && result->status == EXEC_DONE;
     bool absent = done && (result->rc == OCF_NOT_RUNNING || result->rc == OCF_NOT_INSTALLED);
 
@@ -264,7 +257,7 @@ static void execute(lrmd_op_t *op)
     if (op->started_ms == 0) {
         op->first_start_ms = now_ms(core);
     }
-    if (op->interval_ms == 0 && strcmp(op->asked_action, "monitor") != 0) {
+    if (op->interval_ms == 0 && strcmp(op->action, "monitor") != 0) {
         log_info("executing - rsc:%s action:%s call_id:%d", op->rsc->id, op->action, op->call_id);
     } else {
         log_debug("Executing %s of %s (call %d)", op->action, op->rsc->id, op->call_id);
@@ -336,7 +329,7 @@ static void run_queue(lrmd_rsc_t *rsc)
     }
     g_queue_pop_head(&rsc->pending);
     rsc->active = op;
-    if (!is_watching(op)) {
+    if (!op->repeated) {
         op->started_ms = op->first_start_ms = now_ms(core);
         op->run_time = core->ops->epoch(core->arg);
         op->ended_ms = 0;
@@ -381,7 +374,7 @@ void lrmd_core_run(lrmd_core_t *core)
 
 /* ---- the end of an execution ---- */
 
-/* Put a start that has not come up yet back into the queue as monitor. false: out of time. */
+/* Put a start that has not come up yet back into the queue. false: out of time. */
 static bool watch_completion(lrmd_op_t *op)
 {
     lrmd_core_t *core = op->rsc->core;
@@ -399,8 +392,7 @@ static bool watch_completion(lrmd_op_t *op)
                    "Investigate reason for timeout, and adjust configured operation timeout if necessary");
         return false;
     }
-    free(op->action);
-    op->action = g_strdup("monitor");
+    op->repeated = true;
     op->start_delay_ms = (unsigned)delay;
     op->timeout_ms = (unsigned)left;
     op->rsc->active = NULL;
@@ -416,8 +408,7 @@ static bool watch_completion(lrmd_op_t *op)
 /* A start of class nagios has succeeded when the plug-in says that what it looks at has come up. */
 static bool needs_watching(const lrmd_op_t *op)
 {
-    return !is_recurring(op) && !op->rsc->fencing && op->result.poll
-           && (is_watching(op) || same_word(op->action, "start"));
+    return !is_recurring(op) && !op->rsc->fencing && op->result.poll && same_word(op->action, "start");
 }
 
 /* What the fencer's answers say about the device (§10). */
@@ -476,9 +467,6 @@ void lrmd_core_ended(lrmd_op_t *op, svc_result_t *result)
         execute_blocked(rsc);
         return;
     }
-    if (is_watching(op) && !op->result.poll && op->result.rc == OCF_NOT_RUNNING) {
-        op->result.rc = OCF_OK;          /* that is how a probe of this class says that all is well */
-    }
     op_finish(op);
     execute_blocked(rsc);
     rsc_release(rsc);
@@ -524,7 +512,7 @@ static void cancel_op(lrmd_op_t *op)
 
 static bool matches(const lrmd_op_t *op, const char *action, unsigned interval_ms)
 {
-    return op->interval_ms == interval_ms && same_word(op->asked_action, action);
+    return op->interval_ms == interval_ms && same_word(op->action, action);
 }
 
 static lrmd_op_t *find_op(GList *list, const char *action, unsigned interval_ms)
@@ -726,7 +714,6 @@ static lrmd_op_t *op_new(lrmd_rsc_t *rsc, const char *client_id, const xmlNode *
         .call_id = (int)call_id,
         .client_id = copy(client_id),
         .user_data = copy(xml_get(data, "lrmd_rsc_userdata_str")),
-        .asked_action = copy(action),
         .action = copy(action),
         .interval_ms = get_ms(data, "lrmd_rsc_interval"),
         .timeout_ms = get_ms(data, "lrmd_timeout"),
@@ -742,13 +729,13 @@ static lrmd_op_t *op_new(lrmd_rsc_t *rsc, const char *client_id, const xmlNode *
 static bool merge(lrmd_op_t *op)
 {
     lrmd_rsc_t *rsc = op->rsc;
-    lrmd_op_t *queued = find_op(rsc->pending.head, op->asked_action, op->interval_ms);
-    lrmd_op_t *old = queued != NULL ? queued : find_op(rsc->recurring, op->asked_action, op->interval_ms);
+    lrmd_op_t *queued = find_op(rsc->pending.head, op->action, op->interval_ms);
+    lrmd_op_t *old = queued != NULL ? queued : find_op(rsc->recurring, op->action, op->interval_ms);
 
     if (!is_recurring(op) || old == NULL || (rsc->fencing && old->cancelled)) {
         return false;
     }
-    log_debug("Merging recurring %s of %s (call %d) into call %d", op->asked_action, rsc->id, op->call_id,
+    log_debug("Merging recurring %s of %s (call %d) into call %d", op->action, rsc->id, op->call_id,
               old->call_id);
     old->call_id = op->call_id;
     free(old->user_data);
@@ -862,7 +849,7 @@ static void add_recurring(xmlNode *reply, const lrmd_rsc_t *rsc)
         const lrmd_op_t *op = item->data;
         xmlNode *xml_op = xml_add(xml_rsc, "lrmd_rsc_op");
 
-        xml_set(xml_op, "lrmd_rsc_action", op->asked_action);
+        xml_set(xml_op, "lrmd_rsc_action", op->action);
         xml_set_int(xml_op, "lrmd_rsc_interval", op->interval_ms);
         xml_set_int(xml_op, "lrmd_timeout", op->asked_timeout_ms);
     }

@@ -27,8 +27,7 @@ typedef struct lrmd_op {
     char *client_id;                     /* who asked */
     char *user_data;                     /* or NULL */
     unsigned options;                    /* LRMD_OPT_* */
-    char *asked_action;                  /* as requested */
-    char *action; /* to execute now: asked_action, or "monitor" while watching a start */
+    char *action;
     unsigned interval_ms;
     unsigned timeout_ms;                 /* of this execution */
     unsigned asked_timeout_ms;
@@ -40,6 +39,7 @@ typedef struct lrmd_op {
     bool executing;                      /* handed to execute() */
     bool blocked;                        /* due, but another operation of the resource is executing */
     bool cancelled;
+    bool repeated;                       /* a start that is run again until its check succeeds */
     bool delayed;                        /* the timer is its start delay */
     bool notified;                       /* since the last merge */
     int notified_rc, notified_status;

@@ -120,11 +120,13 @@ static void fx_execute(void *arg, lrmd_op_t *op)
     op->data = svc_start(&request, on_service_done, op);
 }
 
+/* An operation that does not recur is aborted only when the main loop has ended. Its agent then finishes by
+ * itself: killed halfway, it would leave its service in a state that no agent expects. */
 static void fx_abort(void *arg, lrmd_op_t *op)
 {
     if (op->rsc->fencing) {
         execd_fence_abort(op);
-    } else if (op->data != NULL) {
+    } else if (op->data != NULL && op->interval_ms > 0) {
         svc_cancel(op->data);
         op->data = NULL;
     }

@@ -30,7 +30,6 @@
 #define PROTOCOL_WITH_SCHEMAS "1.2"
 #define HANDSHAKE_TIMEOUT_MS 10000u
 #define QUEUE_BYTES_MAX ((size_t)4 * REMOTE_MSG_MAX) /* beyond that, the daemon waits for the line */
-#define SHUTDOWN_PATIENCE_MS 20000u
 #define SILENCE_S 5u                 /* as long as upstream waits for the attribute manager */
 #define CLIENTS_MAX 100u             /* connections at one time; more wait to be accepted */
 
@@ -51,7 +50,6 @@ static int listener = -1;
 static guint listener_source;
 static GList *peers;                 /* remote_peer_t; providers that came last first */
 static bool shutting_down, acknowledged;
-static guint shutdown_timer;
 
 static void accept_while_room(void);
 
@@ -363,10 +361,6 @@ static void stop_listening(void)
 void execd_remote_stop(void)
 {
     stop_listening();
-    if (shutdown_timer != 0) {
-        g_source_remove(shutdown_timer);
-        shutdown_timer = 0;
-    }
     while (peers != NULL) {
         remote_peer_t *peer = peers->data;
         peers = g_list_remove(peers, peer);
@@ -439,14 +433,8 @@ bool execd_remote_probe_connection(void)
 
 /* ---- shutdown (§13.2) ---- */
 
-static gboolean on_shutdown_patience_over(gpointer data)
-{
-    shutdown_timer = 0;
-    log_info("The cluster did not acknowledge our shutdown in time, ending");
-    execd_quit();
-    return G_SOURCE_REMOVE;
-}
-
+/* The wait ends with the host's refusal, or with its connection. A limit of time would leave the services
+ * running when the controller is only slow, and get this node fenced. */
 bool execd_remote_shutdown(void)
 {
     remote_peer_t *provider = remoted_provider();
@@ -467,7 +455,6 @@ bool execd_remote_shutdown(void)
     }
     log_notice("Asking the cluster to stop resources on this node");
     stop_listening();
-    shutdown_timer = g_timeout_add(SHUTDOWN_PATIENCE_MS, on_shutdown_patience_over, NULL);
     return true;
 }
 
@@ -475,10 +462,6 @@ void remoted_shutdown_answer(bool ack)
 {
     if (!shutting_down || acknowledged) {
         return;
-    }
-    if (shutdown_timer != 0) {
-        g_source_remove(shutdown_timer);
-        shutdown_timer = 0;
     }
     if (!ack) {
         log_notice("The cluster does not manage this node now, ending at once");

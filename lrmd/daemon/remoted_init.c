@@ -12,33 +12,38 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/results.h"
 
 #define INIT_ENV_FILE SYSCONFDIR "/pacemaker/pcmk-init.env"
 #define INIT_LOG_FILE LOCALSTATEDIR "/log/pcmk-init.log"
 #define LINE_MAX_BYTES 4096
 
-/* Value at text: bare up to a blank, or quoted with backslash-escaped quotes. NULL: malformed. Changes the
- * line. */
+static bool ends_value(char c, char quote)
+{
+    return quote != '\0' ? c == quote : isspace((unsigned char)c);
+}
+
+/* Value at text: bare up to a blank, or quoted. A backslash protects that blank or quote, and stays in the
+ * value, as upstream. Only a comment may follow. NULL: malformed. Changes the line. */
 static char *parse_value(char *text)
 {
-    char quote = *text == '\'' || *text == '"' ? *text : '\0';
-    char *end = text + (quote != '\0'), *out = text;
+    char quote = *text == '\'' || *text == '"' ? *text++ : '\0';
+    char *end = text;
 
-    while (*end != '\0' && (quote != '\0' ? *end != quote : !isspace((unsigned char)*end) && *end != '#')) {
-        if (quote != '\0' && end[0] == '\\' && end[1] == quote) {
-            end++;
-        }
-        *out++ = *end++;
+    while (*end != '\0' && !ends_value(*end, quote)) {
+        end += end[0] == '\\' && ends_value(end[1], quote) ? 2 : 1;
     }
-    if (quote != '\0' && *end++ != quote) {
+    const char *rest = end;
+
+    if (quote != '\0' && *rest++ != quote) {
         return NULL;
     }
-    while (isspace((unsigned char)*end)) {
-        end++;
+    while (isspace((unsigned char)*rest)) {
+        rest++;
     }
-    bool clean = *end == '\0' || *end == '#';
-    *out = '\0';
+    bool clean = *rest == '\0' || *rest == '#';
+    *end = '\0';
     return clean ? text : NULL;
 }
 
@@ -113,16 +118,17 @@ _Noreturn static void reap_all(void)
 void execd_early(int argc, char **argv)
 {
     const char *mode = getenv("PCMK_remote_pid1");
+    bool is_init = getpid() == 1 || g_strcmp0(mode, "full") == 0;
 
-    if (mode != NULL && strcmp(mode, "vars") == 0) {
+    if (is_init || g_strcmp0(mode, "vars") == 0) {
         load_environment();
+    }
+    if (!is_init) {
         return;
     }
-    if (getpid() != 1 && (mode == NULL || strcmp(mode, "full") != 0)) {
-        return;
+    if (env_option("logfile") == NULL) {
+        setenv("PCMK_logfile", INIT_LOG_FILE, 0);
     }
-    load_environment();
-    setenv("PCMK_logfile", INIT_LOG_FILE, 0);
     executor = fork();
     if (executor < 0) {
         perror("pacemaker-remoted: fork");

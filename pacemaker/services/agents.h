@@ -32,5 +32,8 @@ char **rsc_list_agents(const char *standard, const char *provider); /* standard 
  * -EINVAL missing parts, -ENOENT no such agent, -ETIME, -EIO agent failed. */
 int rsc_get_metadata(const char *standard, const char *provider, const char *type, const char *node,
                      unsigned timeout_ms, char **output);
+/* The same for one resource: an OCF agent gets its id as OCF_RESOURCE_INSTANCE, instead of the type. */
+int rsc_get_metadata_of(const char *rsc_id, const char *standard, const char *provider, const char *type,
+                        const char *node, unsigned timeout_ms, char **output);
 
 #endif

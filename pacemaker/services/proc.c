@@ -363,11 +363,13 @@ static void kill_program(pid_t pid, bool child_only)
     (void)kill(pid, SIGKILL);      /* it may have joined another group */
 }
 
+/* A program that has exited before the signal of its time limit reached it has done its work. */
 static void decode_status(int status, proc_result_t *result)
 {
     if (WIFSIGNALED(status)) {
         result->signo = WTERMSIG(status);
     } else {
+        result->timed_out = false;
         result->exit_status = WEXITSTATUS(status);
     }
 }

@@ -296,9 +296,14 @@ static bool svc_prepare(svc_t *svc, const svc_request_t *req)
     if (svc->path != NULL && stat(svc->path, &st) == 0) {
         return true;
     }
+    /* An OCF agent that cannot be looked up is not installed, whatever the reason. Any other result would
+     * also fail the stop that follows the probe, and get the node fenced. */
     svc->result.unprepared = svc->path == NULL || svc->class == CLASS_OCF;
-    set_errno_result(&svc->result, svc->path == NULL ? ENOENT : errno,
-                     svc->result.unprepared ? req->agent : svc->path);
+    if (svc->result.unprepared) {
+        set_errno_result(&svc->result, ENOENT, req->agent);
+    } else {
+        set_errno_result(&svc->result, errno, svc->path);
+    }
     if (svc->class == CLASS_NAGIOS) {
         svc->result.poll = true;
         svc->result.rc = OCF_UNKNOWN_ERROR;         /* a missing plug-in is "state unknown" for this class */
@@ -488,6 +493,9 @@ static bool resolve_secrets(svc_t *svc, svc_request_t *req, GHashTable **copy)
         return true;
     }
     req->params = *copy = rsc_params_copy(req->params);
+    if (svc->class == CLASS_LSB) { /* an init script gets no parameters */
+        return true;
+    }
     if (!svc_load_secrets(req->rsc_id, *copy) && strcasecmp(req->action, "stop") != 0) {
         svc_result_set(&svc->result, OCF_INVALID_PARAM, EXEC_DONE, "Unable to load CIB secrets");
         return false;
@@ -566,6 +574,8 @@ static void run_program(svc_t *svc, const svc_request_t *original)
     if (resolve_secrets(svc, &req, &params)) {
         int error = build_spec(svc, &req, &spec);
 
+        /* No stop follows an action that a user has forced, so a server that is still coming up lives on. */
+        spec.kill_child_only = strcmp(req.action, "meta-data") != 0;
         if (error == 0) {
             error = proc_run(&spec, &run);
         }

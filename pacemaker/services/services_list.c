@@ -361,12 +361,12 @@ static int lsb_metadata(const char *type, char **output)
 
 /* ---- metadata of the other classes ---- */
 
-static int ocf_metadata(const char *provider, const char *type, const char *node, unsigned timeout_ms,
-                        char **output)
+static int ocf_metadata(const char *rsc_id, const char *provider, const char *type, const char *node,
+                        unsigned timeout_ms, char **output)
 {
     g_autoptr(GHashTable) params = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     svc_request_t request = {
-        .rsc_id = type, .standard = "ocf", .provider = provider, .agent = type, .action = "meta-data",
+        .rsc_id = rsc_id, .standard = "ocf", .provider = provider, .agent = type, .action = "meta-data",
         .timeout_ms = timeout_ms, .params = params,
     };
     svc_result_t result = {0};
@@ -406,6 +406,12 @@ static int nagios_metadata(const char *type, char **output)
 int rsc_get_metadata(const char *standard, const char *provider, const char *type, const char *node,
                       unsigned timeout_ms, char **output)
 {
+    return rsc_get_metadata_of(type, standard, provider, type, node, timeout_ms, output);
+}
+
+int rsc_get_metadata_of(const char *rsc_id, const char *standard, const char *provider, const char *type,
+                        const char *node, unsigned timeout_ms, char **output)
+{
     unsigned limit = timeout_ms != 0 ? timeout_ms : METADATA_TIMEOUT_MS;
 
     *output = NULL;
@@ -414,7 +420,7 @@ int rsc_get_metadata(const char *standard, const char *provider, const char *typ
     }
     switch (rsc_class_resolve(rsc_class(standard), type)) {
         case CLASS_OCF:
-            return ocf_metadata(provider, type, node, limit, output);
+            return ocf_metadata(rsc_id, provider, type, node, limit, output);
         case CLASS_LSB:
             return lsb_metadata(type, output);
         case CLASS_SYSTEMD:

@@ -180,7 +180,9 @@ void alert_put_all(GHashTable *values, GHashTable *more)
 
     g_hash_table_iter_init(&iter, more);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
-        g_hash_table_replace(values, g_strdup(name), g_strdup(value));
+        if (!g_hash_table_contains(values, name)) {
+            g_hash_table_insert(values, g_strdup(name), g_strdup(value));
+        }
     }
 }
 

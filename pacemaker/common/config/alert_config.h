@@ -39,6 +39,6 @@ struct alert_time {
 GHashTable *alert_values_new(const struct alert *alert, const char *kind, const struct alert_time *when);
 void alert_put(GHashTable *values, const char *name, const char *value); /* NULL: empty */
 void alert_put_int(GHashTable *values, const char *name, long long value);
-void alert_put_all(GHashTable *values, GHashTable *more); /* as they are named */
+void alert_put_all(GHashTable *values, GHashTable *more); /* as they are named; present values win */
 
 #endif

@@ -1,32 +1,26 @@
 /*
  * What agents say about themselves. A child of ours asks them, so that a slow agent delays nothing else.
  *
- * The core wants to know anew before each start, because an agent may have been replaced since. When many
- * resources of one agent start, one answer serves them all, as long as the agent's file is the same.
+ * The core wants to know anew before each start, because an agent may have been replaced since. One answer
+ * serves all resources that ask while the child runs.
  */
 #include "pacemaker/crmd/daemon/shell.h"
 
 #include <errno.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <unistd.h>
 #include <glib-unix.h>
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/services/agents.h"
-#include "pacemaker/services/services.h"
 
 #define TIMEOUT_MS (30u * 1000)
 #define MAX_BYTES (4u * 1024 * 1024)
-#define GOOD_FOR_US (60 * G_USEC_PER_SEC) /* an agent also uses files we do not know of */
 
 struct agent {
     struct shell *shell;
-    char *path;       /* of an OCF agent; of others NULL */
-    struct stat file; /* when it was asked */
-    gint64 asked_at;  /* monotonic us */
-    GString *text;    /* NULL: no answer */
-    GArray *waiting;  /* cookies of the core's questions */
+    GString *text;   /* NULL: no answer */
+    GArray *waiting; /* cookies of the core's questions */
     bool asking;
 
     int fd; /* what the child writes */
@@ -41,7 +35,6 @@ static void agent_free(gpointer data)
         g_string_free(agent->text, TRUE);
     }
     g_array_free(agent->waiting, TRUE);
-    g_free(agent->path);
     g_free(agent);
 }
 
@@ -120,7 +113,7 @@ static _Noreturn void run_child(int fd, const struct lrmd_rsc_info *info, const 
     char *text = NULL;
     size_t done = 0, length;
 
-    if (rsc_get_metadata(info->class, info->provider, info->type, node, TIMEOUT_MS, &text) < 0 ||
+    if (rsc_get_metadata_of(info->id, info->class, info->provider, info->type, node, TIMEOUT_MS, &text) < 0 ||
         text == NULL) {
         _exit(1);
     }
@@ -163,10 +156,6 @@ static void ask(struct agent *agent, const struct lrmd_rsc_info *info)
 {
     pid_t pid;
 
-    if (agent->path == NULL || stat(agent->path, &agent->file) < 0) {
-        agent->file = (struct stat){0};
-    }
-    agent->asked_at = g_get_monotonic_time();
     if (agent->text) {
         g_string_free(agent->text, TRUE);
         agent->text = NULL;
@@ -183,17 +172,6 @@ static void ask(struct agent *agent, const struct lrmd_rsc_info *info)
     child_watch(pid, TIMEOUT_MS + 5000, false, "metadata", on_ended, agent);
 }
 
-static bool is_known(const struct agent *agent)
-{
-    const struct stat *old = &agent->file;
-    struct stat now;
-
-    return agent->text && agent->path && g_get_monotonic_time() - agent->asked_at < GOOD_FOR_US &&
-           stat(agent->path, &now) == 0 && now.st_dev == old->st_dev && now.st_ino == old->st_ino &&
-           now.st_size == old->st_size && now.st_ctim.tv_sec == old->st_ctim.tv_sec &&
-           now.st_ctim.tv_nsec == old->st_ctim.tv_nsec;
-}
-
 static struct agent *agent_of(struct shell *shell, const struct lrmd_rsc_info *info)
 {
     const char *provider = info->provider ? info->provider : "";
@@ -207,9 +185,6 @@ static struct agent *agent_of(struct shell *shell, const struct lrmd_rsc_info *i
     agent = g_new0(struct agent, 1);
     agent->shell = shell;
     agent->waiting = g_array_new(FALSE, FALSE, sizeof(unsigned));
-    if (strcmp(info->class, "ocf") == 0) {
-        agent->path = g_build_filename(OCF_RESOURCE_PATH, provider, info->type, NULL);
-    }
     g_hash_table_insert(shell->agents, key, agent);
     return agent;
 }
@@ -219,13 +194,8 @@ void shell_metadata(void *arg, unsigned cookie, const struct lrmd_rsc_info *info
     struct agent *agent = agent_of(arg, info);
 
     g_array_append_val(agent->waiting, cookie);
-    if (agent->asking) {
-        return;
-    }
-    agent->asking = true;
-    if (is_known(agent)) {
-        g_idle_add(answer, agent);
-    } else {
+    if (!agent->asking) {
+        agent->asking = true;
         ask(agent, info);
     }
 }

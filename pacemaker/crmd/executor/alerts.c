@@ -73,11 +73,17 @@ void alert_resource(struct crmd *c, const char *node, const lrmd_event_t *event)
 {
     GHashTable *details;
     int target_rc = event_target_rc(event->user_data);
+    bool is_notification = same_text(event->op_type, "notify"); /* the history has no failure of one either */
+    int rc = is_notification ? OCF_OK : event->rc;
+    int status = is_notification ? EXEC_DONE : event->status;
 
     if (c->lrm->alerts == NULL || same_text(event->op_type, "meta-data")) {
         return;
     }
     if (event->interval_ms == 0 && event->rc == target_rc && same_text(event->op_type, "monitor")) {
+        return;
+    }
+    if (event->status == EXEC_CANCELLED && remote_is_connection(c, event->rsc_id)) {
         return;
     }
     details = details_new();
@@ -86,13 +92,12 @@ void alert_resource(struct crmd *c, const char *node, const lrmd_event_t *event)
     alert_put(details, "task", event->op_type);
     alert_put_int(details, "interval", event->interval_ms);
     alert_put_int(details, "target_rc", target_rc);
-    alert_put_int(details, "status", event->status);
-    alert_put_int(details, "rc", event->rc);
+    alert_put_int(details, "status", status);
+    alert_put_int(details, "rc", rc);
     alert_put_int(details, "exec_time",
                   event->status == EXEC_TIMEOUT && event->exec_time_ms == 0 ? event->timeout_ms
                                                                             : event->exec_time_ms);
-    alert_put(details, "desc",
-              event->status == EXEC_DONE ? ocf_exit_str(event->rc) : exec_status_str(event->status));
+    alert_put(details, "desc", status == EXEC_DONE ? ocf_exit_str(rc) : exec_status_str(status));
     send_all(c, ALERT_RESOURCE, "resource", details);
 }
 

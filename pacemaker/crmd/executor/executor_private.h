@@ -180,12 +180,14 @@ void exec_list_recurring(struct crmd *c, struct exec_node *node, exec_reply_fn t
 /* ---- lrm_waiting.c ---- */
 struct lrm_waiting {
     char *node;   /* NULL = local */
-    xmlNode *msg; /* the request */
+    xmlNode *msg; /* the request; NULL: no operation waits, see lrm_await_metadata() */
     struct lrmd_rsc_info info;
     long long record_due_ms; /* monotonic; if it waits for the CIB */
     bool behind;             /* it waits only for other operations of its resource */
 };
 void lrm_waiting_free(void *waiting);
+/* Asks the agent again, and records the resource's last result once more when it has answered. */
+void lrm_await_metadata(struct crmd *c, const struct exec_node *node, const struct lrmd_rsc_info *info);
 /* An operation that is not begun before what is asked for with the cookie is answered. */
 unsigned lrm_put_off(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
                      const struct lrmd_rsc_info *info);

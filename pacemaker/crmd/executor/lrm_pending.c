@@ -93,7 +93,7 @@ void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn 
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct lrm_waiting *waiting = value;
 
-        if (same_text(waiting->node, node->name)) {
+        if (waiting->msg != NULL && same_text(waiting->node, node->name)) {
             tell_waiting(&listener, waiting->msg, &waiting->info);
         }
     }

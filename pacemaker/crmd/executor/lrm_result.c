@@ -109,14 +109,55 @@ static bool failure_is_of(const struct exec_node *node, const lrmd_event_t *even
            && history->failed->interval_ms == event->interval_ms;
 }
 
+static const lrmd_event_t *previous_result(struct exec_node *node, const lrmd_event_t *event)
+{
+    const struct rsc_history *history = history_get(node, event->rsc_id, NULL);
+
+    for (const GList *item = history && event->interval_ms > 0 ? history->recurring : NULL; item;
+         item = item->next) {
+        if (((const lrmd_event_t *)item->data)->call_id == event->call_id) {
+            return item->data;
+        }
+    }
+    return NULL;
+}
+
+/* A scheduler takes a monitor's failure for a monitor that runs, and for its latest result once the success
+ * is gone. So the failure goes with the monitor, unless it is still to be recovered. */
+static void forget_settled_failure(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
+                                   const struct pending_op *pending)
+{
+    const lrmd_event_t *last = previous_result(node, event);
+    struct rsc_history *history = history_get(node, event->rsc_id, NULL);
+
+    if (last == NULL || history->failed->call_id != event->call_id) {
+        return;
+    }
+    bool has_recovered = !op_failed(last->rc, last->status, event_target_rc(last->user_data));
+    bool is_ignored =
+        pending->params && same_word(g_hash_table_lookup(pending->params, "CRM_meta_on_fail"), "ignore");
+
+    if (has_recovered || is_ignored) {
+        g_autofree char *key = op_key_text(event->rsc_id, "last_failure", 0);
+
+        delete_entry(c, node, event->rsc_id, key);
+        history_drop_failure(history);
+    }
+}
+
 static void record_cancelled(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
                              const struct pending_op *pending)
 {
     if (event->interval_ms == 0) {
         lrm_direct_ack(c, NULL, NULL, NULL, event);
     } else if (pending && pending->remove) {
+        bool has_failed = failure_is_of(node, event);
+
+        if (has_failed) { /* first, so that no decision sees the failure alone */
+            forget_settled_failure(c, node, event, pending);
+        }
         delete_entry(c, node, event->rsc_id, pending->op_key);
-        if (failure_is_of(node, event)) {
+        if (has_failed) {
             lrm_direct_ack(c, NULL, NULL, NULL, event);
         }
     } else if (event->rsc_deleted) {
@@ -220,19 +261,6 @@ static void date_failed_probe(lrmd_event_t *event, const struct pending_op *pend
     if (probe && !rc_names_role(event->rc) && pending->request_time - CLOCKS_AGREE_S > event->run_time) {
         event->run_time = pending->request_time;
     }
-}
-
-static const lrmd_event_t *previous_result(struct exec_node *node, const lrmd_event_t *event)
-{
-    const struct rsc_history *history = history_get(node, event->rsc_id, NULL);
-
-    for (const GList *item = history && event->interval_ms > 0 ? history->recurring : NULL; item;
-         item = item->next) {
-        if (((const lrmd_event_t *)item->data)->call_id == event->call_id) {
-            return item->data;
-        }
-    }
-    return NULL;
 }
 
 /* The success and the failure of a recurring monitor have one call id, and every scheduler takes the one with
@@ -367,6 +395,15 @@ static char *key_of_result(const struct exec_node *node, const lrmd_event_t *eve
     return op_key_text(event->rsc_id, event->op_type, event->interval_ms);
 }
 
+/* An agent's meta-data action may need something that only its start provides, or may have timed out. */
+static bool lacks_metadata(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event)
+{
+    bool is_active = event->status == EXEC_DONE && event->rc == OCF_OK;
+
+    return is_active && event->interval_ms == 0 && op_recordable(event->op_type) && info != NULL &&
+           metadata_wanted(info->class, event->op_type) && metadata_find(c, info) == NULL;
+}
+
 void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *given,
                        struct pending_op *pending)
 {
@@ -409,6 +446,9 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
     history_update(node, info, &event);
     if (over) {
         g_hash_table_remove(node->pending, id);
+    }
+    if (lacks_metadata(c, info, &event)) {
+        lrm_await_metadata(c, node, info);
     }
     if (event.rsc_deleted && !is_moving_away(node, event.rsc_id)) {
         lrm_resource_deleted(c, node, event.rsc_id);

@@ -46,7 +46,7 @@ static unsigned oldest(const struct crmd *c, const char *node, const char *rsc_i
     while (g_hash_table_iter_next(&iter, &cookie, &value)) {
         const struct lrm_waiting *waiting = value;
 
-        if (waiting->behind == behind && same_text(waiting->node, node) &&
+        if (waiting->msg != NULL && waiting->behind == behind && same_text(waiting->node, node) &&
             same_text(waiting->info.id, rsc_id) && (found == 0 || GPOINTER_TO_UINT(cookie) < found)) {
             found = GPOINTER_TO_UINT(cookie);
         }
@@ -121,6 +121,35 @@ static void end_wait(struct crmd *c, struct lrm_waiting *ended)
     lrm_waiting_free(ended);
 }
 
+void lrm_await_metadata(struct crmd *c, const struct exec_node *node, const struct lrmd_rsc_info *info)
+{
+    c->ops.metadata(c->arg, lrm_put_off(c, node, NULL, info), info);
+}
+
+static gboolean replaces_last_result(gpointer id, gpointer value, gpointer rsc_id)
+{
+    const struct pending_op *pending = value;
+
+    return pending->interval_ms == 0 && same_text(pending->info.id, rsc_id);
+}
+
+/* Without the list of parameters that need a restart, the scheduler would never choose a reload. A later
+ * operation may already stand in the place of that result, as pending. */
+static void record_with_metadata(struct crmd *c, const struct lrm_waiting *waiting)
+{
+    struct exec_node *node = lrm_node_find(c, waiting->node);
+
+    if (c->stopped || node == NULL || !node->connected || remote_ignores_results(node)) {
+        return;
+    }
+    const struct rsc_history *history = history_get(node, waiting->info.id, NULL);
+    bool is_busy = g_hash_table_find(node->pending, replaces_last_result, waiting->info.id) != NULL;
+
+    if (!is_busy && history != NULL && history->last != NULL && history_latest(history) == history->last) {
+        history_write(c, node, &history->info, history->last, 0);
+    }
+}
+
 void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text)
 {
     struct lrm_waiting *waiting = take(c, cookie);
@@ -134,7 +163,11 @@ void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text)
         log_warn("Could not get metadata of %s:%s:%s", waiting->info.class,
                  text_or(waiting->info.provider, ""), waiting->info.type);
     }
-    go_on(c, waiting, false);
+    if (waiting->msg != NULL) {
+        go_on(c, waiting, false);
+    } else if (text) {
+        record_with_metadata(c, waiting);
+    }
     end_wait(c, waiting);
 }
 

@@ -590,7 +590,7 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
     } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
         give_up(c, node, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
-    } else if (time_left(c, conn->current) > MIN_RETRY_LEFT_MS) {
+    } else if (rc != -ENXIO && time_left(c, conn->current) > MIN_RETRY_LEFT_MS) { /* ENXIO: unknown name */
         log_info("Could not connect to Pacemaker Remote node %s, will retry: %s", name, pcmk_strerror(rc));
         arm(c, conn, &conn->timer, RETRY_DELAY_MS);
     } else if (event->exit_reason) {
@@ -705,23 +705,8 @@ static bool failure_is_told(struct crmd *c, const struct remote_conn *conn)
 {
     const struct rsc_history *history = history_get(c->lrm->local, conn->rsc_id, NULL);
 
-    return conn->failed_call != 0
-        && (conn->done || (history && history->failed && history->failed->call_id == conn->failed_call));
-}
-
-/* Without a monitor that could fail, one is failed that never ran. The cluster would else use the node as
- * if it were connected: what it asks for there fails, and may keep it from ever getting to that monitor. */
-static void fail_connection(struct crmd *c, struct remote_conn *conn)
-{
-    if (conn->recurring == NULL && conn->queue == NULL && !failure_is_told(c, conn)) {
-        struct remote_cmd *cmd = g_new0(struct remote_cmd, 1);
-
-        cmd->action = g_strdup("monitor");
-        cmd->call_id = ++c->lrm->remote_call_id;
-        cmd->queued_ms = c->ops.mono_ms(c->arg);
-        conn->recurring = g_list_append(NULL, cmd);
-    }
-    fail_monitors(c, conn, "Lost connection to remote executor");
+    return conn->failed_call != 0 && history && history->failed
+        && history->failed->call_id == conn->failed_call;
 }
 
 void remote_lost(struct crmd *c, const char *name)
@@ -740,7 +725,7 @@ void remote_lost(struct crmd *c, const char *name)
                "Remote connection unexpectedly dropped during monitor");
     } else if (unexpected && !node->in_maintenance) {
         log_err("Lost connection to Pacemaker Remote node %s", name);
-        fail_connection(c, conn);
+        fail_monitors(c, conn, "Lost connection to remote executor");
     }
     hang_up(c, node, REMOTE_DROPPED);
     if (unexpected && node->in_maintenance) {
@@ -749,16 +734,23 @@ void remote_lost(struct crmd *c, const char *name)
     remote_answered(c, node);
 }
 
-/* The cluster uses a node whose connection was lost: it may have been told, and the failure cleaned up before
- * anybody could act on it. */
+/* The cluster uses a node whose connection was lost. That had no monitor, or the failure was cleaned up
+ * before anybody could act on it. So a monitor is failed that never ran: the cluster would else go on using
+ * the node as if it were connected. */
 void remote_still_lost(struct crmd *c, const char *name)
 {
     const struct exec_node *node = remote_find(c, name);
     struct remote_conn *conn = node ? node->remote : NULL;
 
     if (conn && remote_is_wanted(conn) && !node->connected && conn->current == NULL && conn->queue == NULL
-        && conn->recurring == NULL && conn->done == NULL) {
-        fail_connection(c, conn);
+        && conn->recurring == NULL && conn->done == NULL && !failure_is_told(c, conn)) {
+        struct remote_cmd *cmd = g_new0(struct remote_cmd, 1);
+
+        cmd->action = g_strdup("monitor");
+        cmd->call_id = ++c->lrm->remote_call_id;
+        cmd->queued_ms = c->ops.mono_ms(c->arg);
+        conn->recurring = g_list_append(NULL, cmd);
+        fail_monitors(c, conn, "Lost connection to remote executor");
     }
 }
 

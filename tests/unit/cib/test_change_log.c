@@ -11,6 +11,7 @@
 
 #define SET(tag, name) "<" tag " id='set'><nvpair id='pair' name='" name "' value='$'/></" tag ">"
 
+static const char primitive[] = "<resources><primitive id='web' class='ocf'>*</primitive></resources>";
 static GString *system_log, *detail_log;
 
 static void collect(const struct log_site *site, va_list args)
@@ -95,7 +96,6 @@ static void replace_with(const char *section, const char *outer, const char *par
 
 static void free_text_stays_out_of_the_system_log(void **state)
 {
-    static const char primitive[] = "<resources><primitive id='web' class='ocf'>*</primitive></resources>";
     static const char bundle[] = "<resources><bundle id='box'>*</bundle></resources>";
     static const struct {
         const char *section, *outer, *part;
@@ -129,9 +129,8 @@ static void free_text_stays_out_of_the_system_log(void **state)
 
 static void the_system_log_has_the_clusters_own_settings(void **state)
 {
-    replace_with("resources", "<resources><primitive id='web' class='ocf'>*</primitive></resources>", "", NULL);
-    replace_with("resources", "<resources><primitive id='web' class='ocf'>*</primitive></resources>",
-                 SET("meta_attributes", "target-role"), "Stopped");
+    replace_with("resources", primitive, "", NULL);
+    replace_with("resources", primitive, SET("meta_attributes", "target-role"), "Stopped");
     assert_int_equal(count(system_log, "added target-role of primitive web: Stopped\n"), 3);
     replace_with("crm_config", "<crm_config>*</crm_config>", SET("cluster_property_set", "batch-limit"), "1");
     replace_with("crm_config", "<crm_config>*</crm_config>", SET("cluster_property_set", "batch-limit"), "2");

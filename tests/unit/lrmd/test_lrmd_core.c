@@ -494,11 +494,11 @@ static void test_nagios_start_is_watched(void **state)
     end_full("n", "start", OCF_UNKNOWN_ERROR, EXEC_DONE, NULL, true);
     expect("run start of n\n");
     pass(2000);
-    end_full("n", "monitor", OCF_UNKNOWN_ERROR, EXEC_DONE, NULL, true);
-    expect("run monitor of n\n");
+    end_full("n", "start", OCF_UNKNOWN_ERROR, EXEC_DONE, NULL, true);
+    expect("run start of n\n");
     pass(2000);
-    end("n", "monitor", OCF_NOT_RUNNING);
-    expect("run monitor of n\n"
+    end("n", "start", OCF_OK);
+    expect("run start of n\n"
            "tell all: start of n call=2 rc=0 status=0 timed\n");
 }
 
@@ -511,7 +511,7 @@ static void test_watching_runs_out_of_time(void **state)
     for (int i = 0; i < 100 && world.story->len < 4000 && strstr(world.story->str, "tell") == NULL; i++) {
         pass(2000);
         if (world.executing != NULL) {
-            end_full("n", "monitor", OCF_UNKNOWN_ERROR, EXEC_DONE, NULL, true);
+            end_full("n", "start", OCF_UNKNOWN_ERROR, EXEC_DONE, NULL, true);
         }
     }
     assert_non_null(

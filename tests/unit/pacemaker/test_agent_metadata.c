@@ -1,4 +1,4 @@
-/* When the controller asks agents for their metadata, and when an answer serves again. */
+/* When the controller asks agents for their metadata. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -7,7 +7,6 @@
 #include <stdint.h>
 #include <stdio.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include <cmocka.h>
 
@@ -15,29 +14,24 @@
 #include "pacemaker/services/agents.h"
 
 static struct shell shell;
-static struct stat file; /* the agent's */
 static char version[16]; /* what the agent says now */
 static char answers[256];
 static unsigned answered;
 
-/* ---- in place of the agent, its file and the core ---- */
-
-int stat(const char *path, struct stat *out)
-{
-    *out = file;
-    return strstr(path, "/heartbeat/IPaddr2") ? 0 : -1;
-}
+/* ---- in place of the agent and the core ---- */
 
 const char *cluster_local_name(const cluster_t *cluster)
 {
     return "alpha";
 }
 
-/* This agent fails without the name of its node. */
-int rsc_get_metadata(const char *standard, const char *provider, const char *type, const char *node,
-                     unsigned timeout_ms, char **output)
+/* This agent fails without the names of its node and its resource. */
+int rsc_get_metadata_of(const char *rsc_id, const char *standard, const char *provider, const char *type,
+                        const char *node, unsigned timeout_ms, char **output)
 {
-    *output = version[0] == '\0' || g_strcmp0(node, "alpha") != 0 ? NULL : g_strdup(version);
+    bool has_names = g_strcmp0(node, "alpha") == 0 && g_strcmp0(rsc_id, "ip") == 0;
+
+    *output = version[0] != '\0' && has_names ? g_strdup(version) : NULL;
     return *output ? 0 : -EIO;
 }
 
@@ -52,11 +46,11 @@ void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text)
 /* ---- tests ---- */
 
 /* Asks so many times at once; the answers. */
-static const char *ask(const char *standard, unsigned times)
+static const char *ask(unsigned times)
 {
     const struct lrmd_rsc_info info = {
         .id = (char[]){"ip"},
-        .class = (char *)(uintptr_t)standard,
+        .class = (char[]){"ocf"},
         .provider = (char[]){"heartbeat"},
         .type = (char[]){"IPaddr2"},
     };
@@ -91,38 +85,27 @@ static int end(void **state)
     return 0;
 }
 
-static void an_answer_serves_until_the_agent_is_replaced(void **state)
+static void an_answer_serves_only_those_who_wait_for_it(void **state)
 {
     agent_says("one");
-    assert_string_equal(ask("ocf", 3), "1:one 2:one 3:one ");
+    assert_string_equal(ask(3), "1:one 2:one 3:one ");
     agent_says("two");
-    assert_string_equal(ask("ocf", 2), "1:one 2:one ");
-    file.st_ino++;
-    assert_string_equal(ask("ocf", 1), "1:two ");
+    assert_string_equal(ask(2), "1:two 2:two ");
 }
 
 static void a_failure_is_not_remembered(void **state)
 {
     agent_says("");
-    assert_string_equal(ask("ocf", 2), "1:none 2:none ");
+    assert_string_equal(ask(2), "1:none 2:none ");
     agent_says("one");
-    assert_string_equal(ask("ocf", 1), "1:one ");
-}
-
-static void agents_without_a_file_are_asked_each_time(void **state)
-{
-    agent_says("one");
-    assert_string_equal(ask("systemd", 1), "1:one ");
-    agent_says("two");
-    assert_string_equal(ask("systemd", 1), "1:two ");
+    assert_string_equal(ask(1), "1:one ");
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(an_answer_serves_until_the_agent_is_replaced, begin, end),
+        cmocka_unit_test_setup_teardown(an_answer_serves_only_those_who_wait_for_it, begin, end),
         cmocka_unit_test_setup_teardown(a_failure_is_not_remembered, begin, end),
-        cmocka_unit_test_setup_teardown(agents_without_a_file_are_asked_each_time, begin, end),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

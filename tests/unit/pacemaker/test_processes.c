@@ -86,6 +86,21 @@ static void a_time_out_ends_the_process_group_and_no_server(void **state)
     free(out);
 }
 
+/* The helper keeps the pipes open, so the end of the agent is noticed only after its time limit. */
+static void an_exit_before_the_signal_is_no_timeout(void **state)
+{
+    char *const argv[] = {"sh", "-c", "sleep 0.1 &", NULL};
+    const proc_spec_t spec = {.path = "sh", .argv = argv, .timeout_ms = 10};
+
+    for (int i = 0; i < 10; i++) {
+        proc_result_t result;
+
+        assert_int_equal(proc_run(&spec, &result), 0);
+        assert_int_equal(result.timed_out, result.signo == SIGKILL);
+        proc_result_clear(&result);
+    }
+}
+
 static void what_an_earlier_run_started_lives_on(void **state)
 {
     bool timed_out = true;
@@ -377,6 +392,7 @@ int main(int argc, char **argv)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_time_out_ends_the_process_group_and_no_server),
+        cmocka_unit_test(an_exit_before_the_signal_is_no_timeout),
         cmocka_unit_test(what_an_earlier_run_started_lives_on),
         cmocka_unit_test(an_id_that_is_used_again_is_another_process),
         cmocka_unit_test(a_process_that_spins_is_told_from_one_that_is_stopped),

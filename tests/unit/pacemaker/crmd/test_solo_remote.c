@@ -44,15 +44,23 @@ static void a_loss_in_the_second_of_the_first_monitor_is_the_newer_result(void *
     assert_true(cib_has(FAILURE "[@last-rc-change > ../*[@id='far_monitor_60000']/@last-rc-change]"));
 }
 
-/* It is reported again with each request, since the failure may have been cleaned up. */
-static void a_loss_before_the_first_monitor_is_reported(void **state)
+static void a_loss_without_a_monitor_is_reported_at_the_next_request(void **state)
 {
     begin_connected();
     lose_connection();
-    assert_logged(LOST);
-    assert_true(cib_has(FAILURE "[@rc-code=1]"));
+    pass(MINUTE);
+    assert_false(cib_has(FAILURE));
     carry_out("monitor", "far", ROUTED);
     assert_logged(LOST);
+    assert_true(cib_has(FAILURE "[@rc-code=1]"));
+}
+
+static void an_unknown_name_fails_the_start_at_once(void **state)
+{
+    begin_dc();
+    solo.hello = (lrmd_event_t){.connection_rc = -ENXIO, .exit_reason = "Cannot resolve far"};
+    carry_out("start", "node1", CONNECTION);
+    assert_true(cib_has(FAILURE "[@rc-code=1][@op-status=4][@exit-reason='Cannot resolve far']"));
 }
 
 /* It is the failure of the recurring monitor that has the node fenced. */
@@ -396,7 +404,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_remote_node_comes_is_lost_and_goes),
         cmocka_unit_test(a_loss_in_the_second_of_the_first_monitor_is_the_newer_result),
-        cmocka_unit_test(a_loss_before_the_first_monitor_is_reported),
+        cmocka_unit_test(a_loss_without_a_monitor_is_reported_at_the_next_request),
+        cmocka_unit_test(an_unknown_name_fails_the_start_at_once),
         cmocka_unit_test(a_failed_monitor_stays_on_record),
         cmocka_unit_test(the_monitor_notices_the_loss_first),
         cmocka_unit_test(a_call_notices_the_loss_first),
