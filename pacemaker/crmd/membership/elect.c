@@ -201,8 +201,11 @@ void elect_take_over(struct crmd *c)
  *
  * Every controller announces itself when it starts without a DC. When all nodes of corosync's node
  * list are here and each has announced itself, nobody is the DC and nobody is missing: there is
- * nothing that dc-deadtime could wait for. A DC never announces itself, so this holds among
- * controllers of other makes, too. */
+ * no node that dc-deadtime could wait for. A DC never announces itself, so this holds among
+ * controllers of other makes, too.
+ *
+ * After a power failure that time also lets storage, name servers and remote nodes boot before the
+ * first start needs them. So only a cluster that has never had a DC may skip it. */
 
 struct presence {
     const struct crmd *c;
@@ -233,7 +236,7 @@ void elect_if_complete(struct crmd *c)
         return;
     }
     peers_foreach(c->peers, check_presence, &presence);
-    if (presence.configured > 0 && presence.complete) {
+    if (presence.configured > 0 && presence.complete && !option_is_set(c, "dc-version")) {
         log_notice("All %u configured nodes are here and none is the DC: electing one now",
                    presence.configured);
         g_hash_table_remove_all(c->members->announced);

@@ -91,13 +91,26 @@ def status_of_a_reload_and_whether_it_names_a_node_that_refused(side):
     return done.returncode, "Node 2" in done.stdout
 
 
-@row("early-election", upstream=False, quorate=True)
-def a_dc_is_elected_before_the_deadtime(side):
+def has_early_dc(side, *edit):
+    """edit: of the stored CIBs, for sed"""
     first = members(side)[0]
     first.run("crm_attribute", "-n", "dc-deadtime", "-v", "1h")
     systemctl("stop", members(side))
+    for host in members(side) if edit else ():
+        host.run("sed", "-i", *edit, "/var/lib/pacemaker/cib/cib.xml")
+        host.run("rm", "-f", "/var/lib/pacemaker/cib/cib.xml.sig")
     systemctl("start", members(side))
     return happens(lambda: has_dc(first))
+
+
+@row("early-election", upstream=False, quorate=True)
+def the_first_dc_is_elected_before_the_deadtime(side):
+    return has_early_dc(side, 's|<nvpair[^>]*name="dc-version"[^>]*/>||')
+
+
+@beside("early-election", both=False)
+def a_later_dc_is_elected_before_the_deadtime(side):
+    return has_early_dc(side)
 
 
 @row("change-waits", upstream=(0, False), quorate=(0, True))

@@ -251,6 +251,16 @@ static void it_waits_until_every_configured_node_has_announced_itself(void **sta
     }
 }
 
+static void a_cluster_that_has_had_a_dc_waits_for_dc_deadtime(void **state)
+{
+    begin_pending();
+    set_option("dc-version", "2.1.5");
+    configure_and_announce(7, 7);
+    assert_false(did("vote"));
+    pass(25000);
+    assert_true(did("vote"));
+}
+
 static void a_node_outside_the_ring_is_awaited(void **state)
 {
     begin_pending();
@@ -354,6 +364,7 @@ int main(void)
         cmocka_unit_test(attributes_of_a_lost_node_do_not_outlive_the_takeover),
         cmocka_unit_test(date_rules_of_options_are_in_local_time),
         cmocka_unit_test(it_waits_until_every_configured_node_has_announced_itself),
+        cmocka_unit_test(a_cluster_that_has_had_a_dc_waits_for_dc_deadtime),
         cmocka_unit_test(a_node_outside_the_ring_is_awaited),
         cmocka_unit_test(a_node_without_a_name_is_awaited),
         cmocka_unit_test(a_node_that_leaves_or_votes_calls_no_election),
