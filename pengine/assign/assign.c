@@ -1,8 +1,6 @@
 /* Choosing nodes: the order of resources, primitives, groups (decisions §9.1, §9.3, §9.7). */
 #include "pengine/assign/assign.h"
 
-#include "pacemaker/common/config/history_entry.h"
-
 /* ---- score output ---- */
 
 void pe_show_scores(pe_sched *s, pe_rsc *r, const char *function)
@@ -236,32 +234,6 @@ bool pe_has_resources(const pe_sched *s, const pe_node *n)
     return n->running.n > 0;
 }
 
-/* An expired failure counts until it is cleared. */
-static bool has_failed_to_start(pe_sched *s, const pe_rsc *r)
-{
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        xml_foreach(op, pe_history_of(s, s->nodes.v[i]->name, r->id), "lrm_rsc_op") {
-            const struct history_entry entry = entry_of(op);
-
-            if (entry_is(&entry, "start") && entry.status != EXEC_PENDING && entry.rc != OCF_OK) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* A plan counts on a connection that it starts, so services wait for their probes on that node. If failures
- * expire, some host is always free to try, and they would wait as long as the node is off. Nothing has to be
- * probed on a node that was fenced. A connection that succeeds causes a new decision. */
-static bool is_presumed_off(pe_sched *s, const pe_rsc *connection, const pe_node *n)
-{
-    if (!pe_is_remote(n) || (n->online && !connection->start_pending)) {
-        return false;
-    }
-    return n->was_fenced && !pe_has_resources(s, n) && has_failed_to_start(s, connection);
-}
-
 static void connection_assigned(pe_rsc *r, pe_sched *s)
 {
     pe_node *n = pe_node_by_name(s, r->id);
@@ -270,7 +242,7 @@ static void connection_assigned(pe_rsc *r, pe_sched *s)
         return;
     }
     if (r->assigned != NULL && r->next != ROLE_STOPPED) {
-        n->online = !is_presumed_off(s, r, n);
+        n->online = true;
         if (n->unseen) {
             n->unclean = false;
         }

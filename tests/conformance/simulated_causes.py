@@ -143,15 +143,6 @@ def has_failed(cib, rsc, task=None):
     return any(entry.get("rc-code") != "0" and task in (None, entry.get("operation")) for entry in failures)
 
 
-def avoid_fenced_remotes(cib):
-    """Those to which a host has failed to connect."""
-    for state in cib.findall("status/node_state[@remote_node][@node_fenced]"):
-        if state.get("node_fenced") != "0" and has_failed(cib, state.get("id"), "start"):
-            ET.SubElement(cib.find("configuration/constraints"), "rsc_location", {
-                "id": "avoided-" + state.get("id"), "rsc-pattern": ".*", "node": state.get("id"),
-                "score": "-INFINITY", "resource-discovery": "never"})
-
-
 def remote_nodes(cib):
     return [state.get("id") for state in cib.findall("status/node_state[@remote_node]")]
 
@@ -223,7 +214,6 @@ CAUSES = (
     Cause("remote-without-quorum", explains=leaves_remote_to_majority),
     Cause("unprobed-guest", for_upstream=connect_guests, ignored=lambda cib: set(unconnected_guests(cib))),
     Cause("unlocated-guest", locate_containers, locate_containers),
-    Cause("fenced-remote", for_upstream=avoid_fenced_remotes),
     Cause("connection-stall", explains=finishes_stalled_graph),
     Cause("connection-stall", explains=recovers_blocked_connection),
     Cause("freeze", for_quorate=without_mark("never-quorate")),
