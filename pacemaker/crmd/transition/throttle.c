@@ -176,22 +176,19 @@ int throttle_job_limit(struct crmd *c, const char *node)
     return max > 1 ? max : 1;
 }
 
-/*
- * A node with high load takes one action at a time, see above. It does not hold up the others as the original
- * has it, where one busy node of three lets the whole cluster do one thing at a time: starting many services
- * is what makes the load, and the average over a minute remembers it long.
- */
+/* One busy node slows all: it may serve the storage that actions on the others need. */
 int throttle_batch_limit(struct crmd *c, int limit)
 {
-    int part = (int)peers_active_count(c->peers) / 4;
+    int peers = (int)peers_active_count(c->peers);
     GHashTableIter iter;
     gpointer value;
 
     g_hash_table_iter_init(&iter, c->te->throttle);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct throttle_record *record = value;
+        int part = peers / (record->mode == MODE_EXTREME ? 4 : 2);
 
-        if (record->mode == MODE_EXTREME && (limit == 0 || limit > part)) {
+        if (record->mode >= MODE_HIGH && (limit == 0 || limit > part)) {
             limit = part > 1 ? part : 1;
         }
     }

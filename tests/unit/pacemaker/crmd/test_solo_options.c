@@ -41,7 +41,7 @@ static void policy_fence_is_suicide(void **state)
     assert_false(panics_without_quorum("stop"));
 }
 
-enum load { LOAD_NONE = 0, LOAD_HIGH = 0x0100, LOAD_EXTREME = 0x1000 };
+enum load { LOAD_NONE = 0, LOAD_MEDIUM = 0x10, LOAD_HIGH = 0x0100, LOAD_EXTREME = 0x1000 };
 
 static void begin_with_load_on_node3(enum load load)
 {
@@ -62,25 +62,26 @@ static unsigned starts_beside(enum load load)
     return times("lrm_invoke");
 }
 
-/* [node-throttle] */
-static void only_extreme_load_of_one_node_limits_the_others(void **state)
+static void high_load_of_one_node_limits_the_others(void **state)
 {
-    assert_int_equal(starts_beside(LOAD_HIGH), 4);
+    assert_int_equal(starts_beside(LOAD_MEDIUM), 4);
+    assert_int_equal(starts_beside(LOAD_HIGH), 1);
     assert_int_equal(starts_beside(LOAD_EXTREME), 1);
 }
 
-static void a_busy_node_gets_one_action_at_a_time_and_the_others_go_on(void **state)
+static void a_node_with_medium_load_gets_a_quarter_of_its_jobs_and_the_others_go_on(void **state)
 {
-    begin_with_load_on_node3(LOAD_HIGH);
+    begin_with_load_on_node3(LOAD_MEDIUM);
     plan("start", "node3", .rsc = "a");
     plan("start", "node3", .rsc = "b");
-    plan("start", "node2", .rsc = "c");
-    plan("start", "node1", .rsc = "d");
+    plan("start", "node3", .rsc = "c");
+    plan("start", "node2", .rsc = "d");
+    plan("start", "node1", .rsc = "e");
     decide();
-    assert_int_equal(times("lrm_invoke[@to='node3']"), 1);
-    assert_true(did("lrm_invoke[@to='node2']") && did("run[@rsc='d']"));
-    finish(1, OCF_OK);
     assert_int_equal(times("lrm_invoke[@to='node3']"), 2);
+    assert_true(did("lrm_invoke[@to='node2']") && did("run[@rsc='e']"));
+    finish(1, OCF_OK);
+    assert_int_equal(times("lrm_invoke[@to='node3']"), 3);
 }
 
 /* A node that has not reported its load gets half of the DC's own limit. The DC has four cores. */
@@ -103,9 +104,9 @@ int main(void)
         cmocka_unit_test(both_names_with_one_value_are_not_warned_of),
         cmocka_unit_test(policy_fence_is_warned_of),
         cmocka_unit_test(policy_fence_is_suicide),
-        cmocka_unit_test(only_extreme_load_of_one_node_limits_the_others),
-        cmocka_unit_test(a_busy_node_gets_one_action_at_a_time_and_the_others_go_on),
         cmocka_unit_test(a_limit_of_0_on_the_node_overrides_the_option),
+        cmocka_unit_test(high_load_of_one_node_limits_the_others),
+        cmocka_unit_test(a_node_with_medium_load_gets_a_quarter_of_its_jobs_and_the_others_go_on),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);
