@@ -251,6 +251,7 @@ class Operations:
         time.sleep(22)
         self.host.run("kill", "-CONT", controller)
         L.wait_until(lambda: not self.far.pids("pacemaker-remoted"), 60, "the daemon to end")
+        self.far.run("systemctl", "start", "pacemaker_remote")
         expect("app stop" in self.calls(self.far), "the service was left running")
 
     def no_monitor(self):
@@ -260,6 +261,8 @@ class Operations:
         self.nothing_failed()
         self.host.run("crm_resource", "-r", "app", "--meta", "-p", "target-role", "-v", "Stopped")
         L.wait_until(lambda: "Failed" in self.cluster.mon(self.host), 60, "the loss to count")
+        self.far.run("systemctl", "restart", "pacemaker_remote")
+        self.host.run("crm_resource", "--cleanup")
 
     def first_process(self):
         """The daemon is process 1 of a namespace, as in a container."""

@@ -86,10 +86,10 @@ static const char *cause_on_remote(const struct host *dc, const pe_sched *s)
     const struct plan *p = &dc->cluster->plan;
     const pe_node *node = pe_node_by_name(s, REMOTE_NAME);
 
-    if (node == NULL || node->was_fenced) {
+    if (node == NULL) {
         return NULL;
     }
-    if (p->remote_unfenced && dc->idle.had_unclean_remote && node->in_use) {
+    if (p->remote_unfenced && dc->idle.had_unclean_remote && node->in_use && !node->was_fenced) {
         return "remote-without-device";
     }
     bool is_off = !host_find(dc->cluster, REMOTE_NAME)->power;
