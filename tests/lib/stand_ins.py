@@ -150,8 +150,6 @@ def copy_stacks(quorate):
             mount("--bind", "-r", upstream.root(release) + folder, f"{STACKS}/{version}/{name}")
     for name, folder in ("ocf", "agents/ocf"), ("alerts", "agents/alerts"), ("sbin", "agents/fence"):
         shutil.copytree(f"{quorate}/{folder}", f"{STACKS}/Quorate/{name}")
-    for name in "crm_failcount", "crm_master", "crm_standby":
-        shutil.copy(f"{quorate}/tools/cib/{name}", f"{STACKS}/Quorate/sbin")
 
 
 def ocf_functions():

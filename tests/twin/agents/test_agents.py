@@ -40,7 +40,7 @@ EVENTS = {
 }
 # Calls that only ask. What an agent makes of the answer shows in the rest of its outcome.
 QUESTION = re.compile(r"(logger|ps|top|dlm_tool|crm_node) |killall -0|attrd_updater .*-Q|mount -t configfs$|"
-                      r"crm_attribute .*--query|stonith_admin -H")
+                      r"crm_attribute .*--(query|version)|stonith_admin -H")
 
 
 @dataclasses.dataclass
@@ -82,8 +82,14 @@ def is_alert(program):
     return program.startswith("alert_")
 
 
+def is_fence_agent(program):
+    return program.startswith("fence_")
+
+
 def path_of(stack, program):
-    return f"{STACKS}/{stack}/" + (f"alerts/{program}.sh.sample" if is_alert(program) else f"ocf/{program}")
+    if is_alert(program):
+        return f"{STACKS}/{stack}/alerts/{program}.sh.sample"
+    return f"{STACKS}/{stack}/{'sbin' if is_fence_agent(program) else 'ocf'}/{program}"
 
 
 def variables(program, parameters):
@@ -134,6 +140,8 @@ def command(path, program, step):
     if is_alert(program):
         event = settings(ALERT + EVENTS[step])
         return ["sh", path], {"CRM_alert_" + name: value for name, value in event.items()}
+    if is_fence_agent(program):
+        return [path, *([] if step == "input" else step.split())], {}
     action, more = OPERATIONS.get(step, (step, {}))
     return [path, action], RESOURCE | more
 
@@ -146,13 +154,14 @@ def outcome(stack, case):
         if step[0] == "$":
             stand_ins.run("sh", "-ec", PREPARATIONS + step[1:], env=stand_ins.ENVIRONMENT)
             stand_ins.calls()
-        elif "=" in step:
+        elif re.match(r"\w+=", step):
             parameters.update([step.split("=", 1)])
         else:
             words, more = command(path_of(stack, case.program), case.program, step)
             before = files()
             env = stand_ins.ENVIRONMENT | more | variables(case.program, parameters)
-            status = subprocess.run(words, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
+            given = "".join("%s=%s\n" % pair for pair in parameters.items() if is_fence_agent(case.program))
+            status = subprocess.run(words, env=env, input=given.encode(), stdout=subprocess.DEVNULL,
                                     stderr=subprocess.DEVNULL, start_new_session=True, timeout=300).returncode
             done = ["waits" if status < 0 else f"status {status}", *effects(case.program)]
             after = files()

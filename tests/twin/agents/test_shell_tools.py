@@ -36,6 +36,8 @@ WITH_SSH = [
     ("delete", f"quietly cibsecret set db passwd one; status cibsecret delete db passwd; {ALL}",
      "0 unset none none none"),
     ("delete of plain text", "plain one; status cibsecret delete db passwd; state", "0 unset"),
+    ("help, version and mistakes", "for o in --help --version '' frob; do status cibsecret $o; done",
+     "0 0 64 64"),
     ("-C skips only the CIB", f"status cibsecret -C set db passwd one; {ALL}; cibsecret -C get db passwd; "
      f"status cibsecret -C stash db passwd; status cibsecret -C delete db passwd; {ALL}",
      "0 unset one one one one 64 0 unset none none none"),
@@ -56,6 +58,13 @@ WITH_SSH = [
      f"{ALL}; status ssh -n node2 test -e $secrets/db/gone", "0 lrm:// new new new 1"),
     ("crm_report asks the other node", "report -M -d -n 'node1 node2' r; ls r/*/cib.xml",
      "0 r/node1/cib.xml r/node2/cib.xml"),
+    ("crm_report finds the nodes, and takes a log", "date '+%b %d %T node1 x: planted' >/var/log/own.log; "
+     "report -d -V -l /var/log/own.log -L planted "
+     "-u root -e 'ssh -T' -t \"$(date -d '+1 min' '+%F %T')\" -p 'fak.' -D 3 -C --dest r; "
+     "ls r/node[12]/cib.xml; has planted",
+     "0 r/node1/cib.xml r/node2/cib.xml has"),
+    ("crm_report's other options", "for o in --help --version --features; do status crm_report $o; done",
+     "0 0 0"),
     ("crm_report keeps an archive", "echo kept >r.tar.bz2; quietly report -S -M r; grep -ax kept r.tar.bz2",
      "kept"),
     ("crm_report writes to the home folder", "mkdir h; HOME=$PWD/h report -S -M -s; ls h | grep -c tar.bz2",
@@ -96,8 +105,9 @@ LAST = [
      "until quietly crm_node -n; do sleep 1; done; systemctl stop pacemaker; "
      "stat -c %a /var/log/pacemaker/site.log", "644"),
     ("crm_report with only corosync", "mkdir -p /etc/booth; echo booth-setting >/etc/booth/site.conf; "
-     "report -S -d r; has ^runtime.members; has booth-setting; find r -name 'site.log*' | wc -l",
-     "0 has has 1"),
+     "install /bin/echo /usr/local/bin/drbdadm; "
+     "report -S -d r; has ^runtime.members; has booth-setting; has ^dump$; "
+     "find r -name 'site.log*' | wc -l", "0 has has has 1"),
 ]
 
 
