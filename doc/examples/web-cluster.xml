@@ -35,6 +35,7 @@
           <nvpair id="ping-multiplier" name="multiplier" value="1000"/>
           <nvpair id="ping-dampen" name="dampen" value="2s"/>
           <nvpair id="ping-attempts" name="attempts" value="2"/>
+          <nvpair id="ping-timeout" name="timeout" value="2"/>
         </instance_attributes>
         <operations>
           <op id="ping-monitor" name="monitor" interval="5s" timeout="20s"/>

@@ -51,7 +51,7 @@ HOST = "<host node='alpha'>%s</host>" % "".join([
     agent("IPaddr2", "ip", "cidr_netmask nic", start=20, stop=20, monitor=20),
     agent("Filesystem", "directory", "fstype"),
     agent("apache", "", "configfile statusurl", start=40, stop=60, monitor=20),
-    agent("ping", "host_list", "name multiplier dampen attempts", start=60, stop=20, monitor=60),
+    agent("ping", "host_list", "name multiplier dampen attempts timeout", start=60, stop=20, monitor=60),
     agent("pgsqlms", "", "bindir pgdata", start=60, stop=60, promote=30, demote=120, monitor=10),
     "<unit name='eager' enabled='true'/><unit name='slow' start='15000' stop='90000'/>"])
 WEB = monitored("web")
