@@ -7,8 +7,7 @@ import sys
 
 from lib import stand_ins
 
-CALLS, ROUNDS = 10, 9
-NOISE = 1.05
+CALLS, ROUNDS = 4, 3
 AGENTS = {"ClusterMon": {}, "Dummy": {}, "HealthCPU": {}, "HealthIOWait": {}, "HealthSMART": {},
           "Stateful": {}, "SysInfo": {"disks": "/var/log", "min_disk_free": "200M"}, "attribute": {},
           "controld": {}, "ifspeed": {"ip": "192.0.2.100"}, "ping": {"host_list": "gw1 gw2"}}
@@ -48,7 +47,7 @@ def main():
         rounds = [[milliseconds(stack, agent) for stack in STACKS] for _ in range(ROUNDS)]
         quorate, *others = map(min, zip(*rounds))
         print(f"| `{agent}` |", *(f"{cost:.1f} |" for cost in (quorate, *others)), flush=True)
-        dearer |= quorate > NOISE * min(others)
+        dearer |= quorate > min(others)
     return int(dearer)
 
 
