@@ -138,8 +138,6 @@ void log_early(void);
 void log_insist_on_stderr(void);
 /* Read logging.* and log that way from now on; 0, or -1 with the reason. */
 int log_configure(const struct icmap *map, const char **reason);
-/* Whether log_configure would take it; new log files are opened. */
-int log_check(const struct icmap *map, const char **reason);
 /* Follow changes of logging.*; start the log threads. 0 or -1. */
 int log_run(void);
 void log_end(void);
@@ -152,6 +150,8 @@ void log_blackbox_dump(void);
 int stats_init(void);
 /* Start the 1500 ms timer. */
 void stats_run(void);
+/* A client has connected: those who track the statistics learn of it, however briefly it stays. */
+void stats_connection_added(void);
 void stats_schedmiss(uint64_t timestamp_ms, float delay_ms);
 
 /* ---- reload.c ---- */
@@ -159,6 +159,8 @@ void stats_schedmiss(uint64_t timestamp_ms, float delay_ms);
 /* Follow totem.* keys written at run time, and the runtime.* control keys. */
 void runtime_keys_init(void);
 void reload_mark_read_only(struct icmap *map);
+/* Whether the node is in the ring, by runtime.members. */
+bool engine_is_member(uint32_t nodeid);
 
 /* ---- process.c ---- */
 

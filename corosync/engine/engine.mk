@@ -109,7 +109,9 @@ tests_interop_corosync_small_corosync_LDADD = $(corosync_engine_corosync_OBJECTS
 tests_interop_corosync_small_corosync_DEPENDENCIES = corosync/engine/corosync
 TESTS += tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_mixed_ring.sh tests/interop/corosync/test_nozzle.sh \
 	tests/interop/corosync/test_leaving.sh
-TESTS += tests/interop/corosync/test_links.py tests/interop/corosync/test_bad_links.py
+TESTS += tests/interop/corosync/test_links.py tests/interop/corosync/test_bad_links.py \
+	tests/interop/corosync/test_conf_files.py
+LONG_TESTS += tests/interop/corosync/test_outcomes.py
 
 check_PROGRAMS += tests/unit/corosync/test_knet_restart
 TESTS += tests/unit/corosync/test_knet_restart

@@ -401,7 +401,9 @@ static void on_created(qb_ipcs_connection_t *qb)
     if (service->lib_init != NULL && service->lib_init(conn) != 0) {
         log_msg(SUBSYS_MAIN, LOG_ERR, "lib_init failed, disconnecting");
         qb_ipcs_disconnect(qb);
+        return;
     }
+    stats_connection_added();
 }
 
 static int32_t on_closed(qb_ipcs_connection_t *qb)

@@ -141,6 +141,16 @@ static void set_formats(const struct log_settings *settings)
     }
 }
 
+static bool is_in_use(const struct log_file *file)
+{
+    for (unsigned i = 0; i < SUBSYS_COUNT; i++) {
+        if (logging.settings.subsys[i].to_logfile && logging.settings.subsys[i].file == file->target) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void apply(void)
 {
     const struct log_settings *settings = &logging.settings;
@@ -149,12 +159,7 @@ static void apply(void)
     qb_log_ctl(logging.syslog, QB_LOG_CONF_ENABLED, settings->to_syslog);
     qb_log_ctl(QB_LOG_STDERR, QB_LOG_CONF_ENABLED, settings->to_stderr || logging.insist_on_stderr);
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
-        bool used = false;
-
-        for (unsigned i = 0; i < SUBSYS_COUNT; i++) {
-            used = used || (settings->subsys[i].to_logfile && settings->subsys[i].file == file->target);
-        }
-        qb_log_ctl(file->target, QB_LOG_CONF_ENABLED, used);
+        qb_log_ctl(file->target, QB_LOG_CONF_ENABLED, is_in_use(file));
     }
     qb_log_filter_fn_set(filter);
 }
@@ -444,14 +449,6 @@ static int read_settings(const struct icmap *map, struct log_settings *settings)
     return read_subsystems(map, settings);
 }
 
-int log_check(const struct icmap *map, const char **reason)
-{
-    struct log_settings settings;
-
-    *reason = logging.reason;
-    return read_settings(map, &settings);
-}
-
 int log_configure(const struct icmap *map, const char **reason)
 {
     struct log_settings settings;
@@ -475,8 +472,13 @@ static void on_logging_change(int event, const char *key, const struct icmap_val
     uint8_t reloading = 0;
 
     (void)icmap_get_u8(engine.map, "config.reload_in_progress", &reloading);
-    if (reloading == 0 && log_configure(engine.map, &reason) != 0) {
+    if (reloading != 0) {
+        return;
+    }
+    if (log_configure(engine.map, &reason) != 0) {
         log_msg(SUBSYS_MAIN, LOG_ERR, "Logging goes on as before: %s", reason);
+    } else if (logging.settings.blackbox && !logging.blackbox_on) {
+        log_blackbox_start();
     }
 }
 
@@ -512,18 +514,26 @@ void log_end(void)
     log_writer_stop(&logging.syslog_writer, &deadline);
 }
 
-void engine_reopen_logs(void)
+cs_error_t engine_reopen_logs(void)
 {
+    cs_error_t result = CS_OK;
+
     for (const struct log_file *file = logging.files; file != NULL; file = file->next) {
         int fd = open_log(file->path);
 
         if (fd < 0 || dup3(fd, file->writer.fd, O_CLOEXEC) < 0) {
-            log_msg(SUBSYS_MAIN, LOG_ERR, "Can't reopen log file %s: %s", file->path, strerror(errno));
+            int error = errno;
+
+            log_msg(SUBSYS_MAIN, LOG_ERR, "Can't reopen log file %s: %s", file->path, strerror(error));
+            if (is_in_use(file)) {
+                result = error == ENOENT ? CS_ERR_NOT_EXIST : CS_ERR_ACCESS;
+            }
         }
         if (fd >= 0) {
             close(fd);
         }
     }
+    return result;
 }
 
 /* ---- blackbox ---- */

@@ -89,6 +89,9 @@ cs_error_t engine_node_status(uint32_t nodeid, struct engine_node_status *out)
     if (ring_node_status(nodeid, &status) != 0) {
         return CS_ERR_FAILED_OPERATION;
     }
+    if (engine.conf->net.transport != NET_KNET) { /* which has no pings */
+        status.reachable = status.links[0].connected = engine_is_member(nodeid);
+    }
     out->nodeid = nodeid;
     out->reachable = status.reachable;
     out->remote = status.remote;

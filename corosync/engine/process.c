@@ -99,7 +99,7 @@ static void set_nice(const char *text)
     } else {
         errno = 0;
         value = strtol(text, &end, 10);
-        if (errno != 0 || end == text || *end != '\0' || value < INT_MIN || value > INT_MAX) {
+        if (errno != 0 || *end != '\0' || value < INT_MIN || value > INT_MAX) {
             log_msg(SUBSYS_MAIN, LOG_ERR, "Priority value %s is invalid", text);
             ENGINE_FAIL(ENGINE_EXIT_CONFIG);
         }

@@ -163,7 +163,7 @@ static int check_addresses(const struct net_conf *old, const struct net_conf *ne
             continue;
         }
         ok = check_link_addresses(old, next, link) && ok;
-        if (old->links[link].sctp != next->links[link].sctp) {
+        if (old->transport == NET_KNET && old->links[link].sctp != next->links[link].sctp) {
             log_msg(SUBSYS_TOTEM, LOG_ERR, "A reload cannot change the knet_transport of link %u", link);
             ok = false;
         }
@@ -176,7 +176,7 @@ static int check_addresses(const struct net_conf *old, const struct net_conf *ne
     return ok ? 0 : -1;
 }
 
-static bool is_member(uint32_t nodeid)
+bool engine_is_member(uint32_t nodeid)
 {
     char key[ICMAP_KEY_MAX + 1];
     const char *status;
@@ -208,7 +208,7 @@ static int check_nodeids(const struct net_conf *old, const struct net_conf *next
 
     for (size_t i = 0; i < old->node_count && to == 0; i++) {
         from = old->nodes[i].nodeid;
-        if (net_conf_node(next, from) == NULL && (from == old->nodeid || is_member(from))) {
+        if (net_conf_node(next, from) == NULL && (from == old->nodeid || engine_is_member(from))) {
             to = id_at_address(next, &old->nodes[i]);
         }
     }
@@ -267,6 +267,27 @@ static void keep_group(struct icmap *staging, const struct net_addr *now, const 
     }
 }
 
+/* A file may be prepared for a restart with knet. Until then its further links and its keys do not count. */
+static void drop_knet_settings(const struct net_conf *now, struct net_conf *next)
+{
+    for (unsigned link = 1; link < NET_LINKS; link++) {
+        next->links[link] = (struct net_link){0};
+        for (size_t i = 0; i < next->node_count; i++) {
+            memset(&next->nodes[i].addr[link], 0, sizeof(next->nodes[i].addr[link]));
+        }
+    }
+    next->crypto = now->crypto;
+}
+
+static void keep_link_mode(const struct net_conf *now, struct net_conf *next)
+{
+    if (!totem_conf_is_link_mode(next->link_mode)) {
+        log_msg(SUBSYS_CFG, LOG_ERR, "Unknown link mode \"%s\": %s stays, and the next start will fail",
+                next->link_mode, now->link_mode);
+        memcpy(next->link_mode, now->link_mode, sizeof(next->link_mode));
+    }
+}
+
 /* The sockets of udp and udpu stay as they were opened at the start, and the other nodes' sockets, too. */
 static void keep_udp_link(struct icmap *staging, const struct net_conf *now, struct net_conf *next)
 {
@@ -276,6 +297,7 @@ static void keep_udp_link(struct icmap *staging, const struct net_conf *now, str
     if (now->transport == NET_KNET) {
         return;
     }
+    drop_knet_settings(now, next);
     if (link->port != old->port) {
         keep_entry(staging, "mcastport", ICMAP_U16, &old->port, sizeof(old->port));
     }
@@ -310,6 +332,9 @@ static bool changes_keys(const struct icmap *staging)
     struct net_crypto crypto;
     char err[TOTEM_CONF_ERROR_MAX];
 
+    if (engine.conf->net.transport != NET_KNET) {
+        return false;
+    }
     return totem_conf_read_crypto(staging, &crypto, err, sizeof(err)) != 0 ||
            !crypto_equal(&crypto, &engine.conf->net.crypto);
 }
@@ -334,6 +359,7 @@ static int read_with_names(struct icmap *staging, struct engine_conf *next, char
         names_wait(0);
     }
     next->net.nodeid = engine.conf->net.nodeid;
+    next->net.transport = engine.conf->net.transport;
     result = totem_conf_read(staging, true, next, &warnings, err, err_size);
     names_end(kept, sizeof(kept));
     if (kept[0] != '\0') {
@@ -362,7 +388,6 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
 {
     const struct engine_conf *now = engine.conf;
     char err[TOTEM_CONF_ERROR_MAX];
-    const char *reason;
     bool plain;
     int result = read_with_names(staging, next, err, sizeof(err));
 
@@ -376,7 +401,6 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
         return -1;
     }
     totem_conf_find_scripts(engine.config_path, &next->net);
-    next->net.transport = now->net.transport;
     next->net.nodeid = next->totem.my_id = now->net.nodeid;
     next->net.dscp = now->net.dscp;
     next->net.netmtu = next->totem.netmtu = now->net.netmtu;
@@ -391,10 +415,7 @@ static int read_next(struct icmap *staging, struct engine_conf *next)
         log_msg(SUBSYS_CFG, LOG_ERR, "Configuration is not valid: %s", err);
         return -1;
     }
-    if (log_check(staging, &reason) != 0) {
-        log_msg(SUBSYS_CFG, LOG_ERR, "Logging configuration is not valid: %s", reason);
-        return -1;
-    }
+    keep_link_mode(&now->net, &next->net);
     totem_conf_ping_defaults(&next->net, &next->totem);
     keep_udp_link(staging, &now->net, &next->net);
     warn_of_ports(&now->net, &next->net);

@@ -406,6 +406,17 @@ static void on_links_ready(void *ctx)
     totem_start(ring.totem, ring_id_load());
 }
 
+static void on_links_failed(void *ctx, enum net_failure failure)
+{
+    static const enum engine_status statuses[] = {
+        [NET_NO_LINK] = ENGINE_EXIT_CONFIG,
+        [NET_NO_SOCKET] = ENGINE_EXIT_USAGE,
+        [NET_NO_ADDRESS] = ENGINE_EXIT_FATAL,
+    };
+
+    ENGINE_FAIL(statuses[failure]);
+}
+
 /* A node can be reached again: say at once that this ring exists instead of at the next idle rotation. */
 static void on_peer_up(void *ctx)
 {
@@ -441,6 +452,7 @@ static void log_net(void *ctx, bool knet, int priority, const char *text)
 static const struct net_callbacks net_callbacks = {
     .recv = on_frame,
     .ready = on_links_ready,
+    .failed = on_links_failed,
     .peer_up = on_peer_up,
     .iface_changed = on_iface_changed,
     .link_changed = on_link_changed,

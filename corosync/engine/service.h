@@ -242,7 +242,7 @@ const char *engine_reload_missing_name(void);
 bool engine_reload_digest(uint64_t *digest);
 /* Phase 1 activates the new keys, 2 forgets the old ones. */
 void engine_crypto_reconfig(uint32_t phase);
-void engine_reopen_logs(void);
+cs_error_t engine_reopen_logs(void);
 
 /* Orderly shutdown (services.md 7.3); repeated calls are ignored. why: "by ..." or "because ...". */
 void engine_shutdown(const char *why);

@@ -257,6 +257,13 @@ cs_error_t engine_stats_clear(const char *key)
     return all || knet || ipc || totem || schedmiss ? CS_OK : CS_ERR_NOT_SUPPORTED;
 }
 
+void stats_connection_added(void)
+{
+    if (icmap_has_tracks(stats.map)) {
+        (void)engine_stats_map("stats.ipcs.");
+    }
+}
+
 void stats_schedmiss(uint64_t timestamp_ms, float delay_ms)
 {
     memmove(&stats.misses[1], &stats.misses[0], sizeof(stats.misses) - sizeof(stats.misses[0]));

@@ -68,13 +68,12 @@ static int filter(void *data, const unsigned char *frame, ssize_t len, uint8_t t
     return 1;
 }
 
+/*
+ * libknet requires this callback, and calls it when a write to a nozzle device that is down has failed. It
+ * holds its lock meanwhile, so a call of libknet from here would never return.
+ */
 static void sock_notify(void *data, int fd, int8_t channel, uint8_t tx_rx, int error, int error_number)
 {
-    struct net_knet *knet = data;
-
-    if ((error == -1 && error_number != EAGAIN) || error == 0) {
-        knet_handle_remove_datafd(knet->handle, fd);
-    }
 }
 
 static void host_notify(void *data, knet_node_id_t host, uint8_t reachable, uint8_t remote, uint8_t external)
@@ -185,23 +184,34 @@ static bool limit_rejects(struct net_knet *knet, const struct knet_log_msg *mess
     return ++knet->rejects > REJECTS_LOGGED;
 }
 
-static int on_log(int32_t fd, int32_t revents, void *data)
+/* False when the pipe is empty. */
+static bool log_one(struct net_knet *knet)
 {
-    struct net_knet *knet = data;
     struct knet_log_msg message;
 
-    for (int i = 0; i < LOG_MESSAGES_MAX; i++) {
-        if (read(fd, &message, sizeof(message)) != (ssize_t)sizeof(message)) {
-            break;
-        }
-        message.msg[sizeof(message.msg) - 1] = '\0';
-        if (limit_rejects(knet, &message)) {
-            continue;
-        }
+    if (read(knet->log_pipe[0], &message, sizeof(message)) != (ssize_t)sizeof(message)) {
+        return false;
+    }
+    message.msg[sizeof(message.msg) - 1] = '\0';
+    if (!limit_rejects(knet, &message)) {
         net_log(&knet->net, true, log_priority(message.msglevel), "%s: %s",
                 knet_log_get_subsystem_name(message.subsystem), message.msg);
     }
+    return true;
+}
+
+static int on_log(int32_t fd, int32_t revents, void *data)
+{
+    for (int i = 0; i < LOG_MESSAGES_MAX && log_one(data); i++) {
+    }
     return 0;
+}
+
+/* Before a start is given up: often only libknet's lines have the reason. */
+static void log_all(struct net_knet *knet)
+{
+    while (log_one(knet)) {
+    }
 }
 
 /* ---- sending ---- */
@@ -457,6 +467,31 @@ static void knet_reconfigure(struct net *net, const struct net_conf *conf)
     (void)knet_worker_call(((struct net_knet *)net)->worker, apply_conf, conf);
 }
 
+static bool has_any_link(struct net_knet *knet, uint32_t nodeid)
+{
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        if (knet_has_link(knet, nodeid, number)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Without a link, this node and the others could each have quorum. */
+static bool links_all_nodes(struct net_knet *knet)
+{
+    const struct net_conf *conf = knet->net.conf;
+
+    for (size_t i = 0; i < conf->node_count; i++) {
+        if (!has_any_link(knet, conf->nodes[i].nodeid)) {
+            log_all(knet);
+            net_log(&knet->net, false, LOG_ERR, "No link to node %u could be set up", conf->nodes[i].nodeid);
+            return false;
+        }
+    }
+    return true;
+}
+
 static void on_links_due(void *data)
 {
     struct net_knet *knet = data;
@@ -464,6 +499,10 @@ static void on_links_due(void *data)
     knet->links_timer = 0;
     knet_reconfigure(&knet->net, knet->net.conf);
     knet_worker_finish(knet->worker);
+    if (!links_all_nodes(knet)) {
+        knet->net.callbacks.failed(knet->net.ctx, NET_NO_LINK);
+        return;
+    }
     knet->started = true;
     knet->net.callbacks.ready(knet->net.ctx);
 }
@@ -518,11 +557,8 @@ static const struct net_transport_ops knet_ops = {
     .pass_log = knet_worker_pass_log,
 };
 
-static void ignore_log(void *ctx, bool knet, int priority, const char *text)
-{
-}
-
-struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, char *err, size_t err_size)
+struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, const struct net_callbacks *callbacks,
+                         void *ctx, char *err, size_t err_size)
 {
     struct net_knet *knet = calloc(1, sizeof(*knet));
 
@@ -535,7 +571,8 @@ struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, char *err
     knet->net.conf = conf;
     knet->net.loop = loop;
     knet->nodeid = conf->nodeid;
-    knet->net.callbacks.log = ignore_log;
+    knet->net.callbacks = *callbacks;
+    knet->net.ctx = ctx;
     knet->log_pipe[0] = knet->log_pipe[1] = -1;
     knet_links_init(knet);
     knet->peer_event = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
@@ -547,6 +584,7 @@ struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, char *err
     qb_loop_poll_add(loop, QB_LOOP_MED, knet->peer_event, POLLIN, knet, on_peer_event);
     qb_loop_poll_add(loop, QB_LOOP_MED, knet->log_pipe[0], POLLIN, knet, on_log);
     if (new_handle(knet, conf, err, err_size) != 0 || start_handle(knet, conf, err, err_size) != 0) {
+        log_all(knet);
         knet_free(&knet->net);
         return NULL;
     }

@@ -18,7 +18,7 @@ struct net *net_new(const struct net_conf *conf, qb_loop_t *loop, const struct n
     struct net *net;
 
     if (conf->transport == NET_KNET) {
-        net = net_knet_new(conf, loop, err, err_size);
+        net = net_knet_new(conf, loop, callbacks, ctx, err, err_size);
     } else {
         net = net_udp_new(conf, loop, err, err_size);
     }

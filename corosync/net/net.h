@@ -18,11 +18,19 @@
 
 struct net;
 
+enum net_failure {
+    NET_NO_LINK,    /* knet: no link to some node could be made */
+    NET_NO_SOCKET,  /* udp, udpu */
+    NET_NO_ADDRESS, /* udpu */
+};
+
 struct net_callbacks {
     /* A datagram; valid until the callback returns. */
     void (*recv)(void *ctx, const void *frame, size_t len, unsigned flags);
     /* The links are set up; once, from the main loop. */
     void (*ready)(void *ctx);
+    /* Instead of ready: this node cannot reach the others, and the reason has been logged. */
+    void (*failed)(void *ctx, enum net_failure failure);
     /* knet: another node has become reachable. */
     void (*peer_up)(void *ctx);
     /* udp, udpu: the interface came or went. */

@@ -47,7 +47,8 @@ struct net {
     struct paths *paths;                /* what is received goes through it: paths.h */
 };
 
-struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, char *err, size_t err_size);
+struct net *net_knet_new(const struct net_conf *conf, qb_loop_t *loop, const struct net_callbacks *callbacks,
+                         void *ctx, char *err, size_t err_size);
 struct net *net_udp_new(const struct net_conf *conf, qb_loop_t *loop, char *err, size_t err_size);
 
 #define NET_LOG_MAX 512                 /* bytes of a line of the log, with NUL */

@@ -30,12 +30,15 @@ struct net_udp {
     bool multicast;                     /* udp, else udpu */
     bool up;                            /* the interface is there */
     bool reported;                      /* ready has been called */
+    bool awaited;                       /* the log says that the start waits for the interface */
     unsigned members;                   /* of the ring */
     struct net_addr local;              /* own address on the interface */
     unsigned ifindex;
     int group_fd;                       /* udp: receives multicasts; -1 otherwise */
     int token_fd;                       /* bound to the local address and port */
     int send_fd;                        /* sends multicasts */
+    int member_fds[RING_NODES_MAX];     /* udpu: the same for each of conf->nodes; see send_members() */
+    size_t member_fd_count;
     int self[2];                        /* what we send to ourselves: write [1], read [0] */
     qb_loop_timer_handle check_timer;
     unsigned char buffer[NET_FRAME_MAX];
@@ -189,6 +192,9 @@ static void close_sockets(struct net_udp *udp)
     close_fd(udp, &udp->group_fd);
     close_fd(udp, &udp->token_fd);
     close_fd(udp, &udp->send_fd);
+    while (udp->member_fd_count > 0) {
+        close(udp->member_fds[--udp->member_fd_count]);
+    }
 }
 
 /* ---- receiving ---- */
@@ -272,6 +278,18 @@ static bool udp_flush(struct net *net)
     return group || token;
 }
 
+static void open_member_sockets(struct net_udp *udp, const struct net_conf *conf)
+{
+    while (!udp->multicast && udp->member_fd_count < conf->node_count) {
+        int fd = open_socket(udp, &udp->local, 0);
+
+        if (fd < 0) {
+            return; /* the rest shares send_fd */
+        }
+        udp->member_fds[udp->member_fd_count++] = fd;
+    }
+}
+
 static int open_sockets(struct net_udp *udp)
 {
     uint16_t port = link0(udp)->port;
@@ -294,6 +312,7 @@ static int open_sockets(struct net_udp *udp)
     }
     qb_loop_poll_add(udp->net.loop, QB_LOOP_MED, udp->token_fd, POLLIN, udp,
                      udp->multicast ? on_token : on_datagram);
+    open_member_sockets(udp, udp->net.conf);
     return 0;
 }
 
@@ -326,13 +345,16 @@ static void send_group(struct net_udp *udp, const void *frame, size_t len)
     }
 }
 
+/* Packets that wait for the ARP answer of a host that is off fill their socket, so each node has its own. */
 static void send_members(struct net_udp *udp, const void *frame, size_t len)
 {
     const struct net_conf *conf = udp->net.conf;
 
     for (size_t i = 0; i < conf->node_count; i++) {
+        int fd = i < udp->member_fd_count ? udp->member_fds[i] : udp->send_fd;
+
         if (conf->nodes[i].nodeid != conf->nodeid && net_addr_set(&conf->nodes[i].addr[0])) {
-            (void)send_to(udp->send_fd, &conf->nodes[i].addr[0], link0(udp)->port, frame, len);
+            (void)send_to(fd, &conf->nodes[i].addr[0], link0(udp)->port, frame, len);
         }
     }
 }
@@ -365,12 +387,44 @@ static void udp_send_token(struct net *net, uint32_t nodeid, const void *frame, 
 
 /* ---- interface checks ---- */
 
+/* The others know this node by its address in the nodelist, and would not take another one for it. */
+static bool is_known_address(const struct net_udp *udp, const struct net_addr *addr)
+{
+    const struct net_node *node = net_conf_node(udp->net.conf, udp->net.conf->nodeid);
+
+    return node == NULL || !net_addr_set(&node->addr[0]) || net_addr_equal(&node->addr[0], addr);
+}
+
+/*
+ * A node that started without its sockets would run alone, and could have quorum. As upstream, it gives up if
+ * a port is taken, or with udpu if it is not on the network at all. Otherwise it waits for its address.
+ */
+static void start_when_up(struct net_udp *udp, bool has_network, bool has_address)
+{
+    char text[NET_ADDR_TEXT];
+
+    if (udp->up) {
+        udp->reported = true;
+        udp->net.callbacks.ready(udp->net.ctx);
+    } else if (has_address) {
+        udp->net.callbacks.failed(udp->net.ctx, NET_NO_SOCKET);
+    } else if (!udp->awaited) {
+        udp->awaited = true;
+        net_log(&udp->net, false, LOG_ERR, "The network interface is down. No interface has the address %s.",
+                net_addr_text(&link0(udp)->local, text));
+        if (!udp->multicast && !has_network) {
+            udp->net.callbacks.failed(udp->net.ctx, NET_NO_ADDRESS);
+        }
+    }
+}
+
 static void check_interface(void *data)
 {
     struct net_udp *udp = data;
     struct net_addr found;
     char text[NET_ADDR_TEXT];
-    bool up = find_interface(udp, &found, &udp->ifindex);
+    bool has_network = find_interface(udp, &found, &udp->ifindex);
+    bool up = has_network && is_known_address(udp, &found);
     bool changed = false;
 
     udp->check_timer = 0;
@@ -394,8 +448,7 @@ static void check_interface(void *data)
                           check_interface, &udp->check_timer);
     }
     if (!udp->reported) {
-        udp->reported = true;
-        udp->net.callbacks.ready(udp->net.ctx);
+        start_when_up(udp, has_network, up);
     } else if (changed) {
         udp->net.callbacks.iface_changed(udp->net.ctx);
     }
@@ -427,7 +480,12 @@ static void udp_check_iface(struct net *net)
 
 static void udp_reconfigure(struct net *net, const struct net_conf *conf)
 {
+    struct net_udp *udp = (struct net_udp *)net;
+
     /* members are looked up in the configuration at every send; the link itself does not change */
+    if (udp->up) {
+        open_member_sockets(udp, conf);
+    }
 }
 
 static int udp_node_status(struct net *net, uint32_t nodeid, struct net_node_status *status)
@@ -438,8 +496,7 @@ static int udp_node_status(struct net *net, uint32_t nodeid, struct net_node_sta
     if (node == NULL) {
         return -1;
     }
-    status->reachable = true;
-    link->configured = link->enabled = link->connected = true;
+    link->configured = link->enabled = true;
     link->mtu = net->conf->netmtu - 90;
     net_addr_text(&node->addr[0], link->src);
     return 0;

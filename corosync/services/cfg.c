@@ -307,8 +307,7 @@ static void lib_reload_config(struct ipc_conn *conn, const void *msg, size_t siz
 
 static void lib_reopen_log_files(struct ipc_conn *conn, const void *msg, size_t size)
 {
-    engine_reopen_logs();
-    ipc_response_error(conn, CFG_RES_REOPEN_LOG_FILES, CS_OK);
+    ipc_response_error(conn, CFG_RES_REOPEN_LOG_FILES, engine_reopen_logs());
 }
 
 static void link_status_to_wire(struct corosync_knet_link_status_v1 *wire,

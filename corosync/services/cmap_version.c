@@ -14,6 +14,7 @@
 #define VERSION_KEY "totem.config_version"
 #define SEND_RETRY_MS 10
 #define ITEMS_MAX 32
+#define STARTING_SYNCS 2u
 
 enum reason {
     REASON_SYNC = 0,
@@ -40,7 +41,7 @@ PROTO_SIZE(struct item, 280);
 static uint64_t my_version;
 static uint64_t highest_version;
 static size_t sync_members;
-static bool first_sync_done; /* with other nodes */
+static unsigned syncs; /* that have ended, as far as they count */
 static engine_timer send_timer;
 
 static int version_send(enum reason reason)
@@ -154,10 +155,11 @@ int cmap_version_sync_process(void)
 
 void cmap_version_sync_activate(void)
 {
-    if (sync_members <= 1 || first_sync_done) {
+    /* Only a node that has just started gives way: in its first ring, or in the next if it was alone. */
+    if (syncs >= STARTING_SYNCS) {
         return;
     }
-    first_sync_done = true;
+    syncs = sync_members > 1 ? STARTING_SYNCS : syncs + 1;
     if (my_version != 0 && highest_version != my_version) {
         log_msg(SUBSYS_CMAP, LOG_ERR,
                 "Received config version (%" PRIu64 ") is different than my config version (%" PRIu64 ")!"

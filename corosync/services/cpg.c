@@ -234,7 +234,7 @@ static void lib_leave(struct ipc_conn *conn, const void *msg, size_t size)
     struct cpg_name group;
 
     if (name_from_wire(&group, &request->group)) {
-        error = cpg_conn_leave(core, &client_of(conn)->conn, &group, request->pid);
+        error = cpg_conn_leave(core, &client_of(conn)->conn, &group);
     }
     ipc_response_error(conn, CPG_RES_LEAVE, error);
 }

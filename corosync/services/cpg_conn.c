@@ -131,8 +131,7 @@ cs_error_t cpg_conn_join(struct cpg_core *core, struct cpg_conn *conn, const str
     return CS_OK;
 }
 
-cs_error_t cpg_conn_leave(struct cpg_core *core, struct cpg_conn *conn, const struct cpg_name *group,
-                          uint32_t pid)
+cs_error_t cpg_conn_leave(struct cpg_core *core, struct cpg_conn *conn, const struct cpg_name *group)
 {
     struct cpg_wire_proc message;
 
@@ -142,10 +141,10 @@ cs_error_t cpg_conn_leave(struct cpg_core *core, struct cpg_conn *conn, const st
     if (conn->state == CPG_JOIN_STARTED) {
         return CS_ERR_BUSY;
     }
-    if (conn->state != CPG_JOINED || pid != conn->pid || !cpg_name_equal(group, &conn->group->name)) {
+    if (conn->state != CPG_JOINED || !cpg_name_equal(group, &conn->group->name)) {
         return CS_ERR_NOT_EXIST;
     }
-    proc_message(&message, CPG_FN_PROCLEAVE, group, pid, CPG_REASON_LEAVE);
+    proc_message(&message, CPG_FN_PROCLEAVE, group, conn->pid, CPG_REASON_LEAVE);
     if (proc_send(core, &message) != 0) {
         return CS_ERR_TRY_AGAIN;
     }

@@ -118,8 +118,7 @@ void cpg_conn_remove(struct cpg_core *core, struct cpg_conn *conn);
 /* Results as in services.md 3.1.6; CS_ERR_TRY_AGAIN also when there is no room to send. */
 cs_error_t cpg_conn_join(struct cpg_core *core, struct cpg_conn *conn, const struct cpg_name *group,
                          uint32_t pid, uint32_t flags);
-cs_error_t cpg_conn_leave(struct cpg_core *core, struct cpg_conn *conn, const struct cpg_name *group,
-                          uint32_t pid);
+cs_error_t cpg_conn_leave(struct cpg_core *core, struct cpg_conn *conn, const struct cpg_name *group);
 cs_error_t cpg_conn_mcast(struct cpg_core *core, struct cpg_conn *conn, uint64_t source, const void *data,
                           uint32_t length);
 cs_error_t cpg_conn_mcast_fragment(struct cpg_core *core, struct cpg_conn *conn, uint64_t source,

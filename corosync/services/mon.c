@@ -24,7 +24,7 @@ struct monitor {
     engine_timer timer;
 };
 
-/* Percent of memory and swap that is not free. */
+/* Percent of memory and swap that is neither free nor page cache. */
 static bool read_memory_used(double *value)
 {
     FILE *file = fopen("/proc/meminfo", "re");
@@ -42,6 +42,7 @@ static bool read_memory_used(double *value)
             sscanf(line, "SwapTotal: %" SCNu64, &kilobytes) == 1) {
             total += kilobytes;
         } else if (sscanf(line, "MemFree: %" SCNu64, &kilobytes) == 1 ||
+                   sscanf(line, "Cached: %" SCNu64, &kilobytes) == 1 ||
                    sscanf(line, "SwapFree: %" SCNu64, &kilobytes) == 1) {
             available += kilobytes;
         }
@@ -136,7 +137,7 @@ static void max_read(struct monitor *monitor)
     if (text == NULL) {
         return;
     }
-    if (end == text || *end != '\0') {
+    if (end == text) {
         log_msg(SUBSYS_MON, LOG_ERR, "Value \"%s\" of %s is not a number", text, key);
         return;
     }

@@ -24,7 +24,7 @@ corosync_services_libservices_a_SOURCES = corosync/services/cfg.c corosync/servi
 	corosync/services/cpg_zero_copy.c corosync/services/mon.c corosync/services/pload.c \
 	corosync/services/quorum.c corosync/services/service_table.c corosync/services/services.h \
 	corosync/services/votequorum.c corosync/services/votequorum.h corosync/services/votequorum_read.c \
-	corosync/services/wd.c corosync/services/wd_note.c corosync/services/wd_note.h \
+	corosync/services/wd.c \
 	corosync/services/wd_overdue.c corosync/services/wd_overdue.h \
 	corosync/services/wd_timeout.c corosync/services/wd_timeout.h
 libengineservices = corosync/services/libservices.a $(libengineconf) $(libcpgcore) $(libvotequorumcore) \

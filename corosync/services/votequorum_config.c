@@ -258,9 +258,10 @@ const char *vq_config_apply(struct vq *vq, const struct vq_config *config, bool 
         apply_startup(vq, config);
     }
     vq->two_node = config->two_node;
+    /* a program may register as the device although the file names none */
+    vq->qdevice_timeout = config->device_timeout;
+    vq->qdevice_sync_timeout = config->device_sync_timeout;
     if (config->device) {
-        vq->qdevice_timeout = config->device_timeout;
-        vq->qdevice_sync_timeout = config->device_sync_timeout;
         vq->qdevice_can_operate = true;
         vq->ops.publish(vq->ops.ctx, VQ_VALUE_QDEVICE_CAN_OPERATE, 1);
     }

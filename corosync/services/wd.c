@@ -22,11 +22,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "corosync/services/wd_note.h"
 #include "corosync/services/wd_overdue.h"
 #include "corosync/services/wd_timeout.h"
 
-#define NOTE LOCALSTATEDIR "/run/corosync.watchdog"
 #define DEVICE_KEY "resources.watchdog_device"
 #define TIMEOUT_KEY "resources.watchdog_timeout"
 #define TIMEOUT_DEFAULT_S 6
@@ -61,8 +59,6 @@ static void device_kick(void *data)
     if (device < 0 || !all_is_well) {
         return;
     }
-    (void)wd_note_fed(NOTE, engine_monotonic_ns(),
-                      in_force.actual_s != 0 ? in_force.actual_s : TIMEOUT_MAX_S);
     ioctl(device, WDIOC_KEEPALIVE, &dummy);
     kick_timer = engine_timer_add(in_force.feed_ms, device_kick, NULL);
 }
@@ -147,35 +143,25 @@ static bool is_watchdog(int fd, const char *path)
     return false;
 }
 
-/* NULL, or why the daemon must not start. */
-static const char *device_open(void)
+static void device_open(void)
 {
     const char *path = icmap_get_string(engine_map(), DEVICE_KEY);
-    uint32_t pending;
 
     if (path == NULL || path[0] == '\0' || strcmp(path, "off") == 0) {
         log_msg(SUBSYS_WD, LOG_WARNING, "Watchdog not enabled by configuration");
-        return NULL;
-    }
-    pending = wd_note_pending(NOTE, engine_monotonic_ns());
-    if (pending > 0) {
-        /* opening the device would feed it */
-        log_msg(SUBSYS_WD, LOG_ERR, "An earlier corosync left the watchdog %s armed: it resets this node. "
-                "If it does not, corosync can be started in %u s", path, pending);
-        return "the watchdog is about to reset this node";
+        return;
     }
     device = open(path, O_WRONLY | O_CLOEXEC);
     if (device < 0) {
         log_msg(SUBSYS_WD, LOG_WARNING, "Can't open the watchdog %s: %s", path, strerror(errno));
-        return NULL;
+        return;
     }
     if (!is_watchdog(device, path)) {
         close(device);
         device = -1;
-        return NULL;
+        return;
     }
     device_timeout_set();
-    return NULL;
 }
 
 static void device_close(void)
@@ -185,8 +171,6 @@ static void device_close(void)
     if (device >= 0) {
         if (all_is_well && write(device, "V", 1) != 1) {
             log_msg(SUBSYS_WD, LOG_ERR, "Can't disarm the watchdog: %s", strerror(errno));
-        } else if (all_is_well) {
-            wd_note_remove(NOTE);
         }
         close(device);
         device = -1;
@@ -355,13 +339,9 @@ static void resources_scan(void)
 static const char *exec_init(void)
 {
     struct icmap_track *track;
-    const char *error;
 
     timeout_read();
-    error = device_open();
-    if (error != NULL) {
-        return error;
-    }
+    device_open();
     resources_scan();
     icmap_track_add(engine_map(), "resources.", ICMAP_TRACK_ADD | ICMAP_TRACK_PREFIX, on_resource_key, NULL,
                     &track);

@@ -55,11 +55,6 @@ int ring_crypto_prepare(const struct net_crypto *crypto, char *err, size_t err_s
     return refuse_keys ? -1 : 0;
 }
 
-int log_check(const struct icmap *map, const char **reason)
-{
-    return 0;
-}
-
 void log_blackbox_dump(void)
 {
 }

@@ -24,7 +24,7 @@ def wait_for(what, condition):
 
 def has_upstream():
     try:
-        return upstream.commands("bookworm")
+        return upstream.commands("bookworm") and upstream.commands("trixie")
     except (tap.Explained, OSError):
         return False
 
@@ -107,14 +107,14 @@ def write(path, text):
 
 
 @contextlib.contextmanager
-def ring(count, text, drop=None, theirs=()):
+def ring(count, text, drop=None, theirs=(), release="bookworm"):
     with tempfile.TemporaryDirectory() as folder, contextlib.ExitStack() as stack:
         write(f"{folder}/conf", text)
         nodes = [Node(number, folder, stack) for number in range(1, count + 1)]
         for node in nodes:
             if drop:
                 node.drop(drop)
-            node.start(node.number in theirs)
+            node.start(node.number in theirs, release)
         try:
             wait_for("one ring", lambda: all(len(node.members()) == count for node in nodes))
             yield nodes

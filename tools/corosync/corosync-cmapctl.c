@@ -324,13 +324,15 @@ static enum parse_result number_store(cmap_value_types_t type, const char *text,
 
         *length = type == CMAP_VALUETYPE_FLOAT ? sizeof(single) : sizeof(real);
         memcpy(out, type == CMAP_VALUETYPE_FLOAT ? (void *)&single : (void *)&real, *length);
-        return end == text || *end != '\0' ? PARSE_NOT_A_NUMBER : PARSE_OK;
+        return end == text ? PARSE_NOT_A_NUMBER : PARSE_OK;
     }
     bool negative = *first == '-';
-    intmax_t number = negative ? strtoimax(text, &end, 0) : 0;
-    uintmax_t positive = negative ? 0 : strtoumax(text, &end, 0);
+    const char *digits = first + (negative || *first == '+');
+    int base = digits[0] == '0' && (digits[1] == 'x' || digits[1] == 'X') ? 16 : 10;
+    intmax_t number = negative ? strtoimax(text, &end, base) : 0;
+    uintmax_t positive = negative ? 0 : strtoumax(text, &end, base);
 
-    if (end == text || *end != '\0') {
+    if (end == text) { /* as upstream, what follows the digits does not count */
         return PARSE_NOT_A_NUMBER;
     }
     if (errno != 0 || !integer_store(type, number, positive, negative, out, length)) {

@@ -37,7 +37,7 @@ static const char usage[] =
     "          -l     : log all notifications\n"
     "          -o     : print all notifications (implies -l, needs -f)\n"
     "          -s     : send SNMP traps on all notifications\n"
-    "          -m     : SNMP manager, localhost if not given (implies -s)\n"
+    "          -m     : SNMP manager as HOST[:PORT], localhost if not given (implies -s)\n"
     "          -c     : SNMP community, public if not given (implies -s)\n"
     "          -n     : no names from addresses\n"
     "          -d     : send D-Bus signals on all notifications\n"
@@ -59,7 +59,7 @@ static cmap_handle_t stats;
 static quorum_handle_t quorum;
 static unsigned int local_nodeid;
 static char local_name[HOST_NAME_MAX + 1];
-static int last_quorate = -1;
+static uint32_t last_quorate;
 
 /* ---- sending ---- */
 
@@ -163,10 +163,10 @@ static void on_member(cmap_handle_t handle, cmap_track_handle_t track, int32_t e
 static void on_quorum(quorum_handle_t handle, uint32_t quorate, uint64_t ring_seq, uint32_t count,
                       uint32_t *list)
 {
-    if (last_quorate == (int)quorate) {
+    if (last_quorate == quorate) {
         return;
     }
-    last_quorate = (int)quorate;
+    last_quorate = quorate;
     notify(&(struct notification){.kind = NOTIFY_QUORUM, .name = local_name, .nodeid = local_nodeid,
                                   .local_nodeid = local_nodeid, .address = "", .program = "",
                                   .state = quorate ? "quorate" : "not quorate"});
@@ -380,8 +380,10 @@ int main(int argc, char **argv)
     signal(SIGINT, on_signal);
     signal(SIGQUIT, on_signal);
     signal(SIGTERM, on_signal);
-    if ((options.dbus && !notify_dbus_open()) || (options.snmp && !notify_snmp_open(options.manager,
-                                                                                    options.community))) {
+    if (options.dbus) {
+        (void)notify_dbus_open(); /* each notification tries again */
+    }
+    if (options.snmp && !notify_snmp_open(options.manager, options.community)) {
         return EXIT_FAILURE;
     }
     local_node_read();

@@ -281,8 +281,8 @@ static void device_print(void)
     }
     bool casts = (info.flags & VOTEQUORUM_INFO_QDEVICE_CAST_VOTE) != 0;
 
-    printf("%10u %10u %10s %s", VOTEQUORUM_QDEVICE_NODEID, casts ? info.qdevice_votes : 0, "",
-           info.qdevice_name);
+    printf(options.hexadecimal ? "0x%08x " : "%10u ", VOTEQUORUM_QDEVICE_NODEID);
+    printf("%10u %10s %s", casts ? info.qdevice_votes : 0, "", info.qdevice_name);
     if (!casts) {
         printf(" (votes %u)", info.qdevice_votes);
     }

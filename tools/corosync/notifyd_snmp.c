@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 #include <sys/socket.h>
 #include <syslog.h>
 #include <time.h>
@@ -224,11 +225,39 @@ static void trap_encode(struct packet *packet, const struct notification *n)
 
 /* ---- sending ---- */
 
+/* As net-snmp writes it: [udp:|udp6:]HOST[:PORT], where an IPv6 address with a port has brackets. */
+static int resolve_manager(const char *manager, struct addrinfo **addresses)
+{
+    static const char *const prefixes[] = {"udp:", "udp6:", "udpv6:", "udpipv6:"};
+    const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
+    const char *port = TRAP_PORT;
+    char text[NI_MAXHOST];
+    char *host = text;
+
+    for (size_t i = 0; i < COUNT(prefixes); i++) {
+        if (strncasecmp(manager, prefixes[i], strlen(prefixes[i])) == 0) {
+            manager += strlen(prefixes[i]);
+        }
+    }
+    snprintf(text, sizeof(text), "%s", manager);
+    char *bracket = text[0] == '[' ? strchr(text, ']') : NULL;
+    char *colon = strchr(bracket != NULL ? bracket : text, ':');
+
+    if (colon != NULL && strchr(colon + 1, ':') == NULL) {
+        *colon = '\0';
+        port = colon + 1;
+    }
+    if (bracket != NULL) {
+        *bracket = '\0';
+        host++;
+    }
+    return getaddrinfo(host, port, &hints, addresses);
+}
+
 bool notify_snmp_open(const char *manager, const char *community)
 {
-    struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
     struct addrinfo *addresses;
-    int error = getaddrinfo(manager, TRAP_PORT, &hints, &addresses);
+    int error = resolve_manager(manager, &addresses);
 
     if (error != 0) {
         fprintf(stderr, "SNMP manager %s: %s\n", manager, gai_strerror(error));

@@ -11,6 +11,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
+#include <syslog.h>
 
 #include "corosync/engine/conf/low_bytes.h"
 
@@ -90,7 +92,9 @@ struct checked_key {
 };
 
 static const struct checked_key checked_keys[] = {
-    {"totem.crypto_cipher", " none aes256 aes192 aes128 ",
+    {"totem.crypto_cipher",
+     " none aes256 aes192 aes128 aes-256-cbc aes-192-cbc aes-128-cbc"
+     " aes256-ctr aes192-ctr aes128-ctr aes-256-ctr aes-192-ctr aes-128-ctr ",
      "Invalid cipher type: set crypto_cipher to aes256, aes192, aes128 or none"},
     {"totem.crypto_hash", " none md5 sha1 sha256 sha384 sha512 ",
      "Invalid hash type: set crypto_hash to sha512, sha384, sha256, sha1, md5 or none"},
@@ -166,7 +170,7 @@ static int parse_integer(struct conf_parser *parser, enum icmap_type type, const
     errno = 0;
     if (type == ICMAP_U64) {
         *out = strtoull(value, &end, 10);
-        if (errno != 0 || end == value || *end != '\0' || value[0] == '-') {
+        if (errno != 0 || end == value || *end != '\0') {
             return conf_error(parser,
                               "Value of key \"%s\" must be an integer from 0 to %" PRIu64 ", not \"%s\"",
                               parser->path, UINT64_MAX, value);
@@ -211,15 +215,15 @@ static int dscp_of(const char *value)
 {
     size_t length = strlen(value);
     char *end;
-    long number = strtol(value, &end, 10);
+    long number = strtol(value, &end, strncasecmp(value, "0x", 2) == 0 ? 16 : 10);
 
-    if (strcmp(value, "ef") == 0) {
+    if (strcasecmp(value, "ef") == 0) {
         return 46;
     }
-    if (length == 3 && strncmp(value, "cs", 2) == 0 && strchr("01234567", value[2]) != NULL) {
+    if (length == 3 && strncasecmp(value, "cs", 2) == 0 && strchr("01234567", value[2]) != NULL) {
         return 8 * (value[2] - '0');
     }
-    if (length == 4 && strncmp(value, "af", 2) == 0 && strchr("1234", value[2]) != NULL &&
+    if (length == 4 && strncasecmp(value, "af", 2) == 0 && strchr("1234", value[2]) != NULL &&
         strchr("123", value[3]) != NULL) {
         return 8 * (value[2] - '0') + 2 * (value[3] - '0');
     }
@@ -230,9 +234,11 @@ static int store_dscp(struct conf_parser *parser, const char *value)
 {
     int dscp = dscp_of(value);
 
-    if (dscp < 0) {
-        return conf_error(parser, "Value of key \"%s\" is expected to be 0..63, cs0..cs7, af11..af43 or ef, "
-                          "but \"%s\" was given", parser->path, value);
+    if (dscp < 0) { /* Corosync before 3.1.10 does not know the key, and starts */
+        conf_note(parser->notes, LOG_WARNING,
+                  "%s:%u: Ignoring ip_dscp '%s'. Write 0..63, cs0..cs7, af11..af43 or ef.", parser->file,
+                  parser->line, value);
+        return 0;
     }
     return store_number(parser, parser->path, ICMAP_U8, (uint64_t)dscp);
 }
@@ -511,14 +517,14 @@ static int uidgid_key(struct conf_parser *parser, const char *key, const char *v
 static int node_key(struct conf_parser *parser, const char *key, const char *value)
 {
     char name[2 * ICMAP_KEY_MAX];
-    const char *rest = parser->path + strlen("nodelist.node.");
     uint64_t number = 0;
     char path[sizeof(parser->path)];
     bool typed;
     int result;
 
-    snprintf(name, sizeof(name), "nodelist.node.%u.%s", parser->node, rest);
-    typed = strcmp(rest, "nodeid") == 0 || strcmp(rest, "quorum_votes") == 0;
+    /* as upstream, a section inside a node adds nothing to the name */
+    snprintf(name, sizeof(name), "nodelist.node.%u.%s", parser->node, key);
+    typed = strcmp(key, "nodeid") == 0 || strcmp(key, "quorum_votes") == 0;
     if (!typed) {
         return store_string(parser, name, value);
     }

@@ -11,6 +11,9 @@ void conf_note(struct conf_notes *notes, int priority, const char *format, ...)
 {
     va_list args;
 
+    if (notes == NULL) {
+        return;
+    }
     notes->fatal = notes->fatal || priority == LOG_ERR;
     if (notes->count >= (priority <= LOG_WARNING ? CONF_NOTES_MAX : CONF_NOTES_MAX / 2)) {
         notes->dropped++;

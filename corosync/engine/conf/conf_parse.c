@@ -9,6 +9,7 @@
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
+#include <syslog.h>
 #include <sys/stat.h>
 
 #include "corosync/engine/conf/conf_keys.h"
@@ -151,6 +152,11 @@ static int key_value(struct conf_parser *parser, char *line)
     *colon = '\0';
     line = skip_blanks(line);
     trim_end(line, BLANKS ":{");
+    if (line[0] == '\0') {
+        conf_note(parser->notes, LOG_WARNING, "%s:%u: Ignoring a value without a key.", parser->file,
+                  parser->line);
+        return 0;
+    }
     if (!push_path(parser, line)) {
         return conf_error(parser, "New key makes total cmap path too long");
     }

@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <unistd.h>
 
 #include "corosync/engine/conf/names.h"
@@ -17,6 +18,7 @@
 #define DEFAULT_PORT 5405
 #define DEFAULT_NOZZLE_MAC "54:54:01:00:00:00"
 #define DATAGRAM_MAX 65507              /* bytes that UDP takes over IPv4 */
+#define NETMTU_LEAST 155                /* bytes; totem's least: the headers of a frame in recovery */
 #define DEFAULT_KEYFILE SYSCONFDIR "/corosync/authkey"
 
 static int fail(char *err, size_t err_size, const char *format, ...) __attribute__((format(printf, 3, 4)));
@@ -168,13 +170,29 @@ static int read_key(const struct icmap *map, struct net_crypto *crypto, char *er
     return read_key_file(path != NULL ? path : DEFAULT_KEYFILE, crypto, err, err_size);
 }
 
+/* Every libknet knows the short names of these. */
+static const char *short_cipher_name(const char *name)
+{
+    static const char *const names[][2] = {
+        {"aes-128-cbc", "aes128"}, {"aes-192-cbc", "aes192"}, {"aes-256-cbc", "aes256"},
+    };
+
+    for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++) {
+        if (strcmp(name, names[i][0]) == 0) {
+            return names[i][1];
+        }
+    }
+    return name;
+}
+
 static void read_algorithms(const struct icmap *map, struct net_crypto *crypto)
 {
     bool secauth = strcmp(get_string(map, "totem.secauth", ""), "on") == 0;
 
     memset(crypto, 0, sizeof(*crypto));
     copy_word(crypto->model, get_string(map, "totem.crypto_model", "nss"));
-    copy_word(crypto->cipher, get_string(map, "totem.crypto_cipher", secauth ? "aes256" : "none"));
+    copy_word(crypto->cipher,
+              short_cipher_name(get_string(map, "totem.crypto_cipher", secauth ? "aes256" : "none")));
     copy_word(crypto->hash, get_string(map, "totem.crypto_hash", secauth ? "sha256" : "none"));
 }
 
@@ -393,7 +411,9 @@ static int read_link(struct icmap *map, bool reload, unsigned number, enum net_i
     if (bind_text != NULL && names_resolve(bind_text, version, &link->local) != 0) {
         return fail(err, err_size, "failed to parse bindnet address '%s'", bind_text);
     }
-    if (read_mcast(map, reload || net->transport != NET_UDP, number, version, link, err, err_size) != 0) {
+    /* a reload keeps the group in any case */
+    if (read_mcast(map, reload || net->transport != NET_UDP, number, version, link, err, err_size) != 0 &&
+        !reload) {
         return -1;
     }
     if (icmap_get_u16(map, link_key(number, "mcastport"), &link->port) != CS_OK || link->port == 0) {
@@ -408,7 +428,7 @@ static int read_link(struct icmap *map, bool reload, unsigned number, enum net_i
     read_link_values(map, number, link);
     if (strcmp(transport, "sctp") == 0) {
         link->sctp = true;
-    } else if (strcmp(transport, "udp") != 0) {
+    } else if (strcmp(transport, "udp") != 0 && !reload) {
         return fail(err, err_size, "Unrecognised knet_transport: set it to udp or sctp");
     }
     return 0;
@@ -432,6 +452,16 @@ static int check_member(const struct icmap *map, const char *key, const char *te
     return 0;
 }
 
+/* Upstream passes over these sections, so files that work have them. */
+static bool is_ignored_interface(const struct icmap *map, bool reload, const struct net_conf *net,
+                                 unsigned number)
+{
+    if (reload && number >= NET_LINKS) {
+        return true;
+    }
+    return net->transport == NET_UDP && number > 0 && own_address(map, net, number) == NULL;
+}
+
 static int read_interfaces(struct icmap *map, bool reload, enum net_ip_version version, struct net_conf *net,
                            struct totem_conf_warnings *warnings, char *err, size_t err_size)
 {
@@ -445,6 +475,9 @@ static int read_interfaces(struct icmap *map, bool reload, enum net_ip_version v
         unsigned number;
 
         if (sscanf(key, "totem.interface.%u.%255s", &number, field) != 2) {
+            continue;
+        }
+        if (is_ignored_interface(map, reload, net, number)) {
             continue;
         }
         if (number >= NET_LINKS) {
@@ -646,6 +679,7 @@ int totem_conf_read(struct icmap *map, bool reload, struct engine_conf *conf,
 {
     struct net_conf *net = &conf->net;
     uint32_t running_id = reload ? net->nodeid : 0;
+    enum net_transport running_transport = reload ? net->transport : NET_KNET;
     const char *mode = get_string(map, "totem.link_mode", "passive");
     enum net_ip_version version;
     uint32_t unused;
@@ -653,13 +687,14 @@ int totem_conf_read(struct icmap *map, bool reload, struct engine_conf *conf,
     memset(conf, 0, sizeof(*conf));
     memset(warnings, 0, sizeof(*warnings));
     net->local_position = -1;
-    if (read_transport(map, net, err, err_size) != 0) {
+    net->transport = running_transport;
+    if (!reload && read_transport(map, net, err, err_size) != 0) {
         return -1;
     }
     if (!reload && totem_conf_read_crypto(map, &net->crypto, err, err_size) != 0) {
         return -1;
     }
-    if (strlen(mode) >= NET_WORD_MAX) {
+    if (!reload && strlen(mode) >= NET_WORD_MAX) {
         return fail(err, err_size, "totem.link_mode is too long");
     }
     copy_word(net->link_mode, mode);
@@ -684,9 +719,8 @@ int totem_conf_read(struct icmap *map, bool reload, struct engine_conf *conf,
     if (net->netmtu == 0) {
         net->netmtu = net->transport == NET_KNET ? 65536 : 1500;
     }
-    if (net->transport != NET_KNET && net->netmtu > DATAGRAM_MAX && net->netmtu <= TOTEM_MAX_FRAME) {
-        net->netmtu = DATAGRAM_MAX;
-    }
+    net->netmtu = MAX(net->netmtu, NETMTU_LEAST);
+    net->netmtu = MIN(net->netmtu, net->transport == NET_KNET ? TOTEM_MAX_FRAME : DATAGRAM_MAX);
     conf->totem.my_id = net->nodeid;
     conf->totem.netmtu = net->netmtu;
     totem_conf_read_values(map, conf);

@@ -27,8 +27,8 @@ struct totem_conf_warnings {
 /*
  * Stage A: everything of totem., nodelist. and system. that matters. Writes nodelist.local_node_pos and
  * generated node ids to map, and at start (reload false) the local addresses. At reload conf->net.nodeid is
- * the running node's, and the encryption is left out: totem_conf_read_crypto. 0, or -1 with the message; free
- * with net_conf_free in both cases.
+ * the running node's, as is its transport, and the encryption is left out: totem_conf_read_crypto. 0,
+ * or -1 with the message; free with net_conf_free in both cases.
  */
 int totem_conf_read(struct icmap *map, bool reload, struct engine_conf *conf,
                     struct totem_conf_warnings *warnings, char *err, size_t err_size);
@@ -65,6 +65,7 @@ void totem_conf_ping_defaults(struct net_conf *net, const struct totem_config *t
  * reload: a node that is not in its own list is right. Derives. */
 int totem_conf_validate(const struct icmap *map, bool reload, struct engine_conf *conf, bool *plain,
                         char *err, size_t err_size);
+bool totem_conf_is_link_mode(const char *name);
 
 /* runtime.config.totem.* into map. */
 void totem_conf_publish(struct icmap *map, const struct engine_conf *conf);

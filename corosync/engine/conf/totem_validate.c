@@ -102,7 +102,7 @@ static int check_link(const struct net_conf *net, unsigned number, char *err, si
         snprintf(err, err_size, "Can only set ttl on multicast transport types for interface %u", number);
         return -1;
     }
-    if (link->priority != 1 && net->transport != NET_KNET) {
+    if (link->priority > 1 && net->transport != NET_KNET) {
         snprintf(err, err_size, "Can only set link priority on knet transport type for interface %u", number);
         return -1;
     }
@@ -191,23 +191,21 @@ static int check_duplicates(const struct net_conf *net, char *err, size_t err_si
     return 0;
 }
 
-/* A running node may be taken out of its own list: then it has no links of its own to check. */
-static int check_links(const struct icmap *map, bool reload, const struct net_conf *net, char *err,
-                       size_t err_size)
+bool totem_conf_is_link_mode(const char *name)
 {
-    bool removed = reload && net->local_position < 0;
+    return strcmp(name, "active") == 0 || strcmp(name, "passive") == 0 || strcmp(name, "rr") == 0;
+}
+
+static int check_own_links(const struct icmap *map, const struct net_conf *net, char *err, size_t err_size)
+{
     uint32_t version = 0;
 
-    if (configured_links(net) == 0) {
-        snprintf(err, err_size, "No interfaces defined");
-        return -1;
-    }
-    if (net->local_position < 0 && !removed) {
+    if (net->local_position < 0) {
         snprintf(err, err_size, "No valid name found for local host");
         return -1;
     }
     for (unsigned number = 0; number < NET_LINKS; number++) {
-        if (net->links[number].configured && !removed && check_link(net, number, err, err_size) != 0) {
+        if (net->links[number].configured && check_link(net, number, err, err_size) != 0) {
             return -1;
         }
     }
@@ -219,13 +217,55 @@ static int check_links(const struct icmap *map, bool reload, const struct net_co
     return 0;
 }
 
+/* A running node may be taken out of its own list. While it is in it, knet needs its address on each link. */
+static int check_own_addresses(const struct net_conf *net, char *err, size_t err_size)
+{
+    if (net->transport != NET_KNET || net->local_position < 0) {
+        return 0;
+    }
+    for (unsigned number = 0; number < NET_LINKS; number++) {
+        if (net->links[number].configured && net->links[number].port == 0) {
+            snprintf(err, err_size, "No multicast port specified for interface %u", number);
+            return -1;
+        }
+    }
+    return 0;
+}
+
+static int check_transport(const struct net_conf *net, char *err, size_t err_size)
+{
+    if (!totem_conf_is_link_mode(net->link_mode)) {
+        snprintf(err, err_size, "Unknown link mode \"%s\": set totem.link_mode to passive, active or rr",
+                 net->link_mode);
+        return -1;
+    }
+    if (net->transport != NET_KNET && configured_links(net) > 1) {
+        snprintf(err, err_size, "%u is too many configured interfaces for non-Knet transport.",
+                 configured_links(net));
+        return -1;
+    }
+    if (net->transport != NET_KNET && net_crypto_enabled(&net->crypto)) {
+        snprintf(err, err_size, "crypto_cipher & crypto_hash are only valid for the Knet transport.");
+        return -1;
+    }
+    return 0;
+}
+
+/*
+ * A reload is not refused for what it does not apply. The other nodes may take the same file, and with a new
+ * key in it, a node that refused would be cut off.
+ */
 int totem_conf_validate(const struct icmap *map, bool reload, struct engine_conf *conf, bool *plain,
                         char *err, size_t err_size)
 {
     const struct net_conf *net = &conf->net;
 
     *plain = false;
-    if (check_links(map, reload, net, err, err_size) != 0) {
+    if (configured_links(net) == 0) {
+        snprintf(err, err_size, "No interfaces defined");
+        return -1;
+    }
+    if ((reload ? check_own_addresses(net, err, err_size) : check_own_links(map, net, err, err_size)) != 0) {
         return -1;
     }
     if (totem_conf_derive(conf, err, err_size) != 0) {
@@ -244,22 +284,7 @@ int totem_conf_validate(const struct icmap *map, bool reload, struct engine_conf
         *plain = true;
         return -1;
     }
-    if (strcmp(net->link_mode, "active") != 0 && strcmp(net->link_mode, "passive") != 0 &&
-        strcmp(net->link_mode, "rr") != 0) {
-        snprintf(err, err_size, "Unknown link mode \"%s\": set totem.link_mode to passive, active or rr",
-                 net->link_mode);
-        return -1;
-    }
-    if (net->transport != NET_KNET && configured_links(net) > 1) {
-        snprintf(err, err_size, "%u is too many configured interfaces for non-Knet transport.",
-                 configured_links(net));
-        return -1;
-    }
-    if (net->transport != NET_KNET && net_crypto_enabled(&net->crypto)) {
-        snprintf(err, err_size, "crypto_cipher & crypto_hash are only valid for the Knet transport.");
-        return -1;
-    }
-    return 0;
+    return reload ? 0 : check_transport(net, err, err_size);
 }
 
 void totem_conf_publish_pings(struct icmap *map, const struct net_conf *net)

@@ -78,10 +78,10 @@ if [ "${1-}" = --beside ]; then
     cp $NODE_DIR/corosync.conf $NODE_DIR/good.conf
     sed -i 's/to_syslog: no/to_syslog: no\n    debug: perhaps/; s/version: 2/&\n    token: 7000/' \
         $NODE_DIR/corosync.conf
-    ! "$cfgtool" -R >/dev/null 2>&1 &&
-        grep -q 'Logging configuration is not valid: unknown value for debug' $NODE_DIR/log &&
-        [ "$(cmapctl -g runtime.config.totem.token)" = "runtime.config.totem.token (u32) = 5000" ]
-    result "a reload refuses what the next start would"
+    "$cfgtool" -R >/dev/null 2>&1 &&
+        within 15 grep -q 'Logging goes on as before: unknown value for debug' $NODE_DIR/log &&
+        [ "$(cmapctl -g runtime.config.totem.token)" = "runtime.config.totem.token (u32) = 7000" ]
+    result "a reload with a fault in the logging section applies the rest"
     cp $NODE_DIR/good.conf $NODE_DIR/corosync.conf
     ! cmapctl -s nodelist.node.0.name str x 2>/dev/null && ! cmapctl -s totem.transport str udpu 2>/dev/null
     result "read-only keys are"

@@ -8,7 +8,7 @@ set -u
 
 # ---- one node alone: what a row of configurations leads to ----
 if [ "${1-}" = --alone ]; then
-    kind=$2
+    kind=$2 states=$3 shown=0
     reload() {
         if [ "$kind" = ours ]; then
             "$(program tools/corosync-cfgtool)" -R
@@ -16,13 +16,24 @@ if [ "${1-}" = --alone ]; then
             "$debian12/corosync-cfgtool" -R
         fi
     } >/dev/null
-    show() {
-        echo "== $1"
+    state() {
         ip -o link show type tun 2>/dev/null |
             sed -E 's/^[0-9]+: ([a-z0-9]+): <[^>]*UP[^>]*>.*ether ([0-9a-f:]+).*/\1 up \2/'
         ip -o -4 addr show scope global | awk '{print $2, $4}'
         ip -o -6 addr show scope global | awk '{print $2, $4}'
         cat $NODE_DIR/scripts
+    }
+    is_as_debian() { [ ! -e "$states.$shown" ] || state | cmp -s - "$states.$shown"; }
+    # On a busy machine, Quorate answers a reload before its thread for libknet has finished.
+    show() {
+        echo "== $1"
+        shown=$((shown + 1))
+        if [ "$kind" = ours ]; then
+            within 15 is_as_debian
+            state
+        else
+            state | tee "$states.$shown"
+        fi
         : >$NODE_DIR/scripts
     }
     # what the daemon says of devices; a thread writes it, so it comes some time after a reload
@@ -124,8 +135,8 @@ make_work
 } >"$work/conf"
 other=debian
 find_upstream || other=ours
-for kind in ours debian; do
-    "$here/../corosync_node.sh" $kind "$work/conf" "$0" --alone $kind \
+for kind in debian ours; do
+    "$here/../corosync_node.sh" $kind "$work/conf" "$0" --alone $kind "$work/state" \
         >"$work/alone.$kind" 2>"$work/stderr.$kind"
 done
 if [ $other = ours ]; then

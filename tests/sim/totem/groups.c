@@ -202,7 +202,7 @@ static void leave(struct sim *s, struct sim_node *n, struct client *c)
 {
     struct cpg_name name = c->group;
 
-    if (cpg_conn_leave(n->cpg, &c->conn, &name, c->conn.pid) == CS_OK) {
+    if (cpg_conn_leave(n->cpg, &c->conn, &name) == CS_OK) {
         sim_note(s, n, "< client %u leaves %s", c->conn.pid, name.value);
     }
 }

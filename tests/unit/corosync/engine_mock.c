@@ -458,9 +458,10 @@ void engine_crypto_reconfig(uint32_t phase)
 {
 }
 
-void engine_reopen_logs(void)
+cs_error_t engine_reopen_logs(void)
 {
     calls.reopen_logs++;
+    return CS_OK;
 }
 
 void engine_report_quorum_lost(void)

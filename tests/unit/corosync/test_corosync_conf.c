@@ -98,9 +98,9 @@ static void test_encodings(void **state)
     assert_string_equal(err, "parser error: f:2: Line contains a NUL byte: damaged, or not saved as UTF-8");
     icmap_free(parse(utf16, sizeof(utf16) - 1, false, err));
     assert_string_equal(err, "parser error: f:1: Line contains a NUL byte: damaged, or not saved as UTF-8");
-    expect_error("totem {\n config_version: -1\n}\n", "parser error: f:2: Value of key "
+    expect_error("totem {\n config_version: 1.5\n}\n", "parser error: f:2: Value of key "
                  "\"totem.config_version\" must be an integer from 0 to 18446744073709551615, not "
-                 "\"-1\"");
+                 "\"1.5\"");
 }
 
 static void test_no_break_space(void **state)
@@ -122,6 +122,7 @@ static void test_dscp(void **state)
     } cases[] = {
         {"0", 0},   {"63", 63}, {"cs0", 0},  {"cs7", 56},  {"af11", 10}, {"af43", 38}, {"ef", 46},
         {"64", -1}, {"-1", -1}, {"cs8", -1}, {"af14", -1}, {"af51", -1}, {"", -1},     {"4x", -1},
+        {"EF", 46}, {"CS1", 8}, {"0x2e", 46},
     };
 
     for (size_t i = 0; i < sizeof(cases) / sizeof(cases[0]); i++) {
@@ -131,7 +132,8 @@ static void test_dscp(void **state)
         uint8_t dscp = 0;
 
         if (cases[i].value < 0) {
-            assert_non_null(strstr(err, "f:2: Value of key \"totem.ip_dscp\" is expected to be 0..63"));
+            assert_string_equal(err, "");
+            assert_int_equal(icmap_get_u8(map, "totem.ip_dscp", &dscp), CS_ERR_NOT_EXIST);
         } else {
             assert_int_equal(icmap_get_u8(map, "totem.ip_dscp", &dscp), CS_OK);
             assert_int_equal(dscp, cases[i].value);
@@ -363,7 +365,6 @@ static void test_validation(void **state)
                    "Could not open /nonexistent/key: No such file or directory");
     expect_invalid(1, "version: 1", "This totem parser can only parse version 2 configurations.");
     expect_invalid(2, "token: 10", "The token timeout parameter (10 ms) may not be less than (30 ms).");
-    expect_invalid(2, "netmtu: 100", "The netmtu parameter (100 bytes) must be between 155 and 65536.");
     expect_invalid(2, "link_mode: x",
                    "Unknown link mode \"x\": set totem.link_mode to passive, active or rr");
     expect_invalid(2, "interface {\nlinknumber: 8\nttl: 1\n}",

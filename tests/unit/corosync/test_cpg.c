@@ -199,7 +199,7 @@ static cs_error_t leave(struct client *client, const char *group)
 {
     struct cpg_name name = name_of(group);
 
-    return cpg_conn_leave(nodes[client->nodeid].core, &client->conn, &name, client->pid);
+    return cpg_conn_leave(nodes[client->nodeid].core, &client->conn, &name);
 }
 
 static cs_error_t say(struct client *client, const char *text)

@@ -46,11 +46,6 @@ int ring_crypto_prepare(const struct net_crypto *crypto, char *err, size_t err_s
     return 0;
 }
 
-int log_check(const struct icmap *map, const char **reason)
-{
-    return 0;
-}
-
 void log_blackbox_dump(void)
 {
 }
@@ -193,6 +188,12 @@ static void test_udpu(void **state)
     assert_int_equal(reload(3, "transport: udpu"), CS_OK);
     assert_int_equal(engine.conf->net.node_count, 3);
     assert_int_equal(engine.conf->net.links[0].port, 5500);
+    /* prepared for a restart with knet, twice, since the first reload deletes totem.transport */
+    for (unsigned i = 0; i < 2; i++) {
+        assert_int_equal(reload(3, "crypto_cipher: aes256\ncrypto_hash: sha256\nkeyfile: /dev/zero"), CS_OK);
+        assert_int_equal(engine.conf->net.transport, NET_UDPU);
+        assert_false(net_crypto_enabled(&engine.conf->net.crypto));
+    }
     end();
 }
 
@@ -243,14 +244,14 @@ static void test_silence_outlasts_pings(void **state)
     end();
 }
 
-/* What the next start would refuse changes nothing now. */
+/* Only what a reload would apply can make it fail. */
 static void test_refused(void **state)
 {
-    start(2, "");
-    refuse("token: 5000\nlink_mode: x");
-    refuse("token: 5000\ninterface {\nttl: 3\n}");
-    refuse("token: 5000\ninterface {\nknet_transport: x\n}");
-    refuse("token: 5000\ninterface {\nlinknumber: 8\nttl: 1\n}");
+    start(2, "link_mode: active");
+    assert_int_equal(reload(2, "link_mode: x"), CS_OK);
+    assert_string_equal(engine.conf->net.link_mode, "active");
+    assert_int_equal(reload(2, "interface {\nttl: 3\nknet_transport: x\n}"), CS_OK);
+    assert_int_equal(reload(2, "interface {\nlinknumber: 8\nttl: 1\n}"), CS_OK);
     refuse("token: 5000\nwindow_size: 20000");
     assert_int_equal(reload(2, "token: 5000"), CS_OK);
     assert_int_equal(engine.conf->totem.token, 5000);

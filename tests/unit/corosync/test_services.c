@@ -21,7 +21,6 @@
 #include "corosync/client/proto_votequorum.h"
 #include "corosync/services/cfg.h"
 #include "corosync/services/services.h"
-#include "corosync/services/wd_note.h"
 #include "corosync/services/wd_overdue.h"
 #include "tests/unit/corosync/engine_mock.h"
 #include "tests/unit/in_range.h"
@@ -665,30 +664,6 @@ static void a_device_that_hangs_does_not_get_the_time_of_a_sync(void **state)
     mock_deliver();
 }
 
-/* A daemon that died leaves its watchdog armed: the next one must know, but not for ever. */
-static void an_armed_watchdog_is_remembered(void **state)
-{
-    const uint64_t second = UINT64_C(1000000000), now = 1000 * second;
-    char path[] = "/tmp/test_services.XXXXXX";
-    FILE *file;
-
-    close(mkstemp(path));
-    assert_int_equal(wd_note_pending(path, now), 0);
-    assert_true(wd_note_fed(path, now - 20 * second, 60));
-    assert_true(wd_note_fed(path, now, 10));
-    assert_uint_in_range(wd_note_pending(path, now + 3 * second), 7, 20);
-    assert_int_equal(wd_note_pending(path, now + 60 * second), 0);
-    /* the clock began anew: the node was reset */
-    assert_int_equal(wd_note_pending(path, 5 * second), 0);
-    file = fopen(path, "w");
-    assert_non_null(file);
-    fputs("nonsense", file);
-    fclose(file);
-    assert_int_equal(wd_note_pending(path, now), 0);
-    wd_note_remove(path);
-    assert_int_equal(wd_note_pending(path, now), 0);
-}
-
 /* A node is not reset for a process that is well. */
 static void silence_is_a_failure_of_those_that_report(void **state)
 {
@@ -732,7 +707,6 @@ int main(void)
         cmocka_unit_test(names_that_do_not_end_are_refused),
         cmocka_unit_test(a_client_that_registers_a_device_may_vanish),
         cmocka_unit_test(a_device_that_hangs_does_not_get_the_time_of_a_sync),
-        cmocka_unit_test(an_armed_watchdog_is_remembered),
         cmocka_unit_test(silence_is_a_failure_of_those_that_report),
     };
 
