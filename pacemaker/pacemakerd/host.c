@@ -62,9 +62,13 @@ void host_raise_core_limit(void)
 {
     struct rlimit limit;
 
-    if (getrlimit(RLIMIT_CORE, &limit) == 0 && limit.rlim_max != 0 && limit.rlim_cur == 0) {
-        limit.rlim_cur = limit.rlim_max;
-        setrlimit(RLIMIT_CORE, &limit);
+    if (getrlimit(RLIMIT_CORE, &limit) < 0) {
+        return;
+    }
+    limit.rlim_max = limit.rlim_max != 0 ? limit.rlim_max : RLIM_INFINITY;
+    limit.rlim_cur = limit.rlim_max;
+    if (setrlimit(RLIMIT_CORE, &limit) < 0) {
+        log_info("A daemon that crashes will leave no core file: %s", strerror(errno));
     }
 }
 

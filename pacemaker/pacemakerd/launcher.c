@@ -476,6 +476,20 @@ static void not_answering(launcher_t *l, unsigned i)
     }
 }
 
+/* An adopted daemon's end is seen only by looking, and nobody knows how it ended. */
+static void adopted_has_gone(launcher_t *l, unsigned i)
+{
+    struct child *child = &l->children[i];
+
+    if ((int)i == l->stopping) {
+        child->respawn = false;
+    } else {
+        log_err("%s[%d] has gone", child_defs[i].name, (int)child->pid);
+        report(l, FACT_DAEMON_EXITED, -1, child_defs[i].name);
+    }
+    child_gone(l, i);
+}
+
 static void check_child(launcher_t *l, unsigned i)
 {
     struct child *child = &l->children[i];
@@ -499,9 +513,7 @@ static void check_child(launcher_t *l, unsigned i)
             break;
         case CHECK_GONE:
             if (child->pid > 0 && child->adopted) {
-                log_err("%s[%d] has gone", child_defs[i].name, (int)child->pid);
-                report(l, FACT_DAEMON_EXITED, -1, child_defs[i].name);
-                child_gone(l, i);
+                adopted_has_gone(l, i);
             } else if (child->pid == 0 && child->respawn && !child->wait_cluster) {
                 replace_child(l, i);        /* it could not be forked */
             } else if (!child->respawn && child->restarts <= RESTARTS_MAX) {
@@ -515,13 +527,16 @@ static void check_child(launcher_t *l, unsigned i)
     }
 }
 
-/* One of the first daemons at a time. */
-static void check_next(launcher_t *l, unsigned daemons)
+/* One daemon at a time, until it has gone for good: one that hangs would never end a shutdown. */
+static void check_next(launcher_t *l)
 {
-    unsigned i = l->next_check % daemons;
+    unsigned i = l->next_check;
+    bool still_needed = l->stopping >= (int)CONTROLLER;
 
-    l->next_check = (i + 1) % daemons;
-    check_child(l, i);
+    l->next_check = (i + 1) % CHILDREN;
+    if (still_needed || l->children[i].pid > 0) {
+        check_child(l, i);
+    }
 }
 
 /* While the controller leaves it needs all the others. A new one can be asked to as soon as it serves. */
@@ -535,15 +550,14 @@ static void watch_leaving(launcher_t *l)
     }
     count_pauses(l);
     start_waiting(l);
-    check_next(l, controller->pid == l->asked ? CONTROLLER : CHILDREN);
 }
 
-/* An adopted daemon's end is seen only by looking. */
 static void watch_stopping(launcher_t *l)
 {
     if (l->stopping == CONTROLLER) {
         watch_leaving(l);
     }
+    check_next(l);
     pid_t pid = l->stopping >= 0 && l->stopping < (int)CHILDREN ? l->children[l->stopping].pid : 0;
 
     progress(l);
@@ -555,8 +569,7 @@ static void watch_stopping(launcher_t *l)
     }
     if (l->children[l->stopping].adopted &&
         l->ops->check(l->arg, (unsigned)l->stopping, &pid) == CHECK_GONE) {
-        l->children[l->stopping].respawn = false;       /* nobody knows how it ended */
-        child_gone(l, (unsigned)l->stopping);
+        adopted_has_gone(l, (unsigned)l->stopping);
     }
 }
 
@@ -567,7 +580,7 @@ void launcher_tick(launcher_t *l)
     } else if (l->state == LAUNCHER_RUNNING) {
         count_pauses(l);
         start_waiting(l);
-        check_next(l, CHILDREN);
+        check_next(l);
     } else if (l->state != LAUNCHER_DOWN) {
         progress(l);
     }

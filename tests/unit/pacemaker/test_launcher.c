@@ -434,6 +434,40 @@ static void killed_at_check(unsigned number)
     expect_story(&story, "signal 9 to pacemaker-based (11)\n");
 }
 
+static void test_a_controller_that_hangs_while_it_leaves_is_replaced(void **state)
+{
+    started();
+    launcher_shut_down(l);
+    forget(&story);
+    check_all(2 * CHECK_FAILURES_MAX);      /* it may take as long as it likes while it answers */
+    results[5] = CHECK_PID_ONLY;
+    check_all(CHECK_FAILURES_MAX - 1);
+    expect_story(&story, "");
+    check_all(1);
+    expect_story(&story, "signal 9 to pacemaker-controld (16)\n");
+    results[5] = CHECK_GONE;
+    ended(5, 0, SIGKILL);
+    launcher_tick(l);
+    expect_story(&story, "stop limit 180000\nstart pacemaker-controld as 17\n"
+                         "signal 15 to pacemaker-controld (17)\n");
+}
+
+static void test_daemons_are_watched_after_the_controller_has_gone(void **state)
+{
+    started();
+    launcher_shut_down(l);
+    ended(5, 0, 0);
+    ended(3, 0, SIGKILL);                   /* it is not started again */
+    forget(&story);
+    results[0] = results[4] = CHECK_PID_ONLY;
+    check_all(CHECK_FAILURES_MAX - 1);
+    expect_story(&story, "");
+    check_all(1);
+    expect_story(&story, "signal 9 to pacemaker-based (11)\nsignal 9 to pacemaker-schedulerd (15)\n");
+    ended(4, 0, SIGKILL);
+    expect_story(&story, "signal 15 to pacemaker-execd (13)\nstop limit 180000\n");
+}
+
 static void test_a_spinning_daemon_is_killed(void **state)
 {
     started();
@@ -557,7 +591,10 @@ int main(void)
         TEST(test_the_controller_stops_with_the_help_of_the_others),
         TEST(test_a_controller_that_gave_up_is_replaced), TEST(test_controllers_are_replaced_for_a_while),
         TEST(test_a_new_controller_that_hangs_is_ended), TEST(test_a_new_controller_needs_corosync),
-        TEST(test_no_new_controller_after_a_fatal_error), TEST(test_a_spinning_daemon_is_killed),
+        TEST(test_no_new_controller_after_a_fatal_error),
+        TEST(test_a_controller_that_hangs_while_it_leaves_is_replaced),
+        TEST(test_daemons_are_watched_after_the_controller_has_gone),
+        TEST(test_a_spinning_daemon_is_killed),
         TEST(test_a_starved_daemon_gets_time), TEST(test_only_a_starting_daemon_may_wait_for_others),
         TEST(test_a_daemon_that_answers_late_is_killed_only_when_it_stops),
     };
