@@ -64,6 +64,7 @@ struct crmd {
     char *name, *uuid;
     char *dc, *dc_version;
     char *dialect;     /* dc_version of the last DC: it outlasts an election */
+    bool new_spelling; /* that DC has asked for SPELLING_2_1_8 in digests, although it leads as 2.1.5 */
     uint64_t peer_seq; /* of the ring */
     bool quorate, ever_quorate;
 

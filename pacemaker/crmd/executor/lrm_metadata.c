@@ -164,7 +164,7 @@ bool class_has_params(const char *class)
 
 typedef bool (*wanted_fn)(const char *name, const void *arg);
 
-/* A foreign DC knows only its own spelling. A Quorate DC takes both, and leads as 2.1.5. */
+/* A foreign DC knows only its own spelling. A Quorate DC takes both, and names the one to use. */
 static void set_digest(const struct crmd *c, xmlNode *op, const char *attribute, GHashTable *params,
                        wanted_fn wanted, const void *arg)
 {
@@ -179,7 +179,8 @@ static void set_digest(const struct crmd *c, xmlNode *op, const char *attribute,
             g_array_append_vals(chosen, &(struct xml_pair){name, value}, 1);
         }
     }
-    digest = op_digest((struct xml_pair *)(void *)chosen->data, chosen->len, generation_spelling(c->dialect));
+    digest = op_digest((struct xml_pair *)(void *)chosen->data, chosen->len,
+                       c->new_spelling ? SPELLING_2_1_8 : generation_spelling(c->dialect));
     xml_set(op, attribute, digest);
     free(digest);
     g_array_free(chosen, TRUE);

@@ -279,5 +279,6 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
     }
     expect_leaving_dc(c, msg);
     claims_joined(c, msg);
+    c->new_spelling = xml_get_true(msg, "new-spelling");
     confirm(c, join_id);
 }

@@ -354,6 +354,8 @@ static void welcome_peer(peer_t *peer, void *arg)
     xmlNode *ack XML_AUTO = dc_message(c, "join_ack_nack", peer->name);
 
     xml_set(ack, "join_ack_nack", "true");
+    /* Upstream's commands run a scheduler of their own, which knows only its own spelling of digests. */
+    xml_set(ack, "new-spelling", generations_upstream_has(c, TRAIT_NEW_SPELLING) ? "true" : NULL);
     remote_hosts_add_to_welcome(c, ack);
     claims_announce(ack);
     log_debug("join-%d: ACK'ing join request from %s", join_round(c), peer->name);

@@ -39,6 +39,17 @@ const char *generations_oldest(struct crmd *c)
     return oldest;
 }
 
+static gboolean is_foreign(gpointer name, gpointer member, gpointer arg)
+{
+    return ((const struct member *)member)->foreign;
+}
+
+bool generations_upstream_has(struct crmd *c, enum trait trait)
+{
+    return g_hash_table_find(c->members->generations, is_foreign, NULL) != NULL &&
+           generation_has(generations_oldest(c), trait);
+}
+
 void generations_refuse_cib(struct crmd *c, const char *name)
 {
     struct member *member = g_hash_table_lookup(c->members->generations, name);

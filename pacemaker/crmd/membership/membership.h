@@ -102,6 +102,8 @@ const char *join_phase_text(int phase);
 void generations_note_request(struct crmd *c, const char *name, const xmlNode *request);
 /* DC: the lowest feature set among the nodes that it has taken in. */
 const char *generations_oldest(struct crmd *c);
+/* DC: it has taken in upstream nodes, and all of them have that trait. */
+bool generations_upstream_has(struct crmd *c, enum trait trait);
 /* DC: that node's CIB cannot be used here. A foreign node is refused for it until it leaves. */
 void generations_refuse_cib(struct crmd *c, const char *name);
 bool generations_cib_refused(const struct crmd *c, const char *name);

@@ -136,6 +136,22 @@ static void digests_follow_the_dc(void **state)
     assert_true(digests_are_spelled(SPELLING_2_1_5));
 }
 
+/* Upstream's crm_resource --wait would expect a restart for ever. */
+static void a_quorate_dc_asks_for_the_spelling_of_its_upstream_members(void **state)
+{
+    static const char *const members[] = {NULL, "3.16.1", "3.19.0", "3.20.0", "3.20.5"};
+
+    for_each(member, members) {
+        bool is_new = generation_has(*member, TRAIT_NEW_SPELLING);
+
+        begin_pending();
+        follow(NULL);
+        dc_requests("start", "node1", .meta = "fake=\"it's\" state='/run/x'");
+        lead(*member);
+        assert_true(digests_are_spelled(is_new ? SPELLING_2_1_8 : SPELLING_2_1_5));
+    }
+}
+
 static void digests_on_a_remote_node_follow_the_dc(void **state)
 {
     begin_member();
@@ -271,6 +287,7 @@ int main(void)
         cmocka_unit_test(the_newest_cib_of_a_quorate_node_is_never_given_up),
         cmocka_unit_test(dc_version_changes_when_all_nodes_keep_a_lineage),
         cmocka_unit_test(digests_follow_the_dc),
+        cmocka_unit_test(a_quorate_dc_asks_for_the_spelling_of_its_upstream_members),
         cmocka_unit_test(digests_on_a_remote_node_follow_the_dc),
         cmocka_unit_test(actions_carry_the_oldest_feature_set),
         cmocka_unit_test(a_member_writes_what_its_dc_reads),
