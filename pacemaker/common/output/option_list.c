@@ -20,6 +20,12 @@ static bool is_deprecated(const struct cluster_option *option)
     return (option->flags & (OPTION_DEPRECATED | OPTION_DEPRECATED_IN_LIST)) != 0;
 }
 
+/* option_list_cluster() lists a renamed option under both names. */
+static bool is_former_name(const struct cluster_option *option)
+{
+    return same_text(option->name, option->former_name);
+}
+
 static bool is_generated(const struct cluster_option *option)
 {
     return (option->flags & OPTION_GENERATED) != 0;
@@ -70,7 +76,10 @@ static void add_parameter(xmlNode *parameters, const struct cluster_option *opti
     xml_set(parameter, "name", option->name);
     xml_set(parameter, "advanced", is_advanced(option) ? "1" : "0");
     xml_set(parameter, "generated", is_generated(option) ? "1" : "0");
-    if (is_deprecated(option)) {
+    if (is_former_name(option)) { /* crmsh learns from this which names belong together */
+        xml_set(xml_add(xml_add(parameter, "deprecated"), "replaced-with"), "name",
+                cluster_option_find(option->name)->name);
+    } else if (is_deprecated(option)) {
         xml_add(parameter, "deprecated");
     }
     add_descriptions(parameter, option->short_desc, option->long_desc);

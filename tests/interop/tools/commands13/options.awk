@@ -1,5 +1,6 @@
 # One line for each option of --list-options, text or XML, without its descriptions. Left out are the options
-# that Pacemaker 3.0.0 does not have, and the default of concurrent-fencing.
+# that Pacemaker 3.0.0 does not have, the marks on the names that they replace, and the default of
+# concurrent-fencing.
 function flush() {
     if (name == "concurrent-fencing")
         sub(/default[=:] ?"[a-z]*"/, "", facts)
@@ -9,7 +10,7 @@ function flush() {
 }
 /<resource-agent / { print $2 }
 /<parameter / { split($0, quoted, "\""); name = quoted[2] }
-/<(parameter |deprecated|content |option )/ { facts = facts $0 }
+/<(parameter |deprecated\/|content |option )/ { facts = facts $0 }
 /<\/parameter>/ { flush() }
 /^  \* [A-Z]+ OPTIONS/ { group = $0 }
 /^ +\* Possible values/ { facts = facts $0; flush() }
