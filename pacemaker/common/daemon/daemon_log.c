@@ -400,11 +400,20 @@ static int verbose_level(int base, unsigned verbosity)
     return verbosity > (unsigned)(LOG_TRACE - base) ? LOG_TRACE : base + (int)verbosity;
 }
 
+/* libqb 2.0.10 warns so of each connection of root to a daemon that is not root, which is once a second. */
+static void drop_routine_warning(struct qb_log_callsite *site)
+{
+    if (level < LOG_DEBUG && g_str_has_prefix(site->format, "failed to chown directory")) {
+        site->targets = 0;
+    }
+}
+
 static void start_log(const char *name, int facility)
 {
     const char *tags = env_option("trace_tags");
 
     qb_log_init(name, facility, LOG_NOTICE);
+    qb_log_filter_fn_set(drop_routine_warning);
     qb_log_tags_stringify_fn_set(tag_name);
     g_strfreev(trace_tags);
     trace_tags = tags != NULL ? g_strsplit(tags, ",", -1) : NULL;

@@ -18,6 +18,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
+#include <qb/qblog.h>
 
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
@@ -89,6 +90,7 @@ static int log_some(int syslog_fd)
     daemon_log_init("pacemaker-execd", 0);
     log_notice("first %s | detail %d", "message", 1);
     log_notice("second message");
+    qb_log_from_external_source("setup", "setup.c", "failed to chown directory (%s)", LOG_WARNING, 1, 0, "x");
     log_notice("third message (in brackets)| detail 2");
     while ((length = recv(syslog_fd, text, sizeof(text) - 1, 0)) > 0) {
         text[length] = '\0';
@@ -100,6 +102,7 @@ static int log_some(int syslog_fd)
     text[in_file] = '\0';
     return strstr(all, "notice: first message") != NULL && strstr(all, "second message") != NULL
                    && strstr(all, "detail") == NULL && strchr(all, '|') == NULL
+                   && strstr(all, "chown") == NULL
                    && strstr(text, "first message | detail 1\n") != NULL
                ? 0 : 1;
 }
