@@ -134,7 +134,7 @@ static crm_exit_t compare(output_t *out, const xmlNode *original, xmlNode *fresh
     } else if (opt.no_version) {
         xml_free(xml_first(patch, "version"));
     }
-    print_document(out, "xml-patchset", patch);
+    print_document(out, "patchset", patch);
     return CRM_EX_ERROR;
 }
 

@@ -435,7 +435,7 @@ static crm_exit_t check_name(struct settings *settings)
         out_err(settings->out, "No shadow instance provided");
         return CRM_EX_NOSUCH;
     }
-    if (!is_one_of(settings->command, "sc") && active != NULL && strcmp(active, settings->name) != 0
+    if (!is_one_of(settings->command, "sce") && active != NULL && strcmp(active, settings->name) != 0
         && !settings->force) {
         out_err(settings->out,
                 "The command names the shadow copy %s, but CIB_shadow names %s.\n  " FORCE_HINT,
@@ -464,7 +464,7 @@ static crm_exit_t check_file(const struct settings *settings, const char *file)
         out_err(settings->out, "A shadow instance '%s' already exists.\n  " FORCE_HINT, settings->name);
         return CRM_EX_CANTCREAT;
     }
-    if (!exists && is_one_of(settings->command, "pEdCsr")) {
+    if (!exists && is_one_of(settings->command, "pEdCs")) {
         out_err(settings->out, "Could not access shadow instance '%s': %s", settings->name, strerror(error));
         return CRM_EX_NOSUCH;
     }

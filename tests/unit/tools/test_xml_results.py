@@ -85,11 +85,11 @@ def test_cibadmin_options():
 
 def test_crm_diff():
     words = ("crm_diff", "-o", "cib.xml", "-n", save("new.xml", CIB.replace("n1", "n2")))
-    same("xml-patchset", *words)
+    same("patchset", *words)
     save("patch.xml", run(*words).stdout)
     same("updated", "crm_diff", "-o", "cib.xml", "-p", "patch.xml")
     same("updated", "crm_diff", "-O", "<cib/>", "-p", "patch.xml")
-    same("xml-patchset", "crm_diff", "-o", "cib.xml", "-N", "<open")
+    same("patchset", "crm_diff", "-o", "cib.xml", "-N", "<open")
     assert [child.tag for child in result("crm_diff", "-o", "cib.xml", "-n", "cib.xml")] == ["status"]
 
 
