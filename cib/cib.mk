@@ -137,7 +137,7 @@ tests_unit_cib_test_schema_files_LDADD = $(libcibstore) $(CMOCKA_LIBS)
 endif
 
 TESTS += tests/unit/cib/test_cib_file.sh tests/interop/cib/test_cib_tools.py tests/interop/cib/test_cib_daemon.sh \
-	tests/interop/cib/test_cib_access.py \
+	tests/interop/cib/test_cib_access.py tests/interop/cib/test_configuration.py \
 	tests/interop/cib/test_mixed_cib.py tests/interop/cib/test_mixed_cib13.py tests/interop/cib/test_cib_remote.sh
 LONG_TESTS += tests/interop/cib/test_stored_cib.sh tests/interop/cib/test_cib_access_daemon.py
 check_PROGRAMS += tests/interop/cib/cib_probe

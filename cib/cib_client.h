@@ -150,8 +150,8 @@ typedef void (*cib_notify_fn)(cib_t *cib, const char *event, xmlNode *msg, void 
 
 /* event: CIB_NOTIFY_*. -EPROTONOSUPPORT on files. Subscriptions end with the connection. */
 int cib_subscribe(cib_t *cib, const char *event, cib_notify_fn fn, void *arg);
-/* What is subscribed to from now on need only tell of changes of the configuration: most others are of the
- * status. A daemon that does not know of this tells of all nevertheless. */
+/* What is subscribed to from now on need not tell of what the cluster's daemons write into the status, which
+ * is most changes. A daemon that does not know of this tells of all nevertheless. */
 void cib_only_configuration(cib_t *cib);
 
 /* The <diff> of a cib_diff_notify message, owned by msg; NULL when absent. *rc: the operation's result; a

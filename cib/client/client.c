@@ -319,8 +319,7 @@ int cib_call(cib_t *cib, const char *op, const char *host, const char *section, 
     } else {
         xml_free(result);
     }
-    /* the daemon asks for a fresh copy by itself */
-    return rc == -PCMK_ERR_DIFF_RESYNC ? 0 : rc;
+    return rc;
 }
 
 static gboolean call_timed_out(gpointer data)
@@ -363,7 +362,7 @@ void cib_call_over(cib_t *cib, int call_id, int rc, xmlNode *output)
     }
     cib_enter(cib);
     if (pending->done != NULL) {
-        pending->done(cib, call_id, rc == -PCMK_ERR_DIFF_RESYNC ? 0 : rc, output, pending->arg);
+        pending->done(cib, call_id, rc, output, pending->arg);
     }
     pending_free(pending);
     cib_leave(cib);

@@ -216,7 +216,8 @@ static void print_numbered(const xmlNode *tree)
 static bool reads_all(const cib_t *cib, const struct cib_call_args *args)
 {
     return strcmp(args->op, CIB_OP_QUERY) == 0 && args->section == NULL &&
-           (args->options & (CIB_OPT_XPATH | CIB_OPT_NO_CHILDREN)) == 0 && !acl_applies(cib->tree, cib->user);
+           (args->options & (CIB_OPT_XPATH | CIB_OPT_NO_CHILDREN)) == 0 &&
+           !acl_applies(&cib->env, cib->tree, cib->user);
 }
 
 int file_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)

@@ -64,18 +64,9 @@ static void arm_timer(void *arg, enum cib_timer timer, unsigned ms)
 
 static void options_changed(void *arg)
 {
-    const xmlNode *config = xml_first(xml_first(cib_core_cib(based.core), "configuration"), "crm_config");
-
     (void)arg;
-    g_clear_pointer(&based.ipc_limit, g_free);
-    xml_foreach(set, config, "cluster_property_set") {
-        const xmlNode *option = xml_find(set, "nvpair", "name", "cluster-ipc-limit");
-
-        if (option != NULL && xml_get(option, "value") != NULL) {
-            g_free(based.ipc_limit);
-            based.ipc_limit = g_strdup(xml_get(option, "value"));
-        }
-    }
+    g_free(based.ipc_limit);
+    based.ipc_limit = g_strdup(cib_env_option(&based.env, cib_core_cib(based.core), "cluster-ipc-limit"));
 }
 
 static void may_leave(void *arg)

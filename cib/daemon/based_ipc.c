@@ -7,6 +7,7 @@
 #include <string.h>
 #include "cib/cib_client.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/config/cib_clients.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 
@@ -25,7 +26,7 @@ struct sync_call {
 
 struct client {
     unsigned subscriptions;         /* bits by type */
-    unsigned only_configuration;    /* those that need not tell of other changes */
+    unsigned only_configuration;    /* those that need not tell of what daemons write into the status */
     GQueue sync_calls;              /* struct sync_call, oldest first */
 };
 
@@ -300,7 +301,7 @@ void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sy
 struct notification {
     int bit;
     const xmlNode *message;
-    bool configuration;
+    bool routine;           /* a daemon has changed only the status */
 };
 
 /* Whether a notification may tell of a change of the configuration. Each tells of new versions, which are
@@ -330,14 +331,15 @@ static void notify_client(ipc_client_t *ipc, void *arg)
     unsigned bit = 1u << notification->bit;
 
     if (client != NULL && (client->subscriptions & bit) != 0 &&
-        (notification->configuration || (client->only_configuration & bit) == 0)) {
+        (!notification->routine || (client->only_configuration & bit) == 0)) {
         ipc_send_event(ipc, notification->message);
     }
 }
 
 void based_notify(void *arg, const char *type, const xmlNode *message)
 {
-    struct notification notification = {based_notify_bit(type), message, tells_of_configuration(message)};
+    bool routine = cib_is_daemon_name(xml_get(message, "cib_clientname")) && !tells_of_configuration(message);
+    struct notification notification = {based_notify_bit(type), message, routine};
 
     (void)arg;
     for (int i = 0; i < SERVICES && notification.bit >= 0; i++) {

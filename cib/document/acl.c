@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/score.h"
 
 /* Roles may refer to roles; configurations that nest deeper are cut here. */
 #define MAX_ROLE_DEPTH 16u
@@ -23,29 +24,14 @@ static void entry_free(void *data)
 
 /* ---- which permissions ---- */
 
-bool acl_enabled(const xmlNode *cib)
-{
-    const xmlNode *config = xml_first(xml_first(cib, "configuration"), "crm_config");
-    bool enabled = false;
-
-    xml_foreach(set, config, "cluster_property_set") {
-        const xmlNode *option = xml_find(set, "nvpair", "name", "enable-acl");
-
-        if (option != NULL) {
-            enabled = xml_get_true(option, "value");
-        }
-    }
-    return enabled;
-}
-
 bool acl_binds(const char *user)
 {
     return user != NULL && *user != '\0' && strcmp(user, "root") != 0 && strcmp(user, "hacluster") != 0;
 }
 
-bool acl_applies(const xmlNode *cib, const char *user)
+bool acl_applies(const struct cib_env *env, const xmlNode *cib, const char *user)
 {
-    return acl_binds(user) && acl_enabled(cib);
+    return acl_binds(user) && bool_true(cib_env_option(env, cib, "enable-acl"));
 }
 
 /* The XPath of a permission given by type, reference and attribute; NULL when none of them is given. */
@@ -151,21 +137,18 @@ static GPtrArray *entries_for(struct cib_env *env, const xmlNode *config, const 
 static void mark_entry(xmlNode *tree, const struct acl_entry *entry)
 {
     char *error = NULL;
-    xpath_result_t *matches = xpath_eval(tree, entry->xpath, &error);
-    size_t count = xpath_count(matches);
+    g_autoptr(GPtrArray) matches = id_index_xpath(NULL, tree, entry->xpath, &error);
 
     if (matches == NULL) {
         log_warn("Access permission has the invalid XPath '%s': %s", entry->xpath, error);
         free(error);
+        return;
     }
-    for (size_t i = 0; i < count; i++) {
-        xmlNode *match = xpath_get(matches, i);
-
-        if (match != NULL) {
-            mark_set(match, entry->mark);
+    for (guint i = 0; i < matches->len; i++) {
+        if (matches->pdata[i] != NULL) {
+            mark_set(matches->pdata[i], entry->mark);
         }
     }
-    xpath_free(matches);
 }
 
 static void mark_entries(xmlNode *tree, const GPtrArray *entries)
@@ -245,8 +228,7 @@ bool acl_check_created(struct cib_env *env, xmlNode *tree, const xmlNode *config
     if (track->acl_denied) {
         return false;
     }
-    acl_unmark(tree);
-    acl_mark(env, tree, config, user);
+    acl_mark(env, tree, config, user);      /* what matched before the operation keeps its mark */
     track->acl_enabled = false;     /* what follows is bookkeeping, not the user's */
     return check_created(track, tree);
 }
@@ -261,23 +243,18 @@ static bool is_within(const xmlNode *node, const xmlNode *around)
 
 static bool reaches(xmlNode *tree, const struct acl_entry *entry, const xmlNode *part)
 {
-    char *error = NULL;
-    xpath_result_t *matches = xpath_eval(tree, entry->xpath, &error);
+    g_autoptr(GPtrArray) matches = id_index_xpath(NULL, tree, entry->xpath, NULL);
     bool any = false;
 
-    for (size_t i = 0; i < xpath_count(matches) && !any; i++) {
-        const xmlNode *match = xpath_get(matches, i);
-
-        any = is_within(match, part) || is_within(part, match);
+    for (guint i = 0; matches != NULL && i < matches->len && !any; i++) {
+        any = is_within(matches->pdata[i], part) || is_within(part, matches->pdata[i]);
     }
-    xpath_free(matches);
-    free(error);
     return any;
 }
 
 bool acl_might_write(struct cib_env *env, xmlNode *view, const char *user, const xmlNode *part)
 {
-    if (!acl_applies(view, user)) {
+    if (!acl_applies(env, view, user)) {
         return true;
     }
     g_autoptr(GPtrArray) entries = entries_for(env, view, user);
@@ -294,51 +271,36 @@ bool acl_might_write(struct cib_env *env, xmlNode *view, const char *user, const
 
 /* ---- reading ---- */
 
-/* Remove what the user may not read of node; true when something readable is left (node itself then
- * stays). */
-static bool purge(xmlNode *node)
+static void keep_only_id(xmlNode *node)
 {
-    bool readable = false;
-
-    if (!marked(node, MARK_ACL_DENY) && marked(node, MARK_ACL_READ | MARK_ACL_WRITE)) {
-        return true;
-    }
     for (xmlAttr *attr = node->properties, *next; attr != NULL; attr = next) {
         next = attr->next;
         if (strcmp(attr_name(attr), "id") != 0) {
             xmlRemoveProp(attr);
         }
     }
+}
+
+/* Removes what the user may not read of node; true when something readable is left (node itself then stays).
+ * The nearest permission decides: the node's own, or else that of its parent. */
+static bool purge(xmlNode *node, bool parent_readable)
+{
+    bool granted = parent_readable || marked(node, MARK_ACL_READ | MARK_ACL_WRITE);
+    bool readable = granted && !marked(node, MARK_ACL_DENY), stays = readable;
+
+    if (!readable) {
+        keep_only_id(node);
+    }
     for (xmlNode *child = tree_first(node), *next; child != NULL; child = next) {
         next = tree_next(child);
-        if (is_comment(child)) {
-            xmlUnlinkNode(child);
-            xmlFreeNode(child);
-        } else if (purge(child)) {
-            readable = true;
+        if (is_comment(child) ? readable : purge(child, readable)) {
+            stays = true;
         } else {
             xmlUnlinkNode(child);
             xmlFreeNode(child);
         }
     }
-    return readable;
-}
-
-/* Purge what deny marks hide; false when the root itself is gone. Elements below a removed one vanish with
- * it. */
-static bool purge_denied(xmlNode *node)
-{
-    if (marked(node, MARK_ACL_DENY)) {
-        return purge(node);
-    }
-    for (xmlNode *child = xml_first(node, NULL), *next; child != NULL; child = next) {
-        next = xml_next(child, NULL);
-        if (!purge_denied(child)) {
-            xmlUnlinkNode(child);
-            xmlFreeNode(child);
-        }
-    }
-    return true;
+    return stays;
 }
 
 xmlNode *acl_filtered_copy(struct cib_env *env, const xmlNode *tree, const xmlNode *config, const char *user)
@@ -348,7 +310,7 @@ xmlNode *acl_filtered_copy(struct cib_env *env, const xmlNode *tree, const xmlNo
     bool readable = entries->len > 0;
 
     mark_entries(copy, entries);
-    readable = readable && purge_denied(copy) && purge(copy);
+    readable = readable && purge(copy, false);
     acl_unmark(copy);
     g_ptr_array_free(entries, TRUE);
     if (!readable) {

@@ -4,11 +4,10 @@
 
 #include "cib/document/perform.h"
 
-bool acl_enabled(const xmlNode *cib);
 /* Can permissions limit that user at all? */
 bool acl_binds(const char *user);
-/* Do permissions have to be checked for user, with the options of that configuration? */
-bool acl_applies(const xmlNode *cib, const char *user);
+/* Do permissions have to be checked for user, with the options of that configuration now? */
+bool acl_applies(const struct cib_env *env, const xmlNode *cib, const char *user);
 
 /* Put the marks of user's permissions, as configured in config, on tree; when tree is tracked its tracker
  * enforces them from now on. */

@@ -173,7 +173,7 @@ static bool may_clean(const xmlNode *resources, const xmlNode *status, const xml
 
 int acl_check_cleanup(struct cib_env *env, const xmlNode *cib, const char *user, const xmlNode *question)
 {
-    if (!acl_applies(cib, user)) {
+    if (!acl_applies(env, cib, user)) {
         return 0;
     }
     const xmlNode *configuration = xml_first(cib, "configuration");

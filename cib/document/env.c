@@ -8,6 +8,7 @@
 #include <time.h>
 #include "cib/schema/schema.h"
 #include "cib/schema/schema_files.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/results.h"
 
 static schema_report_fn reporter(void *arg)
@@ -55,10 +56,10 @@ static long long monotonic_seconds(void *arg)
     return g_get_monotonic_time() / G_USEC_PER_SEC;
 }
 
-static long long wall_seconds(void *arg)
+static struct iso_now rule_time(void *arg)
 {
     (void)arg;
-    return time(NULL);
+    return local_time_now();
 }
 
 static bool user_in_group(void *arg, const char *user, const char *group)
@@ -87,6 +88,6 @@ void cib_env_init(struct cib_env *env, bool verbose)
     env->schemas_after = schema_files_after;
     env->time_text = time_text;
     env->monotonic_seconds = monotonic_seconds;
-    env->wall_seconds = wall_seconds;
+    env->rule_time = rule_time;
     env->user_in_group = user_in_group;
 }

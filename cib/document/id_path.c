@@ -189,7 +189,8 @@ GPtrArray *id_index_xpath(id_index_t *index, xmlNode *root, const char *path, ch
         return matches;
     }
     result = rest != path ? evaluate_rest(root, only, rest) : NULL;
-    result = result != NULL ? result : xpath_eval(root, path, error);
+    /* As in Pacemaker, a relative path matches nothing. */
+    result = result != NULL ? result : xpath_eval((xmlNode *)root->doc, path, error);
     if (result == NULL) {
         return NULL;
     }

@@ -3,28 +3,10 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <strings.h>
+#include "pacemaker/common/score.h"
 
-#define SCORE_INFINITY 1000000
 /* More children than this on the update's side are looked up through an index. */
 #define WIDE_UPDATE 16u
-
-static long long to_score(const char *text)
-{
-    long long value;
-
-    if (text == NULL) {
-        return 0;
-    }
-    if (strcasecmp(text, "INFINITY") == 0 || strcasecmp(text, "+INFINITY") == 0) {
-        return SCORE_INFINITY;
-    }
-    if (strcasecmp(text, "-INFINITY") == 0) {
-        return -SCORE_INFINITY;
-    }
-    value = strtoll(text, NULL, 10);
-    return CLAMP(value, -SCORE_INFINITY, SCORE_INFINITY);
-}
 
 /* Is value "NAME++" or "NAME+=N" for the attribute's own name? Then *sum is old counted up. */
 static bool counts_up(const char *name, const char *value, const char *old, long long *sum)
@@ -36,13 +18,13 @@ static bool counts_up(const char *name, const char *value, const char *old, long
     }
     length = strlen(name);
     if (strncmp(value + length, "++", 2) == 0) {
-        *sum = to_score(old) + 1;
+        *sum = score_parse(old, NULL) + 1;
     } else if (strncmp(value + length, "+=", 2) == 0) {
-        *sum = to_score(old) + to_score(value + length + 2);
+        *sum = score_parse(old, NULL) + score_parse(value + length + 2, NULL);
     } else {
         return false;
     }
-    *sum = MIN(*sum, SCORE_INFINITY);
+    *sum = MIN(*sum, SCORE_INF);
     return true;
 }
 

@@ -52,13 +52,13 @@ static xmlNode *output_of(const struct cib_op_args *args, const xmlNode *node)
 
 static void add_match(xmlNode *output, const struct cib_op_args *args, const xmlNode *match)
 {
-    if (has_option(args, CIB_OPT_XPATH_ADDRESS)) {
+    if (has_option(args, CIB_OPT_NO_CHILDREN)) {
+        xml_copy_attrs(xml_add(output, xml_name(match)), match);
+    } else if (has_option(args, CIB_OPT_XPATH_ADDRESS)) {
         char *path = node_path(match);
 
         xml_set(xml_add(output, "xpath-query-path"), "id", path);
         g_free(path);
-    } else if (has_option(args, CIB_OPT_NO_CHILDREN)) {
-        xml_copy_attrs(xml_add(output, xml_name(match)), match);
     } else {
         xml_add_copy(output, match);
     }

@@ -9,11 +9,19 @@
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
 #include "cib/document/version.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 
 /* Seconds between patches that carry a digest. */
 #define DIGEST_INTERVAL 60
+
+const char *cib_env_option(const struct cib_env *env, const xmlNode *cib, const char *name)
+{
+    struct iso_now now = env->rule_time != NULL ? env->rule_time(env->arg) : (struct iso_now){0};
+
+    return cluster_option_in(cib, now, name);
+}
 
 static void perform_query(struct cib_env *env, const struct cib_change *change, const struct cib_op *op,
                           xmlNode *current, struct cib_result *result)
@@ -24,7 +32,7 @@ static void perform_query(struct cib_env *env, const struct cib_change *change, 
     };
     XML_AUTO xmlNode *filtered = NULL;
 
-    if (acl_applies(current, change->user)) {
+    if (change->limited) {
         filtered = acl_filtered_copy(env, current, current, change->user);
         if (filtered == NULL) {
             result->rc = -EACCES;
@@ -71,7 +79,7 @@ static enum reach reach_of(const struct cib_change *change, xmlNode *current)
 {
     const char *features = xml_get(current, "crm_feature_set"), *section = change->section;
 
-    if (section == NULL || (change->options & CIB_OPT_DRYRUN) != 0 || acl_applies(current, change->user)
+    if (section == NULL || (change->options & CIB_OPT_DRYRUN) != 0 || change->limited
         || feature_set_compare(features, "3.0.8") <= 0) {   /* a patch of format 1 needs the old tree */
         return REACHES_ALL;
     }
@@ -130,12 +138,19 @@ static bool is_commit(const struct cib_change *change)
 }
 
 /* The requests inside a transaction are checked one by one. Their sum is not: it includes the counters. */
-static bool checks_access(const struct cib_change *change, const xmlNode *current)
+static bool checks_access(const struct cib_change *change)
 {
-    return !is_commit(change) && acl_applies(current, change->user);
+    return !is_commit(change) && change->limited;
 }
 
-/* All copies must count as that of the DC does, whose feature set the document has (cib.md §3.6). */
+/* All copies must count alike (cib.md §3.6). Upstream counts by its own version, whatever the feature set of
+ * the document, which is that of the DC. */
+static bool counts_with(const struct cib_change *change, const xmlNode *cib, enum trait trait)
+{
+    return generation_has(xml_get(cib, "crm_feature_set"), trait) ||
+           generation_has(change->upstream_features, trait);
+}
+
 static enum counting counting_of(const struct cib_change *change, const xmlNode *cib)
 {
     bool asked = strcmp(change->op, CIB_OP_MODIFY) == 0 && (change->options & CIB_OPT_SCORE_UPDATE) != 0;
@@ -143,19 +158,19 @@ static enum counting counting_of(const struct cib_change *change, const xmlNode 
     if (is_commit(change)) {
         return COUNTS_NONE;
     }
-    if (!generation_has(xml_get(cib, "crm_feature_set"), TRAIT_SCORE_OPTION)) {
+    if (!counts_with(change, cib, TRAIT_SCORE_OPTION)) {
         return COUNTS_ALL;
     }
     return asked ? COUNTS_EXISTING : COUNTS_NONE;
 }
 
 /* Some operations make a new tree instead of editing a working copy. */
-static bool makes_new_tree(const struct cib_change *change, const xmlNode *current)
+static bool makes_new_tree(const struct cib_change *change)
 {
     if (strcmp(change->op, CIB_OP_REPLACE) == 0) {
         /* who may not change everything may replace an element when what differs is allowed */
         return (change->options & CIB_OPT_XPATH) == 0
-            && (xml_is(change->input, "cib") || acl_applies(current, change->user));
+            && (xml_is(change->input, "cib") || change->limited);
     }
     return strcmp(change->op, CIB_OP_APPLY_DIFF) == 0 || strcmp(change->op, CIB_OP_ERASE) == 0
         || strcmp(change->op, CIB_OP_UPGRADE) == 0 || is_commit(change);
@@ -176,6 +191,16 @@ static bool only_renames_schema(const struct cib_change *change, const xmlNode *
     return g_strcmp0(before, after) == 0;
 }
 
+/* What a permission matched around a replaced element stays matched, as it does in a modification. */
+static void keep_outer_marks(const xmlNode *was, xmlNode *is)
+{
+    while (was->parent != NULL && was->parent->type == XML_ELEMENT_NODE) {
+        was = was->parent;
+        is = is->parent;
+        mark_set(is, marks_of(was) & MARK_ACL);
+    }
+}
+
 /* Its marks come from comparing it with the old one. */
 static void track_new_tree(struct cib_env *env, const struct cib_change *change, const xmlNode *current,
                            const struct cib_op_args *args)
@@ -184,17 +209,22 @@ static void track_new_tree(struct cib_env *env, const struct cib_change *change,
     xmlNode *fresh = args->fresh, *is = args->was != NULL ? args->is : fresh;
 
     track_begin(fresh)->counting = counting_of(change, fresh);
-    if (checks_access(change, current)) {
+    if (checks_access(change)) {
         acl_mark(env, fresh, current, change->user);
         acl_mark(env, (xmlNode *)current, current, change->user);
+        keep_outer_marks(was, is);
     }
     if (only_renames_schema(change, was, is)) {
         tree_compare_attributes(was, is);
     } else {
         tree_compare(was, is);
     }
+    if (args->was != NULL) {        /* one element was replaced */
+        track_get(fresh)->as_3_0 = counts_with(change, fresh, TRAIT_MEANING_3_0);
+        track_child_is_new(is->parent);
+    }
     tree_expand_all(is);
-    if (checks_access(change, current)) {
+    if (checks_access(change)) {
         acl_unmark((xmlNode *)current);
     }
 }
@@ -207,6 +237,14 @@ static bool mark_is_refused(const struct cib_change *change, const xmlNode *old_
                   && feature_set_compare(features, xml_get(old_root, "crm_feature_set")) > 0;
 
     return raised && !generation_followed(features) && !change->in_file
+           && !xml_get_true(change->message, "cib_update");
+}
+
+/* Pacemaker keeps each number in an int. A CIB that is beyond that can still be changed and copied. */
+static bool outgrows_pacemaker(const struct cib_change *change, const struct cib_version *was,
+                               const struct cib_version *is)
+{
+    return MAX(is->admin_epoch, is->epoch) > INT32_MAX && MAX(was->admin_epoch, was->epoch) <= INT32_MAX
            && !xml_get_true(change->message, "cib_update");
 }
 
@@ -225,6 +263,11 @@ static int check_guards(const struct cib_change *change, const xmlNode *old_root
     if (is.admin_epoch < was.admin_epoch || (is.admin_epoch == was.admin_epoch && is.epoch < was.epoch)) {
         log_err("Version %lld.%lld would go back to %lld.%lld", was.admin_epoch, was.epoch, is.admin_epoch,
                 is.epoch);
+        return -PCMK_ERR_OLD_DATA;
+    }
+    if (outgrows_pacemaker(change, &was, &is)) {
+        log_err("Version %lld.%lld is too high: each number is at most %d", is.admin_epoch, is.epoch,
+                INT32_MAX);
         return -PCMK_ERR_OLD_DATA;
     }
     return 0;
@@ -252,7 +295,11 @@ static void stamp(struct cib_env *env, const struct cib_change *change, xmlNode 
         return;
     }
     set_or_unset(cib, "update-origin", change->origin);
-    set_or_unset(cib, "update-client", change->client);
+    /* Pacemaker 3.0 writes the user here. With another value, the replacement of the CIB by itself would
+     * count as a change on some nodes only. */
+    bool beside_3_0 = generation_has(change->upstream_features, TRAIT_MEANING_3_0);
+
+    set_or_unset(cib, "update-client", beside_3_0 ? change->user : change->client);
     set_or_unset(cib, "update-user", change->user);
 }
 
@@ -311,7 +358,7 @@ static void return_rejected(struct cib_env *env, const struct cib_change *change
     if (result->output != NULL) {
         return;
     }
-    result->output = acl_applies(current, change->user)
+    result->output = change->limited
         ? acl_filtered_copy(env, rejected, current, change->user) : xml_copy(rejected);
 }
 
@@ -319,7 +366,7 @@ static void return_rejected(struct cib_env *env, const struct cib_change *change
 static void conclude(struct cib_env *env, const struct cib_change *change, const xmlNode *current,
                      const xmlNode *old_root, xmlNode *tree, struct cib_result *result)
 {
-    if (result->rc == 0 && checks_access(change, current)
+    if (result->rc == 0 && checks_access(change)
         && !acl_check_created(env, tree, current, change->user)) {
         result->rc = -EACCES;
     }
@@ -389,8 +436,8 @@ static void perform_edit(struct cib_env *env, const struct cib_change *change, c
     track = track_begin(args->cib);
     track->index = args->index;
     track->counting = counting_of(change, current);
-    track->as_3_0 = generation_has(xml_get(current, "crm_feature_set"), TRAIT_MEANING_3_0);
-    if (acl_applies(current, change->user)) {
+    track->as_3_0 = counts_with(change, current, TRAIT_MEANING_3_0);
+    if (change->limited) {
         acl_mark(env, args->cib, current, change->user);
     }
     result->rc = op->fn(args);
@@ -412,7 +459,7 @@ static void perform_change(struct cib_env *env, const struct cib_change *change,
     };
 
     result->status_only = change->section != NULL && strcmp(change->section, "status") == 0;
-    if (makes_new_tree(change, current)) {
+    if (makes_new_tree(change)) {
         perform_new_tree(env, change, op, current, &args, result);
     } else {
         perform_edit(env, change, op, current, &args, result);
@@ -423,7 +470,9 @@ void cib_perform(struct cib_env *env, const struct cib_change *change, xmlNode *
                  struct cib_result *result)
 {
     const struct cib_op *op = cib_op_find(change->op);
+    struct cib_change judged = *change;
 
+    judged.limited = acl_applies(env, current, change->user);
     memset(result, 0, sizeof(*result));
     if (op == NULL || (op->fn == NULL && strcmp(op->name, CIB_OP_UPGRADE) != 0)) {
         result->rc = -EPROTONOSUPPORT;
@@ -432,9 +481,9 @@ void cib_perform(struct cib_env *env, const struct cib_change *change, xmlNode *
     } else if (strcmp(op->name, CIB_OP_MAY_CLEAN_UP) == 0) {
         result->rc = acl_check_cleanup(env, current, change->user, change->input);
     } else if (op->modifies) {
-        perform_change(env, change, op, current, result);
+        perform_change(env, &judged, op, current, result);
     } else {
-        perform_query(env, change, op, current, result);
+        perform_query(env, &judged, op, current, result);
     }
 }
 

@@ -4,6 +4,7 @@
 #define CIB_PERFORM_H
 
 #include "cib/document/ops.h"
+#include "pacemaker/common/iso8601.h"
 
 /* The world as operations see it. All hooks but arg may be NULL. */
 struct cib_env {
@@ -20,24 +21,29 @@ struct cib_env {
     /* ctime() text of now without newline. */
     void (*time_text)(void *arg, char *out, size_t size);
     long long (*monotonic_seconds)(void *arg);
-    /* Since 1970, for rules with dates. NULL: it is always 0. */
-    long long (*wall_seconds)(void *arg);
+    /* For rules with dates. NULL: it is always 1970. */
+    struct iso_now (*rule_time)(void *arg);
     /* Is user a supplementary member of group? */
     bool (*user_in_group)(void *arg, const char *user, const char *group);
     bool only_sends_output;     /* nobody looks into what a query gives: see xml_copy_written() */
     long long last_digest;      /* when a patch last got a digest, monotonic seconds; 0 = never */
 };
 
+/* What cib sets that cluster option to at present; NULL: nothing. */
+const char *cib_env_option(const struct cib_env *env, const xmlNode *cib, const char *name);
+
 struct cib_change {
     const char *op, *section;
     uint32_t options;
     const char *user;           /* NULL, "" = nobody in particular: no access control */
+    bool limited;               /* acl_applies(), as cib_perform() finds when it begins */
     bool privileged;            /* may execute privileged operations */
     bool count_versions;        /* false for synchronisation between daemons */
     bool in_file;               /* no cluster has to follow its feature set */
     const xmlNode *message;     /* the request; NULL for none */
     const xmlNode *input;
     const char *origin, *client;    /* for update-origin and update-client */
+    const char *upstream_features;  /* the lowest of the members that run upstream; NULL: there is none */
     id_index_t *index;          /* the caller's, to keep between operations on its document; or NULL */
 };
 

@@ -62,8 +62,7 @@ static int execute(struct cib_op_args *args, const xmlNode *request)
         args->fresh = g_steal_pointer(&result.cib);
     }
     args->status_only = args->status_only && result.status_only;
-    /* clients take a request for synchronisation as success */
-    rc = result.rc == -PCMK_ERR_DIFF_RESYNC ? -PCMK_ERR_DIFF_FAILED : result.rc;
+    rc = result.rc;
     cib_result_clear(&result);
     return rc;
 }

@@ -126,6 +126,11 @@ static const char *feature_set_of(const xmlNode *node_state)
     return CRM_FEATURE_SET;
 }
 
+const char *cib_feature_set_of_node(const xmlNode *cib, const char *name)
+{
+    return feature_set_of(xml_find(xml_first(cib, "status"), "node_state", "uname", name));
+}
+
 const char *cib_upgrade_goal_of_cluster(const xmlNode *cib, unsigned present)
 {
     const char *oldest = NULL;

@@ -32,4 +32,7 @@ xmlNode *cib_empty(long long epoch);
 const char *cib_upgrade_goal(const xmlNode *cib);
 const char *cib_upgrade_goal_of_cluster(const xmlNode *cib, unsigned present);
 
+/* What that node has published in the status; the feature set of Pacemaker 2.1.5 until it has. */
+const char *cib_feature_set_of_node(const xmlNode *cib, const char *name);
+
 #endif

@@ -408,31 +408,6 @@ static void activate(cib_core_t *core, const struct cib_change *change, struct c
     core_compare_later(core);
 }
 
-/* A secondary that cannot follow patches asks for the whole (cib.md §7.3). */
-static bool waits_for_sync(cib_core_t *core)
-{
-    if (core->sync_in_progress == 0 || core->primary) {
-        return false;
-    }
-    if (++core->sync_in_progress > CIB_SYNC_PATIENCE) {
-        core->sync_in_progress = 0;
-    }
-    return true;
-}
-
-static int follow_patch_failure(cib_core_t *core, int rc)
-{
-    if (rc != -PCMK_ERR_DIFF_RESYNC) {
-        return rc;
-    }
-    if (core->primary) {
-        return -PCMK_ERR_DIFF_FAILED;
-    }
-    core->sync_in_progress = 1;
-    core_ask_for_sync(core);
-    return rc;
-}
-
 /* What was refused or only tried has changed nothing. */
 static void check_unchanged(const cib_core_t *core, const struct cib_version *was, const char *op)
 {
@@ -445,29 +420,21 @@ static void check_unchanged(const cib_core_t *core, const struct cib_version *wa
 
 static void execute_change(cib_core_t *core, const struct cib_change *change, struct cib_result *result)
 {
-    bool patch = strcmp(change->op, CIB_OP_APPLY_DIFF) == 0;
     bool dry = (change->options & CIB_OPT_DRYRUN) != 0;
     struct cib_version was = cib_version_of(core->cib, 0);
     unsigned refreshed = 0;
 
-    if (patch && waits_for_sync(core)) {
-        memset(result, 0, sizeof(*result));
-        result->rc = -PCMK_ERR_DIFF_RESYNC;
-        return;
-    }
     if (is_copy(change) && core->exchange.phase != PHASE_COPYING && core_outranks(core, change->message)) {
         log_info("Not taking the copy of %s: it lacks changes that count", change->origin);
         *result = (struct cib_result){.rc = -PCMK_ERR_OLD_DATA};
         return;
     }
     cib_perform(core->env, change, core->cib, result);
-    if (patch) {
-        result->rc = follow_patch_failure(core, result->rc);
+    if (result->rc == -PCMK_ERR_DIFF_RESYNC) {
+        /* The patch is ahead of every copy. Upstream's clients take a wish for a newer copy as success. */
+        result->rc = -PCMK_ERR_DIFF_FAILED;
     }
     if (result->rc == 0 && !dry) {
-        if (strcmp(change->op, CIB_OP_REPLACE) == 0 && xml_is(change->input, "cib")) {
-            core->sync_in_progress = 0;
-        }
         activate(core, change, result, &was, &refreshed);
     } else {
         check_unchanged(core, &was, change->op);
@@ -500,6 +467,24 @@ struct cib_change core_change_of(const struct cib_op *op, const xmlNode *request
     return change;
 }
 
+/* The lowest feature set among the members that run upstream; NULL if there is none. It comes from the
+ * document, so that all nodes see it change with the same message. */
+static const char *upstream_features(const cib_core_t *core)
+{
+    const char *lowest = NULL;
+
+    for (guint i = 0; i < core->exchange.members->len; i++) {
+        const struct member *member = core->exchange.members->pdata[i];
+
+        if (member->dialect == DIALECT_PLAIN && !member->is_quorate) {
+            const char *theirs = cib_feature_set_of_node(core->cib, member->name);
+
+            lowest = lowest == NULL || feature_set_compare(theirs, lowest) < 0 ? theirs : lowest;
+        }
+    }
+    return lowest;
+}
+
 static void execute_on_document(cib_core_t *core, const struct cib_op *op, const xmlNode *request,
                                 bool privileged, struct cib_result *result)
 {
@@ -507,6 +492,7 @@ static void execute_on_document(cib_core_t *core, const struct cib_op *op, const
 
     change.index = core->index;
     if (op->modifies) {
+        change.upstream_features = upstream_features(core);
         execute_change(core, &change, result);
     } else {
         cib_perform(core->env, &change, core->cib, result);

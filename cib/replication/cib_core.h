@@ -12,8 +12,6 @@
 
 /* Milliseconds of silence after a change before the primary compares digests. */
 #define CIB_DIGEST_DELAY_MS 5000u
-/* Refused patches after which a lost answer to a request for synchronisation is assumed. */
-#define CIB_SYNC_PATIENCE 5u
 /* So long a peer may take for its offer or its copy. */
 #define CIB_EXCHANGE_PATIENCE_MS 5000u
 /* So long a reply waits for the disks, and so long if the client would rather have a failure than a
@@ -98,8 +96,6 @@ void cib_core_set_stamp(cib_core_t *core, const char *text);
 /* Around each write of the document and the stamp, as they are at its beginning; one at a time. */
 void cib_core_write_begins(cib_core_t *core);
 void cib_core_write_ends(cib_core_t *core, bool saved);
-/* Is that the client name of one of the cluster's own daemons? */
-bool cib_is_daemon_name(const char *name);
 /* Just started, and the peers have yet to tell what we missed. */
 bool cib_core_awaits_copy(const cib_core_t *core);
 void cib_core_digest_timer(cib_core_t *core);

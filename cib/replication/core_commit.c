@@ -10,8 +10,6 @@
 #include <inttypes.h>
 #include <string.h>
 #include "cib/document/ops.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/config/nvsets.h"
 #include "pacemaker/common/log.h"
 
 /* ---- disks ---- */
@@ -37,33 +35,11 @@ bool commit_is_saved(const cib_core_t *core, long long step, bool or_expected)
 
 /* ---- commits ---- */
 
-static void put_option(void *options, const char *name, const char *value, bool overwrite)
-{
-    if (value == NULL) {
-        g_hash_table_remove(options, name);
-    } else if (overwrite || !g_hash_table_contains(options, name)) {
-        g_hash_table_insert(options, (char *)name, (char *)value);
-    }
-}
-
-static const char *get_option(const void *options, const char *name)
-{
-    return g_hash_table_lookup((GHashTable *)options, name);
-}
-
 /* Such a partition runs resources, so what is configured in it must not count for less than elsewhere. */
 static bool ignores_quorum(const cib_core_t *core)
 {
-    g_autoptr(GHashTable) options = g_hash_table_new(g_str_hash, g_str_equal);
-    const struct cib_env *env = core->env;
-    struct rule_context context = {.now.epoch = env->wall_seconds != NULL ? env->wall_seconds(env->arg) : 0};
-    const struct nvset_sink sink = {put_option, options};
-    const struct option_source source = {.get = get_option, .configured = options};
-    const char *policy;
+    const char *policy = cib_env_option(core->env, core->cib, "no-quorum-policy");
 
-    nvsets_unpack(section_find(core->cib, "crm_config"), "cluster_property_set", &context,
-                  "cib-bootstrap-options", false, &sink);
-    policy = cluster_option_configured(cluster_option_find("no-quorum-policy"), &source);
     return policy != NULL && g_ascii_strcasecmp(policy, "ignore") == 0;
 }
 

@@ -18,6 +18,7 @@ enum dialect {
 struct member {
     char *name;
     enum dialect dialect;
+    bool is_quorate; /* although of DIALECT_PLAIN: release 0.3, with the feature set of Pacemaker 3.0.2 */
     unsigned votes;
     bool in_term;    /* it has made an offer in the last exchange */
     long long saved; /* the last step of the term that is on its disk, or -1 */
@@ -77,7 +78,6 @@ struct cib_core {
     GQueue calls;                   /* core_calls.c */
     char *warned_of;                /* NULL, or the nodes that this node's notice names */
 
-    unsigned sync_in_progress;      /* 0, or 1 + patches refused since the request for synchronisation */
     long long ping_sequence;        /* of the last ping sent, from 1 */
     bool compares_at_once;          /* a node has joined: no change puts that off */
     struct {
@@ -116,7 +116,6 @@ xmlNode *core_copy_new(const cib_core_t *core, const xmlNode *cib);
 int core_sync(cib_core_t *core, const xmlNode *request, bool to_all);
 /* A transaction of that local client has changed the document: nodes that ignore transactions get a copy. */
 void core_share_transaction(cib_core_t *core, const char *client);
-void core_ask_for_sync(cib_core_t *core);
 /* At the start, of a peer that takes no part in exchanges. */
 void core_ask_for_copy(cib_core_t *core, const char *node);
 /* A copy that is none of an exchange was executed with rc. */

@@ -6,6 +6,7 @@
 
 #include <string.h>
 #include "cib/document/ops.h"
+#include "pacemaker/common/config/cib_clients.h"
 #include "pacemaker/common/log.h"
 
 static uint64_t configuration_hash(const xmlNode *cib)
@@ -103,29 +104,6 @@ bool core_stamp_read(const xmlNode *message, struct offer *offer)
 }
 
 /* ---- changes ---- */
-
-bool cib_is_daemon_name(const char *name)
-{
-    static const char *const names[] = {
-        "crmd",
-        "stonithd",
-        "stonith-ng",
-        "attrd",
-        "cib",
-        "pacemakerd",
-        "dc",
-        "tengine",
-        "lrmd",
-        "pacemaker-controld",
-        "pacemaker-fenced",
-        "pacemaker-attrd",
-        "pacemaker-based",
-        "pacemaker-execd",
-        NULL,
-    };
-
-    return name != NULL && g_strv_contains(names, name);
-}
 
 bool core_is_administrator(const xmlNode *request)
 {

@@ -110,17 +110,6 @@ static void send_again_if_overtaken(cib_core_t *core, const xmlNode *message, in
     core_sync(core, request, true);
 }
 
-void core_ask_for_sync(cib_core_t *core)
-{
-    XML_AUTO xmlNode *message = xml_new("sync-me");
-
-    log_info("Asking for the present configuration");
-    xml_set(message, "t", "cib");
-    xml_set(message, "cib_op", CIB_OP_SYNC_ONE);
-    xml_set(message, "cib_delegated_from", core->own_name);
-    core_send(core, NULL, message);
-}
-
 /* For its copy: op tells whether to us or to all. */
 static void ask_node(cib_core_t *core, const char *op, const char *node)
 {

@@ -318,7 +318,7 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *msg, void *arg)
     if (rc < 0 || patch == NULL) {
         return;
     }
-    attrd_cib_changed(self.core, xml_get(msg, "cib_clientname"), xml_get(msg, "cib_op"), patch);
+    attrd_cib_changed(self.core, msg, patch);
     if (touches(patch, "crm_config")) {
         attrd_access_read_option(cib);
     }

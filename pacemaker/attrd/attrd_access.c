@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "cib/document/acl.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 
@@ -26,19 +27,21 @@ static unsigned trials;
 static unsigned option_queries; /* under way */
 static bool known_to_be_off;    /* otherwise the CIB manager is asked about each request */
 
-static bool enables_acls(const xmlNode *options)
+/* A rule can switch them on without a change of the CIB. */
+static bool may_enable_acls(const xmlNode *options)
 {
     XML_AUTO xmlNode *root = xml_new("cib");
 
     xml_add_copy(xml_add(root, "configuration"), options);
-    return acl_enabled(root);
+    return nvsets_have_rules(options, "cluster_property_set", &(struct rule_context){0}) ||
+           bool_true(cluster_option_in(root, (struct iso_now){0}, "enable-acl"));
 }
 
 /* Only the answer to the latest query is certain to have the latest change. */
 static void option_learned(cib_t *cib, int call_id, int rc, xmlNode *options, void *arg)
 {
     option_queries--;
-    known_to_be_off = option_queries == 0 && rc == 0 && options != NULL && !enables_acls(options);
+    known_to_be_off = option_queries == 0 && rc == 0 && options != NULL && !may_enable_acls(options);
 }
 
 void attrd_access_read_option(cib_t *cib)
@@ -262,7 +265,7 @@ static void options_read(cib_t *cib, int call_id, int rc, xmlNode *options, void
 {
     struct trial *trial = arg;
 
-    if (rc == 0 && options != NULL && enables_acls(options)) {
+    if (rc == 0 && options != NULL && may_enable_acls(options)) {
         try_path(cib, trial, trial->path);
     } else {
         finish(trial, rc);

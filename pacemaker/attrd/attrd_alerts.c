@@ -10,6 +10,7 @@
 #include <glib.h>
 #include "pacemaker/common/config/alert_config.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/message.h"
@@ -36,7 +37,7 @@ void attrd_alerts_free(void)
 void attrd_alerts_read(xmlNode *element)
 {
     g_clear_pointer(&alerts, g_ptr_array_unref);
-    alerts = alerts_parse(element, (int64_t)time(NULL));
+    alerts = alerts_parse(element, local_time_now());
 }
 
 /* ---- sending ---- */

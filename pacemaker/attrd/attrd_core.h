@@ -82,8 +82,8 @@ void attrd_wait_expired(attrd_t *a, int call);
 void attrd_written(attrd_t *a, const char *attribute, int call, int rc);
 /* The CIB's nodes or status section was replaced: what we wrote there may be gone. */
 void attrd_cib_replaced(attrd_t *a);
-/* A client has changed the CIB by that operation. */
-void attrd_cib_changed(attrd_t *a, const char *client, const char *op, const xmlNode *patch);
+/* A client has changed the CIB: the CIB manager's notification, and the patch in it. */
+void attrd_cib_changed(attrd_t *a, const xmlNode *notification, const xmlNode *patch);
 /* After attrd_cib_replaced() or read_own(): the transient_attributes of this node there, or NULL. */
 void attrd_compare(attrd_t *a, const xmlNode *transient);
 /* The answer to read_status(): the CIB's status section, or NULL if it could not be read. */

@@ -11,7 +11,9 @@
 
 #include <string.h>
 #include "pacemaker/attrd/attrd_private.h"
+#include "pacemaker/common/config/cib_clients.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
 #define DIRECT_MAX 10000u
@@ -31,15 +33,9 @@ static void note_direct(attrd_t *a, const xmlNode *xml)
 
 /* 1. A client writes a value of this node into the status with cibadmin, so no manager hears of it.
  * 2. The next comparison would remove that value as stale. So such edits are remembered.
- * A replacement of the CIB does not count, because it may be a saved copy. Scenario:
- * test_value_that_was_written_directly. */
-void attrd_cib_changed(attrd_t *a, const char *client, const char *op, const xmlNode *patch)
+ * Scenario: test_value_that_was_written_directly. */
+static void note_own_values(attrd_t *a, const xmlNode *patch)
 {
-    static const char *const edits[] = {"cib_create", "cib_modify", "cib_apply_diff", NULL};
-
-    if (client == NULL || g_str_has_suffix(client, "attrd") || op == NULL || !g_strv_contains(edits, op)) {
-        return;
-    }
     g_autofree char *own = g_strdup_printf("/cib/status/node_state[@id='%u']", (unsigned)a->own_id);
 
     xml_foreach(change, patch, "change") {
@@ -48,6 +44,36 @@ void attrd_cib_changed(attrd_t *a, const char *client, const char *op, const xml
         if (path != NULL && g_str_has_prefix(path, own)) {
             note_direct(a, change);
         }
+    }
+}
+
+static bool reaches_attributes(const xmlNode *patch)
+{
+    xml_foreach(change, patch, "change") {
+        const char *path = text_or(xml_get(change, "path"), "");
+
+        if (g_str_has_prefix(path, "/cib/status") || g_str_has_prefix(path, "/cib/configuration/nodes")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A replacement of the CIB or of its status may be a saved copy, so its values are not remembered. After
+ * other edits from outside the writer writes all values again, as in Pacemaker 3.0: the edit may have
+ * deleted one that a service needs (test_edit_from_outside). A replacement has a notification of its own. */
+void attrd_cib_changed(attrd_t *a, const xmlNode *notification, const xmlNode *patch)
+{
+    const char *client = xml_get(notification, "cib_clientname");
+    const char *object = xml_get(notification, "cib_object_type");
+    bool replaced = same_text(xml_get(notification, "cib_op"), "cib_replace");
+    bool may_be_old = replaced && (same_text(object, "cib") || same_text(object, "status"));
+
+    if (!cib_is_daemon_name(client) && !may_be_old) {
+        note_own_values(a, patch);
+    }
+    if (!cib_is_trusted_name(client) && !replaced && reaches_attributes(patch)) {
+        attrd_cib_replaced(a);
     }
 }
 

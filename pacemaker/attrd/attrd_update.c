@@ -184,7 +184,7 @@ static bool apply_dampening(attrd_t *a, struct attribute *attribute, const xmlNo
         log_notice("Setting write delay of %s: %u ms -> %u ms", attribute->name, attribute->dampening,
                    (unsigned)ms);
         attribute->dampening = (unsigned)ms;
-        if (ms == 0 && attribute->timer_running) {
+        if (attribute->timer_running) {
             a->ops->cancel(a->arg, attribute->name);
             attribute->timer_running = attribute->retry_timer = false;
         }

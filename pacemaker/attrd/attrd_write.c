@@ -457,7 +457,7 @@ void attrd_written(attrd_t *a, const char *name, int call, int rc)
 void attrd_cib_replaced(attrd_t *a)
 {
     if (!a->shutdown_requested && attrd_is_writer(a)) {
-        log_notice("Updating all attributes after a replacement in the CIB");
+        log_notice("Updating all attributes after an edit of the CIB from outside");
         write_attributes(a, true, false);
     }
 }

@@ -2,6 +2,7 @@
 #include "pacemaker/common/iso8601.h"
 
 #include <ctype.h>
+#include <glib.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -114,7 +115,7 @@ struct iso_fields iso_fields_of(const struct iso_time *t)
     };
 }
 
-/* Users leave blanks around dates. */
+/* Users leave blanks before dates. */
 static const char *skip_blanks(const char *text)
 {
     return text + strspn(text, " \t\r\n");
@@ -126,7 +127,7 @@ static bool parse_date(const char *text, struct iso_time *out)
     int y = 0, m = 0, d = 0, week = 0;
     int64_t days;
 
-    if (sscanf(text, "%d-%d-%d", &y, &m, &d) == 3 || (strspn(text, "0123456789") == 8 &&
+    if (sscanf(text, "%d-%d-%d", &y, &m, &d) == 3 || (strspn(text, "0123456789") >= 8 &&
         sscanf(text, "%4d%2d%2d", &y, &m, &d) == 3)) {
         if (m < 1 || m > 12 || y < 0 || y > YEAR_LIMIT || d < 1 || d > month_length(y, m)) {
             return false;
@@ -205,19 +206,23 @@ static bool parse_offset(const char *text, int32_t *offset)
     return true;
 }
 
+/* As in Pacemaker, a blank behind the time means UTC unless an offset follows, and a blank behind a mere date
+ * means local midnight. */
 static bool parse_time(const char *text, const struct iso_now *now, struct iso_time *out)
 {
-    const char *blank;
+    bool has_clock = *skip_blanks(text) != '\0';
 
     text += strspn(text, " T");
-    if (!parse_clock(text, &out->second)) {
+    g_autofree char *clock = g_strndup(text, strcspn(text, "/")); /* a period goes on behind the slash */
+    const char *zone = strpbrk(clock, " +-");
+
+    if (has_clock && !parse_clock(clock, &out->second)) {
         return false;
     }
-    blank = strchr(text, ' ');
-    if (strchr(text, 'Z') != NULL) {
+    if (strchr(clock, 'Z') != NULL) {
         out->offset = 0;
-    } else if (blank != NULL && *skip_blanks(blank) != '\0') {
-        return parse_offset(blank, &out->offset);
+    } else if (zone != NULL) {
+        return parse_offset(zone, &out->offset);
     } else {
         out->offset = now->offset;
     }
@@ -254,10 +259,8 @@ bool iso_parse(const char *text, const struct iso_now *now, struct iso_time *out
         return false;
     }
     rest = text + strspn(text, "0123456789-W");
-    if ((*rest == ' ' || *rest == 'T') && *skip_blanks(rest) != '\0') {
-        if (!parse_time(rest, now, out)) {
-            return false;
-        }
+    if ((*rest == ' ' || *rest == 'T') && !parse_time(rest, now, out)) {
+        return false;
     }
     *out = normalise(*out);
     return true;

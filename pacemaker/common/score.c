@@ -25,10 +25,10 @@ int score_parse(const char *text, const struct health_scores *health)
     if (text == NULL) {
         return 0;
     }
-    if (strcasecmp(text, "-INFINITY") == 0) {
+    if (strcmp(text, "-INFINITY") == 0) {
         return -SCORE_INF;
     }
-    if (strcasecmp(text, "INFINITY") == 0 || strcasecmp(text, "+INFINITY") == 0) {
+    if (strcmp(text, "INFINITY") == 0 || strcmp(text, "+INFINITY") == 0) {
         return SCORE_INF;
     }
     if (health != NULL) {

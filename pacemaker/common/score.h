@@ -12,7 +12,7 @@ struct health_scores {
     int red, yellow, green;
 };
 
-/* Score text: missing 0, [+-]INFINITY, health words (0 without a table),
+/* Score text: missing 0, [+-]INFINITY in capitals, health words (0 without a table),
  * else an integer clipped to +-1000000. */
 int score_parse(const char *text, const struct health_scores *health);
 /* Whether the text is a score: an infinity, a health word, or something that begins with an integer. */

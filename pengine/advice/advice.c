@@ -175,6 +175,7 @@ GPtrArray *advice_for(const struct advice_input *input)
         silence(&a, xml_get(xml_find(set, "nvpair", "name", ADVICE_SILENCED), "value"));
     }
     advise_on_names(&a);
+    advise_on_readings(&a);
     if (a.s != NULL) {
         advise_on_model(&a);
     }

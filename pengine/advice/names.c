@@ -111,7 +111,7 @@ static bool is_removed(struct adviser *a, const struct set *set, const xmlNode *
     struct removed_option removed = {0};
 
     if (option != NULL) {
-        /* Its oldest name counts wherever the schema allows it. */
+        /* Its oldest name still counts wherever the schema allows it. */
         if (a->s != NULL || !same_text(option->legacy_name, name)) {
             return false;
         }

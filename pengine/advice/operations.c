@@ -101,7 +101,10 @@ static void check_monitors(struct adviser *a, pe_rsc *r)
 
 static uint64_t timeout_of(struct adviser *a, pe_rsc *r, const char *name, uint32_t interval)
 {
-    return (uint64_t)int_parse(pe_table_get(&pe_op_config(a->s, r, name, interval)->meta, "timeout"), 0);
+    struct pe_table meta = {0};
+
+    pe_op_meta(a->s, r, NULL, pe_op_config(a->s, r, name, interval), &meta);
+    return (uint64_t)int_parse(pe_table_get(&meta, "timeout"), 0);
 }
 
 /* why: continues "The stop of web times out after 20s, but". */

@@ -1,6 +1,8 @@
 /* Values that mean nothing, or of which only the beginning counts. */
 #include "pengine/advice/parts.h"
 
+#include <math.h>
+
 /* What is wrong with a value. */
 struct flaw {
     const char *effect; /* NULL: nothing */
@@ -68,6 +70,18 @@ static struct flaw flaw_of_time(struct adviser *a, const char *value, bool takes
     return (struct flaw){whole ? NULL : words(a, "it counts as %s", time_words(a, (uint64_t)read)), better};
 }
 
+/* Only the leading integer counts, which loses nothing of "3.0" or "3 ". */
+static bool is_whole_number(const char *value)
+{
+    char *end = NULL;
+    double number = g_ascii_strtod(value, &end);
+
+    if (!option_is_integer(value)) {
+        return false;
+    }
+    return isinf(number) || (end[strspn(end, " ")] == '\0' && number == (double)int_leading(value, 0));
+}
+
 static struct flaw flaw_of_number(struct adviser *a, const char *value, const char *otherwise)
 {
     static const char *const colours[] = {"red", "yellow", "green", NULL};
@@ -75,11 +89,11 @@ static struct flaw flaw_of_number(struct adviser *a, const char *value, const ch
     struct nearest nearest = {.wrong = unsigned_part};
     const char *better = NULL;
 
-    if (option_is_integer(value) || g_strv_contains(colours, value)) {
+    if (is_whole_number(value) || g_strv_contains(colours, value)) {
         return (struct flaw){0};
     }
     consider(&nearest, "INFINITY");
-    if (nearest.name != NULL || same_word(unsigned_part, "inf")) {
+    if (nearest.name != NULL || same_word(unsigned_part, "inf") || same_word(unsigned_part, "infinity")) {
         better = value[0] == '-' ? "-INFINITY" : "INFINITY";
     }
     return (struct flaw){

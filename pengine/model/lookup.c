@@ -76,7 +76,8 @@ static void report_condition(void *arg, const xmlNode *element, const char *attr
 struct rule_context pe_rule_context(pe_sched *s)
 {
     return (struct rule_context){.now = s->now, .resolve = pe_resolve, .resolve_arg = s,
-                                 .invalid = report_condition, .invalid_arg = s};
+                                 .invalid = report_condition, .invalid_arg = s,
+                                 .meaning_3_0 = s->meaning_3_0};
 }
 
 void pe_note_recheck(pe_sched *s, int64_t when)
@@ -94,7 +95,7 @@ void pe_unpack_table(pe_sched *s, xmlNode *parent, const char *tag, struct rule_
     struct nvset_sink sink = {pe_table_sink, &target};
 
     ctx->next_change = 0;
-    nvsets_unpack(parent, tag, ctx, NULL, false, &sink);
+    nvsets_unpack(parent, tag, ctx, NULL, &sink);
     for (uint32_t i = 0; i < own.n; i++) {
         if (own.pairs[i].value != NULL) {
             pe_table_set(s, table, own.pairs[i].name, own.pairs[i].value);

@@ -62,6 +62,13 @@ static void set_number(pe_sched *s, struct pe_table *t, const char *name, long l
     pe_table_set(s, t, name, text);
 }
 
+static void set_timeout(pe_sched *s, struct pe_table *meta, const char *text)
+{
+    int64_t timeout = msec_parse(text);
+
+    set_number(s, meta, "timeout", timeout <= 0 ? 20000 : timeout);
+}
+
 static void start_delay(pe_sched *s, struct pe_table *meta, uint32_t interval)
 {
     const char *delay = pe_table_get(meta, "start-delay"), *origin = pe_table_get(meta, "interval-origin");
@@ -82,7 +89,6 @@ static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
 {
     struct rule_context ctx = pe_rule_context(s);
     const char *value;
-    int64_t timeout;
 
     ctx.has_rsc = ctx.has_op = true;
     ctx.rsc_class = r->class;
@@ -111,14 +117,7 @@ static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
     } else {
         pe_table_remove(&c->meta, "interval");
     }
-    if (r->fencedev && (strcmp(c->key_task, "start") == 0 || pe_is_probe(c->key_task, c->interval))) {
-        value = pe_table_get(pe_params(s, r, NULL), "pcmk_monitor_timeout");
-        if (value != NULL) {
-            pe_table_set(s, &c->meta, "timeout", value);
-        }
-    }
-    timeout = msec_parse(pe_table_get(&c->meta, "timeout"));
-    set_number(s, &c->meta, "timeout", timeout <= 0 ? 20000 : timeout);
+    set_timeout(s, &c->meta, pe_table_get(&c->meta, "timeout"));
     start_delay(s, &c->meta, c->interval);
 }
 
@@ -150,9 +149,24 @@ struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint
     return config(s, r, key_task, interval, key_task);
 }
 
+void pe_op_meta(pe_sched *s, pe_rsc *r, pe_node *node, const struct pe_opcfg *c, struct pe_table *meta)
+{
+    pe_table_merge(s, meta, &c->meta);
+    if (r->fencedev && (strcmp(c->key_task, "start") == 0 || pe_is_probe(c->key_task, c->interval))) {
+        const char *timeout = pe_table_get(pe_params(s, r, node), "pcmk_monitor_timeout");
+
+        if (timeout != NULL) {
+            set_timeout(s, meta, timeout);
+        }
+    }
+}
+
 uint32_t pe_timeout_ms(pe_sched *s, pe_rsc *r, const char *task)
 {
-    int64_t timeout = int_parse(pe_table_get(&pe_op_config(s, r, task, 0)->meta, "timeout"), 0);
+    struct pe_table meta = {0};
+
+    pe_op_meta(s, r, NULL, pe_op_config(s, r, task, 0), &meta);
+    int64_t timeout = int_parse(pe_table_get(&meta, "timeout"), 0);
 
     return (uint32_t)MIN(timeout, UINT32_MAX);
 }

@@ -109,8 +109,7 @@ void pe_unpack_options(pe_sched *s)
     struct pe_table_target target = {s, &s->options};
     struct nvset_sink sink = {pe_table_sink, &target};
 
-    nvsets_unpack(xml_first(s->priv->config, "crm_config"), "cluster_property_set", &ctx,
-                  "cib-bootstrap-options", false, &sink);
+    cluster_options_unpack(xml_first(s->priv->config, "crm_config"), &ctx, &sink);
     if (ctx.next_change != 0) {
         pe_note_recheck(s, ctx.next_change);
     }

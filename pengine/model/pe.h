@@ -61,7 +61,7 @@ struct pe_table_target {
     pe_sched *s;
     struct pe_table *table;
 };
-void pe_table_sink(void *arg, const char *name, const char *value, bool overwrite);
+void pe_table_sink(void *arg, const char *name, const char *value);
 
 /* Node tables. */
 static inline struct pe_entry *pe_entry_of(const struct pe_node_table *t, const pe_node *node)
@@ -347,6 +347,8 @@ void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority
 enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval,
                               const char *op_task, enum pcmk_role *fail_role);
 struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval);
+/* Adds the operation's meta-attributes, as they are on that node (NULL: none in particular). */
+void pe_op_meta(pe_sched *s, pe_rsc *r, pe_node *node, const struct pe_opcfg *c, struct pe_table *meta);
 struct pe_op *pe_find_op(pe_rsc *r, const char *name, uint32_t interval, bool include_disabled);
 bool pe_is_probe(const char *task, uint32_t interval);
 

@@ -117,14 +117,12 @@ void pe_table_merge(pe_sched *s, struct pe_table *to, const struct pe_table *fro
     }
 }
 
-void pe_table_sink(void *arg, const char *name, const char *value, bool overwrite)
+void pe_table_sink(void *arg, const char *name, const char *value)
 {
     struct pe_table_target *target = arg;
 
     if (value == NULL) {
         pe_table_remove(target->table, name);
-    } else if (overwrite) {
-        pe_table_set(target->s, target->table, name, value);
     } else {
         pe_table_add(target->s, target->table, name, value);
     }

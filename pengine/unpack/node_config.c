@@ -72,18 +72,13 @@ void pe_node_startup_fencing(pe_sched *s, pe_node *n)
     n->unseen = true;
 }
 
-static const char *node_attribute(void *arg, const char *name)
-{
-    return pe_attr(arg, name);
-}
-
+/* The rules of these sets know no node attributes. overwrite: the sets are transient. Their attributes have
+ * precedence over permanent ones, but their capacities do not. */
 void pe_node_attributes(pe_sched *s, pe_node *n, xmlNode *element, bool overwrite)
 {
     struct rule_context ctx = pe_rule_context(s);
     const char *site;
 
-    ctx.node_attribute = node_attribute;
-    ctx.node = n;
     pe_table_set(s, &n->attrs, "#uname", n->name);
     pe_table_set(s, &n->attrs, "#id", n->id);
     if (s->dc_uuid != NULL && strcasecmp(n->id, s->dc_uuid) == 0) {
@@ -95,7 +90,7 @@ void pe_node_attributes(pe_sched *s, pe_node *n, xmlNode *element, bool overwrit
         pe_table_set(s, &n->attrs, "#cluster-name", s->cluster_name);
     }
     pe_unpack_table(s, element, "instance_attributes", &ctx, overwrite, &n->attrs);
-    pe_unpack_table(s, element, "utilization", &ctx, overwrite, &n->utilization);
+    pe_unpack_table(s, element, "utilization", &ctx, false, &n->utilization);
     site = pe_table_get(&n->attrs, "#site-name");
     if (site == NULL) {
         site = pe_table_get(&n->attrs, "site-name");

@@ -125,7 +125,7 @@ static void print_node(struct cluster *c, const pe_node *node)
 
 static void print_alerts(const pe_sched *s)
 {
-    g_autoptr(GPtrArray) alerts = alerts_parse(cib_section(s->cib, "alerts"), s->now.epoch);
+    g_autoptr(GPtrArray) alerts = alerts_parse(cib_section(s->cib, "alerts"), s->now);
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
 
     json_object("alerts");

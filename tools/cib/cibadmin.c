@@ -330,8 +330,8 @@ static void print_output(const struct settings *settings, const xmlNode *output)
     }
     if ((settings->options & CIB_OPT_XPATH_ADDRESS) != 0 && strcmp(settings->op, CIB_OP_QUERY) == 0
         && xml_is(output, "xpath-query")) {
-        xml_foreach(match, output, "xpath-query-path") {
-            out_info(settings->out, "%s", xml_id(match));
+        xml_foreach(match, output, NULL) {
+            out_info(settings->out, "%s", xml_id(match) != NULL ? xml_id(match) : "");
             out_xml_copy(settings->out, match);
         }
         return;

@@ -325,7 +325,7 @@ static const char notes[] =
     "also systemd and corosync. --silence and the cluster property silenced-advice take\n"
     "these ids, alone or as ID:SUBJECT:\n"
     "\n"
-    "  names         unknown-name misplaced-name removed-option bad-value\n"
+    "  names         unknown-name misplaced-name removed-option bad-value read-otherwise\n"
     "  agents        unknown-parameter missing-parameter agent-missing agent-broken\n"
     "                unit-enabled unit-twice\n"
     "  operations    no-monitor no-promoted-monitor short-timeout near-timeout unit-timeout\n"

@@ -80,10 +80,10 @@ bool access_granted(const xmlNode *cib, const char *user)
 {
     struct cib_env env;
 
-    if (!acl_applies(cib, user)) {
+    cib_env_init(&env, false);
+    if (!acl_applies(&env, cib, user)) {
         return true;
     }
-    cib_env_init(&env, false);
     XML_AUTO xmlNode *readable = acl_filtered_copy(&env, cib, cib, user);
 
     return readable != NULL && size_of(readable) == size_of(cib);

@@ -27,19 +27,13 @@ static void alert_free(gpointer data)
     g_free(alert);
 }
 
-static void put_value(void *table, const char *name, const char *value, bool overwrite)
+static GHashTable *unpack(const xmlNode *element, const char *tag, const char *first_id, struct iso_now now)
 {
-    if (value != NULL && (overwrite || !g_hash_table_contains(table, name))) {
-        g_hash_table_replace(table, g_strdup(name), g_strdup(value));
-    }
-}
+    struct rule_context context = {.now = now};
+    GHashTable *table = new_table();
 
-static void unpack(xmlNode *element, const char *tag, int64_t now, GHashTable *table)
-{
-    struct rule_context context = {.now = {.epoch = now}};
-    const struct nvset_sink sink = {put_value, table};
-
-    nvsets_unpack(element, tag, &context, NULL, true, &sink);
+    nvsets_unpack(element, tag, &context, first_id, &(struct nvset_sink){nvset_put, table});
+    return table;
 }
 
 static char **selected_attributes(const xmlNode *select)
@@ -70,13 +64,13 @@ static void apply_selection(struct alert *alert, const xmlNode *select)
 }
 
 /* Options of an alert or, above them, of its recipient. False: they switch it off. */
-static bool apply_options(struct alert *alert, xmlNode *element, int64_t now)
+static bool apply_options(struct alert *alert, xmlNode *element, struct iso_now now)
 {
-    GHashTable *meta = new_table();
+    /* Pacemaker passes only the first set to the agent, so no other overrides its values. */
+    const char *first_id = xml_id(xml_first(element, "instance_attributes"));
+    g_autoptr(GHashTable) parameters = unpack(element, "instance_attributes", first_id, now);
+    g_autoptr(GHashTable) meta = unpack(element, "meta_attributes", NULL, now);
     const xmlNode *select = xml_first(element, "select");
-
-    unpack(element, "meta_attributes", now, meta);
-
     const char *timeout = g_hash_table_lookup(meta, "timeout");
     const char *format = g_hash_table_lookup(meta, "timestamp-format");
     const char *enabled = g_hash_table_lookup(meta, "enabled");
@@ -91,16 +85,15 @@ static bool apply_options(struct alert *alert, xmlNode *element, int64_t now)
         g_free(alert->format);
         alert->format = g_strdup(format);
     }
-    unpack(element, "instance_attributes", now, alert->environment);
+    alert_put_all(alert->environment, parameters);
     if (xml_first(select, NULL) != NULL) {
         apply_selection(alert, select);
     }
-    g_hash_table_unref(meta);
     return is_enabled;
 }
 
 /* NULL when the alert or the recipient is disabled. */
-static struct alert *alert_new(xmlNode *element, xmlNode *recipient, int64_t now)
+static struct alert *alert_new(xmlNode *element, xmlNode *recipient, struct iso_now now)
 {
     struct alert *alert = g_new0(struct alert, 1);
 
@@ -120,7 +113,7 @@ static struct alert *alert_new(xmlNode *element, xmlNode *recipient, int64_t now
     return alert;
 }
 
-GPtrArray *alerts_parse(const xmlNode *alerts, int64_t now)
+GPtrArray *alerts_parse(const xmlNode *alerts, struct iso_now now)
 {
     GPtrArray *list = g_ptr_array_new_with_free_func(alert_free);
 

@@ -6,6 +6,8 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
+#include "pacemaker/common/iso8601.h"
+
 #define ALERTS_MAX 1000u
 
 /* What agents can be told; without a selection they hear of all but attributes. */
@@ -22,9 +24,9 @@ struct alert {
     GHashTable *environment; /* char * -> char *, as configured */
 };
 
-/* Of an <alerts> element (NULL: none): list of struct alert, freed by g_ptr_array_unref(). now: epoch
- * seconds, for rules. Disabled alerts and recipients are left out. */
-GPtrArray *alerts_parse(const xmlNode *alerts, int64_t now);
+/* Of an <alerts> element (NULL: none): list of struct alert, freed by g_ptr_array_unref(). now: for
+ * rules. Disabled alerts and recipients are left out. */
+GPtrArray *alerts_parse(const xmlNode *alerts, struct iso_now now);
 bool alert_wants_attribute(const struct alert *alert, const char *attribute);
 
 /* ---- what agents are told: each value under the two names that they know ---- */

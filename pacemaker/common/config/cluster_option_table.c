@@ -4,15 +4,13 @@
 
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/fence_action.h"
+#include "pacemaker/common/score.h"
 
 #include <glib.h>
-#include <stdlib.h>
-#include <string.h>
-#include <strings.h>
 
 static bool valid_positive(const char *value)
 {
-    return strcasecmp(value, "INFINITY") == 0 || (option_is_integer(value) && strtoll(value, NULL, 10) > 0);
+    return score_parse(value, NULL) > 0;
 }
 
 const struct cluster_option cluster_options[] = {
@@ -133,7 +131,6 @@ const struct cluster_option cluster_options[] = {
      .listed_by = OPTION_CONTROLLER,
      .short_desc = "How many times fencing of a target may fail before the cluster no longer tries at once"},
     {.name = "no-quorum-policy",
-     .legacy_name = "no_quorum_policy",
      .type = "select",
      .values = "stop, freeze, ignore, demote, fence, suicide",
      .default_value = "stop",
@@ -144,7 +141,6 @@ const struct cluster_option cluster_options[] = {
                   "its former name suicide, it fences its own nodes. With ignore, it carries on, which "
                   "risks split brain."},
     {.name = "symmetric-cluster",
-     .legacy_name = "symmetric_cluster",
      .type = "boolean",
      .default_value = "true",
      .listed_by = OPTION_SCHEDULER,
@@ -191,7 +187,6 @@ const struct cluster_option cluster_options[] = {
                   "the node returns."},
     {.name = "fencing-enabled",
      .former_name = "stonith-enabled",
-     .legacy_name = "stonith_enabled",
      .since = "3.0.2",
      .type = "boolean",
      .default_value = "true",
@@ -203,7 +198,6 @@ const struct cluster_option cluster_options[] = {
                   "(split brain), a service is active twice and can destroy its data."},
     {.name = "fencing-action",
      .former_name = "stonith-action",
-     .legacy_name = "stonith_action",
      .since = "3.0.2",
      .type = "select",
      .values = "reboot, off, poweroff",
@@ -243,7 +237,6 @@ const struct cluster_option cluster_options[] = {
                   "several slower. The default is true in a CIB of Pacemaker 3.0, and in the packages for "
                   "the systems of Red Hat and SUSE."},
     {.name = "startup-fencing",
-     .legacy_name = "startup_fencing",
      .type = "boolean",
      .default_value = "true",
      .listed_by = OPTION_SCHEDULER,
@@ -278,7 +271,6 @@ const struct cluster_option cluster_options[] = {
                   "the cluster waits for ever, and resources that need a probe on that node do not "
                   "start."},
     {.name = "cluster-delay",
-     .legacy_name = "transition_idle_timeout",
      .type = "duration",
      .default_value = "60s",
      .listed_by = OPTION_SCHEDULER,
@@ -305,7 +297,6 @@ const struct cluster_option cluster_options[] = {
      .long_desc = "They start again when this is false; their target-role is not changed."},
     {.name = "stop-removed-resources",
      .former_name = "stop-orphan-resources",
-     .legacy_name = "stop_orphan_resources",
      .since = "3.0.2",
      .type = "boolean",
      .default_value = "true",
@@ -314,7 +305,6 @@ const struct cluster_option cluster_options[] = {
      .long_desc = "If false, it keeps running, unmanaged."},
     {.name = "cancel-removed-actions",
      .former_name = "stop-orphan-actions",
-     .legacy_name = "stop_orphan_actions",
      .since = "3.0.2",
      .type = "boolean",
      .default_value = "true",
@@ -322,7 +312,6 @@ const struct cluster_option cluster_options[] = {
      .short_desc = "Cancel a monitor once it is deleted from the CIB",
      .long_desc = "If false, it keeps recurring."},
     {.name = "remove-after-stop",
-     .legacy_name = "remove_after_stop",
      .dropped_in = "3.0.0",
      .type = "boolean",
      .default_value = "false",

@@ -28,11 +28,8 @@ bool option_is_integer(const char *value)
 {
     char *end = NULL;
 
-    if (value[0] != '\0' && strcasecmp(value + (value[0] == '-' || value[0] == '+'), "INFINITY") == 0) {
-        return true;
-    }
     strtoll(value, &end, 10);
-    return end != value && *end == '\0';
+    return end != value || score_parse(value, NULL) != 0;
 }
 
 bool option_is_time(const char *value)
@@ -46,9 +43,9 @@ bool option_is_time(const char *value)
 static bool is_percentage(const char *value)
 {
     char *end = NULL;
-    long number = strtol(value, &end, 10);
+    double number = g_ascii_strtod(value, &end);
 
-    return end != value && strcmp(end, "%") == 0 && number >= 0;
+    return end != value && *end == '%' && number >= 0;
 }
 
 /* One of the words, in any case. */
@@ -119,6 +116,55 @@ const char *cluster_option_configured(const struct cluster_option *option, const
     const char *value = from->get(from->configured, option->name);
 
     return value != NULL ? value : cluster_option_formerly(option, from);
+}
+
+void cluster_options_unpack(const xmlNode *crm_config, struct rule_context *ctx,
+                            const struct nvset_sink *sink)
+{
+    nvsets_unpack(crm_config, "cluster_property_set", ctx, "cib-bootstrap-options", sink);
+}
+
+struct cib_at {
+    const xmlNode *cib;
+    struct iso_now now;
+};
+
+struct wanted {
+    const char *name, *value;
+};
+
+static void keep_wanted(void *arg, const char *name, const char *value)
+{
+    struct wanted *wanted = arg;
+
+    if (strcmp(name, wanted->name) == 0 && (wanted->value == NULL || value == NULL)) {
+        wanted->value = value;
+    }
+}
+
+static const char *get_from_cib(const void *configured, const char *name)
+{
+    const struct cib_at *at = configured;
+    struct rule_context ctx = {.now = at->now};
+    struct wanted wanted = {.name = name};
+
+    cluster_options_unpack(xml_first(xml_first(at->cib, "configuration"), "crm_config"), &ctx,
+                           &(struct nvset_sink){keep_wanted, &wanted});
+    return wanted.value;
+}
+
+const char *cluster_option_in(const xmlNode *cib, struct iso_now now, const char *name)
+{
+    const struct option_source source = {.get = get_from_cib, .configured = &(struct cib_at){cib, now}};
+
+    return cluster_option_configured(cluster_option_find(name), &source);
+}
+
+const char *cluster_option_formerly_in(const xmlNode *cib, struct iso_now now, const char *name)
+{
+    const struct option_source source = {.get = get_from_cib, .configured = &(struct cib_at){cib, now}};
+
+    return cluster_option_formerly(cluster_option_find(name), &source);
 }
 
 static const char *or_default(const struct cluster_option *option, const struct option_source *from,
@@ -209,6 +255,9 @@ static bool element_differs_in_3_0(const xmlNode *element)
 {
     const char *name = xml_get(element, "name"), *value = xml_get(element, "value");
 
+    if (xml_is(element, "expression")) {
+        return rule_has_needless_value(element);
+    }
     if (!xml_is(element, "nvpair")) {
         return xml_is(element, "rule") && xml_get(element, "score-attribute") != NULL;
     }

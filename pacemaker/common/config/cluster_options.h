@@ -7,6 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include "pacemaker/common/config/nvsets.h"
 #include "pacemaker/common/config/option_def.h"
 
 enum option_daemon {
@@ -57,6 +58,11 @@ extern const size_t cluster_options_count;
 /* By its name or its former name; NULL when there is none. */
 const struct cluster_option *cluster_option_find(const char *name);
 
+/* The one reader of crm_config. A set counts while its rule passes. The set cib-bootstrap-options has
+ * precedence, and then the higher score. */
+void cluster_options_unpack(const xmlNode *crm_config, struct rule_context *ctx,
+                            const struct nvset_sink *sink);
+
 /* Where options are configured. */
 struct option_source {
     const char *(*get)(const void *configured, const char *name); /* NULL when that name is not set */
@@ -75,10 +81,15 @@ const char *cluster_option_value(const struct cluster_option *option, const stru
 /* The value that such a program acts on instead; NULL when it agrees. */
 const char *cluster_option_misread(const struct cluster_option *option, const struct option_source *from);
 
+/* cluster_option_configured() and cluster_option_formerly() in a whole CIB, which may be NULL, at that
+ * moment. name: of the table. The text is the CIB's. */
+const char *cluster_option_in(const xmlNode *cib, struct iso_now now, const char *name);
+const char *cluster_option_formerly_in(const xmlNode *cib, struct iso_now now, const char *name);
+
 /* Whether no-quorum-policy has a partition without quorum fence itself. */
 bool quorum_policy_fences(const char *policy);
 
-/* Whether the CIB belongs to Pacemaker 3.0 or later, by its schema or its feature set. That decides the four
+/* Whether the CIB belongs to Pacemaker 3.0 or later, by its schema or its feature set. That decides the five
  * rules in which a valid configuration has another meaning than before (scheduler input §4.3). */
 bool cib_has_3_0_meaning(const xmlNode *cib);
 /* Whether only its feature set gives the CIB that meaning, and a lower one could change what an element of
@@ -90,7 +101,7 @@ struct option_def cluster_option_def(const struct cluster_option *option);
 /* All that the metadata of a daemon lists; free with g_free(). */
 struct option_def *cluster_options_listed(enum option_daemon daemon, size_t *n);
 
-bool option_is_integer(const char *value); /* or an infinity */
+bool option_is_integer(const char *value); /* it begins with one, or is an infinity */
 bool option_is_time(const char *value);
 
 #endif

@@ -29,8 +29,16 @@ static int compare_blocks(const void *a, const void *b)
     return x->position > y->position ? -1 : x->position < y->position;
 }
 
-static void unpack_block(xmlNode *block, struct rule_context *ctx, bool overwrite,
-                         const struct nvset_sink *sink)
+void nvset_put(void *table, const char *name, const char *value)
+{
+    if (value == NULL) {
+        g_hash_table_remove(table, name);
+    } else if (!g_hash_table_contains(table, name)) {
+        g_hash_table_insert(table, g_strdup(name), g_strdup(value));
+    }
+}
+
+static void unpack_block(xmlNode *block, struct rule_context *ctx, const struct nvset_sink *sink)
 {
     xmlNode *list = xml_first(block, NULL);
 
@@ -47,12 +55,12 @@ static void unpack_block(xmlNode *block, struct rule_context *ctx, bool overwrit
         if (name == NULL || value == NULL) {
             continue;
         }
-        sink->set(sink->arg, name, strcasecmp(value, "#default") == 0 ? NULL : value, overwrite);
+        sink->set(sink->arg, name, strcasecmp(value, "#default") == 0 ? NULL : value);
     }
 }
 
-void nvsets_unpack(xmlNode *parent, const char *tag, struct rule_context *ctx, const char *first_id,
-                   bool overwrite, const struct nvset_sink *sink)
+void nvsets_unpack(const xmlNode *parent, const char *tag, struct rule_context *ctx, const char *first_id,
+                   const struct nvset_sink *sink)
 {
     struct block small[8], *blocks = small;
     size_t n = 0, cap = 8;
@@ -83,7 +91,7 @@ void nvsets_unpack(xmlNode *parent, const char *tag, struct rule_context *ctx, c
     }
     for (size_t i = 0; i < n; i++) {
         if (rules_pass(blocks[i].xml, ctx)) {
-            unpack_block(blocks[i].xml, ctx, overwrite, sink);
+            unpack_block(blocks[i].xml, ctx, sink);
         }
     }
     if (blocks != small) {
@@ -91,7 +99,7 @@ void nvsets_unpack(xmlNode *parent, const char *tag, struct rule_context *ctx, c
     }
 }
 
-bool nvsets_have_rules(xmlNode *parent, const char *tag, const struct rule_context *ctx)
+bool nvsets_have_rules(const xmlNode *parent, const char *tag, const struct rule_context *ctx)
 {
     xml_foreach(child, parent, tag) {
         xmlNode *block = rule_dereference(child, ctx);

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
 /* Unique element of that name and id below root; *count tells how many there are. */
@@ -373,20 +374,34 @@ static bool compare_values(const char *left, const char *right, const char *op, 
            (strcasecmp(op, "gt") == 0 && order > 0) || (strcasecmp(op, "gte") == 0 && order >= 0);
 }
 
+static bool tests_presence(const xmlNode *expression)
+{
+    const char *op = xml_get(expression, "operation");
+
+    return same_word(op, "defined") || same_word(op, "not_defined");
+}
+
+bool rule_has_needless_value(const xmlNode *expression)
+{
+    return tests_presence(expression) && xml_get(expression, "value") != NULL;
+}
+
 static bool expression_valid(const xmlNode *e, const struct rule_context *ctx)
 {
     static const char *const operations[] = {"defined", "not_defined", "eq", "ne", "lt", "lte", "gt", "gte",
                                              NULL};
     static const char *const types[] = {"string", "integer", "number", "version", NULL};
     static const char *const sources[] = {"literal", "param", "meta", NULL};
-    const char *op = xml_get(e, "operation");
 
     if (!is_given(ctx, e, "attribute") || !is_given(ctx, e, "operation") ||
         !is_known(ctx, e, "operation", operations) || !is_known(ctx, e, "type", types) ||
         !is_known(ctx, e, "value-source", sources)) {
         return false;
     }
-    return strcasecmp(op, "defined") == 0 || strcasecmp(op, "not_defined") == 0 || is_given(ctx, e, "value");
+    if (ctx->meaning_3_0 && rule_has_needless_value(e)) {
+        return reject(ctx, e, "value");
+    }
+    return tests_presence(e) || is_given(ctx, e, "value");
 }
 
 static bool attribute_passes(const xmlNode *e, struct rule_context *ctx)

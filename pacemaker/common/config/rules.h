@@ -18,6 +18,7 @@ typedef const char *(*rule_lookup_fn)(void *arg, const char *name);
 /* What a rule is evaluated against. Missing parts make the expressions that need them false. */
 struct rule_context {
     struct iso_now now;
+    bool meaning_3_0;                   /* cib_has_3_0_meaning() */
     rule_lookup_fn node_attribute;      /* NULL: no node */
     void *node;
     enum pcmk_role role;                /* ROLE_UNKNOWN: none */
@@ -59,6 +60,9 @@ enum rule_date rule_date_check(xmlNode *expression, struct rule_context *ctx);
  * left out. meaning_3_0: cib_has_3_0_meaning(). */
 bool rule_attribute_score(const char *value, bool meaning_3_0, const struct health_scores *health,
                           int *score);
+/* Whether the expression only asks if an attribute is defined, but has a value. Pacemaker 2.1.5 ignores that
+ * value; with the meaning of 3.0 the expression never passes. */
+bool rule_has_needless_value(const xmlNode *expression);
 /* Whether the rule's boolean-op is known; reports it otherwise. */
 bool rule_operator_valid(const xmlNode *rule, const struct rule_context *ctx);
 /* Replaces %0..%9 by the submatches; NULL when there is nothing to replace, else malloc'ed text. */

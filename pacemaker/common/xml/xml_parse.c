@@ -293,7 +293,7 @@ xpath_result_t *xpath_eval(xmlNode *node, const char *path, char **error)
     if (context == NULL) {
         abort();
     }
-    context->node = node;
+    context->node = node->type == XML_DOCUMENT_NODE ? NULL : node; /* then a relative path matches nothing */
     context->opLimit = XPATH_MAX_STEPS;
     context->error = ignore_error;
     result->context = context;

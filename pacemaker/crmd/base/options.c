@@ -1,7 +1,6 @@
 /* The controller's cluster options: their values and defaults (controller.md §9). */
 #include "pacemaker/crmd/base/base.h"
 #include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/config/nvsets.h"
 
 static const char *option_get(const void *configured, const char *name)
 {
@@ -47,23 +46,6 @@ bool option_true(struct crmd *c, const char *name)
     return bool_true(option_text(c, name));
 }
 
-static void option_put(void *arg, const char *name, const char *value, bool overwrite)
-{
-    GHashTable *options = arg;
-
-    if (value && (overwrite || !g_hash_table_contains(options, name))) {
-        g_hash_table_replace(options, g_strdup(name), g_strdup(value));
-    }
-}
-
-static void options_unpack(struct crmd *c, xmlNode *config)
-{
-    struct rule_context context = {.now = c->ops.rule_time(c->arg)};
-    struct nvset_sink sink = {option_put, c->options};
-
-    nvsets_unpack(config, "cluster_property_set", &context, "cib-bootstrap-options", false, &sink);
-}
-
 /* Once for each change: what older programs make of the words that they do not know. */
 static void warn_of_new_names(struct crmd *c, GHashTable *previous)
 {
@@ -91,7 +73,9 @@ void options_replace(struct crmd *c, xmlNode *config)
 
     c->options = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     if (config) {
-        options_unpack(c, config);
+        struct rule_context context = {.now = c->ops.rule_time(c->arg)};
+
+        cluster_options_unpack(config, &context, &(struct nvset_sink){nvset_put, c->options});
     }
     warn_of_new_names(c, previous);
 }

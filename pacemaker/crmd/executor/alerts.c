@@ -11,7 +11,7 @@ void alerts_read(struct crmd *c, const xmlNode *alerts)
 {
     alerts_clear(c);
     if (xml_first(alerts, "alert")) {
-        c->lrm->alerts = alerts_parse(alerts, c->ops.wall(c->arg));
+        c->lrm->alerts = alerts_parse(alerts, c->ops.rule_time(c->arg));
     }
 }
 

@@ -20,6 +20,9 @@ admin_epoch="0"><configuration><crm_config/><nodes><node id="1" uname="n1" descr
 <resources/><constraints><rsc_location id="l" rsc-pattern="x"><rule id="r" score-attribute="a">
 <expression id="e" attribute="a" operation="defined"/></rule></rsc_location></constraints></configuration>
 </cib>"""
+PEER_STATE = """<node_state id="2" uname="n2" join="member"><transient_attributes id="2"><instance_attributes
+id="status-2"><nvpair id="features" name="#feature-set" value="3.20.0"/></instance_attributes>
+</transient_attributes></node_state>"""
 hosts = by_hand.Hosts('t-mixed-c13', ['ours', 'ours'], by_hand.parser().parse_args().build)
 on = hosts.on
 
@@ -83,13 +86,25 @@ def edits():
                  ('-C', '-o', 'resources', '-X', commented),
                  ('-R', '-X', primitive),
                  ('-R', '-o', 'crm_config', '-X', '<crm_config/>'),
-                 ('-R', '-o', 'status', '-X', '<node_state id="2" uname="n2" join="member"/>'),
+                 ('-R', '-o', 'status', '-X', PEER_STATE),
                  ('-R', '-o', 'configuration', '-X', None)):
         data = edit[-1] or on(1, 'cibadmin', '-Q', '-o', 'configuration')[1]
         status, output = on(1, 'cibadmin', *edit[:-1], data)
         if problem := (f'status {status} {output}' if status else both_have()):
             return f'{edit}: {problem}'
     return ''
+
+
+def under_a_quorate_dc():
+    """Such a DC lowers the feature set, which changes nothing for Pacemaker 3.0."""
+    for edit in (('-M', '-X', '<cib crm_feature_set="3.16.1"/>'), ('-D', '-X', '<group id="g"/>'),
+                 ('-D', '-X', '<node id="2"/>'), ('-D', '-X', '<node_state id="3"/>')):
+        on(1, 'cibadmin', *edit)
+    if problem := both_have('crm_feature_set="3.16.1"') or counting() or edits():
+        return problem
+    # A difference here would count as a change on one node when the CIB is replaced by itself.
+    authors = [re.findall(r'update-\w+="[^"]*"', on(node, 'cibadmin', '-Q', '-l')[1]) for node in (1, 2)]
+    return '' if authors[0] and authors[0] == authors[1] else f'the last change is by {authors}'
 
 
 def copy_from(node):
@@ -103,7 +118,7 @@ def stored(node):
 
 
 def main():
-    tap.plan(8)
+    tap.plan(9)
     hosts.copy_program('tests/interop/cib/cib_probe', PROBE)
     hosts.start_corosync(1, 2)
     for node in (1, 2):
@@ -114,6 +129,7 @@ def main():
     result('transactions of either leave equal copies and counters', transactions())
     result('values count up alike', counting())
     result('creations and replacements count alike', edits())
+    result('and so they do with the feature set of a Quorate DC', under_a_quorate_dc())
     result("Quorate takes Pacemaker's copy", copy_from(1))
     result("Pacemaker takes Quorate's copy", copy_from(2))
     for node in (1, 2):

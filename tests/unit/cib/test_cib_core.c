@@ -256,7 +256,7 @@ static const char *const far_patch =
     "<diff format='2'><version><source admin_epoch='0' epoch='7' num_updates='0'/>"
     "<target admin_epoch='0' epoch='8' num_updates='0'/></version></diff>";
 
-/* Everybody but the primary asks for the whole when a patch is ahead of it, and waits for it. */
+/* It fails on a secondary as on the primary, and nobody needs a copy. */
 static void test_patch_from_the_future(void **state)
 {
     (void)state;
@@ -265,10 +265,8 @@ static void test_patch_from_the_future(void **state)
     cut[2] = true;
     request(1, CIB_OP_APPLY_DIFF, NULL, far_patch, NULL);
     deliver();
-    assert_non_null(
-        strstr(story->str, "n2 sends cib_sync_one to all\nn2 replies to c: cib_apply_diff -207\n"));
-    assert_non_null(strstr(story->str, "n1 sends cib_replace to n2\n"));
-    assert_null(strstr(story->str, "n1 sends cib_sync_one"));
+    assert_non_null(strstr(story->str, "n2 replies to c: cib_apply_diff -206\n"));
+    assert_null(strstr(story->str, "cib_sync_one"));
     expect_equal_copies();
 }
 

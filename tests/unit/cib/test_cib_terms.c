@@ -935,9 +935,9 @@ static void a_commit_under_an_earlier_list_overrules_a_copy_from_a_common_term(v
     "'/></cluster_property_set>"
 #define EXPIRED "<rule id='r'><date_expression id='d' operation='lt' end='2001-01-01'/></rule>"
 
-static long long in_2020(void *arg)
+static struct iso_now in_2020(void *arg)
 {
-    return 1600000000;
+    return (struct iso_now){.epoch = 1600000000};
 }
 
 /* n3 is cut off, gets these options, and makes more changes than the majority. */
@@ -947,7 +947,7 @@ static bool minority_wins_with(const char *options)
 
     end(NULL);
     begin(NULL);
-    nodes[2].env.wall_seconds = in_2020;
+    nodes[2].env.rule_time = in_2020;
     cluster_of("123", 2);
     changes("12", "majority", 1);
     changes("3", "minority", 3);

@@ -81,9 +81,9 @@ static void a_majority_does_not_commit_against_the_quorum_device(void **state)
     assert_true(would_commit());
 }
 
-static long long in_2023(void *arg)
+static struct iso_now in_2023(void *arg)
 {
-    return 1700000000;
+    return (struct iso_now){.epoch = 1700000000};
 }
 
 static void only_the_policy_in_force_lets_a_minority_commit(void **state)
@@ -106,7 +106,7 @@ static void only_the_policy_in_force_lets_a_minority_commit(void **state)
         g_autofree char *options = g_strdup_printf("<crm_config>%s</crm_config>", cases[i].sets);
 
         boot_into_term(3, "1");
-        n1.env.wall_seconds = cases[i].has_clock ? in_2023 : NULL;
+        n1.env.rule_time = cases[i].has_clock ? in_2023 : NULL;
         record("crm_config", options);
         assert_int_equal(would_commit(), cases[i].commits);
     }

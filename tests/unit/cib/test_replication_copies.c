@@ -379,27 +379,49 @@ static void a_patch_keeps_a_digest_on_which_all_agree(void **state)
     assert_non_null(xml_get(below(last(CIB_OP_APPLY_DIFF), "diff"), "digest"));
 }
 
-static void a_secondary_that_is_behind_refuses_five_patches_or_until_a_copy_comes(void **state)
+static void a_patch_that_is_ahead_fails_everywhere_and_hinders_no_other(void **state)
 {
     boot(3);
-    assert_string_equal(result_of_patch_for(7), "-207");
-    expect_attributes(last(CIB_OP_SYNC_ONE), "cib_delegated_from='n1'");
-    receive("n2", command(CIB_OP_REPLACE, "nodes", "<nodes/>"));
-    receive("n2", command(CIB_OP_MODIFY, NULL, "<cib/>"));
-    for (int i = 0; i < 5; i++) {
-        assert_string_equal(result_of_patch_for(0), "-207");
-    }
-    expect_sent("cib_sync_one");
+    assert_string_equal(result_of_patch_for(7), "-206");
     assert_string_equal(result_of_patch_for(0), "-205");
+    assert_string_equal(result_of_patch_for(1), "ok");
     expect_sent("");
-    assert_string_equal(result_of_patch_for(7), "-207");
-    receive("n2", same_copy("epoch='5'"));
-    assert_string_equal(result_of_patch_for(5), "ok");
-    assert_string_equal(result_of_patch_for(9), "-207");
     submit(command(CIB_OP_PRIMARY, NULL, NULL));
     forget();
     assert_string_equal(result_of_patch_for(9), "-206");
     expect_sent("");
+}
+
+/* n2 and n3 have published these feature sets. Does replacing a section by itself raise the epoch? */
+static bool idle_replacement_counts(const char *of_n2, const char *n2_says, const char *of_n3)
+{
+    const char *const features[] = {of_n2, of_n3};
+
+    shut_down(NULL);
+    boot(3);
+    regroup("123");
+    receive("n2", with(command(CIB_OP_NOOP, NULL, NULL), n2_says));
+    upstream_speaks("n3");
+    for (int i = 0; i < 2; i++) {
+        g_autofree char *node = g_strdup_printf(
+            "<node_state id='%d' uname='n%d'><transient_attributes><instance_attributes>"
+            "<nvpair name='#feature-set' value='%s'/></instance_attributes></transient_attributes>"
+            "</node_state>",
+            i + 2, i + 2, features[i]);
+
+        receive("n3", command(CIB_OP_CREATE, "status", node));
+    }
+    receive("n3", command(CIB_OP_REPLACE, "nodes", "<nodes/>"));
+    return xml_int_or(own_cib(), "epoch", 0) > 1;
+}
+
+static void changes_count_as_on_the_oldest_upstream_member(void **state)
+{
+    assert_true(idle_replacement_counts("3.20.0", "", "3.20.5"));
+    assert_false(idle_replacement_counts("3.19.6", "", "3.20.5"));
+    assert_false(idle_replacement_counts("3.20.5", "", "3.16.1"));
+    assert_true(idle_replacement_counts("3.16.1", "cib_terms='true'", "3.20.0"));
+    assert_true(idle_replacement_counts("3.16.1", "cib_stamps='true'", "3.20.0"));
 }
 
 int main(void)
@@ -420,8 +442,9 @@ int main(void)
         manager_test(of_two_different_copies_the_higher_version_spreads),
         manager_test(answers_are_compared_with_the_copy_at_the_time_of_their_ping),
         manager_test(no_answer_brings_a_copy_in_place_of_an_exchange),
+        manager_test(changes_count_as_on_the_oldest_upstream_member),
         manager_test(a_patch_keeps_a_digest_on_which_all_agree),
-        manager_test(a_secondary_that_is_behind_refuses_five_patches_or_until_a_copy_comes),
+        manager_test(a_patch_that_is_ahead_fails_everywhere_and_hinders_no_other),
     };
 
     return cmocka_run_group_tests_name("replication: copies", tests, NULL, NULL);

@@ -14,7 +14,7 @@
 static GPtrArray *parse(const char *text)
 {
     xmlNode *alerts = xml_parse(text, NULL);
-    GPtrArray *list = alerts_parse(alerts, 0);
+    GPtrArray *list = alerts_parse(alerts, (struct iso_now){.offset = 2 * 3600});
 
     xml_free(alerts);
     return list;
@@ -82,6 +82,45 @@ static void test_disabled_ones_are_left_out(void **state)
     g_ptr_array_unref(list);
 }
 
+#define SET(tag, attributes, rule, name, value)                                                              \
+    "<" tag " " attributes ">" rule "<nvpair name='" name "' value='" value "'/></" tag ">"
+#define ENABLED(attributes, rule, value) SET("meta_attributes", attributes, rule, "enabled", value)
+#define AT_HOUR(hour)                                                                                        \
+    "<rule><date_expression operation='date_spec'><date_spec hours='" hour "'/></date_expression></rule>"
+
+static bool is_enabled_with(const char *sets)
+{
+    g_autofree char *text = g_strdup_printf("<alerts><alert id='a' path='/a'>%s</alert></alerts>", sets);
+    g_autoptr(GPtrArray) list = parse(text);
+
+    return list->len == 1;
+}
+
+static void test_sets_rank_as_everywhere(void **state)
+{
+    assert_true(is_enabled_with(ENABLED("score='10'", "", "true") ENABLED("score='1'", "", "false")));
+    assert_true(is_enabled_with(ENABLED("score='1'", "", "false") ENABLED("score='10'", "", "true")));
+    assert_false(is_enabled_with(ENABLED("", "", "true") ENABLED("", "", "false")));
+}
+
+static void test_hours_are_local(void **state)
+{
+    assert_false(is_enabled_with(ENABLED("", AT_HOUR("2"), "false")));
+    assert_true(is_enabled_with(ENABLED("", AT_HOUR("0"), "false")));
+}
+
+static void test_the_first_parameters_stay(void **state)
+{
+    g_autoptr(GPtrArray) list =
+        parse("<alerts><alert id='a' path='/a'>" SET("instance_attributes", "id='i'", "", "x", "1")
+                  SET("instance_attributes", "id='j' score='9'", "", "x", "2")
+                      SET("instance_attributes", "id='k'", "", "y", "3") "</alert></alerts>");
+    const struct alert *alert = list->pdata[0];
+
+    assert_string_equal(g_hash_table_lookup(alert->environment, "x"), "1");
+    assert_string_equal(g_hash_table_lookup(alert->environment, "y"), "3");
+}
+
 static void test_selected_attributes(void **state)
 {
     GPtrArray *list =
@@ -105,7 +144,7 @@ static void test_incomplete_ones_are_ignored(void **state)
     (void)state;
     assert_int_equal(list->len, 1);
     g_ptr_array_unref(list);
-    list = alerts_parse(NULL, 0);
+    list = alerts_parse(NULL, (struct iso_now){0});
     assert_int_equal(list->len, 0);
     g_ptr_array_unref(list);
 }
@@ -116,6 +155,9 @@ int main(void)
         cmocka_unit_test(test_plain_alert_hears_all_but_attributes),
         cmocka_unit_test(test_recipient_has_the_last_word),
         cmocka_unit_test(test_disabled_ones_are_left_out),
+        cmocka_unit_test(test_sets_rank_as_everywhere),
+        cmocka_unit_test(test_hours_are_local),
+        cmocka_unit_test(test_the_first_parameters_stay),
         cmocka_unit_test(test_selected_attributes),
         cmocka_unit_test(test_incomplete_ones_are_ignored),
     };

@@ -428,6 +428,16 @@ static void test_dampening(void **state)
     shown(1, "a", "n1=3");
 }
 
+static void test_a_new_delay_ends_the_wait(void **state)
+{
+    join(1);
+    ask(1, "<x task='update-both' attr_name='a' attr_value='1' attr_dampening='600s'/>", NULL);
+    ask(1, "<x task='update-delay' attr_name='a' attr_dampening='600s'/>", NULL);
+    expect_story(&story, "n1 waits 600000 ms with a\n");
+    ask(1, "<x task='update-delay' attr_name='a' attr_dampening='2s'/>", NULL);
+    expect_story(&story, "n1 waits no longer with a\nn1 writes a: 1:status-1-a=1\n");
+}
+
 static void test_a_join_ends_no_delay(void **state)
 {
     join(1);
@@ -857,31 +867,64 @@ static void test_stale_value_in_the_cib(void **state)
     begin(NULL);
 }
 
-static void set_in_cib(const char *client, const char *op)
+static void edit_cib(uint32_t id, const char *client, const char *op, const char *object, const char *text)
 {
-    XML_AUTO xmlNode *patch = xml_parse(
+    XML_AUTO xmlNode *notification = xml_new("notify");
+    XML_AUTO xmlNode *patch = xml_parse(text, NULL);
+
+    xml_set(notification, "cib_clientname", client);
+    xml_set(notification, "cib_op", op);
+    xml_set(notification, "cib_object_type", object);
+    attrd_cib_changed(nodes[id].attrd, notification, patch);
+}
+
+static void set_in_cib(const char *client, const char *op, const char *object)
+{
+    static const char patch[] =
         "<diff format='2'><change operation='create' path=\"/cib/status/node_state[@id='2']\">"
         "<transient_attributes id='2'><instance_attributes id='status-2'>"
         "<nvpair id='status-2-site' name='site' value='a'/></instance_attributes></transient_attributes>"
-        "</change></diff>", NULL);
+        "</change></diff>";
 
-    attrd_cib_changed(nodes[2].attrd, client, op, patch);
+    edit_cib(2, client, op, object, patch);
+}
+
+static void test_edit_from_outside(void **state)
+{
+    static const char in_status[] = "<diff><change operation='delete' path='/cib/status/node_state'/></diff>";
+    static const char in_tags[] = "<diff><change operation='delete' path='/cib/configuration/tags'/></diff>";
+
+    join(1);
+    join(2);
+    set(1, "a", "1");
+    written(1, 0);
+    forget(&story);
+    edit_cib(1, "crmd", "cib_delete", NULL, in_status);
+    edit_cib(1, "crm_resource", "cib_delete", NULL, in_status);
+    edit_cib(1, "cibadmin", "cib_delete", NULL, in_tags);
+    edit_cib(2, "cibadmin", "cib_delete", NULL, in_status);
+    expect_story(&story, "");
+    edit_cib(1, "cibadmin", "cib_delete", NULL, in_status);
+    expect_story(&story, "n1 writes a: 1:status-1-a=1\n");
 }
 
 /* As on upstream, what cibadmin has written stays. A saved copy that it brings back does not count. */
 static void test_value_that_was_written_directly(void **state)
 {
     join(1);
+    for (int replaced = false; replaced <= true; replaced++) {
+        join(2);
+        set_in_cib("cibadmin", replaced ? "cib_replace" : "cib_modify", "transient_attributes");
+        forget(&story);
+        compare("site", "a");
+        deliver();
+        expect_story(&story, "");
+        leave(2);
+    }
     join(2);
-    set_in_cib("cibadmin", "cib_modify");
-    forget(&story);
-    compare("site", "a");
-    deliver();
-    expect_story(&story, "");
-    leave(2);
-    join(2);
-    set_in_cib("cibadmin", "cib_replace");
-    set_in_cib("attrd", "cib_modify");
+    set_in_cib("cibadmin", "cib_replace", "cib");
+    set_in_cib("cibadmin", "cib_replace", "status");
+    set_in_cib("attrd", "cib_modify", "status");
     forget(&story);
     compare("site", "a");
     deliver();
@@ -1677,7 +1720,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_alone),            TEST(test_one_write_at_a_time), TEST(test_failed_write),
-        TEST(test_dampening),        TEST(test_a_join_ends_no_delay),   TEST(test_arithmetic),
+        TEST(test_dampening),        TEST(test_a_new_delay_ends_the_wait),
+        TEST(test_edit_from_outside),
+        TEST(test_a_join_ends_no_delay),   TEST(test_arithmetic),
         TEST(test_dampening),        TEST(test_unset_and_private),   TEST(test_arithmetic),
         TEST(test_an_old_write_is_made_good),
         TEST(test_replaced_manager_knows_its_node_by_id),

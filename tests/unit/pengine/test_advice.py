@@ -137,6 +137,25 @@ def names_and_values():
             remedy="""cibadmin --modify --xml-text '<op id="web-monitor-9" timeout="5400s"/>'""")
     mistake("bad-value:stonith-timeout", cluster(WEB, options={"stonith-timeout": "2days"}),
             "the default 60s counts")
+    mistake("removed-option:no_quorum_policy",
+            cluster(WEB, options={"no_quorum_policy": "freeze"}, validate_with="pacemaker-4.0"),
+            "its name is now no-quorum-policy")
+    mistake("bad-value:web", with_meta("resource-stickiness", "infinity"), "it counts as 0")
+    mistake("bad-value:batch-limit", cluster(WEB, options={"batch-limit": "2.5"}), "it counts as 2",
+            remedy="")
+    sound("numbers that lose nothing",
+          cluster(WEB, options={"stonith-max-attempts": "3.0", "batch-limit": "2 ",
+                                "load-threshold": "85.5%"}))
+    night = ("<rsc_location id='night' rsc='web'><rule id='r' score='1'><date_expression id='d' "
+             "operation='gt' start='2027-03-01T22:00:00-05:00'/></rule></rsc_location>")
+    mistake("read-otherwise:d", cluster(WEB, night), "takes that time for local")
+    alert = "<alerts><alert id='mail' path='/bin/true'>%s</alert></alerts>"
+    first, second = (pairs("instance_attributes", name, {name: "1"}) for name in "ab")
+    mistake("read-otherwise:mail", cluster(WEB, sections=alert % (first + second)), "the first set",
+            remedy="")
+    fraction = pairs("meta_attributes", "m", {"timestamp-format": "%S.%N"})
+    mistake("read-otherwise:m-timestamp-format", cluster(WEB, sections=alert % (first + fraction)),
+            "six digits", remedy="")
     sound("names of agents and users, and all forms of values",
           cluster(monitored("web", meta={"owner": "me", "failure-timeout": "PT5M", "target-role": "started",
                                          "priority": "+INFINITY", "is-managed": "#default"}),

@@ -131,8 +131,8 @@ static void a_new_name_wins_even_when_invalid(void **state)
     assert_false(s->stonith_enabled);
     DECIDE(.options = PAIR("stonith-enabled", "false") PAIR("fencing-enabled", "perhaps"));
     assert_true(s->stonith_enabled);
-    DECIDE(.options = PAIR("stonith_enabled", "false"));
-    assert_false(s->stonith_enabled);
+    DECIDE(.options = PAIR("stonith_enabled", "false")); /* only the upgrade of an old schema renames it */
+    assert_true(s->stonith_enabled);
     DECIDE(.options = PAIR("fencing-action", "off") PAIR("fencing-timeout", "7s")
                PAIR("stop-removed-resources", "false") PAIR("cancel-removed-actions", "false"));
     assert_string_equal(s->stonith_action, "off");

@@ -1,0 +1,76 @@
+/* Settings that Quorate takes as they are written, and that Pacemaker ignores in part. A cluster that comes
+ * from Pacemaker acts differently on them. */
+#include "pengine/advice/parts.h"
+
+static void check_time(struct adviser *a, const xmlNode *element, const char *attribute)
+{
+    const char *text = xml_get(element, attribute);
+
+    if (text == NULL || !g_regex_match_simple("\\d[T ]\\d[\\d:.,]*[+-][\\d:]+$", text, 0, 0)) {
+        return;
+    }
+    const char *offset = strrchr(text, strchr(text, '+') != NULL ? '+' : '-');
+
+    advise(
+        a, "read-otherwise", xml_id(element),
+        edit(a, REMEDY_MODIFY, "<%s id=\"%s\" %s=\"%s\"/>", xml_name(element), xml_id(element), attribute,
+             words(a, "%.*s %s", (int)(offset - text), text, offset)),
+        "The offset in the time %s of %s counts, but Pacemaker before 3.0.2 takes that time for local. All "
+        "versions read an offset behind a blank.",
+        text, xml_id(element));
+}
+
+static void check_alert(struct adviser *a, const xmlNode *owner)
+{
+    const xmlNode *first = xml_first(owner, "instance_attributes");
+
+    if (first != NULL &&
+        (xml_first(first, "rule") != NULL || xml_next(first, "instance_attributes") != NULL)) {
+        advise(a, "read-otherwise", xml_id(owner), NULL,
+               "The agent of %s gets each set of parameters whose rule passes. Pacemaker gives it the first "
+               "set, whatever its rule, and no other.",
+               xml_id(owner));
+    }
+}
+
+static void check_pair(struct adviser *a, const xmlNode *pair)
+{
+    const char *name = xml_get(pair, "name"), *value = text_or(xml_get(pair, "value"), "");
+
+    if (same_text(name, "interval-origin")) {
+        check_time(a, pair, "value");
+    } else if (same_text(name, "timestamp-format") && strstr(value, "%N") != NULL) {
+        advise(a, "read-otherwise", xml_id(pair), NULL,
+               "%%N in the timestamp-format %s gives six digits, as %%6N does. Pacemaker prints none for it.",
+               value);
+    }
+}
+
+static void check_element(struct adviser *a, const xmlNode *element)
+{
+    if (xml_is(element, "date_expression")) {
+        check_time(a, element, "start");
+        check_time(a, element, "end");
+    } else if (xml_is(element, "op")) {
+        check_time(a, element, "interval-origin");
+    } else if (xml_is(element, "nvpair")) {
+        check_pair(a, element);
+    } else if (xml_is(element, "alert") || xml_is(element, "recipient")) {
+        check_alert(a, element);
+    }
+}
+
+static void check_below(struct adviser *a, const xmlNode *parent)
+{
+    xml_foreach(element, parent, NULL) {
+        if (xml_id(element) != NULL) {
+            check_element(a, element);
+        }
+        check_below(a, element);
+    }
+}
+
+void advise_on_readings(struct adviser *a)
+{
+    check_below(a, xml_first(a->cib, "configuration"));
+}
