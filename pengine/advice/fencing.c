@@ -302,11 +302,11 @@ static void check_race(struct adviser *a, fence_survey_t *survey)
 static void check_watchdog(struct adviser *a)
 {
     g_autoptr(GPtrArray) problems = self_fencing_problems(a->cib, a->s->now);
-    bool no_sbd = bool_parse(cib_option(a->cib, "have-watchdog")) == 0;
+    bool no_sbd = bool_parse(cluster_option_in(a->cib, a->s->now, "have-watchdog")) == 0;
     /* Otherwise the nodes whose sbd is in order would lose their way to be fenced. */
     const struct remedy *remedy = no_sbd ? set_option(a, "fencing-watchdog-timeout", "0") : NULL;
 
-    if (problems->len == 0 && watchdog_timeout_of(a->cib) != 0 && no_sbd) {
+    if (problems->len == 0 && watchdog_timeout_of(a->cib, a->s->now) != 0 && no_sbd) {
         g_ptr_array_add(problems,
                         g_strdup("stonith-watchdog-timeout is set, but the cluster has found no sbd, "
                                  "so no node can be fenced by watchdog"));

@@ -1,4 +1,4 @@
-/* What the CIB says to a fencer: options, nodes, and the devices that the scheduler lets a node use. */
+/* What the CIB says to a fencer: nodes, and the devices that the scheduler lets a node use. */
 #include "config.h"
 #include "stonithd/devices/cib_devices.h"
 
@@ -12,46 +12,9 @@
 #include "pengine/fence_devices.h"
 #include "pacemaker/common/score.h"
 
-#define SEARCH_DEPTH 12u
-
 xmlNode *cib_section(xmlNode *cib, const char *name)
 {
     return cib != NULL ? xml_first(xml_first(cib, "configuration"), name) : NULL;
-}
-
-static const xmlNode *find_nvpair(const xmlNode *node, const char *name, unsigned depth)
-{
-    xml_foreach (child, node, NULL) {
-        if (xml_is(child, "nvpair") && xml_get(child, "name") != NULL
-            && strcmp(xml_get(child, "name"), name) == 0) {
-            return child;
-        }
-        const xmlNode *found = depth > 0 ? find_nvpair(child, name, depth - 1) : NULL;
-        if (found != NULL) {
-            return found;
-        }
-    }
-    return NULL;
-}
-
-static const char *option_get(const void *config, const char *name)
-{
-    return config != NULL ? xml_get(find_nvpair(config, name, SEARCH_DEPTH), "value") : NULL;
-}
-
-const char *cib_option(xmlNode *cib, const char *name)
-{
-    const struct option_source source = {.get = option_get, .configured = cib_section(cib, "crm_config")};
-    const struct cluster_option *option = cluster_option_find(name);
-
-    return option != NULL ? cluster_option_configured(option, &source) : option_get(source.configured, name);
-}
-
-const char *cib_option_formerly(xmlNode *cib, const char *name)
-{
-    const struct option_source source = {.get = option_get, .configured = cib_section(cib, "crm_config")};
-
-    return cluster_option_formerly(cluster_option_find(name), &source);
 }
 
 /* ---- the node ---- */
@@ -184,7 +147,7 @@ static void look_for_delay(device_t *device, const char *node, void *arg)
 
 bool has_fence_delay(xmlNode *cib, const char *target, struct iso_now now)
 {
-    const char *by_priority = cib_option(cib, "priority-fencing-delay");
+    const char *by_priority = cluster_option_in(cib, now, "priority-fencing-delay");
     struct delay_search search = {target, interval_parse(by_priority, NULL) > 0};
 
     cib_devices(cib, NULL, now, look_for_delay, &search);

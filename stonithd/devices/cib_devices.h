@@ -19,10 +19,6 @@ void cib_devices(xmlNode *cib, const char *node, struct iso_now now, cib_device_
 /* Whether a device of any node, or priority-fencing-delay, may delay the fencing of that target. */
 bool has_fence_delay(xmlNode *cib, const char *target, struct iso_now now);
 
-/* Value of a cluster option anywhere in the CIB, NULL = not set. */
-const char *cib_option(xmlNode *cib, const char *name);
-/* The same for a node that does not know the names of Pacemaker 3.0.2. */
-const char *cib_option_formerly(xmlNode *cib, const char *name);
 const xmlNode *cib_node_entry(xmlNode *cib, const char *name); /* of the nodes section, or NULL */
 /* Does the configuration give that node the attribute value? */
 bool cib_node_has_attribute(xmlNode *cib, const char *node, const char *attribute, const char *value);

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
@@ -23,14 +24,14 @@ long long watchdog_timeout_parse(const char *text)
     return CLAMP(ms, 0, TIMEOUT_MAX_MS);
 }
 
-long long watchdog_timeout_of(xmlNode *cib)
+long long watchdog_timeout_of(xmlNode *cib, struct iso_now now)
 {
-    return watchdog_timeout_parse(cib_option(cib, "fencing-watchdog-timeout"));
+    return watchdog_timeout_parse(cluster_option_in(cib, now, "fencing-watchdog-timeout"));
 }
 
-long long watchdog_timeout_formerly(xmlNode *cib)
+long long watchdog_timeout_formerly(xmlNode *cib, struct iso_now now)
 {
-    return watchdog_timeout_parse(cib_option_formerly(cib, "fencing-watchdog-timeout"));
+    return watchdog_timeout_parse(cluster_option_formerly_in(cib, now, "fencing-watchdog-timeout"));
 }
 
 bool sbd_suits(long long sbd, long long timeout_ms)
@@ -190,7 +191,7 @@ bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now)
 
 bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now)
 {
-    return watchdog_timeout_of(cib) != 0 && self_fencing_covers(cib, node, now);
+    return watchdog_timeout_of(cib, now) != 0 && self_fencing_covers(cib, node, now);
 }
 
 /* ---- who can be counted on ---- */
@@ -233,9 +234,9 @@ bool self_fencing_counts_on(xmlNode *cib, const char *node)
     return counts_on(sbd_recorded(cib, node));
 }
 
-unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms)
+unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long timeout_ms, long long own_sbd_ms)
 {
-    long long timeout_ms = watchdog_timeout_of(cib), sbd = sbd_recorded(cib, node);
+    long long sbd = sbd_recorded(cib, node);
 
     if (timeout_ms == 0 || !counts_on(sbd)) {
         return 0;
@@ -272,7 +273,7 @@ char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms
 static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool counted_on)
 {
     GPtrArray *problems = g_ptr_array_new_with_free_func(g_free);
-    long long timeout_ms = watchdog_timeout_of(cib);
+    long long timeout_ms = watchdog_timeout_of(cib, now);
 
     if (timeout_ms == 0) {
         return problems;

@@ -25,9 +25,9 @@ enum {
 /* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout.
  * A value that is no time counts as negative. */
 long long watchdog_timeout_parse(const char *text);
-long long watchdog_timeout_of(xmlNode *cib);
+long long watchdog_timeout_of(xmlNode *cib, struct iso_now now);
 /* The same for a node that knows only the name stonith-watchdog-timeout. */
-long long watchdog_timeout_formerly(xmlNode *cib);
+long long watchdog_timeout_formerly(xmlNode *cib, struct iso_now now);
 /* Is a node with that sbd reset when the timeout is over? */
 bool sbd_suits(long long sbd, long long timeout_ms);
 
@@ -54,8 +54,8 @@ bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now);
 /* Does its record let the node count as reset after some wait? */
 bool self_fencing_counts_on(xmlNode *cib, const char *node);
 /* Seconds after which the node counts as reset; 0: it never does. own_sbd_ms is the local
- * SBD_WATCHDOG_TIMEOUT, 0 if it is not set. */
-unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long own_sbd_ms);
+ * SBD_WATCHDOG_TIMEOUT, 0 if it is not set. timeout_ms is watchdog_timeout_of(). */
+unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long timeout_ms, long long own_sbd_ms);
 /* What follows if that sbd does not suit the timeout, as a sentence; NULL if it does. The caller frees it. */
 char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms);
 /* Those sentences for the nodes that are expected to self-fence, but are not counted on ... */

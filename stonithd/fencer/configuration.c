@@ -10,10 +10,8 @@
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 
-static void update_watchdog(fencer_t *f)
+static void update_watchdog(fencer_t *f, long long ms)
 {
-    long long ms = watchdog_timeout_of(f->cib);
-
     if (ms != f->watchdog_ms) {
         if (ms < 0) {
             log_notice("New watchdog timeout: twice the SBD_WATCHDOG_TIMEOUT of the target");
@@ -163,7 +161,7 @@ static void resume_postponed(fencer_t *f)
 void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
 {
     f->cib = cib;
-    update_watchdog(f);
+    update_watchdog(f, watchdog_timeout_of(cib, now));
     if (section_changed(f, "fencing-topology", &f->topology_text)) {
         topology_read(fencing_topology(f->core), cib_section(cib, "fencing-topology"), on_level_added, f);
     }
@@ -171,12 +169,12 @@ void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
     resume_postponed(f);
 }
 
-void fencer_configure_located(fencer_t *f, xmlNode *cib, const GPtrArray *devices)
+void fencer_configure_located(fencer_t *f, xmlNode *cib, long long watchdog_ms, const GPtrArray *devices)
 {
     struct reading reading = {.fencer = f};
 
     f->cib = cib;
-    update_watchdog(f);
+    update_watchdog(f, watchdog_ms);
     for (guint i = 0; i < devices->len; i++) {
         add_device(g_ptr_array_index(devices, i), f->own_name, &reading);
     }

@@ -249,7 +249,7 @@ static unsigned watchdog_s(void *arg, const char *target)
     if (!fencer_watchdog_covers(f, target)) {
         return 0;
     }
-    unsigned seconds = self_fencing_wait_s(f->cib, target, f->fx->own_sbd_ms(f->arg));
+    unsigned seconds = self_fencing_wait_s(f->cib, target, f->watchdog_ms, f->fx->own_sbd_ms(f->arg));
 
     if (seconds == 0) {
         g_autofree char *problem = self_fencing_problem(target, sbd_recorded(f->cib, target), f->watchdog_ms);

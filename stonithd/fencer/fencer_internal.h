@@ -93,7 +93,7 @@ void fencer_drop_postponed(fencer_t *f);
 
 /* In place of the first fencer_configure(), if the caller has located this node's devices (device_t, which
  * are taken). The levels are left to the caller too. */
-void fencer_configure_located(fencer_t *f, xmlNode *cib, const GPtrArray *devices);
+void fencer_configure_located(fencer_t *f, xmlNode *cib, long long watchdog_ms, const GPtrArray *devices);
 
 /* ---- device_table.c: the devices, and the watchdog's list ---- */
 

@@ -56,7 +56,7 @@ rehearser_t *rehearser_new(xmlNode *cib, struct iso_now now, fence_metadata_fn m
     *r = (rehearser_t){
         .map = device_map_new(cib, now),
         .topology = topology_new(has_attribute, cib),
-        .watchdog_ms = watchdog_timeout_of(cib),
+        .watchdog_ms = watchdog_timeout_of(cib, now),
         .metadata = metadata,
         .arg = arg,
     };

@@ -297,7 +297,7 @@ static void start_node(shell_t *shell, guint index)
             g_ptr_array_add(devices, device);
         }
     }
-    fencer_configure_located(node->fencer, trial->rehearser->excerpt, devices);
+    fencer_configure_located(node->fencer, trial->rehearser->excerpt, trial->rehearser->watchdog_ms, devices);
 }
 
 static void send_request(shell_t *shell)

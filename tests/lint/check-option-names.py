@@ -19,7 +19,7 @@ FOLDERS = ("cib", "lrmd", "pacemaker", "pengine", "stonithd", "tools", "web")
 TABLES = ("cluster_option_table.c", "meta_options.c", "fenced_options.c", "environment.c")
 # page -> the functions whose first literal argument is a name of that page
 READERS = {
-    "cluster-options": r"cluster_option_find|pe_option|pe_sim_option|cib_option\w*|tell_option|"
+    "cluster-options": r"cluster_option_find|pe_option|pe_sim_option|cluster_option_in|tell_option|"
                        r"option_(?:text|ms|true|is_set|bool|seconds)",
     "meta-attributes": r"pe_meta|pe_is_true_meta|add_meta_int|tell_meta",
     "fence-parameters": r"device_param",

@@ -145,7 +145,7 @@ static void print_cluster(struct cluster *c, const char *schema)
     json_text("schema", schema != NULL ? schema : "none");
     json_bool("fencing_is_on", c->s->stonith_enabled);
     json_bool("has_resources", c->s->resources.n > 0);
-    json_bool("self_fences", watchdog_timeout_of(c->s->cib) != 0);
+    json_bool("self_fences", watchdog_timeout_of(c->s->cib, c->s->now) != 0);
     json_bool("panics_when_fenced", same_name(pe_option(c->s, "fencing-reaction"), "panic"));
     json_array("remote_keys");
     json_text(NULL, TLS_NODE_KEY);

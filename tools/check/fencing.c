@@ -313,7 +313,7 @@ void print_fencing(struct cluster *c, const pe_node *target)
 
     note_devices(c, target->name, facts);
     g_hash_table_add(facts, g_strdup_printf("cluster %s %d %lld", s->stonith_action, cluster_timeout_s(s),
-                                            watchdog_timeout_of(s->cib)));
+                                            watchdog_timeout_of(s->cib, s->now)));
     json_object("fencing");
     print_answers(c, target);
     json_text("action", s->stonith_action);

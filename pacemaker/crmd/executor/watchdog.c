@@ -9,6 +9,7 @@
  * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Rule 2 allows for that. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
+#include "pacemaker/common/config/cluster_options.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 
@@ -68,11 +69,17 @@ static bool is_expected(struct crmd *c, const char *node)
 
 /* ---- whether this node may take part ---- */
 
+static const char *configured(struct crmd *c, const char *name)
+{
+    return cluster_option_in(c->lrm->watchdog->cib, c->ops.rule_time(c->arg), name);
+}
+
 static bool has_suitable_record(xmlNode *cib, const char *node, void *arg)
 {
+    const struct crmd *c = arg;
     long long sbd = sbd_recorded(cib, node);
 
-    return sbd != SBD_UNKNOWN && sbd_suits(sbd, watchdog_timeout_of(cib));
+    return sbd != SBD_UNKNOWN && sbd_suits(sbd, c->lrm->watchdog->timeout_ms);
 }
 
 /* Of a node that is away, a record that it wrote itself shows that its fencer follows rule 1. */
@@ -96,7 +103,7 @@ static bool is_exposed(struct crmd *c)
     bool stays_unrecorded = !c->quorate && recorded == SBD_UNKNOWN;
     bool record_promises_more = recorded > 0 && !sbd_suits(c->lrm->watchdog->sbd, recorded);
 
-    return stays_unrecorded || record_promises_more || has_suitable_record(cib, c->name, NULL) ||
+    return stays_unrecorded || record_promises_more || has_suitable_record(cib, c->name, c) ||
            any_cluster_node(cib, may_count_on_all, c);
 }
 
@@ -105,10 +112,10 @@ static bool in_effect(struct crmd *c)
 {
     xmlNode *cib = c->lrm->watchdog->cib;
 
-    if (cib == NULL || bool_parse(cib_option(cib, "fencing-enabled")) == 0) {
+    if (cib == NULL || bool_parse(configured(c, "fencing-enabled")) == 0) {
         return false;
     }
-    return any_cluster_node(cib, has_suitable_record, NULL) || is_exposed(c);
+    return any_cluster_node(cib, has_suitable_record, c) || is_exposed(c);
 }
 
 static bool lacks_sbd(const struct watchdog *w)
@@ -123,7 +130,7 @@ static bool fails_older_fencer(struct crmd *c)
     struct iso_now now = c->ops.rule_time(c->arg);
 
     if (w->former_timeout_ms == 0 || sbd_suits(w->sbd, w->former_timeout_ms) ||
-        bool_parse(cib_option_formerly(w->cib, "fencing-enabled")) == 0) {
+        bool_parse(cluster_option_formerly_in(w->cib, now, "fencing-enabled")) == 0) {
         return false;
     }
     return self_fencing_covers(w->cib, c->name, now) && any_cluster_node(w->cib, may_count_on_all, c);
@@ -328,7 +335,7 @@ static void send_check(struct crmd *c, const char *name, struct contact *remote)
     remote->told = binds_remote(c, remote);
     remote->current = true;
     if (remote->told) {
-        timeout = cib_option(c->lrm->watchdog->cib, "fencing-watchdog-timeout");
+        timeout = configured(c, "fencing-watchdog-timeout");
     }
     c->ops.remote_check_watchdog(c->arg, name, timeout);
 }
@@ -458,9 +465,9 @@ static void reconsider_remotes(struct crmd *c, bool timeout_changed)
     }
 }
 
-static bool asks_for_sbd(const struct watchdog *w)
+static bool asks_for_sbd(struct crmd *c)
 {
-    return w->expected && bool_parse(cib_option(w->cib, "fencing-enabled")) != 0;
+    return c->lrm->watchdog->expected && bool_parse(configured(c, "fencing-enabled")) != 0;
 }
 
 /* When an administrator turns watchdog fencing on and has forgotten sbd on a busy node, its controller exits
@@ -468,17 +475,17 @@ static bool asks_for_sbd(const struct watchdog *w)
 static void take_configuration(struct crmd *c, const xmlNode *configuration)
 {
     struct watchdog *w = c->lrm->watchdog;
-    bool was_asked = asks_for_sbd(w);
+    bool was_asked = asks_for_sbd(c);
     long long old_timeout_ms = w->timeout_ms;
 
     xml_free(w->cib);
     w->cib = xml_new("cib");
     xml_add_copy(w->cib, configuration);
-    w->timeout_ms = watchdog_timeout_of(w->cib);
-    w->former_timeout_ms = watchdog_timeout_formerly(w->cib);
+    w->timeout_ms = watchdog_timeout_of(w->cib, c->ops.rule_time(c->arg));
+    w->former_timeout_ms = watchdog_timeout_formerly(w->cib, c->ops.rule_time(c->arg));
     w->expected = c->name != NULL && is_expected(c, c->name);
     w->sbd = c->ops.sbd_timeout_ms(c->arg);
-    if (!was_asked && asks_for_sbd(w)) {
+    if (!was_asked && asks_for_sbd(c)) {
         w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c);
     }
     reconsider_remotes(c, w->timeout_ms != old_timeout_ms);

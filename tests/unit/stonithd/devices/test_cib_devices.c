@@ -54,7 +54,6 @@ static void test_devices_of_a_cib(void **state)
 
     cib_devices(cib, "node1", (struct iso_now){.epoch = 1000}, note_device, found);
     assert_string_equal(found->str, "p1(fence_a,-) p2(fence_t,1.1.1.1) p6(fence_a,-) ");
-    assert_string_equal(cib_option(cib, "stonith-watchdog-timeout"), "10s");
     assert_true(cib_node_has_attribute(cib, "node1", "rack", "7"));
     assert_false(cib_node_has_attribute(cib, "node2", "rack", "7"));
     assert_string_equal(cib_node_name(cib, 1), "node1");

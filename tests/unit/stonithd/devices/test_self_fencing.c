@@ -41,6 +41,27 @@ static xmlNode *cib_with(const char *timeout, const char *record, const char *de
     return xml_parse(text, NULL);
 }
 
+static unsigned wait_for_a(xmlNode *cib, long long own_sbd_ms)
+{
+    return self_fencing_wait_s(cib, "a", watchdog_timeout_of(cib, (struct iso_now){0}), own_sbd_ms);
+}
+
+/* The fencer must wait as long as the scheduler and the controller expect. */
+static void the_timeout_follows_rules_and_scores(void **state)
+{
+    XML_AUTO xmlNode *cib =
+        xml_parse("<cib><configuration><crm_config>"
+                  "<cluster_property_set score='1'><nvpair name='stonith-watchdog-timeout' value='10s'/>"
+                  "</cluster_property_set><cluster_property_set score='2'>"
+                  "<rule><date_expression operation='lt' end='2001-01-01'/></rule>"
+                  "<nvpair name='stonith-watchdog-timeout' value='20s'/></cluster_property_set>"
+                  "</crm_config></configuration></cib>",
+                  NULL);
+
+    assert_int_equal(watchdog_timeout_of(cib, (struct iso_now){.epoch = 0}), 20000);
+    assert_int_equal(watchdog_timeout_of(cib, (struct iso_now){.epoch = 1700000000}), 10000);
+}
+
 /* The table of fencer.md §8.11. */
 static void no_node_counts_as_reset_before_its_sbd_has_acted(void **state)
 {
@@ -74,7 +95,7 @@ static void no_node_counts_as_reset_before_its_sbd_has_acted(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         XML_AUTO xmlNode *cib = cib_with(cases[i].option, cases[i].record, "", "");
 
-        assert_int_equal(self_fencing_wait_s(cib, "a", cases[i].own_ms), cases[i].wait_s);
+        assert_int_equal(wait_for_a(cib, cases[i].own_ms), cases[i].wait_s);
     }
     assert_int_equal(watchdog_timeout_parse(NULL), 0);
     assert_int_equal(watchdog_timeout_parse(""), 0);
@@ -87,7 +108,7 @@ static void a_value_that_is_no_time_counts_as_negative(void **state)
     for (size_t i = 0; i < G_N_ELEMENTS(values); i++) {
         XML_AUTO xmlNode *cib = cib_with(values[i], "7s", "", "");
 
-        assert_int_equal(self_fencing_wait_s(cib, "a", 5000), 14);
+        assert_int_equal(wait_for_a(cib, 5000), 14);
     }
 }
 
@@ -188,6 +209,7 @@ static void the_administrator_is_warned_of_each_covered_machine_with_a_bad_recor
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(the_timeout_follows_rules_and_scores),
         cmocka_unit_test(no_node_counts_as_reset_before_its_sbd_has_acted),
         cmocka_unit_test(a_value_that_is_no_time_counts_as_negative),
         cmocka_unit_test(only_a_missing_or_slow_sbd_is_unsuitable),
