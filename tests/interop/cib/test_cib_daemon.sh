@@ -31,7 +31,7 @@ stop() { # signal
     wait $daemon 2>/dev/null
 }
 
-plan 29
+plan 30
 start
 result "starts without a configuration"
 
@@ -125,19 +125,24 @@ change() { # number, operation, section, element
     echo "<cib_command t='cib' cib_op='cib_$2' cib_callid='$1' cib_callopt='4104'" \
         "cib_section='$3'>$(data "$4")"
 }
-{
+changes_of() { # the client's name
+    echo "<cib_command t='cib' cib_op='register' cib_clientname='$1' cib_callopt='4096'/>"
     echo '<cib-callback cib_op="cib_notify" cib_notify_type="cib_diff_notify" cib_notify_activate="1"' \
         'cib_notify_only="configuration"/>'
     change 1 modify status '<node_state id="7" uname="seven"/>'
     change 2 modify nodes '<node id="7" uname="seven"/>'
     change 3 delete status '<node_state id="7"/>'
     change 4 delete nodes '<node id="7"/>'
-} | raw cib_rw >$work/raw
+}
+changes_of crmd | raw cib_rw >$work/raw
 [ "$(grep -c 'cib_callid="[1-4]".*cib_rc="0"' $work/raw)" = 4 ] &&
     [ "$(grep '^event <notify' $work/raw | grep -o 'cib_op="[a-z_]*"' | tr '\n' ' ')" = \
         'cib_op="cib_modify" cib_op="cib_delete" ' ] &&
     ! grep '^event <notify' $work/raw | grep -q 'path="/cib/status'
-result "who cares for the configuration only is told of nothing else"
+result "who cares for the configuration only is not told what a daemon writes into the status"
+changes_of cibadmin | raw cib_rw >$work/raw
+[ "$(grep '^event <notify' $work/raw | grep -c 'path="/cib/status')" = 2 ]
+result "but is told of edits from outside"
 echo '<cib_command t="cib" cib_op="cib_erase" cib_callid="1" cib_callopt="4096"/>' | raw cib_ro |
     grep -q 'cib_rc="-13"'
 result "the unprivileged channel cannot change anything"
