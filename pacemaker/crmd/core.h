@@ -75,7 +75,7 @@ struct crmd_fence_event {       /* st_notify_fence */
     int exit_status, status;
     int legacy_rc;              /* 0 or -errno */
     bool target_joined;         /* it came back while the operation went on */
-    int age_ms;                 /* it began at least so long ago, if this node is the target; 0 = unknown */
+    int age_ms;                 /* it began at least so long ago; 0 = unknown */
 };
 
 /* One attribute update for the attribute manager. */

@@ -76,7 +76,7 @@ typedef struct {
     const fence_result_t *result;
     const xmlNode *xml;           /* the notification, NULL for DISCONNECT */
     bool target_joined;           /* it came back while the operation went on */
-    int age_ms;                   /* of the operation, if this node is its target; 0 = unknown */
+    int age_ms;                   /* of the operation; 0 = unknown */
 } stonith_event_t;
 
 typedef void (*stonith_event_fn)(stonith_client_t *client, const stonith_event_t *event, void *arg);

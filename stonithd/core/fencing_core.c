@@ -86,7 +86,7 @@ static void report_end(fencing_op_t *op, const fence_message_t *broadcast)
     fencing_t *f = op->fencing;
 
     op_reply_client(op, broadcast);
-    op_notify_end(op, same_word(op->target, f->own_name) ? broadcast->age_ms : 0);
+    op_notify_end(op, broadcast->age_ms);
     notify_history(f);
     finish_merged(op, broadcast);
     resume_predecessors(op);

@@ -576,6 +576,14 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
     }
 }
 
+/* No fencer sees a remote node return. */
+static bool has_connected_since(struct crmd *c, const struct crmd_fence_event *event)
+{
+    const peer_t *remote = peers_find_remote(c->peers, event->target);
+
+    return remote != NULL && remote->when_member > c->ops.wall(c->arg) - event->age_ms / 1000;
+}
+
 /* Of what others asked for, an earlier DC or a user, only the fencer knows when it began. The same holds for
  * our own requests before the last. */
 static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
@@ -586,10 +594,12 @@ static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
     if (own_client(c, event) && !may_be_earlier) {
         return count_as_reboot(c, event->target) || has_lived_since(c, event->target);
     }
-    if (event->target_joined) {
+    bool is_back = event->target_joined || has_connected_since(c, event);
+
+    if (is_back) {
         log_notice("Node %s came back while it was being fenced: it does not count as down", event->target);
     }
-    return event->target_joined;
+    return is_back;
 }
 
 void crmd_fence_notify(crmd_t *c, const struct crmd_fence_event *event)

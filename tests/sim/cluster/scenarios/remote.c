@@ -1,4 +1,5 @@
 /* Scenarios of remote nodes, guest nodes and bundles. */
+#include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/scenarios/common.h"
 
@@ -518,6 +519,47 @@ static bool source_reboots_unseen(struct world *c)
            reached(c, "is under way on");
 }
 
+static const struct plan with_remote_retried = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 120};
+
+/* A stopped remote node is rebooted by hand. Returns it when it serves again, and the agent has yet to answer. */
+static struct host *serve_before_the_answer(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    admin_role(dc_of(c), REMOTE_NAME, "Stopped");
+    seconds(c, 60);
+    c->fence->devices[0].waits_s = 25;
+    c->plan.boot_ms = 2000;
+    admin_fence(dc_of(c), REMOTE_NAME);
+    seconds(c, 8);
+    c->fence->devices[0].waits_s = 0;
+    admin_role(dc_of(c), REMOTE_NAME, "Started");
+    seconds(c, 12);
+    expect(c, far->fencings == 1 && far->successes_reported == 0 && host_of(c, "single1") == far,
+           "the node does not serve before the answer");
+    return far;
+}
+
+static bool answer_comes_after_the_return(struct world *c)
+{
+    struct host *far = serve_before_the_answer(c);
+
+    seconds(c, 60);
+    return reached(c, "came back while it was being fenced") &&
+           expect(c, far->fencings == 1 && host_of(c, "single1") == far, "the node was not left alone");
+}
+
+static bool second_request_comes_before_the_answer(struct world *c)
+{
+    struct host *far = serve_before_the_answer(c);
+
+    admin_fence(not_dc(c), REMOTE_NAME);
+    seconds(c, 60);
+    return expect(c, far->fencings == 2, "the earlier reboot has counted for the second request");
+}
+
 const struct scenario remote_scenarios[] = {
     {"remote/migration-source-reboots", 52, 3, &moving_far_slowly, source_reboots_unseen,
      "a half-received guest is stopped although its source is connected again, and not fenced"},
@@ -559,5 +601,9 @@ const struct scenario remote_scenarios[] = {
      "a resource ordered after one on a remote node waits for the pending connection"},
     {"remote/migration-target-stays-lost", 109, 3, &moving_out_of_reach, target_of_a_migration_stays_lost,
      "a remote node to which a service has migrated is lost and does not return"},
+    {"remote/back-before-the-answer", 110, 3, &with_remote_retried, answer_comes_after_the_return,
+     "a remote node that was rebooted by hand serves again when the agent answers"},
+    {"remote/fenced-again", 110, 3, &with_remote_retried, second_request_comes_before_the_answer,
+     "that node is to be fenced again before the agent has answered"},
     {0},
 };

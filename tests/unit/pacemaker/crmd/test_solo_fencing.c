@@ -276,6 +276,17 @@ static void a_fenced_remote_node_is_soon_looked_at_again(void **state)
     assert_true(cib_has("//node_state[@id='far'][@in_ccm='false']"));
 }
 
+static void a_remote_node_that_has_connected_since_the_request_is_not_down(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    pass(10000);
+    notify(.target = "far", .age_ms = 12000);
+    assert_true(cib_has("//node_state[@id='far'][@in_ccm='true'][not(@node_fenced)]"));
+    notify(.target = "far", .age_ms = 10000);
+    assert_true(cib_has("//node_state[@id='far'][@in_ccm='false'][@node_fenced]"));
+}
+
 /* ---- failures ---- */
 
 static void a_node_is_assumed_unused_only_if_unseen_and_without_a_device(void **state)
@@ -818,6 +829,7 @@ int main(void)
         cmocka_unit_test(a_fenced_member_is_not_unfenced_while_it_stops),
         cmocka_unit_test(a_node_that_was_never_seen_is_fenced_only_once),
         cmocka_unit_test(a_fenced_remote_node_is_soon_looked_at_again),
+        cmocka_unit_test(a_remote_node_that_has_connected_since_the_request_is_not_down),
         cmocka_unit_test(a_node_is_assumed_unused_only_if_unseen_and_without_a_device),
         cmocka_unit_test(attempts_are_limited_for_each_target_until_one_succeeds),
         cmocka_unit_test(a_new_dc_knows_the_failures_under_the_last),
