@@ -21,6 +21,7 @@
 #define CONNECT_TRIES 1860u     /* ... and gets as long as upstream gives it */
 #define MESSAGES_PER_FLUSH 200u
 #define EVENTS_PER_DISPATCH 50u
+#define MEMBERSHIP_MAX 384      /* what cpg_membership_get() may write, whatever it is told */
 
 long long cluster_now(void)
 {
@@ -317,14 +318,38 @@ static cs_error_t local_get(cluster_t *cluster)
     return rc == CS_OK && id == 0 ? CS_ERR_NOT_EXIST : rc;
 }
 
-static cs_error_t join(cluster_t *cluster)
+static struct cpg_name name_of_group(const char *group)
 {
     struct cpg_name name = {0};
-    size_t length = strnlen(cluster->group, CPG_MAX_NAME_LENGTH - 1);
+    size_t length = strnlen(group, CPG_MAX_NAME_LENGTH - 1);
+
+    memcpy(name.value, group, length);
+    name.length = (uint32_t)length + 1;     /* with the NUL */
+    return name;
+}
+
+bool cluster_group_lacks(const cluster_t *cluster, const char *group, uint32_t id)
+{
+    struct cpg_name name = name_of_group(group);
+    struct cpg_address members[MEMBERSHIP_MAX];
+    int count = MEMBERSHIP_MAX;
+
+    if (cpg_membership_get(cluster->cpg, &name, members, &count) != CS_OK) {
+        return false;
+    }
+    for (int i = 0; i < count; i++) {
+        if (members[i].nodeid == id) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static cs_error_t join(cluster_t *cluster)
+{
+    struct cpg_name name = name_of_group(cluster->group);
     cs_error_t rc = CS_OK;
 
-    memcpy(name.value, cluster->group, length);
-    name.length = (uint32_t)length + 1;     /* with the NUL */
     for (unsigned try = 1; try <= CONNECT_TRIES; try++) {
         rc = cpg_join(cluster->cpg, &name);
         if (!again(rc) || !mainloop_pause(CONNECT_PAUSE_MS)) {

@@ -49,6 +49,9 @@ int cluster_send(cluster_t *cluster, const peer_t *to, enum cluster_msg_type des
 int cluster_track_quorum(cluster_t *cluster);
 bool cluster_has_quorum(const cluster_t *cluster);
 
+/* Has that node no process in another daemon's group? False also if corosync does not say. */
+bool cluster_group_lacks(const cluster_t *cluster, const char *group, uint32_t id);
+
 /* Does corosync run on this node, even if it is busy or refuses us? */
 bool cluster_is_running(void);
 

@@ -369,7 +369,7 @@ static void ask_peer(fencing_op_t *op, fencing_peer_t *peer)
     } else {
         watchdog_end(op);
         op_arm(op, TIMER_DEVICE, (unsigned)timeout_s);
-        watchdog_begin_beside(op);
+        watchdog_begin_beside(op, op_peer_delay(op, peer));
     }
     op_send_execute(op, peer->host, device, op_agent_timeout(op, peer, device));
 }
@@ -544,6 +544,15 @@ void fencing_peer_joined(fencing_t *f, const char *node)
             op->target_joined = true;
             watchdog_event(op, is_upstream ? UPSTREAM_RETURNS : TARGET_RETURNS);
         }
+    }
+}
+
+void fencing_node_restarted(fencing_t *f, const char *node)
+{
+    for (GList *item = f->order.head; item != NULL; item = item->next) {
+        fencing_op_t *op = item->data;
+
+        op->target_joined = op->target_joined || same_word(op->target, node);
     }
 }
 

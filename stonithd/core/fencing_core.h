@@ -151,6 +151,9 @@ void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer);
 
 /* A node has joined the ring, or its fencer has joined the others. */
 void fencing_peer_joined(fencing_t *fencing, const char *node);
+/* A node was lost together with its fencer, and is back in the ring without Pacemaker. Had it only been cut
+ * off, Pacemaker would be back too. So a wait for its watchdog goes on. */
+void fencing_node_restarted(fencing_t *fencing, const char *node);
 void fencing_peer_left(fencing_t *fencing, const char *node);    /* its fencer */
 void fencing_member_left(fencing_t *fencing, const char *node);  /* the ring */
 /* A node's fencer reports the id of its kernel's boot; NULL: it does not. */

@@ -62,8 +62,9 @@ void op_stop_following(fencing_op_t *op);
 void watchdog_begin(fencing_op_t *op, enum watchdog_state if_asked, unsigned seconds);
 /* No device is left. It begins a wait, and orders the target to reset itself. */
 void watchdog_take_over(fencing_op_t *op, enum watchdog_state if_ordered, unsigned seconds);
-/* The wait runs beside a peer's timeout, if the target is certain to be reset. */
-void watchdog_begin_beside(fencing_op_t *op);
+/* The wait runs beside a peer's timeout, if the target is certain to be reset. The peer may
+ * wait for delay_s. */
+void watchdog_begin_beside(fencing_op_t *op, long long delay_s);
 /* The devices have used up their time. True: the target is lost, and the wait for its watchdog has begun. */
 bool watchdog_follows_timeout(fencing_op_t *op);
 bool watchdog_has_replaced_timeout(const fencing_op_t *op);
@@ -93,6 +94,7 @@ fencing_peer_t *op_choose_peer(fencing_op_t *op, bool *wait);
 int op_agent_timeout(const fencing_op_t *op, const fencing_peer_t *peer, const char *device);
 int op_device_timeout(const fencing_op_t *op, const fencing_peer_t *peer, const char *device);
 int op_peer_timeout(const fencing_op_t *op, const fencing_peer_t *peer);
+long long op_peer_delay(const fencing_op_t *op, const fencing_peer_t *peer);   /* the longest, in all */
 int op_total_timeout(const fencing_op_t *op, const fencing_peer_t *peer);
 bool op_device_required(const fencing_op_t *op, const char *device);
 

@@ -271,6 +271,16 @@ int op_peer_timeout(const fencing_op_t *op, const fencing_peer_t *peer)
     return total == 0 ? op->base_timeout_s : total > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : (int)total;
 }
 
+long long op_peer_delay(const fencing_op_t *op, const fencing_peer_t *peer)
+{
+    long long total = op->delay_s;
+
+    for (guint i = 0; i < peer->devices->len; i++) {
+        total += ((const fencing_device_t *)peer->devices->pdata[i])->phase[op->phase].delay_max_s;
+    }
+    return op->delay_s < 0 ? 0 : total;
+}
+
 /* The device as the first peer that has it knows it. */
 static const fencing_device_t *first_device(const fencing_op_t *op, const char *id)
 {

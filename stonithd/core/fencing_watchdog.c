@@ -60,10 +60,15 @@ bool watchdog_would_not_act(const fencing_op_t *op)
     return !g_str_has_prefix(op_client(op), CONTROLLER_CLIENT) && f->ops->is_remote(f->arg, op->target);
 }
 
-/* Its sbd resets it whatever the devices do. With levels, the administrator has said what counts. */
-static bool is_lost_without_levels(const fencing_op_t *op)
+/* Its sbd resets it whatever the devices do. With levels, the administrator has said what counts. A node
+ * without a record is only assumed to have sbd, which is not enough while a device may yet work. */
+static bool is_lost_with_sbd(const fencing_op_t *op)
 {
-    return action_fences(op->asked_action) && !op_uses_topology(op) && !op->target_joined && !is_member(op);
+    fencing_t *f = op->fencing;
+    bool is_lost = !op->target_joined && !is_member(op);
+
+    return action_fences(op->asked_action) && !op_uses_topology(op) && is_lost &&
+           f->ops->sbd_is_known(f->arg, op->target);
 }
 
 /* Neither the operation nor its clients may give up before a watchdog that takes longer than their timeout,
@@ -97,16 +102,17 @@ void watchdog_end(fencing_op_t *op)
     op_disarm(op, TIMER_BESIDE);
 }
 
-/* This wait can end before a device that works has cut the power, so it needs more than the others: a record
- * of the target's sbd, and a second node on this side. One node of two may have lost nothing but its peer. */
-void watchdog_begin_beside(fencing_op_t *op)
+/* This wait can end before a device that works has cut the power, so it needs a second node on this side.
+ * One node of two may have lost nothing but its peer. And it must outlast the peer's delay, because nothing
+ * withdraws a command: the agent would hit the node in its next life. */
+void watchdog_begin_beside(fencing_op_t *op, long long delay_s)
 {
     fencing_t *f = op->fencing;
-    bool is_certain = is_lost_without_levels(op) && f->ops->active_peers(f->arg) > 1 &&
-                      f->ops->sbd_is_known(f->arg, op->target) && !f->ops->is_remote(f->arg, op->target);
+    bool is_certain =
+        is_lost_with_sbd(op) && f->ops->active_peers(f->arg) > 1 && !f->ops->is_remote(f->arg, op->target);
     unsigned seconds = is_certain ? needed_s(op) : 0;
 
-    if (seconds > 0) {
+    if (seconds > delay_s) {
         log_notice(
             "%s has left the cluster: it counts as fenced by its watchdog in %us, unless %s answers first",
             op->target, seconds, op->asked_peer);
@@ -136,7 +142,7 @@ void watchdog_take_over(fencing_op_t *op, enum watchdog_state if_ordered, unsign
 
 bool watchdog_follows_timeout(fencing_op_t *op)
 {
-    bool has_its_turn = !watchdog_has_replaced_timeout(op) && is_lost_without_levels(op);
+    bool has_its_turn = !watchdog_has_replaced_timeout(op) && is_lost_with_sbd(op);
     unsigned seconds = has_its_turn ? needed_s(op) : 0;
 
     if (seconds == 0 || watchdog_would_not_act(op)) {

@@ -114,6 +114,11 @@ static const char *boot_id(void *arg)
     return id;
 }
 
+static bool runs_pacemaker(void *arg, uint32_t id)
+{
+    return !cluster_group_lacks(connection, "cib", id);
+}
+
 static const fencer_effects_t effects = {
     .send = send_to_peer,
     .reply = fenced_reply,
@@ -132,6 +137,7 @@ static const fencer_effects_t effects = {
     .own_sbd_ms = own_sbd_ms,
     .reset_self = reset_self,
     .boot_id = boot_id,
+    .runs_pacemaker = runs_pacemaker,
 };
 
 /* ---- peers ---- */

@@ -273,6 +273,7 @@ fencer_t *fencer_new(const char *own_name, int pid, peers_t *peers, const fencer
         .arg = arg,
         .own_name = g_strdup(own_name),
         .peers = peers,
+        .went_dark = g_hash_table_new(NULL, NULL),
         .ring = g_hash_table_new_full(NULL, NULL, NULL, g_free),
         .watchdog_targets = g_ptr_array_new_with_free_func(g_free),
         .device_by_id = g_hash_table_new(g_str_hash, g_str_equal),
@@ -316,6 +317,7 @@ void fencer_free(fencer_t *f)
     fencer_drop_postponed(f);
     g_hash_table_unref(f->agents);
     g_hash_table_unref(f->ring);
+    g_hash_table_unref(f->went_dark);
     g_ptr_array_unref(f->devices);
     g_hash_table_unref(f->device_by_id);
     g_ptr_array_unref(f->watchdog_targets);

@@ -62,6 +62,8 @@ typedef struct {
     void (*reset_self)(void *arg);      /* the order that caused it is never answered */
     /* Differs after each boot of this node. It may be NULL, and may return NULL. */
     const char *(*boot_id)(void *arg);
+    /* False only if that member of the ring is known to have no CIB manager. For fencer_on_ring(). */
+    bool (*runs_pacemaker)(void *arg, uint32_t id);
 } fencer_effects_t;
 
 /* peers is the shell's cache of the fencers' process group; NULL makes a stand-alone fencer. */

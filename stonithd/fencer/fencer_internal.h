@@ -13,10 +13,11 @@ struct fencer {
     const fencer_effects_t *fx;
     void *arg;
     char *own_name;
-    peers_t *peers;      /* NULL: stand-alone */
-    GHashTable *ring;    /* node id -> its name in corosync, or NULL */
-    bool poke_under_way; /* the own one has not come back yet */
-    bool silent;         /* it is being freed, and sends nothing any more */
+    peers_t *peers;        /* NULL: stand-alone */
+    GHashTable *ring;      /* node id -> its name in corosync, or NULL */
+    GHashTable *went_dark; /* ids of the nodes that the ring has lost together with their fencers */
+    bool poke_under_way;   /* the own one has not come back yet */
+    bool silent;           /* it is being freed, and sends nothing any more */
 
     fencing_t *core; /* the operations and the levels */
     fencing_ops_t core_ops;

@@ -105,13 +105,23 @@ static void node_joined(fencer_t *f, const char *node)
     commands_peer_joined(f, node);
 }
 
-static void node_left(fencer_t *f, const char *node)
+static void member_joined(fencer_t *f, gpointer id, const char *node)
+{
+    if (g_hash_table_remove(f->went_dark, id) && !f->fx->runs_pacemaker(f->arg, GPOINTER_TO_UINT(id))) {
+        fencing_node_restarted(f->core, node);
+        commands_peer_joined(f, node);
+    } else {
+        node_joined(f, node);
+    }
+}
+
+static void member_left(fencer_t *f, gpointer id, const char *node)
 {
     fencing_member_left(f->core, node);
 }
 
 static void report_missing(fencer_t *f, GHashTable *ring, GHashTable *other,
-                           void (*report)(fencer_t *f, const char *node))
+                           void (*report)(fencer_t *f, gpointer id, const char *node))
 {
     GHashTableIter iter;
     gpointer id, name;
@@ -119,7 +129,7 @@ static void report_missing(fencer_t *f, GHashTable *ring, GHashTable *other,
     g_hash_table_iter_init(&iter, ring);
     while (g_hash_table_iter_next(&iter, &id, &name)) {
         if (!g_hash_table_contains(other, id) && member_name(f, id, name) != NULL) {
-            report(f, member_name(f, id, name));
+            report(f, id, member_name(f, id, name));
         }
     }
 }
@@ -132,8 +142,8 @@ void fencer_on_ring(fencer_t *f, const uint32_t *ids, const char *const *names, 
     for (size_t i = 0; i < count; i++) {
         g_hash_table_insert(f->ring, GUINT_TO_POINTER(ids[i]), g_strdup(names[i]));
     }
-    report_missing(f, before, f->ring, node_left);
-    report_missing(f, f->ring, before, node_joined);
+    report_missing(f, before, f->ring, member_left);
+    report_missing(f, f->ring, before, member_joined);
 }
 
 /* Lets the peers learn this node's name and boot. One poke serves every peer that joins the group before it
@@ -153,7 +163,11 @@ void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *pee
 
     /* A node without a name in corosync.conf is recognized only by its first message. */
     if ((was_absent || what == PEER_NAME) && active_fencer(peer)) {
+        g_hash_table_remove(f->went_dark, GUINT_TO_POINTER(peer->id));
         node_joined(f, peer->name);
+    }
+    if (what == PEER_PROCESSES && peer->went_dark) {
+        g_hash_table_add(f->went_dark, GUINT_TO_POINTER(peer->id));
     }
     if (what == PEER_REMOVED) { /* a fencer's cache drops every peer that leaves */
         fencing_peer_left(f->core, peer->name);

@@ -194,6 +194,11 @@ void fenced_take_ring(void *daemon, void *ids)
     }
 }
 
+static bool runs_pacemaker(void *arg, uint32_t id)
+{
+    return daemon_of(&host_of(arg)->cluster->host[id - 1], BASED)->connected;
+}
+
 static void on_peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer_state old_state,
                             uint32_t old_processes, void *arg)
 {
@@ -413,6 +418,7 @@ static const fencer_effects_t effects = {
     .own_sbd_ms = own_sbd_ms,
     .reset_self = reset_self,
     .boot_id = boot_id,
+    .runs_pacemaker = runs_pacemaker,
 };
 
 static void begin(void *owner, void *data)

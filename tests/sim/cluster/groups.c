@@ -143,7 +143,9 @@ static void on_totem_conf(void *ctx, struct cpg_conn *conn, const struct totem_r
     struct daemon *d = conn->user;
 
     if (d->part == FENCED) {
-        daemon_post(d, COROSYNC, fenced_take_ring,
+        uint64_t now = S(ctx)->now, with_the_last = MAX(d->host->channel[COROSYNC][FENCED], now);
+
+        daemon_task(d, with_the_last - now, fenced_take_ring,
                     g_array_append_vals(g_array_new(false, false, sizeof *members), members, (guint)count),
                     (GDestroyNotify)g_array_unref);
     }

@@ -28,7 +28,7 @@
 enum event {
     LEAVES,           /* the target is cut off */
     RETURNS,          /* ... and is back in time, with its fencer if that ran */
-    RETURNS_REBOOTED, /* ... or after a reboot, as yet without a fencer */
+    RETURNS_REBOOTED, /* ... or after a reboot, as yet without Pacemaker */
     FENCER_ENDS,
     FENCER_STARTS,
     REPORTS_BOOT, /* the poke of a fencer that has joined */
@@ -84,6 +84,7 @@ static struct {
     /* The target. */
     bool in_ring, fencer_runs, owes_poke, has_order;
     long long left_at;
+    bool left_with_fencer;
     unsigned boot, sbd_s; /* sbd_s 0: it has no sbd */
     bool was_off;         /* since the request */
     const char *agent_on; /* the node that runs an agent, or NULL */
@@ -277,6 +278,7 @@ static void leave(bool with_fencer)
     w.trip = w.trip == NO_TRIP && w.has_order ? LEFT_WITH_ORDER : OTHER_TRIP;
     w.in_ring = false;
     w.left_at = w.now;
+    w.left_with_fencer = with_fencer;
     if (with_fencer) {
         fencer_goes();
     }
@@ -290,7 +292,11 @@ static void come_back(void)
     if (w.fencer_runs) {
         fencer_comes();
     }
-    fencing_peer_joined(w.core, TARGET);
+    if (w.left_with_fencer && !w.fencer_runs) {
+        fencing_node_restarted(w.core, TARGET);
+    } else {
+        fencing_peer_joined(w.core, TARGET);
+    }
 }
 
 static void report_boot(void)
@@ -466,7 +472,7 @@ static void begin(const order_t *order)
     w.now = w.left_at = w.boot = 1;
     w.sbd_s = WATCHDOG_S;
     w.in_ring = order->presence != IS_LOST;
-    w.fencer_runs = order->presence != LACKS_FENCER;
+    w.fencer_runs = w.left_with_fencer = order->presence != LACKS_FENCER;
     w.core = fencing_new("node1", "pacemaker-fenced.1", &effects, NULL);
     w.core->watchdog_rules = order->rules;
     if (order->devices->has_levels) {

@@ -475,7 +475,7 @@ static void the_wait_runs_beside_each_peer_until_that_answers(void **state)
 
 static void the_wait_beside_a_device_needs_every_condition(void **state)
 {
-    enum { ALL, NO_RECORD, NOT_COVERED, MEMBER, WAS_BACK, ALONE, REMOTE, LEVELS, UNFENCING, CASES };
+    enum { ALL, NO_RECORD, NOT_COVERED, MEMBER, WAS_BACK, ALONE, REMOTE, LEVELS, UNFENCING, DELAYED, CASES };
 
     for (int lacking = ALL; lacking < CASES; lacking++) {
         start_over();
@@ -485,12 +485,13 @@ static void the_wait_beside_a_device_needs_every_condition(void **state)
         world.lost_is_member = lacking == MEMBER;
         world.peers = lacking == ALONE ? 1 : 2;
         world.remote = lacking == REMOTE ? "node3" : NULL;
+        world.asked_delay_s = lacking == DELAYED ? 3 : 2;
         if (lacking == LEVELS) {
             level("node3", 1, "a");
         }
         ask_as("pacemaker-controld.7", "node3", lacking == UNFENCING ? "on" : "off");
         fencing_peer_joined(world.fencing, lacking == WAS_BACK ? "node3" : "node4");
-        answer("node1", VERIFIED("a"));
+        answer("node1", DEVICE_WITH("a", "st_delay_max='2'"));
         answer("node2", "");
         assert_non_null(world.timers[TIMER_DEVICE]);
         assert_int_equal(world.timers[TIMER_BESIDE] != NULL, lacking == ALL);
@@ -519,6 +520,7 @@ static void a_lost_node_is_left_to_its_watchdog_after_a_timeout(void **state)
 {
     for (int of_agent = 0; of_agent <= 1; of_agent++) {
         start_over();
+        world.sbd_is_known = true;
         ask_for_a_lost_node("off");
         if (of_agent) {
             done("node2", "a", 1, EXEC_TIMEOUT);
@@ -532,18 +534,33 @@ static void a_lost_node_is_left_to_its_watchdog_after_a_timeout(void **state)
     }
 }
 
-static void a_timeout_stays_a_failure_where_sbd_would_not_act(void **state)
+static void a_timeout_stays_a_failure_unless_sbd_is_known_to_act(void **state)
 {
-    world.remote = "node3";
-    ask_for_a_lost_node("off");
-    ring(TIMER_TOTAL);
-    expect(TIMED_OUT("off", TOTAL_TIMEOUT));
+    enum { REMOTE, MEMBER, NO_RECORD, CASES };
 
-    start_over();
-    world.lost_is_member = true;
-    ask_for_a_lost_node("off");
-    ring(TIMER_TOTAL);
-    expect(TIMED_OUT("off", TOTAL_TIMEOUT));
+    for (int which = REMOTE; which < CASES; which++) {
+        start_over();
+        world.remote = which == REMOTE ? "node3" : NULL;
+        world.lost_is_member = which == MEMBER;
+        world.sbd_is_known = which != NO_RECORD;
+        ask_for_a_lost_node("off");
+        ring(TIMER_TOTAL);
+        expect(TIMED_OUT("off", TOTAL_TIMEOUT));
+    }
+}
+
+static void nothing_is_merged_after_a_restart_although_the_wait_goes_on(void **state)
+{
+    world.watchdog_s = 5;
+    world.lost = "node3";
+    under_way("off", "", "");
+    fencing_node_restarted(world.fencing, "node4");
+    ask_as("other.2", "node3", "off");
+    expect_steps("");
+    fencing_node_restarted(world.fencing, "node3");
+    ask_as("other.3", "node3", "off");
+    ring(TIMER_DEVICE);
+    expect_steps(QUERY("off") SUCCEEDED("off"));
 }
 
 int main(void)
@@ -584,7 +601,8 @@ int main(void)
         TEST(the_wait_beside_a_device_needs_every_condition),
         TEST(a_device_goes_on_if_the_wait_beside_it_no_longer_counts),
         TEST(a_lost_node_is_left_to_its_watchdog_after_a_timeout),
-        TEST(a_timeout_stays_a_failure_where_sbd_would_not_act),
+        TEST(a_timeout_stays_a_failure_unless_sbd_is_known_to_act),
+        TEST(nothing_is_merged_after_a_restart_although_the_wait_goes_on),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -157,6 +157,11 @@ static long long fx_own_sbd_ms(void *arg)
     return 4000;
 }
 
+static bool fx_runs_pacemaker(void *arg, uint32_t id)
+{
+    return shell.peers_run_pacemaker;
+}
+
 static void fx_reset_self(void *arg)
 {
     tell("reset\n");
@@ -193,6 +198,7 @@ int shell_begin(void **state)
         .run_agent = fx_run_agent,
         .own_sbd_ms = fx_own_sbd_ms,
         .reset_self = fx_reset_self,
+        .runs_pacemaker = fx_runs_pacemaker,
     };
     shell.fencer = fencer_new("node1", 1, own.peers, &shell.effects, NULL);
     return 0;
@@ -428,6 +434,12 @@ void leaves(const char *node)
 
     peers_set_processes(own.peers, peer, 0);
     fencer_on_peer_change(shell.fencer, PEER_PROCESSES, peer, PEER_PROC_CPG);
+}
+
+void goes_dark(const char *node)
+{
+    peers_find(own.peers, 0, node)->went_dark = true;
+    leaves(node);
 }
 
 void agent_ends(const char *device, proc_result_t end)

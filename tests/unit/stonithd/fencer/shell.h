@@ -45,6 +45,7 @@ extern struct shell {
     /* Set by the test. */
     fencer_effects_t effects;
     bool has_watchdog_agent;
+    bool peers_run_pacemaker;
     int64_t clock_step_s; /* of the wall clock */
 
     /* The effects so far. */
@@ -77,6 +78,7 @@ void loop_back(void);
 void joins(const char *node);
 void joins_unnamed(const char *node); /* its name comes with its first message */
 void leaves(const char *node);
+void goes_dark(const char *node); /* its fencer leaves because the ring has lost it */
 void pass(unsigned seconds);
 /* These end the device's oldest run. */
 void agent_ends(const char *device, proc_result_t end);

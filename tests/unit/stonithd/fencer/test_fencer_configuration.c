@@ -306,16 +306,16 @@ static void a_change_of_existing_defaults_takes_devices_away(void **state)
 }
 
 /* How node1's fencing of node3 ends, if no fencer has a device. "-": it has not ended after 60 s. */
-static const char *outcome_with_ring(const char *name_of_3, size_t members, size_t members_later)
+static const char *outcome_with_ring(const char *name_of_3, size_t members, size_t members_later,
+                                     void (*node3_leaves)(const char *node))
 {
     static const uint32_t ids[] = {1, 2, 3};
     const char *const names[] = {"node1", "node2", name_of_3};
 
-    start_over();
     configure(TIMEOUT("20"));
     fencer_on_ring(shell.fencer, ids, names, members);
     leaves("node2");
-    leaves("node3");
+    node3_leaves("node3");
     client_asks("st_fence", "");
     loop_back(); /* the query */
     loop_back(); /* the answer */
@@ -324,7 +324,18 @@ static const char *outcome_with_ring(const char *name_of_3, size_t members, size
     for (int i = 0; i < 60 && !same_text(field(shell.sent, "st_op"), "st_notify"); i++) {
         pass(1);
     }
-    return field(shell.sent, "rc-code");
+    static char outcome[2];
+
+    g_strlcpy(outcome, field(shell.sent, "rc-code"), sizeof(outcome));
+    start_over();
+    return outcome;
+}
+
+static void a_wait_goes_on_only_for_a_node_that_is_back_without_pacemaker(void **state)
+{
+    assert_string_equal(outcome_with_ring("node3", 2, 3, goes_dark), "0");
+    shell.peers_run_pacemaker = true;
+    assert_string_equal(outcome_with_ring("node3", 2, 3, goes_dark), "1");
 }
 
 static void only_a_node_outside_the_ring_is_left_to_its_watchdog(void **state)
@@ -332,10 +343,10 @@ static void only_a_node_outside_the_ring_is_left_to_its_watchdog(void **state)
     for (int unnamed = 0; unnamed <= 1; unnamed++) {
         const char *name = unnamed ? NULL : "NODE3";
 
-        assert_string_equal(outcome_with_ring(name, 2, 2), "0");
-        assert_string_equal(outcome_with_ring(name, 3, 2), "0");
-        assert_string_equal(outcome_with_ring(name, 3, 3), "1");
-        assert_string_equal(outcome_with_ring(name, 2, 3), "1");
+        assert_string_equal(outcome_with_ring(name, 2, 2, leaves), "0");
+        assert_string_equal(outcome_with_ring(name, 3, 2, leaves), "0");
+        assert_string_equal(outcome_with_ring(name, 3, 3, leaves), "1");
+        assert_string_equal(outcome_with_ring(name, 2, 3, leaves), "1");
     }
 }
 
@@ -358,6 +369,7 @@ int main(void)
         TEST(a_node_that_leaves_the_list_no_longer_offers_its_watchdog),
         TEST(the_fencing_of_another_node_never_resets_this_one),
         TEST(a_change_of_existing_defaults_takes_devices_away),
+        TEST(a_wait_goes_on_only_for_a_node_that_is_back_without_pacemaker),
         TEST(only_a_node_outside_the_ring_is_left_to_its_watchdog),
     };
 
