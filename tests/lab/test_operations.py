@@ -15,6 +15,7 @@ from lib.hosts.fenced import OCF_FOLDER
 from lib.tap import expect
 
 CALLS, ALERTS = "/var/log/calls", "/tmp/alerts"
+LOG = "/var/log/pacemaker/pacemaker.log"
 KEY = "/etc/pacemaker/authkey"
 WHILE = 8 * L.PATIENCE      # seconds after which something counts as not happening
 METADATA = """<resource-agent name="Odd"><version>1.1</version>
@@ -125,7 +126,10 @@ class Operations:
         self.cluster.wait_rest()
 
     def clear(self):
+        """The connection goes last: without it, nothing would stop the remote node's resource."""
         self.host.run("cibadmin", "-R", "-o", "constraints", "-X", "<constraints/>")
+        self.host.run("cibadmin", "-D", "-o", "resources", "-X", '<primitive id="app"/>')
+        self.cluster.wait_rest()
         self.run()
         self.host.run("crm_resource", "--cleanup")
         self.cluster.wait_rest()
@@ -260,9 +264,7 @@ class Operations:
         time.sleep(WHILE)
         self.nothing_failed()
         self.host.run("crm_resource", "-r", "app", "--meta", "-p", "target-role", "-v", "Stopped")
-        L.wait_until(lambda: "Failed" in self.cluster.mon(self.host), 60, "the loss to count")
-        self.far.run("systemctl", "restart", "pacemaker_remote")
-        self.host.run("crm_resource", "--cleanup")
+        L.wait_until(lambda: "fail-count-app" in self.host.read(LOG), 60, "the loss to count")
 
     def first_process(self):
         """The daemon is process 1 of a namespace, as in a container."""
@@ -292,6 +294,7 @@ class Operations:
         L.wait_until(lambda: executor not in self.host.pids("pacemaker-execd"), 60, "the executor to end")
         agents = self.host.run("pgrep", "-f", "Odd start", check=False).stdout
         self.host.run("touch", "/run/go")
+        self.cluster.wait_complete()
         expect(agents, "the agent was killed")
 
     def steps(self):
@@ -316,10 +319,10 @@ class Operations:
                  ("so does an unknown name", self.unknown_name, everywhere),
                  ("a remote daemon waits for a slow controller", self.slow_controller, ("ours", "debian13")),
                  ("a remote daemon as process 1", self.first_process, everywhere),
-                 ("a lost connection without a monitor counts at its next use", self.no_monitor, everywhere)]
+                 ("a start outlives its executor", self.executor_ends, everywhere)]
         steps = [("a cluster forms", self.form),
                  *((name, then_clear(step)) for name, step, stacks in steps if self.stack in stacks),
-                 ("a start outlives its executor", self.executor_ends)]
+                 ("a lost connection without a monitor counts at its next use", self.no_monitor)]
         return [("%s: %s" % (self.stack, name), step) for name, step in steps]
 
     def report(self):
