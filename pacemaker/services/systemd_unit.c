@@ -11,18 +11,12 @@ static const struct {
     const char *name;
     bool of_kind; /* in the interface of services, mounts and so on, not in that of all units */
 } properties[] = {
-    [ASK_JOB] = {"Job", false},
-    [ASK_STATE] = {"ActiveState", false},
-    [ASK_LOAD] = {"LoadState", false},
-    [ASK_RESTART] = {"Restart", true},
-    [ASK_RESULT] = {"Result", true},
-    [ASK_KILL_MODE] = {"KillMode", true},
-    [ASK_MAIN_PID] = {"MainPID", true},
-    [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
-    [ASK_NAMES] = {"Names", false},
-    [ASK_CONFLICTS] = {"Conflicts", false},
-    [ASK_BEFORE] = {"Before", false},
-    [ASK_AFTER] = {"After", false},
+    [ASK_JOB] = {"Job", false},         [ASK_STATE] = {"ActiveState", false},
+    [ASK_LOAD] = {"LoadState", false},  [ASK_RESTART] = {"Restart", true},
+    [ASK_RESULT] = {"Result", true},    [ASK_KILL_MODE] = {"KillMode", true},
+    [ASK_MAIN_PID] = {"MainPID", true}, [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
+    [ASK_NAMES] = {"Names", false},     [ASK_CONFLICTS] = {"Conflicts", false},
+    [ASK_BEFORE] = {"Before", false},   [ASK_AFTER] = {"After", false},
 };
 
 unit_t *systemd_unit_new(const char *name)
