@@ -289,12 +289,13 @@ class Operations:
     def executor_ends(self):
         self.configure(odd("slow", on_start="until test -e /run/go; do sleep 0.2; done"))
         L.wait_until(lambda: "slow start" in self.calls(), 60, "the start")
+        self.forget_calls()
         executor = self.host.pids("pacemaker-execd")[0]
         self.host.run("kill", str(executor))
         L.wait_until(lambda: executor not in self.host.pids("pacemaker-execd"), 60, "the executor to end")
         agents = self.host.run("pgrep", "-f", "Odd start", check=False).stdout
         self.host.run("touch", "/run/go")
-        self.cluster.wait_complete()
+        L.wait_until(lambda: "slow monitor" in self.calls(), 90, "the next controller's probe")
         expect(agents, "the agent was killed")
 
     def steps(self):
