@@ -154,8 +154,8 @@ static int take_back(struct restart *x)
 }
 
 /* The new configuration meets the old status, so that all that differs is due to the change. *stays: what
- * the change does not stop, or NULL. */
-static int ask_scheduler(struct restart *x, const char **stays)
+ * the change does not stop, or NULL. *look: what it does stop. */
+static int ask_scheduler(struct restart *x, const char **stays, struct watch_look *look)
 {
     xmlNode *cib XML_AUTO = xml_copy(x->r->scheduled);
     int rc = res_refresh(x->r);
@@ -168,6 +168,7 @@ static int ask_scheduler(struct restart *x, const char **stays)
     pe_sched *after = res_decide(x->r, cib);
 
     *stays = watch_plan(x->watch, after);
+    *look = watch_stopping(x->watch, after);
     pe_free(after);
     return 0;
 }
@@ -214,24 +215,21 @@ static void say_remaining(const struct restart *x, const struct watch_look *look
 
 /* While it waits, the change keeps services down. So it ends as soon as the cluster has nothing left to stop,
  * as after a stop that has failed and blocks. */
-static int wait_stopped(struct restart *x)
+static int wait_stopped(struct restart *x, struct watch_look *look)
 {
-    struct watch_look look = {0};
     int rc = 0;
 
-    look_again(x, watch_stopping, &look);
-    say_waiting(x, &look, "stop");
-    while (rc == 0 && look.has_work && res_now_ms() < x->deadline) {
+    say_waiting(x, look, "stop");
+    while (rc == 0 && look->has_work && res_now_ms() < x->deadline) {
         rc = next_look(x, x->subject.promoted ? ROLE_POLL_MS : RES_POLL_MS);
-        look_again(x, watch_stopping, &look);
+        look_again(x, watch_stopping, look);
     }
-    if (rc == 0 && (look.subject || look.has_work)) {
+    if (rc == 0 && (look->subject || look->has_work)) {
         rc = -ETIME;
     }
     if (rc != 0) {
-        say_remaining(x, &look, "shutdown", "; not stopped: ");
+        say_remaining(x, look, "shutdown", "; not stopped: ");
     }
-    g_ptr_array_unref(look.names);
     return rc;
 }
 
@@ -242,7 +240,7 @@ static int wait_started(struct restart *x)
 {
     struct watch_look look = {0};
     int64_t progress = res_now_ms();
-    int rc = res_refresh(x->r);
+    int rc = 0;
 
     look_again(x, watch_starting, &look);
     say_waiting(x, &look, "start again");
@@ -281,20 +279,22 @@ static void name_what_is_down(struct restart *x)
 static crm_exit_t restart(struct restart *x)
 {
     const char *stays = NULL;
+    struct watch_look look = {0};
     int rc = x->subject.node != NULL ? res_keep_off(x->r, &x->ban) : set_roles(x);
     bool has_changed = rc == 0;
 
     if (rc == 0) {
-        rc = ask_scheduler(x, &stays);
+        rc = ask_scheduler(x, &stays, &look);
     }
     if (stays != NULL) {
         out_tool_err(x->r->out, "%s cannot be restarted: the cluster would not stop %s", x->subject.id,
                      stays);
     } else if (rc == 0) {
-        rc = wait_stopped(x);
+        rc = wait_stopped(x, &look);
     } else {
         out_tool_err(x->r->out, "Could not complete restart of %s: %s", x->subject.id, pcmk_strerror(rc));
     }
+    g_clear_pointer(&look.names, g_ptr_array_unref);
     if (rc == -EACCES && !has_changed) {
         g_clear_pointer(&x->ban, g_free);
     }
