@@ -14,8 +14,9 @@ ORDINARY_USER = {
                     "crm_ticket -l"),
 }
 PAGE = "/root/status.html"
-SLOW = """<primitive id='slow' class='ocf' provider='pacemaker' type='Dummy'><instance_attributes id='slow-i'>
-<nvpair id='slow-s' name='op_sleep' value='5'/></instance_attributes></primitive>"""
+SLOW = """<primitive id='slow' class='ocf' provider='heartbeat' type='Delay'><instance_attributes id='slow-i'>
+<nvpair id='slow-a' name='startdelay' value='0'/><nvpair id='slow-m' name='mondelay' value='0'/>
+<nvpair id='slow-s' name='stopdelay' value='5'/></instance_attributes></primitive>"""
 # what a terminal does: %s is a signal
 INTERRUPT = """exec 2>/dev/null
 set -m
