@@ -533,16 +533,6 @@ static void set_attributes(xmlNode *state, bool was_granted)
     }
 }
 
-static bool deletes_from(const xmlNode *state)
-{
-    for (guint i = 0; i < opt.deletes->len; i++) {
-        if (xml_get(state, opt.deletes->pdata[i]) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static int replace_state(const struct site *site, const xmlNode *old)
 {
     XML_AUTO xmlNode *state = xml_copy(old);
@@ -558,7 +548,7 @@ static int replace_state(const struct site *site, const xmlNode *old)
  * makes all nodes join again, so any other change sends only its own attributes. */
 static int write_state(const struct site *site, const xmlNode *old)
 {
-    if (deletes_from(old)) {
+    if (old != NULL && opt.deletes->len > 0) {
         return replace_state(site, old);
     }
     if (g_hash_table_size(opt.sets) == 0) {

@@ -153,10 +153,11 @@ static int take_back(struct restart *x)
     return result;
 }
 
-/* The new configuration meets the old status, so that all that differs is due to the change. *stays: what
- * the change does not stop, or NULL. *look: what it does stop. */
-static int ask_scheduler(struct restart *x, const char **stays, struct watch_look *look)
+/* The new configuration meets the old status, so that all that differs is due to the change. *stops:
+ * whether it stops any of the subject. *look: all that it stops. */
+static int ask_scheduler(struct restart *x, bool *stops, struct watch_look *look)
 {
+    g_autoptr(GPtrArray) left_alone = g_ptr_array_new_with_free_func(g_free);
     xmlNode *cib XML_AUTO = xml_copy(x->r->scheduled);
     int rc = res_refresh(x->r);
 
@@ -167,20 +168,32 @@ static int ask_scheduler(struct restart *x, const char **stays, struct watch_loo
     xml_add_copy(cib, xml_first(x->r->scheduled, "configuration"));
     pe_sched *after = res_decide(x->r, cib);
 
-    *stays = watch_plan(x->watch, after);
+    *stops = watch_plan(x->watch, after, left_alone);
     *look = watch_stopping(x->watch, after);
     pe_free(after);
+    for (guint i = 0; i < left_alone->len; i++) {
+        out_err(x->r->out, "The cluster does not stop %s, which is unmanaged or blocked",
+                (const char *)left_alone->pdata[i]);
+    }
     return 0;
 }
 
 /* ---- waiting ---- */
+
+static void clear_look(struct watch_look *look)
+{
+    if (look->names != NULL) {
+        g_ptr_array_unref(look->names);
+    }
+    *look = (struct watch_look){0};
+}
 
 static void look_again(struct restart *x, struct watch_look (*look_at)(restart_watch_t *w, pe_sched *now),
                        struct watch_look *look)
 {
     pe_sched *now = res_decide(x->r, x->r->scheduled);
 
-    g_clear_pointer(&look->names, g_ptr_array_unref);
+    clear_look(look);
     *look = look_at(x->watch, now);
     pe_free(now);
 }
@@ -259,7 +272,7 @@ static int wait_started(struct restart *x)
     if (rc != 0) {
         say_remaining(x, &look, "restart", "; still down: ");
     }
-    g_ptr_array_unref(look.names);
+    clear_look(&look);
     return rc;
 }
 
@@ -271,40 +284,39 @@ static void name_what_is_down(struct restart *x)
     for (guint i = 0; i < look.names->len; i++) {
         out_err(x->r->out, "%s is still down, or not fully up", (const char *)look.names->pdata[i]);
     }
-    g_ptr_array_unref(look.names);
+    clear_look(&look);
 }
 
 /* ---- the command ---- */
 
 static crm_exit_t restart(struct restart *x)
 {
-    const char *stays = NULL;
+    bool stops = true;
     struct watch_look look = {0};
     int rc = x->subject.node != NULL ? res_keep_off(x->r, &x->ban) : set_roles(x);
     bool has_changed = rc == 0;
 
     if (rc == 0) {
-        rc = ask_scheduler(x, &stays, &look);
+        rc = ask_scheduler(x, &stops, &look);
     }
-    if (stays != NULL) {
-        out_tool_err(x->r->out, "%s cannot be restarted: the cluster would not stop %s", x->subject.id,
-                     stays);
+    if (!stops) {
+        out_tool_err(x->r->out, "%s cannot be restarted: the cluster would not stop it", x->subject.id);
     } else if (rc == 0) {
         rc = wait_stopped(x, &look);
     } else {
         out_tool_err(x->r->out, "Could not complete restart of %s: %s", x->subject.id, pcmk_strerror(rc));
     }
-    g_clear_pointer(&look.names, g_ptr_array_unref);
+    clear_look(&look);
     if (rc == -EACCES && !has_changed) {
         g_clear_pointer(&x->ban, g_free);
     }
     int restored = take_back(x);
 
-    if (stays == NULL && rc == 0 && restored == 0) {
+    if (stops && rc == 0 && restored == 0) {
         return pcmk_rc_to_exit(wait_started(x));
     }
     name_what_is_down(x);
-    return stays != NULL ? CRM_EX_UNSAFE : pcmk_rc_to_exit(rc != 0 ? rc : restored);
+    return stops ? pcmk_rc_to_exit(rc != 0 ? rc : restored) : CRM_EX_UNSAFE;
 }
 
 /* The parts of a bundle have no configuration of their own, and a clone and its content count as one
@@ -365,9 +377,9 @@ crm_exit_t res_cmd_restart(struct res *r)
     if (x.watch == NULL) {
         return say_inactive(&x);
     }
-    if (watch_unmanaged(x.watch) != NULL) {
-        out_tool_err(r->out, "%s cannot be restarted: %s is unmanaged, so the cluster would not stop it",
-                     r->o.resource, watch_unmanaged(x.watch));
+    if (!watch_is_managed(x.watch)) {
+        out_tool_err(r->out, "%s cannot be restarted: it is unmanaged, so the cluster would not stop it",
+                     r->o.resource);
     } else {
         x.roles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
         hold_signals(&x);

@@ -16,7 +16,7 @@
 struct instance {
     const char *id, *node;
     const char *activation; /* the transition key of its last start or promotion, or NULL */
-    bool is_subject, was_managed, was_promoted;
+    bool is_subject, was_promoted;
     bool was_lost;      /* it had failed, or was about to stop anyway */
     bool was_disturbed; /* the cluster had something in store for it anyway */
     bool has_to_stop;   /* and has not been seen to */
@@ -34,6 +34,7 @@ struct restart_watch {
     GPtrArray *services; /* in the scheduler's order */
     GHashTable *by_id;
     bool only_role;
+    bool is_managed; /* some of the subject is */
 };
 
 /* ---- the scheduler's model ---- */
@@ -152,15 +153,12 @@ static void add_instance(restart_watch_t *w, const pe_rsc *rsc, const pe_node *n
                                   .node = keep(w, node->name),
                                   .activation = keep(w, activation_of(rsc, node, true)),
                                   .is_subject = is_subject,
-                                  .was_managed = rsc->managed,
                                   .was_promoted = rsc->role == ROLE_PROMOTED,
                                   .was_lost = rsc->failed};
     g_ptr_array_add(service->instances, instance);
-    service->is_subject = service->is_subject || is_subject;
-    service->is_concerned = service->is_subject;
 }
 
-/* The instance that a line of the summary is about, or NULL. */
+/* The instance that a line of the summary is about, or NULL. One status gives it one number. */
 static struct instance *instance_in(const restart_watch_t *w, const struct pe_summary_line *line)
 {
     if (line->rsc == NULL || line->origin == NULL || line->blocked) {
@@ -171,7 +169,7 @@ static struct instance *instance_in(const restart_watch_t *w, const struct pe_su
     for (guint i = 0; service != NULL && i < service->instances->len; i++) {
         struct instance *instance = service->instances->pdata[i];
 
-        if (strcmp(instance->node, line->origin->name) == 0) {
+        if (strcmp(instance->id, line->rsc->id) == 0 && strcmp(instance->node, line->origin->name) == 0) {
             return instance;
         }
     }
@@ -210,33 +208,6 @@ static void note_after(void *arg, const struct pe_summary_line *line)
     }
 }
 
-/* The first instance of the subject for which the test holds, or NULL. */
-static const char *find_subject(const restart_watch_t *w, bool (*test)(const struct instance *instance))
-{
-    for (guint i = 0; i < w->services->len; i++) {
-        const struct service *service = w->services->pdata[i];
-
-        for (guint k = 0; k < service->instances->len; k++) {
-            const struct instance *instance = service->instances->pdata[k];
-
-            if (instance->is_subject && test(instance)) {
-                return instance->id;
-            }
-        }
-    }
-    return NULL;
-}
-
-static bool is_unmanaged(const struct instance *instance)
-{
-    return !instance->was_managed;
-}
-
-static bool stays(const struct instance *instance)
-{
-    return !instance->has_to_stop;
-}
-
 restart_watch_t *watch_new(pe_sched *before, const struct restart_subject *subject)
 {
     g_autoptr(GPtrArray) primitives = res_all_primitives(before);
@@ -255,6 +226,7 @@ restart_watch_t *watch_new(pe_sched *before, const struct restart_subject *subje
 
             add_instance(w, rsc, rsc->running.v[k], is_subject);
             is_active = is_active || is_subject;
+            w->is_managed = w->is_managed || (is_subject && rsc->managed);
         }
     }
     if (!is_active) {
@@ -275,15 +247,32 @@ void watch_free(restart_watch_t *w)
     }
 }
 
-const char *watch_unmanaged(const restart_watch_t *w)
+bool watch_is_managed(const restart_watch_t *w)
 {
-    return find_subject(w, is_unmanaged);
+    return w->is_managed;
 }
 
-const char *watch_plan(restart_watch_t *w, pe_sched *after)
+bool watch_plan(restart_watch_t *w, pe_sched *after, GPtrArray *left_alone)
 {
+    bool stops = false;
+
     pe_summary(after, note_after, w);
-    return find_subject(w, stays);
+    for (guint i = 0; i < w->services->len; i++) {
+        struct service *service = w->services->pdata[i];
+
+        for (guint k = 0; k < service->instances->len; k++) {
+            struct instance *instance = service->instances->pdata[k];
+
+            if (instance->is_subject && !instance->has_to_stop) {
+                g_ptr_array_add(left_alone, g_strdup_printf("%s on %s", instance->id, instance->node));
+                instance->is_subject = false;
+            }
+            service->is_subject = service->is_subject || instance->is_subject;
+        }
+        service->is_concerned = service->is_concerned || service->is_subject;
+        stops = stops || service->is_subject;
+    }
+    return stops;
 }
 
 /* ---- looking ---- */

@@ -18,11 +18,11 @@ struct restart_subject {
 /* before: the decision on the cluster without the restart. NULL: nothing of the subject is active. */
 restart_watch_t *watch_new(pe_sched *before, const struct restart_subject *subject);
 void watch_free(restart_watch_t *w);
-/* A primitive of the subject that is unmanaged, or NULL. */
-const char *watch_unmanaged(const restart_watch_t *w);
-/* after: the decision on the same status, with the change that is to stop the subject. Returns a primitive of
- * the subject that it does not stop, or NULL. */
-const char *watch_plan(restart_watch_t *w, pe_sched *after);
+/* False: all of the subject that is active is unmanaged. */
+bool watch_is_managed(const restart_watch_t *w);
+/* after: the decision on the same status, with the change that is to stop the subject. Returns whether that
+ * stops any of it. The rest is not awaited, and is added to left_alone as texts for g_free(). */
+bool watch_plan(restart_watch_t *w, pe_sched *after, GPtrArray *left_alone);
 
 struct watch_look {
     GPtrArray *names;    /* of the resources that are awaited, as users know them; the caller's */

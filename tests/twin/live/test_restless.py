@@ -47,6 +47,7 @@ QUIET = RESTARTS + [restart(subject) for subject in (
     resource("-r b1 --meta -p is-managed -v true", "-r b1 -p is-managed -v false"),
     resource("--ban -r a2-clone -N node2 --promoted") + restart("a2-clone -N node2"),
     resource("-r c1 --meta -p is-managed -v false") + restart("b1", BRIEFLY),
+    resource("-r b2 --meta -p is-managed -v false") + restart("b4"),
     at_once(*restart("b1"), *restart("b2")), at_once(*restart("b1"), "sleep 1; " + restart("c1")[0]),
     at_once(*restart("c2 -N node1"), *restart("c2 -N node2"))]
 
