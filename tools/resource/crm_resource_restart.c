@@ -248,7 +248,7 @@ static int wait_stopped(struct restart *x, struct watch_look *look)
 
 /* A service for which nothing is scheduled may yet start, as when an agent sets an attribute. With --timeout
  * it has all that time. Without, it has the time of its slowest operation since the last progress. Work
- * counts as progress until something fails, since a cluster may retry for ever. */
+ * counts as progress until something keeps failing, since a cluster may retry for ever. */
 static int wait_started(struct restart *x)
 {
     struct watch_look look = {0};
@@ -260,7 +260,7 @@ static int wait_started(struct restart *x)
     for (unsigned fewest = look.instances; rc == 0 && look.instances > 0;) {
         int64_t now = res_now_ms();
 
-        if (look.instances < fewest || (look.has_work && !look.has_failed)) {
+        if (look.instances < fewest || (look.has_work && !look.keeps_failing)) {
             fewest = MIN(fewest, look.instances);
             progress = now;
         }

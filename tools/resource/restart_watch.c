@@ -17,7 +17,8 @@ struct instance {
     const char *id, *node;
     const char *activation; /* the transition key of its last start or promotion, or NULL */
     bool is_subject, was_promoted;
-    bool was_lost;      /* it had failed, or was about to stop anyway */
+    bool had_failed;
+    bool was_leaving;   /* it was about to stop anyway, and not for a recovery */
     bool was_disturbed; /* the cluster had something in store for it anyway */
     bool has_to_stop;   /* and has not been seen to */
 };
@@ -26,7 +27,8 @@ struct service {
     const char *name;     /* its own, or that of its clone or bundle */
     GPtrArray *instances; /* struct instance */
     bool is_subject, is_concerned;
-    int64_t failures; /* at the first look; -1 before it */
+    int64_t failures;  /* the sum of its fail counts at the last look; -1 before the first */
+    unsigned setbacks; /* how many looks have found that sum higher */
 };
 
 struct restart_watch {
@@ -154,7 +156,7 @@ static void add_instance(restart_watch_t *w, const pe_rsc *rsc, const pe_node *n
                                   .activation = keep(w, activation_of(rsc, node, true)),
                                   .is_subject = is_subject,
                                   .was_promoted = rsc->role == ROLE_PROMOTED,
-                                  .was_lost = rsc->failed};
+                                  .had_failed = rsc->failed};
     g_ptr_array_add(service->instances, instance);
 }
 
@@ -182,7 +184,7 @@ static void note_before(void *arg, const struct pe_summary_line *line)
 
     if (instance != NULL) {
         instance->was_disturbed = true;
-        instance->was_lost = instance->was_lost || line->destination == NULL;
+        instance->was_leaving = strcmp(line->change, "Stop") == 0;
     }
 }
 
@@ -200,7 +202,7 @@ static void note_after(void *arg, const struct pe_summary_line *line)
         bool is_demoted = w->only_role && line->next != ROLE_PROMOTED;
 
         instance->has_to_stop = is_demoted || line->destination != line->origin;
-    } else if (!instance->was_lost && (stops || !instance->was_disturbed)) {
+    } else if (!instance->had_failed && !instance->was_leaving && (stops || !instance->was_disturbed)) {
         struct service *service = g_hash_table_lookup(w->by_id, service_id(line->rsc));
 
         service->is_concerned = true;
@@ -320,8 +322,9 @@ static unsigned count_running(const restart_watch_t *w, struct service *service,
     return count;
 }
 
-/* An instance is not expected back if its node has gone meanwhile, but the service is. */
-static unsigned count_expected(const struct service *service, const pe_sched *now)
+/* An instance is not expected back if it was leaving, or its node has gone meanwhile. But the service is. A
+ * primitive that was active on two nodes comes back once. */
+static unsigned count_expected(const struct service *service, const GPtrArray *present, const pe_sched *now)
 {
     unsigned count = 0;
 
@@ -330,8 +333,9 @@ static unsigned count_expected(const struct service *service, const pe_sched *no
         const pe_node *node = pe_node_by_name(now, instance->node);
         bool has_place = node != NULL && node->online && !node->standby && !node->shutdown;
 
-        count += has_place && (instance->is_subject || !instance->was_lost);
+        count += has_place && !instance->was_leaving && (instance->is_subject || !instance->had_failed);
     }
+    count = MIN(count, present->len);
     return MAX(count, 1);
 }
 
@@ -350,7 +354,7 @@ static unsigned count_promoted(const struct service *service)
 static unsigned count_missing(const restart_watch_t *w, struct service *service, const GPtrArray *present,
                               const pe_sched *now)
 {
-    unsigned expected = count_expected(service, now), were_promoted = count_promoted(service);
+    unsigned expected = count_expected(service, present, now), were_promoted = count_promoted(service);
     unsigned up = 0, promoted = 0;
     bool awaits_promotion = w->only_role && service->is_subject;
 
@@ -368,17 +372,19 @@ static unsigned count_missing(const restart_watch_t *w, struct service *service,
     return awaits_promotion && promoted < were_promoted ? were_promoted - promoted : 0;
 }
 
-static bool has_failed(struct service *service, const GPtrArray *present, pe_sched *now)
+/* One failure on each node may be a failover that will end. */
+static bool keeps_failing(struct service *service, const GPtrArray *present, pe_sched *now)
 {
     int64_t failures = 0;
 
     for (uint32_t i = 0; present->len > 0 && i < now->nodes.n; i++) {
         failures += pe_fail_count(now, present->pdata[0], now->nodes.v[i], NULL, 0, NULL);
     }
-    if (service->failures < 0) {
-        service->failures = failures;
+    if (service->failures >= 0 && failures > service->failures) {
+        service->setbacks++;
     }
-    return failures > service->failures;
+    service->failures = failures;
+    return service->setbacks > now->nodes.n;
 }
 
 static void add_awaited(struct watch_look *look, const struct service *service, const GPtrArray *present,
@@ -417,7 +423,7 @@ static struct watch_look look_at(restart_watch_t *w, pe_sched *now, count_fn cou
         }
         unsigned awaited = service->is_concerned ? count(w, service, present, now) : 0;
 
-        look.has_failed = has_failed(service, present, now) || look.has_failed;
+        look.keeps_failing = keeps_failing(service, present, now) || look.keeps_failing;
         if (awaited > 0) {
             look.instances += awaited;
             add_awaited(&look, service, present, now);

@@ -29,7 +29,7 @@ struct watch_look {
     unsigned instances;  /* how many of their primitives are awaited */
     bool subject;        /* one of those belongs to the subject */
     bool has_work;       /* for one of them, an action is scheduled or under way */
-    bool has_failed;     /* something that the restart concerns has failed since the first look */
+    bool keeps_failing;  /* something that the restart concerns has failed more often than there are nodes */
     uint32_t longest_ms; /* of their timeouts for a start, stop or promotion */
 };
 

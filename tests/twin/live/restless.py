@@ -176,15 +176,19 @@ def nothing(side):
     yield
 
 
-def failing(service, action):
+def habit(service, action, script):
     @contextlib.contextmanager
     def trouble(side):
-        side.habit(service, action, "exit 1")
+        side.habit(service, action, script)
         try:
             yield
         finally:
             side.drop_habits(".s-%s." % service)
     return trouble
+
+
+def failing(service, action):
+    return habit(service, action, "exit 1")
 
 
 @contextlib.contextmanager

@@ -10,7 +10,7 @@ from lib.hosts import labtest
 from lib.hosts import lab as L
 
 import daemon_tools
-from restless import RestlessSide, bystander_fails, failing, node_is_off, nothing, partial_view
+from restless import RestlessSide, bystander_fails, failing, habit, node_is_off, nothing, partial_view
 from twins import Twins
 
 BRIEFLY = " --timeout 15s"      # for a command that is going to time out
@@ -59,6 +59,8 @@ TROUBLES += [("%s does not start" % service, failing(service, "start"), [restart
 TROUBLES += [("%s does not stop" % service, failing(service, "stop"), [restart(subject, BRIEFLY)])
              for service, subject in (("b1", "b1"), ("b2", "b4"), ("c2", "c2 -N node2"))]
 TROUBLES += [
+    ("c2 stops slowly", habit("c2", "stop", "sleep 6"),
+     [["crm_resource --ban -r c2-clone -N node2; " + restart("c2-clone")[0]]]),
     ("a bystander fails", bystander_fails, RESTARTS + CHANGES),
     ("a node is off", node_is_off, RESTARTS + [
         resource("--fail -r b1 -N node3"), resource("--cleanup -r b1 -N node3"), restart("c2 -N node3"),
