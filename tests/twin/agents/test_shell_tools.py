@@ -33,6 +33,8 @@ WITH_SSH = [
     ("stash and unstash", f"plain one; status cibsecret stash db passwd; {ALL}; "
      f"status cibsecret stash db passwd; status cibsecret unstash db passwd; {ALL}",
      "0 lrm:// one one one 108 0 one none none none"),
+    ("a value that looks like an option", "quietly cibsecret set db passwd '-p w'; "
+     "status cibsecret unstash db passwd; state", "0 -p w"),
     ("delete", f"quietly cibsecret set db passwd one; status cibsecret delete db passwd; {ALL}",
      "0 unset none none none"),
     ("delete of plain text", "plain one; status cibsecret delete db passwd; state", "0 unset"),
