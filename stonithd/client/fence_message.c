@@ -878,9 +878,17 @@ void fence_message_free(fence_message_t *msg)
     }
     fence_result_clear(&msg->result);
     fence_grounds_clear(&msg->grounds);
-    g_clear_pointer(&msg->definition.params, g_hash_table_unref);
-    g_clear_pointer(&msg->offers, g_array_unref);
-    g_clear_pointer(&msg->records, g_ptr_array_unref);
-    g_clear_pointer(&msg->texts, g_string_chunk_free);
+    if (msg->definition.params != NULL) {
+        g_hash_table_unref(msg->definition.params);
+    }
+    if (msg->offers != NULL) {
+        g_array_unref(msg->offers);
+    }
+    if (msg->records != NULL) {
+        g_ptr_array_unref(msg->records);
+    }
+    if (msg->texts != NULL) {
+        g_string_chunk_free(msg->texts);
+    }
     g_free(msg);
 }

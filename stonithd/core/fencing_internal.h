@@ -1,6 +1,6 @@
 /* Inside the fencing core: the files fencing_core.c (an operation's life), fencing_op.c (its fields and the
- * table), fencing_messages.c (what is said about it), fencing_peers.c (whom to ask), fencing_watchdog.c (the wait
- * for a watchdog) and fencing_history.c. */
+ * table), fencing_messages.c (what is said about it), fencing_peers.c (whom to ask), fencing_watchdog.c
+ * (the wait for a watchdog) and fencing_history.c. */
 #ifndef STONITHD_FENCING_INTERNAL_H
 #define STONITHD_FENCING_INTERNAL_H
 

@@ -204,6 +204,8 @@ void fencer_on_request(fencer_t *f, fence_message_t *request, bool privileged)
         reply.records = call.records;
         fencer_reply(f, &reply);
     }
-    g_clear_pointer(&call.records, g_ptr_array_unref);
+    if (call.records != NULL) {
+        g_ptr_array_unref(call.records);
+    }
     fence_result_clear(&call.result);
 }

@@ -522,7 +522,7 @@ static bool source_reboots_unseen(struct world *c)
 static const struct plan with_remote_retried = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 120};
 
-/* A stopped remote node is rebooted by hand. Returns it when it serves again, and the agent has yet to answer. */
+/* A stopped remote node is rebooted by hand. Returns it when it serves again, before the agent answers. */
 static struct host *serve_before_the_answer(struct world *c)
 {
     struct host *far = host_find(c, REMOTE_NAME);

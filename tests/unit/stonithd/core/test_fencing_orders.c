@@ -1,7 +1,7 @@
 /* Every order of up to LENGTH events during a fencing with a watchdog, on the real core.
  *
- * The test plays the target, its sbd and the devices, and knows whether the target has lost its power. It is as
- * hostile as doc/design/fencing.md allows: sbd resets only a target that has been outside the ring for the
+ * The test plays the target, its sbd and the devices, and knows whether the target has lost its power. It is
+ * as hostile as doc/design/fencing.md allows: sbd resets only a target that has been outside the ring for the
  * whole wait, an order can be lost, and an agent can hang. After the last event only timers end. */
 #include "config.h"
 
