@@ -59,8 +59,10 @@ static void abort_by_change(struct crmd *c, const char *op, const xmlNode *eleme
     }
     if (xml_is(element, "nvpair")) {
         g_autoptr(GHashTable) declared = metadata_private_names(c);
-        const char *value =
-            secret_attribute(element, "value", declared) ? SECRET_MASK : xml_get(element, "value");
+        /* This line reaches the system log, and no rule can recognise each secret in a parameter. */
+        bool is_parameter = strstr(path, "/instance_attributes") && !g_str_has_prefix(path, "/cib/status/");
+        bool is_masked = is_parameter || secret_attribute(element, "value", declared);
+        const char *value = is_masked ? SECRET_MASK : xml_get(element, "value");
 
         detail = g_strdup_printf(" by %s doing %s %s=%s", text_or(xml_id(element), "nvpair"), op,
                                  text_or(xml_get(element, "name"), "?"), text_or(value, ""));

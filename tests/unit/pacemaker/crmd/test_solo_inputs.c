@@ -143,6 +143,19 @@ static void each_change_of_a_transient_attribute_causes_one_decision(void **stat
     assert_int_equal(times("pe_calc"), 4);
 }
 
+static void an_abort_names_a_parameter_without_its_value(void **state)
+{
+    begin_dc();
+    cib_modify("resources",
+               "<primitive id='r' class='ocf' type='Dummy'><instance_attributes id='s'/></primitive>");
+    cib_modify(
+        "resources",
+        "<instance_attributes id='s'><nvpair id='n' name='opts' value='-y old'/></instance_attributes>");
+    cib_modify("resources", "<nvpair id='n' value='-y new'/>");
+    assert_logged("aborted by n doing create opts=****", "aborted by n doing modify opts=****");
+    assert_false(logged("-y "));
+}
+
 static void notices_about_disks_are_no_news(void **state)
 {
     begin_dc();
@@ -177,6 +190,7 @@ int main(void)
         cmocka_unit_test(a_stopped_remote_node_is_left_alone),
         cmocka_unit_test(a_permanent_attribute_causes_one_decision),
         cmocka_unit_test(each_change_of_a_transient_attribute_causes_one_decision),
+        cmocka_unit_test(an_abort_names_a_parameter_without_its_value),
         cmocka_unit_test(notices_about_disks_are_no_news),
         cmocka_unit_test(only_the_own_attributes_are_written_again),
     };
