@@ -74,10 +74,34 @@ static void read_resources(GHashTable *neighbours, const struct pe_rsc_vec *reso
     }
 }
 
+/* Many resources depend on one clone, for example. While that stays as it is, it passes nothing on. */
+static GHashTable *unchanged_units(const pe_sched *s, const struct pe_rsc_vec *doubted)
+{
+    GHashTable *units = g_hash_table_new(NULL, NULL);
+
+    for (uint32_t i = 0; i < s->resources.n; i++) {
+        g_hash_table_add(units, s->resources.v[i]);
+    }
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        const pe_action *a = s->actions.v[i];
+        bool changes_role = a->task == TASK_START || a->task == TASK_STOP || a->task == TASK_PROMOTE ||
+                            a->task == TASK_DEMOTE;
+
+        if (changes_role && a->rsc != NULL && !(a->flags & AF_OPTIONAL)) {
+            g_hash_table_remove(units, pe_outer(a->rsc));
+        }
+    }
+    for (uint32_t i = 0; i < doubted->n; i++) {
+        g_hash_table_remove(units, pe_outer(doubted->v[i]));
+    }
+    return units;
+}
+
 GHashTable *pe_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted)
 {
     g_autoptr(GHashTable) neighbours =
         g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref);
+    g_autoptr(GHashTable) unchanged = unchanged_units(s, doubted);
     GHashTable *related = g_hash_table_new(NULL, NULL);
     GQueue open = G_QUEUE_INIT;
 
@@ -89,7 +113,7 @@ GHashTable *pe_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted)
     for (gpointer unit = g_queue_pop_head(&open); unit != NULL; unit = g_queue_pop_head(&open)) {
         const GPtrArray *others = g_hash_table_lookup(neighbours, unit);
 
-        if (!g_hash_table_add(related, unit) || others == NULL) {
+        if (!g_hash_table_add(related, unit) || others == NULL || g_hash_table_contains(unchanged, unit)) {
             continue;
         }
         for (guint i = 0; i < others->len; i++) {
