@@ -30,6 +30,7 @@ struct place {
     enum role left_as;   /* when its node left in order, until something shows its end */
     long long seen;
     long long well_at;     /* the end of its latest operation that has succeeded */
+    bool well_by_probe;    /* that was a probe, which ends the monitors */
     long long in_doubt_at; /* the beginning of a migration, if that is its latest operation; or 0 */
     long long leaving_at;  /* the beginning of a stop or demotion that is under way; or 0 */
     char *results;         /* signatures of the results in its history */
@@ -173,6 +174,9 @@ static long long unnoticed_of(const struct result *r)
 {
     if (r->place->in_doubt_at > 0) {
         return MAX(r->at - r->place->in_doubt_at, r->op == NULL ? r->unnoticed : 0);
+    }
+    if (r->op != NULL && r->place->well_by_probe && event_number(r->op, "interval") > 0) {
+        return r->at - r->place->well_at; /* this monitor has had no previous run */
     }
     return r->op != NULL ? MIN(r->unnoticed, r->at - r->place->well_at) : r->unnoticed;
 }
@@ -403,6 +407,7 @@ static void take_result(observer_t *o, const struct result *r)
     r->place->only_probed = only_probed;
     if (!failed) {
         r->place->well_at = r->at + event_number(r->op, "exec-time") / 1000;
+        r->place->well_by_probe = is_probe(r->op);
     }
     r->place->in_doubt_at = is_task(r->op, "migrate_to") ? r->at : 0;
     if (failed && !is_probe(r->op)) {
