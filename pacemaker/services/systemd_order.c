@@ -24,10 +24,23 @@ static bool conflicts_with(const unit_t *unit, const char *target)
     return g_ptr_array_find_with_equal_func(unit->conflicts, target, g_str_equal, NULL);
 }
 
+/* Every service requires its slice, and many the root file system. A shutdown stops neither. */
+static bool is_stopped_with_another(const unit_t *unit)
+{
+    for (guint i = 0; i < unit->needs->len; i++) {
+        if (!g_str_has_suffix(unit->needs->pdata[i], ".slice") &&
+            strcmp(unit->needs->pdata[i], "-.mount") != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* systemd looks for cycles only among the units that have a job. */
 static bool gets_job_at_shutdown(const unit_t *unit)
 {
-    bool is_stopped_then = conflicts_with(unit, "shutdown.target") || conflicts_with(unit, "umount.target");
+    bool is_stopped_then = conflicts_with(unit, "shutdown.target") || conflicts_with(unit, "umount.target") ||
+                           is_stopped_with_another(unit);
 
     return is_stopped_then && !systemd_unit_is_down(unit);
 }
@@ -57,8 +70,9 @@ static bool may_follow_cluster(const unit_t *from, const char *earlier)
     return !from->was_followed || gets_job_at_shutdown(from);
 }
 
-const survey_plan_t systemd_earlier_units = {.questions = {ASK_JOB, ASK_STATE, ASK_CONFLICTS, ASK_AFTER},
-                                             .follows = may_follow_cluster};
+const survey_plan_t systemd_earlier_units = {
+    .questions = {ASK_JOB, ASK_STATE, ASK_CONFLICTS, ASK_REQUIRES, ASK_BINDS_TO, ASK_PART_OF, ASK_AFTER},
+    .follows = may_follow_cluster};
 
 static bool may_hold_up(const unit_t *from, const char *later)
 {

@@ -11,12 +11,14 @@ static const struct {
     const char *name;
     bool of_kind; /* in the interface of services, mounts and so on, not in that of all units */
 } properties[] = {
-    [ASK_JOB] = {"Job", false},         [ASK_STATE] = {"ActiveState", false},
-    [ASK_LOAD] = {"LoadState", false},  [ASK_RESTART] = {"Restart", true},
-    [ASK_RESULT] = {"Result", true},    [ASK_KILL_MODE] = {"KillMode", true},
-    [ASK_MAIN_PID] = {"MainPID", true}, [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
-    [ASK_NAMES] = {"Names", false},     [ASK_CONFLICTS] = {"Conflicts", false},
-    [ASK_BEFORE] = {"Before", false},   [ASK_AFTER] = {"After", false},
+    [ASK_JOB] = {"Job", false},           [ASK_STATE] = {"ActiveState", false},
+    [ASK_LOAD] = {"LoadState", false},    [ASK_RESTART] = {"Restart", true},
+    [ASK_RESULT] = {"Result", true},      [ASK_KILL_MODE] = {"KillMode", true},
+    [ASK_MAIN_PID] = {"MainPID", true},   [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
+    [ASK_NAMES] = {"Names", false},       [ASK_CONFLICTS] = {"Conflicts", false},
+    [ASK_REQUIRES] = {"Requires", false}, [ASK_BINDS_TO] = {"BindsTo", false},
+    [ASK_PART_OF] = {"PartOf", false},    [ASK_BEFORE] = {"Before", false},
+    [ASK_AFTER] = {"After", false},
 };
 
 unit_t *systemd_unit_new(const char *name)
@@ -27,6 +29,7 @@ unit_t *systemd_unit_new(const char *name)
     unit->processes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
     unit->names = g_ptr_array_new_with_free_func(g_free);
     unit->conflicts = g_ptr_array_new_with_free_func(g_free);
+    unit->needs = g_ptr_array_new_with_free_func(g_free);
     unit->related = g_ptr_array_new_with_free_func(g_free);
     return unit;
 }
@@ -36,6 +39,7 @@ void systemd_unit_free(void *data)
     unit_t *unit = data;
 
     g_ptr_array_unref(unit->related);
+    g_ptr_array_unref(unit->needs);
     g_ptr_array_unref(unit->conflicts);
     g_ptr_array_unref(unit->names);
     g_array_unref(unit->processes);
@@ -157,6 +161,9 @@ void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *r
     case ASK_PROCESSES: read_processes(reply, unit); break;
     case ASK_NAMES: read_names(reply, unit->names); break;
     case ASK_CONFLICTS: read_names(reply, unit->conflicts); break;
+    case ASK_REQUIRES:
+    case ASK_BINDS_TO:
+    case ASK_PART_OF: read_names(reply, unit->needs); break;
     default: read_names(reply, unit->related); break;
     }
 }

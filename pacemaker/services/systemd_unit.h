@@ -24,6 +24,10 @@ typedef enum {
     ASK_PROCESSES,
     ASK_NAMES,
     ASK_CONFLICTS,
+    /* These add to unit_t.needs. */
+    ASK_REQUIRES,
+    ASK_BINDS_TO,
+    ASK_PART_OF,
     /* These add to unit_t.related. */
     ASK_BEFORE,
     ASK_AFTER,
@@ -45,6 +49,7 @@ typedef struct {
     bool processes_unknown;        /* systemd could not list them */
     GPtrArray *names;              /* its own, with the aliases */
     GPtrArray *conflicts;          /* Conflicts */
+    GPtrArray *needs;              /* the units with which it is stopped */
     GPtrArray *related;            /* names of other units */
 } unit_t;
 

@@ -170,6 +170,12 @@ class Habits:
             expect(re.search("warning: Omitting Before=.* db.service", self.host.read(LOG)), "no warning")
         self.host.run("systemctl", "stop", "report")
         L.wait_until(has_order, 60, "db to be before the cluster")
+        self.write(bound="[Unit]\nAfter=pacemaker.service\nRequires=pacemaker.service\n"
+                         "DefaultDependencies=no\n" + SLEEPS, beyond="[Unit]\nAfter=bound.service\n" + SLEEPS)
+        self.host.run("systemctl", "start", "bound")
+        self.run(cibs.primitive("beyond", "systemd:beyond.service"))
+        expect("pacemaker.service" not in self.show("beyond", "Before"), "beyond is in a cycle")
+        self.host.run("systemctl", "stop", "bound")
 
     def settings(self):
         self.write(usual=SLEEPS)

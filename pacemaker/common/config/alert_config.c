@@ -85,7 +85,9 @@ static bool apply_options(struct alert *alert, xmlNode *element, struct iso_now 
         g_free(alert->format);
         alert->format = g_strdup(format);
     }
-    alert_put_all(alert->environment, parameters);
+    alert_put_all(parameters, alert->environment); /* a recipient's values win over its alert's */
+    g_hash_table_unref(alert->environment);
+    alert->environment = g_steal_pointer(&parameters);
     if (xml_first(select, NULL) != NULL) {
         apply_selection(alert, select);
     }

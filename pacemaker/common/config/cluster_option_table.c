@@ -8,6 +8,13 @@
 
 #include <glib.h>
 
+/* Whatever is no time counts as negative, and means twice the watchdog's own time. */
+static bool valid_watchdog_time(const char *value)
+{
+    (void)value;
+    return true;
+}
+
 static bool valid_positive(const char *value)
 {
     return score_parse(value, NULL) > 0;
@@ -116,6 +123,7 @@ const struct cluster_option cluster_options[] = {
      .since = "3.0.2",
      .type = "timeout",
      .default_value = "0",
+     .valid = valid_watchdog_time,
      .listed_by = OPTION_CONTROLLER,
      .also_read_by = OPTION_FENCER | OPTION_SCHEDULER,
      .short_desc = "How long before a node without quorum or contact is known to have rebooted itself by "

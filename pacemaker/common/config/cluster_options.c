@@ -192,7 +192,7 @@ static bool same_value(const struct cluster_option *option, const char *a, const
     if (same_text(option->type, "boolean")) {
         return bool_parse(a) == bool_parse(b);
     }
-    if (same_text(basic_type(option), "time") && a[0] != '-' && b[0] != '-') {
+    if (same_text(basic_type(option), "time") && option_is_time(a) && option_is_time(b)) {
         return interval_parse(a, NULL) == interval_parse(b, NULL);
     }
     return same_word(a, b);

@@ -167,11 +167,10 @@ static void unexpected_down(struct crmd *c, peer_t *peer)
  * be about to lose its power: if its next controller joined, it would be fenced again. */
 static void fencing_target_changed(struct crmd *c, peer_t *peer)
 {
-    bool is_joining = peer->join_phase == JOIN_WELCOMED || peer->join_phase == JOIN_INTEGRATED ||
-                      peer->join_phase == JOIN_FINALIZED;
+    bool owes_answer = peer->join_phase == JOIN_WELCOMED || peer->join_phase == JOIN_FINALIZED;
 
     log_info("Node return implies fencing of %s is in progress or done", peer->name);
-    if (is_joining && !peer_active(peer) && !fence_counted_as_reboot(c, peer)) {
+    if (owes_answer && !peer_active(peer) && !fence_counted_as_reboot(c, peer)) {
         log_info("Node %s has left during its join", peer->name);
         join_phase_set(c, peer, JOIN_NONE, __func__);
         join_check(c, __func__);

@@ -348,6 +348,7 @@ static void welcome_peer(peer_t *peer, void *arg)
                   NULL, NULL, NULL);
     if (!peer_active(peer)) {
         set_expected(c, peer, "pending");
+        join_phase_set(c, peer, JOIN_NONE, __func__); /* it will not confirm */
         return;
     }
 

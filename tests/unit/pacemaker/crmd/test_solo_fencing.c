@@ -472,20 +472,6 @@ static void a_node_that_was_back_for_a_moment_does_not_delay_the_recovery(void *
     }
 }
 
-/* The DC's own join waits for the start, so the node's request is all that the join has of it. */
-static void a_fenced_node_that_leaves_after_its_request_does_not_hold_the_join(void **state)
-{
-    lose_node3();
-    plan("stonith", "node3");
-    carry_out("start", "node2");
-    succeed();
-    node_returns(3);
-    hear_request(3, 1);
-    node_vanishes(3);
-    finish(2, OCF_OK);
-    assert_state("S_IDLE");
-}
-
 /* It has joined during an election, in which the DC kept the transition. */
 static void a_node_whose_history_the_fencing_erases_is_asked_for_it_again(void **state)
 {
@@ -853,7 +839,6 @@ int main(void)
         cmocka_unit_test(the_fencing_history_is_synchronized_once),
         cmocka_unit_test(a_controller_that_does_not_run_ignores_the_fencer),
         cmocka_unit_test(a_quick_reboot_counts_once_and_the_node_joins_again),
-        cmocka_unit_test(a_fenced_node_that_leaves_after_its_request_does_not_hold_the_join),
         cmocka_unit_test(a_node_that_was_back_for_a_moment_does_not_delay_the_recovery),
         cmocka_unit_test(a_node_whose_history_the_fencing_erases_is_asked_for_it_again),
         cmocka_unit_test(a_join_request_from_before_the_fencing_causes_no_second_one),

@@ -472,6 +472,8 @@ static void a_node_that_has_lost_its_controller_is_not_welcomed(void **state)
     peers_set_processes(solo.peers, peer(3), 0);
     answer(0);
     assert_int_equal(times(WELCOME), 2);
+    hear_confirmation(2, "");
+    assert_string_not_equal(crmd_state_name(solo.core), "S_FINALIZE_JOIN");
     new_ring();
     assert_true(is_expected(3, "pending"));
 }
