@@ -17,7 +17,7 @@
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
  * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
  * fuzz-sources: cib/document/sections.c cib/document/track.c cib/document/version.c
- * fuzz-sources: cib/document/acl_cleanup.c
+ * fuzz-sources: cib/document/acl_cleanup.c pacemaker/common/config/dc_view.c
  * fuzz-sources: cib/document/transaction.c cib/document/id_index.c cib/document/id_path.c
  * fuzz-sources: pacemaker/common/config/alert_config.c pacemaker/common/iso8601.c pacemaker/common/log.c
  * fuzz-sources: pacemaker/common/xml/message.c pacemaker/common/config/nvsets.c pacemaker/common/op_key.c
