@@ -23,9 +23,10 @@ class Three:
     def start(self):
         f = self.f = Fenced([self.stack] * 3, self.build, NAME)
         hosts = " ".join(h.name for h in f.c.hosts)
+        # A throttled cluster runs one action at a time, so a probe on a paused host would hold up all others.
         f.start(device("pdu-a", ipport=PORT_A, pcmk_host_list=hosts, pcmk_reboot_timeout="%ds" % PATIENCE_A)
                 + device("pdu-b", ipport=PORT_B) + LEDGER,
-                more=LEVELS, stonith_enabled="true", stonith_timeout="20s")
+                more=LEVELS, stonith_enabled="true", stonith_timeout="20s", load_threshold="9000%")
         one = f.c.hosts[0]
         for text in ("pdu-a", "pdu-b", "2 fence devices found"):
             L.wait_until(lambda text=text: text in one.out("stonith_admin", "-l", "node2"), 20,
