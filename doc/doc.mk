@@ -1,7 +1,7 @@
 # The guide and what it links to. The folders stay as in the sources, so that the links work.
 nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/README.md doc/guide.md \
-	doc/advice.md doc/compatibility.md doc/diagnosis.md doc/differences.md doc/incidents.md doc/limits.md \
+	doc/advice.md doc/diagnosis.md doc/differences.md doc/incidents.md doc/known-faults.md \
 	doc/performance.md doc/platforms.md doc/safety.md doc/testing.md doc/web-view.png \
 	doc/guide/access-control.md doc/guide/agents.md doc/guide/automation.md doc/guide/backup.md \
 	doc/guide/constraints.md doc/guide/drbd-nfs.md doc/guide/failures.md doc/guide/gfs2.md doc/guide/iscsi.md \
@@ -10,7 +10,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/resources.md doc/guide/sbd.md doc/guide/troubleshooting.md doc/guide/two-nodes.md \
 	doc/guide/last-node.md doc/guide/links.md doc/guide/outage.md doc/guide/report.md doc/guide/whole-cluster.md \
 	doc/guide/virtual-fencing.md doc/guide/virtual-machines.md doc/guide/watchdog.md \
-	doc/guide/changes.md doc/guide/status.md \
+	doc/guide/status.md doc/reference/limits.md doc/design/bad-links.md \
 	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
 	doc/reference/meta-attributes.md doc/reference/operations.md \
 	doc/design/README.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
@@ -26,6 +26,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/protocol/cib.md \
 	doc/protocol/config-and-tools.md \
 	doc/protocol/controller.md \
+	doc/protocol/differences.md \
 	doc/protocol/executor.md \
 	doc/protocol/fencer.md \
 	doc/protocol/generations.md \

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """What a fencer's success is worth, on upstream's stack and on Quorate, with the real sbd (TAP).
 
-The cases are rows of "Fencing" in doc/compatibility.md and doc/differences.md, and one in which the stacks
+The cases are rows of "Fencing" in doc/differences.md and its details, and one in which the stacks
 agree. Each is staged on a new cluster of each stack, side by side. An administrator on the first host asks
 to reboot the last."""
 import collections

@@ -2,7 +2,7 @@
 """The same faults on Quorate and on Debian 12's stack, side by side, with each kind of fencing (TAP).
 
 Quorate must be no worse in seconds with two writers, changes lost, fencings and healthy nodes dropped, and it
-must not end a fault without service where upstream has one. The tables at the end are those of doc/safety.md.
+must not end a fault without service where upstream has one. doc/testing.md has the table at the end.
 Without options it runs a few cells; with --all, all of them.
 """
 import concurrent.futures

@@ -29,6 +29,8 @@ NOT_TYPED = {
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
     "crm_attribute --promotion": "only an agent can; test_agent_mistakes.py runs the example that does",
 }
+# Sections that leave another address behind, or take long. test_guide_weekly.py types them.
+WEEKLY = ("Change a resource", "Rename or delete a resource")
 
 
 class Guide:
@@ -49,7 +51,8 @@ class Guide:
             "crm configure load": lambda: self.c.wait_page(["node1", "node2", "node3"]),
             "systemctl start": self.c.wait_complete,
             "systemctl restart pacemaker": self.c.wait_complete,
-            "crm_resource --move": lambda: self.c.wait_page(["node1"]),
+            "crm_resource --move": lambda: self.c.wait_page(["node2"]),
+            "crm_resource --ban": lambda: self.c.wait_page(["node1", "node3"]),
             "crm_resource --clear": self.cleared,
         }
 
@@ -103,7 +106,8 @@ class Guide:
         own = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
         for page in ["guide.md", *own]:
             typed += [("%s: %s" % (page, c.text), lambda c=c: self.type(c))
-                      for c in guide.commands(page) if not c.text.startswith(tuple(NOT_TYPED))]
+                      for c in guide.commands(page)
+                      if not c.text.startswith(tuple(NOT_TYPED)) and c.section not in WEEKLY]
         return typed + [("all is well at the end", self.healthy),
                         ("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The guide's everyday changes, typed with crmsh and with pcs on its first cluster, and its page on the
-status and the log. Each task has its effect, and stops nothing else (TAP)."""
+"""The guide's daily tasks, typed with the plain tools, crmsh and pcs on its first cluster, and its page on
+the status and the log. Each task has its effect, and stops nothing else (TAP)."""
 import contextlib
 import re
 import shlex
@@ -11,15 +11,19 @@ from lib.hosts import lab as L
 from lib.hosts.power import PowerSwitch
 from lib.tap import expect
 
-CHANGES, STATUS = "guide/changes.md", "guide/status.md"
+TASKS, STATUS = "guide/operation.md", "guide/status.md"
 CONF, KEY = "/etc/corosync/corosync.conf", "/etc/corosync/authkey"
 # It writes in place: pcs does not see a file that has replaced its own
 EDITOR = '#!/bin/sh\ntext=$(sed s/90s/95s/ "$1") && echo "$text" >"$1"\n'
-WEBSITE = ["vip", "web"]
+WEBSITE, ALL_ON_ALPHA = ["vip", "web"], object()
 CONFIGURATION, MONITOR, ITS_OUTPUT = "cibadmin -Q -o configuration", "crm_mon -1rf", None
-# The beginning of a row -> where its effect shows, a pattern, whether that is then found, and what stops
+# The beginning of a row -> where its effect shows, a pattern, whether that is then found, and what stops.
+# Without a pattern, the stops are the whole effect.
 EFFECTS = {
-    "Show the configuration": (ITS_OUTPUT, "cidr_netmask=24", True, []),
+    "Show the configuration": (ITS_OUTPUT, r'cidr_netmask(=|" value=")24', True, []),
+    "Stop a resource": (MONITOR, r"apache\):\s+Stopped", True, ["web"]),
+    "Start it again": (MONITOR, r"apache\):\s+Started node1", True, []),
+    "Restart it": (ITS_OUTPUT, None, True, ["web"]),
     "Change a parameter": ("ip address", r"\.101/24", True, WEBSITE),
     "Change a timeout": (CONFIGURATION, 'timeout="90s"', True, []),
     "Use the editor": (CONFIGURATION, 'timeout="95s"', True, []),
@@ -33,8 +37,12 @@ EFFECTS = {
     "Add a constraint": (CONFIGURATION, "near-node2", True, []),
     "List the constraints": (ITS_OUTPUT, "near-node2", True, []),
     "Delete a constraint": (CONFIGURATION, "near-node2", False, []),
-    "Begin the maintenance": (MONITOR, "node1: maintenance", True, []),
-    "End the maintenance": (MONITOR, "maintenance", False, []),
+    "Put the cluster in": (MONITOR, "management is DISABLED", True, []),
+    "End the cluster's": (MONITOR, "management is DISABLED", False, []),
+    "Put a node in maintenance": (MONITOR, "node1: maintenance", True, []),
+    "End the node's": (MONITOR, "maintenance", False, []),
+    "Put a node in standby": (MONITOR, r"(?m)node1: standby$", True, ALL_ON_ALPHA),
+    "End the standby": (MONITOR, "standby", False, []),
     "Show the [status]": (ITS_OUTPUT, "Failed Resource Actions", True, []),
     "Clear a resource's": (MONITOR, "Failed Resource Actions|fail-count", False, []),
     "Clear a node's": ("stonith_admin --history node2 -V", "reboot", False, []),
@@ -127,11 +135,14 @@ class Week:
         def has_effect(output=""):
             return bool(re.search(pattern, self.alpha.sh(where).stdout if where else output)) == found
 
-        expect(not has_effect(), "the task has nothing to do")
+        expect(pattern is None or not has_effect(), "the task has nothing to do")
+        if stopped is ALL_ON_ALPHA:
+            stopped = re.findall(r"\* (\S+)\s+\(.*Started node1", self.c.mon())
         with self.stopping_only(stopped):
             for command in commands:
                 output = type_in_terminal(self.alpha, guide.in_the_lab(command, guide.NAMES))
-            L.wait_until(lambda: has_effect(output), 20, "the effect; the command said:\n" + output)
+            if pattern is not None:
+                L.wait_until(lambda: has_effect(output), 60, "the effect; the command said:\n" + output)
 
     def corosync_does_not_start(self):
         self.beta.sh("systemctl stop pacemaker corosync && cp -a /etc/corosync /root")
@@ -156,10 +167,10 @@ class Week:
 
     def steps(self):
         steps = [("the first cluster", self.set_up)]
-        for column, shell in enumerate(["crmsh", "pcs"], 2):
+        for column, shell in enumerate(["plain tools", "crmsh", "pcs"], 2):
             steps.append((shell + ": the status and the log show a failover", self.failover))
             steps += [("%s: %s" % (shell, name), partial(self.task, name, commands))
-                      for name, commands in guide.rows(CHANGES, column)]
+                      for name, commands in guide.rows(TASKS, column)]
         return steps + [("corosync says why it does not start", self.corosync_does_not_start),
                         ("pcs adds a node", self.add_node)]
 

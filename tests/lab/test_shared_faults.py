@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Faults that have a star in doc/limits.md, on Quorate and then on Pacemaker 2.1.5 (TAP).
+"""Faults that doc/known-faults.md lists as shared, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
-A step fails when its fault is gone. Then remove the row, or the star if only upstream has lost it."""
+A step fails when its fault is gone. Then remove the row, or move it if only upstream has lost it."""
 import time
 
 from lib import cibs

@@ -1,4 +1,4 @@
-"""The names of the differences from upstream: the first column of the tables in doc/differences.md."""
+"""The names of the differences from upstream: the comments <!--NAME--> in doc/differences.md."""
 import re
 
 from lib import tree
@@ -8,7 +8,7 @@ PAGE = tree.source("doc/differences.md")
 
 def names():
     with open(PAGE, encoding="utf8") as f:
-        return set(re.findall(r"^\| `([a-z0-9-]+)` \|", f.read(), re.MULTILINE))
+        return set(re.findall(r"<!--([a-z0-9-]+)-->", f.read()))
 
 
 def unknown(cited):

@@ -66,7 +66,8 @@ def documented(page: str) -> str:
 
 
 def main() -> int:
-    pages = {path.stem: generated(path.stem) for path in sorted(TOP.glob("doc/reference/*.md"))}
+    pages = {path.stem: generated(path.stem) for path in sorted(TOP.glob("doc/reference/*.md"))
+             if path.stem != "limits"}       # written by hand
     names = {page: set(re.findall(r"(?m)^\| `([\w-]+)`", text)) for page, text in pages.items()}
     code = sources()
     everything = "".join(code.values())

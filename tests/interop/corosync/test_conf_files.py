@@ -20,10 +20,10 @@ SAMPLE = (r"^udpu totem: (-version|transport: knet.+|-transport &.*|netmtu: 150|
           r"^udpu logging: debug|^udp .*linknumber: 1; mcastport|^knet .*link_mode: pasive")
 # (edit, "start" or "reload"): why Quorate differs
 KNOWN = {
-    (r"corosync_ykd", "start"): "not implemented (doc/limits.md)",
+    (r"corosync_ykd", "start"): "not implemented (doc/known-faults.md)",
     (r"window_size: 20000", "reload"): "upstream takes it, and crashes",
     (r"knet_transport: sctp", "start"): "3.1.7 runs alone if the kernel lacks SCTP",
-    (r"peer: nodeid: 1$", "reload"): "3.1.7 takes a duplicate id (doc/compatibility.md)",
+    (r"peer: nodeid: 1$", "reload"): "3.1.7 takes a duplicate id (doc/differences.md)",
     (r"^top: : nameless|watchdog_timeout: soon", "start"): "ignored with a warning",
     (r"^top: : nameless|watchdog_timeout: soon", "reload"): "ignored with a warning",
 }

@@ -20,7 +20,7 @@ PAGES = {
     "guide.md": "test_first_page.py",
     "guide/pcs.md": "test_guide_pcs.py",        # its later tables: the tests of their tasks
     "guide/automation.md": "test_guide.py",
-    "guide/operation.md": "test_guide.py",
+    "guide/operation.md": "test_guide.py",      # all its columns, with their effects: test_guide_weekly.py
     "guide/monitoring.md": "test_guide.py",
     "guide/remote-access.md": "test_guide.py",
     "guide/agents.md": "test_guide.py",
@@ -41,7 +41,6 @@ PAGES = {
     "guide/outage.md": "test_guide_tasks.py",
     "guide/report.md": "test_guide_tasks.py",
     "guide/whole-cluster.md": "test_guide_tasks.py",
-    "guide/changes.md": "test_guide_weekly.py",
     "guide/status.md": "test_guide_weekly.py",
     "guide/virtual-fencing.md": "test_guide_libvirt.py",
     "guide/virtual-machines.md": "test_guide_libvirt.py",
@@ -101,8 +100,9 @@ def quoted_commands(text):
 
 
 def rows(page, column):
-    """For each row of the page's tables with commands in that column: its first cell, and the commands."""
-    table = [line.split("|") for line in read(page).splitlines() if line.startswith("|")]
+    """For each row of the page's tables of four columns with commands in that column: its first cell, and the
+    commands."""
+    table = [line.split("|") for line in read(page).splitlines() if line.count("|") == 5]
     return [(cells[1].strip(), found) for cells in table if (found := quoted_commands(cells[column]))]
 
 

@@ -172,7 +172,7 @@ static bool is_stop_owed(const struct service *service)
 }
 
 /* The cluster takes a half-received guest for the service. That is a fault while a DC owes the stop;
- * doc/limits.md has the other cases. The guest then dies when libvirt gives up, and its monitor fails. */
+ * doc/known-faults.md has other cases. The guest dies when libvirt gives up, and its monitor fails. */
 void service_is_monitored(struct host *h, const char *name)
 {
     struct service *service = service_find(h, name);

@@ -144,7 +144,7 @@ static void check_failure(struct host *reporter, const struct operation *op, con
     reporter->timeout_reported_at = c->sim->now;
 }
 
-/* A node that was apart when it was fenced never hears of that (doc/limits.md). */
+/* A node that was apart when it was fenced never hears of that (doc/known-faults.md). */
 void reports_controller_hears(struct host *h, const xmlNode *notification)
 {
     const xmlNode *data = message_child(notification, "st_calldata");

@@ -197,7 +197,7 @@ void sbd_repair(struct world *c)
     }
 }
 
-/* Nothing can fence a remote node that was lost while it lacked sbd (doc/limits.md). The administrator
+/* Nothing can fence a remote node that was lost while it lacked sbd (doc/known-faults.md). The administrator
  * switches it off, runs stonith_admin --confirm, and switches it on. Returns whether that was needed. */
 bool sbd_confirm_remote(struct world *c)
 {

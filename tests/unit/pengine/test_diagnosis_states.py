@@ -11,7 +11,7 @@ import rare_causes
 
 SEEDS = 200
 GENERIC = {"unknown", "long-chain"}
-KNOWN = (415, 1171, 444)        # doc/limits.md: a state that fails each of the three checks
+KNOWN = (415, 1171, 444)        # doc/known-faults.md: a state that fails each of the three checks
 ON_THE_WAY = {"starting", "promoting"}
 
 
@@ -71,7 +71,7 @@ def rare_ones():
 
 def known_faults_that_are_gone():
     with tempfile.TemporaryDirectory() as folder:
-        return ["seed %d passes: take its fault off doc/limits.md" % seed
+        return ["seed %d passes: take its fault off doc/known-faults.md" % seed
                 for check, seed in enumerate(KNOWN) if not one(seed, folder)[0][check]]
 
 

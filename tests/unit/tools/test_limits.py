@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Each size limit of doc/limits.md, with an input at the stated figure and one beyond it (TAP)."""
+"""Each size limit of doc/reference/limits.md, with an input at the stated figure and one beyond it (TAP)."""
 import re
 import subprocess
 import sys
@@ -127,7 +127,7 @@ LIMITS = {
 
 
 def main():
-    with open(tree.source("doc/limits.md")) as page:
+    with open(tree.source("doc/reference/limits.md")) as page:
         rows = re.findall(r"(?m)^\| (.*?) \| ([\d,]+) \|", page.read().split("## Sizes")[1])
     tap.equal("each limit has its row", len(rows), len(LIMITS))
     for what, figure in rows:

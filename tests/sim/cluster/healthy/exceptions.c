@@ -1,4 +1,4 @@
-/* The harm that upstream does too, and that doc/safety.md excepts from the guarantee. Each exception
+/* The harm that upstream does too, and that doc/known-faults.md excepts from the aim. Each exception
  * has a cause, which is looked for at every decision. It excuses only its own kinds of harm, to the resources
  * that the cause can reach, and mostly only until the next decision. */
 #include <stdio.h>

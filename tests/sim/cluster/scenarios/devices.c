@@ -429,7 +429,7 @@ static bool race_by_priority(struct world *c)
     return fetch(c, h) && expect(c, winner_of_a_split(c) == h, "the node with the resources has not won");
 }
 
-/* ---- known faults (doc/limits.md): each scenario fails when its fault is gone ---- */
+/* ---- known faults (doc/known-faults.md): each scenario fails when its fault is gone ---- */
 
 static bool unfencing_is_missed(struct world *c)
 {

@@ -1,4 +1,4 @@
-/* Faults that are known and not fixed (doc/limits.md). Each scenario fails when its fault is gone. */
+/* Faults that are known and not fixed (doc/known-faults.md). Each scenario fails when its fault is gone. */
 #include "tests/sim/cluster/scenarios/common.h"
 
 static const struct plan suicidal = {.fencing = true, .singles = 1, .no_quorum_policy = "suicide"};

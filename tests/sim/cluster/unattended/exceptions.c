@@ -1,4 +1,4 @@
-/* The stalls that doc/limits.md lists, each recognised by its cause. */
+/* The stalls that doc/known-faults.md lists, each recognised by its cause. */
 #include "pacemaker/common/text.h"
 #include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/idle.h"

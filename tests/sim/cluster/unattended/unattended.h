@@ -2,7 +2,7 @@
  *   run.c          the cluster, and the course of a run
  *   lasting.c      the faults that stay
  *   services.c     which services must run
- *   exceptions.c   the stalls that doc/limits.md lists
+ *   exceptions.c   the stalls that doc/known-faults.md lists
  */
 #ifndef TESTS_SIM_CLUSTER_UNATTENDED_H
 #define TESTS_SIM_CLUSTER_UNATTENDED_H
