@@ -13,6 +13,10 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/status.md doc/reference/limits.md doc/design/bad-links.md \
 	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
 	doc/reference/meta-attributes.md doc/reference/operations.md \
+	doc/reference/acls.md doc/reference/alerts.md doc/reference/bundles.md doc/reference/configuration.md \
+	doc/reference/constraints.md doc/reference/fencing-levels.md doc/reference/nodes.md \
+	doc/reference/resources.md doc/reference/rules.md doc/reference/tickets.md \
+	doc/concepts.md doc/guide/alerts.md doc/guide/bundles.md doc/guide/tickets.md \
 	doc/design/README.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
 	doc/design/costs.md doc/design/fencing.md doc/design/speed.md doc/design/transitions.md \

@@ -10,19 +10,6 @@ from lib.hosts import lab as L
 from lib.hosts.fenced import PORT_A, Fenced, configuration, device
 from lib.tap import expect
 
-# What podman needs inside a lab host, which is a container itself
-CONTAINERS_CONF = """[containers]
-cgroups = "disabled"
-keyring = false
-default_ulimits = []
-[engine]
-runtime = "crun"
-"""
-STORAGE_CONF = """[storage]
-driver = "vfs"
-runroot = "/run/containers/storage"
-graphroot = "/var/lib/containers/storage"
-"""
 # The stack's programs and what agents call, with their libraries. The container shares the host's network,
 # where libqb's abstract sockets would meet the host's, so it uses files.
 MAKE_IMAGE = """set -e
@@ -96,8 +83,7 @@ class Containers:
         for h in self.c.hosts:
             services.disable_at_boot(h)
             h.write("/etc/pacemaker/authkey", key, 0o644)
-            h.write("/etc/containers/containers.conf", CONTAINERS_CONF)
-            h.write("/etc/containers/storage.conf", STORAGE_CONF)
+            services.configure_podman(h)
         self.c.boot()
         for h in self.c.hosts:
             h.sh(MAKE_IMAGE)

@@ -29,11 +29,18 @@ class Page:
             done = host.run("sh", "-c", guide.in_the_lab(command.text, guide.NAMES), check=False,
                             input="yes\n", timeout=1800)
             expect(done.returncode == (0 if "--nodes" in command.text else HANDED_OVER), done.stdout)
+            guide.expect_shown("guide.md", 3, done.stdout)
         elif command.text == "crm_mon -1":
             self.c.wait_complete()
+            self.c.wait_rest()
+            guide.expect_shown("guide.md", 0, self.recipe.type(command))
         elif command.text.startswith("crm configure load"):
             self.recipe.type(command)
             self.c.wait_page([h.name for h in self.c.hosts])
+            self.c.wait_rest()
+            guide.expect_shown("guide.md", 1, self.c.hosts[0].out("crm_mon", "-1"))
+        elif command.text.startswith("quorate-check"):
+            guide.expect_shown("guide.md", 2, self.recipe.type(command))
         elif command.text.startswith("apt install"):
             self.recipe.type(command._replace(text=command.text.replace(" corosync pacemaker", "")))
         elif command.text != "apt update":

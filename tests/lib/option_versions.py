@@ -21,5 +21,5 @@ def has(version, since, dropped_in):
 def unknown_to(version):
     """A regular expression with one group, for the names that Quorate knows and that version does not."""
     with open(PAGE, encoding="utf-8") as f:
-        rows = re.findall(r"(?m)^\| `(\S+)` \| (.*) \| (.*) \|$", f.read().split("| name | since |")[1])
+        rows = re.findall(r"(?m)^\| `(\S+)` \| ?(.*?) \| ?(.*?) \|$", f.read().split("| name | since |")[1])
     return "(%s)" % "|".join(name for name, *times in rows if not has(numbers(version), *times))

@@ -22,13 +22,7 @@ NOT_YET = {
     "doc/advice.md",
     "doc/diagnosis.md",
     "doc/incidents.md",
-    "doc/guide/constraints.md",
     "doc/guide/monitoring.md",
-    "doc/reference/cluster-options.md",
-    "doc/reference/environment.md",
-    "doc/reference/fence-parameters.md",
-    "doc/reference/meta-attributes.md",
-    "doc/reference/operations.md",
 }
 
 

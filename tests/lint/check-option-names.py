@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""doc/reference is what the tables say, and the sources read no option that the tables lack (TAP).
+"""The sources read no option that the tables lack (TAP).
 
 A misspelt name would otherwise read as an option that is never set."""
 from __future__ import annotations
@@ -35,8 +35,13 @@ LOOK_ALIKE = {"priority-fencing-delay-ms"}
 NEAR = 0.92     # one wrong letter in about twelve
 
 
-def generated(page: str) -> str:
-    return subprocess.run([GENERATOR, "markdown", page], capture_output=True, text=True, check=True).stdout
+def known_names() -> dict[str, set[str]]:
+    """For each page."""
+    names: dict[str, set[str]] = {}
+    for line in subprocess.run([GENERATOR], capture_output=True, text=True, check=True).stdout.splitlines():
+        page, name, former_name, *_ = line.split("\t")
+        names.setdefault(page, set()).update(filter(None, (name, former_name)))
+    return names
 
 
 def sources() -> dict[Path, str]:
@@ -58,24 +63,12 @@ def near_misses(code: dict[Path, str], known: set[str]) -> list[str]:
             for meant in difflib.get_close_matches(word, known, 1, NEAR)]
 
 
-def documented(page: str) -> str:
-    """The page in doc/reference, with the defaults of this build."""
-    text = (TOP / f"doc/reference/{page}.md").read_text(encoding="utf-8")
-    row = "| `concurrent-fencing` | boolean | "
-    return text.replace(row + "false", row + "true") if tree.default("concurrent-fencing") else text
-
-
 def main() -> int:
-    pages = {path.stem: generated(path.stem) for path in sorted(TOP.glob("doc/reference/*.md"))
-             if path.stem != "limits"}       # written by hand
-    names = {page: set(re.findall(r"(?m)^\| `([\w-]+)`", text)) for page, text in pages.items()}
+    names = known_names()
     code = sources()
     everything = "".join(code.values())
     template = (TOP / "pacemaker/pacemakerd/default/pacemaker").read_text(encoding="utf-8")
     return layers.report([
-        ("doc/reference is up to date",
-         [f"{page}.md differs: run `make reference`" for page, text in pages.items()
-          if text != documented(page)]),
         *((f"the sources read only known {page}",
            [f"{path} reads {name}" for path, text in code.items()
             for name in sorted(names_read(page, text) - names[page] - INTERNAL.get(page, set()))]

@@ -17,9 +17,10 @@ static const struct cluster_option primitive_options[] = {
     {.name = "critical",
      .type = "boolean",
      .default_value = "true",
-     .short_desc = "Let the resource pull along what it is colocated with",
-     .long_desc = "This is the influence of its colocations that name none. If false, the resource stops "
-                  "rather than make an active one move."},
+     .short_desc = "Whether the resources that this one is colocated with move for its sake",
+     .long_desc = "Suppose that backup is colocated with db, and reaches its migration-threshold. With "
+                  "critical=true on backup, both move. With false, db stays and backup stops. A colocation's "
+                  "influence overrides this."},
     {.name = "target-role",
      .type = "select",
      .values = "Stopped, Started, Unpromoted, Promoted",

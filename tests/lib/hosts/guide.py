@@ -2,7 +2,8 @@
 
 A command is each line of an indented block, and each `program with arguments` in the text or in the second
 column of a table. A line "# on ..." names the hosts for the rest of its block. Lines that are indented below
-"$EDITOR FILE" are added to that file. A block that shows a whole file has no commands.
+"$EDITOR FILE" are added to that file. A block that shows a whole file has no commands. A block
+between lines of three backticks is output.
 """
 import collections
 import contextlib
@@ -42,6 +43,9 @@ PAGES = {
     "guide/report.md": "test_guide_tasks.py",
     "guide/whole-cluster.md": "test_guide_tasks.py",
     "guide/status.md": "test_guide_weekly.py",
+    "guide/alerts.md": "test_guide_extras.py",
+    "guide/tickets.md": "test_guide_extras.py",
+    "guide/bundles.md": "test_guide_extras.py",
     "guide/virtual-fencing.md": "test_guide_libvirt.py",
     "guide/virtual-machines.md": "test_guide_libvirt.py",
     "guide/watchdog.md": "../machines/test_guide_watchdog.py",
@@ -55,6 +59,7 @@ NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
          r"192\.168\.1\.": L.NET[0] + "."}
 PROGRAM = re.compile(r"(crm\w*|pcs|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
 FILE = re.compile(r".*\{\n| +(\w+:|PCMK_\w+=)")
+OUTPUT = re.compile(r"(?ms)^```text\n(.*?)^```\n")
 POWER_PORT = 7001
 # With size, time, mode and owner. Left out is what running services write, and what a container has from this
 # machine, where it may change.
@@ -109,7 +114,7 @@ def rows(page, column):
 def commands(page):
     """The commands of a page, in order."""
     section, found = "", []
-    for block, line in re.findall(r"(?m)^(    .*\n(?:    .*\n|\n)*)|^(.+)", read(page)):
+    for block, line in re.findall(r"(?m)^(    .*\n(?:    .*\n|\n)*)|^(.+)", OUTPUT.sub("", read(page))):
         if line.startswith("#"):
             section = line.lstrip("# ")
         elif line:
@@ -125,6 +130,17 @@ def in_the_lab(text, names):
     for pattern, name in names.items():
         text = re.sub(pattern, name, text)
     return text
+
+
+def expect_shown(page, index, printed):
+    """Each line of the page's output with that index was printed, but for numbers, times and the nodes."""
+    def form(text):
+        text = re.sub(r"\w{3} \w{3} +\d+ [\d:]+ \d{4}|\w{3} \d\d [\d:]{8}|\(version .*?\)", "0", text)
+        return re.sub(r"\d+(\.\d+)?", "0", in_the_lab(text, NAMES)).splitlines()
+
+    missing = [line for line in form(OUTPUT.findall(read(page))[index])
+               if not any(one.endswith(line) for one in form(printed))]
+    expect(not missing, "%s shows %s, but this was printed:\n%s" % (page, missing, printed))
 
 
 def type_at(host, command, keys=""):

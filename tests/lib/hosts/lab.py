@@ -45,6 +45,7 @@ STACK_PACKAGES = {
                "corosync-qdevice", "corosync-qnetd", "openssh-server", "ipmitool"],
     "ours+postgres": ["postgresql", "resource-agents-paf", "crmsh"],
     "ours+services": ["nginx", "redis-server", "postgresql", "rsync", "dnsmasq", "kmod", "podman", "crun"],
+    "ours+podman": ["podman", "crun", "busybox-static", "crmsh"],
     "ours+libvirt": ["libvirt-daemon-system", "libvirt-clients", "qemu-system-x86", "libxml2-utils",
                      "netcat-openbsd", "openssh-server", "fence-agents", "crmsh", "pcs"],
     "debian+servers": ["corosync", "pacemaker", "pacemaker-cli-utils", "avahi-daemon", "dnsmasq", "lighttpd",
@@ -68,7 +69,7 @@ STACK_PACKAGES["ours+shells"] = STACK_PACKAGES["debian"]
 # What of our build such a host has: None is everything
 PARTS = {"ours": None, "ours+shells": None, "ours+postgres": None, "ours+services": None,
          "ours13+shells": None, "ours13-small": None, "ours-corosync": "corosync",
-         "ours+libvirt": None, "ours+servers": None, "debian+schedulerd": "schedulerd"}
+         "ours+libvirt": None, "ours+podman": None, "ours+servers": None, "debian+schedulerd": "schedulerd"}
 MASKED = ["systemd-udevd.service", "systemd-udev-trigger.service", "systemd-networkd.service",
           "systemd-resolved.service", "systemd-timesyncd.service", "systemd-modules-load.service",
           "systemd-sysctl.service", "apache2.service", "systemd-update-utmp.service",

@@ -1,0 +1,1 @@
+"""The examples of doc/reference, what its text claims of them, and the means to check that."""
