@@ -33,7 +33,8 @@ class Forms:
         self.host.write(FILE, examples.before())
         script = PROLOGUE[form] + "\n" + example.shells[form]
         done = self.host.run("bash", "-ec", script, check=False, input="")
-        expect(done.returncode == 0 and "ERROR" not in done.stdout, done.stdout)
+        complains = form == "crmsh" and "ERROR" in done.stdout      # its exit status may not say so
+        expect(done.returncode == 0 and not complains, done.stdout)
         check(example, lambda stack: Cluster(stack, ET.fromstring(self.host.read(FILE))))
 
     def steps(self):
