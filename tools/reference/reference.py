@@ -128,7 +128,8 @@ class Reference:
                 self.problems.append(f"{page}.md: {tags[0]} has no attribute {name}")
                 continue
             default = "required" if name in element.required else default.replace("required", "")
-            rows.append([cell, ", ".join(element.values[name]), default, meaning])
+            values = element.values[name]
+            rows.append([cell, ", ".join(values) if len(values) <= CELL_WORDS else "name", default, meaning])
         return table(COLUMNS, rows)
 
     def find_missing(self) -> None:
