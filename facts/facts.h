@@ -43,7 +43,8 @@ enum fact_kind {
     FACT_FROZEN,        /* number: ms by which the recorder woke late */
     FACT_OUT_OF_MEMORY, /* number: s within which the kernel has killed a process */
     FACT_MACHINE_STOPPING,
-    FACT_FENCING_ASKED, /* text: the target */
+    FACT_FENCING_ASKED,     /* text: the target */
+    FACT_OWN_FENCING_ASKED, /* text: the reason, if the request has one */
     FACT_KINDS
 };
 

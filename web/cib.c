@@ -1,28 +1,22 @@
 /* quorate-web-cib: the cluster's own rules, for the scripts of the web view. It reads a CIB from standard
  * input, and prints a changed one.
  *
- *   judge             adds is-failure to each result, is-online to each node_state, is-true to each nvpair
+ *   judge             adds is-true to each nvpair
  *   cleanup RESOURCE  as it would be after crm_resource --cleanup
  *   confirm NODE      as it would be after stonith_admin --confirm */
 #include "config.h"
 
 #include <stdio.h>
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/daemon/local_time.h"
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/xml.h"
 #include "pengine/diagnosis/remedy.h"
 
 static void judge(xmlNode *xml)
 {
-    if (xml_is(xml, "lrm_rsc_op")) {
-        const struct history_entry entry = entry_of(xml);
-
-        /* the status lists a degraded monitor among the failures */
-        xml_set_bool(xml, "is-failure", entry_is_failure(xml) || (entry.recurs && rc_is_degraded(entry.rc)));
-    } else if (xml_is(xml, "node_state")) {
-        xml_set_bool(xml, "is-online", node_state_is_member(xml) && node_state_controller_online(xml));
-    } else if (xml_is(xml, "nvpair")) {
+    if (xml_is(xml, "nvpair")) {
         xml_set_bool(xml, "is-true", xml_get_true(xml, "value"));
     }
     xml_foreach(child, xml, NULL) {

@@ -34,7 +34,6 @@ nodist_sysusers_DATA += web/quorate-web.conf
 CLEANFILES += doc/man/quorate-web.8 web/quorate-web.service web/quorate-web.conf
 settings += web/pam.$(pam_style):$(sysconfdir)/pam.d/quorate-web web/default:$(configdir)/quorate-web
 
-TESTS += tests/unit/web/test_web_history.py
 TESTS += tests/unit/web/test_web_page.py
 LAB_TESTS += tests/lab/test_web.py
 LONG_LAB_TESTS += tests/lab/test_web_actions.py

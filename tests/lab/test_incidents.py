@@ -87,7 +87,9 @@ class Incidents:
         L.wait_until(lambda: seen(self.one) == seen(self.two), 60,
                      lambda: "the same incident:\n%s\n%s" % (seen(self.one), seen(self.two)))
         db = listed(self.one).find("incident/service")
-        expect(int(db.get("outage-at-most")) > int(db.get("outage")), "the token timeout is left out")
+        expect(int(db.get("recovery")) == int(db.get("at")) - int(db.get("began")), str(db.attrib))
+        why = self.one.out("crm_resource", "--why", "-N", name).splitlines()
+        expect(len(why) <= 12 and name + " was fenced" in why[0] and "reason: " in why[0], "\n".join(why))
 
     def in_browser(self):
         # A boot adds network interfaces, and at such a change the browser drops the requests under way.
@@ -105,7 +107,7 @@ class Incidents:
         b.wait("document.querySelector('.incident')", "the incident")
         if self.screenshot:
             b.screenshot(self.screenshot)
-        for text in (self.dc.name + " was lost; ", self.dc.name + " was fenced", "db was down for"):
+        for text in (self.dc.name + " was lost and fenced; ", self.dc.name + " was fenced", "recovery took"):
             expect(text in b.text(".incident"), b.text(".incident"))
         b.click("button", "Changes")
         b.wait("!document.querySelector('.incident') && document.querySelector('.change')", "only changes")

@@ -86,12 +86,10 @@ static void read_operation(struct reading *r, struct event *event)
 
 static void read_service(struct reading *r, struct event *event)
 {
-    event->unnoticed = number(r, "unnoticed");
     event->service.promoted = has_value(r, "role", "promoted");
     event->service.clone = flag(r, "clone");
     event->service.found = flag(r, "found");
-    event->service.untimed = number(r, "untimed");
-    event->service.stopping = number(r, "stopping");
+    event->service.well = number(r, "well");
     event->service.seen_since = number(r, "seen-since");
 }
 
@@ -135,7 +133,7 @@ static void read_loss(struct reading *r, struct event *event)
 {
     read_circumstances(r, event);
     event->took_ms = number(r, "took");
-    event->unnoticed = number(r, "unnoticed");
+    event->loss.noticing = number(r, "unnoticed");
     event->loss.asked = number(r, "asked");
     event->loss.locks = flag(r, "locks");
     event->loss.given_up = flag(r, "given-up");

@@ -35,13 +35,13 @@ struct operation_event {
     const char *result, *exit_reason, *output; /* of a failure */
     long long call;
     bool by_upstream; /* the DC ran upstream's stack */
+    bool planned;     /* an administrator has asked for it; the list takes that from its reason */
 };
 
 struct service_event {
     bool promoted, clone;
     bool found;           /* EVENT_DOWN: it had gone down at an unknown time before */
-    long long untimed;    /* EVENT_DOWN: seconds to add to `unnoticed` if its monitor was slow */
-    long long stopping;   /* for so many seconds its stop had been under way when its node was lost */
+    long long well;       /* EVENT_DOWN: when the record last had a sign that it ran */
     long long seen_since; /* EVENT_UP: until then it may have run, or stopped, unseen */
 };
 
@@ -59,11 +59,12 @@ struct on_fail_event {
 };
 
 struct loss_event {
-    long long asked;  /* for a fencing of the node that was still under way */
-    bool given_up;    /* a device may still have been at work on an earlier one */
-    bool locks;       /* the node ran DLM */
-    bool written_off; /* the CIB had it as a member until it had it as safely down */
-    bool watched;     /* of a note: this node was recording at that time */
+    long long asked;    /* for a fencing of the node that was still under way */
+    long long noticing; /* of a note: the seconds in which corosync misses a node */
+    bool given_up;      /* a device may still have been at work on an earlier one */
+    bool locks;         /* the node ran DLM */
+    bool written_off;   /* the CIB had it as a member until it had it as safely down */
+    bool watched;       /* of a note: this node was recording at that time */
 };
 
 struct fencing_event {
@@ -100,9 +101,8 @@ struct event {
     enum event_kind kind;
     const char *node, *resource;
     long long at, took_ms;
-    long long unnoticed; /* the fault may have begun so many seconds earlier */
-    long long shutdown;  /* when a node that is lost or fenced had asked to shut down */
-    bool remote;         /* that node is a remote node */
+    long long shutdown; /* when a node that is lost or fenced had asked to shut down */
+    bool remote;        /* that node is a remote node */
     union {
         struct operation_event operation; /* EVENT_DONE, EVENT_FAILED */
         struct service_event service;     /* EVENT_DOWN, EVENT_UP */

@@ -8,7 +8,7 @@
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 
-#define STUCK_S 3600 /* as QUIET_S, for an event about what the incident has not recovered yet */
+#define FOLLOW_S 5 /* within which one action of a recovery follows the other */
 #define MAX_ACTIONS 40
 
 static struct entry *entry_new(bool incident, long long at, long long end)
@@ -56,9 +56,6 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->events = g_ptr_array_new_with_free_func(event_free);
     list->changes = g_ptr_array_new();
     list->gaps = g_ptr_array_new();
-    list->silences = g_ptr_array_new();
-    list->unheard = g_ptr_array_new();
-    list->pauses = g_ptr_array_new();
     list->found = g_ptr_array_new();
     list->clusters = g_ptr_array_new();
     list->facts = g_array_new(FALSE, FALSE, sizeof(struct node_fact));
@@ -67,6 +64,9 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->unrecorded = g_array_new(FALSE, FALSE, sizeof(struct span));
     list->time_text = time_text;
     list->open = outage_set_new(NULL);
+    list->running[false] = g_hash_table_new(g_str_hash, g_str_equal);
+    list->running[true] = g_hash_table_new(g_str_hash, g_str_equal);
+    list->restarts = g_array_new(FALSE, FALSE, sizeof(struct restart));
     list->unfenced = g_hash_table_new(g_str_hash, g_str_equal);
     list->joins = g_hash_table_new(g_str_hash, g_str_equal);
     list->returned = g_hash_table_new(g_str_hash, g_str_equal);
@@ -89,9 +89,9 @@ void incident_list_free(incident_list_t *list)
     g_hash_table_unref(list->returned);
     g_hash_table_unref(list->joins);
     g_ptr_array_unref(list->found);
-    g_ptr_array_unref(list->silences);
-    g_ptr_array_unref(list->unheard);
-    g_ptr_array_unref(list->pauses);
+    g_hash_table_unref(list->running[false]);
+    g_hash_table_unref(list->running[true]);
+    g_array_unref(list->restarts);
     g_free(list);
 }
 
@@ -124,14 +124,26 @@ static struct entry *stuck_entry(const incident_list_t *list, const struct event
     return e != NULL && llabs(event->at - e->end) <= STUCK_S ? e : NULL;
 }
 
-static struct entry *recent_entry(const incident_list_t *list, long long at, long long end, bool incident)
+/* An incident ends with its recovery. That may begin some time after the fault, and then goes on without a
+ * pause; the start of a service that is still down is left to stuck_entry(). */
+static bool is_of_recovery(const struct entry *e, const struct event *done)
 {
+    bool is_awaited = !e->restarted && done->at <= e->faults_end + QUIET_S;
+
+    return !done->operation.planned && (is_awaited || done->at <= e->end + FOLLOW_S);
+}
+
+static struct entry *recent_entry(const incident_list_t *list, const struct event *event, bool incident)
+{
+    long long at = event->at, end = at + event->took_ms / 1000;
+
     for (unsigned i = list->entries->len; i > 0 && i + RECENT > list->entries->len; i--) {
         struct entry *e = list->entries->pdata[i - 1];
         /* what was done before the trouble is no part of it */
         long long begin = e->incident && !incident ? e->at : e->at - QUIET_S;
         bool ended_by_fault = e->at < list->fault_at && list->fault_at <= at;
-        bool takes_it = e->incident || (!incident && !ended_by_fault);
+        bool takes_it = e->incident ? event->kind != EVENT_DONE || is_of_recovery(e, event)
+                                    : !incident && !ended_by_fault;
 
         if (takes_it && end >= begin && at <= e->end + QUIET_S) {
             return e;
@@ -145,15 +157,18 @@ struct entry *entry_for(incident_list_t *list, const struct event *event, bool i
     long long at = event->at, end = at + event->took_ms / 1000;
     struct entry *e = stuck_entry(list, event);
 
-    e = e != NULL ? e : recent_entry(list, at, end, incident);
+    e = e != NULL ? e : recent_entry(list, event, incident);
     if (e == NULL) {
         e = entry_new(incident, at, end);
         g_ptr_array_add(list->entries, e);
     }
     e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
-    /* a node that comes back does not keep the incident open for the next trouble */
-    e->end = e->incident && event->kind == EVENT_JOINED ? e->end : MAX(e->end, end);
+    /* a node that comes or goes does not keep the incident open for the next trouble */
+    if (!e->incident || incident || event->resource != NULL) {
+        e->end = MAX(e->end, end);
+    }
     if (incident) {
+        e->restarted = false;
         list->fault_at = at;
         e->faults_end = MAX(e->faults_end, end);
     }
@@ -171,7 +186,11 @@ struct trouble *entry_add(struct entry *e, const struct trouble *trouble)
         t = g_memdup2(trouble, sizeof(*trouble));
         g_ptr_array_add(e->troubles, t);
         g_hash_table_add(e->distinct, t);
+    } else if (trouble->kind == SEEN_LINK_DOWN && trouble->at == t->last) {
+        return t; /* the link has stayed down since an earlier loss */
     }
+    t->at = MIN(t->at, trouble->at);
+    t->last = MAX(t->last, trouble->at);
     t->event = trouble->event;
     t->count++;
     return t;
@@ -189,9 +208,6 @@ static void add_failure(incident_list_t *list, const struct event *event)
     entry_add_event(e, TROUBLE_FAILED, event);
     list_note_departure(e, event);
     g_hash_table_remove(list->returned, event->node);
-    if (event->operation.call < 0) { /* the DC has given up waiting for it */
-        g_ptr_array_add(list->unheard, (gpointer)event);
-    }
     if (same_text(event->operation.task, "stop")) {
         g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
     }
@@ -203,6 +219,7 @@ static void add_action(incident_list_t *list, const struct event *event)
 
     list_note_departure(e, event);
     list->done = event;
+    e->restarted = e->restarted || !is_departing_task(event->operation.task);
     if (e->actions->len < MAX_ACTIONS) {
         g_ptr_array_add(e->actions, (gpointer)event);
     } else {
@@ -235,6 +252,7 @@ static void add_gap(incident_list_t *list, const struct event *event)
     if (event->gap.scope != GAP_OF_ALL) {
         return;
     }
+    list->recording = event->gap.end;
     list->replayed = list->replayed || (event->gap.open && event->at == 0);
     if (i < list->unrecorded->len) {
         span.at = MIN(span.at, g_array_index(list->unrecorded, struct span, i).at);
@@ -251,16 +269,6 @@ bool list_meets_gap(const incident_list_t *list, long long at, long long end)
     unsigned i = first_ending_after(list, at);
 
     return i < list->unrecorded->len && end >= spans[i].at;
-}
-
-static void add_fact(incident_list_t *list, struct event *event)
-{
-    g_array_append_val(list->facts, event->fact);
-    if (event->fact.kind == FACT_PEER_SILENT) {
-        g_ptr_array_add(list->silences, event);
-    } else if (event->fact.kind == FACT_PAUSED || event->fact.kind == FACT_FROZEN) {
-        g_ptr_array_add(list->pauses, event);
-    }
 }
 
 static void add_event(incident_list_t *list, struct event *event)
@@ -287,7 +295,7 @@ static void add_event(incident_list_t *list, struct event *event)
     case EVENT_CHANGE: g_ptr_array_add(list->changes, event); break;
     case EVENT_GAP: add_gap(list, event); break;
     case EVENT_CLUSTER: g_ptr_array_add(list->clusters, event); break;
-    case EVENT_FACT: add_fact(list, event); break;
+    case EVENT_FACT: g_array_append_val(list->facts, event->fact); break;
     }
 }
 
@@ -302,6 +310,10 @@ void incident_list_add(void *arg, const xmlNode *line)
         return;
     }
     g_ptr_array_add(list->events, event);
+}
+
+static void take_event(incident_list_t *list, struct event *event)
+{
     if (event->kind != EVENT_DOWN && event->kind != EVENT_DELETED) {
         list->loss = NULL;
     }
@@ -315,6 +327,10 @@ void incident_list_add(void *arg, const xmlNode *line)
 
 void incident_list_finish(incident_list_t *list)
 {
+    list_mark_planned(list);
+    for (unsigned i = 0; i < list->events->len; i++) {
+        take_event(list, list->events->pdata[i]);
+    }
     list_finish_losses(list);
     list_finish_outages(list);
     list_join_found(list);

@@ -18,6 +18,7 @@
 #define MAX_LINES 24 /* of this node's facts in one entry */
 #define MAX_LOSSES 8 /* of another node in one entry, whose facts are listed */
 #define LINKS 8
+#define FLAPS 3   /* times that a link goes down, which make an incident */
 #define TICK_S 10 /* between two marks that the record is complete */
 
 struct join {
@@ -37,12 +38,6 @@ struct departure {
     bool offline;                /* it went after that request */
 };
 
-static bool is_departure(const struct trouble *t)
-{
-    return t->kind == TROUBLE_LOST || t->kind == TROUBLE_OFFLINE ||
-           (t->kind == TROUBLE_FENCING && !t->event->fencing.unfencing);
-}
-
 static struct departure departure_of(const struct entry *e, const char *node)
 {
     struct departure d = {0};
@@ -50,7 +45,7 @@ static struct departure departure_of(const struct entry *e, const char *node)
     for (unsigned i = 0; i < e->troubles->len; i++) {
         const struct trouble *trouble = e->troubles->pdata[i];
 
-        if (is_departure(trouble) && same_name(trouble->node, node)) {
+        if (trouble_is_departure(trouble) && same_name(trouble->node, node)) {
             long long at = trouble->at;
 
             d.first = d.first != NULL ? d.first : trouble;
@@ -116,38 +111,6 @@ const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss
 static bool is_of_link(const struct node_fact *f)
 {
     return (f->kind == FACT_LINK_DOWN || f->kind == FACT_LINK_UP) && f->number >= 0 && f->number < LINKS;
-}
-
-/* While nodes come and go, no ring forms, and the peer can reboot before it is missed. So a link that comes
- * up ends the search only if all links were then calm for long enough that a ring would have missed it. */
-long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence, long long unnoticed)
-{
-    struct join j = join_of(list);
-    long long since = 0, next_change = silence->at;
-    unsigned links_up = 0; /* a bit for each link to the peer that is known to be up after fact i */
-    bool was_calm = false;
-
-    for (int i = (int)(silence - j.facts) - 1; i >= 0 && j.facts[i].at >= silence->at - BEFORE_S; i--) {
-        const struct node_fact *f = &j.facts[i];
-
-        if (is_of_link(f)) {
-            was_calm = was_calm || next_change - f->at > unnoticed;
-            next_change = f->at;
-        }
-        if (!same_name(f->peer, silence->peer)) {
-            continue;
-        }
-        if (!is_of_link(f) || (f->kind == FACT_LINK_UP && was_calm)) {
-            break;
-        }
-        if (f->kind == FACT_LINK_UP) {
-            links_up &= ~(1U << f->number);
-        } else {
-            since = links_up == 0 ? f->at : since;
-            links_up |= 1U << f->number;
-        }
-    }
-    return since;
 }
 
 /* Those that were down when the peer left the ring, and had gone down before that time. */
@@ -437,8 +400,12 @@ static void add_own(const struct join *j, struct entry *e, int i, struct account
     account->paused = account->paused || is_pause(f);
     account->unreached = account->unreached || f->state == INTERFACE_UP;
     account->interface_failed = account->interface_failed || node_fact_blames_interface(f);
-    /* a link that flaps must not push out the end of corosync */
-    if (++account->lines > MAX_LINES && lists_fact(e, f->kind)) {
+    if (line.kind == OWN_SUDDEN_BOOT) {
+        list_add_outages_of_boot(j->list, e, line.fact.alive, line.at);
+    }
+    /* many pauses must not push out the end of corosync */
+    if (!g_hash_table_contains(e->distinct, &line) && ++account->lines > MAX_LINES &&
+        lists_fact(e, f->kind)) {
         e->more_troubles++;
         return;
     }
@@ -459,7 +426,7 @@ static const struct node_fact *heard_before(const struct join *j, int start)
 /* A disk that hangs or is read-only takes no mark. The record then ends while the node is still a member. */
 static bool ends_early(const struct join *j, const struct entry *e, const struct departure *d)
 {
-    long long noticing = e->note != NULL && e->note->unnoticed > 0 ? e->note->unnoticed : QUIET_S;
+    long long noticing = e->note != NULL && e->note->loss.noticing > 0 ? e->note->loss.noticing : QUIET_S;
 
     for (int i = 0; i < j->count; i++) {
         if (j->facts[i].at >= d->at) {
@@ -526,22 +493,30 @@ static void add_race(const struct join *j, struct entry *e, const struct node_fa
     }
 }
 
+static bool is_of_ring(const struct node_fact *f)
+{
+    return f->peer != NULL || f->kind == FACT_TOKEN_LOST || f->kind == FACT_FENCING_ASKED;
+}
+
 static void add_own_departure(const struct join *j, struct entry *e, const struct departure *d)
 {
     struct account account = {.first = -1};
     long long unwritten = unwritten_at(j, d);
-    int started = 0;
+    long long calm_before = d->lost > 0 ? d->at - QUIET_S : d->at - SAME_S;
+    int started = 0, rejoined = -1;
 
     for (int i = 0; i < j->count; i++) {
         enum fact_kind kind = j->facts[i].kind;
         bool is_start = kind == FACT_RECORDER_STARTED || kind == FACT_STACK_STARTED || kind == FACT_HEARD;
 
         started = is_start && j->facts[i].at < d->at ? i : started;
+        rejoined = kind == FACT_PEER_JOINED && j->facts[i].at < calm_before ? i : rejoined;
     }
     for (int i = 0; i < j->count; i++) {
         const struct node_fact *f = &j->facts[i];
-        /* the start of a life that went well says nothing, nor does what came before it */
-        bool is_over = i <= started && j->facts[started].at < d->at - QUIET_S;
+        /* the start of a life that went well says nothing, nor does what came before it, nor a ring that was repaired */
+        bool is_over =
+            (i <= started && j->facts[started].at < d->at - QUIET_S) || (i < rejoined && is_of_ring(f));
         bool is_near = f->at >= d->at - BEFORE_S || (is_lasting(f) && i > started);
 
         if (is_near && !is_over && begin_of(j, i) <= d->end + SAME_S) {
@@ -567,7 +542,7 @@ static void add_departures(const struct join *j, struct entry *e)
     for (unsigned i = 0; i < e->troubles->len; i++) {
         const struct trouble *trouble = e->troubles->pdata[i];
 
-        if (is_departure(trouble)) {
+        if (trouble_is_departure(trouble)) {
             struct departure d = departure_of(e, trouble->node);
 
             if (d.first == trouble) {
@@ -587,7 +562,32 @@ static bool is_daemon_fault(const struct node_fact *f)
 bool node_fact_is_fault(const struct node_fact *f)
 {
     return is_daemon_fault(f) || f->kind == FACT_PAUSED || f->kind == FACT_STALLED || f->kind == FACT_PANIC ||
-           is_corosync_lost(f) || node_fact_blames_interface(f);
+           is_corosync_lost(f) || f->kind == FACT_OWN_FENCING_ASKED || node_fact_blames_interface(f);
+}
+
+/* The last time that this link went down, if it did so again and again while its peer stayed in the ring;
+ * or -1. */
+static int last_flap(const struct join *j, int first)
+{
+    const struct node_fact *down = &j->facts[first];
+    int last = first, times = 1;
+
+    if (down->kind != FACT_LINK_DOWN) {
+        return -1;
+    }
+    for (int i = first + 1; i < j->count && j->facts[i].at <= j->facts[last].at + BEFORE_S; i++) {
+        const struct node_fact *f = &j->facts[i];
+        bool is_of_peer = same_name(f->peer, down->peer);
+
+        if (f->kind == FACT_HEARD || (is_of_peer && !is_of_link(f))) {
+            break;
+        }
+        if (is_of_peer && f->kind == FACT_LINK_DOWN && f->number == down->number) {
+            last = i;
+            times++;
+        }
+    }
+    return times >= FLAPS ? last : -1;
 }
 
 static struct entry *incident_at(incident_list_t *list, long long at, long long end)
@@ -605,17 +605,16 @@ static struct entry *incident_at(incident_list_t *list, long long at, long long 
 /* What the ring does meanwhile has nothing to do with a daemon that fails. */
 static bool is_related(const struct node_fact *f, const struct node_fact *fault)
 {
-    bool of_ring = f->peer != NULL || f->kind == FACT_TOKEN_LOST || f->kind == FACT_FENCING_ASKED;
-
     if (f->kind == FACT_STACK_STARTED) {
         return f->at > fault->at;
     }
-    return !of_ring || !is_daemon_fault(fault);
+    return !is_of_ring(f) || !is_daemon_fault(fault);
 }
 
-static void add_fault(const struct join *j, int fault)
+/* last: the fact up to which the fault has gone on. */
+static void add_fault(const struct join *j, int fault, int last)
 {
-    long long at = begin_of(j, fault), end = is_boot(j, fault) ? at : j->facts[fault].at;
+    long long at = begin_of(j, fault), end = is_boot(j, fault) ? at : j->facts[last].at;
     struct entry *e = incident_at(j->list, at, end);
     struct account account = {.first = -1};
     int i = fault;
@@ -626,7 +625,7 @@ static void add_fault(const struct join *j, int fault)
     while (i > 0 && !j->listed[i - 1] && j->facts[i - 1].at >= at - QUIET_S && j->facts[i - 1].at <= end) {
         i--;
     }
-    for (; i <= fault || (i < j->count && llabs(begin_of(j, i) - end) <= QUIET_S); i++) {
+    for (; i <= last || (i < j->count && llabs(begin_of(j, i) - end) <= QUIET_S); i++) {
         if (is_related(&j->facts[i], &j->facts[fault])) {
             add_own(j, e, i, &account);
         }
@@ -655,8 +654,10 @@ void list_join_facts(incident_list_t *list)
         add_departures(&j, list->entries->pdata[i]);
     }
     for (int i = 0; i < j.count; i++) {
-        if (!listed[i] && (node_fact_is_fault(&j.facts[i]) || is_sudden_boot(&j, i))) {
-            add_fault(&j, i);
+        int flap = listed[i] ? -1 : last_flap(&j, i);
+
+        if (!listed[i] && (flap >= 0 || node_fact_is_fault(&j.facts[i]) || is_sudden_boot(&j, i))) {
+            add_fault(&j, i, MAX(i, flap));
         }
     }
     if (list->entries->len > entries) {

@@ -133,17 +133,19 @@ static void count_as_offline(struct entry *e, struct loss *loss, const struct lo
 
     loss->trouble = entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE,
                                                    loss->at, lost->node, .event = loss->event});
+    e->at = earliest(e->at, loss->fencing != NULL ? begin_of(loss->fencing) : 0);
     if (--lost->count == 0) {
         g_hash_table_remove(e->distinct, lost);
         g_ptr_array_remove(e->troubles, lost);
         return;
     }
+    lost->at = lost->last = 0;
     for (unsigned i = 0; i < e->losses->len; i++) {
-        const struct loss *first = e->losses->pdata[i];
+        const struct loss *other = e->losses->pdata[i];
 
-        if (first->trouble == lost) {
-            lost->at = first->at;
-            return;
+        if (other->trouble == lost) {
+            lost->at = earliest(lost->at, other->at);
+            lost->last = MAX(lost->last, other->at);
         }
     }
 }

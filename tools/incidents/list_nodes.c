@@ -54,9 +54,6 @@ void list_add_loss(incident_list_t *list, const struct event *event)
     keep_circumstances(loss->trouble, event);
     g_ptr_array_add(e->losses, loss);
     list->loss = loss;
-    if (event->remote) {
-        g_ptr_array_add(list->unheard, (gpointer)event);
-    }
     if (!event->loss.written_off && !is_fenced_already(loss)) {
         g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
     }
@@ -177,7 +174,7 @@ static void move_loss(struct entry *e, struct loss *loss, long long at)
     long long noticed = loss->at;
 
     loss->at = at;
-    loss->trouble->at = at;
+    loss->trouble->at = loss->trouble->last = at;
     loss->has_note = true;
     e->at = e->at == noticed ? at : MIN(e->at, at);
 }
@@ -217,4 +214,5 @@ void list_add_recovery(incident_list_t *list, const struct event *event)
     list_add_loss(list, event);
     list->loss = NULL;
     list->last->note = event;
+    list->last->unobserved = true;
 }

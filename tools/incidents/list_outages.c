@@ -4,6 +4,8 @@
 
 #include "pacemaker/common/text.h"
 
+#define ROUNDING_S 1
+
 static guint outage_hash(gconstpointer outage)
 {
     return g_str_hash(((const struct outage *)outage)->resource);
@@ -49,10 +51,24 @@ static bool belongs_to(const struct event *down, const struct event *cause)
     return down->at <= cause->at + cause->took_ms / 1000 + QUIET_S;
 }
 
+static struct outage *outage_new(struct entry *e, const struct event *down)
+{
+    struct outage *outage = g_new(struct outage, 1);
+
+    *outage = (struct outage){.entry = e,
+                              .resource = down->resource,
+                              .from = down->node,
+                              .promoted = down->service.promoted,
+                              .spells = g_array_new(FALSE, FALSE, sizeof(struct spell))};
+    g_hash_table_add(e->outages, outage);
+    return outage;
+}
+
 void list_begin_outage(incident_list_t *list, const struct event *down)
 {
     struct entry *e = list->last;
 
+    g_hash_table_remove(list->running[down->service.promoted], down->resource);
     if (e == NULL && list->repeated != NULL && belongs_to(down, list->repeated)) {
         return;
     }
@@ -71,15 +87,9 @@ void list_begin_outage(incident_list_t *list, const struct event *down)
     bool with_its_node = list->loss != NULL && same_text(list->loss->event->node, down->node);
 
     if (outage == NULL) {
-        outage = g_new(struct outage, 1);
-        *outage = (struct outage){.entry = e,
-                                  .resource = down->resource,
-                                  .from = goes_on ? open->from : down->node,
-                                  .promoted = down->service.promoted,
-                                  .spells = g_array_new(FALSE, FALSE, sizeof(struct spell))};
-        g_hash_table_add(e->outages, outage);
+        outage = outage_new(e, down);
+        outage->from = goes_on ? open->from : down->node;
     }
-    outage->unbounded = outage->unbounded || outage->deleted; /* the time until its new start is missing */
     outage->open = true;
     outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
     outage->loss = with_its_node ? list->loss : NULL;
@@ -125,28 +135,54 @@ static void hand_over(struct outage *outage, struct entry *incident)
     outage->prolonged = true;
 }
 
+/* Or else the service was found running, or has come back with its node. */
+static bool is_started(const incident_list_t *list, const struct event *up, long long since)
+{
+    const struct event *done = list->done;
+
+    return done != NULL && done->at >= since && same_text(done->resource, up->resource) &&
+           same_text(done->node, up->node);
+}
+
 /* The service may then have run all the time. */
 static bool is_back_without_start(const incident_list_t *list, const struct outage *outage,
                                   const struct event *up)
 {
-    const struct event *done = list->done;
-    bool was_started = done != NULL && done->at >= outage->since && same_text(done->resource, up->resource) &&
-                       same_text(done->node, up->node);
+    const struct event *joined = g_hash_table_lookup(list->joins, up->node);
+    bool was_lost = outage->loss != NULL && same_text(outage->loss->event->node, up->node);
+    bool has_instance = outage->of_instances && joined != NULL && joined->at >= outage->since;
 
-    return outage->loss != NULL && same_text(outage->loss->event->node, up->node) && !was_started;
+    return (was_lost || has_instance) && !is_started(list, up, outage->since);
+}
+
+static void note_running(incident_list_t *list, const struct event *up)
+{
+    GHashTable *running = list->running[up->service.promoted];
+    struct restart restart = {g_hash_table_lookup(running, up->resource), up, list->recording};
+
+    if (restart.before != NULL && is_started(list, up, restart.before->at + 1) &&
+        same_text(list->done->operation.task, up->service.promoted ? "promote" : "start")) {
+        g_array_append_val(list->restarts, restart);
+    }
+    g_hash_table_insert(running, (gpointer)up->resource, (gpointer)up);
 }
 
 void list_end_outage(incident_list_t *list, const struct event *event, bool promoted)
 {
     struct outage *outage = outage_find(list->open, event->resource, promoted);
 
+    if (event->kind == EVENT_UP) {
+        note_running(list, event);
+    } else {
+        g_hash_table_remove(list->running[promoted], event->resource);
+    }
     if (outage != NULL) {
         g_hash_table_remove(list->open, outage);
     }
     for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
         outage->open = false;
         outage->deleted = event->kind == EVENT_DELETED;
-        last_spell(outage)->resumed = is_back_without_start(list, outage, event);
+        last_spell(outage)->resumed = !outage->deleted && is_back_without_start(list, outage, event);
         last_spell(outage)->end = event->at;
         last_spell(outage)->seen_since = outage->deleted ? 0 : event->service.seen_since;
         bool ends_in_incident = !outage->deleted && lasts_into(outage, list->last);
@@ -161,6 +197,113 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
     }
 }
 
+/* ---- the times that were observed ---- */
+
+/* From when that node has run nothing; G_MAXINT64 if the entry does not show that. */
+static long long silenced_at(const struct entry *e, const struct loss *loss)
+{
+    long long at = loss->event->loss.written_off ? loss->at : G_MAXINT64;
+
+    for (unsigned i = 0; i < e->fencings->len; i++) {
+        const struct event *event = e->fencings->pdata[i];
+        bool is_of_loss = event->at >= loss->at || event == loss->fencing;
+
+        if (is_of_loss && !event->fencing.failed && same_name(event->node, loss->event->node)) {
+            at = MIN(at, event->at);
+        }
+    }
+    return at;
+}
+
+/* A node that is cut off may run the service until its fencing. */
+static void measure_open(const incident_list_t *list, struct outage *outage)
+{
+    const struct entry *e = outage->entry;
+    const struct spell *spell = last_spell(outage);
+    long long certain = outage->since = spell_begin(spell);
+
+    for (unsigned i = 0; i < e->losses->len; i++) {
+        const struct loss *loss = e->losses->pdata[i];
+        bool may_have_instance = outage->of_instances && !outage->promoted && loss->at <= spell->down->at;
+
+        if (loss == spell->loss || may_have_instance) {
+            certain = MAX(certain, silenced_at(e, loss));
+        }
+    }
+    if (certain != G_MAXINT64) {
+        outage->certain = certain;
+    } else if (spell->loss != NULL && g_hash_table_lookup(list->unfenced, spell->down->node) == e) {
+        outage->may_run_on = spell->down->node;
+    }
+}
+
+/* Whether this node has watched the cluster from the beginning of the spell to a start that has ended it. */
+static bool is_timed(const incident_list_t *list, const struct spell *spell)
+{
+    long long begin = spell_begin(spell);
+    bool is_in_order = spell->end + ROUNDING_S >= begin; /* an old history may come back after a merge */
+    bool is_recorded = list->replayed || !list_meets_gap(list, begin, spell->end);
+
+    return is_in_order && is_recorded && spell->seen_since < begin && !spell->resumed && !spell->unseen;
+}
+
+static void measure(const incident_list_t *list, struct outage *outage)
+{
+    const struct spell *spells = (const void *)outage->spells->data;
+    unsigned times = 0;
+
+    outage->first = spell_begin(&spells[0]);
+    outage->seconds = 0;
+    for (unsigned i = 0; i < outage->spells->len; i++) {
+        const struct spell *spell = &spells[i];
+        bool is_recovered = i + 1 < outage->spells->len || !(outage->open || outage->deleted);
+        bool repeats = i > 0 && spell_begin(spell) + ROUNDING_S < spells[i - 1].end;
+
+        outage->recovery = UNTIMED;
+        if (is_recovered && !repeats && is_timed(list, spell)) {
+            outage->recovery = MAX(0, spell->end - spell_begin(spell));
+            outage->seconds += outage->recovery;
+        }
+        times += !repeats && !spell->resumed;
+    }
+    outage->times = MAX(1, times);
+    if (outage->open) {
+        measure_open(list, outage);
+    }
+}
+
+/* If all nodes go down together, none is left to record that. Only the starts after the boot show it. */
+void list_add_outages_of_boot(incident_list_t *list, struct entry *e, long long alive, long long boot)
+{
+    for (unsigned i = 0; i < list->restarts->len; i++) {
+        const struct restart *r = &g_array_index(list->restarts, struct restart, i);
+        bool is_across_boot = r->before->at <= boot && boot <= r->up->at;
+
+        if (!is_across_boot || r->up->at > MAX(boot, r->recording) + STUCK_S) {
+            continue;
+        }
+        struct outage *outage = outage_find(e->outages, r->up->resource, r->up->service.promoted);
+        struct event *down = g_memdup2(r->before, sizeof(*down));
+        struct spell spell = {down, .end = r->up->at, .unseen = true};
+
+        down->kind = EVENT_DOWN;
+        down->at = down->service.well = MAX(alive, r->before->at);
+        g_ptr_array_add(list->events, down);
+        if (outage == NULL) {
+            outage = outage_new(e, down);
+            outage->of_instances = r->up->service.clone;
+        }
+        if (!outage->open && outage->since <= spell.end) {
+            g_array_append_val(outage->spells, spell);
+            outage->since = spell.end;
+            outage->to = r->up->node;
+            measure(list, outage);
+        }
+    }
+}
+
+/* ---- planned outages that a fault has met ---- */
+
 /* Of an outage of that entry, which is no incident. */
 static void join_to_faults(incident_list_t *list, unsigned entry, struct outage *outage)
 {
@@ -168,14 +311,17 @@ static void join_to_faults(incident_list_t *list, unsigned entry, struct outage 
     if (outage->ended_in != NULL && !outage_is_disabled_at(list, outage, outage->ended_in->faults_end)) {
         outage->entry->disturbed = true;
     }
-    for (unsigned i = entry + 1; i < list->entries->len && i < entry + RECENT; i++) {
+    for (unsigned i = entry - MIN(entry, RECENT); i < list->entries->len && i < entry + RECENT; i++) {
         struct entry *e = list->entries->pdata[i];
 
+        if (!e->incident || (i < entry && e->faults_end < outage->first)) {
+            continue;
+        }
         if (outage->open && lasts_into(outage, e) && follows_closely(e, outage) && is_to_return(outage)) {
             hand_over(outage, e);
             return;
         }
-        bool came_meanwhile = e->incident && !outage->open && e->at <= outage->since;
+        bool came_meanwhile = !outage->open && e->at <= outage->since;
 
         if (came_meanwhile && (is_to_return(outage) || g_hash_table_contains(e->outages, outage))) {
             outage->entry->disturbed = true;
@@ -191,7 +337,7 @@ void list_finish_outages(incident_list_t *list)
         g_autoptr(GList) outages = g_hash_table_get_values(e->outages);
 
         for (const GList *k = outages; k != NULL; k = k->next) {
-            outage_measure(list, k->data);
+            measure(list, k->data);
             if (!e->incident) {
                 join_to_faults(list, i - 1, k->data);
             }

@@ -4,8 +4,10 @@
 
 #include "tools/incidents/trouble.h"
 
-#define QUIET_S 30 /* without an event: the next one begins another entry */
-#define RECENT 50  /* entries that a late event may belong to */
+#define QUIET_S 30   /* without an event: the next one begins another entry */
+#define RECENT 50    /* entries that a late event may belong to */
+#define STUCK_S 3600 /* as QUIET_S, for an event about what the incident has not recovered yet */
+#define UNTIMED (-1)
 
 /* One time that a node went without a shutdown. A trouble may count several. */
 struct loss {
@@ -19,12 +21,13 @@ struct loss {
     GPtrArray *services; /* the EVENT_DOWN of each that it took with it */
 };
 
-/* One time that a service was down. */
+/* One time that a service was down: from when the cluster noticed that until it ran again. */
 struct spell {
     const struct event *down;
     const struct loss *loss;   /* of the node that took the service with it, or NULL */
     long long end, seen_since; /* of the event that has ended it */
     bool resumed;              /* it has ended without a start: the lost node came back with the service */
+    bool unseen;               /* nobody saw it begin, and `down` has the time of this node's last record */
 };
 
 static inline long long spell_begin(const struct spell *spell)
@@ -45,15 +48,13 @@ struct outage {
     long long since;              /* the beginning of the open spell, or else the end of the last */
     const struct loss *loss;      /* of the last spell, unless a failure has confirmed that */
 
-    /* outage_measure() */
+    /* list_finish_outages() */
     unsigned times;
-    long long first, earliest;    /* when it began for the cluster, and may have begun */
-    long long seconds, unnoticed; /* it has lasted so long, and perhaps so much longer */
-    long long untimed;            /* and so much more, if a monitor of unknown duration was slow */
-    long long certain;            /* if open: no lost node has run it since then; 0: one may have */
-    const char *may_run_on;       /* if open: its node, while that is lost and not fenced; or NULL */
-    bool incomplete;              /* this node has not seen all of it, so it may have been several */
-    bool unbounded;               /* and it may have been longer than the upper end */
+    long long first;        /* when it was first noticed */
+    long long recovery;     /* the seconds of the last spell; UNTIMED if this node has not seen all of it */
+    long long seconds;      /* of all spells that are timed */
+    long long certain;      /* if open: no lost node has run it since then; 0: one may have */
+    const char *may_run_on; /* if open: its node, while that is lost and not fenced; or NULL */
 };
 
 static inline struct spell *last_spell(const struct outage *outage)
@@ -65,6 +66,7 @@ struct entry {
     bool incident;
     bool disturbed;  /* an outage of this activity lasted into an incident */
     bool unobserved; /* this node was fenced or its stack ended, so it has not seen what followed */
+    bool restarted;  /* something has been started since its latest fault */
     long long at, end;
     long long faults_end;     /* of the events that make it an incident */
     const struct event *note; /* the DC's, of a loss that was not observed; or NULL */
@@ -87,13 +89,16 @@ struct span {
     long long at, end;
 };
 
+/* A start of a service that the record had as running. */
+struct restart {
+    const struct event *before, *up; /* both EVENT_UP */
+    long long recording;             /* since when this node had been recording */
+};
+
 struct incident_list {
     GStringChunk *texts;
     GPtrArray *events;
     GPtrArray *changes, *gaps, *clusters, *found; /* the events of these kinds */
-    GPtrArray *silences;                          /* the events of FACT_PEER_SILENT */
-    GPtrArray *unheard;                           /* losses of remote nodes, and results that never came */
-    GPtrArray *pauses;                            /* those of FACT_PAUSED and FACT_FROZEN */
     GArray *facts;                                /* struct node_fact */
     GHashTable *known;                            /* the events that may repeat */
     unsigned damaged;
@@ -109,6 +114,9 @@ struct incident_list {
     struct entry *fenced_in;      /* and its entry */
     struct loss *loss;            /* while the EVENT_DOWN of its services follow */
     GHashTable *open;             /* outages, a set as in an entry */
+    GHashTable *running[2];       /* the EVENT_UP by resource; [1] of the promoted role */
+    GArray *restarts;             /* struct restart */
+    long long recording;          /* the end of the latest gap */
     GHashTable *unfenced;         /* entries by the node that was lost */
     GHashTable *returned;         /* the same, if it has joined again without a fencing */
     GHashTable *joins;            /* the latest EVENT_JOINED by node */
@@ -136,13 +144,10 @@ void list_begin_outage(incident_list_t *list, const struct event *down);
 void list_end_outage(incident_list_t *list, const struct event *event, bool promoted);
 /* After list_finish_losses(). */
 void list_finish_outages(incident_list_t *list);
+/* e: the entry of a boot without a shutdown. alive: the last record before it. */
+void list_add_outages_of_boot(incident_list_t *list, struct entry *e, long long alive, long long boot);
 /* Forgets the open outages that rest only on the loss of that node, in that entry. */
 void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node);
-
-/* ---- list_lengths.c ---- */
-
-/* Once, after list_finish_losses(). */
-void outage_measure(incident_list_t *list, struct outage *outage);
 
 /* ---- list_reasons.c ---- */
 
@@ -151,8 +156,12 @@ GHashTable *departures_new(void);
 void list_note_departure(struct entry *e, const struct event *event);
 /* Whether the scheduler took the resource from that node in order to run it again. */
 bool entry_plans_return(const struct entry *e, const char *resource, const char *node);
+/* Whether an administrator had asked for the stop with which it last went down, and for no start. */
+bool outage_was_to_last(const struct outage *outage);
 /* Whether the resource was stopped by its target-role, and the configuration has not changed until then. */
 bool outage_is_disabled_at(const incident_list_t *list, const struct outage *outage, long long at);
+/* Before the events are grouped, because a reason follows its operation. */
+void list_mark_planned(incident_list_t *list);
 void list_join_found(incident_list_t *list);
 void list_add_reason(incident_list_t *list, const struct event *event);
 void list_add_multiple(incident_list_t *list, const struct event *event);
@@ -173,9 +182,6 @@ void list_finish_losses(incident_list_t *list);
 
 /* The fact with which the node left this node's ring at that loss, or NULL. */
 const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss *loss);
-/* When the last link to that peer went down, shortly before it dropped out; or 0. unnoticed: the seconds in
- * which an undisturbed ring misses a node. */
-long long list_unreachable_since(incident_list_t *list, const struct node_fact *silence, long long unnoticed);
 void list_join_facts(incident_list_t *list);
 
 #endif

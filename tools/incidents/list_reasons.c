@@ -37,6 +37,25 @@ void list_note_departure(struct entry *e, const struct event *event)
     }
 }
 
+void list_mark_planned(incident_list_t *list)
+{
+    g_autoptr(GHashTable) latest = departures_new();
+
+    for (unsigned i = 0; i < list->events->len; i++) {
+        struct event *event = list->events->pdata[i];
+
+        if (event->kind == EVENT_DONE && is_departing_task(event->operation.task)) {
+            g_hash_table_add(latest, event);
+        } else if (event->kind == EVENT_REASON && !same_text(event->reason.plan, "keep-off")) {
+            struct event *done = g_hash_table_lookup(latest, event);
+
+            if (done != NULL) {
+                done->operation.planned = event->reason.planned;
+            }
+        }
+    }
+}
+
 bool entry_plans_return(const struct entry *e, const char *resource, const char *node)
 {
     const struct event *event =
@@ -44,6 +63,13 @@ bool entry_plans_return(const struct entry *e, const char *resource, const char 
 
     return event != NULL &&
            (same_text(event->reason.plan, "move") || same_text(event->reason.plan, "restart"));
+}
+
+bool outage_was_to_last(const struct outage *outage)
+{
+    const struct event *event = g_hash_table_lookup(outage->entry->departures, last_spell(outage)->down);
+
+    return event != NULL && event->reason.planned && same_text(event->reason.plan, "stop");
 }
 
 bool outage_is_disabled_at(const incident_list_t *list, const struct outage *outage, long long at)

@@ -39,6 +39,7 @@ static const char *const kinds[FACT_KINDS] = {
     [FACT_OUT_OF_MEMORY] = "out-of-memory",
     [FACT_MACHINE_STOPPING] = "machine-stopping",
     [FACT_FENCING_ASKED] = "fencing-asked",
+    [FACT_OWN_FENCING_ASKED] = "own-fencing-asked",
 };
 
 static const char *const states[INTERFACE_STATES] = {NULL, "up", "no-carrier", "down", "no-address"};
@@ -152,6 +153,9 @@ static char *ring_words(const struct node_fact *fact)
     case FACT_QUORUM_LOST:
         return g_strconcat("it lost quorum", fact->sbd ? ", for which its sbd may reset it" : "", NULL);
     case FACT_FENCING_ASKED: return g_strdup_printf("it requested the fencing of %s", or_unknown(fact->text));
+    case FACT_OWN_FENCING_ASKED:
+        return g_strconcat("it requested its own fencing", fact->text != NULL ? "; reason: " : NULL,
+                           fact->text, NULL);
     default: return NULL;
     }
 }

@@ -7,6 +7,7 @@
 
 #include "cib/document/patch.h"
 #include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
@@ -14,9 +15,7 @@
 #include "pacemaker/common/transition_key.h"
 #include "pengine/pengine.h"
 #include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/connection.h"
 
-#define OP_TIMEOUT_MS 20000    /* of an operation for which none is configured */
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
 
 /* A resource on a node. */
@@ -26,14 +25,10 @@ struct place {
     bool is_service;     /* not a fence device */
     bool is_dlm;         /* what uses its locks waits until a lost node is fenced */
     bool deleted;        /* from the configuration */
-    bool only_probed;    /* a probe may take the rest of a broken migration for the service */
     enum role left_as;   /* when its node left in order, until something shows its end */
     long long seen;
-    long long well_at;     /* the end of its latest operation that has succeeded */
-    bool well_by_probe;    /* that was a probe, which ends the monitors */
-    long long in_doubt_at; /* the beginning of a migration, if that is its latest operation; or 0 */
-    long long leaving_at;  /* the beginning of a stop or demotion that is under way; or 0 */
-    char *results;         /* signatures of the results in its history */
+    long long well_at; /* the end of the latest operation that has shown it active; 0: it is not */
+    char *results;     /* signatures of the results in its history */
 };
 
 /* A result that has not been seen before. */
@@ -42,8 +37,6 @@ struct result {
     struct place *place;
     const xmlNode *op;
     long long at, call;
-    long long unnoticed; /* the service may have been down for so many seconds before */
-    long long untimed;   /* and for so many more, if its monitor was slow */
 };
 
 static void place_free(gpointer data)
@@ -168,29 +161,24 @@ bool observer_is_active(observer_t *o, const char *node, const char *resource)
     return place != NULL && place->role != STOPPED;
 }
 
-/* A monitor's failure is no older than its previous run, nor than the last good result. A migration that has
- * failed leaves the service running, as a rule, until it is stopped; one whose target is lost does not. */
-static long long unnoticed_of(const struct result *r)
+/* A recurring monitor's result has the time of its end, and any other that of its beginning. */
+static long long took_ms(const xmlNode *op)
 {
-    if (r->place->in_doubt_at > 0) {
-        return MAX(r->at - r->place->in_doubt_at, r->op == NULL ? r->unnoticed : 0);
-    }
-    if (r->op != NULL && r->place->well_by_probe && event_number(r->op, "interval") > 0) {
-        return r->at - r->place->well_at; /* this monitor has had no previous run */
-    }
-    return r->op != NULL ? MIN(r->unnoticed, r->at - r->place->well_at) : r->unnoticed;
+    return event_number(op, "interval") > 0 ? 0 : event_number(op, "exec-time");
 }
 
-static long long untimed_of(const struct result *r)
+static long long end_of(const struct result *r)
 {
-    return MIN(r->untimed, r->at - r->place->well_at - unnoticed_of(r));
+    return r->at + took_ms(r->op) / 1000;
 }
 
-static xmlNode *service_event_new(const char *kind, const struct result *r, enum role role, long long at)
+static xmlNode *service_event_new(observer_t *o, const char *kind, const struct result *r, enum role role,
+                                  long long at)
 {
     xmlNode *event = event_new(kind, at, r->node, r->resource);
 
     xml_set(event, "role", role == PROMOTED ? "promoted" : NULL);
+    set_if_true(event, "clone", observer_copies_of(o, r->resource) == COPIES_MANY);
     return event;
 }
 
@@ -200,23 +188,14 @@ static void tell_down(observer_t *o, const struct result *r, enum role role, boo
     if (!r->place->is_service) {
         return;
     }
-    long long at = is_probe(r->op) ? r->at + event_number(r->op, "exec-time") / 1000 : r->at;
-    xmlNode *event = service_event_new("down", r, role, at);
+    long long at = is_probe(r->op) ? end_of(r) : r->at;
+    xmlNode *event = service_event_new(o, "down", r, role, at);
 
-    set_if_positive(event, "unnoticed", unnoticed_of(r));
-    set_if_positive(event, "untimed", untimed_of(r));
-    if (r->op == NULL && r->place->leaving_at > 0) {
-        set_if_positive(event, "stopping", r->at - r->place->leaving_at);
-    }
-    set_if_true(event, "clone", observer_copies_of(o, r->resource) == COPIES_MANY);
-    /* only the monitor of its connection bounds the time until the loss of a remote node is noticed */
-    const struct node *n = observer_node(o, r->node);
-    bool is_remote_fault =
-        n->remote && (r->op == NULL ? n->last_answer == 0 : entry_shown_status(r->op) != EXEC_DONE);
+    set_if_positive(event, "well", MIN(r->place->well_at, at));
     /* a node that sees its own loss may have been reset long before */
-    bool is_own_loss = n->own && r->op == NULL;
+    bool is_own_loss = observer_node(o, r->node)->own && r->op == NULL;
 
-    set_if_true(event, "found", is_found || is_remote_fault || is_own_loss || r->place->only_probed);
+    set_if_true(event, "found", is_found || is_own_loss);
     observer_emit(o, event);
     if (r->place->deleted) {
         observer_emit(o, event_new("deleted", at, NULL, r->resource));
@@ -250,12 +229,12 @@ static void forget_left_running(observer_t *o, const char *resource, enum role r
 
 static void tell_up(observer_t *o, const struct result *r, enum role role)
 {
-    long long at = r->at + event_number(r->op, "exec-time") / 1000;
+    long long at = end_of(r);
 
     if (!r->place->is_service) {
         return;
     }
-    xmlNode *event = service_event_new("up", r, role, at);
+    xmlNode *event = service_event_new(o, "up", r, role, at);
 
     /* a monitor does not show since when it runs */
     set_if_positive(event, "seen-since", is_task(r->op, "monitor") ? MAX(at, o->seen_since) : o->seen_since);
@@ -324,8 +303,7 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
     int status = entry_shown_status(r->op);
 
     event_set_text(event, "task", is_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
-    /* a recurring monitor has the time of its end */
-    xml_set_int(event, "took", event_number(r->op, "interval") > 0 ? 0 : event_number(r->op, "exec-time"));
+    xml_set_int(event, "took", took_ms(r->op));
     xml_set_int(event, "call", r->call);
     if (is_departing_task(xml_get(r->op, "operation")) && entry_transition(r->op) < 0) {
         xml_set(event, "dc", "upstream");
@@ -370,18 +348,6 @@ static bool may_have_on_fail(observer_t *o, const char *resource, const char *va
            NULL;
 }
 
-/* A remote node has last answered the run of its connection's monitor before the one that fails. */
-static void see_connection(observer_t *o, const struct result *r, bool failed)
-{
-    struct node *remote = observer_node(o, r->resource);
-
-    if (failed && event_number(r->op, "interval") > 0) {
-        remote->last_answer = earliest(remote->last_answer, r->at - unnoticed_of(r) - MAX(0, untimed_of(r)));
-    } else if (role_after(r->op, STOPPED) != STOPPED) {
-        remote->last_answer = 0;
-    }
-}
-
 static void take_result(observer_t *o, const struct result *r)
 {
     bool failed = entry_is_failure(r->op);
@@ -392,24 +358,17 @@ static void take_result(observer_t *o, const struct result *r)
     if (is_task(r->op, "notify")) {
         return;
     }
-    if (xml_is_connection(r->op->parent)) {
-        see_connection(o, r, failed);
-    }
     if (is_probe(r->op) && role_after(r->op, STOPPED) == STOPPED) {
         end_left_running(o, r);
     }
     r->place->left_as = STOPPED;
     tell_if_second_copy(o, r);
-    bool confirms = !failed && !is_probe(r->op) && !is_task(r->op, "migrate_to");
-    bool only_probed = r->place->role == STOPPED ? is_probe(r->op) : r->place->only_probed && !confirms;
-
     set_role(o, r, role_after(r->op, r->place->role), true);
-    r->place->only_probed = only_probed;
-    if (!failed) {
-        r->place->well_at = r->at + event_number(r->op, "exec-time") / 1000;
-        r->place->well_by_probe = is_probe(r->op);
+    if (r->place->role == STOPPED) {
+        r->place->well_at = 0;
+    } else if (!failed) {
+        r->place->well_at = end_of(r);
     }
-    r->place->in_doubt_at = is_task(r->op, "migrate_to") ? r->at : 0;
     if (failed && !is_probe(r->op)) {
         /* it may have gone down before: by a planned stop, or unobserved */
         enum role wanted = is_task(r->op, "promote") ? PROMOTED : STARTED;
@@ -428,57 +387,6 @@ static int earlier_first(gconstpointer a, gconstpointer b)
     const struct result *x = a, *y = b;
 
     return x->at != y->at ? (x->at > y->at) - (x->at < y->at) : (x->call > y->call) - (x->call < y->call);
-}
-
-/* The longest that the element or its sets give, whatever their rules say; -1: none. */
-static long long timeout_in(const xmlNode *element)
-{
-    long long ms = msec_parse(xml_get(element, "timeout"));
-
-    xml_foreach(set, element, NULL) {
-        long long of_set = msec_parse(xml_get(xml_find(set, "nvpair", "name", "timeout"), "value"));
-
-        ms = MAX(ms, of_set);
-    }
-    return MIN(ms, EVENT_NUMBER_MAX);
-}
-
-static long long monitor_timeout_ms(observer_t *o, const char *resource, long long interval)
-{
-    xml_foreach(op, xml_first(observer_element_of(o, resource), "operations"), "op") {
-        if (interval_parse(xml_get(op, "interval"), NULL) == interval && timeout_in(op) > 0) {
-            return timeout_in(op);
-        }
-    }
-    long long by_default = timeout_in(xml_first(o->configuration, "op_defaults"));
-
-    return MAX(by_default, OP_TIMEOUT_MS);
-}
-
-/* A recurring monitor's result has the time of its end, and the monitor may have hung until then. */
-static long long unwatched_s(observer_t *o, const char *resource, const xmlNode *op)
-{
-    long long interval = event_number(op, "interval"), ran = event_number(op, "exec-time");
-
-    /* its exec-time may not show how long it ran */
-    if (interval > 0 && entry_shown_status(op) == EXEC_TIMEOUT) {
-        long long timeout = monitor_timeout_ms(o, resource, interval);
-
-        ran = MAX(ran, timeout);
-    }
-    return interval > 0 ? (interval + ran) / 1000 : 0;
-}
-
-/* With upstream's executor, only the first run of a recurring monitor has an exec-time. A later one has ended
- * within its timeout. */
-static long long untimed_s(observer_t *o, const char *resource, const xmlNode *op)
-{
-    long long interval = event_number(op, "interval");
-    bool is_timed = event_number(op, "exec-time") > 0 || entry_shown_status(op) == EXEC_TIMEOUT;
-
-    return interval > 0 && !is_timed && entry_is_failure(op)
-               ? monitor_timeout_ms(o, resource, interval) / 1000
-               : 0;
 }
 
 /* Another partition's copy can bring back a success that this one had dropped, such as a monitor from before
@@ -515,20 +423,14 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
     struct result known = {0};
 
     secret_declared_add(o->declared, history);
-    r.place->leaving_at = 0;
     xml_foreach(op, history, "lrm_rsc_op") {
         long long status = entry_shown_status(op);
         struct result found = {node, r.resource, r.place, op, .at = event_number(op, "last-rc-change")};
         char signature[80];
 
         found.call = event_number(op, "call-id");
-        found.unnoticed = unwatched_s(o, r.resource, op);
-        found.untimed = untimed_s(o, r.resource, op);
         g_snprintf(signature, sizeof(signature), "<%lld %lld %lld>", found.call, found.at,
                    event_number(op, "rc-code"));
-        if (status == EXEC_PENDING && (is_task(op, "stop") || is_task(op, "demote"))) {
-            r.place->leaving_at = found.at;
-        }
         if (status == EXEC_PENDING || status == EXEC_CANCELLED || strstr(results->str, signature) != NULL) {
             continue;
         }
@@ -586,7 +488,7 @@ struct node_use observer_node_use(const struct node *n)
     return use;
 }
 
-void observer_end_resources(observer_t *o, const char *name, bool in_order, long long unnoticed)
+void observer_end_resources(observer_t *o, const char *name, bool in_order)
 {
     const struct node *n = observer_node(o, name);
     g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
@@ -594,8 +496,6 @@ void observer_end_resources(observer_t *o, const char *name, bool in_order, long
     for (const GList *i = resources; i != NULL; i = i->next) {
         struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
 
-        /* the result of a stop is lost with its node */
-        r.unnoticed = r.place->leaving_at > 0 ? MAX(unnoticed, o->now - r.place->leaving_at) : unnoticed;
         r.place->when_lost = r.place->role;
         r.place->left_as = MAX(r.place->left_as, in_order ? r.place->role : STOPPED);
         set_role(o, &r, STOPPED, !in_order);
@@ -647,9 +547,7 @@ static void tell_cluster(observer_t *o, const xmlNode *cib)
     xmlNode *event = event_new("cluster", o->watching, NULL, NULL);
     g_autoptr(GHashTable) resources = configured_resources(o->configuration);
 
-    xml_foreach(set, xml_first(o->configuration, "crm_config"), "cluster_property_set") {
-        event_set_text(event, "name", xml_get(xml_find(set, "nvpair", "name", "cluster-name"), "value"));
-    }
+    event_set_text(event, "name", cluster_option_in(cib, (struct iso_now){.epoch = o->now}, "cluster-name"));
     xml_setf(event, "version", "%lld.%lld", event_number(cib, "admin_epoch"), event_number(cib, "epoch"));
     xml_set_int(event, "resources", g_hash_table_size(resources));
     observer_emit(o, event);

@@ -47,7 +47,7 @@ static bool is_targeted(const observer_t *o, const struct node *n)
 }
 
 /* A node that shuts down says so before it goes. Fencing marks it as expected to be down only afterwards. */
-static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go, long long unnoticed)
+static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go)
 {
     struct node_use use = observer_node_use(n);
     bool is_fenced = is_targeted(o, n) && n->shutdown == 0 && !n->remote;
@@ -62,7 +62,7 @@ static void node_gone(observer_t *o, const char *name, struct node *n, bool may_
     n->shutdown = in_order ? 0 : n->shutdown;
     add_circumstances(event, n);
     observer_emit(o, event);
-    observer_end_resources(o, name, in_order, unnoticed);
+    observer_end_resources(o, name, in_order);
     o->fencing_likely = o->fencing_likely || !in_order;
 }
 
@@ -104,9 +104,7 @@ void observer_see_node(observer_t *o, const char *name, const xmlNode *state)
         if (n->leaving && observer_node_use(n).busy) { /* unmanaged services, or an unfinished shutdown */
             observer_ask_why_fenced(o, state->parent->parent);
         }
-        long long unanswered = n->last_answer > 0 ? o->now - n->last_answer : 0;
-
-        node_gone(o, name, n, leaving || remote, remote ? unanswered : o->noticing);
+        node_gone(o, name, n, leaving || remote);
     } else if (n->known && !n->present && present) {
         observer_emit(o, event_new("joined", o->now, name, NULL));
         if (n->unfenced) {

@@ -9,19 +9,18 @@ enum role { STOPPED, STARTED, PROMOTED };
 struct node {
     bool known, present, leaving;
     bool remote, own;
-    bool unfenced;         /* it is away, and not known to be down */
-    bool being_fenced;     /* the fencer's history has a fencing of it that has not ended */
-    long long targeted;    /* when its fencing was last seen under way or ending */
-    long long joined;      /* when it was last seen to return; 0: never */
-    long long asked;       /* for the fencing that is under way; 0: none is */
-    long long last_asked;  /* for the latest fencing that was seen under way */
-    long long given_up;    /* when a fencing of it was last left without its device's answer; 0: never */
-    long long shutdown;    /* when it asked for that; 0: it has not since it joined */
-    long long lost;        /* the DC's note of its latest loss */
-    long long gone_at;     /* when it was last seen to go */
-    long long last_answer; /* of a remote node whose connection has failed, at the earliest; else 0 */
-    char *why_fenced;      /* as the scheduler says; NULL: it does not ask for that */
-    GHashTable *places;    /* by resource */
+    bool unfenced;        /* it is away, and not known to be down */
+    bool being_fenced;    /* the fencer's history has a fencing of it that has not ended */
+    long long targeted;   /* when its fencing was last seen under way or ending */
+    long long joined;     /* when it was last seen to return; 0: never */
+    long long asked;      /* for the fencing that is under way; 0: none is */
+    long long last_asked; /* for the latest fencing that was seen under way */
+    long long given_up;   /* when a fencing of it was last left without its device's answer; 0: never */
+    long long shutdown;   /* when it asked for that; 0: it has not since it joined */
+    long long lost;       /* the DC's note of its latest loss */
+    long long gone_at;    /* when it was last seen to go */
+    char *why_fenced;     /* as the scheduler says; NULL: it does not ask for that */
+    GHashTable *places;   /* by resource */
 };
 
 struct observer {
@@ -55,7 +54,7 @@ struct node_use {
 struct node *observer_node(observer_t *o, const char *name);
 struct node_use observer_node_use(const struct node *n);
 /* The node has gone, so none of its resources is active. */
-void observer_end_resources(observer_t *o, const char *name, bool in_order, long long unnoticed);
+void observer_end_resources(observer_t *o, const char *name, bool in_order);
 /* Those that the node has kept when it left in order, as in maintenance. */
 void observer_end_left_running(observer_t *o, const char *name, long long fenced_at);
 xmlNode *event_new(const char *kind, long long at, const char *node, const char *resource);

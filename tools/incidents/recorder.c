@@ -169,21 +169,26 @@ static void read_cib(void)
     see_all();
 }
 
-/* The loser of a fence race takes its own request with it. */
+/* The loser of a fence race takes its own request with it, as does the last node when it fences itself. */
 static void report_own_requests(const GPtrArray *history)
 {
     long long reported = self.last_asked;
 
     for (unsigned i = 0; i < history->len; i++) {
         const stonith_history_t *f = history->pdata[i];
-        bool is_own = same_name(f->origin, self.own) && !same_name(f->target, self.own);
+        bool is_new = f->completed == 0 && f->grounds.asked > reported;
 
-        if (is_own && f->completed == 0 && f->grounds.asked > reported && !same_text(f->action, "on")) {
+        if (!is_new || !same_name(f->origin, self.own) || same_text(f->action, "on")) {
+            continue;
+        }
+        if (same_name(f->target, self.own)) {
+            fact_report(FACT_OWN_FENCING_ASKED, 0, 0, f->grounds.why);
+        } else {
             bool is_undelayed = self.copy != NULL && !has_fence_delay(self.copy, f->target, local_time_now());
 
             fact_report(FACT_FENCING_ASKED, 0, is_undelayed, f->target);
-            self.last_asked = MAX(self.last_asked, f->grounds.asked);
         }
+        self.last_asked = MAX(self.last_asked, f->grounds.asked);
     }
 }
 

@@ -12,6 +12,7 @@
 #define END_BYTES (1024L * 1024) /* of each series: the last thousand restarts or more */
 #define LINE_WORDS 25            /* a longer line is printed as steps */
 #define CLOCK_WIDTH 8            /* HH:MM:SS */
+#define WORTH_MAX 6
 
 static void print_more(output_t *out, const xmlNode *item, const char *name, const char *what)
 {
@@ -70,7 +71,7 @@ static void print_steps(output_t *out, const char *label, const char *text)
 }
 
 /* Within one second. Hints come after all times. */
-enum rank { RANK_SEEN, RANK_TROUBLE, RANK_REASON, RANK_ACTION, RANK_SERVICE, RANK_HINT };
+enum rank { RANK_SEEN, RANK_TROUBLE, RANK_FENCING, RANK_REASON, RANK_ACTION, RANK_SERVICE, RANK_HINT };
 
 struct line {
     const xmlNode *xml;
@@ -78,16 +79,19 @@ struct line {
     enum rank rank;
 };
 
-/* A node can boot before the result of its fencing arrives. That line then has the time of the request. */
+/* A node that is fenced alive goes offline, and may even boot, before the result of its fencing arrives. That
+ * line then has the time of the request. */
 static long long fenced_at(const xmlNode *fencing)
 {
     long long asked = event_number(fencing, "asked"), at = event_number(fencing, "at");
 
     xml_foreach(other, fencing->parent, "trouble") {
-        bool is_boot = same_text(xml_get(other, "fact"), node_fact_name(FACT_RECORDER_STARTED)) &&
-                       same_name(xml_get(other, "node"), xml_get(fencing, "node"));
+        long long then = event_number(other, "at");
+        bool is_boot = same_text(xml_get(other, "fact"), node_fact_name(FACT_RECORDER_STARTED)) && then < at;
+        bool was_alive = same_text(xml_get(other, "kind"), "offline");
 
-        if (is_boot && asked > 0 && asked <= event_number(other, "at") && event_number(other, "at") < at) {
+        if ((is_boot || was_alive) && same_name(xml_get(other, "node"), xml_get(fencing, "node")) &&
+            asked > 0 && asked <= then) {
             return asked;
         }
     }
@@ -102,8 +106,8 @@ static struct line line_of(const xmlNode *xml)
     if (same_text(kind, "hint")) {
         return (struct line){xml, G_MAXINT64, RANK_HINT};
     }
-    if (same_text(kind, "fenced")) {
-        return (struct line){xml, fenced_at(xml), RANK_TROUBLE};
+    if (same_text(kind, "fenced") || same_text(kind, "offline")) {
+        return (struct line){xml, same_text(kind, "fenced") ? fenced_at(xml) : at, RANK_FENCING};
     }
     if (xml_is(xml, "trouble")) {
         return (struct line){xml, at, same_text(kind, "seen") ? RANK_SEEN : RANK_TROUBLE};
@@ -126,10 +130,20 @@ static const char *brief_of(const xmlNode *xml)
     return text_or(xml_get(xml, "brief"), xml_get(xml, "text"));
 }
 
+/* Without the zone, and without the date if the heading has the same. */
+static const char *clock_text(long long at, const char *heading, char out[48])
+{
+    size_t date = strcspn(tool_time_text(at, out), " ") + 1;
+
+    out[date + CLOCK_WIDTH] = '\0';
+    return strncmp(out, heading, date) == 0 ? out + date : out;
+}
+
 /* To g_free(). */
-static char *line_text(const xmlNode *xml, bool verbose)
+static char *line_text(const xmlNode *xml, const char *heading, bool verbose)
 {
     const char *text = verbose && xml_is(xml, "service") ? xml_get(xml, "text") : brief_of(xml);
+    char room[48];
 
     if (xml_is(xml, "action")) {
         g_autofree char *took = g_strdup_printf("took %.1f s", (double)event_number(xml, "took") / 1000);
@@ -138,21 +152,13 @@ static char *line_text(const xmlNode *xml, bool verbose)
                                xml_get(xml, "resource"), xml_get(xml, "node"), verbose ? took : "succeeded");
     }
     if (event_number(xml, "count") > 1) {
-        return g_strdup_printf("%s (%lld times)", text, event_number(xml, "count"));
+        return g_strdup_printf("%s (%lld times, the last at %s)", text, event_number(xml, "count"),
+                               clock_text(event_number(xml, "last"), heading, room));
     }
     if (event_number(xml, "times") > 1) {
-        return g_strdup_printf("%s, in %lld outages", text, event_number(xml, "times"));
+        return g_strdup_printf("%s; it went down %lld times in all", text, event_number(xml, "times"));
     }
     return g_strdup(text);
-}
-
-/* Without the zone, and without the date if the heading has the same. */
-static const char *clock_text(long long at, const char *heading, char out[48])
-{
-    size_t date = strcspn(tool_time_text(at, out), " ") + 1;
-
-    out[date + CLOCK_WIDTH] = '\0';
-    return strncmp(out, heading, date) == 0 ? out + date : out;
 }
 
 /* A resource that fails on one node after the other gives the same reason on each, and the failures have
@@ -193,7 +199,7 @@ static void print_lines(output_t *out, const xmlNode *entry, const char *heading
     g_array_sort(lines, earlier_first);
     for (unsigned i = 0; i < lines->len; i++) {
         const struct line *line = &g_array_index(lines, struct line, i);
-        g_autofree char *text = line_text(line->xml, verbose);
+        g_autofree char *text = line_text(line->xml, heading, verbose);
 
         print_steps(out, line->rank == RANK_HINT ? "Hint:" : clock_text(line->at, heading, room), text);
         print_output(out, xml_get(line->xml, "output"), shown);
@@ -227,17 +233,141 @@ void report_print(output_t *out, const xmlNode *report, bool verbose, const char
     }
 }
 
-void report_print_latest(output_t *out, const xmlNode *report)
+static void print_heading(output_t *out, const xmlNode *item)
 {
-    const xmlNode *entry = xml_first(report, "incident"), *change = xml_next(entry, NULL);
+    const xmlNode *part = xml_first(item, "part");
     char time[48];
 
-    out_info(out, "%s  %s", tool_time_text(event_number(entry, "at"), time), brief_of(entry));
-    if (xml_is(change, "change") && xml_first(change, "part") != NULL) {
-        const xmlNode *part = xml_first(change, "part");
+    out_info(out, "%s  %s%s%s%s", tool_time_text(event_number(item, "at"), time), brief_of(item),
+             part != NULL ? ": " : "", part != NULL ? brief_of(part) : "",
+             part != NULL && xml_next(part, "part") != NULL ? "; and more" : "");
+}
 
-        out_info(out, "%s  %s: %s%s", tool_time_text(event_number(change, "at"), time), brief_of(change),
-                 brief_of(part), xml_next(part, "part") != NULL ? "; and more" : "");
+/* The change that came just before the entry; or NULL. */
+static const xmlNode *change_below(const xmlNode *entry)
+{
+    const xmlNode *next = xml_next(entry, NULL);
+
+    return xml_is(next, "change") && xml_first(next, "part") != NULL ? next : NULL;
+}
+
+void report_print_latest(output_t *out, const xmlNode *report)
+{
+    const xmlNode *entry = xml_first(report, "incident");
+
+    print_heading(out, entry);
+    if (change_below(entry) != NULL) {
+        print_heading(out, change_below(entry));
+    }
+}
+
+/* ---- the short answer for a node ---- */
+
+static const xmlNode *departure_in(const xmlNode *history)
+{
+    return xml_find(history, "incident", "departure", "true");
+}
+
+static bool is_fencing_of(const xmlNode *trouble, const char *node)
+{
+    bool is_fencing = same_text(xml_get(trouble, "kind"), "fenced") && !xml_get_true(trouble, "unfencing");
+    bool is_request = same_text(xml_get(trouble, "fact"), node_fact_name(FACT_OWN_FENCING_ASKED));
+
+    return (is_fencing || is_request) && same_name(xml_get(trouble, "node"), node);
+}
+
+bool report_print_cause(output_t *out, const xmlNode *history, const char *node)
+{
+    const xmlNode *latest = NULL;
+    char time[48];
+
+    xml_foreach(trouble, departure_in(history), "trouble") {
+        bool is_better = latest == NULL || same_text(xml_get(trouble, "kind"), "fenced");
+
+        latest = is_fencing_of(trouble, node) && is_better ? trouble : latest;
+    }
+    if (latest != NULL) {
+        out_info(out, "At %s, %s.", tool_time_text(line_of(latest).at, time), xml_get(latest, "cause"));
+    }
+    return latest != NULL;
+}
+
+/* How much a line says about why the node went. */
+static int worth_of(const xmlNode *trouble, const char *node)
+{
+    static const char *const asides[] = {"link-up", "token-lost", "stack-started", "daemon-replaced", NULL};
+    const char *kind = xml_get(trouble, "kind");
+
+    if (is_fencing_of(trouble, node)) {
+        return WORTH_MAX;
+    }
+    if (g_strv_contains(asides, text_or(xml_get(trouble, "fact"), "")) || same_text(kind, "joined")) {
+        return 1;
+    }
+    if (!same_name(xml_get(trouble, "node"), node)) {
+        return same_text(kind, "own") ? 3 : 0;
+    }
+    if (same_text(kind, "own") || same_text(kind, "seen") || same_text(kind, "hint")) {
+        return 3 + (same_text(kind, "hint") && xml_get(trouble, "fact") != NULL);
+    }
+    return same_text(kind, "lost") || same_text(kind, "offline") ? 2 : 5;
+}
+
+/* The last line that a failed agent has printed, unless the text has it; or NULL. */
+static const char *last_output(const xmlNode *trouble)
+{
+    const char *output = xml_get(trouble, "output"), *line = strrchr(text_or(output, ""), '\n');
+
+    line = line != NULL ? line + 1 : output;
+    return line != NULL && strstr(brief_of(trouble), line) == NULL ? line : NULL;
+}
+
+/* The troubles that say most, as far as they fit; *room is what they leave. */
+static GArray *best_lines(const xmlNode *entry, const char *node, int *room)
+{
+    GArray *lines = g_array_new(FALSE, FALSE, sizeof(struct line));
+
+    for (int worth = WORTH_MAX; worth >= 0; worth--) {
+        xml_foreach(trouble, entry, "trouble") {
+            int needed = 1 + (last_output(trouble) != NULL);
+
+            if (worth_of(trouble, node) == worth && needed <= *room) {
+                struct line line = line_of(trouble);
+
+                g_array_append_val(lines, line);
+                *room -= needed;
+            }
+        }
+    }
+    g_array_sort(lines, earlier_first);
+    return lines;
+}
+
+void report_print_departure(output_t *out, const xmlNode *history, const char *node, int room)
+{
+    const xmlNode *entry = departure_in(history), *lately = xml_first(history, "lately");
+    char heading[48], time[48];
+
+    entry = entry != NULL ? entry : xml_first(history, "incident");
+    entry = entry != NULL ? entry : xml_first(history, "activity");
+    room -= 1 + (lately != NULL);
+    g_autoptr(GArray) lines = best_lines(entry, node, &room);
+
+    print_heading(out, entry);
+    tool_time_text(event_number(entry, "at"), heading);
+    for (unsigned i = 0; i < lines->len; i++) {
+        const struct line *line = &g_array_index(lines, struct line, i);
+        g_autofree char *text = line_text(line->xml, heading, false);
+
+        out_info(out, "    %-*s  %s", CLOCK_WIDTH,
+                 line->rank == RANK_HINT ? "Hint:" : clock_text(line->at, heading, time), text);
+        print_output(out, last_output(line->xml), NULL);
+    }
+    if (room > 0 && change_below(entry) != NULL && xml_find(entry, "trouble", "kind", "failed") != NULL) {
+        print_heading(out, change_below(entry));
+    }
+    if (lately != NULL) {
+        print_heading(out, lately);
     }
 }
 

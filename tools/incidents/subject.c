@@ -15,8 +15,10 @@ static bool has_resource(const struct incident_subject *subject, const char *res
 
 static bool is_about(const struct trouble *t, const struct incident_subject *subject)
 {
-    return subject->resources != NULL ? has_resource(subject, t->resource)
-                                      : same_name(t->node, subject->name);
+    if (subject->resources != NULL) {
+        return has_resource(subject, t->resource);
+    }
+    return same_name(t->node, subject->name) || same_name(t->fact.peer, subject->name);
 }
 
 static struct share share_of(const struct entry *e, const struct incident_subject *subject)
@@ -28,10 +30,16 @@ static struct share share_of(const struct entry *e, const struct incident_subjec
     for (unsigned i = 0; i < e->troubles->len; i++) {
         const struct trouble *t = e->troubles->pdata[i];
 
-        if (is_about(t, subject)) {
-            share.failures += t->kind == TROUBLE_FAILED ? t->count : 0;
-            share.downs += t->kind == TROUBLE_LOST ? t->count : 0;
-            share.first = earliest(share.first, t->at);
+        if (!is_about(t, subject)) {
+            continue;
+        }
+        share.first = earliest(share.first, t->at);
+        if (t->kind == TROUBLE_FAILED) {
+            share.failures += t->count;
+            share.first_failure = earliest(share.first_failure, t->at);
+        } else if (t->kind == TROUBLE_LOST || t->kind == TROUBLE_OFFLINE) {
+            share.downs += t->count;
+            share.first_down = earliest(share.first_down, t->at);
         }
     }
     /* an instance of a clone and a live migration leave a node without an outage */
@@ -48,6 +56,7 @@ static struct share share_of(const struct entry *e, const struct incident_subjec
         if (has_resource(subject, outage->resource)) {
             share.downs = MAX(share.downs, outage->times);
             share.first = earliest(share.first, outage->first);
+            share.first_down = earliest(share.first_down, outage->first);
         }
     }
     /* an entry lists only its first actions */
@@ -141,47 +150,138 @@ static const struct event *change_before(const incident_list_t *list, long long 
     return NULL;
 }
 
+/* What a difference is about: "target-role of primitive db" in "changed target-role of primitive db from
+ * ...". To g_free(). */
+static char *topic_of(const char *difference)
+{
+    const char *topic = difference + strcspn(difference, " "), *from = strstr(topic, " from ");
+    const char *colon = strstr(topic, ": "), *end = colon != NULL ? colon : topic + strlen(topic);
+
+    return g_strndup(topic, (from != NULL && from < end ? from : end) - topic);
+}
+
+/* The next change of anything that this one has changed, such as the end of a standby; or NULL. */
+static const struct event *change_undoing(const incident_list_t *list, const struct event *change)
+{
+    g_autoptr(GHashTable) topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    unsigned place = 0;
+
+    for (unsigned i = 0; i < change->change.parts->len; i++) {
+        g_hash_table_add(topics, topic_of(change->change.parts->pdata[i]));
+    }
+    g_ptr_array_find(list->changes, change, &place);
+    for (unsigned i = place + 1; i < list->changes->len; i++) {
+        const struct event *later = list->changes->pdata[i];
+
+        for (unsigned k = 0; k < later->change.parts->len; k++) {
+            g_autofree char *topic = topic_of(later->change.parts->pdata[k]);
+
+            if (g_hash_table_contains(topics, topic)) {
+                return later;
+            }
+        }
+    }
+    return NULL;
+}
+
+/* Adds the change before the entry that was added last, and above that entry the change that has undone it.
+ * told: the changes in the report. */
+static void add_changes(xmlNode *report, const incident_list_t *list, long long at, GHashTable *told)
+{
+    const struct event *change = change_before(list, at);
+    xmlNode *below = report->last;
+
+    if (change == NULL || !g_hash_table_add(told, (gpointer)change)) {
+        return;
+    }
+    const struct event *undoing = change_undoing(list, change);
+
+    report_add_change(report, change, LINES_TOLD);
+    if (undoing == NULL || !g_hash_table_add(told, (gpointer)undoing)) {
+        return;
+    }
+    while (below->prev != NULL && event_number(below->prev, "at") + 1 < undoing->at) {
+        below = below->prev;
+    }
+    report_add_change(report, undoing, LINES_TOLD);
+    xmlAddPrevSibling(below, report->last);
+}
+
 static void add_entry(xmlNode *report, const incident_list_t *list, const struct entry *e, struct share share,
                       const struct incident_subject *subject)
 {
-    g_autoptr(GHashTable) none = g_hash_table_new(g_str_hash, g_str_equal);
-    struct summary s = summary_of(list, e, subject->resources != NULL ? subject->resources : none);
+    struct summary s = summary_of(list, e, subject->resources);
 
-    s.excerpt = s.excerpt && subject->resources != NULL;
+    s.of_subject = true;
     if (s.excerpt && share.failures > 0) { /* the entry's beginning is not that of the subject */
         s.at = share.first;
     }
     choose_troubles(&s, share, subject);
     choose_actions(&s, subject);
+    if (subject->resources == NULL) { /* the heading says what became of the services */
+        g_ptr_array_set_size(s.reasons, 0);
+        s.more_reasons = s.more_outages = 0;
+        s.omits_outages = true;
+    }
     report_add_entry(report, list, &s);
     summary_clear(&s);
+}
+
+static bool has_departure(const struct entry *e, const char *node)
+{
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        const struct trouble *t = e->troubles->pdata[i];
+
+        if ((trouble_is_departure(t) || trouble_is_self_fencing(t)) && same_name(t->node, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The node's latest loss or fencing, unless that is old and the node has had another incident since. */
+static const struct entry *departure_of(const incident_list_t *list, const struct incident_subject *node,
+                                        long long now)
+{
+    bool has_later_incident = false;
+
+    for (unsigned i = list->entries->len; i > 0; i--) {
+        const struct entry *e = list->entries->pdata[i - 1];
+
+        if (e->at < list->begin || !e->incident) {
+            continue;
+        }
+        if (has_departure(e, node->name)) {
+            return e->end >= now - LATELY_S || !has_later_incident ? e : NULL;
+        }
+        has_later_incident = has_later_incident || share_of(e, node).first != 0;
+    }
+    return NULL;
 }
 
 xmlNode *incident_list_about(const incident_list_t *list, const struct incident_subject *subject,
                              long long now)
 {
+    const struct entry *departure = subject->resources == NULL ? departure_of(list, subject, now) : NULL;
+    g_autoptr(GHashTable) told_changes = g_hash_table_new(NULL, NULL);
     xmlNode *report = xml_new("history");
     struct share lately = {0};
-    const struct event *told_change = NULL;
     unsigned told = 0;
 
     for (unsigned i = list->entries->len; i > 0; i--) {
         const struct entry *e = list->entries->pdata[i - 1];
         struct share share = e->at >= list->begin ? share_of(e, subject) : (struct share){0};
 
-        if (share.first != 0 && told++ < ENTRIES_TOLD) {
-            const struct event *change = change_before(list, share.first);
-
+        if (share.first != 0 && (told++ < ENTRIES_TOLD || e == departure)) {
             add_entry(report, list, e, share, subject);
-            if (change != NULL && change != told_change) {
-                report_add_change(report, change, LINES_TOLD);
-                told_change = change;
-            }
+            set_if_true(report->last, "departure", e == departure);
+            add_changes(report, list, share.first, told_changes);
         }
         if (share.first != 0 && e->end >= now - LATELY_S) {
             lately.downs += share.downs;
             lately.failures += share.failures;
-            lately.first = earliest(lately.first, share.first);
+            lately.first_down = earliest(lately.first_down, share.first_down);
+            lately.first_failure = earliest(lately.first_failure, share.first_failure);
         }
     }
     if (lately.downs > 1 || lately.failures > 1) {

@@ -13,6 +13,9 @@ static int worst_first(gconstpointer a, gconstpointer b)
     if (x->open != y->open) {
         return y->open - x->open;
     }
+    if (!x->open && x->deleted != y->deleted) {
+        return x->deleted - y->deleted;
+    }
     if (x->seconds != y->seconds) {
         return x->seconds < y->seconds ? 1 : -1;
     }
@@ -37,13 +40,15 @@ static long long end_of(const struct entry *e)
     return e->incident ? last_moment(e) : e->end;
 }
 
-static void count_outage(struct summary *s, long long seconds, long long unnoticed, struct figure figure)
+/* A boot is listed with the last record before it, and a node's return with its loss. */
+static long long last_line(const struct entry *e)
 {
-    s->longest = figure.seconds >= s->longest.seconds ? figure : s->longest;
-    s->unbounded = s->unbounded || figure.bound == AT_LEAST;
-    s->has_outage = true;
-    s->least = MAX(s->least, seconds);
-    s->most = MAX(s->most, seconds + unnoticed);
+    long long end = end_of(e);
+
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        end = MAX(end, ((const struct trouble *)e->troubles->pdata[i])->last);
+    }
+    return end;
 }
 
 static GPtrArray *borrowed(GPtrArray *items)
@@ -69,17 +74,13 @@ struct summary summary_of(const incident_list_t *list, const struct entry *e, GH
     };
 
     summary_add_reasons(&s, resources);
-    if (e->note != NULL) {
-        long long most = e->note->took_ms / 1000 + e->note->unnoticed;
-
-        count_outage(&s, 0, most, (struct figure){UP_TO, most});
-    }
     for (const GList *i = outages; i != NULL; i = i->next) {
         const struct outage *outage = i->data;
 
         s.not_back += outage->open;
         if (!outage->open && !outage->deleted) {
-            count_outage(&s, outage->seconds, outage->unnoticed, outage_figure(outage));
+            s.has_outage = true;
+            s.seconds = MAX(s.seconds, outage->seconds);
         }
         if (!is_among(resources, outage->resource)) {
             s.excerpt = true;
@@ -131,7 +132,7 @@ static GArray *items_of(const incident_list_t *list)
 
     for (unsigned i = list->entries->len; i > 0; i--) {
         const struct entry *e = list->entries->pdata[i - 1];
-        struct item item = {e->incident ? ITEM_INCIDENT : ITEM_ACTIVITY, e->at, end_of(e), .entry = e};
+        struct item item = {e->incident ? ITEM_INCIDENT : ITEM_ACTIVITY, e->at, last_line(e), .entry = e};
 
         g_array_append_val(items, item);
     }

@@ -15,24 +15,18 @@ struct reason_line {
     GHashTable *resources, *nodes; /* sets of names */
 };
 
-/* The one duration that a person would quote. */
-struct figure {
-    enum { ABOUT, UP_TO, AT_LEAST } bound;
-    long long seconds;
-};
-
 struct summary {
     const struct entry *entry;
     long long at, end;
     GPtrArray *troubles, *actions, *reasons, *outages;
     unsigned more_troubles, more_actions, more_reasons, more_outages;
-    bool has_outage; /* that has ended; then the longest lasted from `least` to `most` seconds */
-    long long least, most;
-    struct figure longest;
-    bool unbounded; /* an outage has no known upper end */
+    bool has_outage;   /* that has ended */
+    long long seconds; /* the most of any of these */
     unsigned not_back;
     bool planned, partial;
-    bool excerpt; /* the entry has outages of other resources too */
+    bool of_subject;    /* it is told for one resource or node */
+    bool omits_outages; /* they appear only in the heading */
+    bool excerpt;       /* the entry has outages of other resources too */
 };
 
 /* A resource's or node's part in some entries. */
@@ -40,6 +34,7 @@ struct share {
     unsigned downs; /* of the resource that went down most often; of a node, its losses */
     unsigned failures;
     long long first; /* when it began; 0: it has no part */
+    long long first_down, first_failure;
 };
 
 /* resources: a set of ids; NULL: all. */
@@ -71,8 +66,8 @@ void report_add_lately(xmlNode *report, const struct incident_subject *subject, 
 /* ---- outage_words.c ---- */
 
 const char *length_text(long long seconds, char out[48]);
-struct figure outage_figure(const struct outage *outage);
-void report_add_outage(xmlNode *entry, const struct outage *outage, bool is_partial);
+void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct summary *s,
+                       const struct outage *outage);
 void report_add_heading(xmlNode *entry, const struct summary *s);
 
 /* ---- reason_words.c ---- */

@@ -25,8 +25,8 @@ void report_add_entry(xmlNode *report, const incident_list_t *list, const struct
     xml_set_int(entry, "at", s->at);
     xml_set_int(entry, "end", s->end);
     if (s->has_outage) {
-        xml_set_int(entry, "outage", s->least);
-        xml_set_int(entry, "outage-at-most", s->most);
+        xml_set_int(entry, "outage", s->seconds);
+        xml_set_int(entry, "outage-at-most", s->seconds);
     }
     xml_set_int(entry, "not-back", s->not_back);
     xml_set_int(entry, "more-services", s->more_outages);
@@ -43,8 +43,8 @@ void report_add_entry(xmlNode *report, const incident_list_t *list, const struct
     for (unsigned i = 0; i < s->reasons->len; i++) {
         report_add_reason(entry, list, s->reasons->pdata[i]);
     }
-    for (unsigned i = 0; i < s->outages->len; i++) {
-        report_add_outage(entry, s->outages->pdata[i], s->partial && !list->replayed);
+    for (unsigned i = 0; !s->omits_outages && i < s->outages->len; i++) {
+        report_add_outage(entry, list, s, s->outages->pdata[i]);
     }
 }
 
@@ -106,15 +106,15 @@ void report_add_lately(xmlNode *report, const struct incident_subject *subject, 
     bool is_node = subject->resources == NULL;
 
     xml_set(lately, is_node ? "node" : "resource", subject->name);
-    xml_set_int(lately, "at", share->first);
+    xml_set_int(lately, "at", share->downs < 2 ? share->first_failure : share->first_down);
     xml_set_int(lately, "downs", share->downs);
     xml_set_int(lately, "failures", share->failures);
     if (share->downs < 2) {
-        xml_setf(lately, "text", "Since then %s has had %u failed operations", subject->name,
-                 share->failures);
+        xml_setf(lately, "text", "The first of %u failed operations %s %s in the last day", share->failures,
+                 is_node ? "on" : "of", subject->name);
     } else {
-        xml_setf(lately, "text", "Since then %s has %s %u times%s", subject->name,
-                 is_node ? "been lost" : "gone down", share->downs,
+        xml_setf(lately, "text", "The first of %u times in the last day that %s %s%s", share->downs,
+                 subject->name, is_node ? "was lost or fenced" : "went down",
                  share->failures == 0 && !is_node ? ", without a failure of its own" : "");
     }
 }

@@ -58,7 +58,7 @@ gboolean trouble_equal(gconstpointer trouble, gconstpointer other)
     case TROUBLE_FAILED: return are_failures_alike(&a->event->operation, &b->event->operation);
     case TROUBLE_FENCING: return are_fencings_alike(&a->event->fencing, &b->event->fencing);
     case TROUBLE_MULTIPLE: return same_text(a->event->nodes, b->event->nodes);
-    default: return a->event != NULL || (a->at == b->at && are_facts_alike(&a->fact, &b->fact));
+    default: return a->event != NULL || are_facts_alike(&a->fact, &b->fact);
     }
 }
 
@@ -75,6 +75,17 @@ void trouble_add_request(struct trouble *t, const struct event *fencing)
 bool trouble_is_fenced(const struct trouble *t)
 {
     return t->kind == TROUBLE_FENCING && !t->event->fencing.failed && !t->event->fencing.unfencing;
+}
+
+bool trouble_is_departure(const struct trouble *t)
+{
+    return t->kind == TROUBLE_LOST || t->kind == TROUBLE_OFFLINE ||
+           (t->kind == TROUBLE_FENCING && !t->event->fencing.unfencing);
+}
+
+bool trouble_is_self_fencing(const struct trouble *t)
+{
+    return t->kind == OWN_FACT && t->fact.kind == FACT_OWN_FENCING_ASKED;
 }
 
 bool trouble_is_own(const struct trouble *t)

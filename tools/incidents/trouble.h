@@ -44,6 +44,7 @@ struct trouble {
     long long at;
     const char *node, *resource; /* either may be NULL */
     unsigned count;
+    long long last;            /* the time of the latest one that it counts */
     const struct event *event; /* the latest one that it counts; NULL: it rests on facts */
     struct node_fact fact;     /* OWN_*, SEEN_LINK_DOWN, HINT_HALTED, HINT_RACE */
 
@@ -64,6 +65,10 @@ gboolean trouble_equal(gconstpointer trouble, gconstpointer other);
 void trouble_add_request(struct trouble *t, const struct event *fencing);
 /* A fencing that has succeeded, and is no unfencing. */
 bool trouble_is_fenced(const struct trouble *t);
+/* A node's loss, or a fencing that was to take it down. */
+bool trouble_is_departure(const struct trouble *t);
+/* This node's request for its own fencing. */
+bool trouble_is_self_fencing(const struct trouble *t);
 bool trouble_is_own(const struct trouble *t);
 
 /* ---- list_facts.c ---- */
@@ -73,10 +78,12 @@ bool node_fact_is_fault(const struct node_fact *f);
 
 /* ---- trouble_words.c ---- */
 
-/* entry_at: times of that day are written without their date. */
+/* " at TIME", without the date if entry_at has the same. To g_free(). */
+char *at_words(time_text_fn time_text, long long at, long long entry_at);
 void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_text, long long entry_at);
-/* A few words on the fault with which an incident began, and on the first failure of that resource (which may
- * be NULL) if that is another; or NULL. To g_free(). */
+/* A few words on the node that was lost or fenced, on the fault with which an incident began, and on the first
+ * failure of that resource (which may be NULL): the first two of these that differ. NULL: there is none. To
+ * g_free(). */
 char *trouble_causes(const GPtrArray *troubles, const char *resource);
 
 #endif

@@ -5,6 +5,8 @@
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/text.h"
 
+#define PROMPT_S 2 /* a fencing that takes longer is listed with both of its times */
+
 /* The attributes "kind", "fact" (or NULL) and "text" (to g_free()). */
 struct wording {
     const char *kind, *fact;
@@ -50,7 +52,9 @@ static void append_requester(GString *text, const struct fencing_event *f)
     }
 }
 
-static struct wording say_fencing(const struct trouble *t)
+/* The fencer has no time for the reset itself. If the target was in the ring, the result reaches the other
+ * nodes only with the next ring. times: those of the request and the result, or empty. */
+static struct wording say_fencing(const struct trouble *t, const char *times)
 {
     const struct fencing_event *f = &t->event->fencing;
     g_autoptr(GString) text = g_string_new(f->unfencing ? "unfenced" : "fenced");
@@ -63,6 +67,7 @@ static struct wording say_fencing(const struct trouble *t)
     } else if (!f->failed && f->by != NULL) {
         g_string_append_printf(text, " by %s", f->by);
     }
+    g_string_append(text, times);
     if (f->exit_reason != NULL) {
         g_string_append_printf(text, ": %s", f->exit_reason);
     }
@@ -144,8 +149,8 @@ static struct wording say_hint(const struct trouble *t, const char *node)
     }
 }
 
-/* at, alive: " at TIME", for the trouble's time and for fact.alive. */
-static struct wording wording_of(const struct trouble *t, const char *at, const char *alive)
+/* at: " at TIME" for the trouble's time. more: the same for fact.alive, or the times of a fencing. */
+static struct wording wording_of(const struct trouble *t, const char *at, const char *more)
 {
     const char *node = text_or(t->node, "this node"), *fact = node_fact_name(t->fact.kind);
 
@@ -155,8 +160,7 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
         return say("multiple", NULL, "%s was active on several nodes, by its latest results on %s",
                    t->resource, t->event->nodes);
     case TROUBLE_LOST: return say("lost", NULL, "%s was lost%s", node, t->incomplete ? " or fenced" : "");
-    case TROUBLE_OFFLINE:
-        return say("offline", NULL, "%s went offline after the request for its fencing", node);
+    case TROUBLE_OFFLINE: return say("offline", NULL, "%s went offline during its fencing", node);
     case TROUBLE_RETURNED:
         return say("offline", NULL, "%s had returned, but its fencing was carried out all the same", node);
     case TROUBLE_LOCKS: return say_locks(t);
@@ -165,7 +169,7 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     case TROUBLE_NO_QUORUM:
         return say("no-quorum", NULL,
                    "this partition lost quorum; what another one did meanwhile may be missing here");
-    case TROUBLE_FENCING: return say_fencing(t);
+    case TROUBLE_FENCING: return say_fencing(t, more);
     case SEEN_SHUTDOWN:
         return say("seen", "shutdown", "%s had asked to shut down%s, and had not finished", node, at);
     case SEEN_LINK_DOWN: return say("seen", fact, "link %lld to %s went down%s", t->fact.number, node, at);
@@ -183,7 +187,7 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     case OWN_BOOT: return say("own", fact, "%s%s: the machine booted", node, at);
     case OWN_SUDDEN_BOOT:
         return say("own", fact, "%s%s: the machine booted; it had recorded no shutdown, and last recorded%s",
-                   node, at, alive);
+                   node, at, more);
     case OWN_FENCED_ALIVE:
         return say(
             "own", fact,
@@ -205,8 +209,7 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     return (struct wording){0};
 }
 
-/* To g_free(). */
-static char *at_text(time_text_fn time_text, long long at, long long entry_at)
+char *at_words(time_text_fn time_text, long long at, long long entry_at)
 {
     char text[48], of_entry[48];
     size_t date = strcspn(time_text(at, text), " ") + 1;
@@ -215,11 +218,24 @@ static char *at_text(time_text_fn time_text, long long at, long long entry_at)
                        NULL);
 }
 
+/* For wording_of(). To g_free(). */
+static char *more_times(const struct trouble *t, time_text_fn time_text, long long entry_at, const char *at)
+{
+    if (t->kind != TROUBLE_FENCING) {
+        return at_words(time_text, t->fact.alive, entry_at);
+    }
+    g_autofree char *asked = at_words(time_text, t->asked, entry_at);
+    bool is_slow = trouble_is_fenced(t) && t->asked > 0 && t->at > t->asked + PROMPT_S;
+
+    return is_slow ? g_strdup_printf(" between%s and%s", asked + strlen(" at"), at + strlen(" at"))
+                   : g_strdup("");
+}
+
 void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_text, long long entry_at)
 {
-    g_autofree char *at = at_text(time_text, t->at, entry_at);
-    g_autofree char *alive = at_text(time_text, t->fact.alive, entry_at);
-    struct wording wording = wording_of(t, at, alive), brief = wording_of(t, "", alive);
+    g_autofree char *at = at_words(time_text, t->at, entry_at),
+                    *more = more_times(t, time_text, entry_at, at);
+    struct wording wording = wording_of(t, at, more), brief = wording_of(t, "", more);
     xmlNode *xml = xml_add(entry, "trouble");
 
     xml_set(xml, "kind", wording.kind);
@@ -229,13 +245,21 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
     xml_set(xml, "text", wording.text);
     xml_set(xml, "brief", same_text(brief.text, wording.text) ? NULL : brief.text);
     xml_set_int(xml, "count", t->count);
+    set_if_positive(xml, "last", t->count > 1 ? t->last : 0);
     xml_set(xml, "fact", wording.fact);
     set_if_positive(xml, "asked", t->asked);
     set_if_positive(xml, "shutdown", t->shutdown);
     set_if_true(xml, "incomplete", t->incomplete);
     set_if_true(xml, "remote", t->remote);
     set_if_true(xml, "unfencing", t->kind == TROUBLE_FENCING && t->event->fencing.unfencing);
-    if (t->kind == TROUBLE_FAILED) {
+    if (trouble_is_fenced(t)) {
+        g_autofree char *cause = say_fencing(t, "").text;
+
+        xml_set(xml, "cause", cause);
+    } else if (trouble_is_self_fencing(t)) {
+        xml_setf(xml, "cause", "%s requested its own fencing; reason: %s", text_or(t->node, "this node"),
+                 or_unknown(t->fact.text));
+    } else if (t->kind == TROUBLE_FAILED) {
         g_autofree char *output = output_unescape(t->event->operation.output, OUTPUT_LINE_MAX);
 
         xml_set(xml, "output", output);
@@ -249,6 +273,11 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
 
 /* ---- for a heading ---- */
 
+static bool is_flapping(const struct trouble *t)
+{
+    return t->kind == OWN_FACT && t->fact.kind == FACT_LINK_DOWN && t->count > 1;
+}
+
 /* Of one second, a fault comes before the fencing or the loss of quorum that it causes. 0: it is no cause. */
 static int weight_of(const struct trouble *t)
 {
@@ -259,7 +288,8 @@ static int weight_of(const struct trouble *t)
     case TROUBLE_FENCING: return t->event->fencing.unfencing && !t->event->fencing.failed ? 0 : 2;
     case TROUBLE_NO_QUORUM:
     case OWN_SUDDEN_BOOT: return 1;
-    case OWN_FACT: return node_fact_is_fault(&t->fact) ? 4 : 0;
+    case OWN_FACT:
+        return trouble_is_self_fencing(t) ? 2 : node_fact_is_fault(&t->fact) || is_flapping(t) ? 4 : 0;
     default: return 0;
     }
 }
@@ -273,6 +303,13 @@ static char *cause_text(const struct trouble *t)
 {
     const char *node = text_or(t->node, "this node");
 
+    if (is_flapping(t)) {
+        return g_strdup_printf("link %lld from %s to %s went down %u times", t->fact.number, node,
+                               or_unknown(t->fact.peer), t->count);
+    }
+    if (trouble_is_self_fencing(t)) {
+        return g_strdup_printf("%s requested its own fencing", node);
+    }
     switch (t->kind) {
     case TROUBLE_FAILED: return g_strdup_printf("%s of %s on %s failed", task_of(t), t->resource, node);
     case TROUBLE_MULTIPLE: return g_strdup_printf("%s was active on several nodes", t->resource);
@@ -287,22 +324,69 @@ static char *cause_text(const struct trouble *t)
     }
 }
 
+/* How well it says what became of its node; 0: not at all. */
+static int rank_of_fate(const struct trouble *t)
+{
+    if (trouble_is_fenced(t)) {
+        return 4;
+    }
+    if (t->kind == TROUBLE_FENCING) {
+        return trouble_is_departure(t) ? 2 : 0;
+    }
+    return trouble_is_self_fencing(t) ? 3 : t->kind == TROUBLE_LOST;
+}
+
+static char *fate_text(const GPtrArray *troubles, const struct trouble *fate)
+{
+    for (unsigned i = 0; fate->kind == TROUBLE_FENCING && i < troubles->len; i++) {
+        const struct trouble *t = troubles->pdata[i];
+
+        if (t->kind == TROUBLE_LOST && !t->incomplete && same_name(t->node, fate->node) &&
+            t->at <= fate->at) {
+            return g_strdup_printf("%s was lost and %sfenced", t->node,
+                                   trouble_is_fenced(fate) ? "" : "could not be ");
+        }
+    }
+    return cause_text(fate);
+}
+
+static char *joined_causes(const GPtrArray *troubles, const struct trouble *lead, const struct trouble *other)
+{
+    g_autofree char *of_lead = fate_text(troubles, lead);
+
+    if (other == NULL) {
+        return g_steal_pointer(&of_lead);
+    }
+    bool is_its_own = same_name(other->node, lead->node);
+    bool led_to_it = rank_of_fate(lead) > 0 && other->at <= lead->at &&
+                     (is_its_own || same_name(other->fact.peer, lead->node));
+    bool is_own_fact = led_to_it && other->kind == OWN_FACT && is_its_own && !is_flapping(other);
+    g_autofree char *of_other = is_own_fact ? node_fact_words(&other->fact) : cause_text(other);
+
+    return g_strdup_printf("%s%s%s", of_lead, led_to_it ? " after " : ", and ", of_other);
+}
+
 char *trouble_causes(const GPtrArray *troubles, const char *resource)
 {
-    const struct trouble *first = NULL, *own = NULL;
+    const struct trouble *fate = NULL, *first = NULL, *own = NULL;
 
     for (unsigned i = 0; i < troubles->len; i++) {
         const struct trouble *t = troubles->pdata[i];
         bool precedes = first == NULL || begin_of(t) < begin_of(first) ||
                         (begin_of(t) == begin_of(first) && weight_of(t) > weight_of(first));
 
+        fate = rank_of_fate(t) > (fate != NULL ? rank_of_fate(fate) : 0) ? t : fate;
         first = weight_of(t) > 0 && precedes ? t : first;
         own = own == NULL && t->kind == TROUBLE_FAILED && same_text(t->resource, resource) ? t : own;
     }
-    if (first == NULL || own == NULL || same_text(first->resource, resource)) {
-        return first != NULL ? cause_text(first) : NULL;
+    if (first == NULL) {
+        return NULL;
     }
-    g_autofree char *of_first = cause_text(first), *of_own = cause_text(own);
+    if (fate == NULL) {
+        return joined_causes(troubles, first, same_text(first->resource, resource) ? NULL : own);
+    }
+    bool says_no_more =
+        weight_of(first) == 1 || (rank_of_fate(first) > 0 && same_name(first->node, fate->node));
 
-    return g_strdup_printf("%s, and %s", of_first, of_own);
+    return joined_causes(troubles, fate, says_no_more ? own : first);
 }

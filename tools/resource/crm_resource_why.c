@@ -9,9 +9,14 @@
 #include "tools/live/live_facts.h"
 #include "tools/resource/unit_lines.h"
 
+#define NODE_LINES 12    /* of the answer for a node, without -V */
+#define INCIDENT_LINES 5 /* that its incident gets however long the rest is */
+
 struct answer {
     struct res *r;
     diagnosis_t *d;
+    xmlNode *history;   /* of the resource or node that was named, or NULL */
+    bool told_fencing;  /* the answer has said why the node was fenced */
     GString *shown;     /* the text of the findings so far */
     GHashTable *firsts; /* their cause keys -> the first subject with each */
     GHashTable *told;   /* for diagnosis_text_once() */
@@ -41,13 +46,24 @@ static char *text_once(struct answer *a, const struct diagnosis_finding *f)
     return text_of(a, f);
 }
 
+/* The finding of a fenced node ends by sending the reader to crm_incidents for the reason. */
+static char *without_referral(const struct answer *a, char *text)
+{
+    char *last_line = strrchr(text, '\n');
+
+    if (a->told_fencing && last_line != NULL && g_str_has_suffix(last_line, ": crm_incidents")) {
+        *last_line = '\0';
+    }
+    return text;
+}
+
 /* Inside an element that is open, or as lines of text where there is something to say. */
 static void show_finding(struct answer *a, const struct diagnosis_finding *f, xmlNode *parent)
 {
     if (f != NULL && parent != NULL) {
         diagnosis_add_finding(parent, f);
     } else if (f != NULL && (f->state > DIAGNOSIS_PROMOTED || f->node != NULL || f->n_failures > 0)) {
-        g_autofree char *text = text_once(a, f);
+        g_autofree char *text = without_referral(a, text_once(a, f));
         g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
         for (size_t i = 0; lines[i] != NULL; i++) {
@@ -177,20 +193,39 @@ static void add_ids(GHashTable *ids, const pe_rsc *rsc)
     }
 }
 
-static void show_history(struct answer *a)
+static xmlNode *read_history(const struct res *r)
 {
-    struct res *r = a->r;
     g_autoptr(GHashTable) ids = r->rsc != NULL ? g_hash_table_new(g_str_hash, g_str_equal) : NULL;
     const struct incident_subject subject = {r->rsc != NULL ? r->o.resource : r->node->name, ids};
 
     add_ids(ids, r->rsc);
-    XML_AUTO xmlNode *history = report_about(RECORD_FOLDER, &subject, r->s->now.epoch);
+    return report_about(RECORD_FOLDER, &subject, r->s->now.epoch);
+}
+
+/* Of the answer for a node, after the heading of the history. */
+static int lines_left(const struct answer *a)
+{
+    int used = (int)a->r->node->running.n + a->told_fencing + 1;
+
+    for (const char *c = a->shown->str; *c != '\0'; c++) {
+        used += *c == '\n';
+    }
+    return MAX(NODE_LINES - used, INCIDENT_LINES);
+}
+
+static void show_history(struct answer *a)
+{
+    struct res *r = a->r;
+    xmlNode *history = a->history;
 
     if (xml_first(history, NULL) == NULL) {
         return;
     }
     if (r->out->kind == OUTPUT_XML) {
         out_xml_copy(r->out, history);
+    } else if (r->rsc == NULL && r->o.args.verbosity == 0) {
+        out_info(r->out, "What has happened (-V shows more):");
+        report_print_departure(r->out, history, r->node->name, lines_left(a));
     } else if (r->rsc != NULL && a->has_failure_as_cause && r->o.args.verbosity == 0 &&
                xml_first(history, "incident") != NULL) {
         out_info(r->out, "What has happened (-V shows more):");
@@ -206,9 +241,11 @@ crm_exit_t res_cmd_why(struct res *r)
     g_autoptr(GString) shown = g_string_new(NULL);
     g_autoptr(GHashTable) firsts = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    struct answer a = {r,     diagnosis_new(&(struct pe_input){.cib = r->scheduled, .now = r->s->now}),
-                       shown, firsts,
-                       told,  false};
+    struct answer a = {.r = r,
+                       .d = diagnosis_new(&(struct pe_input){.cib = r->scheduled, .now = r->s->now}),
+                       .shown = shown,
+                       .firsts = firsts,
+                       .told = told};
     g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(a.d, r->scheduled) : NULL;
     g_autoptr(unit_lines_t) units = facts != NULL ? unit_lines_for(a.d) : NULL;
     bool is_there = r->rsc != NULL && r->node != NULL && pe_runs_on(r->rsc, r->node);
@@ -231,12 +268,15 @@ crm_exit_t res_cmd_why(struct res *r)
     if (r->rsc != NULL) {
         show_absence(&a, xml);
     }
+    if (facts != NULL && (r->rsc != NULL || r->node != NULL)) {
+        a.history = read_history(r);
+    }
     if (r->node != NULL && xml == NULL) {
+        a.told_fencing = r->rsc == NULL && report_print_cause(r->out, a.history, r->node->name);
         show_finding(&a, diagnosis_of_node(a.d, r->node->name), NULL);
     }
-    if (facts != NULL && (r->rsc != NULL || r->node != NULL)) {
-        show_history(&a);
-    }
+    show_history(&a);
+    xml_free(a.history);
     if (xml != NULL) {
         out_xml_pop(r->out);
     }

@@ -10,7 +10,7 @@ const LEAST_S = 4;          // on the axis
 const MARGIN = 0.18;        // of the incident's length, at each end: room for the states before and after it
 const DAY_S = 86400;
 const STEPS_S = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1800, 3600, 7200, 10800, 21600, 43200];
-const bandKinds = {runs: "running", leads: "promoted role", outage: "outage", maybe: "uncertain",
+const bandKinds = {runs: "running", leads: "promoted role", outage: "down, since it was noticed", maybe: "uncertain",
                    repeated: "on and off"};
 
 function scaleOf({from, to}) {

@@ -87,7 +87,7 @@ function actions(entry) {
 /** The scheduler's inputs are on the node that was DC. */
 function decisions(entry, saved) {
     const during = saved.filter(transition => number(transition, "at") >= number(entry, "at") - SLACK_S &&
-                                              number(transition, "at") <= number(entry, "end"));
+                                              number(transition, "at") <= number(entry, "end") + 1);
     const shown = during.reverse().slice(0, MOST_DECISIONS).map(transition => h("details",
         {toggle: event => showDecision(event, transition.getAttribute("file"))},
         h("summary", "What was decided at " + timeText(number(transition, "at"))), h("div", "…")));
@@ -108,7 +108,7 @@ function item(entry, saved) {
 function timeline(history, view) {
     const list = history.querySelector("incidents");
     if (list.hasAttribute("error")) return [h("p.problem", list.getAttribute("error"))];
-    const saved = all(history, "transition").filter(transition => transition.hasAttribute("file"));
+    const saved = all(history, "transition");
     const entries = [...list.children].filter(entry => entry.tagName === "gap" || views[view](entry.tagName));
     const days = new Map();
     for (const entry of entries.filter(one => !one.hasAttribute("open"))) {

@@ -16,7 +16,7 @@ export const endOf = line => Math.max(number(line, "at"), number(line, "end"));
 export function textOf(line) {
     const count = number(line, "count"), times = number(line, "times");
     return (get(line, "brief") || get(line, "text")) +
-        (count > 1 ? " (" + count + " times)" : times > 1 ? " (in " + times + " outages)" : "");
+        (count > 1 ? " (" + count + " times)" : times > 1 ? "; it went down " + times + " times in all" : "");
 }
 
 const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted",
@@ -101,38 +101,33 @@ function nodeLanes(incident, troubles) {
 
 // ---- services ----
 
-function rangeText(least, most) {
-    const [size, unit] = least < 120 ? [1, " s"] : least < 7200 ? [60, " min"] : [3600, " h"];
-    const low = Math.floor(least / size), high = Math.ceil(most / size);
-    return (low === high ? low : low + "–" + high) + unit;
+function lengthText(seconds) {
+    const [size, unit] = seconds < 120 ? [1, " s"] : seconds < 7200 ? [60, " min"] : [3600, " h"];
+    return Math.round(seconds / size) + unit;
 }
 
-/** Only the time in which the service was certainly down is an "outage"; the rest is hatched. */
+/** From when the failure was noticed. What this node has not seen in full is hatched. */
 function outageBands(service) {
-    const at = number(service, "at"), times = number(service, "times"), text = textOf(service);
-    const least = number(service, "outage"), most = number(service, "outage-at-most");
-    const earliest = Math.min(number(service, "earliest") || at, at);
-    const repeated = {kind: "repeated", from: earliest, to: at, label: times + " outages", text};
-    const maybe = (from, to) => ({kind: "maybe", from, to, label: "",
-                                  text: "The outage of " + get(service, "id") + " may include this time"});
-    const incomplete = service.hasAttribute("incomplete");
+    const began = number(service, "began"), at = number(service, "at"), times = number(service, "times");
+    const text = textOf(service), from = Math.min(began, at);
+    const repeated = {kind: "repeated", from, to: at, label: times + " outages", text};
     if (!service.hasAttribute("outage")) {
-        const certain = incomplete ? 0 : number(service, "certain"), from = certain || at;
-        const rest = certain ? {kind: "outage", label: "not back"} : {kind: "maybe", label: "not known"};
-        const before = times > 1 ? [repeated, maybe(at, from)] : [maybe(earliest, from)];
-        return [...before, {...rest, from, to: Infinity, text}];
+        const certain = service.hasAttribute("incomplete") ? 0 : number(service, "certain");
+        const unsure = {kind: "maybe", from: at, to: certain || Infinity, label: certain ? "" : "not known", text};
+        return [...(times > 1 ? [repeated] : []), unsure,
+                ...(certain ? [{kind: "outage", from: certain, to: Infinity, label: "not back", text}] : [])];
     }
     if (times > 1) return [repeated];
-    const label = rangeText(least, most) + (incomplete ? " or more" : "");
-    if (least === 0 && most > 0) return [{...maybe(at - most, at), label, text}];
-    return [maybe(at - most, at - least), {kind: "outage", from: at - least, to: at, label, text}];
+    if (!service.hasAttribute("recovery")) return [{kind: "maybe", from, to: at, label: "not timed", text}];
+    return [{kind: "outage", from, to: at, label: lengthText(number(service, "recovery")), text}];
 }
 
 /** From when the service counts as running, before it went down. An outage may also begin with a start or a
  * probe that fails, and then there is no such time. */
 function knownSince(service, down) {
     const own = name => having(all(service.parentElement, name), "resource", get(service, "id"));
-    if (own("trouble").some(trouble => number(trouble, "at") <= down)) return down;
+    const ranBefore = number(service, "earliest") < number(service, "began");
+    if (own("trouble").some(trouble => number(trouble, "at") <= down) && !ranBefore) return down;
     const task = get(service, "role") === "promoted" ? "promote" : "start";
     const latest = number(service, "times") > 1 ? down : number(service, "began") - 1;
     const starts = having(having(own("action"), "node", get(service, "from")), "task", task).map(actionMark);
@@ -144,7 +139,7 @@ function serviceLane(service) {
     const runs = (node, from, to) => ({kind: promoted ? "leads" : "runs", from, to, label: node,
                                        text: name + (promoted ? " was promoted on " : " ran on ") + node});
     const outage = outageBands(service).filter(band => band.kind !== "maybe" || band.from < band.to);
-    const down = outage[0].from, since = knownSince(service, down);
+    const down = outage[0]?.from ?? endOf(service), since = knownSince(service, down);
     const bands = since < down ? [runs(get(service, "from"), since, down), ...outage] : outage;
     if (service.hasAttribute("deleted")) {
         bands.push({kind: "away", from: endOf(service), to: Infinity, label: "deleted",

@@ -15,9 +15,9 @@ CHART = "document.querySelectorAll('.chart')[a[0]]"
 
 def failover():
     yield "lost", 4, dict(node="node2")
-    yield "down", 4, dict(node="node2", resource="postgres", role="promoted", unnoticed=4)
+    yield "down", 4, dict(node="node2", resource="postgres", role="promoted")
     for name in "db-address", "shop":
-        yield "down", 4, dict(node="node2", resource=name, unnoticed=4)
+        yield "down", 4, dict(node="node2", resource=name)
     yield "fencing", 11, dict(node="node2", action="reboot", by="node1", asked=NIGHT + 5)
     yield "done", 11, dict(node="node1", resource="postgres", task="promote", took=4000)
     yield "up", 15, dict(node="node1", resource="postgres", role="promoted")
@@ -33,15 +33,15 @@ def failover():
 
 def unfenced():
     yield "lost", 0, dict(node=HOSTILE)
-    yield "down", 0, dict(node=HOSTILE, resource=LONG, unnoticed=3)
+    yield "down", 0, dict(node=HOSTILE, resource=LONG)
     yield "done", 1, dict(node="node1", resource="mail", task="start", took=1000)
     yield "fencing", 8, dict(node=HOSTILE, action="off", failed="true")
     yield "failed", 9, dict(node="node1", resource="mail", task="monitor")
-    yield "down", 9, dict(node="node1", resource="mail", unnoticed=5)
+    yield "down", 9, dict(node="node1", resource="mail", well=NIGHT - 86400 + 2)
     yield "failed", 11, dict(node="node1", resource="never", task="start")
     yield "down", 11, dict(node="node1", resource="never")
     yield "lost", 12, dict(node="node3")
-    yield "down", 12, dict(node="node3", resource="bound", unnoticed=3)
+    yield "down", 12, dict(node="node3", resource="bound")
     yield "fencing", 16, dict(node="node3", action="off")
 
 
@@ -117,9 +117,9 @@ class Charts:
             "node1": "promote 15, start 17, start 26",
             "node2": "lost 4, fenced 11, joined 28, maybe 4, away 11",
             "node3": "failed 20, stop 22",
-            "postgres, promoted role": "maybe 0, outage 11, leads 15",
-            "db-address": "maybe 0, outage 11, runs 17",
-            "shop": "failed 20, maybe 0, outage 11, runs 26"})
+            "postgres, promoted role": "outage 4, leads 15",
+            "db-address": "outage 4, runs 17",
+            "shop": "failed 20, outage 4, runs 26"})
         times = b.script("[...document.querySelector('.chart + .lines').querySelectorAll('time')]"
                          ".map(e => Number(e.innerText.slice(-2)))")
         same(times, [4, 11, 15, 17, 20, 26, 28])
@@ -138,9 +138,9 @@ class Charts:
     def unusual_charts(self):
         b = self.browser
         same(self.drawn(UNFENCED, HOSTILE), "lost 0, fencing-failed 8, maybe 0")
-        same(self.drawn(UNFENCED, LONG), "maybe -3, maybe 0")
-        same(self.drawn(UNFENCED, "bound"), "maybe 9, outage 16")
-        same(self.drawn(UNFENCED, "mail"), "failed 9, runs 2, maybe 4, outage 9")
+        same(self.drawn(UNFENCED, LONG), "maybe 0")
+        same(self.drawn(UNFENCED, "bound"), "maybe 12, outage 16")
+        same(self.drawn(UNFENCED, "mail"), "failed 9, runs 2, outage 9")
         same([kind for kind, *_ in self.lanes(UNFENCED, ".band")["never"]], ["outage"])
         expect(not b.script("document.querySelector('main img')"), "a name has become an element of the page")
         same(self.drawn(INSTANT, "dns"), "failed 0, outage 0, runs 0")

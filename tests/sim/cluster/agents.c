@@ -243,9 +243,6 @@ static void migrate(struct agent *a)
 
         arrived->half_received = false;
         set_state(to, arrived, SERVICE_STARTED);
-        if (arrived->agent != NULL && is(arrived->agent, "stop")) {
-            truth_unconfirmed(to, arrived->name);
-        }
     }
 }
 
@@ -283,13 +280,8 @@ static void act(struct agent *a)
     } else if (is(a, "start") && service->half_received) {
         return;
     } else {
-        bool had_failed = service->state == SERVICE_FAILED;
-
         service->died = service->by_hand = service->half_received = false;
         set_state(a->host, service, goal(a));
-        if (had_failed && is(a, "demote")) {
-            truth_unconfirmed(a->host, service->name);
-        }
         if (service->promotable && !is(a, "demote")) {
             set_promotion_score(a->host, service, !is(a, "stop"));
         }
@@ -303,6 +295,7 @@ static void end(void *owner, void *data)
     if (a->service->agent == a) {
         a->service->agent = NULL;
     }
+    truth_call(a->host, a->service->name, a->action, true);
     if (a->runs) {
         act(a);
     }
@@ -422,6 +415,7 @@ struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, 
         a->service->agent = a;
         h->cluster->starts += is(a, "start");
     }
+    truth_call(h, rsc, action, false);
     a->runs = a->service->file == AGENT_SOUND;
     if (a->runs) {
         begin(a, us);

@@ -9,11 +9,12 @@
 
 #define READERS 2u   /* hosts with a recorder */
 #define ASK_MS 90000 /* between two readings, at most */
-#define ROUNDING_S 2 /* of one outage: the record has whole seconds */
+#define ROUNDING_S 2 /* the record has whole seconds */
 #define LATE_S 300   /* by which a loss may reach the CIB */
 #define NEAR_S 10
 #define SETTLED_US (30 * (int64_t)SIM_SECOND) /* after a start, until its result is in the list */
 
+static int64_t watched_from;
 static GRand *dice; /* NULL: nothing is watched */
 static task_id next_reading, next_look;
 
@@ -29,38 +30,104 @@ static void refute(struct host *reader, const xmlNode *line, const char *truth)
                  xml_get(line, "text"));
 }
 
-/* ---- outages ---- */
+/* ---- each listed time is one at which the event happened ---- */
 
-static void check_range(struct host *reader, const xmlNode *service, const struct downtime *truth)
+static struct period around(const struct host *reader, long long at)
 {
-    long long least = truth->least / (int64_t)SIM_SECOND, most = truth->most / (int64_t)SIM_SECOND;
-    long long times = event_number(service, "times"), rounding = ROUNDING_S * MAX(times, truth->most_times);
-    bool is_minimum = xml_get_true(service, "incomplete");
-    g_autofree char *words =
-        g_strdup_printf("it was down for %lld to %lld s in %u to %u outages (listed: %lld)", least, most,
-                        truth->fewest_times, truth->most_times, times);
-    bool too_much = event_number(service, "outage") > most + rounding || times > MAX(1, truth->most_times);
-    long long upper = MAX(event_number(service, "outage-at-most"), event_number(service, "outage-if-slow"));
-    bool too_short = upper < least - rounding && !xml_get_true(service, "unbounded");
-    bool too_few = times < truth->fewest_times && !is_minimum;
+    return period_of(reader, at - ROUNDING_S, at + ROUNDING_S);
+}
 
-    statements_count(OF_OUTAGES, is_minimum);
-    if (too_much || too_short || too_few) {
-        refute(reader, service, words);
+static void check_time(struct host *reader, const xmlNode *line, long long at, bool happened,
+                       const char *what)
+{
+    if (recorders_moment(reader, at - ROUNDING_S) < watched_from) {
+        return;
+    }
+    statements_count(OF_TIMES, false);
+    if (!happened) {
+        cluster_fail(reader->cluster, reader, "no %s at %lld s, but the list has that time in: %s %s", what,
+                     (long long)(recorders_moment(reader, at) / SIM_SECOND), xml_name(line),
+                     text_or(xml_get(line, "text"), xml_get(line, "resource")));
+    }
+}
+
+/* A connection to a remote node has no agent. */
+static bool has_agent(const struct host *reader, const char *resource)
+{
+    const struct period ever = {0, G_MAXINT64};
+
+    return host_find(reader->cluster, resource) == NULL && truth_has_call(NULL, resource, NULL, false, ever);
+}
+
+static void check_action(struct host *reader, const xmlNode *action)
+{
+    const struct host *h = host_find(reader->cluster, xml_get(action, "node"));
+    const char *resource = xml_get(action, "resource");
+    long long at = event_number(action, "at");
+
+    if (has_agent(reader, resource)) {
+        check_time(reader, action, at,
+                   truth_has_call(h, resource, xml_get(action, "task"), false, around(reader, at)),
+                   "such operation began");
+    }
+}
+
+/* The troubles have their own checks. */
+static bool has_trouble_at(const xmlNode *service, long long at)
+{
+    xml_foreach(trouble, service->parent, "trouble") {
+        bool is_of_it =
+            xml_get(trouble, "resource") == NULL || same_text(xml_get(trouble, "resource"), xml_id(service));
+        long long first = event_number(trouble, "at"), last = MAX(first, event_number(trouble, "last"));
+
+        if (is_of_it && at >= first - ROUNDING_S && at <= last + ROUNDING_S) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_times(struct host *reader, const xmlNode *service)
+{
+    const struct host *to = host_find(reader->cluster, text_or(xml_get(service, "to"), ""));
+    long long well = event_number(service, "earliest"), began = event_number(service, "began");
+    long long at = event_number(service, "at");
+    const char *id = xml_id(service);
+
+    if (well < began) {
+        bool by_agent = truth_has_call(NULL, id, NULL, true, around(reader, well)) ||
+                        truth_has_call(NULL, id, "monitor", false, around(reader, well));
+
+        check_time(reader, service, well, by_agent, "agent saw it running");
+    }
+    if (!xml_get_true(service, "unseen")) {
+        bool by_agent = truth_has_call(NULL, id, NULL, false, around(reader, began)) ||
+                        truth_has_call(NULL, id, "monitor", true, around(reader, began));
+
+        check_time(reader, service, began, by_agent || has_trouble_at(service, began), "fault was noticed");
+    }
+    if (to != NULL && !xml_get_true(service, "resumed")) {
+        check_time(reader, service, at, truth_has_call(to, id, NULL, true, around(reader, at)),
+                   "agent ran it again");
+    }
+    if (xml_get(service, "recovery") != NULL && event_number(service, "times") == 1 &&
+        event_number(service, "recovery") > at - began) {
+        refute(reader, service, "the recovery is longer than its two times allow");
     }
 }
 
 static void check_outage(struct host *reader, const xmlNode *service)
 {
     struct period period = period_of(reader, event_number(service, "began"), event_number(service, "at"));
-    bool has_ended = xml_get(service, "outage") != NULL && !xml_get_true(service, "deleted");
-    struct downtime truth;
 
-    if (!has_ended ||
-        !truth_downtime(reader, xml_id(service), xml_get(service, "role") != NULL, period, &truth)) {
+    if (!has_agent(reader, xml_id(service))) {
         return;
     }
-    check_range(reader, service, &truth);
+    check_times(reader, service);
+    if (xml_get(service, "to") == NULL) {
+        return;
+    }
+    statements_count(OF_OUTAGES, xml_get(service, "recovery") == NULL);
     if (!xml_get_true(service->parent, "planned")) {
         return;
     }
@@ -69,8 +136,8 @@ static void check_outage(struct host *reader, const xmlNode *service)
     bool is_partial = xml_get_true(service->parent, "partial");
 
     statements_count(OF_PLANS, is_partial);
-    if (!is_partial &&
-        (truth.start_failed || (!was_to_last && truth_has_mishap(from, MISHAP_FENCED, period)))) {
+    if (!is_partial && (truth_has_failed_start(xml_id(service), period) ||
+                        (!was_to_last && truth_has_mishap(from, MISHAP_FENCED, period)))) {
         refute(reader, service, "a fault has prolonged a planned outage");
     }
 }
@@ -158,6 +225,40 @@ static void check_loss(struct host *reader, const xmlNode *loss)
     }
 }
 
+/* From its request to its result. A node that fences itself needs no switch. */
+static void check_fencing(struct host *reader, const xmlNode *fencing)
+{
+    const struct host *h = host_find(reader->cluster, xml_get(fencing, "node"));
+    long long at = event_number(fencing, "at"), asked = event_number(fencing, "asked");
+
+    if (h != NULL && asked > 0 && strstr(xml_get(fencing, "text"), "watchdog") == NULL) {
+        check_time(
+            reader, fencing, asked,
+            truth_has_mishap(h, MISHAP_SWITCHED, period_of(reader, asked - ROUNDING_S, at + ROUNDING_S)),
+            "fencing followed a request");
+    }
+}
+
+/* The controller and the executor also record failures for which they have called no agent. */
+static bool is_of_agent(const xmlNode *failure)
+{
+    return g_regex_match_simple("bad luck|too slow|[(]not running[)]$", xml_get(failure, "text"), 0, 0);
+}
+
+static void check_failure(struct host *reader, const xmlNode *failure)
+{
+    const struct host *h = host_find(reader->cluster, xml_get(failure, "node"));
+    const char *resource = xml_get(failure, "resource");
+    long long at = event_number(failure, "at");
+
+    if (has_agent(reader, resource) && is_of_agent(failure)) {
+        check_time(reader, failure, at,
+                   truth_has_call(h, resource, NULL, false, around(reader, at)) ||
+                       truth_has_call(h, resource, "monitor", true, around(reader, at)),
+                   "operation failed");
+    }
+}
+
 static void check_trouble(struct host *reader, const xmlNode *trouble)
 {
     const char *kind = xml_get(trouble, "kind"), *fact = xml_get(trouble, "fact");
@@ -165,6 +266,10 @@ static void check_trouble(struct host *reader, const xmlNode *trouble)
 
     if (same_text(kind, "lost")) {
         check_loss(reader, trouble);
+    } else if (same_text(kind, "failed")) {
+        check_failure(reader, trouble);
+    } else if (same_text(kind, "fenced") && !xml_get_true(trouble, "unfencing")) {
+        check_fencing(reader, trouble);
     } else if (same_text(fact, "unwritten") || same_text(fact, "unrecorded")) {
         statements_count(OF_ABSENCES, true);
     } else if (same_text(fact, "halted") || same_text(fact, "unreached")) {
@@ -184,6 +289,9 @@ static void check_list(struct host *reader)
     xml_foreach(entry, list, NULL) {
         xml_foreach(service, entry, "service") {
             check_outage(reader, service);
+        }
+        xml_foreach(action, entry, "action") {
+            check_action(reader, action);
         }
         xml_foreach(trouble, entry, "trouble") {
             check_trouble(reader, trouble);
@@ -209,6 +317,7 @@ void incidents_watch(struct world *c)
     gpointer service;
 
     truth_start();
+    watched_from = (int64_t)c->sim->now;
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         for (g_hash_table_iter_init(&iter, c->host[i].services);
              g_hash_table_iter_next(&iter, NULL, &service);) {

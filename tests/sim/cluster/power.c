@@ -1,6 +1,7 @@
 /* What fence devices do to a host: a power switch, two power strips, and the storage. */
 #include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/recorders.h"
+#include "tests/sim/cluster/truth.h"
 
 #define STREAM STREAM_SWITCH
 
@@ -89,6 +90,7 @@ void power_needs_reboot(struct host *h)
 
 static void turn_off(struct host *h, enum device_kind kind)
 {
+    truth_mishap(h, MISHAP_SWITCHED);
     if (kind == KIND_STRIP_A || kind == KIND_STRIP_B) {
         h->strips_off |= 1u << kind;
         if (h->strips_off != BOTH_STRIPS) {

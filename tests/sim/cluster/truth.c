@@ -10,8 +10,7 @@ struct step {
     enum service_state state;
     bool is_doubt; /* then the state before may still count */
     bool is_death;
-    uint64_t known_to;   /* a bit for each reader for which that death is beyond doubt */
-    bool is_unconfirmed; /* then the state may not count yet */
+    uint64_t known_to; /* a bit for each reader for which that death is beyond doubt */
 };
 
 struct host_mishap {
@@ -20,18 +19,28 @@ struct host_mishap {
     enum mishap mishap;
 };
 
+struct call {
+    int64_t at;
+    const struct host *host;
+    const char *action; /* interned */
+    bool ends;
+};
+
+static GHashTable *calls;    /* name -> struct call */
 static GHashTable *services; /* name -> struct step, in the order of time */
 static GArray *mishaps;
 
 void truth_start(void)
 {
     services = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
+    calls = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)g_array_unref);
     mishaps = g_array_new(FALSE, FALSE, sizeof(struct host_mishap));
 }
 
 void truth_stop(void)
 {
     g_hash_table_unref(g_steal_pointer(&services));
+    g_hash_table_unref(g_steal_pointer(&calls));
     g_array_unref(g_steal_pointer(&mishaps));
 }
 
@@ -55,15 +64,6 @@ void truth_service(const struct host *h, const struct service *service)
         g_hash_table_insert(services, g_strdup(service->name), g_array_new(FALSE, FALSE, sizeof(step)));
     }
     g_array_append_val(steps_of(service->name), step);
-}
-
-void truth_unconfirmed(const struct host *h, const char *name)
-{
-    GArray *steps = steps_of(name);
-
-    if (steps != NULL && g_array_index(steps, struct step, steps->len - 1).host == h->index) {
-        g_array_index(steps, struct step, steps->len - 1).is_unconfirmed = true;
-    }
 }
 
 void truth_doubt(const struct host *h, const char *name, int64_t at)
@@ -96,54 +96,38 @@ void truth_found_dead(const struct host *reader, const struct host *h, const cha
     }
 }
 
-/* A bit for each host that gives the service. */
-struct givers {
-    uint64_t surely, perhaps;
-};
-
-static void take_step(const struct host *reader, struct givers *givers, const struct step *step,
-                      bool promoted)
-{
-    uint64_t host = 1ULL << step->host;
-    bool gives = step->state == SERVICE_PROMOTED || (step->state == SERVICE_STARTED && !promoted);
-
-    givers->surely = gives && !step->is_unconfirmed ? givers->surely | host : givers->surely & ~host;
-    if (!step->is_doubt || (step->known_to & 1ULL << reader->index) != 0) {
-        givers->perhaps = gives ? givers->perhaps | host : givers->perhaps & ~host;
-    }
-}
-
-/* The periods in which no host gives the service surely, or none even perhaps. */
-static GArray *outages_of(const struct host *reader, const GArray *steps, bool promoted, bool with_doubts)
+/* The periods in which no host gives the service, not even perhaps. */
+static GArray *outages_of(const struct host *reader, const GArray *steps)
 {
     GArray *outages = g_array_new(FALSE, FALSE, sizeof(struct period));
     struct period outage = {0, G_MAXINT64};
-    struct givers givers = {0};
-    bool was_down = true;
+    uint64_t givers = 0; /* a bit for each host */
 
     g_array_append_val(outages, outage);
     for (unsigned i = 0; i < steps->len; i++) {
         const struct step *step = &g_array_index(steps, struct step, i);
+        bool gives = step->state == SERVICE_PROMOTED || step->state == SERVICE_STARTED,
+             was_down = givers == 0;
 
-        take_step(reader, &givers, step, promoted);
-        bool is_down = (with_doubts ? givers.surely : givers.perhaps) == 0;
-
-        if (is_down && !was_down) {
+        if (!step->is_doubt || (step->known_to & 1ULL << reader->index) != 0) {
+            givers = gives ? givers | 1ULL << step->host : givers & ~(1ULL << step->host);
+        }
+        if (givers == 0 && !was_down) {
             outage.from = step->at;
             g_array_append_val(outages, outage);
-        } else if (was_down && !is_down) {
+        } else if (was_down && givers != 0) {
             g_array_index(outages, struct period, outages->len - 1).to = step->at;
         }
-        was_down = is_down;
     }
     return outages;
 }
 
-static bool has_failed_start(const GArray *steps, struct period period)
+bool truth_has_failed_start(const char *name, struct period period)
 {
+    const GArray *steps = steps_of(name);
     bool starts[PLACES] = {false};
 
-    for (unsigned i = 0; i < steps->len; i++) {
+    for (unsigned i = 0; steps != NULL && i < steps->len; i++) {
         const struct step *step = &g_array_index(steps, struct step, i);
         bool is_down = step->state == SERVICE_STOPPED || step->state == SERVICE_FAILED;
 
@@ -155,54 +139,6 @@ static bool has_failed_start(const GArray *steps, struct period period)
     return false;
 }
 
-/* Two sure outages may count as one if only times of doubt lie between them. */
-static bool may_be_one(const GArray *possible, struct period first, struct period second)
-{
-    for (unsigned i = 0; i < possible->len; i++) {
-        struct period outage = g_array_index(possible, struct period, i);
-
-        if (outage.from <= first.to && second.from <= outage.to) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool truth_downtime(const struct host *reader, const char *name, bool promoted, struct period period,
-                    struct downtime *downtime)
-{
-    const GArray *steps = steps_of(name);
-    const int64_t second = SIM_SECOND; /* the period comes from whole seconds, rounded down */
-
-    if (steps == NULL) {
-        return false;
-    }
-    g_autoptr(GArray) sure = outages_of(reader, steps, promoted, false);
-    g_autoptr(GArray) possible = outages_of(reader, steps, promoted, true);
-
-    *downtime = (struct downtime){.start_failed = has_failed_start(steps, period)};
-    /* the time before the first start is no outage */
-    for (unsigned i = 1; i < sure->len; i++) {
-        struct period outage = g_array_index(sure, struct period, i);
-
-        if (outage.to > period.from + second && outage.from < period.to && outage.to > outage.from) {
-            downtime->least += MIN(outage.to, period.to) - outage.from;
-            downtime->fewest_times +=
-                downtime->fewest_times == 0 ||
-                !may_be_one(possible, g_array_index(sure, struct period, i - 1), outage);
-        }
-    }
-    for (unsigned i = 0; i < possible->len; i++) {
-        struct period outage = g_array_index(possible, struct period, i);
-
-        if (outage.to >= period.from && outage.from <= period.to + 2 * second) {
-            downtime->most += MIN(outage.to, period.to + 2 * second) - outage.from;
-            downtime->most_times++;
-        }
-    }
-    return true;
-}
-
 void truth_each_outage(const struct host *reader,
                        void (*fn)(const char *name, struct period outage, void *arg), void *arg)
 {
@@ -210,12 +146,46 @@ void truth_each_outage(const struct host *reader,
     gpointer name, steps;
 
     for (g_hash_table_iter_init(&iter, services); g_hash_table_iter_next(&iter, &name, &steps);) {
-        g_autoptr(GArray) sure = outages_of(reader, steps, false, false);
+        g_autoptr(GArray) sure = outages_of(reader, steps);
 
         for (unsigned i = 1; i < sure->len && g_array_index(sure, struct period, i).to != G_MAXINT64; i++) {
             fn(name, g_array_index(sure, struct period, i), arg);
         }
     }
+}
+
+/* ---- agents ---- */
+
+void truth_call(const struct host *h, const char *name, const char *action, bool ends)
+{
+    if (calls == NULL) {
+        return;
+    }
+    struct call call = {(int64_t)h->cluster->sim->now, h, g_intern_string(action), ends};
+    GArray *earlier = g_hash_table_lookup(calls, name);
+
+    if (earlier == NULL) {
+        earlier = g_array_new(FALSE, FALSE, sizeof(call));
+        g_hash_table_insert(calls, g_strdup(name), earlier);
+    }
+    g_array_append_val(earlier, call);
+}
+
+bool truth_has_call(const struct host *h, const char *name, const char *action, bool ends,
+                    struct period period)
+{
+    const GArray *all = g_hash_table_lookup(calls, name);
+
+    for (unsigned i = 0; all != NULL && i < all->len; i++) {
+        const struct call *call = &g_array_index(all, struct call, i);
+        bool is_meant =
+            (h == NULL || call->host == h) && (action == NULL || strcmp(call->action, action) == 0);
+
+        if (is_meant && call->ends == ends && call->at >= period.from && call->at <= period.to) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- hosts ---- */

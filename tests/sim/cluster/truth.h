@@ -16,23 +16,17 @@ struct period {
 
 /* Its state has changed, or an agent has confirmed it. */
 void truth_service(const struct host *h, const struct service *service);
-/* It has just begun to run, but may count as down still: it has failed before, or its stop is under way. */
-void truth_unconfirmed(const struct host *h, const char *name);
 /* It may count as down from then on, because an operation has failed or a demotion has begun. */
 void truth_doubt(const struct host *h, const char *name, int64_t at);
 /* Until a reader hears that a monitor has found a service dead, it may count the service as running. */
 void truth_found_dead(const struct host *reader, const struct host *h, const char *name);
 
-/* Of the outages that reach into a period. The two ends differ by the times of doubt. */
-struct downtime {
-    int64_t least, most;
-    unsigned fewest_times, most_times;
-    bool start_failed; /* within the period */
-};
-
-/* False: no agent has managed such a service. */
-bool truth_downtime(const struct host *reader, const char *name, bool promoted, struct period period,
-                    struct downtime *downtime);
+/* An agent's call begins or ends. */
+void truth_call(const struct host *h, const char *name, const char *action, bool ends);
+/* Whether one has begun, or ended, in that period. h and action: NULL for any. */
+bool truth_has_call(const struct host *h, const char *name, const char *action, bool ends,
+                    struct period period);
+bool truth_has_failed_start(const char *name, struct period period);
 /* Those that are sure, and have ended. */
 void truth_each_outage(const struct host *reader,
                        void (*fn)(const char *name, struct period outage, void *arg), void *arg);
@@ -41,6 +35,7 @@ void truth_each_outage(const struct host *reader,
 
 enum mishap {
     MISHAP_FENCED,    /* it has lost its power so */
+    MISHAP_SWITCHED,  /* a fence device of any kind has turned it off */
     MISHAP_LEFT,      /* a ring or its corosync, and not by its fencing */
     MISHAP_OUTVOTED,  /* the same, and it was not in a majority */
     MISHAP_APART,     /* it is paused, or lacks quorum or a CIB manager; noted every few seconds */

@@ -21,7 +21,7 @@ static const struct {
 } samples[] = {
     {"<done" PLACE "task='stop' took='20' call='1' dc='upstream'/>", "at node resource"},
     {"<failed" PLACE "task='stop' result='error' reason='r' output='o'/>", "at node resource"},
-    {"<down" PLACE "unnoticed='3' clone='true' role='promoted'/>", "at node resource"},
+    {"<down" PLACE "well='3' clone='true' role='promoted'/>", "at node resource"},
     {"<down" PLACE "/>", "at node resource"},
     {"<on-fail" PLACE "task='stop' value='block'/>", "at node resource task value"},
     {"<up" PLACE "seen-since='1'/>", "at node resource"},

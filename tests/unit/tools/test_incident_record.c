@@ -20,6 +20,7 @@
 #include "pacemaker/common/results.h"
 #include "tools/incidents/fact_writer.h"
 #include "tools/incidents/record.h"
+#include "tools/incidents/report.h"
 #include "stonithd/devices/cib_devices.h"
 
 #define OP(task, call, rc, at)                                                                               \
@@ -46,12 +47,12 @@ static const char cluster[] =
         OP("start", 1, 0, 10)) "</lrm_resources></lrm></node_state><node_state id='2' uname='b' " UP
                                "/></status></cib>";
 
-/* Each event as "KIND NODE AT;", with a fencing's reason, a change's user, or the seconds unnoticed. */
+/* Each event as "KIND NODE AT;", with a fencing's reason, a change's user, or the last success. */
 static void note(void *text, const xmlNode *event)
 {
     const char *node = xml_get(event, "node"), *why = xml_get(event, "why");
 
-    why = why != NULL ? why : xml_get(event, xml_is(event, "change") ? "user" : "unnoticed");
+    why = why != NULL ? why : xml_get(event, xml_is(event, "change") ? "user" : "well");
     g_string_append_printf(text, "%s%s %s %s%s%s;", xml_get_true(event, "own") ? "own " : "", xml_name(event),
                            node != NULL ? node : "-", xml_get(event, "at"), why != NULL ? " " : "",
                            why != NULL ? why : "");
@@ -126,7 +127,7 @@ static void fence_a(void)
 static void test_fencing_keeps_its_reason_when_the_cib_has_lost_it(void **state)
 {
     patch("create", DB_ON_A, OP("stop", 2, 1, 90));
-    expect_told("failed a 90;down a 90;down a 90;");
+    expect_told("failed a 90;down a 90 10;down a 90;");
     patch("delete", ON_A "/lrm[@id='1']", "");
     fence_a();
     expect_told("fencing a 110 db failed there;");
@@ -156,7 +157,7 @@ static void test_reason_waits_for_its_result(void **state)
     decide("2", 8, "a");
     expect_told("");
     stop_db_in_transition_7();
-    expect_told("done a 90;down a 90;reason a 90;");
+    expect_told("done a 90;down a 90 10;reason a 90;");
 }
 
 static void test_result_takes_only_its_own_reason(void **state)
@@ -166,7 +167,7 @@ static void test_result_takes_only_its_own_reason(void **state)
     decide("2", 7, "b");
     stop_db_in_transition_7();
     decide("2", 8, "a");
-    expect_told("done a 90;down a 90;");
+    expect_told("done a 90;down a 90 10;");
     decide("2", 7, "a");
     expect_told("reason a 90;");
 }
@@ -176,7 +177,7 @@ static void test_node_is_lost_and_its_service_moves(void **state)
     patch("modify", ON_A,
           "<change-list/><change-result><node_state id='1' uname='a' in_ccm='false' crmd='offline' "
           "join='down' expected='member'/></change-result>");
-    expect_told("lost a 100;down a 100 8;");
+    expect_told("lost a 100;down a 100 10;");
     fence_a();
     expect_told("fencing a 110 peer is no longer part of the cluster;");
     patch("create", "/cib/status/node_state[@id='2']",
@@ -204,7 +205,7 @@ static void test_promoted_instance_that_was_left_running_ends_with_its_node(void
     see_a("true", "offline", 105);
     expect_told("left a 105;");
     fence_a();
-    assert_non_null(strstr(t.told->str, "down a 110;down a 110;"));
+    assert_non_null(strstr(t.told->str, "down a 110 90;down a 110 90;"));
 }
 
 /* Until it has joined, the CIB expects a node that was fenced to be down. */
@@ -458,23 +459,75 @@ static void test_own_fencing_is_recorded_however_late(void **state)
     expect_told("own fencing a 20 gone;");
 }
 
-/* Of the resources db and www. */
-static xmlNode *history_after(const char *text)
+static xmlNode *history_of(const struct incident_subject *subject, const char *text)
 {
     XML_AUTO xmlNode *events = xml_parse(text, NULL);
-    g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
     incident_list_t *list = incident_list_new(tool_time_text);
 
     xml_foreach(event, events, NULL) {
         incident_list_add(list, event);
     }
     incident_list_finish(list);
-    g_hash_table_add(ids, (char *)"db");
-    g_hash_table_add(ids, (char *)"www");
-    xmlNode *history = incident_list_about(list, &(struct incident_subject){"group", ids}, 90);
+    xmlNode *history = incident_list_about(list, subject, 90);
 
     incident_list_free(list);
     return history;
+}
+
+/* Of the resources db and www. */
+static xmlNode *history_after(const char *text)
+{
+    g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
+
+    g_hash_table_add(ids, (char *)"db");
+    g_hash_table_add(ids, (char *)"www");
+    return history_of(&(struct incident_subject){"group", ids}, text);
+}
+
+static void test_history_has_the_change_that_undid_one(void **state)
+{
+    XML_AUTO xmlNode *history = history_after(
+        "<e><done at='60' node='a' resource='db' task='stop'/><down at='60' node='a' resource='db'/>"
+        "<change at='60' version='0.1'><part text='added standby of node a: on'/></change>"
+        "<change at='500' version='0.2'><part text='added standby of node b: on'/></change>"
+        "<change at='900' version='0.3'><part text='changed standby of node a from on to off'/></change></e>");
+    g_autoptr(GString) order = g_string_new(NULL);
+
+    xml_foreach(item, history, NULL) {
+        g_string_append_printf(order, "%s %s;", xml_name(item), xml_get(item, "at"));
+    }
+    assert_string_equal(order->str, "change 900;activity 60;change 60;");
+}
+
+static void test_short_answer_for_a_fenced_node(void **state)
+{
+    g_autoptr(GString) events = g_string_new(
+        "<e><failed at='100' node='a' resource='old'/><lost at='1000' node='a'/>"
+        "<fencing at='1002' node='a' action='off' why='it is gone'/><joined at='2000' node='a'/>");
+    g_autofree char *path = g_build_filename(t.folder, "answer", NULL), *text = NULL;
+
+    for (int i = 0; i < 14; i++) {
+        g_string_append_printf(events,
+                               "<fact at='%d' kind='link-down' node='a' peer='b'/>"
+                               "<fact at='%d' kind='link-up' node='a' peer='b'/>",
+                               900 + 7 * i, 903 + 7 * i);
+    }
+    XML_AUTO xmlNode *history =
+        history_of(&(struct incident_subject){"a", NULL}, g_string_append(events, "</e>")->str);
+    int rc = 0;
+    output_t *out = output_new("text", "text", path, (char *[]){NULL}, &rc);
+
+    assert_true(report_print_cause(out, history, "a"));
+    report_print_departure(out, history, "a", 4);
+    output_finish(out, CRM_EX_OK, true);
+    output_free(out);
+    assert_true(g_file_get_contents(path, &text, NULL, NULL));
+    assert_true(g_regex_match_simple(
+        "^At .*, a was fenced \\(off\\); reason: it is gone.\n"
+        ".*Incident: a was lost and fenced after link 0 from a to b went down 14 times.*\n"
+        ".*a: link 0 to b went down \\(14 times, the last at .*\n"
+        ".*a was lost\n.*a was fenced.*\n$",
+        text, 0, 0));
 }
 
 static void test_history_of_a_service_names_its_lost_node(void **state)
@@ -574,6 +627,8 @@ int main(void)
         TEST(test_fencing_without_an_answer_may_be_carried_out_later),
         TEST(test_history_of_a_service_keeps_the_doubt_about_a_loss),
         TEST(test_fencing_is_undelayed_only_without_any_delay),
+        TEST(test_history_has_the_change_that_undid_one),
+        TEST(test_short_answer_for_a_fenced_node),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),
     };

@@ -56,6 +56,12 @@ def told(kind, *states, record=None):
             for entry in entries.iterfind(kind) for e in entry.iter() if e.get("text")]
 
 
+def recovered(how, seconds, well=None):
+    """The line of db. well: when it had its last recorded success."""
+    before = "" if well is None else time.strftime("last recorded success at %TZ; ", time.gmtime(T + well))
+    return "db was down, and %s (%sthe recovery took %s)" % (how, before, seconds)
+
+
 def recorded(*lines):
     return {"events-v1": "".join(line + "\n" for line in lines), "complete-v1": ""}
 
@@ -73,14 +79,14 @@ def failures():
     merged = stop.replace("</lrm_resource>", old + "</lrm_resource>")
     equal("a monitor from before a stop, which another partition's copy brings back, hides no later outage",
           told("incident", RUNS, state(10, stop, start), state(500, merged, start),
-               state(1000, merged, ran("db", "monitor", 999, 7)))[0], "Incident: not all services are back")
+               state(1000, merged, ran("db", "monitor", 999, 7)))[0], "Incident: db is not back")
     night = [RUNS, state(5, ran("db", "monitor", 4, 7, reason="disk is full")),
              state(9, ran("db", "stop", 6))]
     night += [state(60 * i, ran("db", "start", 8, took=3), lag=i) for i in range(1, 81)]
     equal("80 changes of an attribute push no failure out", told("incident", *night),
-          ["Incident: services were up again after 7 s to 18 s",
+          ["Incident: the recovery of db took 7 s",
            "monitor of db on a failed (not running): disk is full",
-           "db was down for 7 s to 18 s and started again on a"])
+           recovered("started again on a", "7 s", -499)])
     equal("the web view's route has it, too",
           "disk is full" in run([sys.executable, HISTORY], night).stdout, True)
 
@@ -89,35 +95,35 @@ def failures():
     starts = "".join(ran(name, "start", 1, int(name == "vm54")) for name in names)
     many = [state(0, resources=resources), state(9, starts, resources=resources)]
     equal("the last of 55 starts, which fails, is listed", told("incident", *many),
-          ["Incident: not all services are back", "start of vm54 on a failed (error)",
-           "vm54 has not run since this time"])
+          ["Incident: vm54 is not back", "start of vm54 on a failed (error)",
+           "vm54 was down, and has not run since"])
     route = ET.fromstring(run([sys.executable, HISTORY], many).stdout)
-    equal("and is among the transition's actions, which count the rest",
-          ([e.get("resource") for e in route.iterfind("transition/done[@failed='true']")],
-           [t.get("more") for t in route.iterfind("transition[@more]")]), (["vm54"], ["14"]))
+    equal("the web view's route adds only the names and times of the saved states",
+          [(t.get("file"), int(t.get("at")), len(t)) for t in route.iterfind("transition")],
+          [("pe-input-1.bz2", T + 1, 0), ("pe-input-0.bz2", T, 0)])
 
     equal("a move whose start fails is down from its stop on",
           told("*[@outage]", RUNS, state(3, ran("db", "stop", 1)),
                state(9, ran("db", "stop", 1), ran("db", "start", 5, 1)),
                state(20, ran("db", "start", 12), ran("db", "stop", 10))),
-          ["Incident: services were up again after 12 s", "start of db on b failed (error)",
-           "db was down for 12 s and started again on a"])
+          ["Incident: the recovery of db took 12 s", "start of db on b failed (error)",
+           recovered("started again on a", "12 s", -499)])
     equal("a service that is repaired the next morning was down all night",
           told("incident", RUNS, state(5, ran("db", "monitor", 4, 7)),
                state(30010, ran("db", "start", 30003)))[0],
-          "Incident: services were up again after 8 h 20 min")
+          "Incident: the recovery of db took 8 h 20 min")
     broken = ran("db", "start", 4, 1)
     equal("a resource that is deleted does not keep its incident open",
           told("incident", RUNS, state(5, broken), state(20, broken, resources="", epoch=2)),
-          ["Incident: what went down was deleted", "start of db on a failed (error)",
-           "db was down for 16 s and then deleted"])
+          ["Incident: db was down, and then deleted", "start of db on a failed (error)",
+           "db was down, and then deleted"])
     both = dummy("db") + dummy("www")
     equal("nor does one that is stopped because it was deleted",
           told("incident", state(0, ran("db", "start", -9), ran("www", "start", -9), resources=both),
                state(5, ran("db", "monitor", 4, 7), ran("www", "start", -9), resources=both),
                state(6, ran("db", "monitor", 4, 7), ran("www", "start", -9), epoch=2),
                state(9, ran("db", "start", 7), ran("www", "stop", 7), epoch=2))[0],
-          "Incident: services were up again after 4 s to 15 s")
+          "Incident: the recovery of db took 4 s")
     equal("names need not be ASCII",
           told("incident", state(0), state(5, ran("café", "start", 1, 1, reason="fermé")))[1],
           "start of café on a failed (error): fermé")
@@ -128,11 +134,11 @@ def nodes():
     equal("the outage of a lost node counts from when the controllers saw it",
           told("incident", RUNS, state(108, ran("db", "start", -500), a_is=LOST), state(125, "", moved, DOWN),
                state(126, "", moved, RECOVERED)),
-          ["Incident: services were up again after 0 s to 20 s", "a was lost",
-           "db was down for 0 s to 20 s and moved from a to b"])
-    equal("a node that never saw the loss lists what the cluster remembers",
+          ["Incident: the recovery of db took 20 s", "a was lost",
+           recovered("moved from a to b", "20 s", -499)])
+    equal("a node that never saw the loss lists what the cluster remembers, and no outage",
           told("incident", state(900, "", moved, RECOVERED)),
-          ["Incident: services were up again after 0 s to 20 s", "a was lost or fenced"])
+          ["Incident", "a was lost or fenced"])
     notes = recorded(*('<recovery at="%d" node="a" took="0"/>' % at for at in (1000, 1025)))
     equal("the note of a second loss does not move the first",
           ET.fromstring(tool("--output-as=xml", record=notes).stdout).find(".//incident").get("at"), "1000")
@@ -145,7 +151,8 @@ def nodes():
     both.append(state(108, ran("db", "promote", -500), ran("db", "start", -600), LOST, **CLONED))
     both.append(state(125, "", ran("db", "promote", 118), DOWN, **CLONED))
     equal("of a clone that runs elsewhere only the promoted role was away", told("incident", *both)[2:],
-          ["db was promoted on b after 0 s to 11 s without a promoted instance (before: a)"])
+          ["db had no promoted instance, and the role moved from a to b (last recorded success at "
+           "22:05:01Z; the recovery took 11 s)"])
     failed = ran("db", "monitor", 4, 7)
     equal("a history that a new DC writes again is no new failure",
           ET.fromstring(tool("--output-as=xml", states=[RUNS, state(5, failed), state(6), state(7, failed)])
@@ -153,31 +160,23 @@ def nodes():
 
 
 def outages():
-    equal("an outage is no older than the start before it",
-          told("incident", state(0, ran("db", "start", 1)), state(5, ran("db", "monitor", 4, 7)),
-               state(9, ran("db", "start", 6)))[-1], "db was down for 3 s to 5 s and started again on a")
-    equal("an outage may have lasted while its monitor hung",
-          told("incident", RUNS, state(5, ran("db", "monitor", 4, 1, took=30)),
-               state(9, ran("db", "start", 6)))[-1], "db was down for 3 s to 43 s and started again on a")
-    slow = dummy("db", '<operations><op id="m" name="monitor" interval="10s" timeout="1min"/></operations>')
-    hung = ran("db", "monitor", 4, 1, took=0).replace('op-status="0"', 'op-status="2"')
-    equal("for its timeout, if the history does not say how long",
-          told("incident", RUNS, state(5, hung, resources=slow), state(9, ran("db", "start", 6)))[-1],
-          "db was down for 3 s to 73 s and started again on a")
-    crash = ran("db", "monitor", 4, 7, took=0)
-    equal("the timeout of a monitor that has answered is kept out of the range",
-          told("incident", RUNS, state(5, crash, resources=slow), state(9, ran("db", "start", 6)))[::2],
-          ["Incident: services were up again after 3 s to 13 s",
-           "db was down for 3 s to 13 s and started again on a (up to 73 s if its monitor was slow)"])
-    probed = cibs.ran("db", "monitor", id="db_last_0", call=1, last_rc_change=T - 20)
-    equal("a failed migration does not confirm what a probe has found",
-          told("incident", state(0, probed), state(3, ran("db", "migrate_to", 1, 1)),
-               state(9, ran("db", "stop", 4), ran("db", "start", 6)))[-1],
-          "db was down for at least 3 s and moved from a to b, as far as this node saw")
+    def times(*states):
+        service = ET.fromstring(tool("--output-as=xml", states=states).stdout).find(".//service")
+        return ([int(service.get(name)) - T for name in ("earliest", "began", "at")],
+                {service.get(name) for name in ("recovery", "outage", "outage-at-most")})
+
+    start = state(9, ran("db", "start", 6))
+    equal("the times are those of the last success, the failure and the start, however long a monitor ran",
+          [times(state(0, ran("db", "start", 1)), state(5, ran("db", "monitor", 4, 7, took=took)), start)
+           for took in (0, 30)], [([2, 4, 7], {"3"})] * 2)
     equal("a guest runs on during a migration that fails",
-          told("incident", RUNS, state(41, ran("db", "migrate_to", 1, 1, took=40)),
-               state(50, ran("db", "stop", 42), ran("db", "start", 44)))[-1],
-          "db was down for 3 s to 44 s and moved from a to b")
+          times(RUNS, state(41, ran("db", "migrate_to", 1, 1, took=40)),
+                state(50, ran("db", "stop", 42), ran("db", "start", 44))), ([-499, 42, 45], {"3"}))
+    old = recorded('<failed at="990" node="b" resource="db"/>', '<up at="993" node="b" resource="db"/>')
+    old["events-v1"] = old["events-v1"].replace(
+        "\n", '\n<down at="990" node="b" resource="db" unnoticed="10" untimed="20" stopping="5"/>\n', 1)
+    equal("the estimates in a record of 0.8 are left out", told("incident/service", record=old),
+          [recovered("started again on b", "3 s")])
     restart = [state(0, ran("db", "start", -500), ran("db", "start", -500), **CLONED),
                state(5, ran("db", "stop", 1), ran("db", "stop", 2), **CLONED),
                state(9, ran("db", "start", 5), ran("db", "start", 6), **CLONED)]
@@ -249,14 +248,14 @@ def fenced_partition():
 
     equal("a fenced node does not claim that the services of the other partition were down",
           [services(*alone, own, *later) for later in ([], [restarted])],
-          [["www has not run since this time, as far as this node saw"]] * 2)
+          [["www was down, and has not run since, as far as this node saw"]] * 2)
     equal("unless their node was fenced too, and a third node's fencing changes nothing",
           [len(services(*alone, *more)) for more in ([fenced % ("b", ""), own], [fenced % ("c", "")])],
           [3, 3])
     equal("an earlier outage of such a service stays",
           services('<failed at="990" node="b" resource="db"/>', '<down at="990" node="b" resource="db"/>',
                    '<up at="993" node="b" resource="db"/>', *alone, own)[1:],
-          ["db was down for 3 s and started again on b"])
+          [recovered("started again on b", "3 s")])
 
 
 def lost_nodes():
@@ -295,32 +294,18 @@ def overlapping_faults():
             '<joined at="1010" node="a"/>', db("up", 1010, "a")]
     equal("a service whose node comes back may never have stopped",
           told("incident/service", record=recorded(*back)),
-          ["db was down for 0 s to 15 s: a came back with it"])
+          ["db came back with a, and may have run all the time"])
     gone = ['<lost at="1060" node="a" written-off="true"/>', db("down", 1060, "a", 'unnoticed="5"')]
     fencing = ['<fencing at="1060" asked="1000" node="a" action="off"/>']
     for first, events in ("CIB", gone + fencing), ("fencer", fencing + gone):
         record = recorded(*back, *events, *start)
         equal("a node that is back before its fencing has one loss and one outage (the %s is first)" % first,
               told("incident/*[@count='1']", record=record) + told("incident/*[@times='1']", record=record),
-              ["a was lost", "a joined the cluster", "a was fenced (off)",
+              ["a was lost", "a joined the cluster",
+               "a was fenced (off) between 00:16:40Z and 00:17:40Z",
                "a had returned, but its fencing was carried out all the same",
-               "db was down for 2 s to 67 s and moved from a to b"])
+               recovered("moved from a to b", "2 s")])
 
-    def after_pauses(node, *pauses):
-        facts = "".join('<fact at="%d" kind="%s" node="%s" number="%d"/>\n' % (at, kind, node, 1000 * seconds)
-                        for kind, at, seconds in pauses)
-        record = recorded(db("failed", 1060, "a", 'task="monitor"'), db("down", 1060, "a", 'unnoticed="10"'),
-                          *start)
-        return told("incident/service", record={**record, "facts-v8": facts})[0].split(" and ")[0]
-
-    equal("a monitor is late by as long as its node has paused since its previous run",
-          [after_pauses("a", ("paused", 1060, 40)),
-           after_pauses("a", ("paused", 1059, 40), ("frozen", 1059, 39)),
-           after_pauses("a", ("paused", 1015, 20), ("frozen", 1060, 40))],
-          ["db was down for 2 s to 52 s", "db was down for 2 s to 52 s", "db was down for 2 s to 72 s"])
-    equal("but not by a pause before that run, after the failure, or of another node",
-          [after_pauses("a", ("paused", 1040, 20)), after_pauses("a", ("paused", 1100, 30)),
-           after_pauses("b", ("paused", 1060, 40))], ["db was down for 2 s to 12 s"] * 3)
     at_once = recorded(back[0], '<joined at="1000" node="a"/>', *gone, *fencing)
     equal("a node can be back within the second of the request",
           told("incident/trouble[@kind='offline']", record=at_once),
@@ -336,7 +321,8 @@ def overlapping_faults():
         return [told(kind + "/service", record=record) for kind in ("activity", "incident")]
 
     equal("an outage that a fault prolongs belongs to the incident", [switch("move", *start), switch("move")],
-          [[[], ["db was down for 62 s and moved from a to b"]], [[], ["db has not run since this time"]]])
+          [[[], [recovered("moved from a to b", "62 s")]],
+           [[], ["db was down, and has not run since"]]])
     equal("but not a stop that was to last", switch("stop"), [["db was stopped on a"], []])
 
 
@@ -353,46 +339,18 @@ def unseen_events():
     def outages(*lines, facts=()):
         return told("*/service", record={**recorded(*lines), "facts-v8": "".join(f + "\n" for f in facts)})
 
-    stopping = ran("db", "stop", 80, 193).replace('op-status="0"', 'op-status="-1"')
-    equal("a stop that was under way when its node was lost counts into the upper end",
-          told("incident/service", RUNS, state(81, stopping), state(100, stopping, a_is=LOST),
-               state(125, "", ran("db", "start", 118, took=2), DOWN)),
-          ["db was down for 0 s to 40 s and moved from a to b"])
-
     lost = ['<lost at="1000" node="a"/>', db("down", 1000, "a", 'unnoticed="8"')]
     fenced = [*lost, '<fencing at="1001" asked="1000" node="a" action="off"/>']
     fact = '<fact at="%d" kind="%s" node="b" peer="a"/>'
     silence = fact % (1000, "peer-silent")
-    equal("so does the time by which the ring was late, going by the last link",
-          [outages(*fenced, *runs(1010, "b"), facts=[fact % (at, "link-down"), silence])[0].split(" and")[0]
-           for at in (994, 985, 500)],
-          ["db was down for 9 s to 18 s", "db was down for 9 s to 27 s", "db was down for 9 s to 18 s"])
+    equal("an outage whose end this node has not watched has no figure",
+          [outages(*fenced, *end) for end in (['<gap at="1005" end="1020"/>', *runs(1010, "b")],
+                                              [db("up", 1010, "b", 'seen-since="1010"')])],
+          [["db was down, and moved from a to b (not timed, because this node did not see all of it)"]] * 2)
 
-    def longest(*changes):
-        facts = ['<fact at="%d" kind="link-%s" node="b" peer="%s" number="%d"/>' % c for c in changes]
-        return outages(*fenced, *runs(1010, "b"), facts=[*facts, silence])[0].split()[7]
-
-    reboot = [(960, "down", "a", 0), (985, "up", "a", 0)]
-    equal("a node may have rebooted while other nodes kept the ring from forming, but not in a calm ring",
-          [longest(*reboot, (992, "down", "c", 0)), longest(*reboot, (992, "down", "a", 0)),
-           longest(*reboot), longest(*reboot, (994, "down", "a", 0))], ["52", "52", "18", "18"])
-    equal("nor while another link to it was up",
-          longest(*reboot, (992, "down", "a", 1), (992, "down", "a", 0)), "20")
-
-    doubt = ["db was down for 0 s to 33 s and moved from a to b, as far as this node saw"]
-    equal("a start whose result never came, or one on a remote node that is lost, may have ended an outage",
-          [outages(*fenced, meanwhile, *runs(1025, "b")) for meanwhile in (
-              db("failed", 1020, "b", 'task="start" call="-1"'), '<lost at="1020" node="b" remote="true"/>',
-              db("failed", 1020, "b", 'task="start" call="7"'), '<lost at="1020" node="r" remote="true"/>',
-              '<failed at="1020" node="b" resource="www" call="-1"/>')],
-          [doubt] * 2 + [["db was down for 24 s to 33 s and moved from a to b"]] * 3)
-
-    crash = [db("failed", 1010, "b", 'task="monitor"'), db("down", 1010, "b"), *runs(1012, "b")]
-    listed = [ET.fromstring(tool("--output-as=xml", record=recorded(*first, *runs(1002, "b"), *crash)).stdout)
-              .find(".//service") for first in (fenced, lost)]
-    equal("a loss without a fencing may have been no outage",
-          [(service.get("times"), service.get("incomplete")) for service in listed],
-          [("2", None), ("1", "true")])
+    crash = [db("failed", 1010, "b", 'task="monitor"'), db("down", 1010, "b"), *runs(1013, "b")]
+    equal("of several outages, the last recovery is given", outages(*fenced, *runs(1002, "b"), *crash),
+          ["db was down, and moved from a to b (the last recovery took 3 s)"])
 
     merged = tool("--output-as=xml", record=recorded(*lost, db("up", 25, "a"))).stdout
     equal("an old result, which a merge brings back, does not date an outage before its beginning",
@@ -411,7 +369,7 @@ def unseen_events():
         lines = told("activity", record={**record, "facts-v8": silence + "\n"})
         return lines[0], lines[-1]
 
-    unsure = ("Activity", "db was down for 0 s to 110 s and started again on b, as far as this node saw")
+    unsure = ("Activity", "db was down for 110 s and started again on b")
     equal("a resource that was enabled only after a fault has had a planned outage",
           disabled(899, 1009), ("Planned activity", "db was down for 110 s and started again on b"))
     equal("but not if it may have been enabled before, or the changes of that time are not recorded",
@@ -451,7 +409,7 @@ def reasons():
           ["db was to move from a because of that"])
     twice = recorded(*move, reason % ("db", 'cause="multiple-active"'))
     equal("what the scheduler finds active twice is an incident", told("incident", record=twice)[:1],
-          ["Incident: services were up again after 2 s"])
+          ["Incident: the recovery of db took 2 s"])
     equal("an upstream DC gives no reason", told("activity/reason", RUNS, state(3, ran("db", "stop", 1))),
           ["the scheduler's reason for db is not known: the DC ran upstream Pacemaker, which passes on none"])
 
@@ -464,24 +422,21 @@ def headings():
     failed = '<failed at="%d" node="a" resource="%s" task="monitor" result="not running"/>'
     down = '<down at="1000" node="a" resource="db" %s/>'
     fencing, up = '<fencing at="%d" node="a" action="off"/>', '<up at="1002" node="b" resource="db"/>'
-    equal("a power cut has one duration", heading(*lost, fencing % 1001, up),
-          "Incident: a was lost; db was down for about 20 s")
-    remote = '<lost at="1000" node="a" remote="true"/>'
-    equal("that is an upper end for a remote node, and if the node could go on for long",
-          [heading(remote, lost[1], fencing % 1001, up).split(" for ")[1],
-           heading(*lost, fencing % 1060, up.replace("1002", "1061")).split(" for ")[1]],
-          ["up to 20 s", "up to 79 s"])
-    equal("a node that goes with the result of its fencing may have been off since the request",
-          heading('<fencing at="1000" node="a" action="off" asked="970"/>', *lost, up).split()[-2], "50")
-    equal("-V has its range", "1 s to 20 s" in tool("-V", record=recorded(*lost, fencing % 1001, up)).stdout,
-          True)
-    equal("a leave message adds no timeout",
-          heading(*lost, fencing % 1001, up, facts='<fact at="1000" kind="peer-left" node="b" peer="a"/>\n'),
-          "Incident: a was lost; db was down for about 2 s")
-    equal("a monitor gives an upper end, and a probe none",
-          [heading(failed % (1000, "db"), down % more, up).split("; ")[1]
-           for more in ('unnoticed="10"', 'unnoticed="10" untimed="20"', 'found="true"')],
-          ["db was down for " + length for length in ("up to 12 s", "up to 32 s", "at least 2 s")])
+    equal("a power cut has one duration, from when it was noticed", heading(*lost, fencing % 1001, up),
+          "Incident: a was lost and fenced; the recovery of db took 2 s")
+    equal("a lost node comes before a failure that was noticed earlier",
+          heading((failed % (995, "www")).replace('"a"', '"b"'), lost[0]),
+          "Incident: a was lost, and monitor of www on b failed; no service went down")
+    equal("a fenced node comes before the failure that led to that",
+          heading(failed % (995, "www"), fencing % 1001),
+          "Incident: a was fenced after monitor of www on a failed; no service went down")
+    equal("a service that was to stop has no recovery",
+          heading('<failed at="1000" node="a" resource="db" task="stop"/>', down % "", fencing % 1001, up,
+                  '<reason at="1000" node="a" resource="db" plan="stop" planned="true" text="t"/>'),
+          "Incident: a was fenced after stop of db on a failed; the stop of db had been planned")
+    equal("a node that ran nothing has no outage in its own record",
+          heading('<recovery at="1000" node="a" took="0" unnoticed="18"/>', fencing % 1001),
+          "Incident: a was fenced (not recorded in full on this node)")
     equal("an outage is not put down to another service's failure",
           heading(failed % (995, "www"), failed % (1000, "db"), down % ""),
           "Incident: monitor of www on a failed, and monitor of db on a failed; db is down")
@@ -512,7 +467,7 @@ def layout():
            "23:59:55  a dropped out of the ring without a leave message; from outside, a network fault looks "
            "the same as a node that has halted",
            "23:59:55  a was lost", "23:59:58  a was fenced (off)",
-           "23:59:59  db was down for about 9 s and moved from a to b (counted from when a last answered)",
+           "23:59:59  " + recovered("moved from a to b", "4 s"),
            "1970-01-02 00:00:05  start of www on b failed (error)",
            "Hint:     for what a saw itself, run crm_incidents there when it is back"])
 
@@ -534,6 +489,48 @@ def layout():
           [["00:16:40  db was stopped on a", "00:16:41  start of www on a succeeded"],
            ["00:16:40  stop of db on a took 0.0 s", "00:16:40  db was stopped on a",
             "00:16:41  start of www on a took 0.0 s"]])
+
+
+def cycle(resource, at, seconds=1):
+    """A stop and a start on a"""
+    place = 'node="a" resource="%s"' % resource
+    return ['<done at="%d" %s task="stop"/>' % (at, place), '<down at="%d" %s/>' % (at, place),
+            '<done at="%d" %s task="start"/>' % (at + seconds, place), '<up at="%d" %s/>' % (at + seconds, place)]
+
+
+def ends():
+    def services(*events):
+        entries = ET.fromstring(tool("--output-as=xml", record=recorded(*events)).stdout).find("incidents")
+        return [(e.tag, [s.get("id") for s in e.iter("service")]) for e in entries if e.tag != "gap"]
+
+    crash = ['<failed at="1000" node="a" resource="db" task="monitor"/>', *cycle("db", 1000)]
+    apart = [("activity", ["www"]), ("incident", ["db"])]
+    equal("an incident ends with its recovery", services(*crash, *cycle("www", 1015)), apart)
+    www = cycle("www", 1003)
+    asked = '<reason at="1003" node="a" resource="www" plan="restart" planned="true" text="t"/>'
+    equal("what follows at once is a part of it, unless an administrator has asked for that",
+          [services(*crash, *www), services(*crash, *www[:2], asked, *www[2:])],
+          [[("incident", ["db", "www"])], apart])
+
+
+def boots():
+    fact = '<fact at="%d" kind="%s" node="a" %s/>\n'
+    first = fact % (100, "recorder-started", 'text="one" number="50"')
+    boot = fact % (2100, "recorder-started", 'text="two" number="2090" alive="2000"')
+    record = recorded(*cycle("db", 200)[2:], '<gap at="2000" end="2105"/>', *cycle("db", 2120)[2:])
+    cut = {**record, "facts-v8": first + boot}
+    equal("a start after a boot without a shutdown ends an outage", told("incident/service", record=cut),
+          ["db was down, and started again on a (last recorded as running at 00:33:20Z; not timed, because "
+           "this node did not see it go down)"])
+    orderly = {**record, "facts-v8": first + fact % (2000, "recorder-ended", "") + boot}
+    equal("but not after a shutdown", told("incident", record=orderly), [])
+    equal("--from keeps an incident that has a later line",
+          "booted" in tool("-f", "1970-01-01 00:34:00Z", record={**cut, "events-v1": ""}).stdout, True)
+    own = recorded('<failed at="1998" node="a" resource="db" task="stop"/>')
+    own["facts-v8"] = first + fact % (2000, "own-fencing-asked", 'text="db failed there"') + boot
+    equal("a node lists its own fencing", [line[:80] for line in tool(record=own).stdout.splitlines()[:3:2]],
+          ["1970-01-01 00:33:18Z  Incident: a requested its own fencing after stop of db on ",
+           "    00:33:20  a: it requested its own fencing; reason: db failed there"])
 
 
 def changes():
@@ -566,13 +563,13 @@ def records():
     equal("fencing that takes minutes stays in its incident",
           told("incident", record=recorded(*lost, *tries, tries[0],
                                            fencing % (1400, "false", 'by="b" why="it is gone"'), *back)),
-          ["Incident: services were up again after 3 s to 6 min 43 s", "a was lost",
+          ["Incident: the recovery of db took 6 min 43 s", "a was lost",
            "a could not be fenced (reboot): no route", "a was fenced (reboot) by b; reason: it is gone",
-           "db was down for 3 s to 6 min 43 s and moved from a to b"])
+           recovered("moved from a to b", "6 min 43 s")])
     later_note = '<recovery at="1395" node="a" took="8000" watched="true"/>'
     equal("the note of a later loss does not shorten the outage",
           told("incident", record=recorded(*lost, fencing % (1400, "false", 'by="b"'), *back, later_note))[0],
-          "Incident: services were up again after 3 s to 6 min 43 s")
+          "Incident: the recovery of db took 6 min 43 s")
     of_dlm = fencing % (1021, "false", 'by="b" client="stonith-api.7" origin="b"')
     equal("a fencing that two have asked for is listed once",
           told("incident",
@@ -582,7 +579,7 @@ def records():
     away = recorded(*lost, *back, '<gap at="1010" end="1500"/>')
     equal("an incident that reaches into a gap says so",
           (told("incident", record=away)[0], told("gap", record=away)),
-          ("Incident: services were up again after 0 s to 6 min 43 s (partial)",
+          ("Incident: db was down for an unknown time (partial)",
            ["This node recorded nothing for the 8 min 10 s before this. Only what the cluster remembers is "
             "listed; another node may have more."]))
     equal("a loss that only another partition saw is not listed",
@@ -661,6 +658,6 @@ def clusters():
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
              clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings, headings,
-             found_by_a_probe):
+             found_by_a_probe, ends, boots):
     part()
 sys.exit(tap.finish())

@@ -62,7 +62,7 @@ def of_others():
           ["b was still in the ring when its fencing was requested at 00:59:50Z", ASK_THERE])
     equal("a node is lost only if it left the ring before its fencing",
           [listed(LOSS + [fenced("b", asked=3590)], [fact(at, "peer-silent", peer="b")], ["lost", "offline"])
-           for at in (3590, 3600)], [["b was lost"], ["b went offline after the request for its fencing"]])
+           for at in (3590, 3600)], [["b was lost"], ["b went offline during its fencing"]])
     at_once, by_hand = ([fenced("b", 3600, asked=3600, **more)] for more in ({}, {"client": "admin.1"}))
     equal("within one second, the order of the record and the requester decide that",
           [len(listed(events, [fact(3600, "peer-left", peer="b")], ["lost", "seen"]))
@@ -82,7 +82,8 @@ def of_others():
            "b was still in the ring when its fencing was requested at 01:00:45Z"])
     equal("a fencing that two DCs have requested keeps both reasons",
           listed([fenced("b", asked=3590, why="db failed"), fenced("b", asked=3600, why="gone")], [],
-                 ["fenced"]), ["b was fenced (reboot) by c; reason: db failed; reason: gone"])
+                 ["fenced"]), ["b was fenced (reboot) by c between 00:59:50Z and "
+                              "01:00:05Z; reason: db failed; reason: gone"])
     equal("a remote node has no record", listed([event("lost", 3600, node="b", remote="true")], []),
           ['b is a remote node, of which the cluster sees only the connection: run "journalctl -u '
            'pacemaker_remote" there'])
@@ -103,6 +104,9 @@ def of_itself():
           listed(OWN_LOSS, [fact(3608, "token-lost", interface="eth0", state="up"),
                             fact(3650, "paused", number=60000)])[1:],
           ["a at 01:00:50Z: corosync had not been scheduled for 60.0 s"])
+    earlier = [fact(3520, "link-down", peer="b"), fact(3530, "peer-silent", peer="b"),
+               fact(3560, "peer-joined", peer="b")]
+    equal("the loss of a peer that has returned is no cause", listed([fenced("a")], earlier), [])
     equal("a machine that halts", [line[:20] for line in listed(OWN_LOSS, [booted()])],
           [boot[:20], "a recorded no fault "])
     earlier_boot = fact(3585, "recorder-started", text="second", number=3584, alive=3570)
@@ -137,7 +141,7 @@ def of_itself():
           listed([fenced("a")], [fact(600, "stack-stopped"), fact(700, "stack-started")]), [])
     flaps = [fact(3500 + 2 * i, ("link-down", "link-up")[i % 2], peer="b") for i in range(40)]
     lines = listed(OWN_LOSS, flaps + [fact(3592, "corosync-died")])
-    equal("a link that flaps is cut short, and hides nothing", (len(lines), "died" in lines[-1]), (25, True))
+    equal("a link that flaps is counted, and hides nothing", (len(lines), "died" in lines[-1]), (3, True))
     equal("a fencing that the node learns of again is listed once",
           listed([fenced("a", watchdog="true"), fenced("a", 3606, late="true")], [], ["fenced"]),
           ["a was fenced (reboot) by its own watchdog (sbd)"])
@@ -148,6 +152,11 @@ def without_fencing():
           listed([], [fact(600, "daemon-" + kind, text="crmd") for kind in ("hung", "killed", "replaced")]),
           ["a at 00:10:00Z: crmd did not answer, so pacemakerd killed it",
            "a at 00:10:00Z: crmd was started again"])
+    flaps = [fact(600 + 40 * i, ("link-down", "link-up")[i % 2], peer="b") for i in range(6)]
+    equal("so is a link that goes down three times, unless its peer has left in between",
+          [listed([], facts) for facts in (flaps, flaps[:4], [*flaps[:3], fact(690, "peer-left", peer="b"),
+                                                              *flaps[3:]])],
+          [["a at 00:10:00Z: link 0 to b went down", "a at 00:10:40Z: link 0 to b came up again"], [], []])
     equal("an orderly reboot is none, nor is a peer's",
           listed([], [fact(500, "link-down", peer="b", state="up"), fact(590, "stack-stopping"),
                       fact(600, "stack-stopped"), fact(600, "recorder-ended"), booted(600)]), [])
