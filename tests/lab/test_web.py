@@ -243,7 +243,7 @@ class View(Web, Charts):
         witness.run("systemctl", "start", "quorate-web")
         self.open_page(witness)
         b.wait("document.querySelector('.services')", "the page of " + witness.name)
-        outage = re.compile(r"web was down, and .*recovery took \d")
+        outage = re.compile(r"web was down, and (moved|started again) ")
         L.wait_until(lambda: outage.search(witness.out("crm_incidents")), 60,
                      lambda: "the outage to be recorded: " + witness.out("crm_incidents"))
         b.press("3")

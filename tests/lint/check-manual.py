@@ -21,8 +21,6 @@ UPGRADES = "doc/guide/migration.md"
 NOT_YET = {
     "doc/advice.md",
     "doc/diagnosis.md",
-    "doc/incidents.md",
-    "doc/guide/monitoring.md",
 }
 
 

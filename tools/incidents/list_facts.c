@@ -514,7 +514,8 @@ static void add_own_departure(const struct join *j, struct entry *e, const struc
     }
     for (int i = 0; i < j->count; i++) {
         const struct node_fact *f = &j->facts[i];
-        /* the start of a life that went well says nothing, nor does what came before it, nor a ring that was repaired */
+        /* the start of a life that went well says nothing, nor does what came before it, nor a ring that
+         * was repaired */
         bool is_over =
             (i <= started && j->facts[started].at < d->at - QUIET_S) || (i < rejoined && is_of_ring(f));
         bool is_near = f->at >= d->at - BEFORE_S || (is_lasting(f) && i > started);

@@ -113,7 +113,8 @@ function outageBands(service) {
     const repeated = {kind: "repeated", from, to: at, label: times + " outages", text};
     if (!service.hasAttribute("outage")) {
         const certain = service.hasAttribute("incomplete") ? 0 : number(service, "certain");
-        const unsure = {kind: "maybe", from: at, to: certain || Infinity, label: certain ? "" : "not known", text};
+        const unsure = {kind: "maybe", from: at, to: certain || Infinity, text,
+                        label: certain ? "" : "not known"};
         return [...(times > 1 ? [repeated] : []), unsure,
                 ...(certain ? [{kind: "outage", from: certain, to: Infinity, label: "not back", text}] : [])];
     }

@@ -490,7 +490,8 @@ static void test_history_has_the_change_that_undid_one(void **state)
         "<e><done at='60' node='a' resource='db' task='stop'/><down at='60' node='a' resource='db'/>"
         "<change at='60' version='0.1'><part text='added standby of node a: on'/></change>"
         "<change at='500' version='0.2'><part text='added standby of node b: on'/></change>"
-        "<change at='900' version='0.3'><part text='changed standby of node a from on to off'/></change></e>");
+        "<change at='900' version='0.3'><part text='changed standby of node a from on to off'/></change>"
+        "</e>");
     g_autoptr(GString) order = g_string_new(NULL);
 
     xml_foreach(item, history, NULL) {

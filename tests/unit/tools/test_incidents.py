@@ -495,7 +495,8 @@ def cycle(resource, at, seconds=1):
     """A stop and a start on a"""
     place = 'node="a" resource="%s"' % resource
     return ['<done at="%d" %s task="stop"/>' % (at, place), '<down at="%d" %s/>' % (at, place),
-            '<done at="%d" %s task="start"/>' % (at + seconds, place), '<up at="%d" %s/>' % (at + seconds, place)]
+            '<done at="%d" %s task="start"/>' % (at + seconds, place),
+            '<up at="%d" %s/>' % (at + seconds, place)]
 
 
 def ends():
