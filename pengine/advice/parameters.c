@@ -17,9 +17,37 @@ static bool is_for_others(const pe_rsc *r, const char *name)
     return strchr(name, '-') != NULL && (meta_option_find(name) != NULL || cluster_option_find(name) != NULL);
 }
 
-static bool is_set(const struct pe_table *set, const char *name)
+/* The library of the fence agents takes a hyphen for an underscore. */
+static bool same_parameter(const pe_rsc *r, const char *one, const char *other)
 {
-    return name != NULL && pe_table_get(set, name) != NULL;
+    if (one == NULL || other == NULL || !r->fencedev || !g_str_has_prefix(r->type, "fence_")) {
+        return one != NULL && same_text(one, other);
+    }
+    g_autofree char *a = g_strdelimit(g_strdup(one), "-", '_'), *b = g_strdelimit(g_strdup(other), "-", '_');
+
+    return same_text(a, b);
+}
+
+static bool is_set(struct adviser *a, pe_rsc *r, const char *name)
+{
+    const struct pe_table *set = pe_params(a->s, r, NULL);
+
+    for (uint32_t i = 0; i < set->n; i++) {
+        if (set->pairs[i].value != NULL && same_parameter(r, set->pairs[i].name, name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_described(const pe_rsc *r, const xmlNode *parameters, const char *name)
+{
+    xml_foreach(parameter, parameters, "parameter") {
+        if (same_parameter(r, xml_get(parameter, "name"), name)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool is_missing(struct adviser *a, pe_rsc *r, const xmlNode *parameters, const xmlNode *parameter)
@@ -27,7 +55,6 @@ static bool is_missing(struct adviser *a, pe_rsc *r, const xmlNode *parameters, 
     static const char *const from_fencer[] = {"action", "port", "plug", "nodename", NULL};
     const char *name = xml_get(parameter, "name");
     const char *fallback = xml_get(xml_first(parameter, "content"), "default");
-    const struct pe_table *set = pe_params(a->s, r, NULL);
 
     if (name == NULL || !xml_get_true(parameter, "required") || xml_get_true(parameter, "deprecated") ||
         xml_first(parameter, "deprecated") != NULL || (fallback != NULL && fallback[0] != '\0') ||
@@ -38,13 +65,16 @@ static bool is_missing(struct adviser *a, pe_rsc *r, const xmlNode *parameters, 
         const xmlNode *successors = xml_first(old, "deprecated");
 
         if (xml_find(successors, "replaced-with", "name", name) != NULL &&
-            is_set(set, xml_get(old, "name"))) {
+            is_set(a, r, xml_get(old, "name"))) {
             return false;
         }
     }
+    if (is_set(a, r, name) || is_set(a, r, xml_get(parameter, "obsoletes"))) {
+        return false;
+    }
     bool by_rule = r->params_have_rules == 2;
 
-    return !by_rule && !is_set(set, name) && !is_set(set, xml_get(parameter, "obsoletes"));
+    return !by_rule;
 }
 
 /* Returns the parameter that was probably meant, or NULL. */
@@ -58,7 +88,7 @@ static const char *report_unknown(struct adviser *a, const pe_rsc *r, const xmlN
         consider(&nearest, xml_get(parameter, "name"));
     }
     /* The agent may read it all the same, so it is neither deleted nor put in the place of another. */
-    bool is_free = nearest.name != NULL && !is_set(pe_params(a->s, (pe_rsc *)r, NULL), nearest.name);
+    bool is_free = nearest.name != NULL && !is_set(a, (pe_rsc *)r, nearest.name);
     const struct remedy *remedy = is_free ? renaming(a, pair, nearest.name) : NULL;
     const char *hint = nearest.name != NULL             ? words(a, " Is %s meant?", nearest.name)
                        : meta_option_find(name) != NULL ? " There is a meta-attribute of that name."
@@ -79,8 +109,8 @@ static void check_parameters(struct adviser *a, pe_rsc *r, const xmlNode *parame
         xml_foreach(pair, set, "nvpair") {
             const char *name = xml_get(pair, "name");
 
-            if (name != NULL && xml_id(pair) != NULL &&
-                xml_find(parameters, "parameter", "name", name) == NULL && !is_for_others(r, name) &&
+            if (name != NULL && xml_id(pair) != NULL && !is_described(r, parameters, name) &&
+                !is_for_others(r, name) &&
                 (a->host->reads == NULL || !a->host->reads(a->host->arg, r, name))) {
                 g_hash_table_add(misspelt, (void *)report_unknown(a, r, parameters, pair));
             }
