@@ -14,6 +14,8 @@ static bool is_another(const pe_rsc *r, const pe_rsc *other)
 static void why_earlier(struct inquiry *q, const pe_rsc *r, const pe_action *first)
 {
     enum pe_task task = pe_task_uncompleted(first->task);
+    /* it only stands between the action that the constraint names and the one that waits */
+    bool is_notification = first->task == TASK_NOTIFY || first->task == TASK_NOTIFIED;
 
     if (first->task == TASK_STONITH && first->node != NULL && !node_can_run(first->node)) {
         why_unavailable(q, first->node);
@@ -21,7 +23,7 @@ static void why_earlier(struct inquiry *q, const pe_rsc *r, const pe_action *fir
         tell(q, (struct clause){CAUSE_PROBE, .rsc = first->rsc, .node = first->node, .step = true,
                                 .says = "has yet to be probed on"});
         why_unavailable(q, first->node);
-    } else if (!is_another(r, first->rsc)) {
+    } else if (!is_another(r, first->rsc) || is_notification) {
         why_action(q, r, first);
     } else {
         unsigned roots = q->roots;
@@ -179,7 +181,7 @@ static void why_stuck(struct inquiry *q, const pe_rsc *r, const pe_action *a)
         return;
     }
     const char *what = a->rsc != NULL
-                           ? pe_printf(q->s, "the %s of %s", pe_task_text(pe_task_uncompleted(a->task)),
+                           ? pe_printf(q->s, "the %s of %s", task_noun(pe_task_uncompleted(a->task)),
                                        name_of(q->s, a->rsc))
                            : a->key;
 

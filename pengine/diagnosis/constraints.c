@@ -354,7 +354,7 @@ struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *fi
 {
     const pe_ordering *o = ordering_between(&q->d->reader, first, r);
     const char *id = o != NULL ? o->id : NULL, *name = name_of(q->s, first);
-    const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", pe_task_text(task), name);
+    const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", task_noun(task), name);
 
     return (struct clause){CAUSE_ORDER,
                            id,

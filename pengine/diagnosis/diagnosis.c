@@ -453,7 +453,7 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
         f->state = DIAGNOSIS_BLOCKED;
         f->lacks_promoted = wants_promoted(r) && c->promoted_on->len == 0;
         why_blocked(q, c->blocked);
-        return "is blocked";
+        return f->lacks_promoted ? "is blocked, and has no working promoted instance" : "is blocked";
     }
     if (c->enabled == 0 && (c->unmanaged == NULL || c->nodes->len == 0)) {
         return judge_disabled(q, r, c, f);
@@ -466,7 +466,8 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
     why_unmanaged(q, c->unmanaged);
     why_unit_in_transition(q, r);
     if (f->active) {
-        return "is running, but is not managed";
+        return f->lacks_promoted ? "has no promoted instance, and is not managed"
+                                 : "is running, but is not managed";
     }
     why_stopped(q, r);
     if (c->maybe_on->len > 0) {

@@ -124,11 +124,12 @@ static const char *log_folder(pe_sched *s, const pe_node *n)
 
 /* The shell library tags its lines with "AGENT(RESOURCE)", and the daemons log the agent's streams under the
  * key of the operation. */
-static void offer_agent_log(struct inquiry *q, const struct pe_failed_op *failed, const pe_node *n,
-                            const char *since)
+void offer_agent_log(struct inquiry *q, const xmlNode *op, const pe_node *n)
 {
-    const char *id = text_or(xml_id(failed->xml->parent), failed->rsc_id);
-    const char *tag = pe_printf(q->s, "(%s)[", id), *key = text_or(xml_get(failed->xml, "operation_key"), id);
+    long long began = xml_int_or(op, "last-rc-change", 0);
+    const char *since = began > LOG_LEAD_S ? since_text(q->s, began - LOG_LEAD_S) : NULL;
+    const char *id = text_or(xml_id(op->parent), "");
+    const char *tag = pe_printf(q->s, "(%s)[", id), *key = text_or(xml_get(op, "operation_key"), id);
 
     if (!pe_is_bundle_node(n)) {
         const char *journal[] = {"journalctl", since != NULL ? "--since" : NULL, since, NULL};
@@ -157,9 +158,9 @@ static void offer_agent_log(struct inquiry *q, const struct pe_failed_op *failed
 void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struct clause *clause)
 {
     const pe_rsc *r = clause->rsc;
-    long long began = xml_int_or(failed->xml, "last-rc-change", 0);
-    const char *since = began > LOG_LEAD_S ? since_text(q->s, began - LOG_LEAD_S) : NULL;
     g_autofree char *output = output_of_history(failed->xml);
+    /* the exit reason of a timeout is the executor's, and does not say what the agent was doing */
+    bool has_reason = clause->evidence != NULL && entry_status(failed->xml) != EXEC_TIMEOUT;
 
     if (clause->node == NULL || r->is_conn || r->fencedev) {
         return;
@@ -167,8 +168,8 @@ void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struc
     if (is_unit(r, output)) {
         offer(q, pe_printf(q->s, UNIT_LOG_WHEN, clause->node->name), REMEDY_OUTSIDE,
               .command = unit_log_command(q->s, failed, r));
-    } else if (clause->evidence == NULL && output == NULL) {
-        offer_agent_log(q, failed, clause->node, since);
+    } else if (!has_reason && output == NULL) {
+        offer_agent_log(q, failed->xml, clause->node);
     }
 }
 

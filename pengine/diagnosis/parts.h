@@ -184,6 +184,8 @@ void why_keeps_failing(struct inquiry *q, const pe_rsc *r);
 const char *age_text(pe_sched *s, int64_t when);
 /* struct pe_failed_op: those of r's outermost ancestor, and of what runs in its guests. */
 const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r);
+/* After a clause was told. op: an entry of the history on n, from whose time on the log is shown. */
+void offer_agent_log(struct inquiry *q, const xmlNode *op, const pe_node *n);
 /* After the failure's clause was told. */
 void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struct clause *clause);
 /* Those of the causes, and then the other ones of r (may be NULL) on n (NULL: anywhere). */
@@ -258,6 +260,7 @@ const char *promotion_attribute(pe_sched *s, const pe_rsc *instance);
 
 /* "a", "a and b", "a, b and c"; long lists end with "and 7 more". */
 const char *list_text(pe_sched *s, const GPtrArray *names);
+const char *task_noun(enum pe_task task); /* as in "the promotion of db" */
 /* "where pingd is 0", with that verb; NULL if the location reads no attribute that is shown. */
 const char *attributes_text(pe_sched *s, const pe_location *c, const pe_node *n, const char *is);
 const char *clause_text(pe_sched *s, const struct clause *c);

@@ -127,7 +127,7 @@ static const char *action_text(pe_sched *s, const pe_action *a)
     if (a->rsc == NULL) {
         return pe_printf(s, "%s for %s", a->key, a->node->name);
     }
-    return pe_printf(s, "the %s of %s", a->task == TASK_MONITOR ? "probe" : pe_task_text(a->task),
+    return pe_printf(s, "the %s of %s", a->task == TASK_MONITOR ? "probe" : task_noun(a->task),
                      name_of(s, a->rsc));
 }
 
@@ -236,6 +236,7 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_
         return; /* without a question to the DC, which may be the lost node */
     }
     if (task == TASK_START && r->start_pending) {
+        clause.node = r->running.n > 0 ? r->running.v[0] : n; /* the plan may move it afterwards */
         clause.says = "is being started on";
         tell(q, clause);
         return;

@@ -1,9 +1,22 @@
 /* Why an instance that runs is not promoted. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/text.h"
+
 const char *promotion_attribute(pe_sched *s, const pe_rsc *instance)
 {
     return pe_printf(s, "master-%s", name_of(s, first_leaf(instance)));
+}
+
+/* Only the agent knows why it has set no score, or a negative one. The log of one node is enough. */
+static void offer_log_of_instance(struct inquiry *q, const pe_rsc *leaf, const pe_node *n)
+{
+    const xmlNode *op = entry_latest(pe_history_of(q->s, n->name, text_or(leaf->hname, leaf->id))).xml;
+
+    if (op != NULL && pe_runs_on(leaf, n)) {
+        offer_agent_log(q, op, n);
+    }
 }
 
 static void why_score(struct inquiry *q, const pe_rsc *instance, const struct pe_note *note)
@@ -22,7 +35,12 @@ static void why_score(struct inquiry *q, const pe_rsc *instance, const struct pe
         clause.says = pe_printf(q->s, "has the promotion score %s on", score_text(note->after, text));
         clause.after = pe_printf(q->s, " (attribute %s), and a negative one is never promoted", attribute);
     }
+    bool is_first = !has_code(q, clause.code);
+
     tell(q, clause);
+    if (is_first && !q->d->is_simulated) {
+        offer_log_of_instance(q, first_leaf(instance), note->node);
+    }
 }
 
 static const pe_rsc *unmanaged_part(const pe_rsc *instance)

@@ -24,6 +24,11 @@ const char *list_text(pe_sched *s, const GPtrArray *names)
     return pe_strdup(s, text->str);
 }
 
+const char *task_noun(enum pe_task task)
+{
+    return task == TASK_PROMOTE ? "promotion" : task == TASK_DEMOTE ? "demotion" : pe_task_text(task);
+}
+
 const char *attributes_text(pe_sched *s, const pe_location *c, const pe_node *n, const char *is)
 {
     g_autoptr(GArray) attributes = attributes_read(c, n);

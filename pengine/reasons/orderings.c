@@ -137,7 +137,7 @@ static void trace_blocked(struct trace *t, const pe_action *a, const pe_node *n)
         trace_say(t, "%s had no node to run on", name_of(t->s, stopped));
         trace_not_placed(t, stopped, n);
     } else {
-        trace_say(t, "the %s of %s was not possible", pe_task_text(pe_task_uncompleted(a->task)),
+        trace_say(t, "the %s of %s was not possible", task_noun(pe_task_uncompleted(a->task)),
                   name_of(t->s, a->rsc));
         if (a->node != NULL) {
             trace_node(t, a->node);

@@ -21,6 +21,7 @@ struct answer {
     GHashTable *firsts; /* their cause keys -> the first subject with each */
     GHashTable *told;   /* for diagnosis_text_once() */
     bool has_failure_as_cause;
+    char *remark; /* follows the first line of the next finding, or NULL */
 };
 
 /* To g_free(). */
@@ -68,6 +69,10 @@ static void show_finding(struct answer *a, const struct diagnosis_finding *f, xm
 
         for (size_t i = 0; lines[i] != NULL; i++) {
             out_list_item(a->r->out, "diagnosis", "%s", lines[i]);
+            if (a->remark != NULL) {
+                out_list_item(a->r->out, "diagnosis", "%s", a->remark);
+                g_clear_pointer(&a->remark, g_free);
+            }
         }
         g_string_append_printf(a->shown, "%s\n", text);
     }
@@ -101,8 +106,21 @@ static void add_sound_parts(GPtrArray *ids, const pe_rsc *rsc)
     }
 }
 
-/* Upstream's line says "running", and the finding will say "down". */
-static void resolve_contradiction(struct res *r, const pe_rsc *rsc)
+static bool has_failed_start(pe_sched *s, const struct diagnosis_finding *f, const pe_rsc *rsc)
+{
+    for (size_t i = 0; i < f->n_failures; i++) {
+        const struct diagnosis_failure *failure = &f->failures[i];
+
+        if (strcmp(failure->task, "start") == 0 && strcmp(failure->resource, rsc->id) == 0 &&
+            pe_runs_on(rsc, pe_node_by_name(s, failure->node))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Upstream's line says "running", and the finding says "down". To g_free(). */
+static char *why_called_running(pe_sched *s, const struct diagnosis_finding *f, const pe_rsc *rsc)
 {
     g_autoptr(GPtrArray) ids = g_ptr_array_new();
 
@@ -110,10 +128,14 @@ static void resolve_contradiction(struct res *r, const pe_rsc *rsc)
     if (rsc->variant == PE_GROUP && ids->len > 0) {
         g_autofree char *names = names_text(ids);
 
-        out_list_item(r->out, "diagnosis", "That is true only of a part of the group: %s.", names);
-    } else {
-        out_list_item(r->out, "diagnosis", "It counts as running until all of it is known to be stopped.");
+        return g_strdup_printf("Only a part of the group is running: %s.", names);
     }
+    if (rsc->start_pending) {
+        return g_strdup("It counts as running as soon as its start has begun.");
+    }
+    return g_strdup(has_failed_start(s, f, rsc)
+                        ? "It counts as running even after a failed start, until a stop has succeeded."
+                        : "It counts as running until all of it is known to be stopped.");
 }
 
 static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
@@ -144,7 +166,7 @@ static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
         }
     }
     if (running && f != NULL && !f->active && f->state > DIAGNOSIS_UNMANAGED) {
-        resolve_contradiction(r, rsc);
+        a->remark = why_called_running(r->s, f, rsc);
     }
     a->has_failure_as_cause = f != NULL && !f->active && f->n_failures > 0 && f->failures[0].is_cause;
     /* for one node, its own failures there come with the reason */

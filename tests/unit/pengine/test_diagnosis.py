@@ -51,8 +51,8 @@ def failures():
     text = cib(TWO, dummy("web"), options={"stonith-enabled": "false"},
                running={"a": failed("web", "stop", 1)})
     equal("a failed stop is not blamed on the configuration", run(text, "crm_resource", "--why", "-r", "web"),
-          "Resource web is running\n" + COUNTS + "\nweb is blocked: it failed to stop on a (error). "
-          "Nothing can fence the node (stonith-enabled is false).\n"
+          "Resource web is running\nweb is blocked: it failed to stop on a (error). "
+          "Nothing can fence the node (stonith-enabled is false).\n" + COUNTS + "\n"
           "To see the agent's log, on a: journalctl | grep -F -e '(web)[' -e web_stop_0\n"
           "When that is fixed, and it is stopped there for certain: crm_resource --cleanup -r web\n")
 
@@ -66,7 +66,8 @@ def evidence():
     count = {"fail-count-mail#start_0": "INFINITY"}
     why("the agent's words follow the reason, once for all nodes",
         cluster(TWO, dummy("mail"), "", {"a": count, "b": count}, running={"a": broken, "b": broken}), "mail",
-        COUNTS, "mail is down: it failed to start on a and b (error).",
+        "mail is down: it failed to start on a and b (error).",
+        "It counts as running even after a failed start, until a stop has succeeded.",
         "Output of the start of mail on a, b:",
         "  | line 7: unknown keyword", "  | giving up", "When that is fixed: crm_resource --cleanup -r mail")
     stopped = then(cibs.ran("mail", "start", rc=1, id="mail_last_failure_0", **words),
@@ -180,14 +181,14 @@ def the_cluster():
         "vip is running, but is not managed: the cluster option maintenance-mode is on.",
         REFRESHED + " (this moves vip): crm_attribute -n maintenance-mode -v false")
     text = lost(cluster(THREE, dummy("vip"), running={"a": started("vip", 1)}), "a")
-    why("a node that is yet to be fenced", text, "vip", COUNTS,
+    why("a node that is yet to be fenced", text, "vip",
         "vip may be down: it was active on a, which has to be fenced. vip can start on c only when that "
-        "has succeeded.")
+        "has succeeded.", COUNTS)
     equal("that is a recovery", state(text, "vip"), "down should-run recovering")
     text = changed(text, 'value="a b c"', 'value="b c"')
-    why("a node that no device can fence", text, "vip", COUNTS,
+    why("a node that no device can fence", text, "vip",
         "vip is blocked: it was active on a, which is unclean and cannot be fenced (no remaining node has a "
-        "device for that).", "Only if it is switched off for certain: stonith_admin --confirm a")
+        "device for that).", COUNTS, "Only if it is switched off for certain: stonith_admin --confirm a")
     equal("that is none", state(text, "vip"), "blocked should-run")
     text = cluster(TWO, dummy("vip") + dummy("www"), ban("www", "a"),
                    running={"b": started("vip", 1) + started("www", 2)})
@@ -204,7 +205,9 @@ def promotion():
     text = cluster(TWO, DB + dummy("vip"), VIP_WITH_DB, running=replicas)
     why("no promotion score", text, "vip",
         "vip is down: it must run with the promoted instance of db-clone (colocation vip-with-db). db has no "
-        "promotion score on a and b (its agent has not set the attribute master-db).")
+        "promotion score on a and b (its agent has not set the attribute master-db).",
+        "To see the agent's log, on a: journalctl --since '2023-11-14 22:12:20 UTC' | "
+        "grep -F -e '(db)[' -e db_start_0")
     equal("the clone is not well then", state(text, "db"), "degraded should-run lacks-promoted")
     text = cluster(TWO, DB, "", {"a": {"master-db": -1000}, "b": {"master-db": -1000}}, running=replicas)
     explains("a negative promotion score", text, "db",
@@ -295,7 +298,7 @@ def plain_answers():
               for age, node in enumerate(THREE)}
     text = cluster(THREE, group("front", dummy("ip"), unit), "", dict.fromkeys(THREE, banned["a"]),
                    running={**broken, "a": started("ip", 1) + broken["a"]})
-    says("upstream's first line is resolved", text, "front", "running\nThat is true only of a part")
+    says("upstream's first line is resolved", text, "front", ".\nOnly a part of the group is running: ip.")
     equal("a unit that fails on three nodes gets one command for its log, and three with -V",
           [run(text, "crm_resource", "--why", "-r", "front", *more).count("journalctl")
            for more in ([], ["-V"])], [1, 3])
@@ -307,7 +310,37 @@ def plain_answers():
     tap.report("a failed unfencing is named", "unfenced first, but that has failed" in told, told)
 
 
+def second_lines():
+    def second(text, rsc):
+        return run(text, "crm_resource", "--why", "-r", rsc).splitlines()[1]
+
+    replicas = {"a": started("db", 1), "b": started("db", 1)}
+    stuck = cib(TWO, DB, options={"stonith-enabled": "false"},
+                running={**replicas, "a": failed("db", "stop", 1)})
+    equal("a blocked clone lacks its primary", second(stuck, "db").partition(":")[0],
+          "db-clone is blocked, and has no working promoted instance")
+    equal("so does one that is not managed",
+          second(cluster(TWO, DB, options={"maintenance-mode": "true"}, running=replicas), "db"),
+          "db-clone has no promoted instance, and is not managed: the cluster option maintenance-mode is on.")
+    why("a start that runs is named with its own node, wherever the plan goes on",
+        cluster(TWO, dummy("vip"), location("vip", "b", 100),
+                running={"a": cibs.ran("vip", "start", rc=193, status=-1, call=-1)}), "vip",
+        "vip is down: it is being started on a.", "It counts as running as soon as its start has begun.")
+    notified = clone("db-clone", dummy("db"), promotable="true", notify="true")
+    text = cluster(TWO, notified + dummy("vip"),
+                   order("db-clone", "vip", first_action="promote", then_action="start"), running=replicas)
+    equal("notifications are no step, and no circle", second(text, "vip"),
+          "vip is down: it waits for the promotion of db-clone (ordering db-clone-vip). db has no promotion "
+          "score on a and b (its agent has not set the attribute master-db).")
+    slow = failed("web", "start", 1, "Resource agent did not complete within 20s", status=2)
+    text = cluster(["a"], dummy("web"), "", {"a": {"fail-count-web#start_0": "INFINITY"}},
+                   running={"a": slow})
+    said = run(text, "crm_resource", "--why", "-r", "web")
+    tap.report("an agent that times out without a word has a log", "To see the agent's log" in said, said)
+
+
 if __name__ == "__main__":
-    for part in plain_answers, failures, evidence, constraints, the_cluster, promotion, idle_dc, states:
+    for part in (plain_answers, failures, evidence, constraints, the_cluster, promotion, idle_dc, states,
+                 second_lines):
         part()
     sys.exit(tap.finish())

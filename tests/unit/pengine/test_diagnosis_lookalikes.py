@@ -185,17 +185,17 @@ def behind_promotions():
     def failure(task):
         return entry("db", task, 6, rc=1, id="db_last_failure_0", exit_reason="bad data")
 
-    later = "is to be started on a after the promote of db, but the DC is idle"
+    later = "is to be started on a after the promotion of db, but the DC is idle"
     equal("an address cannot start before the promotion", address(DB, entry("db", "start"), idle="true"),
           "vip is down: it " + later)
     equal("whose failure is named", address(DB, failure("promote") + entry("db", "start", 9), idle="true"),
-          "vip is down: it waits for the promote of db (ordering db-clone-vip), which failed its promotion "
-          'on a: "bad data". vip ' + later)
+          "vip is down: it waits for the promotion of db (ordering db-clone-vip), which failed its "
+          'promotion on a: "bad data". vip ' + later)
     blocking = clone("db-clone", primitive("db", ops=cibs.op("db", "stop", on_fail="block")),
                      promotable="true")
     as_primary = entry("db", "monitor", 4, rc=8, expected=8, interval=3000)
     equal("so is the failed stop of a blocked primary", address(blocking, as_primary + failure("stop")),
-          "vip is down: it waits for the promote of db-clone (ordering db-clone-vip). db failed to stop "
+          "vip is down: it waits for the promotion of db-clone (ordering db-clone-vip). db failed to stop "
           'on a: "bad data". db is left as it is until an administrator acts (its stop has on-fail=block).')
     web = ('<primitive id="web" class="ocf" provider="pacemaker" type="Dummy"><operations>'
            '<op id="m" name="monitor" interval="3s" on-fail="block"/></operations></primitive>')
