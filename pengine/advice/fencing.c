@@ -271,18 +271,22 @@ static bool priority_decides(const struct adviser *a)
     return false;
 }
 
+/* Otherwise two nodes are taken to have two_node. */
+static bool quorum_decides(const struct adviser *a)
+{
+    return a->host->node != NULL && a->host->quorum_decides != NULL && a->host->quorum_decides(a->host->arg);
+}
+
 static void check_race(struct adviser *a, fence_survey_t *survey)
 {
     const pe_node *one = g_ptr_array_index(a->members, 0), *other = g_ptr_array_index(a->members, 1);
     struct reach of_one = reach_of(survey, one), of_other = reach_of(survey, other);
-    const struct advice_host *host = a->host;
 
     if (of_one.device == NULL || of_other.device == NULL || of_one.varies || of_other.varies ||
         of_one.delay_s != of_other.delay_s || priority_decides(a)) {
         return;
     }
-    if (a->s->no_quorum_policy != QUORUM_IGNORE && host->node != NULL && host->quorum_decides != NULL &&
-        host->quorum_decides(host->arg)) {
+    if (a->s->no_quorum_policy != QUORUM_IGNORE && quorum_decides(a)) {
         return;
     }
     const char *delay = words(a, "%ds", of_one.delay_s + 10);
@@ -317,8 +321,23 @@ static void check_watchdog(struct adviser *a)
     }
 }
 
+static void check_two_with_sbd(struct adviser *a)
+{
+    const char *why = sbd_resets_remaining(sbd_form_of(a->cib, a->s->now), true, true);
+
+    if (why != NULL && !quorum_decides(a)) {
+        advise(a, "sbd-resets-both", "sbd", NULL,
+               "No service survives the loss of one of the two nodes, or of the network between them: %s. "
+               "%s.",
+               why, SBD_RESET_REMEDY);
+    }
+}
+
 void advise_on_fencing(struct adviser *a)
 {
+    if (a->members->len == 2) {
+        check_two_with_sbd(a);
+    }
     if (a->s->no_quorum_policy == QUORUM_IGNORE && a->members->len > 2) {
         advise(a, "quorum-ignored", "no-quorum-policy", set_option(a, "no-quorum-policy", "stop"),
                "no-quorum-policy is ignore with %u nodes: a node that is cut off %s.", a->members->len,

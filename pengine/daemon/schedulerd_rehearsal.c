@@ -234,7 +234,8 @@ static void ended(GPid pid, gint status, gpointer data)
         return;
     }
     if (result == SURVIVES && rehearsal.result != SURVIVES) {
-        log_notice("All services survive the loss of any one node again");
+        log_notice("All services survive the loss of any one node again (crm_simulate --what-if names "
+                   "the assumptions)");
     } else if (result == DOES_NOT && rehearsal.result != DOES_NOT) {
         log_warn("Not all services survive the loss of any one node (see crm_simulate --what-if)");
     } else if (result == NOT_CHECKED && rehearsal.result != NOT_CHECKED) {

@@ -199,6 +199,7 @@ rehearsal_t *rehearsal_new(const struct rehearsal_input *input)
     r->present->hooks = (struct pe_hooks){0}; /* whoever made it has said what there is to say */
     r->durations = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     r->fencing = fence_survey_new(r->present);
+    r->sbd = sbd_form_of(r->cib, r->now);
     find_nodes(r);
     find_services(r);
     r->as_configured = pe_all_as_configured(r->present);
@@ -313,6 +314,17 @@ static void add_assumptions(const rehearsal_t *r, xmlNode *report)
         assume_notably(report, "no-device",
                        "There is no quorum device and no tie breaker: the CIB records no votes, and corosync "
                        "was not asked");
+    }
+    if (r->sbd == SBD_WITH_DISK) {
+        assume_notably(report, "sbd",
+                       "sbd runs on every node, and the nodes that remain still reach its disk, so it resets "
+                       "only a node that is lost");
+    } else if (r->sbd == SBD_WITHOUT_DISK) {
+        assume_notably(report, "sbd",
+                       "sbd runs on every node with a watchdog that works, and has no disk (there is no "
+                       "fence_sbd device)");
+    } else if (r->present->stonith_enabled && watchdog_timeout_of(r->cib, r->now) != 0) {
+        assume_notably(report, "sbd", "sbd resets a node that is lost, although the DC has found no sbd");
     }
     if (r->present->stonith_enabled) {
         assume(report, "A fence device works unless it has failed");

@@ -7,6 +7,7 @@
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 #include "pengine/rehearsal/rehearsal.h"
+#include "stonithd/devices/self_fencing.h"
 
 #define ROUNDS_MAX 12u /* decisions until the cluster must have come to rest */
 
@@ -96,10 +97,15 @@ struct quorum_answer quorum_after(const rehearsal_t *r, const struct rehearsal_f
 bool quorum_on_both_sides(const rehearsal_t *r, const struct rehearsal_failure *what);
 /* Whether so many of all cluster nodes have quorum, by the votes that are assumed for a file. */
 bool quorum_assumed(uint32_t members, uint32_t remaining);
+/* Whether corosync runs with two_node, or is assumed to. */
+bool quorum_has_two_node(const rehearsal_t *r);
 void quorum_add_xml(xmlNode *failure, const struct quorum_answer *quorum);
 
 /* ---- rehearsal_risks.c: each adds <risk> elements to a <failure> ---- */
 
+/* Returns whether sbd resets the cluster nodes that remain. */
+bool risk_of_reset(const rehearsal_t *r, const struct rehearsal_failure *what, enum votes_outcome votes,
+                   xmlNode *failure);
 /* Also <assumption> elements, which rehearsal_add() moves to the report. */
 void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure);
 /* number: of the service, from 0; after: where the nodes that remain run it. */
@@ -126,6 +132,7 @@ struct rehearsal {
     enum condition *conditions; /* of each service */
     xmlNode *findings;          /* around those of the services and fence devices that are down */
     fence_survey_t *fencing;
+    enum sbd_form sbd;
     xmlNode *work;       /* a CIB: the configuration, and the status that failures are played in */
     xmlNode *states;     /* in work, under another name: what the status begins with */
     GHashTable *touched; /* names of nodes whose states in the status may differ from that */

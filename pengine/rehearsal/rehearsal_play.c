@@ -395,6 +395,21 @@ static bool has_shared_quorum(const void *arg, const char *name)
     return false;
 }
 
+/* Whatever the scheduler has planned, no node is left to run it. */
+static void lose_all_services(struct attempt *a)
+{
+    for (guint i = 0; i < a->r->services->len; i++) {
+        struct fate *fate = &a->fates[i];
+
+        forget_reason(fate);
+        g_array_set_size(fate->places.v, 0);
+        fate->places = (struct places){.v = fate->places.v};
+        fate->verdict = a->r->conditions[i] == CONDITION_STARTING ? OUTCOME_STOPS : OUTCOME_NONE;
+        fate->reason = g_strdup("sbd resets the remaining nodes");
+        fate->code = plays_quorate(a) ? "no-node" : "no-quorum";
+    }
+}
+
 /* Rehearses what was written into the status of the working CIB. */
 static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
 {
@@ -423,7 +438,11 @@ static xmlNode *perform(struct attempt *a, const struct rehearsal_failure *what)
     if (what->standby != NULL) {
         xml_set(xml_add(failure, "standby"), "node", what->standby);
     }
-    risks_of_fencing(a->r, what, failure);
+    if (risk_of_reset(a->r, what, a->quorum.outcome, failure)) {
+        lose_all_services(a);
+    } else {
+        risks_of_fencing(a->r, what, failure);
+    }
     for (guint i = 0; i < n; i++) {
         report_service(a, i, failure);
         risk_of_running_twice(a->r, what, i, &a->fates[i].places, failure);

@@ -265,6 +265,14 @@ struct quorum_answer quorum_after(const rehearsal_t *r, const struct rehearsal_f
     }
 }
 
+bool quorum_has_two_node(const rehearsal_t *r)
+{
+    if (r->votes != NULL) {
+        return (r->votes->census.flags & VOTEQUORUM_INFO_TWONODE) != 0;
+    }
+    return r->members == 2 && r->quorum == REHEARSAL_COUNT_VOTES;
+}
+
 void quorum_add_xml(xmlNode *failure, const struct quorum_answer *quorum)
 {
     static const char *const outcomes[] = {

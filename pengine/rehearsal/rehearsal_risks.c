@@ -1,5 +1,6 @@
 /* What goes wrong in a failure although the scheduler plans a recovery: fencing that is impossible or likely
- * to fail, nodes that fence each other, and services that run twice because nothing fences. */
+ * to fail, nodes that fence each other or reset themselves, and services that run twice because nothing
+ * fences. */
 #include "pengine/rehearsal/rehearsal_parts.h"
 
 #include <string.h>
@@ -134,13 +135,34 @@ static void check_race(const rehearsal_t *r, const struct rehearsal_failure *wha
     }
 }
 
-void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure)
+static size_t members_lost(const rehearsal_t *r, const struct rehearsal_failure *what)
 {
     size_t members = 0;
 
     for (size_t i = 0; i < what->n_nodes; i++) {
         members += pe_node_by_name(r->present, what->nodes[i])->type == PE_MEMBER;
     }
+    return members;
+}
+
+bool risk_of_reset(const rehearsal_t *r, const struct rehearsal_failure *what, enum votes_outcome votes,
+                   xmlNode *failure)
+{
+    size_t members = members_lost(r, what);
+    const char *why = sbd_resets_remaining(r->sbd, quorum_has_two_node(r), votes != VOTES_LOST);
+
+    /* sbd leaves a node alone that has never had quorum */
+    if (why == NULL || members == 0 || members == r->online || !r->present->quorum) {
+        return false;
+    }
+    add_risk(failure, "sbd-reset", g_strdup_printf("No node remains: %s", why), SBD_RESET_REMEDY);
+    return true;
+}
+
+void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what, xmlNode *failure)
+{
+    size_t members = members_lost(r, what);
+
     /* where no node is left, none would fence */
     for (size_t i = 0; r->present->stonith_enabled && members < r->online && i < what->n_nodes; i++) {
         const pe_node *n = pe_node_by_name(r->present, what->nodes[i]);

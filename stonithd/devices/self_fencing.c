@@ -299,3 +299,34 @@ GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now)
 {
     return unsuitable_records(cib, now, true);
 }
+
+/* ---- the nodes that remain ---- */
+
+enum sbd_form sbd_form_of(xmlNode *cib, struct iso_now now)
+{
+    static const char devices[] =
+        "configuration/resources//*[@class='stonith'][@type='fence_sbd' or @type='external/sbd']";
+    const char *found = cluster_option_in(cib, now, "have-watchdog"); /* NULL until a cluster has run */
+
+    if (found != NULL ? !bool_true(found) : watchdog_timeout_of(cib, now) == 0) {
+        return SBD_UNUSED;
+    }
+    xpath_result_t *writers = xpath_eval(cib, devices, NULL);
+    bool has_disk = xpath_count(writers) > 0;
+
+    xpath_free(writers);
+    return has_disk ? SBD_WITH_DISK : SBD_WITHOUT_DISK;
+}
+
+/* Without a disk, only the ring shows sbd that its node is not the one that is cut off. With two_node both
+ * sides of a split have quorum, so sbd asks for both members. It does not obey no-quorum-policy. */
+const char *sbd_resets_remaining(enum sbd_form form, bool two_node, bool keep_quorum)
+{
+    if (form != SBD_WITHOUT_DISK) {
+        return NULL;
+    }
+    if (two_node) {
+        return "with two_node, sbd without a disk resets a node that loses the other one";
+    }
+    return keep_quorum ? NULL : "sbd without a disk resets a node that loses quorum";
+}

@@ -63,4 +63,13 @@ GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now);
 /* ... and for those that are given longer than the timeout. */
 GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now);
 
+/* ---- the nodes that remain ---- */
+
+/* The CIB does not have sbd's settings. A disk shows only by the fence device that writes to it. */
+enum sbd_form { SBD_UNUSED, SBD_WITHOUT_DISK, SBD_WITH_DISK };
+enum sbd_form sbd_form_of(xmlNode *cib, struct iso_now now);
+/* Why sbd resets the nodes that remain when a member has left the ring, as a clause; NULL: it does not. */
+const char *sbd_resets_remaining(enum sbd_form form, bool two_node, bool keep_quorum);
+#define SBD_RESET_REMEDY "Add a node or a quorum device, or give sbd a shared disk and a fence_sbd device"
+
 #endif

@@ -333,7 +333,7 @@ static const char notes[] =
     "  dependencies  colocation-without-order order-without-colocation\n"
     "                colocation-without-role order-without-role not-interleaved\n"
     "  fencing       no-fencing quorum-ignored node-without-device device-only-on-target\n"
-    "                fence-race watchdog-without-sbd remote-not-unfenced\n"
+    "                fence-race watchdog-without-sbd sbd-resets-both remote-not-unfenced\n"
     "  leftovers     maintenance unmanaged standby old-failure\n"
     "\n"
     "Examples:\n"

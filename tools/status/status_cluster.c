@@ -132,12 +132,17 @@ static void summary_rehearsal(const struct status_view *v)
     if (strcmp(survives, "not-checked") == 0) {
         out_list_item(v->out, "Rehearsal",
                       "NOT checked whether services survive the loss of a node (see crm_simulate --what-if)");
+    } else if (!bool_true(survives)) {
+        out_list_item(v->out, "Rehearsal",
+                      "NOT all services survive the loss of any one node (see crm_simulate --what-if)");
     } else {
-        out_list_item(v->out, "Rehearsal", "%s%s", bool_true(survives) ?
-                      "all services survive the loss of any one node" :
-                      "NOT all services survive the loss of any one node (see crm_simulate --what-if)",
-                      bool_true(survives) && !v->s->stonith_enabled ?
-                      " (if it is really off: nothing fences)" : "");
+        static const char *const of_sbd[] = {[SBD_UNUSED] = "",
+                                             [SBD_WITHOUT_DISK] = " (if sbd's watchdog resets it)",
+                                             [SBD_WITH_DISK] = " (if the others still reach sbd's disk)"};
+
+        out_list_item(v->out, "Rehearsal", "all services survive the loss of any one node%s",
+                      v->s->stonith_enabled ? of_sbd[sbd_form_of(v->s->cib, v->s->now)]
+                                            : " (if it is really off: nothing fences)");
     }
 }
 

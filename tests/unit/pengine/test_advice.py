@@ -172,6 +172,12 @@ def agents_and_operations():
     mistake("unknown-parameter:vip", address("IPaddr2", ip="a", netmask=24), "Delete it if", HOST, remedy="")
     sound("a parameter that the agent reads without describing it", address("IPaddr2", ip="a", netmask=24),
           HOST.replace("name='IPaddr2'", "name='IPaddr2' reads='netmask'"))
+    fence = HOST.replace(agent("fence_ipmilan", "plug action", "ip username password"),
+                         agent("fence_ipmilan", "auth_url"))
+    sound("a fence agent takes a hyphen for an underscore",
+          cluster(WEB, nodes=["alpha"], devices=device("alpha", **{"auth-url": "x"})), fence)
+    mistake("unknown-parameter:vip", address("IPaddr2", ip="a", **{"cidr-netmask": 24}),
+            "Is cidr_netmask meant", HOST)
     sound("an agent that must have no monitor", cluster(primitive("sap", "ocf:suse:SAPStartSrv", ops="")),
           None)
     mistake("missing-parameter:vip", address("IPaddr2"), "lacks the parameter ip", HOST, remedy="")
@@ -286,6 +292,13 @@ def fencing():
             "with 3 nodes")
     mistake("watchdog-without-sbd:stonith-watchdog-timeout",
             cluster(WEB, options={"stonith-watchdog-timeout": "10s", "have-watchdog": "false"}), "no sbd")
+    sbd = {"have-watchdog": "true"}
+    mistake("sbd-resets-both:sbd", cluster(WEB, options=sbd), "No service survives", remedy="")
+    sound("sbd on three nodes", cluster(WEB, nodes=THREE, options=sbd))
+    sound("sbd with a quorum device", cluster(WEB, options=sbd),
+          HOST.replace("<host ", "<host quorum-decides='true' "))
+    disk = monitored("disk", "stonith:fence_sbd", {"pcmk_delay_max": "9s"})
+    sound("sbd with a disk", cluster(WEB, devices=disk, options=sbd), None)
 
 
 def leftovers():

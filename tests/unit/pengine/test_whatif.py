@@ -145,6 +145,37 @@ def line_of_crm_mon():
            ["  * Rehearsal: NOT checked whether services survive the loss of a node"], []])
 
 
+def with_sbd():
+    def text(nodes, devices="", options=None, **more):
+        return cib(nodes, devices + dummy("job"), running={"a": started("job", 10)},
+                   options={"have-watchdog": "true", "stonith-watchdog-timeout": "10s", **(options or {})},
+                   **more)
+
+    def verdict(cluster, *args):
+        r = ask(cluster, *args)
+        return (r.get("survives"), {risk.get("code") for risk in r.iter("risk")},
+                {s.get("outcome") for s in r.findall("failure/service")})
+
+    reset, moves = ("false", {"sbd-reset"}, {"stops"}), ("true", set(), {"moves"})
+    two, disk = ["a", "b"], primitive("disk", "stonith:fence_sbd")
+    for failure in "a", "b", "link:":
+        equal(f"two nodes without a disk do not survive {failure}",
+              verdict(text(two), "--what-if=" + failure), reset)
+    equal("nor with a power switch beside sbd",
+          verdict(text(two, fence_device(*two), {"stonith-watchdog-timeout": "0"}), "--what-if=a"), reset)
+    equal("they survive a standby", verdict(text(two), "--what-if=standby:a"), moves)
+    equal("and, with a disk, a failure", verdict(text(two, disk), "--what-if=a"), moves)
+    equal("so do three nodes without one", verdict(text(THREE), "--what-if=a"), moves)
+    equal("sbd does not obey no-quorum-policy",
+          verdict(text(THREE, options={"no-quorum-policy": "ignore"}), "--what-if=a,b"), reset)
+    for devices, words in ("", "has no disk"), (disk, "still reach its disk"):
+        said = run(text(THREE, devices), "crm_simulate", "--what-if")
+        tap.report(f"the answer names what it assumes: {words}",
+                   said.startswith("All services survive") and words in said, said)
+    said = run(text(THREE, transient={"a": {"survives-node-loss": "true"}}), "crm_mon", "-1")
+    tap.report("so does crm_mon", "any one node (if sbd's watchdog resets it)" in said, said)
+
+
 def recorded_states():
     unanswered = []
     recorded = sorted((name + ".xml", text) for name, text in archive.states("scheduler").items())
@@ -158,5 +189,6 @@ def recorded_states():
 
 small_clusters()
 line_of_crm_mon()
+with_sbd()
 recorded_states()
 sys.exit(tap.finish())

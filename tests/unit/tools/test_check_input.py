@@ -12,6 +12,7 @@ import socket
 import subprocess
 import sys
 import tempfile
+from unittest import mock
 
 from lib import cibs, tap
 from lib.unpacked_package import unpack, write
@@ -171,6 +172,21 @@ class Test:
         when, remark = shown("another")
         tap.expect(not when and "lapsed" in remark.text and "was reset" not in remark.text, remark)
 
+    def two_nodes_with_sbd(self):
+        def verdicts(quorum, sbd):
+            write(self.tmp + "/sbd", sbd)
+            parsed = module("conf").Parsed(settings={"quorum." + quorum: "1"})
+            request = module("collect").Request("a", ["a", "b"], [], "", None, parsed, None, None, False)
+            collector = module("collect").Collector(module("programs").Programs(self.programs), request)
+            with mock.patch.object(module("environment"), "FOLDERS", [self.tmp]):
+                collector.verify_cib(self.tmp + "/cib.xml")
+            return [remark.verdict for remark in collector.remarks if remark.id == "sbd-resets-both"]
+
+        write(self.tmp + "/cib.xml", cibs.cib(["a", "b"], "", options={"have-watchdog": "true"}))
+        found = [verdicts("two_node", ""), verdicts("two_node", "SBD_DEVICE=/dev/d\n"),
+                 verdicts("device.votes", "")]
+        tap.expect(found == [["problem"], [], []], found)
+
     def not_root(self):
         os.chmod(self.tmp, 0o755)
         status, said = self.run("--facts", before=["setpriv", "--reuid=65534"] * (os.geteuid() == 0))
@@ -216,6 +232,7 @@ def main():
                 ("damaged facts get a message", test.damaged_facts),
                 ("what is not known is not checked", test.unknown_is_not_good),
                 ("a proof that has lapsed is none", test.lapsed_proof),
+                ("two nodes with sbd need a disk or a quorum device", test.two_nodes_with_sbd),
                 ("a user who is not root is told so", test.not_root),
                 ("a slow login is no closed port", test.slow_login)]:
             tap.run_step(name, step)

@@ -12,6 +12,7 @@ import xml.etree.ElementTree as ET
 from unittest import mock
 
 from lib import cibs, tap, tree
+from lib.sched import small
 from lib.tap import expect
 
 sys.dont_write_bytecode = True
@@ -320,7 +321,15 @@ def a_drill_claims_what_it_saw():
         expect(said == "fencing of b: " + text, said)
 
 
+def sbd_would_reset_the_other_node():
+    text = cibs.cib(["a", "b"], cibs.primitive("web"), options={"have-watchdog": "true"})
+    said = small.run(text, "crm_simulate", "--what-if=standby:a", "--what-if=a", "--output-as=xml")
+    losses = view.forecast_in(ET.fromstring(said), "a").losses
+    expect(len(losses) == 1 and "sbd without a disk resets" in losses[0], losses)
+
+
 sys.exit(tap.run_steps([
+    ("no node is taken down if sbd would then reset the other", sbd_would_reset_the_other_node),
     ("what a login prints is no answer, nor is half an answer", noise_is_no_answer),
     ("the local node is the one that the cluster names", the_cluster_names_the_local_node),
     ("a state of release 0.4 opens whole, at the right step", state_of_0_4_opens),

@@ -108,6 +108,8 @@ def assumptions():
     general = assumed(devices=power(pcmk_host_list="c"))
     tap.equal("a device without a list", assumed(devices=power()) - general,
               {"Fence device power can fence every node (its configuration names none)"})
+    general.add("sbd runs on every node with a watchdog that works, and has no disk (there is no fence_sbd "
+                "device)")
     tap.equal("sbd without a record", assumed(options=SBD, record=None) - general,
               {"sbd runs on c, which has not recorded that"})
     tap.equal("sbd with a record", assumed(options=SBD), general)

@@ -12,7 +12,8 @@ from dataclasses import dataclass
 from typing import Any, Optional
 
 from quorate_admin import agents, cib, conf, environment, facts, mistakes, proof, system, verify
-from quorate_admin.facts import NOTE, SKIPPED, CibFacts, Conf, Facts, Finding, Interface, Sbd, Versions
+from quorate_admin.facts import (NOTE, PROBLEM, SKIPPED, CibFacts, Conf, Facts, Finding, Interface, Sbd,
+                                 Versions)
 from quorate_admin.facts import rejection
 from quorate_admin.programs import INSTALLED, Programs
 
@@ -200,7 +201,19 @@ class Collector:
 
     def verify_cib(self, path: Optional[str]) -> None:
         self.remarks += verify.as_findings(verify.generations(self.stack, path, self.settings_path))
-        self.remarks += verify.cib_findings(self.stack, path) if path else []
+        for finding in verify.cib_findings(self.stack, path) if path else []:
+            if finding.id != "sbd-resets-both" or self.request.parsed.error:
+                self.remarks.append(finding)
+            elif self.has_two_node_and_no_disk():
+                self.remarks.append(dataclasses.replace(finding, verdict=PROBLEM))
+
+    def has_two_node_and_no_disk(self) -> bool:
+        """crm_verify has to assume both, and this node's files show them."""
+        try:
+            disks = environment.read(environment.find("sbd")).get("SBD_DEVICE", "")
+        except environment.Unreadable:
+            disks = ""      # sbd_facts() reports that
+        return self.request.parsed.settings.get("quorum.two_node") == "1" and not disks.strip()
 
     def resource_problems(self, node: cib.Node) -> list[agents.Problem]:
         """Only of the kinds that release 0.4 knows, which may compare these facts. The others are remarks."""

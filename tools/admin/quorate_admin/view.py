@@ -177,6 +177,8 @@ def forecast_in(answer: ET.Element, node: str) -> Forecast:
         raise Surprise(f"the what-if analysis has no answer for {node}")
     if quorum.get("outcome") == "lost":
         return Forecast([f"the cluster would lose quorum: {quorum.get('text')}"], [])
+    if (reset := answer.find("rehearsal/failure[lost]/risk[@code='sbd-reset']")) is not None:
+        return Forecast([f"the whole cluster would go down. {reset.get('text')}"], [])
     if quorum.get("outcome") != "survives" or quorum.get("basis") not in COUNTED:
         return Forecast([f"quorum is not checked: {quorum.get('text')}"], [])
     if standby.get("settled") == "false":
