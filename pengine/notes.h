@@ -6,41 +6,9 @@
 #include <stdint.h>
 
 enum pe_why {
-    WHY_LOCATION,   /* source: the constraint, its rule, or the node health strategy */
-    WHY_PRIMARY,    /* colocation: the resource is its dependent */
-    WHY_DEPENDENT,  /* colocation: the resource is its primary */
-    WHY_NO_PARTNER, /* other: an interleaved clone that has no instance for this one to start after */
-    WHY_STICKINESS,
-    WHY_UNMANAGED,
-    WHY_PROMOTION_SCORE, /* source: the node attribute, in notes of promotion */
-    WHY_TO_BE_STOPPED,
-    WHY_ORPHAN,
-    WHY_ORPHAN_INSTANCE,
-    WHY_FREEZE,
-    WHY_LOCKED,
-    WHY_THRESHOLD, /* from here to WHY_ON_FAIL_STOP: failures */
-    WHY_STOP_FAILED,
-    WHY_HARD_ERROR,
-    WHY_FATAL_ERROR,
-    WHY_NOT_INSTALLED,
-    WHY_PROBE,
-    WHY_ON_FAIL_MIGRATE,
-    WHY_ON_FAIL_STOP,
-    WHY_MULTIPLE_ACTIVE,
-    WHY_EXCLUSIVE,
-    WHY_NOT_NESTED,
-    WHY_NOT_ON_REMOTE,
-    WHY_CONTAINER_ONLY,
-    WHY_TICKET,
-    WHY_TICKET_STANDBY,
-    WHY_TICKET_PROMOTION,
-    WHY_CAPACITY,
-    WHY_ENOUGH,
-    WHY_ENOUGH_THERE,
-    WHY_UNAVAILABLE,
-    WHY_PARENT_NOT_ALLOWED,
-    WHY_PARENT_BANNED,
-    WHY_REMOTE_LOST,
+#define CAUSE(name, ...) WHY_##name,
+#include "pengine/causes.def"
+#undef CAUSE
     WHY_COUNT
 };
 
@@ -52,9 +20,10 @@ struct pe_note {
     enum pe_why why;
     int before, added, after;
     const struct pe_node *node; /* NULL: the resource gets no node, whatever its scores are */
-    const char *source;
+    const char *source;         /* WHY_LOCATION: the constraint, its rule, or the node health strategy */
+    /* WHY_PRIMARY: the resource is its dependent. WHY_DEPENDENT: it is its primary. */
     const struct pe_colocation *colocation;
-    const struct pe_rsc *other;
+    const struct pe_rsc *other; /* WHY_NO_PARTNER: the clone that has no instance to start after */
 };
 
 struct pe_notes {

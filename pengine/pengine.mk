@@ -3,7 +3,7 @@ noinst_LIBRARIES += pengine/libpengine.a
 PURE_LIBS += pengine/libpengine.a
 pengine_libpengine_a_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/simulate.h pengine/summary.h \
-	pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
+	pengine/causes.def pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
 	pengine/display.h pengine/display.c \
 	pengine/candidates.h pengine/candidates.c \
 	pengine/model/pe.h pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c \
@@ -37,12 +37,6 @@ libpengine = pengine/libpengine.a $(libpcmkrules)
 # Only programs link it. Hidden functions can be inlined and are called directly.
 $(pengine_libpengine_a_OBJECTS): AM_CFLAGS += -fvisibility=hidden
 
-# What do the scheduler's notes mean?
-noinst_LIBRARIES += pengine/libreader.a
-PURE_LIBS += pengine/libreader.a
-pengine_libreader_a_SOURCES = pengine/reader/reader.h pengine/reader/meanings.c pengine/reader/constraints.c \
-	pengine/reader/scores.c
-
 # Why is it as it is?
 noinst_LIBRARIES += pengine/libdiagnosis.a
 PURE_LIBS += pengine/libdiagnosis.a
@@ -53,11 +47,13 @@ pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
 	pengine/diagnosis/fencing.c \
 	pengine/diagnosis/actions.c pengine/diagnosis/promotion.c pengine/diagnosis/sentences.c \
-	pengine/diagnosis/codes.h pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
+	pengine/diagnosis/causes.h pengine/diagnosis/causes.c pengine/diagnosis/reader.h \
+	pengine/diagnosis/reader.c pengine/diagnosis/scores.c \
+	pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
 	pengine/diagnosis/remedy.c pengine/diagnosis/remedy_change.c pengine/diagnosis/remedy.h \
 	pengine/diagnosis/evidence.c pengine/diagnosis/origins.c \
 	pengine/diagnosis/report.c pengine/diagnosis/fence_survey.c pengine/diagnosis/fence_survey.h
-libdiagnosis = pengine/libdiagnosis.a pengine/libreader.a $(libfencer)
+libdiagnosis = pengine/libdiagnosis.a $(libfencer)
 
 # Why has the scheduler planned that?
 noinst_LIBRARIES += pengine/libreasons.a

@@ -1,7 +1,7 @@
 /* Location constraints that are left over, or that ask for a node or an attribute that does not exist. */
 #include "pengine/advice/parts.h"
 
-#include "pengine/reader/reader.h"
+#include "pengine/diagnosis/reader.h"
 
 static const char *resource_of(const xmlNode *constraint)
 {

@@ -20,7 +20,7 @@ static void why_earlier(struct inquiry *q, const pe_rsc *r, const pe_action *fir
     if (first->task == TASK_STONITH && first->node != NULL && !node_can_run(first->node)) {
         why_unavailable(q, first->node);
     } else if (first->task == TASK_MONITOR && first->node != NULL && !node_can_run(first->node)) {
-        tell(q, (struct clause){CAUSE_PROBE, .rsc = first->rsc, .node = first->node, .step = true,
+        tell(q, (struct clause){WHY_UNPROBED, .rsc = first->rsc, .node = first->node, .step = true,
                                 .says = "has yet to be probed on"});
         why_unavailable(q, first->node);
     } else if (!is_another(r, first->rsc) || is_notification) {
@@ -76,7 +76,7 @@ static void why_first_is_missing(struct inquiry *q, const pe_rsc *r, const pe_ac
         }
         why_ordered_after(q, r, o->first_rsc, pe_task_uncompleted(pe_task_of(task)));
         if (q->roots == roots) {
-            tell(q, (struct clause){CAUSE_ORDER, o->id, .rsc = o->first_rsc,
+            tell(q, (struct clause){WHY_ORDER, o->id, .rsc = o->first_rsc,
                                     .says = pe_printf(q->s, "has no action %s to wait for", task)});
         }
     }
@@ -109,7 +109,7 @@ static void why_action(struct inquiry *q, const pe_rsc *r, const pe_action *a)
         why_no_quorum(q);
     } else if (n != NULL && (!pe_clean(n) || n->pending || (n->conn != NULL && !will_serve(n->conn)))) {
         if (a->task == TASK_STOP && a->rsc != NULL) {
-            tell(q, (struct clause){CAUSE_ON_LOST_NODE, .rsc = a->rsc, .node = n, .step = true,
+            tell(q, (struct clause){WHY_ON_LOST_NODE, .rsc = a->rsc, .node = n, .step = true,
                                     .says = "may still be active on"});
         }
         why_unavailable(q, n);
@@ -167,7 +167,7 @@ static void tell_circle(struct inquiry *q, const pe_rsc *r, const pe_action *mem
         says = pe_printf(q->s, "%s, in a circle through the ordering%s %s", says, ids->len > 1 ? "s" : "",
                          list_text(q->s, ids));
     }
-    tell(q, (struct clause){CAUSE_CIRCLE, ids->len > 0 ? ids->pdata[0] : NULL, .rsc = r, .says = says});
+    tell(q, (struct clause){WHY_CIRCLE, ids->len > 0 ? ids->pdata[0] : NULL, .rsc = r, .says = says});
 }
 
 /* At the end of the chain is an action that is not in the graph, unless the chain is a loop. */
@@ -180,14 +180,12 @@ static void why_stuck(struct inquiry *q, const pe_rsc *r, const pe_action *a)
         tell_circle(q, r, a);
         return;
     }
-    const char *what = a->rsc != NULL
-                           ? pe_printf(q->s, "the %s of %s", task_noun(pe_task_uncompleted(a->task)),
-                                       name_of(q->s, a->rsc))
-                           : a->key;
+    const char *what =
+        a->rsc != NULL
+            ? pe_printf(q->s, "the %s of %s", task_noun(pe_task_uncompleted(a->task)), name_of(q->s, a->rsc))
+            : a->key;
 
-    tell(q,
-         (struct clause){CAUSE_INVALID_TRANSITION, .rsc = r,
-                         .says = pe_printf(q->s, "waits for %s, which the cluster never carries out", what)});
+    tell(q, (struct clause){WHY_INVALID_TRANSITION, .rsc = r, .value = what});
     if (a->rsc != NULL && !a->rsc->managed) {
         why_unmanaged(q, a->rsc);
     } else if (!(a->flags & AF_RUNNABLE)) {

@@ -10,115 +10,63 @@ static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n
         const char *left = pe_table_get(&n->utilization, need->name);
 
         if (int_parse(need->value, 0) > int_parse(left, 0)) {
-            const char *says =
-                left != NULL ? pe_printf(q->s, "needs more %s (%s) than is free on", need->name, need->value)
-                             : pe_printf(q->s, "needs %s (%s), but that capacity is not set for", need->name,
-                                         need->value);
-
-            tell(q, (struct clause){CAUSE_CAPACITY, need->name, .rsc = r, .node = n, .says = says});
+            tell(q, (struct clause){left != NULL ? WHY_CAPACITY_USED : WHY_CAPACITY_UNSET, need->name,
+                                    .rsc = r, .node = n, .value = need->value});
         }
     }
-    if (q->roots > roots) {
-        return;
-    }
-    tell(q, (struct clause){CAUSE_CAPACITY, .rsc = r, .node = n,
-                            .says = "does not fit, with the resources that must run with it, on"});
-}
-
-static void why_locked(struct inquiry *q, const pe_rsc *r)
-{
-    tell(q, (struct clause){CAUSE_SHUTDOWN_LOCK, "shutdown-lock", .rsc = r, .node = r->lock_node,
-                            .says = "is locked to", .after = " until that node is back (shutdown-lock)"});
-    if (!pe_runs_on(r, r->lock_node)) { /* until it has stopped there, the lock comes back */
-        offer(q, NULL, REMEDY_REFRESH, .resource = r->id, .node = r->lock_node->name,
-              .only_if = pe_printf(q->s, "it is stopped on %s for certain", r->lock_node->name));
+    if (q->roots == roots) {
+        tell(q, (struct clause){WHY_CAPACITY, .rsc = r, .node = n});
     }
 }
 
-static void why_exclusive(struct inquiry *q, const pe_rsc *r, const pe_node *n)
-{
-    const char *after = " (a constraint has resource-discovery=exclusive for other nodes)";
-
-    tell(q, (struct clause){CAUSE_EXCLUSIVE_DISCOVERY, .rsc = r, .node = n, .intended = true,
-                            .says = "may not run on", .after = with_unmatched_rules(q->d, after, r, n)});
-}
-
-static void why_node_type(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
-{
-    struct clause clause = {CAUSE_REMOTE_NODE, .rsc = r, .node = note->node, .intended = true,
-                            .says = "runs on cluster nodes only, not on"};
-
-    if (note->why == WHY_NOT_NESTED) {
-        clause.says = "holds a guest node, and so may not run on";
-    } else if (note->why == WHY_CONTAINER_ONLY) {
-        clause.code = CAUSE_CONTAINER;
-        clause.says = "runs in its container only, not on";
-    }
-    tell(q, clause);
-}
-
-static void why_enough(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
-{
-    if (!meaning_of(note).is_for_all_nodes) {
-        tell(q, (struct clause){CAUSE_ENOUGH_INSTANCES, .rsc = r, .node = note->node, .intended = true,
-                                .says = "has all the instances that are allowed on"});
-    }
-}
-
-static void why_failure_stops(struct inquiry *q, const pe_rsc *r, bool fatal)
+static void why_failure_stops(struct inquiry *q, const pe_rsc *r, enum pe_why why)
 {
     why_failed(q, r, NULL);
-    if (r->reconnect_ms != 0 && !fatal) {
-        tell(q, (struct clause){CAUSE_RECONNECT, "reconnect_interval", .rsc = r,
-                                .says = "is tried again after its reconnect_interval"});
-        return;
-    }
-    tell(q, (struct clause){CAUSE_FAILURE_STOPS, .rsc = r,
-                            .says = fatal ? "is started nowhere after such an error"
-                                          : "stays stopped after a failure (on-fail)"});
-    offer_cleanup(q, r);
+    tell(q, stop_cause(r, why));
 }
 
 static void why_failure_bans(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
-    if (meaning_of(note).is_for_all_nodes) {
-        why_failure_stops(q, r, note->why == WHY_FATAL_ERROR);
+    if (cause_row(note->why)->is_for_all_nodes) {
+        why_failure_stops(q, r, note->why);
     } else if (note->why == WHY_THRESHOLD || !why_failed(q, r, note->node)) {
         why_fail_count(q, r, note->node);
     }
 }
 
+/* Only a ban that leads to further questions, or whose words need more than the note, has a case. */
 void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
-    switch (meaning_of(note).kind) {
-    case NOTE_LOCATION: why_location(q, r, note, false); break;
-    case NOTE_PRIMARY:
-    case NOTE_DEPENDENT: why_colocation(q, r, note); break;
-    case NOTE_EXCLUSIVE: why_exclusive(q, r, note->node); break;
-    case NOTE_NODE_TYPE: why_node_type(q, r, note); break;
-    case NOTE_INSTANCES: why_enough(q, r, note); break;
-    case NOTE_FAILURE: why_failure_bans(q, r, note); break;
-    case NOTE_MULTIPLE_ACTIVE:
-        tell(q, (struct clause){CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r,
-                                .says = "is active on several nodes, and multiple-active is stop_only"});
+    const struct cause *row = cause_row(note->why);
+    const pe_node *n = note->node;
+
+    switch (note->why) {
+    case WHY_LOCATION: why_location(q, r, note, false); break;
+    case WHY_PRIMARY:
+    case WHY_DEPENDENT: why_colocation(q, r, note); break;
+    case WHY_TICKET:
+    case WHY_TICKET_STANDBY:
+    case WHY_TICKET_PROMOTION: why_ticket(q, r); break;
+    case WHY_FREEZE: why_no_quorum(q); break;
+    case WHY_CAPACITY: why_no_capacity(q, r, n); break;
+    case WHY_LOCKED: tell(q, (struct clause){WHY_LOCKED, .rsc = r, .node = r->lock_node}); break;
+    case WHY_EXCLUSIVE:
+        tell(q, (struct clause){WHY_EXCLUSIVE, .rsc = r, .node = n, .detail = unmatched_rules(q->s, r, n)});
         break;
-    case NOTE_TICKET: why_ticket(q, r); break;
-    case NOTE_QUORUM: why_no_quorum(q); break;
-    case NOTE_LOCK: why_locked(q, r); break;
-    case NOTE_CAPACITY: why_no_capacity(q, r, note->node); break;
-    case NOTE_REMOTE_LOST:
-        tell(q, (struct clause){CAUSE_NODE_LOST, .rsc = r, .says = "connects to a node that is lost"});
+    case WHY_PARENT_BANNED:
+    case WHY_PARENT_NOT_ALLOWED:
+        why_not_on(q, r->parent->variant == PE_GROUP ? r->parent->parent : r->parent, n);
         break;
-    case NOTE_PARENT_BANNED:
-    case NOTE_PARENT_NOT_ALLOWED:
-        why_not_on(q, r->parent->variant == PE_GROUP ? r->parent->parent : r->parent, note->node);
-        break;
-    case NOTE_NO_PARTNER:      /* see why_nowhere() */
-    case NOTE_TO_BE_STOPPED:   /* likewise */
-    case NOTE_PROMOTION_SCORE: /* see why_unpromoted() */
-    case NOTE_UNAVAILABLE:     /* the node's state says more than the note */
-    case NOTE_STICKINESS:      /* these two hold a resource where it is */
-    case NOTE_UNMANAGED: break;
+    case WHY_ORPHAN: /* these three say nothing about a node: see why_nowhere() */
+    case WHY_ORPHAN_INSTANCE:
+    case WHY_ENOUGH:
+    case WHY_PROMOTION_SCORE: break; /* see why_unpromoted() */
+    default:
+        if (row->is_failure) {
+            why_failure_bans(q, r, note);
+        } else if (row->is != NULL) {
+            tell(q, (struct clause){note->why, note->source, .rsc = r, .node = n});
+        }
     }
 }
 
@@ -163,10 +111,8 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
     if (entry == NULL) {
         bool lacks_attribute = node_can_run(n) && attribute_may_allow(q, r, n);
 
-        tell(q, (struct clause){CAUSE_OPT_IN, "symmetric-cluster", .rsc = r, .node = n,
-                                .intended = !lacks_attribute,
-                                .says = "has no location constraint that lets it run on",
-                                .after = with_unmatched_rules(q->d, " (symmetric-cluster is false)", r, n)});
+        tell(q, (struct clause){WHY_OPT_IN, .rsc = r, .node = n, .detail = unmatched_rules(q->s, r, n),
+                                .intended = !lacks_attribute});
         return;
     }
     if (entry->score < 0 && why_own_bans(q, r, n)) {
@@ -182,8 +128,7 @@ static void why_node_is_out(struct inquiry *q, const pe_rsc *r, const pe_node *n
         }
     }
     if (q->roots == roots && entry->score < 0 && n->score < 0) {
-        tell(q, (struct clause){CAUSE_NODE_SCORE, .node = n, .says = "has a negative score",
-                                .say = "have a negative score", .intended = true});
+        tell(q, (struct clause){WHY_NODE_SCORE, .node = n});
     }
 }
 
@@ -203,29 +148,26 @@ static void why_to_be_stopped(struct inquiry *q, const pe_rsc *r)
     const pe_node *remote = r->is_conn ? pe_node_by_name(q->s, r->id) : NULL;
 
     if (remote != NULL && pe_shutdown_requested(remote)) {
-        tell(q,
-             (struct clause){CAUSE_SHUTDOWN, .node = remote, .says = "is shutting down", .intended = true});
+        tell(q, (struct clause){WHY_SHUTDOWN, .node = remote, .intended = true});
     } else {
-        why_failure_stops(q, r, false);
+        why_failure_stops(q, r, WHY_ON_FAIL_STOP);
     }
 }
 
 /* What holds for every node, so that the single ones do not matter. */
 static bool why_nowhere(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
-    struct note_meaning meaning = meaning_of(note);
     unsigned roots = q->roots;
 
-    if (meaning.kind == NOTE_NO_PARTNER) {
+    if (note->why == WHY_NO_PARTNER) {
         why_ordered_after(q, r, note->other, TASK_START);
-    } else if (meaning.kind == NOTE_TO_BE_STOPPED) {
+    } else if (note->why == WHY_TO_BE_STOPPED) {
         why_to_be_stopped(q, r);
-    } else if (meaning.kind == NOTE_INSTANCES && meaning.is_for_all_nodes) {
-        tell(q, (struct clause){CAUSE_ENOUGH_INSTANCES, .rsc = r, .intended = true,
-                                .says = "has all the instances that are configured"});
-    } else if (meaning.is_for_all_nodes) {
+    } else if (note->why == WHY_ENOUGH || note->why == WHY_ORPHAN || note->why == WHY_ORPHAN_INSTANCE) {
+        tell(q, (struct clause){note->why, .rsc = r});
+    } else if (cause_row(note->why)->is_for_all_nodes) {
         why_banned(q, r, note);
-    } else if (meaning.kind == NOTE_PRIMARY && note->node == NULL) {
+    } else if (note->why == WHY_PRIMARY && note->node == NULL) {
         why_colocation(q, r, note);
     } else {
         return note->why == WHY_PRIMARY && note->added < 0 &&
@@ -281,6 +223,6 @@ void why_unassigned(struct inquiry *q, const pe_rsc *r)
         }
     }
     if (!any) {
-        tell(q, (struct clause){CAUSE_NO_NODES, .says = "the cluster has no nodes"});
+        tell(q, (struct clause){.why = WHY_NO_NODES});
     }
 }

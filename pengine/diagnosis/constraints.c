@@ -70,9 +70,10 @@ static bool applies_to(const pe_location *location, const pe_node *n)
     return false;
 }
 
-const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc *r, const pe_node *n)
+const char *unmatched_rules(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
     g_autoptr(GPtrArray) named = g_ptr_array_new();
+    const char *text = "";
 
     for (; r != NULL; r = r->parent) {
         for (uint32_t i = 0; i < r->locations.n && named->len < RULES_MAX; i++) {
@@ -82,9 +83,9 @@ const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc 
             if (!allows || applies_to(location, n) || g_ptr_array_find(named, location->rule, NULL)) {
                 continue;
             }
-            text = pe_printf(d->s, "%s; rule %s of constraint %s does not apply %s", text, location->id,
+            text = pe_printf(s, "%s; rule %s of constraint %s does not apply %s", text, location->id,
                              xml_id(location->constraint),
-                             text_or(attributes_text(d->s, location, n, "is"), "there"));
+                             text_or(attributes_text(s, location, n, "is"), "there"));
             g_ptr_array_add(named, (void *)location->rule);
         }
     }
@@ -103,28 +104,12 @@ bool attribute_may_allow(struct inquiry *q, const pe_rsc *r, const pe_node *n)
     return r->parent != NULL && attribute_may_allow(q, r->parent, n);
 }
 
-static void why_leftover(struct inquiry *q, const xmlNode *constraint, struct clause clause, bool of_drbd)
-{
-    const char *rsc = xml_get(constraint, "rsc");
-
-    clause.code = of_drbd ? CAUSE_DRBD_FENCE : CAUSE_LEFTOVER_BAN;
-    clause.intended = false;
-    clause.after = pe_printf(q->s, " (constraint %s, left by %s)", clause.source,
-                             of_drbd ? "DRBD's fence handler, which removes it when DRBD is in sync again"
-                                     : "a move or ban");
-    tell(q, clause);
-    if (of_drbd) {
-        offer_outside(q, "To see why it is not", "drbdadm", "status");
-    } else if (rsc != NULL) {
-        offer(q, NULL, REMEDY_CLEAR, .resource = rsc);
-    }
-}
-
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion)
 {
     const pe_location *c = location_of(q->s, r, note);
     enum author author = author_of(c->constraint);
-    struct clause clause = {CAUSE_LOCATION, .rsc = r, .node = note->node, .intended = true};
+    struct clause clause = {WHY_LOCATION, xml_id(c->constraint), .rsc = r, .node = note->node,
+                            .value = of_promotion ? "be promoted" : "run"};
 
     if (location_is_health(c)) {
         why_unhealthy(q, note->node);
@@ -134,23 +119,21 @@ void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note
         why_unavailable(q, note->node);
         return;
     }
-    clause.source = xml_id(c->constraint);
-    clause.says = of_promotion ? "may not be promoted on" : "may not run on";
+    const char *where = attributes_text(q->s, c, note->node, "is"), *moved = xml_get(c->constraint, "rsc");
+
     if (author != AUTHOR_UNKNOWN) {
-        why_leftover(q, c->constraint, clause, author == AUTHOR_DRBD);
-        return;
-    }
-    if (c->rule != NULL) {
+        clause.why = author == AUTHOR_DRBD ? WHY_DRBD_FENCE : WHY_LEFTOVER_BAN;
+    } else if (c->rule != NULL) {
         struct rule_inputs inputs = inputs_of(q->s, c, note->node);
 
-        clause.code = inputs.lacks_attribute ? CAUSE_ATTRIBUTE_MISSING : CAUSE_RULE;
+        clause.why = inputs.lacks_attribute ? WHY_ATTRIBUTE_MISSING : WHY_RULE;
         clause.intended = !inputs.reads_state;
     }
-    const char *where = attributes_text(q->s, c, note->node, "is");
-
-    clause.after = pe_printf(q->s, "%s%s (location constraint %s)", where != NULL ? ", " : "",
-                             text_or(where, ""), clause.source);
+    clause.detail = where != NULL ? pe_printf(q->s, ", %s", where) : NULL;
     tell(q, clause);
+    if (clause.why == WHY_LEFTOVER_BAN && moved != NULL) {
+        offer(q, NULL, REMEDY_CLEAR, .resource = moved);
+    }
 }
 
 /* ---- tickets ---- */
@@ -162,39 +145,28 @@ static bool is_of_booth(const pe_ticket *t)
            pe_table_get(&t->state, "term") != NULL;
 }
 
-static void why_not_granted(struct inquiry *q, const pe_rsc *r, const pe_ticket *t)
+struct clause ticket_cause(const pe_sched *s, const pe_rsc *r, const pe_ticket *t)
 {
     const char *owner = pe_table_get(&t->state, "owner"), *expires = pe_table_get(&t->state, "expires");
     bool owned = owner != NULL && strcmp(owner, "0") != 0 && strcmp(owner, "-1") != 0;
-    bool elsewhere = owned && expires != NULL && g_ascii_strtoll(expires, NULL, 10) > q->s->now.epoch;
+    struct clause clause = {is_of_booth(t) ? WHY_TICKET_OF_BOOTH : WHY_TICKET, t->id, .rsc = r};
 
-    tell(q, (struct clause){CAUSE_TICKET, t->id, .rsc = r,
-                            .says = pe_printf(q->s, "needs the ticket %s, which %s", t->id,
-                                              elsewhere        ? "booth has given to another site"
-                                              : is_of_booth(t) ? "booth has not granted to this site"
-                                                               : "is not granted")});
-    if (elsewhere) {
-        offer_outside(q, "To see which", "booth", "list");
-    } else if (is_of_booth(t)) {
-        offer_outside(q, NULL, "booth", "grant", t->id);
-    } else {
-        offer(q, NULL, REMEDY_GRANT, .name = t->id);
+    if (t->granted) {
+        clause.why = t->standby ? WHY_TICKET_STANDBY : WHY_UNKNOWN;
+    } else if (owned && expires != NULL && g_ascii_strtoll(expires, NULL, 10) > s->now.epoch) {
+        clause.why = WHY_TICKET_ELSEWHERE;
     }
+    return clause;
 }
 
 void why_ticket(struct inquiry *q, const pe_rsc *r)
 {
     for (const pe_rsc *holder = r; holder != NULL; holder = holder->parent) {
         for (uint32_t i = 0; i < holder->n_tickets; i++) {
-            const pe_ticket *t = holder->tickets[i]->ticket;
+            struct clause clause = ticket_cause(q->s, r, holder->tickets[i]->ticket);
 
-            if (!t->granted) {
-                why_not_granted(q, r, t);
-            } else if (t->standby) {
-                tell(q, (struct clause){
-                            CAUSE_TICKET_STANDBY, t->id, .rsc = r,
-                            .says = pe_printf(q->s, "needs the ticket %s, which is in standby", t->id)});
-                offer(q, NULL, REMEDY_ACTIVATE, .name = t->id);
+            if (clause.why != WHY_UNKNOWN) {
+                tell(q, clause);
             }
         }
     }
@@ -214,7 +186,7 @@ static const char *primary_text(pe_sched *s, const pe_colocation *c)
 
 static struct clause colocation_step(pe_sched *s, const pe_rsc *r, const pe_colocation *c)
 {
-    struct clause clause = {CAUSE_COLOCATION, c->id, .rsc = r, .leads_to = c->primary, .step = true};
+    struct clause clause = {WHY_PRIMARY, c->id, .rsc = r, .leads_to = c->primary, .step = true};
     const char *must = c->score >= SCORE_INF   ? "must"
                        : c->score > 0          ? "should"
                        : c->score > -SCORE_INF ? "should not"
@@ -225,11 +197,11 @@ static struct clause colocation_step(pe_sched *s, const pe_rsc *r, const pe_colo
             pe_printf(s, "%s %s with %s (colocation %s)", must,
                       c->dependent_role == ROLE_PROMOTED ? "be promoted" : "run", primary_text(s, c), c->id);
     } else if (r->parent != NULL && r->parent->variant == PE_GROUP && c->primary->parent == r->parent) {
-        clause.code = CAUSE_GROUP;
+        clause.why = WHY_GROUP;
         clause.source = name_of(s, r->parent);
         clause.says = pe_printf(s, "follows %s (group %s)", name_of(s, c->primary), clause.source);
     } else {
-        clause.code = CAUSE_CONTAINER;
+        clause.why = WHY_CONTAINER;
         clause.source = NULL;
         clause.says = pe_printf(s, "needs %s", name_of(s, c->primary));
     }
@@ -307,11 +279,9 @@ static void why_dependent(struct inquiry *q, const pe_rsc *r, const struct pe_no
     const pe_colocation *c = origin.via != NULL ? origin.via : note->colocation;
     bool is_banned_too = origin.note != NULL && origin.note->added < 0;
 
-    tell(q, (struct clause){CAUSE_DEPENDENT, c->id, .rsc = r, .node = note->node, .says = "is kept from",
-                            .after = c->is_explicit ? pe_printf(q->s, " by %s (colocation %s)",
-                                                                name_of(q->s, dependent), c->id)
-                                                    : pe_printf(q->s, " by %s", name_of(q->s, dependent)),
-                            .intended = true});
+    tell(q, (struct clause){WHY_DEPENDENT, c->id, .rsc = r, .node = note->node,
+                            .value = name_of(q->s, dependent),
+                            .detail = c->is_explicit ? pe_printf(q->s, " (colocation %s)", c->id) : NULL});
     if (is_banned_too) {
         why_banned(q, origin.rsc, origin.note);
     }
@@ -356,7 +326,7 @@ struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *fi
     const char *id = o != NULL ? o->id : NULL, *name = name_of(q->s, first);
     const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", task_noun(task), name);
 
-    return (struct clause){CAUSE_ORDER,
+    return (struct clause){WHY_ORDER,
                            id,
                            .rsc = r,
                            .leads_to = first,

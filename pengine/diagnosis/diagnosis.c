@@ -94,16 +94,11 @@ static void close_circle(struct inquiry *q, const pe_rsc *r)
             return;
         }
     }
-    tell(q, (struct clause){
-                q->clauses->len > 0 ? CAUSE_CIRCLE : CAUSE_UNKNOWN, .rsc = q->clauses->len > 0 ? NULL : r,
-                .says = q->clauses->len > 0 ? "these constraints form a circle, or contradict each other"
-                                            : "is held back for a reason that is not known"});
+    tell(q, (struct clause){q->clauses->len > 0 ? WHY_CIRCLE : WHY_UNKNOWN, .rsc = r});
 }
 
 static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
 {
-#define CAUSE_TEXT(name, code, subject) [CAUSE_##name] = (code),
-    static const char *const codes[] = {CAUSE_CODES(CAUSE_TEXT)};
     struct diagnosis_cause *causes = pe_alloc(q->s, (q->clauses->len + 1) * sizeof(*causes));
     struct diagnosis_remedy *remedies = pe_alloc(q->s, (q->remedies->len + 1) * sizeof(*remedies));
 
@@ -111,7 +106,8 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
         const struct clause *c = clause_at(q, i);
 
         causes[i] = (struct diagnosis_cause){
-            .code = codes[c->code],
+            .code = cause_row(c->why)->code,
+            .loss = cause_row(c->why)->loss,
             .resource = c->rsc != NULL ? name_of(q->s, c->rsc) : NULL,
             .node = c->node != NULL ? c->node->name : NULL,
             .source = c->source,
@@ -139,8 +135,8 @@ static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
 /* Claims and planned actions are each resource's own, and only follow from a fault. */
 static bool is_root_fault(const struct clause *c)
 {
-    bool follows = c->code == CAUSE_CLAIM || c->code == CAUSE_STARTING || c->code == CAUSE_PROMOTING ||
-                   c->code == CAUSE_DC_IDLE;
+    bool follows =
+        c->why == WHY_CLAIM || c->why == WHY_STARTING || c->why == WHY_PROMOTING || c->why == WHY_DC_IDLE;
 
     return !c->step && !c->intended && !follows;
 }
@@ -153,7 +149,7 @@ static int by_text(gconstpointer a, gconstpointer b)
 static const char *cause_key(const struct inquiry *q, const struct diagnosis_finding *f)
 {
     /* these name nothing by which two of them could be told apart */
-    if (f->state < DIAGNOSIS_DEGRADED || has_code(q, CAUSE_CIRCLE) || has_code(q, CAUSE_LONG_CHAIN)) {
+    if (f->state < DIAGNOSIS_DEGRADED || has_cause(q, WHY_CIRCLE) || has_cause(q, WHY_LONG_CHAIN)) {
         return NULL;
     }
     g_autoptr(GPtrArray) faults = g_ptr_array_new_with_free_func(g_free);
@@ -191,7 +187,7 @@ static bool shorten_clauses(struct inquiry *q)
         struct clause *c = &g_array_index(q->clauses, struct clause, i);
 
         if (c->briefly != NULL) {
-            *c = (struct clause){c->code, .node = c->node, .says = c->briefly};
+            *c = (struct clause){c->why, .node = c->node, .says = c->briefly};
             any = true;
         }
     }
@@ -413,7 +409,7 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
                    ? pe_printf(q->s, "may still have its promoted instance on %s", c->maybe_promoted_on->name)
                    : "has no promoted instance";
     }
-    if (has_code(q, CAUSE_KEEPS_FAILING)) {
+    if (has_cause(q, WHY_KEEPS_FAILING)) {
         return "is running, but keeps failing";
     }
     if (many && (has_fault(q) || c->to_serve == 0)) {
@@ -520,8 +516,8 @@ const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
     inquiry_begin(&q, d);
     const char *is = judge_resource(&q, r, &census, f);
 
-    f->recovering = f->recovering && !has_code(&q, CAUSE_DC_IDLE) && !has_code(&q, CAUSE_KEEPS_FAILING) &&
-                    !has_code(&q, CAUSE_UNIT_IN_TRANSITION) && !awaits_administrator(&q);
+    f->recovering = f->recovering && !has_cause(&q, WHY_DC_IDLE) && !has_cause(&q, WHY_KEEPS_FAILING) &&
+                    !has_cause(&q, WHY_UNIT_IN_TRANSITION) && !awaits_administrator(&q);
     f->unwatched = f->state <= DIAGNOSIS_PROMOTED ? unwatched_text(d->s, r) : NULL;
     conclude(&q, f, is, r, NULL);
     g_ptr_array_unref(census.nodes);
@@ -623,8 +619,9 @@ const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char 
     f->node = n->name;
     f->summary = pe_printf(d->s, "%s is not placed on %s", f->subject, n->name);
     f->cause_key = f->brief = NULL;
-    f->reason = q.clauses->len > 0 ? reason_text(&q, r, NULL)
-                                   : with_unmatched_rules(d, preference_text(d, leaf, n), leaf, n);
+    f->reason = q.clauses->len > 0
+                    ? reason_text(&q, r, NULL)
+                    : pe_printf(d->s, "%s%s", preference_text(d, leaf, n), unmatched_rules(d->s, leaf, n));
     f->text = pe_printf(d->s, "%s: %s.", f->summary, f->reason);
     inquiry_end(&q);
     return f;
@@ -660,8 +657,8 @@ static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagno
         why_unhealthy(q, n);
     }
     /* Only corosync knows why a node is not in the ring. */
-    if (n->type == PE_MEMBER && !n->online && !q->s->quorum && !has_code(q, CAUSE_VOTES) &&
-        !has_code(q, CAUSE_WAIT_FOR_ALL)) {
+    if (n->type == PE_MEMBER && !n->online && !q->s->quorum && !has_cause(q, WHY_VOTES) &&
+        !has_cause(q, WHY_WAIT_FOR_ALL)) {
         why_quorum_is_missing(q);
     }
     bool takes_resources = q->clauses->len == 0;

@@ -24,6 +24,7 @@ enum diagnosis_state {
 /* One step from the subject towards the root cause. */
 struct diagnosis_cause {
     const char *code;     /* stable, such as "colocation", "start-failed" or "no-quorum" */
+    const char *loss;     /* the coarser code of the what-if analysis, or NULL */
     const char *resource; /* that the step is about, or NULL */
     const char *node;     /* NULL: any */
     const char *source;   /* id of the constraint, or name of the option, attribute or ticket; or NULL */

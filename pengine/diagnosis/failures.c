@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/config/history_entry.h"
 #include "pengine/fence_reasons.h"
@@ -30,50 +31,49 @@ static const char *result_text(const xmlNode *op)
     return status != 0 ? exec_status_str(status) : ocf_exit_str(pe_history_rc(op));
 }
 
-static void describe(pe_sched *s, const xmlNode *op, struct clause *clause)
+static enum pe_why kind_of_failure(const xmlNode *op, const char *task)
 {
-    const char *task = xml_get(op, "operation"), *words = xml_get(op, "exit-reason");
-    bool monitor = g_strcmp0(task, "monitor") == 0;
-    g_autofree char *output = output_of_history(op);
+    if (pe_history_rc(op) == OCF_NOT_INSTALLED) {
+        g_autofree char *output = output_of_history(op);
 
-    clause->evidence = words != NULL && words[0] != '\0' ? words : NULL;
-    clause->after = clause->evidence == NULL ? pe_printf(s, " (%s)", result_text(op)) : NULL;
-    if (pe_history_rc(op) == OCF_NOT_INSTALLED && !monitor && output != NULL) {
-        clause->code =
-            CAUSE_NOT_INSTALLED; /* some agents say that of a mistake in their service's settings */
-        clause->says = pe_printf(s, "failed its %s on", text_or(task, "operation"));
-    } else if (pe_history_rc(op) == OCF_NOT_INSTALLED) {
-        clause->code = CAUSE_NOT_INSTALLED;
-        clause->says = "lacks its agent, or something that the agent needs, on";
-        clause->after = NULL;
-    } else if (monitor && pe_op_interval(op) == 0) {
-        clause->code = CAUSE_PROBE_FAILED;
-        clause->says = "failed its probe on";
-    } else if (monitor) {
-        clause->code = CAUSE_MONITOR_FAILED;
-        clause->says = "failed its monitor on";
-    } else if (g_strcmp0(task, "start") == 0 || g_strcmp0(task, "stop") == 0) {
-        clause->code = strcmp(task, "start") == 0 ? CAUSE_START_FAILED : CAUSE_STOP_FAILED;
-        clause->says = pe_printf(s, "failed to %s on", task);
-    } else if (g_strcmp0(task, "asyncmon") == 0) {
-        clause->code = CAUSE_OPERATION_FAILED;
-        clause->says = "was reported as failed on";
-    } else if (g_strcmp0(task, "promote") == 0) {
-        clause->code = CAUSE_OPERATION_FAILED;
-        clause->says = "failed its promotion on";
-    } else {
-        clause->code = CAUSE_OPERATION_FAILED;
-        clause->says = pe_printf(s, "failed its %s on", task != NULL ? task : "operation");
+        /* some agents say that of a mistake in their service's settings */
+        return output != NULL && !same_text(task, "monitor") ? WHY_NOT_INSTALLED_WITH_OUTPUT
+                                                             : WHY_NOT_INSTALLED;
     }
+    if (same_text(task, "monitor")) {
+        return pe_op_interval(op) == 0 ? WHY_PROBE : WHY_MONITOR_FAILED;
+    }
+    return same_text(task, "start")      ? WHY_START_FAILED
+           : same_text(task, "stop")     ? WHY_STOP_FAILED
+           : same_text(task, "asyncmon") ? WHY_REPORTED_FAILED
+                                         : WHY_OPERATION_FAILED;
 }
 
 struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed)
 {
-    struct clause clause = {
-        .rsc = pe_rsc_by_id(s, failed->rsc_id), .node = pe_node_by_name(s, failed->node), .failed = failed};
+    const char *task = text_or(xml_get(failed->xml, "operation"), "operation");
+    const char *words = text_or(xml_get(failed->xml, "exit-reason"), "");
+    struct clause clause = {kind_of_failure(failed->xml, task), .rsc = pe_rsc_by_id(s, failed->rsc_id),
+                            .node = pe_node_by_name(s, failed->node), .failed = failed,
+                            .value = same_text(task, "promote") ? "promotion" : task};
 
-    describe(s, failed->xml, &clause);
-    return clause;
+    if (words[0] != '\0') {
+        clause.evidence = words;
+    } else {
+        clause.detail = pe_printf(s, " (%s)", result_text(failed->xml));
+    }
+    return in_present(s, clause);
+}
+
+struct clause stop_cause(const pe_rsc *r, enum pe_why why)
+{
+    return (struct clause){why == WHY_ON_FAIL_STOP && r->reconnect_ms > 0 ? WHY_RECONNECT : why, .rsc = r};
+}
+
+struct clause threshold_cause(pe_sched *s, const pe_rsc *r, const pe_node *n, int count)
+{
+    return (struct clause){pe_is_banned_by_start(s, r, n) ? WHY_BANNED_BY_START : WHY_THRESHOLD, .rsc = r,
+                           .node = n, .value = number_text(s, r->threshold), .detail = number_text(s, count)};
 }
 
 static bool is_supposed_to_fail(const diagnosis_t *d, const pe_rsc *r)
@@ -130,9 +130,8 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 
         any = true;
         if (failure_is_supposed(q->d, failed)) {
-            tell(q, (struct clause){CAUSE_NODE_LOST, .rsc = clause.rsc,
-                                    .says = clause.rsc->is_conn ? "connects to a node that is lost"
-                                                                : "holds a node that is lost"});
+            tell(q,
+                 (struct clause){clause.rsc->is_conn ? WHY_REMOTE_LOST : WHY_GUEST_LOST, .rsc = clause.rsc});
             continue;
         }
         tell(q, clause);
@@ -158,9 +157,7 @@ void why_failure_fences(struct inquiry *q, const pe_node *n)
 
         if (r != NULL && same_text(pe_decisive_on_fail(q->s, failed), "fence")) {
             why_failed(q, r, n);
-            tell(q, (struct clause){CAUSE_ON_FAIL_FENCE, "on-fail", .rsc = r,
-                                    .says = pe_printf(q->s, "has on-fail=fence for its %s",
-                                                      xml_get(failed->xml, "operation"))});
+            tell(q, (struct clause){WHY_ON_FAIL_FENCE, .rsc = r, .value = xml_get(failed->xml, "operation")});
         }
     }
     q->s->hooks = hooks;
@@ -187,24 +184,17 @@ static const pe_rsc *counted_one(pe_sched *s, const pe_rsc *r, const pe_node *n)
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
     const pe_rsc *counted = counted_one(q->s, r->unique ? r : pe_top(r), n);
-    struct clause clause = {CAUSE_FAIL_COUNT, .node = n, .says = "has failed on"};
-    bool told = why_failed(q, r, n);
-    bool by_start = counted != NULL && pe_is_banned_by_start(q->s, counted, n); /* whatever the threshold */
-    bool by_threshold = counted != NULL && counted->threshold < SCORE_INF && !by_start;
+    struct clause clause = {WHY_FAIL_COUNT, .rsc = r->unique ? r : pe_top(r), .node = n};
 
-    if (told && !by_threshold) {
-        return;
+    if (counted != NULL) {
+        clause = threshold_cause(q->s, counted, n, 0);
     }
-    r = counted != NULL ? counted : r->unique ? r : pe_top(r);
-    if (by_threshold) {
-        clause.says = pe_printf(q->s, "has reached its migration-threshold (%d) on", r->threshold);
-    } else if (by_start) {
-        clause.code = CAUSE_START_FAILED;
-        clause.says = "failed to start on";
+    if (clause.why == WHY_THRESHOLD && clause.rsc->threshold >= SCORE_INF) {
+        clause.why = WHY_FAIL_COUNT;
     }
-    clause.rsc = r;
-    tell(q, clause);
-    offer_cleanup(q, r);
+    if (!why_failed(q, r, n) || clause.why == WHY_THRESHOLD) {
+        tell(q, clause);
+    }
 }
 
 const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const pe_node *n)
@@ -228,12 +218,10 @@ void why_keeps_failing(struct inquiry *q, const pe_rsc *r)
     if (count >= REPEATED_FAILURES && count < SCORE_INF && llabs(q->s->now.epoch - last) <= RECENT_S) {
         const struct pe_failed_op *latest = latest_failure(q->d, r, n);
 
-        tell(q, (struct clause){CAUSE_KEEPS_FAILING, .rsc = r, .node = n,
+        tell(q, (struct clause){WHY_KEEPS_FAILING, .rsc = r, .node = n,
                                 .evidence = latest != NULL ? failure_clause(q->s, latest).evidence : NULL,
-                                .says = pe_printf(q->s, "has failed %d times on", count),
-                                .after = pe_printf(q->s, ", the last time %lld s ago",
-                                                   (long long)MAX(q->s->now.epoch - last, 0))});
-        offer_cleanup(q, r);
+                                .value = number_text(q->s, count),
+                                .detail = number_text(q->s, (int)MAX(q->s->now.epoch - last, 0))});
     }
     for (uint32_t i = 0; i < instances_of(r); i++) {
         why_keeps_failing(q, instance_of(r, i));
@@ -246,7 +234,7 @@ static bool why_multiply_active(struct inquiry *q, const pe_rsc *r)
         return false;
     }
     for (uint32_t i = 0; i < r->running.n; i++) {
-        tell(q, (struct clause){CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r, .node = r->running.v[i],
+        tell(q, (struct clause){WHY_MULTIPLE_ACTIVE, "multiple-active", .rsc = r, .node = r->running.v[i],
                                 .says = "is active on", .after = ", and multiple-active is block"});
     }
     offer(q, "When it runs on one node only", REMEDY_REFRESH, .resource = name_of(q->s, r));
@@ -284,13 +272,11 @@ void why_blocked(struct inquiry *q, const pe_rsc *r)
     const char *setting = task != NULL ? pe_printf(q->s, " (its %s has on-fail=block)", task) : NULL;
 
     if (why_failed(q, r, NULL) && task == NULL && (!q->s->stonith_enabled || lacks_fence_device(q->s))) {
-        tell(q, (struct clause){CAUSE_NO_FENCING, .says = "nothing can fence the node",
-                                .source = q->s->stonith_enabled ? NULL : "stonith-enabled",
-                                .after = q->s->stonith_enabled ? " (there is no fence device)"
-                                                               : " (stonith-enabled is false)"});
+        tell(q, (struct clause){WHY_NO_FENCING, q->s->stonith_enabled ? NULL : "stonith-enabled",
+                                .value = q->s->stonith_enabled ? "there is no fence device"
+                                                               : "stonith-enabled is false"});
     } else if (q->roots > roots) {
-        tell(q, (struct clause){CAUSE_ON_FAIL_BLOCK, "on-fail", .rsc = r,
-                                .says = "is left as it is until an administrator acts", .after = setting});
+        tell(q, (struct clause){WHY_ON_FAIL_BLOCK, .rsc = r, .detail = setting});
     }
     why_ticket(q, r);
     for (uint32_t i = 0; q->roots == roots && r->parent != NULL && i < r->parent->children.n; i++) {

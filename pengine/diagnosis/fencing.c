@@ -75,8 +75,7 @@ static void tell_if_alive(struct inquiry *q, const pe_node *n, const char *way_o
     bool is_supposed_lost = q->d->is_simulated && !node_state_is_member(n->state);
 
     if (is_member(n) && !is_supposed_lost) {
-        tell(q, (struct clause){CAUSE_NODE_ALIVE, .node = n, .says = "is still a member, so it is alive",
-                                .say = "are still members, so they are alive", .after = way_on});
+        tell(q, (struct clause){WHY_NODE_ALIVE, .node = n, .detail = way_on});
     }
 }
 
@@ -112,7 +111,7 @@ static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct 
                                "the attempts have ended"
                              : NULL;
 
-    tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n, .briefly = NOT_FENCED, .after = way_on,
+    tell(q, (struct clause){WHY_FENCING_FAILED, .node = n, .briefly = NOT_FENCED, .after = way_on,
                             .evidence = fencings->words != NULL ? pe_strdup(q->s, fencings->words) : NULL,
                             .says =
                                 fencings->is_pending
@@ -125,14 +124,12 @@ static void why_cannot_fence(struct inquiry *q, const pe_node *n)
 {
     const pe_sched *s = q->s;
 
-    tell(q, (struct clause){
-                CAUSE_CANNOT_FENCE, .node = n, .briefly = NOT_FENCED,
-                .says = "is unclean and cannot be fenced", .say = "are unclean and cannot be fenced",
-                .after = pe_is_guest(n)            ? " (neither can its host)"
-                         : !s->stonith_enabled     ? " (stonith-enabled is false)"
-                         : !s->fence_device_exists ? " (there is no fence device)"
-                         : !may_be_fenced(q->s, n) ? " (without quorum)"
-                                                   : pe_printf(q->s, " (%s)", rehearsed(q->d, n)->why_not)});
+    tell(q, (struct clause){WHY_CANNOT_FENCE, .node = n, .briefly = NOT_FENCED,
+                            .value = pe_is_guest(n)            ? "neither can its host"
+                                     : !s->stonith_enabled     ? "stonith-enabled is false"
+                                     : !s->fence_device_exists ? "there is no fence device"
+                                     : !may_be_fenced(q->s, n) ? "without quorum"
+                                                               : rehearsed(q->d, n)->why_not});
     if (pe_is_guest(n) || !s->stonith_enabled) {
         return;
     }
@@ -173,10 +170,9 @@ void why_unclean(struct inquiry *q, const pe_node *n)
         why_fencing_fails(q, n, &fencings);
     } else if (fencings.is_pending) {
         tell(q,
-             (struct clause){CAUSE_FENCING, .node = n, .says = "is being fenced", .say = "are being fenced"});
+             (struct clause){WHY_FENCING, .node = n, .says = "is being fenced", .say = "are being fenced"});
     } else {
-        tell(q, (struct clause){CAUSE_FENCING, .node = n, .says = "has to be fenced",
-                                .say = "have to be fenced", .after = assumption_of(q->d, n)});
+        tell(q, (struct clause){WHY_FENCING, .node = n, .detail = assumption_of(q->d, n)});
         why_fencing_waits(q, n);
     }
 }
@@ -193,8 +189,7 @@ void why_claimed(struct inquiry *q, const pe_rsc *r)
         if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending)) {
             continue;
         }
-        tell(q, (struct clause){CAUSE_CLAIM, xml_id(doubt->claim), .rsc = r, .node = n,
-                                .says = "has a claim, so it may still be active on"});
+        tell(q, (struct clause){WHY_CLAIM, xml_id(doubt->claim), .rsc = r, .node = n});
         if (lost && !(n->unclean && can_be_fenced(q->d, n))) {
             offer_confirmation(q, n);
         }

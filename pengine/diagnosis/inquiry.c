@@ -27,10 +27,10 @@ const char *name_of(pe_sched *s, const pe_rsc *r)
     return r->unique || strchr(r->id, ':') == NULL ? r->id : pe_base_name(s, r->id);
 }
 
-bool has_code(const struct inquiry *q, enum cause_code code)
+bool has_cause(const struct inquiry *q, enum pe_why why)
 {
     for (guint i = 0; i < q->clauses->len; i++) {
-        if (clause_at(q, i)->code == code) {
+        if (clause_at(q, i)->why == why) {
             return true;
         }
     }
@@ -39,7 +39,7 @@ bool has_code(const struct inquiry *q, enum cause_code code)
 
 bool awaits_administrator(const struct inquiry *q)
 {
-    return has_code(q, CAUSE_CANNOT_FENCE) || has_code(q, CAUSE_FENCING_FAILED);
+    return has_cause(q, WHY_CANNOT_FENCE) || has_cause(q, WHY_FENCING_FAILED);
 }
 
 bool same_name_of(pe_sched *s, const pe_rsc *a, const pe_rsc *b)
@@ -53,7 +53,7 @@ static bool same_clause(pe_sched *s, const struct clause *a, const struct clause
            same_name_of(s, a->rsc, b->rsc);
 }
 
-void tell(struct inquiry *q, struct clause clause)
+static void add_clause(struct inquiry *q, struct clause clause)
 {
     q->roots += !clause.step;
     for (guint i = 0; i < q->clauses->len; i++) {
@@ -67,6 +67,13 @@ void tell(struct inquiry *q, struct clause clause)
         q->latest = q->clauses->len;
         g_array_append_val(q->clauses, clause);
     }
+}
+
+void tell(struct inquiry *q, struct clause clause)
+{
+    clause = clause.says != NULL ? clause : in_present(q->s, clause);
+    add_clause(q, clause);
+    offer_of_row(q, &clause);
 }
 
 static bool is_offered(const struct inquiry *q, const char *command)
@@ -112,8 +119,7 @@ void offer_words(struct inquiry *q, const char *when, const char *const *words)
 bool ask(struct inquiry *q, enum question what, const void *about, const pe_node *node)
 {
     if (q->depth >= DEPTH_MAX) {
-        tell(q, (struct clause){CAUSE_LONG_CHAIN,
-                                .says = "the chain of dependencies goes on; ask about the last"});
+        tell(q, (struct clause){.why = WHY_LONG_CHAIN});
         return false;
     }
     if (!g_hash_table_add(q->asked, g_strdup_printf("%d %p %p", (int)what, about, (const void *)node))) {

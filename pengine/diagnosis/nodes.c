@@ -19,27 +19,6 @@ bool node_can_run(const pe_node *n)
     return pe_node_available(n, 0, false) && !n->pending && (n->conn == NULL || will_serve(n->conn));
 }
 
-static void offer_attribute(struct inquiry *q, const char *when, const pe_node *n, const char *name,
-                            const char *value)
-{
-    const xmlNode *nodes = xml_first(xml_first(q->s->cib, "configuration"), "nodes");
-    bool transient = is_transient(n, name);
-    struct setting now = {transient ? xml_first(n->state, "transient_attributes")
-                                    : xml_find(nodes, "node", "id", n->id),
-                          "instance_attributes", name, pe_attr(n, name)};
-
-    offer_setting(
-        q, when, &now,
-        (struct remedy){REMEDY_NODE_ATTRIBUTE, .node = n->name, .value = value, .is_transient = transient});
-}
-
-static void tell_attribute(struct inquiry *q, const pe_node *n, enum cause_code code, const char *name)
-{
-    tell(q, (struct clause){code, name, .node = n, .says = pe_printf(q->s, "is in %s", name),
-                            .say = pe_printf(q->s, "are in %s", name)});
-    offer_attribute(q, NULL, n, name, "off");
-}
-
 const xmlNode *histories_of(const pe_node *n)
 {
     return xml_first(xml_first(n->state, "lrm"), "lrm_resources");
@@ -114,7 +93,7 @@ static bool has_shut_down(const diagnosis_t *d, const pe_node *n)
 /* The scheduler calls a member without a joined controller pending, or offline without fencing. */
 static void why_absent(struct inquiry *q, const pe_node *n)
 {
-    struct clause clause = {n->pending ? CAUSE_NODE_PENDING : CAUSE_NODE_OFFLINE, .node = n};
+    struct clause clause = {n->pending ? WHY_NODE_PENDING : WHY_NODE_OFFLINE, .node = n};
     bool is_up = n->pending || (n->type == PE_MEMBER && node_state_is_member(n->state));
     int64_t fenced = 0;
 
@@ -137,14 +116,6 @@ static void why_absent(struct inquiry *q, const pe_node *n)
     }
 }
 
-static void why_standby_after_failure(struct inquiry *q, const pe_node *n)
-{
-    tell(q, (struct clause){CAUSE_STANDBY_ON_FAIL, "on-fail", .node = n,
-                            .says = "is in standby after a failure (on-fail is standby)",
-                            .say = "are in standby after a failure (on-fail is standby)"});
-    offer(q, WHEN_FIXED, REMEDY_CLEANUP, .node = n->name);
-}
-
 static void why_node(struct inquiry *q, const pe_node *n)
 {
     const pe_rsc *holder = n->conn != NULL && n->conn->container != NULL && !will_serve(n->conn->container)
@@ -155,27 +126,25 @@ static void why_node(struct inquiry *q, const pe_node *n)
     if (n->unclean && (n->conn == NULL || (!pe_is_guest(n) && n->running.n > 0))) {
         why_unclean(q, n);
     } else if (n->conn != NULL && !will_serve(n->conn)) {
-        tell(q, (struct clause){CAUSE_CONNECTION, .node = n, .leads_to = holder, .step = true,
-                                .says = pe_printf(q->s, "needs the resource %s", name_of(q->s, holder))});
+        tell(q,
+             (struct clause){WHY_CONNECTION, .node = n, .leads_to = holder, .value = name_of(q->s, holder)});
         why_stopped(q, holder);
     } else if (n->unclean) {
         why_unclean(q, n);
     } else if (n->type == PE_PING) {
-        tell(q, (struct clause){CAUSE_PING_NODE, .node = n, .says = "only votes", .say = "only vote",
-                                .intended = true});
+        tell(q, (struct clause){WHY_PING_NODE, .node = n});
     } else if (n->pending || !n->online) {
         why_absent(q, n);
     } else if (n->shutdown) {
-        tell(q, (struct clause){CAUSE_SHUTDOWN, .node = n, .says = "is shutting down",
-                                .say = "are shutting down"});
+        tell(q, (struct clause){WHY_SHUTDOWN, .node = n});
     } else if (n->standby_onfail) {
-        why_standby_after_failure(q, n);
+        tell(q, (struct clause){WHY_STANDBY_ON_FAIL, .node = n});
     } else if (n->standby && !n->maintenance) {
-        tell_attribute(q, n, CAUSE_NODE_STANDBY, "standby");
+        tell(q, (struct clause){WHY_NODE_STANDBY, .node = n});
     } else if (n->maintenance && n->conn != NULL && !bool_true(pe_attr(n, "maintenance"))) {
         why_unmanaged(q, n->conn);
     } else if (n->maintenance) {
-        tell_attribute(q, n, CAUSE_NODE_MAINTENANCE, "maintenance");
+        tell(q, (struct clause){WHY_NODE_MAINTENANCE, .node = n});
     }
 }
 
@@ -202,25 +171,21 @@ void why_unhealthy(struct inquiry *q, const pe_node *n)
             g_ptr_array_add(names, (char *)p->name);
         }
     }
-    tell(q,
-         (struct clause){CAUSE_NODE_HEALTH, "node-health-strategy", .node = n, .says = "is unhealthy",
-                         .say = "are unhealthy",
-                         .after = pe_printf(q->s, " (%s)",
-                                            values->len > 0 ? list_text(q->s, values) : "node-health-base")});
+    tell(q, (struct clause){WHY_NODE_HEALTH, .node = n,
+                            .value = values->len > 0 ? list_text(q->s, values) : "node-health-base"});
     for (guint i = 0; i < names->len; i++) {
         offer_attribute(q, WHEN_FIXED ", unless an agent with allow-unhealthy-nodes=true resets it", n,
-                        names->pdata[i], "0");
+                        (struct remedy){REMEDY_NODE_ATTRIBUTE, .name = names->pdata[i], .value = "0"});
     }
 }
 
 void why_not_durable(struct inquiry *q, const pe_node *n)
 {
     if (n->lacks_changes) {
-        tell(q, (struct clause){
-                    CAUSE_CIB_UNREPLICATED, .node = n,
-                    .says = "lacks changes of the configuration that are not on a majority of the disks",
-                    .after = xml_first(n->state, "cib_unsaved") != NULL ? " (its disk does not take them)"
-                             : n->online                                ? " (its disk is slow)"
-                                                                        : NULL});
+        tell(q, (struct clause){WHY_CIB_UNREPLICATED, .node = n,
+                                .detail = xml_first(n->state, "cib_unsaved") != NULL
+                                              ? " (its disk does not take them)"
+                                          : n->online ? " (its disk is slow)"
+                                                      : NULL});
     }
 }

@@ -1,6 +1,8 @@
 /* Where a part of a score comes from, in words: the constraint or the failure, also behind dependents. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/text.h"
+
 static const char *location_text(diagnosis_t *d, const pe_rsc *r, const struct pe_note *note)
 {
     const pe_location *c = location_of(d->s, r, note);
@@ -44,7 +46,7 @@ static const char *dependent_text(diagnosis_t *d, const struct pe_note *note)
 
 static const char *with_failure(diagnosis_t *d, const pe_rsc *r, const struct pe_note *note, const char *text)
 {
-    bool is_for_all_nodes = meaning_of(note).is_for_all_nodes;
+    bool is_for_all_nodes = cause_row(note->why)->is_for_all_nodes;
     const struct pe_failed_op *failed = latest_failure(d, r, is_for_all_nodes ? NULL : note->node);
     struct clause clause = failed != NULL ? failure_clause(d->s, failed) : (struct clause){0};
 
@@ -65,45 +67,13 @@ static const char *note_text(diagnosis_t *d, const pe_rsc *r, const struct pe_no
     case WHY_PRIMARY: return colocation_text(d, note->colocation);
     case WHY_DEPENDENT: return dependent_text(d, note);
     case WHY_PROMOTION_SCORE: return promotion_text(d->s, r);
-    case WHY_NO_PARTNER: return "no instance of the clone that it is ordered after runs there";
-    case WHY_STICKINESS: return "resource-stickiness";
-    case WHY_UNMANAGED: return "not managed, so it stays where it is";
-    case WHY_TO_BE_STOPPED: return "it is to be stopped";
-    case WHY_ORPHAN: return "orphaned resources do not run";
-    case WHY_ORPHAN_INSTANCE: return "orphaned instance";
-    case WHY_FREEZE: return "quorum freeze";
-    case WHY_LOCKED: return "locked to a node that shuts down";
-    case WHY_THRESHOLD: return "it has failed there too often, or its start has";
-    case WHY_STOP_FAILED: return "its stop failed there";
-    case WHY_HARD_ERROR: return "a hard error there";
-    case WHY_FATAL_ERROR: return "a fatal error";
-    case WHY_NOT_INSTALLED: return "not installed there";
-    case WHY_PROBE: return "a probe says it cannot run there";
-    case WHY_ON_FAIL_MIGRATE: return "it failed there and on-fail is migrate";
-    case WHY_ON_FAIL_STOP: return "it failed and on-fail is stop";
-    case WHY_MULTIPLE_ACTIVE: return "it is active on several nodes and multiple-active is stop_only";
-    case WHY_EXCLUSIVE: return "exclusive discovery";
-    case WHY_NOT_NESTED: return "guests are not nested";
-    case WHY_NOT_ON_REMOTE: return "does not run on remote nodes";
-    case WHY_CONTAINER_ONLY: return "runs in its container only";
-    case WHY_TICKET: return "its ticket is not granted";
-    case WHY_TICKET_STANDBY: return "its ticket is in standby";
-    case WHY_TICKET_PROMOTION: return "the ticket for promotion is missing";
-    case WHY_CAPACITY: return "not enough capacity";
-    case WHY_ENOUGH: return "enough instances run";
-    case WHY_ENOUGH_THERE: return "another instance is placed there";
-    case WHY_UNAVAILABLE: return "node not available";
-    case WHY_PARENT_NOT_ALLOWED: return "its clone or bundle is not allowed there";
-    case WHY_PARENT_BANNED: return "its clone or bundle has a negative score there";
-    case WHY_REMOTE_LOST: return "the remote node is lost";
-    case WHY_COUNT: break;
+    default: return text_or(cause_row(note->why)->origin, cause_row(note->why)->code);
     }
-    g_assert_not_reached();
 }
 
 const char *diagnosis_of_note(diagnosis_t *d, const pe_rsc *r, const struct pe_note *note)
 {
     const char *text = note_text(d, r, note);
 
-    return meaning_of(note).kind == NOTE_FAILURE ? with_failure(d, r, note, text) : text;
+    return cause_row(note->why)->is_failure ? with_failure(d, r, note, text) : text;
 }

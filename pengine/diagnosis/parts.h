@@ -5,11 +5,11 @@
 
 #include <glib.h>
 
-#include "pengine/diagnosis/codes.h"
+#include "pengine/diagnosis/causes.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/diagnosis/foresight.h"
-#include "pengine/reader/reader.h"
+#include "pengine/diagnosis/reader.h"
 
 struct diagnosis {
     pe_sched *s;
@@ -27,17 +27,18 @@ struct diagnosis {
     bool computes_effects;
 };
 
-/* A cause, with the parts that sentences are made of. By what is set, it reads:
+/* One link of a chain of causes. Its row has the words, unless `says` is set. By what is set, it reads:
  *   rsc and node    "RSC says NODES after"
  *   rsc             "RSC says"
  *   node            "NODES says", or "NODES say"
  *   neither         "says"
  * Clauses that differ only in their node are told as one. */
 struct clause {
-    enum cause_code code;
+    enum pe_why why;
     const char *source, *evidence;
     const pe_rsc *rsc;
     const pe_node *node;
+    const char *value, *detail; /* for the words of its row; NULL: nothing */
     const char *says, *say, *after;
     const char *briefly;    /* of a node: stands for a long clause where that has been told; or NULL */
     const pe_rsc *leads_to; /* of a step: the resource that it names last */
@@ -67,16 +68,23 @@ struct inquiry {
 
 const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r); /* NULL for NULL */
 
+/* ---- causes.c ---- */
+
+/* A text of a row, with the clause's fields in it. NULL for NULL. */
+const char *fill_in(pe_sched *s, const char *text, const struct clause *c);
+struct clause in_present(pe_sched *s, struct clause c);
+void offer_of_row(struct inquiry *q, const struct clause *c);
+
 /* ---- inquiry.c ---- */
 
 void inquiry_begin(struct inquiry *q, diagnosis_t *d);
 void inquiry_end(struct inquiry *q);
-void tell(struct inquiry *q, struct clause clause);
+void tell(struct inquiry *q, struct clause clause); /* and offers the remedy of its row */
 static inline const struct clause *clause_at(const struct inquiry *q, guint i)
 {
     return &g_array_index(q->clauses, struct clause, i);
 }
-bool has_code(const struct inquiry *q, enum cause_code code);
+bool has_cause(const struct inquiry *q, enum pe_why why);
 /* A node that the subject waits for cannot be fenced, or its fencing fails. */
 bool awaits_administrator(const struct inquiry *q);
 /* What removes the cause that was told last. Its texts must outlive the inquiry. remedy_condition() is added
@@ -143,10 +151,12 @@ void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion);
 /* Whether a location rule of r or of a parent allows nodes by an attribute that is not permanent. */
 bool attribute_may_allow(struct inquiry *q, const pe_rsc *r, const pe_node *n);
-/* The text, followed by the rules that would give r a score, but that the scheduler has not applied to n. */
-const char *with_unmatched_rules(diagnosis_t *d, const char *text, const pe_rsc *r, const pe_node *n);
+/* The rules that would give r a score, but that the scheduler has not applied to n; each after "; ". */
+const char *unmatched_rules(pe_sched *s, const pe_rsc *r, const pe_node *n);
 /* Whether a rule of r or of a parent would allow the node by its name, if it were up. */
 bool is_allowed_when_up(pe_sched *s, const pe_rsc *r, const pe_node *n);
+/* Why r does not have the ticket; WHY_UNKNOWN: it has. */
+struct clause ticket_cause(const pe_sched *s, const pe_rsc *r, const pe_ticket *t);
 void why_ticket(struct inquiry *q, const pe_rsc *r);
 /* r depends on a primary that does not run, or not in the role. False: the primary does. */
 bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocation *c);
@@ -169,6 +179,10 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
 bool failure_is_supposed(const diagnosis_t *d, const struct pe_failed_op *failed);
 /* The failures on n for which on-fail asks for its fencing. */
 void why_failure_fences(struct inquiry *q, const pe_node *n);
+/* What keeps r stopped everywhere after a failure. why: WHY_FATAL_ERROR or WHY_ON_FAIL_STOP. */
+struct clause stop_cause(const pe_rsc *r, enum pe_why why);
+/* r has reached its migration-threshold on n, or a failed start counts as that. */
+struct clause threshold_cause(pe_sched *s, const pe_rsc *r, const pe_node *n, int count);
 /* With the condition that a failed stop needs. */
 void offer_cleanup(struct inquiry *q, const pe_rsc *r);
 void why_fail_count(struct inquiry *q, const pe_rsc *r, const pe_node *n);
@@ -194,13 +208,10 @@ const char *unwatched_text(pe_sched *s, const pe_rsc *r); /* for the finding's f
 
 /* ---- settings.c ---- */
 
-/* A value in one of the sets of an element. */
-struct setting {
-    const xmlNode *parent;
-    const char *set, *name, *value;
-};
-/* Offers the command that changes it; with the id of the pair, where several sets have the name. */
-void offer_setting(struct inquiry *q, const char *when, const struct setting *now, struct remedy remedy);
+/* Each offers the command that gives the setting remedy.name the value remedy.value. */
+void offer_option(struct inquiry *q, const char *when, struct remedy remedy);
+void offer_meta(struct inquiry *q, const char *when, const struct clause *c, struct remedy remedy);
+void offer_attribute(struct inquiry *q, const char *when, const pe_node *n, struct remedy remedy);
 bool is_disabled(const pe_sched *s, const pe_rsc *r);
 void why_disabled(struct inquiry *q, const pe_rsc *r);
 void why_target_role(struct inquiry *q, const pe_rsc *r);
@@ -254,13 +265,15 @@ void why_unit_in_transition(struct inquiry *q, const pe_rsc *r);
 
 /* Of a promotable clone, or one of its instances. */
 void why_unpromoted(struct inquiry *q, const pe_rsc *r);
+struct clause promotion_cause(pe_sched *s, const pe_rsc *instance, const pe_node *n); /* its score there */
 const char *promotion_attribute(pe_sched *s, const pe_rsc *instance);
 
 /* ---- sentences.c ---- */
 
 /* "a", "a and b", "a, b and c"; long lists end with "and 7 more". */
 const char *list_text(pe_sched *s, const GPtrArray *names);
-const char *task_noun(enum pe_task task); /* as in "the promotion of db" */
+const char *number_text(pe_sched *s, int score); /* INFINITY by that name */
+const char *task_noun(enum pe_task task);        /* as in "the promotion of db" */
 /* "where pingd is 0", with that verb; NULL if the location reads no attribute that is shown. */
 const char *attributes_text(pe_sched *s, const pe_location *c, const pe_node *n, const char *is);
 const char *clause_text(pe_sched *s, const struct clause *c);

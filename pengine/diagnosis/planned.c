@@ -147,7 +147,7 @@ static void tell_idle(struct inquiry *q, struct clause clause, enum pe_task task
 {
     bool has_failed = why_failed(q, clause.rsc, clause.node);
 
-    clause.code = CAUSE_DC_IDLE;
+    clause.why = WHY_DC_IDLE;
     clause.after = pe_printf(q->s, ", but the DC is idle: it tries again %s", next_attempt(q->s));
     if (first == NULL) {
         clause.ready = pe_task_text(task);
@@ -171,12 +171,12 @@ static bool tell_fencings(struct inquiry *q, struct clause clause, const struct 
     if (awaits_administrator(q)) {
         return true;
     }
-    if (to_fence->n == 0 || !has_code(q, CAUSE_FENCING)) {
+    if (to_fence->n == 0 || !has_cause(q, WHY_FENCING)) {
         return false;
     }
-    bool was_told_last = clause_at(q, q->clauses->len - 1)->code == CAUSE_FENCING;
+    bool was_told_last = clause_at(q, q->clauses->len - 1)->why == WHY_FENCING;
 
-    clause.says = clause.code == CAUSE_STARTING ? "can start on" : "can be promoted on";
+    clause.says = clause.why == WHY_STARTING ? "can start on" : "can be promoted on";
     clause.after = was_told_last ? " only when that has succeeded" : " only after the fencing";
     tell(q, clause);
     return true;
@@ -195,7 +195,7 @@ static bool tell_unfencings(struct inquiry *q, const struct pe_node_vec *to_unfe
         if (fencings.unfencings_failed == 0) {
             continue;
         }
-        tell(q, (struct clause){CAUSE_FENCING_FAILED, .node = n,
+        tell(q, (struct clause){WHY_FENCING_FAILED, .node = n,
                                 .says = "has to be unfenced first, but that has failed",
                                 .say = "have to be unfenced first, but that has failed",
                                 .evidence = words != NULL ? pe_strdup(q->s, words) : NULL});
@@ -224,7 +224,7 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_
 {
     const struct diagnosis_live *live = &q->d->live;
     const pe_action *a = planned_action(r, n, task);
-    struct clause clause = {task == TASK_START ? CAUSE_STARTING : CAUSE_PROMOTING, .rsc = r, .node = n};
+    struct clause clause = {task == TASK_START ? WHY_STARTING : WHY_PROMOTING, .rsc = r, .node = n};
     /* The search is long in a large cluster that starts, where it would add nothing. */
     bool is_troubled = q->s->n_failed > 0 || any_unclean(q->s) || any_unfencing_fails(q->d);
     struct prerequisites first = {0};
@@ -267,7 +267,7 @@ static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
     }
     for (uint32_t i = 0; i < r->running.n; i++) {
         if (r->running.v[i]->unclean) {
-            tell(q, (struct clause){CAUSE_ON_LOST_NODE, .rsc = r, .says = "was active on",
+            tell(q, (struct clause){WHY_ON_LOST_NODE, .rsc = r, .says = "was active on",
                                     .node = r->running.v[i], .step = true});
             why_unavailable(q, r->running.v[i]);
         }

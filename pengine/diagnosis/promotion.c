@@ -9,6 +9,16 @@ const char *promotion_attribute(pe_sched *s, const pe_rsc *instance)
     return pe_printf(s, "master-%s", name_of(s, first_leaf(instance)));
 }
 
+struct clause promotion_cause(pe_sched *s, const pe_rsc *instance, const pe_node *n)
+{
+    bool is_missing = false;
+    int score = pe_promotion_score(s, (pe_rsc *)instance, (pe_node *)n, &is_missing);
+
+    return (struct clause){is_missing ? WHY_NO_PROMOTION_SCORE : WHY_PROMOTION_SCORE,
+                           promotion_attribute(s, instance), .rsc = instance, .node = n,
+                           .value = number_text(s, score)};
+}
+
 /* Only the agent knows why it has set no score, or a negative one. The log of one node is enough. */
 static void offer_log_of_instance(struct inquiry *q, const pe_rsc *leaf, const pe_node *n)
 {
@@ -21,21 +31,10 @@ static void offer_log_of_instance(struct inquiry *q, const pe_rsc *leaf, const p
 
 static void why_score(struct inquiry *q, const pe_rsc *instance, const struct pe_note *note)
 {
-    const char *attribute = promotion_attribute(q->s, instance);
-    struct clause clause = {CAUSE_PROMOTION_SCORE, attribute, .rsc = instance, .node = note->node};
-    char text[16];
-    bool missing;
+    struct clause clause = promotion_cause(q->s, instance, note->node);
 
-    pe_promotion_score(q->s, (pe_rsc *)instance, (pe_node *)note->node, &missing);
-    if (missing) {
-        clause.code = CAUSE_NO_PROMOTION_SCORE;
-        clause.says = "has no promotion score on";
-        clause.after = pe_printf(q->s, " (its agent has not set the attribute %s)", attribute);
-    } else {
-        clause.says = pe_printf(q->s, "has the promotion score %s on", score_text(note->after, text));
-        clause.after = pe_printf(q->s, " (attribute %s), and a negative one is never promoted", attribute);
-    }
-    bool is_first = !has_code(q, clause.code);
+    clause.value = number_text(q->s, note->after);
+    bool is_first = !has_cause(q, clause.why);
 
     tell(q, clause);
     if (is_first && !q->d->is_simulated) {
@@ -92,7 +91,7 @@ static void why_pending_nodes(struct inquiry *q, const pe_rsc *clone)
         const pe_node *n = q->s->nodes.v[i];
 
         if (n->pending && !n->unclean) {
-            tell(q, (struct clause){CAUSE_PROBE, .rsc = clone, .node = n,
+            tell(q, (struct clause){WHY_UNPROBED, .rsc = clone, .node = n,
                                     .says = "may be promoted already on", .step = true});
             why_unavailable(q, n);
         }
@@ -105,9 +104,8 @@ static void why_not_chosen(struct inquiry *q, const pe_rsc *instance, const pe_n
     const struct pe_entry *entry = pe_entry_of(&clone->allowed, n);
 
     if (clone->clone->n_promoted >= clone->clone->promoted_max) {
-        tell(q, (struct clause){CAUSE_ENOUGH_PROMOTED, "promoted-max", .rsc = clone, .intended = true,
-                                .says = pe_printf(q->s, "has as many promoted instances as it may (%d)",
-                                                  clone->clone->promoted_max)});
+        tell(q, (struct clause){WHY_ENOUGH_PROMOTED, .rsc = clone,
+                                .value = number_text(q->s, clone->clone->promoted_max)});
     } else if (unmanaged_part(instance) != NULL) {
         why_unmanaged(q, unmanaged_part(instance));
     } else if (instance->sort_index < 0 || pe_noted_score(&instance->promotion) < 0) {
@@ -119,8 +117,7 @@ static void why_not_chosen(struct inquiry *q, const pe_rsc *instance, const pe_n
     } else if (!q->s->quorum && q->s->no_quorum_policy != QUORUM_IGNORE) {
         why_no_quorum(q);
     } else if (entry != NULL && entry->count >= clone->clone->promoted_node_max) {
-        tell(q, (struct clause){CAUSE_ENOUGH_PROMOTED, "promoted-node-max", .rsc = clone, .node = n,
-                                .says = "has as many promoted instances as it may on", .intended = true});
+        tell(q, (struct clause){WHY_ENOUGH_PROMOTED_THERE, .rsc = clone, .node = n});
     } else if (entry == NULL) {
         why_not_on(q, clone, n);
     } else {
@@ -154,7 +151,7 @@ static void why_instance(struct inquiry *q, const pe_rsc *instance)
 void why_unpromoted(struct inquiry *q, const pe_rsc *r)
 {
     if (!pe_top(r)->promotable || !pe_is_clone(pe_top(r))) {
-        tell(q, (struct clause){CAUSE_NOT_PROMOTABLE, .rsc = r, .says = "is not promotable"});
+        tell(q, (struct clause){WHY_NOT_PROMOTABLE, .rsc = r});
         return;
     }
     if (!ask(q, ASK_UNPROMOTED, r, NULL)) {

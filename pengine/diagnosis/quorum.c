@@ -22,15 +22,14 @@ static void why_absent(struct inquiry *q, const struct diagnosis_quorum *quorum,
                        const struct diagnosis_peer *peer)
 {
     if (peer->config_version != 0 && peer->config_version != quorum->config_version) {
-        tell(q, (struct clause){CAUSE_CONFIG_VERSION, "config_version",
+        tell(q, (struct clause){WHY_CONFIG_VERSION, "config_version",
                                 .says = pe_printf(q->s,
                                                   "the node %s last had config_version %llu in corosync.conf "
                                                   "and this node has %llu; corosync exits where it is lower",
                                                   peer->name, (unsigned long long)peer->config_version,
                                                   (unsigned long long)quorum->config_version)});
     } else if (peer->silent_links != NULL) {
-        tell(q, (struct clause){CAUSE_LINK_DOWN, .says = pe_printf(q->s, "the node %s does not answer on %s",
-                                                                   peer->name, peer->silent_links)});
+        tell(q, (struct clause){WHY_LINK_DOWN, .value = peer->name, .detail = peer->silent_links});
     }
 }
 
@@ -38,17 +37,10 @@ static void why_absent(struct inquiry *q, const struct diagnosis_quorum *quorum,
 static bool why_unreachable(struct inquiry *q, const struct diagnosis_quorum *quorum)
 {
     if (quorum->loopback != NULL) {
-        tell(q, (struct clause){CAUSE_LOOPBACK_ADDRESS, pe_strdup(q->s, quorum->loopback),
-                                .says = pe_printf(q->s,
-                                                  "the name %s in corosync.conf resolves to a loopback "
-                                                  "address here: correct /etc/hosts and restart corosync",
-                                                  quorum->loopback)});
+        tell(q, (struct clause){WHY_LOOPBACK_ADDRESS, .source = pe_strdup(q->s, quorum->loopback)});
     }
     if (quorum->rejects_packets) {
-        tell(q,
-             (struct clause){CAUSE_OTHER_KEY, .says = "corosync receives packets that fail authentication: a "
-                                                      "node has another /etc/corosync/authkey, or other "
-                                                      "crypto settings"});
+        tell(q, (struct clause){.why = WHY_OTHER_KEY});
     }
     return quorum->loopback != NULL || quorum->rejects_packets;
 }
@@ -65,11 +57,8 @@ void why_quorum_is_missing(struct inquiry *q)
     bool others_alive = why_unreachable(q, quorum);
 
     if (quorum->waits_for_all) {
-        tell(q, (struct clause){CAUSE_WAIT_FOR_ALL, "wait_for_all",
-                                .says = pe_printf(q->s,
-                                                  "after a start, corosync waits until it has seen all nodes "
-                                                  "(wait_for_all%s)",
-                                                  quorum->two_node ? ", which two_node implies" : "")});
+        tell(q, (struct clause){WHY_WAIT_FOR_ALL,
+                                .detail = quorum->two_node ? ", which two_node implies" : NULL});
         if (!others_alive) {
             offer_outside(q, "To start the cluster, on each missing node", "systemctl", "start", "corosync",
                           "pacemaker");
@@ -78,7 +67,7 @@ void why_quorum_is_missing(struct inquiry *q)
         }
     }
     if (quorum->votes < quorum->needed) {
-        tell(q, (struct clause){CAUSE_VOTES,
+        tell(q, (struct clause){WHY_VOTES,
                                 .says = pe_printf(q->s, "this partition has %u of %u votes and needs %u",
                                                   quorum->votes, quorum->expected, quorum->needed)});
         if (!others_alive && !quorum->device_silent) {
@@ -87,9 +76,7 @@ void why_quorum_is_missing(struct inquiry *q)
         }
     }
     if (quorum->device_silent) {
-        tell(q,
-             (struct clause){CAUSE_QUORUM_DEVICE, .says = "the quorum device gives this partition no vote"});
-        offer_outside(q, "To see why", "corosync-qdevice-tool", "-s", "-v");
+        tell(q, (struct clause){.why = WHY_QUORUM_DEVICE});
     }
     for (size_t i = 0; i < quorum->n_absent; i++) {
         why_absent(q, quorum, &quorum->absent[i]);
@@ -98,8 +85,6 @@ void why_quorum_is_missing(struct inquiry *q)
 
 void why_no_quorum(struct inquiry *q)
 {
-    tell(q, (struct clause){CAUSE_NO_QUORUM, "no-quorum-policy",
-                            .says = pe_printf(q->s, "the partition has no quorum (no-quorum-policy is %s)",
-                                              pe_option(q->s, "no-quorum-policy"))});
+    tell(q, (struct clause){WHY_NO_QUORUM, .value = pe_option(q->s, "no-quorum-policy")});
     why_quorum_is_missing(q);
 }

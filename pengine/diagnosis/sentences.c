@@ -24,6 +24,13 @@ const char *list_text(pe_sched *s, const GPtrArray *names)
     return pe_strdup(s, text->str);
 }
 
+const char *number_text(pe_sched *s, int score)
+{
+    char room[16];
+
+    return pe_strdup(s, score_text(score, room));
+}
+
 const char *task_noun(enum pe_task task)
 {
     return task == TASK_PROMOTE ? "promotion" : task == TASK_DEMOTE ? "demotion" : pe_task_text(task);
@@ -162,13 +169,6 @@ static void add_clause(struct writer *w, guint index)
     w->previous = c;
 }
 
-/* Where something is wrong, that the rest is as configured is not worth a sentence. */
-static bool is_beside_the_point(const struct clause *c)
-{
-    return c->code == CAUSE_ENOUGH_INSTANCES || c->code == CAUSE_ENOUGH_PROMOTED ||
-           c->code == CAUSE_REMOTE_NODE;
-}
-
 const char *reason_text(const struct inquiry *q, const pe_rsc *rsc, const pe_node *node)
 {
     bool *done = pe_alloc(q->s, (q->clauses->len + 1) * sizeof(*done));
@@ -177,13 +177,13 @@ const char *reason_text(const struct inquiry *q, const pe_rsc *rsc, const pe_nod
     bool others = false;
 
     for (guint i = 0; i < q->clauses->len; i++) {
-        others = others || !is_beside_the_point(clause_at(q, i));
+        others = others || !cause_row(clause_at(q, i)->why)->is_minor;
     }
     for (guint i = 0; i < q->clauses->len; i++) {
         const struct clause *c = clause_at(q, i);
 
         w.steps = c->step ? w.steps + 1 : 0;
-        if (done[i] || (others && is_beside_the_point(c))) {
+        if (done[i] || (others && cause_row(c->why)->is_minor)) {
             continue;
         }
         if (w.sentences >= SENTENCES_TOLD) {

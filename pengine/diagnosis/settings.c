@@ -24,18 +24,25 @@ static const pe_rsc *holder_of(const pe_rsc *r, const char *name)
     return r;
 }
 
-void offer_setting(struct inquiry *q, const char *when, const struct setting *now, struct remedy remedy)
+/* A value in one of the sets of an element. */
+struct setting {
+    const xmlNode *parent;
+    const char *set, *value;
+};
+
+/* With the id of the pair, where several sets have the name. */
+static void offer_setting(struct inquiry *q, const char *when, const struct setting *now,
+                          struct remedy remedy)
 {
     g_autoptr(GPtrArray) pairs = g_ptr_array_new();
 
     xml_foreach(set, now->parent, now->set) {
         xml_foreach(pair, set, "nvpair") {
-            if (g_strcmp0(xml_get(pair, "name"), now->name) == 0) {
+            if (g_strcmp0(xml_get(pair, "name"), remedy.name) == 0) {
                 g_ptr_array_add(pairs, pair);
             }
         }
     }
-    remedy.name = now->name;
     if (pairs->len <= 1) {
         offer_remedy(q, when, &remedy);
         return;
@@ -48,26 +55,39 @@ void offer_setting(struct inquiry *q, const char *when, const struct setting *no
     }
 }
 
-static void tell_meta(struct inquiry *q, const pe_rsc *r, enum cause_code code, const char *name,
-                      const char *cure)
+void offer_option(struct inquiry *q, const char *when, struct remedy remedy)
 {
-    const pe_rsc *holder = holder_of(r, name);
-    const xmlNode *xml = (holder->is_conn && holder->container != NULL ? holder->container : holder)->xml;
+    const xmlNode *options = xml_first(xml_first(q->s->cib, "configuration"), "crm_config");
 
-    tell(q, (struct clause){code, name, .rsc = holder, .intended = true,
-                            .says = pe_printf(q->s, "has %s=%s", name, pe_meta(r, name))});
-    offer_setting(q, NULL, &(struct setting){xml, "meta_attributes", name, pe_meta(r, name)},
-                  (struct remedy){REMEDY_META, .resource = xml_id(xml), .value = cure});
+    offer_setting(q, when, &(struct setting){options, "cluster_property_set", pe_option(q->s, remedy.name)},
+                  remedy);
 }
 
-static void tell_option(struct inquiry *q, enum cause_code code, const char *name)
+void offer_meta(struct inquiry *q, const char *when, const struct clause *c, struct remedy remedy)
 {
-    struct setting now = {xml_first(xml_first(q->s->cib, "configuration"), "crm_config"),
-                          "cluster_property_set", name, pe_option(q->s, name)};
+    const xmlNode *xml = (c->rsc->is_conn && c->rsc->container != NULL ? c->rsc->container : c->rsc)->xml;
 
-    tell(q, (struct clause){code, name, .says = pe_printf(q->s, "the cluster option %s is on", name),
-                            .intended = true});
-    offer_setting(q, NULL, &now, (struct remedy){REMEDY_OPTION, .value = "false"});
+    remedy.resource = xml_id(xml);
+    offer_setting(q, when, &(struct setting){xml, "meta_attributes", c->value}, remedy);
+}
+
+void offer_attribute(struct inquiry *q, const char *when, const pe_node *n, struct remedy remedy)
+{
+    const xmlNode *nodes = xml_first(xml_first(q->s->cib, "configuration"), "nodes");
+
+    remedy.node = n->name;
+    remedy.is_transient = is_transient(n, remedy.name);
+    const xmlNode *parent = remedy.is_transient ? xml_first(n->state, "transient_attributes")
+                                                : xml_find(nodes, "node", "id", n->id);
+
+    offer_setting(q, when, &(struct setting){parent, "instance_attributes", pe_attr(n, remedy.name)}, remedy);
+}
+
+static void tell_meta(struct inquiry *q, const pe_rsc *r, enum pe_why why)
+{
+    const char *name = cause_row(why)->source;
+
+    tell(q, (struct clause){why, .rsc = holder_of(r, name), .value = pe_meta(r, name)});
 }
 
 bool is_disabled(const pe_sched *s, const pe_rsc *r)
@@ -77,19 +97,17 @@ bool is_disabled(const pe_sched *s, const pe_rsc *r)
 
 void why_target_role(struct inquiry *q, const pe_rsc *r)
 {
-    tell_meta(q, r, CAUSE_TARGET_ROLE, "target-role", "Started");
+    tell_meta(q, r, WHY_TARGET_ROLE);
 }
 
 void why_disabled(struct inquiry *q, const pe_rsc *r)
 {
     if (r->orphan) {
-        tell(q, (struct clause){CAUSE_REMOVED, .rsc = r, .intended = true,
-                                .says = r->parent != NULL ? "is an instance more than are configured"
-                                                          : "is no longer configured"});
+        tell(q, (struct clause){r->parent != NULL ? WHY_ORPHAN_INSTANCE : WHY_ORPHAN, .rsc = r});
     } else if (pe_target_role(r) == ROLE_STOPPED) {
         why_target_role(q, r);
     } else {
-        tell_option(q, CAUSE_STOP_ALL_RESOURCES, "stop-all-resources");
+        tell(q, (struct clause){.why = WHY_STOP_ALL_RESOURCES});
     }
 }
 
@@ -117,20 +135,17 @@ void why_unmanaged(struct inquiry *q, const pe_rsc *r)
     if (r->blocked) {
         why_blocked(q, r);
     } else if (q->s->maintenance_mode) {
-        tell_option(q, CAUSE_MAINTENANCE_MODE, "maintenance-mode");
+        tell(q, (struct clause){.why = WHY_MAINTENANCE_MODE});
     } else if (pe_is_true_meta(r, "maintenance")) {
-        tell_meta(q, r, CAUSE_MAINTENANCE, "maintenance", "false");
+        tell_meta(q, r, WHY_MAINTENANCE);
     } else if (bool_parse(pe_meta(r, "is-managed")) == 0) {
-        tell_meta(q, r, CAUSE_UNMANAGED, "is-managed", "true");
+        tell_meta(q, r, WHY_IS_MANAGED);
     } else if (lacks_fence_device(q->s)) {
-        tell(q, (struct clause){CAUSE_NO_FENCE_DEVICE,
-                                .says = "fencing is enabled and there is no fence device, so "
-                                        "the cluster starts and stops nothing until one is "
-                                        "configured or stonith-enabled is false"});
+        tell(q, (struct clause){.why = WHY_NO_FENCE_DEVICE});
     } else if (r->orphan && !q->s->stop_orphans) {
         why_disabled(q, r);
     } else if (!why_node_maintenance(q, r) && pe_meta(r, "is-managed") != NULL) {
-        tell_meta(q, r, CAUSE_UNMANAGED, "is-managed", "true");
+        tell_meta(q, r, WHY_IS_MANAGED);
     }
     answered(q);
 }

@@ -16,7 +16,7 @@ static void why_primitive(struct inquiry *q, const pe_rsc *r)
         why_unassigned(q, r);
     } else if (is_stopped_everywhere_first(r)) {
         tell(q, (struct clause){
-                    CAUSE_MULTIPLE_ACTIVE, "multiple-active", .rsc = r,
+                    WHY_MULTIPLE_ACTIVE, "multiple-active", .rsc = r,
                     .says = "is active on several nodes, and is stopped on all before it starts again"});
     } else {
         why_unrunnable(q, r, start);
@@ -27,7 +27,7 @@ static void why_primitive(struct inquiry *q, const pe_rsc *r)
 static void why_group(struct inquiry *q, const pe_rsc *group)
 {
     if (group->children.n == 0) {
-        tell(q, (struct clause){CAUSE_EMPTY, .rsc = group, .says = "has no members", .intended = true});
+        tell(q, (struct clause){WHY_EMPTY, .rsc = group});
     }
     for (uint32_t i = 0; i < group->children.n; i++) {
         if (!will_serve(group->children.v[i])) {
@@ -59,8 +59,7 @@ static void why_instances(struct inquiry *q, const pe_rsc *r)
         }
     }
     if (!any) {
-        tell(q, (struct clause){CAUSE_NO_INSTANCES, .rsc = r, .says = "is configured to have no instances",
-                                .intended = true});
+        tell(q, (struct clause){WHY_NO_INSTANCES, .rsc = r});
     }
 }
 

@@ -38,14 +38,8 @@ static void tell_transition(struct inquiry *q, const pe_rsc *r, const xmlNode *a
     int64_t found = int_parse(xml_get(answer, "last-rc-change"), 0);
     const char *age = found > 0 ? age_text(q->s, found) : "earlier";
 
-    tell(q, (struct clause){CAUSE_UNIT_IN_TRANSITION, .rsc = r, .node = r->pending_node,
-                            .says = pe_printf(q->s, "was found %s on", state),
-                            .after = pe_printf(q->s,
-                                               " %s, and the cluster recovers no unit until systemd "
-                                               "calls it failed or inactive",
-                                               age)});
-    offer_outside(q, pe_printf(q->s, "To see what systemd waits for, on %s", r->pending_node->name),
-                  "systemctl", "status", r->type);
+    tell(q, (struct clause){WHY_UNIT_IN_TRANSITION, r->type, .rsc = r, .node = r->pending_node,
+                            .value = state, .detail = age});
 }
 
 void why_unit_in_transition(struct inquiry *q, const pe_rsc *r)

@@ -63,7 +63,7 @@ static bool has_told_fencing(const struct inquiry *q, const pe_node *n)
     for (guint i = 0; i < q->clauses->len; i++) {
         const struct clause *c = clause_at(q, i);
 
-        if (c->node == n && (c->code == CAUSE_FENCING || c->code == CAUSE_FENCING_FAILED)) {
+        if (c->node == n && (c->why == WHY_FENCING || c->why == WHY_FENCING_FAILED)) {
             return true;
         }
     }
@@ -85,7 +85,7 @@ static void tell_awaited(struct inquiry *q, const xmlNode *awaited)
     const char *timeout =
         timeout_ms > 0 ? pe_printf(q->s, " (timeout %s)", interval_text(timeout_ms, text, sizeof(text))) : "";
 
-    tell(q, (struct clause){CAUSE_AWAITED_ACTION, .rsc = r, .node = n, .says = activity_text(q->s, task),
+    tell(q, (struct clause){WHY_AWAITED_ACTION, .rsc = r, .node = n, .says = activity_text(q->s, task),
                             .after = pe_printf(q->s, "%s, and the cluster waits for that", timeout)});
 }
 

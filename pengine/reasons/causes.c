@@ -22,8 +22,9 @@ bool trace_failure(struct trace *t, const pe_rsc *r, const pe_node *n)
         t->reader->work++;
         if (is_within(failed, r)) {
             task = same_text(task, "asyncmon") ? "external check" : task;
-            trace_end(t, ROOT_FAILURE, "the %s of %s had failed on %s",
-                      is_probe_entry(f->xml) ? "probe" : task, name_of(t->s, failed), f->node);
+            trace_cause(t, (struct clause){WHY_OPERATION_FAILED, .rsc = failed,
+                                           .node = pe_node_by_name(t->s, f->node),
+                                           .value = is_probe_entry(f->xml) ? "probe" : task});
             return true;
         }
     }
@@ -46,39 +47,27 @@ static bool has_failed_too_often(const pe_rsc *r, const void *on)
     return r->threshold > 0 && fail_count(r, on) >= r->threshold;
 }
 
-static void trace_threshold(struct trace *t, const pe_rsc *banned, const pe_node *n)
+static bool ends_with(const struct trace *t, const char *recorded)
 {
-    const struct counting on = {t->s, n};
-    const pe_rsc *r = trace_find(t, banned, has_failed_too_often, &on);
-
-    if (r != NULL && pe_is_banned_by_start(t->s, r, n)) {
-        trace_end(t, ROOT_THRESHOLD, "a failed start had banned %s from %s (start-failure-is-fatal)",
-                  name_of(t->s, r), n->name);
-    } else if (r != NULL) {
-        trace_end(
-            t, ROOT_THRESHOLD, "the fail count of %s on %s (%s) had reached its migration-threshold (%s)",
-            name_of(t->s, r), n->name, trace_score(t, fail_count(r, &on)), trace_score(t, r->threshold));
-    }
+    return same_text(cause_row(t->root)->recorded, recorded);
 }
 
 void trace_failure_note(struct trace *t, const pe_rsc *r, const struct pe_note *note)
 {
     const pe_rsc *banned = r->unique ? r : pe_top(r);
-    const char *name = name_of(t->s, r), *node = note->node->name;
-    bool is_everywhere = meaning_of(note).is_for_all_nodes;
+    const struct counting on = {t->s, note->node};
+    bool is_everywhere = cause_row(note->why)->is_for_all_nodes;
 
-    if (t->root != ROOT_FAILURE) {
+    if (!ends_with(t, "failure")) {
         trace_failure(t, banned, is_everywhere ? NULL : note->node);
     }
-    t->root = ROOT_FAILURE;
-    switch (note->why) {
-    case WHY_THRESHOLD: trace_threshold(t, banned, note->node); break;
-    case WHY_ON_FAIL_STOP:
-        trace_say(t, "%s kept %s stopped", r->reconnect_ms > 0 ? "reconnect_interval" : "on-fail", name);
-        break;
-    case WHY_FATAL_ERROR: trace_say(t, "a fatal error of the agent had banned %s everywhere", name); break;
-    case WHY_NOT_INSTALLED: trace_say(t, "the agent was not installed on %s", node); break;
-    default: trace_say(t, "the agent's error had banned %s from %s", name, node); break;
+    t->root = WHY_OPERATION_FAILED;
+    if (is_everywhere) {
+        trace_cause(t, stop_cause(r, note->why));
+    } else if (note->why != WHY_THRESHOLD) {
+        trace_cause(t, (struct clause){note->why, .rsc = r, .node = note->node});
+    } else if ((r = trace_find(t, banned, has_failed_too_often, &on)) != NULL) {
+        trace_cause(t, threshold_cause(t->s, r, note->node, fail_count(r, &on)));
     }
 }
 
@@ -87,8 +76,7 @@ void trace_failure_note(struct trace *t, const pe_rsc *r, const struct pe_note *
 bool trace_quorum(struct trace *t)
 {
     if (!t->s->quorum) {
-        trace_end(t, ROOT_QUORUM, "the partition had no quorum (no-quorum-policy %s)",
-                  pe_option(t->s, "no-quorum-policy"));
+        trace_cause(t, (struct clause){WHY_NO_QUORUM, .value = pe_option(t->s, "no-quorum-policy")});
     }
     return !t->s->quorum;
 }
@@ -97,16 +85,15 @@ static void trace_unclean(struct trace *t, const pe_node *n)
 {
     g_autofree char *key = g_strdup_printf("stonith-%s-%s", n->name, t->s->stonith_action);
     const pe_action *fencing = g_hash_table_lookup(t->s->priv->singletons, key);
+    const char *why = fencing != NULL ? fencing->reason : NULL;
 
-    trace_end(t, ROOT_NODE, "%s was unclean", n->name);
-    if (fencing != NULL && fencing->reason != NULL) {
-        g_string_append_printf(t->text, " (%s)", fencing->reason);
-    }
+    trace_cause(t, (struct clause){WHY_FENCING, .node = n,
+                                   .detail = why != NULL ? pe_printf(t->s, " (%s)", why) : NULL});
 }
 
 static void trace_standby_on_fail(struct trace *t, const pe_node *n)
 {
-    trace_end(t, ROOT_FAILURE, "%s was in standby because of a failure with on-fail=standby", n->name);
+    trace_cause(t, (struct clause){WHY_STANDBY_ON_FAIL, .node = n});
     for (uint32_t i = 0; i < n->running.n; i++) {
         if (n->running.v[i]->failed && trace_failure(t, n->running.v[i], n)) {
             return;
@@ -122,7 +109,7 @@ static void trace_connection(struct trace *t, const pe_node *n)
         container != NULL && trace_required(container, TASK_STOP, NULL) ? container : n->conn;
     const pe_action *stop = trace_required(needed, TASK_STOP, NULL);
 
-    trace_end(t, ROOT_NODE, "the node %s was not available without the resource %s", n->name, needed->id);
+    trace_cause(t, (struct clause){WHY_CONNECTION, .node = n, .value = needed->id});
     if (stop != NULL) {
         trace_action(t, stop);
     }
@@ -133,8 +120,7 @@ static bool trace_shutdown(struct trace *t, const pe_node *n)
     bool is_asked_for = n != NULL && n->shutdown && int_parse(pe_attr(n, "shutdown"), 0) != 0;
 
     if (is_asked_for) {
-        trace_end(t, ROOT_SHUTDOWN, "Pacemaker was shutting down on %s", n->name);
-        t->planned = true;
+        trace_cause(t, (struct clause){WHY_SHUTDOWN, .node = n});
     }
     return is_asked_for;
 }
@@ -151,12 +137,11 @@ bool trace_node(struct trace *t, const pe_node *n)
     } else if (n->conn != NULL && (n->shutdown || !n->online || !pe_guest_can_run(n))) {
         trace_connection(t, n);
     } else if (!n->online || n->pending || n->shutdown) {
-        trace_end(t, ROOT_NODE, "%s was not a full member of the cluster", n->name);
+        trace_cause(t, (struct clause){WHY_NODE_OFFLINE, .node = n});
     } else if (n->standby_onfail) {
         trace_standby_on_fail(t, n);
     } else {
-        trace_end(t, ROOT_STANDBY, "%s was in %s", n->name, n->standby ? "standby" : "maintenance");
-        t->planned = true;
+        trace_cause(t, (struct clause){n->standby ? WHY_NODE_STANDBY : WHY_NODE_MAINTENANCE, .node = n});
     }
     return true;
 }
@@ -171,15 +156,12 @@ bool trace_disabled(struct trace *t, const pe_rsc *r, enum pcmk_role role)
         while (r->parent != NULL && pe_target_role(r->parent) == role) {
             r = r->parent;
         }
-        trace_end(t, ROOT_DISABLED, "the target-role of %s was %s%s", name_of(t->s, r), role_text(role),
-                  rule);
+        trace_cause(t, (struct clause){WHY_TARGET_ROLE, .rsc = r, .value = role_text(role), .detail = rule});
         t->planned = t->planned || *rule == '\0';
     } else if (r->orphan && pe_outer(r)->orphan) {
-        trace_end(t, ROOT_DELETED, "%s was not in the configuration", name_of(t->s, r));
-        t->planned = true;
+        trace_cause(t, (struct clause){WHY_ORPHAN, .rsc = r});
     } else if (t->s->stop_all) {
-        trace_end(t, ROOT_DISABLED, "the cluster option stop-all-resources was set");
-        t->planned = true;
+        trace_cause(t, (struct clause){.why = WHY_STOP_ALL_RESOURCES});
     } else {
         return r->is_conn && trace_shutdown(t, pe_node_by_name(t->s, r->id));
     }
@@ -190,11 +172,10 @@ void trace_tickets(struct trace *t, const pe_rsc *r)
 {
     for (; r != NULL; r = r->parent) {
         for (uint32_t i = 0; i < r->n_tickets; i++) {
-            const pe_ticket *ticket = r->tickets[i]->ticket;
+            struct clause clause = ticket_cause(t->s, r, r->tickets[i]->ticket);
 
-            if (!ticket->granted || ticket->standby) {
-                trace_end(t, ROOT_TICKET, "the ticket %s was %s", ticket->id,
-                          ticket->granted ? "in standby" : "not granted");
+            if (clause.why != WHY_UNKNOWN) {
+                trace_cause(t, clause);
             }
         }
     }
@@ -212,9 +193,10 @@ void trace_capacity(struct trace *t, const pe_rsc *r, const pe_node *n)
             g_ptr_array_insert(users, pe_runs_on(user, n) ? -1 : 0, (char *)name_of(t->s, user));
         }
     }
-    trace_end(t, ROOT_CAPACITY, "%s had too little capacity left for the utilization of %s%s", n->name,
-              name_of(t->s, r),
-              r->with_this.n + r->this_with.n > 0 || r->parent != NULL ? " and what runs with it" : "");
+    bool has_company = r->with_this.n + r->this_with.n > 0 || r->parent != NULL;
+
+    trace_cause(t, (struct clause){WHY_CAPACITY, .rsc = r, .node = n,
+                                   .detail = has_company ? " and what runs with it" : NULL});
     if (users->len > 0) {
         trace_say(t, "its capacity went to %s", list_text(t->s, users));
     }
@@ -225,10 +207,11 @@ void trace_instances(struct trace *t, const pe_rsc *r)
     const pe_rsc *top = pe_top(r);
 
     if (pe_is_clone(top)) {
-        trace_end(t, ROOT_INSTANCES, "%s had no place for this instance (clone-max %d, clone-node-max %d)",
-                  top->id, top->clone->max, top->clone->node_max);
+        trace_cause(t, (struct clause){WHY_ENOUGH, .rsc = top, .value = "instance",
+                                       .detail = pe_printf(t->s, " (clone-max %d, clone-node-max %d)",
+                                                           top->clone->max, top->clone->node_max)});
     } else {
-        trace_end(t, ROOT_INSTANCES, "%s had no place for this replica", pe_outer(r)->id);
+        trace_cause(t, (struct clause){WHY_ENOUGH, .rsc = pe_outer(r), .value = "replica"});
     }
 }
 
@@ -263,13 +246,13 @@ void trace_multiple(struct trace *t, const pe_rsc *r)
     for (uint32_t i = 0; i < r->running.n; i++) {
         g_ptr_array_add(nodes, (char *)r->running.v[i]->name);
     }
-    trace_say(t, "%s counted as active on several nodes (%s)", name_of(t->s, r), list_text(t->s, nodes));
+    trace_cause(t, (struct clause){WHY_MULTIPLE_ACTIVE, .rsc = r, .value = list_text(t->s, nodes)});
     if (r->failed) {
         trace_failure(t, r, NULL);
     } else {
         trace_found_copies(t, r);
     }
-    t->root = ROOT_MULTIPLE;
+    t->root = WHY_MULTIPLE_ACTIVE;
 }
 
 /* A container is recovered for what it contains. */
@@ -286,14 +269,14 @@ bool trace_failure_inside(struct trace *t, const pe_rsc *r)
 static void trace_recovery(struct trace *t, const pe_rsc *r, const pe_node *n)
 {
     if (!trace_failure(t, r, n) && !trace_failure_inside(t, r)) {
-        trace_end(t, ROOT_FAILURE, "%s counted as failed", name_of(t->s, r));
+        trace_end(t, WHY_OPERATION_FAILED, "%s counted as failed", name_of(t->s, r));
     }
     if (r->assigned != n) {
         trace_not_placed(t, r, n);
     } else if (r->role == ROLE_PROMOTED && r->next != ROLE_PROMOTED) {
         trace_not_promoted(t, r, n);
     }
-    t->root = t->root == ROOT_THRESHOLD ? ROOT_THRESHOLD : ROOT_FAILURE;
+    t->root = ends_with(t, "threshold") ? t->root : WHY_OPERATION_FAILED;
     t->planned = false;
 }
 
@@ -302,9 +285,9 @@ static void trace_definition(struct trace *t, const pe_rsc *r)
 {
     bool has_rules = r->upset == UPSET_PARAMETERS && pe_params_have_rules(t->s, (pe_rsc *)r);
 
-    trace_end(t, ROOT_DEFINITION, "the %s of %s%s had changed since its start",
-              r->upset == UPSET_AGENT ? "agent" : "parameters", name_of(t->s, r),
-              has_rules ? ", which depend on rules," : "");
+    trace_cause(t, (struct clause){WHY_DEFINITION, .rsc = r,
+                                   .value = r->upset == UPSET_AGENT ? "agent" : "parameters",
+                                   .detail = has_rules ? ", which depend on rules," : NULL});
     t->planned = t->planned || news_of_configuration(t->compared);
 }
 
@@ -317,7 +300,7 @@ bool trace_own_cause(struct trace *t, const pe_rsc *r, const pe_node *n)
     } else if (r->upset == UPSET_MULTIPLE) {
         trace_multiple(t, r);
     } else if (r->upset == UPSET_MIGRATION || (stop != NULL && (stop->flags & AF_DANGLE) != 0)) {
-        trace_end(t, ROOT_MIGRATION, "a live migration of %s had not been completed", name_of(t->s, r));
+        trace_cause(t, (struct clause){WHY_MIGRATION, .rsc = r});
     } else if (r->failed) {
         trace_recovery(t, r, n);
     } else if (r->assigned != n || !pe_guest_can_run(n)) {

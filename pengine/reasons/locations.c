@@ -69,20 +69,20 @@ void trace_location(struct trace *t, struct factor f, struct contest contest)
     if (f.from <= -SCORE_INF) {
         trace_say(t, "%s banned %s%s from %s", name, role, whom, from);
     } else if (contest.to == NULL || f.to == 0) {
-        trace_say(t, "%s gave %s%s %s on %s", name, role, whom, trace_score(t, f.from), from);
+        trace_say(t, "%s gave %s%s %s on %s", name, role, whom, number_text(t->s, f.from), from);
     } else {
-        trace_say(t, "%s gave %s%s %s on %s", name, role, whom, trace_score(t, f.to),
+        trace_say(t, "%s gave %s%s %s on %s", name, role, whom, number_text(t->s, f.to),
                   trace_location_node(t, c, contest.to));
         if (id == NULL || c->rule != NULL) {
-            g_string_append_printf(t->text, " and %s on %s", trace_score(t, f.from), from);
+            g_string_append_printf(t->text, " and %s on %s", number_text(t->s, f.from), from);
         }
     }
     if (id == NULL) {
-        t->root = ROOT_HEALTH;
+        t->root = WHY_NODE_HEALTH;
         return;
     }
     t->source = id;
-    t->root = c->rule != NULL ? ROOT_RULE : ROOT_LOCATION;
+    t->root = c->rule != NULL ? WHY_RULE : WHY_LOCATION;
     if (news_of_constraint(t->compared, id) && author_of(c->constraint) != AUTHOR_DRBD) {
         t->planned = true;
     }
@@ -93,15 +93,14 @@ void trace_not_allowed(struct trace *t, const pe_rsc *r, const pe_node *n)
     if (t->s->symmetric) {
         return;
     }
-    trace_end(t, ROOT_LOCATION, "symmetric-cluster was false, and no location constraint allowed %s on %s",
-              pe_outer(r)->id, n->name);
+    trace_cause(t, (struct clause){WHY_OPT_IN, .rsc = pe_outer(r), .node = n});
     for (; r != NULL; r = r->parent) {
         for (uint32_t i = 0; i < r->locations.n; i++) {
             const pe_location *c = r->locations.v[i];
             bool allows = c->role == ROLE_UNKNOWN && location_is_allowing_rule(c);
 
             if (allows && pe_entry_of(&r->allowed, n) == NULL && trace_may_step(t)) {
-                trace_end(t, ROOT_RULE, "%s did not apply to %s", trace_location_name(t, c),
+                trace_end(t, WHY_RULE, "%s did not apply to %s", trace_location_name(t, c),
                           trace_location_node(t, c, n));
             }
         }

@@ -53,7 +53,7 @@ static void gather_failures(GHashTable *failures, const struct pe_rsc_vec *resou
         for (uint32_t k = 0; k < r->allowed.notes.n; k++) {
             const struct pe_note *note = &r->allowed.notes.v[k];
 
-            if (meaning_of(note).kind == NOTE_FAILURE) {
+            if (cause_row(note->why)->is_failure) {
                 g_hash_table_add(failures, pair_key(pe_outer(r)->id, note->node->name));
             }
         }
@@ -152,7 +152,7 @@ static void news_of_health(struct trace *t, const pe_node *n)
 
     if (t->news == NULL && now > before) {
         t->news = pe_printf(t->s, "the health score of %s had just risen from %s to %s", n->name,
-                            trace_score(t, before), trace_score(t, now));
+                            number_text(t->s, before), number_text(t->s, now));
     }
 }
 

@@ -154,12 +154,12 @@ static void trace_first(struct trace *t, const pe_action *a)
         return;
     }
     if (a->task == TASK_START && current == NULL) {
-        trace_end(t, ROOT_ORDER, "%s was to start on %s", name_of(t->s, r), a->node->name);
+        trace_end(t, WHY_ORDER, "%s was to start on %s", name_of(t->s, r), a->node->name);
         news_of_node(t, a->node);
     } else if (a->task == TASK_PROMOTE && r->role != ROLE_PROMOTED) {
         const pe_rsc *demoted = trace_find(t, pe_top(r), is_demoted, NULL);
 
-        trace_end(t, ROOT_ORDER, "%s was to be promoted on %s", name_of(t->s, r), a->node->name);
+        trace_end(t, WHY_ORDER, "%s was to be promoted on %s", name_of(t->s, r), a->node->name);
         if (demoted != NULL) {
             trace_own_cause(t, demoted, demoted->running.v[0]);
         }
@@ -172,7 +172,7 @@ static void trace_fencing(struct trace *t, const pe_action *a)
 {
     bool unfences = same_text(pe_table_get(&a->meta, "stonith_action"), "on");
 
-    trace_end(t, unfences ? ROOT_ORDER : ROOT_NODE, "%s was to be %s", a->node->name,
+    trace_end(t, unfences ? WHY_ORDER : WHY_FENCING, "%s was to be %s", a->node->name,
               unfences ? "unfenced" : "fenced");
     if (a->reason != NULL) {
         g_string_append_printf(t->text, " (%s)", a->reason);

@@ -79,7 +79,7 @@ static void trace_absent_primary(struct trace *t, const pe_colocation *c, const 
         return;
     }
     if (!by_node) {
-        trace_end(t, ROOT_COLOCATION, "that colocation compares the node attribute %s", c->node_attr);
+        trace_end(t, WHY_PRIMARY, "that colocation compares the node attribute %s", c->node_attr);
         return;
     }
     r = c->primary_role == ROLE_PROMOTED ? trace_find(t, c->primary, is_unpromoted_on, n) : NULL;
@@ -96,7 +96,7 @@ static void trace_absent_primary(struct trace *t, const pe_colocation *c, const 
         return;
     }
     if (c->primary->variant >= PE_CLONE && trace_find(t, c->primary, is_placed_on, n) != NULL) {
-        trace_end(t, ROOT_COLOCATION, "the instance of %s on %s did not qualify", c->primary->id, n->name);
+        trace_end(t, WHY_PRIMARY, "the instance of %s on %s did not qualify", c->primary->id, n->name);
         return;
     }
     r = c->primary->variant >= PE_CLONE ? trace_find(t, c->primary, is_placed_on, NULL)
@@ -120,13 +120,13 @@ static void trace_primary(struct trace *t, const pe_colocation *c, const pe_node
     }
     say_colocation(t, c);
     if (c->is_explicit && news_of_constraint(t->compared, c->id)) {
-        t->root = ROOT_COLOCATION;
+        t->root = WHY_PRIMARY;
     } else if (c->score > 0) {
         trace_absent_primary(t, c, n);
     } else {
         const pe_rsc *r = trace_find(t, c->primary, comes_to, n);
 
-        t->root = ROOT_COLOCATION;
+        t->root = WHY_PRIMARY;
         if (r != NULL) {
             trace_say(t, "%s was to start on %s", name_of(t->s, r), n->name);
         }
@@ -147,7 +147,7 @@ static void trace_dependent(struct trace *t, const pe_colocation *c, struct cont
         if (c->score > 0 && f.via != NULL) {
             say_colocation(t, f.via);
         }
-        trace_end(t, ROOT_COLOCATION, "the scores of %s favoured %s",
+        trace_end(t, WHY_PRIMARY, "the scores of %s favoured %s",
                   name_of(t->s, c->score < 0 ? c->dependent : f.rsc), contest.from->name);
         return;
     }
@@ -164,15 +164,12 @@ static void trace_dependent(struct trace *t, const pe_colocation *c, struct cont
 
 static void trace_promotion_score(struct trace *t, struct factor f, struct contest contest)
 {
-    bool is_missing = false;
-    int score = pe_promotion_score(t->s, (pe_rsc *)f.rsc, (pe_node *)contest.from, &is_missing);
+    struct clause clause = promotion_cause(t->s, f.rsc, contest.from);
 
-    trace_end(t, ROOT_PROMOTION_SCORE, "the promotion score (node attribute %s) was %s on %s",
-              promotion_attribute(t->s, f.rsc), is_missing ? "not set" : trace_score(t, score),
-              contest.from->name);
     if (contest.to != NULL) {
-        g_string_append_printf(t->text, " and %s on %s", trace_score(t, f.to), contest.to->name);
+        clause.detail = pe_printf(t->s, " and %s on %s", number_text(t->s, f.to), contest.to->name);
     }
+    trace_cause(t, clause);
 }
 
 static void trace_no_partner(struct trace *t, const pe_rsc *r, const pe_rsc *first, const pe_node *n)
@@ -181,45 +178,42 @@ static void trace_no_partner(struct trace *t, const pe_rsc *r, const pe_rsc *fir
     trace_absent_primary(t, &(pe_colocation){.primary = (pe_rsc *)first}, n);
 }
 
+/* Only a note that leads to further steps, or whose words need more than the note, has a case. */
 static void trace_factor(struct trace *t, struct factor f, struct contest contest)
 {
     if (f.note == NULL || !trace_may_step(t)) {
         return;
     }
-    const char *name = name_of(t->s, f.rsc);
+    const struct cause *row = cause_row(f.note->why);
     const pe_node *n = f.note->node;
 
-    switch (meaning_of(f.note).kind) {
-    case NOTE_LOCATION: trace_location(t, f, contest); break;
-    case NOTE_PRIMARY: trace_primary(t, f.note->colocation, contest.from); break;
-    case NOTE_DEPENDENT: trace_dependent(t, f.note->colocation, contest); break;
-    case NOTE_NO_PARTNER: trace_no_partner(t, f.rsc, f.note->other, contest.from); break;
-    case NOTE_PROMOTION_SCORE: trace_promotion_score(t, f, contest); break;
-    case NOTE_PARENT_NOT_ALLOWED: trace_not_allowed(t, f.rsc, contest.from); break;
-    case NOTE_PARENT_BANNED:
+    switch (f.note->why) {
+    case WHY_LOCATION: trace_location(t, f, contest); break;
+    case WHY_PRIMARY: trace_primary(t, f.note->colocation, contest.from); break;
+    case WHY_DEPENDENT: trace_dependent(t, f.note->colocation, contest); break;
+    case WHY_NO_PARTNER: trace_no_partner(t, f.rsc, f.note->other, contest.from); break;
+    case WHY_PROMOTION_SCORE: trace_promotion_score(t, f, contest); break;
+    case WHY_PARENT_NOT_ALLOWED: trace_not_allowed(t, f.rsc, contest.from); break;
+    case WHY_PARENT_BANNED:
         contest.to = NULL;
         trace_factor(t, scores_strongest(t->reader, pe_outer(f.rsc), contest), contest);
         break;
-    case NOTE_FAILURE: trace_failure_note(t, f.rsc, f.note); break;
-    case NOTE_MULTIPLE_ACTIVE: trace_multiple(t, f.rsc); break;
-    case NOTE_TICKET: trace_tickets(t, f.rsc); break;
-    case NOTE_INSTANCES: trace_instances(t, f.rsc); break;
-    case NOTE_CAPACITY: trace_capacity(t, f.rsc, n); break;
-    case NOTE_QUORUM: trace_quorum(t); break;
-    case NOTE_UNAVAILABLE: trace_node(t, n); break;
-    case NOTE_STICKINESS:
-        trace_end(t, ROOT_STICKINESS, "its resource-stickiness held %s on %s", name, n->name);
-        break;
-    case NOTE_UNMANAGED: trace_end(t, ROOT_STICKINESS, "%s was unmanaged on %s", name, n->name); break;
-    case NOTE_LOCK: trace_end(t, ROOT_SHUTDOWN, "shutdown-lock kept %s from %s", name, n->name); break;
-    case NOTE_EXCLUSIVE:
-        trace_end(t, ROOT_LOCATION, "resource-discovery=exclusive kept %s from %s", name, n->name);
-        break;
-    case NOTE_NODE_TYPE:
-        trace_end(t, ROOT_LOCATION, "%s was the wrong kind of node for %s", n->name, name);
-        break;
-    case NOTE_TO_BE_STOPPED: /* the note does not say why */
-    case NOTE_REMOTE_LOST: /* only of the what-if analysis */ break;
+    case WHY_MULTIPLE_ACTIVE: trace_multiple(t, f.rsc); break;
+    case WHY_TICKET:
+    case WHY_TICKET_STANDBY:
+    case WHY_TICKET_PROMOTION: trace_tickets(t, f.rsc); break;
+    case WHY_ORPHAN_INSTANCE:
+    case WHY_ENOUGH:
+    case WHY_ENOUGH_THERE: trace_instances(t, f.rsc); break;
+    case WHY_CAPACITY: trace_capacity(t, f.rsc, n); break;
+    case WHY_FREEZE: trace_quorum(t); break;
+    case WHY_UNAVAILABLE: trace_node(t, n); break;
+    default:
+        if (row->is_failure) {
+            trace_failure_note(t, f.rsc, f.note);
+        } else if (row->was != NULL) {
+            trace_cause(t, (struct clause){f.note->why, f.note->source, .rsc = f.rsc, .node = n});
+        }
     }
 }
 
@@ -227,14 +221,14 @@ static void trace_factor(struct trace *t, struct factor f, struct contest contes
 
 static const char *stickiness_text(const struct trace *t, const pe_rsc *r)
 {
-    return pe_printf(t->s, "resource-stickiness %s%s", trace_score(t, r->stickiness),
+    return pe_printf(t->s, "resource-stickiness %s%s", number_text(t->s, r->stickiness),
                      trace_meta_rule(t, r, "resource-stickiness"));
 }
 
 static void trace_tie(struct trace *t, const pe_rsc *r, struct contest contest, int score)
 {
-    trace_end(t, ROOT_BALANCE, "%s and %s had the same score (%s, with %s), and placement-strategy %s %s",
-              contest.from->name, contest.to->name, trace_score(t, score), stickiness_text(t, r),
+    trace_end(t, WHY_BALANCE, "%s and %s had the same score (%s, with %s), and placement-strategy %s %s",
+              contest.from->name, contest.to->name, number_text(t->s, score), stickiness_text(t, r),
               pe_option(t->s, "placement-strategy"),
               t->s->placement == PLACE_MINIMAL ? "then uses few nodes" : "then balances the load");
 }
@@ -262,14 +256,14 @@ void trace_not_placed(struct trace *t, const pe_rsc *r, const pe_node *n)
         trace_not_allowed(t, r, n);
     } else if (here->score < 0) {
         trace_say(t, "%s had a negative score on %s (%s)", name_of(t->s, r), n->name,
-                  trace_score(t, here->score));
+                  number_text(t->s, here->score));
         trace_factor(t, scores_strongest(t->reader, r, alone), alone);
     } else if (there != NULL && there->score == here->score) {
         trace_tie(t, r, contest, here->score);
         news_of_contest(t, r, contest);
     } else if (there != NULL && there->score > here->score) {
         trace_say(t, "%s had a higher score on %s (%s) than on %s (%s%s%s)", name_of(t->s, r),
-                  contest.to->name, trace_score(t, there->score), n->name, trace_score(t, here->score),
+                  contest.to->name, number_text(t->s, there->score), n->name, number_text(t->s, here->score),
                   pe_runs_on(r, n) ? ", with " : "", pe_runs_on(r, n) ? stickiness_text(t, r) : "");
         trace_factor(t, scores_strongest(t->reader, r, contest), contest);
         news_of_contest(t, r, contest);
@@ -317,11 +311,11 @@ void trace_not_promoted(struct trace *t, const pe_rsc *r, const pe_node *n)
     if (winner != NULL && winner->sort_index > instance->sort_index && rival->assigned != n) {
         contest.to = rival->assigned;
         trace_say(t, "%s ranked higher for promotion on %s (%s) than on %s (%s)", clone->id, contest.to->name,
-                  trace_score(t, winner->sort_index), n->name, trace_score(t, instance->sort_index));
+                  number_text(t->s, winner->sort_index), n->name, number_text(t->s, instance->sort_index));
         trace_factor(t, scores_of_promotion(t->reader, instance, winner, contest), contest);
         news_of_contest(t, r, contest);
     } else if (clone->clone->n_promoted >= clone->clone->promoted_max) {
-        trace_end(t, ROOT_INSTANCES, "%s had enough other instances for the promoted role (promoted-max %d)",
-                  clone->id, clone->clone->promoted_max);
+        trace_cause(t, (struct clause){WHY_ENOUGH_PROMOTED, .rsc = clone,
+                                       .value = number_text(t->s, clone->clone->promoted_max)});
     }
 }

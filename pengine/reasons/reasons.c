@@ -8,23 +8,14 @@
 #define MAX_WORK 5000000u
 #define MAX_BYTES (2u * 1024 * 1024)
 
-static const struct {
-    const char *name;
-    bool is_configured; /* a change of the configuration can bring it about */
-} roots[ROOTS] = {
-    [ROOT_UNKNOWN] = {"unknown", true},       [ROOT_FAILURE] = {"failure", false},
-    [ROOT_THRESHOLD] = {"threshold", false},  [ROOT_MULTIPLE] = {"multiple-active", false},
-    [ROOT_MIGRATION] = {"migration", false},  [ROOT_NODE] = {"node", false},
-    [ROOT_QUORUM] = {"quorum", false},        [ROOT_SHUTDOWN] = {"shutdown", false},
-    [ROOT_STANDBY] = {"standby", true},       [ROOT_DISABLED] = {"disabled", true},
-    [ROOT_DELETED] = {"deleted", true},       [ROOT_DEFINITION] = {"definition", true},
-    [ROOT_LOCATION] = {"location", true},     [ROOT_RULE] = {"rule", true},
-    [ROOT_HEALTH] = {"health", true},         [ROOT_COLOCATION] = {"colocation", true},
-    [ROOT_ORDER] = {"order", true},           [ROOT_PROMOTION_SCORE] = {"promotion-score", true},
-    [ROOT_TICKET] = {"ticket", true},         [ROOT_CAPACITY] = {"capacity", true},
-    [ROOT_STICKINESS] = {"stickiness", true}, [ROOT_BALANCE] = {"balance", true},
-    [ROOT_INSTANCES] = {"instances", true},
-};
+/* Whether a change of the configuration can bring it about. */
+static bool is_configured(enum pe_why root)
+{
+    static const char *const events[] = {"failure", "threshold", "multiple-active", "migration",
+                                         "node",    "quorum",    "shutdown",        NULL};
+
+    return !g_strv_contains(events, cause_row(root)->recorded);
+}
 
 /* Why a resource leaves a node, or its role there. Its texts are interned in struct departures. */
 struct reason {
@@ -33,7 +24,7 @@ struct reason {
     const char *source;          /* tells two causes of one kind apart */
     const char *follows;         /* the earlier member of its group that takes it along, or NULL */
     int transition;              /* in which it arose */
-    enum root root;
+    enum pe_why root;
     bool planned;
 };
 
@@ -176,7 +167,7 @@ static struct reason reason_from(struct trace *t, const pe_node *n, const char *
 
         g_string_append(g_string_truncate(t->text, end != NULL ? (gsize)(end - t->text->str) : 0), "...");
     }
-    if (roots[t->root].is_configured && news_of_configuration(t->compared)) {
+    if (is_configured(t->root) && news_of_configuration(t->compared)) {
         reason.after = t->compared->before->version;
         reason.version = t->compared->now->version;
     }
@@ -304,7 +295,7 @@ static xmlNode *decision_xml(const struct round *round)
         xml_set(xml, "resources", names->str);
         xml_set(xml, "node", reason->node);
         xml_set(xml, "plan", reason->plan);
-        xml_set(xml, "cause", roots[reason->root].name);
+        xml_set(xml, "cause", cause_row(reason->root)->recorded);
         xml_set(xml, "text", reason->text);
         xml_set(xml, "planned", reason->planned ? "true" : NULL);
         xml_set(xml, "follows", reason->follows);

@@ -20,6 +20,14 @@ void trace_say(struct trace *t, const char *format, ...)
     }
 }
 
+void trace_cause(struct trace *t, struct clause clause)
+{
+    const struct cause *row = cause_row(clause.why);
+
+    trace_end(t, clause.why, "%s", fill_in(t->s, row->was, &clause));
+    t->planned = t->planned || row->is_planned;
+}
+
 bool trace_may_step(struct trace *t)
 {
     return ++t->steps <= MAX_STEPS;
@@ -32,13 +40,6 @@ void trace_group(struct trace *t, const pe_rsc *member)
     }
     trace_say(t, "the later members of group %s depend on %s", name_of(t->s, member->parent),
               name_of(t->s, member));
-}
-
-const char *trace_score(const struct trace *t, int score)
-{
-    char room[16];
-
-    return pe_strdup(t->s, score_text(score, room));
 }
 
 const pe_rsc *trace_find(struct trace *t, const pe_rsc *r, primitive_test test, const void *arg)

@@ -7,33 +7,6 @@
 #include "pacemaker/common/text.h"
 #include "pengine/diagnosis/parts.h"
 
-enum root {
-    ROOT_UNKNOWN,
-    ROOT_FAILURE,
-    ROOT_THRESHOLD,
-    ROOT_MULTIPLE,
-    ROOT_MIGRATION,
-    ROOT_NODE,
-    ROOT_QUORUM,
-    ROOT_SHUTDOWN,
-    ROOT_STANDBY,
-    ROOT_DISABLED,
-    ROOT_DELETED,
-    ROOT_DEFINITION,
-    ROOT_LOCATION,
-    ROOT_RULE,
-    ROOT_HEALTH,
-    ROOT_COLOCATION,
-    ROOT_ORDER,
-    ROOT_PROMOTION_SCORE,
-    ROOT_TICKET,
-    ROOT_CAPACITY,
-    ROOT_STICKINESS,
-    ROOT_BALANCE,
-    ROOT_INSTANCES,
-    ROOTS
-};
-
 /* What is kept of one decision, to compare the next one with. */
 struct snapshot {
     char *version;           /* of the configuration; NULL: there was no decision */
@@ -56,7 +29,7 @@ struct trace {
     pe_sched *s;
     GString *text;
     const char *news; /* what has just changed in the status, or NULL */
-    enum root root;
+    enum pe_why root;
     const char *source;    /* the constraint at the root, or NULL */
     const pe_rsc *follows; /* the member of its group with which the chain begins, or NULL */
     size_t last_clause;    /* where it begins in the text */
@@ -67,12 +40,14 @@ struct trace {
 /* ---- trace.c ---- */
 
 void trace_say(struct trace *t, const char *format, ...) G_GNUC_PRINTF(2, 3);
+/* Says the clause in the past tense of its row, and makes it the root. */
+void trace_cause(struct trace *t, struct clause clause);
+/* The same with words that no row has. */
 #define trace_end(t, root_, ...) ((t)->root = (root_), trace_say((t), __VA_ARGS__))
 /* Counts a step to another resource. False: the chain is too long, or a circle. */
 bool trace_may_step(struct trace *t);
 /* Says that what follows `member` in its group depends on it. */
 void trace_group(struct trace *t, const pe_rsc *member);
-const char *trace_score(const struct trace *t, int score);
 /* The first primitive within r for which the test holds, or NULL. */
 typedef bool (*primitive_test)(const pe_rsc *primitive, const void *arg);
 const pe_rsc *trace_find(struct trace *t, const pe_rsc *r, primitive_test test, const void *arg);

@@ -181,17 +181,13 @@ static bool look(struct attempt *a, const pe_sched *s)
 /* The few kinds that the attribute "reason" has always had, by the causes that the diagnosis finds. */
 static const char *kind_of(const struct diagnosis_finding *f)
 {
-    static const char *const kinds[][2] = {
-        {"no-quorum", "no-quorum"},  {"cannot-fence", "no-fencing"},    {"no-fence-device", "no-fencing"},
-        {"unmanaged", "unmanaged"},  {"maintenance", "unmanaged"},      {"maintenance-mode", "unmanaged"},
-        {"colocation", "dependency"}, {"order", "dependency"},          {"capacity", "no-capacity"},
-        {"ticket", "ticket"},        {"ticket-standby", "ticket"},
-    };
+    static const char *const kinds[] = {"no-quorum",  "no-fencing",  "unmanaged",
+                                        "dependency", "no-capacity", "ticket"}; /* the first that occurs */
 
     for (size_t k = 0; k < G_N_ELEMENTS(kinds); k++) {
         for (size_t i = 0; i < f->n_causes; i++) {
-            if (strcmp(f->causes[i].code, kinds[k][0]) == 0) {
-                return kinds[k][1];
+            if (same_text(f->causes[i].loss, kinds[k])) {
+                return kinds[k];
             }
         }
     }

@@ -8,8 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
-#include "pengine/diagnosis/codes.h"
+#include "pengine/diagnosis/causes.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/simulate.h"
@@ -122,8 +123,12 @@ int main(int argc, char **argv)
     g_autofree char *text = NULL;
 
     if (argc == 2 && strcmp(argv[1], "--codes") == 0) {
-#define PRINT(name, code, subject) puts(code " " subject);
-        CAUSE_CODES(PRINT)
+        for (enum pe_why why = 0; why < WHY_COUNT; why++) {
+            const struct cause *row = cause_row(why);
+
+            printf("%s\t%s\t%s\t%s\t%s\n", text_or(row->code, ""), text_or(row->recorded, ""),
+                   text_or(row->loss, ""), text_or(row->is, ""), text_or(row->was, ""));
+        }
         return 0;
     }
     if (argc < 2 || !g_file_get_contents(argv[1], &text, NULL, NULL)) {

@@ -75,19 +75,32 @@ def known_faults_that_are_gone():
                 for check, seed in enumerate(KNOWN) if not one(seed, folder)[0][check]]
 
 
-def unlike_the_manual(table):
-    with open(tree.source("doc/protocol/agents-and-tools.md")) as f:
-        rows = re.findall(r"(?m)^\| ([a-z ]+) \| (.*) \|$",
-                          f.read().split("| subject | codes |")[1].split("\n\n")[0])
-    listed = {(code, subject) for subject, row in rows for code in re.findall(r"`([a-z-]+)`", row)}
-    return sorted(map(str, listed ^ set(table.items())))
+def unlike_the_manual(rows):
+    """The codes that only the table of causes has, or only their page."""
+    def listed(page, first, last, pattern):
+        with open(tree.source(page)) as f:
+            return set(re.findall(pattern, f.read().split(first)[1].split(last)[0].replace("\\-", "-")))
+
+    quoted = r"`([a-z-]+)`"
+    pages = (listed("doc/protocol/agents-and-tools.md", "| subject | codes |", "\n\n", quoted),
+             listed("doc/design/reasons.md", "| `cause` |", "\n", quoted),
+             listed("doc/man/crm_simulate.more", "of a service that stops: no\\-node,", "other. text",
+                    r"([a-z-]+)(?: \(.*\))?,"))
+    return [code for k, page in enumerate(pages)
+            for code in sorted(page ^ {row[k] for row in rows if row[k]})]
+
+
+def incomplete(rows):
+    """A wording needs the code that is printed with it, and names only the fields of a clause."""
+    return [text for code, recorded, _, present, past in rows
+            for text, its_code in ((present, code), (past, recorded))
+            if text and (not its_code or "{" in re.sub(r"{(rsc|node|source|value|detail)}", "", text))]
 
 
 def main():
     results = for_seeds(one, tap.sample(SEEDS, 40))
     codes = collections.Counter(c.get("code") for _, report in results for c in report.iter("cause"))
-    table = dict(line.split(" ", 1)
-                 for line in subprocess.check_output([PROBE, "--codes"], text=True).splitlines())
+    rows = [line.split("\t") for line in subprocess.check_output([PROBE, "--codes"], text=True).splitlines()]
     tap.note("%d findings; causes: %s" % (sum(len(report) for _, report in results), dict(codes)))
     checks = [(name, [text for found, _ in results for text in found[k]]) for k, name in enumerate(
         ("what is left stopped or unpromoted has a specific root cause",
@@ -95,7 +108,7 @@ def main():
          "what runs does not depend on the order of the status"))]
     # "unknown" stands for a gap in the diagnosis: a state that had it would be a fault to fix.
     # "node-lost" is only of the what-if analysis, and test_whatif.py has it.
-    missing = set(table) - set(codes) - set(rare_causes.STATES) - {"unknown", "node-lost"}
+    missing = {row[0] for row in rows} - set(codes) - set(rare_causes.STATES) - {"", "unknown", "node-lost"}
     if len(sys.argv) > 2 or len(results) < SEEDS:
         tap.note("only the full sample must have each code; these do not occur: " + " ".join(sorted(missing)))
         missing = ()
@@ -103,7 +116,8 @@ def main():
         tap.empty(name, problems[:40])
     tap.empty("each code occurs", sorted(missing) + list(rare_ones()))
     tap.empty("the known faults are still there", known_faults_that_are_gone())
-    tap.empty("the manual lists the codes of the table", unlike_the_manual(table))
+    tap.empty("the manual lists the codes of the table", unlike_the_manual(rows))
+    tap.empty("each row of the table is complete", incomplete(rows))
     return tap.finish()
 
 

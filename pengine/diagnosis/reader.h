@@ -1,7 +1,7 @@
-/* The reader of the scheduler's notes. It answers with structures, which the diagnosis and the reasons put
- * into their own words. Pure. */
-#ifndef PE_READER_H
-#define PE_READER_H
+/* The reader of the scheduler's notes. It answers with structures, which the diagnosis and the reasons
+ * turn into causes. Pure. */
+#ifndef PE_DIAGNOSIS_READER_H
+#define PE_DIAGNOSIS_READER_H
 
 #include <glib.h>
 
@@ -14,42 +14,7 @@ struct reader {
     GHashTable *orderings; /* outermost resource -> those that make it wait; made when needed */
 };
 
-/* ---- meanings.c ---- */
-
-/* A switch over these has no default, so the compiler asks for the words of a new one. */
-enum note_kind {
-    NOTE_LOCATION,
-    NOTE_PRIMARY,
-    NOTE_DEPENDENT,
-    NOTE_NO_PARTNER,
-    NOTE_STICKINESS,
-    NOTE_UNMANAGED,
-    NOTE_PROMOTION_SCORE,
-    NOTE_TO_BE_STOPPED,
-    NOTE_INSTANCES,
-    NOTE_QUORUM,
-    NOTE_LOCK,
-    NOTE_FAILURE,
-    NOTE_MULTIPLE_ACTIVE,
-    NOTE_EXCLUSIVE,
-    NOTE_NODE_TYPE,
-    NOTE_TICKET,
-    NOTE_CAPACITY,
-    NOTE_UNAVAILABLE,
-    NOTE_PARENT_NOT_ALLOWED,
-    NOTE_PARENT_BANNED,
-    NOTE_REMOTE_LOST,
-};
-
-struct note_meaning {
-    enum note_kind kind;
-    bool is_for_all_nodes; /* its cause has nothing to do with the note's node */
-    bool is_of_placement;  /* noted only while the resource is placed, which is after its primaries */
-};
-
-struct note_meaning meaning_of(const struct pe_note *note);
-
-/* ---- constraints.c ---- */
+/* ---- reader.c ---- */
 
 void reader_clear(struct reader *reader);
 bool is_within(const pe_rsc *r, const pe_rsc *ancestor); /* or is that itself */
@@ -58,7 +23,7 @@ const pe_ordering *ordering_between(struct reader *reader, const pe_rsc *first, 
 /* Adds the ids of all constraints that make `then` wait for `first`, unless they are there. */
 void add_ordering_ids(struct reader *reader, const pe_rsc *first, const pe_rsc *then, GPtrArray *ids);
 
-/* Behind a NOTE_LOCATION of r. Never NULL. */
+/* Behind a WHY_LOCATION of r. Never NULL. */
 const pe_location *location_of(const pe_sched *s, const pe_rsc *r, const struct pe_note *note);
 /* Whether the scheduler has made c from a node's health. Every other one has a constraint. */
 bool location_is_health(const pe_location *c);
@@ -104,7 +69,7 @@ struct factor scores_strongest(struct reader *reader, const pe_rsc *r, struct co
 struct factor scores_of_dependents(struct reader *reader, const pe_colocation *c, struct contest contest);
 struct factor scores_of_promotion(struct reader *reader, const pe_rsc *loser, const pe_rsc *winner,
                                   struct contest contest);
-/* The factor that gave a dependent the score which it has passed on in that NOTE_DEPENDENT. */
+/* The factor that gave a dependent the score which it has passed on in that WHY_DEPENDENT. */
 struct factor scores_behind(struct reader *reader, const struct pe_note *note);
 
 #endif

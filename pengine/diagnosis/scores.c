@@ -1,5 +1,7 @@
 /* Which of the noted contributions to the scores has decided between two nodes. */
-#include "pengine/reader/reader.h"
+#include "pengine/diagnosis/reader.h"
+
+#include "pengine/diagnosis/causes.h"
 
 const struct pe_note *scores_ban(struct reader *reader, const pe_rsc *r, const pe_node *n)
 {
@@ -93,7 +95,7 @@ struct factor scores_strongest(struct reader *reader, const pe_rsc *r, struct co
 /* A dependent is placed after its primary. What is noted then cannot have moved the primary. */
 static bool precedes_placement(const struct pe_note *note)
 {
-    return !meaning_of(note).is_of_placement;
+    return !cause_row(note->why)->is_of_placement;
 }
 
 static struct factor search_colocation(struct reader *reader, const pe_colocation *c, struct contest contest,

@@ -1,5 +1,5 @@
 /* The constraints behind notes and links, and the node attributes that they read. */
-#include "pengine/reader/reader.h"
+#include "pengine/diagnosis/reader.h"
 
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/must_hold.h"
