@@ -47,12 +47,24 @@ static bool holds(const pe_rsc *r, bool (*of_primitive)(const pe_rsc *))
     return all && r->children.n > 0;
 }
 
+#define NESTING_MAX 4u /* the scheduler nests no guests, but a damaged status may have one inside itself */
+
+static bool is_nested_too_deep(const pe_node *n, unsigned depth)
+{
+    bool is_so = depth > NESTING_MAX;
+
+    for (uint32_t i = 0; !is_so && pe_is_guest(n) && i < n->conn->container->running.n; i++) {
+        is_so = is_nested_too_deep(n->conn->container->running.v[i], depth + 1);
+    }
+    return is_so;
+}
+
 static const pe_node *first_clean(const struct pe_node_vec *nodes)
 {
     for (uint32_t i = 0; i < nodes->n; i++) {
         const pe_node *n = nodes->v[i];
 
-        if (pe_clean(n) && (!pe_is_guest(n) || serves(n->conn->container))) {
+        if (pe_clean(n) && (!pe_is_guest(n) || (!is_nested_too_deep(n, 0) && serves(n->conn->container)))) {
             return n;
         }
     }

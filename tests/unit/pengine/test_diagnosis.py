@@ -332,6 +332,11 @@ def second_lines():
     equal("notifications are no step, and no circle", second(text, "vip"),
           "vip is down: it waits for the promotion of db-clone (ordering db-clone-vip). db has no promotion "
           "score on a and b (its agent has not set the attribute master-db).")
+    machine = cibs.primitive("vm", meta={"remote-node": "guest"})
+    inside = cibs.node_state("guest", "guest", started("vm", 1), state={"remote_node": "true"})
+    text = cluster(["a"], machine, status=inside, running={"a": started("guest", 1, cibs.REMOTE)})
+    said = run(text, "crm_resource", "--why", "-r", "vm")
+    tap.report("a machine that is recorded inside itself gets an answer", said.startswith("Resource"), said)
     slow = failed("web", "start", 1, "Resource agent did not complete within 20s", status=2)
     text = cluster(["a"], dummy("web"), "", {"a": {"fail-count-web#start_0": "INFINITY"}},
                    running={"a": slow})
