@@ -17,11 +17,6 @@ FOR_PROGRAMMERS = "\n## For programmers\n"      # a last section, which may link
 INSIDE = re.compile(r"\]\([./]*(doc/)?(design|protocol)/")
 RELEASE = re.compile(r"\b(Quorate|[Rr]eleases?)( up to| before)? 0\.\d")
 UPGRADES = "doc/guide/migration.md"
-# Pages that still break a rule of form. No page enters this list.
-NOT_YET = {
-    "doc/advice.md",
-    "doc/diagnosis.md",
-}
 
 
 def read(path):
@@ -35,7 +30,7 @@ def has_long_cell(line):
 
 
 def places(pages, is_wrong):
-    return [f"{path}:{number}: {line[:80]}" for path, text in pages.items() if path not in NOT_YET
+    return [f"{path}:{number}: {line[:80]}" for path, text in pages.items()
             for number, line in enumerate(text.splitlines(), 1) if is_wrong(line)]
 
 
