@@ -35,6 +35,8 @@ def primitive(c):
 def group(c):
     c = c.run()
     assert c.node("spool") == c.node("mailer") and c.waits("mailer_start_0", "spool_start_0")
+    shared = c.edited("group", cibs.pairs("instance_attributes", "shared", {"fake": "inherited"}))
+    assert shared.run().given("mailer_start_0")["fake"] == "inherited"
     assert c.disabled("spool").run().waits("spool_stop_0", "mailer_stop_0")
 
 
@@ -44,6 +46,10 @@ def clone(c):
     first, second = c.nodes("store", "Unpromoted")
     c = c.attribute(first, "master-store", "5").attribute(second, "master-store", "10").run()
     assert c.nodes("store", "Promoted") == [second] and c.nodes("store", "Unpromoted") == [first]
+    moved = c.constrained(cibs.ban("store-clone", second, role="Promoted")).run()
+    assert moved.nodes("store", "Promoted") == [first] and moved.nodes("store", "Unpromoted") == [second]
+    needs = cibs.element("rsc_ticket", id="needs", ticket="shop", rsc="store-clone", rsc_role="Promoted")
+    assert c.constrained(needs).run().nodes("store", "Unpromoted") == [first, second]
 
 
 @example("resources: Templates")
@@ -111,6 +117,9 @@ def colocation(c):
     assert not started.waits("web_start_0", "db_start_0")
     assert not c.disabled("db").run().nodes("web") and c.disabled("web").run().nodes("db")
     assert c.edited("rsc_colocation", score=None).disabled("db").run().nodes("web")
+    banned = started.constrained(cibs.ban("web", "gamma", id="leave"))
+    assert banned.run().node("db") != "gamma"
+    assert banned.edited("rsc_colocation", influence="false").run().node("db") == "gamma"
     racks = c.edited("rsc_colocation", node_attribute="rack").attribute("alpha", "rack", "1")
     racks = racks.attribute("gamma", "rack", "1").constrained(*only_on("db", "alpha"))
     assert racks.constrained(cibs.ban("web", "alpha")).run().node("web") == "gamma"
@@ -134,6 +143,10 @@ def order_sets(c):
     assert not started.waits("web_start_0", "backup_start_0")
     assert not started.waits("backup_start_0", "web_start_0")
     assert c.edited("resource_set[2]", sequential=None).run().waits("backup_start_0", "web_start_0")
+    last = cibs.element("resource_set", cibs.element("resource_ref", id="bmc"), id="last")
+    longer = c.edited("rsc_order", last).disabled("web")
+    assert not longer.run().nodes("bmc")
+    assert longer.edited("resource_set[2]", require_all="false").run().nodes("bmc")
 
 
 @example("constraints: Sets in a colocation")
@@ -154,6 +167,8 @@ def attribute_rule(c):
     assert not c.attribute("alpha", "site", "west").run().nodes("web")
     assert c.attribute("gamma", "site", "East").run().node("web") == "gamma"
     assert c.edited("expression", operation="lt").run().nodes("web")
+    by_meta = c.edited("expression", value="home", value_source="meta").meta("web", home="west")
+    assert by_meta.attribute("gamma", "site", "west").run().node("web") == "gamma"
 
 
 @example("rules: Dates")
@@ -193,6 +208,7 @@ def default_rule(c):
 def standby(c):
     assert c.constrained(cibs.location("web", "alpha", "INFINITY")).run().node("web") != "alpha"
     assert c.edited("node[@uname='gamma']", score="10").run().node("web") == "gamma"
+    assert c.attribute("beta", "terminate", "true").run().fenced() == ["beta"]
 
 
 @example("nodes: Health")
@@ -223,6 +239,9 @@ def bundle(c):
         assert c.host(f"site-ip-{address}_start_0") == c.host(f"site-docker-{replica}_start_0")
         options = c.given(f"site-docker-{replica}_start_0")["run_opts"]
         assert f"-p {address}:80:80" in options and "-v /srv/site:/www:ro" in options
+    inside = c.edited("bundle", cibs.primitive("app")).run()
+    assert inside.given("site-0_start_0")["addr"] == "192.168.1.110"
+    assert inside.given("site-docker-0_start_0")["run_cmd"] == "/usr/sbin/pacemaker-remoted"
 
 
 @example("tickets: Tickets")
