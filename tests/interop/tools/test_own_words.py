@@ -158,7 +158,7 @@ def quorate_descriptions(answers):
         from_comments, source, 'corosync/engine/dist/* agents/alerts/* lrmd/*.service.in '
         'pacemaker/pacemakerd/default/* pacemaker/pacemakerd/*.logrotate pacemaker/pacemakerd/*.service.in '
         'tools/corosync/*.default tools/corosync/*.service.in tools/corosync/*.conf')
-    found['documents'] = files(from_markdown, source, 'doc/protocol/*.md')
+    found['documents'] = files(from_markdown, source, 'doc/protocol/*.md doc/reference/*.md')
     return found
 
 
