@@ -190,7 +190,7 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
         if (ends_in_incident && (follows_closely(list->last, outage) || is_to_return(outage))) {
             hand_over(outage, list->last);
         } else if (ends_in_incident) {
-            outage->ended_in = list->last;
+            outage->entry->disturbed = true; /* it was to last, but the fault may have delayed its end */
         }
         outage->since = MAX(event->at, spell_begin(last_spell(outage))); /* the event may be an old one */
         outage->to = event->node;
@@ -307,10 +307,6 @@ void list_add_outages_of_boot(incident_list_t *list, struct entry *e, long long 
 /* Of an outage of that entry, which is no incident. */
 static void join_to_faults(incident_list_t *list, unsigned entry, struct outage *outage)
 {
-    /* it was to last, but a fault may have delayed the start that has ended it */
-    if (outage->ended_in != NULL && !outage_is_disabled_at(list, outage, outage->ended_in->faults_end)) {
-        outage->entry->disturbed = true;
-    }
     for (unsigned i = entry - MIN(entry, RECENT); i < list->entries->len && i < entry + RECENT; i++) {
         struct entry *e = list->entries->pdata[i];
 

@@ -41,12 +41,11 @@ struct outage {
     struct outage *earlier; /* of another entry, and still open when this one began */
     const char *resource, *from, *to;
     bool promoted, open, deleted;
-    bool of_instances;            /* it ran on several nodes, so `from` and `to` make no move */
-    const struct entry *ended_in; /* an incident of which it is no part; or NULL */
-    bool prolonged;               /* it began with other activity, and lasted into this incident */
-    GArray *spells;               /* never empty */
-    long long since;              /* the beginning of the open spell, or else the end of the last */
-    const struct loss *loss;      /* of the last spell, unless a failure has confirmed that */
+    bool of_instances;       /* it ran on several nodes, so `from` and `to` make no move */
+    bool prolonged;          /* it began with other activity, and lasted into this incident */
+    GArray *spells;          /* never empty */
+    long long since;         /* the beginning of the open spell, or else the end of the last */
+    const struct loss *loss; /* of the last spell, unless a failure has confirmed that */
 
     /* list_finish_outages() */
     unsigned times;
@@ -158,8 +157,6 @@ void list_note_departure(struct entry *e, const struct event *event);
 bool entry_plans_return(const struct entry *e, const char *resource, const char *node);
 /* Whether an administrator had asked for the stop with which it last went down, and for no start. */
 bool outage_was_to_last(const struct outage *outage);
-/* Whether the resource was stopped by its target-role, and the configuration has not changed until then. */
-bool outage_is_disabled_at(const incident_list_t *list, const struct outage *outage, long long at);
 /* Before the events are grouped, because a reason follows its operation. */
 void list_mark_planned(incident_list_t *list);
 void list_join_found(incident_list_t *list);

@@ -72,28 +72,6 @@ bool outage_was_to_last(const struct outage *outage)
     return event != NULL && event->reason.planned && same_text(event->reason.plan, "stop");
 }
 
-bool outage_is_disabled_at(const incident_list_t *list, const struct outage *outage, long long at)
-{
-    const struct event *down = last_spell(outage)->down;
-    const struct event *event = g_hash_table_lookup(outage->entry->departures, down);
-    bool has_changes_since = false; /* the record drops old ones */
-
-    if (event == NULL || !same_text(event->reason.cause, "disabled") || at < down->at) {
-        return false;
-    }
-    for (unsigned i = 0; i < list->changes->len; i++) {
-        const struct event *change = list->changes->pdata[i];
-        bool is_newer = event->reason.version != NULL &&
-                        version_compare(text_or(change->change.version, ""), event->reason.version) > 0;
-
-        if ((change->at > down->at || is_newer) && change->at <= at) {
-            return false;
-        }
-        has_changes_since = has_changes_since || change->at <= down->at;
-    }
-    return has_changes_since;
-}
-
 /* Just after a join only the scheduler knows that the histories are up to date. */
 static void note_multiple(struct entry *e, const struct event *reason)
 {

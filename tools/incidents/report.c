@@ -12,7 +12,6 @@
 #define END_BYTES (1024L * 1024) /* of each series: the last thousand restarts or more */
 #define LINE_WORDS 25            /* a longer line is printed as steps */
 #define CLOCK_WIDTH 8            /* HH:MM:SS */
-#define WORTH_MAX 6
 
 static void print_more(output_t *out, const xmlNode *item, const char *name, const char *what)
 {
@@ -293,24 +292,29 @@ bool report_print_cause(output_t *out, const xmlNode *history, const char *node)
 }
 
 /* How much a line says about why the node went. */
-static int worth_of(const xmlNode *trouble, const char *node)
+enum worth { WORTH_NONE, WORTH_ASIDE, WORTH_LOSS, WORTH_FACT, WORTH_FINDING, WORTH_CAUSE, WORTH_FENCING };
+
+static enum worth worth_of(const xmlNode *trouble, const char *node)
 {
     static const char *const asides[] = {"link-up", "token-lost", "stack-started", "daemon-replaced", NULL};
     const char *kind = xml_get(trouble, "kind");
 
     if (is_fencing_of(trouble, node)) {
-        return WORTH_MAX;
+        return WORTH_FENCING;
     }
     if (g_strv_contains(asides, text_or(xml_get(trouble, "fact"), "")) || same_text(kind, "joined")) {
-        return 1;
+        return WORTH_ASIDE;
+    }
+    if (same_text(xml_get(trouble, "fact"), "link-down") && event_number(trouble, "count") > 1) {
+        return WORTH_CAUSE;
     }
     if (!same_name(xml_get(trouble, "node"), node)) {
-        return same_text(kind, "own") ? 3 : 0;
+        return same_text(kind, "own") ? WORTH_FACT : WORTH_NONE;
     }
     if (same_text(kind, "own") || same_text(kind, "seen") || same_text(kind, "hint")) {
-        return 3 + (same_text(kind, "hint") && xml_get(trouble, "fact") != NULL);
+        return same_text(kind, "hint") && xml_get(trouble, "fact") != NULL ? WORTH_FINDING : WORTH_FACT;
     }
-    return same_text(kind, "lost") || same_text(kind, "offline") ? 2 : 5;
+    return same_text(kind, "lost") || same_text(kind, "offline") ? WORTH_LOSS : WORTH_CAUSE;
 }
 
 /* The last line that a failed agent has printed, unless the text has it; or NULL. */
@@ -327,11 +331,11 @@ static GArray *best_lines(const xmlNode *entry, const char *node, int *room)
 {
     GArray *lines = g_array_new(FALSE, FALSE, sizeof(struct line));
 
-    for (int worth = WORTH_MAX; worth >= 0; worth--) {
+    for (int worth = WORTH_FENCING; worth >= WORTH_NONE; worth--) {
         xml_foreach(trouble, entry, "trouble") {
             int needed = 1 + (last_output(trouble) != NULL);
 
-            if (worth_of(trouble, node) == worth && needed <= *room) {
+            if ((int)worth_of(trouble, node) == worth && needed <= *room) {
                 struct line line = line_of(trouble);
 
                 g_array_append_val(lines, line);

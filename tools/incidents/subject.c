@@ -18,7 +18,8 @@ static bool is_about(const struct trouble *t, const struct incident_subject *sub
     if (subject->resources != NULL) {
         return has_resource(subject, t->resource);
     }
-    return same_name(t->node, subject->name) || same_name(t->fact.peer, subject->name);
+    return same_name(t->node, subject->name) ||
+           (trouble_is_flapping(t) && same_name(t->fact.peer, subject->name));
 }
 
 static struct share share_of(const struct entry *e, const struct incident_subject *subject)

@@ -88,6 +88,11 @@ bool trouble_is_self_fencing(const struct trouble *t)
     return t->kind == OWN_FACT && t->fact.kind == FACT_OWN_FENCING_ASKED;
 }
 
+bool trouble_is_flapping(const struct trouble *t)
+{
+    return t->kind == OWN_FACT && t->fact.kind == FACT_LINK_DOWN && t->count > 1;
+}
+
 bool trouble_is_own(const struct trouble *t)
 {
     return t->kind == OWN_FACT || t->kind == OWN_BOOT || t->kind == OWN_SUDDEN_BOOT ||

@@ -69,6 +69,8 @@ bool trouble_is_fenced(const struct trouble *t);
 bool trouble_is_departure(const struct trouble *t);
 /* This node's request for its own fencing. */
 bool trouble_is_self_fencing(const struct trouble *t);
+/* A link of this node that has gone down repeatedly. */
+bool trouble_is_flapping(const struct trouble *t);
 bool trouble_is_own(const struct trouble *t);
 
 /* ---- list_facts.c ---- */

@@ -273,11 +273,6 @@ void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_t
 
 /* ---- for a heading ---- */
 
-static bool is_flapping(const struct trouble *t)
-{
-    return t->kind == OWN_FACT && t->fact.kind == FACT_LINK_DOWN && t->count > 1;
-}
-
 /* Of one second, a fault comes before the fencing or the loss of quorum that it causes. 0: it is no cause. */
 static int weight_of(const struct trouble *t)
 {
@@ -289,7 +284,9 @@ static int weight_of(const struct trouble *t)
     case TROUBLE_NO_QUORUM:
     case OWN_SUDDEN_BOOT: return 1;
     case OWN_FACT:
-        return trouble_is_self_fencing(t) ? 2 : node_fact_is_fault(&t->fact) || is_flapping(t) ? 4 : 0;
+        return trouble_is_self_fencing(t)                               ? 2
+               : node_fact_is_fault(&t->fact) || trouble_is_flapping(t) ? 4
+                                                                        : 0;
     default: return 0;
     }
 }
@@ -303,7 +300,7 @@ static char *cause_text(const struct trouble *t)
 {
     const char *node = text_or(t->node, "this node");
 
-    if (is_flapping(t)) {
+    if (trouble_is_flapping(t)) {
         return g_strdup_printf("link %lld from %s to %s went down %u times", t->fact.number, node,
                                or_unknown(t->fact.peer), t->count);
     }
@@ -360,7 +357,7 @@ static char *joined_causes(const GPtrArray *troubles, const struct trouble *lead
     bool is_its_own = same_name(other->node, lead->node);
     bool led_to_it = rank_of_fate(lead) > 0 && other->at <= lead->at &&
                      (is_its_own || same_name(other->fact.peer, lead->node));
-    bool is_own_fact = led_to_it && other->kind == OWN_FACT && is_its_own && !is_flapping(other);
+    bool is_own_fact = led_to_it && other->kind == OWN_FACT && is_its_own && !trouble_is_flapping(other);
     g_autofree char *of_other = is_own_fact ? node_fact_words(&other->fact) : cause_text(other);
 
     return g_strdup_printf("%s%s%s", of_lead, led_to_it ? " after " : ", and ", of_other);

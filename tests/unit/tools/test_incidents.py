@@ -336,13 +336,11 @@ def unseen_events():
     def stops(at, node):
         return [db("done", at, node, 'task="stop"'), db("down", at, node)]
 
-    def outages(*lines, facts=()):
-        return told("*/service", record={**recorded(*lines), "facts-v8": "".join(f + "\n" for f in facts)})
+    def outages(*lines):
+        return told("*/service", record=recorded(*lines))
 
     lost = ['<lost at="1000" node="a"/>', db("down", 1000, "a", 'unnoticed="8"')]
     fenced = [*lost, '<fencing at="1001" asked="1000" node="a" action="off"/>']
-    fact = '<fact at="%d" kind="%s" node="b" peer="a"/>'
-    silence = fact % (1000, "peer-silent")
     equal("an outage whose end this node has not watched has no figure",
           [outages(*fenced, *end) for end in (['<gap at="1005" end="1020"/>', *runs(1010, "b")],
                                               [db("up", 1010, "b", 'seen-since="1010"')])],
@@ -360,20 +358,11 @@ def unseen_events():
     around = [*stops(990, "b"), *runs(992, "b"), slow, *crash, *stops(1080, "b"), *runs(1082, "b")]
     equal("activity does not go on around an incident", len(outages(*around)), 3)
 
-    def disabled(*changes):
-        record = recorded(*stops(900, "b"),
-                          db("reason", 900, "b", 'plan="stop" cause="disabled" planned="true" text="t" '
-                             'version="0.899"'),
-                          lost[0], fenced[-1], *runs(1010, "b"))
-        record["changes-v1"] = "".join('<change at="%d" version="0.%d"/>\n' % (at, at) for at in changes)
-        lines = told("activity", record={**record, "facts-v8": silence + "\n"})
-        return lines[0], lines[-1]
-
-    unsure = ("Activity", "db was down for 110 s and started again on b")
-    equal("a resource that was enabled only after a fault has had a planned outage",
-          disabled(899, 1009), ("Planned activity", "db was down for 110 s and started again on b"))
-    equal("but not if it may have been enabled before, or the changes of that time are not recorded",
-          [disabled(899, 990, 1009), disabled(899, 900, 1009), disabled(1009)], [unsure] * 3)
+    disabled = recorded(*stops(900, "b"), db("reason", 900, "b", 'plan="stop" planned="true" text="t"'),
+                        lost[0], fenced[-1], *runs(1010, "b"))
+    equal("an outage that ends within an incident is not called planned",
+          told("activity", record=disabled)[::2],
+          ["Activity", "db was down for 110 s and started again on b"])
 
 
 def reasons():
