@@ -226,7 +226,7 @@ static void measure_open(const incident_list_t *list, struct outage *outage)
         const struct loss *loss = e->losses->pdata[i];
         bool may_have_instance = outage->of_instances && !outage->promoted && loss->at <= spell->down->at;
 
-        if (loss == spell->loss || may_have_instance) {
+        if ((spell->loss != NULL && loss == spell->loss) || may_have_instance) {
             certain = MAX(certain, silenced_at(e, loss));
         }
     }

@@ -245,7 +245,7 @@ static void show_history(struct answer *a)
     }
     if (r->out->kind == OUTPUT_XML) {
         out_xml_copy(r->out, history);
-    } else if (r->rsc == NULL && r->o.args.verbosity == 0) {
+    } else if (r->rsc == NULL && r->node != NULL && r->o.args.verbosity == 0) {
         out_info(r->out, "What has happened (-V shows more):");
         report_print_departure(r->out, history, r->node->name, lines_left(a));
     } else if (r->rsc != NULL && a->has_failure_as_cause && r->o.args.verbosity == 0 &&
