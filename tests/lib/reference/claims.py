@@ -187,6 +187,16 @@ def recurring_rule(c):
     assert c.edited("date_spec", hours="22-5").run(at="2030-06-03 23:00:00").nodes("backup")
 
 
+@example("rules: Moving back at set times")
+def weekend_rule(c):
+    friday, saturday, monday = "2030-06-07 23:59:59", "2030-06-08 00:00:00", "2030-06-10 00:00:00"
+    away = c.run("--node-down", "alpha", at=friday)
+    back = away.run("--node-up", "alpha", at=friday)
+    assert back.node("web") == away.node("web") != "alpha"
+    home = back.run(at=saturday)
+    assert home.node("web") == home.run(at=monday).node("web") == "alpha"
+
+
 @example("rules: Rules in sets of values")
 def parameter_rule(c):
     for node, nic in ("gamma", "eth1"), ("beta", "eth0"):
