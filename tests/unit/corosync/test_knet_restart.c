@@ -1,11 +1,14 @@
 /*
  * A node that restarts twice before its peer has seen the link go down: its frames must not be taken for
  * duplicates of those of its short life before. Each life is a process with the knet transport on loopback.
+ * The peer is paused between two lives: a ping to the closed port would get an ICMP error, which no host
+ * without power sends, and libknet would take the link down.
  */
 #include "config.h"
 
 #include <arpa/inet.h>
 #include <qb/qbutil.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -32,6 +35,7 @@ static struct {
     struct net_node nodes[2];
     unsigned life, sent, received[LIVES];
     bool sending;
+    pid_t peer;
 } node;
 
 static void later(qb_loop_timer_dispatch_fn fn)
@@ -41,13 +45,13 @@ static void later(qb_loop_timer_dispatch_fn fn)
     qb_loop_timer_add(node.loop, QB_LOOP_MED, FRAME_INTERVAL_MS * QB_TIME_NS_IN_MSEC, NULL, fn, &timer);
 }
 
-/* The life ends as in a power cut. */
+/* At its end the life waits to be killed, as by a power cut. */
 static void send_next(void *data)
 {
     struct test_frame frame = {.life = (unsigned char)node.life};
 
     if (node.sent++ == FRAMES) {
-        _exit(0);
+        raise(SIGSTOP);
     }
     net_send_all(node.net, &frame, sizeof(frame));
     later(send_next);
@@ -72,6 +76,9 @@ static void on_frame(void *ctx, const void *bytes, size_t len, unsigned flags)
 
 static void on_ready(void *ctx)
 {
+    if (node.conf.nodeid == 2) {
+        kill(node.peer, SIGCONT);
+    }
 }
 
 static void on_log(void *ctx, bool knet, int priority, const char *text)
@@ -130,45 +137,68 @@ static void start(uint32_t nodeid)
     }
 }
 
-static void live_each_life(void)
+static int32_t report(int32_t number, void *data)
 {
-    int status = 0;
+    bool ok = node.received[1] > FRAMES / 2; /* the last few may still be on their way */
 
-    for (node.life = 0; node.life < LIVES && status == 0; node.life++) {
-        if (fork() == 0) {
-            start(2);
-            qb_loop_run(node.loop);
-        }
-        wait(&status);
-    }
-    _exit(status != 0);
+    printf("1..1\n%sok 1 - frames arrive after a second restart (%u, then %u of %u)\n", ok ? "" : "not ",
+           node.received[0], node.received[1], FRAMES);
+    fflush(stdout);
+    _exit(!ok);
 }
 
-static void wait_for_lives(void *data)
+static pid_t spawn(uint32_t nodeid)
 {
-    if (waitpid(-1, NULL, WNOHANG) == 0) {
-        later(wait_for_lives);
-    } else {
-        qb_loop_stop(node.loop);
+    pid_t pid = fork();
+
+    if (pid == 0) {
+        start(nodeid);
+        qb_loop_signal_add(node.loop, QB_LOOP_LOW, SIGTERM, NULL, report, NULL);
+        qb_loop_run(node.loop);
+        _exit(1);
     }
+    return pid;
+}
+
+/* False: it has ended instead, with *status. */
+static bool has_paused(pid_t pid, int *status)
+{
+    return waitpid(pid, status, WUNTRACED) == pid && WIFSTOPPED(*status);
+}
+
+static int result(int status)
+{
+    return WIFEXITED(status) ? WEXITSTATUS(status) : 1;
 }
 
 int main(void)
 {
-    bool ok;
+    int status = 0;
 
     configure((uint32_t)getpid());
-    if (fork() == 0) {
-        live_each_life();
+    node.peer = spawn(1);
+    for (node.life = 0; node.peer > 0 && node.life < LIVES; node.life++) {
+        pid_t life = spawn(2);
+
+        if (life < 0 || !has_paused(life, &status)) {
+            kill(node.peer, SIGKILL);
+            wait(NULL);
+            return life < 0 ? 1 : result(status);
+        }
+        kill(node.peer, SIGSTOP);
+        bool has_peer = has_paused(node.peer, &status);
+
+        kill(life, SIGKILL);
+        waitpid(life, NULL, 0);
+        if (!has_peer) {
+            return result(status);
+        }
     }
-    start(1);
-    later(wait_for_lives);
-    qb_loop_run(node.loop);
-    /* the last few may still be on their way */
-    ok = node.received[1] > FRAMES / 2;
-    printf("1..1\n%sok 1 - frames arrive after a second restart (%u, then %u of %u)\n", ok ? "" : "not ",
-           node.received[0], node.received[1], FRAMES);
-    net_free(node.net);
-    qb_loop_destroy(node.loop);
-    return !ok;
+    if (node.peer < 0) {
+        return 1;
+    }
+    kill(node.peer, SIGTERM);
+    kill(node.peer, SIGCONT);
+    waitpid(node.peer, &status, 0);
+    return result(status);
 }
