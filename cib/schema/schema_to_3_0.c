@@ -7,6 +7,7 @@
 #include <glib.h>
 
 #include "cib/schema/removed_options.h"
+#include "cib/schema/schema_to_4_0.h"
 
 #define NEW_ID "_2TO3_"
 
@@ -396,6 +397,38 @@ static void convert_resources(xmlNode *parent, unsigned depth)
     }
 }
 
+/* A set with "requires" is about to change or to go. Whoever shares it gets a copy, under upstream's ids. */
+static void unshare_requirements(xmlNode *configuration)
+{
+    g_autoptr(GHashTable) ids = schema_index_ids(configuration);
+    g_autoptr(GHashTable) copies = g_hash_table_new(NULL, NULL);
+
+    for (xmlNode *node = configuration; node != NULL; node = schema_walk(node, configuration)) {
+        const char *id = xml_get(node, "id-ref");
+        xmlNode *set = id != NULL ? g_hash_table_lookup(ids, id) : NULL;
+
+        if (set == NULL || !xml_is(set->parent, "op") || !xml_is(node, xml_name(set)) ||
+            xml_find(set, "nvpair", "name", "requires") == NULL) {
+            continue;
+        }
+        unsigned count = GPOINTER_TO_UINT(g_hash_table_lookup(copies, set)) + 1;
+
+        g_hash_table_insert(copies, set, GUINT_TO_POINTER(count));
+        xml_setf(node, "id", "_cibtr-2%s%.0u_%s", count > 1 ? "-" : "", count - 1, id);
+        xml_unset(node, "id-ref");
+        xml_set(node, "score", xml_get(set, "score"));
+        xml_foreach(child, set, NULL) {
+            xmlNode *copy = xml_add_copy(node, child);
+
+            for (xmlNode *part = copy; part != NULL; part = schema_walk(part, copy)) {
+                if (xml_id(part) != NULL) {
+                    xml_setf(part, "id", "_%s__%s", xml_id(node), xml_id(part));
+                }
+            }
+        }
+    }
+}
+
 void schema_to_3_0(xmlNode *cib)
 {
     xmlNode *configuration = xml_first(cib, "configuration");
@@ -403,6 +436,7 @@ void schema_to_3_0(xmlNode *cib)
     if (configuration == NULL) {
         return;
     }
+    unshare_requirements(configuration);
     convert_options(configuration);
     xml_foreach(node, xml_first(configuration, "nodes"), "node") {
         if (xml_get(node, "type") != NULL && strcmp(xml_get(node, "type"), "normal") == 0) {

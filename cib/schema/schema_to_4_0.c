@@ -301,12 +301,24 @@ static void warn_of_permissions(struct upgrade *u)
 {
     xml_foreach(role, xml_first(u->configuration, "acls"), "acl_role") {
         xml_foreach(permission, role, "acl_permission") {
-            if (xml_get(permission, "xpath") != NULL || has_value(permission, "object-type", "master")) {
+            if (xml_get(permission, "xpath") != NULL) {
                 upgrade_warn(u, "Check that acl_permission %s still matches what it should after the upgrade",
                              xml_id(permission));
             }
         }
     }
+}
+
+/* The former masters are the clones that convert_master() has marked. */
+static void follow_masters(xmlNode *permission)
+{
+    const char *attribute = xml_get(permission, "attribute");
+    g_autofree char *having = attribute != NULL ? g_strdup_printf("[@%s]", attribute) : g_strdup("");
+
+    upgrade_rename_attribute(permission, "object-type", "xpath");
+    xml_setf(permission, "xpath", "//clone[meta_attributes[starts-with(@id, '%s')]]%s",
+             SCHEMA_4_0_ID "promotable-legacy-", having);
+    xml_unset(permission, "attribute");
 }
 
 static void fix_permissions(struct upgrade *u)
@@ -323,7 +335,9 @@ static void fix_permissions(struct upgrade *u)
         xml_foreach(permission, role, "acl_permission") {
             const char *id = xml_get(permission, "reference");
 
-            if (id != NULL && !g_hash_table_contains(ids, id)) {
+            if (has_value(permission, "object-type", "master")) {
+                follow_masters(permission);
+            } else if (id != NULL && !g_hash_table_contains(ids, id)) {
                 upgrade_warn(u, "acl_permission %s now matches nothing: %s was dropped", xml_id(permission),
                              id);
                 upgrade_rename_attribute(permission, "reference", "xpath");

@@ -223,6 +223,50 @@ static void test_upgrade_to_4_0(void **state)
     assert_string_equal(repeated->str, warnings->str);
 }
 
+static unsigned count_of(xmlNode *cib, const char *path)
+{
+    xpath_result_t *found = xpath_eval(cib, path, NULL);
+    unsigned count = (unsigned)xpath_count(found);
+
+    xpath_free(found);
+    return count;
+}
+
+static void test_permission_follows_masters(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_with(
+        "pacemaker-3.9",
+        "<crm_config/><nodes/><resources><clone id='c'><primitive id='q' class='lsb' type='t'/></clone>"
+        "<master id='m'><primitive id='p' class='lsb' type='t'/></master></resources><constraints/><acls>"
+        "<acl_role id='r'><acl_permission id='d' kind='deny' object-type='master'/></acl_role></acls>");
+    int best = -1;
+
+    assert_int_equal(schema_upgrade(cib, "pacemaker-4.0", true, &best, count_report, NULL), 0);
+    const char *path = xml_get(xml_find_below(cib, "acl_permission", 4), "xpath");
+    g_autofree char *of_master = g_strdup_printf("%s[@id='m']", path);
+
+    assert_non_null(path);
+    assert_int_equal(count_of(cib, path), 1);
+    assert_int_equal(count_of(cib, of_master), 1);
+}
+
+static void test_shared_requirement_is_upgraded(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_with(
+        "pacemaker-2.10",
+        "<crm_config/><nodes/><resources><primitive id='a' class='lsb' type='t'><operations>"
+        "<op id='o' name='start' interval='0'><meta_attributes id='m'>"
+        "<nvpair id='r' name='requires' value='nothing'/></meta_attributes></op></operations></primitive>"
+        "<primitive id='b' class='lsb' type='t'><meta_attributes id-ref='m'/></primitive>"
+        "<primitive id='c' class='lsb' type='t'><operations><op id='p' name='start' interval='0'>"
+        "<meta_attributes id-ref='m'/></op></operations></primitive></resources><constraints/>");
+    int best = -1;
+
+    assert_int_equal(schema_upgrade(cib, NULL, true, &best, count_report, NULL), 0);
+    assert_string_equal(xml_get(cib, "validate-with"), "pacemaker-3.9");
+    assert_int_equal(count_of(cib, "//primitive/meta_attributes/*[@name='requires'][@value='nothing']"), 3);
+}
+
 static void test_failed_upgrade_to_4_0_changes_nothing(void **state)
 {
     static const char *const constraints[][2] = {
@@ -514,6 +558,8 @@ int main(void)
         cmocka_unit_test(test_upgrade_of_access_control),
         cmocka_unit_test(test_upgrade_to_3_0),
         cmocka_unit_test(test_upgrade_to_4_0),
+        cmocka_unit_test(test_permission_follows_masters),
+        cmocka_unit_test(test_shared_requirement_is_upgraded),
         cmocka_unit_test(test_failed_upgrade_to_4_0_changes_nothing),
         cmocka_unit_test(test_how_far_an_upgrade_goes),
         cmocka_unit_test(test_stylesheets_upgrade_alike),
