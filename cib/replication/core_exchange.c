@@ -496,12 +496,16 @@ bool exchange_take(cib_core_t *core, const xmlNode *message)
     return what != NULL;
 }
 
-/* A node that has just started has no status to give. True: the copy has got the one that is here. */
+/* A node that has just started has no status to give, and that of a node without quorum lacks the tickets
+ * which the others have been granted. True: the copy has got the status that is here. */
 static bool keep_status(const cib_core_t *core, xmlNode *message)
 {
     xmlNode *copy = (xmlNode *)cib_request_input(message);
+    const struct offer *own = exchange_offer(core, core->own_name), *winner = core->exchange.verdict.winner;
+    bool outranks =
+        own != NULL && own->had_quorum && !winner->had_quorum && stamp_order_statuses(own, winner) > 0;
 
-    if (copy == NULL || !has_status(core) || core->exchange.verdict.winner->has_status) {
+    if (copy == NULL || !has_status(core) || (winner->has_status && !outranks)) {
         return false;
     }
     xml_free(xml_first(copy, "status"));

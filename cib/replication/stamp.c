@@ -337,7 +337,7 @@ static bool same_configuration(const struct offer *a, const struct offer *b)
            a->version.epoch == b->version.epoch;
 }
 
-static int order_statuses(const struct offer *a, const struct offer *b)
+int stamp_order_statuses(const struct offer *a, const struct offer *b)
 {
     if (a->has_status != b->has_status) {
         return ORDER(a->has_status, b->has_status);
@@ -345,7 +345,14 @@ static int order_statuses(const struct offer *a, const struct offer *b)
     if (a->stamp.promise.number != b->stamp.promise.number) {
         return ORDER(a->stamp.promise.number, b->stamp.promise.number);
     }
-    return a->had_quorum != b->had_quorum ? ORDER(a->had_quorum, b->had_quorum) : order_versions(a, b);
+    return ORDER(a->had_quorum, b->had_quorum);
+}
+
+static int order_statuses(const struct offer *a, const struct offer *b)
+{
+    int order = stamp_order_statuses(a, b);
+
+    return order != 0 ? order : order_versions(a, b);
 }
 
 static const struct offer *best_status(const struct meeting *m, const struct offer *chosen)

@@ -83,6 +83,8 @@ struct verdict {
 
 /* The order of the offers makes no difference. count is at least 1. */
 void stamp_decide(const struct offer *offers, size_t count, struct verdict *verdict);
+/* Above 0 if a has the better status: it has one, it was in the later majority, its DC had quorum. */
+int stamp_order_statuses(const struct offer *a, const struct offer *b);
 /* A manager that has the winner's copy enters the term. */
 void stamp_enter_term(struct stamp *stamp, const struct verdict *verdict);
 

@@ -636,6 +636,23 @@ static void the_status_of_the_majority_stays(void **state)
     expect_equal_copies();
 }
 
+/* As when it has entered its new name or id. */
+static void the_status_of_the_majority_stays_if_a_lone_node_has_the_higher_epoch(void **state)
+{
+    cluster_of("123", 2);
+    form("12");
+    create(0, "status", "ticket");
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    deliver();
+    form("3");
+    create(2, "status", "own");
+    change("3", "entry");
+    form("123");
+    assert_non_null(find(0, "resources", "entry"));
+    assert_non_null(find(2, "status", "ticket"));
+    expect_equal_copies();
+}
+
 static void an_overtaken_copy_is_not_repeated_among_equals(void **state)
 {
     cluster_of("123", 2);
@@ -1205,6 +1222,7 @@ int main(void)
         terms_test(a_newcomer_gets_the_copy_and_what_overtakes_it),
         terms_test(a_newcomer_brings_its_configuration_and_the_status_stays),
         terms_test(the_status_of_the_majority_stays),
+        terms_test(the_status_of_the_majority_stays_if_a_lone_node_has_the_higher_epoch),
         terms_test(an_overtaken_copy_is_not_repeated_among_equals),
         terms_test(a_copy_that_does_not_come_is_asked_for_again),
         terms_test(an_acknowledged_change_beats_a_higher_epoch),
