@@ -95,6 +95,7 @@ static void set_queue_limit(ipc_client_t *ipc)
 {
     unsigned long limit = based.ipc_limit != NULL ? strtoul(based.ipc_limit, NULL, 10) : 0;
 
+    ipc->stays_while_reading = is_daemon(ipc);
     if (limit > 0 && limit <= G_MAXINT && is_daemon(ipc)) {
         ipc->queue_limit = (unsigned)limit;
     }

@@ -27,6 +27,7 @@ enum option_flag {
     OPTION_DEPRECATED_IN_LIST = 1 << 5,
     OPTION_NO_DEFAULT_IN_LIST = 1 << 6,
     OPTION_DEFAULT_UNUSED = 1 << 7, /* metadata and lists have upstream's default, but nothing applies it */
+    OPTION_DEPRECATED_IN_XML = 1 << 8, /* since Pacemaker 3.0.2; the text still has it with the others */
 };
 
 /* It also describes the meta-attributes of resources and the parameters of fence devices. */

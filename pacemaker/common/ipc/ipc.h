@@ -29,6 +29,7 @@ typedef struct ipc_client {
     bool privileged;            /* root or the daemon user */
     bool proxied;               /* set once a request carried IPC_FLAG_PROXIED: responses become events */
     unsigned queue_limit;       /* daemon may set: events that may wait before eviction (0 = default 500) */
+    bool stays_while_reading;   /* daemon may set: not evicted even then, if it has read some of them */
     ipc_server_t *server;
     void *data;                 /* daemon's own; freed by the daemon in closed() */
     struct ipc_client_private *priv;

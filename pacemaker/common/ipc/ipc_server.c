@@ -51,6 +51,7 @@ struct ipc_client_private {
     guint drain_timer;              /* between two flushes, which also judge the backlog */
     unsigned drain_pause_ms;
     unsigned backlog;               /* events left over by the last flush */
+    bool has_read;                  /* since then */
     bool knows_large;               /* can fetch what does not fit into a message */
     bool takes_event_parts;         /* and need not fetch an event */
     struct ipc_texts texts;
@@ -495,7 +496,7 @@ static void check_backlog(ipc_client_t *client)
     const char *name = client->name != NULL ? client->name : client->id;
 
     if (left > limit) {
-        if (priv->backlog <= 1 || left < priv->backlog) {
+        if (priv->backlog <= 1 || left < priv->backlog || (client->stays_while_reading && priv->has_read)) {
             log_warn("Client %s with process ID %d has a backlog of %u messages | %p", name, (int)client->pid,
                      left, (void *)client);
         } else {
@@ -510,6 +511,7 @@ static void check_backlog(ipc_client_t *client)
         }
     }
     priv->backlog = left;
+    priv->has_read = false;
     priv->flush_timer = g_timeout_add(left < 5 ? 1000 + 100 * left : 1500, flush_timer_expired, client);
 }
 
@@ -618,6 +620,7 @@ static bool send_queued(ipc_client_t *client)
         priv->backlog = 0;
         g_clear_handle_id(&priv->flush_timer, g_source_remove);
     }
+    priv->has_read = priv->has_read || sent > 0;
     return sent > 0;
 }
 

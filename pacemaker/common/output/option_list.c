@@ -79,7 +79,7 @@ static void add_parameter(xmlNode *parameters, const struct cluster_option *opti
     if (is_former_name(option)) { /* crmsh learns from this which names belong together */
         xml_set(xml_add(xml_add(parameter, "deprecated"), "replaced-with"), "name",
                 cluster_option_find(option->name)->name);
-    } else if (is_deprecated(option)) {
+    } else if (is_deprecated(option) || (option->flags & OPTION_DEPRECATED_IN_XML) != 0) {
         xml_add(parameter, "deprecated");
     }
     add_descriptions(parameter, option->short_desc, option->long_desc);

@@ -284,6 +284,15 @@ def list_cases():
                     "stop-orphan-resources": "stop-removed-resources"})
     yield "the list of options names the replacements of 3.0.2", {NEW: {}, QUORATE: renamed}, replacements
 
+    def given_up(stack):
+        output = stack.run("", "crm_attribute", "--list-options=cluster", "--output-as=xml")[1]
+        return {option.get("name") for option in ET.fromstring(output).findall(".//parameter[deprecated]")
+                if option.find("deprecated/replaced-with") is None} - {"remove-after-stop"}
+
+    marked = {"concurrent-fencing", "cluster-ipc-limit", "enable-startup-probes", "stop-removed-resources",
+              "cancel-removed-actions"}
+    yield "it marks what 3.0.2 deprecates", {NEW: {"concurrent-fencing"}, QUORATE: marked}, given_up
+
 
 def main():
     groups = (option_cases, score_cases, node_cases, rule_cases, date_cases, reading_cases, switch_cases,

@@ -83,6 +83,7 @@ static void request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *
     }
     requests++;
     if (xml_get_int(msg, "flood", &count) == 0) {
+        client->stays_while_reading = xml_get_true(msg, "daemon");
         flood(client, (unsigned)count);
     }
     if (xml_get_true(msg, "silent")) {
@@ -530,6 +531,23 @@ static void test_eviction(void **state)
     ipc_disconnect(other);
 }
 
+/* Its backlog grows at every look of the server, which comes each 1.5 s. */
+static void test_daemon_that_reads_stays(void **state)
+{
+    ipc_conn_t *conn = open_conn();
+    XML_AUTO xmlNode *many = xml_parse("<x flood='1500' daemon='true'/>", NULL);
+    xmlNode *reply = NULL;
+
+    for (unsigned i = 0; i < 8; i++) {
+        assert_int_equal(ipc_call(conn, many, 0, PATIENCE_MS, &reply), 0);
+        xml_free(reply);
+        assert_int_equal(ipc_conn_dispatch(conn), 0);
+        g_usleep(300000);
+    }
+    assert_int_equal(closed, 0);
+    ipc_disconnect(conn);
+}
+
 /* A raw libqb client sends rubbish: it is answered or ignored, and the server lives. */
 static void test_rubbish(void **state)
 {
@@ -630,7 +648,7 @@ int main(void)
         TEST(test_rubbish),       TEST(test_find_and_count), TEST(test_served_already),
         TEST(test_larger_than_the_buffer), TEST(test_large_for_others),
         TEST(test_parts), TEST(test_missing_part), cmocka_unit_test(test_limit_of_parts),
-        TEST(test_late_answer_to_a_probe), TEST(test_busy_server),
+        TEST(test_late_answer_to_a_probe), TEST(test_busy_server), TEST(test_daemon_that_reads_stays),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,9 +1,11 @@
 # One line for each option of --list-options, text or XML, without its descriptions. Left out are the options
-# that Pacemaker 3.0.0 does not have, the marks on the names that they replace, and the default of
+# that Pacemaker 3.0.0 does not have, the marks that came with them, and the default of
 # concurrent-fencing.
 function flush() {
     if (name == "concurrent-fencing")
         sub(/default[=:] ?"[a-z]*"/, "", facts)
+    if (name ~ /^(enable-startup-probes|cluster-ipc-limit)$/)
+        sub(/ *<deprecated\/>/, "", facts)
     if (name != "" && name !~ "^" ENVIRON["UNKNOWN_OPTIONS"] "$")
         print group name facts
     name = facts = ""
