@@ -24,7 +24,7 @@ LAB_TESTS += tests/lab/test_fault_matrix.py tests/lab/test_guide_sbd.py \
 	tests/lab/test_refresh.py tests/lab/test_ipmi.py tests/lab/test_full_disks.py tests/lab/test_pause_matrix.py
 LONG_LAB_TESTS += tests/lab/test_systemd_habits.py tests/lab/test_systemd_servers.py tests/lab/test_operations.py
 LONG_LAB_TESTS += tests/lab/test_waiting.py tests/lab/test_systemd_pauses.py tests/lab/test_hung_daemons.py
-LONG_LAB_TESTS += tests/lab/test_lasting_faults.py tests/lab/test_daemon_habits.py
+LONG_LAB_TESTS += tests/lab/test_lasting_faults.py tests/lab/test_daemon_habits.py tests/lab/test_node_entries.py
 LONG_LAB_TESTS += tests/lab/test_shared_faults.py tests/lab/test_starting_fencer.py
 LONG_LAB_TESTS += tests/lab/test_remote_certificates.py tests/lab/test_shell_commands13.py \
 	tests/lab/test_postgres.py tests/lab/test_guide_qdevice.py tests/lab/test_watchdog.py \

@@ -47,21 +47,9 @@ static void note_own_values(attrd_t *a, const xmlNode *patch)
     }
 }
 
-static bool reaches_attributes(const xmlNode *patch)
-{
-    xml_foreach(change, patch, "change") {
-        const char *path = text_or(xml_get(change, "path"), "");
-
-        if (g_str_has_prefix(path, "/cib/status") || g_str_has_prefix(path, "/cib/configuration/nodes")) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* A replacement of the CIB or of its status may be a saved copy, so its values are not remembered. After
  * other edits from outside the writer writes all values again, as in Pacemaker 3.0: the edit may have
- * deleted one that a service needs (test_edit_from_outside). A replacement has a notification of its own. */
+ * deleted one that a service needs (test_edit_from_outside). */
 void attrd_cib_changed(attrd_t *a, const xmlNode *notification, const xmlNode *patch)
 {
     const char *client = xml_get(notification, "cib_clientname");
@@ -72,7 +60,7 @@ void attrd_cib_changed(attrd_t *a, const xmlNode *notification, const xmlNode *p
     if (!cib_is_daemon_name(client) && !may_be_old) {
         note_own_values(a, patch);
     }
-    if (!cib_is_trusted_name(client) && !replaced && reaches_attributes(patch)) {
+    if (cib_edit_needs_repair(notification, patch)) {
         attrd_cib_replaced(a);
     }
 }

@@ -103,6 +103,17 @@ static void process_joined(const struct group_view *view, const struct cpg_addre
     }
 }
 
+/* crm_node --remove makes the daemons forget a node. If its corosync stays, no new ring tells of it again. */
+static void recall_member(const struct group_view *view, const struct cpg_address *who)
+{
+    peer_t *peer = peers_find(view->peers, who->nodeid, NULL);
+
+    if (who->reason == CPG_REASON_JOIN && peer != NULL && peer->state == PEER_UNKNOWN && !peer->configured &&
+        who->nodeid != view->own_id) {
+        peers_set_state(view->peers, peer, PEER_MEMBER, 0, view->now);
+    }
+}
+
 bool group_view_change(const struct group_view *view, const struct cpg_address *members, size_t member_count,
                        const struct cpg_address *left, size_t left_count, const struct cpg_address *joined,
                        size_t joined_count)
@@ -115,6 +126,9 @@ bool group_view_change(const struct group_view *view, const struct cpg_address *
     }
     for (size_t i = 0; i < member_count; i++) {
         process_present(view, &members[i]);
+    }
+    for (size_t i = 0; i < joined_count; i++) {
+        recall_member(view, &joined[i]);
     }
     if (node_in(members, member_count, view->own_id)) {
         return true;

@@ -256,7 +256,7 @@ peer_t *peers_get_remote(peers_t *peers, const char *name)
     if (name == NULL) {
         return NULL;
     }
-    if (cluster != NULL && cluster->uuid == NULL) {
+    if (cluster != NULL && cluster->id == 0) {
         /* it was taken for a cluster node before anything but the name was known */
         remove_peer(peers, &peers->cluster, cluster);
     }

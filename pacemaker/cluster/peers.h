@@ -19,7 +19,7 @@ typedef struct peer {
     bool remote;
     bool configured;             /* in corosync's node list */
     uint32_t processes;          /* PEER_PROC_* */
-    bool wants_down;             /* it is expected down because it asked for it: its services may still run */
+    bool wants_down;             /* it has asked to shut down: its services may still run */
     bool met;                    /* its process was in our group, now or earlier */
     bool went_dark;              /* ... until its node was lost */
     bool was_away;               /* its node was no member, since its process last joined */

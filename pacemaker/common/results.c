@@ -233,6 +233,7 @@ static const struct code exit_codes[] = {
     {CRM_EX_NOT_YET_IN_EFFECT, "CRM_EX_NOT_YET_IN_EFFECT", "Requested item is not yet in effect"},
     {CRM_EX_INDETERMINATE, "CRM_EX_INDETERMINATE", "Could not determine status"},
     {CRM_EX_UNSATISFIED, "CRM_EX_UNSATISFIED", "Not applicable under current conditions"},
+    {CRM_EX_NO_DC, "CRM_EX_NO_DC", "No DC has been elected"},
     {CRM_EX_TIMEOUT, "CRM_EX_TIMEOUT", "Timeout occurred"},
     {CRM_EX_DEGRADED, "CRM_EX_DEGRADED", "Service is active but might fail soon"},
     {CRM_EX_DEGRADED_PROMOTED, "CRM_EX_DEGRADED_PROMOTED", "Service is promoted but might fail soon"},

@@ -201,6 +201,8 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg);   /* msg
 /* The output of a query may be taken out of the message that it is a part of. */
 void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output);
 void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset);
+/* Before crmd_cib_diff(), with the whole notification of a successful change. */
+void crmd_cib_edited(crmd_t *c, const xmlNode *notification, const xmlNode *patchset);
 void crmd_cib_replaced(crmd_t *c, int change_section); /* -1 = not told */
 void crmd_cib_lost(crmd_t *c);
 

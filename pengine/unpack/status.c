@@ -190,7 +190,12 @@ static pe_node *state_node(pe_sched *s, xmlNode *state)
         return NULL;
     }
     n = pe_node_by_id(s, id);
-    return n != NULL || name == NULL ? n : pe_node_by_name(s, name);
+    if (n != NULL || name == NULL) {
+        return n;
+    }
+    n = pe_node_by_name(s, name);
+    /* A state that is left from a former id must not hide the node's own. */
+    return n != NULL && xml_find(state->parent, "node_state", "id", n->id) == NULL ? n : NULL;
 }
 
 /* A node may enter the membership before its name is known; histories refer to nodes by name. */

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 #include "pacemaker/common/config/cluster_options.h"
+#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
@@ -23,7 +24,8 @@ struct member {
 };
 
 struct cluster {
-    const xmlNode *cib, *options;
+    const xmlNode *cib;
+    GHashTable *options; /* by name, as they are in force now */
     struct member dc, oldest;
     /* A member of the other spelling than the DC's. One with Quorate's feature set may know both. */
     struct member other_spelling;
@@ -49,6 +51,20 @@ static const char *pair_value(const void *parent, const char *name)
     return NULL;
 }
 
+static const char *option_value(const void *options, const char *name)
+{
+    return g_hash_table_lookup((GHashTable *)options, name);
+}
+
+static GHashTable *read_options(const xmlNode *cib)
+{
+    GHashTable *options = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+
+    cluster_options_unpack(xml_first(xml_first(cib, "configuration"), "crm_config"),
+                           &(struct rule_context){.now = local_time_now()}, &(struct nvset_sink){nvset_put, options});
+    return options;
+}
+
 static struct member member_of(const xmlNode *state)
 {
     const char *name = xml_get(state, "uname");
@@ -62,7 +78,7 @@ static struct cluster read_cluster(const xmlNode *cib)
     const xmlNode *status = xml_first(cib, "status");
     const char *dc_id = xml_get(cib, "dc-uuid");
     const xmlNode *dc = dc_id != NULL ? xml_find(status, "node_state", "id", dc_id) : NULL;
-    struct cluster c = {.cib = cib, .options = xml_first(xml_first(cib, "configuration"), "crm_config")};
+    struct cluster c = {.cib = cib, .options = read_options(cib)};
 
     if (dc != NULL) {
         c.dc = member_of(dc);
@@ -115,7 +131,7 @@ static void check_dc(const struct cluster *c)
             printf("\tPacemaker 2.1.5 and Quorate up to release 0.2 cannot join under this DC\n");
         }
         if (generation_has(set, TRAIT_NODE_STATE_TIMES) &&
-            bool_parse(pair_value(c->options, "have-watchdog")) == 1) {
+            bool_parse(option_value(c->options, "have-watchdog")) == 1) {
             printf("note\tsbd: that of Debian 12 takes its node for offline under this DC\n");
         }
     }
@@ -191,9 +207,9 @@ static void check_spelling(const struct cluster *c)
 /* Lists the options on which a node of that feature set would not act as Quorate does. */
 static void find_unknown_options(const struct cluster *c, const char *feature_set, GString *list)
 {
-    const struct option_source source = {pair_value, c->options, cib_has_3_0_meaning(c->cib)};
-    const char *pending = pair_value(c->options, "node-pending-timeout");
-    const char *policy = pair_value(c->options, "no-quorum-policy");
+    const struct option_source source = {option_value, c->options, cib_has_3_0_meaning(c->cib)};
+    const char *pending = option_value(c->options, "node-pending-timeout");
+    const char *policy = option_value(c->options, "no-quorum-policy");
     bool valid = false;
 
     if (!generation_has(feature_set, TRAIT_NODE_STATE_TIMES) && pending != NULL &&
@@ -234,7 +250,7 @@ static void check_options(const struct cluster *c)
     }
     /* Releases with and without this option have the same feature set. */
     if (!generation_has(set, TRAIT_FENCING_NAMES) &&
-        pair_value(c->options, "fence-remote-without-quorum") != NULL) {
+        option_value(c->options, "fence-remote-without-quorum") != NULL) {
         printf("note\toptions: Pacemaker before 2.1.10, and 3.0.0, ignore fence-remote-without-quorum\n");
     }
 }
@@ -311,6 +327,7 @@ int main(int argc, char **argv)
         check_schema(&c);
         check_spelling(&c);
         check_options(&c);
+        g_hash_table_destroy(c.options);
     }
     check_certificates(&c);
     return CRM_EX_OK;

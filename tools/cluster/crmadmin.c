@@ -17,6 +17,7 @@
 #include "tools/cluster/controller_client.h"
 #include "pacemaker/common/daemon/local_time.h"
 
+#define LOCAL_ANSWER_MS 2000 /* a controller that is slower leaves the status at that of a timeout */
 #define FORMATS "text,xml"
 
 enum command { NO_COMMAND, STATUS, PACEMAKERD, DC, NODES };
@@ -202,6 +203,22 @@ static int ask(const char *service, const char *system, const char *node, void (
     return rc;
 }
 
+/* After the wait for a DC has been in vain: is there none, or does it only not answer? */
+static bool lacks_dc(void)
+{
+    XML_AUTO xmlNode *request = NULL, *answer = NULL;
+    int rc = 0;
+    controller_client_t *client = controller_open(SYS_CRMD, "crmadmin", out, &rc);
+
+    if (client == NULL) {
+        return false;
+    }
+    request = controller_new_request(client, "node-info", SYS_CRMD, NULL);
+    controller_call(client, request, LOCAL_ANSWER_MS, &answer);
+    controller_close(client);
+    return g_strcmp0(xml_get(message_data(answer), "has-dc"), "false") == 0;
+}
+
 /* ---- nodes ---- */
 
 /* Of several types given, remote is always one, as in the reference. */
@@ -307,6 +324,10 @@ static crm_exit_t run(GOptionContext *context)
             break;
         case DC:
             rc = ask(SYS_CRMD, SYS_DC, NULL, show_dc);
+            if (rc == -ETIMEDOUT && lacks_dc()) {
+                out_err(out, "error: The DC is not yet elected");
+                return CRM_EX_NO_DC;
+            }
             break;
         case NODES:
             rc = list_nodes();

@@ -4,6 +4,7 @@
 
 #include <glib.h>
 #include <stdbool.h>
+#include "pacemaker/common/xml/xml.h"
 
 /* One of the cluster's own daemons. */
 static inline bool cib_is_daemon_name(const char *name)
@@ -38,6 +39,26 @@ static inline bool cib_is_trusted_name(const char *name)
     };
 
     return cib_is_daemon_name(name) || (name != NULL && g_strv_contains(commands, name));
+}
+
+/* Whether a notification of a change tells of such an edit. A replacement has a notification of its own. */
+static inline bool cib_edit_needs_repair(const xmlNode *notification, const xmlNode *patch)
+{
+    const char *op = xml_get(notification, "cib_op");
+
+    if (cib_is_trusted_name(xml_get(notification, "cib_clientname")) || g_strcmp0(op, "cib_replace") == 0 ||
+        g_strcmp0(op, "cib_erase") == 0) {
+        return false;
+    }
+    xml_foreach(change, patch, "change") {
+        const char *path = xml_get(change, "path");
+
+        if (path != NULL &&
+            (g_str_has_prefix(path, "/cib/status") || g_str_has_prefix(path, "/cib/configuration/nodes"))) {
+            return true;
+        }
+    }
+    return false;
 }
 
 #endif

@@ -30,6 +30,9 @@ static void on_diff(cib_t *cib, const char *event, xmlNode *msg, void *arg)
 
     (void)cib;
     (void)event;
+    if (rc >= 0) {
+        crmd_cib_edited(shell->core, msg, patch);
+    }
     crmd_cib_diff(shell->core, rc, patch);
 }
 

@@ -1,4 +1,5 @@
 /* Replies and notifications of the CIB manager, and which parts they concern. */
+#include "pacemaker/common/config/cib_clients.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 
 void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output)
@@ -17,6 +18,22 @@ void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output)
     c->ops.wake_fsa(c->arg);
 }
 
+/* A running node may have lost its entry or its history. No decision comes before all have joined again. */
+static void repair_nodes_and_status(struct crmd *c)
+{
+    write_node_states(c, UPDATE_ALL, __func__);
+    FSA_INTERNAL(c, I_ELECTION);
+}
+
+void crmd_cib_edited(crmd_t *c, const xmlNode *notification, const xmlNode *patchset)
+{
+    if (!c->stopped && crmd_has(c, F_THE_DC) && cib_edit_needs_repair(notification, patchset)) {
+        log_notice("Restarting the join after %s changed the nodes or status section",
+                   text_or(xml_get(notification, "cib_clientname"), "a client"));
+        repair_nodes_and_status(c);
+    }
+}
+
 void crmd_cib_replaced(crmd_t *c, int change_section)
 {
     if (c->stopped || !crmd_has(c, F_THE_DC)) {
@@ -28,8 +45,7 @@ void crmd_cib_replaced(crmd_t *c, int change_section)
     }
     if (change_section < 0 || (change_section & (1 | 4))) {
         log_notice("Updating all attributes and restarting the join after the CIB was replaced");
-        write_node_states(c, UPDATE_ALL, __func__);
-        FSA_INTERNAL(c, I_ELECTION);
+        repair_nodes_and_status(c);
     }
 }
 

@@ -1,14 +1,20 @@
 /* Reading the cluster options and the alerts, and passing them on to the parts (controller.md §9). */
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 #include "stonithd/devices/self_fencing.h"
 
 static void options_effects(struct crmd *c)
 {
+    unsigned escalation_ms = option_ms(c, "shutdown-escalation");
+
+    if (escalation_ms == 0) { /* a shutdown always has an end */
+        escalation_ms = interval_parse(cluster_option_find("shutdown-escalation")->default_value, NULL);
+    }
     fsa_timers_set(c, CRMD_TIMER_ELECTION_TRIGGER, option_ms(c, "dc-deadtime"));
     fsa_timers_set(c, CRMD_TIMER_INTEGRATION, option_ms(c, "join-integration-timeout"));
     fsa_timers_set(c, CRMD_TIMER_FINALIZATION, option_ms(c, "join-finalization-timeout"));
     fsa_timers_set(c, CRMD_TIMER_TRANSITION, option_ms(c, "transition-delay"));
-    fsa_timers_set(c, CRMD_TIMER_ESCALATION, option_ms(c, "shutdown-escalation"));
+    fsa_timers_set(c, CRMD_TIMER_ESCALATION, escalation_ms);
     fsa_timers_set(c, CRMD_TIMER_RECHECK, option_ms(c, "cluster-recheck-interval"));
     elect_options(c);
     throttle_options(c);

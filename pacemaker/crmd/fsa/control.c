@@ -97,8 +97,15 @@ void act_cib_start(struct crmd *c, const struct fsa_entry *entry)
 
 void act_ha_connect(struct crmd *c, const struct fsa_entry *entry)
 {
+    int rc = c->ops.cluster_connect(c->arg);
+
     (void)entry;
-    if (c->ops.cluster_connect(c->arg) < 0) {
+    if (rc == -ENOTUNIQ) { /* a new controller would find the same */
+        log_err("Staying down until each node in corosync.conf has a name of its own");
+        crmd_quit(c, CRM_EX_FATAL);
+        return;
+    }
+    if (rc < 0) {
         log_err("Could not connect to the cluster layer");
         FSA_ERROR(c, I_ERROR);
         return;

@@ -261,6 +261,7 @@ static void handle_node_info(struct crmd *c, xmlNode *msg)
 
     xml_set(node, "crm_subsystem", SYS_CRMD);
     xml_set_bool(node, "have-quorum", c->quorate);
+    xml_set(node, "has-dc", c->dc == NULL && !crmd_has(c, F_THE_DC) ? "false" : NULL);
     if (peer) {
         xml_set(node, "id", peer->uuid);
         xml_set(node, "uname", peer->name);
@@ -314,10 +315,8 @@ static void handle_req_shutdown(struct crmd *c, const xmlNode *msg)
     const char *node = xml_get(msg, "src");
     peer_t *peer = node ? peers_find(c->peers, 0, node) : NULL;
 
-    /* The DC expects it once the node's services have stopped: should the wish get lost, the scheduler would
-     * take a node that is expected down for one about to join, and start elsewhere what it still runs. */
+    expect_to_leave(c, peer);
     if (!crmd_has(c, F_THE_DC)) {
-        expect_to_leave(c, peer);
         return;
     }
     if (node == NULL) {

@@ -77,10 +77,15 @@ void set_expected(struct crmd *c, peer_t *peer, const char *expected)
 
 void expect_to_leave(struct crmd *c, peer_t *peer)
 {
-    if (peer && !peer->remote && !same_text(peer->expected, "down")) {
-        set_expected(c, peer, "down");
-        peer->wants_down = true;
+    if (peer == NULL || peer->remote) {
+        return;
     }
+    /* The DC waits until the node is gone: should the wish get lost, the scheduler would take a member that
+     * is expected down for one about to join, and start elsewhere what it still runs. */
+    if (!crmd_has(c, F_THE_DC)) {
+        set_expected(c, peer, "down");
+    }
+    peer->wants_down = true;
 }
 
 /* ---- the DC ---- */
@@ -252,7 +257,7 @@ static void drop_conflicting_node(struct crmd *c, const xmlNode *node)
     if (id == NULL || name == NULL || peers_find_uuid(c->peers, id)) {
         return;
     }
-    log_notice("Deleting unknown node %s/%s from the configuration: its name belongs to another", id, name);
+    log_notice("Deleting unknown node %s/%s from the CIB: its name belongs to another", id, name);
 
     xmlNode *entry XML_AUTO = xml_new("node");
     xmlNode *state XML_AUTO = xml_new("node_state");
@@ -272,11 +277,11 @@ static void conflicting_found(struct crmd *c, int call_id, int rc, const xmlNode
     if (rc != 0 || output == NULL) {
         return;
     }
-    if (xml_is(output, "node")) {
+    if (xml_is(output, "node") || xml_is(output, "node_state")) {
         drop_conflicting_node(c, output);
         return;
     }
-    xml_foreach(node, output, "node") {
+    xml_foreach(node, output, NULL) {
         drop_conflicting_node(c, node);
     }
 }
@@ -290,8 +295,8 @@ static void add_node(peer_t *peer, void *arg)
     }
 
     xmlNode *node = xml_add(update->parent, "node");
-    char *xpath =
-        g_strdup_printf("/cib/configuration/nodes/node[@uname='%s'][@id!='%s']", peer->name, peer->uuid);
+    char *xpath = g_strdup_printf("(/cib/configuration/nodes/node | /cib/status/node_state)"
+                                  "[@uname='%s'][@id!='%s']", peer->name, peer->uuid);
 
     xml_set(node, "id", peer->uuid);
     xml_set(node, "uname", peer->name);
@@ -515,8 +520,9 @@ bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
 
 /* What is expected of a peer is the DC's to know. Who was lost with its node before a DC had taken it in, or
  * while there was none, counts as a member that has to be fenced, and not as one that left in good order: it
- * may have been a DC itself. Nor has one that only wanted to leave, or whose controller came from another
- * part of the cluster and ends before it is taken in. */
+ * may have been a DC itself. Nor has one whose controller came from another part of the cluster and ends
+ * before it is taken in. One that has asked to leave is expected down, as upstream: the scheduler has it
+ * fenced only for what may still run there. */
 void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
 {
     bool unmet = peer->expected == NULL && (crmd_has(c, F_THE_DC) || c->dc == NULL);
@@ -524,11 +530,14 @@ void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
     if (peer->remote) {
         return;
     }
+    peer->wants_down = peer->wants_down && !appeared;
     if (appeared && !crmd_has(c, F_THE_DC)) {
         /* A loss that fencing has settled does not count against the node a second time. */
         peer->went_dark = peer->went_dark && !same_text(peer->expected, "down");
         g_clear_pointer(&peer->expected, free);
-    } else if (!appeared && (peer->went_dark ? unmet || peer->wants_down : unmet && peer->ran_apart)) {
+    } else if (peer->wants_down && peer->state == PEER_LOST) {
+        set_expected(c, peer, "down");
+    } else if (!appeared && unmet && (peer->went_dark || peer->ran_apart)) {
         set_expected(c, peer, "member");
     }
     if (!appeared && !(peer->processes & PEER_PROC_CPG)) {

@@ -112,6 +112,9 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
         log_warn("Cannot record fencing of %s: it is not known", target);
         return;
     }
+    if (peer->uuid == NULL) { /* only the nodes section has it, with an id that is no number */
+        peer->uuid = g_strdup(uuid);
+    }
     if (peer->state == PEER_UNKNOWN) {
         flags |= UPDATE_CLUSTER;
         peers_set_state(c->peers, peer, PEER_LOST, 0, c->ops.wall(c->arg));

@@ -123,6 +123,28 @@ static bool failed_since(const struct te_action *action, const struct result *r)
            && r->rc != r->asked.target_rc;
 }
 
+struct task_on {
+    const char *task, *node;
+};
+
+static bool is_task_on(struct te_action *action, const void *arg)
+{
+    const struct task_on *wanted = arg;
+
+    return same_text(te_task(action), wanted->task) && same_text(te_node(action), wanted->node);
+}
+
+/* The demotion has cancelled the instance's monitors. A scheduler plans them anew after a stop, but without
+ * one it sees only in the history that they are gone. */
+static bool promotes_again(struct crmd *c, const struct te_action *action)
+{
+    const char *rsc = xml_id(xml_first(action->xml, "primitive")), *node = te_node(action);
+
+    return same_text(te_task(action), "promote") &&
+           graph_find_of(c->te->graph, rsc, is_task_on, &(struct task_on){"demote", node}) != NULL &&
+           graph_find_of(c->te->graph, rsc, is_task_on, &(struct task_on){"stop", node}) == NULL;
+}
+
 /* The result belongs to the running transition: confirm its action. False: nothing more to do. */
 static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *action)
 {
@@ -151,6 +173,8 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
         int priority = action->synapse->priority;
 
         abort_for_result(c, r, priority < SCORE_INF ? priority + 1 : SCORE_INF, "Event failed");
+    } else if (promotes_again(c, action)) {
+        te_schedule_again(c, "Monitors of an instance that was promoted again");
     }
     return true;
 }

@@ -213,13 +213,19 @@ static bool is_migration(const struct te_action *action)
     return same_text(te_task(action), "migrate_to") || same_text(te_task(action), "migrate_from");
 }
 
+/* The host of a remote node's connection only passes the action on. */
+static bool counts_as_migration(const struct te_action *action)
+{
+    return is_migration(action) && xml_get(action->xml, "router_node") == NULL;
+}
+
 static void job_add(struct crmd *c, const char *node, const struct te_action *action, int delta)
 {
     if (node) {
         struct node_jobs *jobs = jobs_of(c, node);
 
         jobs->jobs += delta;
-        jobs->migrations += is_migration(action) ? delta : 0;
+        jobs->migrations += counts_as_migration(action) ? delta : 0;
     }
 }
 
@@ -230,9 +236,7 @@ static const char *worker_of(const struct te_action *action)
 
 void jobs_add(struct crmd *c, const struct te_action *action, int delta)
 {
-    const char *router = xml_get(action->xml, "router_node");
-
-    if (router == NULL && is_migration(action)) {
+    if (counts_as_migration(action)) {
         job_add(c, te_meta(action, "CRM_meta_migrate_source"), action, delta);
         job_add(c, te_meta(action, "CRM_meta_migrate_target"), action, delta);
         return;

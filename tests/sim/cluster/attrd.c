@@ -221,10 +221,13 @@ void attrd_cib_notify(struct daemon *d, const char *type, const xmlNode *message
 {
     long long sections = 0;
 
-    if (strcmp(type, CIB_NOTIFY_REFRESH) != 0 || d->host->attrd->core == NULL) {
+    if (d->host->attrd->core == NULL || xml_int_or(message, "cib_rc", 0) < 0) {
         return;
     }
-    if (xml_get_int(message, "cib_change_section", &sections) != 0 || (sections & (1 | 4)) != 0) {
+    if (strcmp(type, CIB_NOTIFY_DIFF) == 0) {
+        attrd_cib_changed(d->host->attrd->core, message,
+                          xml_first(xml_first(message, "cib_update_result"), "diff"));
+    } else if (xml_get_int(message, "cib_change_section", &sections) != 0 || (sections & (1 | 4)) != 0) {
         attrd_cib_replaced(d->host->attrd->core);
         compare_own_values(d);
     }

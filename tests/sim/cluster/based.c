@@ -613,8 +613,8 @@ int based_call(struct daemon *client, const char *op, const char *host, const ch
     return call->id;
 }
 
-bool based_tool_call(struct host *h, const char *op, const char *section, const xmlNode *data,
-                     uint32_t options, tool_done done, void *arg)
+static bool call_as(const char *tool, struct host *h, const char *op, const char *section,
+                    const xmlNode *data, uint32_t options, tool_done done, void *arg)
 {
     struct based *b = h->based;
     struct pending_call *call;
@@ -629,8 +629,23 @@ bool based_tool_call(struct host *h, const char *op, const char *section, const 
     *call = (struct pending_call){.host = h, .id = ++b->next_call, .tool = done, .arg = arg};
     g_hash_table_insert(b->calls, g_strdup_printf("%s:%d", name, call->id), call);
     request = request_new(name, call->id, op, NULL, section, data, options | CIB_OPT_SYNC_CALL);
-    xml_set(request, "cib_clientname", "cibadmin");
+    xml_set(request, "cib_clientname", tool);
     cib_core_ask(request);
     daemon_post(daemon_based(h), TOOL, take_request, request, free_tree);
     return true;
+}
+
+bool based_tool_call(struct host *h, const char *op, const char *section, const xmlNode *data,
+                     uint32_t options, tool_done done, void *arg)
+{
+    return call_as("crm_attribute", h, op, section, data, options, done, arg);
+}
+
+static void ignore_answer(struct host *h, int rc, const xmlNode *reply, void *arg)
+{
+}
+
+bool based_cibadmin_delete(struct host *h, const char *xpath)
+{
+    return call_as("cibadmin", h, CIB_OP_DELETE, xpath, NULL, CIB_OPT_XPATH, ignore_answer, NULL);
 }

@@ -266,6 +266,7 @@ struct plan {                       /* what a seed or a scenario chose */
     bool migration;                 /* single resources can be migrated live */
     unsigned threshold;             /* migration-threshold, 0 = not set */
     bool failure_timeout, start_not_fatal, failures_fence;
+    bool failures_demote;           /* the promoted instance has on-fail=demote */
     unsigned fault_interval_ms;
     unsigned chaos_s;               /* how long there are faults */
     unsigned snipe;                 /* one event of a daemon in so many kills it or its host, 0 = none */
@@ -404,6 +405,7 @@ int based_call(struct daemon *client, const char *op, const char *host, const ch
 typedef void (*tool_done)(struct host *h, int rc, const xmlNode *output, void *arg);
 bool based_tool_call(struct host *h, const char *op, const char *section, const xmlNode *data,
                      uint32_t options, tool_done done, void *arg);
+bool based_cibadmin_delete(struct host *h, const char *xpath); /* a client that the daemons do not trust */
 
 void controld_start(struct daemon *d);
 void controld_stop(struct daemon *d);
@@ -432,6 +434,7 @@ void execd_fence_reply(struct daemon *d, const xmlNode *reply);
 void execd_fencer_lost(struct host *h);
 bool execd_has_active(const struct host *h);                    /* resources, as far as it knows */
 bool execd_monitors(const struct host *h, const char *rsc);     /* with a recurring operation */
+bool execd_monitors_every(const struct host *h, const char *rsc, unsigned interval_ms); /* 0: any */
 #define EXECD_LOCAL_CLIENT "crmd"
 
 /* ---- disks.c ---- */

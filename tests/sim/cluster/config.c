@@ -18,6 +18,7 @@ static void pick_guests(struct world *c)
     c->plan.guest = sim_chance(s, c->guests);
     c->plan.bundle = sim_chance(s, c->guests);
     c->plan.remote_cuts = sim_chance(s, 60);
+    c->plan.failures_demote = sim_chance(s, 30);
     s->rng = others;
 }
 
@@ -277,7 +278,8 @@ static void add_resources(struct world *c, xmlNode *resources)
         node = with_meta(resources, "clone", "db-clone");
         meta = set_of(node, "meta_attributes", "db-clone-meta");
         config_pair(meta, "db-clone", "promotable", "true");
-        primitive(node, "db", "Stateful");
+        node = xml_first(primitive(node, "db", "Stateful"), "operations");
+        xml_set(xml_find(node, "op", "role", "Promoted"), "on-fail", p->failures_demote ? "demote" : NULL);
     }
     if (p->guest) {
         add_guest(p, resources);

@@ -75,8 +75,13 @@ void controld_cib_notify(struct daemon *d, const char *type, const xmlNode *mess
     if (strcmp(type, CIB_NOTIFY_REFRESH) == 0) {
         crmd_cib_replaced(c->core, xml_int_or(message, "cib_change_section", -1));
     } else if (strcmp(type, CIB_NOTIFY_DIFF) == 0) {
+        const xmlNode *patch = xml_first(xml_first(message, "cib_update_result"), "diff");
+
         rc = xml_int_or(message, "cib_rc", 0);
-        crmd_cib_diff(c->core, rc, xml_first(xml_first(message, "cib_update_result"), "diff"));
+        if (rc >= 0) {
+            crmd_cib_edited(c->core, message, patch);
+        }
+        crmd_cib_diff(c->core, rc, patch);
     }
 }
 

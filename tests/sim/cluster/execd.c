@@ -280,11 +280,21 @@ bool execd_has_active(const struct host *h)
     return h->execd != NULL && lrmd_core_has_active(h->execd->core);
 }
 
-bool execd_monitors(const struct host *h, const char *rsc)
+bool execd_monitors_every(const struct host *h, const char *rsc, unsigned interval_ms)
 {
     const lrmd_rsc_t *found = h->execd != NULL ? lrmd_core_find(h->execd->core, rsc) : NULL;
 
-    return found != NULL && found->recurring != NULL;
+    for (const GList *item = found != NULL ? found->recurring : NULL; item != NULL; item = item->next) {
+        if (interval_ms == 0 || ((const lrmd_op_t *)item->data)->interval_ms == interval_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool execd_monitors(const struct host *h, const char *rsc)
+{
+    return execd_monitors_every(h, rsc, 0);
 }
 
 /* ---- requests; the client waits for the answer ---- */

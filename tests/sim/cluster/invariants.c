@@ -428,6 +428,24 @@ static const char *rest_of_services(struct world *c)
     return NULL;
 }
 
+/* Whether the service has some monitor, and each that is configured for its role. */
+static bool has_its_monitors(struct host *h, const struct service *service)
+{
+    g_autofree char *path = g_strdup_printf(
+        "/cib/configuration//primitive[@id='%.*s']/operations/op[@name='monitor'][%s(@role='Promoted')]",
+        (int)strcspn(service->name, ":"), service->name, service->state == SERVICE_PROMOTED ? "" : "not");
+    xpath_result_t *found = xpath_eval((xmlNode *)(uintptr_t)based_cib(&h->cluster->host[0]), path, NULL);
+    bool has_all = execd_monitors(h, service->name);
+
+    for (size_t i = 0; has_all && i < xpath_count(found); i++) {
+        const char *interval = xml_get(xpath_get(found, i), "interval");
+
+        has_all = execd_monitors_every(h, service->name, interval_parse(interval, NULL));
+    }
+    xpath_free(found);
+    return has_all;
+}
+
 /* Nobody would notice the end of a service without a monitor. */
 static const char *rest_of_monitors(struct world *c)
 {
@@ -441,7 +459,7 @@ static const char *rest_of_monitors(struct world *c)
 
             if (service_active(service) && strcmp(service->name, "extra") != 0
                 && !shape_is_forgotten(&c->host[i], service->name)
-                && !execd_monitors(&c->host[i], service->name)) {
+                && !has_its_monitors(&c->host[i], service)) {
                 return wrong("%s is not monitored on %s", service->name, c->host[i].name);
             }
         }

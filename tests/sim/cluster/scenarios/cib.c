@@ -233,6 +233,26 @@ static bool equal_copy_replaces_a_change(struct world *c)
            reached(c, "has the change that awaits its reply");
 }
 
+static bool entries_are_deleted(struct world *c)
+{
+    static const char *const elements[] = {"node", "node_state"};
+    uint64_t fencings = c->fencings;
+
+    for (unsigned i = 0; i < c->n * G_N_ELEMENTS(elements); i++) {
+        struct host *home = host_of(c, "single1");
+        g_autofree char *path =
+            g_strdup_printf("//%s[@uname='%s']", elements[i / c->n], c->host[i % c->n].name);
+
+        based_cibadmin_delete(&c->host[0], path);
+        seconds(c, 60);
+        if (!expect(c, c->fencings == fencings, "a node was fenced") ||
+            !expect(c, host_of(c, "single1") == home, "the service has moved")) {
+            return false;
+        }
+    }
+    return reached(c, "changed the nodes or status section");
+}
+
 const struct scenario cib_scenarios[] = {
     {"cib/older-copy-returns", 1, 3, &plain, returning_node,
      "a node returns with an older CIB without an election"},
@@ -252,5 +272,7 @@ const struct scenario cib_scenarios[] = {
      "an acknowledged change has the epoch of one that only one node wrote"},
     {"cib/equal-copy", 1, 3, &unfenced, equal_copy_replaces_a_change,
      "an equal copy with another stamp replaces one whose change awaits its reply"},
+    {"cib/entries-deleted", 2, 3, &plain, entries_are_deleted,
+     "cibadmin deletes the entry and then the state of each running node"},
     {0},
 };

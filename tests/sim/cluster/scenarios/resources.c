@@ -200,6 +200,20 @@ static bool ticket_comes_and_goes(struct world *c)
     return expect(c, host_of(c, "single2") == NULL, "the service runs though its ticket was revoked");
 }
 
+static const struct plan demoting = {
+    .fencing = true, .promotable = true, .failures_demote = true, .singles = 1, .no_quorum_policy = "stop",
+};
+
+static bool promoted_instance_fails(struct world *c)
+{
+    struct host *h = host_of_promoted(c);
+
+    service_set_by_hand(h, "db", SERVICE_STARTED);
+    seconds(c, 60);
+    return expect(c, host_of_promoted(c) == h, "the instance was not promoted again") &&
+           expect(c, execd_monitors(h, "db"), "it is not monitored any more");
+}
+
 const struct scenario resources_scenarios[] = {
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
@@ -218,6 +232,8 @@ const struct scenario resources_scenarios[] = {
      "a service on a remote node fails after the fast clock of the connection's host was corrected"},
     {"resources/refresh-before-start", 33, 3, &plain, refreshed_before_it_starts,
      "a resource is refreshed when it is about to start"},
+    {"resources/promoted-again", 3, 3, &demoting, promoted_instance_fails,
+     "an instance with on-fail=demote is demoted and promoted again"},
     {"resources/ticket", 41, 3, &with_ticket, ticket_comes_and_goes, "a ticket is granted and revoked"},
     {0},
 };

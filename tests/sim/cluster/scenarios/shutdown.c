@@ -164,9 +164,53 @@ static bool last_stops_though_daemons_die(struct world *c)
     return true;
 }
 
+/* single1 needs 15 s to start on the next node, and the node that has left it waits for that. */
+static bool loses_power_while_leaving(struct world *c, struct host *h, unsigned fencings)
+{
+    uint64_t before = c->fencings;
+
+    if (!fetch(c, h)) {
+        return false;
+    }
+    admin_meta(h, "single1", "allow-migrate", "false");
+    seconds(c, 60);
+    c->plan.hangs = fencings > 0 ? 1000 : 0;
+    c->chaos = fencings > 0;
+    host_stop_pacemaker(h);
+    seconds(c, 5);
+    c->chaos = false;
+    c->plan.hangs = 0;
+    if (!expect(c, h->power, "the node has left too soon")) {
+        return false;
+    }
+    host_power_off(h, "power fails");
+    seconds(c, 120);
+    return expect(c, c->fencings - before == fencings, "only a node with a service is to be fenced") &&
+           expect(c, host_of(c, "single1") != NULL, "the service is down");
+}
+
+static bool idle_dc_loses_power(struct world *c)
+{
+    return loses_power_while_leaving(c, dc_of(c), 0);
+}
+
+static bool busy_dc_loses_power(struct world *c)
+{
+    return loses_power_while_leaving(c, dc_of(c), 1);
+}
+
+static bool busy_member_loses_power(struct world *c)
+{
+    return loses_power_while_leaving(c, not_dc(c), 1);
+}
+
 const struct scenario shutdown_scenarios[] = {
     {"shutdown/stopping-node-becomes-dc", 3, 3, &plain, stopping_node_becomes_dc,
      "a stopping node becomes the DC"},
+    {"shutdown/idle-dc-loses-power", 3, 3, &moving, idle_dc_loses_power,
+     "a leaving DC whose services have stopped loses power, and is not fenced"},
+    {"shutdown/busy-dc-loses-power", 3, 3, &moving, busy_dc_loses_power, "the same during a stop"},
+    {"shutdown/busy-member-loses-power", 3, 3, &moving, busy_member_loses_power, "the same for another node"},
     {"shutdown/rolling-restart", 8, 4, &plain, rolling_stop, "a rolling stop and start fences nobody"},
     {"shutdown/stale-request", 44, 3, &plain, returns_with_an_old_wish,
      "a shutdown request from before a node's restart is ignored"},

@@ -298,6 +298,67 @@ static void a_node_that_had_no_controller_in_a_working_ring_is_not_doubted(void 
     assert_true(input_has(NODE4 "[@in_ccm='false'][not(@expected='member')]"));
 }
 
+static void edit(const char *client, const char *op, const char *path)
+{
+    XML_AUTO xmlNode *notification = parsed(text("<notify cib_clientname='%s' cib_op='%s'/>", client, op));
+    XML_AUTO xmlNode *patch = parsed(text("<diff format='2'><change path=\"%s\"/></diff>", path));
+
+    forget();
+    crmd_cib_edited(solo.core, notification, patch);
+    settle();
+}
+
+static void the_dc_repairs_nodes_and_status_after_an_edit_from_outside(void **state)
+{
+    static const struct {
+        const char *client, *op, *path;
+        bool repairs;
+    } cases[] = {
+        {"cibadmin", "cib_delete", "/cib/configuration/nodes/node[@id='3']", true},
+        {"cibadmin", "cib_apply_diff", "/cib/status/node_state[@id='3']", true},
+        {"cibadmin", "cib_modify", "/cib/configuration/resources", false},
+        {"cibadmin", "cib_replace", "/cib/status", false}, /* it has a notification of its own */
+        {"crm_attribute", "cib_modify", "/cib/configuration/nodes/node[@id='3']", false},
+        {"pacemaker-attrd", "cib_modify", "/cib/status/node_state[@id='3']", false},
+    };
+
+    for_each(c, cases) {
+        begin_dc();
+        edit(c->client, c->op, c->path);
+        assert_int_equal(did("vote"), c->repairs);
+        assert_int_equal(did("cib_modify//node[@id=3]") && did("cib_modify//node_state[@id=3]"), c->repairs);
+    }
+    begin_member();
+    edit("cibadmin", "cib_delete", "/cib/status/node_state[@id='3']");
+    assert_false(did("vote"));
+}
+
+static void the_fencing_of_a_node_whose_id_is_no_number_is_recorded(void **state)
+{
+    begin_dc();
+    cib_modify("nodes", "<node id='spare-id' uname='spare'/>");
+    decide();
+    hear_of_fencing((struct crmd_fence_event){.target = "spare"});
+    assert_true(cib_has("//node_state[@id='spare-id'][@uname='spare'][@expected='down'][@in_ccm='false']"));
+}
+
+static void the_state_under_a_former_id_is_deleted(void **state)
+{
+    begin_dc();
+    cib_modify("status", "<node_state id='8' uname='node3'/>");
+    new_ring();
+    assert_false(cib_has("//node_state[@id=8]"));
+    assert_true(cib_has(NODE3));
+}
+
+static void two_nodes_of_one_name_keep_the_controller_down(void **state)
+{
+    create((struct crmd_settings){0});
+    solo.cluster_rc = -ENOTUNIQ;
+    settle();
+    assert_true(did("quit[@status=%d]", CRM_EX_FATAL));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -306,6 +367,10 @@ int main(void)
         cmocka_unit_test(another_dc_that_was_only_met_has_not_left_in_good_order),
         cmocka_unit_test(attributes_of_a_node_without_a_name_are_erased),
         cmocka_unit_test(a_node_lost_without_a_dc_is_offline),
+        cmocka_unit_test(the_dc_repairs_nodes_and_status_after_an_edit_from_outside),
+        cmocka_unit_test(the_fencing_of_a_node_whose_id_is_no_number_is_recorded),
+        cmocka_unit_test(the_state_under_a_former_id_is_deleted),
+        cmocka_unit_test(two_nodes_of_one_name_keep_the_controller_down),
         cmocka_unit_test(the_cib_says_what_to_expect_of_a_node_whose_controller_was_never_met),
         cmocka_unit_test(a_node_that_is_lost_before_the_first_join_counts_as_never_seen),
         cmocka_unit_test(one_of_two_nodes_does_not_trust_the_cib_before_its_first_join),

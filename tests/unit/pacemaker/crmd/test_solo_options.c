@@ -41,6 +41,33 @@ static void policy_fence_is_suicide(void **state)
     assert_false(panics_without_quorum("stop"));
 }
 
+static void a_shutdown_escalation_of_0_means_the_default(void **state)
+{
+    begin_member();
+    set_option("shutdown-escalation", "0");
+    crmd_shutdown_signal(solo.core);
+    settle();
+    assert_int_equal(solo.timers[CRMD_TIMER_ESCALATION], 20 * MINUTE);
+}
+
+static unsigned migrations_at_once(const char *from, const char *more)
+{
+    begin_connected();
+    solo.graph_attributes = "migration-limit='1'";
+    for (int i = 0; i < 2; i++) {
+        plan("migrate_to", from, .rsc = text("r%d", i), .more = more,
+             .meta = text("CRM_meta_migrate_source='%s' CRM_meta_migrate_target='node3'", from));
+    }
+    decide();
+    return times("lrm_invoke");
+}
+
+static void the_migration_limit_does_not_count_for_the_host_of_a_connection(void **state)
+{
+    assert_int_equal(migrations_at_once("node2", NULL), 1);
+    assert_int_equal(migrations_at_once("far", "router_node='node2'"), 2);
+}
+
 enum load { LOAD_NONE = 0, LOAD_MEDIUM = 0x10, LOAD_HIGH = 0x0100, LOAD_EXTREME = 0x1000 };
 
 static void begin_with_load_on_node3(enum load load)
@@ -104,6 +131,8 @@ int main(void)
         cmocka_unit_test(both_names_with_one_value_are_not_warned_of),
         cmocka_unit_test(policy_fence_is_warned_of),
         cmocka_unit_test(policy_fence_is_suicide),
+        cmocka_unit_test(a_shutdown_escalation_of_0_means_the_default),
+        cmocka_unit_test(the_migration_limit_does_not_count_for_the_host_of_a_connection),
         cmocka_unit_test(a_limit_of_0_on_the_node_overrides_the_option),
         cmocka_unit_test(high_load_of_one_node_limits_the_others),
         cmocka_unit_test(a_node_with_medium_load_gets_a_quarter_of_its_jobs_and_the_others_go_on),

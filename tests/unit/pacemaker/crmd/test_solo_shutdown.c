@@ -39,6 +39,27 @@ static void the_dc_lets_a_member_leave(void **state)
     assert_state("S_IDLE");
 }
 
+static void a_member_that_has_asked_to_leave_is_expected_down_once_it_is_lost(void **state)
+{
+    begin_dc();
+    hear(3, "req_shutdown", "", "");
+    new_ring();
+    assert_true(cib_has("//node_state[@id=3][@expected='member']"));
+    node_vanishes(3);
+    assert_true(input_has("//node_state[@id=3][@expected='down']"));
+}
+
+static void a_wish_to_leave_does_not_outlast_a_reboot(void **state)
+{
+    begin_member();
+    hear(3, "req_shutdown", "", "");
+    node_leaves(3);
+    node_returns(3);
+    node_vanishes(3);
+    take_over();
+    assert_true(input_has("//node_state[@id=3][@expected='member']"));
+}
+
 static void a_node_leaves_only_when_its_probes_found_nothing(void **state)
 {
     for (int found = 0; found <= 1; found++) {
@@ -76,15 +97,15 @@ static void the_dc_leaves_at_the_end_of_its_transition(void **state)
     assert_true(did("quit[@status=0]"));
 }
 
-/* It may still run what it was to stop first. */
-static void a_dc_that_fails_while_it_leaves_has_not_left_in_good_order(void **state)
+/* What it still runs is in its history and in the claims, and the scheduler has it fenced for that. */
+static void a_dc_that_fails_while_it_leaves_is_expected_down(void **state)
 {
     begin_pending();
     hear_offer(2, AS_QUORATE "dc-leaving='true'");
     hear_welcome(2, "dc-leaving='true'");
     node_vanishes(2);
     take_over();
-    assert_true(input_has("//node_state[@id=2][@expected='member']"));
+    assert_true(input_has("//node_state[@id=2][@expected='down']"));
 }
 
 /* A stop has not failed when its call shows that the executor is dead: the next controller asks for it. */
@@ -144,10 +165,12 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_member_leaves_when_the_dc_says_so),
         cmocka_unit_test(the_dc_lets_a_member_leave),
+        cmocka_unit_test(a_member_that_has_asked_to_leave_is_expected_down_once_it_is_lost),
+        cmocka_unit_test(a_wish_to_leave_does_not_outlast_a_reboot),
         cmocka_unit_test(a_node_leaves_only_when_its_probes_found_nothing),
         cmocka_unit_test(no_probe_is_sent_to_a_node_that_has_left),
         cmocka_unit_test(the_dc_leaves_at_the_end_of_its_transition),
-        cmocka_unit_test(a_dc_that_fails_while_it_leaves_has_not_left_in_good_order),
+        cmocka_unit_test(a_dc_that_fails_while_it_leaves_is_expected_down),
         cmocka_unit_test(the_executor_dies_while_the_dc_leaves),
         cmocka_unit_test(an_operation_with_an_unknown_end_counts_as_not_done),
         cmocka_unit_test(a_new_controller_does_not_repeat_what_was_not_running),
