@@ -58,6 +58,7 @@ bool cluster_is_running(void);
 /* Name of a node id by the rules of §2.6 (0 = own); malloc'ed, NULL when unknown. Works without a connection
  * (tools). */
 char *cluster_node_name(uint32_t id);
+bool cluster_has_dropped(uint32_t id);                         /* corosync has a node list, without it */
 char *cluster_name(void);                                      /* totem.cluster_name, malloc'ed */
 
 #endif

@@ -140,6 +140,14 @@ char *cluster_peer_name(uint32_t id)
     return g_strdup(g_hash_table_lookup(names, GUINT_TO_POINTER(id)));
 }
 
+bool cluster_has_dropped(uint32_t id)
+{
+    g_autoptr(GHashTable) names = g_hash_table_new_full(NULL, NULL, NULL, free);
+
+    read_names(names);
+    return g_hash_table_size(names) > 0 && !g_hash_table_contains(names, GUINT_TO_POINTER(id));
+}
+
 char *cluster_name(void)
 {
     cmap_handle_t handle = 0;

@@ -314,6 +314,7 @@ void peers_set_state(peers_t *peers, peer_t *peer, enum peer_state state, uint64
 
     if (state == PEER_MEMBER) {
         peer->when_lost = 0;
+        peer->retired = false;
         if (membership != 0) {
             peer->last_seen = membership;
         }

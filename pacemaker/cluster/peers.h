@@ -18,6 +18,7 @@ typedef struct peer {
     enum peer_state state;
     bool remote;
     bool configured;             /* in corosync's node list */
+    bool retired;                /* it has been found missing there, and has not been a member since */
     uint32_t processes;          /* PEER_PROC_* */
     bool wants_down;             /* it has asked to shut down: its services may still run */
     bool met;                    /* its process was in our group, now or earlier */

@@ -104,6 +104,7 @@ struct crmd_ops {
     void (*cluster_disconnect)(void *arg);
     bool (*cluster_quorate)(void *arg);
     void (*cluster_send)(void *arg, const char *node, enum cluster_msg_type type, const xmlNode *msg);
+    bool (*cluster_has_dropped)(void *arg, uint32_t id); /* from its node list */
     char *(*cluster_name)(void *arg);                  /* malloc'ed or NULL */
     bool (*have_watchdog)(void *arg);                  /* an sbd process exists */
 

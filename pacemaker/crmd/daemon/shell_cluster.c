@@ -97,11 +97,17 @@ static char *do_name(void *arg)
     return cluster_name();
 }
 
+static bool do_has_dropped(void *arg, uint32_t id)
+{
+    return cluster_has_dropped(id);
+}
+
 void shell_cluster_ops(struct crmd_ops *ops)
 {
     ops->cluster_connect = do_connect;
     ops->cluster_disconnect = do_disconnect;
     ops->cluster_quorate = do_quorate;
     ops->cluster_send = do_send;
+    ops->cluster_has_dropped = do_has_dropped;
     ops->cluster_name = do_name;
 }

@@ -27,7 +27,11 @@ static void repair_nodes_and_status(struct crmd *c)
 
 void crmd_cib_edited(crmd_t *c, const xmlNode *notification, const xmlNode *patchset)
 {
-    if (!c->stopped && crmd_has(c, F_THE_DC) && cib_edit_needs_repair(notification, patchset)) {
+    if (c->stopped || !cib_edit_needs_repair(notification, patchset)) {
+        return;
+    }
+    note_retired_nodes(c); /* on every node, since any may win the election */
+    if (crmd_has(c, F_THE_DC)) {
         log_notice("Restarting the join after %s changed the nodes or status section",
                    text_or(xml_get(notification, "cib_clientname"), "a client"));
         repair_nodes_and_status(c);

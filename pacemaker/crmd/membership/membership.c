@@ -246,7 +246,9 @@ static void add_state(peer_t *peer, void *arg)
 {
     struct states_update *update = arg;
 
-    node_state_add(update->c, update->parent, peer, update->flags, update->source);
+    if (!peer->retired) {
+        node_state_add(update->c, update->parent, peer, update->flags, update->source);
+    }
 }
 
 static void drop_conflicting_node(struct crmd *c, const xmlNode *node)
@@ -290,7 +292,7 @@ static void add_node(peer_t *peer, void *arg)
 {
     struct states_update *update = arg;
 
-    if (peer->name == NULL || peer->uuid == NULL) {
+    if (peer->name == NULL || peer->uuid == NULL || peer->retired) {
         return;
     }
 
@@ -303,6 +305,19 @@ static void add_node(peer_t *peer, void *arg)
     core_cib_call(update->c, "cib_query", xpath, NULL, CIB_SCOPE_LOCAL | CIB_XPATH, conflicting_found, NULL,
                   NULL);
     g_free(xpath);
+}
+
+static void note_if_retired(peer_t *peer, void *arg)
+{
+    struct crmd *c = arg;
+
+    peer->retired =
+        peer->state != PEER_MEMBER && peer->id != 0 && c->ops.cluster_has_dropped(c->arg, peer->id);
+}
+
+void note_retired_nodes(struct crmd *c)
+{
+    peers_foreach(c->peers, note_if_retired, c);
 }
 
 /* The peer cache holds corosync's whole node list from the start on. */

@@ -52,6 +52,8 @@ void node_times_note(struct crmd *c, peer_t *peer);
 xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, unsigned flags,
                         const char *source);
 void write_node_states(struct crmd *c, unsigned flags, const char *source);
+/* A node that has left the ring and corosync.conf is no longer written, so its entries can be deleted. */
+void note_retired_nodes(struct crmd *c);
 void write_nodes(struct crmd *c);
 void erase_node_state(struct crmd *c, const char *node, enum state_section what, int extra_options);
 void erase_lost_attributes(struct crmd *c);

@@ -153,6 +153,11 @@ static void on_cluster_send(void *arg, const char *node, enum cluster_msg_type t
     group_send(arg, node, type, msg);
 }
 
+static bool on_has_dropped(void *arg, uint32_t id)
+{
+    return false;
+}
+
 static char *on_cluster_name(void *arg)
 {
     return strdup("simulated");
@@ -220,6 +225,7 @@ static struct crmd_ops ops = {
     .cluster_disconnect = on_cluster_disconnect,
     .cluster_quorate = on_cluster_quorate,
     .cluster_send = on_cluster_send,
+    .cluster_has_dropped = on_has_dropped,
     .cluster_name = on_cluster_name,
     .have_watchdog = on_have_watchdog,
     .write_pe_core = on_write_pe_core,

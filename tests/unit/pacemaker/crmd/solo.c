@@ -146,6 +146,11 @@ static void op_send(void *arg, const char *to, enum cluster_msg_type type, const
     }
 }
 
+static bool op_has_dropped(void *arg, uint32_t id)
+{
+    return id == solo.dropped_id;
+}
+
 static char *op_cluster_name(void *arg)
 {
     return g_strdup(solo.cluster_name);
@@ -302,6 +307,7 @@ static struct crmd_ops ops = {
     .cluster_disconnect = op_nothing,
     .cluster_quorate = op_quorate,
     .cluster_send = op_send,
+    .cluster_has_dropped = op_has_dropped,
     .cluster_name = op_cluster_name,
     .have_watchdog = op_watchdog,
     .cib_connect = op_ok,

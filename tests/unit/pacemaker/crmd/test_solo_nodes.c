@@ -333,6 +333,18 @@ static void the_dc_repairs_nodes_and_status_after_an_edit_from_outside(void **st
     assert_false(did("vote"));
 }
 
+static void a_node_that_corosync_has_dropped_is_not_written_again(void **state)
+{
+    for (int dropped = 0; dropped <= 1; dropped++) {
+        begin_dc();
+        peers_get(solo.peers, 4, "node4")->configured = true;
+        solo.dropped_id = dropped ? 4 : 0;
+        edit("cibadmin", "cib_delete", "/cib/configuration/nodes/node[@id='4']");
+        take_over();
+        assert_int_equal(cib_has("//node[@id=4]"), !dropped);
+    }
+}
+
 static void the_fencing_of_a_node_whose_id_is_no_number_is_recorded(void **state)
 {
     begin_dc();
@@ -368,6 +380,7 @@ int main(void)
         cmocka_unit_test(attributes_of_a_node_without_a_name_are_erased),
         cmocka_unit_test(a_node_lost_without_a_dc_is_offline),
         cmocka_unit_test(the_dc_repairs_nodes_and_status_after_an_edit_from_outside),
+        cmocka_unit_test(a_node_that_corosync_has_dropped_is_not_written_again),
         cmocka_unit_test(the_fencing_of_a_node_whose_id_is_no_number_is_recorded),
         cmocka_unit_test(the_state_under_a_former_id_is_deleted),
         cmocka_unit_test(two_nodes_of_one_name_keep_the_controller_down),
