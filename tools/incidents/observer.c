@@ -435,7 +435,10 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
             continue;
         }
         g_string_append(results, signature);
-        if (strstr(r.place->results, signature) == NULL) {
+        /* With the call ID 0, a new controller only repeats what the one before it may have left running. */
+        bool is_repeated = same_text(xml_get(op, "call-id"), "0") && r.place->seen != 0;
+
+        if (!is_repeated && strstr(r.place->results, signature) == NULL) {
             found.at = found.at > 0 ? found.at : o->now;
             g_array_append_val(fresh, found);
         } else if (found.call > known.call) {
