@@ -54,16 +54,10 @@ CLEANFILES =
 BUILT_SOURCES =
 check_PROGRAMS =
 check_LIBRARIES =
+# The tests of `make check`. Those that ./check alone runs are in no list: their headers name a stage.
 TESTS =
 # Programs on cmocka. Without a list of sources, tests/unit/x/test_y is made from tests/unit/x/test_y.c.
 unit_tests =
-# Run by ./check alone. Those of --full that boot whole hosts; those of --rest that do, and take an installed
-# tree as --build; and the others of --rest, most of which build the sources again.
-LAB_TESTS =
-LONG_LAB_TESTS =
-LONG_TESTS =
-# Lab tests that --rest runs again with --debian13
-DEBIAN13_TESTS =
 
 # Libraries that must stay pure: tests/lint/check-pure.sh fails the build's tests when one of their
 # objects references a socket, file, clock, random, process or environment function.

@@ -128,7 +128,6 @@ tests_unit_cib_test_cib_patch_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/cib/test_cib_schema
 tests_unit_cib_test_cib_schema_LDADD = $(libcibstore) $(XSLT_LIBS) $(CMOCKA_LIBS)
 
-
 unit_tests += tests/unit/cib/test_cib_store
 tests_unit_cib_test_cib_store_LDADD = $(libcibstore) $(CMOCKA_LIBS)
 
@@ -139,7 +138,6 @@ endif
 TESTS += tests/unit/cib/test_cib_file.sh tests/interop/cib/test_cib_tools.py tests/interop/cib/test_cib_daemon.sh \
 	tests/interop/cib/test_cib_access.py tests/interop/cib/test_configuration.py \
 	tests/interop/cib/test_mixed_cib.py tests/interop/cib/test_mixed_cib13.py tests/interop/cib/test_cib_remote.sh
-LONG_TESTS += tests/interop/cib/test_stored_cib.sh tests/interop/cib/test_cib_access_daemon.py
 check_PROGRAMS += tests/interop/cib/cib_probe
 tests_interop_cib_cib_probe_LDADD = $(libcibclient)
 

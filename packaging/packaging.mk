@@ -48,19 +48,3 @@ pcmkdaemon_PROGRAMS += tools/quorate-check-generations
 tools_quorate_check_generations_SOURCES = tools/cluster/check_generations.c
 tools_quorate_check_generations_LDADD = $(libpcmkcommon)
 TESTS += tests/interop/tools/test_upgrade_preview.py tests/unit/tools/test_check_generations.py
-
-# Debian's programs that use the stack, on both releases
-LAB_TESTS += tests/lab/test_sbd13.py
-LONG_LAB_TESTS += tests/lab/test_client_files.py
-DEBIAN13_TESTS += tests/lab/test_watchdog.py tests/lab/test_guide_sbd.py tests/lab/test_first_page.py \
-	tests/lab/test_watchdog_record.py tests/lab/test_sbd_sync.py tests/lab/test_dlm.py \
-	tests/lab/test_client_files.py
-
-# The packages on bare hosts
-LAB_TESTS += tests/lab/test_packages.py
-LONG_LAB_TESTS += tests/lab/test_generations.py
-LONG_TESTS += tests/lab/test_from_source.py
-
-LONG_TESTS += tests/lab/test_round_trip.py
-
-LONG_TESTS += tests/lab/test_rpm.py

@@ -28,5 +28,3 @@ stonithd/zz-quorate.conf: Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && printf '%s\n' \
 	    "# Quorate's libstonithd for dlm_stonith comes last, so that it never hides Pacemaker's." \
 	    '$(libdir)' '$(fencelibdir)' > $@
-
-LAB_TESTS += tests/lab/test_dlm.py

@@ -131,9 +131,6 @@ endif
 TESTS += tests/interop/stonithd/test_fencer.sh tests/interop/stonithd/test_fencer_agents.sh \
 	tests/interop/stonithd/test_fencer_peers.sh
 TESTS += tests/interop/stonithd/test_device_location.py tests/interop/stonithd/test_rehearsed_fencing.py
-LONG_TESTS += tests/interop/stonithd/test_own_agents.py tests/interop/stonithd/test_device_settings.py
-LONG_LAB_TESTS += tests/lab/test_glue_plugin.py tests/lab/test_fencer_faults.py
-LONG_TESTS += tests/interop/stonithd/test_agent_options.py
 
 # For the fencer's metadata and for crm_resource --list-options
 noinst_LIBRARIES += stonithd/libfencedoptions.a

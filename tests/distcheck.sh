@@ -2,6 +2,7 @@
 # `make distcheck`: the tarball builds outside its read-only source folder; it installs, uninstalls and
 # cleans without leftovers, and packs itself again.
 # It builds and runs only the tests below, which need no root and read data and generated files of each kind.
+# check: ports ports, 900 s
 set -u
 . "$(dirname "$0")/lib/tap.sh"
 top=$top_srcdir

@@ -1,10 +1,18 @@
 # shellcheck shell=bash disable=SC2154
 # Sourced by ./check, quickcheck.sh and tests/cores: which tests run in $mode, going by the Makefile in
-# $build.
+# $build and by the tests' headers.
 
 unit_programs='^tests/unit/[^.]*$'
-# These take long, and --quick leaves them out.
-slow='_cases$|test_remedies|test_configure|check-dist|outside\.py|simulated\.py|twin/agents'
+chooser=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)/choose.py
+
+choose() {
+    "${PYTHON:-python3}" -B "$chooser" "$@"
+}
+
+# stated MODE STAGE: the tests whose headers name that stage
+stated() {
+    choose stage "$1" "$2"
+}
 
 # listed VARIABLE: the words of a variable of the Makefile, one a line
 listed() {
@@ -13,13 +21,13 @@ listed() {
 
 list_tests() {
     printf 'include Makefile\nprint-%%:\n\t@echo $* $($*)\n' | make -s --no-print-directory -C "$build" -f - \
-        print-{{,LAB_,LONG_LAB_,LONG_,DEBIAN13_,PORT_,MACHINE_}TESTS,PURE_LIBS,AM_CPPFLAGS} \
-        >"$build/test-lists"
+        print-{TESTS,PURE_LIBS,AM_CPPFLAGS} >"$build/test-lists"
 }
 
 # chosen GREP-ARGUMENT...: those of the Makefile's TESTS, for this mode
 chosen() {
-    listed TESTS | grep -E "$@" | if [ "$mode" = --quick ]; then grep -vE "$slow"; else cat; fi
+    local name=${mode#--}
+    listed TESTS | grep -E "$@" | choose mode "${name:-default}"
 }
 
 unit_tests() {

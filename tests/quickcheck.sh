@@ -7,7 +7,7 @@ top=$(cd "$(dirname "$0")/.." && pwd)
 export QUORATE_SAMPLE=few PYTHONDONTWRITEBYTECODE=1
 unset MAKEFLAGS
 
-mapfile -t tests < <(printf '%s\n' "$@" | grep -E "$unit_programs" | grep -vE "$slow")
+mapfile -t tests < <(printf '%s\n' "$@" | grep -E "$unit_programs" | choose mode quick)
 [ ${#tests[@]} != 0 ] || echo "There are no unit tests, because configure has not found cmocka and libxslt."
 mapfile -t -O ${#tests[@]} tests < <(echo "tests/sim/totem/totem-sim --seed 1 --seeds 30" && modes 1)
 

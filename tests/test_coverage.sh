@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # `make coverage` passes, and its figures show that each kind of test was counted.
+# check: ports ports, 900 s
 set -u
 . "$(dirname "$0")/lib/tap.sh"
 said=$(env -u MAKEFLAGS -u LD_LIBRARY_PATH make -s -C "$top_builddir" coverage 2>&1)

@@ -6,6 +6,7 @@
 #
 # CFLAGS is -O2 unless it is set. The C library, and what else a toolchain lacks, is this machine's.
 # Toolchains and builds stay in the folder toolchains of the build tree: remove it to get newer versions.
+# check: ports ports, 3600 s
 set -u
 . "$(dirname "$0")/lib/tap.sh"
 . "$top_srcdir/tests/lists.sh"

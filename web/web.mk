@@ -35,9 +35,6 @@ CLEANFILES += doc/man/quorate-web.8 web/quorate-web.service web/quorate-web.conf
 settings += web/pam.$(pam_style):$(sysconfdir)/pam.d/quorate-web web/default:$(configdir)/quorate-web
 
 TESTS += tests/unit/web/test_web_page.py
-LAB_TESTS += tests/lab/test_web.py
-LONG_LAB_TESTS += tests/lab/test_web_actions.py
-LONG_LAB_TESTS += tests/lab/test_rights.py tests/lab/test_logins.py
 if HAVE_CMOCKA
 unit_tests += tests/unit/web/test_web_certificate
 tests_unit_web_test_web_certificate_SOURCES = tests/unit/web/test_web_certificate.c web/certificate.c
@@ -56,4 +53,3 @@ check_PROGRAMS += web/quorate-web-cib
 endif
 EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in
 EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse
-LONG_LAB_TESTS += tests/lab/test_web_large.py

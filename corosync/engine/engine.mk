@@ -111,7 +111,6 @@ TESTS += tests/interop/corosync/test_daemon.sh tests/interop/corosync/test_mixed
 	tests/interop/corosync/test_leaving.sh
 TESTS += tests/interop/corosync/test_links.py tests/interop/corosync/test_bad_links.py \
 	tests/interop/corosync/test_conf_files.py
-LONG_TESTS += tests/interop/corosync/test_outcomes.py
 
 check_PROGRAMS += tests/unit/corosync/test_knet_restart
 TESTS += tests/unit/corosync/test_knet_restart

@@ -40,4 +40,3 @@ endif
 
 TESTS += tests/interop/pacemaker/test_pacemaker_tools.sh tests/interop/pacemaker/test_mixed_attributes.sh
 TESTS += tests/interop/pacemaker/test_stand_alone.sh
-LONG_TESTS += tests/interop/pacemaker/test_mixed_attributes13.py

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: default, 30 s
 """Pacemaker's own regression cases, decided by Quorate's crm_simulate. Speaks TAP, one test a case.
 
 The cases are not this project's to pass on. They are read from these folders of the one that

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: quick, 30 s
 """The project's recorded cluster states: crm_simulate must decide about each what upstream did.
 Speaks TAP, one test a state.
 

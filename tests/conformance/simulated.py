@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: default, 30 s
 """Gives states of the cluster simulator to the schedulers of Quorate, Pacemaker 3.0.0 and 2.1.5 (TAP).
 
 Where Quorate's actions are those of neither, the difference must have one of the causes in

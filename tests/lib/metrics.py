@@ -4,7 +4,7 @@ import re
 
 from lib import tree
 
-# from corosync, the fencer and devices: tests/lab/test_live_metrics.py
+# from corosync, the fencer and devices: tests/lab/tools/test_live_metrics.py
 NEEDS_CLUSTER = ("ha_cluster_corosync_", "ha_cluster_sbd_", "ha_cluster_pacemaker_fencing_")
 SAMPLE = re.compile(r'([a-z_]+)(?:\{((?:[a-z_]+="(?:[^"\\]|\\[\\"n])*",?)+)\})? (\S+)')
 

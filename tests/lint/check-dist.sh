@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # `make dist` packs every file that git tracks.
+# check: default, 20 s
 set -u
 . "$(dirname "$0")/../lib/tap.sh"
 [ -e "$top_srcdir/.git" ] || skip_all "not a git checkout"

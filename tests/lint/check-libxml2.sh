@@ -5,6 +5,7 @@
 #
 # QUORATE_LIBXML2_INCLUDES: folders, separated by colons, that have libxml/*.h of other versions.
 # The default is the installed version.
+# check: ports ports, 120 s
 set -u
 . "$(dirname "$0")/../lib/tap.sh"
 build=$top_builddir

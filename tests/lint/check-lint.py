@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: quick, 600 s
 """Fails when a file has what clang-format, clang-tidy, cppcheck, shellcheck, pyflakes3, mypy or eslint
 object to. mypy is for Python outside tests/.
 

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: machines machines, 500 s
 """The guide's recipe for fence_scsi, with the kernel's iSCSI target on a third machine (TAP)."""
 import time
 

@@ -17,12 +17,8 @@ dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py tools/admin/quorate_
 	tools/admin/quorate_admin/roll_monitor.py tools/admin/quorate_admin/roll_probe.py \
 	tools/admin/quorate_admin/roll_steps.py
 TESTS += tests/unit/tools/test_roll_parts.py
-LONG_LAB_TESTS += tests/lab/test_roll_faults.py tests/lab/test_roll_services.py
 dist_adminmodule_DATA += tools/admin/quorate_admin/cluster.py tools/admin/quorate_admin/collect.py \
 	tools/admin/quorate_admin/environment.py tools/admin/quorate_admin/local.py \
 	tools/admin/quorate_admin/mistakes.py tools/admin/quorate_admin/ports.py \
 	tools/admin/quorate_admin/programs.py tools/admin/quorate_admin/verify.py
 TESTS += tests/unit/tools/test_check_input.py
-LAB_TESTS += tests/lab/test_cluster_check.py tests/lab/test_roll.py
-LONG_LAB_TESTS += tests/lab/test_first_page.py
-LONG_TESTS += tests/lab/test_automation.py

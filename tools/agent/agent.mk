@@ -5,6 +5,3 @@ tools_quorate_test_agent_SOURCES = tools/agent/test_agent.c tools/agent/tester.h
 	tools/agent/reaction.c tools/agent/steps.c
 tools_quorate_test_agent_LDADD = $(libpengine) $(libcibclient) $(libservices)
 dist_man_MANS += doc/man/quorate-test-agent.8
-
-LAB_TESTS += tests/lab/test_agent_mistakes.py
-LONG_LAB_TESTS += tests/lab/test_real_agents.py tests/lab/test_containers.py

@@ -36,9 +36,7 @@ EXTRA_DIST += tools/incidents/quorate-incidents.service.in
 CLEANFILES += tools/incidents/quorate-incidents.service
 
 TESTS += tests/unit/tools/test_incidents.py
-LONG_LAB_TESTS += tests/lab/test_incidents.py tests/lab/test_evidence.py
 TESTS += tests/unit/tools/test_node_facts.py
-LONG_LAB_TESTS += tests/lab/test_node_facts.py
 if HAVE_CMOCKA
 unit_tests += tests/unit/tools/test_incident_record
 tests_unit_tools_test_incident_record_LDADD = $(libfactwriter) $(libfenceresult) \

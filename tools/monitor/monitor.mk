@@ -13,4 +13,3 @@ endif
 
 # What all tools do alike, the tools beside a live cluster, and the commands of doc/guide.md
 TESTS += tests/unit/tools/test_tools.py
-LAB_TESTS += tests/lab/test_guide.py tests/lab/test_live_tools.py tests/lab/test_live_metrics.py

@@ -29,5 +29,3 @@ reference: $(reference_sources)
 
 TESTS += tests/lint/check-option-names.py tests/unit/tools/test_reference.py \
 	tests/unit/pengine/test_reference_examples.py
-LONG_LAB_TESTS += tests/lab/test_reference_forms.py tests/lab/test_guide_extras.py
-DEBIAN13_TESTS += tests/lab/test_reference_forms.py

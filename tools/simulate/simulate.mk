@@ -6,9 +6,6 @@ tools_crm_simulate_SOURCES = tools/simulate/crm_simulate.c tools/simulate/crm_si
 	tools/cib/cib_source.c tools/cib/cib_source.h
 tools_crm_simulate_LDADD = $(libstatus) $(librehearsal) $(liblivequorum) $(libcibclient)
 
-LAB_TESTS += tests/lab/test_rehearsal.py
-LONG_LAB_TESTS += tests/lab/test_rehearsal_busy.py
-
 # Recorded decisions; the fuzzer and the benchmark's generator need an oracle and are run by hand
 TESTS += tests/conformance/scheduler.py tests/interop/tools/test_crm_simulate.py tests/unit/pengine/test_explain.py \
 	tests/unit/pengine/test_whatif.py tests/unit/pengine/test_whatif_findings.py \
@@ -18,5 +15,4 @@ TESTS += tests/unit/pengine/test_scheduler_history_order.py
 TESTS += tests/conformance/outside.py
 TESTS += tests/interop/pengine/test_freeze.py tests/interop/pengine/test_connection_stalls.py
 TESTS += tests/unit/tools/test_simulate_large_input.py tests/unit/tools/test_agent_calls.py
-LONG_TESTS += tests/unit/tools/test_limits.py
 TESTS += tests/conformance/upgrade.py

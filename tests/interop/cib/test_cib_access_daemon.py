@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long, 120 s
 """Who may change what, through the daemon: requests of test_cib_access.py are made to pacemaker-based and to
 a file with the same CIB. Exit status, output, configuration and status afterwards are the same, and after a
 refusal the daemon's CIB is as before, to the byte. Then the same in a cluster of two, from the node that does

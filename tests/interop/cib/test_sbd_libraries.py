@@ -1,4 +1,6 @@
 #!/usr/bin/env python3
+# check: full, 60 s
+# check: rest all-cases, 200 s: --all
 """Upstream's libraries read every CIB with the schema folder that Quorate installs, as sbd needs (TAP).
 
 sbd has the libraries upgrade a copy of the CIB in memory, and is blind if they cannot. Upstream's crm_mon

@@ -2,6 +2,7 @@
 # The CIB's folder goes from an earlier release of Quorate, Pacemaker 2.1.5 or Pacemaker 3.0 to this version
 # and back, with values that they spell differently. The releases are built from the repository's history,
 # into $RELEASES if that is set. Speaks TAP.
+# check: rest long, 120 s
 set -u
 . "$(dirname "$0")/../../lib/tap.sh"
 releases=(e4b239d 12271e2)

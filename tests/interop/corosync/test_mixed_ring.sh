@@ -2,6 +2,7 @@
 # Rings of our daemons and Debian's in network namespaces: forming, order of messages, failure and return,
 # lost links, a slow link under load, reload with new keys, reload that adds and removes a node, and the udpu
 # and udp transports. Two bridges join three namespaces; nothing leaves them.
+# check: full, 150 s
 set -u
 . "$(dirname "$0")/../../lib/tap.sh"
 . "$(dirname "$0")/../../lib/nodes.sh"

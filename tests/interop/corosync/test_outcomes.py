@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long, 300 s
 """Unusual settings and events that must end alike on both stacks: starts that fail, reloads, monitors,
 and what the commands report. Each case runs with each stack's daemon, libraries and commands.
 

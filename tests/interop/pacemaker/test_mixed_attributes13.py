@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long, 120 s
 """Quorate on one node; on the other the attribute and CIB managers of Pacemaker 3.0, then those of 2.1.5.
 Sync points, set types, patterns and ids work in both directions, and the tools of Quorate and of 3.0 print
 the same. Speaks TAP."""

@@ -1,4 +1,6 @@
 #!/usr/bin/env python3
+# check: full, 60 s
+# check: rest all-cases, 200 s: --all
 """What the scheduler says of a cluster, beside Debian's: crm_verify's exit status, verdict and messages, the
 messages of crm_simulate -S, and what the daemon answers (errors, warnings) and where it saves its input; for
 recorded states, for some configurations of them alone (crm_verify decides nothing then) and for small

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long, 900 s
 """Every fence agent of Debian 12 and 13 ends up with the same options under Quorate's fencer as under the
 fencer of its release: with the target configured under each of its names, by a host map and not at all, for
 fencing and for validation. Speaks TAP.

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long, 120 s
 """Unusual settings of devices and levels lead to the same calls of the agent, and to the same result, in
 Quorate's fencer as in upstream's. One node is left, and is asked to fence another. Speaks TAP."""
 import concurrent.futures

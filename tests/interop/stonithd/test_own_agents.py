@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long, 120 s
 """Hand-written fence agents, and plug-ins behind cluster-glue's real stonith, get the same calls from
 Quorate's fencer as from that of Pacemaker 2.1.5, with the same results. Speaks TAP."""
 import functools

@@ -1,4 +1,6 @@
 #!/usr/bin/env python3
+# check: full, 330 s
+# check: rest all-cases, 400 s: '^live: '
 """One-line commands of every tool do with ours what they do with Debian's: text, XML, exit status and the CIB
 afterwards are the same.
 

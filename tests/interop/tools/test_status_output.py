@@ -1,4 +1,6 @@
 #!/usr/bin/env python3
+# check: full, 60 s
+# check: rest all-cases, 200 s
 """Our crm_mon and crm_resource beside Debian's on the recorded cluster states: what they print must be equal.
 
 Every STATUS_STEP-th state is shown in every form (default 40; 1: all). Speaks TAP, one test a form."""

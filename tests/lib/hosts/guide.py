@@ -48,11 +48,11 @@ PAGES = {
     "guide/bundles.md": "test_guide_extras.py",
     "guide/virtual-fencing.md": "test_guide_libvirt.py",
     "guide/virtual-machines.md": "test_guide_libvirt.py",
-    "guide/watchdog.md": "../machines/test_guide_watchdog.py",
-    "guide/two-nodes.md": "../machines/test_levels.py",
-    "guide/drbd-nfs.md": "../machines/test_drbd_nfs.py",
-    "guide/gfs2.md": "../machines/test_gfs2.py",
-    "guide/iscsi.md": "../machines/test_iscsi.py",
+    "guide/watchdog.md": "tests/machines/test_guide_watchdog.py",
+    "guide/two-nodes.md": "tests/machines/test_levels.py",
+    "guide/drbd-nfs.md": "tests/machines/test_drbd_nfs.py",
+    "guide/gfs2.md": "tests/machines/test_gfs2.py",
+    "guide/iscsi.md": "tests/machines/test_iscsi.py",
 }
 # of the guide -> of the lab
 NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",

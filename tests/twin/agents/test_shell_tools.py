@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long-lab, 240 s
 """cibsecret with real ssh, crm_report, and settings of the daemons: each script must print the same on
 Quorate and on Pacemaker 2.1.5 (TAP). The cluster has two nodes, and a remote node that is not connected."""
 from lib import cibs

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long-lab, 600 s
 """On a live cluster, each form of forms.txt has upstream's exit status and output, and leaves the same
 configuration, node attributes and tickets (TAP).
 

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long-lab, 600 s
 """In every state of a node, its node_state has the attributes that Pacemaker 2.1.5 writes (TAP). Fence
 handlers read them. A stop or a fencing that does not end holds each state for as long as the test needs."""
 import os

@@ -1,4 +1,6 @@
 #!/usr/bin/env python3
+# check: full forms, 5 s: --sample
+# check: rest long-lab, 60 s
 """With CIB_file, each form of forms.txt has the exit status, the output and the resulting CIB of Pacemaker
 2.1.5 or 3.0.0 (TAP)."""
 import argparse

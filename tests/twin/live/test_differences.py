@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long-lab, 600 s
 """Rows of doc/differences.md, shown on a cluster of upstream and on one of Quorate (TAP).
 
 Each function does the same on either cluster, and returns what it has seen. For a row that acts, another

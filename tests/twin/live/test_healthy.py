@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long-lab, 500 s
 """While nothing fails, Quorate does no harm to a service that upstream leaves alone (TAP, one test for each
 routine). tests/twin/README.md describes it.
 

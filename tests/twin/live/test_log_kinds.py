@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long-lab, 240 s
 """The system logs of Quorate and Pacemaker 2.1.5, from `notice` up, through the same routines (TAP).
 
 A kind of line is its daemon and its first words, without names and numbers. Each kind that upstream logs must

@@ -1,5 +1,6 @@
 /* Patches of the CIB: what they say, that they lead from the old tree to the new one, and that damaged ones
  * do no harm. */
+/* check: quick, 10 s */
 #include "config.h"
 
 #include <setjmp.h>

@@ -5,6 +5,7 @@
  *
  * Partitions that exist at the same time do not affect each other, so the model has them one after the other.
  * EXCHANGES and CHANGES in the environment raise the bounds; EXCHANGES=2 takes two minutes. */
+/* check: default, 20 s */
 #include "config.h"
 
 #include <setjmp.h>

@@ -53,7 +53,7 @@ static char *allowed(char *user, const char *policy, const char *option)
 {
     g_autofree char *path = NULL;
     g_auto(GStrv) environment = g_get_environ();
-    /* a program of another processor starts only through its emulator (tests/lab/test_cross.py) */
+    /* a program of another processor starts only through its emulator (tests/lab/packaging/test_cross.py) */
     char *command[] = {"/bin/sh", "-c", "exec $QUORATE_EMULATOR \"$0\" \"$1\"", program, user, NULL};
     char *output = NULL;
     int status = -1;

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""The XML examples of doc/reference do what the text says (TAP). tests/lab/test_reference_forms.py also loads
-them with crmsh and pcs, and gives them to upstream's schedulers."""
+"""The XML examples of doc/reference do what the text says (TAP). tests/lab/guide/test_reference_forms.py
+also loads them with crmsh and pcs, and gives them to upstream's schedulers."""
 import sys
 
 from lib import tap

@@ -2,6 +2,7 @@
  * at a time that take turns at every message and score, so that anything they shared would
  * show. Scores, dot file and graph must be those of crm_simulate in a process of its own, which
  * tests/conformance/scheduler.py compares with the recorded ones. */
+/* check: default, 20 s */
 #include <dirent.h>
 #include <pthread.h>
 #include <setjmp.h>

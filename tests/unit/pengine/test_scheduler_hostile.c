@@ -1,6 +1,7 @@
 /* The scheduler against configurations nobody would write: cut off, circular, without ids or with the same
  * ones, absurd numbers, enormous. It decides each, reads nothing it should not (the sanitizers look), and
  * says what is wrong with which element. */
+/* check: quick, 10 s */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long, 120 s
 """Each size limit of doc/reference/limits.md, with an input at the stated figure and one beyond it (TAP)."""
 import re
 import subprocess
