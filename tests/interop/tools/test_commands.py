@@ -1,10 +1,12 @@
 #!/usr/bin/env python3
-# check: full, 330 s
+# check: full, 190 s: --sample
+# check: rest all-cases, 330 s
 # check: rest all-cases, 400 s: '^live: '
 """One-line commands of every tool do with ours what they do with Debian's: text, XML, exit status and the CIB
 afterwards are the same.
 
 test_commands.py [-f] [PATTERN...]    what matches a pattern, as "^file: crm_mon"; -f shows all that differs
+test_commands.py --sample             in a shadow copy only what names one, or is listed as different
 
 commands/commands.txt has the commands and commands/cib.xml the cluster; commands/differences.txt lists each
 command that differs, with what differs and the name of the difference. A command runs with the
@@ -12,6 +14,7 @@ CIB in a file and in a shadow copy; with our pacemaker-based, too, when a patter
 it, as that takes longer. Both sides run at the same time, in namespaces of their own. Speaks TAP, one test a
 tool."""
 import getopt
+import re
 import sys
 import tempfile
 
@@ -31,17 +34,25 @@ def read_differences(path):
     return listed, names
 
 
+def sample(listed):
+    """Patterns. A listed command runs in both ways, since it may differ in only one."""
+    different = '|'.join(re.escape(entry.removeprefix('shadow: ')) for entry in listed)
+    return ['^file: ', '^shadow: .*shadow', f'^shadow: ({different})$']
+
+
 def main():
-    options, patterns = getopt.getopt(sys.argv[1:], 'f', ['side='])
+    options, patterns = getopt.getopt(sys.argv[1:], 'f', ['side=', 'sample'])
     options = dict(options)
     if '--side' in options:
         commands = select_commands(read_lines(here + '/commands/commands.txt'), patterns[1:])
         one_side(Side, options['--side'], patterns[0], commands)
         return 0
+    listed, names = read_differences(here + '/commands/differences.txt')
+    if '--sample' in options:
+        patterns = sample(listed)
     with tempfile.TemporaryDirectory(prefix='commands.') as folder:
         make_cib(folder)
         results = run_sides(folder, patterns or ['^(file|shadow): '])
-    listed, names = read_differences(here + '/commands/differences.txt')
     report(*results, '-f' in options, listed)
     tap.empty('doc/differences.md has every cited name', register.unknown(names))
     return tap.finish()

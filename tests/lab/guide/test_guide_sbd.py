@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: full lab, 180 s
+# check: rest long-lab, 180 s
 # check: rest debian13, 180 s: --debian13
 """The guide's recipe for sbd: each command in its order on three hosts, and each fencing in it resets the
 node that it names (TAP)."""

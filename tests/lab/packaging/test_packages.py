@@ -1,6 +1,8 @@
-# check: full lab, 410 s
+# check: full lab, 260 s: --until 'pcs works with it'
 """Debian packages of this source on bare hosts: what apt, crmsh, pcs and sbd make of them, an upgrade while
 the cluster runs, to Debian's packages and back with the same configuration (TAP).
+
+./check --rest runs all these steps as a part of test_from_source.py.
 
 --packages: folder with the packages (./package makes them); --release: Debian's name for theirs."""
 import os

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: full lab, 480 s
+# check: full lab, 160 s: --until 'cannot start is explained'
+# check: rest long-lab, 480 s
 """systemd units as resources: two clusters of one host, ours and Debian's, run the same units of every kind
 with the same results; then ours runs them while systemd and the bus start anew (TAP)."""
 import time

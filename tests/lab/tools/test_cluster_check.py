@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: full lab, 260 s
+# check: full lab, 140 s: --until 'no finding while the cluster runs'
+# check: rest long-lab, 260 s
 """quorate-check --cluster: a sound cluster gets no finding, before its start and after it, and each mistake
 that is planted is named. One node runs Debian's stack (TAP)."""
 import contextlib

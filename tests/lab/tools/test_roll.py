@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: full lab, 550 s
+# check: full lab, 170 s: --until 'when the job fails'
+# check: rest long-lab, 550 s
 """quorate-roll on three hosts with ssh and management controllers: reboots under a client's load, refusals,
 interruptions, and the fencing drill through two levels and with swapped plugs (TAP)."""
 import os

@@ -1,4 +1,5 @@
-# check: full lab, 250 s
+# check: full lab, 70 s: --mix 2
+# check: rest long-lab, 250 s
 """Our parts among Debian's: Debian's pacemaker on our corosync, and a cluster of our nodes and Debian's
 (TAP)."""
 from lib.hosts import cluster, labtest

@@ -1,4 +1,5 @@
-# check: full lab, 200 s
+# check: full lab, 110 s: --until 'shown as text'
+# check: rest long-lab, 200 s
 """quorate-web on lab hosts: who may do what over HTTPS, and what a user sees in a real browser while a host
 loses its power, an agent fails with a hostile message and services are moved (TAP)."""
 import re

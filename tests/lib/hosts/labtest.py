@@ -21,6 +21,7 @@ def parser(steps=True):
                     help="a build tree, or the DESTDIR of its make install")
     if steps:
         ap.add_argument("--only", metavar="REGEX", help="the steps with such a name, after the set-up")
+        ap.add_argument("--until", metavar="REGEX", help="end after the first step with such a name")
         ap.add_argument("--mix", type=int, metavar="N", help="of several clusters only this one, from 0")
         ap.add_argument("--debian13", action="store_true", help="on hosts of Debian 13, with its packages")
         ap.add_argument("--keep", action="store_true", help="leave the hosts running at the end")
@@ -76,6 +77,11 @@ def main(make, options=None, set_up=1, usual=None):
             steps += [(name, step, test) for name, step in chosen(test.steps(), args.only, set_up)]
         if not steps:
             options.error("--only: no step has such a name")
+        if args.until is not None:
+            ends_with = [i for i, step in enumerate(steps) if re.search(args.until, step[0])]
+            if not ends_with:
+                options.error("--until: no step has such a name")
+            del steps[ends_with[0] + 1:]
         tap.plan(len(steps))
         for name, step, test in steps:
             tap.run_step(name, step, lambda test=test: report_of(test))
