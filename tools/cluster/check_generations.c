@@ -61,7 +61,8 @@ static GHashTable *read_options(const xmlNode *cib)
     GHashTable *options = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 
     cluster_options_unpack(xml_first(xml_first(cib, "configuration"), "crm_config"),
-                           &(struct rule_context){.now = local_time_now()}, &(struct nvset_sink){nvset_put, options});
+                           &(struct rule_context){.now = local_time_now()},
+                           &(struct nvset_sink){nvset_put, options});
     return options;
 }
 

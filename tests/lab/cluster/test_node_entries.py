@@ -108,7 +108,8 @@ class Entries:
         L.wait_until(lambda: self.idle.run("crm_node", "-l", check=False).returncode == 0, 60, "its start")
         early = self.idle.run("crmadmin", "-D", "-t", "1s", check=False)
         expect(early.returncode == NO_DC, f"crmadmin -D: {early.returncode} {early.stdout} {early.stderr}")
-        L.wait_until(lambda: "node_state" in self.idle.out("cibadmin", "-Q", "-o", "status"), 90, "its own DC")
+        L.wait_until(lambda: "node_state" in self.idle.out("cibadmin", "-Q", "-o", "status"), 90,
+                     "its own DC")
         self.idle.part_from([])
         self.undisturbed()
         former = self.query("//node_state[@id=3]")
