@@ -201,7 +201,11 @@ static bool ticket_comes_and_goes(struct world *c)
 }
 
 static const struct plan demoting = {
-    .fencing = true, .promotable = true, .failures_demote = true, .singles = 1, .no_quorum_policy = "stop",
+    .fencing = true,
+    .promotable = true,
+    .failures_demote = true,
+    .singles = 1,
+    .no_quorum_policy = "stop",
 };
 
 static bool promoted_instance_fails(struct world *c)
