@@ -502,8 +502,8 @@ static bool keep_status(const cib_core_t *core, xmlNode *message)
 {
     xmlNode *copy = (xmlNode *)cib_request_input(message);
     const struct offer *own = exchange_offer(core, core->own_name), *winner = core->exchange.verdict.winner;
-    bool outranks =
-        own != NULL && own->had_quorum && !winner->had_quorum && stamp_order_statuses(own, winner) > 0;
+    bool outranks = own != NULL && own->had_quorum && stamp_has_mark(&own->stamp, winner->stamp.committed) &&
+                    stamp_order_statuses(own, winner) > 0;
 
     if (copy == NULL || !has_status(core) || (winner->has_status && !outranks)) {
         return false;

@@ -636,13 +636,14 @@ static void the_status_of_the_majority_stays(void **state)
     expect_equal_copies();
 }
 
-/* As when it has entered its new name or id. */
+/* As when it has entered its new name or id. Until it has a DC, its copy says that it has quorum. */
 static void the_status_of_the_majority_stays_if_a_lone_node_has_the_higher_epoch(void **state)
 {
     cluster_of("123", 2);
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    work("123");
     form("12");
     create(0, "status", "ticket");
-    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
     deliver();
     form("3");
     create(2, "status", "own");
