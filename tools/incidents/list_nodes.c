@@ -113,9 +113,11 @@ static bool is_listed(const incident_list_t *list, const struct event *event)
 }
 
 /* A node that is cut off takes the others for lost, and their services for down. If it is then fenced and
- * they are not, those services may never have stopped, and no start would end their outages. */
+ * they are not, those services may never have stopped, and no start would end their outages. What it
+ * has seen since a restart after that fencing is no view of the time when it was cut off. */
 static void withdraw_view_of_others(incident_list_t *list, const struct event *own_fencing)
 {
+    long long restart = list->recording >= own_fencing->at ? list->recording : G_MAXINT64;
     GHashTableIter iter;
     gpointer node, value;
 
@@ -124,7 +126,7 @@ static void withdraw_view_of_others(incident_list_t *list, const struct event *o
         bool came_before = e->at <= own_fencing->at + CLOCKS_S;
 
         if (came_before && !same_name(node, own_fencing->node)) {
-            list_withdraw_outages(list, e, node);
+            list_withdraw_outages(list, e, node, restart);
         }
     }
 }

@@ -341,7 +341,7 @@ void list_finish_outages(incident_list_t *list)
     }
 }
 
-void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node)
+void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node, long long before)
 {
     GHashTableIter iter;
     gpointer value;
@@ -350,8 +350,9 @@ void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *n
         struct outage *outage = value;
         bool ran_there = outage->loss != NULL && same_text(outage->loss->event->node, node);
         bool may_have_instance_there = outage->of_instances && !outage->promoted;
+        bool is_in_doubt = (ran_there || may_have_instance_there) && outage->since < before;
 
-        if (g_hash_table_lookup(list->open, outage) != outage || !(ran_there || may_have_instance_there)) {
+        if (g_hash_table_lookup(list->open, outage) != outage || !is_in_doubt) {
             continue;
         }
         g_hash_table_remove(list->open, outage);
@@ -365,7 +366,7 @@ void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *n
     for (unsigned i = 0; i < e->losses->len; i++) {
         const struct loss *loss = e->losses->pdata[i];
 
-        if (same_text(loss->event->node, node)) {
+        if (same_text(loss->event->node, node) && loss->event->at < before) {
             g_ptr_array_set_size(loss->services, 0);
         }
     }

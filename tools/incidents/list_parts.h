@@ -145,8 +145,8 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
 void list_finish_outages(incident_list_t *list);
 /* e: the entry of a boot without a shutdown. alive: the last record before it. */
 void list_add_outages_of_boot(incident_list_t *list, struct entry *e, long long alive, long long boot);
-/* Forgets the open outages that rest only on the loss of that node, in that entry. */
-void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node);
+/* Forgets the open outages that rest only on a loss of that node, in that entry and before that time. */
+void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node, long long before);
 
 /* ---- list_reasons.c ---- */
 

@@ -256,6 +256,10 @@ def fenced_partition():
           services('<failed at="990" node="b" resource="db"/>', '<down at="990" node="b" resource="db"/>',
                    '<up at="993" node="b" resource="db"/>', *alone, own)[1:],
           [recovered("started again on b", "3 s")])
+    equal("a loss that it sees when it is back counts, however late it learns of its fencing",
+          [services('<gap at="%d" end="%d"/>' % gap, *alone[:2], own.replace("1002", "985"))
+           for gap in ((970, 995), (900, 950))],
+          [["db may still run on b, which is lost and not fenced, as far as this node saw"], []])
 
 
 def lost_nodes():
