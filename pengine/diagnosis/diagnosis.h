@@ -36,6 +36,8 @@ struct diagnosis_cause {
     const char *ready;    /* "start" or "promote": that action is said to wait for no other; else NULL */
 };
 
+#define DIAGNOSIS_PAST_COMMAND "crm_incidents" /* the remedy that shows why a node was fenced */
+
 struct diagnosis_remedy {
     const char *when;    /* such as "When that is fixed", or NULL */
     const char *command; /* quoted for a shell */
@@ -184,7 +186,8 @@ const char *diagnosis_state_name(enum diagnosis_state state);
 /* The finding's text, its failures and its remedies, in lines, without a last newline. To g_free(). */
 char *diagnosis_text(const struct diagnosis_finding *finding);
 /* The same for one of a list of findings: it repeats no long cause and no remedy of those before it. told:
- * a set of strings that owns them, empty before the first finding. */
+ * a set of strings that owns them, empty before the first finding. The caller may add the command of a
+ * remedy that it does not want. */
 char *diagnosis_text_once(const struct diagnosis_finding *finding, GHashTable *told);
 /* The same with less evidence: one quotation for each fault, and few lines of a unit's journal. */
 char *diagnosis_text_short(const struct diagnosis_finding *finding, GHashTable *told);

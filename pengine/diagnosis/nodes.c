@@ -112,7 +112,7 @@ static void why_absent(struct inquiry *q, const pe_node *n)
     }
     tell(q, clause);
     if (fenced > 0) {
-        offer_outside(q, "To see why it was fenced", "crm_incidents");
+        offer_outside(q, "To see why it was fenced", DIAGNOSIS_PAST_COMMAND);
     }
 }
 

@@ -47,24 +47,13 @@ static char *text_once(struct answer *a, const struct diagnosis_finding *f)
     return text_of(a, f);
 }
 
-/* The finding of a fenced node ends by sending the reader to crm_incidents for the reason. */
-static char *without_referral(const struct answer *a, char *text)
-{
-    char *last_line = strrchr(text, '\n');
-
-    if (a->told_fencing && last_line != NULL && g_str_has_suffix(last_line, ": crm_incidents")) {
-        *last_line = '\0';
-    }
-    return text;
-}
-
 /* Inside an element that is open, or as lines of text where there is something to say. */
 static void show_finding(struct answer *a, const struct diagnosis_finding *f, xmlNode *parent)
 {
     if (f != NULL && parent != NULL) {
         diagnosis_add_finding(parent, f);
     } else if (f != NULL && (f->state > DIAGNOSIS_PROMOTED || f->node != NULL || f->n_failures > 0)) {
-        g_autofree char *text = without_referral(a, text_once(a, f));
+        g_autofree char *text = text_once(a, f);
         g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
         for (size_t i = 0; lines[i] != NULL; i++) {
@@ -295,6 +284,9 @@ crm_exit_t res_cmd_why(struct res *r)
     }
     if (r->node != NULL && xml == NULL) {
         a.told_fencing = r->rsc == NULL && report_print_cause(r->out, a.history, r->node->name);
+        if (a.told_fencing) {
+            g_hash_table_add(told, g_strdup(DIAGNOSIS_PAST_COMMAND));
+        }
         show_finding(&a, diagnosis_of_node(a.d, r->node->name), NULL);
     }
     show_history(&a);
