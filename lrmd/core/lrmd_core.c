@@ -98,7 +98,7 @@ bool lrmd_op_reports_failure(const lrmd_op_t *op, const svc_result_t *result)
 }
 
 /* Upstream gives no duration for a later run of a recurring operation. One that has failed gets it here,
- * because it bounds the time for which the service was down unnoticed. */
+ * so that the status shows for how long it had hung. */
 static long long exec_ms_of(const lrmd_op_t *op)
 {
     int rc = rc_undegraded(op->result.rc);

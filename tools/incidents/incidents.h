@@ -29,6 +29,8 @@ void observer_free(observer_t *o);
 void observer_since(observer_t *o, long long since, long long now);
 /* How long corosync takes at most to notice the loss of a node. */
 void observer_noticing(observer_t *o, long long seconds);
+/* A fencing of this node is an event however late the node learns of it. */
+void observer_own_node(observer_t *o, const char *name);
 /* Looks at all of a CIB. The first one gives events only for what the cluster remembers. */
 void observer_see_all(observer_t *o, xmlNode *cib, long long now);
 /* Looks only at what the patch has changed; the CIB has it applied. A patch does not say who made it: the CIB

@@ -44,9 +44,4 @@ static inline bool node_fact_blames_interface(const struct node_fact *fact)
     return fact->state != INTERFACE_UNKNOWN && fact->state != INTERFACE_UP;
 }
 
-/* ---- observer_nodes.c ---- */
-
-/* A fencing of this node is an event however late the node learns of it. */
-void observer_own_node(observer_t *o, const char *name);
-
 #endif

@@ -10,10 +10,8 @@
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/transition_key.h"
-#include "pengine/pengine.h"
 #include "pacemaker/common/config/history_entry.h"
 
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
@@ -192,10 +190,7 @@ static void tell_down(observer_t *o, const struct result *r, enum role role, boo
     xmlNode *event = service_event_new(o, "down", r, role, at);
 
     set_if_positive(event, "well", MIN(r->place->well_at, at));
-    /* a node that sees its own loss may have been reset long before */
-    bool is_own_loss = observer_node(o, r->node)->own && r->op == NULL;
-
-    set_if_true(event, "found", is_found || is_own_loss);
+    set_if_true(event, "found", is_found);
     observer_emit(o, event);
     if (r->place->deleted) {
         observer_emit(o, event_new("deleted", at, NULL, r->resource));
@@ -471,11 +466,6 @@ static void see_resources(observer_t *o, const xmlNode *state, GArray *fresh)
     }
 }
 
-static int by_text(gconstpointer a, gconstpointer b)
-{
-    return strcmp(a, b);
-}
-
 struct node_use observer_node_use(const struct node *n)
 {
     struct node_use use = {0};
@@ -494,7 +484,7 @@ struct node_use observer_node_use(const struct node *n)
 void observer_end_resources(observer_t *o, const char *name, bool in_order)
 {
     const struct node *n = observer_node(o, name);
-    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
+    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), (GCompareFunc)strcmp);
 
     for (const GList *i = resources; i != NULL; i = i->next) {
         struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
@@ -508,7 +498,7 @@ void observer_end_resources(observer_t *o, const char *name, bool in_order)
 void observer_end_left_running(observer_t *o, const char *name, long long fenced_at)
 {
     const struct node *n = observer_node(o, name);
-    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), by_text);
+    g_autoptr(GList) resources = g_list_sort(g_hash_table_get_keys(n->places), (GCompareFunc)strcmp);
 
     for (const GList *i = resources; i != NULL; i = i->next) {
         const struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = fenced_at};
@@ -697,9 +687,6 @@ static void see_status_change(observer_t *o, const xmlNode *status, id_index_t *
     if (state == NULL || name_of(state) == NULL) {
         return;
     }
-    if (resource == NULL) {
-        observer_see_shutdown(o, name_of(state), state);
-    }
     if (resource != NULL) {
         const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
         xmlNode *history = NULL;
@@ -708,7 +695,10 @@ static void see_status_change(observer_t *o, const xmlNode *status, id_index_t *
             history = xml_find(resources, "lrm_resource", "id", resource);
         }
         see_resource(o, name_of(state), history, fresh);
-    } else if (xml_find_below(change, "lrm_resource", 4) != NULL) {
+        return;
+    }
+    observer_see_shutdown(o, name_of(state), state);
+    if (xml_find_below(change, "lrm_resource", 4) != NULL) {
         see_resources(o, state, fresh);
     }
 }

@@ -5,7 +5,6 @@
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pengine/fence_reasons.h"
-#include "tools/incidents/node_facts.h"
 
 #define TARGETED_S 120  /* for which a fencing explains that a node goes without having asked to */
 #define GIVEN_UP_S 3600 /* for which a device may still carry out a fencing that nobody waits for */
@@ -33,10 +32,8 @@ void observer_see_shutdown(observer_t *o, const char *name, const xmlNode *state
 
 static void add_circumstances(xmlNode *event, const struct node *n)
 {
-    xml_set(event, "remote", n->remote ? "true" : NULL);
-    if (n->shutdown > 0) {
-        xml_set_int(event, "shutdown", n->shutdown);
-    }
+    set_if_true(event, "remote", n->remote);
+    set_if_positive(event, "shutdown", n->shutdown);
 }
 
 static bool is_targeted(const observer_t *o, const struct node *n)
@@ -195,9 +192,7 @@ static void tell_fencing(observer_t *o, const stonith_history_t *f)
     } else if (!same_text(f->action, "on")) {
         event_set_text(event, "why", text_or(f->grounds.why, n->why_fenced));
     }
-    if (f->grounds.asked > 0) {
-        xml_set_int(event, "asked", f->grounds.asked);
-    }
+    set_if_positive(event, "asked", f->grounds.asked);
     xml_set(event, "own", is_own_end ? "true" : NULL);
     xml_set(event, "watchdog", f->grounds.by_watchdog ? "true" : NULL);
     add_circumstances(event, n);

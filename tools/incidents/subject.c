@@ -106,7 +106,8 @@ static void choose_troubles(struct summary *s, struct share share, const struct 
 {
     unsigned others = 0;
 
-    g_ptr_array_set_size(s->troubles, 0);
+    g_ptr_array_unref(s->troubles);
+    s->troubles = g_ptr_array_new();
     for (unsigned i = 0; i < s->entry->troubles->len; i++) {
         struct trouble *t = s->entry->troubles->pdata[i];
 
@@ -124,7 +125,8 @@ static void choose_troubles(struct summary *s, struct share share, const struct 
 /* They are needed only where no outage tells what became of the subject. */
 static void choose_actions(struct summary *s, const struct incident_subject *subject)
 {
-    g_ptr_array_set_size(s->actions, 0);
+    g_ptr_array_unref(s->actions);
+    s->actions = g_ptr_array_new();
     s->more_actions = 0;
     if (s->outages->len > 0) {
         return;

@@ -51,14 +51,6 @@ static long long last_line(const struct entry *e)
     return end;
 }
 
-static GPtrArray *borrowed(GPtrArray *items)
-{
-    GPtrArray *copy = g_ptr_array_new();
-
-    g_ptr_array_extend(copy, items, NULL, NULL);
-    return copy;
-}
-
 struct summary summary_of(const incident_list_t *list, const struct entry *e, GHashTable *resources)
 {
     g_autoptr(GList) outages = g_list_sort(g_hash_table_get_values(e->outages), worst_first);
@@ -66,8 +58,8 @@ struct summary summary_of(const incident_list_t *list, const struct entry *e, GH
         .entry = e,
         .at = e->at,
         .end = end_of(e),
-        .troubles = borrowed(e->troubles),
-        .actions = borrowed(e->actions),
+        .troubles = g_ptr_array_ref(e->troubles),
+        .actions = g_ptr_array_ref(e->actions),
         .outages = g_ptr_array_new(),
         .more_troubles = e->more_troubles,
         .more_actions = e->more_actions,

@@ -18,7 +18,7 @@ struct reason_line {
 struct summary {
     const struct entry *entry;
     long long at, end;
-    GPtrArray *troubles, *actions, *reasons, *outages;
+    GPtrArray *troubles, *actions, *reasons, *outages; /* the first two may be the entry's own */
     unsigned more_troubles, more_actions, more_reasons, more_outages;
     bool has_outage;   /* that has ended */
     long long seconds; /* the most of any of these */
