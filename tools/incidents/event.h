@@ -35,7 +35,7 @@ struct operation_event {
     const char *result, *exit_reason, *output; /* of a failure */
     long long call;
     bool by_upstream; /* the DC ran upstream's stack */
-    bool planned;     /* an administrator has asked for it; the list takes that from its reason */
+    bool is_apart;    /* of no recovery; the list takes that from its reason */
 };
 
 struct service_event {

@@ -130,7 +130,7 @@ static bool is_of_recovery(const struct entry *e, const struct event *done)
 {
     bool is_awaited = !e->restarted && done->at <= e->faults_end + QUIET_S;
 
-    return !done->operation.planned && (is_awaited || done->at <= e->end + FOLLOW_S);
+    return !done->operation.is_apart && (is_awaited || done->at <= e->end + FOLLOW_S);
 }
 
 static struct entry *recent_entry(const incident_list_t *list, const struct event *event, bool incident)
@@ -327,7 +327,7 @@ static void take_event(incident_list_t *list, struct event *event)
 
 void incident_list_finish(incident_list_t *list)
 {
-    list_mark_planned(list);
+    list_mark_apart(list);
     for (unsigned i = 0; i < list->events->len; i++) {
         take_event(list, list->events->pdata[i]);
     }

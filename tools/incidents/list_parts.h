@@ -158,7 +158,7 @@ bool entry_plans_return(const struct entry *e, const char *resource, const char 
 /* Whether an administrator had asked for the stop with which it last went down, and for no start. */
 bool outage_was_to_last(const struct outage *outage);
 /* Before the events are grouped, because a reason follows its operation. */
-void list_mark_planned(incident_list_t *list);
+void list_mark_apart(incident_list_t *list);
 void list_join_found(incident_list_t *list);
 void list_add_reason(incident_list_t *list, const struct event *event);
 void list_add_multiple(incident_list_t *list, const struct event *event);

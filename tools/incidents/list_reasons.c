@@ -37,7 +37,14 @@ void list_note_departure(struct entry *e, const struct event *event)
     }
 }
 
-void list_mark_planned(incident_list_t *list)
+static bool is_apart_from_faults(const struct reason_event *reason)
+{
+    static const char *const causes[] = {"rule", "ticket", "health", NULL};
+
+    return reason->planned || g_strv_contains(causes, text_or(reason->cause, ""));
+}
+
+void list_mark_apart(incident_list_t *list)
 {
     g_autoptr(GHashTable) latest = departures_new();
 
@@ -50,7 +57,7 @@ void list_mark_planned(incident_list_t *list)
             struct event *done = g_hash_table_lookup(latest, event);
 
             if (done != NULL) {
-                done->operation.planned = event->reason.planned;
+                done->operation.is_apart = is_apart_from_faults(&event->reason);
             }
         }
     }

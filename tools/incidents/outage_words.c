@@ -177,7 +177,7 @@ static char *general_outcome(const struct summary *s)
 /* The outages of one state. */
 struct outcome {
     bool lacks_only_role, is_timed, may_have_run, was_to_last;
-    unsigned times;
+    bool repeats; /* then only those are named that went down again */
     long long longest;
 };
 
@@ -200,7 +200,13 @@ static struct outcome outcome_of(const struct summary *s, GPtrArray *names)
         }
         o.may_have_run = o.may_have_run && last_spell(outage)->resumed;
         o.is_timed = o.is_timed && outage->recovery != UNTIMED;
-        o.times = MAX(o.times, outage->times);
+        if (outage->times > 1 && !o.repeats && !outage->open && !outage->deleted) {
+            o.repeats = true;
+            g_ptr_array_set_size(names, 0);
+        }
+        if (o.repeats && outage->times == 1) {
+            continue;
+        }
         o.longest = MAX(o.longest, outage->recovery);
         if (!g_ptr_array_find_with_equal_func(names, outage->resource, g_str_equal, NULL)) {
             g_ptr_array_add(names, (gpointer)outage->resource);
@@ -215,7 +221,7 @@ static char *named_outcome(const struct summary *s)
     g_autoptr(GPtrArray) names = g_ptr_array_new();
     const struct outcome o = outcome_of(s, names);
     g_autofree char *who =
-        names->len > 3 ? g_strdup_printf("%s and other services", first->resource) : names_text(names);
+        names->len > 3 ? g_strconcat(names->pdata[0], " and other services", NULL) : names_text(names);
     const char *are = names->len > 1 ? "are" : "is", *were = names->len > 1 ? "were" : "was";
     char room[48];
 
@@ -233,7 +239,7 @@ static char *named_outcome(const struct summary *s)
     if (first->deleted) {
         return g_strdup_printf("%s %s down, and then deleted", who, were);
     }
-    if (o.times > 1) {
+    if (o.repeats) {
         return g_strdup_printf("%s %s recovered repeatedly", who, were);
     }
     if (o.may_have_run) {

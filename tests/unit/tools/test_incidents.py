@@ -505,6 +505,13 @@ def ends():
     equal("what follows at once is a part of it, unless an administrator has asked for that",
           [services(*crash, *www), services(*crash, *www[:2], asked, *www[2:])],
           [[("incident", ["db", "www"])], apart])
+    caused = '<reason at="1003" node="a" resource="www" plan="restart" cause="%s" text="t"/>'
+    equal("or the scheduler's reason is none that a fault gives",
+          [services(*crash, *www[:2], caused % cause, *www[2:]) for cause in ("rule", "ticket", "failure")],
+          [apart, apart, [("incident", ["db", "www"])]])
+    twice = recorded(*crash, *www, crash[0].replace("1000", "1005"), *cycle("db", 1005))
+    equal("only what went down again was recovered repeatedly", told("incident", record=twice)[0],
+          "Incident: db was recovered repeatedly")
 
 
 def boots():
