@@ -327,8 +327,8 @@ static void check_two_with_sbd(struct adviser *a)
 
     if (why != NULL && !quorum_decides(a)) {
         advise(a, "sbd-resets-both", "sbd", NULL,
-               "No service survives the loss of one of the two nodes, or of the network between them: %s. "
-               "%s.",
+               "Unless a quorum device decides between the two nodes, no service survives the loss of one of "
+               "them, or of the network between them: %s. %s.",
                why, SBD_RESET_REMEDY);
     }
 }

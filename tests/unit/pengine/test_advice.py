@@ -293,7 +293,7 @@ def fencing():
     mistake("watchdog-without-sbd:stonith-watchdog-timeout",
             cluster(WEB, options={"stonith-watchdog-timeout": "10s", "have-watchdog": "false"}), "no sbd")
     sbd = {"have-watchdog": "true"}
-    mistake("sbd-resets-both:sbd", cluster(WEB, options=sbd), "No service survives", remedy="")
+    mistake("sbd-resets-both:sbd", cluster(WEB, options=sbd), "Unless a quorum device", remedy="")
     sound("sbd on three nodes", cluster(WEB, nodes=THREE, options=sbd))
     sound("sbd with a quorum device", cluster(WEB, options=sbd),
           HOST.replace("<host ", "<host quorum-decides='true' "))

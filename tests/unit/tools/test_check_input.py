@@ -175,7 +175,7 @@ class Test:
     def two_nodes_with_sbd(self):
         def verdicts(quorum, sbd):
             write(self.tmp + "/sbd", sbd)
-            parsed = module("conf").Parsed(settings={"quorum." + quorum: "1"})
+            parsed = module("conf").Parsed(settings={"quorum." + key: "1" for key in quorum.split()})
             request = module("collect").Request("a", ["a", "b"], [], "", None, parsed, None, None, False)
             collector = module("collect").Collector(module("programs").Programs(self.programs), request)
             with mock.patch.object(module("environment"), "FOLDERS", [self.tmp]):
@@ -184,8 +184,8 @@ class Test:
 
         write(self.tmp + "/cib.xml", cibs.cib(["a", "b"], "", options={"have-watchdog": "true"}))
         found = [verdicts("two_node", ""), verdicts("two_node", "SBD_DEVICE=/dev/d\n"),
-                 verdicts("device.votes", "")]
-        tap.expect(found == [["problem"], [], []], found)
+                 verdicts("device.votes", ""), verdicts("two_node auto_tie_breaker", "")]
+        tap.expect(found == [["problem"], [], [], []], found)
 
     def not_root(self):
         os.chmod(self.tmp, 0o755)

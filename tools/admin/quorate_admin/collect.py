@@ -213,7 +213,9 @@ class Collector:
             disks = environment.read(environment.find("sbd")).get("SBD_DEVICE", "")
         except environment.Unreadable:
             disks = ""      # sbd_facts() reports that
-        return self.request.parsed.settings.get("quorum.two_node") == "1" and not disks.strip()
+        settings = self.request.parsed.settings
+        has_two_node = settings.get("quorum.two_node") == "1"
+        return has_two_node and settings.get("quorum.auto_tie_breaker") != "1" and not disks.strip()
 
     def resource_problems(self, node: cib.Node) -> list[agents.Problem]:
         """Only of the kinds that release 0.4 knows, which may compare these facts. The others are remarks."""
