@@ -211,7 +211,12 @@ void why_unassigned(struct inquiry *q, const pe_rsc *r)
         }
         tried = note->why == WHY_PRIMARY && note->added < 0 ? note->colocation : NULL;
     }
-    /* the nodes that could run something have more to tell */
+    /* a lost node that had it comes first; then those that could run something, which have more to tell */
+    for (uint32_t i = 0; only == NULL && i < r->running.n; i++) {
+        if (r->running.v[i]->unclean && !pe_is_bundle_node(r->running.v[i])) {
+            why_not_on(q, r, r->running.v[i]);
+        }
+    }
     for (int available = 1; available >= 0; available--) {
         for (uint32_t i = 0; i < q->s->nodes.n; i++) {
             const pe_node *n = q->s->nodes.v[i];

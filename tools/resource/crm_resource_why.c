@@ -21,7 +21,7 @@ struct answer {
     GHashTable *firsts; /* their cause keys -> the first subject with each */
     GHashTable *told;   /* for diagnosis_text_once() */
     bool has_failure_as_cause;
-    char *remark; /* follows the first line of the next finding, or NULL */
+    char *remark; /* follows the first line of the next finding, unless it has been shown; or NULL */
 };
 
 /* To g_free(). */
@@ -58,10 +58,11 @@ static void show_finding(struct answer *a, const struct diagnosis_finding *f, xm
 
         for (size_t i = 0; lines[i] != NULL; i++) {
             out_list_item(a->r->out, "diagnosis", "%s", lines[i]);
-            if (a->remark != NULL) {
+            if (a->remark != NULL && strstr(a->shown->str, a->remark) == NULL) {
                 out_list_item(a->r->out, "diagnosis", "%s", a->remark);
-                g_clear_pointer(&a->remark, g_free);
+                g_string_append_printf(a->shown, "%s\n", a->remark);
             }
+            g_clear_pointer(&a->remark, g_free);
         }
         g_string_append_printf(a->shown, "%s\n", text);
     }

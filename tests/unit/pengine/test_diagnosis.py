@@ -193,6 +193,9 @@ def the_cluster():
     text = cluster(TWO, dummy("vip") + dummy("www"), ban("www", "a"),
                    running={"b": started("vip", 1) + started("www", 2)})
     text = changed(lost(text, "b"), 'value="a b"', 'value="a"')
+    said = run(text, "crm_resource", "--why", "-N", "b")
+    equal("the lost node comes before a ban, and a remark is made once",
+          (said.count(COUNTS), "www is blocked: b " in said), (1, True))
     for command in ["crm_resource", "--why"], ["crm_mon", "-1", "--include=none,diagnosis"]:
         said = run(text, *command)
         equal(command[0] + " tells a fencing once, and also a ban that one of its services has",
