@@ -129,7 +129,7 @@ struct incident_subject {
 
 /* <history>, the caller's: the latest entries about it, each followed by the change of the configuration just
  * before it and preceded by the one that has undone that, and <lately> if it has gone down or failed more
- * than once within a day. A node's latest loss or fencing has the attribute "departure". */
+ * than once within a day. The entry that says why a node went has the attribute "departure". */
 xmlNode *incident_list_about(const incident_list_t *list, const struct incident_subject *subject,
                              long long now);
 

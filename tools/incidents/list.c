@@ -124,13 +124,27 @@ static struct entry *stuck_entry(const incident_list_t *list, const struct event
     return e != NULL && llabs(event->at - e->end) <= STUCK_S ? e : NULL;
 }
 
+/* A service that has been recovered is stopped again, after its old node has returned. */
+static bool is_failback(const incident_list_t *list, const struct entry *e, const struct event *done)
+{
+    const struct outage *outage = outage_find(e->outages, done->resource, false);
+
+    if (outage == NULL || outage->open || !is_departing_task(done->operation.task)) {
+        return false;
+    }
+    const struct event *joined = g_hash_table_lookup(list->joins, outage->from);
+
+    return joined != NULL && joined->at > e->faults_end;
+}
+
 /* An incident ends with its recovery. That may begin some time after the fault, and then goes on without a
  * pause; the start of a service that is still down is left to stuck_entry(). */
-static bool is_of_recovery(const struct entry *e, const struct event *done)
+static bool is_of_recovery(const incident_list_t *list, const struct entry *e, const struct event *done)
 {
     bool is_awaited = !e->restarted && done->at <= e->faults_end + QUIET_S;
 
-    return !done->operation.is_apart && (is_awaited || done->at <= e->end + FOLLOW_S);
+    return (is_awaited || done->at <= e->end + FOLLOW_S) && !done->operation.is_apart &&
+           !is_failback(list, e, done);
 }
 
 static struct entry *recent_entry(const incident_list_t *list, const struct event *event, bool incident)
@@ -142,7 +156,7 @@ static struct entry *recent_entry(const incident_list_t *list, const struct even
         /* what was done before the trouble is no part of it */
         long long begin = e->incident && !incident ? e->at : e->at - QUIET_S;
         bool ended_by_fault = e->at < list->fault_at && list->fault_at <= at;
-        bool takes_it = e->incident ? event->kind != EVENT_DONE || is_of_recovery(e, event)
+        bool takes_it = e->incident ? event->kind != EVENT_DONE || is_of_recovery(list, e, event)
                                     : !incident && !ended_by_fault;
 
         if (takes_it && end >= begin && at <= e->end + QUIET_S) {

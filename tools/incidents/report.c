@@ -264,7 +264,7 @@ void report_print_latest(output_t *out, const xmlNode *report)
 
 static const xmlNode *departure_in(const xmlNode *history)
 {
-    return xml_find(history, "incident", "departure", "true");
+    return xml_find(history, NULL, "departure", "true");
 }
 
 static bool is_fencing_of(const xmlNode *trouble, const char *node)

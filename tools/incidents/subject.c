@@ -242,15 +242,22 @@ static bool has_departure(const struct entry *e, const char *node)
     return false;
 }
 
-/* The node's latest loss or fencing, unless that is old and the node has had another incident since. */
+/* The node's shutdown, while it is away. Else its latest loss or fencing, unless that is old and the node has
+ * had another incident since. */
 static const struct entry *departure_of(const incident_list_t *list, const struct incident_subject *node,
                                         long long now)
 {
+    const struct event *joined = g_hash_table_lookup(list->joins, node->name);
+    const struct trouble leaving = {TROUBLE_LEFT, .node = node->name};
     bool has_later_incident = false;
 
     for (unsigned i = list->entries->len; i > 0; i--) {
         const struct entry *e = list->entries->pdata[i - 1];
+        const struct trouble *left = g_hash_table_lookup(e->distinct, &leaving);
 
+        if (e->at >= list->begin && left != NULL && (joined == NULL || joined->at < left->last)) {
+            return e;
+        }
         if (e->at < list->begin || !e->incident) {
             continue;
         }

@@ -248,6 +248,24 @@ static void show_history(struct answer *a)
     }
 }
 
+/* Once a fenced node is back, its present state comes before the reason for that fencing. */
+static void show_node(struct answer *a)
+{
+    const struct res *r = a->r;
+    const struct diagnosis_finding *f = diagnosis_of_node(a->d, r->node->name);
+
+    if (r->node->online) {
+        show_finding(a, f, NULL);
+    }
+    a->told_fencing = r->rsc == NULL && report_print_cause(r->out, a->history, r->node->name);
+    if (a->told_fencing) {
+        g_hash_table_add(a->told, g_strdup(DIAGNOSIS_PAST_COMMAND));
+    }
+    if (!r->node->online) {
+        show_finding(a, f, NULL);
+    }
+}
+
 crm_exit_t res_cmd_why(struct res *r)
 {
     g_autoptr(GString) shown = g_string_new(NULL);
@@ -284,11 +302,7 @@ crm_exit_t res_cmd_why(struct res *r)
         a.history = read_history(r);
     }
     if (r->node != NULL && xml == NULL) {
-        a.told_fencing = r->rsc == NULL && report_print_cause(r->out, a.history, r->node->name);
-        if (a.told_fencing) {
-            g_hash_table_add(told, g_strdup(DIAGNOSIS_PAST_COMMAND));
-        }
-        show_finding(&a, diagnosis_of_node(a.d, r->node->name), NULL);
+        show_node(&a);
     }
     show_history(&a);
     xml_free(a.history);

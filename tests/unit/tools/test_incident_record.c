@@ -531,6 +531,18 @@ static void test_short_answer_for_a_fenced_node(void **state)
         text, 0, 0));
 }
 
+static void test_shutdown_supersedes_a_fencing_until_the_node_is_back(void **state)
+{
+#define FENCED_AND_LEFT \
+    "<e><fencing at='10' node='a' action='off'/><joined at='20' node='a'/><left at='80' node='a'/>"
+    const struct incident_subject a = {"a", NULL};
+    XML_AUTO xmlNode *away = history_of(&a, FENCED_AND_LEFT "</e>");
+    XML_AUTO xmlNode *back = history_of(&a, FENCED_AND_LEFT "<joined at='85' node='a'/></e>");
+
+    assert_string_equal(xml_name(xml_find(away, NULL, "departure", "true")), "activity");
+    assert_string_equal(xml_name(xml_find(back, NULL, "departure", "true")), "incident");
+}
+
 static void test_history_of_a_service_names_its_lost_node(void **state)
 {
     XML_AUTO xmlNode *history =
@@ -617,6 +629,7 @@ int main(void)
         TEST(test_writer_writes_facts_and_drops_what_is_none),
         TEST(test_facts_stay_within_their_size),
         TEST(test_own_fencing_is_recorded_however_late),
+        TEST(test_shutdown_supersedes_a_fencing_until_the_node_is_back),
         TEST(test_history_of_a_service_names_its_lost_node),
         TEST(test_history_of_a_service_names_a_fencing_that_came_first),
         TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),

@@ -509,6 +509,10 @@ def ends():
     equal("or the scheduler's reason is none that a fault gives",
           [services(*crash, *www[:2], caused % cause, *www[2:]) for cause in ("rule", "ticket", "failure")],
           [apart, apart, [("incident", ["db", "www"])]])
+    moved = ['<lost at="1000" node="b"/>', '<down at="1000" node="b" resource="db"/>', *cycle("db", 1000)[2:]]
+    equal("the return to a node that is back is no part of the recovery",
+          services(*moved, '<joined at="1003" node="b"/>', *cycle("db", 1004)),
+          [("activity", ["db"]), ("incident", ["db"])])
     twice = recorded(*crash, *www, crash[0].replace("1000", "1005"), *cycle("db", 1005))
     equal("only what went down again was recovered repeatedly", told("incident", record=twice)[0],
           "Incident: db was recovered repeatedly")
