@@ -26,7 +26,7 @@ FINDING = re.compile(r'^ *<(?:finding|absence) [^>]*/>\n|'
                      r'is not placed on|is running on (?=.*\nEarlier))[^\n]*\.\n'
                      r'(?:(?:To change|To see|To start|When|Only if) [^\n]*: .*\n|'
                      r'(?:It counts as running|Only a part of the group|Output of|Earlier|  \|).*\n)*|'
-                     r'^At \d{4}-.*fenc.*\.\n|'
+                     r'^(?:At|Between) \d{4}-.*fenc.*\.\n|'
                      r'^What has happened(?:, the latest first| \(-V shows more\)):\n'
                      r'(?:(?:\d{4}-|    ).*\n)*', re.MULTILINE)
 # Quorate's own, in text and in XML; tests/unit/pengine/test_advice.py checks it

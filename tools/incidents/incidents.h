@@ -15,6 +15,7 @@
 #include "stonithd/client/stonith_client.h"
 
 #define EVENT_NUMBER_MAX (1LL << 40) /* keeps sums of times from overflowing */
+#define PROMPT_S 2                   /* for a fencing */
 
 /* The event stays the caller's. */
 typedef void (*event_fn)(void *arg, const xmlNode *event);
@@ -90,6 +91,12 @@ static inline void set_if_positive(xmlNode *xml, const char *name, long long val
 static inline long long earliest(long long a, long long b)
 {
     return a > 0 && b > 0 ? MIN(a, b) : MAX(a, b);
+}
+
+/* It is listed with both times, because nobody has observed the reset between them. */
+static inline bool is_slow_fencing(long long asked, long long ended)
+{
+    return asked > 0 && ended > asked + PROMPT_S;
 }
 
 static inline const char *or_unknown(const char *text)

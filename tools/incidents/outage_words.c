@@ -174,6 +174,15 @@ static char *general_outcome(const struct summary *s)
     return s->partial ? NULL : g_strdup("no service went down");
 }
 
+/* The cluster has then noticed only with the result that the service had gone, at some time before. */
+static bool began_with_slow_fencing(const struct outage *outage)
+{
+    const struct loss *loss = last_spell(outage)->loss;
+
+    return loss != NULL && loss->fencing != NULL && loss->fencing->at <= loss->at + 1 &&
+           is_slow_fencing(loss->fencing->fencing.asked, loss->fencing->at);
+}
+
 /* The outages of one state. */
 struct outcome {
     bool lacks_only_role, is_timed, may_have_run, was_to_last;
@@ -249,8 +258,9 @@ static char *named_outcome(const struct summary *s)
         return g_strdup_printf("%s %s %s for an unknown time", who, were,
                                o.lacks_only_role ? "not promoted" : "down");
     }
-    return g_strdup_printf("the recovery of %s%s took %s", o.lacks_only_role ? "the promoted role of " : "",
-                           who, recovery_text(o.longest, room));
+    return g_strdup_printf("the recovery of %s%s took %s%s", o.lacks_only_role ? "the promoted role of " : "",
+                           who, recovery_text(o.longest, room),
+                           began_with_slow_fencing(first) ? " from the end of the fencing" : "");
 }
 
 void report_add_heading(xmlNode *entry, const struct summary *s)

@@ -278,17 +278,25 @@ static bool is_fencing_of(const xmlNode *trouble, const char *node)
 bool report_print_cause(output_t *out, const xmlNode *history, const char *node)
 {
     const xmlNode *latest = NULL;
-    char time[48];
+    char time[48], end[48];
 
     xml_foreach(trouble, departure_in(history), "trouble") {
         bool is_better = latest == NULL || same_text(xml_get(trouble, "kind"), "fenced");
 
         latest = is_fencing_of(trouble, node) && is_better ? trouble : latest;
     }
-    if (latest != NULL) {
-        out_info(out, "At %s, %s.", tool_time_text(line_of(latest).at, time), xml_get(latest, "cause"));
+    if (latest == NULL) {
+        return false;
     }
-    return latest != NULL;
+    long long asked = event_number(latest, "asked"), at = event_number(latest, "at");
+
+    if (is_slow_fencing(asked, at)) {
+        tool_time_text(asked, time);
+        out_info(out, "Between %s and %s, %s.", time, clock_text(at, time, end), xml_get(latest, "cause"));
+    } else {
+        out_info(out, "At %s, %s.", tool_time_text(at, time), xml_get(latest, "cause"));
+    }
+    return true;
 }
 
 /* How much a line says about why the node went. */

@@ -5,8 +5,6 @@
 #include "pacemaker/common/config/agent_output.h"
 #include "pacemaker/common/text.h"
 
-#define PROMPT_S 2 /* a fencing that takes longer is listed with both of its times */
-
 /* The attributes "kind", "fact" (or NULL) and "text" (to g_free()). */
 struct wording {
     const char *kind, *fact;
@@ -225,7 +223,7 @@ static char *more_times(const struct trouble *t, time_text_fn time_text, long lo
         return at_words(time_text, t->fact.alive, entry_at);
     }
     g_autofree char *asked = at_words(time_text, t->asked, entry_at);
-    bool is_slow = trouble_is_fenced(t) && t->asked > 0 && t->at > t->asked + PROMPT_S;
+    bool is_slow = trouble_is_fenced(t) && is_slow_fencing(t->asked, t->at);
 
     return is_slow ? g_strdup_printf(" between%s and%s", asked + strlen(" at"), at + strlen(" at"))
                    : g_strdup("");
@@ -363,6 +361,21 @@ static char *joined_causes(const GPtrArray *troubles, const struct trouble *lead
     return g_strdup_printf("%s%s%s", of_lead, led_to_it ? " after " : ", and ", of_other);
 }
 
+/* Of several failures, it is a stop that calls for a fencing. */
+static const struct trouble *failure_before(const GPtrArray *troubles, const struct trouble *fate,
+                                            const struct trouble *first)
+{
+    for (unsigned i = 0; i < troubles->len; i++) {
+        const struct trouble *t = troubles->pdata[i];
+        bool is_stop = t->kind == TROUBLE_FAILED && same_text(task_of(t), "stop");
+
+        if (is_stop && same_name(t->node, fate->node) && t->at <= begin_of(fate)) {
+            return t;
+        }
+    }
+    return first;
+}
+
 char *trouble_causes(const GPtrArray *troubles, const char *resource)
 {
     const struct trouble *fate = NULL, *first = NULL, *own = NULL;
@@ -381,6 +394,9 @@ char *trouble_causes(const GPtrArray *troubles, const char *resource)
     }
     if (fate == NULL) {
         return joined_causes(troubles, first, same_text(first->resource, resource) ? NULL : own);
+    }
+    if (first->kind == TROUBLE_FAILED) {
+        first = failure_before(troubles, fate, first);
     }
     bool says_no_more =
         weight_of(first) == 1 || (rank_of_fate(first) > 0 && same_name(first->node, fate->node));

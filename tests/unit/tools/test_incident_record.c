@@ -504,7 +504,8 @@ static void test_short_answer_for_a_fenced_node(void **state)
 {
     g_autoptr(GString) events = g_string_new(
         "<e><failed at='100' node='a' resource='old'/><lost at='1000' node='a'/>"
-        "<fencing at='1002' node='a' action='off' why='it is gone'/><joined at='2000' node='a'/>");
+        "<fencing at='1020' asked='1000' node='a' action='off' why='it is gone'/>"
+        "<joined at='2000' node='a'/>");
     g_autofree char *path = g_build_filename(t.folder, "answer", NULL), *text = NULL;
 
     for (int i = 0; i < 14; i++) {
@@ -524,7 +525,7 @@ static void test_short_answer_for_a_fenced_node(void **state)
     output_free(out);
     assert_true(g_file_get_contents(path, &text, NULL, NULL));
     assert_true(g_regex_match_simple(
-        "^At .*, a was fenced \\(off\\); reason: it is gone.\n"
+        "^Between .*:40.* and .*:00, a was fenced \\(off\\); reason: it is gone.\n"
         ".*Incident: a was lost and fenced after link 0 from a to b went down 14 times.*\n"
         ".*a: link 0 to b went down \\(14 times, the last at .*\n"
         ".*a was lost\n.*a was fenced.*\n$",

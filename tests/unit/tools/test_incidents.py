@@ -423,6 +423,12 @@ def headings():
     equal("a fenced node comes before the failure that led to that",
           heading(failed % (995, "www"), fencing % 1001),
           "Incident: a was fenced after monitor of www on a failed; no service went down")
+    equal("and that is the failed stop, not the monitor before it",
+          heading(failed % (995, "www"), failed.replace("monitor", "stop") % (996, "www"), fencing % 1001),
+          "Incident: a was fenced after stop of www on a failed; no service went down")
+    equal("a recovery says so if it counts only from the end of a slow fencing",
+          heading('<fencing at="1000" asked="980" node="a" action="off"/>', *lost, up),
+          "Incident: a was fenced; the recovery of db took 2 s from the end of the fencing")
     equal("a service that was to stop has no recovery",
           heading('<failed at="1000" node="a" resource="db" task="stop"/>', down % "", fencing % 1001, up,
                   '<reason at="1000" node="a" resource="db" plan="stop" planned="true" text="t"/>'),
