@@ -15,6 +15,7 @@
 #include "stonithd/client/stonith_client.h"
 
 #define EVENT_NUMBER_MAX (1LL << 40) /* keeps sums of times from overflowing */
+#define QUIET_S 30                   /* without an event: the next one begins another entry */
 #define PROMPT_S 2                   /* for a fencing */
 
 /* The event stays the caller's. */

@@ -4,7 +4,6 @@
 
 #include "tools/incidents/trouble.h"
 
-#define QUIET_S 30   /* without an event: the next one begins another entry */
 #define RECENT 50    /* entries that a late event may belong to */
 #define STUCK_S 3600 /* as QUIET_S, for an event about what the incident has not recovered yet */
 #define UNTIMED (-1)

@@ -242,12 +242,13 @@ static void print_heading(output_t *out, const xmlNode *item)
              part != NULL && xml_next(part, "part") != NULL ? "; and more" : "");
 }
 
-/* The change that came just before the entry; or NULL. */
+/* The change that came just before the entry; or NULL. An earlier one has undone that of an older entry. */
 static const xmlNode *change_below(const xmlNode *entry)
 {
     const xmlNode *next = xml_next(entry, NULL);
+    bool is_near = event_number(next, "at") >= event_number(entry, "at") - QUIET_S;
 
-    return xml_is(next, "change") && xml_first(next, "part") != NULL ? next : NULL;
+    return xml_is(next, "change") && is_near && xml_first(next, "part") != NULL ? next : NULL;
 }
 
 void report_print_latest(output_t *out, const xmlNode *report)

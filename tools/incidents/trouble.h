@@ -83,7 +83,7 @@ bool node_fact_is_fault(const struct node_fact *f);
 /* " at TIME", without the date if entry_at has the same. To g_free(). */
 char *at_words(time_text_fn time_text, long long at, long long entry_at);
 void trouble_report(xmlNode *entry, const struct trouble *t, time_text_fn time_text, long long entry_at);
-/* A few words on the node that was lost or fenced, on the fault with which an incident began, and on the
+/* A few words on the nodes that were lost or fenced, on the fault with which an incident began, and on the
  * first failure of that resource (which may be NULL): the first two of these that differ. NULL: there is
  * none. To g_free(). */
 char *trouble_causes(const GPtrArray *troubles, const char *resource);

@@ -331,34 +331,86 @@ static int rank_of_fate(const struct trouble *t)
     return trouble_is_self_fencing(t) ? 3 : t->kind == TROUBLE_LOST;
 }
 
-static char *fate_text(const GPtrArray *troubles, const struct trouble *fate)
+static bool follows_loss(const GPtrArray *troubles, const struct trouble *fate)
 {
     for (unsigned i = 0; fate->kind == TROUBLE_FENCING && i < troubles->len; i++) {
         const struct trouble *t = troubles->pdata[i];
 
         if (t->kind == TROUBLE_LOST && !t->incomplete && same_name(t->node, fate->node) &&
             t->at <= fate->at) {
-            return g_strdup_printf("%s was lost and %sfenced", t->node,
-                                   trouble_is_fenced(fate) ? "" : "could not be ");
+            return true;
         }
+    }
+    return false;
+}
+
+static bool has_name(GPtrArray *names, const char *name)
+{
+    return g_ptr_array_find_with_equal_func(names, text_or(name, ""), g_str_equal, NULL);
+}
+
+/* The nodes of which the same can be said. */
+static GPtrArray *nodes_with_fate(const GPtrArray *troubles, const struct trouble *fate)
+{
+    GPtrArray *nodes = g_ptr_array_new();
+
+    for (unsigned i = 0; i < troubles->len; i++) {
+        const struct trouble *t = troubles->pdata[i];
+
+        if (rank_of_fate(t) == rank_of_fate(fate) && t->node != NULL && t->incomplete == fate->incomplete &&
+            !has_name(nodes, t->node) && follows_loss(troubles, t) == follows_loss(troubles, fate)) {
+            g_ptr_array_add(nodes, (gpointer)t->node);
+        }
+    }
+    return nodes;
+}
+
+static char *fate_text(const GPtrArray *troubles, const struct trouble *fate, const GPtrArray *nodes)
+{
+    g_autofree char *names = names_text(nodes);
+
+    if (follows_loss(troubles, fate)) {
+        return g_strdup_printf("%s %s lost and %sfenced", names, nodes->len > 1 ? "were" : "was",
+                               trouble_is_fenced(fate) ? "" : "could not be ");
+    }
+    if (nodes->len > 1 && fate->kind == TROUBLE_LOST) {
+        return g_strdup_printf("%s were lost%s", names, fate->incomplete ? " or fenced" : "");
+    }
+    if (nodes->len > 1 && fate->kind == TROUBLE_FENCING) {
+        return g_strdup_printf("%s %s fenced", names, trouble_is_fenced(fate) ? "were" : "could not be");
     }
     return cause_text(fate);
 }
 
-static char *joined_causes(const GPtrArray *troubles, const struct trouble *lead, const struct trouble *other)
+/* Takes of_lead. is_of_one: that names only the node of lead. */
+static char *joined_causes(char *of_lead, bool is_of_one, const struct trouble *lead,
+                           const struct trouble *other)
 {
-    g_autofree char *of_lead = fate_text(troubles, lead);
-
     if (other == NULL) {
-        return g_steal_pointer(&of_lead);
+        return of_lead;
     }
     bool is_its_own = same_name(other->node, lead->node);
-    bool led_to_it = rank_of_fate(lead) > 0 && other->at <= lead->at &&
+    bool led_to_it = is_of_one && rank_of_fate(lead) > 0 && other->at <= lead->at &&
                      (is_its_own || same_name(other->fact.peer, lead->node));
     bool is_own_fact = led_to_it && other->kind == OWN_FACT && is_its_own && !trouble_is_flapping(other);
     g_autofree char *of_other = is_own_fact ? node_fact_words(&other->fact) : cause_text(other);
+    char *text = g_strconcat(of_lead, led_to_it ? " after " : ", and ", of_other, NULL);
 
-    return g_strdup_printf("%s%s%s", of_lead, led_to_it ? " after " : ", and ", of_other);
+    g_free(of_lead);
+    return text;
+}
+
+/* What became of a node that is not among those; or NULL. */
+static const struct trouble *further_fate(const GPtrArray *troubles, GPtrArray *nodes)
+{
+    for (unsigned i = 0; i < troubles->len; i++) {
+        const struct trouble *t = troubles->pdata[i];
+
+        if (rank_of_fate(t) > 0 && t->node != NULL && !has_name(nodes, t->node)) {
+            return t;
+        }
+    }
+    return NULL;
 }
 
 /* Of several failures, it is a stop that calls for a fencing. */
@@ -393,13 +445,17 @@ char *trouble_causes(const GPtrArray *troubles, const char *resource)
         return NULL;
     }
     if (fate == NULL) {
-        return joined_causes(troubles, first, same_text(first->resource, resource) ? NULL : own);
+        return joined_causes(cause_text(first), true, first,
+                             same_text(first->resource, resource) ? NULL : own);
     }
     if (first->kind == TROUBLE_FAILED) {
         first = failure_before(troubles, fate, first);
     }
-    bool says_no_more =
-        weight_of(first) == 1 || (rank_of_fate(first) > 0 && same_name(first->node, fate->node));
+    g_autoptr(GPtrArray) nodes = nodes_with_fate(troubles, fate);
+    const struct trouble *further = further_fate(troubles, nodes), *other = first;
 
-    return joined_causes(troubles, fate, says_no_more ? own : first);
+    if (weight_of(first) == 1 || first == fate || (rank_of_fate(first) > 0 && has_name(nodes, first->node))) {
+        other = further != NULL ? further : own; /* the first says no more */
+    }
+    return joined_causes(fate_text(troubles, fate, nodes), nodes->len <= 1, fate, other);
 }

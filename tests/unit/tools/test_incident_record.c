@@ -502,10 +502,10 @@ static void test_history_has_the_change_that_undid_one(void **state)
 
 static void test_short_answer_for_a_fenced_node(void **state)
 {
-    g_autoptr(GString) events = g_string_new(
-        "<e><failed at='100' node='a' resource='old'/><lost at='1000' node='a'/>"
-        "<fencing at='1020' asked='1000' node='a' action='off' why='it is gone'/>"
-        "<joined at='2000' node='a'/>");
+    g_autoptr(GString) events =
+        g_string_new("<e><failed at='100' node='a' resource='old'/><lost at='1000' node='a'/>"
+                     "<fencing at='1020' asked='1000' node='a' action='off' why='it is gone'/>"
+                     "<joined at='2000' node='a'/>");
     g_autofree char *path = g_build_filename(t.folder, "answer", NULL), *text = NULL;
 
     for (int i = 0; i < 14; i++) {
@@ -532,9 +532,28 @@ static void test_short_answer_for_a_fenced_node(void **state)
         text, 0, 0));
 }
 
+static void test_short_answer_has_no_change_of_an_older_entry(void **state)
+{
+    XML_AUTO xmlNode *history = history_after(
+        "<e><done at='60' node='a' resource='db' task='stop'/>"
+        "<change at='60' version='0.1'><part text='added standby of node a: on'/></change>"
+        "<change at='500' version='0.2'><part text='changed standby of node a from on to off'/></change>"
+        "<failed at='900' node='a' resource='db'/></e>");
+    g_autofree char *path = g_build_filename(t.folder, "answer", NULL), *text = NULL;
+    int rc = 0;
+    output_t *out = output_new("text", "text", path, (char *[]){NULL}, &rc);
+
+    report_print_latest(out, history);
+    output_finish(out, CRM_EX_OK, true);
+    output_free(out);
+    assert_true(g_file_get_contents(path, &text, NULL, NULL));
+    assert_non_null(strstr(text, "Incident"));
+    assert_null(strstr(text, "standby"));
+}
+
 static void test_shutdown_supersedes_a_fencing_until_the_node_is_back(void **state)
 {
-#define FENCED_AND_LEFT \
+#define FENCED_AND_LEFT                                                                                      \
     "<e><fencing at='10' node='a' action='off'/><joined at='20' node='a'/><left at='80' node='a'/>"
     const struct incident_subject a = {"a", NULL};
     XML_AUTO xmlNode *away = history_of(&a, FENCED_AND_LEFT "</e>");
@@ -630,6 +649,7 @@ int main(void)
         TEST(test_writer_writes_facts_and_drops_what_is_none),
         TEST(test_facts_stay_within_their_size),
         TEST(test_own_fencing_is_recorded_however_late),
+        TEST(test_short_answer_has_no_change_of_an_older_entry),
         TEST(test_shutdown_supersedes_a_fencing_until_the_node_is_back),
         TEST(test_history_of_a_service_names_its_lost_node),
         TEST(test_history_of_a_service_names_a_fencing_that_came_first),

@@ -423,7 +423,11 @@ def headings():
     equal("a fenced node comes before the failure that led to that",
           heading(failed % (995, "www"), fencing % 1001),
           "Incident: a was fenced after monitor of www on a failed; no service went down")
-    equal("and that is the failed stop, not the monitor before it",
+    both = [lost[0], lost[0].replace('"a"', '"b"'), fencing % 1001, (fencing % 1001).replace('"a"', '"b"')]
+    equal("each lost node is named", [heading(*both[:count]).split(";")[0] for count in (2, 3, 4)],
+          ["Incident: a and b were lost", "Incident: a was lost and fenced, and b was lost",
+           "Incident: a and b were lost and fenced"])
+    equal("what leads to a fencing is the failed stop, not the monitor before it",
           heading(failed % (995, "www"), failed.replace("monitor", "stop") % (996, "www"), fencing % 1001),
           "Incident: a was fenced after stop of www on a failed; no service went down")
     equal("a recovery says so if it counts only from the end of a slow fencing",
