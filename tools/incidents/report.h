@@ -16,7 +16,7 @@ void report_print(output_t *out, const xmlNode *report, bool verbose, const char
 void report_print_latest(output_t *out, const xmlNode *report);
 /* Of a node's history: one line on why it was fenced. False: the history does not say that. */
 bool report_print_cause(output_t *out, const xmlNode *history, const char *node);
-/* Of the same: only the entry of its loss, fencing or shutdown, or else the latest entry, in so many lines. */
+/* Of the same: only the entry of its loss, fencing or shutdown, or else the latest, in so many lines. */
 void report_print_departure(output_t *out, const xmlNode *history, const char *node, int room);
 /* incident_list_about(), from the end of the record in that folder. NULL: there is no record,
  * or this user may not read it. */
