@@ -190,18 +190,18 @@ static pe_node *state_node(pe_sched *s, xmlNode *state)
         return NULL;
     }
     n = pe_node_by_id(s, id);
-    if (n != NULL || name == NULL) {
-        return n;
-    }
-    n = pe_node_by_name(s, name);
-    /* A state that is left from a former id must not hide the node's own. */
-    return n != NULL && xml_find(state->parent, "node_state", "id", n->id) == NULL ? n : NULL;
+    return n != NULL || name == NULL ? n : pe_node_by_name(s, name);
 }
 
-/* A node may enter the membership before its name is known; histories refer to nodes by name. */
+/* A node may enter the membership before its name is known; histories refer to nodes by name. A state that
+ * is left from a former id must not hide the history in the node's own. */
 static pe_node *history_node(pe_sched *s, xmlNode *state)
 {
-    return xml_get(state, "uname") != NULL ? state_node(s, state) : NULL;
+    pe_node *n = xml_get(state, "uname") != NULL ? state_node(s, state) : NULL;
+    bool is_former = n != NULL && !same_text(xml_id(state), n->id) &&
+                     xml_find(state->parent, "node_state", "id", n->id) != NULL;
+
+    return is_former ? NULL : n;
 }
 
 static void report_unused_state(pe_sched *s, const xmlNode *state)
