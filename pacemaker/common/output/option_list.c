@@ -211,7 +211,7 @@ void option_list_cluster(output_t *out, bool all)
         option.short_desc = short_desc;
         option.long_desc = "If both names are set, this one counts. Earlier versions of Pacemaker, and sbd, "
                            "ignore it.";
-        option.flags = OPTION_ADVANCED;
+        option.flags = OPTION_ADVANCED | (option.flags & OPTION_DEPRECATED_IN_XML);
         options[list.n++] = option;
     }
     option_list_print(out, &list, all);
