@@ -198,7 +198,7 @@ static pe_node *state_node(pe_sched *s, xmlNode *state)
 static pe_node *history_node(pe_sched *s, xmlNode *state)
 {
     pe_node *n = xml_get(state, "uname") != NULL ? state_node(s, state) : NULL;
-    bool is_former = n != NULL && !same_text(xml_id(state), n->id) &&
+    bool is_former = n != NULL && !same_name(xml_id(state), n->id) &&
                      xml_find(state->parent, "node_state", "id", n->id) != NULL;
 
     return is_former ? NULL : n;

@@ -4,6 +4,7 @@
 
 #include <glib.h>
 #include <stdbool.h>
+#include <string.h>
 #include "pacemaker/common/xml/xml.h"
 
 /* One of the cluster's own daemons. */
@@ -41,6 +42,14 @@ static inline bool cib_is_trusted_name(const char *name)
     return cib_is_daemon_name(name) || (name != NULL && g_strv_contains(commands, name));
 }
 
+/* That makes the scheduler run the monitor again, which quorate-roll relies on. A join would only bring the
+ * old result back. The ids of all other entries end with the interval 0. */
+static inline bool cib_change_drops_monitor(const xmlNode *change, const char *path)
+{
+    return g_strcmp0(xml_get(change, "operation"), "delete") == 0 && strstr(path, "/lrm_rsc_op[") != NULL &&
+           !g_str_has_suffix(path, "_0']");
+}
+
 /* Whether a notification of a change tells of such an edit. A replacement has a notification of its own. */
 static inline bool cib_edit_needs_repair(const xmlNode *notification, const xmlNode *patch)
 {
@@ -53,7 +62,7 @@ static inline bool cib_edit_needs_repair(const xmlNode *notification, const xmlN
     xml_foreach(change, patch, "change") {
         const char *path = xml_get(change, "path");
 
-        if (path != NULL &&
+        if (path != NULL && !cib_change_drops_monitor(change, path) &&
             (g_str_has_prefix(path, "/cib/status") || g_str_has_prefix(path, "/cib/configuration/nodes"))) {
             return true;
         }

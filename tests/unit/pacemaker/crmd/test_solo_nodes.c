@@ -301,7 +301,7 @@ static void a_node_that_had_no_controller_in_a_working_ring_is_not_doubted(void 
 static void edit(const char *client, const char *op, const char *path)
 {
     XML_AUTO xmlNode *notification = parsed(text("<notify cib_clientname='%s' cib_op='%s'/>", client, op));
-    XML_AUTO xmlNode *patch = parsed(text("<diff format='2'><change path=\"%s\"/></diff>", path));
+    XML_AUTO xmlNode *patch = parsed(text("<diff><change operation='delete' path=\"%s\"/></diff>", path));
 
     forget();
     crmd_cib_edited(solo.core, notification, patch);
@@ -316,6 +316,8 @@ static void the_dc_repairs_nodes_and_status_after_an_edit_from_outside(void **st
     } cases[] = {
         {"cibadmin", "cib_delete", "/cib/configuration/nodes/node[@id='3']", true},
         {"cibadmin", "cib_apply_diff", "/cib/status/node_state[@id='3']", true},
+        {"cibadmin", "cib_delete", "/cib/status/node_state/lrm/lrm_rsc_op[@id='r_last_0']", true},
+        {"cibadmin", "cib_delete", "/cib/status/node_state/lrm/lrm_rsc_op[@id='r_monitor_10000']", false},
         {"cibadmin", "cib_modify", "/cib/configuration/resources", false},
         {"cibadmin", "cib_replace", "/cib/status", false}, /* it has a notification of its own */
         {"crm_attribute", "cib_modify", "/cib/configuration/nodes/node[@id='3']", false},
