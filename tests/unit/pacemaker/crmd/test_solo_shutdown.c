@@ -60,6 +60,27 @@ static void a_wish_to_leave_does_not_outlast_a_reboot(void **state)
     assert_true(input_has("//node_state[@id=3][@expected='member']"));
 }
 
+static void a_wish_to_leave_does_not_outlast_its_controller(void **state)
+{
+    begin_member();
+    hear(3, "req_shutdown", "", "");
+    peers_set_processes(solo.peers, peer(3), 0);
+    peers_set_processes(solo.peers, peer(3), PEER_PROC_CPG);
+    settle();
+    node_vanishes(3);
+    take_over();
+    assert_true(input_has("//node_state[@id=3][@expected='member']"));
+}
+
+static void a_leaving_node_whose_controller_dies_is_still_expected(void **state)
+{
+    begin_dc();
+    hear(3, "req_shutdown", "", "");
+    peers_set_processes(solo.peers, peer(3), 0);
+    settle();
+    assert_string_equal(peer(3)->expected, "member");
+}
+
 static void a_node_leaves_only_when_its_probes_found_nothing(void **state)
 {
     for (int found = 0; found <= 1; found++) {
@@ -167,6 +188,8 @@ int main(void)
         cmocka_unit_test(the_dc_lets_a_member_leave),
         cmocka_unit_test(a_member_that_has_asked_to_leave_is_expected_down_once_it_is_lost),
         cmocka_unit_test(a_wish_to_leave_does_not_outlast_a_reboot),
+        cmocka_unit_test(a_wish_to_leave_does_not_outlast_its_controller),
+        cmocka_unit_test(a_leaving_node_whose_controller_dies_is_still_expected),
         cmocka_unit_test(a_node_leaves_only_when_its_probes_found_nothing),
         cmocka_unit_test(no_probe_is_sent_to_a_node_that_has_left),
         cmocka_unit_test(the_dc_leaves_at_the_end_of_its_transition),
