@@ -29,6 +29,12 @@ bool idle_wants_waking(const struct totem *t)
     return t->state == TOTEM_OPERATIONAL && t->busy_visits <= NEWS_VISITS;
 }
 
+/* Whether all members besides the representative have been heard to send early cancels. */
+bool idle_all_wake(const struct totem *t)
+{
+    return t->wakers.n + 1 >= t->memb.n;
+}
+
 /* A cancel so early in a pause can come only from a member that knows of this. */
 static bool is_early(const struct totem *t)
 {
@@ -54,7 +60,7 @@ void idle_visit(struct totem *t, bool news)
         (t->announcements == 0 || t->announced_seq != t->last_seq)) {
         t->announcements++;
         t->announced_seq = t->last_seq;
-        send_hold_cancel(t);
+        send_hold_cancel_to_all(t);
     }
 }
 
@@ -92,7 +98,7 @@ bool idle_take(struct totem *t, const struct token *token)
     }
     t->idle_token = *token;
     t->idle_waits = true;
-    arm_timer(t, TOTEM_TIMER_IDLE, t->wakers.n + 1 >= t->memb.n ? longest : UNSURE_WAIT);
+    arm_timer(t, TOTEM_TIMER_IDLE, idle_all_wake(t) ? longest : UNSURE_WAIT);
     return true;
 }
 

@@ -285,6 +285,7 @@ void send_merge_detect(struct totem *t);
 void send_merge_detect_to(struct totem *t, uint32_t nodeid);
 void send_mcast(struct totem *t, const struct frame *f);
 void send_hold_cancel(struct totem *t);
+void send_hold_cancel_to_all(struct totem *t);
 void send_saved_token(struct totem *t);
 void save_token(struct totem *t, const struct token *token);
 
@@ -292,6 +293,7 @@ void save_token(struct totem *t, const struct token *token);
 #define IDLE_LONGEST    50u                 /* ms; what a message waits when its cancel got lost */
 bool idle_may_wait(const struct totem *t);
 bool idle_wants_waking(const struct totem *t);
+bool idle_all_wake(const struct totem *t);
 void idle_visit(struct totem *t, bool news);
 void idle_new_ring(struct totem *t);
 void idle_cancel(struct totem *t, uint32_t from);

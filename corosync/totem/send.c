@@ -66,20 +66,46 @@ void send_mcast(struct totem *t, const struct frame *f)
     }
 }
 
-/* Lets go a token that waits here or elsewhere, 9.7. */
-void send_hold_cancel(struct totem *t)
+static void make_hold_cancel(struct totem *t, uint8_t p[CANCEL_SIZE])
 {
-    uint8_t p[CANCEL_SIZE];
-
-    if (idle_wake(t) || (!t->token_held && (is_rep(t) || !idle_wants_waking(t) || t->wake_sent))) {
-        return;
-    }
     t->token_held = false;
     t->wake_sent = true;
     put_header(p, WIRE_HOLD_CANCEL, 0, t->my_id);
     put_ring(p + CANCEL_RING, t->ring);
     t->stats.token_hold_cancel_tx++;
+}
+
+void send_hold_cancel_to_all(struct totem *t)
+{
+    uint8_t p[CANCEL_SIZE];
+
+    make_hold_cancel(t, p);
     t->ops->send_all(t->ctx, p, sizeof(p), 0);
+}
+
+static void send_hold_cancel_to_rep(struct totem *t)
+{
+    uint8_t p[CANCEL_SIZE];
+
+    make_hold_cancel(t, p);
+    put32(p + HDR_TARGET, t->ring.rep);
+    t->ops->send_token(t->ctx, t->ring.rep, p, sizeof(p));
+}
+
+/*
+ * Lets go a token that waits here or elsewhere, 9.7. Nearly every message needs an early cancel, and the
+ * other members learn from it only that its sender sends such cancels.
+ */
+void send_hold_cancel(struct totem *t)
+{
+    if (idle_wake(t) || (!t->token_held && (is_rep(t) || !idle_wants_waking(t) || t->wake_sent))) {
+        return;
+    }
+    if (!t->token_held && idle_all_wake(t)) {
+        send_hold_cancel_to_rep(t);
+    } else {
+        send_hold_cancel_to_all(t);
+    }
 }
 
 void send_saved_token(struct totem *t)

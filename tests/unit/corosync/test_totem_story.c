@@ -254,6 +254,38 @@ static void test_idle_with_others(void **state)
     cluster_free(c);
 }
 
+/* The hold cancels that a node gets because node 2 sends a message. */
+static uint64_t cancels_for_a_message(struct cluster *c, uint32_t id)
+{
+    cluster_send(c, 1, "hello");
+    cluster_run(c, 100);
+    cluster_send(c, 1, "hello");
+    cluster_run(c, 100); /* the members have made their announcements */
+
+    const uint64_t before = c->node[id].totem->stats.token_hold_cancel_rx;
+
+    cluster_send(c, 2, "hello");
+    cluster_run(c, 100);
+    return c->node[id].totem->stats.token_hold_cancel_rx - before;
+}
+
+static void test_idle_wakes_only_the_representative(void **state)
+{
+    struct cluster *c = idle_ring(NULL);
+
+    assert_int_equal(cancels_for_a_message(c, 1), 1);
+    assert_int_equal(cancels_for_a_message(c, 3), 0);
+    cluster_free(c);
+}
+
+static void test_idle_wakes_all_beside_upstream(void **state)
+{
+    struct cluster *c = idle_ring(lose_cancels_of_3);
+
+    assert_int_equal(cancels_for_a_message(c, 3), 1);
+    cluster_free(c);
+}
+
 /* the last message is lost: the token does not wait before everybody has it */
 static bool lose_mcast_of_2_to_1(uint32_t from, uint32_t to, const uint8_t *frame, size_t len)
 {
@@ -1062,6 +1094,8 @@ int main(void)
         cmocka_unit_test(test_idle),
         cmocka_unit_test(test_idle_at_odd_times),
         cmocka_unit_test(test_idle_with_others),
+        cmocka_unit_test(test_idle_wakes_only_the_representative),
+        cmocka_unit_test(test_idle_wakes_all_beside_upstream),
         cmocka_unit_test(test_idle_after_a_loss),
         cmocka_unit_test(test_broken_while_idle),
         cmocka_unit_test(test_hold_back),
