@@ -1,4 +1,4 @@
-# check: full lab, 90 s
+# check: rest long-lab, 90 s
 """The loss of each node is rehearsed while the cluster is at rest: crm_mon and alerts tell when a service
 would not survive it, and when the node's power is cut it does not (TAP)."""
 from lib.hosts import labtest

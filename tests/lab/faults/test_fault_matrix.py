@@ -1,5 +1,4 @@
 #!/usr/bin/env python3
-# check: full lab, 180 s
 # check: rest matrix, 2400 s: --all
 """The same faults on Quorate and on Debian 12's stack, side by side, with each kind of fencing (TAP).
 

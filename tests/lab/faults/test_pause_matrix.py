@@ -1,5 +1,4 @@
 #!/usr/bin/env python3
-# check: full lab, 180 s
 # check: rest pauses, 2400 s: --all
 """The same pauses of daemons and disks on Quorate, Pacemaker 2.1.5 and Pacemaker 3.0.0 (TAP).
 

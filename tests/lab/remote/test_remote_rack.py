@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: full lab, 90 s
+# check: rest long-lab, 90 s
 """Remote nodes that leave in order, or lose their power together (TAP)."""
 import os
 import signal

@@ -1,4 +1,4 @@
-# check: full lab, 90 s
+# check: rest long-lab, 90 s
 """A running cluster of Debian's moves to our stack node by node; the web service goes on all the while
 (TAP)."""
 from lib.hosts import labtest
