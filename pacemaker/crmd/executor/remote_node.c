@@ -37,9 +37,16 @@ static void write_remote_state(struct crmd *c, const char *name, const char *fen
     }
 }
 
+/* A remote node is a member since its latest connection. Nobody reports the end of the one before if its host
+ * is lost, and the node may have been fenced in between. */
 static void set_remote_state(struct crmd *c, const char *name, enum peer_state state)
 {
-    peers_set_state(c->peers, peers_get_remote(c->peers, name), state, 0, c->ops.wall(c->arg));
+    peer_t *peer = peers_get_remote(c->peers, name);
+
+    if (peer != NULL && state == PEER_MEMBER) {
+        peer->when_member = c->ops.wall(c->arg);
+    }
+    peers_set_state(c->peers, peer, state, 0, c->ops.wall(c->arg));
 }
 
 static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)

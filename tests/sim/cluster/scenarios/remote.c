@@ -551,6 +551,51 @@ static bool answer_comes_after_the_return(struct world *c)
            expect(c, far->fencings == 1 && host_of(c, "single1") == far, "the node was not left alone");
 }
 
+static const struct fence_plan two_at_once = {
+    .devices = {{.id = "Fencing", .params = "pcmk_action_limit=2"}}};
+
+static const struct plan with_remote_and_two_fencings = {.fencing = true,
+                                                         .singles = 1,
+                                                         .no_quorum_policy = "stop",
+                                                         .remote = true,
+                                                         .reconnect_s = 120,
+                                                         .fence = &two_at_once};
+
+/* The connection's host is lost at the power cut, so nobody reports the remote node as down. */
+static bool return_without_having_left(struct world *c, const struct host *next_router)
+{
+    struct host *far = host_find(c, REMOTE_NAME), *dc = dc_of(c), *router = not_dc(c);
+
+    admin_move(dc, REMOTE_NAME, router->name);
+    admin_move(dc, "single1", REMOTE_NAME);
+    seconds(c, 60);
+    c->fence->devices[0].waits_s = 55;
+    c->plan.boot_ms = 2000;
+    admin_fence(dc, REMOTE_NAME);
+    for (unsigned waited = 0; waited < 10000 && far->fencings == 0; waited++) {
+        cluster_advance(c, SIM_MS);
+    }
+    host_power_off(router, "power fails");
+    c->fence->devices[0].waits_s = 0;
+    admin_move(dc, REMOTE_NAME, next_router->name);
+    seconds(c, 40);
+    expect(c, far->successes_reported == 0 && host_of(c, "single1") == far,
+           "the node does not serve before the answer");
+    seconds(c, 60);
+    return reached(c, "came back while it was being fenced") &&
+           expect(c, far->fencings == 1 && host_of(c, "single1") == far, "the node was not left alone");
+}
+
+static bool returns_to_the_dc(struct world *c)
+{
+    return return_without_having_left(c, dc_of(c));
+}
+
+static bool returns_to_another_host(struct world *c)
+{
+    return return_without_having_left(c, third(c, dc_of(c), not_dc(c)));
+}
+
 static bool second_request_comes_before_the_answer(struct world *c)
 {
     struct host *far = serve_before_the_answer(c);
@@ -561,6 +606,10 @@ static bool second_request_comes_before_the_answer(struct world *c)
 }
 
 const struct scenario remote_scenarios[] = {
+    {"remote/unnoticed-reboot-dc", 1, 3, &with_remote_and_two_fencings, returns_to_the_dc,
+     "a remote node that nobody saw down connects to the DC before its fencing ends, and is left alone"},
+    {"remote/unnoticed-reboot-peer", 1, 3, &with_remote_and_two_fencings, returns_to_another_host,
+     "the same if another node takes the connection"},
     {"remote/migration-source-reboots", 52, 3, &moving_far_slowly, source_reboots_unseen,
      "a half-received guest is stopped although its source is connected again, and not fenced"},
     {"remote/lost", 35, 3, &with_remote, remote_node_is_lost,
