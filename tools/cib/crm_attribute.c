@@ -280,7 +280,7 @@ static const char *set_type(const struct target *target, GString *base)
     }
     if (same_name(target->section, "tickets")) {
         g_string_assign(base, "/cib/status/tickets");
-        return "instance_attributes";
+        return opt.utilization ? "utilization" : "instance_attributes";
     }
     if (target->node_id != NULL && strcmp(target->section, "status") == 0) {
         g_string_printf(base, "/cib/status/node_state[@id='%s']/transient_attributes", target->node_id);

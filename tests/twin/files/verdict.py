@@ -77,8 +77,17 @@ def as_typed(pattern, command):
     return pattern
 
 
+def knows_node_by_status(theirs, ours):
+    """Upstream refuses a cluster node that the nodes section lacks, and Quorate finds its node_state."""
+    refused = re.search(r"Could not map name=(\S+) to a UUID", theirs.errors)
+    cib = ours.files.get("cib.xml", "")
+    return refused and re.search(r'<node_state [^>]*uname="%s"' % re.escape(refused[1]), cib)
+
+
 def excuse(command, theirs, ours, differences):
     """The lines that no named difference explains, and the names that explain the others."""
+    if differences and knows_node_by_status(theirs, ours):
+        return [], {NEEDLESS}
     names = set()
     for named in NAMED:
         if re.search(named.command, command) and named.statuses in (None, (theirs.status, ours.status)):
