@@ -117,7 +117,7 @@ class Chaos(Pains):
         self.fenced = args.fencing == "yes" or args.fencing == "by-seed" and seed % 2 == 0
         self.story, self.begin = [], time.monotonic()
         self.tools = []                     # (host, leader, command, Popen) of the administrator
-        self.stopped = set()                # hosts whose stack was stopped by systemctl
+        self.stopped = set()                # hosts whose stack has to be started by systemctl
         self.hogs = []
         self.base = {}                      # (host, daemon, pid) -> (descriptors, kB) at the first rest
         self.longest = 0
@@ -183,6 +183,8 @@ class Chaos(Pains):
         self.note("%s: kill -9 %s%s" % (host.name, " ".join(daemons),
                                         ", again after %.2f s" % pause if twice else ""))
         self.in_host(host, command + ("; sleep %.2f; %s" % (pause, command) if twice else ""))
+        if "corosync" in daemons:           # systemd does not restart it
+            self.stopped.add(host)
 
     def halt(self, host):
         daemon = self.random.choice(DAEMONS)
