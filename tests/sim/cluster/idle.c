@@ -2,6 +2,7 @@
  * cluster-recheck-interval, or for ever. */
 #include "tests/sim/cluster/idle.h"
 
+#include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/crmd/transition/transition.h"
@@ -188,11 +189,24 @@ static bool only_rebalances(const struct host *dc, const pe_sched *s)
            next.active == last.active && next.promoted == last.promoted;
 }
 
-bool idle_overlooks_return(const struct host *dc, const struct host *h)
+static bool is_taken_for_lost(const struct host *dc, const struct host *h)
 {
     const peer_t *peer = peers_find(dc->daemon[CONTROLD].peers, 0, h->name);
 
-    return h->lasting >= DAEMON_CANNOT_START && host_quorate(h) && peer != NULL && peer->state == PEER_LOST;
+    return h->lasting >= DAEMON_CANNOT_START && peer != NULL && peer->state == PEER_LOST;
+}
+
+bool idle_overlooks_return(const struct host *dc, const struct host *h)
+{
+    return is_taken_for_lost(dc, h) && host_quorate(h);
+}
+
+/* The DC then overlooks its next reset too, so the CIB still has it as a member. */
+static bool has_overlooked_return(const struct host *dc, const pe_sched *s, const struct host *h)
+{
+    const xmlNode *state = xml_find(xml_first(s->cib, "status"), "node_state", "uname", h->name);
+
+    return idle_overlooks_return(dc, h) || (is_taken_for_lost(dc, h) && node_state_is_member(state));
 }
 
 /* Each decision probes the target of a migration whose source is lost, but no result counts before that is
@@ -249,7 +263,7 @@ static const char *exception_for(const struct host *dc, const pe_sched *s)
     if (same_text(xml_get(work, "operation"), "delete") && dc->idle.had_work) {
         return "orphan-history";
     }
-    if (target != NULL && idle_overlooks_return(dc, target)) {
+    if (target != NULL && has_overlooked_return(dc, s, target)) {
         return "back-before-fenced";
     }
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&

@@ -3,6 +3,7 @@
 
 #include "pacemaker/common/text.h"
 #include "tests/sim/cluster/recorders.h"
+#include "tests/sim/cluster/shapes.h"
 #include "tests/sim/cluster/statements.h"
 #include "tests/sim/cluster/truth.h"
 #include "tools/incidents/incidents.h"
@@ -107,7 +108,11 @@ static void check_times(struct host *reader, const xmlNode *service)
         check_time(reader, service, began, by_agent || has_trouble_at(service, began), "fault was noticed");
     }
     if (to != NULL && !xml_get_true(service, "resumed")) {
-        check_time(reader, service, at, truth_has_call(to, id, NULL, true, around(reader, at)),
+        /* if the history has lost the start, a monitor's first result has the time of its beginning */
+        bool by_monitor = xml_get(service, "recovery") == NULL &&
+                          truth_has_call(to, id, "monitor", false, around(reader, at));
+
+        check_time(reader, service, at, by_monitor || truth_has_call(to, id, NULL, true, around(reader, at)),
                    "agent ran it again");
     }
     if (xml_get(service, "recovery") != NULL && event_number(service, "times") == 1 &&
@@ -134,10 +139,10 @@ static void check_outage(struct host *reader, const xmlNode *service)
     const struct host *from = host_find(reader->cluster, xml_get(service, "from"));
     bool was_to_last = xml_find(service->parent, "reason", "plan", "stop") != NULL;
     bool is_partial = xml_get_true(service->parent, "partial");
+    bool was_fenced = from != NULL && truth_has_mishap(from, MISHAP_FENCED, period);
 
     statements_count(OF_PLANS, is_partial);
-    if (!is_partial && (truth_has_failed_start(xml_id(service), period) ||
-                        (!was_to_last && truth_has_mishap(from, MISHAP_FENCED, period)))) {
+    if (!is_partial && (truth_has_failed_start(xml_id(service), period) || (!was_to_last && was_fenced))) {
         refute(reader, service, "a fault has prolonged a planned outage");
     }
 }
@@ -182,6 +187,9 @@ static void check_is_listed(const char *name, struct period outage, void *arg)
         around.to > (int64_t)reader->cluster->sim->now || truth_has_mishap(reader, MISHAP_APART, around)) {
         return;
     }
+    if (g_str_has_prefix(name, SHAPE_PREFIX) && truth_has_mishap(NULL, MISHAP_RENAMED, outage)) {
+        return; /* for a part of that time no resource had this name */
+    }
     xml_foreach(item, search->list, NULL) {
         if (accounts_for(search, item, name, outage)) {
             statements_count(OF_OUTAGES, xml_find(item, "service", "id", name) == NULL);
@@ -225,11 +233,28 @@ static void check_loss(struct host *reader, const xmlNode *loss)
     }
 }
 
+/* A request that was merged with an earlier one ends together with that. */
+static long long first_request_of(const xmlNode *fencing)
+{
+    long long first = event_number(fencing, "asked");
+
+    xml_foreach(other, fencing->parent, "trouble") {
+        bool ends_together = same_text(xml_get(other, "kind"), "fenced") &&
+                             same_text(xml_get(other, "node"), xml_get(fencing, "node")) &&
+                             event_number(other, "at") == event_number(fencing, "at");
+
+        if (ends_together && event_number(other, "asked") > 0) {
+            first = MIN(first, event_number(other, "asked"));
+        }
+    }
+    return first;
+}
+
 /* From its request to its result. A node that fences itself needs no switch. */
 static void check_fencing(struct host *reader, const xmlNode *fencing)
 {
     const struct host *h = host_find(reader->cluster, xml_get(fencing, "node"));
-    long long at = event_number(fencing, "at"), asked = event_number(fencing, "asked");
+    long long at = event_number(fencing, "at"), asked = first_request_of(fencing);
 
     if (h != NULL && asked > 0 && strstr(xml_get(fencing, "text"), "watchdog") == NULL) {
         check_time(

@@ -3,6 +3,7 @@
 #include "tests/sim/cluster/shapes.h"
 
 #include "pacemaker/common/text.h"
+#include "tests/sim/cluster/truth.h"
 
 #define STREAM STREAM_ADMIN
 
@@ -99,6 +100,16 @@ static struct shape shape_of(const xmlNode *xml)
 
 /* ---- the administrator ---- */
 
+static bool changes_names(const xmlNode *top, struct shape shape)
+{
+    if (top == NULL) {
+        return false;
+    }
+    const struct shape old = shape_of(top);
+
+    return old.renamed != shape.renamed || (old.cloning == UNIQUE) != (shape.cloning == UNIQUE);
+}
+
 void admin_reshape(struct host *h, struct shape shape)
 {
     static const char *const words[CLONINGS] = {"not cloned", "an anonymous clone", "a unique clone"};
@@ -106,6 +117,9 @@ void admin_reshape(struct host *h, struct shape shape)
 
     note(h, "administrator: %s is %s and %s", shape.renamed ? "app-new" : "app",
          shape.grouped ? "in a group" : "in no group", words[shape.cloning]);
+    if (changes_names(top_in(resources), shape)) {
+        truth_mishap(h, MISHAP_RENAMED);
+    }
     xml_free(top_in(resources));
     shape_add(resources, shape);
     admin_replace(h, "resources", resources);

@@ -203,8 +203,9 @@ bool truth_has_mishap(const struct host *h, enum mishap mishap, struct period pe
 {
     for (unsigned i = 0; mishaps != NULL && i < mishaps->len; i++) {
         const struct host_mishap *m = &g_array_index(mishaps, struct host_mishap, i);
+        bool is_meant = (h == NULL || m->host == h) && m->mishap == mishap;
 
-        if (m->host == h && m->mishap == mishap && m->at >= period.from && m->at <= period.to) {
+        if (is_meant && m->at >= period.from && m->at <= period.to) {
             return true;
         }
     }

@@ -40,9 +40,11 @@ enum mishap {
     MISHAP_OUTVOTED,  /* the same, and it was not in a majority */
     MISHAP_APART,     /* it is paused, or lacks quorum or a CIB manager; noted every few seconds */
     MISHAP_UNWRITTEN, /* a fact has not reached its disk, and the record can show that */
+    MISHAP_RENAMED,   /* its administrator has given the services of shapes.c other names */
 };
 
 void truth_mishap(const struct host *h, enum mishap mishap);
+/* h: NULL for any. */
 bool truth_has_mishap(const struct host *h, enum mishap mishap, struct period period);
 
 #endif

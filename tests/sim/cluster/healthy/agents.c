@@ -56,6 +56,9 @@ static void report(struct healthy *m, struct copy *copy)
     if (copy->value == 0) {
         copy->reported_at = m->c->sim->now;
     }
+    if (value != copy->value) {
+        copy->changed_at = m->c->sim->now;
+    }
     if (value != copy->value || copy->call != MONITOR) {
         expect_delay(m, copy);
     }

@@ -2,6 +2,7 @@
  * has a cause, which is looked for at every decision. It excuses only its own kinds of harm, to the resources
  * that the cause can reach, and mostly only until the next decision. */
 #include <stdio.h>
+#include "pacemaker/common/score.h"
 #include "tests/sim/cluster/healthy/model.h"
 
 #define NEEDLESS                                                                                             \
@@ -17,6 +18,23 @@ struct decision {
 static const xmlNode *state_of(const struct decision *d, const struct copy *copy)
 {
     return xml_find(xml_first(d->cib, "status"), "node_state", "uname", copy->host->name);
+}
+
+static const xmlNode *history_of(const struct decision *d, const struct copy *copy)
+{
+    const xmlNode *histories = xml_first(xml_first(state_of(d, copy), "lrm"), "lrm_resources");
+
+    return xml_find(histories, "lrm_resource", "id", copy->member->id);
+}
+
+/* Its score or attribute as the CIB has it, or NULL. */
+static const char *written_value(const struct decision *d, const struct copy *copy)
+{
+    const xmlNode *set = xml_first(xml_first(state_of(d, copy), "transient_attributes"), NULL);
+    const char *prefix = copy->member->unit->kind == PROMOTABLE ? "master-" : "";
+    g_autofree char *name = g_strconcat(prefix, copy->member->id, NULL);
+
+    return xml_get(xml_find(set, "nvpair", "name", name), "value");
 }
 
 static bool has_pair(const xmlNode *parent, const char *name, const char *value)
@@ -77,10 +95,8 @@ static unit_set any_of_collectives(const struct decision *d, const struct copy *
 static unit_set reload_after_probe(const struct decision *d, const struct copy *copy)
 {
     const struct unit *u = copy->member->unit;
-    const xmlNode *histories = xml_first(xml_first(state_of(d, copy), "lrm"), "lrm_resources");
-    const xmlNode *history = xml_find(histories, "lrm_resource", "id", copy->member->id);
     g_autofree char *id = g_strconcat(copy->member->id, "_last_failure_0", NULL);
-    const xmlNode *entry = xml_find(history, "lrm_rsc_op", "id", id);
+    const xmlNode *entry = xml_find(history_of(d, copy), "lrm_rsc_op", "id", id);
     bool was_found = g_str_has_suffix(text_or(xml_get(entry, "operation_key"), ""), "_monitor_0");
 
     if (!was_found || (d->m->reloaded & u->bit) == 0) {
@@ -118,15 +134,28 @@ static unit_set restart_of_notifying_clone(const struct decision *d, const struc
     return units;
 }
 
+/* A connection has no agent whose calls would show that. */
+static bool was_left_active(const struct decision *d, const struct copy *copy)
+{
+    if (copy->member->unit->kind != CONNECTION) {
+        return copy->role != DOWN;
+    }
+    const xmlNode *last = xml_find(history_of(d, copy), "lrm_rsc_op", "id", REMOTE_NAME "_last_0");
+    const char *task = xml_get(last, "operation");
+
+    return same_text(xml_get(last, "rc-code"), "0") && !same_text(task, "stop");
+}
+
+/* What runs in a bundle's container depends on that container. */
 static unit_set absent_in_maintenance(const struct decision *d, const struct copy *copy)
 {
     const struct unit *u = copy->member->unit;
 
-    if (host_is_remote(copy->host) || copy->role == DOWN ||
+    if (host_is_remote(copy->host) || !was_left_active(d, copy) ||
         same_text(xml_get(state_of(d, copy), "join"), "member")) {
         return 0;
     }
-    return with_followers(d->m, u->followers | residents_of(d->m, u));
+    return with_followers(d->m, u->followers | residents_of(d->m, u) | (u->kind == BUNDLE ? u->bit : 0));
 }
 
 static unit_set lacks_remote_state(const struct decision *d, const struct copy *copy)
@@ -136,13 +165,9 @@ static unit_set lacks_remote_state(const struct decision *d, const struct copy *
     if (!host_is_remote(copy->host) || true_role(copy) == DOWN) {
         return 0;
     }
-    const xmlNode *set = xml_first(xml_first(state_of(d, copy), "transient_attributes"), NULL);
-    g_autofree char *name = g_strconcat(u->kind == PROMOTABLE ? "master-" : "", copy->member->id, NULL);
-    const xmlNode *histories = xml_first(xml_first(state_of(d, copy), "lrm"), "lrm_resources");
-    bool lacks_value = copy->value > 0 && xml_get(xml_find(set, "nvpair", "name", name), "value") == NULL;
-    bool lacks_history = xml_find(histories, "lrm_resource", "id", copy->member->id) == NULL;
+    bool lacks_value = copy->value > 0 && written_value(d, copy) == NULL;
 
-    return lacks_value || lacks_history ? with_followers(d->m, u->bit) : 0;
+    return lacks_value || history_of(d, copy) == NULL ? with_followers(d->m, u->bit) : 0;
 }
 
 /* No probe can restore its history and attributes while maintenance keeps the connection down. */
@@ -161,6 +186,24 @@ static unit_set guest_migrated(const struct decision *d, const struct copy *copy
         return 0;
     }
     return lacks_remote_state(d, copy);
+}
+
+/* A better score than this instance's was written during its promotion. The score that the promotion has set
+ * would outweigh that, but its delay has not passed. */
+static unit_set score_delayed(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    bool is_delayed = d->m->c->sim->now < copy->changed_at + u->delay_s * SIM_SECOND;
+
+    if (true_role(copy) != PROMOTED || !is_delayed) {
+        return 0;
+    }
+    foreach_copy(other, d->m, copy->member) {
+        if (int_parse(written_value(d, other), 0) > int_parse(written_value(d, copy), 0)) {
+            return with_followers(d->m, u->bit);
+        }
+    }
+    return 0;
 }
 
 static unit_set unmanaged_in_between(const struct decision *d, const struct copy *copy)
@@ -219,6 +262,7 @@ static const struct {
     {"absent-in-maintenance", absent_in_maintenance, NEEDLESS, false},
     {"remote-state-lost", remote_state_lost, NEEDLESS, false},
     {"guest-migrated", guest_migrated, NEEDLESS, false},
+    {"score-delayed", score_delayed, NEEDLESS, false},
     {"unmanaged-in-between", unmanaged_in_between, 1U << EARLY_STOP | 1U << LOST_NOTIFICATION, true},
     {"interrupted-group", interrupted_group, 1U << LOST_NOTIFICATION, true},
     {"interrupted-restart", interrupted_restart, 1U << LOST_NOTIFICATION, true},

@@ -129,7 +129,9 @@ static void add_order(struct healthy *m, struct unit *first, struct unit *then)
 static bool are_ordered(const struct healthy *m, const struct unit *first, const struct unit *then)
 {
     for (const struct order *order = m->orders; order < m->orders + m->n_orders; order++) {
-        if (order->first == first && order->then == then && order->kind != MANDATORY) {
+        bool is_weaker = order->kind != MANDATORY || !order->symmetrical;
+
+        if (order->first == first && order->then == then && is_weaker) {
             return true;
         }
     }

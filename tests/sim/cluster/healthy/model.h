@@ -50,6 +50,7 @@ struct copy {
     struct host *target;  /* of a migration */
     unsigned value;       /* of its score or attribute; 0 = not set */
     uint64_t reported_at; /* since when that is set */
+    uint64_t changed_at;  /* since when it has that value */
     bool dips;            /* the attribute is 0 for a moment */
     action_set announced; /* by a notification before the action */
     struct host *router;  /* of a remote node, at that time */

@@ -19,6 +19,9 @@ static const struct plan without_a_device = {.fencing = true,
                                              .remote_cuts = true,
                                              .remote_unfenced = true};
 
+static const struct plan with_remote = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true};
+
 static bool still_happens(struct world *c, bool fault)
 {
     return expect(c, fault, "the fault is gone: move the scenario to its subject, and take it off the list");
@@ -80,6 +83,25 @@ static bool cannot_be_fenced(struct world *c)
     return still_happens(c, host_of(c, "single1") == NULL);
 }
 
+/* The status is not stored, so the node is unseen, and only a start of its connection would excuse that. */
+static bool starts_with_a_disabled_remote(struct world *c)
+{
+    const struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_role(dc_of(c), REMOTE_NAME, "Stopped");
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        host_stop_stack(&c->host[i]);
+    }
+    seconds(c, 60);
+    expect(c, remote->fencings == 0, "the remote node was fenced before the start");
+    for (unsigned i = 0; i < c->n; i++) {
+        host_start_stack(&c->host[i]);
+    }
+    seconds(c, 60);
+    return still_happens(c, remote->fencings > 0);
+}
+
 static bool agent_answers_too_late(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -106,6 +128,8 @@ const struct scenario known_scenarios[] = {
      "a node that returns and becomes the DC between the request and the power cut is fenced again"},
     {"known/remote-without-device", 3, 3, &without_a_device, cannot_be_fenced,
      "the service of a lost remote node that nothing can fence stays down"},
+    {"known/disabled-remote-at-start", 1, 3, &with_remote, starts_with_a_disabled_remote,
+     "a remote node whose connection is disabled is fenced when the cluster starts"},
     {"known/answer-after-the-timeout", 1, 3, &plain, agent_answers_too_late,
      "a node whose fence agent succeeds after the request's timeout is fenced again"},
     {0},
