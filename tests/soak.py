@@ -1,11 +1,12 @@
 #!/usr/bin/env python3
 """Runs a simulator on new seeds for a number of minutes, in all its modes in turn (TAP).
 
-It goes on after a failure. A fault of a kind in KNOWN is listed and passes, unless it has become frequent;
-any other fails. Each comes with the command that repeats it."""
+It goes on after a failure. A fault whose trace shows a cause in KNOWN is listed and passes, unless it has
+become frequent; any other fails. Each comes with the command that repeats it."""
 import argparse
 import collections
 import itertools
+import math
 import os
 import re
 import subprocess
@@ -22,19 +23,148 @@ SIMULATORS = {
                   "--fencing", "--pauses", "--rehearsals", "--rehearsals --fencing", "--healthy",
                   "--healthy --one-failure", "--unattended", "--busy"]),
 }
-# the faults of tests/sim/README.md, "Known and not fixed", by the check that finds them
-KNOWN = {
-    "a node is fenced twice": "is fenced again although the last fencing worked",
-    "a what-if prediction is wrong": ": rehearsed: ",
-    "a transition's actions wait for each other in a cycle": ": actions wait in a circle:",
-}
 USUAL, SHARE = 3, 1 / 200       # a known kind may have so many seeds, and that share of all
+
+
+class Trace:
+    """The events of a run of cluster-sim until its check failed."""
+
+    def __init__(self, output):
+        before = output.partition("VIOLATED at")[0]
+        self.events = [(float(ms) / 1000, text)
+                       for ms, text in re.findall(r"(?m)^# \[ *([\d.]+)\] +(.*)", before)]
+
+    def find(self, pattern, since=0.0, until=math.inf):
+        """(second, match) for each event of that period. An event's text begins with its node's number."""
+        return [(at, found) for at, text in self.events
+                if since <= at <= until and (found := re.search(pattern, text))]
+
+    def last(self, pattern, until=math.inf):
+        """The second of the last such event, or infinity, after which nothing is found."""
+        return max((at for at, _ in self.find(pattern, until=until)), default=math.inf)
+
+
+# ---- causes: each gets the trace, and what the pattern in KNOWN has taken from the check's complaint ----
+
+def last_order(trace, node):
+    return trace.last(rf"\* asks the device \S+: (reboot|off) node{node} ")
+
+
+def returned_before_the_result(trace, node):
+    ordered = last_order(trace, node)
+    results = trace.find(f"Peer node{node} was terminated", since=ordered)
+    return trace.find(f"controld : Node node{node} state is now member", since=ordered,
+                      until=results[0][0] if results else math.inf)
+
+
+def result_was_a_failure(trace, node):
+    return trace.find(rf"Fencing operation \d+ for node{node} failed", since=last_order(trace, node))
+
+
+def fencer_was_lost(trace, node):
+    return trace.find(f"targeting node{node} using .*The fencer stops", since=last_order(trace, node))
+
+
+def started_while_disabled(trace):
+    disabled = trace.last("id='far-admin-target-role' name='target-role' value='Stopped'")
+    started = trace.last(r"\* starts its stack")
+    enabled = trace.find("administrator: delete //meta_attributes", since=disabled, until=started)
+    seen = trace.find("Remote node far is now member|far will be fenced", since=started)
+    return disabled < started < math.inf and not enabled and not seen
+
+
+def stop_lost_with_controller(trace, node, resource):
+    return trace.find(rf"\({resource}_stop_0\) was pending on node{node} \(offline\)",
+                      since=trace.last(rf"\* agent {resource} migrate_to"))
+
+
+def lacks_fencing(trace):
+    return trace.find("Blind faith")
+
+
+def failed_stop_blocked_the_graph(trace):
+    decided = trace.last("Processing graph")
+    asked = trace.last("-> S_POLICY_ENGINE", until=decided)
+    return (lacks_fencing(trace) and trace.find("was recorded for stop of", since=asked) and
+            trace.find(r"Transition \d+ \(.*\): Terminated", since=decided))
+
+
+def claim_was_renamed(trace, resource, host):
+    return trace.find(rf"Renaming the claim for {resource}(:\d+)? on {host} ",
+                      since=trace.last("Processing graph"))
+
+
+def start_was_not_reported(trace, reader, resource, down):
+    end = int(down) + 1
+    started = trace.last(rf"\* service {resource} is started", until=end)
+    reports = rf'^{reader} \* records <up .* resource="{resource}"|\({resource}_start_0 on \S+\) confirmed'
+    return started < math.inf and not trace.find(reports, since=started, until=end)
+
+
+def guest_stayed_a_member(trace, reader, resource, up):
+    if not lacks_fencing(trace):
+        return False
+    guests = {found[1] for _, found in trace.find(rf"operation for {resource} on (guest|box-\d): ok")}
+    for guest in guests:
+        down = trace.last(rf'^{reader} \* records <down .* resource="{guest}"', until=int(up))
+        gone = trace.find(rf'^{reader} \* records <(lost|left) .* node="{guest}"', down - 1, int(up))
+        if down < math.inf and not gone:
+            return True
+    return False
+
+
+def old_start_came_back(trace, reader, resource):
+    records = [found for _, found in
+               trace.find(rf'^{reader} \* records <(up|down) at="(\d+)" node="(\S+)" resource="{resource}"')]
+    return any(down[1] == "down" and up[1] == "up" and down[3] == up[3] and int(up[2]) < int(down[2])
+               for down, up in zip(records, records[1:]))
+
+
+# The kinds of tests/sim/README.md, "Known and not fixed": name -> the check's complaint, the cause.
+# The complaint about a cycle lists its actions, so it shows the cause by itself.
+FENCED_AGAIN = r"node (\d+): is fenced again although the last fencing worked"
+MIGRATES_IN_CYCLE = r"actions wait in a circle:(?=.* \S+_migrate_(?:to|from)_0)"
+KNOWN = {
+    "disabled-remote-at-start": (r"\[fenced\] far is fenced", started_while_disabled),
+    "returned-before-the-result": (FENCED_AGAIN, returned_before_the_result),
+    "fenced-but-failed": (FENCED_AGAIN, result_was_a_failure),
+    "fencer-lost": (FENCED_AGAIN, fencer_was_lost),
+    "stop-lost-with-controller": (r"node (\d+): the half-received (\S+) is taken", stop_lost_with_controller),
+    "cycle-with-connection": (MIGRATES_IN_CYCLE + r"(?=.* far_\w+_0@)(?=.*@guest)", None),
+    "cycle-with-bundle": (MIGRATES_IN_CYCLE + r"(?=.* box\S*_stop(?:ped)?_0)", None),
+    "failed-stop-blocks": (r"the DC is idle, but \S+_stop_0 could run", failed_stop_blocked_the_graph),
+    "claim-renamed": (r"the DC is idle, but ([\w-]+)(?::\d+)?_monitor_0 could run on (\S+)",
+                      claim_was_renamed),
+    "start-not-reported": (r"node (\d+): (\S+) was down from (\d+) to \d+ s, but the list lacks",
+                           start_was_not_reported),
+    "guest-stays-a-member": (r"node (\d+): (\S+) was down from \d+ to (\d+) s, but the list lacks",
+                             guest_stayed_a_member),
+    "old-start-comes-back": (r"node (\d+): no agent ran it again at \d+ s, .*: service (\S+) was down",
+                             old_start_came_back),
+}
+
+
+def output_of(command):
+    return subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
+                          errors="replace", check=False)
+
+
+def kind_of(program, reason, again):
+    """The name of the known cause that the failed run shows, or None."""
+    suspects = [(kind, found, cause) for kind, (complaint, cause) in KNOWN.items()
+                if (found := re.search(complaint, reason))]
+    if not suspects:
+        return None
+    trace = Trace(output_of([program, *again.split()[1:]]).stdout)
+    for kind, found, cause in suspects:
+        if cause is None or cause(trace, *found.groups()):
+            return kind
+    return None
 
 
 def faults_of(command):
     """(reason, command that repeats it) for each seed that fails."""
-    done = subprocess.run(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
-                          errors="replace", check=False)
+    done = output_of(command)
     found = re.findall(r"(?ms)^# (seed [^\n]*)\n.*?^# again: ([^\n]*)", done.stdout)
     if done.returncode != 0 and not found:
         return [(f"ended with status {done.returncode}: {done.stdout[-300:]!r}", " ".join(command))]
@@ -43,13 +173,13 @@ def faults_of(command):
 
 def soak(args):
     """The number of seeds, and the faults by kind; None is the kind of new ones."""
-    program, batch, modes = SIMULATORS[args.what]
+    name, batch, modes = SIMULATORS[args.what]
+    program = os.path.join(args.build, "tests/sim", name)
     end, kinds = time.monotonic() + 60 * args.minutes, collections.defaultdict(list)
     for calls, mode in enumerate(itertools.cycle(modes)):
-        for reason, again in faults_of([os.path.join(args.build, "tests/sim", program), "--seed",
-                                        str(args.seed + calls * batch), "--seeds", str(batch),
-                                        *mode.split()]):
-            kind = next((kind for kind, text in KNOWN.items() if text in reason), None)
+        for reason, again in faults_of([program, "--seed", str(args.seed + calls * batch),
+                                        "--seeds", str(batch), *mode.split()]):
+            kind = kind_of(program, reason, again)
             kinds[kind].append((reason, again))
             tap.note(f"{kind or 'NEW'}: {again}")
         if time.monotonic() >= end:
