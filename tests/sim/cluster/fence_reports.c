@@ -137,8 +137,10 @@ static void check_failure(struct host *reporter, const struct operation *op, con
     }
     bool is_shared = !op->queried && reporter->timeout_reported_at == c->sim->now;
     bool lacks_peers = g_str_has_prefix(reason, "No capable peers") || g_str_has_prefix(reason, "All nodes");
+    /* the time that is left for an agent's retry is counted in whole seconds */
+    bool is_early = c->sim->now + SIM_SECOND < op->asked_at + shortest_timeout_us(c);
 
-    if (!is_shared && !lacks_peers && c->sim->now < op->asked_at + shortest_timeout_us(c)) {
+    if (!is_shared && !lacks_peers && is_early) {
         cluster_fail(c, op->target, "its fencing fails by time before any device's timeout has passed");
     }
     reporter->timeout_reported_at = c->sim->now;

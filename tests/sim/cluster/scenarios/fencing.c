@@ -280,7 +280,7 @@ const struct scenario fencing_scenarios[] = {
      "the DC wins an election while it waits for a fence agent"},
     {"fencing/join-request-before-cut", 2, 3, &late_cut, asks_to_join_before_the_cut,
      "a node asks to join between the request for its fencing and the power cut"},
-    {"fencing/query-overtakes-release", 1, 3, &for_good, claims_are_read_before_their_release,
+    {"fencing/query-overtakes-release", 3, 3, &for_good, claims_are_read_before_their_release,
      "a new DC reads the claims of its fenced predecessor while it releases them"},
     {"fencing/decided-before-the-ring", 1, 3, &plain, decides_before_the_ring,
      "the DC decides while a fenced node is still in the ring, and that node stays off"},

@@ -170,7 +170,7 @@ const struct scenario remote_stop_scenarios[] = {
      "a remote node that is back before the next transition is connected, and not fenced"},
     {"remoted/without-fencing", 7, 3, &without_fencing, is_rebooted,
      "it also returns in a cluster without fencing"},
-    {"remoted/stays-off", 1, 3, &fenced, stays_off,
+    {"remoted/stays-off", 3, 3, &fenced, stays_off,
      "a remote node that the next transition cannot connect is fenced"},
     {"remoted/disabled-first", 7, 3, &fenced, is_disabled_first,
      "a remote node whose connection is disabled may stay off"},
