@@ -96,9 +96,28 @@ def claim_was_renamed(trace, resource, host):
 
 def start_was_not_reported(trace, reader, resource, down):
     end = int(down) + 1
-    started = trace.last(rf"\* service {resource} is started", until=end)
-    reports = rf'^{reader} \* records <up .* resource="{resource}"|\({resource}_start_0 on \S+\) confirmed'
-    return started < math.inf and not trace.find(reports, since=started, until=end)
+    starts = trace.find(rf"^(\d+) \* service {resource} is started", until=end)
+    if not starts:
+        return False
+    started, node = starts[-1][0], starts[-1][1][1]
+    recorded = rf'^{reader} \* records <up .* resource="{resource}"'
+    confirmed = rf"^(?!{node} ).*\({resource}_start_0 on \S+\) confirmed"
+    return not trace.find(f"{recorded}|{confirmed}", since=started, until=end)
+
+
+def fenced_during_shutdown(trace, reader, down):
+    period = int(down) - 1, int(down) + 10
+    fencings = trace.find(rf'^{reader} \* records <fencing .* node="(\S+)" .* shutdown=', *period)
+    return any(trace.find(rf'^{reader} \* records <left .* node="{found[1]}"', *period)
+               for _, found in fencings)
+
+
+def start_was_only_repeated(trace, reader, resource):
+    return trace.find(rf'^{reader} \* records <done .* resource="{resource}" task="start" took="0" call="0"')
+
+
+def power_failed_with_the_disk(trace, reader, second):
+    return trace.find(rf"^{reader} \* (power fails|loses its power)", int(second) - 10, int(second))
 
 
 def guest_stayed_a_member(trace, reader, resource, up):
@@ -139,6 +158,12 @@ KNOWN = {
                            start_was_not_reported),
     "guest-stays-a-member": (r"node (\d+): (\S+) was down from \d+ to (\d+) s, but the list lacks",
                              guest_stayed_a_member),
+    "fenced-during-shutdown": (r"node (\d+): \S+ was down from (\d+) to \d+ s, but the list lacks",
+                               fenced_during_shutdown),
+    "start-only-repeated": (r"node (\d+): no such operation began at .*: action (\S+)",
+                            start_was_only_repeated),
+    "facts-lost-with-power": (r"node (\d+): facts could not be written, but the list says at (\d+) s",
+                              power_failed_with_the_disk),
     "old-start-comes-back": (r"node (\d+): no agent ran it again at \d+ s, .*: service (\S+) was down",
                              old_start_came_back),
 }

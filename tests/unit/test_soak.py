@@ -16,6 +16,7 @@ LACKS = "node 1: web was down from 5 to 9 s, but the list lacks that outage"
 DISABLED = "1 * administrator: <nvpair id='far-admin-target-role' name='target-role' value='Stopped'/>"
 GUEST_LOST = ["1 * scheduler: Blind faith", "1 controld : Result of start operation for web on guest: ok",
               '1 * records <down at="3" node="node2" resource="guest"/>']
+FENCED = '1 * records <fencing at="4" node="node2" action="reboot" shutdown="1"/>'
 STOPPED = '1 * records <down at="89" node="node1" resource="db"/>'
 # kind, the complaint, events that show the cause, events that just miss it; each event takes a second
 CAUSES = [
@@ -40,6 +41,13 @@ CAUSES = [
     ("start-not-reported", LACKS, ["2 * service web is started"],
      ["2 * service web is started", '1 * records <up at="1" node="node2" resource="web"/>']),
     ("guest-stays-a-member", LACKS, GUEST_LOST, [*GUEST_LOST, '1 * records <lost at="4" node="guest"/>']),
+    ("fenced-during-shutdown", LACKS, ["", "", "", FENCED, '1 * records <left at="5" node="node2"/>'],
+     ["", "", "", FENCED, '1 * records <lost at="5" node="node2"/>']),
+    ("start-only-repeated", "node 1: no such operation began at 1 s, but the list has: action db",
+     ['1 * records <done at="1" resource="db" task="start" took="0" call="0"/>'],
+     ['1 * records <done at="1" resource="db" task="start" took="0" call="7"/>']),
+    ("facts-lost-with-power", "node 2: facts could not be written, but the list says at 5 s",
+     ["2 * power fails"], ["1 * power fails"]),
     ("old-start-comes-back", "node 1: no agent ran it again at 89 s, but the list has: service db was down",
      [STOPPED, '1 * records <up at="42" node="node1" resource="db"/>'],
      [STOPPED, '1 * records <up at="90" node="node1" resource="db"/>']),

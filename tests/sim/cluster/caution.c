@@ -163,8 +163,25 @@ static bool may_be_added(const struct comparison *c, const xmlNode *action)
     return fences_another_guest(c) || (is(action, "stop") && delays_a_start(c));
 }
 
+/* The probe of a replica's connection follows the start of its container. */
+static bool awaits_delayed_container(const struct comparison *c, const xmlNode *probe)
+{
+    const struct host *guest = host_find(c->dc->cluster, xml_id(xml_first(probe, "primitive")));
+
+    if (guest == NULL || !host_is_guest(guest)) {
+        return false;
+    }
+    g_autofree char *start =
+        g_strdup_printf("start %s_start_0 on %s", guest->container, xml_get(probe, "on_node"));
+
+    return g_hash_table_contains(c->steps_without, start) && !g_hash_table_contains(c->steps_with, start);
+}
+
 static bool may_be_missing(const struct comparison *c, const xmlNode *action)
 {
+    if (is_probe(action) && awaits_delayed_container(c, action)) {
+        return true;
+    }
     if (is(action, "stop") || is(action, "demote") || is_probe(action)) {
         return is_fenced(c->with, xml_get(action, "on_node"));
     }

@@ -33,13 +33,14 @@ static bool is_in_ring_of(const struct host *h, const struct host *other)
     return node_list_has(&h->node->installed->members, other->node->id);
 }
 
-/* Not a DC that is cut off and has yet to notice, nor one whose partition has just met another. */
+/* Not a DC that is paused, or cut off and has yet to notice, nor one whose partition has just met another. */
 static bool decides(struct host *h)
 {
     struct world *c = h->cluster;
     crmd_t *core = h->power && h->node->alive ? controld_core(h) : NULL;
+    bool is_paused = h->node->paused_until > c->sim->now;
 
-    if (core == NULL || !crmd_is_dc(core) || !host_quorate(h) ||
+    if (core == NULL || is_paused || !crmd_is_dc(core) || !host_quorate(h) ||
         strcmp(crmd_state_name(core), "S_TRANSITION_ENGINE") != 0) {
         return false;
     }

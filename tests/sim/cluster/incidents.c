@@ -233,34 +233,18 @@ static void check_loss(struct host *reader, const xmlNode *loss)
     }
 }
 
-/* A request that was merged with an earlier one ends together with that. */
-static long long first_request_of(const xmlNode *fencing)
-{
-    long long first = event_number(fencing, "asked");
-
-    xml_foreach(other, fencing->parent, "trouble") {
-        bool ends_together = same_text(xml_get(other, "kind"), "fenced") &&
-                             same_text(xml_get(other, "node"), xml_get(fencing, "node")) &&
-                             event_number(other, "at") == event_number(fencing, "at");
-
-        if (ends_together && event_number(other, "asked") > 0) {
-            first = MIN(first, event_number(other, "asked"));
-        }
-    }
-    return first;
-}
-
-/* From its request to its result. A node that fences itself needs no switch. */
+/* From its request to its result. A node that fences itself needs no switch, and a request that is merged
+ * with an earlier one may come after it. */
 static void check_fencing(struct host *reader, const xmlNode *fencing)
 {
     const struct host *h = host_find(reader->cluster, xml_get(fencing, "node"));
-    long long at = event_number(fencing, "at"), asked = first_request_of(fencing);
+    long long at = event_number(fencing, "at"), asked = event_number(fencing, "asked");
+    const struct period period = period_of(reader, asked - ROUNDING_S, at + ROUNDING_S);
+    bool is_merged = truth_has_mishap(NULL, MISHAP_MERGED, period);
 
-    if (h != NULL && asked > 0 && strstr(xml_get(fencing, "text"), "watchdog") == NULL) {
-        check_time(
-            reader, fencing, asked,
-            truth_has_mishap(h, MISHAP_SWITCHED, period_of(reader, asked - ROUNDING_S, at + ROUNDING_S)),
-            "fencing followed a request");
+    if (h != NULL && asked > 0 && !is_merged && strstr(xml_get(fencing, "text"), "watchdog") == NULL) {
+        check_time(reader, fencing, asked, truth_has_mishap(h, MISHAP_SWITCHED, period),
+                   "fencing followed a request");
     }
 }
 

@@ -40,6 +40,7 @@ enum mishap {
     MISHAP_OUTVOTED,  /* the same, and it was not in a majority */
     MISHAP_APART,     /* it is paused, or lacks quorum or a CIB manager; noted every few seconds */
     MISHAP_UNWRITTEN, /* a fact has not reached its disk, and the record can show that */
+    MISHAP_MERGED,    /* its fencer has merged a request with an earlier one */
     MISHAP_RENAMED,   /* its administrator has given the services of shapes.c other names */
 };
 

@@ -55,6 +55,10 @@ static const char *cause_on_node(struct host *h, struct host *dc, const pe_sched
     if (h == dc && lacks_fencer(h) && wants_fencing(dc, s)) {
         return "dc-without-fencer";
     }
+    if (h != dc && h->leaving && h->power && dc->lasting >= DAEMON_CANNOT_START &&
+        !daemon_of(dc, ATTRD)->serving) {
+        return "shutdown-unrecorded";
+    }
     if (idle_overlooks_return(dc, h)) {
         return "back-before-fenced";
     }
