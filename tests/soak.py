@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Runs a simulator on new seeds for a number of minutes, in all its modes in turn (TAP).
+With --seeds it runs so many instead, in the mode that the remaining options name.
 
 It goes on after a failure. A fault whose trace shows a cause in KNOWN is listed and passes, unless it has
 become frequent; any other fails. Each comes with the command that repeats it."""
@@ -196,29 +197,41 @@ def faults_of(command):
     return found
 
 
-def soak(args):
-    """The number of seeds, and the faults by kind; None is the kind of new ones."""
-    name, batch, modes = SIMULATORS[args.what]
-    program = os.path.join(args.build, "tests/sim", name)
-    end, kinds = time.monotonic() + 60 * args.minutes, collections.defaultdict(list)
+def in_turn(args):
+    """The first seed, the number of seeds and the mode of each call, until the time is over."""
+    _, batch, modes = SIMULATORS[args.what]
+    end = time.monotonic() + 60 * args.minutes
     for calls, mode in enumerate(itertools.cycle(modes)):
-        for reason, again in faults_of([program, "--seed", str(args.seed + calls * batch),
-                                        "--seeds", str(batch), *mode.split()]):
+        yield args.seed + calls * batch, batch, mode.split()
+        if time.monotonic() >= end:
+            return
+
+
+def soak(program, calls):
+    """The number of seeds, and the faults by kind; None is the kind of new ones."""
+    total, kinds = 0, collections.defaultdict(list)
+    for first, seeds, mode in calls:
+        total += seeds
+        for reason, again in faults_of([program, "--seed", str(first), "--seeds", str(seeds), *mode]):
             kind = kind_of(program, reason, again)
             kinds[kind].append((reason, again))
             tap.note(f"{kind or 'NEW'}: {again}")
-        if time.monotonic() >= end:
-            return (calls + 1) * batch, kinds
+    return total, kinds
 
 
 def main():
-    parser = argparse.ArgumentParser(description=__doc__)
+    parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
     parser.add_argument("what", choices=SIMULATORS)
-    parser.add_argument("--minutes", type=float, required=True)
+    length = parser.add_mutually_exclusive_group(required=True)
+    length.add_argument("--minutes", type=float)
+    length.add_argument("--seeds", type=int)
     parser.add_argument("--seed", type=int, default=int(time.time()), help="the first")
     parser.add_argument("--build", default=tree.BUILD)
-    args = parser.parse_args()
-    seeds, kinds = soak(args)
+    args, mode = parser.parse_known_args()
+    if mode and args.seeds is None:
+        parser.error(f"a mode needs --seeds: {' '.join(mode)}")
+    seeds, kinds = soak(os.path.join(args.build, "tests/sim", SIMULATORS[args.what][0]),
+                        in_turn(args) if args.seeds is None else [(args.seed, args.seeds, mode)])
     new = kinds.pop(None, [])
     results = [(not new, f"{len(new)} of {seeds} seeds of {args.what} show a new fault", new)]
     results += [(len(faults) <= max(USUAL, seeds * SHARE), f"known, in {len(faults)} seeds: {kind}", faults)

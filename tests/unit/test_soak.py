@@ -69,7 +69,7 @@ CASES = [
 ]
 
 
-def soaked(faults, end):
+def soaked(faults, end, length=("--minutes", "0")):
     """Each fault is a complaint and its events, and its index is its seed."""
     with tempfile.TemporaryDirectory() as build:
         os.makedirs(build + "/tests/sim/cluster")
@@ -83,7 +83,7 @@ def soaked(faults, end):
                     trace.writelines(f"# [ {n}000.000]  {event}\n" for n, event in enumerate(events, 1))
             file.write(end)
             os.fchmod(file.fileno(), 0o755)
-        return subprocess.run([sys.executable, SOAK, "clusters", "--minutes", "0", "--build", build],
+        return subprocess.run([sys.executable, SOAK, "clusters", *length, "--build", build],
                               capture_output=True, text=True, check=False)
 
 
@@ -97,9 +97,17 @@ def check_causes():
                    done.stdout + done.stderr)
 
 
+def check_fixed_seeds():
+    done = soaked([], 'echo "$*"; exit 1', ("--seed", "7", "--seeds", "30", "--slow", "20"))
+    tap.report("--seeds runs those seeds in the given mode, and fails with them",
+               done.returncode == 1 and "1 of 30 seeds" in done.stdout and
+               "cluster-sim --seed 7 --seeds 30 --slow 20\n" in done.stdout, done.stdout + done.stderr)
+
+
 def main():
-    tap.plan(len(CAUSES) + len(CYCLES) + len(CASES))
+    tap.plan(len(CAUSES) + len(CYCLES) + len(CASES) + 1)
     check_causes()
+    check_fixed_seeds()
     for name, reasons, end, expected in CASES:
         done = soaked([(reason, [CUT, BACK]) for reason in reasons], end)
         results = [line for line in done.stdout.splitlines() if line.startswith(("ok", "not ok"))]
