@@ -51,7 +51,7 @@ configure() {
 }
 
 build_all() {
-    configure && make -s -k -j"$(nproc)" -C "$build" check TESTS= && list_tests
+    configure && make -s -k -j"$(nproc)" -C "$build" check TESTS= >/dev/null && list_tests
 }
 
 uses_own_libraries() {

@@ -119,7 +119,7 @@ static int read_cib(enum flaw flaw)
     return world.status;
 }
 
-static void stop(void)
+static void disconnect(void)
 {
     fenced_cib_stop();
     xml_free(g_steal_pointer(&fenced.cib));
@@ -133,7 +133,7 @@ static void a_failed_first_read_ends_the_fencer(void **state)
         assert_int_equal(read_cib(flaw), CRM_EX_OK);
         assert_true(world.is_expected);
         assert_int_equal(world.copies, 0);
-        stop();
+        disconnect();
     }
 }
 
@@ -146,7 +146,7 @@ static void after_a_later_one_it_keeps_its_copy(void **state)
     }
     assert_int_equal(read_cib(NO_FLAW), RUNS_ON);
     assert_int_equal(world.copies, 2);
-    stop();
+    disconnect();
 }
 
 int main(void)
