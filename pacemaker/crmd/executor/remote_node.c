@@ -4,10 +4,17 @@
 
 #include "pacemaker/common/config/history_entry.h"
 
+enum remote_news {
+    NEWS_DOWN,
+    NEWS_UP,
+    NEWS_RESTARTED, /* up, and its executor is not known to be the former one */
+};
+
 /* It goes to all nodes, which note the host, but is for the DC: the others of Pacemaker 2.1.5 would log an
  * error. */
-static void tell_dc(struct crmd *c, const char *node, bool up)
+static void tell_dc(struct crmd *c, const char *node, enum remote_news news)
 {
+    const bool up = news != NEWS_DOWN;
     xmlNode *msg XML_AUTO = NULL;
 
     if (c->dc == NULL) {
@@ -18,6 +25,7 @@ static void tell_dc(struct crmd *c, const char *node, bool up)
     xml_set(msg, "id", node);
     xml_set_bool(msg, "in_ccm", up);
     xml_set(msg, "connection_host", up ? c->name : NULL);
+    xml_set(msg, "new_executor", news == NEWS_RESTARTED ? "true" : NULL);
     c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, msg);
 }
 
@@ -37,16 +45,22 @@ static void write_remote_state(struct crmd *c, const char *name, const char *fen
     }
 }
 
-/* A remote node is a member since its latest connection. Nobody reports the end of the one before if its host
- * is lost, and the node may have been fenced in between. */
-static void set_remote_state(struct crmd *c, const char *name, enum peer_state state)
+/* Nobody reports the end of a connection whose host is lost, so a node can reboot and stay a member.
+ * It has then joined when its new executor is reached, and a fencing that began earlier does not count. */
+static void set_remote_state(struct crmd *c, const char *name, enum remote_news news)
 {
     peer_t *peer = peers_get_remote(c->peers, name);
 
-    if (peer != NULL && state == PEER_MEMBER) {
+    if (peer != NULL && news == NEWS_RESTARTED) {
         peer->when_member = c->ops.wall(c->arg);
     }
-    peers_set_state(c->peers, peer, state, 0, c->ops.wall(c->arg));
+    peers_set_state(c->peers, peer, news == NEWS_DOWN ? PEER_LOST : PEER_MEMBER, 0, c->ops.wall(c->arg));
+}
+
+static void announce(struct crmd *c, const char *name, enum remote_news news)
+{
+    set_remote_state(c, name, news);
+    tell_dc(c, name, news);
 }
 
 static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
@@ -100,8 +114,7 @@ void remote_node_up(struct crmd *c, struct exec_node *node)
         erase_node_state(c, name, locked ? STATE_ALL_UNLOCKED : STATE_ALL, CIB_SCOPE_LOCAL);
     }
     c->ops.attr_update(c->arg, name, true, &probed, 1);
-    set_remote_state(c, name, PEER_MEMBER);
-    tell_dc(c, name, true);
+    announce(c, name, same ? NEWS_UP : NEWS_RESTARTED);
     write_remote_state(c, name, "0", conn->life ? conn->life : "", conn->guest ? NULL : "true");
     node->remote->was_fenced = false;
     exec_list_recurring(c, node, lrm_inherit_recurring);
@@ -132,16 +145,14 @@ void remote_node_taken_over(struct crmd *c, struct exec_node *node)
         remote_node_up(c, node);
         return;
     }
-    set_remote_state(c, node->name, PEER_MEMBER);
-    tell_dc(c, node->name, true);
+    announce(c, node->name, NEWS_UP);
     exec_list_recurring(c, node, take_over_monitors);
 }
 
 static void mark_down(struct crmd *c, const char *name, bool empty)
 {
     log_info("Marking Pacemaker Remote node %s as down", name);
-    set_remote_state(c, name, PEER_LOST);
-    tell_dc(c, name, false);
+    announce(c, name, NEWS_DOWN);
     write_remote_state(c, name, NULL, NULL, empty ? "false" : NULL);
 }
 
@@ -235,7 +246,11 @@ void remote_state_message(struct crmd *c, const xmlNode *msg)
         log_warn("Ignoring remote state message without %s", node ? "state" : "node");
         return;
     }
-    set_remote_state(c, node, xml_get_true(msg, "in_ccm") ? PEER_MEMBER : PEER_LOST);
+    if (!xml_get_true(msg, "in_ccm")) {
+        set_remote_state(c, node, NEWS_DOWN);
+    } else {
+        set_remote_state(c, node, xml_get_true(msg, "new_executor") ? NEWS_RESTARTED : NEWS_UP);
+    }
 }
 
 void remote_record_maintenance(struct crmd *c, const xmlNode *action)

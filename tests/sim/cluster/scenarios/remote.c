@@ -596,6 +596,38 @@ static bool returns_to_another_host(struct world *c)
     return return_without_having_left(c, third(c, dc_of(c), not_dc(c)));
 }
 
+/* The new connection reaches the executor that ran before the fencing was requested. */
+static bool connects_before_the_cut(struct world *c, bool is_router_lost)
+{
+    struct host *far = host_find(c, REMOTE_NAME), *dc = dc_of(c), *router = not_dc(c);
+
+    admin_move(dc, REMOTE_NAME, router->name);
+    admin_move(dc, "single1", REMOTE_NAME);
+    seconds(c, 60);
+    c->fence->devices[0].late_s = 50;
+    admin_fence(dc, REMOTE_NAME);
+    seconds(c, 2);
+    c->fence->devices[0].late_s = 0;
+    if (is_router_lost) {
+        host_power_off(router, "power fails");
+    }
+    admin_move(dc, REMOTE_NAME, dc->name);
+    seconds(c, 40);
+    expect(c, far->fencings == 0 && remote_router(far) == dc, "the connection has not moved in time");
+    seconds(c, 100);
+    return expect(c, far->fencings == 1, "the node was not fenced exactly once");
+}
+
+static bool moves_before_the_cut(struct world *c)
+{
+    return connects_before_the_cut(c, false);
+}
+
+static bool loses_router_before_the_cut(struct world *c)
+{
+    return connects_before_the_cut(c, true);
+}
+
 static bool second_request_comes_before_the_answer(struct world *c)
 {
     struct host *far = serve_before_the_answer(c);
@@ -610,6 +642,10 @@ const struct scenario remote_scenarios[] = {
      "a remote node that nobody saw down connects to the DC before its fencing ends, and is left alone"},
     {"remote/unnoticed-reboot-peer", 1, 3, &with_remote_and_two_fencings, returns_to_another_host,
      "the same if another node takes the connection"},
+    {"remote/moved-before-the-cut", 1, 3, &with_remote_and_two_fencings, moves_before_the_cut,
+     "a remote node's connection moves while a slow device has yet to act: that fencing counts"},
+    {"remote/reconnected-before-the-cut", 1, 3, &with_remote_and_two_fencings, loses_router_before_the_cut,
+     "the same if the connection's host is lost"},
     {"remote/migration-source-reboots", 52, 3, &moving_far_slowly, source_reboots_unseen,
      "a half-received guest is stopped although its source is connected again, and not fenced"},
     {"remote/lost", 35, 3, &with_remote, remote_node_is_lost,
