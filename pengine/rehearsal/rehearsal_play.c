@@ -350,10 +350,19 @@ static bool plays_quorate(const struct attempt *a)
     return a->quorum.outcome != VOTES_LOST;
 }
 
+/* A side without quorum depends on the other side, whose arbiter may vote for neither. */
+static bool lacks_verdict_on_quorum(const struct attempt *a)
+{
+    if (a->quorum.outcome == VOTES_LOST) {
+        return xml_find(a->other_side, "quorum", "outcome", "not-checked") != NULL;
+    }
+    return a->quorum.outcome == VOTES_NOT_CHECKED;
+}
+
 static void report_verdict(const struct attempt *a, xmlNode *failure)
 {
     bool needs_quorum = a->r->present->no_quorum_policy != QUORUM_IGNORE;
-    bool quorum_is_open = needs_quorum && a->quorum.outcome == VOTES_NOT_CHECKED;
+    bool quorum_is_open = needs_quorum && lacks_verdict_on_quorum(a);
     bool agents_decide = xml_find(failure, "service", "depends-on-agent", "true") != NULL;
 
     if (!any_enabled(a->r)) {
