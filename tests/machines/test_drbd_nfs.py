@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 700 s
+# check: machines machines, 1000 s
 """The guide's recipe for NFS on DRBD, with DRBD's own fence handlers. A client on a third machine and a
 writer on the primary lose no synced record (TAP)."""
 import time

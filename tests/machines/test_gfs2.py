@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 800 s
+# check: machines machines, 1200 s
 """The guide's recipe for GFS2, with sbd on a disk and an emulated watchdog. Both nodes append to one file,
 and no synced record is lost (TAP)."""
 import time

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 300 s
+# check: machines machines, 120 s
 """The guide's page on watchdogs, typed on one machine: its test resets the machine, through the hypervisor's
 watchdog and through softdog (TAP)."""
 from lib import tap

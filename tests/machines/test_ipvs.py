@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 400 s
+# check: machines machines, 300 s
 """ldirectord and the kernel's IPVS pass requests for a cluster address to a web server on a third machine,
 before and after the director loses its power (TAP)."""
 import time

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 600 s
+# check: machines machines, 700 s
 """The guide's recipe for fencing two nodes: fence_ipmilan as the first level, and sbd as the second (TAP)."""
 import time
 

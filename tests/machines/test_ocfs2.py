@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 500 s
+# check: machines machines, 300 s
 """OCFS2 on DLM: both nodes append to one file, one loses its power, and no synced record is lost (TAP)."""
 import time
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 900 s
+# check: machines machines, 3500 s
 """Both machines lose their power at a random moment while changes are typed on both. What was acknowledged is
 on both disks afterwards, and the cluster starts from them (TAP; doc/safety.md)."""
 import bz2

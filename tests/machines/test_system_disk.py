@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: machines machines, 400 s
+# check: machines machines, 5 s
 """The lab itself: a mount namespace that is made while a machine's disk is mounted does it no harm (TAP)."""
 import os
 import subprocess

@@ -16,7 +16,10 @@ static char logged[300];
 
 static void keep_line(const struct log_site *site, va_list args)
 {
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
     g_vsnprintf(logged, sizeof(logged), site->format, args);
+#pragma GCC diagnostic pop
 }
 
 static void a_malformed_message_is_refused_by_the_name_of_its_field(void **state)

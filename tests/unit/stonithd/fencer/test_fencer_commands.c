@@ -396,7 +396,10 @@ static GString *warnings;
 static void keep_agents_warning(const struct log_site *site, va_list args)
 {
     if (site->level == LOG_WARNING && strstr(site->format, "stderr") != NULL) {
+#pragma GCC diagnostic push
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
         g_string_append_vprintf(warnings, site->format, args);
+#pragma GCC diagnostic pop
         g_string_append_c(warnings, '|');
     }
 }
