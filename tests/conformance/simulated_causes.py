@@ -85,6 +85,13 @@ def read_remote_targets_first(cib):
         parent[:] = sorted(parent, key=lambda child: any("last" in e.attrib for e in child.iter()))
 
 
+def expect_lost_sources(cib):
+    """Upstream sends the target a stop only if the source is unclean before its history is read."""
+    for state in cib.findall("status/node_state[@in_ccm='false'][@expected='down']"):
+        if state.find(".//lrm_rsc_op[@operation='migrate_to'][@op-status='-1']") is not None:
+            state.set("expected", "member")
+
+
 def never_probe(cib, rsc, node):
     ET.SubElement(cib.find("configuration/constraints"), "rsc_location", {
         "id": "unprobed-%s-%s" % (rsc, node), "rsc": rsc, "node": node, "score": "0",
@@ -208,6 +215,7 @@ CAUSES = (
     Cause("remote-target", for_upstream=read_remote_targets_first),
     Cause("remote-target", explains=completes_migration_to_remote),
     Cause("lost-target", explains=places_from_lost_target),
+    Cause("lost-source", for_upstream=expect_lost_sources),
     Cause("migrating-guest", explains=probes_migrating_guest),
     Cause("old-migration", for_upstream=drop_old_departures),
     Cause("container-probes", keep_containers_off_guests, keep_containers_off_guests),
