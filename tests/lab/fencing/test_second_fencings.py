@@ -6,6 +6,7 @@ Each way is staged on a new cluster of each stack, side by side. The power switc
 test decides when the power is cut and when the agent gets its answer. A fencing is one cut of the power.
 Quorate may fence more often only where upstream is seen to run the service twice or leave the node down."""
 import collections
+import os
 import signal
 import socket
 import subprocess
@@ -81,8 +82,8 @@ class HeldSwitch(PowerSwitch):
 class Stage(Fenced):
     """A cluster with a DC, a witness that runs the fence agent, and a target that the ledger prefers."""
 
-    def __init__(self, stack, build, name, size):
-        super().__init__([stack] * size, build, name, switch=HeldSwitch)
+    def __init__(self, stack, build, name, size, outsiders=()):
+        super().__init__([stack] * size + list(outsiders), build, name, members=size, switch=HeldSwitch)
         self.commands, self.marks = [], {}
         self.dc = self.witness = self.target = None
 
@@ -134,8 +135,11 @@ class Stage(Fenced):
         # Only its owner ends a merged request on upstream, so another node can list it for good.
         is_pending = all("Pending" in self.c.mon(h) for h in self.others(self.target) if h.running())
         return ("partition with quorum" in status and "UNCLEAN" not in status and not is_pending
-                and any("ledger" in line and "Started" in line and self.target.name not in line
+                and any("ledger" in line and "Started" in line and self.is_final_place(line)
                         for line in status.splitlines()))
+
+    def is_final_place(self, line):
+        return self.target.name not in line
 
     def outcome(self):
         self.a.release()
@@ -144,7 +148,7 @@ class Stage(Fenced):
             records = self.text("ledger").count("\n")
             L.wait_until(lambda: self.text("ledger").count("\n") > records + 60, 30, "more records")
         return Outcome(self.a.cuts.count(self.target.name), bool(self.text("violations")),
-                       "allegedly just fenced" in self.target.read(LOG))
+                       self.target in self.c.hosts and "allegedly just fenced" in self.target.read(LOG))
 
     # ---- events ----
 
@@ -197,6 +201,53 @@ class Stage(Fenced):
             "".join([line for line in h.read(LOG).splitlines(True)
                      if "info:" not in line and any(word in line for word in words)][-25:])
             for h in self.c.hosts)
+
+
+class RemoteStage(Stage):
+    """The target is a remote node with upstream's executor. The router has its connection."""
+
+    def __init__(self, stack, build, name, size):
+        super().__init__(stack, build, name, size, ["debian-remote"])
+        self.router = None
+
+    def begin(self):
+        key = os.urandom(256)
+        for h in self.c.hosts:
+            h.write("/etc/pacemaker/authkey", key, 0o644)
+        self.c.boot()
+        self.target = self.c.hosts.pop()
+        self.start_target()
+        self.c.form()
+        self.dc = self.witness = self.by_name(self.c.dc())
+        self.router = self.others(self.dc)[0]
+        name = self.target.name
+        switch = device("switch", ipport=PORT_A, pcmk_action_limit=2,
+                        pcmk_host_list=self.router.name + " " + name)
+        # Without the interval, both stacks would fence it again for staying off.
+        connection = cibs.primitive(name, "ocf:pacemaker:remote",
+                                    {"server": self.target.addresses[0], "reconnect_interval": "1h"},
+                                    ops=cibs.op(name, "monitor", "10s", timeout="10s"))
+        self.dc.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", configuration(
+            switch + connection + cibs.primitive("ledger", "ocf:lab:Ledger"),
+            cibs.location("switch", self.dc.name, 100) + cibs.location(name, self.router.name, 100) +
+            cibs.location("ledger", name, 100),
+            stonith_enabled="true", stonith_timeout="600s", concurrent_fencing="true"))
+        self.wait_serving()
+
+    def start_target(self):
+        if not self.target.running():
+            self.target.boot()
+        self.target.run("systemctl", "start", "pacemaker_remote")
+
+    def is_final_place(self, line):
+        """Quorate leaves a target alone that has returned."""
+        return super().is_final_place(line) or (self.dc.stack == "ours" and self.target.running())
+
+    def lose_router(self):
+        self.router.power_off()
+        self.a.take().answer()
+        self.wait_logged([self.dc], "Peer %s was terminated" % self.router.name)
+        self.c.wait_rest()
 
 
 def send(number, host, program):
@@ -348,8 +399,29 @@ def successor_learns_while_joining(s):
     send(signal.SIGCONT, s.witness, CIB_MANAGER)
 
 
+def remote_reboots_unnoticed(s):
+    """[remote-reconnects]"""
+    s.begin()
+    order = s.request()
+    send(signal.SIGSTOP, s.router, CONTROLLER)
+    s.a.fence(s.target)
+    s.start_target()
+    s.lose_router()
+    s.wait_serving()
+    order.answer()
+
+
+def remote_reconnects_before_the_cut(s):
+    """The cluster sees the same as in remote_reboots_unnoticed(), but the power is yet to be cut."""
+    s.begin()
+    order = s.request()
+    s.lose_router()
+    s.a.fence(s.target)
+    order.answer()
+
+
 # excuse: the harm that upstream must be seen to do if Quorate may fence more often, and the way that shows it
-Way = collections.namedtuple("Way", "name stage fencings excuse size", defaults=(None, 3))
+Way = collections.namedtuple("Way", "name stage fencings excuse size kind", defaults=(None, 3, Stage))
 WAYS = [
     Way("it is cut off again before the answer", is_cut_off_before_the_answer, 2,
         ("two_writers", is_cut_off_before_the_answer)),
@@ -366,6 +438,9 @@ WAYS = [
     Way("it returns to a minority before the answer", returns_to_a_minority_before_the_answer, 2,
         ("gave_up", returns_to_a_minority_before_the_answer), size=4),
     Way("its successor learns of the fencing while nodes join", successor_learns_while_joining, 1),
+    Way("a remote node reboots unnoticed", remote_reboots_unnoticed, 1, kind=RemoteStage),
+    Way("a remote node reconnects before the power cut", remote_reconnects_before_the_cut, 2,
+        ("two_writers", remote_reboots_unnoticed), kind=RemoteStage),
 ]
 
 
@@ -376,7 +451,7 @@ class Comparison:
     def outcome(self, stack, stage):
         if (stack, stage) not in self.outcomes:
             number = [way.stage for way in WAYS].index(stage)
-            s = Stage(stack, self.build, "t-twice%d%s" % (number, stack[0]), WAYS[number].size)
+            s = WAYS[number].kind(stack, self.build, "t-twice%d%s" % (number, stack[0]), WAYS[number].size)
             try:
                 stage(s)
                 self.outcomes[stack, stage] = s.outcome()
