@@ -135,7 +135,7 @@ class Entries:
                  ("a deleted entry is written again", lambda: self.deleted("nodes", "node"), new),
                  ("a deleted state is written again", lambda: self.deleted("status", "node_state"), new),
                  ("a node whose id is no number is confirmed down", self.spare_is_confirmed, everywhere),
-                 ("a removed node starts Pacemaker again", self.removed_node_returns, ("ours", "debian")),
+                 ("a removed node starts Pacemaker again", self.removed_node_returns, own),
                  ("a node that has one name twice leaves the ring", self.name_twice, new),
                  ("an instance that is promoted again is monitored again", self.promoted_again, own),
                  ("a node starts apart under a new id, and the ticket stays", self.new_id_apart, own)]
