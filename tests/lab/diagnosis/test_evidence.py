@@ -37,9 +37,10 @@ CASES = [
          "chown root " + services.PGSQL["pgdata"], "main is not writable by postgres"),
     Case("a folder for a link is missing", "ocf:heartbeat:symlink", {"link": "/srv/gone/a", "target": "/etc"},
          "true", "/srv/gone.*No such file or directory"),
+    # A busy journald does not learn whose line names the path, since its writer has exited by then.
     Case("a unit's program is missing", "systemd:absent", {},
          "printf '[Service]\\nExecStart=/opt/absent\\n' >/etc/systemd/system/absent.service",
-         "/opt/absent.*No such file or directory"),
+         r"systemd\[1\]: absent.service: .*203/EXEC"),
 ]
 SECRET = "Zq81-hidden"
 TALKER = """#!/bin/sh

@@ -84,6 +84,9 @@ def title(trouble, step):
 
 def compare(twins, trouble, step):
     upstream, quorate = twins.on_both(RestlessSide.attempt, step)
+    if quorate.stopped and "Waiting for 0 resources to stop" in upstream.said and not upstream.stopped:
+        tap.note("upstream has skipped the restart, as it can while other actions run; it is asked again")
+        upstream = twins.upstream.attempt(step)
     instead = next((fields for pattern, fields in DIFFERENT if re.search(pattern, title(trouble, step))), {})
     tap.expect(upstream._replace(said="", **instead) == quorate._replace(said=""),
                "upstream: %s\nQuorate: %s" % (upstream, quorate))
