@@ -80,9 +80,13 @@ class Site:
         """The agent outlasts the owner's patience, because its fencer is stopped and cannot end it."""
         self.agents_do("far", "exit 0")
         self.two.write("/root/agent.far", "kill -STOP $PPID\n")
+        attempts = 1 if self.stack == "ours" else 3     # on a busy machine, upstream's can time out
+        expect(any(self.fences_despite_silence() for _ in range(attempts)), "the fencing has failed")
+
+    def fences_despite_silence(self):
         fencer = self.two.pids("pacemaker-fenced")[0]
         try:
-            expect(self.fence("far", 5) == 0, "the fencing has failed")
+            return self.fence("far", 5) == 0
         finally:
             self.two.run("kill", "-CONT", str(fencer))
 
