@@ -115,7 +115,8 @@ class Stage(Fenced):
         return host.read(LOG).count(text) if os.path.exists(host.path(LOG)) else 0
 
     def waits(self):
-        """For the watchdog, on the administrator's behalf. If the first host is the DC, it waits too."""
+        """For the watchdog, on the administrator's behalf. If the first host is the DC, it waits too.
+        Quorate's last wait begins when the target leaves the ring."""
         return self.logged(self.first, "to self-fence (reboot) for client stonith_admin")
 
     def switched(self):
@@ -138,7 +139,7 @@ def same(seen, wanted):
 def watchdog_has_a_delay(s):
     s.serve(device("watchdog", "fence_watchdog", pcmk_delay_base=NEVER))
     same(s.reboot(), FALSE_SUCCESS if s.upstream else FENCED)
-    same(s.waits(), 1)
+    same(s.waits(), 1 if s.upstream else 2)
 
 
 def target_uses_a_slow_device(s):
@@ -148,7 +149,7 @@ def target_uses_a_slow_device(s):
     if s.upstream and outcome == FENCED and not s.logged(s.target, "using own for"):
         raise NotStaged("the target has not tried its device; upstream takes devices in no fixed order")
     same(outcome, FALSE_SUCCESS if s.upstream else FENCED)
-    same(s.waits(), 1 if s.upstream else 2)
+    same(s.waits(), 1 if s.upstream else 3)
     same(s.switched(), [])
 
 

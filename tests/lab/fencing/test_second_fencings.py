@@ -355,6 +355,7 @@ def return_to_the_minority(s):
     s.start_target()
     s.wait_logged([s.target], "Fencer successfully connected")
     s.wait_logged([s.target], "-> S_PENDING")
+    L.wait_until(lambda: s.target.name + " member" in s.dc.out("crm_node", "-l"), 30, "the rings to merge")
 
 
 def returns_to_a_minority(s):
