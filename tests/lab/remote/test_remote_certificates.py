@@ -52,6 +52,11 @@ class Pair:
     def enable(self, role):
         self.member.run("crm_resource", "-r", "far", "--meta", "-p", "target-role", "-v", role)
 
+    def restart_remote(self):
+        """Upstream's daemon can take longer to listen than the connection's start waits."""
+        self.remote.run("systemctl", "restart", "pacemaker_remote")
+        L.wait_until(lambda: self.remote.out("ss", "-Hltn", "sport = 3121"), 60, "the remote node to listen")
+
     def start(self):
         self.lab = L.new_lab(NAME, self.stacks, self.build)
         self.member, self.remote = hosts = cluster.Cluster(self.lab).hosts
@@ -64,7 +69,7 @@ class Pair:
         for h in hosts:
             h.wait_booted()
         self.member.run("sh", "-c", ADD_NEWEST)
-        self.remote.run("systemctl", "restart", "pacemaker_remote")
+        self.restart_remote()
         self.member.run("systemctl", "start", "corosync", "pacemaker")
         self.shows("Online: [ node1 ]")
         self.member.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
@@ -96,7 +101,7 @@ class Pair:
             self.enable("Stopped")
             self.shows("RemoteOFFLINE: [ far ]")
             self.install(other, name)
-            self.remote.run("systemctl", "restart", "pacemaker_remote")
+            self.restart_remote()
             self.member.run("crm_resource", "--cleanup")
             self.enable("Started")
             text = "certificate %s (CN=%s)" % (reason, name)
