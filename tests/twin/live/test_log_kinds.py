@@ -78,7 +78,10 @@ class Routines(Fenced):
         time.sleep(35)      # longer than all periodic work but the recheck
 
     def shutdown(self):
-        for host in self.c.hosts:
+        """A DC logs other lines for a peer's shutdown than for its own."""
+        dc = self.by_name(self.c.dc())
+        first, last = self.others(dc)
+        for host in first, dc, last:
             host.run("systemctl", "stop", "pacemaker", "corosync", timeout=300)
 
     def logs(self):
