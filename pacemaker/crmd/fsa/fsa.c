@@ -125,6 +125,7 @@ static void enter_state(struct crmd *c, enum fsa_state to, const struct fsa_entr
         case S_NOT_DC:
             c->machine->election_pops = 0;
             fence_cleanup_purge(c);
+            recovery_forget_returned(c);
             c->actions |= crmd_has(c, F_SHUTDOWN) ? A_SHUTDOWN_REQ : 0;
             break;
         case S_POLICY_ENGINE:

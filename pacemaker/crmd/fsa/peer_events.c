@@ -268,6 +268,8 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
     expect_of_unmet(c, peer, appeared);
     if (!appeared) {
         recovery_node_lost(c, peer);
+    } else if (c->state == S_NOT_DC) {
+        recovery_forget_returned(c);
     }
     if (crmd_has(c, F_THE_DC)) {
         dc_peer_changed(c, peer, appeared);

@@ -50,6 +50,20 @@ void recovery_node_lost(struct crmd *c, const peer_t *peer)
     }
 }
 
+static gboolean is_back(gpointer name, gpointer loss, gpointer core)
+{
+    const peer_t *peer = peers_find(((struct crmd *)core)->peers, 0, name);
+
+    (void)loss;
+    return peer != NULL && peer->state == PEER_MEMBER;
+}
+
+/* The DC tells of those. Perhaps it never lost them, and this node was the one that was away. */
+void recovery_forget_returned(struct crmd *c)
+{
+    g_hash_table_foreach_remove(c->te->losses, is_back, c);
+}
+
 /* A cluster file system stands still until then, although nothing has to start. */
 void recovery_node_fenced(struct crmd *c, const char *name)
 {

@@ -53,6 +53,7 @@ int te_id(const struct te_action *action);
 const char *te_task(const struct te_action *action);
 void te_confirm(struct crmd *c, struct te_action *action);   /* stop timer, confirm, update the graph */
 void recovery_node_lost(struct crmd *c, const peer_t *peer); /* or its process: only the former counts */
+void recovery_forget_returned(struct crmd *c);               /* while another node is the DC */
 void recovery_node_fenced(struct crmd *c, const char *name);
 void recovery_at_rest(struct crmd *c);
 void recovery_loss_free(void *loss);

@@ -260,7 +260,7 @@ class View(Web, Charts):
         self.picture("history")
         kinds = {lane: {kind for kind, *_ in parts} for lane, parts in self.lanes(0, ".part").items()}
         expect({"lost", "fenced"} <= kinds[self.home.name] and kinds["web"] & {"outage", "repeated"},
-               str(kinds))
+               "%s\n%s" % (kinds, witness.sh("tail -n 60 /var/lib/pacemaker/incidents/events-v1").stdout))
 
     def read_only(self):
         b = self.browser

@@ -271,6 +271,38 @@ static void each_loss_of_a_node_counts(void **state)
     }
 }
 
+static void the_next_dc_times_a_loss_and_not_an_earlier_one(void **state)
+{
+    begin_member();
+    node_vanishes(3);
+    pass(20000);
+    node_returns(3);
+    node_vanishes(3);
+    node_vanishes(2);
+    take_over();
+    assert_true(cib_has(NODE3 "[@lost=%d]", WALL_START + 20));
+}
+
+static void a_node_that_was_cut_off_forgets_whom_it_missed(void **state)
+{
+    begin_dc();
+    solo.lacks_quorum = true;
+    node_vanishes(2);
+    node_vanishes(3);
+    pass(20000);
+    solo.lacks_quorum = false;
+    node_returns(2);
+    node_returns(3);
+    hear_vote(2, 10 * OWN_CPU_S);
+    hear_offer(2, AS_QUORATE);
+    hear_welcome(2, AS_QUORATE);
+    assert_state("S_NOT_DC");
+    node_vanishes(2);
+    take_over();
+    assert_true(cib_has("//node_state[@id=2][@lost=%d]", WALL_START + 20));
+    assert_false(cib_has(NODE3 "[@lost]"));
+}
+
 static void a_start_does_not_end_a_recovery_that_waits_for_fencing(void **state)
 {
     begin_dc();
@@ -397,6 +429,8 @@ int main(void)
         cmocka_unit_test(the_dc_waits_a_moment_for_a_new_controller),
         cmocka_unit_test(the_next_dc_records_how_long_the_recovery_took),
         cmocka_unit_test(each_loss_of_a_node_counts),
+        cmocka_unit_test(the_next_dc_times_a_loss_and_not_an_earlier_one),
+        cmocka_unit_test(a_node_that_was_cut_off_forgets_whom_it_missed),
         cmocka_unit_test(the_log_has_a_recovery_only_if_the_services_run_again),
         cmocka_unit_test(a_start_does_not_end_a_recovery_that_waits_for_fencing),
         cmocka_unit_test(a_node_that_had_no_controller_in_a_working_ring_is_not_doubted),
