@@ -654,6 +654,39 @@ static void the_status_of_the_majority_stays_if_a_lone_node_has_the_higher_epoch
     expect_equal_copies();
 }
 
+/* The controllers of n1 and n2 have not acted on their quorum, so their status knows no more. */
+static void a_status_without_quorum_goes_with_its_configuration(void **state)
+{
+    cluster_of("123", 2);
+    form("12");
+    create(0, "status", "stale");
+    deliver();
+    form("3");
+    create(2, "status", "own");
+    change("3", "entry");
+    form("123");
+    assert_non_null(find(0, "status", "own"));
+    assert_null(find(0, "status", "stale"));
+    expect_equal_copies();
+}
+
+/* With two_node, both had quorum. */
+static void a_status_goes_with_a_configuration_that_lacks_a_commit(void **state)
+{
+    cluster_of("12", 1);
+    form("1");
+    request(0, CIB_OP_MODIFY, "cib", "<cib have-quorum='1'/>", NULL);
+    create(0, "status", "stale");
+    deliver();
+    form("2");
+    create(1, "status", "own");
+    change("2", "commit");
+    form("12");
+    assert_non_null(find(0, "status", "own"));
+    assert_null(find(0, "status", "stale"));
+    assert_null(find(1, "status", "stale"));
+}
+
 static void an_overtaken_copy_is_not_repeated_among_equals(void **state)
 {
     cluster_of("123", 2);
@@ -1224,6 +1257,8 @@ int main(void)
         terms_test(a_newcomer_brings_its_configuration_and_the_status_stays),
         terms_test(the_status_of_the_majority_stays),
         terms_test(the_status_of_the_majority_stays_if_a_lone_node_has_the_higher_epoch),
+        terms_test(a_status_without_quorum_goes_with_its_configuration),
+        terms_test(a_status_goes_with_a_configuration_that_lacks_a_commit),
         terms_test(an_overtaken_copy_is_not_repeated_among_equals),
         terms_test(a_copy_that_does_not_come_is_asked_for_again),
         terms_test(an_acknowledged_change_beats_a_higher_epoch),
