@@ -73,6 +73,8 @@ DIFFERENT = [
     ("-N box-0", {"statuses": [105]}),                  # [as-in-3-0]
     # [as-typed] Upstream takes a start for done if it happens to look while that runs.
     ("does not start", {"statuses": [124]}),
+    # [as-typed] Upstream does not wait for a member of a cloned group, which a busy cluster then never stops.
+    ("bystander .*--restart -r e2", {"stopped": ["e2@node1", "e2@node2", "e2@node3"]}),
     # [as-typed] Upstream's own ban replaces the earlier one.
     ("--ban -r a2-clone .*--restart", {"left": ['rsc_location id="cli-ban-a2-clone-on-node2" node="node2" '
                                                 'role="Promoted" rsc="a2-clone" score="-INFINITY"']})]
@@ -84,9 +86,6 @@ def title(trouble, step):
 
 def compare(twins, trouble, step):
     upstream, quorate = twins.on_both(RestlessSide.attempt, step)
-    if quorate.stopped and "Waiting for 0 resources to stop" in upstream.said and not upstream.stopped:
-        tap.note("upstream has skipped the restart, as it can while other actions run; it is asked again")
-        upstream = twins.upstream.attempt(step)
     instead = next((fields for pattern, fields in DIFFERENT if re.search(pattern, title(trouble, step))), {})
     tap.expect(upstream._replace(said="", **instead) == quorate._replace(said=""),
                "upstream: %s\nQuorate: %s" % (upstream, quorate))
