@@ -32,6 +32,9 @@ LEDGER = """<primitive id="ledger" class="ocf" provider="lab" type="Ledger"><met
 <nvpair id="ledger-stay" name="resource-stickiness" value="1000"/></meta_attributes><operations>
 <op id="ledger-stop" name="stop" interval="0" timeout="300s"/>
 <op id="ledger-monitor" name="monitor" interval="10s" timeout="60s"/></operations></primitive>"""
+# As in doc/guide/sbd.md. A host boots in about the time that fence_sbd takes to answer. Without the delay,
+# chance decides whether it joins before that, and so is fenced twice.
+SBD_WITH_DISK = {"SBD_DEVICE": sbd.DISK, "SBD_DELAY_START": "yes"}
 LOG = "/var/log/corosync/corosync.log"
 GAP = 1.0       # seconds between two records from which on the service counts as absent
 
@@ -92,7 +95,7 @@ class MatrixCluster(Fenced):
             h.run("systemd-run", "-p", "RuntimeDirectory=corosync-qnetd", "corosync-qnetd", "-f", "-s", "off")
         self.c.boot()
         if self.uses_sbd():
-            sbd.install(self.hosts, **({"SBD_DEVICE": sbd.DISK} if self.setup.fencing == "disk" else {}))
+            sbd.install(self.hosts, **(SBD_WITH_DISK if self.setup.fencing == "disk" else {}))
             sbd.enable(self.hosts)
         if self.setup.fencing == "disk":
             self.victim.run("sbd", "-d", sbd.DISK, "create")
