@@ -4,7 +4,7 @@
 
 A kind of line is its daemon and its first words, without names and numbers. Each kind that upstream logs must
 be in Quorate's log, or in log_kinds.txt. Some of upstream's lines come from races, so a kind counts only if
-two of its clusters have logged it."""
+all of its clusters have logged it: two, and three more if Quorate lacks a kind of those two."""
 import concurrent.futures
 import json
 import os
@@ -104,17 +104,26 @@ def logs_of(stack, build, name):
             cluster.down()
 
 
+def logs_of_three(stacks, build):
+    with concurrent.futures.ProcessPoolExecutor(3) as pool:
+        return list(pool.map(logs_of, stacks, [build] * 3, ("t-kinds%d" % i for i in range(3))))
+
+
+def common_kinds(logs, routine):
+    return set.intersection(*(set(map(kind_of, log[routine])) for log in logs))
+
+
 def main():
     args = labtest.parser(steps=False).parse_args()
     with open(os.path.join(os.path.dirname(__file__), "log_kinds.txt"), encoding="utf-8") as file:
         accepted = {line.strip() for line in file if line.startswith(" ")}
-    with concurrent.futures.ProcessPoolExecutor(3) as pool:
-        own, one, other = pool.map(logs_of, ("ours", "debian", "debian"), [args.build] * 3,
-                                   ("t-kinds%d" % i for i in range(3)))
+    own, *upstream = logs_of_three(["ours", "debian", "debian"], args.build)
     known = accepted | {kind_of(line) for lines in own.values() for line in lines}
+    if any(common_kinds(upstream, routine) - known for routine in own):
+        upstream += logs_of_three(["debian"] * 3, args.build)
     for routine in own:
-        examples = {kind_of(line): line for line in one[routine]}
-        missing = examples.keys() & set(map(kind_of, other[routine])) - known
+        examples = {kind_of(line): line for line in upstream[0][routine]}
+        missing = common_kinds(upstream, routine) - known
         tap.empty("%s: Quorate has upstream's %d kinds of lines" % (routine, len(examples)),
                   ["%s  (%s)" % (kind, examples[kind]) for kind in sorted(missing)])
     tap.equal("[change-logged] each node logs the change",
