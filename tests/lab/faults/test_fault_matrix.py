@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest matrix, 2400 s: --all
+# check: rest matrix, 1400 s: --all
 """The same faults on Quorate and on Debian 12's stack, side by side, with each kind of fencing (TAP).
 
 Quorate must be no worse in seconds with two writers, changes lost, fencings and healthy nodes dropped, and it

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest pauses, 2400 s: --all
+# check: rest pauses, 1100 s: --all
 """The same pauses of daemons and disks on Quorate, Pacemaker 2.1.5 and Pacemaker 3.0.0 (TAP).
 
 pause_cells.py has the cells. In none may Quorate suffer a harm that one of the upstream versions is spared.

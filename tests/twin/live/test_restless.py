@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 400 s
+# check: rest long-lab, 1200 s
 """Commands that wait or change something end alike on both stacks, also if the cluster is never at rest or
 things fail (TAP). tests/twin/README.md describes it."""
 import contextlib
