@@ -58,7 +58,7 @@ static int worth_of(const char *line)
 static void add_quotation(GString *text, char **lines, unsigned kept)
 {
     unsigned count = g_strv_length(lines);
-    g_autofree bool *is_chosen = g_new0(bool, count + 1);
+    bool *is_chosen = g_new0(bool, count + 1); /* clang-tidy takes g_autofree for a leak here */
 
     for (int worth = OF_ERROR; worth >= OF_SYSTEMD; worth--) {
         for (unsigned k = 0; k < count && kept > 0; k++) {
@@ -75,6 +75,7 @@ static void add_quotation(GString *text, char **lines, unsigned kept)
             g_string_append_printf(text, "\n" DIAGNOSIS_QUOTE "%s", lines[i]);
         }
     }
+    g_free(is_chosen);
 }
 
 static void add_failure_text(GString *text, const struct diagnosis_finding *f, size_t index, bool *done,
