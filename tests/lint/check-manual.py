@@ -2,7 +2,8 @@
 """The administrator's pages are short and plain, and stand alone (TAP).
 
 The length of a page is counted as by `wc -w`. In a table's cell, a span of code counts as one word, and
-comments count as none."""
+comments count as none. The page of known faults counts towards no limit: a new fault must not push out an
+explanation."""
 import os
 import re
 import sys
@@ -11,8 +12,9 @@ from lib import tap, tree
 from tracked import tracked
 
 PAGE = re.compile(r"README\.md|doc/((guide|reference)/)?[^/]+\.md")
-TRUST = [f"doc/{name}.md" for name in ("safety", "known-faults", "differences", "testing", "performance")]
-MANUAL_WORDS, TRUST_WORDS, CELL_WORDS = 52000, 7500, 25
+TRUST = [f"doc/{name}.md" for name in ("safety", "differences", "testing", "performance")]
+FAULTS = "doc/known-faults.md"
+MANUAL_WORDS, TRUST_WORDS, CELL_WORDS = 49050, 5150, 25
 FOR_PROGRAMMERS = "\n## For programmers\n"      # a last section, which may link anywhere
 INSIDE = re.compile(r"\]\([./]*(doc/)?(design|protocol)/")
 RELEASE = re.compile(r"\b(Quorate|[Rr]eleases?)( up to| before)? 0\.\d")
@@ -43,7 +45,7 @@ def check_length(what, texts, limit):
 def main():
     os.chdir(tree.SOURCE)
     pages = {path: read(path) for path in tracked() if PAGE.fullmatch(path)}
-    check_length("the administrator's pages", pages.values(), MANUAL_WORDS)
+    check_length("the administrator's pages", [pages[path] for path in pages if path != FAULTS], MANUAL_WORDS)
     check_length("the pages of trust", [pages[path] for path in TRUST], TRUST_WORDS)
     tap.empty(f"a table's cell has at most {CELL_WORDS} words", places(pages, has_long_cell))
     tap.empty("no task leads into doc/design or doc/protocol",
