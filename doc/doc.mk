@@ -19,7 +19,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/concepts.md doc/guide/alerts.md doc/guide/bundles.md doc/guide/tickets.md \
 	doc/design/README.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
-	doc/design/costs.md doc/design/fencing.md doc/design/speed.md doc/design/transitions.md \
+	doc/design/costs.md doc/design/fencing.md doc/design/scheduler.md doc/design/speed.md doc/design/transitions.md \
 	doc/examples/counter-agent doc/examples/leader-agent \
 	doc/examples/grafana-dashboard.json \
 	doc/examples/prometheus-alerts.yml \
