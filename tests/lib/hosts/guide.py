@@ -41,7 +41,7 @@ PAGES = {
     "guide/links.md": "test_guide_tasks.py",
     "guide/outage.md": "test_guide_tasks.py",
     "guide/report.md": "test_guide_tasks.py",
-    "guide/whole-cluster.md": "test_guide_tasks.py",
+    "guide/whole-cluster.md": "test_guide_tasks.py",    # with remote nodes: test_guide_whole_cluster.py
     "guide/status.md": "test_guide_weekly.py",
     "guide/alerts.md": "test_guide_extras.py",
     "guide/tickets.md": "test_guide_extras.py",
