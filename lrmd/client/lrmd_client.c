@@ -14,6 +14,7 @@
 #include "pacemaker/common/places.h"
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/services/agents.h"
 
@@ -30,6 +31,7 @@ struct lrmd_client {
     char *life;                      /* tells the executor's process from earlier ones; NULL = unknown */
     char *start_state;               /* these three as in lrmd_event_t */
     long long uptime_s, sbd_ms;
+    int sbd_disk;
     ipc_conn_t *ipc;                 /* local */
     char *node, *server;             /* remote */
     int port;
@@ -93,6 +95,7 @@ static void connection_event(lrmd_client_t *client, enum lrmd_event_type type, i
     lrmd_event_t event = {
         .type = type, .connection_rc = rc, .node = client->node, .executor_life = client->life,
         .start_state = client->start_state, .uptime_s = client->uptime_s, .sbd_ms = client->sbd_ms,
+        .sbd_disk = client->sbd_disk,
         .exit_reason = client->remote != NULL ? remote_client_failure(client->remote) : NULL};
 
     if (client->event != NULL) {
@@ -243,6 +246,7 @@ static int accept_hello(lrmd_client_t *client, const xmlNode *reply)
         client->start_state = g_strdup(xml_get(reply, "node_start_state"));
         client->uptime_s = xml_int_or(reply, "uptime", 0);
         client->sbd_ms = xml_int_or(reply, "lrmd_sbd_timeout", -1);
+        client->sbd_disk = bool_parse(xml_get(reply, "lrmd_sbd_disk"));
     }
     return rc;
 }

@@ -46,6 +46,7 @@ typedef struct {
     const char *start_state;      /* LRMD_EVENT_CONNECT: its PCMK_node_start_state, or NULL */
     long long uptime_s;           /* LRMD_EVENT_CONNECT: how long it has run; 0: not told */
     long long sbd_ms;             /* LRMD_EVENT_CONNECT: timeout of its sbd; 0: none runs; -1: not told */
+    int sbd_disk;                 /* LRMD_EVENT_CONNECT: 1 if that sbd has a disk, 0 if not; -1: not told */
     int rc;                       /* LRMD_EVENT_REGISTER.. : lrmd_rc; exec: enum ocf_exit */
     int status;                   /* enum exec_status */
     unsigned timeout_ms;

@@ -42,6 +42,7 @@ void execd_report_sbd(xmlNode *reply)
     }
     reported = sbd > 0;
     xml_set_int(reply, "lrmd_sbd_timeout", MIN(sbd, G_MAXINT));
+    xml_set_bool(reply, "lrmd_sbd_disk", sbd_has_disk());
 }
 
 bool execd_lacks_sbd(void)

@@ -168,6 +168,7 @@ struct crmd_ops {
 
     void (*write_pe_core)(void *arg, const xmlNode *cib);
     long long (*sbd_timeout_ms)(void *arg);            /* of its watchdog; 0: sbd does not run */
+    bool (*sbd_has_disk)(void *arg);
     void (*panic)(void *arg);
     void (*quit)(void *arg, int status);               /* the core does nothing after it */
 };
@@ -215,8 +216,9 @@ void crmd_exec_lost(crmd_t *c, const char *node);
 void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text);
 /* life: tells the executor's process from earlier ones there; NULL = unknown. */
 void crmd_remote_connected(crmd_t *c, const char *node, const lrmd_event_t *event);
-/* After it has connected: the timeout of its sbd; 0: sbd does not run there; negative: it does not say. */
-void crmd_remote_sbd(crmd_t *c, const char *node, long long sbd_ms);
+/* After it has connected: the timeout of its sbd; 0: sbd does not run there; negative: it does not say.
+ * has_disk is 1, 0, or -1 if it does not say. */
+void crmd_remote_sbd(crmd_t *c, const char *node, long long sbd_ms, int has_disk);
 void crmd_remote_reply(crmd_t *c, const char *node, const xmlNode *reply);
 void crmd_remote_poked(crmd_t *c, const char *node);
 void crmd_remote_new_client(crmd_t *c, const char *node);

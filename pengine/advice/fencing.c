@@ -321,6 +321,31 @@ static void check_watchdog(struct adviser *a)
     }
 }
 
+/* A node that does not record its disk is taken to have one if a fence device writes to a disk. */
+static bool is_spared_by_disk(xmlNode *cib, const char *node, void *arg)
+{
+    const struct adviser *a = arg;
+    enum sbd_disk disk = sbd_disk_recorded(cib, node);
+    bool has_disk =
+        disk == SBD_DISK_UNKNOWN ? sbd_form_of(cib, a->s->now) == SBD_WITH_DISK : disk == SBD_DISK_YES;
+
+    return has_disk && self_fencing_expected(cib, node, a->s->now);
+}
+
+static void check_sbd_disk(struct adviser *a)
+{
+    if (!any_cluster_node(a->cib, is_spared_by_disk, a)) {
+        return;
+    }
+    bool has_device = sbd_form_of(a->cib, a->s->now) == SBD_WITH_DISK;
+
+    advise(a, "watchdog-with-disk", "stonith-watchdog-timeout",
+           has_device ? set_option(a, "fencing-watchdog-timeout", "0") : NULL,
+           "stonith-watchdog-timeout is set, but sbd has a disk, and so does not reset a node that is only cut "
+           "off. If the fence devices fail, that node counts as fenced while its services run. %s.",
+           has_device ? "Set the timeout to 0" : "Add a fence_sbd device, and then set the timeout to 0");
+}
+
 static void check_two_with_sbd(struct adviser *a)
 {
     const char *why = sbd_resets_remaining(sbd_form_of(a->cib, a->s->now), true, true);
@@ -352,6 +377,7 @@ void advise_on_fencing(struct adviser *a)
     fence_survey_t *survey = fence_survey_as_configured(a->s, NULL, NULL);
 
     check_watchdog(a);
+    check_sbd_disk(a);
     /* That there is no device at all is an error of the scheduler's. */
     if (a->s->fence_device_exists && a->members->len > 0) {
         check_reach(a, survey);

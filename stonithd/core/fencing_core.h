@@ -123,7 +123,7 @@ typedef struct {
     bool (*node_has_attribute)(void *arg, const char *node, const char *attribute, const char *value);
     /* Seconds until the target's watchdog has surely fired, 0 = it is not fenced by watchdog. */
     unsigned (*watchdog_s)(void *arg, const char *target);
-    bool (*sbd_is_known)(void *arg, const char *node);           /* its record says that it runs sbd */
+    bool (*sbd_is_known)(void *arg, const char *node);           /* by its record, sbd runs without a disk */
     bool (*is_remote)(void *arg, const char *node);              /* a remote or guest node */
 } fencing_ops_t;
 

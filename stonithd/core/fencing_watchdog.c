@@ -61,7 +61,8 @@ bool watchdog_would_not_act(const fencing_op_t *op)
 }
 
 /* Its sbd resets it whatever the devices do. With levels, the administrator has said what counts. A node
- * without a record is only assumed to have sbd, which is not enough while a device may yet work. */
+ * without a record is only assumed to have sbd, which is not enough while a device may yet work. And an sbd
+ * with a disk spares a node that is cut off. */
 static bool is_lost_with_sbd(const fencing_op_t *op)
 {
     fencing_t *f = op->fencing;

@@ -44,10 +44,10 @@ bool sbd_suits(long long sbd, long long timeout_ms)
 
 /* ---- records ---- */
 
-static const xmlNode *pair_of(const xmlNode *entry)
+static const xmlNode *pair_of(const xmlNode *entry, const char *name)
 {
     xml_foreach(set, entry, "instance_attributes") {
-        const xmlNode *pair = xml_find(set, "nvpair", "name", SBD_ATTRIBUTE);
+        const xmlNode *pair = xml_find(set, "nvpair", "name", name);
 
         if (pair != NULL) {
             return pair;
@@ -58,12 +58,22 @@ static const xmlNode *pair_of(const xmlNode *entry)
 
 const xmlNode *sbd_record_pair(xmlNode *cib, const char *node)
 {
-    return pair_of(cib_node_entry(cib, node));
+    return pair_of(cib_node_entry(cib, node), SBD_ATTRIBUTE);
+}
+
+const xmlNode *sbd_disk_pair(xmlNode *cib, const char *node)
+{
+    return pair_of(cib_node_entry(cib, node), SBD_DISK_ATTRIBUTE);
+}
+
+enum sbd_disk sbd_disk_recorded(xmlNode *cib, const char *node)
+{
+    return (enum sbd_disk)bool_parse(xml_get(sbd_disk_pair(cib, node), "value"));
 }
 
 static long long sbd_of(const xmlNode *entry)
 {
-    const char *value = xml_get(pair_of(entry), "value");
+    const char *value = xml_get(pair_of(entry, SBD_ATTRIBUTE), "value");
     long long ms = msec_parse(value);
 
     if (same_word(value, "none")) {
@@ -88,11 +98,33 @@ static char *sbd_text(long long sbd)
     return sbd % 1000 == 0 ? g_strdup_printf("%llds", sbd / 1000) : g_strdup_printf("%lldms", sbd);
 }
 
-xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd)
+/* An attribute that the entry has already keeps its set and its id. */
+static void add_pair(xmlNode *update, const xmlNode *entry, const char *name, const char *value)
 {
-    const xmlNode *entry = cib_node_entry(cib, node), *old = pair_of(entry);
+    const xmlNode *old = pair_of(entry, name);
+    g_autofree char *set_id =
+        old != NULL ? g_strdup(xml_id(old->parent)) : g_strdup_printf("nodes-%s", xml_id(update));
+    xmlNode *set = xml_find(update, "instance_attributes", "id", set_id);
+
+    if (set == NULL) {
+        set = xml_add(update, "instance_attributes");
+        xml_set(set, "id", set_id);
+    }
+    xmlNode *pair = xml_add(set, "nvpair");
+
+    if (old != NULL) {
+        xml_set(pair, "id", xml_id(old));
+    } else {
+        xml_setf(pair, "id", "%s-%s", set_id, name);
+    }
+    xml_set(pair, "name", name);
+    xml_set(pair, "value", value);
+}
+
+xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd, enum sbd_disk disk)
+{
+    const xmlNode *entry = cib_node_entry(cib, node);
     xmlNode *nodes = xml_new("nodes"), *update = xml_add(nodes, "node");
-    xmlNode *set = xml_add(update, "instance_attributes"), *pair = xml_add(set, "nvpair");
     g_autofree char *value = sbd_text(sbd);
 
     if (entry != NULL) {
@@ -102,15 +134,10 @@ xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long lon
         xml_set(update, "uname", node);
         xml_set(update, "type", id != NULL ? NULL : "remote");
     }
-    if (old != NULL) {
-        xml_set(set, "id", xml_id(old->parent));
-        xml_set(pair, "id", xml_id(old));
-    } else {
-        xml_setf(set, "id", "nodes-%s", xml_id(update));
-        xml_setf(pair, "id", "nodes-%s-" SBD_ATTRIBUTE, xml_id(update));
+    add_pair(update, entry, SBD_ATTRIBUTE, value);
+    if (disk != SBD_DISK_UNKNOWN) {
+        add_pair(update, entry, SBD_DISK_ATTRIBUTE, disk == SBD_DISK_YES ? "true" : "false");
     }
-    xml_set(pair, "name", SBD_ATTRIBUTE);
-    xml_set(pair, "value", value);
     return nodes;
 }
 
@@ -232,6 +259,13 @@ static bool counts_on(long long sbd)
 bool self_fencing_counts_on(xmlNode *cib, const char *node)
 {
     return counts_on(sbd_recorded(cib, node));
+}
+
+bool self_fencing_is_certain(xmlNode *cib, const char *node)
+{
+    long long sbd = sbd_recorded(cib, node);
+
+    return sbd != SBD_UNKNOWN && counts_on(sbd) && sbd_disk_recorded(cib, node) == SBD_DISK_NO;
 }
 
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long timeout_ms, long long own_sbd_ms)

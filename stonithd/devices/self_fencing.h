@@ -14,6 +14,7 @@
 #include "stonithd/devices/device.h"
 
 #define SBD_ATTRIBUTE "sbd-watchdog-timeout"
+#define SBD_DISK_ATTRIBUTE "sbd-has-disk"
 
 /* What is known of a node's sbd: its watchdog timeout in milliseconds, or one of these. */
 enum {
@@ -21,6 +22,9 @@ enum {
     SBD_UNKNOWN = -1, /* there is no record */
     SBD_ASSUMED = -2, /* set by an administrator or by release 0.3 for a node that cannot report */
 };
+
+/* Whether that sbd has a disk, numbered as by bool_parse(). Upstream and releases before 0.10 do not say. */
+enum sbd_disk { SBD_DISK_UNKNOWN = -1, SBD_DISK_NO = 0, SBD_DISK_YES = 1 };
 
 /* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout.
  * A value that is no time counts as negative. */
@@ -33,8 +37,10 @@ bool sbd_suits(long long sbd, long long timeout_ms);
 
 long long sbd_recorded(xmlNode *cib, const char *node);
 const xmlNode *sbd_record_pair(xmlNode *cib, const char *node); /* its nvpair, or NULL */
+enum sbd_disk sbd_disk_recorded(xmlNode *cib, const char *node);
+const xmlNode *sbd_disk_pair(xmlNode *cib, const char *node);
 /* The modification of the nodes section that records it. id NULL: a remote node. The caller frees it. */
-xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd);
+xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd, enum sbd_disk disk);
 
 /* Calls fn for each node of the nodes section that is not a remote node; is it true for one of them? */
 bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, void *arg), void *arg);
@@ -53,6 +59,8 @@ bool self_fencing_expected(xmlNode *cib, const char *node, struct iso_now now);
 bool self_fencing_covers(xmlNode *cib, const char *node, struct iso_now now);
 /* Does its record let the node count as reset after some wait? */
 bool self_fencing_counts_on(xmlNode *cib, const char *node);
+/* Does its record show that sbd resets it when it is cut off? That needs an sbd without a disk. */
+bool self_fencing_is_certain(xmlNode *cib, const char *node);
 /* Seconds after which the node counts as reset; 0: it never does. own_sbd_ms is the local
  * SBD_WATCHDOG_TIMEOUT, 0 if it is not set. timeout_ms is watchdog_timeout_of(). */
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long timeout_ms, long long own_sbd_ms);

@@ -237,9 +237,8 @@ bool fencer_is_remote(void *arg, const char *node)
 static bool sbd_is_known(void *arg, const char *node)
 {
     const fencer_t *f = arg;
-    long long sbd = sbd_recorded(f->cib, node);
 
-    return sbd != SBD_UNKNOWN && sbd != SBD_NONE;
+    return self_fencing_is_certain(f->cib, node);
 }
 
 static unsigned watchdog_s(void *arg, const char *target)

@@ -4,6 +4,7 @@
 #include "pacemaker/common/daemon/watchdog.h"
 #include <errno.h>
 #include <fcntl.h>
+#include <glib.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -88,6 +89,17 @@ long long sbd_timeout_ms(void)
         return 0;
     }
     return sbd_configured_ms() > 0 ? sbd_configured_ms() : SBD_DEFAULT_TIMEOUT_MS;
+}
+
+/* In SBD_OPTS, -d can follow options without a value in the same word. */
+bool sbd_has_disk(void)
+{
+    const char *devices = getenv("SBD_DEVICE"), *options = getenv("SBD_OPTS");
+
+    if (devices != NULL && devices[strspn(devices, "; \t")] != '\0') {
+        return true;
+    }
+    return options != NULL && g_regex_match_simple("(^|\\s)-[cDPRTvWzZ]*d", options, 0, 0);
 }
 
 static void sysrq(char key)

@@ -2,6 +2,7 @@
 #ifndef PCMK_WATCHDOG_H
 #define PCMK_WATCHDOG_H
 
+#include <stdbool.h>
 #include <sys/types.h>
 
 /* Process id of a running sbd, 0 if there is none. */
@@ -13,6 +14,9 @@ long long sbd_configured_ms(void);
 /* The watchdog timeout of the sbd daemon in milliseconds, 0 if that does not run or does not watch
  * Pacemaker. Cheap enough for a call each second. */
 long long sbd_timeout_ms(void);
+
+/* Do sbd's settings name a disk? While sbd can read that, it does not reset a node that loses quorum. */
+bool sbd_has_disk(void);
 
 /* Make this node stop at once in a way that cannot fail to be noticed: by sbd's watchdog if sbd runs, else by
  * the kernel as PCMK_panic_action says (root), else by telling pacemakerd. Ends the process when it returns

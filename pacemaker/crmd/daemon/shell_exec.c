@@ -36,7 +36,7 @@ void shell_executor_event(lrmd_client_t *client, const lrmd_event_t *event, void
     }
     if (event->type == LRMD_EVENT_CONNECT && event->node) {
         crmd_remote_connected(shell->core, event->node, event);
-        crmd_remote_sbd(shell->core, event->node, event->sbd_ms);
+        crmd_remote_sbd(shell->core, event->node, event->sbd_ms, event->sbd_disk);
         return;
     }
     if (event->type == LRMD_EVENT_EXEC_COMPLETE) {

@@ -167,6 +167,12 @@ static long long do_sbd_timeout(void *arg)
     return sbd_timeout_ms();
 }
 
+static bool do_sbd_has_disk(void *arg)
+{
+    (void)arg;
+    return sbd_has_disk();
+}
+
 /* ---- load ---- */
 
 static long long cib_cpu_ticks(void)
@@ -278,6 +284,7 @@ void shell_host_ops(struct crmd_ops *ops)
     ops->timer_stop = do_timer_stop;
     ops->have_watchdog = do_have_watchdog;
     ops->sbd_timeout_ms = do_sbd_timeout;
+    ops->sbd_has_disk = do_sbd_has_disk;
     ops->write_pe_core = do_write_pe_core;
     ops->panic = do_panic;
     ops->quit = do_quit;

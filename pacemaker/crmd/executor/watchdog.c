@@ -22,6 +22,7 @@
 struct contact {
     bool reports;   /* of a peer: it keeps its own record, and its fencer follows rule 1 */
     long long sbd;  /* of a remote node: what it reported, or SBD_UNKNOWN */
+    enum sbd_disk disk;
     bool expected;  /* a remote node is expected to self-fence */
     bool told;      /* a remote node has been sent the option ... */
     bool current;   /* ... and it has checked the one that applies now */
@@ -40,7 +41,7 @@ struct watchdog {
     bool warned, leaving, exits_at_once;
 };
 
-static void record(struct crmd *c, const char *node, const char *id, long long sbd);
+static void record(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk);
 static void read_configuration(struct crmd *c);
 
 struct watchdog *watchdog_new(void)
@@ -154,6 +155,11 @@ static bool is_cut_off(struct crmd *c)
     return vanished && c->ever_quorate && !c->quorate;
 }
 
+static enum sbd_disk own_disk(struct crmd *c)
+{
+    return c->ops.sbd_has_disk(c->arg) ? SBD_DISK_YES : SBD_DISK_NO;
+}
+
 static void leave(struct crmd *c)
 {
     if (crmd_has(c, F_SHUTDOWN)) {
@@ -161,7 +167,7 @@ static void leave(struct crmd *c)
     }
     log_crit("Shutting down: this node must not run resources without a suitable sbd");
     if (c->quorate) {
-        record(c, c->name, c->uuid, c->lrm->watchdog->sbd); /* there may be no later chance */
+        record(c, c->name, c->uuid, c->lrm->watchdog->sbd, own_disk(c)); /* there may be no later chance */
     }
     c->lrm->watchdog->leaving = true;
     /* what the last probes find is left to one more controller: former_overlooked() */
@@ -229,31 +235,42 @@ static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, 
     }
 }
 
-/* id NULL: a remote node. */
-static void record(struct crmd *c, const char *node, const char *id, long long sbd)
+static void write_record(struct crmd *c, const char *node, const char *operation, xmlNode *data)
 {
-    struct watchdog *w = c->lrm->watchdog;
-    bool remove = sbd == SBD_UNKNOWN;
+    log_info("Updating the record of sbd on %s", node);
+    c->lrm->watchdog->writes++;
+    core_cib_call(c, operation, "nodes", data, CIB_QUORUM_OVERRIDE, written, g_strdup(node), g_free);
+    xml_free(data);
+}
 
-    if (sbd_recorded(w->cib, node) == sbd) {
-        return;
+/* id NULL: a remote node. */
+static void record(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk)
+{
+    xmlNode *cib = c->lrm->watchdog->cib;
+
+    if (sbd <= SBD_NONE) {
+        disk = SBD_DISK_UNKNOWN;
     }
-    XML_AUTO xmlNode *data =
-        remove ? xml_copy(sbd_record_pair(w->cib, node)) : sbd_record_new(w->cib, node, id, sbd);
+    bool timeout_differs = sbd_recorded(cib, node) != sbd;
+    bool disk_differs = sbd_disk_recorded(cib, node) != disk;
 
-    log_info("Updating the node attribute " SBD_ATTRIBUTE " of %s", node);
-    w->writes++;
-    core_cib_call(c, remove ? "cib_delete" : "cib_modify", "nodes", data, CIB_QUORUM_OVERRIDE, written,
-                  g_strdup(node), g_free);
+    if (disk_differs && disk == SBD_DISK_UNKNOWN) {
+        write_record(c, node, "cib_delete", xml_copy(sbd_disk_pair(cib, node)));
+    }
+    if (timeout_differs && sbd == SBD_UNKNOWN) {
+        write_record(c, node, "cib_delete", xml_copy(sbd_record_pair(cib, node)));
+    } else if (timeout_differs || (disk_differs && disk != SBD_DISK_UNKNOWN)) {
+        write_record(c, node, "cib_modify", sbd_record_new(cib, node, id, sbd, disk));
+    }
 }
 
 /* Without sbd, the option and an earlier record there is nothing to say. */
-static void record_report(struct crmd *c, const char *node, const char *id, long long sbd)
+static void record_report(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk)
 {
     struct watchdog *w = c->lrm->watchdog;
 
     if (sbd > 0 || w->timeout_ms != 0 || sbd_recorded(w->cib, node) != SBD_UNKNOWN) {
-        record(c, node, id, sbd);
+        record(c, node, id, sbd, disk);
     }
 }
 
@@ -263,7 +280,7 @@ static void record_report(struct crmd *c, const char *node, const char *id, long
 static void record_survivor(struct crmd *c, const peer_t *peer, const struct contact *contact)
 {
     if (contact->ticks >= SETTLE_TICKS && sbd_recorded(c->lrm->watchdog->cib, peer->name) != SBD_ASSUMED) {
-        record(c, peer->name, peer->uuid, SBD_UNKNOWN);
+        record(c, peer->name, peer->uuid, SBD_UNKNOWN, SBD_DISK_UNKNOWN);
     }
 }
 
@@ -272,9 +289,9 @@ static void record_survivor(struct crmd *c, const peer_t *peer, const struct con
 static void record_remote(struct crmd *c, const char *name, const struct contact *remote)
 {
     if (remote->sbd != SBD_UNKNOWN) {
-        record_report(c, name, NULL, remote->sbd);
+        record_report(c, name, NULL, remote->sbd, remote->disk);
     } else if (sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
-        record_report(c, name, NULL, SBD_NONE);
+        record_report(c, name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
     }
 }
 
@@ -290,7 +307,7 @@ static void update_records(struct crmd *c)
     if (!member || !c->quorate || w->querying || w->writes > 0 || w->pause_ticks > 0) {
         return;
     }
-    record_report(c, c->name, c->uuid, w->sbd);
+    record_report(c, c->name, c->uuid, w->sbd, own_disk(c));
     g_hash_table_iter_init(&iter, w->peers);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         const peer_t *peer = peers_find(c->peers, 0, name);
@@ -392,9 +409,9 @@ static void get_involved(struct crmd *c)
     }
 }
 
-void crmd_remote_sbd(crmd_t *c, const char *name, long long sbd_ms)
+void crmd_remote_sbd(crmd_t *c, const char *name, long long sbd_ms, int has_disk)
 {
-    struct contact remote = {.sbd = sbd_ms < 0 ? SBD_UNKNOWN : sbd_ms};
+    struct contact remote = {.sbd = sbd_ms < 0 ? SBD_UNKNOWN : sbd_ms, .disk = (enum sbd_disk)has_disk};
 
     if (c->stopped || is_disconnected((gpointer)(uintptr_t)name, NULL, c)) {
         return;

@@ -200,6 +200,11 @@ static long long on_sbd_timeout(void *arg)
     return ((struct daemon *)arg)->host->sbd.timeout_s * 1000LL;
 }
 
+static bool on_sbd_has_disk(void *arg)
+{
+    return false;
+}
+
 static void on_panic(void *arg)
 {
     daemon_exit_soon(arg, CRM_EX_PANIC);
@@ -230,6 +235,7 @@ static struct crmd_ops ops = {
     .have_watchdog = on_have_watchdog,
     .write_pe_core = on_write_pe_core,
     .sbd_timeout_ms = on_sbd_timeout,
+    .sbd_has_disk = on_sbd_has_disk,
     .panic = on_panic,
     .quit = on_quit,
 };

@@ -273,7 +273,8 @@ static void connect_now(void *owner, void *data)
     remote->history_lost_at = remote->cluster->sim->now;
     crmd_remote_connected(controld_of(d)->core, remote->name, &(lrmd_event_t){.executor_life = life});
     crmd_remote_sbd(controld_of(d)->core, remote->name,
-                    host_is_upstream(remote) ? -1 : remote->sbd.timeout_s * 1000LL);
+                    host_is_upstream(remote) ? -1 : remote->sbd.timeout_s * 1000LL,
+                    host_is_upstream(remote) ? -1 : 0);
 }
 
 static void on_connect(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)

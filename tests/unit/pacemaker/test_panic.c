@@ -65,9 +65,27 @@ static void test_actions(void **state)
     expect("sync-off", "sync sysrq o off reboot ");
 }
 
+static void test_disks(void **state)
+{
+    static const struct {
+        const char *devices, *options;
+        bool has_disk;
+    } cases[] = {
+        {"", "", false},           {" ;", "-R -v", false},      {"", "-n node-d", false},
+        {"/dev/a", "", true},      {";/dev/a;/dev/b", "", true}, {"", "-d /dev/a", true},
+        {"", "-W -d/dev/a", true}, {"", "-Wd /dev/a", true},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        setenv("SBD_DEVICE", cases[i].devices, 1);
+        setenv("SBD_OPTS", cases[i].options, 1);
+        assert_int_equal(sbd_has_disk(), cases[i].has_disk);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_actions)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_actions), cmocka_unit_test(test_disks)};
 
     unsetenv("HA_panic_action");
     return cmocka_run_group_tests_name("panic", tests, NULL, NULL);

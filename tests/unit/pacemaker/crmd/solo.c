@@ -166,6 +166,11 @@ static long long op_no_sbd(void *arg)
     return 0;
 }
 
+static bool op_no_disk(void *arg)
+{
+    return false;
+}
+
 static int op_ok(void *arg)
 {
     return 0;
@@ -332,6 +337,7 @@ static struct crmd_ops ops = {
     .attr_refresh = op_attr_refresh,
     .attr_pending = op_attr_pending,
     .sbd_timeout_ms = op_no_sbd,
+    .sbd_has_disk = op_no_disk,
     .panic = op_panic,
     .quit = op_quit,
 };

@@ -140,7 +140,8 @@ static void a_record_replaces_the_old_one_and_keeps_the_node(void **state)
     assert_true(sbd_recorded(cib, "a") == SBD_ASSUMED);
     assert_true(sbd_recorded(cib, "b") == SBD_UNKNOWN);
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
-        XML_AUTO xmlNode *update = sbd_record_new(cib, cases[i].node, cases[i].id, cases[i].sbd);
+        XML_AUTO xmlNode *update =
+            sbd_record_new(cib, cases[i].node, cases[i].id, cases[i].sbd, SBD_DISK_UNKNOWN);
         g_autofree char *text = xml_text(update);
         g_autofree char *expected =
             g_strdup_printf("<nodes><node %s><instance_attributes id='%s'><nvpair id='%s' name='%s' "
@@ -148,6 +149,22 @@ static void a_record_replaces_the_old_one_and_keeps_the_node(void **state)
                             cases[i].entry, cases[i].set, cases[i].pair, SBD_ATTRIBUTE, cases[i].value);
 
         assert_string_equal(g_strdelimit(text, "\"", '\''), expected);
+    }
+}
+
+/* Release 0.9 records only the timeout, and upstream nothing. */
+static void a_reset_is_certain_only_if_the_record_denies_a_disk(void **state)
+{
+    for (enum sbd_disk disk = SBD_DISK_UNKNOWN; disk <= SBD_DISK_YES; disk++) {
+        for (long long sbd = SBD_NONE; sbd <= 5000; sbd += 5000) {
+            XML_AUTO xmlNode *cib = xml_parse("<cib><configuration/></cib>", NULL);
+            XML_AUTO xmlNode *nodes = sbd_record_new(cib, "a", "1", sbd, disk);
+
+            xml_add_copy(xml_first(cib, "configuration"), nodes);
+            assert_int_equal(sbd_disk_recorded(cib, "a"), disk);
+            assert_int_equal(self_fencing_is_certain(cib, "a"), sbd > 0 && disk == SBD_DISK_NO);
+            assert_false(self_fencing_is_certain(cib, "b"));
+        }
     }
 }
 
@@ -214,6 +231,7 @@ int main(void)
         cmocka_unit_test(a_value_that_is_no_time_counts_as_negative),
         cmocka_unit_test(only_a_missing_or_slow_sbd_is_unsuitable),
         cmocka_unit_test(a_record_replaces_the_old_one_and_keeps_the_node),
+        cmocka_unit_test(a_reset_is_certain_only_if_the_record_denies_a_disk),
         cmocka_unit_test(a_node_must_self_fence_if_any_fencer_counts_on_it),
         cmocka_unit_test(the_administrator_is_warned_of_each_covered_machine_with_a_bad_record),
     };
