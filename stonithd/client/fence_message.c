@@ -13,7 +13,8 @@
 #include "pacemaker/services/agents.h"
 
 #define SECONDS_MAX 100000000
-#define ASSUMED_FLAGS 0x20U /* a fencer that reports none may be asked for "on" */
+#define OFFER_ON 0x20U       /* DEVICE_ON; assumed of a fencer that reports no flags */
+#define FLAGS_OF_3_0_1 0xc0U /* from that version on, each device has one of these */
 #define FENCE_DATA "st_calldata"
 
 /* ---- fields ---- */
@@ -513,6 +514,17 @@ static void write_terms(xmlNode *element, const fence_terms_t *terms)
     set_flag(element, "st_action_disallowed", terms->disallowed);
 }
 
+/* Pacemaker 3.0.1 has renumbered the flags. Of a peer's device only the support of "on" matters. */
+static unsigned read_flags(const xmlNode *device)
+{
+    unsigned flags = (unsigned)xml_int_or(device, "st_device_support_flags", OFFER_ON);
+
+    if ((flags & FLAGS_OF_3_0_1) == 0) {
+        return flags;
+    }
+    return (flags & OFFER_ON_FROM_3_0_1) != 0 ? OFFER_ON : 0;
+}
+
 /* An answer that lists nothing still counts as an answer. */
 static void read_offers(fence_message_t *msg, const xmlNode *xml)
 {
@@ -521,7 +533,7 @@ static void read_offers(fence_message_t *msg, const xmlNode *xml)
         const fence_device_info_t offer = {
             .id = xml_id(element),
             .verified = get_truth(element, "st_monitor_verified"),
-            .flags = (unsigned)xml_int_or(element, "st_device_support_flags", ASSUMED_FLAGS),
+            .flags = read_flags(element),
             .asked = read_terms(element),
             .off = read_terms(xml_find(element, "st_device_action", "id", "off")),
             .on = read_terms(xml_find(element, "st_device_action", "id", "on")),

@@ -63,6 +63,9 @@ typedef struct {
     bool has_delay; /* upstream's fencers report every delay as 0 s */
 } fence_terms_t;
 
+/* Where Pacemaker 3.0.1 and later look for "on" in an offer's flags. Older fencers ignore this bit. */
+#define OFFER_ON_FROM_3_0_1 0x02U
+
 /* A device, as a client defines it or a fencer offers it. */
 typedef struct {
     const char *id, *agent, *name_space;

@@ -105,6 +105,19 @@ static void a_device_without_on_does_not_unfence(void **state)
     assert_string_equal(sent("op-status"), "10");
 }
 
+/* From Pacemaker 3.0.1 "on" is 2, 32 says that a monitor has passed, and 64 or 128 is always set. */
+static void on_is_read_from_the_flags_of_each_version(void **state)
+{
+    for (unsigned flags = 0; flags < 256; flags++) {
+        g_autofree char *offer = g_strdup_printf(DEVICE_WITH("a", "st_device_support_flags='%u'"), flags);
+        bool supports_on = (flags & (flags < 64 ? 32 : 2)) != 0;
+
+        start_over();
+        under_way("on", "", offer);
+        assert_string_equal(sent("st_op"), supports_on ? "st_fence" : "st_notify");
+    }
+}
+
 static void one_late_success_is_no_unfencing(void **state)
 {
     for (int levels = 0; levels <= 1; levels++) {
@@ -128,6 +141,7 @@ int main(void)
         TEST(no_peer_makes_up_for_a_required_device),
         TEST(a_fencing_does_not_need_the_devices_that_unfence),
         TEST(a_device_without_on_does_not_unfence),
+        TEST(on_is_read_from_the_flags_of_each_version),
         TEST(one_late_success_is_no_unfencing),
     };
 
