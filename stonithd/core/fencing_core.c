@@ -393,9 +393,10 @@ static void nobody_left(fencing_op_t *op)
         log_warn("No peers (out of %u) have devices capable of '%s' targeting %s for client %s", op->replies,
                  op->action, op->target, op_client(op));
         op_fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, NULL);
-    } else if (op_uses_topology(op)) {
-        op_fail(op, CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE, op->result.exit_reason); /* of an earlier level */
+    } else if (fence_result_ok(&op->result)) {
+        op_fail(op, CRM_EX_ERROR, EXEC_ERROR, "Some devices have succeeded, but no node can use the rest");
     } else {
+        /* the last device's failure: after "no device" the DC would not try again */
         log_info("No peers can '%s' %s any more", op->action, op->target);
         op_broadcast_result(op, false);
     }

@@ -29,12 +29,13 @@ void peer_free(fencing_peer_t *peer)
     g_free(peer);
 }
 
-/* The longest delay before the action. Debian's fencers say 0 for every one, so we look at our own table. */
+/* The longest delay before the action. Pacemaker 3.0 omits a maximum that equals the base. 2.1.5 says 0 for
+ * every delay, so we look at our own table. */
 static int delay_of(const fencing_op_t *op, const char *device, const char *action,
                     const fence_terms_t *terms)
 {
     fencing_t *f = op->fencing;
-    int told = terms->delay_max_s;
+    int told = terms->delay_max_s > 0 ? terms->delay_max_s : terms->delay_base_s;
 
     return told == 0 && terms->has_delay ? f->ops->delay_max_s(f->arg, device, action, op->target) : told;
 }
@@ -303,10 +304,13 @@ static long long topology_timeout(const fencing_op_t *op, const topology_entry_t
         bool remapped = ids != NULL && ids->len > 1 && same_text(op->asked_action, "reboot");
 
         for (guint i = 0; ids != NULL && i < ids->len; i++) {
-            const fencing_device_t *device = first_device(op, g_ptr_array_index(ids, i));
+            const char *id = g_ptr_array_index(ids, i);
+            const fencing_device_t *device = first_device(op, id);
 
             if (device != NULL) {
                 total += device_timeout(op, device, remapped ? PHASE_OFF : PHASE_REQUESTED);
+            } else if (same_text(id, WATCHDOG_DEVICE) && action_fences(op->asked_action)) {
+                total += op->fencing->ops->watchdog_s(op->fencing->arg, op->target); /* a lost node's */
             }
         }
     }

@@ -64,7 +64,7 @@ static void test_reason_outlives_a_level_without_devices(void **state)
     answer("node2", "<st_device_id id='a'/>");
     forget();
     done_because("node2", "a", 1, EXEC_DONE, "no power");
-    expect("broadcast off of node3: rc=1 status=10 because no power\n");
+    expect("broadcast off of node3: rc=1 status=0 because no power\n");
 }
 
 static const char *const two_devices =
@@ -259,7 +259,21 @@ static void a_strip_that_no_peer_has_is_not_taken_for_off(void **state)
     level("node3", 1, "a,b");
     under_way("reboot", DEVICE("other"), DEVICE("a"));
     succeeds("node2", "a");
-    expect(NO_DEVICE("reboot"));
+    expect("broadcast reboot of node3: rc=1 status=4 because "
+           "Some devices have succeeded, but no node can use the rest\n");
+}
+
+/* After "no fence device" the DC would give up. */
+static void a_level_that_times_out_is_not_reported_as_no_device(void **state)
+{
+    level("node3", 1, "a");
+    level("node3", 2, "b");
+    under_way("off", "", DEVICE("a"));
+    done_because("node2", "a", 1, EXEC_TIMEOUT, "slow");
+    expect(TIMED_OUT("off", "slow"));
+    under_way("off", "", DEVICE("a"));
+    ring(TIMER_DEVICE);
+    expect(TIMED_OUT("off", SILENT_PEER));
 }
 
 static void levels_whose_devices_no_peer_has_are_skipped(void **state)
@@ -441,6 +455,7 @@ int main(void)
         TEST(a_reboot_switches_on_only_what_another_node_may),
         TEST(switching_on_waits_for_a_peer_that_can),
         TEST(a_strip_that_no_peer_has_is_not_taken_for_off),
+        TEST(a_level_that_times_out_is_not_reported_as_no_device),
         TEST(levels_whose_devices_no_peer_has_are_skipped),
         TEST(a_request_that_only_claims_to_have_levels_fails),
         TEST(levels_without_devices_fence_nothing),

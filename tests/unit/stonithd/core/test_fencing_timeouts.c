@@ -123,6 +123,25 @@ static void no_device_is_given_up_before_its_time(void **state)
     }
 }
 
+/* Pacemaker 3.0 reports it so, and the device may be banned from this node. */
+static void a_base_delay_counts_without_a_maximum(void **state)
+{
+    under_way("off", "", DEVICE_WITH("a", "st_delay_base='20'"));
+    assert_int_equal(world.seconds[TIMER_DEVICE], 36);
+    assert_int_equal(world.seconds[TIMER_TOTAL], 36);
+}
+
+static void the_watchdog_of_a_lost_node_has_time_in_its_level(void **state)
+{
+    world.watchdog_s = 40;
+    world.lost = "node3";
+    level("node3", 1, "a");
+    level("node3", 2, "watchdog");
+    under_way("off", "", DEVICE("a"));
+    assert_int_equal(world.seconds[TIMER_DEVICE], 12);
+    assert_int_equal(world.seconds[TIMER_TOTAL], 60);
+}
+
 static void the_second_strip_is_not_delayed_again(void **state)
 {
     world.asked_delay_s = 20;
@@ -187,6 +206,8 @@ int main(void)
         TEST(test_requested_delay_is_for_the_first_device),
         TEST(test_merged_request_waits_for_the_delay),
         TEST(no_device_is_given_up_before_its_time),
+        TEST(a_base_delay_counts_without_a_maximum),
+        TEST(the_watchdog_of_a_lost_node_has_time_in_its_level),
         TEST(the_second_strip_is_not_delayed_again),
         TEST(a_peer_cannot_offer_devices_without_limit),
         TEST(a_merge_during_the_query_costs_no_client_its_timeout),
