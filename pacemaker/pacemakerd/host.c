@@ -23,6 +23,8 @@
 
 #define COROSYNC_LOCK "/run/corosync.pid"
 #define CHECK_LIMIT_MS 2000
+#define BUSY_PAUSE_MS 250U              /* corosync refuses some requests while a ring forms ... */
+#define BUSY_TRIES 1860U                /* ... and gets as long as upstream gives it */
 
 /* ---- directories, limits ---- */
 
@@ -152,7 +154,19 @@ static gboolean cfg_ready(gint fd, GIOCondition condition, gpointer data)
     return G_SOURCE_REMOVE;
 }
 
-int host_track_corosync(void (*lost)(void))
+/* Whether to repeat a request with that answer, after a pause that a signal ends. */
+static bool waited_for_ring(cs_error_t rc, unsigned try)
+{
+    if (rc != CS_ERR_TRY_AGAIN || try == BUSY_TRIES) {
+        return false;
+    }
+    if (try == 1) {
+        log_notice("Waiting for corosync, which takes no requests while its ring forms");
+    }
+    return mainloop_pause(BUSY_PAUSE_MS);
+}
+
+int host_track_corosync(void (*lost)(void), bool patiently)
 {
     static const corosync_cfg_callbacks_t callbacks = {.corosync_cfg_shutdown_callback = refuse_shutdown};
     int fd = -1;
@@ -162,7 +176,11 @@ int host_track_corosync(void (*lost)(void))
     if (rc == CS_OK) {
         rc = corosync_cfg_fd_get(cfg, &fd);
         if (rc == CS_OK) {
-            rc = corosync_cfg_trackstart(cfg, 0);
+            unsigned try = 0;
+
+            do {
+                rc = corosync_cfg_trackstart(cfg, 0);
+            } while (patiently && waited_for_ring(rc, ++try));
         }
         if (rc != CS_OK) {
             corosync_cfg_finalize(cfg);
@@ -206,12 +224,16 @@ bool host_cluster_up(void)
 void host_stop_corosync(void)
 {
     corosync_cfg_handle_t handle = 0;
+    cs_error_t rc = CS_OK;
+    unsigned try = 0;
 
     if (corosync_cfg_initialize(&handle, NULL) != CS_OK) {
         return;
     }
     log_info("Asking corosync to shut down");
-    corosync_cfg_try_shutdown(handle, COROSYNC_CFG_SHUTDOWN_FLAG_IMMEDIATE);
+    do {
+        rc = corosync_cfg_try_shutdown(handle, COROSYNC_CFG_SHUTDOWN_FLAG_IMMEDIATE);
+    } while (waited_for_ring(rc, ++try));
     corosync_cfg_finalize(handle);
 }
 

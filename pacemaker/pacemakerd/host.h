@@ -16,7 +16,7 @@ int host_configure_from_map(unsigned tries);
 
 /* Connect to corosync's configuration service and refuse its shutdowns from now on; lost is called (once)
  * when that connection ends. 0 or -ENOTCONN. */
-int host_track_corosync(void (*lost)(void));
+int host_track_corosync(void (*lost)(void), bool patiently);
 void host_untrack_corosync(void);
 bool host_cluster_up(void);
 void host_stop_corosync(void);              /* at once, without asking anybody */

@@ -159,7 +159,7 @@ static gboolean reconnect(gpointer data)
         self.reconnect_timer = 0;
         return G_SOURCE_REMOVE;
     }
-    if (host_configure_from_map(1) < 0 || host_track_corosync(corosync_lost) < 0) {
+    if (host_configure_from_map(1) < 0 || host_track_corosync(corosync_lost, false) < 0) {
         if (!self.reconnect_failed) {
             log_crit("Could not connect to Corosync CFG: CS_ERR_LIBRARY");
         }
@@ -385,7 +385,8 @@ static crm_exit_t start(void)
     if (service_start(self.launcher, &service_ops) < 0) {
         return CRM_EX_OSERR;
     }
-    if (host_track_corosync(corosync_lost) < 0) {
+    /* after a signal, the main loop stops what an earlier instance has left */
+    if (host_track_corosync(corosync_lost, true) < 0 && mainloop_pause(0)) {
         log_crit("Could not connect to corosync's configuration service");
         return CRM_EX_PROTOCOL;
     }
