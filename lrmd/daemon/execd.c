@@ -524,6 +524,7 @@ static void export_logging(const char *daemon)
         }
     }
     unsetenv("NOTIFY_SOCKET");
+    setenv("OCF_OUTPUT_FORMAT", "text", 1);         /* a remote node has no pacemakerd to set it */
 }
 
 static void make_agent_dir(void)

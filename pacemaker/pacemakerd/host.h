@@ -15,7 +15,7 @@ void host_raise_core_limit(void);
 int host_configure_from_map(unsigned tries);
 
 /* Connect to corosync's configuration service and refuse its shutdowns from now on; lost is called (once)
- * when that connection ends. 0 or -ENOTCONN. */
+ * when that connection ends. patiently: wait while its ring forms, until a signal comes. 0 or -ENOTCONN. */
 int host_track_corosync(void (*lost)(void), bool patiently);
 void host_untrack_corosync(void);
 bool host_cluster_up(void);

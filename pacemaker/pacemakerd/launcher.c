@@ -295,7 +295,13 @@ static void replace_child(launcher_t *l, unsigned i)
         return;
     }
     child->yielded = false;
-    if (child_defs[i].needs_cluster && !l->ops->cluster_up(l->arg)) {
+    bool lacks_cluster = child_defs[i].needs_cluster && !l->ops->cluster_up(l->arg);
+
+    if (lacks_cluster && i == CONTROLLER && l->stopping == CONTROLLER) {
+        stop_replacing(l);              /* without corosync no controller can stop the services */
+        return;
+    }
+    if (lacks_cluster) {
         log_notice("Not respawning %s until corosync is available again", child_defs[i].name);
         child->wait_cluster = true;
         return;

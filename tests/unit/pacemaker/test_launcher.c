@@ -371,15 +371,7 @@ static void test_a_new_controller_needs_corosync(void **state)
     forget(&story);
     cluster = false;
     ended(5, 102, 0);
-    launcher_tick(l);
-    expect_story(&story, "stop limit 180000\n");
-    cluster = true;
-    launcher_tick(l);
-    expect_story(&story, "start pacemaker-controld as 17\n");
-    cluster = false;
-    ended(5, 102, 0);
-    launcher_stop_expired(l);
-    expect_story(&story, "signal 15 to pacemaker-schedulerd (15)\nstop limit 180000\n");
+    expect_story(&story, "stop limit 180000\nsignal 15 to pacemaker-schedulerd (15)\nstop limit 180000\n");
 }
 
 static void test_no_new_controller_after_a_fatal_error(void **state)
