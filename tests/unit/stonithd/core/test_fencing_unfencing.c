@@ -54,7 +54,8 @@ static void test_no_level_makes_up_for_a_required_device(void **state)
     done("node2", "key", 1, EXEC_DONE);
     forget();
     done("node1", "other", 0, EXEC_DONE);
-    expect("broadcast on of node2: rc=1 status=10\n");
+    expect("broadcast on of node2: rc=1 status=4 because "
+           "Some devices have succeeded, but no node can use the rest\n");
 }
 
 static void each_required_device_unfences_once(void **state)
