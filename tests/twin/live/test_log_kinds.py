@@ -4,7 +4,8 @@
 
 A kind of line is its daemon and its first words, without names and numbers. Each kind that upstream logs must
 be in Quorate's log, or in log_kinds.txt. Some of upstream's lines come from races, so a kind counts only if
-all of its clusters have logged it: two, and three more if Quorate lacks a kind of those two."""
+two of its clusters have logged it. Quorate has such races too: if its cluster lacks a kind, three more of
+its clusters get the chance to log it."""
 import concurrent.futures
 import json
 import os
@@ -25,10 +26,14 @@ SWITCH = cibs.primitive("switch", "stonith:fence_lab", {"ipport": PORT_A},
                         ops=cibs.op("switch", "monitor", "5s"))
 WEB = cibs.primitive("web", "ocf:pacemaker:Dummy", ops=cibs.op("web", "monitor", "2s"))
 
+# One event has two texts on both stacks, as the process group or the quorum service reports it first.
+SAME_KIND = {"pacemaker-controld: Our peer on": "pacemaker-controld: Our DC node"}
+
 
 def kind_of(line):
     daemon, text = line.split(": ", 1)
-    return " ".join([daemon + ":", *re.findall(r"[A-Za-z][\w'/-]*", VARIABLE.sub("", text))[:WORDS]])
+    kind = " ".join([daemon + ":", *re.findall(r"[A-Za-z][\w'/-]*", VARIABLE.sub("", text))[:WORDS]])
+    return SAME_KIND.get(kind, kind)
 
 
 def logged(hosts, since):
@@ -109,23 +114,24 @@ def logs_of_three(stacks, build):
         return list(pool.map(logs_of, stacks, [build] * 3, ("t-kinds%d" % i for i in range(3))))
 
 
-def common_kinds(logs, routine):
-    return set.intersection(*(set(map(kind_of, log[routine])) for log in logs))
+def kinds_in(*logs):
+    return {kind_of(line) for log in logs for lines in log.values() for line in lines}
 
 
 def main():
     args = labtest.parser(steps=False).parse_args()
     with open(os.path.join(os.path.dirname(__file__), "log_kinds.txt"), encoding="utf-8") as file:
         accepted = {line.strip() for line in file if line.startswith(" ")}
-    own, *upstream = logs_of_three(["ours", "debian", "debian"], args.build)
-    known = accepted | {kind_of(line) for lines in own.values() for line in lines}
-    if any(common_kinds(upstream, routine) - known for routine in own):
-        upstream += logs_of_three(["debian"] * 3, args.build)
-    for routine in own:
-        examples = {kind_of(line): line for line in upstream[0][routine]}
-        missing = common_kinds(upstream, routine) - known
-        tap.empty("%s: Quorate has upstream's %d kinds of lines" % (routine, len(examples)),
-                  ["%s  (%s)" % (kind, examples[kind]) for kind in sorted(missing)])
+    own, one, other = logs_of_three(["ours", "debian", "debian"], args.build)
+    wanted = {routine: (set(map(kind_of, one[routine])) & set(map(kind_of, other[routine]))) - accepted
+              for routine in own}
+    found = kinds_in(own)
+    if any(kinds - found for kinds in wanted.values()):
+        found |= kinds_in(*logs_of_three(["ours"] * 3, args.build))
+    for routine, kinds in wanted.items():
+        examples = {kind_of(line): line for line in one[routine]}
+        tap.empty("%s: Quorate has upstream's %d kinds of lines" % (routine, len(kinds)),
+                  ["%s  (%s)" % (kind, examples[kind]) for kind in sorted(kinds - found)])
     tap.equal("[change-logged] each node logs the change",
               sum("added primitive web" in line for line in own["change"]), 3)
     tap.empty("an idle cluster logs nothing",
