@@ -77,7 +77,6 @@ struct pe_node {
     bool online, standby, standby_onfail, pending, unclean, unseen, shutdown, expected_up, is_dc, maintenance;
     bool never_quorate;             /* came to this part of the cluster when it had no quorum */
     bool lacks_changes;             /* of the configuration, which are not on a majority of the disks */
-    bool never_met;                 /* no DC knows whether it is meant to be up */
     bool in_use;                    /* remote: was connected, and not given up in order since */
     bool use_unknown;               /* ... or nobody knows: the cluster has started anew */
     bool asked;                     /* whether it can be fenced is being found out */
@@ -87,7 +86,7 @@ struct pe_node {
     struct pe_rsc_vec running;      /* in order of detection */
     struct pe_rsc_vec assigned;
     int n_assigned;
-    int priority;
+    int64_t priority;               /* the plain sum of its resources' priorities */
     int weight;                     /* internal: while nodes are sorted */
     struct pe_table attrs, utilization;
     struct {
@@ -376,6 +375,7 @@ struct pe_action {
     xmlNode *triggers;              /* the accepted ones in its synapse, while the graph is made */
     bool sorted;
     bool answers_claim;             /* a probe */
+    bool precedes_reconnection;     /* a probe that a restart of its node's connection waits for */
     bool needs_recovery;            /* forgets a failure: not before something is done about it */
     int required_runnable, runnable_before;
     const char *created_by;         /* for explanations, as are the next two */

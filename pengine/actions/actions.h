@@ -39,9 +39,9 @@ void pe_report_misnamed_claims(pe_sched *s); /* in the graph */
 void pe_order_remote_actions(pe_sched *s);
 bool pe_host_in_doubt(const pe_rsc *connection);
 void pe_fence_if_unreachable(pe_sched *s, pe_node *remote); /* one that is offline */
-void pe_order_after_connection(pe_sched *s, pe_action *start);
+void pe_probe_before_reconnections(pe_sched *s);            /* when it is known which connections restart */
 bool pe_guest_is_connected(const pe_node *guest);
-/* A probe on a guest node that precedes any stop of the connection, and so goes through its present host. */
+/* A probe that precedes any stop of its node's connection, and so goes through the present host. */
 bool pe_probes_before_move(const pe_action *a);
 enum pe_remote_state { REMOTE_UNKNOWN, REMOTE_ALIVE, REMOTE_RESTING, REMOTE_FAILED, REMOTE_STOPPED };
 enum pe_remote_state pe_remote_state(const pe_node *n);
@@ -58,6 +58,8 @@ GHashTable *pe_recovery_steps(const pe_sched *s);
 
 /* ---- fencing.c ---- */
 void pe_fence_and_shutdown(pe_sched *s);
+/* An unclean remote node that still counts as online, and that a partition without quorum may not fence. */
+bool pe_is_left_to_others(pe_sched *s, pe_node *n);
 
 /* ---- notify.c ---- */
 struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *clone, enum pe_task task, pe_action *action,

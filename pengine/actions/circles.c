@@ -2,7 +2,8 @@
  *
  * What happens on a remote node waits for its connection, which is a resource that waits for others. Orders
  * that are right one by one can so close a circle, and nothing in or behind it would ever be done. Some
- * orders only spare a service some of its time down: in a circle, one of these gives way. */
+ * orders only spare a service some of its time down: in a circle, one of these gives way. None does
+ * if a circle remains all the same: the cluster would stop services, and then stall before their starts. */
 #include "pengine/actions/actions.h"
 
 /* What is lost without an order, the least first. */
@@ -27,7 +28,9 @@ struct step {
 struct search {
     struct step *path;
     uint32_t length;
-    uint8_t *visit; /* by serial */
+    uint8_t *visit;   /* by serial */
+    GArray *given_up; /* struct step */
+    bool is_hopeless; /* a circle has only indispensable orders */
 };
 
 static bool takes_down(const pe_action *a)
@@ -83,7 +86,6 @@ static void give_way(const struct step *step)
     struct pe_link *link = &step->action->inputs[step->input];
 
     link->flags = LF_NONE;
-    link->accepted = false;
     xml_foreach(trigger, step->action->triggers, "trigger") {
         if (xml_int_or(xml_first(trigger, NULL), "id", -1) == link->action->id) {
             xml_free(trigger);
@@ -107,9 +109,9 @@ static void open_circle(struct search *search, const pe_action *begin)
         step--;
         weakest = loss_without(step) < loss_without(weakest) ? step : weakest;
     }
-    if (loss_without(weakest) != INDISPENSABLE) {
-        give_way(weakest);
-    }
+    search->is_hopeless = loss_without(weakest) == INDISPENSABLE;
+    weakest->action->inputs[weakest->input].accepted = false;
+    g_array_append_val(search->given_up, *weakest);
     while (&search->path[search->length - 1] != weakest) {
         search->visit[search->path[--search->length].action->serial] = UNSEEN;
     }
@@ -139,14 +141,25 @@ static void take_step(struct search *search)
 void pe_open_circles(pe_sched *s)
 {
     size_t n = (size_t)s->priv->action_serial + 1;
-    struct search search = {.path = g_new0(struct step, n), .visit = g_new0(uint8_t, n)};
+    g_autoptr(GArray) given_up = g_array_new(false, false, sizeof(struct step));
+    struct search search = {
+        .path = g_new0(struct step, n), .visit = g_new0(uint8_t, n), .given_up = given_up};
 
-    for (uint32_t i = 0; i < s->actions.n; i++) {
+    for (uint32_t i = 0; i < s->actions.n && !search.is_hopeless; i++) {
         if (search.visit[s->actions.v[i]->serial] == UNSEEN) {
             enter(&search, s->actions.v[i]);
         }
-        while (search.length > 0) {
+        while (search.length > 0 && !search.is_hopeless) {
             take_step(&search);
+        }
+    }
+    for (guint i = 0; i < given_up->len; i++) {
+        const struct step *step = &g_array_index(given_up, struct step, i);
+
+        if (search.is_hopeless) {
+            step->action->inputs[step->input].accepted = true;
+        } else {
+            give_way(step);
         }
     }
     g_free(search.visit);

@@ -279,23 +279,6 @@ static bool can_probe(pe_sched *s, const struct pe_doubt *doubt)
            (!pe_is_guest(n) || pe_guest_is_connected(n) || pe_guest_allows_probe(s, doubt->rsc, n));
 }
 
-/* 1. A resource starts on a node, and a cleanup erases that history.
- * 2. The node leaves before its probe. By the history it ran nothing, so nobody would fence it.
- * 3. The claim has it fenced before the resource starts elsewhere.
- * Scenario: a_claimed_node_out_of_reach_is_fenced_or_nothing_starts. */
-void pe_fence_for_claims(pe_sched *s)
-{
-    for (uint32_t i = 0; i < s->doubts.n; i++) {
-        const struct pe_doubt *doubt = &s->doubts.v[i];
-        const pe_rsc *r = doubt->rsc;
-
-        if (r->req_fencing && r->managed && !doubt->node->maintenance && !can_probe(s, doubt)) {
-            pe_fence_request(s, doubt->node,
-                             pe_printf(s, "%s may be active there", xml_get(doubt->claim, "rsc")), false);
-        }
-    }
-}
-
 static bool is_required(const pe_action *a)
 {
     return a != NULL && !(a->flags & (AF_OPTIONAL | AF_PSEUDO));
@@ -315,6 +298,44 @@ static pe_action *planned_answer(pe_sched *s, const struct pe_doubt *doubt)
         }
     }
     return NULL;
+}
+
+/* Whether the machine of a guest node is stopped, unless a probe of this transition finds it. */
+static bool seems_switched_off(pe_sched *s, const pe_node *guest)
+{
+    const pe_rsc *machine = guest->conn->container;
+
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (s->doubts.v[i].rsc == machine && planned_answer(s, &s->doubts.v[i]) == NULL) {
+            return false;
+        }
+    }
+    return machine->running.n == 0;
+}
+
+/* 1. A resource starts on a node, and a cleanup erases that history.
+ * 2. The node leaves before its probe. By the history it ran nothing, so nobody would fence it.
+ * 3. The claim has it fenced before the resource starts elsewhere.
+ * Scenario: a_claimed_node_out_of_reach_is_fenced_or_nothing_starts.
+ *
+ * A node in maintenance is spared. But to fence a guest whose machine is off only records that it is down
+ * (a_claim_in_a_machine_that_is_off_holds_nothing_back). */
+void pe_fence_for_claims(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+        pe_node *n = doubt->node;
+
+        if (!doubt->rsc->req_fencing || !doubt->rsc->managed || can_probe(s, doubt)) {
+            continue;
+        }
+        if (pe_is_guest(n) && (n->maintenance || !n->conn->container->managed) && seems_switched_off(s, n)) {
+            n->reset_needed = true;
+        } else if (!n->maintenance) {
+            pe_fence_request(s, n, pe_printf(s, "%s may be active there", xml_get(doubt->claim, "rsc")),
+                             false);
+        }
+    }
 }
 
 /* Starts wait for probes anyway. Promotions do not, so they get that order here
@@ -397,6 +418,67 @@ static void block(pe_sched *s, const struct pe_doubt *doubt, pe_rsc *r, enum pe_
     }
 }
 
+static void block_activation(pe_sched *s, const struct pe_doubt *doubt, pe_rsc *r)
+{
+    if (claim_is_for_promotion(doubt->claim)) {
+        block(s, doubt, r, TASK_PROMOTE);
+    } else {
+        block(s, doubt, r, TASK_MIGRATE_TO);
+        block(s, doubt, r, TASK_START);
+    }
+}
+
+/* The nodes with an unsettled claim like that one: for the same primitive of a clone, and the same role. */
+static int count_doubted_nodes(pe_sched *s, const struct pe_doubt *like)
+{
+    g_autoptr(GHashTable) nodes = g_hash_table_new(NULL, NULL);
+
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+
+        if (same_text(pe_config_id(s, doubt->rsc), pe_config_id(s, like->rsc)) && !is_settled(s, doubt) &&
+            claim_is_for_promotion(doubt->claim) == claim_is_for_promotion(like->claim)) {
+            g_hash_table_add(nodes, doubt->node);
+        }
+    }
+    return (int)g_hash_table_size(nodes);
+}
+
+/* Whether r is active or promoted now, and this transition does not end that for good. */
+static bool keeps_place(pe_rsc *r, bool promoted)
+{
+    enum pcmk_role least = promoted ? ROLE_PROMOTED : ROLE_STARTED;
+    const pe_action *end = pe_find_first(r, promoted ? TASK_DEMOTE : TASK_STOP, NULL);
+    bool ends = r->next < least && end != NULL && !(end->flags & AF_OPTIONAL) && (end->flags & AF_RUNNABLE);
+
+    return r->running.n > 0 && r->role >= least && !ends;
+}
+
+/* Each doubted instance counts against clone-max or promoted-max. Only what would exceed that limit waits
+ * (a_claim_counts_as_one_instance). */
+static void block_surplus(pe_sched *s, const struct pe_doubt *doubt)
+{
+    const struct pe_clone_data *clone = pe_top(doubt->rsc)->clone;
+    bool promoted = claim_is_for_promotion(doubt->claim);
+    int places = (promoted ? clone->promoted_max : clone->max) - count_doubted_nodes(s, doubt);
+    pe_rsc *r;
+
+    for (uint32_t i = 0; (r = instance_of(s, doubt->rsc, i)) != NULL; i++) {
+        places -= keeps_place(r, promoted);
+    }
+    bool is_exceeded = places < 0;
+
+    for (uint32_t i = 0; (r = instance_of(s, doubt->rsc, i)) != NULL; i++) {
+        bool is_new = r->next >= (promoted ? ROLE_PROMOTED : ROLE_STARTED) && !keeps_place(r, promoted);
+
+        if (is_exceeded || r->assigned == doubt->node || (is_new && places == 0)) {
+            block_activation(s, doubt, r);
+        } else {
+            places -= is_new;
+        }
+    }
+}
+
 /* A node that is joining or in maintenance may be neither probed nor fenced in this transition. Then
  * nothing can be ordered before the start, so it is blocked until a later decision
  * (a_recovery_waits_for_a_claimed_node_that_is_still_joining). */
@@ -404,15 +486,15 @@ void pe_block_for_claims(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         const struct pe_doubt *doubt = &s->doubts.v[i];
-        pe_rsc *r;
 
-        for (uint32_t k = 0; !is_settled(s, doubt) && (r = instance_of(s, doubt->rsc, k)) != NULL; k++) {
-            if (claim_is_for_promotion(doubt->claim)) {
-                block(s, doubt, r, TASK_PROMOTE);
-            } else if (r == doubt->rsc || is_anonymous(r)) {
-                block(s, doubt, r, TASK_MIGRATE_TO);
-                block(s, doubt, r, TASK_START);
-            }
+        if (is_settled(s, doubt)) {
+            continue;
+        }
+        if (pe_is_clone(pe_top(doubt->rsc)) &&
+            (is_anonymous(doubt->rsc) || claim_is_for_promotion(doubt->claim))) {
+            block_surplus(s, doubt);
+        } else {
+            block_activation(s, doubt, doubt->rsc);
         }
     }
 }

@@ -127,7 +127,7 @@ static void after_container(pe_sched *s, pe_action *stop, pe_action *fence)
 }
 
 /* Nobody knows where it runs: perhaps where it is looked for now. A remote node may be asked only when others
- * have started, which wait for this. */
+ * have started, which wait for this. A probe that cannot run holds nothing back. */
 static void after_probes(pe_sched *s, pe_rsc *container, pe_action *fence)
 {
     const struct pe_action_vec *monitors = pe_actions_of(container, TASK_MONITOR);
@@ -136,7 +136,7 @@ static void after_probes(pe_sched *s, pe_rsc *container, pe_action *fence)
         pe_action *probe = monitors->v[i];
 
         if (probe->interval == 0 && probe->node != NULL && probe->node->type != PE_REMOTE) {
-            pe_link(s, probe, fence, (probe->flags & AF_RUNNABLE) ? LF_SEQ : LF_SEQ | LF_RUN_LEFT);
+            pe_link(s, probe, fence, LF_SEQ);
         }
     }
 }
@@ -201,6 +201,23 @@ static bool is_unseen_remote(const pe_node *n)
     return n->state == NULL && n->conn != NULL && n->conn->failed && n->conn->running.n > 0;
 }
 
+bool pe_is_left_to_others(pe_sched *s, pe_node *n)
+{
+    return !s->quorum && pe_is_remote(n) && n->online && n->unclean && !pe_can_fence(s, n);
+}
+
+/* They are left out of the graph, so nothing may wait for them. */
+static void drop_actions_on(pe_sched *s, const pe_node *n)
+{
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        pe_action *a = s->actions.v[i];
+
+        if (a->node == n && a->rsc != NULL && !(a->flags & (AF_PSEUDO | AF_ON_DC))) {
+            a->flags &= ~(uint32_t)AF_RUNNABLE;
+        }
+    }
+}
+
 /* False: n is unclean and stays so. */
 static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
 {
@@ -239,6 +256,9 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
     }
     if (n->unclean) {
         pe_warn(s, "schedule_fencing_and_shutdowns", "Node %s is unclean but cannot be fenced", n->name);
+    }
+    if (pe_is_left_to_others(s, n)) {
+        drop_actions_on(s, n);
     }
     return !n->unclean;
 }

@@ -195,9 +195,6 @@ void pe_apply_orderings(pe_sched *s)
     for (uint32_t i = 0; i < s->n_orderings; i++) {
         apply_ordering(s, s->orderings[i]);
     }
-    for (uint32_t i = s->have_remotes ? s->actions.n : 0; i > 0; i--) {
-        pe_order_after_connection(s, s->actions.v[i - 1]);
-    }
     for (uint32_t i = s->actions.n; i > 0; i--) {
         pe_block_dependents(s, s->actions.v[i - 1]);
     }
@@ -206,6 +203,7 @@ void pe_apply_orderings(pe_sched *s)
         pe_propagate(s, s->actions.v[i - 1]);
     }
     pe_block_for_claims(s);
+    pe_probe_before_reconnections(s);
     for (uint32_t i = 0; i < s->resources.n; i++) {
         order_large_clone(s, s->resources.v[i]);
     }

@@ -139,13 +139,17 @@ static bool known_task(enum pe_task t)
     }
 }
 
+static bool is_working(const pe_rsc *connection)
+{
+    return connection->running.n == 1 && pe_clean(connection->running.v[0]) && !connection->failed &&
+           !connection->start_pending;
+}
+
 bool pe_guest_is_connected(const pe_node *guest)
 {
-    const pe_rsc *connection = guest->conn, *machine = connection->container;
-    bool connection_works = connection->running.n == 1 && pe_clean(connection->running.v[0]) &&
-                            !connection->failed && !connection->start_pending;
+    const pe_rsc *machine = guest->conn->container;
 
-    return connection_works && machine->running.n > 0 && !machine->failed && !guest->reset_needed;
+    return is_working(guest->conn) && machine->running.n > 0 && !machine->failed && !guest->reset_needed;
 }
 
 /* What a claim names probably runs, and has to be stopped before its machine is. */
@@ -153,6 +157,9 @@ bool pe_probes_before_move(const pe_action *a)
 {
     const pe_rsc *connection = a->node->conn;
 
+    if (a->precedes_reconnection) {
+        return true;
+    }
     if (a->task != TASK_MONITOR || a->interval > 0 || connection->container == NULL) {
         return false;
     }
@@ -278,28 +285,6 @@ static void move_after_connection(pe_sched *s, pe_action *migrate_to)
     }
 }
 
-/* A service is thought to run on a remote node that is yet to be connected. What starts after it waits for
- * the connection: only then it shows whether it does. */
-void pe_order_after_connection(pe_sched *s, pe_action *start)
-{
-    pe_rsc *conn = start->node != NULL ? start->node->conn : NULL;
-    pe_action *connect;
-
-    if (start->task != TASK_START || !(start->flags & AF_OPTIONAL) || start->rsc == NULL || conn == NULL ||
-        (conn->role == ROLE_STARTED && !conn->failed && !conn->start_pending)) {
-        return;
-    }
-    connect = pe_find_first(conn, TASK_START, NULL);
-    for (uint32_t i = 0; connect != NULL && i < start->after.n; i++) {
-        pe_action *then = start->after.v[i].action;
-
-        if (then->task == TASK_START && then->rsc != start->rsc && then->rsc != conn &&
-            !then->rsc->fencedev && start->after.v[i].flags != LF_NONE) {
-            pe_link(s, connect, then, LF_SEQ);
-        }
-    }
-}
-
 void pe_order_remote_actions(pe_sched *s)
 {
     if (!s->have_remotes) {
@@ -331,6 +316,41 @@ void pe_order_remote_actions(pe_sched *s)
             order_guest_action(s, a);
         } else {
             order_remote_action(s, a);
+        }
+    }
+}
+
+/* 1. A new resource is ordered before a connection, or before the machine of a guest node.
+ * 2. Its start restarts the connection, so its probes come before the connection's stop.
+ * 3. Its probe on that very node would also wait for the connection's start. It uses the present connection.
+ * Scenario: a_new_resource_before_a_connection_is_probed_through_the_present_one. */
+static void probe_before_reconnection(pe_sched *s, pe_action *probe, pe_rsc *connection)
+{
+    for (uint32_t i = 0; i < probe->before.n; i++) {
+        struct pe_link *link = &probe->before.v[i];
+
+        if (link->action->rsc == connection && link->action->task == TASK_START) {
+            link->flags = LF_NONE;
+            probe->precedes_reconnection = true;
+            pe_link(s, probe, pe_find_first(connection, TASK_MIGRATE_TO, NULL), LF_SEQ);
+        }
+    }
+}
+
+void pe_probe_before_reconnections(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        pe_node *n = s->nodes.v[i];
+        bool is_usable = n->conn != NULL && (pe_is_guest(n) ? pe_guest_is_connected(n) : is_working(n->conn));
+        const pe_action *stop = is_usable ? pe_find_first(n->conn, TASK_STOP, NULL) : NULL;
+
+        for (uint32_t k = 0; stop != NULL && pe_eligible(s, stop) && k < stop->before.n; k++) {
+            const struct pe_link link = stop->before.v[k];
+            pe_action *a = link.action;
+
+            if (link.flags != LF_NONE && a->node == n && pe_is_probe(a->task_text, a->interval)) {
+                probe_before_reconnection(s, a, n->conn);
+            }
         }
     }
 }

@@ -284,30 +284,7 @@ static void probe_claimed_resources_first(pe_sched *s)
     }
 }
 
-/* ---- a machine or a node that nobody has looked at ---- */
-
-/* The machine may run although it is not to start, and so may whatever would be probed in it. */
-static void probe_machine_before_starts(pe_sched *s, pe_node *guest)
-{
-    pe_rsc *machine = guest->conn->container;
-    const struct pe_action_vec *monitors = pe_actions_of(machine, TASK_MONITOR);
-    struct pe_action_vec probes = {0}, starts = {0};
-
-    for (uint32_t i = 0; i < monitors->n; i++) {
-        if (begins_at_once(s, monitors->v[i])) {
-            PE_PUSH(s, &probes, monitors->v[i]);
-        }
-    }
-    for (uint32_t i = 0; probes.n > 0 && i < s->actions.n; i++) {
-        pe_action *a = s->actions.v[i];
-
-        if (a->task == TASK_START && !(a->flags & AF_PSEUDO) && pe_wants_probe(a->rsc, guest) &&
-            pe_eligible(s, a)) {
-            PE_PUSH(s, &starts, a);
-        }
-    }
-    await_probes(s, &probes, pe_printf(s, "%s_probed", machine->id), &starts);
-}
+/* ---- a node that leaves before it is probed ---- */
 
 /* A node that has shut down counts as running nothing, so it stays until its probes have answered. One that
  * finds a resource aborts the transition, and the next one stops that resource first. */
@@ -322,15 +299,12 @@ static void probe_before_shutdown(pe_sched *s, pe_node *n)
     }
 }
 
-static void probe_nodes_first(pe_sched *s)
+static void probe_before_shutdowns(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
-        bool is_machine = pe_is_guest(n) && !pe_bundled(n->conn->container);
 
-        if (is_machine && n->discovery_enabled && n->conn->container->running.n == 0) {
-            probe_machine_before_starts(s, n);
-        } else if (n->type == PE_MEMBER && pe_clean(n) && n->shutdown) {
+        if (n->type == PE_MEMBER && pe_clean(n) && n->shutdown) {
             probe_before_shutdown(s, n);
         }
     }
@@ -338,71 +312,21 @@ static void probe_nodes_first(pe_sched *s)
 
 /* ---- a promoted instance that nobody remembers ---- */
 
-static void add_with_followers(GHashTable *actions, pe_action *first)
-{
-    g_autoptr(GPtrArray) open = g_ptr_array_new();
-
-    for (g_ptr_array_add(open, first); open->len > 0;) {
-        pe_action *a = g_ptr_array_steal_index(open, open->len - 1);
-
-        if (!g_hash_table_add(actions, a)) {
-            continue;
-        }
-        for (uint32_t i = 0; i < a->after.n; i++) {
-            g_ptr_array_add(open, a->after.v[i].action);
-        }
-    }
-}
-
-/* A remote node may be dead, and a guest may take minutes to boot. So they are awaited only if the cluster
- * knows nothing of their past: a guest's machine was found running, and not started. */
-static bool has_unknown_past(pe_sched *s, const pe_node *n)
-{
-    if (!pe_is_guest(n)) {
-        return n->type == PE_MEMBER || n->use_unknown;
-    }
-    const pe_node *host = pe_current(n->conn->container, NULL, NULL);
-    const struct history_entry latest =
-        entry_latest(host != NULL ? pe_history_of(s, host->name, n->conn->container->id) : NULL);
-
-    return entry_is(&latest, "monitor");
-}
-
-static void collect_probes(pe_sched *s, pe_rsc *r, struct pe_action_vec *probes)
+/* 1. All nodes restart Pacemaker in maintenance, which loses the claims.
+ * 2. The promoted instance is on a node that is probed late.
+ * 3. Nothing is to start there, so the order of probes before starts does not hold the promotion back.
+ * It gets an order of its own, but not after a probe that waits for a connection, which may never come. */
+static void probe_before_promotion(pe_sched *s, pe_rsc *r, pe_action *promotion)
 {
     const struct pe_action_vec *monitors = pe_actions_of(r, TASK_MONITOR);
 
     for (uint32_t i = 0; i < monitors->n; i++) {
-        pe_action *probe = monitors->v[i];
-
-        if (begins_at_once(s, probe) || (pe_eligible(s, probe) && has_unknown_past(s, probe->node))) {
-            PE_PUSH(s, probes, probe);
+        if (begins_at_once(s, monitors->v[i]) && !pe_known_on(r, monitors->v[i]->node)) {
+            pe_link(s, monitors->v[i], promotion, LF_SEQ);
         }
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
-        collect_probes(s, r->children.v[i], probes);
-    }
-}
-
-/* 1. All nodes restart Pacemaker in maintenance, which loses the claims.
- * 2. The promoted instance is on a node that is probed late.
- * 3. Nothing is to start there, so the order of probes before starts does not hold the promotion back.
- * It gets an order of its own, unless the probe has to follow it. */
-static void probe_before_promotion(pe_sched *s, pe_action *promotion)
-{
-    struct pe_action_vec probes = {0};
-
-    collect_probes(s, pe_top(promotion->rsc), &probes);
-    if (probes.n == 0) {
-        return;
-    }
-    g_autoptr(GHashTable) later = g_hash_table_new(NULL, NULL);
-
-    add_with_followers(later, promotion);
-    for (uint32_t i = 0; i < probes.n; i++) {
-        if (!g_hash_table_contains(later, probes.v[i]) && !pe_known_on(probes.v[i]->rsc, probes.v[i]->node)) {
-            pe_link(s, probes.v[i], promotion, LF_SEQ);
-        }
+        probe_before_promotion(s, r->children.v[i], promotion);
     }
 }
 
@@ -412,7 +336,7 @@ static void probe_before_promotions(pe_sched *s)
         pe_action *a = s->actions.v[i];
 
         if (a->task == TASK_PROMOTE && !(a->flags & AF_PSEUDO) && pe_eligible(s, a)) {
-            probe_before_promotion(s, a);
+            probe_before_promotion(s, pe_top(a->rsc), a);
         }
     }
 }
@@ -421,7 +345,7 @@ void pe_probe_before_recovery(pe_sched *s)
 {
     if (claims_of(s->cib) != NULL) {
         probe_before_promotions(s);
-        probe_nodes_first(s);
+        probe_before_shutdowns(s);
     }
     probe_missing_nodes_first(s);
     if (is_whole(s)) {

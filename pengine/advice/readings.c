@@ -70,7 +70,40 @@ static void check_below(struct adviser *a, const xmlNode *parent)
     }
 }
 
+static bool has_guests(const pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (pe_is_guest(s->nodes.v[i]) && !pe_is_bundle_node(s->nodes.v[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void check_colocation(struct adviser *a, const pe_colocation *c)
+{
+    bool joins_promoted = c->dependent_role == ROLE_PROMOTED && c->primary_role == ROLE_PROMOTED;
+    bool by_attribute = c->node_attr != NULL && !same_text(c->node_attr, "#uname");
+
+    if (!joins_promoted || c->score >= SCORE_INF || c->primary->variant != PE_CLONE) {
+        return;
+    }
+    if (by_attribute || (pe_wants_host_attributes(c->primary) && has_guests(a->s))) {
+        advise(a, "read-otherwise", c->id, NULL,
+               "The colocation %s of two promoted roles compares %s, but Pacemaker before 3.0.2 compares the "
+               "nodes themselves. Another instance may be promoted than with those versions.",
+               c->id, by_attribute ? words(a, "the attribute %s", c->node_attr) : "the hosts of guest nodes");
+    }
+}
+
 void advise_on_readings(struct adviser *a)
 {
+    for (uint32_t i = 0; a->s != NULL && i < a->s->resources.n; i++) {
+        const pe_rsc *r = a->s->resources.v[i];
+
+        for (uint32_t k = 0; k < r->this_with.n; k++) {
+            check_colocation(a, r->this_with.v[k]);
+        }
+    }
     check_below(a, xml_first(a->cib, "configuration"));
 }

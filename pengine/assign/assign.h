@@ -53,10 +53,9 @@ void pe_assign_roles(pe_sched *s, pe_rsc *r);
 /* ---- discovery.c ---- */
 bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n);
 bool pe_known_anywhere(const pe_rsc *r, const pe_node *n); /* r or one of its members */
-bool pe_wants_probe(const pe_rsc *r, const pe_node *n);    /* whether or not that node can be asked now */
+bool pe_is_discovered(const pe_rsc *r, const pe_node *n);  /* by resource-discovery */
 bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n);
 /* Is it still to be looked for on a node that is up, and whose controller has never joined? */
-bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone);
 
 /* ---- utilization.c ---- */
 pe_node *pe_capacity_limits(pe_sched *s, pe_rsc *r);

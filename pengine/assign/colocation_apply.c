@@ -290,11 +290,11 @@ static void require_role(pe_sched *s, pe_rsc *d, const pe_rsc *p, const pe_coloc
 {
     int *effect = all_forbidden(s);
 
-    for (uint32_t i = p->children.n; i > 0; i--) { /* of several on a node, the first counts */
-        const pe_node *n = node_in_role(p->children.v[i - 1], c->primary_role);
+    for (uint32_t i = 0; i < p->children.n; i++) { /* of several on a node, the last counts */
+        const pe_node *n = node_in_role(p->children.v[i], c->primary_role);
 
         if (n != NULL) {
-            effect[n->index] = location_score(p->children.v[i - 1]);
+            effect[n->index] = location_score(p->children.v[i]);
         }
     }
     limit_to(s, d, effect, c);

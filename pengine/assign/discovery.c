@@ -1,12 +1,14 @@
-/* Where a resource may be probed (decisions §10.2). The choice of instances to promote depends on it. */
+/* Where a resource may be probed (decisions §10.2). */
 #include "pengine/assign/assign.h"
 
-/* A virtual machine that is a node runs on no other such node; a bundle's container may. */
-static bool never_on_guests(const pe_rsc *r)
+/* What holds a node is not probed on guest nodes, except a bundle's container where the bundle may run. */
+static bool never_on_guest(const pe_rsc *r, const pe_node *guest)
 {
     for (uint32_t i = 0; i < r->fillers.n; i++) {
-        if (r->fillers.v[i]->is_conn && !r->fillers.v[i]->nested_ok) {
-            return true;
+        if (r->fillers.v[i]->is_conn) {
+            const struct pe_entry *e = pe_bundled(r) ? pe_entry_of(&r->parent->allowed, guest) : NULL;
+
+            return e == NULL || e->score < 0;
         }
     }
     return false;
@@ -37,17 +39,10 @@ bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n)
     return true;
 }
 
-bool pe_wants_probe(const pe_rsc *r, const pe_node *n)
+bool pe_is_discovered(const pe_rsc *r, const pe_node *n)
 {
     const struct pe_entry *e = pe_entry_of(&r->allowed, n);
-    bool guest = pe_is_guest(n);
 
-    if (n->type == PE_REMOTE && (r->fencedev || r->is_conn || (guest && never_on_guests(r)))) {
-        return false;
-    }
-    if ((r->container != NULL && !r->is_conn) || r->orphan || pe_known_on(r, n)) {
-        return false;
-    }
     if ((r->exclusive || pe_top(r)->exclusive) && (e == NULL || e->discover != DISCOVER_EXCLUSIVE)) {
         return false;
     }
@@ -56,7 +51,15 @@ bool pe_wants_probe(const pe_rsc *r, const pe_node *n)
 
 bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n)
 {
-    return pe_wants_probe(r, n) && (!pe_is_guest(n) || pe_guest_allows_probe(s, r, n));
+    bool guest = pe_is_guest(n);
+
+    if (n->type == PE_REMOTE && (r->fencedev || r->is_conn || (guest && never_on_guest(r, n)))) {
+        return false;
+    }
+    if ((r->container != NULL && !r->is_conn) || r->orphan || pe_known_on(r, n)) {
+        return false;
+    }
+    return pe_is_discovered(r, n) && (!guest || pe_guest_allows_probe(s, r, n));
 }
 
 bool pe_known_anywhere(const pe_rsc *r, const pe_node *n)
@@ -67,22 +70,4 @@ bool pe_known_anywhere(const pe_rsc *r, const pe_node *n)
         }
     }
     return r->children.n == 0 && pe_known_on(r, n);
-}
-
-bool pe_may_be_on_pending_node(pe_sched *s, pe_rsc *clone)
-{
-    pe_rsc *leaf = clone;
-
-    while (leaf->children.n > 0) {
-        leaf = leaf->children.v[0];
-    }
-    for (uint32_t i = 0; s->startup_probes && i < s->nodes.n; i++) {
-        pe_node *n = s->nodes.v[i];
-
-        if (n->pending && n->never_met && !n->unclean && !pe_known_anywhere(clone, n) &&
-            pe_may_probe(s, leaf, n)) {
-            return true;
-        }
-    }
-    return false;
 }

@@ -98,7 +98,7 @@ int pe_promotion_score(pe_sched *s, pe_rsc *r, pe_node *n, bool *is_default)
     if (is_default != NULL) {
         *is_default = false;
     }
-    return score_parse(value, NULL);
+    return score_parse(value, &s->health);
 }
 
 void pe_add_promotion_scores(pe_sched *s, pe_rsc *r)
@@ -226,6 +226,17 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
 
 /* ---- order of promotion ---- */
 
+/* The maintenance of a node marks the members of a group there, and not the group. */
+static bool is_unmanaged(const pe_rsc *r)
+{
+    bool all_members = r->children.n > 0;
+
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        all_members = all_members && !r->children.v[i]->managed;
+    }
+    return !r->managed || all_members;
+}
+
 static int by_promotion(const void *va, const void *vb, void *arg)
 {
     const pe_rsc *a = va, *b = vb;
@@ -286,7 +297,7 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
         pe_rsc *instance = r->children.v[i];
         pe_node *n = pe_where_is(instance, WHERE_NEXT);
 
-        if (!instance->managed && instance->next == ROLE_PROMOTED) {
+        if (is_unmanaged(instance) && instance->next == ROLE_PROMOTED) {
             instance->sort_index = SCORE_INF;
         } else if (n == NULL) {
             instance->sort_index = -SCORE_INF;
@@ -319,7 +330,7 @@ static struct pe_entry *promotion_candidate(pe_sched *s, pe_rsc *r)
     if (n == NULL) {
         return NULL;
     }
-    if (!r->managed) {
+    if (is_unmanaged(r)) {
         if (pe_state(r, true) != ROLE_PROMOTED) {
             return NULL;
         }
@@ -329,7 +340,7 @@ static struct pe_entry *promotion_candidate(pe_sched *s, pe_rsc *r)
         return NULL;
     }
     e = pe_entry_of(&top->allowed, n);
-    if (e == NULL || (e->count >= top->clone->promoted_node_max && r->managed)) {
+    if (e == NULL || (e->count >= top->clone->promoted_node_max && !is_unmanaged(r))) {
         return NULL;
     }
     return e;
@@ -373,44 +384,44 @@ static bool promote(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     return true;
 }
 
-/* It stays promoted there: nobody can demote it before the node's controller is back. */
-static bool is_out_of_reach(const pe_rsc *instance)
+/* Nobody can demote it, or one of its members: it is unmanaged, or its node's controller is away. */
+static bool stays_promoted(const pe_rsc *r)
 {
-    const pe_node *n = pe_where_is(instance, WHERE_CURRENT);
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        if (stays_promoted(r->children.v[i])) {
+            return true;
+        }
+    }
+    const pe_node *n = r->children.n == 0 ? pe_where_is(r, WHERE_CURRENT) : NULL;
 
-    return n != NULL && n->pending && !n->unclean && pe_state(instance, true) == ROLE_PROMOTED;
+    return n != NULL && r->role == ROLE_PROMOTED && !n->unclean && (!r->managed || n->pending);
 }
 
-/* As what runs nowhere is not started: the promoted instance may be on a node that cannot be asked yet. */
-static int promotions_allowed(pe_sched *s, pe_rsc *r)
-{
-    bool in_doubt = pe_state(r, true) != ROLE_PROMOTED && pe_may_be_on_pending_node(s, r);
-
-    return in_doubt ? 0 : r->clone->promoted_max;
-}
-
+/* An instance that stays promoted takes one place, whether or not it is chosen. */
 void pe_assign_roles(pe_sched *s, pe_rsc *r)
 {
-    int promoted = 0, most = promotions_allowed(s, r);
+    int promoted = 0, reserved = 0;
 
     for (uint32_t i = 0; i < r->allowed.n; i++) {
         r->allowed.e[i].count = 0;
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
         set_priority(s, r, r->children.v[i]);
-        most -= is_out_of_reach(r->children.v[i]);
+        reserved += stays_promoted(r->children.v[i]);
     }
     sort_for_promotion(s, r);
     for (uint32_t i = 0; i < r->children.n; i++) {
         pe_rsc *instance = r->children.v[i];
+        bool stays = stays_promoted(instance);
+        bool has_place = promoted + (stays ? 0 : reserved) < r->clone->promoted_max || !r->managed;
 
         if (s->hooks.promotion_score != NULL) {
             s->hooks.promotion_score(s->hooks.arg, instance, pe_where_is(instance, WHERE_NEXT),
                                      instance->sort_index);
         }
-        if (instance->sort_index >= 0 && (promoted < most || !r->managed) &&
-            promote(s, r, instance)) {
+        if (instance->sort_index >= 0 && has_place && promote(s, r, instance)) {
             promoted++;
+            reserved -= stays;
         } else {
             next_unpromoted(instance);
         }

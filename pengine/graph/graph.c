@@ -1,6 +1,7 @@
 /* The transition graph: its synapses and their inputs, in their order (decisions §14.1 - §14.3). */
 #include "pengine/graph/graph.h"
 
+#include "pacemaker/common/config/claim.h"
 #include "pengine/graph/graph_xml.h"
 
 static int by_id(const void *va, const void *vb, void *arg)
@@ -39,6 +40,15 @@ static void sort_inputs(pe_sched *s, pe_action *a)
     g_free(order);
 }
 
+/* A claim that is left without its action causes a probe, which must not come where none is wanted. */
+static bool is_claimed_late(const pe_sched *s, const pe_action *a)
+{
+    if ((a->task != TASK_START && a->task != TASK_PROMOTE) || (a->flags & AF_PSEUDO)) {
+        return false;
+    }
+    return !(s->startup_probes && pe_is_discovered(a->rsc, a->node)) && claims_of(s->cib) != NULL;
+}
+
 static void add_action(pe_sched *s, pe_action *a, int *synapses)
 {
     xmlNode *synapse, *set, *inputs;
@@ -56,6 +66,9 @@ static void add_action(pe_sched *s, pe_action *a, int *synapses)
     priority = a->rsc != NULL && a->rsc->priority > a->priority ? a->rsc->priority : a->priority;
     if (priority > 0) {
         xml_set_int(synapse, "priority", priority);
+    }
+    if (is_claimed_late(s, a)) {
+        xml_set(synapse, CLAIM_WHEN_READY, "true");
     }
     set = xml_add(synapse, "action_set");
     pe_action_xml(s, set, a, true);

@@ -118,7 +118,8 @@ static void configure(pe_sched *s, pe_action *a, enum pe_task fixed)
 {
     pe_rsc *r = a->rsc;
     uint32_t interval = 0;
-    const char *task = fixed != TASK_OTHER ? pe_task_text(fixed) : key_task(s, r, a->key, &interval);
+    bool is_named = fixed != TASK_OTHER || a->task == TASK_NOTIFY; /* its key has pre_notify_start */
+    const char *task = is_named ? a->task_text : key_task(s, r, a->key, &interval);
     struct pe_opcfg *c = pe_op_config(s, r, task, interval);
 
     a->interval = interval;
@@ -449,7 +450,8 @@ static bool unfencing_digests(pe_sched *s, pe_action *a, pe_node *n)
 
 static int64_t priority_delay(const pe_sched *s, const pe_node *target)
 {
-    int members = 0, online = 0, top = 0, lowest = 0;
+    int members = 0, online = 0;
+    int64_t top = 0, lowest = 0;
 
     if (target->type != PE_MEMBER || target->online) {
         return 0;

@@ -24,6 +24,11 @@ static bool can_fence_guest(pe_sched *s, pe_node *guest)
     for (uint32_t i = 0; can && i < s->nodes.n; i++) {
         can = !pe_may_hide(s, s->nodes.v[i], container) || pe_can_fence(s, s->nodes.v[i]);
     }
+    for (uint32_t i = 0; can && container->running.n == 0 && i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i]; /* a pending node is neither probed nor fenced */
+
+        can = doubt->rsc != container || !doubt->node->pending || doubt->node->unclean;
+    }
     guest->asked = false;
     return can;
 }

@@ -66,7 +66,7 @@ static void set_timeout(pe_sched *s, struct pe_table *meta, const char *text)
 {
     int64_t timeout = msec_parse(text);
 
-    set_number(s, meta, "timeout", timeout <= 0 ? 20000 : timeout);
+    set_number(s, meta, "timeout", timeout <= 0 ? 20000 : MIN(timeout, INT32_MAX));
 }
 
 static void start_delay(pe_sched *s, struct pe_table *meta, uint32_t interval)
@@ -78,7 +78,7 @@ static void start_delay(pe_sched *s, struct pe_table *meta, uint32_t interval)
     if (delay != NULL) {
         int64_t ms = msec_parse(delay);
 
-        set_number(s, meta, "start-delay", ms < 0 ? 0 : ms);
+        set_number(s, meta, "start-delay", CLAMP(ms, 0, INT32_MAX));
     } else if (origin != NULL && seconds > 0 && iso_parse(origin, &s->now, &t)) {
         rest = (s->now.epoch - iso_epoch(&t)) % seconds;
         set_number(s, meta, "start-delay", ((rest <= 0 ? 0 : seconds) - rest) * 1000);

@@ -293,20 +293,20 @@ void pe_rebuild_allowed(pe_sched *s, pe_rsc *r, enum pe_why why)
 
 static void add_node_priority(pe_rsc *r, pe_node *node, bool failed)
 {
-    int priority = r->priority;
+    int64_t priority = r->priority;
 
     if (priority == 0 || failed) {
         return;
     }
     if (r->role == ROLE_PROMOTED) {
-        priority = score_add(priority, 1);
+        priority++;
     }
-    node->priority = score_add(node->priority, priority);
+    node->priority += priority;
     if (pe_is_guest(node)) {
         pe_rsc *container = node->conn->container;
 
         for (uint32_t i = 0; i < container->running.n; i++) {
-            container->running.v[i]->priority = score_add(container->running.v[i]->priority, priority);
+            container->running.v[i]->priority += priority;
         }
     }
 }

@@ -175,7 +175,7 @@ static const char *next_ip(pe_sched *s, const char *last)
     if (sscanf(last, "%u.%u.%u.%u", &a, &b, &c, &d) != 4) {
         return NULL;
     }
-    if (c > 253) {
+    if (c > 253 && d > 253) {
         return NULL;
     }
     if (d > 253) {

@@ -1,28 +1,25 @@
 /* Groups: unpacking (scheduler input §7.3). */
 #include "pengine/unpack/unpack.h"
 
-static const char *group_flag(pe_sched *s, const pe_rsc *r, const char *name, enum pe_once once)
+/* A value that is no boolean counts as true. */
+static bool group_flag(pe_sched *s, const pe_rsc *r, const char *name, enum pe_once once)
 {
-    const char *value = pe_meta(r, name);
+    bool is_on = bool_parse(pe_meta(r, name)) != 0;
 
-    if (value != NULL && !bool_true(value)) {
+    if (!is_on) {
         pe_warn_once(s, once, "set_group_flag",
                      "Turning '%s' off in a group is deprecated: replace the group by constraints with "
                      "resource sets",
                      name);
     }
-    return value;
+    return is_on;
 }
 
 bool pe_unpack_group(pe_sched *s, pe_rsc *r)
 {
-    const char *value;
-
     r->group = pe_alloc(s, sizeof(*r->group));
-    value = group_flag(s, r, "ordered", PE_ONCE_GROUP_ORDERED);
-    r->group->ordered = value == NULL || bool_true(value);
-    value = group_flag(s, r, "collocated", PE_ONCE_GROUP_COLOCATED);
-    r->group->colocated = value == NULL || bool_true(value);
+    r->group->ordered = group_flag(s, r, "ordered", PE_ONCE_GROUP_ORDERED);
+    r->group->colocated = group_flag(s, r, "collocated", PE_ONCE_GROUP_COLOCATED);
     xml_foreach(xml, r->xml, "primitive") {
         pe_rsc *member;
 

@@ -428,7 +428,10 @@ static void entry(struct evaluation *e, xmlNode *op, const struct history_result
     if (e->expired && rc != target && strcmp(task, "start") == 0 && g_str_has_suffix(xml_id(op), "_last_0")) {
         e->r->role = ROLE_UNKNOWN;      /* this entry replaced the stop that ended what older monitors tell */
     }
-    e->maskable = history_maskable_probe(op, rc, status) && !pe_bundled(e->r);
+    /* A guest node need not be able to run containers: upstream does not even probe them there. */
+    bool is_container_on_guest = pe_is_guest(e->node) && pe_contained_connection(e->s, e->r) != NULL;
+
+    e->maskable = history_maskable_probe(op, rc, status) && (!pe_bundled(e->r) || is_container_on_guest);
     remap(e, op, &rc, &status, target);
     if (e->expired && e->maskable && original != target) {
         if (e->r->role <= ROLE_STOPPED) {

@@ -47,6 +47,8 @@ int history_compare(const xmlNode *a, const xmlNode *b, bool same_node_default);
 bool history_surely_later(const xmlNode *a, const xmlNode *b);      /* entries of different nodes */
 bool history_earlier_transition(const xmlNode *a, const xmlNode *b);
 bool history_same_transition(const xmlNode *a, const xmlNode *b);
+bool history_is_numbered_with(const xmlNode *a, const xmlNode *b); /* their transitions can be compared */
+bool history_same_dc(const xmlNode *a, const xmlNode *b);
 
 /* For who goes through all histories of a node: how far their memory has been prefetched, at first zeros. */
 struct history_prefetch {

@@ -213,7 +213,5 @@ void history_apply(struct evaluation *e)
         if (e->move_completed) {    /* that stop waited for the arrival, whose entry was cleaned up since */
             r->partial_source = r->partial_target = NULL;
         }
-    } else if (r->role == ROLE_STOPPED && r->running.n > 0 && !r->running.v[0]->online) {
-        r->role = ROLE_STARTED; /* where a move from here may have brought it */
     }
 }

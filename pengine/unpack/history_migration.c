@@ -9,15 +9,14 @@
 #include "pacemaker/common/config/history_entry.h"
 
 enum migration_state {
-    MIGRATION_SETTLED,      /* later entries say where the resource is */
-    MIGRATION_LOCAL,        /* it was active on this node, and the migration says nothing of the other */
-    MIGRATION_ARRIVED,      /* only the stop on the source is left */
-    MIGRATION_UNFINISHED,   /* it has left, and its arrival can still be requested */
-    MIGRATION_UNPROBED,     /* it has left for a node that has yet to be probed */
-    MIGRATION_OUT_OF_REACH, /* it has left for a node that has yet to be fenced or connected */
-    MIGRATION_BROKEN,       /* one half has failed, so it may be active on both nodes */
-    MIGRATION_STRANDED,     /* the departure has failed, and only the source needs a stop */
-    MIGRATION_LOST,         /* it has left, and is not on the target */
+    MIGRATION_SETTLED,    /* later entries say where the resource is */
+    MIGRATION_LOCAL,      /* it was active on this node, and the migration says nothing of the other */
+    MIGRATION_ARRIVED,    /* only the stop on the source is left */
+    MIGRATION_UNFINISHED, /* it has left, and its arrival can still be requested */
+    MIGRATION_UNPROBED,   /* it has left for a node that has yet to be probed */
+    MIGRATION_BROKEN,     /* one half has failed, so it may be active on both nodes */
+    MIGRATION_STRANDED,   /* the departure has failed, and only the source needs a stop */
+    MIGRATION_LOST,       /* it has left, and is not on the target */
 };
 
 struct migration {
@@ -64,6 +63,26 @@ static const xmlNode *if_successful(const xmlNode *op)
     return has_returned(op, OCF_OK) ? op : NULL;
 }
 
+/* Whether the arrival belongs to an earlier migration from the same source. Between DCs whose transitions
+ * cannot be compared only the clocks say so, and they may differ. They are overruled if the DC that asked for
+ * the arrival went on to ask the source for something that followed the departure. */
+static bool is_of_earlier_migration(const xmlNode *arrival, const xmlNode *departure)
+{
+    if (!history_earlier_transition(arrival, departure)) {
+        return false;
+    }
+    if (if_successful(arrival) == NULL || history_is_numbered_with(arrival, departure)) {
+        return true;
+    }
+    xml_foreach(op, departure->parent, "lrm_rsc_op") {
+        if (history_compare(op, departure, true) > 0 && history_same_dc(op, arrival) &&
+            !history_earlier_transition(op, arrival)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* False: the entry lacks a node's name, or is in the history of another node than the one that ran it. */
 static bool find_halves(struct migration *m, const xmlNode *op)
 {
@@ -82,8 +101,8 @@ static bool find_halves(struct migration *m, const xmlNode *op)
     m->arrival = only_entry(m, "migrate_from", m->target, m->source);
     if (m->entry == DEPARTURE_FAILED) {
         m->arrival = if_successful(m->arrival);
-    } else if (m->arrival != NULL && history_earlier_transition(m->arrival, op)) {
-        m->arrival = NULL; /* it belongs to an earlier migration from the same source */
+    } else if (m->arrival != NULL && is_of_earlier_migration(m->arrival, op)) {
+        m->arrival = NULL;
     }
     return true;
 }
@@ -203,21 +222,6 @@ static bool is_online(const pe_node *n)
     return n != NULL && n->online;
 }
 
-/* The target is not online, and may run all the same: it awaits its fencing, or nobody is connected to it. */
-static bool may_run_unseen(const struct migration *m, const pe_node *n)
-{
-    if (n->unclean && !n->was_fenced) {
-        return true;
-    }
-    if (was_completed(m)) {
-        return false;
-    }
-    if (pe_is_guest(n)) {
-        return n->conn->container->role >= ROLE_STARTED && n->conn->container->running.n > 0;
-    }
-    return pe_is_remote(n) && m->e->s->stonith_enabled && !n->was_fenced && is_known_on(m, n->name);
-}
-
 /* ---- the state ---- */
 
 static enum migration_state read_migration(const struct migration *m)
@@ -254,12 +258,9 @@ static enum migration_state read_migration(const struct migration *m)
     if (is_online(target) && !other_has_gone_on) {
         return arrival_has_ended ? MIGRATION_BROKEN : MIGRATION_UNFINISHED;
     }
-    /* 7. So may a target that cannot be asked. */
-    if (target != NULL && !other_has_gone_on && !arrival_has_ended && may_run_unseen(m, target)) {
-        return MIGRATION_OUT_OF_REACH;
-    }
-    /* 8. The target does not have it. That is a failure, unless the source has nothing left to recover: no
-     *    stop would be sent there, and every decision would restart the resource wherever it runs. */
+    /* 7. The target does not have it, or cannot be asked, in which case the migration's claim stands for it.
+     *    That is a failure, unless the source has nothing left to recover: no stop would be sent there, and
+     *    every decision would restart the resource wherever it runs. */
     return source_has_acted || was_source_found_empty(m) ? MIGRATION_LOCAL : MIGRATION_LOST;
 }
 
@@ -296,10 +297,6 @@ static void apply(const struct migration *m, enum migration_state state)
         }
         break;
     case MIGRATION_UNPROBED: r->migratable = false; break;
-    case MIGRATION_OUT_OF_REACH:
-        pe_add_running(e->s, r, other_node(m), false);
-        r->migratable = false;
-        break;
     case MIGRATION_BROKEN: pe_add_running(e->s, r, other_node(m), m->entry != DEPARTURE_FAILED); break;
     case MIGRATION_LOST:
         r->failed = r->stop_wanted = true;
@@ -315,7 +312,6 @@ void history_migration(struct evaluation *e, const xmlNode *op, enum migration_e
         [MIGRATION_ARRIVED] = "arrived",
         [MIGRATION_UNFINISHED] = "unfinished",
         [MIGRATION_UNPROBED] = "unprobed",
-        [MIGRATION_OUT_OF_REACH] = "out of reach",
         [MIGRATION_BROKEN] = "broken",
         [MIGRATION_STRANDED] = "stranded",
         [MIGRATION_LOST] = "lost",
@@ -327,23 +323,5 @@ void history_migration(struct evaluation *e, const xmlNode *op, enum migration_e
         pe_message(e->s, PE_INFO, __func__, "The migration of %s from %s to %s is recorded on %s as %s",
                    e->r->id, m.source, m.target, e->node->name, names[state]);
         apply(&m, state);
-    }
-}
-
-/* Of a lost node that is not fenced nothing is known, but where a resource went before the node was lost. */
-void pe_unpack_departures(pe_sched *s, pe_node *node, xmlNode *state)
-{
-    xml_foreach(lrm_rsc, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
-        struct evaluation e = {.s = s, .r = pe_rsc_by_id(s, xml_id(lrm_rsc)), .node = node};
-        struct migration m = {.e = &e, .entry = DEPARTED};
-        const xmlNode *op = if_successful(xml_find(lrm_rsc, "lrm_rsc_op", "operation", "migrate_to"));
-
-        if (e.r == NULL || e.r->variant != PE_PRIMITIVE || op == NULL || !find_halves(&m, op)) {
-            continue;
-        }
-        if (m.arrival == NULL && read_migration(&m) == MIGRATION_UNFINISHED) {
-            pe_add_running(s, e.r, other_node(&m), false);
-            e.r->role = MAX(e.r->role, ROLE_STARTED);
-        }
     }
 }

@@ -227,6 +227,21 @@ bool history_same_transition(const xmlNode *a, const xmlNode *b)
     return asked_in_order(a, b, &order) && order == 0;
 }
 
+bool history_is_numbered_with(const xmlNode *a, const xmlNode *b)
+{
+    int order;
+
+    return asked_in_order(a, b, &order);
+}
+
+bool history_same_dc(const xmlNode *a, const xmlNode *b)
+{
+    struct transition_key x, y;
+
+    return transition_key_parse(xml_get(a, "transition-key"), &x) &&
+           transition_key_parse(xml_get(b, "transition-key"), &y) && transition_key_is_from(&x, y.uuid);
+}
+
 /* Both are recorded with the second in which they began. */
 static bool began_after_end(const xmlNode *a, const xmlNode *b)
 {

@@ -156,7 +156,6 @@ static void cluster_node_state(pe_sched *s, pe_node *n, xmlNode *state)
     }
     n->unclean = n->unseen = false;
     n->never_quorate = xml_get_true(state, "never-quorate");
-    n->never_met = xml_get(state, "expected") == NULL;
     if (pe_shutdown_requested(n)) {
         n->shutdown = true;
     } else if (same_word(xml_get(state, "expected"), "member")) {
@@ -385,18 +384,6 @@ static void stop_failed_containers(pe_sched *s)
     }
 }
 
-/* Without fencing the histories of lost nodes are not read. */
-static void unpack_departures(pe_sched *s)
-{
-    xml_foreach(state, s->priv->status, "node_state") {
-        pe_node *n = history_node(s, state);
-
-        if (n != NULL && !n->unpacked && !n->online && n->type != PE_REMOTE) {
-            pe_unpack_departures(s, n, state);
-        }
-    }
-}
-
 /* The guest's own history may not name what another node's says has moved there. Nothing can be stopped
  * through a connection that has failed. */
 static void fence_guest_out_of_reach(pe_sched *s, pe_node *n)
@@ -473,7 +460,6 @@ void pe_unpack_status(pe_sched *s)
     while (history_pass(s, false)) {
     }
     history_pass(s, s->stonith_enabled);
-    unpack_departures(s);
     stop_failed_containers(s);
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];

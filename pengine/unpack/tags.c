@@ -104,7 +104,7 @@ static xmlNode *expand_ref(xmlNode *set, xmlNode *ref, const struct pe_tag *tag)
 }
 
 /* The members of a tag are looked at like other references: tags in tags are expanded too.
- * False: one is to nothing. */
+ * False: one is to nothing, or to a template that no resource uses. */
 static bool expand_set(pe_sched *s, xmlNode *set, const char *id, uint32_t *expanded)
 {
     xmlNode *ref = xml_first(set, "resource_ref");
@@ -117,6 +117,9 @@ static bool expand_set(pe_sched *s, xmlNode *set, const char *id, uint32_t *expa
             }
             ref = xml_next(ref, "resource_ref");
             continue;
+        }
+        if (tag->template != NULL && tag->n == 0) {
+            return false;
         }
         if (++*expanded > PE_MAX_TAG_REFS) {
             pe_config_error(s, __func__, "Ignoring the tags of constraint %s: more than the %u references to "

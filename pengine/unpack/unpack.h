@@ -60,7 +60,6 @@ void pe_unpack_late_history(pe_sched *s); /* what had to wait for the histories 
 pe_rsc *pe_find_member(pe_sched *s, pe_rsc *root, const char *base);
 
 /* ---- history_migration.c ---- */
-void pe_unpack_departures(pe_sched *s, pe_node *node, xmlNode *state);
 
 /* ---- history_order.c ---- */
 int pe_history_rc(const xmlNode *op);

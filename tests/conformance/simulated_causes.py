@@ -182,19 +182,6 @@ def probes_migrating_guest(cib, own, other):
     return other < own and all(action.endswith(probes) for action in own - other)
 
 
-def places_from_lost_target(cib, own, other):
-    """The same resources start, on other nodes. Among them is one whose migration has lost its target."""
-    def placeless(actions):
-        return sorted(action.split(" on ")[0] for action in actions)
-
-    lost = {state.get("uname") for state in cib.findall("status/node_state[@in_ccm='false']")}
-    starts = [source.get("id") + " start" for source, entry, _ in departures(cib)
-              if entry.get("migrate_target") in lost]
-    differing = placeless(own - other)
-    return (differing == placeless(other - own) and any(start in differing for start in starts) and
-            all(action.endswith(" start") or " monitor=" in action for action in differing))
-
-
 def leaves_remote_to_majority(cib, own, other):
     """Without quorum, Quorate omits the fencing of a remote node, and does nothing in its place."""
     spares = any("Fencing %s (reboot)" % node in other - own for node in remote_nodes(cib))
@@ -214,7 +201,6 @@ CAUSES = (
     Cause("migration-order", for_upstream=drop_earlier_arrivals),
     Cause("remote-target", for_upstream=read_remote_targets_first),
     Cause("remote-target", explains=completes_migration_to_remote),
-    Cause("lost-target", explains=places_from_lost_target),
     Cause("lost-source", for_upstream=expect_lost_sources),
     Cause("migrating-guest", explains=probes_migrating_guest),
     Cause("old-migration", for_upstream=drop_old_departures),

@@ -20,6 +20,9 @@
  * Evidence for that claim comes under the other name. Without one, it names nothing any more. */
 #define CLAIM_MISNAMED "misnamed_claim"
 
+/* A boolean attribute of a synapse: its action is not to be claimed while it still waits for others. */
+#define CLAIM_WHEN_READY "claim-when-ready"
+
 /* NULL: there are none, or a DC that does not keep them has taken over since they were written. */
 static inline xmlNode *claims_of(const xmlNode *cib)
 {

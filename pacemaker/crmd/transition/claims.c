@@ -102,10 +102,13 @@ bool claims_allow(struct crmd *c, const struct te_action *action)
 }
 
 /* Not for a remote node: it may never be connected, and would be fenced for the claim if the DC were lost.
- * Nor for a migration, whose claim a stop or probe of its source would take for ended before it has begun. */
+ * Nor for a migration, whose claim a stop or probe of its source would take for ended before it has begun.
+ * Nor where the resource is not to be probed: the next DC would probe it there, before what it needs. */
 static void claim_ahead(struct te_action *action, void *c)
 {
-    if (!action->executed && action->synapse->held_by == NULL &&
+    const xmlNode *synapse = action->xml->parent->parent;
+
+    if (!action->executed && action->synapse->held_by == NULL && !xml_get_true(synapse, CLAIM_WHEN_READY) &&
         xml_get(action->xml, "router_node") == NULL && !same_text(te_task(action), "migrate_to")) {
         claims_allow(c, action);
     }

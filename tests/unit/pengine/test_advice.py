@@ -156,6 +156,13 @@ def names_and_values():
     fraction = pairs("meta_attributes", "m", {"timestamp-format": "%S.%N"})
     mistake("read-otherwise:m-timestamp-format", cluster(WEB, sections=alert % (first + fraction)),
             "six digits", remedy="")
+    both = DB + DB.replace("db", "app")
+    apart = {"score": "-INFINITY", "rsc_role": "Promoted", **PROMOTED}
+    mistake("read-otherwise:app-clone-with",
+            cluster(both, beside("app-clone", "db-clone", node_attribute="site", **apart)),
+            "compares the attribute site", remedy="")
+    sound("promoted roles that are kept apart by node",
+          cluster(both, beside("app-clone", "db-clone", **apart)))
     sound("names of agents and users, and all forms of values",
           cluster(monitored("web", meta={"owner": "me", "failure-timeout": "PT5M", "target-role": "started",
                                          "priority": "+INFINITY", "is-managed": "#default"}),

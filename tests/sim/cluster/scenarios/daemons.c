@@ -79,25 +79,6 @@ static bool dc_dies_in_a_start(struct world *c)
     return fetch(c, third(c, dc, h));
 }
 
-/* All forgot the status, and the host of the promoted instance did not come back to tell: it counted as one
- * that is just starting, and another instance was promoted. */
-static bool promoted_on_a_pending_node(struct world *c)
-{
-    struct host *promoted = host_of_promoted(c);
-
-    for (unsigned i = 0; i < c->n; i++) {
-        daemon_kill(daemon_of(&c->host[i], BASED));
-    }
-    for (unsigned i = 0; i < 30000; i++) {
-        cluster_advance(c, SIM_MS);
-        if (daemon_of(promoted, CONTROLD)->running) {
-            daemon_kill(daemon_of(promoted, CONTROLD));
-        }
-    }
-    host_power_off(promoted, "is switched off, for its launcher has given up");
-    return true;
-}
-
 /* A node that had started alone met the one with the services, whose controller died before it had joined.
  * When that node was lost, too, it counted as one that had never run anything. */
 static bool dies_when_it_is_met(struct world *c)
@@ -153,8 +134,6 @@ const struct scenario daemons_scenarios[] = {
      "the DC dies while a service starts"},
     {"daemons/controller-dies-twice", 49, 3, &pensive, forgotten_twice,
      "a controller dies twice where a service is promoted"},
-    {"daemons/promoted-on-pending-node", 57, 3, &plain, promoted_on_a_pending_node,
-     "a service is promoted on a node that has not joined"},
     {"daemons/dies-before-join", 59, 2, &quick, dies_when_it_is_met,
      "a controller from another partition dies before it has joined"},
     {"daemons/ends-in-join-after-fencing", 1, 3, &plain, ends_in_join_after_fencing,

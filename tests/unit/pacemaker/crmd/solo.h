@@ -47,7 +47,8 @@ struct op {
     const char *element, *meta; /* default: rsc_op, or crm_event for stonith */
     int after, priority;
     const char *held_by; /* the resource in flight for which the scheduler holds it */
-    const char *downs;   /* the node that it takes down; default: that of a fencing or shutdown */
+    bool is_claimed_late;
+    const char *downs; /* the node that it takes down; default: that of a fencing or shutdown */
     /* in a result */
     int action, transition, rc, status;
     const char *uuid; /* default: OWN_UUID */

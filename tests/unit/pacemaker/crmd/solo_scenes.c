@@ -297,10 +297,11 @@ void hear_action(unsigned from, struct op op)
 
 const char *synapse_text(const struct op *op)
 {
-    return text("<synapse id='%d' priority='%d' %s><action_set>%s</action_set><inputs>%s</inputs></synapse>",
-                op->action, op->priority, op->held_by ? text("held-by='%s'", op->held_by) : "",
-                action_text(op),
-                op->after > 0 ? text("<trigger><rsc_op id='%d'/></trigger>", op->after) : "");
+    return text(
+        "<synapse id='%d' priority='%d' %s %s><action_set>%s</action_set><inputs>%s</inputs></synapse>",
+        op->action, op->priority, op->held_by ? text("held-by='%s'", op->held_by) : "",
+        op->is_claimed_late ? "claim-when-ready='true'" : "", action_text(op),
+        op->after > 0 ? text("<trigger><rsc_op id='%d'/></trigger>", op->after) : "");
 }
 
 xmlNode *take_graph(int transition)

@@ -100,6 +100,17 @@ static void one_claim_does_not_stand_in_for_another_kind(void **state)
     assert_true(cib_has(ON_NODE3 "[@role]") && cib_has(ON_NODE3 "[@from]"));
 }
 
+static void what_is_not_to_be_probed_is_claimed_only_when_it_is_ready(void **state)
+{
+    begin_dc();
+    plan("stop", "node2");
+    plan("start", "node3", .after = 1, .is_claimed_late = true);
+    decide();
+    assert_false(cib_has(ON_NODE3));
+    finish(1, OCF_OK);
+    assert_true(sent("start") && cib_has(ON_NODE3));
+}
+
 static void a_claim_that_only_a_member_remembers_allows_no_start(void **state)
 {
     begin_dc();
@@ -518,6 +529,7 @@ int main(void)
         cmocka_unit_test(what_cannot_run_twice_is_not_claimed),
         cmocka_unit_test(a_claim_that_was_not_stored_starts_nothing),
         cmocka_unit_test(one_claim_does_not_stand_in_for_another_kind),
+        cmocka_unit_test(what_is_not_to_be_probed_is_claimed_only_when_it_is_ready),
         cmocka_unit_test(a_claim_that_only_a_member_remembers_allows_no_start),
         cmocka_unit_test(a_deposed_dc_starts_nothing_when_its_claim_is_stored),
         cmocka_unit_test(no_node_is_fenced_for_an_action_that_was_not_sent),

@@ -6,6 +6,7 @@
 
 #define QUORATE_DC "00000000-0000-8000-8000-000000000000"
 #define UPSTREAM_DC "00000000-0000-4000-8000-000000000000"
+#define NEXT_UPSTREAM_DC "00000001-0000-4000-8000-000000000000"
 /* Of a resource without parameters, with the default timeout. */
 #define START_DIGEST "f2317cad3d54cec5d7d7aa7d0bf35cf8"
 #define MONITOR_DIGEST "4811cef7f7f94e3a35a70be7916cb2fd"
@@ -169,7 +170,7 @@ static void resource(struct draft *d, char **words)
     xmlNode *parent = nested ? configured(d, words[3]) : section(d->config, "resources");
     xmlNode *xml = element(parent, words[0], words[1]);
 
-    if (xml_is(xml, "primitive")) {
+    if (xml_is(xml, "primitive") || xml_is(xml, "template")) {
         set_agent(xml);
     } else if (xml_is(xml, "bundle")) {
         set_all(xml_add(xml, "docker"), "id=docker image=image");
@@ -210,6 +211,29 @@ static void location(struct draft *d, char **words)
 static void constraint(struct draft *d, char **words)
 {
     set_attributes(numbered(d, section(d->config, "constraints"), words[0]), words + 1);
+}
+
+static void resource_set(struct draft *d, char **words)
+{
+    xmlNode *set = numbered(d, configured(d, words[1]), "resource_set");
+    g_auto(GStrv) members = parts_of(words[2], ",");
+
+    for (char **id = members; *id != NULL; id++) {
+        xml_set(xml_add(set, "resource_ref"), "id", *id);
+    }
+    set_attributes(set, words + 3);
+}
+
+static void op_default(struct draft *d, char **words)
+{
+    xmlNode *defaults = section(d->config, "op_defaults");
+
+    set_pairs(d, defaults, "meta_attributes", words + 2);
+    if (!same_text(words[1], "*")) {
+        xmlNode *condition = numbered(d, xml_first(defaults, "meta_attributes"), "rule");
+
+        xml_set(numbered(d, condition, "op_expression"), "name", words[1]);
+    }
 }
 
 static void rule(struct draft *d, char **words)
@@ -314,6 +338,14 @@ static void history(struct draft *d, char **words)
     set_attributes(history_of(d, words[1], words[2]), words + 3);
 }
 
+static const char *dc_of(const xmlNode *op)
+{
+    if (same_text(xml_get(op, "dc"), "next-upstream")) {
+        return NEXT_UPSTREAM_DC;
+    }
+    return same_text(xml_get(op, "dc"), "upstream") ? UPSTREAM_DC : QUORATE_DC;
+}
+
 /* Sets what follows from t=, dc=, expect=, to= and from=. The scheduler ignores these attributes. */
 static void derive_request(struct draft *d, xmlNode *op, const char *node_name)
 {
@@ -323,8 +355,7 @@ static void derive_request(struct draft *d, xmlNode *op, const char *node_name)
         d->transition = xml_int_or(op, "t", d->transition + 1);
     }
     if (xml_get(op, "expect") != NULL) {
-        xml_setf(op, "transition-key", "1:%d:%s:%s", d->transition, xml_get(op, "expect"),
-                 same_text(xml_get(op, "dc"), "upstream") ? UPSTREAM_DC : QUORATE_DC);
+        xml_setf(op, "transition-key", "1:%d:%s:%s", d->transition, xml_get(op, "expect"), dc_of(op));
         xml_setf(op, "transition-magic", "%d:%d;%s", xml_int_or(op, "op-status", 0),
                  xml_int_or(op, "rc-code", 0), xml_get(op, "transition-key"));
     }
@@ -380,6 +411,9 @@ static void add_fact(struct draft *d, const char *text)
         {"group", resource},
         {"clone", resource},
         {"bundle", resource},
+        {"template", resource},
+        {"set", resource_set},
+        {"default", op_default},
         {"meta", meta},
         {"param", param},
         {"op", operation},
