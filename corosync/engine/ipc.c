@@ -116,15 +116,6 @@ uint32_t ipc_conn_pid(const struct ipc_conn *conn)
     return conn->pid;
 }
 
-bool ipc_events_unread(const struct ipc_conn *conn)
-{
-    struct qb_ipcs_connection_stats_2 *stats = qb_ipcs_connection_stats_get_2(conn->qb, 0);
-    bool unread = conn->queue != NULL || (stats != NULL && stats->event_q_length > 0);
-
-    free(stats);
-    return unread;
-}
-
 static void send_failed(const struct ipc_conn *conn, const char *what, ssize_t result)
 {
     log_msg(SUBSYS_MAIN,

@@ -158,8 +158,6 @@ void ipc_response_error(struct ipc_conn *conn, int32_t id, cs_error_t error);
  */
 void ipc_event_send(struct ipc_conn *conn, const void *msg, size_t size);
 void ipc_event_sendv(struct ipc_conn *conn, const struct iovec *iov, unsigned iov_count);
-/* Whether events wait that the client has not fetched. */
-bool ipc_events_unread(const struct ipc_conn *conn);
 
 /* ---- time ---- */
 

@@ -50,8 +50,6 @@ static STAILQ_HEAD(, unsent) unsent = STAILQ_HEAD_INITIALIZER(unsent);
 static unsigned unsent_count;
 static bool sync_sends; /* what is sent now belongs to the synchronisation */
 static engine_timer unsent_timer;
-static uint64_t device_conn;     /* of the last poll of the quorum device */
-static engine_timer fetch_timer; /* until it must have fetched the new ring */
 
 /* ---- sending ---- */
 
@@ -256,28 +254,12 @@ static void on_notify_quorum(void *ctx)
     }
 }
 
-static void on_fetch_timer(void *data)
-{
-    const struct ipc_conn *conn = ipc_conn_find(device_conn);
-
-    fetch_timer = 0;
-    if (conn == NULL || ipc_events_unread(conn)) {
-        vq_qdevice_unresponsive(vq);
-    }
-}
-
 static void on_notify_nodelist(void *ctx)
 {
     struct vq_client *client;
 
     LIST_FOREACH(client, &trackers, tracker) {
         send_nodelist(client);
-    }
-    engine_timer_delete(fetch_timer);
-    if (device_conn != 0) {
-        uint32_t ms = ipc_conn_find(device_conn) == NULL ? 0 : vq_qdevice_fetch_timeout(vq);
-
-        fetch_timer = engine_timer_add(ms, on_fetch_timer, NULL);
     }
 }
 
@@ -317,9 +299,6 @@ static void lib_exit(struct ipc_conn *conn)
     if (registering == client) {
         registering = NULL;
         vq_qdevice_register_abandon(vq);
-    }
-    if (ipc_conn_id(conn) == device_conn) {
-        vq_qdevice_unresponsive(vq);
     }
 }
 
@@ -450,12 +429,8 @@ static void lib_qdevice_poll(struct ipc_conn *conn, const void *msg, size_t size
 {
     const struct proto_vq_qdevice_poll *request = msg;
     struct totem_ring ring = {.rep = request->ring.nodeid, .seq = request->ring.seq};
-    cs_error_t error = vq_qdevice_poll(vq, name_of(request->name), request->cast_vote != 0, &ring);
 
-    if (error == CS_OK) {
-        device_conn = ipc_conn_id(conn);
-    }
-    answer(conn, error);
+    answer(conn, vq_qdevice_poll(vq, name_of(request->name), request->cast_vote != 0, &ring));
 }
 
 static void lib_qdevice_master_wins(struct ipc_conn *conn, const void *msg, size_t size)

@@ -145,10 +145,6 @@ cs_error_t vq_qdevice_unregister(struct vq *vq, const char *name);
 cs_error_t vq_qdevice_update(struct vq *vq, const char *old_name, const char *new_name);
 cs_error_t vq_qdevice_poll(struct vq *vq, const char *name, bool cast_vote, const struct totem_ring *ring);
 cs_error_t vq_qdevice_master_wins(struct vq *vq, const char *name, bool allow);
-/* The time (ms) in which the device's client must fetch the notification of a new ring ... */
-uint32_t vq_qdevice_fetch_timeout(const struct vq *vq);
-/* ... and it has not, or it is gone. */
-void vq_qdevice_unresponsive(struct vq *vq);
 
 /* ---- queries ---- */
 

@@ -2,12 +2,8 @@
  * Votequorum: the quorum device (services.md 4.8).
  */
 #include <string.h>
-#include <sys/param.h>
 
 #include "corosync/services/votequorum_internal.h"
-
-#define FETCH_TIMEOUT_SHARE 5 /* of the device's timeout */
-#define FETCH_TIMEOUT_MIN_MS 1000
 
 static bool has_flag(const struct vq *vq, uint32_t flag)
 {
@@ -162,29 +158,6 @@ void vq_qdevice_timer_expired(struct vq *vq)
     vq_log(vq, LOG_INFO, "lost contact with quorum device %s", vq->qdevice_name);
     vq_send_nodeinfo(vq);
     vq->sync_wait = false;
-}
-
-uint32_t vq_qdevice_fetch_timeout(const struct vq *vq)
-{
-    return MAX(vq->qdevice_timeout / FETCH_TIMEOUT_SHARE, FETCH_TIMEOUT_MIN_MS);
-}
-
-/*
- * While the synchronisation waits for the device, this node keeps the quorum of the ring before. That is safe
- * when the device waits for its arbiter, which gives the vote to nobody else meanwhile. But the arbiter gives
- * up on a client that hangs or is gone long before sync_timeout, and makes the other partition quorate. A
- * shorter wait for all devices would cost a survivor its quorum while the arbiter waits for the lost node. So
- * only a client that does not even fetch the new ring loses its vote early.
- */
-void vq_qdevice_unresponsive(struct vq *vq)
-{
-    if (!vq->sync_wait) {
-        return;
-    }
-    vq_log(vq, LOG_WARNING, "Quorum device %s hangs or has ended: not waiting for its vote in the new ring",
-           vq->qdevice_name);
-    vq->ops.timer_stop(vq->ops.ctx, VQ_TIMER_QDEVICE);
-    vq_qdevice_timer_expired(vq);
 }
 
 /* ---- messages ---- */

@@ -28,9 +28,11 @@ if [ "${1-}" = --beside ]; then
     # sync_timeout is far longer than this test waits
     kill -STOP $qdevice_pid
     "$(program tools/corosync-cmapctl)" -s runtime.force_gather str yes
-    tells "a device that hangs while a ring forms loses its vote" 'Activity blocked'
+    sleep 3
     kill -CONT $qdevice_pid
-    tells "and has it again when it goes on" '^Flags: *Quorate Qdevice $'
+    tells "a device that pauses while a ring forms is waited for" '^Flags: *Quorate Qdevice $'
+    ! grep -q 'non-primary component' <(sed '1,/within the primary component/d' "$NODE_DIR"/*.log)
+    result "$algorithm: and the node keeps its quorum meanwhile"
     kill $qnetd_pid
     tells "without its server the device does not vote" '^ *0 *0 *Qdevice (votes 1)$'
     tells "and the node is blocked" 'Activity blocked'

@@ -253,11 +253,6 @@ uint32_t ipc_conn_pid(const struct ipc_conn *conn)
     return 1000 + (uint32_t)conn->id;
 }
 
-bool ipc_events_unread(const struct ipc_conn *conn)
-{
-    return conn->answers.hangs;
-}
-
 struct ipc_conn *ipc_conn_find(uint64_t id)
 {
     for (size_t i = 0; i < MOCK_CONNS_MAX; i++) {

@@ -26,7 +26,6 @@ struct mock_answers {
     size_t response_size;
     uint8_t event[16384];
     size_t event_size;
-    bool hangs; /* set by the test: the client fetches no events */
 };
 
 void mock_start(void);

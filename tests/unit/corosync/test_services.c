@@ -635,24 +635,16 @@ static struct ipc_conn *device_in_new_ring(void)
     return conn;
 }
 
-static void a_device_that_hangs_does_not_get_the_time_of_a_sync(void **state)
+static void a_device_has_the_time_of_a_sync_even_if_its_daemon_has_ended(void **state)
 {
     struct proto_vq_qdevice_name name = {.name = "Qdevice"};
     struct ipc_conn *conn;
 
     icmap_set_string(engine_map(), "quorum.device.model", "net");
-    conn = device_in_new_ring();
-    mock_timers_fire_within(29999);
-    assert_int_not_equal(votequorum_service.sync_process(), 0); /* it may be waiting for its arbiter */
-    mock_disconnect(conn);
-
-    conn = device_in_new_ring();
-    mock_answers(conn)->hangs = true;
-    mock_timers_fire_within(2000);
-    assert_int_equal(votequorum_service.sync_process(), 0);
-    mock_disconnect(conn);
-
     mock_disconnect(device_in_new_ring());
+    mock_timers_fire_within(29999);
+    assert_int_not_equal(votequorum_service.sync_process(), 0);
+    mock_timers_fire_within(30000);
     assert_int_equal(votequorum_service.sync_process(), 0);
     mock_deliver();
     votequorum_service.sync_activate();
@@ -706,7 +698,7 @@ int main(void)
         cmocka_unit_test(both_models_of_quorum),
         cmocka_unit_test(names_that_do_not_end_are_refused),
         cmocka_unit_test(a_client_that_registers_a_device_may_vanish),
-        cmocka_unit_test(a_device_that_hangs_does_not_get_the_time_of_a_sync),
+        cmocka_unit_test(a_device_has_the_time_of_a_sync_even_if_its_daemon_has_ended),
         cmocka_unit_test(silence_is_a_failure_of_those_that_report),
     };
 

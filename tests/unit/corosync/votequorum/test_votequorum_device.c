@@ -239,7 +239,7 @@ static void a_vote_for_another_ring_does_not_count(void **state)
 
 static void a_device_that_is_gone_neither_blocks_the_ring_nor_votes_in_it(void **state)
 {
-    enum { TIMES_OUT, HANGS, UNREGISTERS };
+    enum { TIMES_OUT, UNREGISTERS };
 
     for (int fate = TIMES_OUT; fate <= UNREGISTERS; fate++) {
         for (int had_vote = 0; had_vote <= 1; had_vote++) {
@@ -249,8 +249,6 @@ static void a_device_that_is_gone_neither_blocks_the_ring_nor_votes_in_it(void *
             assert_int_equal(vq_sync_process(nodes[1].vq), -1);
             if (fate == TIMES_OUT) {
                 timer_ends(VQ_TIMER_QDEVICE);
-            } else if (fate == HANGS) {
-                vq_qdevice_unresponsive(nodes[1].vq);
             } else {
                 assert_int_equal(vq_qdevice_unregister(nodes[1].vq, "Qdevice"), CS_OK);
             }
@@ -259,26 +257,6 @@ static void a_device_that_is_gone_neither_blocks_the_ring_nor_votes_in_it(void *
             expect_quorate("");
         }
     }
-}
-
-static void a_device_that_has_answered_is_not_taken_for_hanging(void **state)
-{
-    alone_with_device();
-    sync_begin("1");
-    device_polls(1, true);
-    vq_qdevice_unresponsive(nodes[1].vq);
-    sync_finish("1");
-    expect_quorate("1");
-}
-
-static void a_device_has_a_fifth_of_its_timeout_but_at_least_a_second_to_fetch_the_ring(void **state)
-{
-    struct vq_config config = device_start(2);
-
-    assert_int_equal(vq_qdevice_fetch_timeout(nodes[1].vq), 2000);
-    config.device_timeout = 3000;
-    reload(&config);
-    assert_int_equal(vq_qdevice_fetch_timeout(nodes[1].vq), 1000);
 }
 
 static void others_hear_of_a_vote_before_the_sync_ends(void **state)
@@ -485,8 +463,6 @@ int main(void)
         TEST(a_minority_follows_only_a_present_master_that_has_the_vote),
         TEST(a_vote_for_another_ring_does_not_count),
         TEST(a_device_that_is_gone_neither_blocks_the_ring_nor_votes_in_it),
-        TEST(a_device_that_has_answered_is_not_taken_for_hanging),
-        TEST(a_device_has_a_fifth_of_its_timeout_but_at_least_a_second_to_fetch_the_ring),
         TEST(others_hear_of_a_vote_before_the_sync_ends),
         TEST(others_do_not_count_a_vote_from_before_the_sync),
         TEST(a_registration_reaches_peers_and_clients),
