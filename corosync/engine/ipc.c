@@ -440,8 +440,8 @@ static void on_destroyed(qb_ipcs_connection_t *qb)
 static void refuse(struct ipc_conn *conn, const struct lib_handler *handler, cs_error_t error)
 {
     if (handler != NULL && handler->one_way) {
-        log_msg(SUBSYS_MAIN, LOG_DEBUG, "one-way request of %s[%u] dropped: %d", conn->procname, conn->pid,
-                error);
+        log_msg(SUBSYS_MAIN, LOG_WARNING, "Message of %s[%u] is dropped: %s", conn->procname, conn->pid,
+                cs_strerror(error));
         return;
     }
     ipc_response_error(conn, 0, error);

@@ -44,7 +44,6 @@ static struct {
     struct ring_timer timers[TOTEM_TIMER_COUNT];
     uint64_t last_alive;                /* monotonic ns of the last PAUSE tick */
     struct clock_timer pause_timer;
-    bool sync_wants_token;
     /* pacing of the token, see hold_token() */
     unsigned mcasts;                    /* of services since the last token */
     size_t mcast_bytes;
@@ -203,10 +202,7 @@ static void hook(void *ctx, enum totem_hook kind)
     if (kind != TOTEM_HOOK_SENT) {
         return;
     }
-    if (ring.sync_wants_token) {
-        ring.sync_wants_token = false;
-        sync_token(ring.sync);
-    }
+    sync_token(ring.sync);
     /* this visit emptied the send queue: clients that were stopped may go on at once */
     if (totem_level(ring.totem) == TOTEM_LEVEL_CRITICAL) {
         totem_check_level(ring.totem);
@@ -294,8 +290,7 @@ static void sync_abort(void *ctx, int32_t id)
 
 static void sync_want_token(void *ctx)
 {
-    ring.sync_wants_token = true;
-    totem_hook_register(ring.totem, TOTEM_HOOK_SENT);
+    engine_sync_resume();
 }
 
 static void sync_complete(void *ctx)
@@ -559,6 +554,11 @@ void ring_set_sync_services(const int32_t *ids, size_t count)
 bool engine_sync_in_progress(void)
 {
     return ring.sync != NULL && sync_in_progress(ring.sync);
+}
+
+void engine_sync_resume(void)
+{
+    totem_hook_register(ring.totem, TOTEM_HOOK_SENT);
 }
 
 uint32_t engine_nodeid(void)

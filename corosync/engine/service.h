@@ -129,6 +129,9 @@ int engine_mcast(const struct iovec *iov, unsigned iov_count);
 /* Between a transitional configuration and the completion of the sync that follows it. */
 bool engine_sync_in_progress(void);
 
+/* What sync_process waited for has come. Otherwise the next call waits until the held token moves. */
+void engine_sync_resume(void);
+
 /* Recompute IPC flow control; the quorum service calls it when quorum changes. */
 void engine_flow_control_update(void);
 

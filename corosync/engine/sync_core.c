@@ -134,9 +134,6 @@ static void send_phase_message(struct sync *sync)
     int result = sync->phase == PHASE_BUILD ? send_build(sync) : send_barrier(sync);
 
     sync->send_pending = result != 0;
-    if (sync->send_pending) {
-        sync->ops->want_token(sync->ctx);
-    }
 }
 
 static void clear_received(struct sync *sync)
@@ -332,8 +329,7 @@ void sync_token(struct sync *sync)
     }
     if (sync->services[sync->index].local &&
         sync->ops->process(sync->ctx, sync->services[sync->index].id) != 0) {
-        sync->ops->want_token(sync->ctx);
-        return;
+        return;                         /* the token may rest while the service waits */
     }
     sync->phase = PHASE_BARRIER;
     send_phase_message(sync);

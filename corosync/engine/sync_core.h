@@ -26,7 +26,7 @@ struct sync_ops {
     int (*process)(void *ctx, int32_t service);     /* 0 = done, other = again at the next token */
     void (*activate)(void *ctx, int32_t service);
     void (*abort)(void *ctx, int32_t service);
-    /* Call sync_token() after the next token. May be asked several times. */
+    /* There is work for the next token: let it go if it is held. */
     void (*want_token)(void *ctx);
     /* All services are synchronised. */
     void (*complete)(void *ctx);
@@ -44,6 +44,7 @@ void sync_confchg(struct sync *sync, bool transitional, const uint32_t *members,
                   const struct totem_ring *ring);
 /* Anything malformed or of another ring is dropped. */
 void sync_message(struct sync *sync, uint32_t from, const void *msg, size_t len);
+/* After every token. */
 void sync_token(struct sync *sync);
 
 bool sync_in_progress(const struct sync *sync);

@@ -468,6 +468,11 @@ static int sync_process(void)
     return result;
 }
 
+static void on_sync_resume(void *ctx)
+{
+    engine_sync_resume();
+}
+
 static void sync_activate(void)
 {
     vq_sync_activate(vq);
@@ -551,6 +556,7 @@ static const char *exec_init(void)
         .notify_quorum = on_notify_quorum,
         .notify_nodelist = on_notify_nodelist,
         .notify_expected_votes = on_notify_expected_votes,
+        .sync_resume = on_sync_resume,
         .register_answer = on_register_answer,
         .publish = on_publish,
         .majority = on_majority,

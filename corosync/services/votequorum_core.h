@@ -96,6 +96,8 @@ struct vq_ops {
     void (*notify_quorum)(void *ctx);
     void (*notify_nodelist)(void *ctx);
     void (*notify_expected_votes)(void *ctx, uint32_t expected_votes);
+    /* vq_sync_process() no longer waits for the quorum device. */
+    void (*sync_resume)(void *ctx);
     /* Answer to a registration that vq_qdevice_register() deferred. */
     void (*register_answer)(void *ctx, cs_error_t error);
     void (*publish)(void *ctx, enum vq_value value, uint32_t number);

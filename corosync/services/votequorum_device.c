@@ -37,6 +37,14 @@ static void name_store(struct vq *vq, const char *name)
     strncpy(vq->qdevice_name, name, sizeof(vq->qdevice_name) - 1);
 }
 
+static void end_sync_wait(struct vq *vq)
+{
+    if (vq->sync_wait) {
+        vq->sync_wait = false;
+        vq->ops.sync_resume(vq->ops.ctx);
+    }
+}
+
 /* ---- requests ---- */
 
 cs_error_t vq_qdevice_register(struct vq *vq, const char *name)
@@ -79,7 +87,7 @@ cs_error_t vq_qdevice_unregister(struct vq *vq, const char *name)
         return error;
     }
     vq->ops.timer_stop(vq->ops.ctx, VQ_TIMER_QDEVICE);
-    vq->sync_wait = false;
+    end_sync_wait(vq);
     flag_set(vq, VQ_FLAG_QDEVICE_REGISTERED | VQ_FLAG_QDEVICE_ALIVE | VQ_FLAG_QDEVICE_CAST_VOTE |
              VQ_FLAG_QDEVICE_MASTER_WINS, false);
     vq_send_nodeinfo(vq);
@@ -124,7 +132,7 @@ cs_error_t vq_qdevice_poll(struct vq *vq, const char *name, bool cast_vote, cons
         vq_send_nodeinfo(vq);
     }
     vq->ops.timer_start(vq->ops.ctx, VQ_TIMER_QDEVICE, vq->qdevice_timeout);
-    vq->sync_wait = false;
+    end_sync_wait(vq);
     return CS_OK;
 }
 
@@ -157,7 +165,7 @@ void vq_qdevice_timer_expired(struct vq *vq)
     flag_set(vq, VQ_FLAG_QDEVICE_ALIVE | VQ_FLAG_QDEVICE_CAST_VOTE, false);
     vq_log(vq, LOG_INFO, "lost contact with quorum device %s", vq->qdevice_name);
     vq_send_nodeinfo(vq);
-    vq->sync_wait = false;
+    end_sync_wait(vq);
 }
 
 /* ---- messages ---- */

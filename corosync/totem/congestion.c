@@ -135,10 +135,16 @@ uint32_t rotation_limit(const struct totem *t)
     return at_most_token_retransmit(t, t->fast_rotation * ROTATIONS / ROTATION_UNIT + SPARE);
 }
 
-/* How long to wait for the token before the last one is sent again for the first time, ms. */
+/*
+ * How long to wait for the token before the last one is sent again for the first time, ms. Upstream counts
+ * each copy as an idle rotation, so its representative would hold the token before the others know that they
+ * must ask for it.
+ */
 uint32_t rotation_patience(const struct totem *t)
 {
-    if (t->token_held) {
+    bool is_idle = t->settled && t->quiet > 0 && t->trc == 0;
+
+    if (t->token_held || (is_idle && !idle_all_wake(t))) {
         return t->cfg.token_retransmit;
     }
     return at_most_token_retransmit(t, rotation_limit(t) + (idle_may_wait(t) ? IDLE_LONGEST : 0));

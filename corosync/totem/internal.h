@@ -216,6 +216,7 @@ struct totem {
     uint32_t announcements;                 /* hold cancels sent in this ring to say that I wake it early */
     uint32_t announced_seq;                 /* seq of the ring when the last of them was sent */
     struct node_list wakers;                /* members that wake an idle ring early, as the rep knows */
+    uint64_t token_armed_at;                /* ms; for the warning that it has not come back */
     bool wake_sent;                         /* since the token was here */
     bool woken;                             /* somebody wants the token, since it was here */
     bool idle_waits;                        /* idle_token is here and waits */

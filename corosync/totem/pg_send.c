@@ -342,6 +342,7 @@ void totem_trans_ack(struct totem *t)
     pg_resend_cut(t);
     pack_held(t);
     report_class(t);
+    totem_check_level(t);               /* it was that of the synchronisation's queue */
 }
 
 size_t totem_max_reserve(const struct totem *t)

@@ -17,6 +17,7 @@ void arm_token(struct totem *t)
 {
     arm_timer(t, TOTEM_TIMER_TOKEN, t->cfg.token);
     if (t->cfg.warning > 0) {
+        t->token_armed_at = totem_now(t);
         arm_timer(t, TOTEM_TIMER_WARN, t->cfg.warning);
     }
 }
@@ -115,7 +116,8 @@ static void join_expired(struct totem *t)
 
 static void warn_expired(struct totem *t)
 {
-    totem_log(t, LOG_NOTICE, "Token has not been received in %u ms ", t->cfg.warning);
+    totem_log(t, LOG_NOTICE, "Token has not been received in %u ms ",
+              (unsigned)(totem_now(t) - t->token_armed_at));
     if (t->cfg.warning > 0) {
         arm_timer(t, TOTEM_TIMER_WARN, t->cfg.warning);
     }

@@ -48,6 +48,7 @@ totem_sim_sources = \
 	tests/sim/totem/events.c \
 	tests/sim/totem/groups.c \
 	tests/sim/totem/idle_ring.c \
+	tests/sim/totem/waits.c \
 	tests/sim/totem/layers.c \
 	tests/sim/totem/lost_nodes.c \
 	tests/sim/totem/names.h \

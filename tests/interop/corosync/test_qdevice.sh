@@ -31,7 +31,7 @@ if [ "${1-}" = --beside ]; then
     sleep 3
     kill -CONT $qdevice_pid
     tells "a device that pauses while a ring forms is waited for" '^Flags: *Quorate Qdevice $'
-    ! grep -q 'non-primary component' <(sed '1,/within the primary component/d' "$NODE_DIR"/*.log)
+    ! sed '1,/within the primary component/d' "$NODE_DIR/log" | grep 'non-primary component'
     result "$algorithm: and the node keeps its quorum meanwhile"
     kill $qnetd_pid
     tells "without its server the device does not vote" '^ *0 *0 *Qdevice (votes 1)$'

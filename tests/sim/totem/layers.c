@@ -56,7 +56,6 @@ static void on_abort(void *ctx, int32_t service)
 
 static void on_want_token(void *ctx)
 {
-    N(ctx)->sync_wants_token = true;
     totem_hook_register(N(ctx)->totem, TOTEM_HOOK_SENT);
 }
 
@@ -96,7 +95,6 @@ static void set_services(struct sim *s, struct sim_node *n)
 void layers_boot(struct sim *s, struct sim_node *n)
 {
     n->stopping = false;
-    n->sync_wants_token = false;
     n->sync = sync_new(&ops, node_binding(s, n));
     assert(n->sync != NULL);
     groups_boot(s, n);
@@ -116,10 +114,7 @@ void layers_stop(struct sim *s, struct sim_node *n)
 
 void layers_token(struct sim *s, struct sim_node *n)
 {
-    if (n->sync_wants_token) {
-        n->sync_wants_token = false;
-        sync_token(n->sync);
-    }
+    sync_token(n->sync);
 }
 
 void layers_confchg(struct sim *s, struct sim_node *n, const struct totem_confchg *change)

@@ -411,6 +411,8 @@ static const struct {
     {"outages/no-large-frames", large_frames_never_arrive,
      "a node that receives no large frames leaves once, and the ring recovers after the fault"},
     {"outages/repaired", lossy_node_repaired, "a node is soon back when its lossy link is repaired"},
+    {"waits/device", device_is_slow, "the token rests while the ring waits for a quorum device"},
+    {"waits/full-queue", full_queue, "the membership changes beside a full send queue: nothing is dropped"},
     {"pairs/cut", pair_cut, "two nodes do not reach each other: a stable majority, then the whole ring"},
     {"pairs/mixed-ring", pair_cut_in_mixed_ring, "a pair is cut while some nodes try every merge"},
     {"pairs/from-the-start", pair_cut_from_the_start, "a pair is cut when the nodes start"},

@@ -48,6 +48,10 @@ void lossy_node_repaired(struct sim *s);
 void deaf_node(struct sim *s);
 void large_frames_never_arrive(struct sim *s);
 
+/* waits.c */
+void device_is_slow(struct sim *s);
+void full_queue(struct sim *s);
+
 /* pairs.c */
 void watch_quorum(struct sim *s, uint64_t time);
 void pair_cut(struct sim *s);

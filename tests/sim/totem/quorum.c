@@ -92,6 +92,11 @@ static void on_notify(void *ctx)
 {
 }
 
+static void on_sync_resume(void *ctx)
+{
+    totem_hook_register(N(ctx)->totem, TOTEM_HOOK_SENT);
+}
+
 static void on_notify_expected(void *ctx, uint32_t expected)
 {
 }
@@ -179,6 +184,7 @@ void quorum_boot(struct sim *s, struct sim_node *n)
         .notify_quorum = on_notify,
         .notify_nodelist = on_notify,
         .notify_expected_votes = on_notify_expected,
+        .sync_resume = on_sync_resume,
         .register_answer = on_register_answer,
         .publish = on_publish,
         .majority = on_majority,

@@ -180,7 +180,6 @@ struct sim_node {
 
     /* layers.c */
     struct sync *sync;
-    bool sync_wants_token;
     bool stopping;                          /* nothing more is sent */
     uint64_t syncs;
 

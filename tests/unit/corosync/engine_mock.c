@@ -300,6 +300,10 @@ unsigned mock_deliver(void)
     return delivered;
 }
 
+void engine_sync_resume(void)
+{
+}
+
 bool engine_sync_in_progress(void)
 {
     return false;

@@ -19,7 +19,7 @@
 struct node {
     uint32_t id;
     struct sync *sync;
-    bool wants_token;
+    unsigned wakings;                   /* of the token */
     int process_rounds;                 /* how often process asks to be called again */
     bool send_fails;
 };
@@ -88,7 +88,7 @@ static void op_abort(void *ctx, int32_t service)
 
 static void op_want_token(void *ctx)
 {
-    ((struct node *)ctx)->wants_token = true;
+    ((struct node *)ctx)->wakings++;
 }
 
 static void op_complete(void *ctx)
@@ -152,8 +152,7 @@ static bool step(void)
     }
     world.head = world.tail = 0;
     for (size_t i = 0; i < world.count; i++) {
-        if (world.nodes[i].wants_token) {
-            world.nodes[i].wants_token = false;
+        if (sync_in_progress(world.nodes[i].sync)) {
             any = true;
             sync_token(world.nodes[i].sync);
         }
@@ -196,6 +195,7 @@ static void test_process_is_repeated(void **state)
     run();
     assert_string_equal(world.story, "7 init 2 trans 0 members 1\n7 process 2\n7 process 2\n7 process 2\n"
                         "7 activate 2\n7 complete\n");
+    assert_int_equal(node->wakings, 1);
 }
 
 static void test_no_services(void **state)

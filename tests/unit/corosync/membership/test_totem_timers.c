@@ -134,6 +134,15 @@ static void joins_are_repeated(void **state)
     }
 }
 
+static void the_warning_has_the_time_since_the_last_token(void **state)
+{
+    ring_of(2, "123");
+    rotate();
+    pass(12345);
+    expire(TOTEM_TIMER_WARN);
+    assert_non_null(strstr(seen.log, "not been received in 12345 ms"));
+}
+
 static void the_warning_is_repeated_until_it_is_turned_off(void **state)
 {
     ring_of(2, "123");
@@ -201,14 +210,23 @@ static void the_representative_holds_the_token_only_after_30_quiet_visits(void *
     }
 }
 
+/* These peers send no early hold cancels. Upstream would count each copy as an idle rotation. */
+static void an_idle_token_is_not_sent_again_early_beside_upstream(void **state)
+{
+    ring_of(2, "123");
+    message(3, 1);
+    rotate_with(1, 1);
+    rotate();
+    assert_int_equal(due_in(TOTEM_TIMER_RETRANS), RETRANSMIT_MS);
+}
+
 static void a_member_does_not_take_a_held_token_for_lost(void **state)
 {
     ring_of(2, "123");
     message(3, 1);
     rotate_with(1, 1);
-    rotate_times(29);
     assert_true(due_in(TOTEM_TIMER_RETRANS) < HOLD_MS);
-    rotate();
+    rotate_times(30);
     expect("token to 3");
     assert_int_equal(due_in(TOTEM_TIMER_RETRANS), RETRANSMIT_MS);
     assert_int_equal(due_in(TOTEM_TIMER_HOLD), NOT_ARMED);
@@ -257,10 +275,12 @@ int main(void)
         TEST(each_token_puts_off_the_loss_of_the_ring),
         TEST(a_token_that_waits_here_is_not_lost),
         TEST(joins_are_repeated),
+        TEST(the_warning_has_the_time_since_the_last_token),
         TEST(the_warning_is_repeated_until_it_is_turned_off),
         TEST(a_token_is_sent_again_soon_and_never_later_than_configured),
         TEST(a_quiet_ring_keeps_making_itself_known),
         TEST(the_representative_holds_the_token_only_after_30_quiet_visits),
+        TEST(an_idle_token_is_not_sent_again_early_beside_upstream),
         TEST(a_member_does_not_take_a_held_token_for_lost),
         TEST(the_token_is_not_held_while_somebody_waits_for_a_frame),
         TEST(a_member_says_in_each_ring_that_it_wakes_an_idle_token),

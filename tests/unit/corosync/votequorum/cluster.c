@@ -116,6 +116,11 @@ static void on_notify_quorum(void *ctx)
     node->quorate_for_trackers = vq_quorate(node->vq);
 }
 
+static void on_sync_resume(void *ctx)
+{
+    ((struct node *)ctx)->resumptions++;
+}
+
 static void on_notify_nodelist(void *ctx)
 {
     struct node *node = ctx;
@@ -184,6 +189,7 @@ const char *node_start(uint32_t id, const struct vq_config *config)
         .notify_quorum = on_notify_quorum,
         .notify_nodelist = on_notify_nodelist,
         .notify_expected_votes = on_expected,
+        .sync_resume = on_sync_resume,
         .register_answer = on_register_answer,
         .publish = on_publish,
         .majority = on_majority,

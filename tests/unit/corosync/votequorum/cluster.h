@@ -42,6 +42,7 @@ struct node {
     cs_error_t register_answer;
     uint32_t expected_event;
     unsigned nodelist_events;
+    unsigned resumptions;
     bool quorate; /* as reported to the quorum service */
     bool quorate_for_trackers;
     uint32_t published[VQ_VALUE_QDEVICE_MASTER_WINS + 1];

@@ -253,6 +253,7 @@ static void a_device_that_is_gone_neither_blocks_the_ring_nor_votes_in_it(void *
                 assert_int_equal(vq_qdevice_unregister(nodes[1].vq, "Qdevice"), CS_OK);
             }
             assert_int_equal(nodes[1].timer[VQ_TIMER_QDEVICE], 0);
+            assert_int_equal(nodes[1].resumptions, 1);
             sync_finish("1");
             expect_quorate("");
         }
