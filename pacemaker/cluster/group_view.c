@@ -36,6 +36,9 @@ static void process_left(const struct group_view *view, const struct cpg_address
     }
     peer->went_dark = who->reason == CPG_REASON_NODEDOWN;
     peer->was_away = peer->was_away || peer->went_dark;
+    if (!peer->went_dark) {
+        peer->pid = 0; /* that process does not come back, whatever number the next one has */
+    }
     peers_set_processes(view->peers, peer, peer->processes & ~PEER_PROC_CPG);
 }
 

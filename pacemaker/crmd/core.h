@@ -75,6 +75,7 @@ struct crmd_fence_event {       /* st_notify_fence */
     int exit_status, status;
     int legacy_rc;              /* 0 or -errno */
     bool target_joined;         /* it came back while the operation went on */
+    bool by_watchdog;           /* the success is the end of a wait for its watchdog */
     int age_ms;                 /* it began at least so long ago; 0 = unknown */
 };
 

@@ -171,6 +171,7 @@ static void handle_notification(stonith_client_t *client, const fence_message_t 
         .device = notice->device,
         .state = (int)notice->state,
         .target_joined = notice->target_joined,
+        .by_watchdog = notice->grounds.by_watchdog,
         .age_ms = (int)notice->age_ms,
         .result = &notice->result,
         .xml = xml,

@@ -76,6 +76,7 @@ typedef struct {
     const fence_result_t *result;
     const xmlNode *xml;           /* the notification, NULL for DISCONNECT */
     bool target_joined;           /* it came back while the operation went on */
+    bool by_watchdog;             /* as in fence_grounds_t */
     int age_ms;                   /* of the operation; 0 = unknown */
 } stonith_event_t;
 

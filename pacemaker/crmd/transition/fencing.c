@@ -587,6 +587,18 @@ static bool has_connected_since(struct crmd *c, const struct crmd_fence_event *e
     return remote != NULL && remote->when_member > c->ops.wall(c->arg) - event->age_ms / 1000;
 }
 
+/* A controller that has its old process ID after a reboot, and arrives with a merge of rings, looks like one
+ * that was only cut off. But a wait for the watchdog succeeds for a node that is back only after its reset. */
+static void note_reset(struct crmd *c, const struct crmd_fence_event *event, const struct fence_request *request)
+{
+    peer_t *peer = peers_find(c->peers, 0, event->target);
+    bool is_back = event->target_joined && peer != NULL && peer_active(peer);
+
+    if (event->by_watchdog && is_back && request != NULL && request->life == peer->life) {
+        peer->life++;
+    }
+}
+
 /* Of what others asked for, an earlier DC or a user, only the fencer knows when it began. The same holds for
  * our own requests before the last. */
 static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
@@ -595,6 +607,7 @@ static bool is_outlived(struct crmd *c, const struct crmd_fence_event *event)
     bool may_be_earlier = event->target_joined && last != NULL && !last->succeeded;
 
     if (own_client(c, event) && !may_be_earlier) {
+        note_reset(c, event, last);
         return count_as_reboot(c, event->target) || has_lived_since(c, event->target);
     }
     bool is_back = event->target_joined || has_connected_since(c, event);

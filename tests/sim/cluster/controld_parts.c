@@ -395,6 +395,7 @@ static void fence_notice(struct daemon *d, const xmlNode *msg)
             .exit_status = result.exit_status, .status = result.op_status, .reason = result.exit_reason,
             .legacy_rc = fence_result_legacy(&result),
             .target_joined = xml_get_true(data, "st_target_joined"),
+            .by_watchdog = xml_get_true(data, "st_by_watchdog"),
             .age_ms = xml_int_or(data, "st_age_ms", 0),
         };
         reports_controller_hears(d->host, msg);

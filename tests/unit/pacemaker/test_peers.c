@@ -229,6 +229,26 @@ static void test_lives(void **state)
     forget(&story);
 }
 
+static void test_a_process_that_has_ended_does_not_come_back(void **state)
+{
+    static const uint32_t ids[] = {1, 2};
+    peers_t *peers = new_peers(false);
+    struct group_view view = {"crmd", peers, 1, 11, "n1", no_name, NULL, 100};
+    struct cpg_address members[] = {{.nodeid = 1, .pid = 11}, {.nodeid = 2, .pid = 22}};
+    const peer_t *peer = peers_get(peers, 2, "n2");
+
+    (void)state;
+    assert_true(group_view_change(&view, members, 2, NULL, 0, &members[1], 1));
+    members[1].reason = CPG_REASON_PROCDOWN;
+    assert_true(group_view_change(&view, members, 1, &members[1], 1, NULL, 0));
+    group_view_members(&view, ids, 1, 2);
+    members[1].reason = CPG_REASON_NODEUP;
+    assert_true(group_view_change(&view, members, 2, NULL, 0, &members[1], 1));
+    assert_int_equal(peer->life, 1);
+    peers_free(peers);
+    forget(&story);
+}
+
 /* Also a node is fenced that we never met, or whose process had died before. */
 static void test_a_life_begins_whatever_was_known_of_the_last(void **state)
 {
@@ -261,6 +281,7 @@ int main(void)
         cmocka_unit_test(test_walk_while_removing),
         cmocka_unit_test(test_back_before_its_fencing_is_known),
         cmocka_unit_test(test_lives),
+        cmocka_unit_test(test_a_process_that_has_ended_does_not_come_back),
         cmocka_unit_test(test_a_life_begins_whatever_was_known_of_the_last),
     };
 

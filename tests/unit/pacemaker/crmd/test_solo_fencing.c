@@ -458,6 +458,19 @@ static void a_quick_reboot_counts_once_and_the_node_joins_again(void **state)
     }
 }
 
+/* After a device's success the same signs mean a node that was only cut off, and has just been fenced. */
+static void a_node_that_is_back_with_its_old_process_id_after_a_reset_joins_again(void **state)
+{
+    for (int by_watchdog = 0; by_watchdog <= 1; by_watchdog++) {
+        lose_node3();
+        request_fencing();
+        node_comes(3);
+        succeed();
+        notify(.target = "node3", OWN_REQUEST, .target_joined = true, .by_watchdog = by_watchdog);
+        assert_int_equal(peer_active(peer(3)), by_watchdog);
+    }
+}
+
 static void a_node_that_was_back_for_a_moment_does_not_delay_the_recovery(void **state)
 {
     for (int notified_first = 0; notified_first <= 1; notified_first++) {
@@ -839,6 +852,7 @@ int main(void)
         cmocka_unit_test(the_fencing_history_is_synchronized_once),
         cmocka_unit_test(a_controller_that_does_not_run_ignores_the_fencer),
         cmocka_unit_test(a_quick_reboot_counts_once_and_the_node_joins_again),
+        cmocka_unit_test(a_node_that_is_back_with_its_old_process_id_after_a_reset_joins_again),
         cmocka_unit_test(a_node_that_was_back_for_a_moment_does_not_delay_the_recovery),
         cmocka_unit_test(a_node_whose_history_the_fencing_erases_is_asked_for_it_again),
         cmocka_unit_test(a_join_request_from_before_the_fencing_causes_no_second_one),
