@@ -22,7 +22,8 @@ if [ "${1-}" = --with ]; then
     else
         "$debian12/pacemaker-fenced" -s >/dev/null 2>&1 &
         fencer=$!
-        "$debian12/pacemaker-execd" >/dev/null 2>&1 &
+        # 2.1.5 has this variable only from pacemakerd
+        OCF_OUTPUT_FORMAT=text "$debian12/pacemaker-execd" >/dev/null 2>&1 &
     fi
     daemon=$!
     connects() { prints ': 0' "$top_builddir/tests/interop/lrmd/lrmd_probe" <<<'connect wait'; }

@@ -1,0 +1,80 @@
+#!/usr/bin/env python3
+# check: rest long-lab, 150 s
+"""pacemakerd starts while the ring waits for a quorum device, and stops while corosync dies; on Quorate and
+on Pacemaker 2.1.5 (TAP). node2 runs only the arbiter."""
+import time
+
+from lib import cibs
+from lib.hosts import lab as L
+from lib.hosts import labtest
+from lib.hosts.cluster import Cluster, store_cib
+from lib.tap import expect
+
+DEVICE = """device {
+model: net
+votes: 1
+sync_timeout: 600000
+net {
+host: %s
+tls: off
+}
+}
+"""
+LOG = "/var/log/pacemaker/pacemaker.log"
+JOB = cibs.primitive("job", params={"op_sleep": "10"})
+CIB = cibs.document(cibs.configuration(JOB, options={"stonith-enabled": "false"}, nodes=""))
+
+
+class Site:
+    def __init__(self, stack, build):
+        self.stack, self.build, self.lab = stack, build, None
+
+    def down(self):
+        if self.lab:
+            self.lab.down()
+            self.lab = None
+
+    def start(self):
+        self.lab = L.new_lab("t-launcher", [self.stack, "debian"], self.build)
+        c = Cluster(self.lab)
+        self.one, arbiter = c.hosts
+        L.configure_corosync(c.hosts, links=1, extra_quorum=DEVICE % arbiter.addresses[0])
+        c.boot()
+        store_cib(self.one, CIB)
+        arbiter.run("systemd-run", "-p", "RuntimeDirectory=corosync-qnetd", "corosync-qnetd", "-f",
+                    "-s", "off")
+        self.one.run("systemctl", "start", "corosync", "corosync-qdevice")
+        L.wait_until(lambda: self.one.run("corosync-quorumtool"), 90, "the arbiter's vote")
+
+    def unit(self, name):
+        return self.one.out("systemctl", "show", "--value", "-p", name, "pacemaker").strip()
+
+    def ring_waits(self):
+        self.one.run("systemctl", "kill", "-s", "STOP", "corosync-qdevice")
+        self.one.run("corosync-cmapctl", "-s", "runtime.force_gather", "str", "yes")
+        self.one.run("systemctl", "start", "pacemaker")
+        time.sleep(10)
+        self.one.run("systemctl", "kill", "-s", "CONT", "corosync-qdevice")
+        expect(self.unit("NRestarts") == "0" and self.unit("ActiveState") == "active", "pacemakerd has ended")
+        L.wait_until(lambda: "node1" in self.one.out("crm_resource", "-r", "job", "-W"), 120, "the service")
+
+    def corosync_dies(self):
+        """Quorate replaces a controller for 180 s, but only one that has a corosync."""
+        self.one.run("systemctl", "stop", "--no-block", "pacemaker")
+        L.wait_until(lambda: "stop operation for job" in self.one.read(LOG), 60, "the service's stop")
+        self.one.run("systemctl", "kill", "-s", "KILL", "corosync")
+        L.wait_until(lambda: self.unit("MainPID") == "0", 40, "pacemakerd to end")
+
+    def steps(self):
+        steps = [("start", self.start),
+                 ("pacemakerd waits with the ring for the quorum device", self.ring_waits),
+                 ("it does not wait for a corosync that dies during its shutdown", self.corosync_dies),
+                 ("end", self.down)]
+        return [(self.stack + ": " + name, step) for name, step in steps]
+
+    def report(self):
+        return self.one.sh("tail -n 40 " + LOG, check=False).stdout if self.lab else ""
+
+
+if __name__ == "__main__":
+    labtest.main(lambda args: [Site("ours+shells", args.build), Site("debian", None)])
