@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/config/op_result.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
@@ -221,21 +222,24 @@ static void rsc_release(lrmd_rsc_t *rsc)
 
 /* ---- execution ---- */
 
-/* The result is NULL when the operation begins. */
+/* The result is NULL when the operation begins. A monitor that finds nothing, or cannot look, does not make
+ * a resource active. Only a stop or a probe ends that, since a failed service may have left parts. */
 static void note_activity(const lrmd_op_t *op, const svc_result_t *result)
 {
     GHashTable *active = op->rsc->core->active;
     bool is_stop = g_str_equal(op->action, "stop");
-    bool is_probe = g_str_equal(op->action, "monitor") && op->interval_ms == 0;
+    bool is_monitor = g_str_equal(op->action, "monitor");
+    bool is_probe = is_monitor && op->interval_ms == 0;
     bool done = result != NULL && result->status == EXEC_DONE;
     bool absent = done && (result->rc == OCF_NOT_RUNNING || result->rc == OCF_NOT_INSTALLED);
+    bool may_have_found = result != NULL && !absent && !result_says_cannot_run(result->status, result->rc);
 
-    if (op->rsc->fencing) {
+    if (op->rsc->fencing || g_str_equal(op->action, "notify")) {
         return;
     }
     if ((is_stop && done && result->rc == OCF_OK) || ((is_stop || is_probe) && absent)) {
         g_hash_table_remove(active, op->rsc->id);
-    } else if (result != NULL || !is_probe) {
+    } else if (!is_monitor || may_have_found) {
         g_hash_table_add(active, g_strdup(op->rsc->id));
     }
 }

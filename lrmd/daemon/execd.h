@@ -45,7 +45,9 @@ void execd_early(int argc, char **argv);                   /* before anything el
 int execd_remote_start(void);
 void execd_remote_stop(void);
 bool execd_remote_shutdown(void);                          /* true: the end comes later */
-bool execd_remote_probe_connection(void);                  /* each second from now on; false: none */
+/* Sets whether TCP probes the cluster's connection each second, and after what silence it gives it up (0: the
+ * default). Returns the milliseconds since that host was heard, or -1 without a connection. */
+long long execd_remote_watch(bool probes, long long patience_ms);
 void execd_remote_notify(const char *client_id, const xmlNode *msg);
 int execd_remote_set_provider(const execd_client_t *client, const char *protocol);
 int execd_remote_forward(const execd_client_t *client, const xmlNode *request);

@@ -22,9 +22,9 @@ bool execd_remote_shutdown(void)
     return false;
 }
 
-bool execd_remote_probe_connection(void)
+long long execd_remote_watch(bool probes, long long patience_ms)
 {
-    return true;
+    return 0;
 }
 
 void execd_remote_notify(const char *client_id, const xmlNode *msg)

@@ -12,12 +12,15 @@
 #include "stonithd/devices/self_fencing.h"
 
 #define CHECK_INTERVAL_MS 1000U
+#define MARGIN_MS 3000 /* of the cluster's wait: for the interval of the checks, and the reset itself */
 #define START_POLLS 20U
 #define START_POLL_US 100000U
 
 static bool reported; /* the cluster was told that sbd runs here */
 static bool checked, lacking, stopping;
 static guint check_timer;
+static long long longest_silence_ms;
+static long long heard_ms, connected_ms; /* monotonic: when that was last true of the cluster */
 
 /* systemd starts sbd at the same time as this daemon. It cannot be ordered before: its start is complete
  * only when it has found this daemon. */
@@ -41,6 +44,7 @@ void execd_report_sbd(xmlNode *reply)
         sbd = sbd_timeout_ms();
     }
     reported = sbd > 0;
+    checked = false;
     xml_set_int(reply, "lrmd_sbd_timeout", MIN(sbd, G_MAXINT));
     xml_set_bool(reply, "lrmd_sbd_disk", sbd_has_disk());
 }
@@ -68,11 +72,13 @@ static bool has_resources(void)
 
 /* sbd watches the cluster only after pacemakerd has answered its ping. Upstream refuses that connection on a
  * remote node, where sbd then feeds the watchdog whatever happens to the cluster. A node that is
- * disconnected after all its resources have stopped counts as shut down, and is not reset. */
+ * disconnected counts as shut down, and is not reset, if all its resources have stopped or the cluster has
+ * said that it does not count on the watchdog. */
 void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,
                        bool connected)
 {
-    bool down = !connected && !has_resources();
+    bool is_released = checked && check_timer == 0;
+    bool down = !connected && (is_released || !has_resources());
 
     if (g_strcmp0(xml_get(request, "crm_task"), "ping") != 0) {
         ipc_ack(client, id, flags, "ack", CRM_EX_INVALID_PARAM);
@@ -92,13 +98,24 @@ void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const 
 }
 
 /* sbd begins to watch the cluster some seconds after each connection, when resources may run already. If the
- * connection breaks before that, sbd waits for ever. */
+ * connection breaks before that, sbd waits for ever. So this daemon resets the node, after sbd's timeout
+ * without a connection, or after a silence that is nearly as long as the cluster's wait. That wait may have
+ * begun together with the silence.
+ *
+ * A node without resources gives a silent connection up early. It then counts as shut down, before sbd resets
+ * it for the lack of answers. */
 static void check_connection(void)
 {
-    static long long alone_ms;
+    long long now_ms = g_get_monotonic_time() / 1000;
+    long long silence_ms = execd_remote_watch(true, has_resources() ? longest_silence_ms : 0);
 
-    alone_ms = execd_remote_probe_connection() || !has_resources() ? 0 : alone_ms + CHECK_INTERVAL_MS;
-    if (alone_ms > MAX(sbd_timeout_ms(), CHECK_INTERVAL_MS)) {
+    if (silence_ms >= 0) {
+        connected_ms = now_ms;
+        heard_ms = now_ms - silence_ms;
+    }
+    bool is_alone = now_ms - connected_ms > MAX(sbd_timeout_ms(), CHECK_INTERVAL_MS) + CHECK_INTERVAL_MS / 2;
+
+    if (has_resources() && (is_alone || now_ms - heard_ms > longest_silence_ms)) {
         node_reset("the loss of the cluster while it counts on this node's watchdog");
     }
 }
@@ -143,10 +160,15 @@ void execd_check_watchdog(const xmlNode *request)
     checked = true;
     if (timeout_ms == 0) {
         g_clear_handle_id(&check_timer, g_source_remove);
+        (void)execd_remote_watch(false, 0);
         return;
     }
+    long long wait_ms = timeout_ms > 0 ? timeout_ms : 2 * sbd;
+
+    longest_silence_ms = MAX(MAX(wait_ms - MARGIN_MS, sbd), MARGIN_MS);
     if (check_timer == 0 && (reported || sbd > 0)) {
         check_timer = g_timeout_add(CHECK_INTERVAL_MS, check_sbd_runs, NULL);
+        heard_ms = connected_ms = g_get_monotonic_time() / 1000;
     }
     if (!sbd_suits(sbd, timeout_ms)) {
         leave(sbd, timeout_ms);

@@ -240,6 +240,15 @@ static gboolean on_handshake(gint fd, GIOCondition condition, gpointer data)
 
 /* ---- listening ---- */
 
+/* How long data may lack its acknowledgement. With 0 that is half of sbd's timeout, as upstream has it, or
+ * the kernel's default without sbd. */
+static void set_patience(int fd, long long patience_ms)
+{
+    int ms = (int)MIN(patience_ms > 0 ? patience_ms : sbd_configured_ms() / 2, G_MAXINT);
+
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &ms, sizeof(ms));
+}
+
 static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
 {
     int client = accept4(fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
@@ -257,10 +266,7 @@ static gboolean on_connection(gint fd, GIOCondition condition, gpointer data)
         return G_SOURCE_CONTINUE;
     }
     (void)setsockopt(client, IPPROTO_TCP, TCP_NODELAY, &one, sizeof(one));
-    (void)setsockopt(client, SOL_SOCKET, SO_KEEPALIVE, &one, sizeof(one));
-    /* sbd must learn of a broken connection well within its own timeout; 0 is the kernel's default */
-    unsigned patience_ms = (unsigned)MIN(sbd_configured_ms() / 2, G_MAXINT);
-    (void)setsockopt(client, IPPROTO_TCP, TCP_USER_TIMEOUT, &patience_ms, sizeof(patience_ms));
+    set_patience(client, 0);
     remote_peer_t *peer = g_new0(remote_peer_t, 1);
     uuid_text(id);
     peer->id = g_strdup(id);
@@ -419,16 +425,22 @@ void execd_remote_notify(const char *client_id, const xmlNode *msg)
     g_list_free(copies);
 }
 
-bool execd_remote_probe_connection(void)
+long long execd_remote_watch(bool probes, long long patience_ms)
 {
     const remote_peer_t *provider = remoted_provider();
-    int seconds = 1;
+    int seconds = 1, on = probes;
+    struct tcp_info tcp = {0};
+    socklen_t size = sizeof(tcp);
 
-    if (provider != NULL) {
-        (void)setsockopt(provider->fd, IPPROTO_TCP, TCP_KEEPIDLE, &seconds, sizeof(seconds));
-        (void)setsockopt(provider->fd, IPPROTO_TCP, TCP_KEEPINTVL, &seconds, sizeof(seconds));
+    if (provider == NULL) {
+        return -1;
     }
-    return provider != NULL;
+    (void)setsockopt(provider->fd, IPPROTO_TCP, TCP_KEEPIDLE, &seconds, sizeof(seconds));
+    (void)setsockopt(provider->fd, IPPROTO_TCP, TCP_KEEPINTVL, &seconds, sizeof(seconds));
+    (void)setsockopt(provider->fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
+    set_patience(provider->fd, patience_ms);
+    (void)getsockopt(provider->fd, IPPROTO_TCP, TCP_INFO, &tcp, &size);
+    return MIN(tcp.tcpi_last_ack_recv, tcp.tcpi_last_data_recv);
 }
 
 /* ---- shutdown (§13.2) ---- */

@@ -735,12 +735,17 @@ static void watch_stop(systemd_op_t *op)
 /* The job comes first: if there is none, the state is from after its end. */
 static const survey_plan_t watch_plan = {.questions = {ASK_JOB, ASK_STATE}};
 
-/* A unit that has started may already have its next job, such as the stop by a shutdown of the host. */
+/* A job counts only until the unit is as the operation wants it, since upstream looks at the state alone. The
+ * job of a unit that was so already may still wait for other units. And a unit that has started may have its
+ * next job, such as the stop by a shutdown of the host. */
 static bool awaits_job(const systemd_op_t *op, const unit_t *unit)
 {
-    bool started = op->kind != KIND_STOP && op->result.rc == OCF_OK && strcmp(unit->job, op->own_job) != 0;
+    bool is_own = strcmp(unit->job, op->own_job) == 0, is_active = op->result.rc == OCF_OK;
+    bool started = op->kind == KIND_START && is_active;
+    bool restarted = op->kind == KIND_RESTART && is_active && !is_own;
+    bool stopped = op->kind == KIND_STOP && systemd_unit_is_down(unit) && is_own;
 
-    return systemd_unit_has_job(unit) && !started;
+    return systemd_unit_has_job(unit) && !started && !restarted && !stopped;
 }
 
 static void on_unit(systemd_op_t *op, const GPtrArray *units)

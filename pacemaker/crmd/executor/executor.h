@@ -92,5 +92,7 @@ void watchdog_introduce(xmlNode *msg);
 void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *msg);
 void watchdog_peer_left(struct crmd *c, const char *name);
 bool watchdog_made_us_leave(const struct crmd *c);
+void watchdog_release_unmanaged(struct crmd *c); /* this controller leaves remote nodes in maintenance */
+bool watchdog_is_recording(const struct crmd *c);
 
 #endif

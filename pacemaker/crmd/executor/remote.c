@@ -290,6 +290,12 @@ static bool may_be_in_use(const struct exec_node *node)
     return false;
 }
 
+/* A host that took the connection over has no history of what ran there before. */
+bool remote_is_known_empty(const struct exec_node *node)
+{
+    return !node->remote->taken_over && !may_be_in_use(node);
+}
+
 /* The node's attributes then go with the stop, as upstream. A purge after the fencing would also erase those
  * that the fence agent sets, such as the mark by which OpenStack evacuates a compute node. */
 static bool calls_for_fencing(struct crmd *c, const struct remote_conn *conn)
@@ -318,6 +324,9 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     /* a dropped connection may come back to the same executor: the next start finds out */
     end->keeps_attrs = conn->life != NULL;
     end->empty = node->connected && !conn->guest && !may_be_in_use(node);
+    if (node->connected && !end->handed_over && !conn->was_fenced && !calls_for_fencing(c, conn)) {
+        watchdog_release_remote(c, node);
+    }
     hang_up(c, node, end->handed_over ? REMOTE_REMOVED : REMOTE_STOPS);
     conn->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);

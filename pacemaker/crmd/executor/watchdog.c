@@ -20,8 +20,8 @@
 
 /* A peer's controller, or a remote node that is connected here. */
 struct contact {
-    bool reports;   /* of a peer: it keeps its own record, and its fencer follows rule 1 */
-    long long sbd;  /* of a remote node: what it reported, or SBD_UNKNOWN */
+    bool reports;  /* of a peer: it keeps its own record, and its fencer follows rule 1 */
+    long long sbd; /* of a remote node: what it reported, or SBD_UNKNOWN */
     enum sbd_disk disk;
     bool expected;  /* a remote node is expected to self-fence */
     bool told;      /* a remote node has been sent the option ... */
@@ -229,6 +229,7 @@ bool watchdog_made_us_leave(const struct crmd *c)
 static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node)
 {
     c->lrm->watchdog->writes--;
+    c->ops.wake_fsa(c->arg);
     if (rc < 0) {
         log_warn("Could not record the state of sbd on %s: %s", (const char *)node, pcmk_strerror(rc));
         c->lrm->watchdog->pause_ticks = RETRY_TICKS;
@@ -382,6 +383,71 @@ void watchdog_check_remote(struct crmd *c, const char *name)
     if (remote != NULL && may_check(c, remote)) {
         send_check(c, name, remote);
     }
+}
+
+/* Is something left to run there, and nothing that may have called for the node's fencing? */
+static bool keeps_healthy_services(const struct exec_node *node)
+{
+    GHashTableIter iter;
+    gpointer value;
+    bool found = false;
+
+    g_hash_table_iter_init(&iter, node->history);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct rsc_history *history = value;
+
+        if (!lrm_may_be_left(history)) {
+            continue;
+        }
+        if (history->failed != NULL && history->failed->rc != OCF_OK &&
+            history->failed->rc != OCF_RUNNING_PROMOTED) {
+            return false;
+        }
+        found = true;
+    }
+    return found;
+}
+
+/* The node would take the end of its connection for a failure, and reset itself. It is sent 0 instead. If
+ * services may stay there, no fencer may count on it until the next connection records its sbd again. */
+void watchdog_release_remote(struct crmd *c, const struct exec_node *node)
+{
+    struct watchdog *w = c->lrm->watchdog;
+    const struct contact *remote = g_hash_table_lookup(w->remotes, node->name);
+    bool is_empty = remote_is_known_empty(node);
+
+    if (remote == NULL || remote->sbd <= 0 || w->cib == NULL || w->timeout_ms == 0 || !c->quorate) {
+        return;
+    }
+    if (!is_empty && !node->in_maintenance && !keeps_healthy_services(node)) {
+        return;
+    }
+    if (!is_empty) {
+        log_notice("Leaving resources on remote node %s: its watchdog no longer counts", node->name);
+        record(c, node->name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
+    }
+    c->ops.remote_check_watchdog(c->arg, node->name, "0");
+    g_hash_table_remove(w->remotes, node->name);
+}
+
+void watchdog_release_unmanaged(struct crmd *c)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, c->lrm->remotes);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct exec_node *node = value;
+
+        if (node->connected && node->in_maintenance) {
+            watchdog_release_remote(c, node);
+        }
+    }
+}
+
+bool watchdog_is_recording(const struct crmd *c)
+{
+    return c->lrm->watchdog->writes > 0;
 }
 
 static void check_remotes(struct crmd *c)

@@ -239,6 +239,9 @@ void act_shutdown(struct crmd *c, const struct fsa_entry *entry)
     crmd_set_flag(c, F_SHUTDOWN);
     crmd_clear_flag(c, F_ST_REQUIRED);
     c->ops.fencer_disconnect(c->arg);
+    if (crmd_has(c, F_CIB_CONNECTED) && !crmd_has(c, F_IN_RECOVERY)) {
+        watchdog_release_unmanaged(c);
+    }
 }
 
 void act_lrm_disconnect(struct crmd *c, const struct fsa_entry *entry)
@@ -271,8 +274,8 @@ void act_cib_stop(struct crmd *c, const struct fsa_entry *entry)
     if (!crmd_has(c, F_CIB_CONNECTED)) {
         return;
     }
-    if (history_unanswered_call(c)) {
-        log_info("Waiting for resource update %d to complete", history_unanswered_call(c));
+    if (history_unanswered_call(c) || watchdog_is_recording(c)) {
+        log_info("Waiting for the last updates of the CIB to complete");
         fsa_stall(c, entry, A_CIB_STOP);
         return;
     }

@@ -6,6 +6,7 @@ import contextlib
 import os
 import time
 
+from lib import cibs
 from lib.hosts import labtest, sbd
 from lib.hosts import lab as L
 from lib.hosts.cluster import Cluster
@@ -160,19 +161,53 @@ class Watched:
         self.wait_named([])
         self.bring(h)
 
-    def connection_ends(self):
-        def outlasts_watchdog(what):
-            self.c.wait_rest()
-            time.sleep(2 * sbd.WATCHDOG_TIMEOUT)
-            expect(self.remote.running(), "the remote node was reset when its connection " + what)
+    def outlasts_watchdog(self, what):
+        self.c.wait_rest()
+        time.sleep(3 * sbd.WATCHDOG_TIMEOUT)
+        expect(self.remote.running(), "the remote node was reset when its connection " + what)
 
+    def bring_to_remote(self):
         self.bring(self.remote)
         if self.remote.stack == "ours":     # upstream's refuses sbd's connection
             self.wait_watched(self.remote)
+
+    def connection_ends(self):
+        """The remote node lacks the agent of another resource."""
+        for h in self.c.hosts:
+            h.sh("cd /usr/lib/ocf/resource.d/pacemaker && cp Dummy Rare")
+        self.one.run("cibadmin", "-C", "-o", "resources", "-X", cibs.primitive("rare", "ocf:pacemaker:Rare"))
+        self.bring_to_remote()
         self.one.run("cibadmin", "-M", "-o", "constraints", "-X", '<rsc_location id="carrier" node="node2"/>')
-        outlasts_watchdog("moved")
+        self.outlasts_watchdog("moved")
         with self.connection_stopped():
-            outlasts_watchdog("stopped")
+            self.outlasts_watchdog("stopped")
+
+    def connection_pauses(self):
+        self.bring_to_remote()
+        self.c.wait_rest()
+        self.remote.cut()
+        time.sleep(sbd.WATCHDOG_TIMEOUT - 1)
+        self.remote.heal()
+        self.outlasts_watchdog("was away")
+        expect(self.holders() == [self.remote], "the service has moved")
+
+    def left_in_maintenance(self):
+        """[watchdog-remote-reset]"""
+        two = self.hosts[1]
+        self.bring_to_remote()
+        self.one.run("crm_attribute", "-n", "maintenance-mode", "-v", "true")
+        self.c.wait_rest()
+        two.run("systemctl", "stop", "pacemaker")
+        time.sleep(3 * sbd.WATCHDOG_TIMEOUT)
+        expect(self.holders() == [self.remote], "the remote node was reset")
+        if self.remote.stack == "ours":
+            self.wait_record(self.remote, "none")
+        two.run("systemctl", "start", "pacemaker")
+        self.c.wait_rest()
+        self.one.run("crm_attribute", "-n", "maintenance-mode", "-D")
+        if self.remote.stack == "ours":
+            self.wait_record(self.remote, "%ds" % sbd.WATCHDOG_TIMEOUT)
+        self.c.wait_rest()
 
     def sbd_stops(self, h):
         self.bring(h)
@@ -180,16 +215,18 @@ class Watched:
         self.wait_recovery(h)
 
     def steps(self):
-        ordinary = ("the remote node's connection moves and stops without a reset", self.connection_ends)
+        ordinary = [("the remote node's connection moves and stops without a reset", self.connection_ends),
+                    ("it outlasts a short break of its network", self.connection_pauses),
+                    ("it outlasts the stop of its host in maintenance", self.left_in_maintenance)]
         steps = [("start", self.start),
                  ("a node that is cut off is reset", lambda: self.is_reset(self.three))]
         if "ours" not in self.stacks:
-            steps[1:] = [ordinary]
+            steps[1:] = ordinary
         elif not self.upstream:
             steps += [("a node without sbd is named and leaves",
                        lambda: self.returns_without_sbd(self.three, "pacemaker")),
                       ("a remote node on which a stop fails is reset", lambda: self.stop_fails(self.remote)),
-                      ordinary,
+                      *ordinary,
                       ("a remote node that is cut off is reset", lambda: self.is_reset(self.remote)),
                       ("a remote node without sbd is named and leaves",
                        lambda: self.returns_without_sbd(self.remote, "pacemaker_remote")),

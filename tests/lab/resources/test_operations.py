@@ -259,6 +259,20 @@ class Operations:
         self.far.run("systemctl", "start", "pacemaker_remote")
         expect("app stop" in self.calls(self.far), "the service was left running")
 
+    def short_keepalive(self):
+        """With TCP's keep-alive, these times would end an idle connection after a break of 3 s."""
+        for host in self.host, self.far:
+            host.in_network("sysctl", "-w", *("net.ipv4.tcp_keepalive_%s=1" % name
+                                              for name in ("time", "intvl", "probes")))
+        self.run_far()
+        self.far.cut()
+        time.sleep(8)
+        self.far.heal()
+        self.far.run("crm_attribute", "-n", "still-connected", "-v", "yes", "-l", "reboot")
+        self.cluster.wait_rest()
+        self.nothing_failed()
+        expect("app stop" not in self.calls(self.far), "the service was stopped")
+
     def no_monitor(self):
         self.run_far(monitor=False)
         self.far.run("kill", "-KILL", *map(str, self.far.pids("pacemaker-remoted")))
@@ -320,6 +334,7 @@ class Operations:
                  ("another key fails a connection's start at once", self.other_key, everywhere),
                  ("so does an unknown name", self.unknown_name, everywhere),
                  ("a remote daemon waits for a slow controller", self.slow_controller, ("ours", "debian13")),
+                 ("the hosts' keep-alive times do not end a connection", self.short_keepalive, everywhere),
                  ("a remote daemon as process 1", self.first_process, everywhere),
                  ("a start outlives its executor", self.executor_ends, everywhere)]
         steps = [("a cluster forms", self.form),

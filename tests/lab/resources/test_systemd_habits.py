@@ -131,6 +131,19 @@ class Habits:
         count = self.host.read("/var/log/calls").count('"whole.service"')
         expect(count == 1, "%d calls of StopUnit" % count)
 
+    def needless_jobs(self):
+        """The unit is already as the operation wants it, and its job waits for another unit."""
+        self.write(dead=SLEEPS, early="[Unit]\nAfter=endless.service\n" + SLEEPS,
+                   client="[Unit]\nRequires=dead.service\nAfter=dead.service\n" + SLEEPS +
+                   "TimeoutStopSec=infinity\nExecStop=/bin/sleep infinity\n",
+                   endless=ONESHOT % "/bin/sleep infinity",
+                   puller=ONESHOT % "/bin/sh -c 'systemctl start early; systemctl start --no-block endless'")
+        self.run(unit("dead"))
+        self.host.sh("systemctl start client && systemctl kill -s KILL dead")
+        self.run(cibs.group("pulled", unit("puller"), unit("early")))
+        self.host.sh("systemctl kill -s KILL client endless")
+        self.run()
+
     def suffix(self):
         """[systemd-suffix]"""
         self.write(worker=SLEEPS + "Restart=always\n")
@@ -276,6 +289,7 @@ class Habits:
                  ("servers get a moment to begin and to end", self.pace),
                  ("unit files count without daemon-reload", self.files_on_disk),
                  ("a stop that has to wait is asked for once", self.waiting_stop),
+                 ("a job that has nothing to do is not waited for", self.needless_jobs),
                  ("two resources name one unit", self.two_spellings),
                  ("an order that is added later closes no cycle", self.edited_order),
                  ("only units that a shutdown stops can close a cycle", self.order_follows_other_units),

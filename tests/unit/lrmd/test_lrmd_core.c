@@ -278,6 +278,49 @@ static int finish(void **state)
 
 /* ---- the stories ---- */
 
+static void run_to(const char *action, unsigned interval, int rc, int status)
+{
+    assert_true(ask("r", action, interval) > 0);
+    end_full("r", action, rc, status, NULL, false);
+    if (interval > 0) {
+        assert_int_equal(cancel("r", action, interval), 0);
+    }
+}
+
+/* A remote node resets itself only while a resource may be active. */
+static void test_what_may_be_active(void **state)
+{
+    static const struct {
+        const char *action;
+        unsigned interval;
+        int rc, status;
+        bool after_stop, after_start;
+    } cases[] = {
+        {"monitor", 0, OCF_NOT_RUNNING, EXEC_DONE, false, false},
+        {"monitor", 0, OCF_NOT_INSTALLED, EXEC_DONE, false, false},
+        {"monitor", 0, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, false, true},
+        {"monitor", 0, OCF_INVALID_PARAM, EXEC_DONE, false, true},
+        {"monitor", 0, OCF_OK, EXEC_DONE, true, true},
+        {"monitor", 0, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, true, true},
+        {"monitor", 10000, OCF_NOT_RUNNING, EXEC_DONE, false, true},
+        {"monitor", 10000, OCF_NOT_INSTALLED, EXEC_NOT_INSTALLED, false, true},
+        {"monitor", 10000, OCF_OK, EXEC_DONE, true, true},
+        {"notify", 0, OCF_OK, EXEC_DONE, false, true},
+        {"start", 0, OCF_UNKNOWN_ERROR, EXEC_DONE, true, true},
+        {"stop", 0, OCF_UNKNOWN_ERROR, EXEC_DONE, true, true},
+    };
+
+    assert_int_equal(add("r", "ocf"), 0);
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        run_to("stop", 0, OCF_OK, EXEC_DONE);
+        run_to(cases[i].action, cases[i].interval, cases[i].rc, cases[i].status);
+        assert_int_equal(lrmd_core_has_active(world.core), cases[i].after_stop);
+        run_to("start", 0, OCF_OK, EXEC_DONE);
+        run_to(cases[i].action, cases[i].interval, cases[i].rc, cases[i].status);
+        assert_int_equal(lrmd_core_has_active(world.core), cases[i].after_start);
+    }
+}
+
 static void test_life(void **state)
 {
     assert_int_equal(add("r", "ocf"), 0);
@@ -609,6 +652,7 @@ int main(void)
         STORY(test_registered_anew_while_busy),
         STORY(test_other_agent_replaces),
         STORY(test_client_leaves),
+        STORY(test_what_may_be_active),
         STORY(test_nagios_start_is_watched),
         STORY(test_watching_runs_out_of_time),
         STORY(test_fencing_probe_and_loss),

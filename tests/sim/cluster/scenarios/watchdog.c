@@ -327,6 +327,55 @@ static bool idle_remote_node_is_spared(struct world *c)
            expect(c, far->sbd.resets == 0, "the node was reset");
 }
 
+/* Nothing resets the node that was left, so nobody may count on that until it is connected again. */
+static bool is_left_and_lost(struct world *c, struct host *far, void (*leave)(struct world *c, bool left))
+{
+    leave(c, true);
+    seconds(c, 60);
+    if (!expect(c, remote_router(far) == NULL, "the node is still connected")) {
+        return false;
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        far->line[i].cut = true;
+    }
+    leave(c, false);
+    seconds(c, 400);
+    return expect(c, far->sbd.resets == 0, "the node was reset") &&
+           expect(c, far->successes_reported == 0, "the node counts as fenced") &&
+           expect(c, host_of(c, "single1") == far, "the service has left the node");
+}
+
+static void stop_host_in_maintenance(struct world *c, bool left)
+{
+    struct host *router = remote_router(host_find(c, REMOTE_NAME));
+
+    set_option(c, "maintenance-mode", left ? "true" : "false");
+    if (left) {
+        host_stop_pacemaker(router);
+    }
+}
+
+static void disable_beside_unmanaged(struct world *c, bool left)
+{
+    admin_meta(dc_of(c), "single1", "is-managed", left ? "false" : "true");
+    seconds(c, 10);
+    admin_role(dc_of(c), REMOTE_NAME, left ? "Stopped" : "Started");
+}
+
+static bool remote_node_is_left_in_maintenance(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    return bring(c, far) && is_left_and_lost(c, far, stop_host_in_maintenance);
+}
+
+static bool remote_node_is_left_with_unmanaged(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    return bring(c, far) && is_left_and_lost(c, far, disable_beside_unmanaged);
+}
+
 /* ---- nodes that lack it ---- */
 
 static bool sbd_was_forgotten(struct world *c)
@@ -680,6 +729,10 @@ const struct scenario watchdog_scenarios[] = {
      "a remote node whose only service was stopped by hand is cut off, and is reset"},
     {"watchdog/remote-idle", 99, 3, &self_fencing_far, idle_remote_node_is_spared,
      "a remote node whose service has moved away is cut off, and is not reset"},
+    {"watchdog/remote-left", 99, 3, &self_fencing_far, remote_node_is_left_in_maintenance,
+     "the host of a connection stops in maintenance, and the remote node is then cut off"},
+    {"watchdog/remote-left-unmanaged", 99, 3, &self_fencing_far, remote_node_is_left_with_unmanaged,
+     "a connection stops beside an unmanaged service, and the remote node is then cut off"},
     {"watchdog/sbd-missing", 100, 3, &sbd_only, sbd_was_forgotten,
      "watchdog fencing is turned on while a node lacks sbd"},
     {"watchdog/sbd-missing-mixed", 101, 3, &sbd_only_mixed, sbd_was_forgotten_beside_upstream,
