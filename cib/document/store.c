@@ -24,7 +24,7 @@
 #define DIGEST_LENGTH 32
 #define STAMP_COMMENT "<!-- stamp of %s: "
 #define SIGNATURE_COMMENT "<!-- signature "
-#define MAX_BACKUP_CANDIDATES 1000u
+#define TEMP_PREFIX ".cib.new-" /* no name that an administrator would give to a copy */
 
 /* ---- reading ---- */
 
@@ -167,10 +167,10 @@ static void give_to_daemon(int fd)
     }
 }
 
-/* The next start knows such a file by its name: see finish_interrupted_write(). */
+/* The next start knows such a file by its name: see finish_interrupted_write() and remove_left_overs(). */
 static new_file_t write_temp(const char *dir, const char *text)
 {
-    g_autofree char *pattern = g_strdup_printf("%s/cib.XXXXXX", dir);
+    g_autofree char *pattern = g_strdup_printf("%s/" TEMP_PREFIX "XXXXXX", dir);
     new_file_t temp = new_file_write(pattern, text, strlen(text), S_IRUSR | S_IWUSR);
 
     if (temp.rc == 0) {
@@ -431,43 +431,56 @@ int store_keep_replaced(const char *dir, const xmlNode *cib, char **path)
 
 /* ---- starting ---- */
 
-/* cib.XXXXXX: left behind by a write that was cut off. */
-static bool is_temp_name(const char *name)
+static bool fits_pattern(const char *name, const char *prefix)
 {
-    return strncmp(name, "cib.", 4) == 0 && strlen(name) == strlen("cib.XXXXXX")
-           && strchr(name + 4, '.') == NULL;
+    return g_str_has_prefix(name, prefix) && strlen(name) == strlen(prefix) + strlen("XXXXXX");
+}
+
+static bool put_signature(const char *dir, const char *text, const char *signature)
+{
+    g_auto(new_file_t) temp = write_temp(dir, text);
+
+    return finish_temps(&temp, NULL) == 0 && new_file_rename(&temp, signature) == 0 && file_sync(dir) == 0;
 }
 
 /* Power failed between the two renames: the signature is still under its temporary name. True when one was
- * found and put in place. Other left-overs are removed. */
+ * found and put in place. Upstream and earlier releases name theirs cib.XXXXXX. Such a file may as well be an
+ * administrator's, so it is only read. */
 static bool finish_interrupted_write(const char *dir, const char *signature, const xmlNode *cib)
 {
-    DIR *stream = opendir(dir);
-    bool finished = false;
-    const struct dirent *entry;
+    g_autoptr(GDir) files = g_dir_open(dir, 0, NULL);
+    const char *name;
 
-    while (stream != NULL && (entry = readdir(stream)) != NULL) {
-        char *path, *text;
-        int rc;
+    while (files != NULL && (name = g_dir_read_name(files)) != NULL) {
+        bool is_own = fits_pattern(name, TEMP_PREFIX);
 
-        if (!is_temp_name(entry->d_name)) {
+        if (!is_own && !fits_pattern(name, "cib.")) {
             continue;
         }
-        path = g_strdup_printf("%s/%s", dir, entry->d_name);
-        text = read_signature(path, &rc);
-        if (!finished && cib != NULL && signs(text, cib) && rename(path, signature) == 0) {
-            log_notice("Finished the interrupted write of the configuration: %s becomes %s", path, signature);
-            finished = (file_sync(dir) == 0);
-        } else {
-            unlink(path);
+        int rc;
+        g_autofree char *path = g_build_filename(dir, name, NULL), *text = read_signature(path, &rc);
+
+        if (signs(text, cib)) {
+            log_notice("Finishing the interrupted write of the configuration: %s has its signature", path);
+            return is_own ? rename(path, signature) == 0 && file_sync(dir) == 0
+                          : put_signature(dir, text, signature);
         }
-        g_free(text);
-        g_free(path);
     }
-    if (stream != NULL) {
-        closedir(stream);
+    return false;
+}
+
+static void remove_left_overs(const char *dir)
+{
+    g_autoptr(GDir) files = g_dir_open(dir, 0, NULL);
+    const char *name;
+
+    while (files != NULL && (name = g_dir_read_name(files)) != NULL) {
+        g_autofree char *path = g_build_filename(dir, name, NULL);
+
+        if (fits_pattern(name, TEMP_PREFIX) && unlink(path) == 0) {
+            log_warn("Removed %s, which an interrupted write of the configuration had left", path);
+        }
     }
-    return finished;
 }
 
 static void set_aside(const char *dir, const char *file, const char *signature)
@@ -519,7 +532,7 @@ static GPtrArray *backup_candidates(const char *dir)
     DIR *stream = opendir(dir);
     const struct dirent *entry;
 
-    while (stream != NULL && (entry = readdir(stream)) != NULL && candidates->len < MAX_BACKUP_CANDIDATES) {
+    while (stream != NULL && (entry = readdir(stream)) != NULL) {
         struct candidate *candidate;
         struct stat info;
 
@@ -601,10 +614,10 @@ static int load_file(const char *dir, const char *file, const char *signature, x
 
     if (tree != NULL && verify(tree, file, signature) != 0) {
         rc = finish_interrupted_write(dir, signature, tree) ? 0 : -PCMK_ERR_CIB_MODIFIED;
-    } else {
-        finish_interrupted_write(dir, signature, NULL);
     }
-    if (rc != 0) {
+    if (rc == 0) { /* or else the next start may need them */
+        remove_left_overs(dir);
+    } else {
         xml_free(tree);
         tree = NULL;
     }

@@ -51,7 +51,9 @@ configuration() { cibadmin -Q -o configuration; }
 eventually() { while_alive "$daemon" 15 quietly "$@"; }
 
 inode() { stat -c %i $dir/cib.xml 2>/dev/null; }
-written_since() { [ "$(inode)" != "$1" ] && ! compgen -G "$dir/cib.??????"; }
+written_since() {
+    [ "$(inode)" != "$1" ] && ! compgen -G "$dir/cib.??????" && ! compgen -G "$dir/.cib.new-*"
+}
 
 # The daemons write the configuration when they have started; that of 3.0.0 does so only in a cluster.
 start() { # version

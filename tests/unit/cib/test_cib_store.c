@@ -389,29 +389,40 @@ static void test_left_over_temporary_files(void **state)
 {
     (void)state;
     write_epoch(1);
+    put(".cib.new-aB3xYz", "<cib epoch=");
     put("cib.aB3xYz", "<cib epoch=");
+    put("cib.backup", "<cib/>");
     assert_int_equal(loaded_epoch(), 1);
-    assert_false(exists_like("cib.aB3xYz"));
+    assert_false(exists_like(".cib.new-"));
+    assert_true(exists_like("cib.aB3xYz"));
+    assert_true(exists_like("cib.backup"));
 }
 
 /* Power failed between the renames of the file and of its signature. */
-static void test_write_cut_between_renames(void **state)
+static void cut_write_between_renames(const char *temporary_name)
 {
     char *old_signature, *new_signature;
 
-    (void)state;
     write_epoch(1);
     old_signature = get("cib.xml.sig");
     write_epoch(2);
     new_signature = get("cib.xml.sig");
     put("cib.xml.sig", old_signature);
-    put("cib.Q1w2E3", new_signature);
+    put(temporary_name, new_signature);
     assert_int_equal(loaded_epoch(), 2);
     assert_int_equal(loaded_epoch(), 2);
-    assert_false(exists_like("cib.Q1w2E3"));
+    assert_false(exists_like(".cib.new-"));
     assert_false(exists_like("cib.auto."));
     g_free(old_signature);
     g_free(new_signature);
+}
+
+static void test_write_cut_between_renames(void **state)
+{
+    (void)state;
+    cut_write_between_renames(".cib.new-Q1w2E3");
+    cut_write_between_renames("cib.Q1w2E3"); /* of an earlier release */
+    assert_true(exists_like("cib.Q1w2E3"));
 }
 
 static void test_write_cut_and_new_signature_lost(void **state)

@@ -63,7 +63,7 @@ def unit_state(question: str, unit: str) -> str:
 
 def write_durably(path: str, text: str) -> None:
     """For root only. After a power cut the file has the old text or the new one."""
-    new = path + ".new"
+    new = os.path.join(os.path.dirname(path), ".new-" + os.path.basename(path))
     with contextlib.suppress(FileNotFoundError):
         os.unlink(new)
     with open(os.open(new, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600), "w", encoding="utf-8") as file:
