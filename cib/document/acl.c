@@ -6,9 +6,6 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
 
-/* Roles may refer to roles; configurations that nest deeper are cut here. */
-#define MAX_ROLE_DEPTH 16u
-
 struct acl_entry {
     unsigned mark;              /* MARK_ACL_* */
     char *xpath;
@@ -88,15 +85,16 @@ static void add_permission(GPtrArray *entries, const xmlNode *permission)
     }
 }
 
-static void add_permissions(GPtrArray *entries, const xmlNode *acls, const xmlNode *holder, unsigned depth)
+/* Roles may refer to roles, also in a circle. roles: those that have been added. */
+static void add_permissions(GPtrArray *entries, const xmlNode *acls, const xmlNode *holder, GHashTable *roles)
 {
     xml_foreach(child, holder, NULL) {
         if (xml_is(child, "role") || xml_is(child, "role_ref")) {
             const char *id = xml_id(child);
             const xmlNode *role = (id == NULL) ? NULL : xml_find(acls, "acl_role", "id", id);
 
-            if (role != NULL && depth < MAX_ROLE_DEPTH) {
-                add_permissions(entries, acls, role, depth + 1);
+            if (role != NULL && g_hash_table_add(roles, (gpointer)role)) {
+                add_permissions(entries, acls, role, roles);
             }
         } else if (xml_is(child, "acl_permission") || xml_is(child, "read") || xml_is(child, "write")
                    || xml_is(child, "deny")) {
@@ -123,10 +121,11 @@ static GPtrArray *entries_for(struct cib_env *env, const xmlNode *config, const 
 {
     GPtrArray *entries = g_ptr_array_new_with_free_func(entry_free);
     const xmlNode *acls = xml_first(xml_first(config, "configuration"), "acls");
+    g_autoptr(GHashTable) roles = g_hash_table_new(NULL, NULL);
 
     xml_foreach(holder, acls, NULL) {
         if (concerns(env, holder, user)) {
-            add_permissions(entries, acls, holder, 0);
+            add_permissions(entries, acls, holder, roles);
         }
     }
     return entries;

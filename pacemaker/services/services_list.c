@@ -12,6 +12,7 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/xml/xml_substitutes.h"
 #include "pacemaker/services/fence_agents.h"
 #include "pacemaker/services/services.h"
 #include "pacemaker/services/systemd.h"
@@ -301,7 +302,9 @@ static void lsb_read_header(FILE *file, lsb_header_t *header)
         } else if (strncmp(line, "### END INIT INFO", 17) == 0) {
             return;
         } else if (inside) {
-            in_description = lsb_header_line(header, line, in_description);
+            g_autofree char *text = xml_characters(line);
+
+            in_description = lsb_header_line(header, text, in_description);
         }
     }
 }

@@ -16,6 +16,7 @@
 #include "pacemaker/common/output/output_style.h"
 #include "pacemaker/common/written.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/xml/xml_substitutes.h"
 
 #define XML_API_VERSION "2.38"
 
@@ -168,11 +169,28 @@ static void use_references(xmlNode *node)
     }
 }
 
+/* libxml2 copies any byte of a text, such as an agent's output, so that nobody could parse the result. */
+static void use_characters(xmlNode *parent)
+{
+    for (xmlNode *node = parent->children; node != NULL; node = node->next) {
+        if (node->type == XML_ELEMENT_NODE) {
+            use_characters(node);
+        } else if (node->content != NULL) {
+            g_autofree char *text = xml_characters((const char *)node->content);
+
+            if (strcmp(text, (const char *)node->content) != 0) {
+                xmlNodeSetContent(node, BAD_CAST text);
+            }
+        }
+    }
+}
+
 /* libxml2's own serialiser: another escaping than the one of messages and the CIB. */
 static void dump(output_t *out)
 {
     xmlBuffer *buffer = xmlBufferCreate();
 
+    use_characters(out->priv->root);
     use_references(out->priv->root);
     xmlNodeDump(buffer, out->priv->root->doc, out->priv->root, 0, 1);
     fprintf(out->dest, "%s\n", (const char *)xmlBufferContent(buffer));

@@ -1,4 +1,4 @@
-/* Parsing XML text and evaluating XPath, with limits on foreign input (xml.h). */
+/* Parsing XML text, with limits on foreign input, and evaluating XPath (xml.h). */
 #include "config.h"
 
 #include <glib.h>
@@ -12,9 +12,8 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/xml/xml_error.h"
+#include "pacemaker/common/xml/xml_substitutes.h"
 
-/* Steps one XPath evaluation may take; far beyond any sensible query. */
-#define XPATH_MAX_STEPS 50000000UL
 /* libxml2 refuses to go further than 10 MB into a text, unless it is told that this is huge. */
 #define HUGE_FROM 9000000u
 
@@ -51,16 +50,17 @@ static bool too_deep(const xmlNode *root)
     return false;
 }
 
-/* Why a parsed document cannot be used; NULL = it can. */
-static const char *objection(const xmlDoc *doc)
+/* Why a parsed document cannot be used; NULL = it can. No DTD is loaded, so a declaration that only names one
+ * does no harm, unless the text refers to its entities. */
+static const char *objection(const xmlDoc *doc, const xmlError *last)
 {
     const xmlNode *root = xmlDocGetRootElement(doc);
 
     if (root == NULL) {
         return "no root element";
     }
-    if (doc->intSubset != NULL || doc->extSubset != NULL) {
-        return "a document type declaration is not accepted";
+    if (doc->intSubset != NULL && (doc->intSubset->children != NULL || last != NULL)) {
+        return "a document type declaration must not define anything";
     }
     return too_deep(root) ? "elements are nested too deeply" : NULL;
 }
@@ -136,7 +136,14 @@ static bool gave_up(const xmlParserCtxt *ctxt, const xmlError *last)
     return ctxt->errNo == XML_ERR_USER_STOP || code == XML_ERR_INTERNAL_ERROR || code == XML_ERR_NO_MEMORY;
 }
 
-static xmlNode *read_document(const char *text, size_t length, int options, char **error)
+/* After a byte that is not UTF-8, libxml2 takes the rest for Latin-1 and loses nothing. Where it stops
+ * instead, its last error is about the elements that are still open. */
+static bool is_about_encoding(const xmlError *last)
+{
+    return last->code == XML_ERR_INVALID_CHAR || last->code == XML_ERR_INVALID_ENCODING;
+}
+
+static xmlNode *read_document(const char *text, size_t length, int options, bool *is_cut, char **error)
 {
     xmlParserCtxt *ctxt = xmlNewParserCtxt();
     unsigned depth = 0;
@@ -154,8 +161,8 @@ static xmlNode *read_document(const char *text, size_t length, int options, char
     xmlDoc *doc = xmlCtxtReadMemory(ctxt, text, (int)length, NULL, NULL,
                                     options | XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET |
                                         XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
-    const char *problem = doc != NULL ? objection(doc) : "not well-formed";
     const xmlError *last = xmlCtxtGetLastError(ctxt);
+    const char *problem = doc != NULL ? objection(doc, last) : "not well-formed";
 
     if (problem == NULL && gave_up(ctxt, last)) {
         problem = "it exceeds a limit of the parser";
@@ -165,8 +172,13 @@ static xmlNode *read_document(const char *text, size_t length, int options, char
     } else if (problem != NULL) {
         report(error, 0, problem);
     } else if (last != NULL && last->level >= XML_ERR_ERROR) {
-        log_debug("XML text was repaired at line %d: %s", last->line,
-                  last->message != NULL ? last->message : "unknown");
+        /* libxml2's message may quote a secret */
+        log_warn("Repaired XML text that is not well-formed (error %d of libxml2 at line %d): a part of it "
+                 "may be missing",
+                 last->code, last->line);
+    }
+    if (is_cut != NULL) {
+        *is_cut = last != NULL && last->level >= XML_ERR_ERROR && !is_about_encoding(last);
     }
     xmlFreeParserCtxt(ctxt);
     if (problem != NULL) {
@@ -176,7 +188,7 @@ static xmlNode *read_document(const char *text, size_t length, int options, char
     return xmlDocGetRootElement(doc);
 }
 
-static xmlNode *parse(const char *text, size_t length, int options, char **error)
+static xmlNode *parse(const char *text, size_t length, int options, bool *is_cut, char **error)
 {
     if (error != NULL) {
         *error = NULL;
@@ -196,17 +208,33 @@ static xmlNode *parse(const char *text, size_t length, int options, char **error
                "an element has more than " G_STRINGIFY(XML_MAX_ATTRIBUTES) " attributes");
         return NULL;
     }
-    return read_document(text, length, options, error);
+    return read_document(text, length, options, is_cut, error);
 }
 
+/* Upstream sends an agent's bytes as they are. Those at which libxml2 stops must not cost the rest of the
+ * message. */
 xmlNode *xml_parse(const char *text, char **error)
 {
-    return parse(text, text != NULL ? strlen(text) : 0, XML_PARSE_RECOVER, error);
+    bool is_cut = false;
+    xmlNode *root = parse(text, text != NULL ? strlen(text) : 0, XML_PARSE_RECOVER, &is_cut, error);
+    g_autofree char *mended = is_cut ? xml_characters(text) : NULL;
+    xmlNode *whole = mended != NULL && strcmp(mended, text) != 0
+                         ? parse(mended, strlen(mended), XML_PARSE_RECOVER, NULL, NULL)
+                         : NULL;
+
+    if (whole == NULL) {
+        return root;
+    }
+    xml_free(root);
+    if (error != NULL) {
+        g_clear_pointer(error, g_free);
+    }
+    return whole;
 }
 
 xmlNode *xml_parse_strict(const char *text, size_t length, char **error)
 {
-    return parse(text, length, 0, error);
+    return parse(text, length, 0, NULL, error);
 }
 
 static bool is_xml_char(char c)
@@ -238,14 +266,14 @@ static char *without_control_characters(const char *text)
 
 xmlNode *xml_parse_input(const char *text, char **error)
 {
-    xmlNode *root = parse(text, text != NULL ? strlen(text) : 0, 0, error);
+    xmlNode *root = parse(text, text != NULL ? strlen(text) : 0, 0, NULL, error);
     char *clean = root == NULL && text != NULL ? without_control_characters(text) : NULL;
 
     if (clean != NULL) {
         if (error != NULL) {
             free(*error);
         }
-        root = parse(clean, strlen(clean), 0, error);
+        root = parse(clean, strlen(clean), 0, NULL, error);
         free(clean);
     }
     if (root != NULL) {
@@ -294,7 +322,6 @@ xpath_result_t *xpath_eval(xmlNode *node, const char *path, char **error)
         abort();
     }
     context->node = node->type == XML_DOCUMENT_NODE ? NULL : node; /* then a relative path matches nothing */
-    context->opLimit = XPATH_MAX_STEPS;
     context->error = ignore_error;
     result->context = context;
     result->object = xmlXPathEvalExpression((const xmlChar *)path, context);

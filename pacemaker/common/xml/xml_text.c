@@ -79,20 +79,22 @@ static void put_newline(struct text *t, const struct form *form)
     }
 }
 
-/* Bytes of the UTF-8 character at p if it is a well-formed multi-byte one, else 0. */
+/* Bytes of the UTF-8 character at p if it is a multi-byte one that XML has, else 0. libxml2 ends a text at a
+ * surrogate, an overlong form, U+FFFE or U+FFFF. */
 static size_t multibyte_length(const unsigned char *p)
 {
-    size_t n = p[0] >= 0xc2 && p[0] <= 0xdf   ? 2
-               : (p[0] & 0xf0) == 0xe0        ? 3
-               : p[0] >= 0xf0 && p[0] <= 0xf4 ? 4
-                                              : 0;
+    gunichar code = g_utf8_get_char_validated((const char *)p, -1);
+    bool is_character = code >= 0x80 && code <= 0x10ffff && code != 0xfffe && code != 0xffff;
 
-    for (size_t i = 1; i < n; i++) {
-        if ((p[i] & 0xc0) != 0x80) {
-            return 0;
-        }
-    }
-    return n;
+    return is_character ? (size_t)g_unichar_to_utf8(code, NULL) : 0;
+}
+
+static void put_octal(struct text *t, unsigned char byte)
+{
+    char octal[8];
+
+    snprintf(octal, sizeof(octal), "\\%.3o", byte);
+    puts_text(t, octal);
 }
 
 static const char *entity(unsigned char byte)
@@ -180,20 +182,37 @@ static void put_value(struct text *t, const struct form *form, const char *value
         }
         size_t wide = form->raw_tail ? 0 : multibyte_length(p);
         const char *replacement = entity(*p);
-        char octal[8];
 
         if (wide > 0) {
             put(t, (const char *)p, wide);
             p += wide;
             continue;
         }
-        if (replacement == NULL) {
-            snprintf(octal, sizeof(octal), "\\%.3o", *p);
-            replacement = octal;
+        if (replacement != NULL) {
+            puts_text(t, replacement);
+        } else {
+            put_octal(t, *p);
         }
-        puts_text(t, replacement);
         p++;
     }
+}
+
+char *xml_characters(const char *text)
+{
+    struct text t = {0};
+
+    put(&t, "", 0);
+    for (const unsigned char *p = (const unsigned char *)text; *p != '\0';) {
+        size_t length = (*p >= ' ' && *p < 0x80) || is_xml_control(*p) ? 1 : multibyte_length(p);
+
+        if (length > 0) {
+            put(&t, (const char *)p, length);
+            p += length;
+        } else {
+            put_octal(&t, *p++);
+        }
+    }
+    return t.data;
 }
 
 static bool filtered(const char *name)

@@ -3,8 +3,7 @@
 #include "pacemaker/common/config/op_digest.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/printable.h"
-
-#define MAX_PARAMETERS 10000u
+#include "pacemaker/common/xml/xml_substitutes.h"
 
 struct agent_parameter {
     char *name;
@@ -65,7 +64,7 @@ static void parse_parameters(struct agent_metadata *metadata, const xmlNode *roo
     xml_foreach(element, xml_first(root, "parameters"), "parameter") {
         struct agent_parameter *parameter;
 
-        if (xml_get(element, "name") == NULL || metadata->parameters->len >= MAX_PARAMETERS) {
+        if (xml_get(element, "name") == NULL) {
             continue;
         }
         parameter = g_new0(struct agent_parameter, 1);
@@ -85,8 +84,9 @@ static void parse_parameters(struct agent_metadata *metadata, const xmlNode *roo
     }
 }
 
-struct agent_metadata *metadata_parse(const char *text, const char *class)
+struct agent_metadata *metadata_parse(const char *printed, const char *class)
 {
+    g_autofree char *text = printed ? xml_characters(printed) : NULL; /* or the parser may stop halfway */
     xmlDoc *doc = text ? xmlReadMemory(text, (int)strlen(text), NULL, NULL,
                                        XML_PARSE_NOBLANKS | XML_PARSE_NONET | XML_PARSE_RECOVER
                                            | XML_PARSE_NOERROR | XML_PARSE_NOWARNING)

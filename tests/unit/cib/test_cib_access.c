@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "cib/cib_client.h"
+#include "cib/document/acl.h"
 #include "cib/document/perform.h"
 #include "pacemaker/common/results.h"
 
@@ -167,12 +168,48 @@ static void test_invalid_change(void **state)
     env.validate = NULL;
 }
 
+/* Of the resources r0, r1 and so on, the user "u" may read all but what the role "d0" denies. */
+static bool shows_r1(const char *roles, unsigned resources)
+{
+    g_autoptr(GString) text = g_string_new("<cib><configuration><resources>");
+
+    for (unsigned i = 0; i < resources; i++) {
+        g_string_append_printf(text, "<primitive id='r%u' type='T%u'/>", i, i);
+    }
+    g_string_append_printf(text,
+                           "</resources><tags><tag id='t'><obj_ref id='r1'/></tag></tags><acls>%s"
+                           "<acl_target id='u'><read xpath='/cib'/><role id='d0'/></acl_target>"
+                           "</acls></configuration></cib>",
+                           roles);
+    XML_AUTO xmlNode *cib = parse(text->str), *view = acl_filtered_copy(&env, cib, cib, "u");
+    g_autofree char *shown = xml_text(view);
+
+    assert_non_null(strstr(shown, "\"T2\""));
+    return strstr(shown, "\"T1\"") != NULL;
+}
+
+static void test_no_limit_skips_a_denial(void **state)
+{
+    g_autoptr(GString) chain = g_string_new(NULL);
+
+    (void)state;
+    assert_true(shows_r1("<acl_role id='d0'/>", 3));
+    assert_false(
+        shows_r1("<acl_role id='d0'><deny xpath=\"//*[@id=//tag[@id='t']/obj_ref/@id]\"/></acl_role>", 6000));
+    for (unsigned i = 0; i < 40; i++) {
+        g_string_append_printf(chain, "<acl_role id='d%u'><role id='d%u'/></acl_role>", i, i + 1);
+    }
+    g_string_append(chain, "<acl_role id='d40'><role id='d0'/><deny ref='r1'/></acl_role>");
+    assert_false(shows_r1(chain->str, 3));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_status),
         cmocka_unit_test(test_replaced_section),
         cmocka_unit_test(test_invalid_change),
+        cmocka_unit_test(test_no_limit_skips_a_denial),
     };
 
     return cmocka_run_group_tests_name("access to the cib", tests, NULL, NULL);

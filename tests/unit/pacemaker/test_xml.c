@@ -234,6 +234,10 @@ static void test_damaged_text(void **state)
     refused("");
     refused("no xml at all");
     refused("<!DOCTYPE a [<!ENTITY x \"y\">]><a b=\"&x;\"/>");
+    refused("<!DOCTYPE a SYSTEM \"a.dtd\"><a b=\"&x;\"/>");
+    XML_AUTO xmlNode *declared = xml_parse_input("<!DOCTYPE a SYSTEM \"a.dtd\"><a b=\"c\"/>", NULL);
+
+    assert_string_equal(xml_get(declared, "b"), "c");
     assert_null(xml_parse_strict("<a>\n<b>\n</a>", 12, &error));
     assert_non_null(strstr(error, "line 3"));
     free(error);
