@@ -17,7 +17,7 @@ static const struct command {
     {"feed", 0, {WEB_LIBEXEC_DIR "/quorate-web-feed"}},
     {"explain", 1, {"crm_simulate", "--live-check", "--run", "--explain=%1", "--output-as=xml"}},
     {"why", 1, {"crm_resource", "--why", "--resource=%1", "--output-as=xml"}},
-    {"configuration", 1, {"crm_resource", "--query-xml", "--resource=%1", "--output-as=xml"}},
+    {"configuration", 1, {WEB_LIBEXEC_DIR "/quorate-web-feed", "--configuration", "%1"}},
     {"metrics", 0, {"crm_mon", "--output-as=prometheus"}},
     {"history", 0, {WEB_LIBEXEC_DIR "/quorate-web-history"}},
     {"transition", 1, {WEB_LIBEXEC_DIR "/quorate-web-history", "%1"}},

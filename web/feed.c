@@ -8,7 +8,8 @@
  * While the CIB manager and corosync answer, the part "age" comes every two seconds: for how many
  * milliseconds a change has been waiting to be read. The page takes silence for a loss.
  *
- * With --configuration it prints the configuration once instead, without secrets. */
+ * With --configuration it prints the configuration once instead, without secrets. With a resource after it,
+ * it prints the XML result of `crm_resource --query-xml` in that way. */
 #include "config.h"
 #include "web/feed.h"
 
@@ -19,6 +20,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "pacemaker/common/daemon/daemon.h"
@@ -258,7 +260,26 @@ static gboolean tell_age(gpointer unused)
     return G_SOURCE_CONTINUE;
 }
 
-static int print_configuration(void)
+static int print_resource(const xmlNode *whole, const char *id)
+{
+    g_autofree char *option = g_strconcat("--resource=", id, NULL), *text = NULL;
+    const char *line[] = {"crm_resource", "--query-xml", option, "--output-as=xml", NULL};
+    int status = 0;
+
+    g_spawn_sync(NULL, (char **)line, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, &text, NULL, &status, NULL);
+    XML_AUTO xmlNode *result = text != NULL ? xml_parse_strict(text, strlen(text), NULL) : NULL;
+
+    if (!WIFEXITED(status) || !feed_mask_resource(result, whole)) {
+        fprintf(stderr, "Cannot read the configuration of %s\n", id);
+        return CRM_EX_ERROR;
+    }
+    xmlElemDump(stdout, result->doc, result);
+    putchar('\n');
+    return WEXITSTATUS(status);
+}
+
+/* resource: NULL for all of it. */
+static int print_configuration(const char *resource)
 {
     g_autofree char *text = NULL;
     XML_AUTO xmlNode *whole = NULL, *shown = NULL;
@@ -271,6 +292,9 @@ static int print_configuration(void)
     if (rc != 0) {
         fprintf(stderr, "Cannot read the configuration: %s\n", pcmk_strerror(rc));
         return pcmk_rc_to_exit(rc);
+    }
+    if (resource != NULL) {
+        return print_resource(whole, resource);
     }
     shown = feed_configuration(whole);
     text = xml_text(shown);
@@ -291,8 +315,8 @@ int main(int argc, char **argv)
     mallopt(M_MXFAST, 0); /* merging the nodes of a large tree long after it was freed costs more */
     tool_log_init("quorate-web-feed", 0);
     cib = cib_new();
-    if (argc == 2 && strcmp(argv[1], "--configuration") == 0) {
-        return print_configuration();
+    if (argc >= 2 && strcmp(argv[1], "--configuration") == 0) {
+        return print_configuration(argv[2]);
     }
     loop = g_main_loop_new(NULL, FALSE);
     told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free);

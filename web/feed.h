@@ -19,5 +19,7 @@ void feed_print_diagnosis(output_t *out, xmlNode *cib);
 
 /* The sections that the page shows, with secrets masked. The caller's. */
 xmlNode *feed_configuration(const xmlNode *cib);
+/* Masks the secrets in an XML result of crm_resource --query-xml. False: that must not be shown. */
+bool feed_mask_resource(xmlNode *result, const xmlNode *cib);
 
 #endif

@@ -3,6 +3,7 @@
 #include "web/feed.h"
 
 #include <glib.h>
+#include <string.h>
 
 #include "pacemaker/common/config/secrets.h"
 
@@ -40,4 +41,28 @@ xmlNode *feed_configuration(const xmlNode *cib)
         }
     }
     return shown;
+}
+
+bool feed_mask_resource(xmlNode *result, const xmlNode *cib)
+{
+    xmlNode *block = xml_first(xml_first(result, "resource_config"), "xml");
+
+    if (block == NULL) {
+        return result != NULL;
+    }
+    xmlChar *clear = xmlNodeGetContent(block);
+    XML_AUTO xmlNode *resource = xml_parse_input((const char *)clear, NULL), *holder = xml_new("holder");
+    g_autoptr(GHashTable) declared = secret_declared_new();
+
+    xmlFree(clear);
+    if (resource == NULL) {
+        return false;
+    }
+    secret_declared_add(declared, xml_first(cib, "status"));
+    add_masked(holder, resource, declared);
+    g_autofree char *masked = xml_text_pretty(xml_first(holder, NULL));
+
+    xmlNodeSetContent(block, NULL);
+    xmlAddChild(block, xmlNewCDataBlock(block->doc, BAD_CAST masked, (int)strlen(masked)));
+    return true;
 }

@@ -192,14 +192,16 @@ static gboolean look_after_sessions(gpointer unused)
 
 /* ---- passwords ---- */
 
-/* In a process of its own. */
+/* In a process of its own. PAM is not asked about other users than members, or the time of the answer would
+ * confirm the password of any local account. They wait as pam_unix makes a wrong password wait. */
 static enum login_result check_password(struct account *account, const char *password, const char *address)
 {
-    digest_shadow(account->user, account->shadow);
-    if (!account_has_password(PAM_SERVICE_NAME, account->user, password, address)) {
-        return LOGIN_WRONG;
+    if (!account_is_member(account->user)) {
+        g_usleep((gulong)g_random_int_range(3 * G_USEC_PER_SEC / 2, 5 * G_USEC_PER_SEC / 2));
+        return LOGIN_NOT_MEMBER;
     }
-    return account_is_member(account->user) ? LOGIN_OK : LOGIN_NOT_MEMBER;
+    digest_shadow(account->user, account->shadow);
+    return account_has_password(PAM_SERVICE_NAME, account->user, password, address) ? LOGIN_OK : LOGIN_WRONG;
 }
 
 static char *new_token(void)

@@ -32,7 +32,6 @@
 #define MAX_ANSWER (64u * 1024 * 1024)
 #define MAX_FAILURES 10u             /* wrong passwords from one address ... */
 #define FAILURES_SECONDS 300         /* ... in this time */
-#define MAX_ADDRESSES 10000u         /* remembered for that */
 
 /* One request. While the keeper works on it the connection is suspended. */
 struct request {
@@ -42,7 +41,7 @@ struct request {
     guint watch;
     bool too_large, answered;
     char *user;                      /* of a login */
-    char *scraper;                   /* digest of user and password that /metrics was asked with */
+    char *scraper;                   /* digest of the address, user and password of a request for /metrics */
 };
 
 struct session {
@@ -277,18 +276,20 @@ static bool may_try(const char *address)
     return of_this == NULL || of_this->n < MAX_FAILURES;
 }
 
-static void count_failure(const char *address)
+/* The keeper checks only a few passwords at a time, which bounds the table. */
+static void count_failure(struct MHD_Connection *connection)
 {
+    g_autofree char *address = peer_of(connection);
     struct failures *of_this = g_hash_table_lookup(failures, address);
 
     if (of_this == NULL) {
-        if (g_hash_table_size(failures) >= MAX_ADDRESSES) {
-            g_hash_table_remove_all(failures);      /* the keeper's few logins at a time still hold */
-        }
         of_this = g_new0(struct failures, 1);
         g_hash_table_insert(failures, g_strdup(address), of_this);
     }
-    of_this->n++;
+    if (++of_this->n == MAX_FAILURES) {
+        log_warn("%s has given %u wrong passwords, and has to wait for %d s", address, MAX_FAILURES,
+                 FAILURES_SECONDS);
+    }
     of_this->until = g_get_monotonic_time() + FAILURES_SECONDS * G_USEC_PER_SEC;
 }
 
@@ -310,6 +311,12 @@ static gboolean keeper_answered(gint fd, GIOCondition condition, gpointer data)
     if (length > 0) {
         g_string_assign(request->answer, "");
         g_string_append_len(request->answer, "\0" "75\nthe answer is too long", 27);
+    }
+    char verdict = request->answer->str[0];
+
+    /* here, since a client that has hung up gets no answer */
+    if (request->user != NULL && (verdict == LOGIN_WRONG || verdict == LOGIN_NOT_MEMBER)) {
+        count_failure(request->connection);
     }
     close(fd);
     request->fd = -1;
@@ -347,24 +354,26 @@ static enum MHD_Result ask_for_password(struct MHD_Connection *connection)
     return done;
 }
 
-/* The first request with a password logs in; later ones with the same use its session until that ends. */
+/* The first request with a password logs in; later ones with the same use its session until that ends. They
+ * get their answer without PAM, so they must come from the same address, and that must not have to wait. */
 static enum MHD_Result scrape(struct request *request)
 {
     char *password = NULL, *user = MHD_basic_auth_get_username_password(request->connection, &password);
     char *both = g_strdup_printf("%s\n%s", user != NULL ? user : "", password != NULL ? password : "");
-    char *digest = g_compute_checksum_for_string(G_CHECKSUM_SHA256, both, -1);
     char *address = peer_of(request->connection);
+    char *digest =
+        g_compute_hmac_for_string(G_CHECKSUM_SHA256, (const guchar *)address, strlen(address), both, -1);
     const char *token = g_hash_table_lookup(scrapers, digest);
     enum MHD_Result result;
 
     if (user == NULL || password == NULL || strlen(both) > MAX_WORD) {
         result = ask_for_password(request->connection);
+    } else if (!may_try(address)) {
+        result = answer(request->connection, MHD_HTTP_TOO_MANY_REQUESTS, "Too many wrong passwords.");
     } else if (token != NULL && g_hash_table_contains(sessions, token)) {
         g_clear_pointer(&request->user, g_free);
         request->scraper = request->scraper != NULL ? request->scraper : g_strdup(digest);
         result = ask(request, (const char *[]){"run", token, "metrics", NULL});
-    } else if (!may_try(address)) {
-        result = answer(request->connection, MHD_HTTP_TOO_MANY_REQUESTS, "Too many wrong passwords.");
     } else {
         request->user = g_strdup(user);
         request->scraper = g_strdup(digest);
@@ -447,7 +456,6 @@ static enum MHD_Result welcome(struct request *request, const char *token)
 static enum MHD_Result finish_login(struct request *request)
 {
     const GString *said = request->answer;
-    char *address;
 
     if (said->len == 1 + TOKEN_LENGTH && said->str[0] == LOGIN_OK) {
         return welcome(request, said->str + 1);
@@ -455,13 +463,7 @@ static enum MHD_Result finish_login(struct request *request)
     if (said->len == 0 || said->str[0] == LOGIN_BUSY) {
         return answer(request->connection, MHD_HTTP_SERVICE_UNAVAILABLE, "Too many log in now: try again.");
     }
-    address = peer_of(request->connection);
-    count_failure(address);
-    g_free(address);
-    return said->str[0] == LOGIN_NOT_MEMBER
-               ? answer(request->connection, MHD_HTTP_FORBIDDEN, "This user is not a member of the group "
-                        DAEMON_GROUP ", whose members may use the cluster.")
-               : answer(request->connection, MHD_HTTP_UNAUTHORIZED, "Wrong user or password.");
+    return answer(request->connection, MHD_HTTP_UNAUTHORIZED, "Wrong user or password.");
 }
 
 static enum MHD_Result log_out(struct request *request)

@@ -28,8 +28,8 @@ class View(Web, Charts):
         expect(c.ask("GET", "/session")[0] == 401 and c.ask("GET", "/events")[0] == 401, "open to everyone")
         expect(c.log_in("ada", "wrong")[0] == 401, "a wrong password")
         expect(c.log_in("nobody-here", "secret")[0] == 401, "an unknown user")
-        status, text = c.log_in("eve", "secret")
-        expect(status == 403 and "haclient" in text, "eve, no member: %d %s" % (status, text))
+        right, wrong = c.log_in("eve", "secret"), c.log_in("eve", "wrong")
+        expect(right == wrong and right[0] == 401, "eve, no member: %s and %s" % (right, wrong))
         expect(c.log_in("ada", "secret")[0] == 200, "ada")
         expect(c.ask("GET", "/session")[1].split("\n")[1:3] == ["ada", "node1"], "the session")
         expect(c.ask("GET", "/session")[1].split("\n")[3].startswith("Quorate "), "the version")
@@ -57,9 +57,14 @@ class View(Web, Charts):
         status, text = c.run("why", "--help")
         expect(status != 0 and "--help" in text, "an argument that looks like an option: %s" % text)
         other = self.client(source=L.NET[1] + ".254")
+        known = basic("ada", "secret")
+        expect([x.ask("GET", "/metrics", Authorization=known)[0] for x in (c, other)] == [200, 200],
+               "the metrics before them")
         found = [other.log_in("ada", "wrong")[0] for _ in range(11)]
         expect(found == [401] * 10 + [429], "eleven wrong passwords: %s" % found)
         expect(other.log_in("ada", "secret")[0] == 429, "the right one after them")
+        expect([x.ask("GET", "/metrics", Authorization=known)[0] for x in (c, other)] == [200, 429],
+               "the right one for the metrics")
         expect(self.client().log_in("ada", "secret")[0] == 200, "another address")
 
     def log_out(self):
@@ -72,10 +77,20 @@ class View(Web, Charts):
         c = self.client()
         expect(c.ask("GET", "/metrics")[0] == 401, "open to everyone")
         status, text = c.ask("GET", "/metrics", Authorization=basic("eve", "secret"))
-        expect(status == 403, "eve, no member: %d %s" % (status, text))
+        expect(status == 401, "eve, no member: %d %s" % (status, text))
         for _ in range(2):            # the second request uses the first one's session
             status, text = c.ask("GET", "/metrics", Authorization=basic("ada", "secret"))
             expect(status == 200 and "# TYPE ha_cluster_" in text, "%d %s" % (status, text[:500]))
+
+    def resource_is_masked(self):
+        c = self.client()
+        c.log_in("ada", "secret")
+        self.one.run("crm_resource", "-r", "web", "--meta", "-p", "password", "-v", "hunter22")
+        status, text = c.run("configuration", "web")
+        self.one.run("crm_resource", "-r", "web", "--meta", "-d", "password")
+        expect(status == 0 and "<resource_config>" in text and 'name="password" value="****' in text
+               and "hunter22" not in text, "%d %s" % (status, text))
+        expect(c.run("configuration", "absent")[0] == 105, "a resource that does not exist")
 
     def access_control(self):
         c = self.client()
@@ -293,6 +308,7 @@ class View(Web, Charts):
             ("long requests, other commands and many wrong passwords are refused", self.limits),
             ("a logout ends the session", self.log_out),
             ("metrics are for monitoring systems that log in", self.metrics),
+            ("a resource's configuration has no secret", self.resource_is_masked),
             ("access control lists hold", self.access_control),
             ("browser: login shows services and nodes", self.log_in),
             ("browser: why a service is where it is", self.why),
