@@ -70,6 +70,10 @@ void why_quorum_is_missing(struct inquiry *q)
         tell(q, (struct clause){WHY_VOTES,
                                 .says = pe_printf(q->s, "this partition has %u of %u votes and needs %u",
                                                   quorum->votes, quorum->expected, quorum->needed)});
+        if (!others_alive && !quorum->waits_for_all && quorum->n_absent > 0) {
+            offer_outside(q, "If missing nodes were shut down, on each of them", "systemctl", "start",
+                          "corosync", "pacemaker");
+        }
         if (!others_alive && !quorum->device_silent) {
             offer_outside(q, forcing_condition(q->s), "corosync-quorumtool", "-e",
                           pe_printf(q->s, "%u", quorum->votes));

@@ -17,6 +17,7 @@ void fence_grounds_from_xml(const xmlNode *node, fence_grounds_t *grounds)
 {
     take_text(&grounds->why, xml_get(node, "st_why"));
     take_text(&grounds->relayed_for, xml_get(node, "st_relayed_for"));
+    take_text(&grounds->passed_over, xml_get(node, "st_passed_over"));
     if (grounds->asked == 0) {
         (void)xml_get_int(node, "st_asked", &grounds->asked);
     }
@@ -27,6 +28,7 @@ void fence_grounds_to_xml(xmlNode *node, const fence_grounds_t *grounds)
 {
     xml_set(node, "st_why", grounds->why);
     xml_set(node, "st_relayed_for", grounds->relayed_for);
+    xml_set(node, "st_passed_over", grounds->passed_over);
     if (grounds->asked > 0) {
         xml_set_int(node, "st_asked", grounds->asked);
     }
@@ -37,6 +39,7 @@ void fence_grounds_clear(fence_grounds_t *grounds)
 {
     g_free(grounds->why);
     g_free(grounds->relayed_for);
+    g_free(grounds->passed_over);
     *grounds = (fence_grounds_t){0};
 }
 
@@ -44,6 +47,7 @@ void fence_grounds_complete(fence_grounds_t *grounds, const fence_grounds_t *mor
 {
     take_text(&grounds->why, more->why);
     take_text(&grounds->relayed_for, more->relayed_for);
+    take_text(&grounds->passed_over, more->passed_over);
     grounds->asked = grounds->asked != 0 ? grounds->asked : more->asked;
     grounds->by_watchdog = grounds->by_watchdog || more->by_watchdog;
 }

@@ -56,6 +56,7 @@ int fence_result_legacy(const fence_result_t *result);      /* 0 or negative err
 typedef struct {
     char *why;                    /* the scheduler's reason, or NULL */
     char *relayed_for;            /* the client on the target whose request was passed on, or NULL */
+    char *passed_over;            /* the devices whose levels were given up: "kdump timed out", or NULL */
     long long asked;              /* epoch seconds; 0 = unknown */
     bool by_watchdog;             /* the success is the end of a wait for the target's watchdog */
 } fence_grounds_t;

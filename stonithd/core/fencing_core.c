@@ -48,6 +48,7 @@ static void finish_merged(fencing_op_t *op, const fence_message_t *broadcast)
         replace_text(&other->delegate, op->delegate);
         fence_result_copy(&other->result, &op->result);
         other->grounds.by_watchdog = op->grounds.by_watchdog;
+        replace_text(&other->grounds.passed_over, op->grounds.passed_over);
         record_end(other, true);
         report_end(other, broadcast);
     }
@@ -197,6 +198,21 @@ bool op_next_level(fencing_op_t *op)
         op->phase = PHASE_OFF;
         replace_text(&op->action, "off");
     }
+    return true;
+}
+
+/* The current device has failed with op->result. The history keeps that if another level follows. */
+static bool pass_over_level(fencing_op_t *op)
+{
+    const char *before = op->grounds.passed_over;
+    g_autofree char *text = g_strdup_printf("%s%s%s %s", text_or(before, ""), before != NULL ? " and " : "",
+                                            text_or(op_device(op), "a device"),
+                                            op->result.op_status == EXEC_TIMEOUT ? "timed out" : "failed");
+
+    if (!op_next_level(op)) {
+        return false;
+    }
+    replace_text(&op->grounds.passed_over, text);
     return true;
 }
 
@@ -680,7 +696,7 @@ void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
             log_warn("Ignoring %s 'on' failure (%s) targeting %s after successful 'off'",
                      text_or(device, "device"), exec_status_str(op->result.op_status), op->target);
             next_device(op);
-        } else if (op_next_level(op)) {
+        } else if (pass_over_level(op)) {
             try_again(op);
         } else {
             end_with_reply(op, reply);
@@ -720,7 +736,7 @@ static void give_up_silent_peer(fencing_op_t *op)
                      "Peer did not return fence result within timeout");
     if (op->phase == PHASE_ON) {
         op_continue(op, NULL);
-    } else if (level_has_failed && !op_next_level(op)) {
+    } else if (level_has_failed && !pass_over_level(op)) {
         op_broadcast_result(op, false);
     } else {
         try_again(op);

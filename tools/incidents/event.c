@@ -151,6 +151,7 @@ static void read_fencing(struct reading *r, struct event *event)
         .client = text(r, "client"),
         .origin = text(r, "origin"),
         .why = text(r, "why"),
+        .passed_over = text(r, "passed-over"),
         .asked = number(r, "asked"),
         .unfencing = has_value(r, "action", "on"),
         .failed = flag(r, "failed"),

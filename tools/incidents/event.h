@@ -68,7 +68,7 @@ struct loss_event {
 };
 
 struct fencing_event {
-    const char *action, *by, *exit_reason;
+    const char *action, *by, *exit_reason, *passed_over;
     const char *client, *origin; /* NULL: the controller has asked */
     const char *why;             /* the controller's reason */
     long long asked;

@@ -222,6 +222,7 @@ static void measure_open(const incident_list_t *list, struct outage *outage)
     const struct spell *spell = last_spell(outage);
     long long certain = outage->since = spell_begin(spell);
 
+    outage->from = spell->down->node; /* where it ran last */
     for (unsigned i = 0; i < e->losses->len; i++) {
         const struct loss *loss = e->losses->pdata[i];
         bool may_have_instance = outage->of_instances && !outage->promoted && loss->at <= spell->down->at;

@@ -2,6 +2,7 @@
 #include "config.h"
 #include "tools/incidents/node_facts.h"
 
+#include "pacemaker/common/printable.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 
@@ -56,13 +57,7 @@ static void append_text(GString *line, const char *name, const char *text)
     if (text == NULL || *text == '\0') {
         return;
     }
-    g_autofree char *valid = g_utf8_make_valid(text, (gssize)strnlen(text, TEXT_MAX));
-
-    for (char *c = valid; *c != '\0'; c++) {
-        if (g_ascii_iscntrl(*c)) {
-            *c = ' ';
-        }
-    }
+    g_autofree char *cut = g_strndup(text, TEXT_MAX), *valid = printable_line(cut, TEXT_MAX);
     g_autofree char *escaped = g_markup_escape_text(valid, -1);
 
     g_string_append_printf(line, " %s=\"%s\"", name, escaped);

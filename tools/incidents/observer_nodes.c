@@ -192,6 +192,7 @@ static void tell_fencing(observer_t *o, const stonith_history_t *f)
     } else if (!same_text(f->action, "on")) {
         event_set_text(event, "why", text_or(f->grounds.why, n->why_fenced));
     }
+    event_set_text(event, "passed-over", f->grounds.passed_over);
     set_if_positive(event, "asked", f->grounds.asked);
     xml_set(event, "own", is_own_end ? "true" : NULL);
     xml_set(event, "watchdog", f->grounds.by_watchdog ? "true" : NULL);

@@ -19,10 +19,14 @@ const char *length_text(long long seconds, char out[48])
     return out;
 }
 
-/* The record has whole seconds. */
-static const char *recovery_text(long long seconds, char out[48])
+/* Of seconds that end with the outage's last spell. The record has whole seconds. To g_free(). */
+static char *recovery_text(const struct outage *outage, long long seconds)
 {
-    return seconds > 0 ? length_text(seconds, out) : "1 s or less";
+    const struct loss *loss = last_spell(outage)->loss;
+    char room[48];
+
+    return g_strconcat(loss != NULL && loss->asked > 0 ? "up to " : "",
+                       seconds > 0 ? length_text(seconds, room) : "1 s or less", NULL);
 }
 
 /* ---- the line of a service; each text is to g_free() ---- */
@@ -84,13 +88,12 @@ static char *service_text(const struct outage *outage, const char *length)
 static char *recovered_text(const struct outage *outage, const char *well)
 {
     const struct spell *spell = last_spell(outage);
-    char room[48];
-
     /* the cluster has stopped it, so that is all of the outage */
-    if ((!outage->entry->incident || outage_was_to_last(outage)) && !spell->down->service.found &&
-        outage->recovery != UNTIMED) {
-        g_autofree char *length = g_strconcat(" for ", recovery_text(outage->seconds, room), NULL);
+    bool is_whole = (!outage->entry->incident || outage_was_to_last(outage)) && !spell->down->service.found;
+    g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery);
+    g_autofree char *length = g_strconcat(" for ", took, NULL);
 
+    if (is_whole && outage->recovery != UNTIMED) {
         return service_text(outage, length);
     }
     g_autofree char *text = service_text(outage, ",");
@@ -103,7 +106,7 @@ static char *recovered_text(const struct outage *outage, const char *well)
                                spell->unseen ? "it go down" : "all of it");
     }
     return g_strdup_printf("%s (%sthe %srecovery took %s)", text, before, outage->times > 1 ? "last " : "",
-                           recovery_text(outage->recovery, room));
+                           took);
 }
 
 static void add_words(xmlNode *service, const incident_list_t *list, const struct summary *s,
@@ -174,20 +177,11 @@ static char *general_outcome(const struct summary *s)
     return s->partial ? NULL : g_strdup("no service went down");
 }
 
-/* The cluster has then noticed only with the result that the service had gone, at some time before. */
-static bool began_with_slow_fencing(const struct outage *outage)
-{
-    const struct loss *loss = last_spell(outage)->loss;
-
-    return loss != NULL && loss->fencing != NULL && loss->fencing->at <= loss->at + 1 &&
-           is_slow_fencing(loss->fencing->fencing.asked, loss->fencing->at);
-}
-
 /* The outages of one state. */
 struct outcome {
     bool lacks_only_role, is_timed, may_have_run, was_to_last;
     bool repeats; /* then only those are named that went down again */
-    long long longest;
+    const struct outage *longest;
 };
 
 /* Those that are open come first, and those that were deleted last. */
@@ -216,7 +210,7 @@ static struct outcome outcome_of(const struct summary *s, GPtrArray *names)
         if (o.repeats && outage->times == 1) {
             continue;
         }
-        o.longest = MAX(o.longest, outage->recovery);
+        o.longest = o.longest == NULL || outage->recovery > o.longest->recovery ? outage : o.longest;
         if (!g_ptr_array_find_with_equal_func(names, outage->resource, g_str_equal, NULL)) {
             g_ptr_array_add(names, (gpointer)outage->resource);
         }
@@ -232,7 +226,6 @@ static char *named_outcome(const struct summary *s)
     g_autofree char *who =
         names->len > 3 ? g_strconcat(names->pdata[0], " and other services", NULL) : names_text(names);
     const char *are = names->len > 1 ? "are" : "is", *were = names->len > 1 ? "were" : "was";
-    char room[48];
 
     if (o.was_to_last) {
         return g_strdup_printf("the stop of %s had been planned", who);
@@ -258,9 +251,10 @@ static char *named_outcome(const struct summary *s)
         return g_strdup_printf("%s %s %s for an unknown time", who, were,
                                o.lacks_only_role ? "not promoted" : "down");
     }
-    return g_strdup_printf("the recovery of %s%s took %s%s", o.lacks_only_role ? "the promoted role of " : "",
-                           who, recovery_text(o.longest, room),
-                           began_with_slow_fencing(first) ? " from the end of the fencing" : "");
+    g_autofree char *took = recovery_text(o.longest, o.longest->recovery);
+
+    return g_strdup_printf("the recovery of %s%s took %s", o.lacks_only_role ? "the promoted role of " : "",
+                           who, took);
 }
 
 void report_add_heading(xmlNode *entry, const struct summary *s)

@@ -326,13 +326,15 @@ static enum worth worth_of(const xmlNode *trouble, const char *node)
     return same_text(kind, "lost") || same_text(kind, "offline") ? WORTH_LOSS : WORTH_CAUSE;
 }
 
-/* The last line that a failed agent has printed, unless the text has it; or NULL. */
+/* The last two lines that a failed agent has printed, since the last is often only its verdict; or NULL. */
 static const char *last_output(const xmlNode *trouble)
 {
-    const char *output = xml_get(trouble, "output"), *line = strrchr(text_or(output, ""), '\n');
+    const char *lines = xml_get(trouble, "output");
 
-    line = line != NULL ? line + 1 : output;
-    return line != NULL && strstr(brief_of(trouble), line) == NULL ? line : NULL;
+    while (lines != NULL && strchr(lines, '\n') != strrchr(lines, '\n')) {
+        lines = strchr(lines, '\n') + 1;
+    }
+    return lines != NULL && strstr(brief_of(trouble), lines) == NULL ? lines : NULL;
 }
 
 /* The troubles that say most, as far as they fit; *room is what they leave. */
@@ -342,7 +344,8 @@ static GArray *best_lines(const xmlNode *entry, const char *node, int *room)
 
     for (int worth = WORTH_FENCING; worth >= WORTH_NONE; worth--) {
         xml_foreach(trouble, entry, "trouble") {
-            int needed = 1 + (last_output(trouble) != NULL);
+            const char *output = last_output(trouble);
+            int needed = output == NULL ? 1 : 2 + (strchr(output, '\n') != NULL);
 
             if ((int)worth_of(trouble, node) == worth && needed <= *room) {
                 struct line line = line_of(trouble);

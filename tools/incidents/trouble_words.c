@@ -65,7 +65,8 @@ static struct wording say_fencing(const struct trouble *t, const char *times)
     } else if (!f->failed && f->by != NULL) {
         g_string_append_printf(text, " by %s", f->by);
     }
-    g_string_append(text, times);
+    g_string_append_printf(text, "%s%s%s", times, f->passed_over != NULL ? ", after " : "",
+                           text_or(f->passed_over, ""));
     if (f->exit_reason != NULL) {
         g_string_append_printf(text, ": %s", f->exit_reason);
     }

@@ -155,7 +155,8 @@ class Answers:
 
     def too_few_votes(self):
         self.restart(lambda text: text.replace(TWO_NODE, ""))
-        self.type_remedy(self.says("web", "has 1 of 2 votes and needs 2"))
+        self.type_remedy(self.says("web", "has 1 of 2 votes and needs 2",
+                                   "were shut down, on each of them: systemctl start"))
 
     def other_key(self):
         self.two.write("/etc/corosync/authkey", os.urandom(256), 0o400)

@@ -430,9 +430,17 @@ def headings():
     equal("what leads to a fencing is the failed stop, not the monitor before it",
           heading(failed % (995, "www"), failed.replace("monitor", "stop") % (996, "www"), fencing % 1001),
           "Incident: a was fenced after stop of www on a failed; no service went down")
-    equal("a recovery says so if it counts only from the end of a slow fencing",
-          heading('<fencing at="1000" asked="980" node="a" action="off"/>', *lost, up),
-          "Incident: a was fenced; the recovery of db took 2 s from the end of the fencing")
+    slow = '<fencing at="1000" asked="980" node="a" action="off" passed-over="kdump timed out"/>'
+    lines = told("incident", record=recorded(slow, *lost, up))
+    equal("a recovery that a slow fencing has caused counts from the request, in the heading and in its line",
+          [heading(slow, *lost, up), lines[-1]],
+          ["Incident: a was fenced; the recovery of db took up to 22 s",
+           "db was down, and moved from a to b (the recovery took up to 22 s)"])
+    equal("a fencing names the level that was given up", [line for line in lines if "kdump" in line],
+          ["a was fenced (off) between 00:16:20Z and 00:16:40Z, after kdump timed out"])
+    equal("a service that is moved and then stopped was stopped on its new node",
+          told("activity/service", RUNS, state(3, ran("db", "stop", 1), ran("db", "start", 2)),
+               state(9, ran("db", "stop", 1), ran("db", "stop", 7))), ["db was stopped on b"])
     equal("a service that was to stop has no recovery",
           heading('<failed at="1000" node="a" resource="db" task="stop"/>', down % "", fencing % 1001, up,
                   '<reason at="1000" node="a" resource="db" plan="stop" planned="true" text="t"/>'),

@@ -53,6 +53,7 @@ static void test_levels(void **state)
            "ask node2 to off node3 using c within 5\n");
     done("node2", "c", 0, EXEC_DONE);
     expect("broadcast off of node3: rc=0 status=0\n");
+    assert_string_equal(sent("st_passed_over"), "b failed");
 }
 
 static void test_reason_outlives_a_level_without_devices(void **state)
