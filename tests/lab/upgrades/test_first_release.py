@@ -23,6 +23,7 @@ TOOLS = ("cibadmin -Q -o configuration", "crm_mon -1", "crm_mon -1 --output-as=x
          "attrd_updater -n first -U 7", "attrd_updater -n first -Q", "crmadmin -D", "stonith_admin -L",
          "corosync-cfgtool -s", "corosync-cmapctl -s first u32 7", "corosync-quorumtool -l")
 VARY = re.compile("[Ll]ast updated|<last_update|<pacemaker-result")
+CLOCK = re.compile(' last_updated="[^"]*"')
 
 
 class FirstRelease(Migration):
@@ -87,7 +88,7 @@ class FirstRelease(Migration):
     def both(self, host, command):
         """The output of a program of the first release, and of the present one."""
         old = "%s/usr/bin:%s/usr/sbin:$PATH" % (FOLDER, FOLDER)
-        return [[line for line in as_2_1_5(host.sh(script, check=False).stdout).splitlines()
+        return [[CLOCK.sub("", line) for line in as_2_1_5(host.sh(script, check=False).stdout).splitlines()
                  if not VARY.search(line)]
                 for script in ("PATH=%s LD_LIBRARY_PATH=$(echo %s/usr/lib/*-linux-gnu) %s; echo status $?"
                                % (old, FOLDER, command), command + "; echo status $?")]

@@ -110,7 +110,26 @@ def trees(work):
     equal("an archive keeps its own inside another repository", commit_of(copy), second)
 
 
+def order():
+    """Only dpkg and rpm compare releases: the product compares feature sets. NEWS has the newest first."""
+    with open(SOURCE + "/NEWS", encoding="utf8") as f:
+        releases = re.findall(r"(?m)^Release ([\d.]+)", f.read())
+    numbers = [tuple(map(int, release.split("."))) for release in releases]
+    equal("releases are in the order of their numbers", numbers, sorted(set(numbers), reverse=True))
+    if not shutil.which("dpkg", path=ENV["PATH"]):
+        tap.skip("the order of the packages", "needs dpkg")
+        return
+    function = find(SOURCE + "/package", r"(?ms)^(package_version\(\) {.*?^})")
+    present = out("bash", "-c", function + "; package_version", top=SOURCE).strip()
+    with open(SOURCE + "/debian/changelog", encoding="utf8") as f:
+        earlier = re.findall(r"(?m)^quorate \((.*?)\)", f.read())[1:]
+    equal("the package upgrades that of each earlier release, whenever and wherever that was built",
+          {version: out("dpkg", "--compare-versions", present, "gt", version + "+29990101000000+deb13")
+           for version in earlier}, dict.fromkeys(["0.9.0", *earlier], ""))
+
+
 def main():
+    order()
     texts()
     formats()
     if shutil.which("git", path=ENV["PATH"]):
