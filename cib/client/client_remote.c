@@ -87,9 +87,14 @@ static int read_target(struct target *t)
 static int wait_for(int fd, short events, gint64 limit)
 {
     struct pollfd p = {.fd = fd, .events = events};
-    gint64 left = (limit - g_get_monotonic_time()) / 1000;
+    int ready;
 
-    return left > 0 && poll(&p, 1, (int)MIN(left, G_MAXINT)) > 0 ? 0 : -ETIME;
+    do {
+        gint64 left = (limit - g_get_monotonic_time()) / 1000;
+
+        ready = left > 0 ? poll(&p, 1, (int)MIN(left, G_MAXINT)) : 0;
+    } while (ready < 0 && errno == EINTR);
+    return ready > 0 ? 0 : -ETIME;
 }
 
 static gint64 limit_in(unsigned ms)

@@ -297,7 +297,11 @@ static void resource_add_if_complete(const char *key)
 {
     char prefix[ICMAP_KEY_MAX + 1];
 
-    if (!resource_prefix(prefix, key) || resource_known(prefix) || resource_count >= RESOURCES_MAX) {
+    if (!resource_prefix(prefix, key) || resource_known(prefix)) {
+        return;
+    }
+    if (resource_count >= RESOURCES_MAX) {
+        log_msg(SUBSYS_WD, LOG_WARNING, "Not watching %s: the limit is %d resources", prefix, RESOURCES_MAX);
         return;
     }
     struct resource *resource = calloc(1, sizeof(*resource));

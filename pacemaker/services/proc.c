@@ -161,6 +161,9 @@ static void capture_close(capture_t *c)
 static char *capture_take(capture_t *c)
 {
     capture_trim(c);
+    if (c->cut) {
+        log_warn("Keeping only the beginning and end of an output of more than %zu bytes", 2 * c->half);
+    }
     size_t length = c->head->len + c->tail->len;
     char *text = g_malloc(length + 1);
 

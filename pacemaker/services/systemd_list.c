@@ -123,9 +123,14 @@ char **systemd_list_units(void)
     GPtrArray *names = g_ptr_array_new();
     const char *file, *state;
     bool open = false;
-    sd_bus_message *reply =
-        systemd_bus() != NULL
-            ? answer_of(systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "ListUnitFiles"), &open) : NULL;
+    sd_bus_message *call =
+        systemd_bus() != NULL ? systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "ListUnitFiles") : NULL;
+
+    /* A bus that this very command has started then holds the call until systemd has connected. */
+    if (call != NULL && sd_booted() > 0) {
+        (void)sd_bus_message_set_auto_start(call, 1);
+    }
+    sd_bus_message *reply = answer_of(call, &open);
 
     if (reply != NULL && sd_bus_message_enter_container(reply, 'a', "(ss)") >= 0) {
         while (names->len < UNITS_MAX && sd_bus_message_read(reply, "(ss)", &file, &state) > 0) {

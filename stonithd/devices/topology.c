@@ -113,14 +113,14 @@ static topology_entry_t *new_entry(topology_t *topology, const xmlNode *level, e
 
 static void add_devices(topology_entry_t *entry, unsigned index, const char *devices)
 {
-    char **ids = g_strsplit(devices, ",", (gint)TOPOLOGY_DEVICES_MAX);
+    char **ids = g_strsplit(devices, ",", -1);
 
     if (entry->levels[index] == NULL) {
         entry->levels[index] = g_ptr_array_new_with_free_func(g_free);
     } else {
         log_info("Adding to the existing level %u of %s", index, entry->key);
     }
-    for (char **id = ids; *id != NULL && entry->levels[index]->len < TOPOLOGY_DEVICES_MAX; id++) {
+    for (char **id = ids; *id != NULL; id++) {
         if ((*id)[0] != '\0') {
             g_ptr_array_add(entry->levels[index], g_strdup(*id));
         }

@@ -69,7 +69,7 @@ void nvsets_unpack(const xmlNode *parent, const char *tag, struct rule_context *
         xmlNode *block = rule_dereference(child, ctx);
         const char *id = block != NULL ? xml_id(block) : NULL;
 
-        if (block == NULL || n >= NVSET_MAX_BLOCKS) {
+        if (block == NULL) {
             continue;
         }
         if (n == cap) {

@@ -8,8 +8,6 @@
 
 #include "pacemaker/common/config/rules.h"
 
-#define NVSET_MAX_BLOCKS 4096   /* blocks read below one element */
-
 /* Where values go. set() is called for each pair in order of decreasing precedence, so it keeps an entry
  * that exists. value NULL asks to remove that entry ("#default"). */
 struct nvset_sink {

@@ -8,6 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/log.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
@@ -519,7 +520,12 @@ static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, unsigned dep
     bool any;
 
     rule = rule_dereference(rule, ctx);
-    if (rule == NULL || depth > RULE_MAX_DEPTH || !rule_operator_valid(rule, ctx)) {
+    if (rule != NULL && depth > RULE_MAX_DEPTH) {
+        log_warn("Rule %s does not apply: it is inside more than %d other rules, or inside itself",
+                 text_or(xml_id(rule), "without an id"), RULE_MAX_DEPTH);
+        return false;
+    }
+    if (rule == NULL || !rule_operator_valid(rule, ctx)) {
         return false;
     }
     op = xml_get(rule, "boolean-op");

@@ -2,6 +2,7 @@
 #include "config.h"
 #include "pacemaker/common/daemon/accounts.h"
 
+#include <glib.h>
 #include <grp.h>
 #include <pwd.h>
 #include <security/pam_appl.h>
@@ -10,20 +11,27 @@
 #include <string.h>
 #include <syslog.h>
 
-#define GROUPS_MAX 1024
-
 bool account_is_member(const char *user)
 {
     const struct passwd *entry = getpwnam(user);
-    const struct group *group;
-    gid_t groups[GROUPS_MAX];
-    int n = GROUPS_MAX;
 
-    if (entry == NULL || getgrouplist(user, entry->pw_gid, groups, &n) < 0) {
+    if (entry == NULL) {
         return false;
     }
-    group = getgrnam(DAEMON_GROUP);
-    for (int i = 0; group != NULL && i < n; i++) {
+    gid_t primary = entry->pw_gid;
+    g_autofree gid_t *groups = NULL;
+    int room, found, n = 64;
+
+    do { /* a call that lacks room says how much it needs */
+        room = n;
+        g_free(groups);
+        groups = g_new(gid_t, room);
+        found = getgrouplist(user, primary, groups, &n);
+    } while (found < 0 && n > room);
+
+    const struct group *group = getgrnam(DAEMON_GROUP);
+
+    for (int i = 0; group != NULL && i < found; i++) {
         if (groups[i] == group->gr_gid) {
             return true;
         }

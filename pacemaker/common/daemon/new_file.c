@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/limits.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -165,11 +166,12 @@ static new_file_t write_copy(const char *path, const struct stat *info, const vo
 }
 
 /* pcs reads the result through the file it has kept open: such a file must not be replaced.
- * The kernel gives a lease for writing only while nobody else has the file open. */
+ * The kernel gives a lease for writing only while nobody else has the file open. It signals the holder
+ * when somebody opens the file: SIGIO would end the process, while SIGURG is ignored by default. */
 static bool opened_elsewhere(const char *path)
 {
     int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-    bool sole = fd >= 0 && fcntl(fd, F_SETLEASE, F_WRLCK) == 0;
+    bool sole = fd >= 0 && fcntl(fd, F_SETSIG, SIGURG) == 0 && fcntl(fd, F_SETLEASE, F_WRLCK) == 0;
 
     if (fd >= 0) {
         close(fd);

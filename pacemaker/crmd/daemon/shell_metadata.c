@@ -88,6 +88,9 @@ static gboolean on_output(gint fd, GIOCondition condition, gpointer data)
         g_string_append_len(agent->text, buffer, n);
         return G_SOURCE_CONTINUE;
     }
+    if (n != 0) {
+        log_warn("Reading agent metadata failed (%s)", n > 0 ? "it is too long" : strerror(errno));
+    }
     agent->failed = agent->failed || n != 0;
     agent->eof = true;
     close(fd);

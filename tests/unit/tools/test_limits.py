@@ -120,7 +120,6 @@ LIMITS = {
     "instances of a clone": (clone, INVALID, "c: clone-max is"),
     "replicas of a bundle": (bundle, INVALID, "supported"),
     "pairs of resources": (pairs, INVALID, "Ignoring what o says"),
-    "sets of attributes": (attribute_sets, 0, "not found"),
     "tag references": (tag_references, INVALID, "Ignoring the tags of constraint l"),
     "dependents in a chain": (chain, 0, "Colocations are followed only"),
     "steps along all colocations": (steps, 0, "Colocations are followed only"),
@@ -139,6 +138,7 @@ def main():
                    (status, said[:600]))
         status, said = attempt(limit + 1)
         tap.report(f"more {what}", status == refusal and message in said, (status, said[:600]))
+    tap.equal("sets of attributes have no limit", attribute_sets(5000), (0, "x\n"))
     placed = re.findall(r"Started (n\d+)", run("crm_simulate -S -x {}", kept_apart(32))[1])
     tap.equal("32 resources that are kept apart get a node each", sorted(placed), sorted(names(32, "n")))
     return tap.finish()

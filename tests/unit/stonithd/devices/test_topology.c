@@ -171,10 +171,10 @@ static void levels_and_targets_have_limits(void **state)
     XML_AUTO xmlNode *level = xml_parse("<fencing-level id='l' index='1' target='0' devices='a'/>", NULL);
     fence_result_t result = {0};
 
-    for (unsigned i = 0; i <= TOPOLOGY_DEVICES_MAX; i++) {
+    for (unsigned i = 0; i < 2000; i++) {
         topology_add(*state, level, &result, NULL);
     }
-    assert_int_equal(topology_uses(topology_find(*state, "0"), "a"), TOPOLOGY_DEVICES_MAX);
+    assert_int_equal(topology_uses(topology_find(*state, "0"), "a"), 2000); /* a level needs all of them */
     for (unsigned i = 1; i < TOPOLOGY_TARGETS_MAX; i++) {
         xml_set_int(level, "target", i);
         topology_add(*state, level, &result, NULL);
