@@ -165,7 +165,7 @@ void list_finish_losses(incident_list_t *list)
             const struct event *f = loss->fencing = fencing_before(list, e, loss, previous);
             bool is_slow = f != NULL && f->at <= loss->at + 1 && is_slow_fencing(f->fencing.asked, f->at);
 
-            loss->asked = is_slow ? f->fencing.asked : 0;
+            loss->since = is_slow ? MAX(f->fencing.asked, loss->joined != NULL ? loss->joined->at : 0) : 0;
             if (loss->fencing != NULL || was_under_way(list, e, loss)) {
                 count_as_offline(e, loss, previous);
             } else if (may_be_fenced(list, e, loss)) {

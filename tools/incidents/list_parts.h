@@ -12,7 +12,7 @@
 struct loss {
     const struct event *event;
     long long at;
-    long long asked;                    /* for a slow fencing that took the node at some time since; or 0 */
+    long long since;                    /* a slow fencing took the node at some time since then; or 0 */
     bool has_note;                      /* `at` is from the DC's note */
     const struct event *joined;         /* the latest join of the node before, or NULL */
     const struct event *fencing;        /* the one that came first, so that the node was not lost; or NULL */
@@ -32,7 +32,7 @@ struct spell {
 
 static inline long long spell_begin(const struct spell *spell)
 {
-    return spell->loss != NULL ? earliest(spell->loss->asked, spell->loss->at) : spell->down->at;
+    return spell->loss != NULL ? earliest(spell->loss->since, spell->loss->at) : spell->down->at;
 }
 
 /* The time without a service, or without its promoted instance, within one entry. */

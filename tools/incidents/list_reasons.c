@@ -277,7 +277,7 @@ static void add_losses(struct summary *s, GHashTable *resources)
 
                 line = add_to_line(s, line, FROM_LOSS, down);
                 line->loss = loss;
-                line->at = earliest(loss->asked, loss->trouble->at);
+                line->at = earliest(loss->since, loss->trouble->at);
                 g_hash_table_insert(lines, loss->trouble, line);
             }
         }

@@ -25,7 +25,7 @@ static char *recovery_text(const struct outage *outage, long long seconds)
     const struct loss *loss = last_spell(outage)->loss;
     char room[48];
 
-    return g_strconcat(loss != NULL && loss->asked > 0 ? "up to " : "",
+    return g_strconcat(loss != NULL && loss->since > 0 ? "up to " : "",
                        seconds > 0 ? length_text(seconds, room) : "1 s or less", NULL);
 }
 

@@ -308,7 +308,7 @@ def overlapping_faults():
               ["a was lost", "a joined the cluster",
                "a was fenced (off) between 00:16:40Z and 00:17:40Z",
                "a had returned, but its fencing was carried out all the same",
-               recovered("moved from a to b", "2 s")])
+               recovered("moved from a to b", "up to 52 s")])
 
     at_once = recorded(back[0], '<joined at="1000" node="a"/>', *gone, *fencing)
     equal("a node can be back within the second of the request",
