@@ -339,11 +339,12 @@ static void check_sbd_disk(struct adviser *a)
     }
     bool has_device = sbd_form_of(a->cib, a->s->now) == SBD_WITH_DISK;
 
-    advise(a, "watchdog-with-disk", "stonith-watchdog-timeout",
-           has_device ? set_option(a, "fencing-watchdog-timeout", "0") : NULL,
-           "stonith-watchdog-timeout is set, but sbd has a disk, and so does not reset a node that is only cut "
-           "off. If the fence devices fail, that node counts as fenced while its services run. %s.",
-           has_device ? "Set the timeout to 0" : "Add a fence_sbd device, and then set the timeout to 0");
+    advise(
+        a, "watchdog-with-disk", "stonith-watchdog-timeout",
+        has_device ? set_option(a, "fencing-watchdog-timeout", "0") : NULL,
+        "stonith-watchdog-timeout is set, but sbd has a disk, and so does not reset a node that is only cut "
+        "off. If the fence devices fail, that node counts as fenced while its services run. %s.",
+        has_device ? "Set the timeout to 0" : "Add a fence_sbd device, and then set the timeout to 0");
 }
 
 static void check_two_with_sbd(struct adviser *a)

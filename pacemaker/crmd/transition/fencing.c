@@ -588,8 +588,9 @@ static bool has_connected_since(struct crmd *c, const struct crmd_fence_event *e
 }
 
 /* A controller that has its old process ID after a reboot, and arrives with a merge of rings, looks like one
- * that was only cut off. But a wait for the watchdog succeeds for a node that is back only after its reset. */
-static void note_reset(struct crmd *c, const struct crmd_fence_event *event, const struct fence_request *request)
+ * that was only cut off. But the wait for a watchdog succeeds for a node that is back only after a reset. */
+static void note_reset(struct crmd *c, const struct crmd_fence_event *event,
+                       const struct fence_request *request)
 {
     peer_t *peer = peers_find(c->peers, 0, event->target);
     bool is_back = event->target_joined && peer != NULL && peer_active(peer);

@@ -71,7 +71,7 @@ static void test_disks(void **state)
         const char *devices, *options;
         bool has_disk;
     } cases[] = {
-        {"", "", false},           {" ;", "-R -v", false},      {"", "-n node-d", false},
+        {"", "", false},           {" ;", "-R -v", false},       {"", "-n node-d", false},
         {"/dev/a", "", true},      {";/dev/a;/dev/b", "", true}, {"", "-d /dev/a", true},
         {"", "-W -d/dev/a", true}, {"", "-Wd /dev/a", true},
     };

@@ -307,8 +307,8 @@ def fencing():
     disk = monitored("disk", "stonith:fence_sbd", {"pcmk_delay_max": "9s"})
     sound("sbd with a disk", cluster(WEB, devices=disk, options=sbd), None)
     waits = {**sbd, "stonith-watchdog-timeout": "10s"}
-    mistake("watchdog-with-disk:stonith-watchdog-timeout", cluster(WEB, nodes=THREE, devices=disk, options=waits),
-            "Set the timeout to 0")
+    mistake("watchdog-with-disk:stonith-watchdog-timeout",
+            cluster(WEB, nodes=THREE, devices=disk, options=waits), "Set the timeout to 0")
     sound("a watchdog timeout without a disk", cluster(WEB, nodes=THREE, options=waits))
 
 
