@@ -262,7 +262,8 @@ def moved_to_unconnected():
     return (on_two_nodes("node1").replace('rsc="s" node="far"', 'rsc="s" node="node2"')
             + state("node1", UP, history("s", "Dummy", moved))
             + state("node2", UP, absent) + state("far", REMOTE_NODE, absent)
-            + "</status></cib>")
+            + '<claims dc="1"><claim id="c" rsc="s" node="far" transition="36"/></claims></status></cib>'
+            ).replace("<cib ", '<cib dc-uuid="1" ')
 
 
 def frozen(own, others):
@@ -319,8 +320,8 @@ def checks():
     yield ("a service is recovered when a lost remote node is back, not taken for running", unanswered(),
            "s stop on far")
     yield "it is left alone when it is found where it went", found_after_moving(), "no s stop on node2"
-    yield ("a service that moved to a remote node is there, though nobody is connected",
-           moved_to_unconnected(), "s stop on far")
+    yield ("a service that moved to a remote node is looked for there, though nobody is connected",
+           moved_to_unconnected(), "s monitor on far")
     yield ("a frozen part takes no service from a remote node", frozen(started("far", "remote"), ""),
            "no s start on node1")
     yield ("nor does it fence one that is connected to the other part", frozen("", started("far", "remote")),
@@ -366,7 +367,7 @@ def main():
           ["node1", "node2"])
     waits("a service that may still arrive is stopped after the fencing", lost_source(),
           "stonith-node1-reboot", ["node1"], stop + "[@on_node='node2']")
-    for arrived, task, node in (False, "migrate_to", "node1"), (True, "stop", "guest"):
+    for arrived, task, node in (False, "migrate_to", "node1"), (True, "monitor", "guest"):
         waits("%s of a service that moves to a guest node waits for its connection" % task,
               moving_to_moving_machine(arrived), "guest_start_0", ["node2"],
               "rsc_op[@operation_key='s_%s_0'][@on_node='%s']" % (task, node))

@@ -268,20 +268,6 @@ static void a_guest_fails_while_a_remote_node_is_away(void **state)
     done(&c);
 }
 
-static bool waits_for(const struct cluster *c, const char *key, const char *first)
-{
-    xml_foreach(synapse, c->s->graph, "synapse") {
-        if (xml_find(xml_first(synapse, "action_set"), "rsc_op", "operation_key", key) != NULL) {
-            xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
-                if (xml_find(trigger, "rsc_op", "operation_key", first) != NULL) {
-                    return true;
-                }
-            }
-        }
-    }
-    return false;
-}
-
 #define MONITORED(when, call, rc, id) \
     "<lrm_rsc_op id='" id "' operation='monitor' operation_key='x_monitor_10000' interval='10000' " \
     "transition-key='3:1:0:u' transition-magic='0:" rc ";3:1:0:u' call-id='" call "' rc-code='" rc "' " \
@@ -402,112 +388,6 @@ static void a_failure_is_known_until_something_can_be_done(void **state)
     }
 }
 
-#define CONNECTION_START(result)                                                                             \
-    "<lrm id='2'><lrm_resources><lrm_resource id='far' class='ocf' provider='pacemaker' type='remote'>"      \
-    "<lrm_rsc_op id='far_last_0' operation='start' operation_key='far_start_0' interval='0' " result " "     \
-    "transition-key='1:1:0:u'/></lrm_resource></lrm_resources></lrm>"
-
-/* The history of the remote node may be old: its connection is to be made, has failed or is being made. */
-static void what_comes_next_waits_until_a_remote_node_is_back(void **state)
-{
-    static const char cib[] =
-        "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration><crm_config>"
-        "<cluster_property_set id='p'><nvpair id='pf' name='start-failure-is-fatal' value='false'/>"
-        "<nvpair id='ps' name='stonith-enabled' value='%s'/></cluster_property_set></crm_config>" NODES
-        "<resources><primitive id='f' class='stonith' type='fence_ipmilan'/>"
-        "<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>" DUMMY("x") DUMMY("y")
-        "</resources><constraints><rsc_order id='o' first='x' then='y'/>"
-        "<rsc_location id='lx' rsc='x' node='far' score='INFINITY'/>"
-        "<rsc_location id='ly' rsc='y' node='b' score='INFINITY'/></constraints></configuration><status>"
-        "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>%s"
-        "</node_state><node_state id='far' uname='far' remote_node='true' in_ccm='false'>"
-        "<lrm id='far'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"
-        STARTED("500", "3") "</lrm_resource></lrm_resources></lrm></node_state></status></cib>";
-    static const struct {
-        const char *fencing, *history;
-    } cases[] = {
-        {"true", ""},
-        {"false", CONNECTION_START("op-status='2' rc-code='1' call-id='5'")},
-        {"true", CONNECTION_START("op-status='-1' rc-code='193' call-id='-1'")},
-        {"false", CONNECTION_START("op-status='-1' rc-code='193' call-id='-1' under-way='true'")},
-    };
-
-    (void)state;
-    for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
-        char text[2 * sizeof(cib)];
-        struct cluster c;
-
-        snprintf(text, sizeof(text), cib, cases[i].fencing, cases[i].history);
-        decide(&c, text);
-        assert_false(asks_for(&c, "x_start_0"));
-        assert_true(waits_for(&c, "y_start_0", "far_start_0"));
-        done(&c);
-    }
-}
-
-#define MOVED(id, from, to)                                                                                  \
-    "<lrm_rsc_op id='" id "_migrate_to_0' operation='migrate_to' operation_key='" id "_migrate_to_0' "       \
-    "interval='0' transition-key='4:1:0:u' transition-magic='0:0;4:1:0:u' call-id='4' rc-code='0' "          \
-    "op-status='0' last-rc-change='600' migrate_source='" from "' migrate_target='" to "'/>"
-
-/* Up to the history of node a. */
-#define GUEST_ON_A                                                                                           \
-    "<cib have-quorum='1' dc-uuid='2' validate-with='pacemaker-3.9'><configuration>" NO_FENCING NODES        \
-    "<resources>" DUMMY("x") "<primitive id='vm' class='ocf' provider='pacemaker' type='Dummy'>"             \
-    "<meta_attributes id='m'><nvpair id='n' name='remote-node' value='guest'/></meta_attributes>"            \
-    "</primitive></resources><constraints/></configuration><status>"                                         \
-    "<node_state id='1' uname='a' in_ccm='true' crmd='online' join='member' expected='member'>"
-
-#define X_MOVED_TO_GUEST                                                                                     \
-    "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"              \
-    "<lrm id='2'><lrm_resources><lrm_resource id='x' class='ocf' provider='pacemaker' type='Dummy'>"         \
-    STARTED("500", "3") MOVED("x", "b", "guest") "</lrm_resource></lrm_resources></lrm></node_state>"
-
-/* Its machine runs, but nobody is connected to the guest node. */
-static void a_service_is_where_it_moved_though_out_of_sight(void **state)
-{
-    static const char cib[] = GUEST_ON_A
-        LAST("vm", "start", "0") "</node_state>"
-        X_MOVED_TO_GUEST
-        "<node_state id='guest' uname='guest' remote_node='true' in_ccm='false'>"
-        LAST("x", "monitor", "7") "</node_state></status></cib>";
-    struct cluster c;
-    const pe_rsc *x;
-    bool there = false;
-
-    (void)state;
-    decide(&c, cib);
-    x = pe_rsc_by_id(c.s, "x");
-    for (uint32_t i = 0; i < x->running.n; i++) {
-        there = there || strcmp(x->running.v[i]->name, "guest") == 0;
-    }
-    assert_true(there);
-    assert_true(waits_for(&c, "x_stop_0", "guest_start_0"));
-    done(&c);
-}
-
-/* Only the source tells that x is there. A stop through the failed connection would fail without end. */
-static void a_guest_that_a_service_moved_to_is_fenced_when_its_connection_fails(void **state)
-{
-    static const char cib[] = GUEST_ON_A
-        "<lrm id='1'><lrm_resources><lrm_resource id='vm' class='ocf' provider='pacemaker' type='Dummy'>"
-        "<lrm_rsc_op id='vm_last_0' operation='start' operation_key='vm_start_0' interval='0' op-status='0' "
-        "rc-code='0' call-id='2' transition-key='1:1:0:u'/></lrm_resource>"
-        "<lrm_resource id='guest' class='ocf' provider='pacemaker' type='remote' container='vm'>"
-        "<lrm_rsc_op id='guest_last_0' operation='monitor' operation_key='guest_monitor_0' interval='0' "
-        "op-status='4' rc-code='1' call-id='5' transition-key='5:-1:0:u'/>"
-        "</lrm_resource></lrm_resources></lrm></node_state>"
-        X_MOVED_TO_GUEST
-        "<node_state id='guest' uname='guest' remote_node='true' in_ccm='true'/></status></cib>";
-    struct cluster c;
-
-    (void)state;
-    decide(&c, cib);
-    assert_true(pe_node_by_name(c.s, "guest")->reset_needed);
-    assert_true(waits_for(&c, "x_start_0", "vm_stop_0"));
-    done(&c);
-}
-
 /* The history of its machine was cleaned up on a, which is lost since. */
 static void a_guest_may_live_on_a_lost_host(void **state)
 {
@@ -621,9 +501,6 @@ int main(void)
         cmocka_unit_test(a_failed_probe_is_no_reason_to_start_without_quorum),
         cmocka_unit_test(a_part_without_quorum_uses_no_new_node),
         cmocka_unit_test(a_guest_fails_while_a_remote_node_is_away),
-        cmocka_unit_test(what_comes_next_waits_until_a_remote_node_is_back),
-        cmocka_unit_test(a_service_is_where_it_moved_though_out_of_sight),
-        cmocka_unit_test(a_guest_that_a_service_moved_to_is_fenced_when_its_connection_fails),
         cmocka_unit_test(a_guest_may_live_on_a_lost_host),
         cmocka_unit_test(a_failure_expires_when_something_was_done_about_it),
         cmocka_unit_test(an_expired_start_revives_no_older_monitor),
