@@ -22,6 +22,7 @@ libexecutorcore = lrmd/libexecutorcore.a $(libagentdata)
 pcmkdaemon_PROGRAMS += lrmd/pacemaker-execd
 legacy_links += pacemaker-execd:lrmd
 lrmd_pacemaker_execd_SOURCES = \
+	lrmd/daemon/former_agents.c lrmd/daemon/former_agents.h \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \
 	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \
@@ -44,6 +45,7 @@ tests_interop_lrmd_ipc_raw_LDADD = $(libpcmkcommon)
 
 sbin_PROGRAMS += pacemaker-remoted
 pacemaker_remoted_SOURCES = \
+	lrmd/daemon/former_agents.c lrmd/daemon/former_agents.h \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \
 	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \

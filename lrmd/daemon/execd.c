@@ -14,6 +14,7 @@
 
 #include "lrmd/daemon/execd.h"
 #include "lrmd/daemon/execd_fence.h"
+#include "lrmd/daemon/former_agents.h"
 #include "lrmd/client/lrmd_client.h"
 #include "lrmd/core/lrmd_core.h"
 #include "lrmd/daemon/op_timers.h"
@@ -90,6 +91,7 @@ static void on_service_done(svc_t *svc, svc_result_t *result, void *arg)
     lrmd_op_t *op = arg;
 
     op->data = NULL;
+    former_agents_forget(op);
     lrmd_core_ended(op, result);
 }
 
@@ -98,14 +100,9 @@ static bool wants_words(const svc_result_t *result, void *op)
     return lrmd_op_reports_failure(op, result);
 }
 
-static void fx_execute(void *arg, lrmd_op_t *op)
+static void start_agent(lrmd_op_t *op)
 {
-    lrmd_rsc_t *rsc = op->rsc;
-
-    if (rsc->fencing) {
-        execd_fence_execute(op);
-        return;
-    }
+    const lrmd_rsc_t *rsc = op->rsc;
     svc_request_t request = {
         .rsc_id = rsc->id,
         .standard = rsc->standard,
@@ -115,15 +112,28 @@ static void fx_execute(void *arg, lrmd_op_t *op)
         .interval_ms = op->interval_ms,
         .timeout_ms = op->timeout_ms,
         .params = op->params,
+        .follows_job = former_agents_left(op),
         .wants_words = wants_words,
     };
+
     op->data = svc_start(&request, on_service_done, op);
+    former_agents_note(op, svc_pid(op->data));
+}
+
+static void fx_execute(void *arg, lrmd_op_t *op)
+{
+    if (op->rsc->fencing) {
+        execd_fence_execute(op);
+    } else if (!former_agents_hold(op, start_agent)) {
+        start_agent(op);
+    }
 }
 
 /* An operation that does not recur is aborted only when the main loop has ended. Its agent then finishes by
  * itself: killed halfway, it would leave its service in a state that no agent expects. */
 static void fx_abort(void *arg, lrmd_op_t *op)
 {
+    former_agents_abort(op);
     if (op->rsc->fencing) {
         execd_fence_abort(op);
     } else if (op->data != NULL && op->interval_ms > 0) {

@@ -47,8 +47,74 @@ static void note_own_values(attrd_t *a, const xmlNode *patch)
     }
 }
 
+/* uuid: of the node whose state the element is in. */
+static void adopt_value(attrd_t *a, const char *uuid, const xmlNode *pair)
+{
+    const peer_t *peer = peers_find_uuid(a->peers, uuid);
+    struct attribute *attribute = attribute_find(a, xml_get(pair, "name"));
+    struct value *value = attribute != NULL ? value_find(attribute, peer != NULL ? peer->name : uuid) : NULL;
+    const char *text = xml_get(pair, "value");
+
+    if (value == NULL || attribute->private || text == NULL || same_value(value->current, text)) {
+        return;
+    }
+    XML_AUTO xmlNode *update = xml_new("update");
+
+    log_notice("Taking over %s[%s]=%s from an edit of the CIB", attribute->name, value->node, text);
+    replace_text(&value->current, text);
+    note_shutdown(a, attribute, value);
+    xml_set(update, "task", "update");
+    xml_set(update, "attr_name", attribute->name);
+    xml_set(update, "attr_host", value->node);
+    xml_set(update, "attr_is_remote", value->remote ? "1" : NULL);
+    xml_set(update, "attr_value", text);
+    send_message(a, NULL, update);
+}
+
+static void adopt_below(attrd_t *a, const char *uuid, const xmlNode *xml)
+{
+    if (xml_is(xml, "nvpair") && uuid != NULL) {
+        adopt_value(a, uuid, xml);
+    }
+    xml_foreach(child, xml, NULL) {
+        adopt_below(a, xml_is(xml, "node_state") ? xml_id(xml) : uuid, child);
+    }
+}
+
+/* 1. The managers know a value, such as a standby that crm_standby has set.
+ * 2. A client sets another value in the status, as "crm node online" does.
+ * 3. The next write of that attribute, for any node, would undo the edit. So the writer takes the value over.
+ * Scenario: test_edited_value_stays. */
+static void adopt_values(attrd_t *a, const xmlNode *patch)
+{
+    static const char state[] = "/cib/status/node_state[@id='";
+
+    xml_foreach(change, patch, "change") {
+        const char *path = xml_get(change, "path");
+
+        if (path == NULL || !g_str_has_prefix(path, "/cib/status")) {
+            continue;
+        }
+        const char *id = g_str_has_prefix(path, state) ? path + strlen(state) : NULL;
+        g_autofree char *uuid = id != NULL ? g_strndup(id, strcspn(id, "'")) : NULL;
+
+        adopt_below(a, uuid, change);
+    }
+}
+
+static bool deletes_values(const xmlNode *patch)
+{
+    xml_foreach(change, patch, "change") {
+        if (same_text(xml_get(change, "operation"), "delete") &&
+            strstr(text_or(xml_get(change, "path"), ""), "/transient_attributes") != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A replacement of the CIB or of its status may be a saved copy, so its values are not remembered. After
- * other edits from outside the writer writes all values again, as in Pacemaker 3.0: the edit may have
+ * other edits from outside the writer writes all values again, as in Pacemaker 3.0, if the edit may have
  * deleted one that a service needs (test_edit_from_outside). */
 void attrd_cib_changed(attrd_t *a, const xmlNode *notification, const xmlNode *patch)
 {
@@ -56,11 +122,15 @@ void attrd_cib_changed(attrd_t *a, const xmlNode *notification, const xmlNode *p
     const char *object = xml_get(notification, "cib_object_type");
     bool replaced = same_text(xml_get(notification, "cib_op"), "cib_replace");
     bool may_be_old = replaced && (same_text(object, "cib") || same_text(object, "status"));
+    bool has_deleted = !replaced && !cib_is_trusted_name(client) && deletes_values(patch);
 
     if (!cib_is_daemon_name(client) && !may_be_old) {
         note_own_values(a, patch);
+        if (attrd_is_writer(a)) {
+            adopt_values(a, patch);
+        }
     }
-    if (cib_edit_needs_repair(notification, patch)) {
+    if (has_deleted || cib_edit_needs_repair(notification, patch)) {
         attrd_cib_replaced(a);
     }
 }

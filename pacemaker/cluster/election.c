@@ -200,20 +200,26 @@ void election_note_sender(election_t *e, const xmlNode *msg)
     }
 }
 
-/* The lowest feature set wins. We tie with the oldest foreign peer, so that a cluster keeps its leader when
- * one of our nodes joins it, but only with a peer that we could follow. */
-static const char *wanted_feature_set(const election_t *e)
+const char *election_oldest_foreign(const election_t *e)
 {
     const char *lowest = NULL;
     GHashTableIter iter;
     gpointer version;
 
     g_hash_table_iter_init(&iter, e->foreign);
-    while (!e->leads_newer && g_hash_table_iter_next(&iter, NULL, &version)) {
+    while (g_hash_table_iter_next(&iter, NULL, &version)) {
         if (lowest == NULL || feature_set_compare(version, lowest) < 0) {
             lowest = version;
         }
     }
+    return lowest;
+}
+
+/* The lowest feature set wins. We tie with the oldest foreign peer, so that a cluster keeps its leader when
+ * one of our nodes joins it, but only with a peer that we could follow. */
+static const char *wanted_feature_set(const election_t *e)
+{
+    const char *lowest = e->leads_newer ? NULL : election_oldest_foreign(e);
     bool newer = feature_set_compare(lowest, CRM_FEATURE_SET) > 0;
 
     return newer && generation_followed(lowest) ? lowest : CRM_FEATURE_SET;

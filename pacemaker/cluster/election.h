@@ -36,6 +36,7 @@ void election_introduce(xmlNode *msg);
 bool election_is_foreign(const xmlNode *msg);
 /* A message (attribute src set) that shows its sender's generation. election_count() calls it for votes. */
 void election_note_sender(election_t *e, const xmlNode *msg);
+const char *election_oldest_foreign(const election_t *e); /* its feature set; NULL: none is known */
 /* Always vote with CRM_FEATURE_SET, and so win against all newer nodes. */
 void election_lead_newer(election_t *e, bool lead);
 void election_vote(election_t *e);                      /* start an election */

@@ -36,7 +36,6 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/lrm_late.c \
 	pacemaker/crmd/executor/lrm_metadata.c \
 	pacemaker/crmd/executor/lrm_nodes.c \
-	pacemaker/crmd/executor/lrm_orphans.c \
 	pacemaker/crmd/executor/lrm_params.c \
 	pacemaker/crmd/executor/lrm_pending.c \
 	pacemaker/crmd/executor/lrm_resources.c \
@@ -140,6 +139,8 @@ unit_tests += tests/unit/pacemaker/crmd/test_solo_nodes
 tests_unit_pacemaker_crmd_test_solo_nodes_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_options
 tests_unit_pacemaker_crmd_test_solo_options_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_pending
+tests_unit_pacemaker_crmd_test_solo_pending_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_remote
 tests_unit_pacemaker_crmd_test_solo_remote_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_remote_resources

@@ -553,6 +553,11 @@ svc_t *svc_start(const svc_request_t *request, svc_done_fn done, void *arg)
     return svc;
 }
 
+pid_t svc_pid(const svc_t *svc)
+{
+    return svc->proc != NULL ? proc_pid(svc->proc) : 0;
+}
+
 void svc_cancel(svc_t *svc)
 {
     if (svc->proc != NULL) {

@@ -56,6 +56,7 @@ typedef struct {
     unsigned interval_ms;
     unsigned timeout_ms;         /* 0 = no limit */
     GHashTable *params;          /* may be NULL */
+    bool follows_job;            /* a monitor of a systemd unit first waits until the unit has no job */
     /* Whether a result of svc_start() is to have the agent's words; arg is that call's. NULL: none is. */
     bool (*wants_words)(const svc_result_t *result, void *arg);
 } svc_request_t;
@@ -66,6 +67,7 @@ typedef void (*svc_done_fn)(svc_t *svc, svc_result_t *result, void *arg);
 
 /* Never fails: what cannot be started ends with a result that says why. */
 svc_t *svc_start(const svc_request_t *request, svc_done_fn done, void *arg);
+pid_t svc_pid(const svc_t *svc); /* of its agent; 0: there is none */
 /* Kill or abandon; no callback. */
 void svc_cancel(svc_t *svc);
 /* The same without a main loop, for tools. */

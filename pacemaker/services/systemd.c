@@ -53,6 +53,7 @@ struct systemd_op {
     unsigned timeout_ms;
     op_reload_t reload;
     bool reloaded;
+    bool follows_job;                 /* see svc_request_t */
     bool begun;                       /* its job is running, and no longer waits for others */
     bool ordered;                     /* a start: its drop-in has Before= */
     uint32_t main_pid;                /* a stop: the main process that it is to end, or 0 */
@@ -359,6 +360,8 @@ static void no_such_object(systemd_op_t *op)
 }
 
 static const survey_plan_t state_plan = {.questions = {ASK_STATE}};
+/* The job comes first: if there is none, the state is from after its end. */
+static const survey_plan_t watch_plan = {.questions = {ASK_JOB, ASK_STATE}};
 
 static void warn_of_cycle(const systemd_op_t *op)
 {
@@ -394,6 +397,10 @@ static void on_state(systemd_op_t *op, const GPtrArray *units)
 
     if (unit->state[0] == '\0') {
         no_such_object(op);
+        return;
+    }
+    if (op->follows_job && systemd_unit_has_job(unit)) {
+        step_after(op, LOOK_MS);
         return;
     }
     systemd_state_result(&op->result, unit->state);
@@ -732,9 +739,6 @@ static void watch_stop(systemd_op_t *op)
 
 /* ---- watching ---- */
 
-/* The job comes first: if there is none, the state is from after its end. */
-static const survey_plan_t watch_plan = {.questions = {ASK_JOB, ASK_STATE}};
-
 /* A job counts only until the unit is as the operation wants it, since upstream looks at the state alone. The
  * job of a unit that was so already may still wait for other units. And a unit that has started may have its
  * next job, such as the stop by a shutdown of the host. */
@@ -777,7 +781,7 @@ static void op_step(systemd_op_t *op)
     }
     systemd_bus_attach(g_main_context_get_thread_default(), on_news);
     if (op->kind == KIND_STATUS) {
-        survey_unit(op, &state_plan, on_state);
+        survey_unit(op, op->follows_job ? &watch_plan : &state_plan, on_state);
     } else if (op->reload != RELOAD_NONE) {
         if (!reload_units()) {
             step_after(op, RETRY_MS);
@@ -824,6 +828,7 @@ systemd_op_t *systemd_start(const svc_request_t *request, systemd_done_fn done, 
 {
     systemd_op_t *op = op_new(request, done, arg);
 
+    op->follows_job = request->follows_job;
     has_resources = true;
     op_begin(op);
     return op;

@@ -50,6 +50,23 @@ static inline bool cib_change_drops_monitor(const xmlNode *change, const char *p
            !g_str_has_suffix(path, "_0']");
 }
 
+/* As "pcs node standby" makes them. It gives a remote node an entry for that. */
+static inline bool cib_change_is_of_attributes(const xmlNode *change, const char *path)
+{
+    static const char *const sets[] = {"instance_attributes", "utilization", "transient_attributes"};
+    bool creates = g_strcmp0(xml_get(change, "operation"), "create") == 0;
+    const xmlNode *created = creates ? xml_first(change, NULL) : NULL;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(sets); i++) {
+        g_autofree char *step = g_strconcat("]/", sets[i], NULL);
+
+        if (strstr(path, step) != NULL || xml_is(created, sets[i])) {
+            return true;
+        }
+    }
+    return xml_is(created, "node") && g_strcmp0(xml_get(created, "type"), "remote") == 0;
+}
+
 /* Whether a notification of a change tells of such an edit. A replacement has a notification of its own. */
 static inline bool cib_edit_needs_repair(const xmlNode *notification, const xmlNode *patch)
 {
@@ -63,6 +80,7 @@ static inline bool cib_edit_needs_repair(const xmlNode *notification, const xmlN
         const char *path = xml_get(change, "path");
 
         if (path != NULL && !cib_change_drops_monitor(change, path) &&
+            !cib_change_is_of_attributes(change, path) &&
             (g_str_has_prefix(path, "/cib/status") || g_str_has_prefix(path, "/cib/configuration/nodes"))) {
             return true;
         }

@@ -40,6 +40,7 @@ enum crmd_flag {
     F_MEMBERSHIP = 1u << 12,
     F_PEER_DATA = 1u << 13,
     F_HA_CONNECTED = 1u << 14,
+    F_ESCALATED = 1u << 15, /* shutdown-escalation is over */
     F_IN_RECOVERY = 1u << 16,
     F_IPC_OPEN = 1u << 17,
 };

@@ -18,6 +18,7 @@ void lrm_connected(struct crmd *c);
 GHashTable *metadata_private_names(struct crmd *c);
 bool lrm_verify_stopped(struct crmd *c);
 void lrm_disconnected(struct crmd *c);
+bool lrm_is_acting(const struct crmd *c); /* an operation other than a monitor is under way */
 bool lrm_has_begun(const struct crmd *c); /* something that may run now */
 
 /* ---- requests ---- */
@@ -46,9 +47,8 @@ void lrm_record_slow(struct crmd *c); /* monitors that still have no result */
 void lrm_late_begin(struct crmd *c, xmlNode *lrm);
 /* ... is recorded again when that patch has put it into the CIB. */
 void lrm_late_stored(struct crmd *c, const xmlNode *patchset);
-/* After a join the histories of remote nodes are compared with the CIB, once all writes are answered. */
-void lrm_doubt_remotes(struct crmd *c);
-void lrm_check_remotes(struct crmd *c); /* they may be answered now */
+/* The CIB was replaced or edited, and may have lost the history of a remote node that is connected here. */
+void lrm_restore_remotes(struct crmd *c);
 
 /* ---- what an earlier controller left running ---- */
 /* What a host's copy of the CIB knows of it; NULL: ours. done gets the host. Returns the call. */

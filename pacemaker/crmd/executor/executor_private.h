@@ -72,7 +72,6 @@ struct executor {
     GHashTable *remote_timers;   /* id -> struct remote_conn */
     GHashTable *remote_sessions; /* proxy session -> struct proxy_session */
     int remote_call_id;          /* last call id of a connection resource */
-    bool check_remotes;          /* their histories, when all writes are answered */
 
     GPtrArray *alerts;         /* of struct alert, NULL = none */
     struct watchdog *watchdog; /* watchdog.c */
@@ -134,6 +133,7 @@ void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 
 /* ---- lrm_result.c ---- */
 bool lrm_may_run(const struct rsc_history *history);
+bool lrm_may_be_left(const struct rsc_history *history); /* also after a failure */
 void lrm_drop_pending(struct crmd *c, struct exec_node *node);
 void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
                        struct pending_op *pending);
@@ -146,8 +146,8 @@ int event_target_rc(const char *key);
 /* ---- lrm_delete.c ---- */
 void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info);
 void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id);
+void lrm_end_deletions(struct crmd *c, struct exec_node *node); /* what they wait for is lost */
 void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg);
-void lrm_look_again(struct crmd *c, struct exec_node *node); /* forget all, so that the DC asks for it */
 void lrm_fail(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 
 /* ---- lrm_calls.c ---- */
@@ -200,15 +200,6 @@ bool lrm_put_behind(struct crmd *c, const struct exec_node *node, const xmlNode 
 void lrm_recorded(struct crmd *c, unsigned cookie, bool recorded); /* the answer to history_write_first() */
 bool lrm_lacks_witnesses(const struct crmd *c, const xmlNode *msg);
 
-/* ---- lrm_orphans.c ---- */
-/* resources: of the configuration, NULL when it could not be read. */
-typedef void (*lrm_configured_fn)(struct crmd *c, struct exec_node *node, const xmlNode *resources);
-void lrm_ask_configured(struct crmd *c, struct exec_node *node, lrm_configured_fn then);
-bool lrm_may_be_left(const struct rsc_history *history);
-bool lrm_is_orphan(const struct exec_node *node, const char *rsc_id, const xmlNode *resources);
-/* Its failure is forgotten; the answer of its agent becomes its history. */
-void lrm_probe_orphan(struct crmd *c, struct exec_node *node, const char *rsc_id);
-
 /* ---- lrm_late.c ---- */
 void lrm_late_end(struct crmd *c);
 void lrm_late_note(struct crmd *c, const struct exec_node *node, const struct lrmd_rsc_info *info,
@@ -230,6 +221,8 @@ void history_write(struct crmd *c, struct exec_node *node, const struct lrmd_rsc
 void history_write_first(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
                          const lrmd_event_t *event, unsigned cookie, unsigned timeout_s);
 void history_erase(struct crmd *c, const char *node, const char *rsc_id);
+/* Adds a node_state with all that is known of the node. Returns its lrm_resources. */
+xmlNode *history_add_remote(struct crmd *c, struct exec_node *node, xmlNode *status);
 
 /* ---- former.c ---- */
 void former_add(const struct crmd *c, xmlNode *resources); /* those that are not there yet */
@@ -263,13 +256,12 @@ void remote_lost(struct crmd *c, const char *node);
 void remote_answered(struct crmd *c, struct exec_node *node); /* it may owe no more replies */
 void remote_still_lost(struct crmd *c, const char *name);
 bool remote_is_guest(struct crmd *c, const char *name);
-/* May the node's state in the CIB have results that are true, and that only a former host has seen? */
-bool remote_inherits(const struct exec_node *node, const xmlNode *state);
 bool remote_ignores_results(const struct exec_node *node);
 void proxy_clear(struct crmd *c);
 void proxy_close_node(struct crmd *c, const char *node);
 
 /* ---- remote_hosts.c ---- */
+const char *remote_host_of(const struct crmd *c, const char *node); /* NULL: unknown */
 /* A controller that still runs has reported that it is connected to that node, and not the end of that. */
 bool remote_is_reported_up(const struct crmd *c, const char *node);
 /* Was the node's former host lost, and has its executor, of that uptime, run since well before? */

@@ -76,6 +76,20 @@ void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rs
     answer_waiting(c, node, rsc_id);
 }
 
+void lrm_end_deletions(struct crmd *c, struct exec_node *node)
+{
+    GHashTableIter iter;
+    gpointer msg;
+
+    for (g_hash_table_iter_init(&iter, node->deletions); g_hash_table_iter_next(&iter, NULL, &msg);) {
+        const char *rsc_id = xml_id(xml_first(message_data(msg), "primitive"));
+
+        forget_resource(c, node, rsc_id);
+        answer(c, node, msg, rsc_id, 0);
+        g_hash_table_iter_remove(&iter);
+    }
+}
+
 static void unregistered(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
                          const xmlNode *reply)
 {
@@ -257,43 +271,20 @@ void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg, lrm_vouched_fn vouc
 
 /* ---- probe again ---- */
 
-static void reprobe_resources(struct crmd *c, struct exec_node *node, const xmlNode *resources);
-
-static void probe_orphans(struct crmd *c, struct exec_node *node)
-{
-    GList *names = g_hash_table_get_keys(node->history);
-
-    for (GList *item = names; item; item = item->next) {
-        lrm_probe_orphan(c, node, item->data);
-    }
-    g_list_free(names);
-}
-
-/* resources: those of the configuration, if what is not among them is to be kept and probed; else NULL. */
-static void reprobe_node(struct crmd *c, struct exec_node *node, const xmlNode *resources)
-{
-    reprobe_resources(c, node, resources);
-    erase_node_state(c, text_or(node->name, c->name), STATE_LRM, CIB_SCOPE_LOCAL);
-    probe_orphans(c, node);
-}
-
-static void reprobe_resources(struct crmd *c, struct exec_node *node, const xmlNode *resources)
+static void reprobe_node(struct crmd *c, struct exec_node *node)
 {
     GList *names = g_hash_table_get_keys(node->history);
 
     for (GList *item = names; item; item = item->next) {
         g_autofree char *rsc_id = g_strdup(item->data);
-        bool in_executor = node->connected && !remote_is_connection(c, rsc_id);
 
-        if (in_executor && lrm_is_orphan(node, rsc_id, resources)) {
-            continue;
-        }
-        if (in_executor) {
+        if (node->connected && !remote_is_connection(c, rsc_id)) {
             exec_unregister(c, node, &(struct exec_call){.rsc_id = rsc_id});
         }
         forget_resource(c, node, rsc_id);
     }
     g_list_free(names);
+    erase_node_state(c, text_or(node->name, c->name), STATE_LRM, CIB_SCOPE_LOCAL);
 }
 
 /* The remote nodes whose connections are in the history of node. */
@@ -305,7 +296,7 @@ static void reprobe_remotes(struct crmd *c, struct exec_node *node)
         struct exec_node *remote = remote_is_connection(c, item->data) ? lrm_node_find(c, item->data) : NULL;
 
         if (remote && remote != node) {
-            reprobe_node(c, remote, NULL);
+            reprobe_node(c, remote);
         }
     }
     g_list_free(names);
@@ -321,7 +312,7 @@ static void reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg)
     if (xml_get(message_data(msg), "on_node") == NULL) {
         reprobe_remotes(c, node);
     }
-    reprobe_node(c, node, NULL);
+    reprobe_node(c, node);
     c->ops.attr_update(c->arg, name, node->name != NULL, &probed, 1);
     if (!same_text(from, SYS_PENGINE) && !same_text(from, SYS_TENGINE)) {
         xmlNode *reply XML_AUTO =
@@ -329,12 +320,6 @@ static void reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg)
 
         c->lrm->answer(c, reply);
     }
-}
-
-/* No administrator has ordered this, so what has to be stopped as an orphan must not be forgotten. */
-void lrm_look_again(struct crmd *c, struct exec_node *node)
-{
-    lrm_ask_configured(c, node, reprobe_node);
 }
 
 static void may_reprobe(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)

@@ -461,12 +461,29 @@ static void dump_pending(struct crmd *c, const struct lrmd_rsc_info *info,
     history_add_op(c, resource, info, event, "build_active_RAs");
 }
 
+static void dump_node(struct crmd *c, struct exec_node *node, xmlNode *resources)
+{
+    GList *names = g_list_sort(g_hash_table_get_keys(node->history), compare_text);
+
+    for (GList *item = names; item; item = item->next) {
+        dump_history(c, resources, g_hash_table_lookup(node->history, item->data));
+    }
+    g_list_free(names);
+    lrm_foreach_pending(c, node, dump_pending, resources);
+}
+
+xmlNode *history_add_remote(struct crmd *c, struct exec_node *node, xmlNode *status)
+{
+    xmlNode *resources = lrm_skeleton(c, xml_add(status, "node_state"), node->name, __func__);
+
+    dump_node(c, node, resources);
+    return resources;
+}
+
 xmlNode *history_node_state(struct crmd *c)
 {
-    struct exec_node *node = c->lrm->local;
     xmlNode *parent XML_AUTO = xml_new("status");
     xmlNode *state = node_state_add(c, parent, local_peer(c), UPDATE_CLUSTER | UPDATE_PEER, __func__);
-    GList *names;
     xmlNode *lrm, *resources;
 
     if (state == NULL) {
@@ -475,12 +492,7 @@ xmlNode *history_node_state(struct crmd *c)
     lrm = xml_add(state, "lrm");
     xml_set(lrm, "id", c->uuid);
     resources = xml_add(lrm, "lrm_resources");
-    names = g_list_sort(g_hash_table_get_keys(node->history), compare_text);
-    for (GList *item = names; item; item = item->next) {
-        dump_history(c, resources, g_hash_table_lookup(node->history, item->data));
-    }
-    g_list_free(names);
-    lrm_foreach_pending(c, node, dump_pending, resources);
+    dump_node(c, c->lrm->local, resources);
     if (c->leaves_after_join) {
         former_add(c, resources);
     }

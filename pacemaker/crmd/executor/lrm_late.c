@@ -20,15 +20,17 @@ static void record_free(void *data)
     g_free(record);
 }
 
-/* A DC that replaces the history in one transaction makes a patch of the differences only. To recognize that
- * patch, we give the history an attribute that differs from every earlier one. */
+/* The patch that stores the history may have only its differences, as with shutdown-lock or a DC of Pacemaker
+ * 3.0. To recognize that patch, we give the history an attribute that differs from every earlier one. The DC
+ * needs none of this: it reads its own history when it stores it. */
 void lrm_late_begin(struct crmd *c, xmlNode *lrm)
 {
     lrm_late_end(c);
-    if (generation_has(c->dialect, TRAIT_TRANSACTIONS)) {
-        c->lrm->report_id = g_strdup_printf("%lld-%d", c->ops.mono_ms(c->arg), c->next_call);
-        xml_set(lrm, REPORT_ID, c->lrm->report_id);
+    if (crmd_has(c, F_THE_DC)) {
+        return;
     }
+    c->lrm->report_id = g_strdup_printf("%lld-%d", c->ops.mono_ms(c->arg), c->next_call);
+    xml_set(lrm, REPORT_ID, c->lrm->report_id);
     c->lrm->late_records = g_ptr_array_new_with_free_func(record_free);
 }
 
@@ -75,23 +77,12 @@ void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id)
 
 static bool has_our_history(const struct crmd *c, const xmlNode *change)
 {
-    const xmlNode *created = xml_first(change, NULL);
-    bool found;
-    char *path;
+    const xmlNode *modified = xml_first(change, "change-result");
+    const xmlNode *element = xml_first(modified != NULL ? modified : change, NULL);
+    const xmlNode *lrm = xml_is(element, "node_state") ? xml_first(element, "lrm") : element;
 
-    if (!same_text(xml_get(change, "operation"), "create")) {
-        const xmlNode *lrm = xml_first(xml_first(change, "change-result"), "lrm");
-
-        return c->lrm->report_id && same_text(xml_id(lrm), c->uuid) &&
-               same_text(xml_get(lrm, REPORT_ID), c->lrm->report_id);
-    }
-    if (xml_is(created, "node_state")) {
-        return same_text(xml_id(created), c->uuid) && xml_first(created, "lrm");
-    }
-    path = g_strdup_printf("/cib/status/node_state[@id='%s']", c->uuid);
-    found = xml_is(created, "lrm") && same_text(xml_get(change, "path"), path);
-    g_free(path);
-    return found;
+    return xml_is(lrm, "lrm") && same_text(xml_id(lrm), c->uuid) &&
+           same_text(xml_get(lrm, REPORT_ID), c->lrm->report_id);
 }
 
 void lrm_late_stored(struct crmd *c, const xmlNode *patchset)

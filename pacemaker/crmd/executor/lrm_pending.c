@@ -19,9 +19,12 @@ bool lrm_records_pending(const struct exec_node *node, const lrmd_event_t *event
     return op_recordable(event->op_type) && lrm_wants_pending(wanted) && !remote_ignores_results(node);
 }
 
+/* A pending reload is recorded as a probe, in the place of the start: its resource would count as stopped. */
 static bool changes_state(const char *op, unsigned interval_ms)
 {
-    return interval_ms == 0 && op_recordable(op) && !same_text(op, "monitor");
+    bool keeps_state = same_text(op, "monitor") || same_text(op, "reload") || same_text(op, "reload-agent");
+
+    return interval_ms == 0 && op_recordable(op) && !keeps_state;
 }
 
 static void tell_started(struct crmd *c, struct exec_node *node, const struct pending_op *pending,

@@ -62,7 +62,7 @@ int rsc_of_request(struct crmd *c, struct exec_node *node, const xmlNode *data, 
     int rc;
 
     if (!node->connected) {
-        return -ENOTCONN;
+        return node == c->lrm->local ? -ECANCELED : -ENOTCONN;
     }
     if (id == NULL) {
         return -EINVAL;

@@ -122,6 +122,15 @@ static const lrmd_event_t *previous_result(struct exec_node *node, const lrmd_ev
     return NULL;
 }
 
+/* Whether a recurring operation told its first result already: nobody waits for another. */
+static bool has_reported(struct exec_node *node, const struct pending_op *op)
+{
+    const lrmd_event_t event = {
+        .rsc_id = op->info.id, .interval_ms = op->interval_ms, .call_id = op->call_id};
+
+    return op->inherited || previous_result(node, &event) != NULL;
+}
+
 /* A scheduler takes a monitor's failure for a monitor that runs, and for its latest result once the success
  * is gone. So the failure goes with the monitor, unless it is still to be recovered. */
 static void forget_settled_failure(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
@@ -160,7 +169,7 @@ static void record_cancelled(struct crmd *c, struct exec_node *node, const lrmd_
         if (has_failed) {
             lrm_direct_ack(c, NULL, NULL, NULL, event);
         }
-    } else if (event->rsc_deleted) {
+    } else if (event->rsc_deleted && pending && !has_reported(node, pending)) {
         lrm_direct_ack(c, NULL, NULL, NULL, event);
     }
 }
@@ -494,6 +503,36 @@ bool lrm_may_run(const struct rsc_history *history)
     return true;
 }
 
+/* A probe that found what it did not expect counts as failed, as one that could not tell. */
+static bool may_have_found(const lrmd_event_t *probe)
+{
+    return probe->rc <= OCF_UNKNOWN_ERROR || probe->rc > OCF_NOT_RUNNING;
+}
+
+/* What failed to start or to stop may run as well. */
+bool lrm_may_be_left(const struct rsc_history *history)
+{
+    const lrmd_event_t *failed = history->failed;
+
+    if (lrm_may_run(history)) {
+        return true;
+    }
+    if (failed == NULL || history_latest(history) != failed) {
+        return false;
+    }
+    return strcmp(failed->op_type, "monitor") != 0 || (history->last == NULL && may_have_found(failed));
+}
+
+static gboolean is_no_monitor(gpointer id, gpointer pending, gpointer unused)
+{
+    return !same_text(((const struct pending_op *)pending)->op_type, "monitor");
+}
+
+bool lrm_is_acting(const struct crmd *c)
+{
+    return g_hash_table_find(c->lrm->local->pending, is_no_monitor, NULL) != NULL;
+}
+
 bool lrm_has_begun(const struct crmd *c)
 {
     const struct exec_node *node = c->lrm->local;
@@ -506,13 +545,7 @@ bool lrm_has_begun(const struct crmd *c)
             return true;
         }
     }
-    g_hash_table_iter_init(&iter, node->pending);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        if (!same_text(((const struct pending_op *)value)->op_type, "monitor")) {
-            return true;
-        }
-    }
-    return false;
+    return lrm_is_acting(c);
 }
 
 static void cancel_all_recurring(struct crmd *c, struct exec_node *node)
@@ -545,7 +578,7 @@ bool lrm_verify_stopped(struct crmd *c)
 
     cancel_all_recurring(c, node);
     pending = g_hash_table_size(node->pending);
-    if (pending && c->state != S_TERMINATE) {
+    if (pending && c->state != S_TERMINATE && !crmd_has(c, F_ESCALATED)) {
         log_notice("%u pending executor operations at shutdown, waiting", pending);
         return false;
     }
@@ -562,22 +595,10 @@ bool lrm_verify_stopped(struct crmd *c)
     return true;
 }
 
-/* Whether a recurring operation told its first result already: nobody waits for another. */
-static bool has_reported(struct exec_node *node, const struct pending_op *op)
-{
-    const struct rsc_history *history = op->interval_ms ? history_get(node, op->info.id, NULL) : NULL;
+/* ---- operations whose executor or connection is lost (doc/design/transitions.md) ---- */
 
-    for (GList *item = history ? history->recurring : NULL; item; item = item->next) {
-        const lrmd_event_t *record = item->data;
-
-        if (record->call_id == op->call_id) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The connection is gone: nothing pending will be answered. What recurs there just ends. */
+/* The connection to a remote node is gone, and nothing pending will be answered. Whoever waits is told so.
+ * What recurs there just ends. */
 void lrm_drop_pending(struct crmd *c, struct exec_node *node)
 {
     GHashTable *pending = node->pending;
@@ -596,11 +617,16 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
             .params = op->params,
         };
 
-        if (!op->inherited && !has_reported(node, op)) {
+        if (op->cancelled && op->remove) {
+            event.rc = OCF_OK;
+            event.status = EXEC_CANCELLED;
+        }
+        if (event.status == EXEC_CANCELLED || !has_reported(node, op)) {
             lrm_handle_result(c, node, &event, op);
         }
     }
     g_hash_table_destroy(pending);
+    lrm_end_deletions(c, node);
 }
 
 void lrm_connected(struct crmd *c)
@@ -608,9 +634,11 @@ void lrm_connected(struct crmd *c)
     c->lrm->local->connected = true;
 }
 
+/* The controller ends with its own executor, which tells the DC not to wait. A result would be a false
+ * one. */
 void lrm_disconnected(struct crmd *c)
 {
-    lrm_drop_pending(c, c->lrm->local);
+    g_hash_table_remove_all(c->lrm->local->pending);
     c->lrm->local->connected = false;
 }
 
@@ -629,7 +657,6 @@ void crmd_exec_lost(crmd_t *c, const char *node)
         log_crit("Connection to executor failed");
         crmd_clear_flag(c, F_LRM_CONNECTED);
         target->connected = false;
-        lrm_drop_pending(c, target);
         fsa_error(c, C_FSA_INTERNAL, I_ERROR, NULL, "lrm_connection_destroy");
         return;
     }

@@ -1,114 +1,102 @@
-/* When parts of a cluster meet again, one part's CIB is taken by all. Each node sends its own history anew,
- * but that of a remote node may be older than what happened there: who has the connection looks again. */
-#include "pacemaker/crmd/executor/executor_private.h"
+/* The history of a remote node in a CIB that was replaced or edited, as when partitions merge.
+ *
+ * A cluster node reports its own history again when it joins. Nobody joins for a remote node, so the host of
+ * its connection compares the CIB with its memory, and writes what differs. It erases nothing that it knows:
+ * a probe would record the present parameters, and hide a restart that is due. */
+#include "pacemaker/crmd/executor/remote.h"
 #include "pacemaker/common/config/history_entry.h"
 
-/* An executor that has started again uses the same numbers for its calls. */
-static bool has_result(const xmlNode *resource, const lrmd_event_t *result)
+/* A host that has started the connection knows the whole history. One that has taken it over does not know
+ * the results of the hosts before it, which are true as long as the executor is the same. */
+static bool inherits_results(const struct remote_conn *conn, const xmlNode *state)
 {
-    xml_foreach(op, resource, "lrm_rsc_op") {
-        if (xml_int_or(op, "call-id", -1) == result->call_id && xml_int_or(op, "rc-code", -1) == result->rc &&
-            (result->user_data == NULL || same_text(xml_get(op, "transition-key"), result->user_data))) {
-            return true;
+    const char *life = text_or(xml_get(state, "executor_life"), "");
+
+    return conn->taken_over && (*life == '\0' || conn->life == NULL || same_text(life, conn->life));
+}
+
+static void erase_entry(struct crmd *c, const struct exec_node *node, const xmlNode *op)
+{
+    g_autofree char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@id='%s']",
+                                             node->name, xml_id(op->parent), xml_id(op));
+
+    log_notice("Deleting %s of remote node %s from the CIB: it is out of date", xml_id(op), node->name);
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH, NULL, NULL, NULL);
+}
+
+/* A pending entry that this host does not await would keep the DC waiting. */
+static void erase_unknown(struct crmd *c, const struct exec_node *node, const xmlNode *stored,
+                          const xmlNode *known, bool inherits)
+{
+    if (known == NULL && !inherits) {
+        log_notice("Deleting the history of %s on remote node %s: it is out of date", xml_id(stored),
+                   node->name);
+        history_erase(c, node->name, xml_id(stored));
+        return;
+    }
+    xml_foreach(op, stored, "lrm_rsc_op") {
+        bool may_be_true = inherits && entry_status(op) != EXEC_PENDING;
+
+        if (!may_be_true && xml_id(op) != NULL && xml_find(known, "lrm_rsc_op", "id", xml_id(op)) == NULL) {
+            erase_entry(c, node, op);
         }
     }
-    return false;
 }
 
-/* Is the last result of a resource missing that this node knows of? */
-static bool lacks_results(const struct exec_node *node, const xmlNode *resources)
+static bool has_all(const xmlNode *stored, const xmlNode *known)
 {
-    GHashTableIter iter;
-    gpointer value;
+    xml_foreach(op, known, "lrm_rsc_op") {
+        const xmlNode *copy = xml_find(stored, "lrm_rsc_op", "id", xml_id(op));
 
-    g_hash_table_iter_init(&iter, node->history);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        const struct rsc_history *history = value;
-        const lrmd_event_t *latest = history_latest(history);
-
-        if (latest && !has_result(xml_find(resources, "lrm_resource", "id", history->id), latest)) {
-            return true;
+        if (!same_text(xml_get(copy, "transition-magic"), xml_get(op, "transition-magic"))) {
+            return false;
         }
     }
-    return false;
-}
-
-static void add_key(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event, void *keys)
-{
-    (void)c;
-    (void)info;
-    g_hash_table_add(keys, g_strdup(text_or(event->user_data, "")));
-}
-
-/* The DC records a live migration before it asks for it, and its request may have been lost. */
-static bool is_unknown(const struct exec_node *node, const xmlNode *op, GHashTable *under_way, bool inherits)
-{
-    if (entry_status(op) != EXEC_PENDING) {
-        return !inherits && !g_hash_table_contains(node->history, text_or(xml_id(op->parent), ""));
-    }
-    return !same_text(xml_get(op, "operation"), "monitor") &&
-           !g_hash_table_contains(under_way, text_or(xml_get(op, "transition-key"), ""));
-}
-
-static bool has_unknown(struct crmd *c, struct exec_node *node, const xmlNode *resources, bool inherits)
-{
-    g_autoptr(GHashTable) under_way = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-
-    lrm_foreach_pending(c, node, add_key, under_way);
-    xml_foreach(resource, resources, "lrm_resource") {
-        xml_foreach(op, resource, "lrm_rsc_op") {
-            if (is_unknown(node, op, under_way, inherits)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static bool is_stale(struct crmd *c, struct exec_node *node, const xmlNode *state)
-{
-    const xmlNode *resources = xml_first(xml_first(state, "lrm"), "lrm_resources");
-
-    return lacks_results(node, resources) || has_unknown(c, node, resources, remote_inherits(node, state));
+    return true;
 }
 
 static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
 {
-    struct exec_node *node = g_hash_table_lookup(c->lrm->remotes, name);
+    struct exec_node *node = remote_find(c, name);
 
-    (void)call_id;
-    if ((rc == 0 || rc == -ENXIO) && node && node->connected && is_stale(c, node, rc == 0 ? output : NULL)) {
-        log_notice("What the CIB has of remote node %s is not what happened there: looking again",
-                   node->name);
-        lrm_look_again(c, node);
-    }
-}
-
-void lrm_check_remotes(struct crmd *c)
-{
-    GHashTableIter iter;
-    gpointer value;
-
-    if (!c->lrm->check_remotes || core_cib_outstanding(c) > 0) {
+    if ((rc != 0 && rc != -ENXIO) || node == NULL || node->remote->state != REMOTE_UP ||
+        remote_ignores_results(node)) {
         return;
     }
-    c->lrm->check_remotes = false;
-    g_hash_table_iter_init(&iter, c->lrm->remotes);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        const struct exec_node *node = value;
+    const xmlNode *state = rc == 0 ? output : NULL;
+    const xmlNode *stored = xml_first(xml_first(state, "lrm"), "lrm_resources");
+    XML_AUTO xmlNode *status = xml_new("status");
+    const xmlNode *known = history_add_remote(c, node, status);
+    bool is_complete = true;
 
-        if (node->connected) {
-            char *xpath = g_strdup_printf(STATE_PATH, node->name);
-
-            core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, history_read,
-                          g_strdup(node->name), g_free);
-            g_free(xpath);
+    xml_foreach(resource, known, "lrm_resource") {
+        is_complete =
+            is_complete && has_all(xml_find(stored, "lrm_resource", "id", xml_id(resource)), resource);
+    }
+    if (!is_complete) {
+        log_notice("Recording the history of remote node %s again: the CIB lacks results", node->name);
+        core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL, NULL,
+                      NULL);
+    }
+    xml_foreach(resource, stored, "lrm_resource") {
+        if (xml_id(resource) != NULL) {
+            erase_unknown(c, node, resource, xml_find(known, "lrm_resource", "id", xml_id(resource)),
+                          inherits_results(node->remote, state));
         }
     }
 }
 
-void lrm_doubt_remotes(struct crmd *c)
+static void read_history(struct crmd *c, struct exec_node *node)
 {
-    c->lrm->check_remotes = true;
-    lrm_check_remotes(c);
+    if (node->remote != NULL && node->connected) {
+        g_autofree char *xpath = g_strdup_printf(STATE_PATH, node->name);
+
+        core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, history_read,
+                      g_strdup(node->name), g_free);
+    }
+}
+
+void lrm_restore_remotes(struct crmd *c)
+{
+    lrm_foreach_node(c, read_history);
 }

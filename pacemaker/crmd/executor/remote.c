@@ -101,6 +101,7 @@ static void conn_free(struct crmd *c, struct remote_conn *conn)
     g_free(conn->rsc_id);
     g_free(conn->life);
     g_free(conn->last_life);
+    g_free(conn->life_host);
     g_free(conn->start_state);
     g_free(conn);
 }
@@ -177,7 +178,7 @@ static bool node_effect(struct crmd *c, struct exec_node *node, const struct rem
     if (strcmp(cmd->action, "start") == 0) {
         remote_node_up(c, node);
     } else if (strcmp(cmd->action, "migrate_from") == 0) {
-        remote_node_taken_over(c, node);
+        remote_node_taken_over(c, node, g_hash_table_lookup(cmd->params, "CRM_meta_migrate_source"));
     } else if (strcmp(cmd->action, "stop") == 0) {
         remote_node_stopped(c, node, &cmd->end);
     } else {
@@ -448,6 +449,10 @@ static void work(struct crmd *c, struct exec_node *node)
         conn->done = g_list_delete_link(conn->done, conn->done);
         report(c, node, cmd);
         cmd_free(cmd);
+    }
+    /* after the monitor's failure, so that the DC's next decision knows why they have failed */
+    if (conn->state == REMOTE_LOST && !remote_ignores_results(node)) {
+        lrm_drop_pending(c, node);
     }
     if (conn->current == NULL && conn->queue && !waits_for_executor(node, conn->queue->data)) {
         conn->current = conn->queue->data;
@@ -740,7 +745,7 @@ void remote_lost(struct crmd *c, const char *name)
     if (unexpected && node->in_maintenance) {
         lost_in_maintenance(c, node);
     }
-    remote_answered(c, node);
+    wake(c, conn);
 }
 
 /* The cluster uses a node whose connection was lost. That had no monitor, or the failure was cleaned up
@@ -768,14 +773,6 @@ bool remote_is_guest(struct crmd *c, const char *name)
     const struct exec_node *node = remote_find(c, name);
 
     return node && node->remote && node->remote->guest;
-}
-
-bool remote_inherits(const struct exec_node *node, const xmlNode *state)
-{
-    const char *life = xml_get(state, "executor_life");
-
-    return node->remote && node->remote->taken_over
-        && (life == NULL || node->remote->life == NULL || same_text(life, node->remote->life));
 }
 
 /* Results that a former host's operations still produce after the connection moved. */

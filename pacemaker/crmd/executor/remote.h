@@ -46,6 +46,7 @@ struct remote_conn {
     /* the executor there */
     char *life;         /* NULL: unknown, or it was left in order */
     char *last_life;    /* that the CIB has its node's attributes from */
+    char *life_host;    /* the host that has recorded last_life; NULL = unknown */
     char *start_state;  /* what it asks for; NULL = nothing */
     long long uptime_s; /* when it was connected; 0 = unknown */
     bool was_fenced;    /* since the node was last up, so the CIB has lost its attributes */
@@ -67,7 +68,7 @@ bool remote_is_wanted(const struct remote_conn *conn); /* it was started, and no
 /* ---- remote_node.c ---- */
 void remote_read_last_life(struct crmd *c, struct exec_node *node);
 void remote_node_up(struct crmd *c, struct exec_node *node);
-void remote_node_taken_over(struct crmd *c, struct exec_node *node);
+void remote_node_taken_over(struct crmd *c, struct exec_node *node, const char *source);
 void remote_node_stopped(struct crmd *c, struct exec_node *node, const struct remote_end *end);
 
 #endif

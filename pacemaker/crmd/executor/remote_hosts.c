@@ -64,6 +64,13 @@ void remote_hosts_add_to_welcome(struct crmd *c, xmlNode *ack)
     g_list_free(names);
 }
 
+const char *remote_host_of(const struct crmd *c, const char *node)
+{
+    const struct remote_host *entry = g_hash_table_lookup(c->lrm->remote_hosts, node);
+
+    return entry != NULL ? entry->name : NULL;
+}
+
 bool remote_is_reported_up(const struct crmd *c, const char *node)
 {
     const struct remote_host *entry = g_hash_table_lookup(c->lrm->remote_hosts, node);

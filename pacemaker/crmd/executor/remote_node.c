@@ -10,18 +10,14 @@ enum remote_news {
     NEWS_RESTARTED, /* up, and its executor is not known to be the former one */
 };
 
-/* It goes to all nodes, which note the host, but is for the DC: the others of Pacemaker 2.1.5 would log an
- * error. */
-static void tell_dc(struct crmd *c, const char *node, enum remote_news news)
+/* All nodes note the host. Those of Pacemaker 3.0 drop a message for the DC, and those of 2.1.5 log an error
+ * for one that is addressed to them. */
+static void tell_peers(struct crmd *c, const char *node, enum remote_news news)
 {
     const bool up = news != NEWS_DOWN;
-    xmlNode *msg XML_AUTO = NULL;
+    const char *to = elect_peers_have(c, TRAIT_SYNC_POINTS) ? SYS_CRMD : SYS_DC;
+    xmlNode *msg XML_AUTO = message_request("remote_state", NULL, NULL, to, SYS_CRMD, NULL);
 
-    if (c->dc == NULL) {
-        log_warn("There is no DC to notify that remote node %s is %s", node, up ? "up" : "down");
-        return;
-    }
-    msg = message_request("remote_state", NULL, NULL, SYS_DC, SYS_CRMD, NULL);
     xml_set(msg, "id", node);
     xml_set_bool(msg, "in_ccm", up);
     xml_set(msg, "connection_host", up ? c->name : NULL);
@@ -39,6 +35,7 @@ static void write_remote_state(struct crmd *c, const char *name, const char *fen
     if (state) {
         xml_set(state, "node_fenced", fenced);
         xml_set(state, "executor_life", life);
+        xml_set(state, "executor_host", life != NULL ? c->name : NULL);
         xml_set(state, "in_use", in_use);
         core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, NULL, NULL,
                       NULL);
@@ -60,7 +57,7 @@ static void set_remote_state(struct crmd *c, const char *name, enum remote_news 
 static void announce(struct crmd *c, const char *name, enum remote_news news)
 {
     set_remote_state(c, name, news);
-    tell_dc(c, name, news);
+    tell_peers(c, name, news);
 }
 
 static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
@@ -68,7 +65,10 @@ static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *o
     const struct exec_node *node = remote_find(c, name);
 
     if (rc == 0 && node && node->remote) {
-        replace_text(&node->remote->last_life, xml_get(output, "executor_life"));
+        const char *life = text_or(xml_get(output, "executor_life"), "");
+
+        replace_text(&node->remote->last_life, *life != '\0' ? life : NULL);
+        replace_text(&node->remote->life_host, xml_get(output, "executor_host"));
         node->remote->was_fenced |= xml_int_or(output, "node_fenced", 0) != 0;
     }
 }
@@ -84,13 +84,22 @@ void remote_read_last_life(struct crmd *c, struct exec_node *node)
                   g_strdup(node->name), g_free);
 }
 
+/* A host that runs upstream leaves the life on record as it is, although the executor may restart meanwhile.
+ * So another life shows a restart only if the connection's last host has recorded the former one. */
+static bool is_other_life(const struct remote_conn *conn, const char *last_host)
+{
+    bool is_outdated = last_host != NULL && conn->life_host != NULL && !same_name(conn->life_host, last_host);
+
+    return conn->life && conn->last_life && !is_outdated && !same_text(conn->life, conn->last_life);
+}
+
 /* Is it the executor that the node's attributes came from? Upstream's tells only its uptime. */
 static bool is_same_executor(struct crmd *c, const char *name, const struct remote_conn *conn)
 {
-    if (conn->life && conn->last_life && *conn->last_life != '\0') {
-        return same_text(conn->life, conn->last_life);
+    if (conn->life && same_text(conn->life, conn->last_life)) {
+        return true;
     }
-    return remote_outlived_host(c, name, conn->uptime_s);
+    return !is_other_life(conn, remote_host_of(c, name)) && remote_outlived_host(c, name, conn->uptime_s);
 }
 
 /* What resources run there is found out anew; what is known of the node stays while its executor does. */
@@ -136,16 +145,18 @@ static void take_over_monitors(struct crmd *c, struct exec_node *node, const str
                   NULL);
 }
 
-void remote_node_taken_over(struct crmd *c, struct exec_node *node)
+void remote_node_taken_over(struct crmd *c, struct exec_node *node, const char *source)
 {
-    const struct remote_conn *conn = node->remote;
+    struct remote_conn *conn = node->remote;
 
-    if (conn->life && conn->last_life && !same_text(conn->life, conn->last_life)) {
+    if (is_other_life(conn, source)) {
         log_notice("Remote node %s was restarted while its connection moved", node->name);
+        conn->taken_over = false;
         remote_node_up(c, node);
         return;
     }
     announce(c, node->name, NEWS_UP);
+    write_remote_state(c, node->name, NULL, text_or(conn->life, ""), NULL);
     exec_list_recurring(c, node, take_over_monitors);
 }
 
@@ -238,6 +249,18 @@ void remote_guest_down(struct crmd *c, const char *node)
     mark_down(c, node, false);
 }
 
+/* Only the DC and the host follow a node's state. What another controller has seen earlier is now out of
+ * date, and as a later DC it would write that over the host's record in the CIB. */
+static void forget_state(struct crmd *c, const char *name, const char *sender)
+{
+    const struct exec_node *node = remote_find(c, name);
+    bool is_host = node != NULL && node->remote != NULL && remote_is_wanted(node->remote);
+
+    if (!is_host && !same_name(sender, c->name)) {
+        peers_forget_remote(c->peers, name);
+    }
+}
+
 void remote_state_message(struct crmd *c, const xmlNode *msg)
 {
     const char *node = xml_get(msg, "id");
@@ -246,7 +269,9 @@ void remote_state_message(struct crmd *c, const xmlNode *msg)
         log_warn("Ignoring remote state message without %s", node ? "state" : "node");
         return;
     }
-    if (!xml_get_true(msg, "in_ccm")) {
+    if (!crmd_has(c, F_THE_DC)) {
+        forget_state(c, node, xml_get(msg, "src"));
+    } else if (!xml_get_true(msg, "in_ccm")) {
         set_remote_state(c, node, NEWS_DOWN);
     } else {
         set_remote_state(c, node, xml_get_true(msg, "new_executor") ? NEWS_RESTARTED : NEWS_UP);

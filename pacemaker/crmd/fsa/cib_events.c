@@ -13,7 +13,6 @@ void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output)
     }
     if (core_cib_outstanding(c) == 0) {
         pe_query_ready(c);
-        lrm_check_remotes(c);
     }
     c->ops.wake_fsa(c->arg);
 }
@@ -31,6 +30,7 @@ void crmd_cib_edited(crmd_t *c, const xmlNode *notification, const xmlNode *patc
         return;
     }
     note_retired_nodes(c); /* on every node, since any may win the election */
+    lrm_restore_remotes(c);
     if (crmd_has(c, F_THE_DC)) {
         log_notice("Restarting the join after %s changed the nodes or status section",
                    text_or(xml_get(notification, "cib_clientname"), "a client"));
@@ -40,7 +40,11 @@ void crmd_cib_edited(crmd_t *c, const xmlNode *notification, const xmlNode *patc
 
 void crmd_cib_replaced(crmd_t *c, int change_section)
 {
-    if (c->stopped || !crmd_has(c, F_THE_DC)) {
+    if (c->stopped) {
+        return;
+    }
+    lrm_restore_remotes(c);
+    if (!crmd_has(c, F_THE_DC)) {
         return;
     }
     if (c->state == S_FINALIZE_JOIN && crmd_has(c, F_CIB_ASKED)) {

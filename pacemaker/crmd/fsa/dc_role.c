@@ -25,7 +25,9 @@ void act_dc_release(struct crmd *c, const struct fsa_entry *entry)
 void act_dc_released(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
-    if (crmd_has(c, F_SHUTDOWN)) {
+    bool leaves_busy = crmd_has(c, F_ESCALATED) && lrm_is_acting(c);
+
+    if (crmd_has(c, F_SHUTDOWN) && !leaves_busy) {
         xmlNode *update XML_AUTO = xml_new("status");
         peer_t *self = local_peer(c);
 

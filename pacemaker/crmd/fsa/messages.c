@@ -188,6 +188,8 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
     if (!crmd_has(c, F_THE_DC) && is_system(xml_get(msg, "crm_sys_to"), SYS_DC)) {
         if (is_system(xml_get(msg, "crm_task"), "join_announce")) {
             elect_announced(c, sender);
+        } else if (is_system(xml_get(msg, "crm_task"), "remote_state")) {
+            remote_state_message(c, msg);
         }
         return;
     }
@@ -434,10 +436,6 @@ static bool handle_dc_request(struct crmd *c, xmlNode *msg, enum fsa_cause cause
             return true;
         }
     }
-    if (is_system(task, "remote_state")) {
-        remote_state_message(c, msg);
-        return true;
-    }
     return false;
 }
 
@@ -461,7 +459,11 @@ static bool handle_cluster_request(struct crmd *c, xmlNode *msg, enum fsa_cause 
         handle_clear_failcount(c, msg);
     } else if (is_system(task, "maintenance_nodes")) {
         remote_record_maintenance(c, message_data(msg));
-    } else if (!is_system(task, "noop") && !is_system(task, "remote_state")) {
+    } else if (is_system(task, "remote_state")) {
+        remote_state_message(c, msg);
+    } else if (is_system(task, "noop") && xml_get_true(msg, "leaves-busy")) {
+        set_expected(c, peers_find(c->peers, 0, xml_get(msg, "src")), "member");
+    } else if (!is_system(task, "noop")) {
         return false;
     }
     return true;

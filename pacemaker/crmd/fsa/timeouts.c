@@ -56,12 +56,28 @@ static void raise_timer_input(struct crmd *c, unsigned id)
     fsa_append(c, C_TIMER_POPPED, input, NULL, __func__);
 }
 
+/* The controller leaves without waiting for its operations. If one still runs, only a fencing lets its
+ * service recover. A DC would not be fenced, because its peers expect it to be down since it asked to
+ * leave. */
+static void escalation_popped(struct crmd *c)
+{
+    crmd_set_flag(c, F_ESCALATED);
+    if (lrm_is_acting(c) && crmd_has(c, F_HA_CONNECTED)) {
+        XML_AUTO xmlNode *msg = message_request("noop", NULL, NULL, SYS_CRMD, SYS_CRMD, NULL);
+
+        xml_set_bool(msg, "leaves-busy", true);
+        c->ops.cluster_send(c->arg, NULL, CMSG_CRMD, msg);
+    }
+    raise_timer_input(c, CRMD_TIMER_ESCALATION);
+}
+
 static void fsa_timer_popped(struct crmd *c, unsigned id)
 {
     log_pop(c, id);
     switch (id) {
     case CRMD_TIMER_INTEGRATION: integration_popped(c); break;
     case CRMD_TIMER_ELECTION_TRIGGER: election_trigger_popped(c); break;
+    case CRMD_TIMER_ESCALATION: escalation_popped(c); break;
     case CRMD_TIMER_WAIT: c->ops.wake_fsa(c->arg); break;
     default: raise_timer_input(c, id); break;
     }

@@ -91,6 +91,13 @@ void elect_note_sender(struct crmd *c, const xmlNode *msg)
     }
 }
 
+bool elect_peers_have(const struct crmd *c, enum trait trait)
+{
+    const char *oldest = c->members->election ? election_oldest_foreign(c->members->election) : NULL;
+
+    return oldest == NULL || generation_has(oldest, trait);
+}
+
 void elect_peer_lost(struct crmd *c, const char *name)
 {
     if (c->members->election) {

@@ -86,6 +86,8 @@ void elect_options(struct crmd *c);
 void elect_stop_timer(struct crmd *c);
 void elect_timer_expired(struct crmd *c);
 void elect_note_sender(struct crmd *c, const xmlNode *msg);
+/* No controller of upstream that lacks the trait has spoken since it came. */
+bool elect_peers_have(const struct crmd *c, enum trait trait);
 void elect_peer_lost(struct crmd *c, const char *name);
 void elect_announced(struct crmd *c, const char *name); /* that node has no DC */
 void elect_if_complete(struct crmd *c);

@@ -241,8 +241,8 @@ bool fence_counted_as_reboot(struct crmd *c, const peer_t *peer)
            && c->te->graph->id == request->transition;
 }
 
-/* The node that is back may be the one whose power was cut: then its request to join, which has waited for
- * the transition, is from before the fencing. With it the node would be fenced again when it is missed. */
+/* The node that is back may be the one whose power was cut: then its request to join, which has waited in
+ * the queue, is from before the fencing. With it the node would be fenced again when it is missed. */
 bool fence_voids_join_request(struct crmd *c, const peer_t *peer)
 {
     return fence_counted_as_reboot(c, peer) && peer->join_phase == JOIN_NONE;

@@ -242,6 +242,12 @@ const char *name_of_uuid(struct crmd *c, const char *uuid)
     return peer ? peer->name : NULL;
 }
 
+/* The connection has failed, and not the resource. Its count would outlast the connection's recovery. */
+static bool is_lost_remotely(struct crmd *c, const struct result *r)
+{
+    return r->status == EXEC_NOT_CONNECTED && peers_find_remote(c->peers, r->name) != NULL;
+}
+
 /* node is the uuid of the node the history belongs to. */
 void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
 {
@@ -269,8 +275,8 @@ void te_process_result(struct crmd *c, const xmlNode *op, const char *node)
     if (r.name && transition_key_is_from(&r.asked, c->te->uuid)) {
         claims_result(c, op, r.name);
     }
-    if (r.name && r.status != EXEC_INVALID) {
-        update_failcount(c, op, r.name, r.rc, r.asked.target_rc, forced, r.ignore);
+    if (r.name && r.status != EXEC_INVALID && r.status != EXEC_CANCELLED) {
+        update_failcount(c, op, r.name, r.rc, r.asked.target_rc, forced, r.ignore || is_lost_remotely(c, &r));
     }
     log_result(&r);
 }

@@ -195,9 +195,6 @@ void act_te_invoke(struct crmd *c, const struct fsa_entry *entry)
 void act_te_halt(struct crmd *c, const struct fsa_entry *entry)
 {
     te_abort(c, SCORE_INF, DONE_WAIT, "Peer Halt", NULL);
-    if (c->te->graph && !c->te->graph->complete) {
-        fsa_stall(c, entry, A_TE_HALT);
-    }
 }
 
 void act_te_cancel(struct crmd *c, const struct fsa_entry *entry)

@@ -908,6 +908,29 @@ static void test_edit_from_outside(void **state)
     expect_story(&story, "n1 writes a: 1:status-1-a=1\n");
 }
 
+/* Also if the same edit deletes another value, after which all are written again. */
+static void test_edited_value_stays(void **state)
+{
+    static const char patch[] =
+        "<diff format='2'><change operation='delete' "
+        "path=\"/cib/status/node_state[@id='1']/transient_attributes[@id='1']\"/>"
+        "<change operation='modify' path=\"/cib/status/node_state[@id='2']/transient_attributes[@id='2']"
+        "/instance_attributes[@id='status-2']/nvpair[@id='status-2-standby']\">"
+        "<change-result><nvpair id='status-2-standby' name='standby' value='off'/></change-result>"
+        "</change></diff>";
+
+    join(1);
+    join(2);
+    set(2, "standby", "on");
+    written(1, 0);
+    forget(&story);
+    edit_cib(1, "cibadmin", "cib_apply_diff", "diff", patch);
+    edit_cib(2, "cibadmin", "cib_apply_diff", "diff", patch);
+    deliver();
+    expect_story(&story, "n1 writes standby: 2:status-2-standby=off\n");
+    shown_everywhere("standby", "n2=off");
+}
+
 /* As on upstream, what cibadmin has written stays. A saved copy that it brings back does not count. */
 static void test_value_that_was_written_directly(void **state)
 {
@@ -1722,6 +1745,7 @@ int main(void)
         TEST(test_alone),            TEST(test_one_write_at_a_time), TEST(test_failed_write),
         TEST(test_dampening),        TEST(test_a_new_delay_ends_the_wait),
         TEST(test_edit_from_outside),
+        TEST(test_edited_value_stays),
         TEST(test_a_join_ends_no_delay),   TEST(test_arithmetic),
         TEST(test_dampening),        TEST(test_unset_and_private),   TEST(test_arithmetic),
         TEST(test_an_old_write_is_made_good),

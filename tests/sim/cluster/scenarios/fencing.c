@@ -195,9 +195,8 @@ static bool dc_is_elected_again(struct world *c)
            reached(c, "after the election: it awaits results");
 }
 
-/* A node starts again between the request for its fencing and the power cut, and asks to join. That request
- * waits for the transition. It once made the fenced node a member, which was fenced again when the ring
- * missed it. */
+/* A node starts again between the request for its fencing and the power cut, and joins. It must not
+ * stay a member, or it is fenced again when the ring misses it. */
 static bool asks_to_join_before_the_cut(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -206,7 +205,7 @@ static bool asks_to_join_before_the_cut(struct world *c)
     host_power_on(h, 12 * SIM_SECOND);
     seconds(c, 120);
     return expect(c, h->fencings == 1, "the node was not fenced once") &&
-           reached(c, "request from %s, which has been fenced since");
+           reached(c, "has started again since its fencing was requested");
 }
 
 static bool finalizes_a_join(struct host *h)

@@ -351,6 +351,11 @@ static void the_dc_repairs_nodes_and_status_after_an_edit_from_outside(void **st
         {"cibadmin", "cib_delete", "/cib/status/node_state/lrm/lrm_rsc_op[@id='r_last_0']", true},
         {"cibadmin", "cib_delete", "/cib/status/node_state/lrm/lrm_rsc_op[@id='r_monitor_10000']", false},
         {"cibadmin", "cib_modify", "/cib/configuration/resources", false},
+        {"cibadmin", "cib_delete", "/cib/configuration/nodes/node[@id='3']/instance_attributes[@id='a']",
+         false},
+        {"cibadmin", "cib_delete", "/cib/configuration/nodes/node[@id='3']/utilization[@id='a']/nvpair",
+         false},
+        {"cibadmin", "cib_delete", "/cib/status/node_state[@id='3']/transient_attributes[@id='3']", false},
         {"cibadmin", "cib_replace", "/cib/status", false}, /* it has a notification of its own */
         {"crm_attribute", "cib_modify", "/cib/configuration/nodes/node[@id='3']", false},
         {"pacemaker-attrd", "cib_modify", "/cib/status/node_state[@id='3']", false},

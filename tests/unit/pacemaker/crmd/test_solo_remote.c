@@ -91,8 +91,8 @@ static void a_call_notices_the_loss_first(void **state)
     solo.executors_are_gone = true;
     carry_out("start", "far", ROUTED);
     assert_logged(LOST);
-    assert_true(did("attribute[@node='far'][@name='fail-count-r#start_0'][@value='INFINITY']"));
-    assert_false(did("attribute[@node='node1'][@name='fail-count-r#start_0']"));
+    assert_true(did("attribute[@node='far'][@name='last-failure-r#start_0']"));
+    assert_false(did("attribute[@name='fail-count-r#start_0']")); /* the connection has failed, and not r */
 }
 
 static void the_connection_to_a_fenced_node_fails_at_once(void **state)
