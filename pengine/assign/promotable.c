@@ -226,17 +226,6 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
 
 /* ---- order of promotion ---- */
 
-/* The maintenance of a node marks the members of a group there, and not the group. */
-static bool is_unmanaged(const pe_rsc *r)
-{
-    bool all_members = r->children.n > 0;
-
-    for (uint32_t i = 0; i < r->children.n; i++) {
-        all_members = all_members && !r->children.v[i]->managed;
-    }
-    return !r->managed || all_members;
-}
-
 static int by_promotion(const void *va, const void *vb, void *arg)
 {
     const pe_rsc *a = va, *b = vb;
@@ -297,7 +286,7 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
         pe_rsc *instance = r->children.v[i];
         pe_node *n = pe_where_is(instance, WHERE_NEXT);
 
-        if (is_unmanaged(instance) && instance->next == ROLE_PROMOTED) {
+        if (!instance->managed && instance->next == ROLE_PROMOTED) {
             instance->sort_index = SCORE_INF;
         } else if (n == NULL) {
             instance->sort_index = -SCORE_INF;
@@ -314,6 +303,17 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
 }
 
 /* ---- choice ---- */
+
+/* The maintenance of a node marks the members of a group there, and not the group. */
+static bool is_unmanaged(const pe_rsc *r)
+{
+    bool all_members = r->children.n > 0;
+
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        all_members = all_members && !r->children.v[i]->managed;
+    }
+    return !r->managed || all_members;
+}
 
 static struct pe_entry *promotion_candidate(pe_sched *s, pe_rsc *r)
 {
