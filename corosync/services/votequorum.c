@@ -91,6 +91,7 @@ static int on_send(void *ctx, const void *msg, size_t size)
     struct unsent *later = unsent_count >= UNSENT_MAX ? NULL : malloc(sizeof(*later) + size);
 
     if (later == NULL) {
+        log_msg(SUBSYS_VOTEQ, LOG_WARNING, "Cannot send a change of the votes: too many are waiting");
         return -1;
     }
     later->size = size;

@@ -109,6 +109,9 @@ unit_tests += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
 	tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
 unit_tests += tests/unit/pacemaker/test_agent_output
 tests_unit_pacemaker_test_agent_output_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pacemaker/test_new_file
+tests_unit_pacemaker_test_new_file_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
+tests_unit_pacemaker_test_new_file_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=close
 unit_tests += tests/unit/pacemaker/test_agent_bytes
 tests_unit_pacemaker_test_agent_bytes_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_transition_key

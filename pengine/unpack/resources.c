@@ -489,8 +489,12 @@ pe_rsc *pe_unpack_rsc(pe_sched *s, xmlNode *xml, pe_rsc *parent, int clone_numbe
         pe_error(s, "pe__unpack_resource", "Ignoring resource '%s' of unknown type '%s'", id, xml_name(xml));
         return NULL;
     }
-    if (s->priv->rsc_serial >= PE_MAX_RESOURCES || (xml = expand_template(s, xml)) == NULL
-        || lacks_agent(s, xml, variant)) {
+    if (s->priv->rsc_serial >= PE_MAX_RESOURCES) {
+        pe_error(s, "pe__unpack_resource", "Ignoring resource '%s': at most %u are supported", id,
+                 PE_MAX_RESOURCES);
+        return NULL;
+    }
+    if ((xml = expand_template(s, xml)) == NULL || lacks_agent(s, xml, variant)) {
         return NULL;
     }
     r = pe_alloc(s, sizeof(*r));

@@ -212,6 +212,10 @@ class Systemd:
             time.sleep(1)
             self.ours.run("systemctl", *command.split())
 
+    def listed_without_bus(self):
+        listed = self.ours.sh("systemctl stop dbus.service; crm_resource --list-standards").stdout
+        expect("systemd" in listed.split(), "the standards are " + listed)
+
     def waiting(self):
         """A unit whose start has to wait for another one is not failed."""
         write_units(self.ours, {
@@ -345,7 +349,8 @@ class Systemd:
                 ("a stop fails only if the main process was to end and still runs", self.stops),
                 ("upstream accepts the other leftovers too",
                  lambda: self.stops_on(self.clusters[1], LEFTOVERS)),
-                ("nothing is left", self.end)]
+                ("nothing is left", self.end),
+                ("a command that starts the bus lists systemd", self.listed_without_bus)]
 
     def report(self):
         show = "crm_mon -1rf; tail -n 40 /var/log/pacemaker/pacemaker.log"

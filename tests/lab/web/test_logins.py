@@ -106,6 +106,11 @@ class Logins:
         self.host.run("faillock", "--user", "hacluster", "--reset")
         expect(self.port_admits("hacluster"), "an unlocked user is refused")
 
+    def many_groups(self):
+        self.host.sh("useradd -G haclient dee && echo dee:right | chpasswd && "
+                     "for n in $(seq 40000 41100); do echo g$n:x:$n:dee; done >>/etc/group")
+        expect(self.session("dee"), "a member with 1,100 groups is refused")
+
     def changed_user(self):
         subprocess.run(["cc", "-shared", "-fPIC", "-xc", "-", "-lpam", "-o",
                         self.host.path("/usr/lib/pam_rename.so")], input=RENAMER, text=True, check=True)
@@ -123,6 +128,7 @@ class Logins:
                 ("sessions end with their accounts, and unlock none", self.session_unlocks_nothing),
                 ("the web view obeys a lock that su has made", self.web_obeys_a_lock),
                 ("su and the CIB's port obey a lock that the web view has made", self.web_locks_for_all),
+                ("a member may have any number of groups", self.many_groups),
                 ("both refuse a user whom a module has changed", self.changed_user)]
 
 

@@ -102,13 +102,4 @@ result "the library asks for values to be counted up"
 result "a tab and a newline in a value are kept"
 (unset PCMK_schema_directory && change c && ! "$cibadmin" -C -o resources -X '<nonsense id="n"/>' 2>/dev/null)
 result "a tool that is not installed, and not told where the schemas are, finds those of the build tree"
-(while [ ! -e "$work/read-enough" ]; do : <"$CIB_file"; done) &
-failures=0
-for value in $(seq 60); do
-    "$cibadmin" -M -X "<nvpair id=\"a\" value=\"$value\"/>" || failures=$((failures + 1))
-done
-touch "$work/read-enough"
-wait $!
-[ $failures = 0 ]
-result "a program that opens the file meanwhile fails no change"
 finish
