@@ -19,7 +19,7 @@ bool account_is_member(const char *user)
         return false;
     }
     gid_t primary = entry->pw_gid;
-    g_autofree gid_t *groups = NULL;
+    gid_t *groups = NULL;
     int room, found, n = 64;
 
     do { /* a call that lacks room says how much it needs */
@@ -30,13 +30,13 @@ bool account_is_member(const char *user)
     } while (found < 0 && n > room);
 
     const struct group *group = getgrnam(DAEMON_GROUP);
+    bool is_member = false;
 
     for (int i = 0; group != NULL && i < found; i++) {
-        if (groups[i] == group->gr_gid) {
-            return true;
-        }
+        is_member = is_member || groups[i] == group->gr_gid;
     }
-    return false;
+    g_free(groups);
+    return is_member;
 }
 
 /* PAM asks for the password without echo; there is nobody to answer anything else. */
