@@ -28,7 +28,7 @@ if [ "${1-}" = --beside ]; then
     # sync_timeout is far longer than this test waits
     kill -STOP $qdevice_pid
     "$(program tools/corosync-cmapctl)" -s runtime.force_gather str yes
-    sleep 3
+    sleep 5 # shorter than the heartbeat after which the arbiter gives its client up
     kill -CONT $qdevice_pid
     tells "a device that pauses while a ring forms is waited for" '^Flags: *Quorate Qdevice $'
     ! sed '1,/within the primary component/d' "$NODE_DIR/log" | grep 'non-primary component'

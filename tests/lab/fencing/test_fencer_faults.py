@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 240 s
 """Fencing with a power switch and the real sbd while a fencer or the switch is out of order, on Quorate and
-on Pacemaker 3.0 (TAP). "far" is a name that no host has."""
+on Pacemaker 3.0 (TAP). "far" and "half" are names that no host has."""
 import re
 
 from lib import cibs
@@ -23,12 +23,13 @@ off) . "/root/agent.$target" ;;
 esac
 """
 RESOURCES = (cibs.primitive("job") +
-             cibs.primitive("switch", "stonith:fence_own", {"pcmk_host_list": "far node3"}) +
+             cibs.primitive("switch", "stonith:fence_own", {"pcmk_host_list": "far half node3"}) +
              cibs.primitive("spare", "stonith:fence_own", {"pcmk_host_list": "far"}))
 CONSTRAINTS = (cibs.location("job", "node3", 100) + cibs.location("switch", "node2", 100) +
                cibs.location("spare", "node2", 100))
 OPTIONS = {"stonith-watchdog-timeout": 2 * WATCHDOG_S, "startup-fencing": "false"}
-LEVELS = cibs.element("fencing-topology", cibs.fencing_levels("far", "switch", "spare"))
+LEVELS = cibs.element("fencing-topology", cibs.fencing_levels("far", "switch", "spare") +
+                      cibs.fencing_levels("half", "switch", "missing"))
 CIB = cibs.document(cibs.configuration(RESOURCES, CONSTRAINTS, OPTIONS, nodes="", more=LEVELS))
 
 
@@ -76,6 +77,17 @@ class Site:
         expect(re.search('delegate="node2"', history), history)
         expect("no plug" in self.two.out("journalctl", "-b"), "the agent's first line is not in the journal")
 
+    def tried_device_is_not_missing(self):
+        """[level-retried] After "No fence device" the DC gives up."""
+        self.agents_do("half", "exit 1")
+        self.one.run("crm_attribute", "-n", "stonith-watchdog-timeout", "-v", "0")
+        self.c.wait_rest()
+        expect(self.fence("half", 20) != 0, "the fencing has succeeded")
+        self.one.run("crm_attribute", "-n", "stonith-watchdog-timeout", "-v", str(2 * WATCHDOG_S))
+        self.c.wait_rest()
+        ends = re.findall(r"Operation 'off' targeting half .*", self.one.out("journalctl", "-b"))
+        expect(ends and ("No fence device" in ends[-1]) == (self.stack != "ours"), str(ends))
+
     def silent_peer_is_replaced(self):
         """The agent outlasts the owner's patience, because its fencer is stopped and cannot end it."""
         self.agents_do("far", "exit 0")
@@ -109,6 +121,7 @@ class Site:
     def steps(self):
         steps = [("start", self.start),
                  ("a failure names the node that ran the agent", self.failure_names_its_node),
+                 ("a level that has failed is told from a missing device", self.tried_device_is_not_missing),
                  ("another node is asked in place of a silent one", self.silent_peer_is_replaced),
                  ("a node that is lost with its switch is fenced by its watchdog", self.switch_is_dead_too)]
         if self.stack == "ours":

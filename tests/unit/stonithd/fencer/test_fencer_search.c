@@ -204,6 +204,14 @@ static void a_change_of_the_resources_gives_a_failed_list_another_chance(void **
     expect(LIST);
 }
 
+/* Pacemaker 3.0.1 looks for it in 2, which was "status". The older ones look in 32. */
+static void an_offer_to_a_peer_has_on_in_both_places(void **state)
+{
+    add_device("a", "fence_plain", "pcmk_host_list=node3");
+    query("st_target=node3 st_device_action=on");
+    assert_string_equal(field(shell.sent, "st_device_support_flags"), "38");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -221,6 +229,7 @@ int main(void)
         TEST(metadata_is_read_again_only_while_a_device_needs_it),
         TEST(an_empty_list_is_not_kept),
         TEST(a_change_of_the_resources_gives_a_failed_list_another_chance),
+        TEST(an_offer_to_a_peer_has_on_in_both_places),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
