@@ -22,6 +22,7 @@ REFUGE = "node3"
 ACTIONS = ("start", "stop", "promote", "demote", "monitor", "probe", "reload-agent", "notify", "migrate_to",
            "migrate_from")
 PLANNED_STOPS = {"base", "on-stop", "on-migrate-to", "on-migrate-from"}
+IDLE_LOOKS = 5      # in a row, after which a cluster counts as at rest in a wrong state
 # No wait of a test is as long as an operation's timeout, and the machine's load throttles nothing
 TIMEOUT = "900s"
 OPTIONS = {"stonith-enabled": "true", "symmetric-cluster": "false", "load-threshold": "9000%",
@@ -176,6 +177,7 @@ class PendingCluster:
         return found
 
     def ran_twice(self):
+        """On two nodes. A copy with an old value on the same node shows in copies()."""
         running, twice = set(), set()
         for name, action, node, value in self.calls():
             if action == "off":
@@ -184,7 +186,7 @@ class PendingCluster:
                 running.discard((name, node, value))
             elif action in ("start", "migrate_from") and name != "on-notify":
                 running.add((name, node, value))
-                twice |= {name} if sum(copy[0] == name for copy in running) > 1 else set()
+                twice |= {name} if len({copy[1] for copy in running if copy[0] == name}) > 1 else set()
         return twice
 
     def has_started(self, name):
@@ -196,8 +198,13 @@ class PendingCluster:
 
     def harm(self):
         """Opens the gate, and waits for the cluster's rest."""
+        def rests():
+            looks.append(self.is_idle())
+            return looks[-1] and self.copies() == self.wanted or looks[-IDLE_LOOKS:] == [True] * IDLE_LOOKS
+
+        looks = []
         self.open_gate()
-        self.expect_soon(lambda: self.copies() == self.wanted and self.is_idle(), "no rest")
+        self.expect_soon(rests, "no rest", 100)
         copies = self.copies()
         status = self.refuge.run("cibadmin", "-Q", "-o", "status", check=False).stdout
         stopped = {call[0] for call in self.calls()[self.before:] if call[1] == "stop"}
