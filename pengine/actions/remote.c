@@ -320,20 +320,49 @@ void pe_order_remote_actions(pe_sched *s)
     }
 }
 
+/* Adds that action and those that it waits for, directly or not. */
+static void add_with_inputs(pe_sched *s, GHashTable *actions, pe_action *last)
+{
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+
+    for (g_ptr_array_add(open, last); open->len > 0;) {
+        pe_action *a = g_ptr_array_steal_index(open, open->len - 1);
+
+        if (a == NULL || !pe_eligible(s, a) || !g_hash_table_add(actions, a)) {
+            continue;
+        }
+        for (uint32_t i = 0; i < a->before.n; i++) {
+            if (a->before.v[i].flags != LF_NONE) {
+                g_ptr_array_add(open, a->before.v[i].action);
+            }
+        }
+    }
+}
+
 /* 1. A new resource is ordered before a connection, or before the machine of a guest node.
- * 2. Its start restarts the connection, so its probes come before the connection's stop.
+ * 2. Its start restarts the connection, whose start so waits for the resource's probes.
  * 3. Its probe on that very node would also wait for the connection's start. It uses the present connection.
  * Scenario: a_new_resource_before_a_connection_is_probed_through_the_present_one. */
-static void probe_before_reconnection(pe_sched *s, pe_action *probe, pe_rsc *connection)
+static void probe_before_reconnection(pe_sched *s, pe_node *n, pe_action *stop)
 {
-    for (uint32_t i = 0; i < probe->before.n; i++) {
-        struct pe_link *link = &probe->before.v[i];
+    g_autoptr(GHashTable) awaited = g_hash_table_new(NULL, NULL);
+    pe_action *start = pe_find_first(n->conn, TASK_START, NULL);
 
-        if (link->action->rsc == connection && link->action->task == TASK_START) {
-            link->flags = LF_NONE;
-            probe->precedes_reconnection = true;
-            pe_link(s, probe, pe_find_first(connection, TASK_MIGRATE_TO, NULL), LF_SEQ);
+    add_with_inputs(s, awaited, start);
+    for (uint32_t i = 0; start != NULL && i < start->after.n; i++) {
+        pe_action *a = start->after.v[i].action;
+
+        if (a->node != n || !pe_is_probe(a->task_text, a->interval) || !g_hash_table_contains(awaited, a)) {
+            continue;
         }
+        for (uint32_t k = 0; k < a->before.n; k++) {
+            if (a->before.v[k].action == start) {
+                a->before.v[k].flags = LF_NONE;
+            }
+        }
+        a->precedes_reconnection = true;
+        pe_link(s, a, stop, LF_SEQ);
+        pe_link(s, a, pe_find_first(n->conn, TASK_MIGRATE_TO, NULL), LF_SEQ);
     }
 }
 
@@ -342,15 +371,10 @@ void pe_probe_before_reconnections(pe_sched *s)
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
         bool is_usable = n->conn != NULL && (pe_is_guest(n) ? pe_guest_is_connected(n) : is_working(n->conn));
-        const pe_action *stop = is_usable ? pe_find_first(n->conn, TASK_STOP, NULL) : NULL;
+        pe_action *stop = is_usable ? pe_find_first(n->conn, TASK_STOP, NULL) : NULL;
 
-        for (uint32_t k = 0; stop != NULL && pe_eligible(s, stop) && k < stop->before.n; k++) {
-            const struct pe_link link = stop->before.v[k];
-            pe_action *a = link.action;
-
-            if (link.flags != LF_NONE && a->node == n && pe_is_probe(a->task_text, a->interval)) {
-                probe_before_reconnection(s, a, n->conn);
-            }
+        if (stop != NULL && pe_eligible(s, stop)) {
+            probe_before_reconnection(s, n, stop);
         }
     }
 }

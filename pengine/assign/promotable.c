@@ -304,15 +304,34 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
 
 /* ---- choice ---- */
 
+/* A guest in maintenance keeps its history when its machine ends
+ * (a_promoted_group_in_a_machine_that_is_off_keeps_no_place). */
+static bool is_switched_off(const pe_sched *s, const pe_node *n)
+{
+    const pe_rsc *machine = n != NULL && pe_is_guest(n) ? n->conn->container : NULL;
+
+    for (uint32_t i = 0; machine != NULL && i < machine->running.n; i++) {
+        if (!machine->running.v[i]->unclean) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (s->doubts.v[i].rsc == machine) {
+            return false;
+        }
+    }
+    return machine != NULL;
+}
+
 /* The maintenance of a node marks the members of a group there, and not the group. */
-static bool is_unmanaged(const pe_rsc *r)
+static bool is_unmanaged(const pe_sched *s, const pe_rsc *r)
 {
     bool all_members = r->children.n > 0;
 
     for (uint32_t i = 0; i < r->children.n; i++) {
         all_members = all_members && !r->children.v[i]->managed;
     }
-    return !r->managed || all_members;
+    return !r->managed || (all_members && !is_switched_off(s, pe_where_is(r, WHERE_CURRENT)));
 }
 
 static struct pe_entry *promotion_candidate(pe_sched *s, pe_rsc *r)
@@ -330,7 +349,7 @@ static struct pe_entry *promotion_candidate(pe_sched *s, pe_rsc *r)
     if (n == NULL) {
         return NULL;
     }
-    if (is_unmanaged(r)) {
+    if (is_unmanaged(s, r)) {
         if (pe_state(r, true) != ROLE_PROMOTED) {
             return NULL;
         }
@@ -340,7 +359,7 @@ static struct pe_entry *promotion_candidate(pe_sched *s, pe_rsc *r)
         return NULL;
     }
     e = pe_entry_of(&top->allowed, n);
-    if (e == NULL || (e->count >= top->clone->promoted_node_max && !is_unmanaged(r))) {
+    if (e == NULL || (e->count >= top->clone->promoted_node_max && !is_unmanaged(s, r))) {
         return NULL;
     }
     return e;
@@ -385,16 +404,17 @@ static bool promote(pe_sched *s, pe_rsc *r, pe_rsc *instance)
 }
 
 /* Nobody can demote it, or one of its members: it is unmanaged, or its node's controller is away. */
-static bool stays_promoted(const pe_rsc *r)
+static bool stays_promoted(const pe_sched *s, const pe_rsc *r)
 {
     for (uint32_t i = 0; i < r->children.n; i++) {
-        if (stays_promoted(r->children.v[i])) {
+        if (stays_promoted(s, r->children.v[i])) {
             return true;
         }
     }
     const pe_node *n = r->children.n == 0 ? pe_where_is(r, WHERE_CURRENT) : NULL;
 
-    return n != NULL && r->role == ROLE_PROMOTED && !n->unclean && (!r->managed || n->pending);
+    return n != NULL && r->role == ROLE_PROMOTED && !n->unclean && (!r->managed || n->pending) &&
+           !is_switched_off(s, n);
 }
 
 /* An instance that stays promoted takes one place, whether or not it is chosen. */
@@ -407,12 +427,12 @@ void pe_assign_roles(pe_sched *s, pe_rsc *r)
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
         set_priority(s, r, r->children.v[i]);
-        reserved += stays_promoted(r->children.v[i]);
+        reserved += stays_promoted(s, r->children.v[i]);
     }
     sort_for_promotion(s, r);
     for (uint32_t i = 0; i < r->children.n; i++) {
         pe_rsc *instance = r->children.v[i];
-        bool stays = stays_promoted(instance);
+        bool stays = stays_promoted(s, instance);
         bool has_place = promoted + (stays ? 0 : reserved) < r->clone->promoted_max || !r->managed;
 
         if (s->hooks.promotion_score != NULL) {

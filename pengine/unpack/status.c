@@ -243,7 +243,9 @@ bool pe_is_connected(const pe_rsc *connection)
 }
 
 /* Its container runs well, and the cluster node that would hold its connection has no record of one that
- * failed or was stopped. That node was refreshed, or has a new controller: the guest may be well. */
+ * failed or was stopped. That node was refreshed, or has a new controller: the guest may be well.
+ * A stop from before the container was found is of an earlier time, when that node was the host once before
+ * (an_old_stop_of_its_connection_does_not_condemn_a_guest). */
 bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n)
 {
     if (!pe_is_guest(n) || n->reset_needed || n->conn->failed || n->conn->running.n > 0) {
@@ -262,7 +264,13 @@ bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n)
     }
     const struct history_entry last = entry_latest(pe_history_of(s, router->name, n->conn->id));
 
-    return last.xml == NULL || entry_is(&last, "monitor");
+    if (last.xml == NULL || entry_is(&last, "monitor")) {
+        return true;
+    }
+    const struct history_entry found = entry_latest(pe_history_of(s, host->name, container->id));
+
+    return entry_is(&last, "stop") && entry_is(&found, "monitor") &&
+           entry_transition(last.xml) < entry_transition(found.xml);
 }
 
 void pe_remote_online(pe_node *n)
