@@ -18,7 +18,7 @@ DOWN = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"
 LOST = {**DOWN, "expected": "member"}
 # The CIB spells these attributes with an underscore
 UNDERSCORED = {"admin_epoch", "crm_feature_set", "in_ccm", "in_use", "migrate_source", "migrate_target",
-               "num_updates", "on_node", "operation_key", "remote_node"}
+               "node_fenced", "node_in_maintenance", "num_updates", "on_node", "operation_key", "remote_node"}
 
 
 def hyphenated(values):
