@@ -53,8 +53,8 @@ def cut_power(host):
 
 
 def reset_connection(t):
-    t.remote.sh("nft -f - <<END\ntable ip reset {\nchain in { type filter hook input priority 0; "
-                "tcp dport 3121 reject with tcp reset; }\n}\nEND")
+    t.remote.run("nft", "add table ip cut; add chain ip cut arrivals { type filter hook input priority 0; }; "
+                 "add rule ip cut arrivals tcp dport 3121 reject with tcp reset")
     await_recovery(t)
 
 
