@@ -242,7 +242,9 @@ def mixes(args):
     return [Remote("ours", ["ours"] * 3, args.build, True),
             Remote("Debian's remote node", ["ours", "ours", "debian-remote"], args.build, False),
             Remote("Debian's cluster", ["debian", "debian", "ours"], args.build, False),
-            Remote("all Debian's", ["debian", "debian", "debian-remote"], args.build, True)]
+            Remote("all Debian's", ["debian", "debian", "debian-remote"], args.build, True),
+            Remote("a cluster of both", ["ours", "debian", "debian-remote"], args.build, False),
+            Remote("a cluster of both with our remote node", ["debian", "ours", "ours"], args.build, False)]
 
 
 if __name__ == "__main__":

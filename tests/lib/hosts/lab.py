@@ -187,6 +187,7 @@ def new_lab(name, stacks, build_dir, **more):
 
 class Lab:
     on_debian13 = False                 # hosts run Debian 13, and are no overlays of this machine
+    on_testing = False                  # Debian's testing release takes the place of Debian 13
 
     def __init__(self, name="lab"):
         if not name.replace("-", "").isalnum() or len(name) > 12:
@@ -222,14 +223,15 @@ class Lab:
 
     def system_layers(self, stack, say):
         """The folders of a host's root below our build, upper first."""
-        from lib.hosts import debian13, layers         # they need this module
+        from lib.hosts import debian13, debian_testing, layers         # they need this module
+        folders = debian_testing.host_folders if self.on_testing else debian13.folders
         if stack in debian13.STACKS:
-            return debian13.folders(stack, say)
+            return folders(stack, say)
         if not self.on_debian13:
             return layers.above_machine(stack, self.layers, say)
         if stack not in debian13.LAYER_OF:
             raise LabError("Debian 13 has no stack %s, only %s" % (stack, ", ".join(debian13.LAYER_OF)))
-        return debian13.folders(debian13.LAYER_OF[stack], say)
+        return folders(debian13.LAYER_OF[stack], say)
 
     def stack_layer(self, build_dir, only=None, name="stack"):
         """A layer with our programs as installed.
@@ -397,13 +399,16 @@ class Host:
         return {"/etc/hostname": self.name + "\n", "/etc/machine-id": machine_id + "\n",
                 "/etc/hosts": "127.0.0.1 localhost\n::1 localhost\n" + names}
 
-    def prepare(self):
-        lowers = self.description()["lowers"]
-        for d in ("upper", "work", "root"):
-            os.makedirs(os.path.join(self.dir, d))
+    def mount(self, lowers):
+        """What the host has written lies above these folders."""
         run("mount", "-t", "overlay", "overlay", "-o",
             "lowerdir=%s,upperdir=%s/upper,workdir=%s/work" % (":".join(lowers), self.dir, self.dir),
             self.root)
+
+    def prepare(self):
+        for d in ("upper", "work", "root"):
+            os.makedirs(os.path.join(self.dir, d))
+        self.mount(self.description()["lowers"])
         units = "/etc/systemd/system/"
         for folder, names in (units, MASKED), ("/etc/systemd/system-generators/", MASKED_GENERATORS):
             os.makedirs(self.path(folder), exist_ok=True)
@@ -481,6 +486,8 @@ class Host:
                 "--timezone=off", "--console=pipe", "-b", "systemd.unit=lab.target", "systemd.show_status=0"]
         if os.path.isdir(self.lab.shared):
             argv.insert(1, "--bind=%s:/shared" % self.lab.shared)
+        if self.release() not in ("bookworm", "trixie"):        # a later systemd runs only on cgroup v2
+            argv = ["env", "SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1", *argv]
         self.remove_cgroup()                # of a host that has reset itself
         group = cgroups.create("quorate-lab-" + self.machine)
         with open(os.path.join(self.dir, "cgroup.json"), "w") as f:

@@ -7,7 +7,7 @@ import signal
 import sys
 
 from lib import tap, tree
-from lib.hosts import roots
+from lib.hosts import debian_testing, roots
 from lib.hosts import lab as L
 
 _folders = contextlib.ExitStack()
@@ -24,6 +24,7 @@ def parser(steps=True):
         ap.add_argument("--until", metavar="REGEX", help="end after the first step with such a name")
         ap.add_argument("--mix", type=int, metavar="N", help="of several clusters only this one, from 0")
         ap.add_argument("--debian13", action="store_true", help="on hosts of Debian 13, with its packages")
+        ap.add_argument("--testing", action="store_true", help="Debian's testing release for Debian 13")
         ap.add_argument("--keep", action="store_true", help="leave the hosts running at the end")
     return ap
 
@@ -63,7 +64,9 @@ def main(make, options=None, set_up=1, usual=None):
     usual: so many first tests of the list run without --mix."""
     options = options or parser()
     args = options.parse_args()
-    L.Lab.on_debian13 = args.debian13
+    L.Lab.on_debian13, L.Lab.on_testing = args.debian13, args.testing
+    if args.testing:
+        debian_testing.report_or_skip()
     with teardown(args.keep), contextlib.ExitStack() as ends:
         tests = make(args)
         tests = tests if isinstance(tests, list) else [tests]

@@ -51,6 +51,9 @@ class Migration:
     def configuration(self):
         return self.c.shared_configuration()
 
+    def install(self, host):
+        host.replace_stack(self.build)
+
     def move(self, host):
         others = [h.name for h in self.c.hosts if h is not host]
         host.run("crm_standby", "-v", "on", "-N", host.name)
@@ -58,7 +61,7 @@ class Migration:
                      "the service to leave " + host.name)
         self.c.wait_page(others)
         host.run("systemctl", "stop", "pacemaker", "corosync")
-        host.replace_stack(self.build)
+        self.install(host)
         host.run("systemctl", "start", "corosync", "pacemaker")
         L.wait_until(lambda: "Node %s: standby" % host.name in self.c.mon(host), 90, lambda: self.c.mon(host))
         host.run("crm_standby", "-D", "-N", host.name)

@@ -10,6 +10,7 @@ from lib.hosts import cache
 from lib.hosts import lab as L
 
 BASE = "systemd,systemd-sysv,dbus,iproute2,ca-certificates"
+SCRIPT = "sid"          # all releases share it, and debootstrap has no name for those after its own time
 APT = ["env", "DEBIAN_FRONTEND=noninteractive", "LC_ALL=C.UTF-8", "apt-get", "-q", "-y",
        "-o", "Dpkg::Options::=--force-unsafe-io"]
 
@@ -61,7 +62,7 @@ def bare_root(release, say=lambda text: print(text, flush=True)):
         say("# making a bare root of Debian %s (once)" % release)
         with in_memory(folder + ".work") as new:
             L.run("debootstrap", "--variant=minbase", "--include=" + BASE, release, new, mirrors()["Debian"],
-                  timeout=3600)
+                  SCRIPT, timeout=3600)
             with open(new + "/etc/apt/sources.list", "w") as f:
                 f.write(sources(release))
             L.run("cp", "-aT", new, folder)
