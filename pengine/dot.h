@@ -1,4 +1,4 @@
-/* The graph in GraphViz's language (decisions §16.6). */
+/* The graph in GraphViz's language. */
 #ifndef PE_DOT_H
 #define PE_DOT_H
 

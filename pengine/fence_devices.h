@@ -1,4 +1,4 @@
-/* Which fence devices a cluster node may use, and with which parameters (fencer.md §4.1). The scheduler's own
+/* Which fence devices a cluster node may use, and with which parameters. The scheduler's own
  * stages decide that, from the configuration alone: the status is not read. */
 #ifndef PE_FENCE_DEVICES_H
 #define PE_FENCE_DEVICES_H

@@ -295,7 +295,7 @@ struct pe_rsc {
 
 /* ---- actions and links ---- */
 
-/* decisions §13 has what they do to each other */
+/* doc/design/scheduler.md has what they do to each other */
 enum pe_action_flag {
     AF_PSEUDO = 1 << 0,         /* nothing is executed: a point that others wait for */
     AF_RUNNABLE = 1 << 1,       /* can be executed now */
@@ -313,7 +313,7 @@ enum pe_action_flag {
 };
 enum pe_needs { NEEDS_NOTHING, NEEDS_QUORUM, NEEDS_FENCING };
 
-/* Of a link from an action "first" to an action "then" (decisions §1.1) */
+/* Of a link from an action "first" to an action "then" */
 enum pe_link_flag {
     LF_NONE = 0,                    /* switched off */
     LF_SEQ = 1 << 0,                /* order only */

@@ -1,4 +1,4 @@
-/* Simulated execution of a transition graph, and changes to a CIB as events would make them (decisions §17).
+/* Simulated execution of a transition graph, and changes to a CIB as events would make them.
  * Pure: the CIB tree is changed in place. */
 #ifndef PE_SIMULATE_H
 #define PE_SIMULATE_H

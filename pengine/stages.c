@@ -1,4 +1,4 @@
-/* One calculation from beginning to end: unpacking, then the stages in their order (decisions §1). */
+/* One calculation from beginning to end: unpacking, then the stages in their order. */
 #include "pengine/graph/graph.h"
 
 #include "pacemaker/common/must_hold.h"

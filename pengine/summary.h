@@ -1,4 +1,4 @@
-/* The transition summary: what will happen to nodes and resources (decisions §16.3). */
+/* The transition summary: what will happen to nodes and resources. */
 #ifndef PE_SUMMARY_H
 #define PE_SUMMARY_H
 

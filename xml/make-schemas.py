@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the RELAX NG schemas of the configuration (cib.md, section 1) into the folder given.
+"""Writes the RELAX NG schemas of the configuration into the folder given.
 
 A schema pacemaker-X.Y.rng refers to one version of each component (options, nodes, resources, ...); a
 component's version says what it adds to the one before. Only this file is edited by hand; the .rng files

@@ -1,5 +1,5 @@
 /* The executor's core: pure. Resources, their queues of operations, recurring operations, cancellation, and
- * what is told to whom (executor.md §2-§5, §8.3, §10).
+ * what is told to whom (executor.md §2-§5, §10).
  *
  * Events in: requests of clients, ends of executions, expired timers, lost connections.
  * Effects out: the functions of lrmd_core_ops, called while an event is handled. Times come from now(). */

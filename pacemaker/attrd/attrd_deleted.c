@@ -1,4 +1,4 @@
-/* Attributes that were deleted on all nodes (messaging.md §5.8).
+/* Attributes that were deleted on all nodes.
  *
  * Their names stay known, as upstream's do: a query finds them, and they keep their dampening. But writing
  * all attributes leaves them out, since each would cost a request to the CIB and raise an alert. The CIB may

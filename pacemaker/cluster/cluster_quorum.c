@@ -1,4 +1,4 @@
-/* Membership and quorum as corosync reports them, for the controller (messaging.md §2.7). */
+/* Membership and quorum as corosync reports them, for the controller. */
 #include "config.h"
 
 #include <errno.h>

@@ -49,7 +49,7 @@ peers_t *peers_new(bool autoreap, void (*free_data)(void *));
 void peers_free(peers_t *peers);
 void peers_on_change(peers_t *peers, peer_changed_fn fn, void *arg);
 
-peer_t *peers_get(peers_t *peers, uint32_t id, const char *name); /* find or create; conflict rules of §2.7 */
+peer_t *peers_get(peers_t *peers, uint32_t id, const char *name); /* find or create */
 peer_t *peers_find(const peers_t *peers, uint32_t id,
                    const char *name); /* cluster nodes; id 0 / name NULL = not compared */
 peer_t *peers_find_uuid(const peers_t *peers, const char *uuid);           /* cluster and remote nodes */

@@ -1,4 +1,4 @@
-/* ISO 8601 dates, times and durations as the CIB uses them (cib.md §10.5, §10.6). Pure: "now" is given. */
+/* ISO 8601 dates, times and durations as the CIB uses them. Pure: "now" is given. */
 #ifndef PCMK_ISO8601_H
 #define PCMK_ISO8601_H
 

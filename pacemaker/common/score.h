@@ -1,4 +1,4 @@
-/* Scores, booleans, roles, times and versions as text (scheduler input, §2.1). Pure. */
+/* Scores, booleans, roles, times and versions as text. Pure. */
 #ifndef PCMK_SCORE_H
 #define PCMK_SCORE_H
 

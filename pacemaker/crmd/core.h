@@ -1,4 +1,4 @@
-/* The controller as a pure state machine (controller.md §10).
+/* The controller as a pure state machine.
  *
  * Events come in through the crmd_* functions below; effects go out through the operations the shell
  * installs, in the order they are called. The core opens nothing, reads no clock and keeps no global

@@ -37,7 +37,7 @@ typedef struct {
     char *out, *err;             /* NULL = none */
     char *words;                 /* its last lines (agent_output.h), if they were asked for; or NULL */
     unsigned collecting_ms;      /* so long after the action's end were they collected */
-    bool poll;                   /* not up yet: a start is to be repeated (§8.3) */
+    bool poll;                   /* not up yet: a start is to be repeated */
     bool unprepared;             /* there is no such agent, nothing was tried */
 } svc_result_t;
 

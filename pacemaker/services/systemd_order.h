@@ -1,4 +1,4 @@
-/* When the drop-in may order a unit before the cluster's own units (executor.md §8.2). */
+/* When the drop-in may order a unit before the cluster's own units. */
 #ifndef PCMK_SERVICES_SYSTEMD_ORDER_H
 #define PCMK_SERVICES_SYSTEMD_ORDER_H
 

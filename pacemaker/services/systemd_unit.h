@@ -1,4 +1,4 @@
-/* What systemd reports about a unit: the questions, and their answers (executor.md §8.1). */
+/* What systemd reports about a unit: the questions, and their answers. */
 #ifndef PCMK_SERVICES_SYSTEMD_UNIT_H
 #define PCMK_SERVICES_SYSTEMD_UNIT_H
 

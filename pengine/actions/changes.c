@@ -1,4 +1,4 @@
-/* Differences between what ran and what is configured now (decisions §8). */
+/* Differences between what ran and what is configured now. */
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/text.h"
 #include "pengine/actions/actions.h"

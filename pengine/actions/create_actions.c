@@ -1,4 +1,4 @@
-/* Actions that take resources from their current state to the wanted one (decisions §10.3, §10.4, §10.6). */
+/* Actions that take resources from their current state to the wanted one. */
 #include "pengine/actions/actions.h"
 
 /* ---- single steps ---- */

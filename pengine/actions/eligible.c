@@ -1,4 +1,4 @@
-/* Which actions and links are eligible for the transition graph (decisions §14.1 - §14.3). */
+/* Which actions and links are eligible for the transition graph. */
 #include "pengine/actions/actions.h"
 
 bool pe_eligible(pe_sched *s, const pe_action *a)

@@ -1,4 +1,4 @@
-/* Fencing and shutdown of nodes, and what they mean for resources (decisions §12). */
+/* Fencing and shutdown of nodes, and what they mean for resources. */
 #include "pengine/actions/actions.h"
 
 static bool managed_exists(const struct pe_rsc_vec *v)

@@ -1,4 +1,4 @@
-/* Constraints every resource brings with it (decisions §7). */
+/* Constraints every resource brings with it. */
 #include "pengine/actions/actions.h"
 
 /* ---- primitives ---- */

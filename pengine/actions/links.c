@@ -1,4 +1,4 @@
-/* Orderings become links between actions (decisions §13.1, §13.7), in the order the stage prescribes. */
+/* Orderings become links between actions, in the order the stage prescribes. */
 #include "pengine/actions/actions.h"
 
 /* ---- orderings to links ---- */

@@ -1,4 +1,4 @@
-/* Probes come before what could disturb or depend on them (decisions §13.6). */
+/* Probes come before what could disturb or depend on them. */
 #include "pengine/actions/actions.h"
 
 /* What is undone before the action is done: the stops of what starts, the demotions of what is promoted. */

@@ -1,4 +1,4 @@
-/* Probes: finding out what runs where nobody has looked yet (decisions §10.2). */
+/* Probes: finding out what runs where nobody has looked yet. */
 #include "pengine/actions/actions.h"
 
 pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n)

@@ -1,5 +1,5 @@
-/* Effects of links: what is required, runnable or part of a migration spreads until nothing changes
- * (decisions §13.2 - §13.5). The recursion order is normative: it decides which reason is recorded first. */
+/* Effects of links: what is required, runnable or part of a migration spreads until nothing
+ * changes. The recursion order is normative: it decides which reason is recorded first. */
 #include "pengine/actions/actions.h"
 
 enum { CHANGED_NONE = 0, CHANGED_FIRST = 1, CHANGED_THEN = 2 };

@@ -1,4 +1,4 @@
-/* Recurring operations (decisions §10.5). */
+/* Recurring operations. */
 #include "pacemaker/common/time_format.h"
 #include "pengine/actions/actions.h"
 

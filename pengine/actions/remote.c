@@ -1,4 +1,4 @@
-/* Actions on remote and guest nodes wait for the connection (decisions §11). */
+/* Actions on remote and guest nodes wait for the connection. */
 #include "pengine/actions/actions.h"
 
 /* Several hosts may have the connection, and only one has: it is of no use before it was made anew. */

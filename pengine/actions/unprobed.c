@@ -1,4 +1,4 @@
-/* Nodes and resources that seem to be down only because history is missing (decisions §11.3).
+/* Nodes and resources that seem to be down only because history is missing.
  *
  * A refresh, a cleanup or a new controller erases what a host knew of a connection or a container, while the
  * node behind it goes on running resources. So the cluster looks before it recovers anything. */

@@ -1,4 +1,4 @@
-/* Choosing nodes: the order of resources, primitives, groups (decisions §9.1, §9.3, §9.7). */
+/* Choosing nodes: the order of resources, primitives, groups. */
 #include "pengine/assign/assign.h"
 
 /* ---- score output ---- */

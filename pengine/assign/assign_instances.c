@@ -1,4 +1,4 @@
-/* Placing the instances of clones and bundles (decisions §9.6, §9.7). */
+/* Placing the instances of clones and bundles. */
 #include "pengine/assign/assign.h"
 
 /* ---- placing one instance ---- */

@@ -1,4 +1,4 @@
-/* Scores that colocations carry from one resource's table to another's (decisions §9.4). */
+/* Scores that colocations carry from one resource's table to another's. */
 #include "pengine/assign/assign.h"
 #include "pacemaker/common/text.h"
 

@@ -1,4 +1,4 @@
-/* What one colocation does to its dependent once the primary is assigned (decisions §9.5, §9.9). */
+/* What one colocation does to its dependent once the primary is assigned. */
 #include "pengine/assign/assign.h"
 #include "pacemaker/common/text.h"
 

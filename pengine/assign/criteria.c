@@ -1,5 +1,5 @@
 /* Node criteria: shutdown locks, locations, stickiness, failure thresholds,
- * exclusive discovery (decisions §6). */
+ * exclusive discovery. */
 #include "pengine/assign/assign.h"
 
 static int64_t shutdown_time(pe_sched *s, const pe_node *n)

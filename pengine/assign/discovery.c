@@ -1,4 +1,4 @@
-/* Where a resource may be probed (decisions §10.2). */
+/* Where a resource may be probed. */
 #include "pengine/assign/assign.h"
 
 /* What holds a node is not probed on guest nodes, except a bundle's container where the bundle may run. */

@@ -1,4 +1,4 @@
-/* The order in which the instances of a clone or bundle get their nodes (decisions §9.6). */
+/* The order in which the instances of a clone or bundle get their nodes. */
 #include "pengine/assign/assign.h"
 
 static int instance_number(const pe_rsc *r)

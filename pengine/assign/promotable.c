@@ -1,4 +1,4 @@
-/* Promotion: scores and choice of the instances to promote (decisions §9.6). */
+/* Promotion: scores and choice of the instances to promote. */
 #include "pengine/assign/assign.h"
 
 /* ---- promotion scores ---- */

@@ -1,4 +1,4 @@
-/* Utilization: what a resource and those colocated with it need, and where it fits (decisions §9.8). */
+/* Utilization: what a resource and those colocated with it need, and where it fits. */
 #include "pengine/assign/assign.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* The graph in GraphViz's language (decisions §16.6). */
+/* The graph in GraphViz's language. */
 #include "pengine/graph/graph.h"
 
 #include "pengine/dot.h"

@@ -1,4 +1,4 @@
-/* The transition graph: its synapses and their inputs, in their order (decisions §14.1 - §14.3). */
+/* The transition graph: its synapses and their inputs, in their order (decisions §14.1). */
 #include "pengine/graph/graph.h"
 
 #include "pacemaker/common/config/claim.h"

@@ -1,4 +1,4 @@
-/* The transition summary: what will happen to nodes and resources (decisions §16.3). */
+/* The transition summary: what will happen to nodes and resources. */
 #include "pengine/graph/graph.h"
 
 #include "pengine/summary.h"

@@ -1,4 +1,4 @@
-/* Actions: creation, search, runnability, links between them (scheduler input §14, decisions §1.1). */
+/* Actions: creation, search, runnability, links between them. */
 #include "pengine/model/pe.h"
 
 #include <stdio.h>

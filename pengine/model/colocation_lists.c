@@ -1,4 +1,4 @@
-/* Which colocations count for a resource (decisions §3.1).
+/* Which colocations count for a resource.
  *
  * A colocation is stored with the two resources that it names, and stays there. Those that count for a
  * member, an instance or a container are put together from its own and its ancestors' whenever they are

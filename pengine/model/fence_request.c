@@ -1,5 +1,5 @@
 /* Whether a node may be fenced, and what follows when it has to be: it is unclean, or its container or
- * connection has failed (scheduler input §9.3). */
+ * connection has failed. */
 #include "pengine/model/pe.h"
 
 bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container)

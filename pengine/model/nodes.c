@@ -1,4 +1,4 @@
-/* Nodes: kind, attributes, availability, order of preference (scheduler input §6, decisions §9.2). */
+/* Nodes: kind, attributes, availability, order of preference. */
 #include "pacemaker/common/table_order.h"
 #include "pengine/model/pe.h"
 

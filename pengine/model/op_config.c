@@ -1,4 +1,4 @@
-/* Configuration of operations: meta-attributes, on-fail, what they need (scheduler input §14.3). */
+/* Configuration of operations: meta-attributes, on-fail, what they need. */
 #include "pengine/model/pe.h"
 #include "pacemaker/common/text.h"
 

@@ -1,4 +1,4 @@
-/* Cluster options from crm_config (scheduler input §4). */
+/* Cluster options from crm_config. */
 #include "pengine/model/pe.h"
 
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/* The list of orderings, to which every stage adds (decisions §1.1, §1.2). */
+/* The list of orderings, to which every stage adds. */
 #include "pengine/model/pe.h"
 
 static pe_ordering *append(pe_sched *s)

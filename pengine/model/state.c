@@ -1,5 +1,5 @@
-/* Where resources are and in which state: questions and changes every stage needs
- * (scheduler input §3, §7.1, §11.9). */
+/* Where resources are and in which state: questions and changes every stage
+ * needs. */
 #include "pengine/model/pe.h"
 
 static bool hosts_container(const pe_rsc *bundle, const pe_node *n)

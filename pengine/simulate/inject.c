@@ -1,4 +1,4 @@
-/* Synthetic events: what nodes, operations, tickets and options would look like in a CIB (decisions §17). */
+/* Synthetic events: what nodes, operations, tickets and options would look like in a CIB. */
 #include "pengine/simulate.h"
 
 #include <glib.h>

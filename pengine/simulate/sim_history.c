@@ -1,4 +1,4 @@
-/* History entries and node states that simulated events leave in a CIB (decisions §17). */
+/* History entries and node states that simulated events leave in a CIB. */
 #include "pengine/simulate/sim_history.h"
 
 #include <glib.h>

@@ -1,4 +1,4 @@
-/* Simulated execution of a transition graph (decisions §17). */
+/* Simulated execution of a transition graph. */
 #include "pengine/simulate.h"
 
 #include <glib.h>

@@ -1,4 +1,4 @@
-/* Clones: unpacking and instances (scheduler input §7.4). */
+/* Clones: unpacking and instances. */
 #include "pengine/unpack/unpack.h"
 
 static const char *first_of(const pe_rsc *r, const char *name, const char *legacy)

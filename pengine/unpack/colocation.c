@@ -1,4 +1,4 @@
-/* Colocation constraints: unpacking (decisions §3). */
+/* Colocation constraints: unpacking. */
 #include "pengine/unpack/unpack.h"
 
 /* Mandatory anti-colocation: A must lose its role before B gains it, and the other way round. */

@@ -1,4 +1,4 @@
-/* Constraints with a role or a score that cannot be understood are ignored (decisions §2.2). */
+/* Constraints with a role or a score that cannot be understood are ignored. */
 #include "pengine/unpack/unpack.h"
 
 static bool reject(pe_sched *s, const xmlNode *constraint, const char *attribute, const char *value)

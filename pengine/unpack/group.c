@@ -1,4 +1,4 @@
-/* Groups: unpacking (scheduler input §7.3). */
+/* Groups: unpacking. */
 #include "pengine/unpack/unpack.h"
 
 /* A value that is no boolean counts as true. */

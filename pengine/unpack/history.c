@@ -1,4 +1,4 @@
-/* What the operation history says about a resource on a node, entry by entry (scheduler input §11). */
+/* What the operation history says about a resource on a node, entry by entry. */
 #include "pengine/unpack/history.h"
 
 #include "pacemaker/common/config/op_result.h"

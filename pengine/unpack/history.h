@@ -1,4 +1,4 @@
-/* Inside of the evaluation of operation histories (scheduler input §11). */
+/* Inside of the evaluation of operation histories. */
 #ifndef PENGINE_HISTORY_H
 #define PENGINE_HISTORY_H
 
@@ -42,7 +42,7 @@ struct history_result history_result(const xmlNode *op, struct history_layout *l
 int history_status(const xmlNode *op);
 bool history_is_probe(const xmlNode *op);
 bool history_maskable_probe(const xmlNode *op, int rc, int status);     /* rc and status: those of op */
-/* < 0: a is older than b (§11.4); entries that do not say their node are of the same one or not */
+/* < 0: a is older than b; entries that do not say their node are of the same one or not */
 int history_compare(const xmlNode *a, const xmlNode *b, bool same_node_default);
 bool history_surely_later(const xmlNode *a, const xmlNode *b);      /* entries of different nodes */
 bool history_earlier_transition(const xmlNode *a, const xmlNode *b);
@@ -56,18 +56,18 @@ struct history_prefetch {
 };
 void history_prefetch(struct history_prefetch *done, const xmlNode *lrm_rsc);
 
-/* ---- history_find.c: the resource a history belongs to (§11.2, §11.3) ---- */
+/* ---- history_find.c: the resource a history belongs to ---- */
 
 pe_rsc *history_find_resource(pe_sched *s, pe_node *node, const char *id);
 pe_rsc *history_orphan(pe_sched *s, const char *id, xmlNode *lrm_rsc);
 void history_connect_fillers(pe_sched *s, xmlNode *list);
 
-/* ---- history_migration.c: migrations (§11.6) ---- */
+/* ---- history_migration.c: migrations ---- */
 
 enum migration_entry { DEPARTED, DEPARTURE_FAILED, ARRIVAL_FAILED };
 void history_migration(struct evaluation *e, const xmlNode *op, enum migration_entry entry);
 
-/* ---- history_apply.c: what follows from all entries together (§11.8, §11.9) ---- */
+/* ---- history_apply.c: what follows from all entries together ---- */
 
 void history_recurring_actions(struct evaluation *e, xmlNode **ops, int n, int start, int stop);
 void history_apply(struct evaluation *e);

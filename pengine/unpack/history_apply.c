@@ -1,5 +1,5 @@
 /* What follows from a whole history: recurring operations, state,
- * failure handling (scheduler input §11.8, §11.9). */
+ * failure handling. */
 #include "pengine/unpack/history.h"
 
 void history_recurring_actions(struct evaluation *e, xmlNode **ops, int n, int start, int stop)

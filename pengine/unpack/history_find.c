@@ -1,5 +1,5 @@
 /* The resource a history belongs to: instances,
- * orphans and their containers (scheduler input §11.2, §11.3). */
+ * orphans and their containers. */
 #include "pengine/unpack/history.h"
 
 #include <stdlib.h>

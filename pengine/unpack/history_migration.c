@@ -1,4 +1,4 @@
-/* What the history says of a live migration (scheduler input §11.6).
+/* What the history says of a live migration.
  *
  * A migration has a departure (migrate_to, on the source), an arrival (migrate_from, on the target), and a
  * stop on the source. The entries of the first two stay for good, and a refresh or a restart can erase the

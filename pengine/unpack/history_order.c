@@ -1,5 +1,5 @@
 /* Attributes of history entries, their order,
- * and where the current activity begins (scheduler input §11.4, §11.7). */
+ * and where the current activity begins. */
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/transition_key.h"
 #include "pengine/unpack/history.h"

@@ -1,4 +1,4 @@
-/* Location constraints: unpacking and application (decisions §2, §6). */
+/* Location constraints: unpacking and application. */
 #include "pengine/unpack/unpack.h"
 
 #include <regex.h>

@@ -1,4 +1,4 @@
-/* Nodes: creation, and the attributes that the configuration gives them (scheduler input §6). */
+/* Nodes: creation, and the attributes that the configuration gives them. */
 #include "pengine/unpack/unpack.h"
 
 /* Tables of nodes are keyed by id: of several nodes with one id (a cluster node's id may be a guest's name)

@@ -1,4 +1,4 @@
-/* Order constraints: unpacking (decisions §4). */
+/* Order constraints: unpacking. */
 #include "pengine/unpack/unpack.h"
 
 /* ---- kinds ---- */

@@ -1,4 +1,4 @@
-/* Remote and guest nodes: implied by resources, and linked to them (scheduler input §6.3 - §6.5). */
+/* Remote and guest nodes: implied by resources, and linked to them. */
 #include "pengine/unpack/unpack.h"
 #include "pacemaker/common/config/connection.h"
 

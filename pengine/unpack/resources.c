@@ -1,4 +1,4 @@
-/* Resources: what all kinds have in common when unpacked (scheduler input §7.1, §7.2). */
+/* Resources: what all kinds have in common when unpacked. */
 #include "pengine/unpack/unpack.h"
 #include "pacemaker/common/config/connection.h"
 

@@ -1,5 +1,5 @@
 /* The status section: tickets, state of nodes,
- * order in which histories are read (scheduler input §8 - §10). */
+ * order in which histories are read. */
 #include "pengine/unpack/unpack.h"
 
 #include "pacemaker/common/config/history_entry.h"

@@ -1,4 +1,4 @@
-/* Tags and templates in constraints (decisions §2.3). */
+/* Tags and templates in constraints. */
 #include "pengine/unpack/unpack.h"
 
 void pe_tag_add(pe_sched *s, struct pe_tag *tag, const char *ref)

@@ -1,4 +1,4 @@
-/* Ticket constraints (decisions §5). */
+/* Ticket constraints. */
 #include "pengine/unpack/unpack.h"
 
 static bool wrong_role(const pe_rsc *r, enum pcmk_role role)

@@ -1,4 +1,4 @@
-/* The fencing core: what peers can do, whom to ask next, how long it may take (fencer.md §7.2, §8.5, §8.6).
+/* The fencing core: what peers can do, whom to ask next, how long it may take (fencer.md §7.2).
  */
 #include "config.h"
 #include "stonithd/core/fencing_internal.h"

@@ -1,4 +1,4 @@
-/* pacemaker-fenced as a client of the CIB: it keeps a copy without the status (fencer.md §4.5).
+/* pacemaker-fenced as a client of the CIB: it keeps a copy without the status.
  *
  * After a change that may matter the copy is fetched again, not patched: such changes are rare, and a fetched
  * copy cannot be wrong. */

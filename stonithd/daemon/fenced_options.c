@@ -1,4 +1,4 @@
-/* Instance attributes every fence device takes from the cluster (fencer.md §12). */
+/* Instance attributes every fence device takes from the cluster. */
 #include "config.h"
 #include "stonithd/daemon/fenced_options.h"
 

@@ -1,4 +1,4 @@
-/* Instance attributes every fence device takes from the cluster (fencer.md §12). */
+/* Instance attributes every fence device takes from the cluster. */
 #ifndef STONITHD_FENCED_OPTIONS_H
 #define STONITHD_FENCED_OPTIONS_H
 

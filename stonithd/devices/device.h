@@ -62,7 +62,7 @@ bool device_leaves_out(const device_t *device, const char *node);        /* thos
 /* False: the list is too long, and machines at its end are left out. */
 bool device_set_targets(device_t *device, const char *list, long long now);
 
-/* May this node do action on target with it? (§4.3) */
+/* May this node do action on target with it? */
 bool device_may_do(const device_t *device, const char *action, const char *target, const char *own_name,
                    bool allow_suicide);
 /* The same for that action alone; above a reboot may also be done as off and on. */

@@ -1,4 +1,4 @@
-/* The commands for a device: its queue, delays, the action limit and retries (fencer.md §6.2, §6.3). */
+/* The commands for a device: its queue, delays, the action limit and retries (fencer.md §6.3). */
 #include "config.h"
 #include "stonithd/fencer/fencer_internal.h"
 
@@ -399,7 +399,7 @@ static void on_delay_over(void *data)
     trigger(command->fencer, command->device);
 }
 
-/* Delay before the action, seconds (§6.2). */
+/* Delay before the action, seconds. */
 static unsigned choose_delay(const device_t *device, const command_spec_t *spec, const command_t *command)
 {
     fencer_t *f = command->fencer;

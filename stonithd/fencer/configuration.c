@@ -1,4 +1,4 @@
-/* What a new configuration changes: the watchdog, the levels and the devices (fencer.md §4.5). */
+/* What a new configuration changes: the watchdog, the levels and the devices. */
 #include "config.h"
 #include "stonithd/fencer/fencer_internal.h"
 

@@ -1,4 +1,4 @@
-/* The fencer's table of devices: registration, replacement, metadata of agents (fencer.md §4.1, §4.2). */
+/* The fencer's table of devices: registration, replacement, metadata of agents (fencer.md §4.2). */
 #include "config.h"
 #include "stonithd/fencer/fencer_internal.h"
 

@@ -1,4 +1,4 @@
-/* Which of this node's devices can do an action for a target (fencer.md §6.1). */
+/* Which of this node's devices can do an action for a target. */
 #include "config.h"
 #include "stonithd/fencer/fencer_internal.h"
 

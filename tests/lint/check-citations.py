@@ -11,7 +11,7 @@ from lib import tap, tree
 from tracked import tracked
 
 PAGES = "doc/protocol"
-SOURCES = re.compile(r"\.(c|h|py|sh|mk)$|(^|/)(README(\.md)?|[^./]+)$")
+SOURCES = re.compile(r"\.(c|h|py|sh|mk|txt)$|(^|/)(README(\.md)?|[^./]+)$")
 NUMBER = r"[A-Z]?\d+(?:\.\d+)*"
 GAP = r"(?:\s|\n\s*(?:\*|#)\s)"                 # a citation may go on in the next line of its comment
 LIST = rf"§?{NUMBER}(?:,?{GAP}+(?:(?:and|to|-|–){GAP}+)?§?{NUMBER}|[-–]§?{NUMBER})*"

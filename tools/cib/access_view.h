@@ -1,4 +1,4 @@
-/* The configuration annotated with what a user may do with each part (cib.md §9.6). */
+/* The configuration annotated with what a user may do with each part. */
 #ifndef TOOLS_ACCESS_VIEW_H
 #define TOOLS_ACCESS_VIEW_H
 

@@ -1,4 +1,4 @@
-/* cibadmin: query and change the cluster configuration (agents-and-tools.md B5, cib.md §11.2). */
+/* cibadmin: query and change the cluster configuration. */
 #include "config.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* crm_attribute: query and change node attributes and cluster options (agents-and-tools.md B7, cib.md
+/* crm_attribute: query and change node attributes and cluster options (cib.md
  * §11.6). */
 #include "config.h"
 

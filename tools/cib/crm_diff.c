@@ -1,5 +1,5 @@
-/* crm_diff: the difference of two configurations as a patch, or a configuration with a patch applied
- * (agents-and-tools.md B6, cib.md §11.3). */
+/* crm_diff: the difference of two configurations as a patch, or a configuration with a patch
+ * applied. */
 #include "config.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* crm_rule: is a rule of the configuration in effect, now or at a given date (agents-and-tools.md B14). */
+/* crm_rule: is a rule of the configuration in effect, now or at a given date. */
 #include "config.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* crm_shadow: try configuration changes on a copy (agents-and-tools.md B15, cib.md §11.4). */
+/* crm_shadow: try configuration changes on a copy. */
 #include "config.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* crm_ticket: shows and changes the tickets this site holds (agents-and-tools.md B17). */
+/* crm_ticket: shows and changes the tickets this site holds. */
 #include "config.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* crm_verify: checks a configuration the way the scheduler reads it (agents-and-tools.md B18). */
+/* crm_verify: checks a configuration the way the scheduler reads it. */
 #include "config.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* A patchset as text for people (agents-and-tools.md B15). */
+/* A patchset as text for people. */
 #ifndef TOOLS_PATCH_TEXT_H
 #define TOOLS_PATCH_TEXT_H
 

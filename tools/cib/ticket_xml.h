@@ -1,4 +1,4 @@
-/* The XML results of crm_ticket (agents-and-tools.md B17). In other formats these do nothing. */
+/* The XML results of crm_ticket. In other formats these do nothing. */
 #ifndef TOOLS_CIB_TICKET_XML_H
 #define TOOLS_CIB_TICKET_XML_H
 

@@ -1,4 +1,4 @@
-/* attrd_updater: set and query transient node attributes (agents-and-tools.md B4). */
+/* attrd_updater: set and query transient node attributes. */
 #include "config.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* crm_error: names and descriptions of result codes (agents-and-tools.md B8). */
+/* crm_error: names and descriptions of result codes. */
 #include "config.h"
 
 #include <limits.h>

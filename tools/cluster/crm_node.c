@@ -1,4 +1,4 @@
-/* crm_node: nodes as the membership layer sees them (agents-and-tools.md B12). */
+/* crm_node: nodes as the membership layer sees them. */
 #include "config.h"
 
 #include <ctype.h>

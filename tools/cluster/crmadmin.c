@@ -1,4 +1,4 @@
-/* crmadmin: state of the controllers and the launcher, and the nodes there are (agents-and-tools.md B19). */
+/* crmadmin: state of the controllers and the launcher, and the nodes there are. */
 #include "config.h"
 
 #include <errno.h>

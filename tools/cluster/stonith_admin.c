@@ -1,4 +1,4 @@
-/* stonith_admin: fencing by hand, fence devices and their agents, history (agents-and-tools.md B21). */
+/* stonith_admin: fencing by hand, fence devices and their agents, history. */
 #include "config.h"
 
 #include <errno.h>

@@ -1,4 +1,4 @@
-/* crm_mon: shows the state of the cluster, once or continuously (agents-and-tools.md B11). */
+/* crm_mon: shows the state of the cluster, once or continuously. */
 #include "config.h"
 #include "tools/monitor/crm_mon.h"
 #include "tools/monitor/crm_mon_agent.h"

@@ -1,4 +1,4 @@
-/* crm_resource: everything about the cluster's resources from the command line (agents-and-tools.md B13). */
+/* crm_resource: everything about the cluster's resources from the command line. */
 #include "config.h"
 #include "tools/resource/crm_resource.h"
 

@@ -1,5 +1,5 @@
-/* crm_resource --list-cts: resources and colocations as Pacemaker's cluster test suite reads them
- * (agents-and-tools.md B13). */
+/* crm_resource --list-cts: resources and colocations as Pacemaker's cluster test suite reads
+ * them. */
 #include "config.h"
 
 #include "pacemaker/common/text.h"

@@ -1,4 +1,4 @@
-/* crm_simulate: what would the cluster do? (scheduler decisions §16, §17; agents-and-tools.md B16) */
+/* crm_simulate: what would the cluster do? */
 #include "config.h"
 #include "tools/simulate/crm_simulate.h"
 

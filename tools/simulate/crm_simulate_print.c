@@ -1,4 +1,4 @@
-/* What crm_simulate prints: status, scores, summary, events (scheduler decisions §16, §17). */
+/* What crm_simulate prints: status, scores, summary, events. */
 #include "config.h"
 #include "tools/simulate/crm_simulate.h"
 

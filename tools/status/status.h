@@ -1,5 +1,5 @@
 /* Describing an unpacked cluster as crm_mon, crm_simulate and crm_resource show it, in every output
- * format (agents-and-tools.md B11, B16). Library tools/libstatus.a.
+ * format (agents-and-tools.md B11.2). Library tools/libstatus.a.
  *
  * Each function prints one section and returns true when it printed something, so that the caller can
  * put an empty line between sections. Text follows the out->fancy conventions. */

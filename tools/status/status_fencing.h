@@ -1,4 +1,4 @@
-/* Fencing history in crm_mon's forms (agents-and-tools.md B11.1, B11.2). */
+/* Fencing history in crm_mon's forms (agents-and-tools.md B11.2). */
 #ifndef TOOLS_STATUS_FENCING_H
 #define TOOLS_STATUS_FENCING_H
 

@@ -1,5 +1,5 @@
 /*
- * What is probably a mistake in corosync.conf, although the file is accepted (config-and-tools.md 4.1). The
+ * What is probably a mistake in corosync.conf, although the file is accepted. The
  * notes are collected, because the log is set up only when the file has been read.
  */
 #ifndef COROSYNC_ENGINE_CONF_NOTES_H

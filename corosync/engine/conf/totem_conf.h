@@ -1,6 +1,6 @@
 /*
  * From cmap to the configuration of totem and the transports: reading, derived values, validation
- * (config-and-tools.md 3, 4, 5).
+ * (config-and-tools.md 3, 5).
  */
 #ifndef COROSYNC_ENGINE_TOTEM_CONF_H
 #define COROSYNC_ENGINE_TOTEM_CONF_H

@@ -1,6 +1,6 @@
 /*
- * Derived values, validation and publication of totem's configuration (config-and-tools.md 3.1-3.3, 4 stage
- * B).
+ * Derived values, validation and publication of totem's configuration
+ * (config-and-tools.md 3.1-3.3).
  */
 #include <netinet/in.h>
 #include <stdio.h>

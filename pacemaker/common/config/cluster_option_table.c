@@ -1,4 +1,4 @@
-/* The table of all cluster options (cib.md §1.5). */
+/* The table of all cluster options. */
 #include "config.h"
 #include "config_defaults.h"
 

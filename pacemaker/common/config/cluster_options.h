@@ -1,5 +1,5 @@
-/* Cluster options: one table of their names, types and defaults, from which every daemon and tool reads them
- * (cib.md §1.5). Pure. */
+/* Cluster options: one table of their names, types and defaults, from which every daemon and tool reads
+ * them. Pure. */
 #ifndef PCMK_CLUSTER_OPTIONS_H
 #define PCMK_CLUSTER_OPTIONS_H
 

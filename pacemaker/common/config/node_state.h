@@ -1,4 +1,4 @@
-/* What a node_state entry says about membership (scheduler input §9.1). A DC writes words into in_ccm and
+/* What a node_state entry says about membership. A DC writes words into in_ccm and
  * crmd, or, from Pacemaker 2.1.7 on, the time since when they hold. Pure. */
 #ifndef PCMK_NODE_STATE_H
 #define PCMK_NODE_STATE_H

@@ -1,5 +1,5 @@
 /* Name/value blocks (meta_attributes, instance_attributes, ...) under one
- * element (scheduler input §5.1). Pure. */
+ * element. Pure. */
 #ifndef PCMK_NVSETS_H
 #define PCMK_NVSETS_H
 

@@ -1,5 +1,5 @@
 /* Rules of the CIB: conditions on node attributes, roles, time,
- * resources and operations (cib.md §10). Pure. */
+ * resources and operations. Pure. */
 #ifndef PCMK_RULES_H
 #define PCMK_RULES_H
 

@@ -23,7 +23,7 @@
 #define MAX_QUEUE 100000u /* queued FSA inputs */
 #define MAX_SCHEDULER_WAIT_MS (120 * 1000)
 
-/* The input register (§1.8). */
+/* The input register. */
 enum crmd_flag {
     F_THE_DC = 1u << 0,
     F_SHUTDOWN = 1u << 1,

@@ -17,7 +17,7 @@ static void pending_call_free(void *data)
     g_free(pending);
 }
 
-/* A call waits longer the more nodes may have to answer (§9.2). */
+/* A call waits longer the more nodes may have to answer. */
 static unsigned call_timeout(const struct crmd *c)
 {
     unsigned scaled = 10 * (1 + peers_active_count(c->peers) + peers_count(c->peers, true));
@@ -83,7 +83,7 @@ bool core_cib_answer(struct crmd *c, int call_id, int rc, const xmlNode *output)
     if (pending == NULL || c->stopped) {
         return false;
     }
-    /* the call counts as outstanding while its callback runs (§4.1 step 3) */
+    /* the call counts as outstanding while its callback runs */
     struct cib_pending copy = *pending;
 
     pending->free_arg = NULL;

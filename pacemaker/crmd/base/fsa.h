@@ -1,4 +1,4 @@
-/* The controller's finite state machine: states, inputs, actions and their queue (controller.md §1). */
+/* The controller's finite state machine: states, inputs, actions and their queue. */
 #ifndef PCMK_CRMD_FSA_H
 #define PCMK_CRMD_FSA_H
 
@@ -65,7 +65,7 @@ enum fsa_cause {
     C_FSA_INTERNAL,
 };
 
-/* Actions are a bit set; the lowest pending bit runs first (§1.5). */
+/* Actions are a bit set; the lowest pending bit runs first. */
 enum fsa_action_bit {
     AB_ERROR,
     AB_WARN,

@@ -1,5 +1,5 @@
-/* The controller's state tables: what each input does in each state, and which state follows
- * (controller.md §1.2, §1.3). Inputs and the state that 2.1.5 never reaches are left out. */
+/* The controller's state tables: what each input does in each state, and which state
+ * follows. Inputs and the state that 2.1.5 never reaches are left out. */
 #include "pacemaker/crmd/base/fsa.h"
 
 #define IDL (1u << S_IDLE)

@@ -1,4 +1,4 @@
-/* The queue of the state machine's inputs, and its pending actions (controller.md §1.4). A part reports to
+/* The queue of the state machine's inputs, and its pending actions. A part reports to
  * the state machine by queueing an input; fsa.c runs them. */
 #include "pacemaker/crmd/base/base.h"
 

@@ -1,4 +1,4 @@
-/* The controller's cluster options: their values and defaults (controller.md §9). */
+/* The controller's cluster options: their values and defaults. */
 #include "pacemaker/crmd/base/base.h"
 #include "pacemaker/common/config/cluster_options.h"
 

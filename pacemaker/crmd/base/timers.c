@@ -1,4 +1,4 @@
-/* The state machine's timers (controller.md §1.7). */
+/* The state machine's timers. */
 #include "pacemaker/crmd/base/base.h"
 
 struct timer_slot {

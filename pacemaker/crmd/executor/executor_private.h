@@ -10,7 +10,7 @@
 #include "pacemaker/crmd/executor/executor.h"
 #include "pacemaker/crmd/membership/membership.h"
 
-/* A resource's results on one executor (§5.1). */
+/* A resource's results on one executor. */
 struct rsc_history {
     char *id;
     struct lrmd_rsc_info info;

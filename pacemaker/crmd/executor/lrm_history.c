@@ -1,4 +1,4 @@
-/* What a node did with its resources: memory of results and their form in the CIB (controller.md §5.1,
+/* What a node did with its resources: memory of results and their form in the CIB (controller.md
  * §5.7). */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/config/history_entry.h"

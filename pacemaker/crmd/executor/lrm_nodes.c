@@ -1,4 +1,4 @@
-/* The executors that a controller knows: its own, and those of remote nodes (controller.md §5.1). */
+/* The executors that a controller knows: its own, and those of remote nodes. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
 struct exec_node *lrm_node_new(const char *name)

@@ -1,4 +1,4 @@
-/* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.2, §5.5, §5.12). */
+/* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.5, §5.12). */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/config/agent_output.h"

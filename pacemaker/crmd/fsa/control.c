@@ -1,4 +1,4 @@
-/* The controller's life: creation, connections at start, orderly shutdown, exit (controller.md §0.3, §6.1).
+/* The controller's life: creation, connections at start, orderly shutdown, exit.
  */
 #include "pacemaker/crmd/fsa/fsa_private.h"
 

@@ -1,5 +1,5 @@
 /* The engine of the state machine: it runs the queued inputs and their actions, and knows what happens on
- * entering a state (controller.md §1.4-§1.6). */
+ * entering a state. */
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 
@@ -90,7 +90,7 @@ static void log_transition(enum fsa_state from, enum fsa_state to, const struct 
 #undef TRANSITION_FORMAT
 }
 
-/* Timers and actions that depend on which state was left and entered (§1.6, row "any"). */
+/* Timers and actions that depend on which state was left and entered. */
 static void enter_any_state(struct crmd *c, enum fsa_state from, enum fsa_state to)
 {
     if (to != S_ELECTION && from != S_RELEASE_DC) {

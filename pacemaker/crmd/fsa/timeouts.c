@@ -1,4 +1,4 @@
-/* What happens when a timer expires (controller.md §1.7). */
+/* What happens when a timer expires. */
 #include "pacemaker/crmd/fsa/fsa_private.h"
 
 static void log_pop(const struct crmd *c, unsigned id)

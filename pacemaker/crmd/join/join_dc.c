@@ -38,7 +38,7 @@ void join_log_unfinished(struct crmd *c)
     }
 }
 
-/* Entering S_POLICY_ENGINE: is everybody in? (§1.6) */
+/* Entering S_POLICY_ENGINE: is everybody in? */
 void join_count_check(struct crmd *c)
 {
     unsigned finalized = join_count(c, JOIN_FINALIZED);

@@ -1,4 +1,4 @@
-/* PCMK_node_start_state: the permanent standby attribute of a node that starts (controller.md §6.4).
+/* PCMK_node_start_state: the permanent standby attribute of a node that starts.
  *
  * The usual pair is written without a query, so that the change precedes the node's arrival in the CIB. If
  * the node has a pair with other ids, that write selects nothing, and a query finds the pair to change. A set

@@ -1,4 +1,4 @@
-/* Changes of the CIB as the transition engine sees them (controller.md §4.7 "CIB diff handling"). */
+/* Changes of the CIB as the transition engine sees them (controller.md §4.7). */
 #include "pacemaker/crmd/transition/transition_private.h"
 #include "pacemaker/common/config/secrets.h"
 

@@ -191,7 +191,7 @@ static bool seen_before(struct crmd *c, const struct result *r)
     return seen;
 }
 
-/* Decide what the result means (§4.7 step 4). False: it is of no further interest. */
+/* Decide what the result means (§4.7). False: it is of no further interest. */
 static bool classify(struct crmd *c, struct result *r, bool *forced)
 {
     bool ours = transition_key_is_from(&r->asked, c->te->uuid);

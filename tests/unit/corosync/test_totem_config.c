@@ -1,5 +1,5 @@
 /*
- * Derived timers and checks of totem's configuration (totem.md 2.2, config-and-tools.md 3.1 and 4).
+ * Derived timers and checks of totem's configuration (totem.md 2.2, config-and-tools.md 3.1).
  */
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,4 +1,4 @@
-/* The peer cache: conflict rules, states, reaping (messaging.md §2.7). */
+/* The peer cache: conflict rules, states, reaping. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Where the scheduler puts resources: one small cluster for each rule of decisions §3.1 and §9. TAP.
+"""Where the scheduler puts resources: one small cluster for each rule of the assignment. TAP.
 
 usage: test_assignment.py [COMMAND...]     another crm_simulate to ask, such as upstream's"""
 

@@ -82,7 +82,7 @@ def unlike_the_manual(rows):
             return set(re.findall(pattern, f.read().split(first)[1].split(last)[0].replace("\\-", "-")))
 
     quoted = r"`([a-z-]+)`"
-    pages = (listed("doc/protocol/agents-and-tools.md", "| subject | codes |", "\n\n", quoted),
+    pages = (listed("doc/diagnosis.md", "| subject | codes |", "\n\n", quoted),
              listed("doc/design/reasons.md", "| `cause` |", "\n", quoted),
              listed("doc/man/crm_simulate.more", "of a service that stops: no\\-node,", "other. text",
                     r"([a-z-]+)(?: \(.*\))?,"))

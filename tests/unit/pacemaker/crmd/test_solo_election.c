@@ -1,4 +1,4 @@
-/* When a controller votes, and what it does when it has won or lost (controller.md §3.2, §3.3). */
+/* When a controller votes, and what it does when it has won or lost (controller.md §3.3). */
 #include "tests/unit/pacemaker/crmd/solo.h"
 
 enum { WORSE = OWN_CPU_S - 1, BETTER = OWN_CPU_S + 1 };

@@ -1,4 +1,4 @@
-/* Levels, and the reboot through several devices (fencer.md §8.4 to §8.8). */
+/* Levels, and the reboot through several devices. */
 #include "config.h"
 #include "tests/unit/stonithd/core/owner.h"
 

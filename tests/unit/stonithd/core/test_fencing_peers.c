@@ -1,4 +1,4 @@
-/* Which peer the owner asks, and when (fencer.md §8.5, §8.6). */
+/* Which peer the owner asks, and when. */
 #include "config.h"
 #include "tests/unit/stonithd/core/owner.h"
 

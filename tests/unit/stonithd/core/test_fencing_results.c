@@ -1,4 +1,4 @@
-/* Requests, relays, late results and the history (fencer.md §8.8 to §8.10, §10). */
+/* Requests, relays, late results and the history (fencer.md §8.9, §8.10, §10). */
 #include "config.h"
 #include "tests/unit/stonithd/core/owner.h"
 

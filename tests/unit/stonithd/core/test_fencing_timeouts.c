@@ -1,4 +1,4 @@
-/* How long the owner and its clients wait (fencer.md §8.6, §9). */
+/* How long the owner and its clients wait (fencer.md §9). */
 #include "config.h"
 #include "tests/unit/stonithd/core/owner.h"
 

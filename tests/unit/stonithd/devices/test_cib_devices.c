@@ -1,4 +1,4 @@
-/* Which devices the CIB gives to a node (fencer.md §4.1, §4.5). */
+/* Which devices the CIB gives to a node. */
 #include "config.h"
 
 #include <setjmp.h>

@@ -62,7 +62,7 @@ static void the_timeout_follows_rules_and_scores(void **state)
     assert_int_equal(watchdog_timeout_of(cib, (struct iso_now){.epoch = 1700000000}), 10000);
 }
 
-/* The table of fencer.md §8.11. */
+/* The table of doc/guide/watchdog.md. */
 static void no_node_counts_as_reset_before_its_sbd_has_acted(void **state)
 {
     static const struct {

@@ -1,4 +1,4 @@
-/* A device's queue: results, retries, limits, delays and merging (fencer.md §6.2 to §6.4). */
+/* A device's queue: results, retries, limits, delays and merging (fencer.md §6.3, §6.4). */
 #include "config.h"
 #include "tests/unit/stonithd/fencer/shell.h"
 

@@ -1,4 +1,4 @@
-/* The table of devices, the levels and the watchdog's list as they change (fencer.md §4, §8.11). */
+/* The table of devices, the levels and the watchdog's list as they change (fencer.md §8.11). */
 #include "config.h"
 #include "tests/unit/stonithd/fencer/shell.h"
 

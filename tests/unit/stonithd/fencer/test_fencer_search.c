@@ -1,4 +1,4 @@
-/* Which devices a fencer offers for a target (fencer.md §4.2, §4.3). */
+/* Which devices a fencer offers for a target. */
 #include "config.h"
 #include "tests/unit/stonithd/fencer/shell.h"
 
