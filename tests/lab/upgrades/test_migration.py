@@ -1,3 +1,4 @@
+# check: rest long-lab, 90 s
 """A running cluster of Debian's moves to our stack node by node; the web service goes on all the while
 (TAP). With --mix 1 it comes from Pacemaker 3.0, and moves back too."""
 from lib.hosts import labtest
