@@ -92,7 +92,14 @@ static bool remembers_stop_params(const char *op)
     return false;
 }
 
-/* Instance parameters a stop will be run with: those of the last successful start, reload or probe. */
+/* Such a start may have done part of its work, which a stop with earlier parameters would not find. After
+ * any other failure the agent has refused its parameters, and might refuse them for the stop too. */
+static bool may_have_half_started(const lrmd_event_t *event)
+{
+    return same_text(event->op_type, "start") && (event->rc == OCF_UNKNOWN_ERROR || event->status == EXEC_TIMEOUT);
+}
+
+/* Instance parameters a stop will be run with: those of the last start, or successful reload or probe. */
 static void remember_stop_params(struct rsc_history *history, GHashTable *params)
 {
     GHashTableIter iter;
@@ -134,6 +141,9 @@ static void remember_result(struct rsc_history *history, const lrmd_event_t *eve
     if (op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
         lrmd_event_free(history->failed);
         history->failed = lrmd_event_keep(event);
+        if (may_have_half_started(event)) {
+            remember_stop_params(history, event->params);
+        }
     } else if (event->interval_ms == 0) {
         lrmd_event_free(history->last);
         history->last = lrmd_event_keep(event);
