@@ -169,7 +169,8 @@ static void record_cancelled(struct crmd *c, struct exec_node *node, const lrmd_
         if (has_failed) {
             lrm_direct_ack(c, NULL, NULL, NULL, event);
         }
-    } else if (event->rsc_deleted && pending && !has_reported(node, pending)) {
+    } else if (event->rsc_deleted && (pending == NULL || !has_reported(node, pending))) {
+        /* the refresh of a whole node has forgotten which monitors the DC still awaits */
         lrm_direct_ack(c, NULL, NULL, NULL, event);
     }
 }

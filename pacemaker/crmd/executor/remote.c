@@ -679,6 +679,11 @@ static void fail_monitors(struct crmd *c, struct remote_conn *conn, const char *
     wake(c, conn);
 }
 
+static bool is_in_monitor(const struct remote_conn *conn)
+{
+    return conn->current && strcmp(conn->current->action, "monitor") == 0;
+}
+
 void remote_fenced(struct crmd *c, const char *name)
 {
     struct exec_node *node = remote_find(c, name);
@@ -690,7 +695,7 @@ void remote_fenced(struct crmd *c, const char *name)
     if (remote_is_wanted(node->remote)) {
         fail_monitors(c, node->remote, "Lost connection to remote executor");
     }
-    if (exec_is_busy(node)) {
+    if (exec_is_busy(node) || is_in_monitor(node->remote)) { /* no answer will come */
         remote_lost(c, name);
     }
     remote_step(node, REMOTE_WAS_FENCED);
@@ -731,7 +736,7 @@ void remote_lost(struct crmd *c, const char *name)
     if (conn == NULL) {
         return;
     }
-    bool in_monitor = conn->current && strcmp(conn->current->action, "monitor") == 0;
+    bool in_monitor = is_in_monitor(conn);
     bool unexpected = conn->current == NULL && remote_is_wanted(conn);
 
     if (in_monitor) {
