@@ -31,8 +31,10 @@ static bool has_to_wait(const pe_action *a, const struct pe_in_flight *op)
 
     switch (a->task) {
     case TASK_MONITOR:
-        /* A probe could report "not running" just before the resource arrives. */
-        return a->interval == 0 && is_on_target;
+        /* A probe could report "not running" just before the resource arrives. After a stop that fails it
+         * could do so because it has the new parameters, and hide that failure. */
+        return a->interval == 0 &&
+               (is_on_target || (op->task == TASK_STOP && is_same_service && a->node == op->node));
     case TASK_STOP:
         /* With this priority the scheduler has given up on the source, which reports no result. If the
          * service arrives after this stop, the migration's claim has the target probed. */
