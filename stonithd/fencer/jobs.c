@@ -137,7 +137,7 @@ static bool job_run_next(job_t *job)
             .target = job->request->target,
             .timeout_s = job->request->timeout_s,
             .delay_s = job->delay_s,
-            .client_id = job->request->caller.name,
+            .client_id = job->request->caller.id,
             .nodeid = fencer_node_id(f, job->request->target),
         };
 

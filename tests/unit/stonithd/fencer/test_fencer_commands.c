@@ -106,7 +106,7 @@ static void retries_are_limited_and_keep_the_device(void **state)
 {
     add_device("a", "fence_plain", "pcmk_off_retries=3");
     order("");
-    order("st_clientname=c2");
+    order("st_clientid=c2");
     for (int i = 0; i < 3; i++) {
         agent_exits("a", 1);
         pass(1);
@@ -171,8 +171,8 @@ static void a_delayed_command_blocks_no_other_and_does_not_fence_again(void **st
 {
     add_device("a", "fence_plain", "");
     order("st_delay=5");
-    order("st_delay=5 st_clientname=c2");
-    order("st_clientname=c3");
+    order("st_delay=5 st_clientid=c2");
+    order("st_clientid=c3");
     agent_exits("a", 0);
     pass(5);
     expect(RUN("a", "off") "node2 hears 0/0 of a merged\nnode2 hears 0/0 of a merged\n" SUCCEEDED("a"));
@@ -198,9 +198,9 @@ static void only_another_clients_equal_command_shares_a_success(void **state)
         const char *first, *second;
         bool merged;
     } cases[] = {
-        {"", "st_clientname=c2 st_target=NODE3", true},
-        {"", "st_clientname=c2 st_target=node4", false},
-        {"st_device_action=on", "st_clientname=c2", false},
+        {"", "st_clientid=c2 st_target=NODE3", true},
+        {"", "st_clientid=c2 st_target=node4", false},
+        {"st_device_action=on", "st_clientid=c2", false},
         {"", "", false},
         {"", "st_clientname", false},
         {"st_clientname", "", false},
@@ -230,7 +230,7 @@ static void no_success_is_shared_across_the_targets_return(void **state)
         order("");
         for (const char *event = cases[i].events; *event != '\0'; event++) {
             if (*event == 'q') {
-                order("st_clientname=c2");
+                order("st_clientid=c2");
             } else if (*event == 'r') {
                 agent_exits("a", 1);
                 pass(1);
@@ -246,7 +246,7 @@ static void a_merged_command_passes_the_success_to_no_third(void **state)
 {
     add_device("a", "fence_plain", "");
     order("");
-    order("st_clientname=c2");
+    order("st_clientid=c2");
     order("");
     agent_exits("a", 0);
     expect(RUN("a", "off") "node2 hears 0/0 of a merged\n" SUCCEEDED("a") RUN("a", "off"));
@@ -325,7 +325,7 @@ static void the_return_of_a_node_that_corosync_does_not_name_is_noticed(void **s
     order("");
     leaves("node3");
     joins_unnamed("node3");
-    order("st_clientname=c2");
+    order("st_clientid=c2");
     forget();
     agent_exits("a", 0);
     expect(SUCCEEDED("a") RUN("a", "off"));
@@ -385,7 +385,7 @@ static void commands_for_a_remote_node_are_not_merged(void **state)
     configure(RESOURCES("<primitive id='far' class='ocf' provider='pacemaker' type='remote'/>"));
     add_device("a", "fence_plain", "");
     order("st_target=far");
-    order("st_target=far st_clientname=c2");
+    order("st_target=far st_clientid=c2");
     forget();
     agent_exits("a", 0);
     expect(SUCCEEDED("a") "run a off far 10s\n");
