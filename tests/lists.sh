@@ -52,7 +52,8 @@ simulations() {
     case "$mode" in
     --quick) echo "tests/sim/totem/totem-sim --seed 1 --seeds 100" && modes 3 ;;
     "") chosen '^tests/sim/' | sed '/totem-sim/s/$/ --seeds 200/; /cluster-sim/s/$/ --seeds 0/' && modes 10 ;;
-    *) chosen '^tests/sim/' | sed '/totem-sim/s/$/ --seeds 500/; /cluster-sim/s/$/ --seeds 0/' && modes 10 ;;
+    *) chosen '^tests/sim/' | sed '/totem-sim/s/$/ --seeds 500/; /cluster-sim/s/$/ --seeds 0/' && modes 10 &&
+        echo "tests/sim/cluster/cluster-sim --pending . --cells 200" ;;
     esac
 }
 

@@ -159,7 +159,7 @@ void admin_fence(struct host *h, const char *node)
     admin_fence_with(h, node, 0, 60);
 }
 
-static void remove_object(struct host *h, const char *xpath)
+void admin_delete(struct host *h, const char *xpath)
 {
     note(h, "administrator: delete %s", xpath);
     call(h, CIB_OP_DELETE, xpath, NULL, CIB_OPT_XPATH | CIB_OPT_MULTIPLE, NULL);
@@ -173,6 +173,16 @@ void admin_meta(struct host *h, const char *rsc, const char *name, const char *v
     snprintf(text, sizeof text,
              "<primitive id='%s'><meta_attributes id='%s-admin'><nvpair id='%s-admin-%s' "
              "name='%s' value='%s'/></meta_attributes></primitive>", rsc, rsc, rsc, name, name, value);
+    admin_modify(h, "resources", text);
+}
+
+void admin_parameter(struct host *h, const char *rsc, const char *name, const char *value)
+{
+    char text[300];
+
+    snprintf(text, sizeof text,
+             "<primitive id='%s'><instance_attributes id='%s-params'><nvpair id='%s-%s' "
+             "name='%s' value='%s'/></instance_attributes></primitive>", rsc, rsc, rsc, name, name, value);
     admin_modify(h, "resources", text);
 }
 
@@ -197,7 +207,7 @@ void admin_extra(struct host *h, bool there)
     if (there) {
         admin_create(h, "extra");
     } else {
-        remove_object(h, "//primitive[@id='extra']");
+        admin_delete(h, "//primitive[@id='extra']");
     }
 }
 
@@ -205,13 +215,13 @@ void admin_delete_operations(struct host *h, const char *rsc)
 {
     g_autofree char *xpath = g_strdup_printf("//lrm_resource[@id='%s']/lrm_rsc_op", rsc);
 
-    remove_object(h, xpath);
+    admin_delete(h, xpath);
 }
 
 /* As when an older copy of the status replaces it. The DC restores the claims with its present number. */
 void admin_delete_claims(struct host *h)
 {
-    remove_object(h, "/cib/status/claims/claim");
+    admin_delete(h, "/cib/status/claims/claim");
 }
 
 void admin_ticket(struct host *h, bool granted)
@@ -225,8 +235,8 @@ void admin_tidy(struct host *h)
     if (h->cluster->plan.ticket) {
         admin_ticket(h, true);
     }
-    remove_object(h, "//rsc_location[starts-with(@id,'cli-')]");
-    remove_object(h, "//meta_attributes[contains(@id,'-admin')]");
+    admin_delete(h, "//rsc_location[starts-with(@id,'cli-')]");
+    admin_delete(h, "//meta_attributes[contains(@id,'-admin')]");
     admin_extra(h, false);
 }
 
@@ -235,6 +245,20 @@ static const char *const replaced_sections[] = {"constraints", "resources", "nod
 void admin_replace(struct host *h, const char *section, const xmlNode *xml)
 {
     call(h, CIB_OP_REPLACE, section, xml, CIB_OPT_NONE, NULL);
+}
+
+/* A replacement that changes the nodes section causes an election. The controller that has worked most wins. */
+void admin_elect(struct host *h, struct host *winner)
+{
+    XML_AUTO xmlNode *nodes = xml_copy(xml_find_below(based_cib(h), "nodes", 1));
+
+    for (unsigned i = 0; i < h->cluster->n; i++) {
+        winner->cpu_us = MAX(winner->cpu_us, h->cluster->host[i].cpu_us);
+    }
+    winner->cpu_us += 100 * SIM_SECOND;
+    note(h, "administrator: replaces the nodes section, and %s is to win the election", winner->name);
+    xml_set_int(xml_first(nodes, "node"), "description", (long long)h->cluster->sim->now);
+    admin_replace(h, "nodes", nodes);
 }
 
 static void query_done(struct host *h, int rc, const xmlNode *output, void *arg)

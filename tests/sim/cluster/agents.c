@@ -1,6 +1,9 @@
 /* Services, and the agents that start, stop, monitor, promote and demote them. While there is chaos an
- * agent now and then fails or hangs, and a service may die by itself. An executor that is killed takes its
- * agents at work with it.
+ * agent now and then fails or hangs, and a service may die by itself. An agent outlives its executor and the
+ * connection to it.
+ *
+ * A service is what its parameters say. Like an IP address, it is found only by the "address" with which it
+ * was started: to an agent with another one it is not there. Its "setting" changes with a start or a reload.
  *
  * A live migration is modelled on libvirt's. From its beginning the target has a half-received guest, which
  * the agent calls running. If the migration breaks off, that guest stays until it is stopped. */
@@ -9,22 +12,28 @@
 #include "pacemaker/common/results.h"
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/healthy/healthy.h"
+#include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/truth.h"
 
 #define STREAM STREAM_AGENTS
+#define LOOK_US (100 * SIM_MS)      /* at the agent of a former executor */
 
 struct agent {
     struct host *host;
     struct service *service;
     char action[16];
+    const char *address, *setting;  /* its parameters, interned */
     struct host *migrate_target;    /* of a migrate_to */
     uint32_t target_boot;           /* of the target when it began */
     bool runs;                      /* its file can be executed */
     int rc, status;
     const char *reason;
-    agent_done done;
+    agent_done done;                /* NULL: its executor has ended */
     void *arg;
     task_id task;
+    const lrmd_op_t *waiting_op;    /* while it waits for the agent of a former executor ... */
+    uint64_t waits_until;
+    bool former_is_killed;          /* ... which does not end in time */
 };
 
 static const char *const state_names[] = {"stopped", "starting", "started", "promoted", "stopping", "failed"};
@@ -85,6 +94,7 @@ void services_power_off(struct host *h)
         service->agent = NULL;
         truth_service(h, service);
     }
+    g_clear_pointer(&h->orphans, g_list_free);
     h->first_service_at = 0;
 }
 
@@ -195,18 +205,31 @@ static bool is(const struct agent *a, const char *action)
     return strcmp(a->action, action) == 0;
 }
 
-/* As crm_master: the better the later the node. */
-static void set_promotion_score(struct host *h, const struct service *service, bool on)
+/* As crm_master, which a remote node's connection passes on: the better the later the node. */
+void service_set_score(struct host *h, const char *name, bool on)
 {
+    struct host *router = host_is_remote(h) ? remote_router(h) : h;
+
+    if (router == NULL) {
+        return;
+    }
     xmlNode *request = xml_new("request");
 
     xml_set(request, "task", "update");
-    xml_setf(request, "attr_name", "master-%s", service->name);
+    xml_setf(request, "attr_name", "master-%s", name);
     if (on) {
-        xml_setf(request, "attr_value", "%u", 5 + h->index);
+        xml_setf(request, "attr_value", "%u", 5 + h->index + h->promotion_bonus);
     }
     xml_set(request, "attr_host", h->name);
-    attrd_call(h, request, NULL);
+    if (router != h) {
+        xml_set_int(request, "attr_is_remote", 1);
+    }
+    attrd_call(router, request, NULL);
+}
+
+static bool overlooks_service(const struct agent *a)
+{
+    return service_active(a->service) && a->service->address != NULL && a->service->address != a->address;
 }
 
 static int monitor_rc(const struct service *service)
@@ -242,6 +265,8 @@ static void migrate(struct agent *a)
         struct service *arrived = service_get(to, a->service->name);
 
         arrived->half_received = false;
+        arrived->address = a->service->address;
+        arrived->setting = a->service->setting;
         set_state(to, arrived, SERVICE_STARTED);
     }
 }
@@ -252,6 +277,8 @@ static void act(struct agent *a)
 
     if (a->host->cut_off && (is(a, "start") || is(a, "promote"))) {
         a->rc = OCF_UNKNOWN_ERROR;
+    } else if (overlooks_service(a)) {
+        a->rc = a->rc != OCF_OK || is(a, "stop") || is(a, "notify") ? a->rc : OCF_NOT_RUNNING;
     } else if (is(a, "migrate_to")) {
         migrate(a);
     } else if (is(a, "migrate_from")) {
@@ -262,9 +289,11 @@ static void act(struct agent *a)
         }
         if (service->promotable
             && (service->state == SERVICE_STARTED || service->state == SERVICE_PROMOTED)) {
-            set_promotion_score(a->host, service, true);
+            service_set_score(a->host, service->name, true);
         }
-    } else if (is(a, "notify") || is(a, "reload-agent") || is(a, "meta-data") || is(a, "validate-all")) {
+    } else if (is(a, "reload-agent")) {
+        service->setting = a->rc == OCF_OK ? a->setting : service->setting;
+    } else if (is(a, "notify") || is(a, "meta-data") || is(a, "validate-all")) {
         return;
     } else if (a->rc != OCF_OK) {
         if (service->state != SERVICE_STOPPED) {
@@ -283,7 +312,7 @@ static void act(struct agent *a)
         service->died = service->by_hand = service->half_received = false;
         set_state(a->host, service, goal(a));
         if (service->promotable && !is(a, "demote")) {
-            set_promotion_score(a->host, service, !is(a, "stop"));
+            service_set_score(a->host, service->name, !is(a, "stop"));
         }
     }
 }
@@ -305,8 +334,12 @@ static void end(void *owner, void *data)
     if (a->host->cluster->plan.busy) {
         busy_call_ends(a->host, a->service->name, a->action, a->rc);
     }
+    pending_call_ends(a->host, a, a->rc);
     guests_follow(a->host->cluster);
-    a->done(a->arg, a->rc, a->status, a->reason);
+    a->host->orphans = g_list_remove(a->host->orphans, a);
+    if (a->done != NULL) {
+        a->done(a->arg, a->rc, a->status, a->reason);
+    }
 }
 
 /* ---- how long it takes and how it ends ---- */
@@ -331,7 +364,8 @@ static uint64_t duration(struct world *c)
            : dice < 97 ? draw_below(c, STREAM, SIM_SECOND) : draw_below(c, STREAM, 8 * SIM_SECOND);
 }
 
-static uint64_t decide(struct world *c, struct agent *a, unsigned timeout_ms)
+/* UINT64_MAX: it hangs. */
+static uint64_t decide(struct world *c, struct agent *a)
 {
     unsigned seconds = is(a, "start") ? c->plan.start_s :
                        is(a, "monitor") ? c->plan.monitor_s :
@@ -348,6 +382,11 @@ static uint64_t decide(struct world *c, struct agent *a, unsigned timeout_ms)
         a->rc = OCF_UNKNOWN_ERROR;
         a->reason = "bad luck";
     }
+    return us;
+}
+
+static uint64_t within_timeout(struct agent *a, uint64_t us, unsigned timeout_ms)
+{
     if (timeout_ms > 0 && us > timeout_ms * SIM_MS) {
         us = timeout_ms * SIM_MS;
         a->rc = OCF_UNKNOWN_ERROR;
@@ -366,7 +405,15 @@ static void begin(struct agent *a, uint64_t us)
     if (is(a, "start")) {
         reports_check_not_barred(a->host, "starts a service");
     }
-    if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received && !a->host->cut_off) {
+    if (overlooks_service(a)) {
+        if (is(a, "start")) {
+            cluster_fail(a->host->cluster, a->host, "%s starts at address %s while it runs at %s", service->name,
+                         a->address, service->address);
+        }
+    } else if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received
+               && !a->host->cut_off) {
+        service->address = a->address;
+        service->setting = a->setting;
         set_state(a->host, service, SERVICE_STARTING);
     } else if (is(a, "stop") && service->state != SERVICE_STOPPED) {
         set_state(a->host, service, SERVICE_STOPPING);
@@ -391,24 +438,25 @@ static void fail_to_execute(struct agent *a)
     }
 }
 
-struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, void *arg)
+static void launch(struct agent *a, const lrmd_op_t *op)
 {
     const char *rsc = op->rsc->id, *action = op->action;
-    struct agent *a = g_new0(struct agent, 1);
+    struct host *h = a->host;
     uint64_t us;
 
-    a->host = h;
-    a->service = service_get(h, rsc);
     a->service->promotable = strcmp(op->rsc->type, "Stateful") == 0;
-    a->done = done;
-    a->arg = arg;
+    a->address = g_intern_string(g_hash_table_lookup(op->params, "address"));
+    a->setting = g_intern_string(g_hash_table_lookup(op->params, "setting"));
     a->migrate_target = host_find(h->cluster, g_hash_table_lookup(op->params, "CRM_meta_migrate_target"));
     a->target_boot = a->migrate_target != NULL ? a->migrate_target->boot : 0;
     snprintf(a->action, sizeof a->action, "%s", action);
     if (h->cluster->healthy != NULL) {
         us = healthy_call_begins(h, op, &a->rc);
+    } else if (h->cluster->plan.busy) {
+        us = busy_call_begins(h, op);
     } else {
-        us = h->cluster->plan.busy ? busy_call_begins(h, op) : decide(h->cluster, a, op->timeout_ms);
+        us = h->cluster->trial != NULL ? pending_call_begins(h, a, op, &a->rc) : decide(h->cluster, a);
+        us = within_timeout(a, us, op->timeout_ms);
     }
     if (!is(a, "monitor")) {
         note(h, "agent %s %s", rsc, action);
@@ -424,16 +472,91 @@ struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, 
     }
     a->task = task_after(h->cluster, h, &h->boot, us, end, h, a, g_free);
     task_needs(a->task, daemon_of(h, EXECD));
+}
+
+/* ---- the wait for the agent of a former executor, as in lrmd/daemon/former_agents.c ---- */
+
+static struct agent *former_agent(const struct agent *a)
+{
+    for (GList *item = a->host->orphans; item != NULL && !a->host->cluster->leaves_orphans; item = item->next) {
+        struct agent *former = item->data;
+
+        if (former->service == a->service && !is(former, "monitor") && !is(former, "notify")) {
+            return former;
+        }
+    }
+    return NULL;
+}
+
+static void look_at_former(void *owner, void *data)
+{
+    struct agent *a = data, *former = former_agent(a);
+    const lrmd_op_t *op = a->waiting_op;
+
+    if (former != NULL) {
+        bool is_overdue = a->host->cluster->sim->now >= a->waits_until;
+
+        a->former_is_killed = is_overdue || former->status == EXEC_TIMEOUT;
+        if (is_overdue) {
+            agent_kill(former);
+        }
+        a->task = daemon_task(owner, LOOK_US, look_at_former, a, NULL);
+    } else if (a->former_is_killed && op->interval_ms == 0 && strcmp(op->action, "monitor") == 0) {
+        a->done(a->arg, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "an earlier agent was too slow");
+        g_free(a);
+    } else {
+        a->waiting_op = NULL;
+        launch(a, op);
+    }
+}
+
+struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, void *arg)
+{
+    struct agent *a = g_new(struct agent, 1);
+
+    *a = (struct agent){.host = h, .service = service_get(h, op->rsc->id), .done = done, .arg = arg};
+    if (former_agent(a) == NULL) {
+        launch(a, op);
+        return a;
+    }
+    note(h, "the %s of %s waits for the agent of a former executor", op->action, op->rsc->id);
+    a->waiting_op = op;
+    a->waits_until = h->cluster->sim->now + op->timeout_ms * SIM_MS;
+    a->task = daemon_task(daemon_of(h, EXECD), 0, look_at_former, a, NULL);
     return a;
 }
 
-void agent_abandon(struct agent *a)
+/* ---- an end before the time ---- */
+
+void agent_finish(struct agent *a)
 {
     task_cancel(a->task);
+    end(a->host, a);
+}
+
+void agent_orphan(struct agent *a)
+{
+    if (a->waiting_op != NULL) {
+        agent_kill(a);
+        return;
+    }
+    a->done = NULL;
+    a->host->orphans = g_list_append(a->host->orphans, a);
+}
+
+void agent_kill(struct agent *a)
+{
+    task_cancel(a->task);
+    if (a->waiting_op != NULL) {
+        g_free(a);
+        return;
+    }
+    a->host->orphans = g_list_remove(a->host->orphans, a);
     if (a->service->agent == a) {
         a->service->agent = NULL;
     }
-    if (a->runs && (is(a, "start") || is(a, "stop"))) {
+    pending_call_ends(a->host, a, OCF_UNKNOWN);
+    if (a->runs && !overlooks_service(a) && (is(a, "start") || is(a, "stop"))) {
         bool down = draw_chance(a->host->cluster, STREAM, 50) || a->service->state == SERVICE_STOPPED;
 
         set_state(a->host, a->service, down ? SERVICE_STOPPED : SERVICE_FAILED);

@@ -10,6 +10,7 @@
 #include "cib/document/version.h"
 #include "cib/replication/stamp.h"
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/recorders.h"
 
 #define JOIN_RETRY_US (200 * SIM_MS)
@@ -273,6 +274,7 @@ static void on_notify(void *arg, const char *type, const xmlNode *message)
     struct notice *notice = g_new(struct notice, 1);
 
     recorders_see_change(h, message);
+    pending_see_change(h);
     *notice = (struct notice){1, g_strdup(type), message_passed(message)};
     for (size_t i = 0; i < G_N_ELEMENTS(subscribers); i++) {
         if (h->daemon[subscribers[i]].running) {
@@ -648,4 +650,12 @@ static void ignore_answer(struct host *h, int rc, const xmlNode *reply, void *ar
 bool based_cibadmin_delete(struct host *h, const char *xpath)
 {
     return call_as("cibadmin", h, CIB_OP_DELETE, xpath, NULL, CIB_OPT_XPATH, ignore_answer, NULL);
+}
+
+bool based_cibadmin_modify(struct host *h, const char *section, const char *text)
+{
+    XML_AUTO xmlNode *xml = xml_parse(text, NULL);
+
+    note(h, "administrator: cibadmin %s", text);
+    return call_as("cibadmin", h, CIB_OP_MODIFY, section, xml, CIB_OPT_CAN_CREATE, ignore_answer, NULL);
 }

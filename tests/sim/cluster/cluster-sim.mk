@@ -62,6 +62,15 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/main.c \
 	tests/sim/cluster/memory.c tests/sim/cluster/memory.h \
 	tests/sim/cluster/pauses.c tests/sim/cluster/pauses.h \
+	tests/sim/cluster/pending/calls.c \
+	tests/sim/cluster/pending/configuration.c \
+	tests/sim/cluster/pending/events.c \
+	tests/sim/cluster/pending/exceptions.c \
+	tests/sim/cluster/pending/operations.c \
+	tests/sim/cluster/pending/pending.h \
+	tests/sim/cluster/pending/table.c \
+	tests/sim/cluster/pending/trial.h \
+	tests/sim/cluster/pending/verdict.c \
 	tests/sim/cluster/power.c \
 	tests/sim/cluster/rehearsals.c \
 	tests/sim/cluster/answers.c \

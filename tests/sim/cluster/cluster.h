@@ -23,7 +23,7 @@
  *   healthy/       runs without faults, in which services must be left alone
  *   busy/          runs that are never at rest, in which time counts
  *   unattended/    runs in which the faults stay;  idle.c: what must hold of an idle DC
- *   sweep.c        one fault at every moment
+ *   sweep.c        one fault at every moment;  pending/: every event while an operation is pending
  *   traffic.c      the messages of a start, by the number of nodes
  *   rehearsals.c   what the rehearsal says and what really happens
  *   trees.c        quick XML trees;  texts.c: their names and values;  memory.c: their memory
@@ -97,6 +97,7 @@ struct service {
     struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */
     uint32_t stop_owed_life;        /* ... and the life of its controller */
     enum agent_file file;
+    const char *address, *setting;  /* the parameters that it runs with, interned; NULL: it has none */
     struct agent *agent;            /* at work, or NULL */
 };
 
@@ -104,12 +105,14 @@ struct service {
 struct remote_line {
     uint32_t client, executor;
     uint32_t connection;            /* counts them */
+    uint32_t open_in, client_boot;  /* the executor's life that has not seen its end, or 0; the host's boot */
     uint64_t last, last_call;       /* when the last message to the controller arrives, and from it */
     bool cut;                       /* the network between the two hosts, if the remote one is a machine */
 };
 
 struct sbd {
     unsigned timeout_s;             /* 0: it does not run */
+    bool has_disk;
     uint64_t fed_at;                /* the watchdog */
     bool watched, had_quorum, killed;
     bool unused;                    /* a remote node's executor was sent 0, and does not answer sbd */
@@ -155,6 +158,7 @@ struct host {
     bool stays_on;                  /* ... of the stack alone, or that is down: the services keep running */
     bool keeps_corosync;            /* ... or only of Pacemaker */
     uint32_t boot;                  /* grows when the power comes or goes */
+    pid_t last_pid;                 /* every boot gives the same process IDs again */
     uint64_t powered_at, lost_power_at;
     unsigned strips_off;            /* a bit for each of its two power supplies */
     bool cut_off;                   /* from the data: no service can run */
@@ -183,6 +187,8 @@ struct host {
     struct fenced_shell *fenced;
     int scheduler_transition;
     GHashTable *services;           /* name -> struct service; what really runs here */
+    GList *orphans;                 /* struct agent: those at work whose executor has ended */
+    unsigned promotion_bonus;       /* what its agents add to their promotion scores */
     xmlNode *disk;                  /* cib.xml as it is synced ... */
     xmlNode *unsynced;              /* ... and a newer one that is not, or NULL */
     uint32_t last_write;            /* the life of a CIB manager that has written before its end */
@@ -246,6 +252,7 @@ struct plan {                       /* what a seed or a scenario chose */
     unsigned fence_fails;           /* percent */
     int watchdog_s;                 /* stonith-watchdog-timeout; hosts have sbd if it is set ... */
     bool sbd;                       /* ... or with this */
+    bool sbd_disk;                  /* the sbd of the cluster nodes has a disk, which they always reach */
     bool no_switch;                 /* there is no fence device */
     bool sbd_varies;                /* hosts that boot during the faults may lack sbd, or have a slow one */
     unsigned without_sbd, slow_sbd; /* a bit for each host that boots so */
@@ -293,6 +300,7 @@ struct world {
     struct plan plan;
     struct fence_plan *fence;       /* the devices as they are now */
     struct healthy *healthy;        /* NULL in the other modes */
+    struct trial *trial;            /* of the table in pending/, or NULL */
     struct delays *delays;          /* of a busy run that has begun, or NULL */
     GHashTable *fence_operations;   /* fence_reports.c */
     unsigned fenced_beforehand;     /* reports of a success whose target was last down before the request */
@@ -300,10 +308,11 @@ struct world {
     const char *inputs;             /* folder for the scheduler's inputs, or NULL */
     unsigned guests;                /* percent of the seeds that have a guest node; a bundle */
     unsigned slow_s;                /* many agents take up to this long, 0 = as usual */
+    bool leaves_orphans;            /* a new executor does not wait for the agents of the former one */
     void (*worsen)(struct world *c);    /* what is done to a seed's plan, or NULL */
     uint64_t streams[STREAMS];      /* all 0: a scenario, which has one stream */
     GHashTable *logged;             /* the formats of the daemons' messages; of an abort, the text */
-    pid_t next_pid;
+    unsigned processes;             /* that were started */
     unsigned next_uuid, next_tool;
     struct daemon *speaker;         /* whose core runs */
     const struct host *speaking_host;
@@ -320,6 +329,7 @@ struct world {
     uint64_t daemon_events;
     uint64_t points;                /* of a sweep that were tried */
     uint64_t elections;             /* how often a controller lost its DC */
+    unsigned requests, replies;     /* between tools and controllers */
     uint64_t offers;                /* to join */
     uint64_t two_dcs_since;
 };
@@ -406,6 +416,7 @@ typedef void (*tool_done)(struct host *h, int rc, const xmlNode *output, void *a
 bool based_tool_call(struct host *h, const char *op, const char *section, const xmlNode *data,
                      uint32_t options, tool_done done, void *arg);
 bool based_cibadmin_delete(struct host *h, const char *xpath); /* a client that the daemons do not trust */
+bool based_cibadmin_modify(struct host *h, const char *section, const char *text);
 
 void controld_start(struct daemon *d);
 void controld_stop(struct daemon *d);
@@ -510,7 +521,10 @@ bool invariants_idle(struct world *c, uint64_t us);
 typedef void (*agent_done)(void *arg, int rc, int status, const char *reason);
 /* Run an agent; done is called later unless it is abandoned. */
 struct agent *agent_start(struct host *h, const lrmd_op_t *op, agent_done done, void *arg);
-void agent_abandon(struct agent *agent);    /* it is killed */
+void agent_kill(struct agent *agent);
+void agent_orphan(struct agent *agent);     /* its executor ends; it works on, and nobody hears its result */
+void agent_finish(struct agent *agent);     /* now, before its time */
+void service_set_score(struct host *h, const char *name, bool on);     /* for its promotion */
 void services_power_off(struct host *h);
 void services_lose_data(struct host *h);
 struct service *service_find(struct host *h, const char *name);
@@ -574,6 +588,9 @@ void admin_fence_with(struct host *h, const char *node, unsigned options, unsign
 
 void admin_meta(struct host *h, const char *rsc, const char *name, const char *value);
 void admin_create(struct host *h, const char *rsc);
+void admin_parameter(struct host *h, const char *rsc, const char *name, const char *value);
+void admin_delete(struct host *h, const char *xpath);
+void admin_elect(struct host *h, struct host *winner);
 void admin_role(struct host *h, const char *rsc, const char *role);
 void admin_extra(struct host *h, bool there);   /* a resource that comes and goes */
 void admin_delete_operations(struct host *h, const char *rsc);  /* from the histories, with cibadmin */
@@ -593,6 +610,7 @@ void invariants_tick(struct world *c);
 /* NULL when everything is as it should be at rest, else what is not. moving: the scheduler had work
  * lately. */
 const char *invariants_rest(struct world *c, bool *moving);
+const char *invariants_records(struct world *c);    /* the part of that about monitors, histories and claims */
 
 /* ---- changes.c ---- */
 

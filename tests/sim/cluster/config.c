@@ -4,6 +4,7 @@
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pauses.h"
+#include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/shapes.h"
 
 #define SINGLES_MAX 4u
@@ -397,6 +398,9 @@ xmlNode *config_new(struct world *c)
     if (p->healthy) {
         fence_plan_configure(c, configuration);
         healthy_configure(c, configuration);
+    } else if (c->trial != NULL) {
+        fence_plan_configure(c, configuration);
+        pending_configure(c, configuration);
     } else {
         add_constraints(c, xml_first(configuration, "constraints"));
         fence_plan_configure(c, configuration);

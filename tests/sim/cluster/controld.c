@@ -202,7 +202,7 @@ static long long on_sbd_timeout(void *arg)
 
 static bool on_sbd_has_disk(void *arg)
 {
-    return false;
+    return ((struct daemon *)arg)->host->sbd.has_disk;
 }
 
 static void on_panic(void *arg)

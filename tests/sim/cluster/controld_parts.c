@@ -10,6 +10,7 @@
 #include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pauses.h"
+#include "tests/sim/cluster/pending/pending.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
 #define EXECUTOR_REPLY_US (30 * SIM_SECOND)
@@ -98,7 +99,10 @@ static void on_nothing(void *arg)
 
 static bool on_ipc_send(void *arg, const char *client, const xmlNode *msg)
 {
-    return strncmp(client, "tool", 4) == 0;
+    bool is_tool = strncmp(client, "tool", 4) == 0 || strstr(client, "crm_resource") != NULL;
+
+    host_of(arg)->cluster->replies += is_tool;
+    return is_tool;
 }
 
 static void take_request(void *owner, void *data)
@@ -111,6 +115,7 @@ void controld_request(struct host *h, xmlNode *msg)
     struct daemon *d = daemon_of(h, CONTROLD);
 
     if (d->running && d->serving) {
+        h->cluster->requests++;
         daemon_post(d, TOOL, take_request, msg, free_tree);
     } else {
         xml_free(msg);
@@ -245,7 +250,8 @@ static const char dummy_metadata[] =
 
 static void metadata_read(void *owner, void *data)
 {
-    const char *text = host_of(owner)->cluster->healthy != NULL ? healthy_metadata : dummy_metadata;
+    const struct world *c = host_of(owner)->cluster;
+    const char *text = c->healthy != NULL ? healthy_metadata : c->trial != NULL ? pending_metadata : dummy_metadata;
 
     crmd_metadata_done(controld_of(owner)->core, GPOINTER_TO_UINT(data), text);
 }

@@ -165,10 +165,14 @@ static void on_execute(void *arg, lrmd_op_t *op)
 
 static void on_abort(void *arg, lrmd_op_t *op)
 {
+    struct host *h = ((struct daemon *)arg)->host;
+
     if (op->data != NULL && op->rsc->fencing) {
-        g_hash_table_remove(((struct daemon *)arg)->host->execd->fence_ops, op->data);
+        g_hash_table_remove(h->execd->fence_ops, op->data);
+    } else if (op->data != NULL && op->interval_ms == 0 && h->power) {     /* the executor ends */
+        agent_orphan(op->data);
     } else if (op->data != NULL) {
-        agent_abandon(op->data);
+        agent_kill(op->data);
     }
     op->data = NULL;
 }

@@ -47,11 +47,20 @@ static char *client_name(const struct daemon *client)
     return g_strdup_printf("pacemaker-%s.%d", part_name((int)client->part), (int)client->pid);
 }
 
-static bool is_client(const struct daemon *client, const char *id)
+/* It stands for a connection, so a client that outlives a fencer has another one with the next. */
+static char *id_of_client(const struct daemon *client)
 {
+    pid_t fencer = client->host->daemon[FENCED].pid;
     g_autofree char *name = client_name(client);
 
-    return client->running && same_text(name, id);
+    return fencer > client->pid ? g_strdup_printf("%s.%d", name, (int)fencer) : g_strdup(name);
+}
+
+static bool is_client(const struct daemon *client, const char *id)
+{
+    g_autofree char *own = id_of_client(client);
+
+    return client->running && same_text(own, id);
 }
 
 static void controller_hears(void *owner, void *data)
@@ -139,8 +148,9 @@ int fenced_call(struct host *h, int client, xmlNode *request)
     }
     g_autofree char *name = client == TOOL ? g_strdup_printf("stonith_admin.%u", ++h->cluster->next_tool)
                                            : client_name(&h->daemon[client]);
+    g_autofree char *id = client == TOOL ? g_strdup(name) : id_of_client(&h->daemon[client]);
 
-    xml_set(request, "st_clientid", name);
+    xml_set(request, "st_clientid", id);
     xml_set(request, "st_clientname", name);
     if (client == EXECD) { /* it has waited for the channel already */
         daemon_task(d, 0, take_request, request, free_tree);

@@ -113,7 +113,8 @@ static pid_t start_process(struct host *h, unsigned child)
 {
     struct daemon *d = &h->daemon[child];
 
-    d->pid = ++h->cluster->next_pid;
+    d->pid = ++h->last_pid;
+    h->cluster->processes++;
     if (has_fault(d, DAEMON_CANNOT_START)) {
         note(h, "%s cannot start", parts[child].name);
         report_end(d, CRM_EX_ERROR, 0);
@@ -426,6 +427,7 @@ void host_power_on(struct host *h, uint64_t boot_us)
     h->boot++;
     h->powered_at = h->cluster->sim->now;
     h->stop_failed_at = h->inquorate_since = 0;
+    h->last_pid = 0;
     h->cpu_us = sim_below(h->cluster->sim, 50000);
     disk_power_on(h);
     sbd_boot(h);

@@ -7,6 +7,7 @@
 #include "tests/sim/cluster/claims.h"
 #include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/pauses.h"
+#include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/shapes.h"
 
 #define INQUORATE_LIMIT_US (400 * SIM_SECOND)
@@ -93,7 +94,7 @@ void invariants_service_changed(struct host *h, const struct service *service, e
         return;
     }
     pauses_check_service(h, service);
-    if (old == SERVICE_STOPPED && plan->fencing && exclusive(service->name)) {
+    if (old == SERVICE_STOPPED && plan->fencing && (exclusive(service->name) || pending_is_single(service->name))) {
         check_exclusive(h, service);
     }
     if (service->state == SERVICE_PROMOTED && plan->fencing) {
@@ -391,6 +392,9 @@ static const char *rest_of_services(struct world *c)
 {
     char name[24];
 
+    if (c->trial != NULL) {
+        return pending_services(c);
+    }
     for (unsigned i = 0; i < c->plan.singles; i++) {
         bool ticket = i + 1 < c->plan.singles || !c->plan.ticket || has_ticket(c);
 
@@ -477,6 +481,14 @@ bool invariants_standing(struct world *c)
 {
     return invariants_idle(c, QUIET_US) && rest_of_remote(c) == NULL && rest_of_histories(c) == NULL &&
            rest_of_cibs(c) == NULL;
+}
+
+const char *invariants_records(struct world *c)
+{
+    const char *result = rest_of_monitors(c);
+
+    result = result != NULL ? result : rest_of_histories(c);
+    return result != NULL ? result : claims_at_rest(c);
 }
 
 const char *invariants_rest(struct world *c, bool *moving)

@@ -4,6 +4,7 @@
  *               [--inputs FOLDER] [--sweep N] [--every N] [--point N] [--rehearsals] [--slow SECONDS]
  *               [--guests PERCENT] [--rough | --dense | --watchdog | --disks | --fencing | --pauses]
  *               [--healthy [--one-failure]] [--unattended] [--busy] [--starts]
+ *               [--pending REGEX [--cells N]] [--leave-orphans]
  *
  * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
@@ -20,7 +21,10 @@
  * With --healthy nothing fails, and services must be left alone; --one-failure adds one failure at a time.
  * With --unattended some faults stay, and the healthy majority must recover without an administrator.
  * With --busy the cluster is never at rest, and the DC must begin each recovery in time.
- * --starts only counts the messages of a start. */
+ * --starts only counts the messages of a start.
+ * --pending runs the cells of the table of pending operations whose names match, or one in N of them (--cells):
+ * each at its moment 0, and at one in so many (--every) of the others, or only at one (--point).
+ * With --leave-orphans a new executor does not wait for the agents of the former one, as upstream's does not. */
 #include "tests/sim/cluster/fencing.h"
 
 #include <errno.h>
@@ -36,6 +40,7 @@
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/memory.h"
 #include "tests/sim/cluster/pauses.h"
+#include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/scenarios/scenarios.h"
 #include "tests/sim/cluster/statements.h"
 #include "tests/sim/cluster/unattended/unattended.h"
@@ -57,6 +62,7 @@
 static const char *inputs;
 static unsigned slow_s;
 static unsigned guests = 15;
+static bool leaves_orphans;
 static void (*worsen)(struct world *c);
 
 /* The ring's frames are not told: a line of a daemon or of the world begins its text otherwise. */
@@ -88,11 +94,12 @@ void sim_note(struct sim *s, const struct sim_node *n, const char *format, ...)
 
 /* What to run: a seed, a scenario, or a sweep. */
 struct job {
-    enum { SEED, SCENARIO, SWEEP, REHEARSAL, START } kind;
+    enum { SEED, SCENARIO, SWEEP, REHEARSAL, START, PENDING } kind;
     unsigned number, nodes;             /* nodes of a seed, 0 = as the seed has it */
     uint64_t seed;
     const struct scenario *scenario;
     struct sweep_points points;
+    const struct pending_choice *choice;
 };
 
 enum telling { QUIET, LAST_EVENTS, ALL_EVENTS };
@@ -121,9 +128,11 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
     c->slow_s = slow_s;
     c->guests = guests;
     c->worsen = worsen;
+    c->leaves_orphans = leaves_orphans;
     cluster_init(c, s, job->nodes);
     o->ok = job->kind == SCENARIO ? scenario_play(c, job->scenario)
             : job->kind == SWEEP ? sweep_run(c, job->number, &job->points)
+            : job->kind == PENDING ? pending_run(c, job->number, job->choice)
             : job->kind == START ? traffic_of_start(c, job->number == 1)
             : job->kind == SEED ? scenario_seed(c)
             : worsen == plan_fencing ? fence_rehearsal_run(c) : rehearsal_run(c);
@@ -301,6 +310,26 @@ static bool run_sweep(unsigned sweep, const struct sweep_points *points, unsigne
     return ok;
 }
 
+/* One test. Each cell that fails prints its own command. */
+static bool run_pending(const struct pending_choice *choice, bool trace)
+{
+    bool all = true;
+
+    for (unsigned i = 0; i < pending_clusters(); i++) {
+        struct job job = {.kind = PENDING, .number = i, .nodes = PENDING_NODES, .seed = 1 + i, .choice = choice};
+
+        if (pending_is_chosen(i, choice)) {
+            struct outcome o = run(&job, trace ? ALL_EVENTS : QUIET);
+
+            if (!o.ok) {
+                pending_report_cluster(i, o.reason);
+            }
+            all = all && o.ok;
+        }
+    }
+    return pending_report(choice) && all;
+}
+
 /* Two tests: the hosts start together, and one after the other. */
 static bool run_starts(unsigned nodes, unsigned test, bool trace)
 {
@@ -358,6 +387,8 @@ static uint64_t number(const char *text, const char *what)
 struct options {
     uint64_t first, count, nodes, sweep;    /* sweep UINT64_MAX: all */
     const char *scenario;                   /* or a subject; NULL: all */
+    const char *pending;                    /* NULL: not that table */
+    unsigned cells;
     struct sweep_points points;
     bool trace, verbose, scenarios_too, rehearsals, starts, list;
 };
@@ -377,10 +408,11 @@ static struct options parse_options(int argc, char **argv)
         {"list", no_argument, NULL, 'L'}, {"fencing", no_argument, NULL, 'F'},
         {"pauses", no_argument, NULL, 'Z'}, {"healthy", no_argument, NULL, 'H'},
         {"one-failure", no_argument, NULL, 'O'}, {"unattended", no_argument, NULL, 'U'},
-        {"busy", no_argument, NULL, 'B'}, {NULL, 0, NULL, 0},
+        {"busy", no_argument, NULL, 'B'}, {"pending", required_argument, NULL, 'P'},
+        {"cells", required_argument, NULL, 'c'}, {"leave-orphans", no_argument, NULL, 'o'}, {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
-    struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true,
+    struct options o = {.first = 1, .sweep = UINT64_MAX, .scenarios_too = true, .cells = 1,
                         .points = {.every = DEFAULT_EVERY, .only = -1},
                         .count = env != NULL ? number(env, "CLUSTER_SIM_SEEDS") : DEFAULT_SEEDS};
     int option;
@@ -412,6 +444,9 @@ static struct options parse_options(int argc, char **argv)
         case 'O': worsen = plan_one_failure; break;
         case 'U': worsen = plan_unattended; break;
         case 'B': worsen = plan_busy; break;
+        case 'P': o.pending = optarg; break;
+        case 'c': o.cells = (unsigned)number(optarg, "--cells"); break;
+        case 'o': leaves_orphans = true; break;
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'r':
@@ -421,13 +456,14 @@ static struct options parse_options(int argc, char **argv)
         default: o.nodes = HOSTS_MAX + 1; break;
         }
     }
-    if (o.nodes > HOSTS_MAX || o.nodes == 1 || optind < argc || o.points.every == 0
+    if (o.nodes > HOSTS_MAX || o.nodes == 1 || optind < argc || o.points.every == 0 || o.cells == 0
         || (o.sweep != UINT64_MAX && o.sweep >= sweeps_count())) {
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
                         "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
                         "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
                         "                    --pauses | --healthy [--one-failure] | --unattended | --busy]\n"
+                        "                   [--pending REGEX [--cells N]] [--leave-orphans]\n"
                         "                   [--starts] [--nodes 2..32] [--verbose]\n");
         exit(2);
     }
@@ -472,10 +508,18 @@ int main(int argc, char **argv)
 {
     struct options o = parse_options(argc, argv);
     g_autoptr(GPtrArray) scenarios = scenarios_select(o.scenario);
+    struct pending_choice choice = {.cells = o.cells, .moments = o.points};
     bool all;
 
     if (scenarios->len == 0) {
         name_refuse("cluster-sim", o.scenario);
+    }
+    if (o.pending != NULL) {
+        pending_choose(&choice, o.pending);
+    }
+    if (o.list && o.pending != NULL) {
+        pending_list(&choice);
+        return 0;
     }
     if (o.list) {
         list_scenarios(scenarios);
@@ -488,6 +532,10 @@ int main(int argc, char **argv)
     } else if (o.sweep != UINT64_MAX) {
         printf("1..1\n");
         all = run_sweep((unsigned)o.sweep, &o.points, 1, o.trace);
+    } else if (o.pending != NULL) {
+        printf("1..1\n");
+        all = run_pending(&choice, o.trace);
+        printf("%sok 1 - each event while an operation is pending\n", all ? "" : "not ");
     } else if (o.starts) {
         printf("1..2\n");
         all = run_starts(o.nodes > 0 ? (unsigned)o.nodes : HOSTS_MAX, 1, o.trace);

@@ -138,14 +138,14 @@ static void check_results(struct host *h, const xmlNode *parent)
     }
 }
 
-/* data: the last process id before the pauses */
+/* data: the number of processes started before the pauses */
 static void check_cluster(void *owner, void *data)
 {
     struct world *c = owner;
 
     if (c->fencings > 0) {
         cluster_fail(c, NULL, "a node is fenced because of a pause");
-    } else if (c->next_pid != GPOINTER_TO_INT(data)) {
+    } else if (c->processes != GPOINTER_TO_UINT(data)) {
         cluster_fail(c, NULL, "a daemon is restarted because of a pause");
     } else {
         check_results(&c->host[0], xml_first(based_cib(&c->host[0]), "status"));
@@ -160,7 +160,7 @@ bool pauses_run(struct world *c)
     }
     uint64_t end = c->sim->now + c->plan.chaos_s * SIM_SECOND;
 
-    check_cluster(c, GINT_TO_POINTER(c->next_pid));
+    check_cluster(c, GUINT_TO_POINTER(c->processes));
     c->chaos = true;
     while (!c->sim->failed && c->sim->now < end) {
         change_a_disk(c);

@@ -235,6 +235,22 @@ static void connect_times_out(void *owner, void *data)
                           &(lrmd_event_t){.connection_rc = -ETIMEDOUT});
 }
 
+/* The executor does not see the end of a connection whose host has lost power or is out of reach. That client
+ * is still there when the next one comes, so the recurring operations go on. */
+static bool drop_silent_clients(struct host *remote)
+{
+    bool has_any = false;
+
+    for (unsigned i = 0; i < remote->cluster->n; i++) {
+        struct remote_line *line = &remote->line[i];
+        bool is_silent = line->executor == 0 || line->client_boot != remote->cluster->host[i].boot;
+
+        has_any = has_any || (line->open_in == remote->daemon[EXECD].life && is_silent);
+        line->open_in = 0;
+    }
+    return has_any;
+}
+
 static void connect_now(void *owner, void *data)
 {
     struct daemon *d = owner;
@@ -255,8 +271,8 @@ static void connect_now(void *owner, void *data)
         crmd_remote_connected(controld_of(d)->core, remote->name, &failure);
         return;
     }
-    if (remote_router(remote) == NULL) {
-        execd_last_client_gone(remote); /* it has noticed by now */
+    if (remote_router(remote) == NULL && !drop_silent_clients(remote)) {
+        execd_last_client_gone(remote);
     }
     for (unsigned i = 0; i < c->n; i++) {
         struct daemon *other = &c->host[i].daemon[CONTROLD];
@@ -267,7 +283,8 @@ static void connect_now(void *owner, void *data)
     }
     line_of(remote, d)->client = d->life;
     line_of(remote, d)->connection++;
-    line_of(remote, d)->executor = remote->daemon[EXECD].life;
+    line_of(remote, d)->executor = line_of(remote, d)->open_in = remote->daemon[EXECD].life;
+    line_of(remote, d)->client_boot = d->host->boot;
     snprintf(life, sizeof life, "life-%u", remote->daemon[EXECD].life);
     /* what it runs is asked for anew */
     remote->history_lost_at = remote->cluster->sim->now;
@@ -291,6 +308,9 @@ static void on_disconnect(void *arg, const char *node)
     bool heard = works(remote, d) && passes(remote, d);
 
     line_of(remote, d)->client = 0;
+    if (heard) {
+        line_of(remote, d)->open_in = 0;
+    }
     if (heard && remote_router(remote) == NULL) {
         execd_last_client_gone(remote);
     }

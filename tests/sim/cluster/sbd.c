@@ -1,7 +1,7 @@
-/* sbd without a disk, and the watchdog that it feeds. It stops feeding when corosync is gone, when quorum is
+/* sbd, and the watchdog that it feeds. Without a disk it stops feeding when corosync is gone, when quorum is
  * lost, and when the local CIB shows the node as unclean; on a remote node, when it has services and no
- * quorate host is connected, or that host's CIB shows either as unclean. A host that does not run cannot feed
- * either. */
+ * quorate host is connected, or that host's CIB shows either as unclean. A disk that it can read is enough
+ * for it to go on. A host that does not run cannot feed either. */
 #include "tests/sim/cluster/controld.h"
 
 #include "pengine/pengine.h"
@@ -105,6 +105,9 @@ static bool is_healthy(struct host *h)
                 router->node->paused_until <= h->cluster->sim->now && !is_unclean(router, router) &&
                 !is_unclean(h, router));
     }
+    if (h->sbd.has_disk) {
+        return h->node->paused_until <= h->cluster->sim->now;
+    }
     h->sbd.had_quorum = h->sbd.had_quorum || host_quorate(h);
     if (!h->sbd.had_quorum) {
         return true;
@@ -166,6 +169,7 @@ void sbd_boot(struct host *h)
     h->sbd = (struct sbd){
         .watched = true,
         .timeout_s = timeout_at_boot(h),
+        .has_disk = h->cluster->plan.sbd_disk && !host_is_remote(h),
         .fed_at = h->cluster->sim->now,
         .resets = h->sbd.resets,
     };

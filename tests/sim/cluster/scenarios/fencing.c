@@ -1,6 +1,8 @@
 /* Scenarios of nodes that are lost, fenced, or back before their fencing is confirmed. */
 #include "tests/sim/cluster/scenarios/common.h"
 
+#include "tests/sim/cluster/fencing.h"
+
 /* Messages between the daemons of a host take long. */
 static const struct plan busy = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .spread_us = 200000};
@@ -15,6 +17,14 @@ static const struct plan very_hasty = {
 /* The power is cut long after the request, and the answer is there before the ring stands still. */
 static const struct plan late_cut = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .switch_late_ms = 15000, .power_lasts_ms = 50};
+
+/* The first node asks another to use the slow switch. */
+static const struct fence_plan kept_from_first = {.devices = {{.id = "Fencing", .banned = 1U << 0}}};
+static const struct plan delegated = {.fencing = true,
+                                      .singles = 1,
+                                      .no_quorum_policy = "stop",
+                                      .fence = &kept_from_first,
+                                      .switch_late_ms = 15000};
 
 /* A fenced host stays off. */
 static const struct plan for_good = {
@@ -257,8 +267,27 @@ static bool decides_before_the_ring(struct world *c)
            reached(c, "Scheduling again after") && expect(c, c->fencings == 1, "more than one fencing");
 }
 
+/* The DC asks again, and the node that runs the agent has both commands from a client of one name. */
+static bool requesting_fencer_dies(struct world *c)
+{
+    struct host *dc = &c->host[0], *h = &c->host[2];
+
+    admin_elect(dc, dc);
+    seconds(c, 20);
+    host_power_off(h, "power fails");
+    for (unsigned i = 0; i < 600 && c->fence->devices[0].orders == 0; i++) {
+        cluster_advance(c, 100 * SIM_MS);
+    }
+    daemon_kill(daemon_of(dc, FENCED));
+    seconds(c, 120);
+    return expect(c, h->fencings == 1, "the node was not fenced once") &&
+           reached(c, "Merging fencing action");
+}
+
 const struct scenario fencing_scenarios[] = {
     {"fencing/dc-power-fails", 2, 3, &plain, dc_dies, "the DC's power fails"},
+    {"fencing/requesting-fencer-dies", 2, 3, &delegated, requesting_fencer_dies,
+     "the DC's fencer dies while another node's agent is at work"},
     {"fencing/back-at-once", 19, 3, &quick, returns_at_once,
      "a node that is back at once is not fenced again"},
     {"fencing/lost-returns-early", 20, 3, &hasty, returns_before_the_answer,

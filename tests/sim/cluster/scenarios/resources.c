@@ -218,6 +218,32 @@ static bool promoted_instance_fails(struct world *c)
            expect(c, execd_monitors(h, "db"), "it is not monitored any more");
 }
 
+/* [failed-start-parameters] The stop had the old address, so the half-started service stayed. */
+static bool start_with_new_address_fails(struct world *c)
+{
+    admin_role(dc_of(c), "single1", "Stopped");
+    seconds(c, 10);
+    admin_parameter(dc_of(c), "single1", "address", "old");
+    admin_role(dc_of(c), "single1", "Started");
+    seconds(c, 30);
+    struct host *h = host_of(c, "single1");
+
+    c->chaos = true;
+    c->plan.start_fails = 1000;
+    admin_parameter(dc_of(c), "single1", "address", "new");
+    seconds(c, 10);
+    c->chaos = false;
+    for (unsigned i = 0; i < 20000 && service_find(h, "single1")->state == SERVICE_STARTING; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    if (!expect(c, service_find(h, "single1")->state == SERVICE_FAILED,
+                "the start has left nothing behind")) {
+        return false;
+    }
+    seconds(c, 60);
+    return expect(c, !service_active(service_find(h, "single1")), "what the start has left was not stopped");
+}
+
 const struct scenario resources_scenarios[] = {
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
@@ -238,6 +264,8 @@ const struct scenario resources_scenarios[] = {
      "a resource is refreshed when it is about to start"},
     {"resources/promoted-again", 3, 3, &demoting, promoted_instance_fails,
      "an instance with on-fail=demote is demoted and promoted again"},
+    {"resources/new-address-fails", 1, 3, &slow, start_with_new_address_fails,
+     "a start with a changed address fails halfway"},
     {"resources/ticket", 41, 3, &with_ticket, ticket_comes_and_goes, "a ticket is granted and revoked"},
     {0},
 };

@@ -25,6 +25,12 @@ static const struct plan sbd_only_mixed = {.fencing = true,
                                            .upstream = 1U << 0};
 static const struct plan switch_and_sbd = {
     .fencing = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};
+static const struct plan switch_and_disk = {.fencing = true,
+                                            .watchdog_s = 10,
+                                            .sbd_disk = true,
+                                            .switch_late_ms = 20000,
+                                            .singles = 1,
+                                            .no_quorum_policy = "freeze"};
 
 /* ---- steps ---- */
 
@@ -694,6 +700,21 @@ static bool upstream_still_counts_on_the_watchdog(struct world *c)
     return expect(c, h->launcher == NULL, "the node without sbd still takes part");
 }
 
+/* The node keeps its disk and its service, so only the switch ends that. */
+static bool disk_spares_the_node(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!bring(c, h)) {
+        return false;
+    }
+    isolate(h);
+    seconds(c, 120);
+    return expect(c, h->sbd.resets == 0 && h->fencings > 0, "the switch has not fenced the node") &&
+           expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != h,
+                  "the service was not recovered");
+}
+
 const struct scenario watchdog_scenarios[] = {
     {"watchdog/dc", 90, 3, &self_fencing, watchdog_resets_the_dc,
      "the DC is reset by its watchdog after all fencers have restarted"},
@@ -711,6 +732,8 @@ const struct scenario watchdog_scenarios[] = {
      "a member whose fencer does not start again is to be reset"},
     {"watchdog/dead-switch", 92, 3, &switch_and_sbd, switch_loses_power_too,
      "a node loses its power together with its switch, whose agent hangs"},
+    {"watchdog/disk-and-slow-switch", 92, 3, &switch_and_disk, disk_spares_the_node,
+     "a node whose sbd has a disk is cut off, and its switch is slower than the watchdog's timeout"},
     {"watchdog/cold-start", 93, 3, &self_fencing, watchdog_at_a_cold_start,
      "a node with sbd is missing at a cold start"},
     {"watchdog/negative-timeout", 94, 3, &sbd_only, watchdog_is_slower_on_the_target,

@@ -1,0 +1,99 @@
+/* The known faults that a trial may meet. They are recognised by what the model has done,
+ * and the trial goes on under all other checks. */
+#include "tests/sim/cluster/pending/trial.h"
+
+#include "pacemaker/common/config/claim.h"
+
+#define COUNTING_US (300 * SIM_MS) /* from a failure until its fail count is in the CIB */
+
+static void note_exception(struct trial *t, const char *name)
+{
+    note(t->place, "exception %s", name);
+    t->exception = name;
+}
+
+/* Only the controller that has started a service knows with which parameters it did, until a refresh. */
+static bool are_parameters_forgotten(const struct trial *t, const struct call *call)
+{
+    struct host *router = host_is_remote(call->host) ? remote_router(call->host) : call->host;
+    bool is_other_controller = router != t->host || daemon_of(router, CONTROLD)->life != t->first_life;
+    bool is_refreshed = t->is_erased || same_text(t->cell.operation->name, "probe");
+
+    return (call->host == t->place && is_other_controller) || is_refreshed;
+}
+
+void excuse_parameters(struct trial *t, const struct call *call, GHashTable *params)
+{
+    struct service *service = service_find(call->host, call->rsc);
+    const char *address = g_hash_table_lookup(params, "address");
+    const char *setting = g_hash_table_lookup(params, "setting");
+
+    if (!service_active(service) || service->address == NULL || !are_parameters_forgotten(t, call)) {
+        return;
+    }
+    if (!same_text(service->address, address)) {
+        note_exception(t, address != NULL ? "changed-and-forgotten" : "deleted-and-forgotten");
+        service_set_by_hand(call->host, call->rsc, SERVICE_STOPPED);
+    } else if (same_text(call->action, "monitor") && !same_text(service->setting, setting)) {
+        note_exception(t, "changed-and-forgotten");
+        service->setting = g_intern_string(setting);
+    }
+}
+
+/* Only a DC that sees the result arrive counts a failure. It counts none that it learns of in a join. */
+bool excuse_fail_count(struct trial *t)
+{
+    uint64_t ended_at = t->held->ended_at;
+    bool is_meanwhile = MAX(ended_at, t->struck_at) - MIN(ended_at, t->struck_at) < COUNTING_US;
+
+    if (t->had_dc && !(t->ends_dc && is_meanwhile)) {
+        return false;
+    }
+    note_exception(t, "failure-without-dc");
+    return true;
+}
+
+/* A new DC stops the connection of a migrating guest while an earlier DC's operation runs there. */
+static bool cuts_guest_short(const struct trial *t, const struct call *call)
+{
+    return t->cell.has_new_dc && t->is_moving && same_text(call->rsc, t->place->container);
+}
+
+/* A refreshed service counts as stopped until its probe has answered. While the lost DC is unclean, the stop
+ * of what is colocated with that service does not wait for the probe. */
+static bool moves_partner(const struct trial *t, const struct call *call)
+{
+    return same_text(t->cell.operation->name, "probe") && same_text(call->rsc, PARTNER) &&
+           t->lost == node_of_trial(t, DC_NODE);
+}
+
+bool excuse_stop(struct trial *t, const struct call *call)
+{
+    if (t->held == NULL || !call_is_running(t->held)) {
+        return false;
+    }
+    if (cuts_guest_short(t, call)) {
+        trial_disturb(t, t->place);
+    } else if (moves_partner(t, call)) {
+        t->is_released = true;
+    } else {
+        return false;
+    }
+    note_exception(t, "new-dc-amid-actions");
+    return true;
+}
+
+/* Only a probe releases the claim after an earlier DC's stop, and a deleted replica gets none. */
+bool excuse_claim(struct trial *t)
+{
+    if (!t->is_deleted || t->cell.place != ON_REPLICA) {
+        return false;
+    }
+    xml_foreach(claim, claims_of(based_cib(node_of_trial(t, DC_NODE))), "claim") {
+        if (same_text(xml_get(claim, "node"), t->place->name) && !claim_is_released(claim)) {
+            note_exception(t, "claim-of-deleted-replica");
+            return true;
+        }
+    }
+    return false;
+}
