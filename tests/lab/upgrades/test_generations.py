@@ -133,24 +133,25 @@ class Generations:
         ours, older, newest = self.f.c.hosts
         newest.run("crm_resource", "-r", "quoted", "--meta", "-p", "migration-threshold", "-v", "-1")
         self.newest_counts(1)
+        feature_set = re.search(r'crm_feature_set="(3\.20\.\d+)"', newest.out("cibadmin", "-Q", "-l"))[1]
         newest.run("systemctl", "stop", "pacemaker")
         ours.run("systemctl", "start", "pacemaker")
         L.wait_until(lambda: self.f.c.dc(ours) == ours.name, 60, "node1 to be the DC")
         newest.run("systemctl", "start", "pacemaker")
         self.f.c.wait_complete([ours.name, newest.name])        # nothing starts while node2 is pending
         expect(self.f.c.dc(ours) == ours.name, "the DC is " + str(self.f.c.dc(ours)))
-        self.marked([ours, newest], "3.20.0")
+        self.marked([ours, newest], feature_set)
         newest.run("systemctl", "stop", "pacemaker")
         ours.run("systemctl", "restart", "pacemaker")
         self.f.c.wait_complete([ours.name])
-        self.marked([ours], "3.20.0")
+        self.marked([ours], feature_set)
         log = ours.read("/var/log/pacemaker/pacemaker.log")
         expect("does not match its digest" not in log and "Lowering" not in log, "see node1's log")
         for h in (newest, older):
             h.run("systemctl", "start", "corosync", "pacemaker")
         self.f.settle()
         self.marked(self.f.c.hosts, "3.16.1")
-        expect("Lowering the CIB's feature set from 3.20.0 to 3.16.1" in
+        expect("Lowering the CIB's feature set from %s to 3.16.1" % feature_set in
                ours.read("/var/log/pacemaker/pacemaker.log"), "no warning")
         ours.run("cibadmin", "-D", "-o", "resources", "-X", '<clone id="quoted"/>')     # 2.1.5 may lead again
         self.f.settle()

@@ -14,6 +14,8 @@ class ThereAndBack(Migration):
 
     def create(self):
         self.lab.create(["debian13"] * 3, self.build)
+        for host in self.lab.hosts():       # the agent of Debian's testing release does not make this folder
+            host.write("/etc/tmpfiles.d/apache-run.conf", "d /run/apache2\n")
 
     @staticmethod
     def is_ours(host):
