@@ -96,7 +96,8 @@ static bool remembers_stop_params(const char *op)
  * any other failure the agent has refused its parameters, and might refuse them for the stop too. */
 static bool may_have_half_started(const lrmd_event_t *event)
 {
-    return same_text(event->op_type, "start") && (event->rc == OCF_UNKNOWN_ERROR || event->status == EXEC_TIMEOUT);
+    return same_text(event->op_type, "start") &&
+           (event->rc == OCF_UNKNOWN_ERROR || event->status == EXEC_TIMEOUT);
 }
 
 /* Instance parameters a stop will be run with: those of the last start, or successful reload or probe. */

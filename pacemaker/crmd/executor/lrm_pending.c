@@ -11,20 +11,24 @@ bool lrm_wants_pending(const char *setting)
     return setting == NULL || bool_parse(setting) != 0;
 }
 
+/* A pending reload would be recorded as a probe, in the place of the start. A new DC would then take its
+ * resource for stopped. */
+static bool is_recorded_pending(const char *op)
+{
+    return op_recordable(op) && !same_text(op, "reload") && !same_text(op, "reload-agent");
+}
+
 /* Where the connection has moved on, its new host gets the result, and may record that before. */
 bool lrm_records_pending(const struct exec_node *node, const lrmd_event_t *event)
 {
     const char *wanted = g_hash_table_lookup(event->params, "CRM_meta_record_pending");
 
-    return op_recordable(event->op_type) && lrm_wants_pending(wanted) && !remote_ignores_results(node);
+    return is_recorded_pending(event->op_type) && lrm_wants_pending(wanted) && !remote_ignores_results(node);
 }
 
-/* A pending reload is recorded as a probe, in the place of the start: its resource would count as stopped. */
 static bool changes_state(const char *op, unsigned interval_ms)
 {
-    bool keeps_state = same_text(op, "monitor") || same_text(op, "reload") || same_text(op, "reload-agent");
-
-    return interval_ms == 0 && op_recordable(op) && !keeps_state;
+    return interval_ms == 0 && is_recorded_pending(op) && !same_text(op, "monitor");
 }
 
 static void tell_started(struct crmd *c, struct exec_node *node, const struct pending_op *pending,

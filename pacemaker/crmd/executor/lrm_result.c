@@ -47,13 +47,15 @@ void lrm_direct_ack(struct crmd *c, const char *to_host, const char *to_sys, con
 {
     xmlNode *parent XML_AUTO = xml_new("status");
     xmlNode *state = xml_add(parent, "node_state");
+    /* The DC finds its cancellation by the node, because the result has the monitor's transition key. */
+    const char *remote = event->status == EXEC_CANCELLED ? event->node : NULL;
     xmlNode *lrm, *resource;
 
-    xml_set(state, "id", c->uuid);
-    xml_set(state, "uname", c->name);
+    xml_set(state, "id", text_or(remote, c->uuid));
+    xml_set(state, "uname", text_or(remote, c->name));
     xml_set(state, "crm-debug-origin", __func__);
     lrm = xml_add(state, "lrm");
-    xml_set(lrm, "id", c->uuid);
+    xml_set(lrm, "id", xml_id(state));
     resource = xml_add(xml_add(lrm, "lrm_resources"), "lrm_resource");
     xml_set(resource, "id", event->rsc_id);
     history_add_op(c, resource, info, event, __func__);
@@ -618,6 +620,11 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
             .params = op->params,
         };
 
+        /* A probe without a history is only acknowledged: as a failure, it would make its resource count as
+         * active here too, and restart it where it runs. */
+        if (op_recordable(op->op_type) && !same_text(op->op_type, "monitor")) {
+            history_get(node, op->info.id, &op->info);
+        }
         if (op->cancelled && op->remove) {
             event.rc = OCF_OK;
             event.status = EXEC_CANCELLED;

@@ -196,6 +196,10 @@ static bool classify(struct crmd *c, struct result *r, bool *forced)
 {
     bool ours = transition_key_is_from(&r->asked, c->te->uuid);
 
+    if (r->interval_ms != 0 && r->status == EXEC_CANCELLED &&
+        te_confirm_cancel(c, xml_get(r->op, "operation_key"), r->node)) {
+        return false;
+    }
     if (r->asked.transition == -1) {
         if (seen_before(c, r)) {
             return false;
@@ -206,7 +210,6 @@ static bool classify(struct crmd *c, struct result *r, bool *forced)
         abort_for_result(c, r, SCORE_INF, "Foreign event");
     } else if (r->asked.transition != c->te->graph->id || c->te->graph->complete) {
         if (r->interval_ms != 0 && r->status == EXEC_CANCELLED) {
-            te_confirm_cancel(c, xml_get(r->op, "operation_key"), r->node);
             return false;
         }
         abort_for_result(c, r, SCORE_INF, r->interval_ms != 0 ? "Change in recurring result"

@@ -38,6 +38,8 @@ static const char *const sampled_always[] = {
     "reload/succeeds/member/dc-lost/no-lock/same-dc",           /* the partner moved */
     "promote/succeeds/replica/node-refresh/lock/new-dc",        /* the DC waited for a cancelled monitor */
     "stop/hangs/remote/dc-controld-crashes/lock/new-dc",        /* a fenced node was probed */
+    "reload/succeeds/remote/dc-lost/no-lock/new-dc",            /* the partner was stopped */
+    "promote/hangs/replica/election/no-lock/new-dc",            /* a cancellation was not confirmed */
     NULL,
 };
 

@@ -59,6 +59,8 @@ static void the_dc_decides_as_soon_as_a_connection_is_lost(void **state)
                           "for r on far: Internal communication failure");
             assert_true(did("pe_calc"));
             assert_false(did(FAIL_COUNT));
+            assert_int_equal(cib_has(FAR "//lrm_rsc_op[@op-status=%d]", EXEC_NOT_CONNECTED),
+                             !same_text(*task, "monitor"));
         }
     }
 }
@@ -76,6 +78,17 @@ static void a_cancellation_ends_with_the_connection(void **state)
         assert_logged("Cancellation of r_monitor_7000 on far confirmed");
         assert_true(did("pe_calc"));
     }
+}
+
+/* It has no entry of its own whose deletion would confirm that. */
+static void a_monitor_that_has_only_failed_is_cancelled_on_a_remote_node(void **state)
+{
+    begin_connected();
+    hold("run");
+    carry_out("monitor", "far", ROUTED, .interval = 7000);
+    answer(OCF_UNKNOWN_ERROR);
+    carry_out("cancel", "far", ROUTED, .interval = 7000, .meta = "CRM_meta_operation='monitor'");
+    assert_logged("Cancellation of r_monitor_7000 on far confirmed");
 }
 
 /* ---- a cleanup ---- */
@@ -109,6 +122,7 @@ static void a_pending_reload_does_not_replace_the_start(void **state)
     dc_requests("start", "node1");
     hold("run");
     dc_requests("reload-agent", "node1");
+    assert_true(cib_has(LAST "[@operation='start'][@op-status=0]"));
     hear_offer(2, "");
     hear_welcome(2, "");
     assert_true(did("join_confirm" LAST "[@operation='start'][@op-status=0]"));
@@ -240,6 +254,7 @@ int main(void)
         cmocka_unit_test(a_controller_that_ends_records_no_result),
         cmocka_unit_test(the_dc_decides_as_soon_as_a_connection_is_lost),
         cmocka_unit_test(a_cancellation_ends_with_the_connection),
+        cmocka_unit_test(a_monitor_that_has_only_failed_is_cancelled_on_a_remote_node),
         cmocka_unit_test(a_cancelled_monitor_is_no_failure),
         cmocka_unit_test(a_cleanup_is_answered_while_a_node_joins_amid_a_transition),
         cmocka_unit_test(a_pending_reload_does_not_replace_the_start),
