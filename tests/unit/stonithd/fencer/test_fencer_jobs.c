@@ -43,7 +43,7 @@ static void a_merged_unfencing_still_needs_its_other_devices(void **state)
 {
     add_four_devices();
     order("st_device_action=on st_device_id=a");
-    order("st_device_action=on st_clientname=c2");
+    order("st_device_action=on st_clientid=c2");
     agent_exits("a", 0);
     expect(RUN("a", "on") SUCCEEDED("a") RUN("K", "on"));
 }
