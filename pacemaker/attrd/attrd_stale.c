@@ -122,15 +122,16 @@ void attrd_cib_changed(attrd_t *a, const xmlNode *notification, const xmlNode *p
     const char *object = xml_get(notification, "cib_object_type");
     bool replaced = same_text(xml_get(notification, "cib_op"), "cib_replace");
     bool may_be_old = replaced && (same_text(object, "cib") || same_text(object, "status"));
-    bool has_deleted = !replaced && !cib_is_trusted_name(client) && deletes_values(patch);
+    bool is_whole_cib = same_text(object, "cib"); /* a saved copy, whose status is not meant */
+    bool may_have_lost = !replaced && !cib_is_trusted_name(client) && (is_whole_cib || deletes_values(patch));
 
     if (!cib_is_daemon_name(client) && !may_be_old) {
         note_own_values(a, patch);
-        if (attrd_is_writer(a)) {
+        if (attrd_is_writer(a) && !is_whole_cib) {
             adopt_values(a, patch);
         }
     }
-    if (has_deleted || cib_edit_needs_repair(notification, patch)) {
+    if (may_have_lost || cib_edit_needs_repair(notification, patch)) {
         attrd_cib_replaced(a);
     }
 }

@@ -49,6 +49,7 @@ void lrm_late_begin(struct crmd *c, xmlNode *lrm);
 void lrm_late_stored(struct crmd *c, const xmlNode *patchset);
 /* The CIB was replaced or edited, and may have lost the history of a remote node that is connected here. */
 void lrm_restore_remotes(struct crmd *c);
+void lrm_restore_remotes_at_join(struct crmd *c); /* those that had to wait for it */
 
 /* ---- what an earlier controller left running ---- */
 /* What a host's copy of the CIB knows of it; NULL: ours. done gets the host. Returns the call. */

@@ -24,7 +24,8 @@ static void erase_entry(struct crmd *c, const struct exec_node *node, const xmlN
     core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH, NULL, NULL, NULL);
 }
 
-/* A pending entry that this host does not await would keep the DC waiting. */
+/* A pending entry that this host does not await would keep the DC waiting. Of a known resource, the results
+ * of operations that do not recur stay: the memory may have lost the probe that has its digest. */
 static void erase_unknown(struct crmd *c, const struct exec_node *node, const xmlNode *stored,
                           const xmlNode *known, bool inherits)
 {
@@ -35,7 +36,8 @@ static void erase_unknown(struct crmd *c, const struct exec_node *node, const xm
         return;
     }
     xml_foreach(op, stored, "lrm_rsc_op") {
-        bool may_be_true = inherits && entry_status(op) != EXEC_PENDING;
+        bool may_be_true =
+            (inherits || xml_int_or(op, "interval", 0) == 0) && entry_status(op) != EXEC_PENDING;
 
         if (!may_be_true && xml_id(op) != NULL && xml_find(known, "lrm_rsc_op", "id", xml_id(op)) == NULL) {
             erase_entry(c, node, op);
@@ -63,6 +65,14 @@ static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *out
         remote_ignores_results(node)) {
         return;
     }
+    /* The DC writes the states again, and makes all nodes join. A state that we created before could precede
+     * those of the cluster nodes, and with shutdown-lock every scheduler would take the node for offline. */
+    if (rc == -ENXIO && !node->remote->lacks_state) {
+        node->remote->lacks_state = true;
+        return;
+    }
+    node->remote->lacks_state = false;
+
     const xmlNode *state = rc == 0 ? output : NULL;
     const xmlNode *stored = xml_first(xml_first(state, "lrm"), "lrm_resources");
     XML_AUTO xmlNode *status = xml_new("status");
@@ -88,7 +98,7 @@ static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *out
 
 static void read_history(struct crmd *c, struct exec_node *node)
 {
-    if (node->remote != NULL && node->connected) {
+    if (node->connected) {
         g_autofree char *xpath = g_strdup_printf(STATE_PATH, node->name);
 
         core_cib_call(c, "cib_query", xpath, NULL, CIB_XPATH | CIB_SCOPE_LOCAL, history_read,
@@ -96,7 +106,27 @@ static void read_history(struct crmd *c, struct exec_node *node)
     }
 }
 
+static void read_afresh(struct crmd *c, struct exec_node *node)
+{
+    if (node->remote != NULL) {
+        node->remote->lacks_state = false;
+        read_history(c, node);
+    }
+}
+
 void lrm_restore_remotes(struct crmd *c)
 {
-    lrm_foreach_node(c, read_history);
+    lrm_foreach_node(c, read_afresh);
+}
+
+static void read_if_put_off(struct crmd *c, struct exec_node *node)
+{
+    if (node->remote != NULL && node->remote->lacks_state) {
+        read_history(c, node);
+    }
+}
+
+void lrm_restore_remotes_at_join(struct crmd *c)
+{
+    lrm_foreach_node(c, read_if_put_off);
 }

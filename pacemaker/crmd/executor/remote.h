@@ -38,6 +38,7 @@ struct remote_conn {
     unsigned timer;  /* of the current command: retry, answer or takeover; 0 = none */
     unsigned wakeup; /* soon: report results, take the next command */
     int failed_call; /* of a recurring monitor whose failure is the latest result; 0 = none */
+    bool lacks_state; /* the CIB has lost the node's state; its history is recorded at the next join */
 
     /* from the last start */
     bool taken_over; /* from another host, with the history that the CIB had */

@@ -246,6 +246,7 @@ static void confirm(struct crmd *c, long long join_id)
         }
     }
     c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
+    lrm_restore_remotes_at_join(c);
     if (!crmd_has(c, F_THE_DC)) {
         fsa_prepend(c, C_FSA_INTERNAL, I_NOT_DC, NULL, __func__);
     }

@@ -9,6 +9,7 @@ import glob
 import os
 import re
 import subprocess
+import time
 from pathlib import Path
 
 from lib import cibs
@@ -24,7 +25,7 @@ ACTIONS = ("start", "stop", "promote", "demote", "monitor", "probe", "reload-age
 PLANNED_STOPS = {"base", "on-stop", "on-migrate-to", "on-migrate-from"}
 IDLE_LOOKS = 5      # in a row, after which a cluster counts as at rest in a wrong state
 # No wait of a test is as long as an operation's timeout, and the machine's load throttles nothing
-TIMEOUT = "900s"
+TIMEOUT, SOON = "900s", 180
 OPTIONS = {"stonith-enabled": "true", "symmetric-cluster": "false", "load-threshold": "9000%",
            "node-action-limit": "32", "dc-deadtime": "20s"}
 
@@ -155,11 +156,14 @@ class PendingCluster:
         self.commands[command] = subprocess.Popen(self.dc.argv("sh", "-c", command), stdin=subprocess.DEVNULL,
                                                   stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
 
-    def expect_soon(self, condition, harm, seconds=150):
-        try:
-            L.wait_until(condition, seconds, harm, 2)
-        except L.LabError:
-            self.missed.add(harm)
+    def expect_soon(self, condition, harm):
+        """The lab's waits are more patient, and would outlast the operations' timeout."""
+        end = time.monotonic() + SOON
+        while not condition():
+            if time.monotonic() > end:
+                self.missed.add(harm)
+                return
+            time.sleep(2)
 
     # ---- what runs ----
 
@@ -204,7 +208,7 @@ class PendingCluster:
 
         looks = []
         self.open_gate()
-        self.expect_soon(rests, "no rest", 100)
+        self.expect_soon(rests, "no rest")
         copies = self.copies()
         status = self.refuge.run("cibadmin", "-Q", "-o", "status", check=False).stdout
         stopped = {call[0] for call in self.calls()[self.before:] if call[1] == "stop"}

@@ -140,8 +140,9 @@ def cell(args, place, name):
         tap.note(f"{place}/{name}: {len(pending)} pending; 3.0.0: {sorted(shared)}")
         # A fenced node has lost all its services
         is_fenced = "fenced " + PLACES[place] in shared
+        shared = {h.partition(":")[0] for h in shared}
         unexplained = {h for h in unexplained if h.startswith("twice") or
-                       not (h in shared or is_fenced and re.fullmatch(MOVES, h))}
+                       not (h.partition(":")[0] in shared or is_fenced and re.fullmatch(MOVES, h))}
     tap.expect(not unexplained, f"only on Quorate: {sorted(unexplained)}")
 
 

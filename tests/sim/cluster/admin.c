@@ -247,7 +247,8 @@ void admin_replace(struct host *h, const char *section, const xmlNode *xml)
     call(h, CIB_OP_REPLACE, section, xml, CIB_OPT_NONE, NULL);
 }
 
-/* A replacement that changes the nodes section causes an election. The controller that has worked most wins. */
+/* A replacement that changes the nodes section causes an election. The controller that has worked most
+ * wins. */
 void admin_elect(struct host *h, struct host *winner)
 {
     XML_AUTO xmlNode *nodes = xml_copy(xml_find_below(based_cib(h), "nodes", 1));

@@ -407,8 +407,8 @@ static void begin(struct agent *a, uint64_t us)
     }
     if (overlooks_service(a)) {
         if (is(a, "start")) {
-            cluster_fail(a->host->cluster, a->host, "%s starts at address %s while it runs at %s", service->name,
-                         a->address, service->address);
+            cluster_fail(a->host->cluster, a->host, "%s starts at address %s while it runs at %s",
+                         service->name, a->address, service->address);
         }
     } else if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received
                && !a->host->cut_off) {
@@ -478,7 +478,8 @@ static void launch(struct agent *a, const lrmd_op_t *op)
 
 static struct agent *former_agent(const struct agent *a)
 {
-    for (GList *item = a->host->orphans; item != NULL && !a->host->cluster->leaves_orphans; item = item->next) {
+    for (GList *item = a->host->orphans; item != NULL && !a->host->cluster->leaves_orphans;
+         item = item->next) {
         struct agent *former = item->data;
 
         if (former->service == a->service && !is(former, "monitor") && !is(former, "notify")) {

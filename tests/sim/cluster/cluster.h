@@ -610,7 +610,7 @@ void invariants_tick(struct world *c);
 /* NULL when everything is as it should be at rest, else what is not. moving: the scheduler had work
  * lately. */
 const char *invariants_rest(struct world *c, bool *moving);
-const char *invariants_records(struct world *c);    /* the part of that about monitors, histories and claims */
+const char *invariants_records(struct world *c);    /* its part about monitors, histories and claims */
 
 /* ---- changes.c ---- */
 

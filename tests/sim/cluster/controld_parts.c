@@ -251,7 +251,9 @@ static const char dummy_metadata[] =
 static void metadata_read(void *owner, void *data)
 {
     const struct world *c = host_of(owner)->cluster;
-    const char *text = c->healthy != NULL ? healthy_metadata : c->trial != NULL ? pending_metadata : dummy_metadata;
+    const char *text = c->healthy != NULL ? healthy_metadata
+                       : c->trial != NULL ? pending_metadata
+                                          : dummy_metadata;
 
     crmd_metadata_done(controld_of(owner)->core, GPOINTER_TO_UINT(data), text);
 }

@@ -94,7 +94,8 @@ void invariants_service_changed(struct host *h, const struct service *service, e
         return;
     }
     pauses_check_service(h, service);
-    if (old == SERVICE_STOPPED && plan->fencing && (exclusive(service->name) || pending_is_single(service->name))) {
+    if (old == SERVICE_STOPPED && plan->fencing &&
+        (exclusive(service->name) || pending_is_single(service->name))) {
         check_exclusive(h, service);
     }
     if (service->state == SERVICE_PROMOTED && plan->fencing) {

@@ -28,7 +28,8 @@ AUTHOR = OPERATOR.replace("/cib/status", "/cib/configuration/resources")
 FAILING_UNIT = "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo out of ink; sleep 0.5; exit 1'\n"
 PAINTER = """#!/bin/sh
 case $1 in
-meta-data) echo '<resource-agent name="Painter"><version>1.1</version><parameters/><actions/></resource-agent>';;
+meta-data) echo '<resource-agent name="Painter"><version>1.1</version><parameters/>
+<actions/></resource-agent>';;
 start) [ "$OCF_RESKEY_colour" = blue ] || { touch /run/failed; exit %d; }; touch /run/painted;;
 stop) rm -f /run/painted; [ ! -e /run/failed ] || echo "$OCF_RESKEY_colour" >/run/stopped;;
 monitor) [ -e /run/painted ] || exit 7;;

@@ -929,6 +929,14 @@ static void test_edited_value_stays(void **state)
     deliver();
     expect_story(&story, "n1 writes standby: 2:status-2-standby=off\n");
     shown_everywhere("standby", "n2=off");
+
+    /* A whole CIB may be an old copy. */
+    written(1, 0);
+    set(2, "standby", "on");
+    written(1, 0);
+    forget(&story);
+    edit_cib(1, "cibadmin", "cib_modify", "cib", patch);
+    expect_story(&story, "n1 writes standby: 2:status-2-standby=on\n");
 }
 
 /* As on upstream, what cibadmin has written stays. A saved copy that it brings back does not count. */

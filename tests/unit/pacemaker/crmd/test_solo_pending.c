@@ -177,6 +177,33 @@ static void what_the_cib_has_lost_of_a_remote_node_is_recorded_again(void **stat
     assert_false(cib_has(FAR "//*[@interval=9000]") || did("run"));
 }
 
+static void the_host_does_not_create_a_state_before_the_dc(void **state)
+{
+    begin_member();
+    dc_requests("start", "node1", CONNECTION);
+    dc_requests("start", "far", ROUTED);
+    cib_delete(FAR);
+    crmd_cib_replaced(solo.core, -1);
+    settle();
+    assert_false(cib_has(FAR));
+    hear_offer(2, "");
+    hear_welcome(2, "");
+    assert_true(cib_has(FAR LAST "[@operation='start']"));
+}
+
+/* The memory keeps both as the last failure, so the second has replaced the first. */
+static void a_probe_that_found_the_service_outlasts_a_failed_monitor(void **state)
+{
+    begin_connected();
+    carry_out("monitor", "far", ROUTED, .target_rc = OCF_NOT_RUNNING);
+    hold("run");
+    carry_out("monitor", "far", ROUTED, .interval = 5000);
+    answer(OCF_UNKNOWN_ERROR);
+    crmd_cib_replaced(solo.core, -1);
+    settle();
+    assert_true(cib_has(FAR LAST));
+}
+
 /* ---- the connection in a mixed cluster ---- */
 
 static void a_life_counts_only_if_the_source_has_recorded_it(void **state)
@@ -261,6 +288,8 @@ int main(void)
         cmocka_unit_test(a_result_outlasts_a_history_that_is_stored_in_place),
         cmocka_unit_test(a_busy_remote_node_keeps_its_history),
         cmocka_unit_test(what_the_cib_has_lost_of_a_remote_node_is_recorded_again),
+        cmocka_unit_test(the_host_does_not_create_a_state_before_the_dc),
+        cmocka_unit_test(a_probe_that_found_the_service_outlasts_a_failed_monitor),
         cmocka_unit_test(a_life_counts_only_if_the_source_has_recorded_it),
         cmocka_unit_test(every_peer_hears_of_a_connection_unless_one_is_too_old),
         cmocka_unit_test(a_new_dc_does_not_write_a_state_that_another_host_has_changed),
