@@ -9,21 +9,22 @@
  * Runs the scenarios, one in so many (--every) points of the sweeps, then COUNT seeds from N on (the
  * environment's CLUSTER_SIM_SEEDS is a default for COUNT); with --seed only seeds, with --scenario only that
  * scenario or subject, with --sweep only that sweep; with --rehearsals seeds of those instead. --list prints
- * the scenarios. Speaks TAP, one test for a scenario, a sweep and ten seeds. What fails is run again and its
- * last events are told. --inputs keeps what the scheduler was given, named by time in ms, node and
- * transition, for crm_simulate -x. With --slow many agents take up to that long. --guests: how many seeds
- * have a guest node, and how many a bundle; with 0 the others' course is the same. --rough makes small
- * clusters with many faults of few kinds, --dense of many kinds. With --watchdog all clusters of more than
- * two nodes use watchdog fencing. With --disks, disks are slow, full or failing while the configuration is
- * changed often. With --fencing all clusters have levels, delays or other devices than one power switch, and
- * --rehearsals compares who can be fenced. With --pauses the only faults are slow disks and daemons that
- * pause. With --healthy nothing fails, and services must be left alone; --one-failure adds one failure at a
- * time. With --unattended some faults stay, and the healthy majority must recover without an administrator.
- * With --busy the cluster is never at rest, and the DC must begin each recovery in time. --starts only counts
- * the messages of a start. --pending runs the cells of the table of pending operations whose names match, or
- * one in N of them (--cells): each at its moment 0, and at one in so many (--every) of the others, or only at
- * one (--point). With --leave-orphans a new executor does not wait for the agents of the former one, as
- * upstream's does not. */
+ * the scenarios. Speaks TAP, one test for a scenario, a sweep and ten seeds.
+ * What fails is run again and its last events are told. --inputs keeps what the scheduler was given,
+ * named by time in ms, node and transition, for crm_simulate -x. With --slow many agents take up to that
+ * long. --guests: how many seeds have a guest node, and how many a bundle; with 0 the others' course is the
+ * same. --rough makes small clusters with many faults of few kinds, --dense of many kinds. With
+ * --watchdog all clusters of more than two nodes use watchdog fencing. With --disks, disks are slow, full
+ * or failing while the configuration is changed often. With --fencing all clusters have levels, delays or
+ * other devices than one power switch, and --rehearsals compares who can be fenced.
+ * With --pauses the only faults are slow disks and daemons that pause.
+ * With --healthy nothing fails, and services must be left alone; --one-failure adds one failure at a time.
+ * With --unattended some faults stay, and the healthy majority must recover without an administrator.
+ * With --busy the cluster is never at rest, and the DC must begin each recovery in time.
+ * --starts only counts the messages of a start.
+ * --pending runs the cells of the table of pending operations whose names match, or one in N of them
+ * (--cells): each at its moment 0, and at one in so many (--every) of the others, or only at one (--point).
+ * With --leave-orphans a new executor does not wait for the agents of the former one, as upstream. */
 #include "tests/sim/cluster/fencing.h"
 
 #include <errno.h>
@@ -396,34 +397,20 @@ struct options {
 static struct options parse_options(int argc, char **argv)
 {
     static const struct option names[] = {
-        {"seed", required_argument, NULL, 's'},
-        {"seeds", required_argument, NULL, 'n'},
-        {"nodes", required_argument, NULL, 'N'},
-        {"scenario", required_argument, NULL, 'S'},
-        {"sweep", required_argument, NULL, 'w'},
-        {"every", required_argument, NULL, 'e'},
-        {"point", required_argument, NULL, 'p'},
-        {"trace", no_argument, NULL, 't'},
-        {"inputs", required_argument, NULL, 'i'},
-        {"verbose", no_argument, NULL, 'v'},
-        {"rehearsals", no_argument, NULL, 'r'},
-        {"slow", required_argument, NULL, 'l'},
-        {"guests", required_argument, NULL, 'g'},
-        {"rough", no_argument, NULL, 'R'},
-        {"dense", no_argument, NULL, 'D'},
-        {"watchdog", no_argument, NULL, 'W'},
-        {"disks", no_argument, NULL, 'd'},
-        {"starts", no_argument, NULL, 'A'},
-        {"list", no_argument, NULL, 'L'},
-        {"fencing", no_argument, NULL, 'F'},
-        {"pauses", no_argument, NULL, 'Z'},
-        {"healthy", no_argument, NULL, 'H'},
-        {"one-failure", no_argument, NULL, 'O'},
-        {"unattended", no_argument, NULL, 'U'},
-        {"busy", no_argument, NULL, 'B'},
-        {"pending", required_argument, NULL, 'P'},
-        {"cells", required_argument, NULL, 'c'},
-        {"leave-orphans", no_argument, NULL, 'o'},
+        {"seed", required_argument, NULL, 's'}, {"seeds", required_argument, NULL, 'n'},
+        {"nodes", required_argument, NULL, 'N'}, {"scenario", required_argument, NULL, 'S'},
+        {"sweep", required_argument, NULL, 'w'}, {"every", required_argument, NULL, 'e'},
+        {"point", required_argument, NULL, 'p'}, {"trace", no_argument, NULL, 't'},
+        {"inputs", required_argument, NULL, 'i'}, {"verbose", no_argument, NULL, 'v'},
+        {"rehearsals", no_argument, NULL, 'r'}, {"slow", required_argument, NULL, 'l'},
+        {"guests", required_argument, NULL, 'g'}, {"rough", no_argument, NULL, 'R'},
+        {"dense", no_argument, NULL, 'D'}, {"watchdog", no_argument, NULL, 'W'},
+        {"disks", no_argument, NULL, 'd'}, {"starts", no_argument, NULL, 'A'},
+        {"list", no_argument, NULL, 'L'}, {"fencing", no_argument, NULL, 'F'},
+        {"pauses", no_argument, NULL, 'Z'}, {"healthy", no_argument, NULL, 'H'},
+        {"one-failure", no_argument, NULL, 'O'}, {"unattended", no_argument, NULL, 'U'},
+        {"busy", no_argument, NULL, 'B'}, {"pending", required_argument, NULL, 'P'},
+        {"cells", required_argument, NULL, 'c'}, {"leave-orphans", no_argument, NULL, 'o'},
         {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
