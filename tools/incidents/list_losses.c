@@ -161,7 +161,6 @@ void list_finish_losses(incident_list_t *list)
         for (unsigned k = 0; k < e->losses->len; k++) {
             struct loss *loss = e->losses->pdata[k];
             const struct loss *previous = g_hash_table_lookup(latest, loss->event->node);
-
             const struct event *f = loss->fencing = fencing_before(list, e, loss, previous);
             bool is_slow = f != NULL && f->at <= loss->at + 1 && is_slow_fencing(f->fencing.asked, f->at);
 

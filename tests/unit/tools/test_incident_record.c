@@ -596,6 +596,18 @@ static void test_history_of_a_service_names_a_fencing_that_came_first(void **sta
                              "db went down on a because that node was fenced"));
 }
 
+static void test_history_of_a_service_does_not_time_a_slow_fencing(void **state)
+{
+    XML_AUTO xmlNode *history =
+        history_after("<e><lost at='97' node='a' written-off='true'/><down at='97' node='a' resource='db'/>"
+                      "<fencing at='97' asked='70' node='a' action='off'/></e>");
+    const xmlNode *reason = xml_first(xml_first(history, "incident"), "reason");
+
+    assert_string_equal(xml_get(reason, "at"), "70");
+    assert_string_equal(xml_get(reason, "text"), "db went down on a because that node was fenced, "
+                                                 "between this time and the end of the fencing");
+}
+
 static void test_history_of_a_service_names_the_failure_that_it_waited_for(void **state)
 {
     XML_AUTO xmlNode *history =
@@ -653,6 +665,7 @@ int main(void)
         TEST(test_shutdown_supersedes_a_fencing_until_the_node_is_back),
         TEST(test_history_of_a_service_names_its_lost_node),
         TEST(test_history_of_a_service_names_a_fencing_that_came_first),
+        TEST(test_history_of_a_service_does_not_time_a_slow_fencing),
         TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
         TEST(test_next_fact_says_once_that_some_were_not_written),
         TEST(test_refused_mark_is_set_when_the_disk_recovers),
