@@ -645,6 +645,17 @@ static void take_late_result(fencing_op_t *op, const fence_message_t *reply)
     }
 }
 
+/* A device may be gone since the query. After "no device" the DC would not try the earlier ones again. */
+static void take_result(fencing_op_t *op, const fence_result_t *result)
+{
+    bool has_tried = op->result.op_status != EXEC_UNKNOWN && op->result.op_status != EXEC_NO_FENCE_DEVICE;
+
+    fence_result_copy(&op->result, result);
+    if (has_tried && result->op_status == EXEC_NO_FENCE_DEVICE) {
+        op->result.op_status = EXEC_ERROR;
+    }
+}
+
 /* The history names the node whose agent has failed, so that its log can be found. */
 static void end_with_reply(fencing_op_t *op, const fence_message_t *reply)
 {
@@ -680,7 +691,7 @@ void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
     }
     op_disarm(op, TIMER_DEVICE);
     watchdog_end(op);
-    fence_result_copy(&op->result, &reply->result);
+    take_result(op, &reply->result);
     bool ok = fence_result_ok(&op->result);
     if (ok) {
         replace_text(&op->delegate, text_or(reply->delegate, from));

@@ -277,6 +277,27 @@ static void a_level_that_times_out_is_not_reported_as_no_device(void **state)
     expect(TIMED_OUT("off", SILENT_PEER));
 }
 
+/* b is disabled while a runs. */
+static void a_device_that_is_gone_does_not_hide_one_that_was_tried(void **state)
+{
+    const int of_a[] = {EXEC_TIMEOUT, EXEC_ERROR, EXEC_NO_FENCE_DEVICE};
+
+    level("node3", 1, "a");
+    level("node3", 2, "b");
+    for (size_t i = 0; i < 2 * G_N_ELEMENTS(of_a); i++) {
+        int status = of_a[i % G_N_ELEMENTS(of_a)];
+
+        if (i == G_N_ELEMENTS(of_a)) {
+            level("node3", 3, "c"); /* which no peer has */
+        }
+        under_way("off", "", DEVICE("a") DEVICE("b"));
+        done("node2", "a", 1, status);
+        done("node2", "b", 1, EXEC_NO_FENCE_DEVICE);
+        assert_int_equal(g_ascii_strtoll(sent("op-status"), NULL, 10),
+                         status == EXEC_NO_FENCE_DEVICE ? status : EXEC_ERROR);
+    }
+}
+
 static void levels_whose_devices_no_peer_has_are_skipped(void **state)
 {
     level("node3", 1, "a,c");
@@ -457,6 +478,7 @@ int main(void)
         TEST(switching_on_waits_for_a_peer_that_can),
         TEST(a_strip_that_no_peer_has_is_not_taken_for_off),
         TEST(a_level_that_times_out_is_not_reported_as_no_device),
+        TEST(a_device_that_is_gone_does_not_hide_one_that_was_tried),
         TEST(levels_whose_devices_no_peer_has_are_skipped),
         TEST(a_request_that_only_claims_to_have_levels_fails),
         TEST(levels_without_devices_fence_nothing),
