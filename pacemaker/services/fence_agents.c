@@ -14,6 +14,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/common/xml/xml_substitutes.h"
 #include "pacemaker/services/services.h"
 
 #define DEFAULT_TIMEOUT_S 120u
@@ -314,13 +315,25 @@ static void add_action(xmlNode *actions, const char *name)
     xml_set(action, "timeout", "20s");
 }
 
+/* Well-formed metadata may declare any encoding. Of other metadata libxml2 would pass on any byte. */
+static xmlDoc *read_document(const char *metadata)
+{
+    const int options = XML_PARSE_NOBLANKS | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET;
+    xmlDoc *doc = xmlReadMemory(metadata, (int)strlen(metadata), "metadata", NULL, options);
+
+    if (doc != NULL) {
+        return doc;
+    }
+    g_autofree char *text = xml_characters(metadata);
+
+    return xmlReadMemory(text, (int)strlen(text), "metadata", NULL, options | XML_PARSE_RECOVER);
+}
+
 /* What crm shells expect of every stonith agent (§11), as indented text without declaration. Works on the
  * libxml2 tree, so that descriptions stay. */
 static char *touch_up(const char *metadata)
 {
-    xmlDoc *doc = xmlReadMemory(metadata, (int)strlen(metadata), "metadata", NULL,
-                                XML_PARSE_NOBLANKS | XML_PARSE_NOERROR | XML_PARSE_NOWARNING | XML_PARSE_NONET
-                                | XML_PARSE_RECOVER);
+    xmlDoc *doc = read_document(metadata);
     xmlNode *root = doc != NULL ? xmlDocGetRootElement(doc) : NULL;
     char *text = NULL;
 

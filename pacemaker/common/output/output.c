@@ -169,9 +169,27 @@ static void use_references(xmlNode *node)
     }
 }
 
+/* Whether it has a control character that XML does not allow, not even as a reference. */
+static bool has_control(const xmlNode *text)
+{
+    for (const xmlChar *p = text != NULL ? text->content : NULL; p != NULL && *p != '\0'; p++) {
+        if (*p < ' ' && strchr("\t\n\r", *p) == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* libxml2 copies any byte of a text, such as an agent's output, so that nobody could parse the result. */
 static void use_characters(xmlNode *parent)
 {
+    for (xmlAttr *attr = parent->properties; attr != NULL; attr = attr->next) {
+        if (has_control(attr->children)) { /* use_references() deals with all other bytes */
+            g_autofree char *text = xml_characters((const char *)attr->children->content);
+
+            xmlNodeSetContent(attr->children, BAD_CAST text);
+        }
+    }
     for (xmlNode *node = parent->children; node != NULL; node = node->next) {
         if (node->type == XML_ELEMENT_NODE) {
             use_characters(node);

@@ -100,6 +100,7 @@ static void survives_a_command(const char *bytes)
     out->dest = open_memstream(&text, &length);
     out_subprocess(out, 0, bytes, bytes);
     out_xml_block(out, "metadata", bytes);
+    out_xml(out, "attribute", "value", bytes, NULL);
     output_finish(out, CRM_EX_OK, true);
     assert_int_equal(fclose(out->dest), 0);
     out->dest = stdout;

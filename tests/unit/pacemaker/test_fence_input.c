@@ -87,12 +87,37 @@ static void dynamic_asks_for_the_target(void **state)
     expect_input(BOTH, "off", "plug=dynamic port=vm", "action=off nodename=n1 port=vm");
 }
 
+static void expect_description(const char *declaration, const char *printed, const char *expected)
+{
+    g_autofree char *text = NULL;
+    g_autofree char *metadata =
+        g_strdup_printf("%s<resource-agent shortdesc='%s'><longdesc>%s</longdesc><actions/></resource-agent>",
+                        declaration, printed, printed);
+
+    assert_int_equal(fence_agent_take_metadata("fence_x", &(proc_result_t){.out = metadata}, &text), 0);
+    XML_AUTO xmlNode *read = xml_parse_strict(text, strlen(text), NULL);
+
+    assert_non_null(xml_first(read, "actions"));
+    assert_string_equal(xml_get(read, "shortdesc"), expected);
+}
+
+static void metadata_in_any_encoding_is_well_formed(void **state)
+{
+    expect_description("", "M\374ller", "M\\374ller");
+    expect_description("", "\264\355\316\363 \355\243\272", "\\264\\355\\316\\363 \\355\\243\\272");
+    expect_description("", "M\303\274ller", "M\303\274ller");
+    expect_description("<?xml version='1.0' encoding='ISO-8859-1'?>", "M\374ller", "M\303\274ller");
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_target_is_supplied),      cmocka_unit_test(a_configured_target_stands_alone),
-        cmocka_unit_test(every_notation_links_names),  cmocka_unit_test(configured_lines_come_last),
+        cmocka_unit_test(the_target_is_supplied),
+        cmocka_unit_test(a_configured_target_stands_alone),
+        cmocka_unit_test(every_notation_links_names),
+        cmocka_unit_test(configured_lines_come_last),
         cmocka_unit_test(dynamic_asks_for_the_target),
+        cmocka_unit_test(metadata_in_any_encoding_is_well_formed),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
