@@ -44,8 +44,9 @@ static fence_device_info_t offer_of(const query_t *query, const device_t *device
         .flags = device->flags,
     };
 
-    if (query->request->from != NULL && (device->flags & DEVICE_ON) != 0) {
-        offer.flags |= OFFER_ON_FROM_3_0_1;
+    if (query->request->from != NULL) {
+        offer.flags &= ~OFFER_ON_FROM_3_0_1; /* it is also DEVICE_STATUS, which no peer reads */
+        offer.flags |= (device->flags & DEVICE_ON) != 0 ? OFFER_ON_FROM_3_0_1 : 0;
     }
     if (action != NULL) {
         offer.asked = terms_of(query, device, device_real_action(device, action));

@@ -262,7 +262,7 @@ static xmlNode *metadata_of(const char *agent)
         const char *agents, *action;
     } known[] = {
         {"fence_plain fence_list", "name=on"}, {"fence_plain fence_list", "name=reboot"},
-        {"fence_list", "name=list"},           {"fence_list", "name=status"},
+        {"fence_list", "name=list"},           {"fence_list fence_status", "name=status"},
         {"fence_key", "name=on automatic=1"},
     };
     xmlNode *metadata = xml_new("resource-agent"), *actions = xml_add(metadata, "actions");

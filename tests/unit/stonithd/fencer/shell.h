@@ -5,6 +5,7 @@
  *   fence_plain    on, off and reboot
  *   fence_list     also list and status, and the parameter nodeid
  *   fence_off      only off
+ *   fence_status   off and status
  *   fence_key      off, and an on that is required
  *   fence_slow*    like fence_off, once the test calls metadata_ends()
  *   fence_missing  is not installed, and neither is fence_watchdog unless the test says so */

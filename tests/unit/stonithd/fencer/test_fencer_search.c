@@ -210,6 +210,9 @@ static void an_offer_to_a_peer_has_on_in_both_places(void **state)
     add_device("a", "fence_plain", "pcmk_host_list=node3");
     query("st_target=node3 st_device_action=on");
     assert_string_equal(field(shell.sent, "st_device_support_flags"), "38");
+    add_device("a", "fence_status", "pcmk_host_list=node3");
+    query("st_target=node3 st_device_action=off");
+    assert_string_equal(field(shell.sent, "st_device_support_flags"), "0");
 }
 
 int main(void)
