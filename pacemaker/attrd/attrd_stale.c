@@ -24,7 +24,13 @@ static void note_direct(attrd_t *a, const xmlNode *xml)
 
     if (xml_is(xml, "nvpair") && name != NULL && value != NULL &&
         (g_hash_table_size(a->direct) < DIRECT_MAX || g_hash_table_contains(a->direct, name))) {
-        g_hash_table_replace(a->direct, g_strdup(name), g_strdup(value));
+        bool is_new = g_hash_table_replace(a->direct, g_strdup(name), g_strdup(value));
+
+        if (is_new && g_hash_table_size(a->direct) == DIRECT_MAX) {
+            log_warn("%u attributes of this node were written directly into the CIB: further ones may be "
+                     "removed as stale",
+                     DIRECT_MAX);
+        }
     }
     xml_foreach(child, xml, NULL) {
         note_direct(a, child);

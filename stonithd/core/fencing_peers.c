@@ -66,8 +66,14 @@ static fencing_device_t *take_offer(const fencing_op_t *op, const fence_device_i
 
 fencing_peer_t *peer_from_reply(const fencing_op_t *op, const fence_message_t *reply)
 {
+    static bool has_warned;
     fencing_peer_t *peer = g_new0(fencing_peer_t, 1);
 
+    if (reply->offers->len > FENCING_PEER_DEVICES_MAX && !has_warned) {
+        log_warn("%s offers %u fence devices for %s: only the first %u are used", reply->from,
+                 reply->offers->len, op->target, FENCING_PEER_DEVICES_MAX);
+        has_warned = true;
+    }
     peer->host = g_strdup(reply->from);
     peer->devices = g_ptr_array_new_with_free_func(offered_free);
     for (guint i = 0; i < MIN(reply->offers->len, FENCING_PEER_DEVICES_MAX); i++) {

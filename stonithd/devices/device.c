@@ -179,6 +179,10 @@ device_t *device_new(const char *id, const char *agent, const char *name_space, 
     if (device_param(device, "pcmk_host_map") != NULL) {
         parse_map(device, device_param(device, "pcmk_host_map"));
     }
+    if (device->targets->len >= DEVICE_TARGETS_MAX) {
+        log_warn("Device %s: pcmk_host_list and pcmk_host_map are each read only up to %u names", device->id,
+                 DEVICE_TARGETS_MAX);
+    }
     return device;
 }
 

@@ -40,6 +40,8 @@ static xmlNode *search_tree(xmlNode *root, const char *tag, const char *id, int 
 
 xmlNode *rule_dereference(xmlNode *element, const struct rule_context *ctx)
 {
+    static bool has_warned;
+
     for (unsigned depth = 0; element != NULL && depth < RULE_MAX_DEPTH; depth++) {
         const char *ref = xml_get(element, "id-ref");
 
@@ -54,6 +56,11 @@ xmlNode *rule_dereference(xmlNode *element, const struct rule_context *ctx)
 
             element = count == 1 ? found : NULL;
         }
+    }
+    if (element != NULL && !has_warned) {
+        log_warn("Ignoring a reference that leads to %s %s: id-ref forms a circle, or a chain of %d or more",
+                 xml_name(element), text_or(xml_id(element), "without id"), RULE_MAX_DEPTH);
+        has_warned = true;
     }
     return NULL;
 }
