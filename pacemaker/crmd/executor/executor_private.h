@@ -251,6 +251,7 @@ int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const ch
                 unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params);
 int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsigned interval_ms);
 void remote_clear(struct crmd *c);
+void remote_resume_stop(struct crmd *c, const char *name);
 bool remote_is_known_empty(const struct exec_node *node); /* nothing runs on that connected node */
 void remote_lost(struct crmd *c, const char *node);
 void remote_answered(struct crmd *c, struct exec_node *node); /* it may owe no more replies */
@@ -276,8 +277,9 @@ struct watchdog *watchdog_new(void);
 void watchdog_free(struct watchdog *watchdog);
 /* Have a remote node compare stonith-watchdog-timeout with its sbd. */
 void watchdog_check_remote(struct crmd *c, const char *name);
-/* Its connection is about to be ended on purpose. */
-void watchdog_release_remote(struct crmd *c, const struct exec_node *node);
+/* Its connection is about to be ended on purpose. False: not before the CIB has answered or the call has
+ * timed out, when remote_resume_stop() is called. */
+bool watchdog_release_remote(struct crmd *c, const struct exec_node *node);
 /* Nothing may start on that remote node, which is about to leave. NULL is the local node. */
 bool watchdog_bars_remote(struct crmd *c, const char *name);
 /* A resource is about to start here: a node that must not run any begins to leave instead. */

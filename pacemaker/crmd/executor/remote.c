@@ -314,6 +314,11 @@ static void stop_now(struct crmd *c, struct exec_node *node)
         hang_up(c, node, REMOTE_DROPPED);
     }
     end->handed_over = conn->takeover == TAKEOVER_COMPLETE;
+    bool is_left = node->connected && !end->handed_over && !conn->was_fenced && !calls_for_fencing(c, conn);
+
+    if (is_left && !watchdog_release_remote(c, node)) {
+        return;
+    }
     if (end->handed_over) {
         forget_history(node);
     } else {
@@ -325,13 +330,21 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     /* a dropped connection may come back to the same executor: the next start finds out */
     end->keeps_attrs = conn->life != NULL;
     end->empty = node->connected && !conn->guest && !may_be_in_use(node);
-    if (node->connected && !end->handed_over && !conn->was_fenced && !calls_for_fencing(c, conn)) {
-        watchdog_release_remote(c, node);
-    }
     hang_up(c, node, end->handed_over ? REMOTE_REMOVED : REMOTE_STOPS);
     conn->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);
     finish(c, conn, OCF_OK, EXEC_DONE, NULL);
+}
+
+void remote_resume_stop(struct crmd *c, const char *name)
+{
+    struct exec_node *node = remote_find(c, name);
+    const struct remote_conn *conn = node ? node->remote : NULL;
+
+    if (conn && conn->current && strcmp(conn->current->action, "stop") == 0
+        && conn->takeover != TAKEOVER_EXPECTED) {
+        stop_now(c, node);
+    }
 }
 
 static void run_monitor(struct crmd *c, struct exec_node *node)

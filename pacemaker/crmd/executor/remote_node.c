@@ -62,7 +62,7 @@ static void announce(struct crmd *c, const char *name, enum remote_news news)
 
 static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
 {
-    const struct exec_node *node = remote_find(c, name);
+    struct exec_node *node = remote_find(c, name);
 
     if (rc == 0 && node && node->remote) {
         const char *life = text_or(xml_get(output, "executor_life"), "");
@@ -70,6 +70,8 @@ static void last_life_read(struct crmd *c, int call_id, int rc, const xmlNode *o
         replace_text(&node->remote->last_life, *life != '\0' ? life : NULL);
         replace_text(&node->remote->life_host, xml_get(output, "executor_host"));
         node->remote->was_fenced |= xml_int_or(output, "node_fenced", 0) != 0;
+        /* the DC announces only a change, which an earlier host may have recorded */
+        node->in_maintenance = xml_get_true(output, "node_in_maintenance");
     }
 }
 

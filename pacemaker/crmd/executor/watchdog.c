@@ -26,6 +26,7 @@ struct contact {
     bool expected;  /* a remote node is expected to self-fence */
     bool told;      /* a remote node has been sent the option ... */
     bool current;   /* ... and it has checked the one that applies now */
+    bool leaving;   /* its record "none" is being written */
     unsigned ticks; /* since it came, or since the timeout changed */
 };
 
@@ -289,6 +290,9 @@ static void record_survivor(struct crmd *c, const peer_t *peer, const struct con
  * Only an administrator who knows better can say "assumed" of it. */
 static void record_remote(struct crmd *c, const char *name, const struct contact *remote)
 {
+    if (remote->leaving) {
+        return;
+    }
     if (remote->sbd != SBD_UNKNOWN) {
         record_report(c, name, NULL, remote->sbd, remote->disk);
     } else if (sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
@@ -395,12 +399,12 @@ static bool keeps_healthy_services(const struct exec_node *node)
     g_hash_table_iter_init(&iter, node->history);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct rsc_history *history = value;
+        const lrmd_event_t *latest = history_latest(history);
 
         if (!lrm_may_be_left(history)) {
             continue;
         }
-        if (history->failed != NULL && history->failed->rc != OCF_OK &&
-            history->failed->rc != OCF_RUNNING_PROMOTED) {
+        if (latest == history->failed && latest->rc != OCF_OK && latest->rc != OCF_RUNNING_PROMOTED) {
             return false;
         }
         found = true;
@@ -408,26 +412,61 @@ static bool keeps_healthy_services(const struct exec_node *node)
     return found;
 }
 
-/* The node would take the end of its connection for a failure, and reset itself. It is sent 0 instead. If
- * services may stay there, no fencer may count on it until the next connection records its sbd again. */
-void watchdog_release_remote(struct crmd *c, const struct exec_node *node)
+/* If the record has failed, the fencers may still count on the node, so it must reset itself. */
+static void release_recorded(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
+{
+    const struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
+
+    written(c, call_id, rc, output, name);
+    if (remote != NULL && remote->leaving) {
+        if (rc == 0 && !is_disconnected(name, NULL, c)) {
+            c->ops.remote_check_watchdog(c->arg, name, "0");
+        }
+        g_hash_table_remove(c->lrm->watchdog->remotes, name);
+    }
+    remote_resume_stop(c, name);
+}
+
+/* It is written even if our copy of the configuration has it: that copy may be out of date. */
+static void record_release(struct crmd *c, const char *name)
 {
     struct watchdog *w = c->lrm->watchdog;
-    const struct contact *remote = g_hash_table_lookup(w->remotes, node->name);
-    bool is_empty = remote_is_known_empty(node);
+    XML_AUTO xmlNode *none = sbd_record_new(w->cib, name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
 
+    log_notice("Leaving resources on remote node %s: its watchdog no longer counts", name);
+    if (sbd_disk_pair(w->cib, name) != NULL) {
+        write_record(c, name, "cib_delete", xml_copy(sbd_disk_pair(w->cib, name)));
+    }
+    w->writes++;
+    core_cib_call(c, "cib_modify", "nodes", none, CIB_QUORUM_OVERRIDE, release_recorded, g_strdup(name),
+                  g_free);
+}
+
+/* The node would take the end of its connection for a failure, and reset itself. It is sent 0 instead. If
+ * services may stay there, the CIB must first have the record that no fencer may count on it. The next
+ * connection records its sbd again. */
+bool watchdog_release_remote(struct crmd *c, const struct exec_node *node)
+{
+    struct watchdog *w = c->lrm->watchdog;
+    struct contact *remote = g_hash_table_lookup(w->remotes, node->name);
+
+    if (remote != NULL && remote->leaving) {
+        return false;
+    }
     if (remote == NULL || remote->sbd <= 0 || w->cib == NULL || w->timeout_ms == 0 || !c->quorate) {
-        return;
+        return true;
     }
-    if (!is_empty && !node->in_maintenance && !keeps_healthy_services(node)) {
-        return;
+    if (remote_is_known_empty(node)) {
+        c->ops.remote_check_watchdog(c->arg, node->name, "0");
+        g_hash_table_remove(w->remotes, node->name);
+        return true;
     }
-    if (!is_empty) {
-        log_notice("Leaving resources on remote node %s: its watchdog no longer counts", node->name);
-        record(c, node->name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
+    if (!node->in_maintenance && !keeps_healthy_services(node)) {
+        return true;
     }
-    c->ops.remote_check_watchdog(c->arg, node->name, "0");
-    g_hash_table_remove(w->remotes, node->name);
+    remote->leaving = true;
+    record_release(c, node->name);
+    return false;
 }
 
 void watchdog_release_unmanaged(struct crmd *c)
@@ -440,7 +479,7 @@ void watchdog_release_unmanaged(struct crmd *c)
         const struct exec_node *node = value;
 
         if (node->connected && node->in_maintenance) {
-            watchdog_release_remote(c, node);
+            (void)watchdog_release_remote(c, node);
         }
     }
 }

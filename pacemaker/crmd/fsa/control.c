@@ -235,13 +235,16 @@ void act_recover(struct crmd *c, const struct fsa_entry *entry)
 
 void act_shutdown(struct crmd *c, const struct fsa_entry *entry)
 {
-    (void)entry;
     crmd_set_flag(c, F_SHUTDOWN);
-    crmd_clear_flag(c, F_ST_REQUIRED);
-    c->ops.fencer_disconnect(c->arg);
     if (crmd_has(c, F_CIB_CONNECTED) && !crmd_has(c, F_IN_RECOVERY)) {
         watchdog_release_unmanaged(c);
+        if (watchdog_is_recording(c)) {
+            fsa_stall(c, entry, A_SHUTDOWN);
+            return;
+        }
     }
+    crmd_clear_flag(c, F_ST_REQUIRED);
+    c->ops.fencer_disconnect(c->arg);
 }
 
 void act_lrm_disconnect(struct crmd *c, const struct fsa_entry *entry)

@@ -9,7 +9,7 @@
  *   <fence target action timeout delay suicide/> <fencer_connect/>        for the fencer
  *   <run node rsc task interval/> <cancel node rsc task interval/>        for an executor
  *   <connect node/> <poke node/> <to_remote op/> <relay/>                 for a remote node and its clients
- *   <clear_failure node rsc/> <to_client/> <fencer_sync/>
+ *   <clear_failure node rsc/> <to_client/> <fencer_sync/> <check_watchdog node timeout/>
  *   <pe_calc/> <alert kind/> <panic/> <quit status/>
  *
  * With CRMD_TEST_VERBOSE in the environment, the effects and the log are printed. */

@@ -231,6 +231,7 @@ static int op_poke(void *arg, const char *node)
 
 static void op_check_watchdog(void *arg, const char *node, const char *timeout)
 {
+    xml_set(add_effect("check_watchdog", node), "timeout", timeout);
 }
 
 static void op_remote_send(void *arg, const char *node, const xmlNode *msg)
