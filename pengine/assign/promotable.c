@@ -403,18 +403,22 @@ static bool promote(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     return true;
 }
 
-/* Nobody can demote it, or one of its members: it is unmanaged, or its node's controller is away. */
-static bool stays_promoted(const pe_sched *s, const pe_rsc *r)
+/* Nobody can demote it, or one of its members: it is unmanaged, its node's controller is away, or its node is
+ * a guest that cannot be fenced (a_promoted_instance_keeps_its_place_in_a_guest_that_cannot_be_fenced). */
+static bool stays_promoted(pe_sched *s, const pe_rsc *r)
 {
     for (uint32_t i = 0; i < r->children.n; i++) {
         if (stays_promoted(s, r->children.v[i])) {
             return true;
         }
     }
-    const pe_node *n = r->children.n == 0 ? pe_where_is(r, WHERE_CURRENT) : NULL;
+    pe_node *n = r->children.n == 0 ? pe_where_is(r, WHERE_CURRENT) : NULL;
 
-    return n != NULL && r->role == ROLE_PROMOTED && !n->unclean && (!r->managed || n->pending) &&
-           !is_switched_off(s, n);
+    if (n == NULL || r->role != ROLE_PROMOTED) {
+        return false;
+    }
+    return (pe_is_guest(n) && !pe_can_fence(s, n)) ||
+           (!n->unclean && (!r->managed || n->pending) && !is_switched_off(s, n));
 }
 
 /* An instance that stays promoted takes one place, whether or not it is chosen. */

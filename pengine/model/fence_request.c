@@ -8,6 +8,22 @@ bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container
            container->running.n == 0 && !pe_known_on(container, host);
 }
 
+/* Whether a probe or a fencing can settle the container's claim on that host. This is asked also before
+ * pe_fence_for_claims() has chosen whom to fence and whom to spare.
+ * Scenario: a_guest_is_not_down_while_its_machine_is_claimed_on_a_host_that_is_spared. */
+static bool can_settle(pe_sched *s, pe_node *host, const pe_rsc *container)
+{
+    if (host->pending && !host->unclean) {
+        return false;
+    }
+    if (pe_clean(host) || !container->req_fencing) {
+        return true;
+    }
+    bool is_spared = !host->unclean && !host->reset_needed && (host->maintenance || !container->managed);
+
+    return !is_spared && pe_can_fence(s, host);
+}
+
 /* A guest is fenced by stopping its container, wherever that runs or may run. */
 static bool can_fence_guest(pe_sched *s, pe_node *guest)
 {
@@ -25,9 +41,7 @@ static bool can_fence_guest(pe_sched *s, pe_node *guest)
         can = !pe_may_hide(s, s->nodes.v[i], container) || pe_can_fence(s, s->nodes.v[i]);
     }
     for (uint32_t i = 0; can && container->running.n == 0 && i < s->doubts.n; i++) {
-        const struct pe_doubt *doubt = &s->doubts.v[i]; /* a pending node is neither probed nor fenced */
-
-        can = doubt->rsc != container || !doubt->node->pending || doubt->node->unclean;
+        can = s->doubts.v[i].rsc != container || can_settle(s, s->doubts.v[i].node, container);
     }
     guest->asked = false;
     return can;
