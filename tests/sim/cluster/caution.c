@@ -7,6 +7,7 @@
  * 3. A stop or a demotion is left to the fencing of its node.
  * 4. What follows from those: a guest node is fenced by a restart of its container, and what depends on a
  *    delayed start is stopped and not started.
+ * 5. A guest node does not count as fenced while its container has an open claim.
  *
  * Every resource has the same role and the same nodes in both. */
 #include "tests/sim/cluster/caution.h"
@@ -185,7 +186,12 @@ static bool may_be_missing(const struct comparison *c, const xmlNode *action)
     if (is(action, "stop") || is(action, "demote") || is_probe(action)) {
         return is_fenced(c->with, xml_get(action, "on_node"));
     }
-    return !is(action, "stonith") && has_open_claim(c->cib, NULL, NULL);
+    if (is(action, "stonith")) {
+        const struct host *guest = host_find(c->dc->cluster, xml_get(action, "on_node"));
+
+        return guest != NULL && host_is_guest(guest) && has_open_claim(c->cib, guest->container, NULL);
+    }
+    return has_open_claim(c->cib, NULL, NULL);
 }
 
 static void compare_steps(const struct comparison *c, GHashTable *steps, GHashTable *others,
