@@ -35,9 +35,9 @@ struct remote_conn {
     /* operations of the pseudo agent */
     GList *queue, *recurring, *done; /* of struct remote_cmd: waiting; between runs; results to report */
     struct remote_cmd *current;
-    unsigned timer;  /* of the current command: retry, answer or takeover; 0 = none */
-    unsigned wakeup; /* soon: report results, take the next command */
-    int failed_call; /* of a recurring monitor whose failure is the latest result; 0 = none */
+    unsigned timer;   /* of the current command: retry, answer or takeover; 0 = none */
+    unsigned wakeup;  /* soon: report results, take the next command */
+    int failed_call;  /* of a recurring monitor whose failure is the latest result; 0 = none */
     bool lacks_state; /* the CIB has lost the node's state; its history is recorded at the next join */
 
     /* from the last start */
