@@ -73,15 +73,16 @@ static void check_action(struct host *reader, const xmlNode *action)
     }
 }
 
-/* The troubles have their own checks. */
+/* The troubles have their own checks. An outage by a slow fencing counts from the request for it. */
 static bool has_trouble_at(const xmlNode *service, long long at)
 {
     xml_foreach(trouble, service->parent, "trouble") {
         bool is_of_it =
             xml_get(trouble, "resource") == NULL || same_text(xml_get(trouble, "resource"), xml_id(service));
         long long first = event_number(trouble, "at"), last = MAX(first, event_number(trouble, "last"));
+        bool is_request = event_number(trouble, "asked") > 0 && at == event_number(trouble, "asked");
 
-        if (is_of_it && at >= first - ROUNDING_S && at <= last + ROUNDING_S) {
+        if (is_of_it && (is_request || (at >= first - ROUNDING_S && at <= last + ROUNDING_S))) {
             return true;
         }
     }
