@@ -28,6 +28,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/controld.c \
 	tests/sim/cluster/controld_parts.c \
 	tests/sim/cluster/disks.c \
+	tests/sim/cluster/excuses.c tests/sim/cluster/excuses.h \
 	tests/sim/cluster/execd.c \
 	tests/sim/cluster/faults.c \
 	tests/sim/cluster/fence_agents.c \

@@ -19,6 +19,7 @@
  *   invariants.c   what must hold;  graphs.c: of what the scheduler decides;  changes.c: of the CIB's changes
  *   claims.c       what must hold of claims;  caution.c: of what they change in a decision
  *   fence_reports.c  what must hold of a successful fencing;  fence_rehearsals.c: of the tools' forecast
+ *   excuses.c      the known faults that a run has met
  *   scenario.c     a seed's run;  scenarios/: named runs;  main.c: command line, TAP
  *   healthy/       runs without faults, in which services must be left alone
  *   busy/          runs that are never at rest, in which time counts

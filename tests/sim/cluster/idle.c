@@ -6,6 +6,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/crmd/transition/transition.h"
+#include "tests/sim/cluster/excuses.h"
 
 #define IDLE_S 10U
 
@@ -246,44 +247,44 @@ static bool recovers_from_old_failure(const pe_sched *s, const xmlNode *work)
     return node_has(s, work, history);
 }
 
-static const char *exception_for(const struct host *dc, const pe_sched *s)
+static const struct known_fault *exception_for(const struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
     const struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
 
     if (dc->idle.gave_up_fencing) {
-        return "fencing-given-up";
+        return KNOWN("fencing-given-up");
     }
     if (awaits_remote_reboot(dc, s->graph)) {
-        return "remote-stopped";
+        return KNOWN("remote-stopped");
     }
     if (dc->idle.had_unclean_remote && !s->stonith_enabled) {
-        return "remote-lost-without-fencing";
+        return KNOWN("remote-lost-without-fencing");
     }
     if (same_text(xml_get(work, "operation"), "delete") && dc->idle.had_work) {
-        return "orphan-history";
+        return KNOWN("orphan-history");
     }
     if (target != NULL && has_overlooked_return(dc, s, target)) {
-        return "back-before-fenced";
+        return KNOWN("back-before-fenced");
     }
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
         target->daemon[CONTROLD].paused_until != 0) {
-        return "clearing-unread";
+        return KNOWN("clearing-unread");
     }
     if (dc->idle.had_unclean_in_maintenance && dc->idle.had_work) {
-        return "lost-in-maintenance";
+        return KNOWN("lost-in-maintenance");
     }
     if (probes_restarted_guest(dc, target, work)) {
-        return "restarted-guest";
+        return KNOWN("restarted-guest");
     }
     if (dc->idle.had_work && recovers_from_old_failure(s, work)) {
-        return "demoted-after-failure";
+        return KNOWN("demoted-after-failure");
     }
     if (probes_in_vain(dc, s, work)) {
-        return "open-migration";
+        return KNOWN("open-migration");
     }
     if (only_rebalances(dc, s)) {
-        return "rebalance";
+        return KNOWN("rebalance");
     }
     return NULL;
 }
@@ -328,10 +329,11 @@ static void decide_again(struct host *dc)
     XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
     pe_sched *s = idle_decide(dc, cib);
     const char *complaint = complaint_about(first_work(s));
-    const char *exception = exception_for(dc, s);
+    const struct known_fault *exception = exception_for(dc, s);
 
     if (complaint != NULL && exception != NULL) {
-        note(dc, "exception %s: %s", exception, complaint);
+        note(dc, "%s", complaint);
+        excuse(dc->cluster, exception);
     } else if (complaint != NULL) {
         dc->idle.complaint = g_intern_string(complaint);
     }

@@ -37,6 +37,7 @@
 #include <time.h>
 #include <unistd.h>
 #include "tests/sim/cluster/busy/busy.h"
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/memory.h"
 #include "tests/sim/cluster/pauses.h"
@@ -136,6 +137,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
             : job->kind == START ? traffic_of_start(c, job->number == 1)
             : job->kind == SEED ? scenario_seed(c)
             : worsen == plan_fencing ? fence_rehearsal_run(c) : rehearsal_run(c);
+    o->ok = excuses_judge(c, o->ok);
     o->points = c->points;
     o->tally = statements_tally();
     g_strlcpy(o->reason, s->reason, sizeof o->reason);
@@ -528,6 +530,7 @@ int main(int argc, char **argv)
         return 0;
     }
     memory_init();
+    excuses_init();
     if (o.scenario != NULL) {
         printf("1..%u\n", scenarios->len);
         all = run_scenarios(scenarios, o.trace);
@@ -544,6 +547,7 @@ int main(int argc, char **argv)
     } else {
         all = run_all(&o, scenarios);
     }
+    excuses_print();
     if (o.verbose) {
         printf("# %llu events, %llu s of virtual time, %llu service starts, %llu fencings, %llu schedules, "
                "%llu changes, %.1f s\n", (unsigned long long)total.steps, (unsigned long long)total.virtual_s,

@@ -1,8 +1,8 @@
 /* The harm that upstream does too, and that doc/known-faults.md excepts from the aim. Each exception
  * has a cause, which is looked for at every decision. It excuses only its own kinds of harm, to the resources
  * that the cause can reach, and mostly only until the next decision. */
-#include <stdio.h>
 #include "pacemaker/common/score.h"
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/model.h"
 
 #define NEEDLESS                                                                                             \
@@ -250,24 +250,24 @@ static unit_set new_dc_amid_actions(const struct decision *d, const struct copy 
 }
 
 static const struct {
-    const char *name;
+    const struct known_fault *fault;
     unit_set (*cause)(const struct decision *d, const struct copy *copy);
     unsigned harms;
     bool lasts; /* until the round ends */
 } exceptions[] = {
-    {"any-of-collectives", any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
-    {"reload-after-probe", reload_after_probe, NEEDLESS, true},
-    {"switchover-beneath", switchover_beneath, 1U << EARLY_STOP, false},
-    {"restart-of-notifying-clone", restart_of_notifying_clone, 1U << EARLY_STOP, false},
-    {"absent-in-maintenance", absent_in_maintenance, NEEDLESS, false},
-    {"remote-state-lost", remote_state_lost, NEEDLESS, false},
-    {"guest-migrated", guest_migrated, NEEDLESS, false},
-    {"score-delayed", score_delayed, NEEDLESS, false},
-    {"unmanaged-in-between", unmanaged_in_between, 1U << EARLY_STOP | 1U << LOST_NOTIFICATION, true},
-    {"interrupted-group", interrupted_group, 1U << LOST_NOTIFICATION, true},
-    {"interrupted-restart", interrupted_restart, 1U << LOST_NOTIFICATION, true},
-    {"connection-moved", connection_moved, 1U << LOST_NOTIFICATION, true},
-    {"new-dc-amid-actions", new_dc_amid_actions, NEEDLESS | DISORDER | 1U << LOST_NOTIFICATION, true},
+    {KNOWN("any-of-collectives"), any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
+    {KNOWN("reload-after-probe"), reload_after_probe, NEEDLESS, true},
+    {KNOWN("switchover-beneath"), switchover_beneath, 1U << EARLY_STOP, false},
+    {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
+    {KNOWN("absent-in-maintenance"), absent_in_maintenance, NEEDLESS, false},
+    {KNOWN("remote-state-lost"), remote_state_lost, NEEDLESS, false},
+    {KNOWN("guest-migrated"), guest_migrated, NEEDLESS, false},
+    {KNOWN("score-delayed"), score_delayed, NEEDLESS, false},
+    {KNOWN("unmanaged-in-between"), unmanaged_in_between, 1U << EARLY_STOP | 1U << LOST_NOTIFICATION, true},
+    {KNOWN("interrupted-group"), interrupted_group, 1U << LOST_NOTIFICATION, true},
+    {KNOWN("interrupted-restart"), interrupted_restart, 1U << LOST_NOTIFICATION, true},
+    {KNOWN("connection-moved"), connection_moved, 1U << LOST_NOTIFICATION, true},
+    {KNOWN("new-dc-amid-actions"), new_dc_amid_actions, NEEDLESS | DISORDER | 1U << LOST_NOTIFICATION, true},
 };
 
 /* ---- excuses ---- */
@@ -275,7 +275,6 @@ static const struct {
 struct excuses {
     const struct host *dc; /* of the last decision */
     unit_set units[G_N_ELEMENTS(exceptions)];
-    bool was_used[G_N_ELEMENTS(exceptions)];
 };
 
 void excuses_reset(struct healthy *m)
@@ -320,11 +319,8 @@ bool is_excused(struct healthy *m, enum harm harm, const struct copy *copy)
         if ((exceptions[i].harms & 1U << harm) == 0 || (m->excuses->units[i] & u->bit) == 0) {
             continue;
         }
-        if (!m->excuses->was_used[i]) {
-            printf("# exception %s in seed %llu\n", exceptions[i].name, (unsigned long long)m->c->sim->seed);
-        }
-        m->excuses->was_used[i] = true;
-        note(copy->host, "%s excuses harm to %s", exceptions[i].name, copy->member->id);
+        note(copy->host, "harm to %s", copy->member->id);
+        excuse(m->c, exceptions[i].fault);
         release(m, u->bit | residents_of(m, u));
         return true;
     }

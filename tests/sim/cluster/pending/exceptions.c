@@ -6,10 +6,10 @@
 
 #define COUNTING_US (300 * SIM_MS) /* from a failure until its fail count is in the CIB */
 
-static void note_exception(struct trial *t, const char *name)
+static void note_exception(struct trial *t, const struct known_fault *fault)
 {
-    note(t->place, "exception %s", name);
-    t->exception = name;
+    excuse(t->c, fault);
+    t->is_excused = true;
 }
 
 /* Only the controller that has started a service knows with which parameters it did, until a refresh. */
@@ -32,10 +32,10 @@ void excuse_parameters(struct trial *t, const struct call *call, GHashTable *par
         return;
     }
     if (!same_text(service->address, address)) {
-        note_exception(t, address != NULL ? "changed-and-forgotten" : "deleted-and-forgotten");
+        note_exception(t, address != NULL ? KNOWN("changed-and-forgotten") : KNOWN("deleted-and-forgotten"));
         service_set_by_hand(call->host, call->rsc, SERVICE_STOPPED);
     } else if (same_text(call->action, "monitor") && !same_text(service->setting, setting)) {
-        note_exception(t, "changed-and-forgotten");
+        note_exception(t, KNOWN("changed-and-forgotten"));
         service->setting = g_intern_string(setting);
     }
 }
@@ -49,7 +49,7 @@ bool excuse_fail_count(struct trial *t)
     if (t->had_dc && !(t->ends_dc && is_meanwhile)) {
         return false;
     }
-    note_exception(t, "failure-without-dc");
+    note_exception(t, KNOWN("failure-without-dc"));
     return true;
 }
 
@@ -79,7 +79,7 @@ bool excuse_stop(struct trial *t, const struct call *call)
     } else {
         return false;
     }
-    note_exception(t, "new-dc-amid-actions");
+    note_exception(t, KNOWN("new-dc-amid-actions"));
     return true;
 }
 
@@ -91,7 +91,7 @@ bool excuse_claim(struct trial *t)
     }
     xml_foreach(claim, claims_of(based_cib(node_of_trial(t, DC_NODE))), "claim") {
         if (same_text(xml_get(claim, "node"), t->place->name) && !claim_is_released(claim)) {
-            note_exception(t, "claim-of-deleted-replica");
+            note_exception(t, KNOWN("claim-of-deleted-replica"));
             return true;
         }
     }

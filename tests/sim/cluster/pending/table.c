@@ -18,7 +18,6 @@
 #define ECHO_US (300 * SIM_MS) /* the steps of a request or result end within this */
 #define MIDDLE_US (2 * SIM_SECOND)
 #define BEGIN_LIMIT_US (30 * SIM_SECOND)
-#define EXCEPTIONS_MAX 16U
 
 static const char *const outcome_names[OUTCOMES] = {"succeeds", "fails", "hangs"};
 static const char *const place_names[PLACES] = {"dc", "member", "remote", "guest", "replica"};
@@ -46,10 +45,6 @@ static const char *const sampled_always[] = {
 /* Shared by all processes, of which one runs at a time. */
 static struct tally {
     unsigned trials, failures;
-    struct {
-        const char *name;
-        unsigned trials;
-    } exceptions[EXCEPTIONS_MAX];
 } * tally;
 
 /* ---- cells ---- */
@@ -200,25 +195,11 @@ static void report_failure(const struct trial *t, unsigned moment, const char *r
            reason, name, moment, t->c->leaves_orphans ? " --leave-orphans" : "");
 }
 
-static void count_exception(const char *name)
-{
-    unsigned i = 0;
-
-    while (tally->exceptions[i].name != NULL && !same_text(tally->exceptions[i].name, name)) {
-        i++;
-        assert(i < EXCEPTIONS_MAX);
-    }
-    tally->exceptions[i].name = name;
-    tally->exceptions[i].trials++;
-}
-
 static void report_trial(struct trial *t, unsigned moment)
 {
     tally->trials++;
-    if (t->c->sim->failed) {
+    if (!excuses_judge(t->c, !t->c->sim->failed)) {
         report_failure(t, moment, t->c->sim->reason);
-    } else if (t->exception != NULL) {
-        count_exception(t->exception);
     }
 }
 
@@ -234,9 +215,6 @@ bool pending_report(const struct pending_choice *choice)
 {
     struct census census = count_cells(choice, false);
 
-    for (unsigned i = 0; i < EXCEPTIONS_MAX && tally->exceptions[i].name != NULL; i++) {
-        printf("# exception %s: %u trials\n", tally->exceptions[i].name, tally->exceptions[i].trials);
-    }
     printf("# %u cells, and %u without a meaning; %u trials, of which %u failed\n", census.meaningful,
            census.meaningless, tally->trials, tally->failures);
     return tally->failures == 0 && tally->trials > 0;

@@ -11,6 +11,7 @@
 #define TESTS_SIM_CLUSTER_PENDING_TRIAL_H
 
 #include "pacemaker/common/text.h"
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/pending/pending.h"
 
 #define OPERATION_S 15U /* how long the pending operation takes, unless it hangs ... */
@@ -105,7 +106,7 @@ struct trial {
     bool is_unanswered; /* a request may have been lost with its connection */
     struct host *lost;  /* whose recovery must begin in time, or NULL */
 
-    const char *exception; /* the known fault that the trial has needed, or NULL */
+    bool is_excused; /* the trial has met a known fault */
 };
 
 static inline struct host *node_of_trial(const struct trial *t, unsigned part)

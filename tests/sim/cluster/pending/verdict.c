@@ -131,7 +131,7 @@ static bool is_replica_banned(const struct trial *t)
         return false;
     }
     return same_text(t->held->action, "start") || same_text(t->held->action, "reload-agent") ||
-           (same_text(t->held->action, "stop") && t->exception != NULL);
+           (same_text(t->held->action, "stop") && t->is_excused);
 }
 
 const char *pending_services(struct world *c)

@@ -2,6 +2,7 @@
 #ifndef TESTS_SIM_CLUSTER_SCENARIOS_COMMON_H
 #define TESTS_SIM_CLUSTER_SCENARIOS_COMMON_H
 
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/scenarios/scenarios.h"
 
 /* ---- one table for each subject, in the file of that name ---- */

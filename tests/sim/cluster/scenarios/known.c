@@ -22,11 +22,6 @@ static const struct plan without_a_device = {.fencing = true,
 static const struct plan with_remote = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true};
 
-static bool still_happens(struct world *c, bool fault)
-{
-    return expect(c, fault, "the fault is gone: move the scenario to its subject, and take it off the list");
-}
-
 static bool switches_itself_off(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -35,7 +30,7 @@ static bool switches_itself_off(struct world *c)
     seconds(c, 30);
     memset(c->sim->link, 0, sizeof c->sim->link);
     seconds(c, 60);
-    return still_happens(c, h->fencings > 1);
+    return still_happens(c, KNOWN("switched-itself-off"), h->fencings > 1);
 }
 
 static bool returns_to_a_minority(struct world *c)
@@ -49,7 +44,7 @@ static bool returns_to_a_minority(struct world *c)
     }
     seconds(c, 60);
     return reached(c, "has started again since its fencing was requested, and has run nothing") &&
-           still_happens(c, other->fencings > 1);
+           still_happens(c, KNOWN("returns-to-a-minority"), other->fencings > 1);
 }
 
 static bool starts_before_the_cut(struct world *c)
@@ -61,7 +56,8 @@ static bool starts_before_the_cut(struct world *c)
     admin_fence(dc_of(c), h->name);
     host_power_on(h, SIM_SECOND);
     seconds(c, 90);
-    return reached(c, "came back while it was being fenced") && still_happens(c, h->fencings > 1);
+    return reached(c, "came back while it was being fenced") &&
+           still_happens(c, KNOWN("returned-before-the-result"), h->fencings > 1);
 }
 
 static bool is_elected_before_the_cut(struct world *c)
@@ -69,7 +65,8 @@ static bool is_elected_before_the_cut(struct world *c)
     struct host *h = not_dc(c);
 
     return_before_the_cut(c, h, h);
-    return reached(c, "it does not count as down") && still_happens(c, h->fencings > 1);
+    return reached(c, "it does not count as down") &&
+           still_happens(c, KNOWN("returned-before-the-result"), h->fencings > 1);
 }
 
 static bool cannot_be_fenced(struct world *c)
@@ -80,7 +77,7 @@ static bool cannot_be_fenced(struct world *c)
     seconds(c, 60);
     host_power_off(remote, "power fails");
     seconds(c, 300);
-    return still_happens(c, host_of(c, "single1") == NULL);
+    return still_happens(c, KNOWN("remote-without-device"), host_of(c, "single1") == NULL);
 }
 
 /* The status is not stored, so the node is unseen, and only a start of its connection would excuse that. */
@@ -99,7 +96,7 @@ static bool starts_with_a_disabled_remote(struct world *c)
         host_start_stack(&c->host[i]);
     }
     seconds(c, 60);
-    return still_happens(c, remote->fencings > 0);
+    return still_happens(c, KNOWN("disabled-remote-at-start"), remote->fencings > 0);
 }
 
 static bool agent_answers_too_late(struct world *c)
@@ -114,7 +111,8 @@ static bool agent_answers_too_late(struct world *c)
     }
     c->plan.switch_waits_ms = 0;
     seconds(c, 200);
-    return reached(c, "Fencing operation %d for %s failed") && still_happens(c, h->fencings > 1);
+    return reached(c, "Fencing operation %d for %s failed") &&
+           still_happens(c, KNOWN("fenced-but-failed"), h->fencings > 1);
 }
 
 const struct scenario known_scenarios[] = {

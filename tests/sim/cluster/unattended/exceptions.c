@@ -47,45 +47,45 @@ static bool hides_failure(struct host *h, const pe_node *node)
     return false;
 }
 
-static const char *cause_on_node(struct host *h, struct host *dc, const pe_sched *s)
+static const struct known_fault *cause_on_node(struct host *h, struct host *dc, const pe_sched *s)
 {
     const struct plan *p = &h->cluster->plan;
     const pe_node *node = pe_node_by_name(s, h->name);
 
     if (h == dc && lacks_fencer(h) && wants_fencing(dc, s)) {
-        return "dc-without-fencer";
+        return KNOWN("dc-without-fencer");
     }
     if (h != dc && h->leaving && h->power && dc->lasting >= DAEMON_CANNOT_START &&
         !daemon_of(dc, ATTRD)->serving) {
-        return "shutdown-unrecorded";
+        return KNOWN("shutdown-unrecorded");
     }
     if (idle_overlooks_return(dc, h)) {
-        return "back-before-fenced";
+        return KNOWN("back-before-fenced");
     }
     if (node != NULL && (hangs(h, EXECD) || hangs(h, CONTROLD) || hangs(h, BASED)) &&
         hides_failure(h, node)) {
-        return "failure-unreported";
+        return KNOWN("failure-unreported");
     }
     /* node-pending-timeout applies only where in_ccm has a time */
     if (node != NULL && node->pending && (h->lasting >= DAEMON_CANNOT_START || h->launcher_hangs) &&
         same_text(xml_get(node->state, "in_ccm"), "true")) {
-        return "pending-node";
+        return KNOWN("pending-node");
     }
     if (node != NULL && node->unclean && p->no_switch && lacks_fencer(h)) {
-        return "watchdog-target-without-fencer";
+        return KNOWN("watchdog-target-without-fencer");
     }
     if (p->no_switch && h->lasting >= DAEMON_CANNOT_START && h->sbd.resets > 1 && h->failures_reported > 0 &&
         wants_fencing(dc, s)) {
-        return "watchdog-target-returns";
+        return KNOWN("watchdog-target-returns");
     }
     if (p->watchdog_s != 0 && (p->no_switch || p->remote_unfenced) && hangs(h, FENCED) &&
         wants_fencing(dc, s)) {
-        return "watchdog-awaits-fencer";
+        return KNOWN("watchdog-awaits-fencer");
     }
     return NULL;
 }
 
-static const char *cause_on_remote(const struct host *dc, const pe_sched *s)
+static const struct known_fault *cause_on_remote(const struct host *dc, const pe_sched *s)
 {
     const struct plan *p = &dc->cluster->plan;
     const pe_node *node = pe_node_by_name(s, REMOTE_NAME);
@@ -94,22 +94,22 @@ static const char *cause_on_remote(const struct host *dc, const pe_sched *s)
         return NULL;
     }
     if (p->remote_unfenced && dc->idle.had_unclean_remote && node->in_use && !node->was_fenced) {
-        return "remote-without-device";
+        return KNOWN("remote-without-device");
     }
     bool is_off = !host_find(dc->cluster, REMOTE_NAME)->power;
 
     if (is_off && p->reconnect_s > 0 && p->reconnect_s < OPERATION_S && node->conn->assigned != NULL) {
-        return "remote-retried";
+        return KNOWN("remote-retried");
     }
     return NULL;
 }
 
-static const char *cause_in_decision(struct host *dc)
+static const struct known_fault *cause_in_decision(struct host *dc)
 {
     struct world *c = dc->cluster;
     XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
     pe_sched *s = idle_decide(dc, cib);
-    const char *cause = cause_on_remote(dc, s);
+    const struct known_fault *cause = cause_on_remote(dc, s);
 
     for (unsigned i = 0; i < c->n && cause == NULL; i++) {
         cause = cause_on_node(&c->host[i], dc, s);
@@ -126,17 +126,17 @@ static bool is_joining(struct host *dc)
            strcmp(state, "S_FINALIZE_JOIN") == 0;
 }
 
-const char *stall_exception(struct world *c, struct host *dc)
+const struct known_fault *stall_exception(struct world *c, struct host *dc)
 {
     for (struct host *h = c->host; h < c->host + c->n; h++) {
         if (h == dc && (hangs(h, CONTROLD) || hangs(h, BASED))) {
-            return "dc-hangs";
+            return KNOWN("dc-hangs");
         }
         if (dc != NULL && hangs(dc, SCHEDULERD) && h->lasting >= DAEMON_CANNOT_START) {
-            return "scheduler-wait-renewed";
+            return KNOWN("scheduler-wait-renewed");
         }
         if ((dc == NULL || is_joining(dc)) && (hangs(h, CONTROLD) || hangs(h, BASED))) {
-            return "member-hangs-in-join";
+            return KNOWN("member-hangs-in-join");
         }
     }
     return dc != NULL && based_cib(dc) != NULL ? cause_in_decision(dc) : NULL;

@@ -74,18 +74,14 @@ static struct host *quorate_dc(struct world *c)
 static void judge_stall(struct world *c, const char *kind, const char *missing)
 {
     struct host *dc = quorate_dc(c);
-    const char *exception = stall_exception(c, dc);
+    const struct known_fault *exception = stall_exception(c, dc);
     g_autofree char *faults = lasting_describe(c);
     g_autofree char *text =
         g_strdup_printf("%s is down after %u s; the DC is %s, in %s; faults:%s", missing, recovery_limit_s(c),
                         dc != NULL ? dc->name : "nobody",
                         dc != NULL ? crmd_state_name(controld_core(dc)) : "no state", faults);
 
-    if (exception != NULL) {
-        printf("# exception %s in seed %llu: %s\n", exception, (unsigned long long)c->sim->seed, text);
-    } else {
-        cluster_fail(c, NULL, "[%s] %s", kind, text);
-    }
+    fail_unless_known(c, exception, NULL, "[%s] %s", kind, text);
 }
 
 static bool recovers(struct world *c, const char *kind)

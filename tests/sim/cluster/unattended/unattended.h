@@ -7,7 +7,7 @@
 #ifndef TESTS_SIM_CLUSTER_UNATTENDED_H
 #define TESTS_SIM_CLUSTER_UNATTENDED_H
 
-#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/excuses.h"
 
 #define OPERATION_S 20U /* the timeout in config.c */
 
@@ -24,6 +24,6 @@ const char *services_missing(struct world *c); /* one that could run and does no
 void services_kill_one(struct world *c);       /* on a healthy node */
 
 /* The name of the known cause, or NULL. dc is that of the majority, or NULL. */
-const char *stall_exception(struct world *c, struct host *dc);
+const struct known_fault *stall_exception(struct world *c, struct host *dc);
 
 #endif
