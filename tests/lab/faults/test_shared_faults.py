@@ -100,6 +100,7 @@ def member_hangs(s):
 
 
 def lost_in_maintenance(s):
+    """[lost-in-maintenance]"""
     s.add(SERVICE, cibs.location("service", s.member.name, 100) + cibs.location("switch", s.dc.name, 100))
     s.wait_writer([s.member.name])
     s.dc.run("crm_attribute", "--node", s.member.name, "--name", "maintenance", "--update", "true")
