@@ -34,6 +34,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/fence_agents.c \
 	tests/sim/cluster/fence_plans.c \
 	tests/sim/cluster/fence_rehearsals.c \
+	tests/sim/cluster/fence_repeats.c \
 	tests/sim/cluster/fence_reports.c \
 	tests/sim/cluster/fence_seeds.c \
 	tests/sim/cluster/fenced.c tests/sim/cluster/fencing.h \
@@ -87,6 +88,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/devices.c tests/sim/cluster/scenarios/devices.h \
 	tests/sim/cluster/scenarios/disks.c \
 	tests/sim/cluster/scenarios/fencing.c \
+	tests/sim/cluster/scenarios/known_fencing.c \
 	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/levels.c \
 	tests/sim/cluster/scenarios/losses.c \

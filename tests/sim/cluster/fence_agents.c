@@ -51,6 +51,8 @@ struct run {
     enum device_health health;
     uint64_t us; /* until the agent ends by itself */
     bool timed_out;
+    const struct host *victim; /* of an off or reboot, or NULL */
+    uint64_t began_at;
     char output[(HOSTS_MAX + 1) * 32];
 };
 
@@ -73,7 +75,10 @@ static void end_run(void *owner, void *data)
         return;
     }
     if (!ok) { /* that is a fault, after which a node may be fenced again */
-        c->last_fault_at = c->sim->now;
+        c->fence->device_fault_at = c->sim->now;
+    }
+    if (run->victim != NULL) {
+        fence_order_ends(run->victim, run->began_at, ok);
     }
     fenced_agent_ended(fencer, run->id, &end);
 }
@@ -109,7 +114,8 @@ static void switch_port(struct host *asker, struct fence_device *device, const c
 
     if (!same_text(action, "on")) {
         device->orders++;
-        power_check_not_again(asker, target);
+        fence_order_begins(asker, target);
+        run->victim = target;
     } else if (device->kind == KIND_STORAGE) {
         reports_check_not_barred(target, "is unfenced");
     }
@@ -154,7 +160,7 @@ void fence_agent_run(struct daemon *fencer, const fencer_run_t *run)
     uint64_t limit_us = run->timeout_s * SIM_SECOND;
     struct run *own = g_new(struct run, 1);
 
-    *own = (struct run){.id = run->id, .health = FAILS, .us = LOOKUP_US};
+    *own = (struct run){.id = run->id, .health = FAILS, .us = LOOKUP_US, .began_at = c->sim->now};
     if (device != NULL && device->kind != KIND_WATCHDOG) {
         begin_run(fencer->host, device, &run->call, own);
     }

@@ -7,6 +7,7 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/message.h"
+#include "tests/sim/cluster/excuses.h"
 
 #define STACK_STOP_US (2 * SIM_SECOND) /* what was under way may still begin */
 
@@ -100,12 +101,13 @@ static void check_success(void *owner, void *data)
     cluster_fail(c, op->target, "is reported as fenced, but has had power and its data since the request");
 }
 
-/* A known fault leaves the node cut off (devices/unfencing-missed), and the administrator reboots it.
+/* A known fault leaves the node cut off, and the administrator reboots it.
  * After any other that does so the cluster cannot come to rest. */
 static void check_unfencing(const struct operation *op)
 {
     if (op->target->cut_off && op->queried && !op->required_offered) {
         note(op->target, "counts as unfenced, but no fencer has offered its storage");
+        excuse(op->target->cluster, KNOWN("unfencing-missed"));
         power_needs_reboot(op->target);
     }
 }
@@ -146,7 +148,6 @@ static void check_failure(struct host *reporter, const struct operation *op, con
     reporter->timeout_reported_at = c->sim->now;
 }
 
-/* A node that was apart when it was fenced never hears of that (doc/known-faults.md). */
 void reports_controller_hears(struct host *h, const xmlNode *notification)
 {
     const xmlNode *data = message_child(notification, "st_calldata");
@@ -159,8 +160,21 @@ void reports_controller_hears(struct host *h, const xmlNode *notification)
     }
 }
 
+/* A node that was apart when it was fenced from its storage never hears of that. */
+static bool has_missed_its_fencing(const struct host *h)
+{
+    const struct last_order *last = &h->cluster->fence->last_order[h->index];
+    bool was_fenced = h->cut_boot == h->boot && h->successes_reported > last->successes_before;
+    bool has_run_on = MAX(h->powered_at, h->stack_started_at) < last->at;
+
+    return was_fenced && has_run_on && h->barred_at <= h->powered_at;
+}
+
 void reports_check_not_barred(struct host *h, const char *deed)
 {
+    if (has_missed_its_fencing(h)) {
+        excuse(h->cluster, KNOWN("rejoins-without-storage"));
+    }
     if (h->barred_at > h->powered_at && h->cluster->sim->now > h->barred_at + STACK_STOP_US) {
         cluster_fail(h->cluster, h, "%s, but its cluster services have not started since its fencing", deed);
     }

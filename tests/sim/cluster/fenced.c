@@ -191,6 +191,24 @@ void fenced_message(struct daemon *d, peer_t *from, xmlNode *msg)
     }
 }
 
+/* In its first ring, only the fencer's own host is new. */
+static void note_returns(struct host *h, const GArray *ring)
+{
+    GHashTable *former = h->fenced->fencer->ring;
+
+    if (g_hash_table_size(former) == 0) {
+        fence_target_returns(h);
+        return;
+    }
+    for (guint i = 0; i < ring->len; i++) {
+        uint32_t id = g_array_index(ring, uint32_t, i);
+
+        if (!g_hash_table_contains(former, GUINT_TO_POINTER(id))) {
+            fence_target_returns(&h->cluster->host[id - 1]);
+        }
+    }
+}
+
 void fenced_take_ring(void *daemon, void *ids)
 {
     const GArray *ring = ids;
@@ -200,6 +218,7 @@ void fenced_take_ring(void *daemon, void *ids)
         names[i] = host_of(daemon)->cluster->host[g_array_index(ring, uint32_t, i) - 1].name;
     }
     if (fencer_of(daemon) != NULL) {
+        note_returns(host_of(daemon), ring);
         fencer_on_ring(fencer_of(daemon), (const uint32_t *)(const void *)ring->data, names, ring->len);
     }
 }

@@ -51,6 +51,16 @@ struct fence_device {
 #define KDUMP {.id = "Dump", .runs_needed = 4, .timeout_s = 60, .params = "pcmk_off_retries=8"},
 #define TWO_STRIPS {.id = "A", .kind = KIND_STRIP_A}, {.id = "B", .kind = KIND_STRIP_B},
 
+/* The last off or reboot of a host that a device was asked for. */
+struct last_order {
+    uint64_t at;
+    const struct daemon *fencer; /* that runs the agent */
+    uint32_t fencer_life;
+    unsigned successes_before, failures_before; /* the host's counts of reports */
+    bool agent_ended, agent_failed;
+    bool target_returned; /* to a ring, before any fencer had reported a success */
+};
+
 struct fence_plan {
     struct fence_device devices[FENCE_DEVICES_MAX + 1];
     const char *levels[FENCE_LEVELS_MAX + 1]; /* the devices of each; NULL ends the list */
@@ -61,6 +71,10 @@ struct fence_plan {
     bool
         attended; /* of a seed: devices break, and an administrator restarts hosts that stay off or cut off */
     bool by_hand; /* ... and at times has a node rebooted with stonith_admin */
+
+    struct last_order last_order[HOSTS_MAX + REMOTES_MAX];
+    bool rebooted_itself[HOSTS_MAX + REMOTES_MAX]; /* its own fencer has ordered its last reboot */
+    uint64_t device_fault_at; /* when an agent last failed, or a late device struck a node at work */
 };
 
 /* ---- fence_plans.c ---- */
@@ -91,13 +105,19 @@ void fenced_agent_ended(struct daemon *d, unsigned run_id, const proc_result_t *
 /* The device acts after us, whatever becomes of the host that asked. */
 void power_order(struct host *asker, enum device_kind kind, const char *action, struct host *target,
                  uint64_t us);
-void power_check_not_again(struct host *asker, const struct host *target);
+bool power_network_is_whole(const struct world *c);
 void power_needs_reboot(struct host *h); /* nothing else will unfence it */
 void power_repair(struct world *c);      /* the devices, and the hosts that they have cut off */
 
 /* ---- fence_rehearsals.c ---- */
 
 bool fence_rehearsal_run(struct world *c);
+
+/* ---- fence_repeats.c ---- */
+
+void fence_order_begins(struct host *asker, const struct host *target); /* fails the run if it is needless */
+void fence_order_ends(const struct host *target, uint64_t began_at, bool ok);
+void fence_target_returns(const struct host *h);
 
 /* ---- fence_reports.c ---- */
 

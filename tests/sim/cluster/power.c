@@ -19,7 +19,7 @@ struct order {
     bool of_itself;
 };
 
-static bool is_network_whole(const struct world *c)
+bool power_network_is_whole(const struct world *c)
 {
     for (unsigned i = 0; i < c->n * c->n; i++) {
         if (c->sim->link[i / c->n][i % c->n].cut) {
@@ -46,7 +46,7 @@ static void boot(struct world *c, struct host *h)
     uint64_t us = c->plan.boot_ms > 0 ? c->plan.boot_ms * SIM_MS
                                       : BOOT_MIN_US + draw_below(c, STREAM, BOOT_SPREAD_US);
 
-    if (!h->power && !host_is_remote(h) && c->plan.network_late_ms > 0 && is_network_whole(c)) {
+    if (!h->power && !host_is_remote(h) && c->plan.network_late_ms > 0 && power_network_is_whole(c)) {
         set_cut(c, h, true);
         world_task(c, us + c->plan.network_late_ms * SIM_MS, network_comes_up, h, NULL);
     }
@@ -130,7 +130,7 @@ static void work(void *owner, void *data)
 
     /* a request from before the last boot may strike a node that is at work again: that is a fault */
     if (has_joined(h) && c->sim->now < h->powered_at + STALE_REQUEST_US) {
-        c->last_fault_at = c->sim->now;
+        c->fence->device_fault_at = c->sim->now;
     }
     if (h->power && h->strips_off == BOTH_STRIPS) {
         h->strips_off = 0;          /* whoever has started the host has switched them on */
@@ -143,8 +143,8 @@ static void work(void *owner, void *data)
     } else if (c->fence->attended) {
         world_task(c, ATTENDED_US, attend, h, NULL);
     }
-    /* of a node that switches itself off nobody learns the result (known/switched-itself-off) */
-    if (o->off && o->on && !o->of_itself) {
+    if (o->off && o->on) {
+        c->fence->rebooted_itself[h->index] = o->of_itself;
         h->fencing_asked_at = o->asked_at;
         h->fenced_boot = h->boot;
     }
@@ -169,35 +169,5 @@ void power_repair(struct world *c)
     }
     for (unsigned i = 0; i < c->n; i++) {
         end_cut_off_life(&c->host[i]);
-    }
-}
-
-/* Nothing has gone wrong since then, and nothing was wrong with the network or a host. */
-static bool is_undisturbed_since(const struct world *c, uint64_t since)
-{
-    const struct sim *s = c->sim;
-    bool disturbed = c->last_fault_at == 0 || MAX(c->last_fault_at, c->next_pause_at) >= since || s->loss > 0;
-
-    for (unsigned i = 0; i < c->n; i++) {
-        disturbed = disturbed || c->host[i].node->paused_until >= since;
-    }
-    return c->chaos && !disturbed && is_network_whole(c);
-}
-
-/* Then also a node that has just come back is to be fenced (known/returns-to-a-minority). */
-static bool policy_fences_all(struct host *h)
-{
-    return g_strcmp0(h->cluster->plan.no_quorum_policy, "suicide") == 0 && !host_quorate(h);
-}
-
-/* One reboot that works is enough. */
-void power_check_not_again(struct host *asker, const struct host *h)
-{
-    struct world *c = asker->cluster;
-    bool rebooted = !host_is_remote(h) && h->fenced_boot == h->boot && h->fencing_asked_at > 0;
-
-    if (rebooted && h->stop_failed_at == 0 && !c->plan.failures_fence && !policy_fences_all(asker)
-        && is_undisturbed_since(c, h->fencing_asked_at)) {
-        cluster_fail(c, h, "is fenced again although the last fencing worked");
     }
 }

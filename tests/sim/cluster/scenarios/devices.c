@@ -18,9 +18,6 @@ static const struct fence_plan spares_node2 = {
 static const struct fence_plan at_random = {.devices = {{.id = "Fencing", .params = "pcmk_delay_max=60s"}}};
 static const struct fence_plan by_priority = {.devices = {{.id = "Fencing"}}, .priority_delay_s = 15};
 static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
-static const struct fence_plan storage_and_switch = {
-    .devices = {{.id = "Storage", .kind = KIND_STORAGE, .naming = BY_AGENT_STATUS}, {.id = "Fencing"}},
-    .levels = {"Storage", "Fencing"}};
 static const struct fence_plan delayed_watchdog = {
     .devices = {{.id = "watchdog", .kind = KIND_WATCHDOG, .params = "pcmk_delay_base=30s"}}};
 static const struct fence_plan cloud = {
@@ -429,21 +426,6 @@ static bool race_by_priority(struct world *c)
     return fetch(c, h) && expect(c, winner_of_a_split(c) == h, "the node with the resources has not won");
 }
 
-/* ---- known faults (doc/known-faults.md): each scenario fails when its fault is gone ---- */
-
-static bool unfencing_is_missed(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    host_power_off(h, "power fails");
-    await_report(c, h);
-    fence_device_find(c, "Storage")->health = FAILS;
-    g_hash_table_remove_all(c->logged);
-    host_power_on(h, SIM_SECOND);
-    seconds(c, 60);
-    return reached(c, "Marking complex fencing op") && expect(c, h->cut_off, "the node is unfenced");
-}
-
 const struct scenario devices_scenarios[] = {
     {"devices/fails", 1, 3, FENCED_BY(&one_switch), agent_fails,
      "nothing is recovered while the fence agent exits with 1"},
@@ -501,8 +483,6 @@ const struct scenario devices_scenarios[] = {
      "pcmk_delay_max decides the race of two nodes"},
     {"devices/race-priority", 1, 2, FENCED_BY(&by_priority), race_by_priority,
      "priority-fencing-delay decides the race of two nodes"},
-    {"devices/unfencing-missed", 1, 3, FENCED_BY(&storage_and_switch), unfencing_is_missed,
-     "known: a power switch unfences a node whose fencer does not offer the storage"},
     {"devices/watchdog-healthy-remote", 1, 3,
      FENCED_BY(NULL, .no_switch = true, .watchdog_s = 10, .remote = true), healthy_remote_is_not_reset,
      "a request by hand fails if only the watchdog could fence a remote node"},

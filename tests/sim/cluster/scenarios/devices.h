@@ -10,7 +10,7 @@
 #define FENCED_BY(...)                                                                                       \
     (&(const struct plan){.fencing = true, .singles = 1, .no_quorum_policy = "freeze", .fence = __VA_ARGS__})
 
-extern const struct scenario devices_scenarios[], levels_scenarios[];
+extern const struct scenario devices_scenarios[], known_fencing_scenarios[], levels_scenarios[];
 
 struct host *lose_holder(struct world *c); /* moves single1 away from the DC, and cuts that host off */
 void await_report(struct world *c, const struct host *target); /* of a success or a failure */

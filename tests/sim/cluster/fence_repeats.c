@@ -1,0 +1,94 @@
+/* One reboot that works is enough. A node is fenced again only after a further fault, or for one of the known
+ * causes, which follow from what has become of the last order to a device. */
+#include "tests/sim/cluster/excuses.h"
+#include "tests/sim/cluster/fencing.h"
+
+#include "pacemaker/common/text.h"
+
+static struct last_order *last_order_for(const struct host *h)
+{
+    return &h->cluster->fence->last_order[h->index];
+}
+
+/* Nothing has gone wrong since then, and nothing was wrong with the network or a host. */
+static bool is_undisturbed_since(const struct world *c, uint64_t since)
+{
+    const struct sim *s = c->sim;
+    bool disturbed = c->last_fault_at == 0 || MAX(c->last_fault_at, c->next_pause_at) >= since || s->loss > 0;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        disturbed = disturbed || c->host[i].node->paused_until >= since;
+    }
+    return c->chaos && !disturbed && power_network_is_whole(c);
+}
+
+static const struct known_fault *known_cause(const struct host *asker, const struct host *h)
+{
+    const struct world *c = h->cluster;
+    const struct last_order *last = last_order_for(h);
+
+    if (c->fence->rebooted_itself[h->index]) {
+        return KNOWN("switched-itself-off");
+    }
+    if (same_text(c->plan.no_quorum_policy, "suicide") && !host_quorate(asker)) {
+        return KNOWN("returns-to-a-minority");
+    }
+    if (!last->agent_ended && last->fencer->life != last->fencer_life) {
+        return KNOWN("fencer-lost");
+    }
+    if (last->agent_failed || h->failures_reported > last->failures_before) {
+        return KNOWN("fenced-but-failed");
+    }
+    return last->target_returned ? KNOWN("returned-before-the-result") : NULL;
+}
+
+static void check_not_again(const struct host *asker, const struct host *h)
+{
+    struct world *c = h->cluster;
+    bool rebooted = !host_is_remote(h) && h->fenced_boot == h->boot && h->fencing_asked_at > 0;
+    bool may_deserve_it = h->stop_failed_at != 0 || c->plan.failures_fence;
+
+    if (!rebooted || may_deserve_it || !is_undisturbed_since(c, h->fencing_asked_at)) {
+        return;
+    }
+    const struct known_fault *cause = known_cause(asker, h);
+
+    if (cause != NULL) {
+        excuse(c, cause);
+    } else if (c->fence->device_fault_at < h->fencing_asked_at) {
+        cluster_fail(c, h, "is fenced again although the last fencing worked");
+    }
+}
+
+void fence_order_begins(struct host *asker, const struct host *target)
+{
+    const struct daemon *fencer = daemon_of(asker, FENCED);
+
+    check_not_again(asker, target);
+    *last_order_for(target) = (struct last_order){
+        .at = asker->cluster->sim->now,
+        .fencer = fencer,
+        .fencer_life = fencer->life,
+        .successes_before = target->successes_reported,
+        .failures_before = target->failures_reported,
+    };
+}
+
+void fence_order_ends(const struct host *target, uint64_t began_at, bool ok)
+{
+    struct last_order *last = last_order_for(target);
+
+    if (last->at == began_at) {
+        last->agent_ended = true;
+        last->agent_failed = !ok;
+    }
+}
+
+void fence_target_returns(const struct host *h)
+{
+    struct last_order *last = last_order_for(h);
+
+    if (h->successes_reported == last->successes_before) {
+        last->target_returned = true;
+    }
+}

@@ -1,0 +1,210 @@
+/* The known faults of fencing (tests/faults/fencing.ini). Each scenario fails when its fault is gone. */
+#include "tests/sim/cluster/scenarios/devices.h"
+
+static const struct plan suicidal = {.fencing = true, .singles = 1, .no_quorum_policy = "suicide"};
+
+static const struct plan suicidal_and_hasty = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "suicide", .boot_ms = 5000, .switch_waits_ms = 12000};
+
+static const struct plan late_switch = {.fencing = true,
+                                        .singles = 1,
+                                        .no_quorum_policy = "stop",
+                                        .switch_late_ms = 12000,
+                                        .switch_waits_ms = 10000};
+
+static const struct fence_plan run_by_node2 = {.devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10}}};
+static const struct fence_plan two_at_once = {
+    .devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10, .params = "pcmk_action_limit=2"}}};
+static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
+static const struct fence_plan storage_and_switch = {
+    .devices = {{.id = "Storage", .kind = KIND_STORAGE, .naming = BY_AGENT_STATUS}, {.id = "Fencing"}},
+    .levels = {"Storage", "Fencing"}};
+
+/* ---- second fencings ---- */
+
+/* The check of fence_repeats.c applies only during the faults of a random run. */
+static void expect_second_fencing(struct world *c, const struct known_fault *cause)
+{
+    expect_fault(cause);
+    c->chaos = true;
+    c->last_fault_at = c->sim->now;
+    cluster_advance(c, SIM_MS);
+}
+
+static void await_cut(struct world *c, const struct host *h)
+{
+    for (unsigned waited = 0; waited < 60 && h->fencings == 0; waited++) {
+        seconds(c, 1);
+    }
+}
+
+static bool was_fenced_twice(struct world *c, const struct host *h)
+{
+    return expect(c, h->fencings > 1, "the node was not fenced twice");
+}
+
+/* The majority decides late, so that the node is the first to ask the device. */
+static bool switches_itself_off(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_second_fencing(c, KNOWN("switched-itself-off"));
+    c->plan.boot_ms = 40000;
+    daemon_pause(daemon_of(dc_of(c), SCHEDULERD), c->sim->now + 24 * SIM_SECOND);
+    isolate(h);
+    await_cut(c, h);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 60);
+    return was_fenced_twice(c, h);
+}
+
+static bool returns_to_a_minority(struct world *c)
+{
+    struct host *dc = dc_of(c), *other = not_dc(c);
+
+    expect_second_fencing(c, KNOWN("returns-to-a-minority"));
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != dc && &c->host[i] != other) {
+            host_power_off(&c->host[i], "power fails");
+        }
+    }
+    seconds(c, 60);
+    return reached(c, "has started again since its fencing was requested, and has run nothing") &&
+           was_fenced_twice(c, other);
+}
+
+static bool starts_before_the_cut(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    host_stop_pacemaker(h);
+    seconds(c, 60);
+    expect_second_fencing(c, KNOWN("returned-before-the-result"));
+    admin_fence(dc_of(c), h->name);
+    host_power_on(h, SIM_SECOND);
+    seconds(c, 90);
+    return reached(c, "came back while it was being fenced") && was_fenced_twice(c, h);
+}
+
+static bool is_elected_before_the_cut(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_second_fencing(c, KNOWN("returned-before-the-result"));
+    return_before_the_cut(c, h, h);
+    return reached(c, "it does not count as down") && was_fenced_twice(c, h);
+}
+
+static bool agent_answers_too_late(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_second_fencing(c, KNOWN("fenced-but-failed"));
+    c->plan.switch_waits_ms = 60000;
+    c->plan.boot_ms = 100000;
+    host_power_off(h, "power fails");
+    await_cut(c, h);
+    c->plan.switch_waits_ms = 0;
+    seconds(c, 200);
+    return reached(c, "Fencing operation %d for %s failed") && was_fenced_twice(c, h);
+}
+
+/* node1 is the DC, node2 runs the agent, and node3 is the target. */
+static void kill_fencer_after_the_cut(struct world *c, struct host *h)
+{
+    admin_elect(&c->host[0], &c->host[0]);
+    seconds(c, 20);
+    c->plan.boot_ms = 100000;
+    host_power_off(&c->host[2], "power fails");
+    await_cut(c, &c->host[2]);
+    daemon_kill(daemon_of(h, FENCED));
+    seconds(c, 90);
+}
+
+static bool acting_fencer_dies(struct world *c)
+{
+    expect_second_fencing(c, KNOWN("fencer-lost"));
+    kill_fencer_after_the_cut(c, &c->host[1]);
+    return was_fenced_twice(c, &c->host[2]);
+}
+
+static bool requesting_fencer_dies(struct world *c)
+{
+    kill_fencer_after_the_cut(c, &c->host[0]);
+    return still_happens(c, KNOWN("parallel-agent-outlives-fencer"), c->host[2].fencings > 1);
+}
+
+/* ---- nodes that come and go ---- */
+
+/* The new controller sees the same as in fencing/split-at-start. */
+static bool idle_node_leaves(struct world *c)
+{
+    struct host *starting = &c->host[0], *idle = &c->host[1];
+
+    for (struct host *h = c->host; h < c->host + c->n; h++) {
+        h->keeps_corosync = true;
+        host_stop_stack(h);
+        seconds(c, 30);
+    }
+    host_start_stack(starting);
+    for (unsigned i = 0; i < 60000 && !daemon_of(starting, CONTROLD)->connected; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    cluster_advance(c, 200 * SIM_MS);
+    node_leave(c->sim, idle->node);
+    seconds(c, 60);
+    return still_happens(c, KNOWN("idle-node-fenced"), idle->fencings > 0);
+}
+
+/* ---- storage ---- */
+
+static bool unfencing_is_missed(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_fault(KNOWN("unfencing-missed"));
+    host_power_off(h, "power fails");
+    await_report(c, h);
+    fence_device_find(c, "Storage")->health = FAILS;
+    g_hash_table_remove_all(c->logged);
+    host_power_on(h, SIM_SECOND);
+    seconds(c, 60);
+    return reached(c, "Marking complex fencing op") && expect(c, h->cut_off, "the node is unfenced");
+}
+
+static bool rejoins_after_a_split(struct world *c)
+{
+    struct host *h = lose_holder(c);
+
+    expect_fault(KNOWN("rejoins-without-storage"));
+    if (!is_recovered(c, h)) {
+        return false;
+    }
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 60);
+    return true;
+}
+
+const struct scenario known_fencing_scenarios[] = {
+    {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
+     "a node that has switched itself off is fenced by the others, too"},
+    {"known/returns-to-a-minority", 2, 5, &suicidal_and_hasty, returns_to_a_minority,
+     "a node that returns to a partition without quorum is fenced again"},
+    {"known/starts-before-the-cut", 4, 3, &late_switch, starts_before_the_cut,
+     "a node that starts between the request and the power cut is fenced again"},
+    {"known/elected-before-the-cut", 52, 3, &sluggish, is_elected_before_the_cut,
+     "a node that returns and becomes the DC between the request and the power cut is fenced again"},
+    {"known/answer-after-the-timeout", 1, 3, &plain, agent_answers_too_late,
+     "a node whose fence agent succeeds after the request's timeout is fenced again"},
+    {"known/fencer-lost", 1, 3, FENCED_BY(&run_by_node2), acting_fencer_dies,
+     "a node is fenced again when the fencer that runs the agent dies before the answer"},
+    {"known/parallel-agent-outlives-fencer", 1, 3, FENCED_BY(&two_at_once), requesting_fencer_dies,
+     "a second agent runs beside the first when the DC's fencer dies"},
+    {"known/idle-node-fenced", 1, 2, &plain, idle_node_leaves,
+     "a node without Pacemaker is fenced if it leaves the ring just as another node's controller starts"},
+    {"known/unfencing-missed", 1, 3, FENCED_BY(&storage_and_switch), unfencing_is_missed,
+     "a power switch unfences a node whose fencer does not offer the storage"},
+    {"known/rejoins-without-storage", 1, 3, FENCED_BY(&storage), rejoins_after_a_split,
+     "a node that was fenced from its storage during a split joins without a restart"},
+    {0},
+};
