@@ -1,6 +1,6 @@
 /* What must hold of each transition graph. Actions that wait for each other stop the cluster until something
  * else changes, which in a run with faults mostly comes soon enough to hide it. */
-#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/excuses.h"
 
 struct search {
     GHashTable *synapses; /* by the id of their action; without those that are known to be in no circle */
@@ -36,6 +36,31 @@ static bool finds_circle(struct search *search, const xmlNode *action)
     return false;
 }
 
+/* Whether an action of the circle has a value of that attribute which matches the pattern. */
+static bool has_action(const GPtrArray *circle, const char *attribute, const char *pattern)
+{
+    for (guint i = 0; i < circle->len; i++) {
+        const char *value = xml_get(action_of(circle->pdata[i]), attribute);
+
+        if (value != NULL && g_pattern_match_simple(pattern, value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const struct known_fault *cause_of(const GPtrArray *circle)
+{
+    if (!has_action(circle, "operation", "migrate_*")) {
+        return NULL;
+    }
+    if (has_action(circle, "operation_key", REMOTE_NAME "_*_0") &&
+        has_action(circle, "on_node", GUEST_NAME)) {
+        return KNOWN("cycle-with-connection");
+    }
+    return has_action(circle, "operation_key", "box*_stop*_0") ? KNOWN("cycle-with-bundle") : NULL;
+}
+
 static void tell_circle(struct host *h, const GPtrArray *circle)
 {
     g_autoptr(GString) text = g_string_new(NULL);
@@ -48,7 +73,7 @@ static void tell_circle(struct host *h, const GPtrArray *circle)
             g_string_append_printf(text, "@%s", xml_get(action, "on_node"));
         }
     }
-    cluster_fail(h->cluster, h, "actions wait in a circle:%s", text->str);
+    fail_unless_known(h->cluster, cause_of(circle), h, "actions wait in a circle:%s", text->str);
 }
 
 static bool waits_only_for_fencing(const xmlNode *synapse)

@@ -221,7 +221,7 @@ static void add_family(struct healthy *m, struct unit *eldest, unsigned more)
         struct unit *u = add_service(m, is_cloned(eldest) ? 30 : 10);
 
         u->anywhere = eldest->anywhere;
-        u->migrates = u->migrates && eldest->kind != BUNDLE; /* doc/known-faults.md */
+        u->migrates = u->migrates && eldest->kind != BUNDLE; /* [cycle-with-bundle] */
         eldest->family |= u->bit;
         tie(m, eldest, u);
     }
