@@ -11,6 +11,7 @@
 
 #include "pacemaker/common/results.h"
 #include "tests/sim/cluster/busy/busy.h"
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/truth.h"
@@ -173,16 +174,23 @@ static void begin_to_receive(struct host *h, const char *name)
     }
 }
 
-static bool is_stop_owed(const struct service *service)
+/* Why a half-received guest has got no stop, or NULL if the DC still owes that. */
+static const struct known_fault *cause_of_missed_stop(struct host *h, const struct service *service)
 {
     struct host *dc = service->stop_owed_by;
 
-    return dc != NULL && daemon_of(dc, CONTROLD)->life == service->stop_owed_life &&
-           crmd_is_dc(controld_core(dc));
+    if (dc == NULL) {
+        return KNOWN("half-received-overlooked");
+    }
+    bool has_same_dc =
+        daemon_of(dc, CONTROLD)->life == service->stop_owed_life && crmd_is_dc(controld_core(dc));
+    bool has_same_controller = daemon_of(h, CONTROLD)->life == service->stop_router_life;
+
+    return has_same_dc && has_same_controller ? NULL : KNOWN("stop-lost-with-controller");
 }
 
-/* The cluster takes a half-received guest for the service. That is a fault while a DC owes the stop;
- * doc/known-faults.md has other cases. The guest dies when libvirt gives up, and its monitor fails. */
+/* The cluster takes a half-received guest for the service. The guest dies when libvirt gives up, and its
+ * monitor fails. */
 void service_is_monitored(struct host *h, const char *name)
 {
     struct service *service = service_find(h, name);
@@ -190,7 +198,11 @@ void service_is_monitored(struct host *h, const char *name)
     if (service == NULL || !service->half_received) {
         return;
     }
-    if (is_stop_owed(service)) {
+    const struct known_fault *cause = cause_of_missed_stop(h, service);
+
+    if (cause != NULL) {
+        excuse(h->cluster, cause);
+    } else {
         cluster_fail(h->cluster, h, "the half-received %s is taken for running in place of its stop", name);
     }
     note(h, "libvirt gives up on the half-received %s", name);

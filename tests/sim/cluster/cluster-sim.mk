@@ -91,6 +91,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/known_fencing.c \
 	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/known_remote.c \
+	tests/sim/cluster/scenarios/known_resources.c \
 	tests/sim/cluster/scenarios/levels.c \
 	tests/sim/cluster/scenarios/losses.c \
 	tests/sim/cluster/scenarios/membership.c \

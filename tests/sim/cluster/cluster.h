@@ -97,6 +97,7 @@ struct service {
     bool half_received;             /* a live migration has left a paused guest, which is not the service */
     struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */
     uint32_t stop_owed_life;        /* ... and the life of its controller */
+    uint32_t stop_router_life;      /* ... and of the controller here */
     enum agent_file file;
     const char *address, *setting;  /* the parameters that it runs with, interned; NULL: it has none */
     struct agent *agent;            /* at work, or NULL */
@@ -144,7 +145,7 @@ struct idle {
     bool guest_restarts[REMOTES_MAX];
     bool had_unclean_remote;
     bool had_unclean_in_maintenance;
-    bool gave_up_fencing;
+    bool lacked_fence_device;       /* its fencer has answered so */
     unsigned seconds;               /* for which it has been idle */
     const char *complaint;
 };

@@ -382,6 +382,7 @@ static void fence_reply(struct daemon *d, const xmlNode *msg)
         return;
     }
     fence_result_from_xml(msg, &result);
+    d->host->idle.lacked_fence_device |= result.op_status == EXEC_NO_FENCE_DEVICE;
     crmd_fence_result(c->core, call, result.exit_status, result.op_status, result.exit_reason);
     fence_result_clear(&result);
 }

@@ -58,6 +58,9 @@ static const struct known_fault *cause_of(const GPtrArray *circle)
         has_action(circle, "on_node", GUEST_NAME)) {
         return KNOWN("cycle-with-connection");
     }
+    if (has_action(circle, "operation", "stopped") && has_action(circle, "operation", "promoted")) {
+        return KNOWN("cycle-with-promotion");
+    }
     return has_action(circle, "operation_key", "box*_stop*_0") ? KNOWN("cycle-with-bundle") : NULL;
 }
 
@@ -97,6 +100,7 @@ static void note_stop(struct host *dc, const xmlNode *synapse)
     if (service != NULL && g_strcmp0(xml_get(action, "operation"), "stop") == 0) {
         service->stop_owed_by = waits_only_for_fencing(synapse) ? dc : NULL;
         service->stop_owed_life = daemon_of(dc, CONTROLD)->life;
+        service->stop_router_life = daemon_of(h, CONTROLD)->life;
     }
 }
 

@@ -2,10 +2,11 @@
  * cluster-recheck-interval, or for ever. */
 #include "tests/sim/cluster/idle.h"
 
+#include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/config/node_state.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
-#include "pacemaker/crmd/transition/transition.h"
+#include "pacemaker/crmd/transition/transition_private.h"
 #include "tests/sim/cluster/excuses.h"
 
 #define IDLE_S 10U
@@ -159,14 +160,62 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
     }
 }
 
-void idle_see_log(struct host *h, const char *format)
+/* ---- the exceptions ---- */
+
+static struct te_graph *last_graph(struct host *dc)
 {
-    if (strstr(format, "to fence %s, giving up") != NULL || strstr(format, "giving up for now") != NULL) {
-        h->idle.gave_up_fencing = true;
-    }
+    return controld_core(dc)->te->graph;
 }
 
-/* ---- the exceptions ---- */
+/* Without a device, an unseen remote node counts as unused, and the DC decides again. */
+static bool is_fencing_given_up(struct te_action *action, const void *host)
+{
+    struct host *dc = (struct host *)host;
+    struct crmd *core = controld_core(dc);
+
+    if (!action->failed || !same_text(te_task(action), "stonith")) {
+        return false;
+    }
+    int failures = GPOINTER_TO_INT(g_hash_table_lookup(core->te->fence_failures, te_node(action)));
+
+    return failures >= score_parse(option_text(core, "fencing-max-attempts"), NULL) ||
+           (dc->idle.lacked_fence_device && te_meta(action, "CRM_meta_unseen") == NULL);
+}
+
+/* The last graph has ended with actions that waited for a group, whose member had failed to stop. */
+static bool was_blocked_by_failed_stop(struct host *dc, const pe_sched *s, const xmlNode *work)
+{
+    const struct te_graph *graph = last_graph(dc);
+    bool was_stuck = graph->incomplete > 0 && graph->abort_priority == 0;
+    xpath_result_t *failed_stops = xpath_eval(
+        s->cib, "//lrm_resource[@id=//group/primitive/@id]/lrm_rsc_op[@operation='stop'][@rc-code!=0]", NULL);
+    bool has_failed_stop = xpath_count(failed_stops) > 0;
+
+    xpath_free(failed_stops);
+    return !s->stonith_enabled && was_stuck && has_failed_stop &&
+           same_text(xml_get(work, "operation"), "stop");
+}
+
+static bool are_of_one_primitive(const char *instance, const char *other)
+{
+    size_t length = strcspn(instance, ":");
+
+    return strcspn(other, ":") == length && strncmp(instance, other, length) == 0;
+}
+
+static bool probes_for_renamed_claim(struct host *dc, const xmlNode *work)
+{
+    if (!g_str_has_suffix(text_or(xml_get(work, "operation_key"), ""), "_monitor_0")) {
+        return false;
+    }
+    xml_foreach(claim, last_graph(dc)->xml, CLAIM_MISNAMED) {
+        if (xml_get(claim, "name") != NULL && same_text(xml_get(claim, "node"), xml_get(work, "on_node")) &&
+            are_of_one_primitive(xml_get(claim, "rsc"), xml_id(xml_first(work, "primitive")))) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* The DC leaves a remote node time to reboot after an orderly stop of its daemon. */
 static bool awaits_remote_reboot(const struct host *dc, const xmlNode *graph)
@@ -247,12 +296,12 @@ static bool recovers_from_old_failure(const pe_sched *s, const xmlNode *work)
     return node_has(s, work, history);
 }
 
-static const struct known_fault *exception_for(const struct host *dc, const pe_sched *s)
+static const struct known_fault *exception_for(struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
     const struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
 
-    if (dc->idle.gave_up_fencing) {
+    if (graph_find(last_graph(dc), is_fencing_given_up, dc) != NULL) {
         return KNOWN("fencing-given-up");
     }
     if (awaits_remote_reboot(dc, s->graph)) {
@@ -282,6 +331,12 @@ static const struct known_fault *exception_for(const struct host *dc, const pe_s
     }
     if (probes_in_vain(dc, s, work)) {
         return KNOWN("open-migration");
+    }
+    if (was_blocked_by_failed_stop(dc, s, work)) {
+        return KNOWN("failed-stop-blocks");
+    }
+    if (probes_for_renamed_claim(dc, work)) {
+        return KNOWN("claim-renamed");
     }
     if (only_rebalances(dc, s)) {
         return KNOWN("rebalance");
@@ -324,6 +379,18 @@ pe_sched *idle_decide(struct host *dc, xmlNode *cib)
     return pe_schedule(&(struct pe_input){.cib = cib, .now = {.epoch = dc->idle.decided_at}});
 }
 
+static void excuse_bookkeeping(struct world *c, const pe_sched *s)
+{
+    xml_foreach(synapse, s->graph, "synapse") {
+        const xmlNode *action = action_of(synapse);
+        bool cancels = same_text(xml_get(action, "operation"), "cancel");
+
+        if (is_bookkeeping(s, action)) {
+            excuse(c, cancels ? KNOWN("cancel-repeated") : KNOWN("found-connection-expires"));
+        }
+    }
+}
+
 static void decide_again(struct host *dc)
 {
     XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
@@ -336,6 +403,8 @@ static void decide_again(struct host *dc)
         excuse(dc->cluster, exception);
     } else if (complaint != NULL) {
         dc->idle.complaint = g_intern_string(complaint);
+    } else {
+        excuse_bookkeeping(dc->cluster, s);
     }
     pe_free(s);
 }

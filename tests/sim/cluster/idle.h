@@ -6,7 +6,6 @@
 #include "tests/sim/cluster/cluster.h"
 
 void idle_see_decision(struct host *dc, const pe_sched *s);
-void idle_see_log(struct host *h, const char *format);
 /* A new decision on a copy of the DC's CIB, which is completed as the controller does it. */
 pe_sched *idle_decide(struct host *dc, xmlNode *cib);
 /* The node has rebooted before its fencing was reported, and has no controller to show that it is back. */

@@ -67,11 +67,8 @@ static void sink(const struct log_site *site, va_list args)
     if (present == NULL || site->level > LOG_INFO) {
         return;
     }
-    if (present->speaker != NULL) {
-        idle_see_log(present->speaker->host, site->format);
-        if (strstr(site->format, "Merging fencing action") != NULL) {
-            truth_mishap(present->speaker->host, MISHAP_MERGED);
-        }
+    if (present->speaker != NULL && strstr(site->format, "Merging fencing action") != NULL) {
+        truth_mishap(present->speaker->host, MISHAP_MERGED);
     }
     present->elections += strncmp(site->format, "Unset DC", 8) == 0;
     present->offers += strncmp(site->format, "Sending join-", 13) == 0;

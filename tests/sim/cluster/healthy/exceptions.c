@@ -91,6 +91,29 @@ static unit_set any_of_collectives(const struct decision *d, const struct copy *
     return units;
 }
 
+static bool follows_weaker_order(const struct healthy *m, const struct order *second)
+{
+    for (const struct order *order = m->orders; order < second; order++) {
+        bool is_weaker = order->kind == OPTIONAL || (order->kind == MANDATORY && !order->symmetrical);
+
+        if (order->first == second->first && order->then == second->then && is_weaker) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The scheduler takes a second link between two actions for a duplicate of the first. */
+static unit_set second_order_ignored(const struct decision *d, const struct copy *copy)
+{
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (order->then == copy->member->unit && follows_weaker_order(d->m, order)) {
+            return order->first->bit | order->then->bit;
+        }
+    }
+    return 0;
+}
+
 /* A probe that finds its resource active is recorded as the last failure, without a restart digest. */
 static unit_set reload_after_probe(const struct decision *d, const struct copy *copy)
 {
@@ -256,6 +279,7 @@ static const struct {
     bool lasts; /* until the round ends */
 } exceptions[] = {
     {KNOWN("any-of-collectives"), any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
+    {KNOWN("second-order-ignored"), second_order_ignored, 1U << EARLY_START | 1U << EARLY_STOP, false},
     {KNOWN("reload-after-probe"), reload_after_probe, NEEDLESS, true},
     {KNOWN("switchover-beneath"), switchover_beneath, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
@@ -263,7 +287,8 @@ static const struct {
     {KNOWN("remote-state-lost"), remote_state_lost, NEEDLESS, false},
     {KNOWN("guest-migrated"), guest_migrated, NEEDLESS, false},
     {KNOWN("score-delayed"), score_delayed, NEEDLESS, false},
-    {KNOWN("unmanaged-in-between"), unmanaged_in_between, 1U << EARLY_STOP | 1U << LOST_NOTIFICATION, true},
+    {KNOWN("unmanaged-in-between"), unmanaged_in_between, 1U << EARLY_STOP, true},
+    {KNOWN("unmanaged-not-notified"), unmanaged_in_between, 1U << LOST_NOTIFICATION, true},
     {KNOWN("interrupted-group"), interrupted_group, 1U << LOST_NOTIFICATION, true},
     {KNOWN("interrupted-restart"), interrupted_restart, 1U << LOST_NOTIFICATION, true},
     {KNOWN("connection-moved"), connection_moved, 1U << LOST_NOTIFICATION, true},

@@ -125,22 +125,9 @@ static void add_order(struct healthy *m, struct unit *first, struct unit *then)
     expect_order(m, order);
 }
 
-/* Of two orders between the same resources only one may count. */
-static bool are_ordered(const struct healthy *m, const struct unit *first, const struct unit *then)
-{
-    for (const struct order *order = m->orders; order < m->orders + m->n_orders; order++) {
-        bool is_weaker = order->kind != MANDATORY || !order->symmetrical;
-
-        if (order->first == first && order->then == then && is_weaker) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void add_order_of_sets(struct healthy *m, struct unit *a, struct unit *b, struct unit *then)
 {
-    bool needs_both = chance(m, 70), is_sequential = needs_both && chance(m, 70) && !are_ordered(m, a, b);
+    bool needs_both = chance(m, 70), is_sequential = needs_both && chance(m, 70);
     struct order order = {.first = b, .then = then, .action = START, .symmetrical = true};
 
     g_string_append_printf(m->constraints,

@@ -67,7 +67,7 @@ static void maintain_resource(struct healthy *m)
     const char *name = is_unmanaged ? "is-managed" : "maintenance";
     const struct unit *connection = unit_of_kind(m, CONNECTION);
 
-    /* A remote node is fenced if its connection stops beneath an unmanaged service. */
+    /* [disabled-beneath-unmanaged] The remote node would be fenced. */
     if (u->anywhere && connection != NULL && connection->is_disabled) {
         return;
     }

@@ -9,7 +9,7 @@ static const struct scenario *const subjects[] = {
     losses_scenarios,   membership_scenarios,    migration_scenarios,    orders_scenarios,
     reasons_scenarios,  remote_scenarios,        remote_stop_scenarios,  resources_scenarios,
     restarts_scenarios, shutdown_scenarios,      transitions_scenarios,  unprobed_scenarios,
-    watchdog_scenarios, known_fencing_scenarios, known_remote_scenarios,
+    watchdog_scenarios, known_fencing_scenarios, known_remote_scenarios, known_resources_scenarios,
 };
 
 GPtrArray *scenarios_select(const char *wanted)

@@ -1,0 +1,190 @@
+/* The known faults of tests/faults/resources.ini. Each scenario fails when its fault is gone. */
+#include "tests/sim/cluster/claims.h"
+#include "tests/sim/cluster/scenarios/common.h"
+#include "tests/sim/cluster/shapes.h"
+
+/* ---- a live migration whose source is lost ---- */
+
+static const struct plan long_migration = {
+    .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15};
+
+static const struct plan long_migration_unfenced = {
+    .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15};
+
+/* Neither end is the DC. Returns the target. */
+static struct host *break_migration(struct world *c)
+{
+    struct host *source = not_dc(c), *target = third(c, source, dc_of(c));
+
+    fetch(c, source);
+    admin_move(target, "single1", target->name);
+    seconds(c, 5);
+    host_power_off(source, "power fails");
+    return target;
+}
+
+static bool controller_ends_before_the_stop(struct world *c)
+{
+    expect_fault(KNOWN("stop-lost-with-controller"));
+    c->plan.switch_holds = true;
+    c->plan.boot_ms = 100000;
+    struct host *target = break_migration(c);
+
+    seconds(c, 15);
+    daemon_kill(daemon_of(target, CONTROLD));
+    seconds(c, 5);
+    c->plan.switch_holds = false;
+    seconds(c, 120);
+    return true;
+}
+
+static bool migration_breaks_without_fencing(struct world *c)
+{
+    expect_fault(KNOWN("half-received-overlooked"));
+    break_migration(c);
+    seconds(c, 120);
+    return true;
+}
+
+static bool migration_breaks_with_the_quorum(struct world *c)
+{
+    expect_fault(KNOWN("open-migration"));
+    struct host *target = break_migration(c);
+
+    host_power_off(dc_of(c), "power fails");
+    seconds(c, 30);
+    admin_delete_operations(target, "single1");
+    seconds(c, 90);
+    return true;
+}
+
+/* ---- work that is left to the next decision ---- */
+
+static const struct plan ordered_unfenced = {
+    .singles = 1, .group = true, .ordering = true, .no_quorum_policy = "stop"};
+
+static const struct plan patient_remote_unfenced = {
+    .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 300};
+
+static bool fencing_fails_too_often(struct world *c)
+{
+    expect_fault(KNOWN("fencing-given-up"));
+    c->chaos = true;
+    c->plan.fence_fails = 100;
+    host_power_off(not_dc(c), "power fails");
+    seconds(c, 300);
+    c->chaos = false;
+    return true;
+}
+
+static bool remote_is_lost_without_fencing(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    expect_fault(KNOWN("remote-lost-without-fencing"));
+    fetch(c, remote);
+    host_power_off(remote, "power fails");
+    seconds(c, 120);
+    return true;
+}
+
+/* The first member of the group fails to stop. Then the second is found running, and single1 fails. */
+static bool failed_stop_blocks_a_recovery(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = host_of(c, "ip");
+
+    expect_fault(KNOWN("failed-stop-blocks"));
+    admin_meta(dc, "server", "is-managed", "false");
+    seconds(c, 10);
+    service_set_by_hand(h, "server", SERVICE_STOPPED);
+    seconds(c, 30);
+    agent_file_set(h, "ip", AGENT_NOT_EXECUTABLE);
+    seconds(c, 30);
+    agent_files_repair(c, "ip");
+    admin_option(dc, "maintenance-mode", "true");
+    seconds(c, 10);
+    service_set_by_hand(h, "server", SERVICE_STARTED);
+    admin_refresh_some(dc, h->name, "server");
+    admin_meta(dc, "server", "is-managed", "true");
+    admin_role(dc, "single1", "Stopped");
+    seconds(c, 30);
+    admin_option(dc, "maintenance-mode", "false");
+    seconds(c, 60);
+    return true;
+}
+
+/* ---- a unique clone of three instances becomes an anonymous one of two ---- */
+
+static const struct plan reshaped = {.fencing = true, .shapes = true, .no_quorum_policy = "stop"};
+
+static void reshape(struct world *c, enum cloning cloning)
+{
+    admin_reshape(dc_of(c), (struct shape){.cloning = cloning});
+}
+
+static void stop_and_refresh(struct host *h)
+{
+    static const char *const instances[] = {"app:0", "app:1", "app:2"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(instances); i++) {
+        if (service_active(service_find(h, instances[i]))) {
+            service_set_by_hand(h, instances[i], SERVICE_STOPPED);
+            admin_refresh_some(dc_of(h->cluster), h->name, instances[i]);
+        }
+    }
+}
+
+/* The three probes then have one name, and the claims have several. */
+static bool claim_is_renamed(struct world *c)
+{
+    expect_fault(KNOWN("claim-renamed"));
+    reshape(c, UNIQUE);
+    seconds(c, 60);
+    reshape(c, ANONYMOUS);
+    admin_role(dc_of(c), "app", "Stopped");
+    for (unsigned i = 0; i < c->n; i++) {
+        stop_and_refresh(&c->host[i]);
+    }
+    seconds(c, 60);
+    return true;
+}
+
+/* The scheduler reads the last node's history into an orphan, and probes no orphan. */
+static bool claim_names_a_surplus_instance(struct world *c)
+{
+    struct host *last = &c->host[c->n - 1];
+
+    reshape(c, UNIQUE);
+    seconds(c, 60);
+    admin_option(dc_of(c), "maintenance-mode", "true");
+    reshape(c, ANONYMOUS);
+    seconds(c, 10);
+    stop_and_refresh(last);
+    seconds(c, 60);
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    seconds(c, 60);
+    bool is_left = claims_at_rest(c) != NULL;
+
+    admin_refresh(dc_of(c), last->name);
+    return still_happens(c, KNOWN("claim-of-surplus-instance"), is_left);
+}
+
+const struct scenario known_resources_scenarios[] = {
+    {"known/stop-lost-with-controller", 1, 3, &long_migration, controller_ends_before_the_stop,
+     "a half-received guest is not stopped if its controller ends while the source is being fenced"},
+    {"known/half-received-overlooked", 1, 3, &long_migration_unfenced, migration_breaks_without_fencing,
+     "without fencing, a half-received guest is not stopped when its source is lost"},
+    {"known/open-migration", 1, 3, &long_migration, migration_breaks_with_the_quorum,
+     "without quorum, each decision probes the target of a broken migration"},
+    {"known/fencing-given-up", 1, 3, &quick, fencing_fails_too_often,
+     "a DC that has given up a fencing waits for the next decision"},
+    {"known/remote-lost-without-fencing", 1, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
+     "without fencing, the service of a lost remote node waits for the next decision"},
+    {"known/failed-stop-blocks", 1, 3, &ordered_unfenced, failed_stop_blocks_a_recovery,
+     "without fencing, a failed stop in a group holds back the stop of what the group needs"},
+    {"known/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
+     "a renamed claim is left when its probe runs under another name"},
+    {"known/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
+     "no probe releases the claim of an instance beyond clone-max"},
+    {0},
+};
