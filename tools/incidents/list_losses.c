@@ -88,18 +88,21 @@ static bool was_under_way(incident_list_t *list, const struct entry *e, const st
 static const struct event *fencing_before(incident_list_t *list, const struct entry *e,
                                           const struct loss *loss, const struct loss *previous)
 {
+    const struct event *first = NULL;
+
     if (loss->event->remote) { /* the CIB may keep it as a member after its connection has failed */
         return NULL;
     }
     for (unsigned i = 0; i < e->fencings->len; i++) {
         const struct event *event = e->fencings->pdata[i];
+        bool is_earlier = first == NULL || begin_of(event) < begin_of(first);
 
-        if (!event->fencing.failed && same_name(event->node, loss->event->node) &&
+        if (is_earlier && !event->fencing.failed && same_name(event->node, loss->event->node) &&
             came_first(list, event, loss, previous)) {
-            return event;
+            first = event;
         }
     }
-    return NULL;
+    return first;
 }
 
 /* A node that has just come back may not have heard of a request, and its sender may never report on it. */

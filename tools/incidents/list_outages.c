@@ -77,14 +77,16 @@ void list_begin_outage(incident_list_t *list, const struct event *down)
     }
     struct outage *open = outage_find(list->open, down->resource, down->service.promoted);
     struct outage *outage = outage_find(e->outages, down->resource, down->service.promoted);
+    bool with_its_node = list->loss != NULL && same_text(list->loss->event->node, down->node);
 
     if (outage != NULL && outage->open) {
-        outage->loss = NULL; /* a failure has confirmed it */
+        if (!with_its_node) {
+            outage->loss = NULL; /* a failure has confirmed it */
+        }
         return;
     }
     /* a move whose start fails: the outage has begun with the planned stop */
     bool goes_on = open != NULL && !open->entry->incident && down->at - open->entry->end <= QUIET_S;
-    bool with_its_node = list->loss != NULL && same_text(list->loss->event->node, down->node);
 
     if (outage == NULL) {
         outage = outage_new(e, down);

@@ -145,6 +145,12 @@ static bool is_probe(const xmlNode *op)
     return is_task(op, "monitor") && event_number(op, "interval") == 0;
 }
 
+/* With the call ID 0, a new controller only repeats what the one before it may have left running. */
+static bool is_repetition(const xmlNode *op)
+{
+    return same_text(xml_get(op, "call-id"), "0");
+}
+
 /* ---- roles ---- */
 
 static int instances(const observer_t *o, const char *resource, enum role role)
@@ -347,7 +353,7 @@ static void take_result(observer_t *o, const struct result *r)
 {
     bool failed = entry_is_failure(r->op);
 
-    if (failed || !(is_task(r->op, "monitor") || is_task(r->op, "notify"))) {
+    if (failed || !(is_task(r->op, "monitor") || is_task(r->op, "notify") || is_repetition(r->op))) {
         tell_result(o, r, failed);
     }
     if (is_task(r->op, "notify")) {
@@ -430,8 +436,7 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
             continue;
         }
         g_string_append(results, signature);
-        /* With the call ID 0, a new controller only repeats what the one before it may have left running. */
-        bool is_repeated = same_text(xml_get(op, "call-id"), "0") && r.place->seen != 0;
+        bool is_repeated = is_repetition(op) && r.place->seen != 0;
 
         if (!is_repeated && strstr(r.place->results, signature) == NULL) {
             found.at = found.at > 0 ? found.at : o->now;

@@ -47,7 +47,7 @@ static bool is_targeted(const observer_t *o, const struct node *n)
 static void node_gone(observer_t *o, const char *name, struct node *n, bool may_go)
 {
     struct node_use use = observer_node_use(n);
-    bool is_fenced = is_targeted(o, n) && n->shutdown == 0 && !n->remote;
+    bool is_fenced = is_targeted(o, n) && (n->shutdown == 0 || use.busy) && !n->remote;
     bool in_order = n->why_fenced == NULL && !is_fenced && (n->leaving || (may_go && !use.busy));
     xmlNode *event = event_new(in_order ? "left" : "lost", o->now, name, NULL);
 

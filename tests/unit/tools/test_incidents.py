@@ -153,6 +153,9 @@ def nodes():
     equal("of a clone that runs elsewhere only the promoted role was away", told("incident", *both)[2:],
           ["db had no promoted instance, and the role moved from a to b (last recorded success at "
            "22:05:01Z; the recovery took 11 s)"])
+    repeated = state(5, cibs.ran("db", "start", call=0, last_rc_change=T + 4))
+    equal("what a new controller reports as still running is no action",
+          ET.fromstring(tool("--output-as=xml", states=[state(0), repeated]).stdout).findall(".//action"), [])
     failed = ran("db", "monitor", 4, 7)
     equal("a history that a new DC writes again is no new failure",
           ET.fromstring(tool("--output-as=xml", states=[RUNS, state(5, failed), state(6), state(7, failed)])
@@ -287,6 +290,16 @@ def lost_nodes():
     equal("a device may carry out a fencing that was given up",
           told("incident/trouble", record=recorded('<lost at="1000" node="a" given-up="true"/>')),
           ["a was lost or fenced"])
+    twice = [*lost, gap % 1020, *(line.replace("1000", "1025") for line in lost),
+             '<joined at="1030" node="a"/>', '<up at="1030" node="a" resource="db"/>']
+    equal("a second loss of its node does not prove that a service has stopped",
+          told("incident/service", record=recorded(*twice)),
+          ["db came back with a, and may have run all the time"])
+    merged = [fencing % (999, 990, "false"), (fencing % (999, 980, "false")).replace("/>", ' client="x"/>')]
+    up = '<up at="1002" node="b" resource="db"/>'
+    equal("of two requests for one fencing, the outage counts from the first",
+          [told("incident/service", record=recorded(*both, *lost, up)) for both in (merged, merged[::-1])],
+          [[recovered("moved from a to b", "up to 22 s")]] * 2)
 
 
 def overlapping_faults():
@@ -403,7 +416,8 @@ def reasons():
     twice = recorded(*move, reason % ("db", 'cause="multiple-active"'))
     equal("what the scheduler finds active twice is an incident", told("incident", record=twice)[:1],
           ["Incident: the recovery of db took 2 s"])
-    equal("an upstream DC gives no reason", told("activity/reason", RUNS, state(3, ran("db", "stop", 1))),
+    equal("[incident-without-reason] an upstream DC gives no reason",
+          told("activity/reason", RUNS, state(3, ran("db", "stop", 1))),
           ["the scheduler's reason for db is not known: the DC ran upstream Pacemaker, which passes on none"])
 
 
@@ -545,6 +559,9 @@ def boots():
     equal("a start after a boot without a shutdown ends an outage", told("incident/service", record=cut),
           ["db was down, and started again on a (last recorded as running at 00:33:20Z; not timed, because "
            "this node did not see it go down)"])
+    two = {**cut, "events-v1": recorded(*cycle("www", 190)[2:])["events-v1"] + cut["events-v1"]}
+    equal("[power-cut-lacks-service] a service that has not started again is left out",
+          [line.split()[0] for line in told("incident/service", record=two)], ["db"])
     orderly = {**record, "facts-v8": first + fact % (2000, "recorder-ended", "") + boot}
     equal("but not after a shutdown", told("incident", record=orderly), [])
     equal("--from keeps an incident that has a later line",
@@ -679,8 +696,20 @@ def clusters():
           [["new", "old"]] * 3)
 
 
+def known_faults():
+    crashes = [line for name, at in (("db", 1000), ("www", 1020))
+               for line in ('<failed at="%d" node="a" resource="%s" task="monitor"/>' % (at, name),
+                            *cycle(name, at))]
+    equal("[incidents-joined] two unrelated failures within 30 s are one incident",
+          told("incident", record=recorded(*crashes))[0], "Incident: the recovery of db and www took 1 s")
+    equal("[first-start-as-move] a service that has never run is said to have moved",
+          told("incident/service", state(0), state(5, ran("db", "start", 1, 1)),
+               state(9, ran("db", "stop", 3), ran("db", "start", 5))),
+          [recovered("moved from a to b", "5 s")])
+
+
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
              clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings, headings,
-             found_by_a_probe, ends, boots):
+             found_by_a_probe, ends, boots, known_faults):
     part()
 sys.exit(tap.finish())
