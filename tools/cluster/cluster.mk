@@ -27,3 +27,5 @@ tools_quorate_mask_LDADD = $(libpcmkcommon)
 
 dist_man_MANS += doc/man/attrd_updater.8 doc/man/crm_error.8 doc/man/crm_node.8 doc/man/crmadmin.8 \
 	doc/man/stonith_admin.8
+
+TESTS += tests/unit/tools/test_known_faults.py

@@ -10,6 +10,7 @@
 #include "tests/sim/cluster/fencing.h"
 
 #include "pacemaker/common/results.h"
+#include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/healthy.h"
@@ -77,6 +78,9 @@ static void set_state(struct host *h, struct service *service, enum service_stat
         }
         note(h, "service %s is %s", service->name, state_names[state]);
         invariants_service_changed(h, service, old);
+        if (state == SERVICE_STARTED && old != SERVICE_PROMOTED) {
+            blind_spots_see_start(h, service);
+        }
     }
     truth_service(h, service);
 }
@@ -95,6 +99,7 @@ void services_power_off(struct host *h)
         service->agent = NULL;
         truth_service(h, service);
     }
+    truth_mishap(h, MISHAP_POWER_OFF);
     g_clear_pointer(&h->orphans, g_list_free);
     h->first_service_at = 0;
 }
@@ -315,6 +320,7 @@ static void act(struct agent *a)
         }
         if (is(a, "stop")) {
             a->host->stop_failed_at = a->host->cluster->sim->now;
+            truth_mishap(a->host, MISHAP_BAD_STOP);
         }
     } else if (is(a, "demote") && service->state == SERVICE_STOPPED) {
         a->rc = OCF_NOT_RUNNING;

@@ -59,6 +59,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/healthy/waiting.c \
 	tests/sim/cluster/host.c \
 	tests/sim/cluster/idle.c tests/sim/cluster/idle.h \
+	tests/sim/cluster/blind_spots.c tests/sim/cluster/blind_spots.h \
 	tests/sim/cluster/incidents.c tests/sim/cluster/incidents.h \
 	tests/sim/cluster/invariants.c \
 	tests/sim/cluster/main.c \
@@ -93,6 +94,8 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/known_remote.c \
 	tests/sim/cluster/scenarios/known_resources.c \
 	tests/sim/cluster/scenarios/levels.c \
+	tests/sim/cluster/scenarios/known_what_if.c \
+	tests/sim/cluster/scenarios/lists.c \
 	tests/sim/cluster/scenarios/losses.c \
 	tests/sim/cluster/scenarios/membership.c \
 	tests/sim/cluster/scenarios/migration.c \

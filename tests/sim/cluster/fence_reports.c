@@ -13,6 +13,8 @@
 
 struct operation {
     uint64_t asked_at;
+    uint64_t fenced_at;          /* when a fencer last reported its success; 0: none has */
+    const struct host *to_fence; /* the target in its order to a peer, unless that was only to unfence */
     struct host *target;
     bool queried;          /* its owner has asked the peers: it was not merged into another operation */
     bool ordered;          /* ... and then one of them to use a device */
@@ -47,6 +49,15 @@ static void check_retries(struct host *sender, const struct operation *op, const
     }
 }
 
+static void see_order(struct world *c, struct operation *op, const xmlNode *msg)
+{
+    const xmlNode *order = xml_find_with(msg, "st_target", 4);
+
+    if (order != NULL && !same_text(xml_get(order, "st_device_action"), "on")) {
+        op->to_fence = host_find(c, xml_get(order, "st_target"));
+    }
+}
+
 void reports_see_message(struct host *sender, const xmlNode *msg)
 {
     struct operation *op = operation_of(sender->cluster, msg);
@@ -57,11 +68,61 @@ void reports_see_message(struct host *sender, const xmlNode *msg)
         if (same_text(xml_get(offer, "st_target"), sender->name)) {
             op->target_boot = sender->boot;
         }
-        op->ordered = op->ordered || same_text(xml_get(msg, "st_op"), "st_fence");
+        if (!op->ordered && same_text(xml_get(msg, "st_op"), "st_fence")) {
+            op->ordered = true;
+            see_order(sender->cluster, op, msg);
+        }
         op->queried = op->queried || same_text(xml_get(msg, "st_op"), "st_query");
         op->command_merged = op->command_merged || xml_get_true(msg, "st_op_merged");
         op->required_offered = op->required_offered || xml_find_with(msg, "st_required", 4) != NULL;
     }
+}
+
+static bool is_merged(const struct operation *op)
+{
+    return !op->queried || op->command_merged;
+}
+
+/* The last operation before it that has gone to a device for that target. One that had ended cannot be
+ * shared, but its agent can outlast it. */
+static const struct operation *shared_by(const struct operation *merged)
+{
+    const struct operation *last = NULL;
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, merged->target->cluster->fence_operations);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct operation *op = value;
+        bool is_earlier = op->to_fence == merged->target && op->asked_at <= merged->asked_at;
+
+        if (is_earlier && !is_merged(op) && (last == NULL || op->asked_at > last->asked_at)) {
+            last = op;
+        }
+    }
+    bool had_ended = last != NULL && last->fenced_at > 0 && last->fenced_at < merged->asked_at;
+
+    return had_ended && !merged->command_merged ? NULL : last;
+}
+
+int64_t reports_first_request(const struct host *h, int64_t from, int64_t to)
+{
+    int64_t first = from;
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, h->cluster->fence_operations);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct operation *op = value;
+        bool is_meant = op->target == h && (int64_t)op->asked_at >= from && (int64_t)op->asked_at <= to;
+        const struct operation *shared =
+            is_meant && op->fenced_at > 0 && is_merged(op) ? shared_by(op) : NULL;
+
+        if (shared != NULL) {
+            first = MIN(first, (int64_t)shared->asked_at);
+        }
+    }
+    return first;
 }
 
 static bool was_down_since(const struct host *h, uint64_t since)
@@ -75,10 +136,9 @@ static bool was_down_since(const struct host *h, uint64_t since)
 static bool was_down_before(const struct operation *op)
 {
     const struct host *h = op->target;
-    bool merged = !op->queried || op->command_merged;
     bool had_run_nothing = h->first_service_at == 0 || h->first_service_at > op->asked_at;
 
-    return (merged || h->sbd.watched) && had_run_nothing;
+    return (is_merged(op) || h->sbd.watched) && had_run_nothing;
 }
 
 static void check_success(void *owner, void *data)
@@ -203,6 +263,7 @@ void reports_check(struct host *reporter, const xmlNode *notification)
         check_failure(reporter, op, notification);
         return;
     }
+    op->fenced_at = c->sim->now;
     op->target->successes_reported++;
     if (c->plan.power_lasts_ms > 0) {
         world_task(c, c->plan.power_lasts_ms * SIM_MS, check_success, op, NULL);

@@ -124,6 +124,9 @@ void fence_target_returns(const struct host *h);
 void reports_operation_begins(struct world *c, const char *id);
 void reports_see_message(struct host *sender, const xmlNode *msg); /* from one fencer to others */
 void reports_check(struct host *reporter, const xmlNode *notification);
+/* If a successful fencing of h was requested between these times, and was merged with an earlier one: when
+ * that one was requested. Otherwise `from`. */
+int64_t reports_first_request(const struct host *h, int64_t from, int64_t to);
 void reports_controller_hears(struct host *h, const xmlNode *notification);
 void reports_check_not_barred(struct host *h, const char *deed);
 

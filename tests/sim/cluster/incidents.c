@@ -2,6 +2,8 @@
 #include "tests/sim/cluster/incidents.h"
 
 #include "pacemaker/common/text.h"
+#include "tests/sim/cluster/blind_spots.h"
+#include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/recorders.h"
 #include "tests/sim/cluster/shapes.h"
 #include "tests/sim/cluster/statements.h"
@@ -52,7 +54,7 @@ static void check_time(struct host *reader, const xmlNode *line, long long at, b
     }
 }
 
-/* A connection to a remote node has no agent. */
+/* A connection to a remote node has no agent. So nothing here sees [connection-listed-late]. */
 static bool has_agent(const struct host *reader, const char *resource)
 {
     const struct period ever = {0, G_MAXINT64};
@@ -89,6 +91,41 @@ static bool has_trouble_at(const xmlNode *service, long long at)
     return false;
 }
 
+static bool was_seen_running(const struct host *h, const char *id, struct period period)
+{
+    static const char *const actions[] = {"start", "promote", "migrate_from", "monitor"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(actions); i++) {
+        if (truth_has_call(h, id, actions[i], true, period)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A merge may then bring back the other partition's history of that host, from before the stop. */
+static bool has_stopped_apart(const struct host *reader, const struct host *h, const char *id, long long at)
+{
+    return truth_has_call(h, id, "stop", false, around(reader, at)) &&
+           truth_has_mishap(reader, MISHAP_OUTVOTED, period_of(reader, at - LATE_S, at + NEAR_S));
+}
+
+static void check_return(struct host *reader, const xmlNode *service, const struct host *to)
+{
+    long long at = event_number(service, "at");
+    const char *id = xml_id(service);
+    bool is_untimed = xml_get(service, "recovery") == NULL;
+    /* if the history has lost the start, a monitor's first result has the time of its beginning */
+    bool by_monitor = is_untimed && truth_has_call(to, id, "monitor", false, around(reader, at));
+    bool happened = by_monitor || was_seen_running(to, id, around(reader, at));
+
+    if (!happened && is_untimed && has_stopped_apart(reader, to, id, at)) {
+        excuse(reader->cluster, KNOWN("old-start-comes-back"));
+        return;
+    }
+    check_time(reader, service, at, happened, "agent ran it again");
+}
+
 static void check_times(struct host *reader, const xmlNode *service)
 {
     const struct host *to = host_find(reader->cluster, text_or(xml_get(service, "to"), ""));
@@ -109,12 +146,7 @@ static void check_times(struct host *reader, const xmlNode *service)
         check_time(reader, service, began, by_agent || has_trouble_at(service, began), "fault was noticed");
     }
     if (to != NULL && !xml_get_true(service, "resumed")) {
-        /* if the history has lost the start, a monitor's first result has the time of its beginning */
-        bool by_monitor = xml_get(service, "recovery") == NULL &&
-                          truth_has_call(to, id, "monitor", false, around(reader, at));
-
-        check_time(reader, service, at, by_monitor || truth_has_call(to, id, NULL, true, around(reader, at)),
-                   "agent ran it again");
+        check_return(reader, service, to);
     }
     if (xml_get(service, "recovery") != NULL && event_number(service, "times") == 1 &&
         event_number(service, "recovery") > at - began) {
@@ -197,6 +229,12 @@ static void check_is_listed(const char *name, struct period outage, void *arg)
             return;
         }
     }
+    const struct known_fault *fault = blind_spot_over(reader, name, outage);
+
+    if (fault != NULL) {
+        excuse(reader->cluster, fault);
+        return;
+    }
     cluster_fail(reader->cluster, reader, "%s was down from %lld to %lld s, but the list lacks that outage",
                  name, (long long)(outage.from / (int64_t)SIM_SECOND),
                  (long long)(outage.to / (int64_t)SIM_SECOND));
@@ -219,6 +257,15 @@ static void note_readers_apart(void *owner, void *data)
 
 /* ---- nodes ---- */
 
+/* After a failed stop the list awaits a fencing of h, and a reader without power has not seen h return. */
+static bool has_missed_reboot(const struct host *reader, const struct host *h, long long at)
+{
+    const struct period earlier = period_of(reader, at - 2LL * LATE_S, at - 3LL * NEAR_S);
+
+    return truth_has_mishap(h, MISHAP_BAD_STOP, earlier) && truth_has_mishap(h, MISHAP_POWER_OFF, earlier) &&
+           truth_has_mishap(reader, MISHAP_POWER_OFF, earlier);
+}
+
 static void check_loss(struct host *reader, const xmlNode *loss)
 {
     const struct host *h = host_find(reader->cluster, xml_get(loss, "node"));
@@ -230,23 +277,29 @@ static void check_loss(struct host *reader, const xmlNode *loss)
     statements_count(OF_LOSSES, xml_get_true(loss, "incomplete"));
     if (!xml_get_true(loss, "incomplete") && !truth_has_mishap(h, h == reader ? MISHAP_OUTVOTED : MISHAP_LEFT,
                                                                period_of(reader, at - LATE_S, at + NEAR_S))) {
+        if (has_missed_reboot(reader, h, at)) {
+            excuse(reader->cluster, KNOWN("fencing-in-old-incident"));
+            return;
+        }
         refute(reader, loss, "the node was a member until its fencing, if it had one");
     }
 }
 
-/* From its request to its result. A node that fences itself needs no switch, and a request that is merged
- * with an earlier one may come after it. */
+/* A device has switched the node off between the request and its result. A request that was merged counts
+ * from the one whose result it shares. A node that fences itself needs no device. */
 static void check_fencing(struct host *reader, const xmlNode *fencing)
 {
     const struct host *h = host_find(reader->cluster, xml_get(fencing, "node"));
-    long long at = event_number(fencing, "at"), asked = event_number(fencing, "asked");
-    const struct period period = period_of(reader, asked - ROUNDING_S, at + ROUNDING_S);
-    bool is_merged = truth_has_mishap(NULL, MISHAP_MERGED, period);
+    long long asked = event_number(fencing, "asked");
 
-    if (h != NULL && asked > 0 && !is_merged && strstr(xml_get(fencing, "text"), "watchdog") == NULL) {
-        check_time(reader, fencing, asked, truth_has_mishap(h, MISHAP_SWITCHED, period),
-                   "fencing followed a request");
+    if (h == NULL || asked <= 0 || strstr(xml_get(fencing, "text"), "watchdog") != NULL) {
+        return;
     }
+    const struct period request = around(reader, asked), result = around(reader, event_number(fencing, "at"));
+    const struct period period = {reports_first_request(h, request.from, request.to), result.to};
+
+    check_time(reader, fencing, asked, truth_has_mishap(h, MISHAP_SWITCHED, period),
+               "fencing followed a request");
 }
 
 /* The controller and the executor also record failures for which they have called no agent. */
@@ -269,10 +322,26 @@ static void check_failure(struct host *reader, const xmlNode *failure)
     }
 }
 
+/* Of a hint that rests on the absence of facts. */
+static void check_absence(struct host *reader, const xmlNode *hint)
+{
+    long long at = event_number(hint, "at");
+    const struct period before = period_of(reader, at - NEAR_S, at);
+
+    statements_count(OF_ABSENCES, false);
+    if (!truth_has_mishap(reader, MISHAP_UNWRITTEN, before)) {
+        return;
+    }
+    if (truth_has_mishap(reader, MISHAP_POWER_OFF, before)) {
+        excuse(reader->cluster, KNOWN("facts-lost-with-power"));
+    } else {
+        refute(reader, hint, "facts could not be written");
+    }
+}
+
 static void check_trouble(struct host *reader, const xmlNode *trouble)
 {
     const char *kind = xml_get(trouble, "kind"), *fact = xml_get(trouble, "fact");
-    long long at = event_number(trouble, "at");
 
     if (same_text(kind, "lost")) {
         check_loss(reader, trouble);
@@ -283,10 +352,7 @@ static void check_trouble(struct host *reader, const xmlNode *trouble)
     } else if (same_text(fact, "unwritten") || same_text(fact, "unrecorded")) {
         statements_count(OF_ABSENCES, true);
     } else if (same_text(fact, "halted") || same_text(fact, "unreached")) {
-        statements_count(OF_ABSENCES, false);
-        if (truth_has_mishap(reader, MISHAP_UNWRITTEN, period_of(reader, at - NEAR_S, at))) {
-            refute(reader, trouble, "facts could not be written");
-        }
+        check_absence(reader, trouble);
     }
 }
 
@@ -327,6 +393,7 @@ void incidents_watch(struct world *c)
     gpointer service;
 
     truth_start();
+    blind_spots_start();
     watched_from = (int64_t)c->sim->now;
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         for (g_hash_table_iter_init(&iter, c->host[i].services);
@@ -351,6 +418,7 @@ void incidents_unwatch(struct world *c)
     task_cancel(next_reading);
     task_cancel(next_look);
     recorders_stop(c);
+    blind_spots_stop();
     truth_stop();
     g_rand_free(g_steal_pointer(&dice));
 }

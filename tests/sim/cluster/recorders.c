@@ -4,6 +4,7 @@
 
 #include "pacemaker/common/text.h"
 #include "pengine/reasons/reasons.h"
+#include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/truth.h"
 #include "tools/incidents/node_facts.h"
 
@@ -225,6 +226,7 @@ void recorders_see_change(struct host *h, const xmlNode *notification)
     const xmlNode *patch = xml_first(xml_first(notification, "cib_update_result"), NULL);
 
     if (is_connected(h) && patch != NULL && event_number(notification, "cib_rc") == 0) {
+        blind_spots_see_cib(h);
         read_fencing(h, r);
         observer_see_changes(r->observer, (xmlNode *)based_cib(h), NULL, patch, host_wall(h));
     }
@@ -255,6 +257,7 @@ static void connect_to_cib(struct host *h, struct recorder *r)
     observer_since(r->observer, r->complete, host_wall(h));
     observer_noticing(r->observer, (ring->token + ring->consensus + 999) / 1000);
     observer_own_node(r->observer, h->name);
+    blind_spots_see_cib(h);
     observer_see_all(r->observer, (xmlNode *)based_cib(h), host_wall(h));
     xml_set_int(gap, "at", r->complete);
     xml_set_int(gap, "end", host_wall(h));

@@ -4,6 +4,7 @@
 
 #include <string.h>
 #include "pengine/rehearsal/rehearsal.h"
+#include "tests/sim/cluster/excuses.h"
 
 #define ACTS_MAX 12u
 #define NOTICED_S 30u
@@ -93,6 +94,11 @@ static enum service_state state_inside(struct world *c, const struct host *h, co
     return SERVICE_STOPPED;
 }
 
+static enum service_state state_for(struct world *c, struct host *h, const xmlNode *resource)
+{
+    return xml_is(resource, "bundle") ? state_inside(c, h, resource) : state_on(h, resource);
+}
+
 /* What runs on a remote node without a connection is beyond the cluster, and so beyond the analysis. */
 static bool is_compared(struct host *h)
 {
@@ -105,8 +111,7 @@ static char *really(struct world *c, const xmlNode *resource)
 
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         struct host *h = &c->host[i];
-        enum service_state state = xml_is(resource, "bundle") ? state_inside(c, h, resource)
-                                                              : state_on(h, resource);
+        enum service_state state = state_for(c, h, resource);
 
         if (state != SERVICE_STOPPED && is_compared(h)) {
             add(text, &c->host[i], state == SERVICE_PROMOTED);
@@ -151,6 +156,22 @@ static bool holds_connection(struct world *c, const struct host *h)
     return false;
 }
 
+/* The texts leave out the guest nodes. How many more instances those have than was foreseen. */
+static int surplus_on_guests(struct world *c, const xmlNode *resource, const xmlNode *service)
+{
+    int surplus = 0;
+
+    for (unsigned i = c->n; i < c->n + c->remotes; i++) {
+        struct host *h = &c->host[i];
+
+        if (host_is_guest(h) && !guest_is_container(h)) {
+            surplus += state_for(c, h, resource) != SERVICE_STOPPED;
+            surplus -= xml_find(service, "place", "node", h->name) != NULL;
+        }
+    }
+    return surplus;
+}
+
 /* anywhere: only the numbers of instances, and of promoted ones, have to agree. */
 static bool compare(struct world *c, const xmlNode *cib, const xmlNode *report, const xmlNode *failure,
                     bool anywhere)
@@ -160,11 +181,15 @@ static bool compare(struct world *c, const xmlNode *cib, const xmlNode *report, 
     xml_foreach(service, report, "service") {
         const xmlNode *fate = failure != NULL ? xml_find(failure, "service", "id", xml_id(service)) : NULL;
         char *told = rehearsed(c, fate != NULL ? fate : service);
-        char *is = really(c, xml_find(resources, NULL, "id", xml_id(service)));
-        bool as_many = occurrences(told, ' ') == occurrences(is, ' ')
+        const xmlNode *resource = xml_find(resources, NULL, "id", xml_id(service));
+        char *is = really(c, resource);
+        int surplus = surplus_on_guests(c, resource, fate != NULL ? fate : service);
+        bool as_many = (int)occurrences(told, ' ') == (int)occurrences(is, ' ') + surplus
                        && occurrences(told, '*') == occurrences(is, '*');
 
-        if (anywhere ? !as_many : strcmp(told, is) != 0) {
+        if (strcmp(told, is) != 0 && anywhere && as_many) {
+            excuse(c, KNOWN("what-if-wrong-node"));
+        } else if (strcmp(told, is) != 0) {
             cluster_fail(c, NULL, "%s: %s runs on [%s ], not on [%s ]",
                          failure != NULL ? "rehearsed" : "before", xml_id(service), is, told);
         }

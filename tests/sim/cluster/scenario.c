@@ -11,7 +11,6 @@
 #include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/shapes.h"
-#include "tests/sim/cluster/truth.h"
 #include "tests/sim/cluster/unattended/unattended.h"
 
 #define START_LIMIT_S 300u
@@ -66,9 +65,6 @@ static void sink(const struct log_site *site, va_list args)
     }
     if (present == NULL || site->level > LOG_INFO) {
         return;
-    }
-    if (present->speaker != NULL && strstr(site->format, "Merging fencing action") != NULL) {
-        truth_mishap(present->speaker->host, MISHAP_MERGED);
     }
     present->elections += strncmp(site->format, "Unset DC", 8) == 0;
     present->offers += strncmp(site->format, "Sending join-", 13) == 0;

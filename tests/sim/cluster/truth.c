@@ -122,6 +122,20 @@ static GArray *outages_of(const struct host *reader, const GArray *steps)
     return outages;
 }
 
+bool truth_has_run(const struct host *h, const char *name, int64_t before)
+{
+    const GArray *steps = steps_of(name);
+
+    for (unsigned i = 0; steps != NULL && i < steps->len; i++) {
+        const struct step *step = &g_array_index(steps, struct step, i);
+
+        if (step->host == h->index && step->at <= before && step->state != SERVICE_STOPPED) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool truth_has_failed_start(const char *name, struct period period)
 {
     const GArray *steps = steps_of(name);

@@ -26,6 +26,7 @@ void truth_call(const struct host *h, const char *name, const char *action, bool
 /* Whether one has begun, or ended, in that period. h and action: NULL for any. */
 bool truth_has_call(const struct host *h, const char *name, const char *action, bool ends,
                     struct period period);
+bool truth_has_run(const struct host *h, const char *name, int64_t before);
 bool truth_has_failed_start(const char *name, struct period period);
 /* Those that are sure, and have ended. */
 void truth_each_outage(const struct host *reader,
@@ -40,7 +41,8 @@ enum mishap {
     MISHAP_OUTVOTED,  /* the same, and it was not in a majority */
     MISHAP_APART,     /* it is paused, or lacks quorum or a CIB manager; noted every few seconds */
     MISHAP_UNWRITTEN, /* a fact has not reached its disk, and the record can show that */
-    MISHAP_MERGED,    /* its fencer has merged a request with an earlier one */
+    MISHAP_POWER_OFF, /* for any reason */
+    MISHAP_BAD_STOP,  /* an agent has failed to stop a service there */
     MISHAP_RENAMED,   /* its administrator has given the services of shapes.c other names */
 };
 

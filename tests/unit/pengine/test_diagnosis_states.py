@@ -11,7 +11,8 @@ import rare_causes
 
 SEEDS = 200
 GENERIC = {"unknown", "long-chain"}
-KNOWN = (415, 1171, 444)        # doc/known-faults.md: a state that fails each of the three checks
+# For each of the three checks, a known fault and the seed of a state that shows it
+KNOWN = {"[diagnosis-unknown]": 415, "[diagnosis-wrongly-well]": 1171, "[diagnosis-by-order]": 444}
 ON_THE_WAY = {"starting", "promoting"}
 
 
@@ -71,8 +72,8 @@ def rare_ones():
 
 def known_faults_that_are_gone():
     with tempfile.TemporaryDirectory() as folder:
-        return ["seed %d passes: take its fault off doc/known-faults.md" % seed
-                for check, seed in enumerate(KNOWN) if not one(seed, folder)[0][check]]
+        return ["seed %d passes: delete the record %s" % (seed, name)
+                for check, (name, seed) in enumerate(KNOWN.items()) if not one(seed, folder)[0][check]]
 
 
 def unlike_the_manual(rows):

@@ -166,6 +166,9 @@ def with_sbd():
     equal("they survive a standby", verdict(text(two), "--what-if=standby:a"), moves)
     equal("and, with a disk, a failure", verdict(text(two, disk), "--what-if=a"), moves)
     equal("so do three nodes without one", verdict(text(THREE), "--what-if=a"), moves)
+    disks = {node: pairs("instance_attributes", node + "-sbd", {"sbd-has-disk": "true"}) for node in two}
+    switched = text(two, fence_device(*two), {"stonith-watchdog-timeout": "0"}, node_inner=disks)
+    equal("[sbd-disk-missed] a disk counts only with its device", verdict(switched, "--what-if=a"), reset)
     equal("sbd does not obey no-quorum-policy",
           verdict(text(THREE, options={"no-quorum-policy": "ignore"}), "--what-if=a,b"), reset)
     for devices, words in ("", "has no disk"), (disk, "still reach its disk"):

@@ -206,6 +206,10 @@ def agents_decide():
         says("a rule asks for a transient attribute, %s" % others,
              cib(TWO, job, rule, running=JOB_ON_A, transient={"a": {"here": "1"}, **others}),
              "--what-if=standby:a", *open_end, never=down)
+    site = fence_device(*TWO) + group("site", dummy("job"), dummy("www"))
+    says("[what-if-certain-outage] no agent can lift the ban of a later member",
+         cib(TWO, site, rule + ban("www", "b"), running={"a": started("job", 1) + started("www", 1)},
+             transient={"a": {"here": "1"}}), "--what-if=standby:a", *open_end, never=down)
     permanent = {"a": pairs("instance_attributes", "n", {"here": 1})}
     says("no agent sets a permanent one", cib(TWO, job, rule, running=JOB_ON_A, node_inner=permanent),
          "--what-if=standby:a", NOT_ALL, "job stays down", never=open_end)

@@ -8,7 +8,7 @@ import tempfile
 import xml.etree.ElementTree as ET
 
 from lib import tap, tree
-from lib.cibs import LOST, ban, clone, group, location, order, pairs, ran
+from lib.cibs import DOWN, LOST, ban, clone, group, location, order, pairs, ran
 from lib.sched.small import TWO, cluster, dummy, failed, meta, promoted, started
 from lib.tap import equal
 
@@ -137,6 +137,21 @@ def cleanup():
     left = after_cleanup("www")
     equal("the cleanup of a member erases its group's failures, and no others",
           (("a", "ip") in left, ("a", "other") in left), (False, True))
+    given(dummy("www"), running={"b": failed("www", "start", 1)}, states={"b": DOWN})
+    equal("[cleanup-misjudged] the preview erases the history of an offline node",
+          after_cleanup("www"), set())
+    given(dummy("www"), running={"a": failed("www", "start", 1), "b": ran("www", "stop")})
+    equal("[cleanup-misjudged] and a history without a failure", after_cleanup("www"), set())
+
+
+def claimed():
+    """The page calls an unmanaged resource stopped if the feed gives it no node."""
+    given(meta("www", "is-managed", "false"), states={"b": DOWN},
+          status='<claims dc="1"><claim id="c" rsc="www" node="b" transition="1"/></claims>')
+    parts = {(part.tag, part.get("id")): part for part in feed()}
+    equal("[web-claimed-as-stopped] a resource that may run on an offline node has no node in the feed",
+          (parts["finding", "b"].get("may-be-active"), parts["finding", "www"].get("state"),
+           parts["resource", "www"].findall("node")), ("true", "unmanaged", []))
 
 
 def fencing():
@@ -159,6 +174,6 @@ def fencing():
 
 
 with folder:
-    for test in the_feed, secrets, settings, moves, cleanup, fencing:
+    for test in the_feed, secrets, settings, moves, cleanup, claimed, fencing:
         test()
 sys.exit(tap.finish())

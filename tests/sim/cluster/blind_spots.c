@@ -1,0 +1,168 @@
+/* What has happened, and is missing from a reader's CIB (blind_spots.h). */
+#include "tests/sim/cluster/blind_spots.h"
+
+#include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/node_state.h"
+#include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
+#include "tests/sim/cluster/recorders.h"
+
+#define ROUNDING_S 2 /* a history has whole seconds */
+
+struct start {
+    int64_t at;
+    struct host *host;
+    const char *name;     /* interned */
+    uint64_t reported_to; /* a bit for each reader */
+    bool is_over;         /* the service has been down there since */
+};
+
+/* From when a reader's partition has no connection to a guest node, until its CIB has that node as down. */
+struct unmarked {
+    const struct host *reader, *guest;
+    struct period period;
+};
+
+static GArray *starts, *unmarked_guests;
+
+void blind_spots_start(void)
+{
+    starts = g_array_new(FALSE, FALSE, sizeof(struct start));
+    unmarked_guests = g_array_new(FALSE, FALSE, sizeof(struct unmarked));
+}
+
+void blind_spots_stop(void)
+{
+    g_array_unref(g_steal_pointer(&starts));
+    g_array_unref(g_steal_pointer(&unmarked_guests));
+}
+
+static const xmlNode *state_in_cib(struct host *reader, const struct host *h)
+{
+    return xml_find(xml_first(based_cib(reader), "status"), "node_state", "uname", h->name);
+}
+
+/* ---- starts ---- */
+
+void blind_spots_see_start(struct host *h, const struct service *service)
+{
+    if (starts != NULL) {
+        struct start start = {(int64_t)h->cluster->sim->now, h, .name = g_intern_string(service->name)};
+
+        g_array_append_val(starts, start);
+    }
+}
+
+static bool is_in_cib(struct host *reader, const struct start *start)
+{
+    const xmlNode *lrm = xml_first(state_in_cib(reader, start->host), "lrm");
+    const xmlNode *history = xml_find(xml_first(lrm, "lrm_resources"), "lrm_resource", "id", start->name);
+
+    xml_foreach(op, history, "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
+        long long end = int_parse(xml_get(op, "last-rc-change"), 0) + xml_int_or(op, "exec-time", 0) / 1000;
+        bool shows_it = entry.status == EXEC_DONE && entry_shows(&entry) >= SHOWS_ACTIVE;
+
+        if (shows_it && recorders_moment(reader, end + ROUNDING_S) >= start->at) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void see_reports(struct host *reader)
+{
+    uint64_t bit = 1ULL << reader->index;
+
+    for (unsigned i = 0; i < starts->len; i++) {
+        struct start *start = &g_array_index(starts, struct start, i);
+
+        if (!start->is_over && (start->reported_to & bit) == 0) {
+            start->is_over = !service_active(service_find(start->host, start->name));
+            start->reported_to |= !start->is_over && is_in_cib(reader, start) ? bit : 0;
+        }
+    }
+}
+
+static bool lacks_last_start(const struct host *reader, const char *name, int64_t before)
+{
+    for (unsigned i = starts->len; i > 0; i--) {
+        const struct start *start = &g_array_index(starts, struct start, i - 1);
+
+        if (start->at <= before && same_text(start->name, name)) {
+            return (start->reported_to & 1ULL << reader->index) == 0;
+        }
+    }
+    return false;
+}
+
+/* ---- guest nodes ---- */
+
+static struct unmarked *unmarked_at(const struct host *reader, const struct host *guest, int64_t at)
+{
+    for (unsigned i = 0; i < unmarked_guests->len; i++) {
+        struct unmarked *u = &g_array_index(unmarked_guests, struct unmarked, i);
+
+        if (u->reader == reader && u->guest == guest && u->period.from <= at && at < u->period.to) {
+            return u;
+        }
+    }
+    return NULL;
+}
+
+static bool is_connected(const struct host *reader, struct host *guest)
+{
+    const struct host *router = remote_router(guest);
+
+    return router != NULL && reader->node->installed != NULL &&
+           node_list_has(&reader->node->installed->members, router->node->id);
+}
+
+static void see_guest(struct host *reader, struct host *guest)
+{
+    int64_t now = (int64_t)reader->cluster->sim->now;
+    struct unmarked *open = unmarked_at(reader, guest, now);
+    bool is_member = node_state_is_member(state_in_cib(reader, guest));
+
+    if (open != NULL && !is_member) {
+        open->period.to = now;
+    } else if (open == NULL && is_member && !is_connected(reader, guest)) {
+        struct unmarked begun = {reader, guest, {now, G_MAXINT64}};
+
+        g_array_append_val(unmarked_guests, begun);
+    }
+}
+
+/* ---- both ---- */
+
+void blind_spots_see_cib(struct host *reader)
+{
+    struct world *c = reader->cluster;
+
+    if (starts == NULL) {
+        return;
+    }
+    see_reports(reader);
+    for (unsigned i = c->n; i < c->n + c->remotes; i++) {
+        if (!c->plan.fencing && host_is_guest(&c->host[i])) {
+            see_guest(reader, &c->host[i]);
+        }
+    }
+}
+
+const struct known_fault *blind_spot_over(const struct host *reader, const char *name, struct period outage)
+{
+    const struct world *c = reader->cluster;
+
+    if (lacks_last_start(reader, name, outage.from)) {
+        return KNOWN("start-not-reported");
+    }
+    for (unsigned i = c->n; i < c->n + c->remotes; i++) {
+        const struct host *guest = &c->host[i];
+
+        if (unmarked_at(reader, guest, outage.to) != NULL && truth_has_run(guest, name, outage.from)) {
+            return KNOWN("guest-stays-a-member");
+        }
+    }
+    return NULL;
+}

@@ -1,0 +1,225 @@
+/* The lists of incidents in cases that random runs seldom reach. The checks of incidents.c judge them. They
+ * read the lists of the first two hosts. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+#include "tests/sim/cluster/fencing.h"
+#include "tests/sim/cluster/incidents.h"
+#include "tests/sim/cluster/recorders.h"
+#include "tools/incidents/incidents.h"
+
+#define SETTLE_S 90
+
+static const struct plan switched = {.fencing = true, .singles = 1, .no_quorum_policy = "stop"};
+static const struct plan unfenced_guest = {.singles = 1, .no_quorum_policy = "stop", .guest = true};
+static const struct plan unfenced_remote = {.singles = 1, .no_quorum_policy = "stop", .remote = true};
+static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
+static const struct plan with_storage = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .fence = &storage};
+
+/* A list admits a gap before its recorder's start, so the faults must not be near that. */
+static void watch_with_service_on(struct world *c, const struct host *h)
+{
+    admin_move(dc_of(c), "single1", h->name);
+    seconds(c, 30);
+    incidents_watch(c);
+    seconds(c, SETTLE_S);
+    expect(c, host_of(c, "single1") == h, "the service has not moved");
+}
+
+static bool lists_pass(struct world *c)
+{
+    seconds(c, SETTLE_S);
+    incidents_unwatch(c);
+    return !c->sim->failed;
+}
+
+static void await_state(struct host *h, enum service_state state)
+{
+    const struct service *service = service_find(h, "single1");
+
+    for (unsigned ms = 0; ms < 60000 && service->state != state; ms++) {
+        cluster_advance(h->cluster, SIM_MS);
+    }
+    expect(h->cluster, service->state == state, "the service has not reached the state for the fault");
+}
+
+static void shut_down_with_a_hung_stop(struct host *h)
+{
+    struct world *c = h->cluster;
+
+    c->plan.hangs = 1000;
+    c->chaos = true;
+    host_stop_pacemaker(h);
+    await_state(h, SERVICE_STOPPING);
+    c->chaos = false;
+    c->plan.hangs = 0;
+    seconds(c, 3);
+}
+
+static bool fenced_during_shutdown(struct world *c)
+{
+    struct host *h = &c->host[2];
+
+    watch_with_service_on(c, h);
+    c->plan.start_s = 5;
+    shut_down_with_a_hung_stop(h);
+    admin_fence(h, h->name);
+    return lists_pass(c) && expect(c, h->fencings > 0, "the node was not fenced");
+}
+
+/* The DC asks after the power cut, and gets the result of the administrator's request. */
+static bool merged_after_the_cut(struct world *c)
+{
+    struct host *h = &c->host[2];
+
+    watch_with_service_on(c, h);
+    c->fence->devices[0].waits_s = 15;
+    c->plan.boot_ms = 40000;
+    admin_fence(&c->host[0], h->name);
+    return lists_pass(c) && expect(c, c->fenced_beforehand > 0, "no request came after the power cut");
+}
+
+/* ---- known faults ---- */
+
+static bool start_is_not_reported(struct world *c)
+{
+    struct host *h = &c->host[2];
+
+    expect_fault(KNOWN("start-not-reported"));
+    admin_move(dc_of(c), "single1", h->name);
+    admin_role(dc_of(c), "single1", "Stopped");
+    seconds(c, 30);
+    incidents_watch(c);
+    seconds(c, SETTLE_S);
+    c->plan.start_s = 1;
+    admin_role(dc_of(c), "single1", "Started");
+    await_state(h, SERVICE_STARTING);
+    isolate(h);
+    await_state(h, SERVICE_STARTED);
+    host_power_off(h, "power fails");
+    return lists_pass(c);
+}
+
+/* The guest has no other host, so no probe finds its service stopped. */
+static bool guest_stays_a_member(struct world *c)
+{
+    struct host *h = &c->host[2];
+
+    expect_fault(KNOWN("guest-stays-a-member"));
+    admin_modify(h, "constraints",
+                 "<constraints><rsc_location id='vm-1' rsc='vm' node='node1' score='-INFINITY'/>"
+                 "<rsc_location id='vm-2' rsc='vm' node='node2' score='-INFINITY'/></constraints>");
+    seconds(c, 60);
+    watch_with_service_on(c, host_find(c, GUEST_NAME));
+    host_power_off(h, "power fails");
+    return lists_pass(c);
+}
+
+/* The service may run nowhere else, so no other start ends its outage. Its first monitor has not ended
+ * at the cut, so the two histories have no later result in common. */
+static bool old_start_comes_back(struct world *c)
+{
+    struct host *h = &c->host[0];
+
+    expect_fault(KNOWN("old-start-comes-back"));
+    incidents_watch(c);
+    admin_standby(h, "node2", true);
+    admin_standby(h, "node3", true);
+    admin_role(h, "single1", "Stopped");
+    seconds(c, SETTLE_S);
+    c->plan.monitor_s = 15;
+    admin_role(h, "single1", "Started");
+    await_state(h, SERVICE_STARTED);
+    seconds(c, 5);
+    isolate(h);
+    seconds(c, 60);
+    c->plan.monitor_s = 0;
+    admin_role(&c->host[1], "single1", "Stopped");
+    seconds(c, 5);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    return lists_pass(c);
+}
+
+/* The last fact on its disk is about the link to a node that has left. */
+static bool facts_are_lost_with_power(struct world *c)
+{
+    struct host *h = &c->host[1];
+
+    expect_fault(KNOWN("facts-lost-with-power"));
+    watch_with_service_on(c, &c->host[0]);
+    host_stop_pacemaker(&c->host[3]);
+    seconds(c, 6);
+    disk_set_health(h, DISK_FAILING);
+    seconds(c, 28);
+    host_power_off(h, "power fails");
+    host_power_on(h, 8 * SIM_SECOND);
+    return lists_pass(c);
+}
+
+static bool fencing_joins_an_old_incident(struct world *c)
+{
+    struct host *reader = &c->host[0], *h = &c->host[2];
+
+    expect_fault(KNOWN("fencing-in-old-incident"));
+    watch_with_service_on(c, h);
+    c->fence->devices[0].health = HANGS;
+    c->plan.stop_fails = 1000;
+    c->chaos = true;
+    admin_role(reader, "single1", "Stopped");
+    seconds(c, 15);
+    c->chaos = false;
+    c->fence->devices[0].health = WORKS;
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_off(&c->host[i], "power fails");
+        host_power_on(&c->host[i], 60 * SIM_SECOND);
+    }
+    seconds(c, 90);
+    admin_role(reader, "single1", "Started");
+    seconds(c, 240);           /* until the check no longer takes the power cut for the loss */
+    service_die(h, "single1"); /* a new incident, which takes the loss */
+    seconds(c, 20);
+    admin_fence(reader, h->name);
+    return lists_pass(c);
+}
+
+/* The history has the end of a connection's start, where it has the beginning of an agent's. */
+static bool connection_is_listed_late(struct world *c)
+{
+    struct host *reader = &c->host[0], *remote = host_find(c, REMOTE_NAME);
+
+    watch_with_service_on(c, reader);
+    admin_role(reader, REMOTE_NAME, "Stopped");
+    seconds(c, 5);
+    host_power_off(remote, "is rebooted");
+    host_power_on(remote, 10 * SIM_SECOND);
+    admin_role(reader, REMOTE_NAME, "Started");
+    for (unsigned waited = 0; waited < 60 && remote_router(remote) == NULL; waited++) {
+        seconds(c, 1);
+    }
+    seconds(c, 3);
+    XML_AUTO xmlNode *list = recorders_list(reader);
+    const xmlNode *service = xml_find(xml_first(list, "activity"), "service", "id", REMOTE_NAME);
+
+    still_happens(c, KNOWN("connection-listed-late"), event_number(service, "at") > host_wall(reader));
+    return lists_pass(c);
+}
+
+const struct scenario lists_scenarios[] = {
+    {"lists/fenced-during-shutdown", 1, 3, &with_storage, fenced_during_shutdown,
+     "the outage is listed when a node is fenced from its storage during its shutdown"},
+    {"lists/merged-after-cut", 1, 3, &switched, merged_after_the_cut,
+     "a fencing that two clients have asked for is listed with true times"},
+    {"known/start-not-reported", 1, 3, &switched, start_is_not_reported,
+     "the incidents lack the outage of a service whose node is lost before it reports the start"},
+    {"known/guest-stays-a-member", 1, 3, &unfenced_guest, guest_stays_a_member,
+     "without fencing, the incidents lack the outage of a service whose guest node has lost its host"},
+    {"known/old-start-comes-back", 1, 3, &unfenced, old_start_comes_back,
+     "a node that was cut off lists the return of a service at the time of its stop"},
+    {"known/facts-lost-with-power", 1, 5, &unfenced, facts_are_lost_with_power,
+     "a node whose disk fails before its power says that it was running"},
+    {"known/connection-listed-late", 1, 3, &unfenced_remote, connection_is_listed_late,
+     "the return of a remote node's connection is listed with a time that is yet to come"},
+    {"known/fencing-in-old-incident", 1, 3, &switched, fencing_joins_an_old_incident,
+     "a fencing is listed with a failed stop from before a power cut, and its target as lost"},
+    {0},
+};
