@@ -464,13 +464,16 @@ void based_start(struct daemon *d)
     daemon_task(d, SIM_MS, begin, NULL, NULL);
 }
 
-/* What a remote node does is remembered in the status section only. */
+/* The claims, and what a remote node does, are remembered in the status section only. */
 static void last_one_ends(struct world *c)
 {
     for (unsigned i = 0; i < c->n; i++) {
         if (based_cib(&c->host[i]) != NULL) {
             return;
         }
+    }
+    for (unsigned i = 0; i < c->n; i++) {
+        c->host[i].is_unmet = true;
     }
     for (unsigned i = c->n; i < c->n + c->remotes; i++) {
         c->host[i].history_lost_at = c->sim->now;

@@ -6,7 +6,6 @@
  * its change is no longer in effect. */
 #include "tests/sim/cluster/cluster.h"
 
-#include "cib/replication/stamp.h"
 #include "pacemaker/common/results.h"
 
 /* An administrator was at work in a quorate partition of half of the nodes. */
@@ -91,20 +90,6 @@ void change_asked(struct host *h, struct change *change)
     change->manager = daemon_of(h, BASED)->life;
 }
 
-/* Until then some disk is new or has no stamp, and its epoch counts as upstream. */
-static bool all_have_met(struct world *c)
-{
-    unsigned met = 0;
-
-    for (unsigned i = 0; i < c->n; i++) {
-        struct stamp stamp;
-
-        met += stamp_parse(xml_get(c->host[i].disk, "stored-stamp"), &stamp) && stamp.promise.number > 0;
-    }
-    c->all_have_met = c->all_have_met || met == c->n || !c->plan.early;
-    return c->all_have_met;
-}
-
 static bool is_lost(struct host *h, const xmlNode *cib, const struct change *change, const char *where)
 {
     if (change_is_in(cib, change)) {
@@ -122,8 +107,7 @@ static void check_earlier_ones(struct host *h, const struct change *later)
     for (guint i = 0; i < c->changes->len; i++) {
         const struct change *change = g_ptr_array_index(c->changes, i);
 
-        if (change->counts && change->all_have_met && change->acked_at < later->asked_at &&
-            !has_rival(c, change) &&
+        if (change->counts && change->acked_at < later->asked_at && !has_rival(c, change) &&
             is_lost(h, based_cib(h), change, "in a copy that acknowledges a later one")) {
             return;
         }
@@ -137,7 +121,6 @@ void change_answered(struct host *h, struct change *change, int rc)
     change->rc = rc;
     change->acked_at = c->sim->now;
     change->disks = disks_with(c, change);
-    change->all_have_met = all_have_met(c);
     change->warned = h->was_warned;
     change->counts = rc == 0 && !change->warned;
     if (rc == -PCMK_ERR_CIB_SAVE || (rc == -PCMK_ERR_NO_QUORUM && h->replaced == NULL)) {
@@ -175,7 +158,7 @@ bool changes_are_kept(struct world *c)
             cluster_fail(c, h, "change %u is never answered", change->number);
             return false;
         }
-        if (change->counts && change->all_have_met && !has_rival(c, change) && !is_kept(c, change)) {
+        if (change->counts && !has_rival(c, change) && !is_kept(c, change)) {
             return false;
         }
     }

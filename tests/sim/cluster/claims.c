@@ -81,7 +81,8 @@ static bool is_unknown(const xmlNode *cib, const struct host *h, const char *rsc
     return true;
 }
 
-/* A loss that tests/sim/README.md accepts: the resource was removed, and no record of it is left. */
+/* The resource was removed, and no record of it is left: [deleted-without-history]. The check at rest counts
+ * that fault. */
 static bool is_removed_and_forgotten(const xmlNode *cib, const struct host *h, const char *rsc)
 {
     const xmlNode *resources = xml_first(xml_first(cib, "configuration"), "resources");

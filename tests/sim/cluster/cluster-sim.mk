@@ -93,6 +93,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/known_remote.c \
 	tests/sim/cluster/scenarios/known_resources.c \
+	tests/sim/cluster/scenarios/known_forgotten.c \
 	tests/sim/cluster/scenarios/levels.c \
 	tests/sim/cluster/scenarios/known_what_if.c \
 	tests/sim/cluster/scenarios/lists.c \

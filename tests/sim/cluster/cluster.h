@@ -215,6 +215,7 @@ struct host {
     uint64_t inquorate_since;       /* 0 = quorate, or no power */
     uint64_t history_lost_at;       /* when its controller or executor last ended, or all who knew of it,
                                      * or "extra" was cleaned up there */
+    bool is_unmet;                  /* it has not joined a DC since all CIB managers were down at once */
     uint64_t stop_failed_at;        /* an agent could not stop something here; 0 = never in this boot */
 };
 
@@ -227,7 +228,6 @@ struct change {
     uint32_t manager;               /* the life of the CIB manager that was asked; 0 = none took it */
     bool warned;                    /* its answer had a warning */
     uint32_t disks;                 /* a bit for each that had it synced when it was answered */
-    bool all_have_met;              /* by then, each disk has been part of a majority */
     bool counts;                    /* it succeeded without a warning: it must not be lost */
 };
 
@@ -321,7 +321,6 @@ struct world {
     uint64_t trail;                 /* of all events so far: equal runs have equal trails */
 
     GPtrArray *changes;             /* struct change */
-    bool all_have_met;
     GPtrArray *halves;              /* changes.c */
     uint64_t scheduler_runs, last_scheduler_run;
     uint64_t fencings, starts;

@@ -5,6 +5,7 @@
 #include "cib/document/version.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/claims.h"
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/pending/pending.h"
@@ -51,6 +52,15 @@ static void check_exclusive(struct host *h, const struct service *service)
     }
 }
 
+/* The other host is in the same ring, and to the DC it looks like one whose Pacemaker has yet to start. */
+static const struct known_fault *hides_promotion(const struct host *h, const struct host *other)
+{
+    bool is_pending = other->is_unmet && other->node->alive &&
+                      (host_is_remote(h) || other->node->installed == h->node->installed);
+
+    return is_pending ? KNOWN("promoted-on-pending-node") : NULL;
+}
+
 static void check_promoted(struct host *h, const struct service *service)
 {
     struct world *c = h->cluster;
@@ -59,7 +69,8 @@ static void check_promoted(struct host *h, const struct service *service)
         const struct service *other = c->host[i].power ? service_find(&c->host[i], service->name) : NULL;
 
         if (&c->host[i] != h && other != NULL && other->state == SERVICE_PROMOTED) {
-            cluster_fail(c, h, "%s is promoted while it is promoted on %s", service->name, c->host[i].name);
+            fail_unless_known(c, hides_promotion(h, &c->host[i]), h,
+                              "%s is promoted while it is promoted on %s", service->name, c->host[i].name);
         }
     }
 }
@@ -174,6 +185,7 @@ static void check_dcs(struct world *c)
 void invariants_tick(struct world *c)
 {
     for (unsigned i = 0; i < c->n; i++) {
+        c->host[i].is_unmet = c->host[i].is_unmet && !admin_can_work(&c->host[i]);
         check_quorum(&c->host[i]);
         idle_check(&c->host[i]);
     }
@@ -375,9 +387,13 @@ static const char *places(struct world *c, const char *name)
 static const struct host *left_over(struct world *c, const char *name)
 {
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
-        if (service_active(service_find(&c->host[i], name)) && c->host[i].history_lost_at == 0) {
+        if (!service_active(service_find(&c->host[i], name))) {
+            continue;
+        }
+        if (c->host[i].history_lost_at == 0) {
             return &c->host[i];
         }
+        excuse(c, KNOWN("deleted-without-history"));
     }
     return NULL;
 }

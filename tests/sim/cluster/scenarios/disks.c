@@ -317,6 +317,22 @@ static bool partition_without_quorum_is_changed(struct world *c)
     return in_each_role(c, is_changed_without_quorum);
 }
 
+/* No disk has a stamp yet, and the first host has never met the others. */
+static bool is_apart_at_the_first_start(struct world *c)
+{
+    struct host *one = &c->host[0], *two = &c->host[1], *three = &c->host[2];
+
+    blackout(c);
+    for (unsigned i = 0; i < c->n; i++) {
+        disk_replace(&c->host[i]);
+        c->host[i].disk = config_new(c);
+    }
+    isolate(one);
+    boot(one, NULL);
+    boot(two, three);
+    return is_changed_without_quorum(c, one, two, three);
+}
+
 /* It has quorum alone several times before the other node returns. */
 static bool stale_node_has_quorum_alone(struct world *c)
 {
@@ -385,6 +401,8 @@ const struct scenario disks_scenarios[] = {
      "a CIB manager is asked for a change before it has met the others"},
     {"disks/changes-without-quorum", 82, 3, &unfenced, partition_without_quorum_is_changed,
      "a partition without quorum makes more changes than the others"},
+    {"disks/apart-at-first-start", 1, 3, &unfenced, is_apart_at_the_first_start,
+     "a node that has never met the others makes more changes than they do"},
     {"disks/stale-two-node", 83, 2, &unfenced, stale_node_has_quorum_alone,
      "a stale node has quorum alone by two_node"},
     {"disks/stale-qdevice", 84, 2, &judged_unfenced, stale_node_has_quorum_alone,

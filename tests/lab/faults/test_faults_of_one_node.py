@@ -1,0 +1,146 @@
+#!/usr/bin/env python3
+# check: rest long-lab, 180 s
+"""Shared faults that a cluster of one node shows, on Quorate and then on upstream (TAP).
+
+A step fails when its fault is gone."""
+from lib import cibs
+from lib.hosts import cluster, labtest
+from lib.hosts import lab as L
+from lib.hosts.fenced import OCF_FOLDER, configuration, device
+from lib.tap import expect
+
+LOG = "/var/log/pacemaker/pacemaker.log"
+NOTE_EVENT = '#!/bin/sh\necho "$CRM_notify_rsc $CRM_notify_task" >>/tmp/events\n'
+SLOW_UNIT = """[Service]
+ExecStartPre=/bin/sh -c 'until [ -e /run/ready ]; do sleep 0.5; done'
+ExecStart=/bin/sleep infinity
+TimeoutStartSec=infinity
+"""
+ACLS = """<acls><acl_role id="limited"><acl_permission id="all" kind="read" xpath="/cib"/>
+<acl_permission id="but" kind="deny" xpath="//*[@id='hidden']"/></acl_role>
+<acl_target id="watcher"><role id="limited"/></acl_target></acls>"""
+FENCE_SCSI = """#!/bin/sh
+case ${2-$(sed -n 's/^action=//p')} in
+metadata) echo '<resource-agent name="fence_scsi"><parameters><parameter name="devices">
+    <content type="string"/></parameter></parameters><actions><action name="off"/>
+    <action name="on" on_target="1" automatic="1"/></actions></resource-agent>';;
+esac
+"""
+
+
+def service(name):
+    return cibs.primitive(name, "ocf:lab:Gated")
+
+
+class OneNode:
+    def __init__(self, stack, build):
+        self.stack, self.build = stack, build
+
+    def set_up(self):
+        lab = L.new_lab("t-one-fault", [self.stack], self.build)
+        lab.share_disk()
+        self.c = cluster.Cluster(lab)
+        self.node = self.c.hosts[0]
+        L.configure_corosync(self.c.hosts)
+        self.node.write(OCF_FOLDER + "Gated", L.agent("Gated"), 0o755)
+        self.node.write("/usr/sbin/fence_scsi", FENCE_SCSI, 0o755)
+        self.node.write("/usr/local/bin/note-event", NOTE_EVENT, 0o755)
+        self.node.write("/etc/systemd/system/slow.service", SLOW_UNIT)
+        self.c.boot()
+        cluster.store_cib(self.node, cluster.FIRST_CIB)
+        self.restart()
+
+    def restart(self):
+        self.node.run("systemctl", "restart", "pacemaker")
+        self.c.wait_complete()
+        self.c.wait_rest()
+
+    def add(self, resources, **more):
+        self.node.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", configuration(resources, **more))
+
+    def calls(self, name):
+        lines = self.node.run("cat", "/shared/calls", check=False).stdout.splitlines()
+        return [line.split()[1] for line in lines if line.startswith(name + " ")]
+
+    def start(self, name):
+        self.add(service(name))
+        L.wait_until(lambda: self.calls(name), 30, name + " to start")
+        self.c.wait_rest()
+
+    def unit_is_activating(self):
+        self.node.run("systemctl", "start", "--no-block", "slow")
+        self.add(cibs.primitive("slow", "systemd:slow", ops=cibs.op("slow", "monitor", timeout="10s")),
+                 cluster_delay="5s")
+        L.wait_until(lambda: '<failure op_key="slow_monitor_0"' in self.c.mon(None, "--output-as=xml"), 30,
+                     "the probe to fail")
+        self.node.run("touch", "/run/ready")
+        self.add("", cluster_delay="60s")
+        self.c.wait_rest()
+
+    def notifications_are_unfiltered(self):
+        def is_notified():
+            self.node.run("crm_resource", "--restart", "-r", "hidden")
+            return "hidden start" in self.node.out("cat", "/tmp/events")
+
+        self.node.run("useradd", "-G", "haclient", "watcher")
+        self.add("", more=ACLS, enable_acl="true")
+        self.start("hidden")
+        readable = self.node.out("runuser", "-u", "watcher", "--", "cibadmin", "-Q")
+        expect('id="hidden' not in readable, "the rule hides nothing from a query")
+        self.node.run("systemd-run", "--unit=watcher", "--uid=watcher", "--service-type=forking", "crm_mon",
+                      "--daemonize", "--output-as=xml", "--output-to=/tmp/status",
+                      "--external-agent=/usr/local/bin/note-event")
+        L.wait_until(is_notified, 15, "the user to learn of the hidden resource")
+        self.node.run("systemctl", "stop", "watcher")
+
+    def log_follows_link(self):
+        self.node.write("/root/elsewhere", "", 0o600)
+        self.node.run("runuser", "-u", "hacluster", "--", "ln", "-sf", "/root/elsewhere", LOG)
+        self.restart()
+        self.node.run("rm", LOG)
+        expect("pacemakerd" in self.node.read("/root/elsewhere"), "nothing was logged through the link")
+
+    def deleted_resource_is_forgotten(self):
+        self.start("deleted")
+        self.add("", maintenance_mode="true")
+        self.node.run("cibadmin", "-D", "--xpath", "//primitive[@id='deleted']")
+        self.restart()
+        self.add("", maintenance_mode="false")
+        self.start("later")
+        expect(self.calls("deleted") == ["start"], "the calls were %s" % self.calls("deleted"))
+
+    def folders_stay(self):
+        manager = self.node.pids("pacemaker-based")[0]
+        self.node.run("kill", "-KILL", str(manager))
+        L.wait_until(lambda: set(self.node.pids("pacemaker-based")) - {manager}, 30, "another CIB manager")
+        self.c.wait_complete()
+        self.c.wait_rest()
+        expect(self.node.out("find", "/dev/shm", "-type", "d", "-name", f"qb-{manager}-*"), "none is left")
+
+    def disk_is_added(self):
+        self.node.sh("echo hacluster:secret | chpasswd && systemctl start pcsd && "
+                     "pcs host auth node1 -u hacluster -p secret")
+        self.add(device("scsi", "fence_scsi", "unfencing", devices="/dev/one", pcmk_host_list="node1"),
+                 stonith_enabled="true")
+        self.c.wait_rest()
+        self.start("user")
+        self.node.run("pcs", "stonith", "update-scsi-devices", "scsi", "add", "/dev/two")
+        L.wait_until(lambda: "stop" in self.calls("user"), 15, "the service to stop")
+
+    def report(self):
+        return self.c.report()
+
+    def steps(self):
+        steps = {"one node starts": self.set_up,
+                 "[unit-found-activating] the probe fails": self.unit_is_activating,
+                 "[notifications-ignore-acls] crm_mon reports a denied resource":
+                 self.notifications_are_unfiltered,
+                 "[deleted-without-history] the service keeps running": self.deleted_resource_is_forgotten,
+                 "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
+                 "[shared-memory-left] a killed daemon's folders stay": self.folders_stay,
+                 "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added}
+        return [(f"{self.stack}: {name}", step) for name, step in steps.items()]
+
+
+if __name__ == "__main__":
+    labtest.main(lambda args: [OneNode(stack, args.build) for stack in ("ours+shells", "debian")])
