@@ -126,6 +126,16 @@ def ring(count, text, drop=None, theirs=(), release="bookworm"):
             raise
 
 
+def on_both_stacks(count, text, case):
+    if not has_upstream():
+        return NO_UPSTREAM
+    for theirs in ((), range(1, count + 1)):
+        with ring(count, text, theirs=theirs) as nodes:
+            wait_for("quorum", lambda: all(node.is_quorate() for node in nodes))
+            case(nodes)
+    return ""
+
+
 def traffic(nodes):
     """Each node sends messages of up to 20 kB, and all receive all of them in the same order."""
     command = [tree.program("tests/interop/corosync/cpg_traffic"), "group", str(len(nodes)), "30", "1000",

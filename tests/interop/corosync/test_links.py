@@ -11,7 +11,8 @@ import sys
 import time
 
 from lib import tree
-from lib.rings import NO_UPSTREAM, configuration, has_upstream, logged, main, ring, traffic, wait_for, write
+from lib.rings import (NO_UPSTREAM, configuration, has_upstream, logged, main, on_both_stacks, ring, traffic,
+                       wait_for, write)
 
 
 def large_packets_vanish(links):
@@ -162,16 +163,6 @@ def test_lone_node():
     with ring(1, configuration(1, 2)) as nodes:
         shown = nodes[0].tool("corosync-cfgtool", "-s")
         assert re.findall(r"addr\s*= (\S+)", shown) == ["10.90.0.1", "10.91.0.1"], shown
-
-
-def on_both_stacks(count, text, case):
-    if not has_upstream():
-        return NO_UPSTREAM
-    for theirs in ((), range(1, count + 1)):
-        with ring(count, text, theirs=theirs) as nodes:
-            wait_for("quorum", lambda: all(node.is_quorate() for node in nodes))
-            case(nodes)
-    return ""
 
 
 def split_in_halves(nodes):

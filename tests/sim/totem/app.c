@@ -46,7 +46,6 @@ static uint32_t add_message(struct sim *s, struct sim_node *n, uint32_t size, bo
         .sender = n->index,
         .life = n->life,
         .size = size,
-        .ring_seq = n->installed == NULL ? 0 : n->installed->ring.seq,
         .mandatory = mandatory,
     };
     return s->n_messages++;

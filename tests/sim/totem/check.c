@@ -6,7 +6,7 @@
  *  - a regular configuration change follows exactly one transitional of the same ring; rings of one id have
  *    the same members; ring numbers of a node only grow, across restarts too;
  *  - nodes that move together from one ring to the next have delivered the same on the old one (extended
- *    virtual synchrony). A node may lack a message only if the sender began it before the two of them met;
+ *    virtual synchrony);
  *  - in the end there is one ring of all living nodes, every node has delivered what it sent itself, and all
  *    have delivered what was sent in that ring;
  *  - the core's own invariants of section 16.4.
@@ -89,7 +89,6 @@ void check_boot(struct sim *s, struct sim_node *n)
     n->order.n = n->mark = 0;
     n->announced = (struct totem_ring) {.rep = 0, .seq = n->stored_ring_seq};
     node_list_clear(&n->trans);
-    memset(n->together_since, 0, sizeof(n->together_since));
     memset(n->last_heard_life, 0, sizeof(n->last_heard_life));
     if (n->delivered != NULL) {
         memset(n->delivered, 0, n->delivered_size);
@@ -192,12 +191,6 @@ void check_wire(struct sim *s, struct sim_node *n, const uint8_t *frame, size_t 
 }
 
 /* ---- messages ---- */
-
-/* The sender began the message before it and the node met. */
-static bool may_lack(const struct sim *s, const uint64_t *together_since, uint32_t id)
-{
-    return s->message[id].ring_seq < together_since[s->message[id].sender];
-}
 
 static bool mark_delivered(struct sim_node *n, uint32_t id)
 {
@@ -341,65 +334,23 @@ static void check_transitional(struct sim *s, struct sim_node *n, const struct t
     }
 }
 
-static int compare_numbers(const void *a, const void *b)
-{
-    uint32_t x = *(const uint32_t *) a, y = *(const uint32_t *) b;
-
-    return x < y ? -1 : x > y;
-}
-
-static struct log sorted_copy(const struct log *l)
-{
-    struct log copy = {.n = 0};
-
-    for (uint32_t i = 0; i < l->n; i++) {
-        log_add(&copy, l->id[i]);
-    }
-    if (copy.n > 0) {
-        qsort(copy.id, copy.n, sizeof(copy.id[0]), compare_numbers);
-    }
-    return copy;
-}
-
-static bool contains(const struct log *sorted, uint32_t id)
-{
-    return sorted->n > 0 && bsearch(&id, sorted->id, sorted->n, sizeof(id), compare_numbers) != NULL;
-}
-
-/* Steps over messages the other node does not have but may lack. */
-static uint32_t skip_lacking(struct sim *s, const struct log *l, uint32_t i, const struct log *other,
-                             const uint64_t *other_since)
-{
-    while (i < l->n && !contains(other, l->id[i]) && may_lack(s, other_since, l->id[i])) {
-        i++;
-    }
-    return i;
-}
-
 /*
  * Both left the same ring for the same ring: they must have delivered the same, with marks at the same place.
  */
 static void compare_logs(struct sim *s, struct sim_node *n, const struct closing *c)
 {
-    struct log mine = sorted_copy(&n->order), theirs = sorted_copy(&c->order);
-    uint32_t i = 0, j = 0;
+    uint32_t i = 0;
 
-    for (;; i++, j++) {
-        i = skip_lacking(s, &n->order, i, &theirs, c->together_since);
-        j = skip_lacking(s, &c->order, j, &mine, n->together_since);
-        if (i == n->order.n || j == c->order.n || n->order.id[i] != c->order.id[j] ||
-            (i < n->mark) != (j < c->mark)) {
-            break;
-        }
+    while (i < n->order.n && i < c->order.n && n->order.id[i] == c->order.id[i] &&
+           (i < n->mark) == (i < c->mark)) {
+        i++;
     }
-    if (i < n->order.n || j < c->order.n) {
+    if (i < n->order.n || i < c->order.n) {
         sim_fail(s, n, "delivered other messages than node %u on ring %x.%llx: %d where that has %d",
                  c->node + 1,
                  n->installed->ring.rep, (unsigned long long) n->installed->ring.seq,
-                 i < n->order.n ? (int) n->order.id[i] : -1, j < c->order.n ? (int) c->order.id[j] : -1);
+                 i < n->order.n ? (int) n->order.id[i] : -1, i < c->order.n ? (int) c->order.id[i] : -1);
     }
-    free(mine.id);
-    free(theirs.id);
 }
 
 static void close_ring(struct sim *s, struct sim_node *n)
@@ -415,7 +366,6 @@ static void close_ring(struct sim *s, struct sim_node *n)
         c->complete = true;
         c->node = n->index;
         c->mark = n->mark;
-        memcpy(c->together_since, n->together_since, sizeof(c->together_since));
         for (uint32_t i = 0; i < n->order.n; i++) {
             log_add(&c->order, n->order.id[i]);
         }
@@ -442,11 +392,6 @@ static void check_regular(struct sim *s, struct sim_node *n, const struct totem_
         sim_fail(s, n, "is not a member, or the representative is not the lowest");
     }
     close_ring(s, n);
-    for (unsigned i = 0; i < s->n_nodes; i++) {
-        if (!node_list_has(&n->trans, s->node[i].id)) {
-            n->together_since[i] = change->ring.seq;
-        }
-    }
     r = ring_find(s, change->ring);
     if (r == NULL) {
         r = ring_add(s, change->ring, &members);
@@ -507,7 +452,7 @@ static void check_own(struct sim *s, struct sim_node *n)
             sim_fail(s, n, "own message %u of %u bytes never delivered", id, m->size);
             return;
         }
-        if (m->mandatory && !has_delivered(n, id) && !may_lack(s, n->together_since, id)) {
+        if (m->mandatory && !has_delivered(n, id)) {
             sim_fail(s, n, "message %u of node %u, sent in the calm, never delivered", id, m->sender + 1);
             return;
         }

@@ -172,6 +172,22 @@ void lossy_node_repaired(struct sim *s)
     }
 }
 
+/* [only-link-loses-packets] */
+void lossy_node_ousts_another(struct sim *s)
+{
+    const struct sim_node *one = &s->node[0], *two = &s->node[1];
+
+    start_cluster(s, 3);
+    load(s, SIM_SECOND);
+    for (unsigned change = 0; change < 2000 && !s->failed; change++) {
+        flicker(s, 2, 1);
+        if ((one->quorate && !in_ring(one, two)) || (two->quorate && !in_ring(two, one))) {
+            return;
+        }
+    }
+    sim_fail(s, NULL, "no healthy node was dropped: delete the fault's record");
+}
+
 /* Node 2 has a lasting fault. The others work in the pauses between the merges, which is half of the time. */
 static void work_without(struct sim *s)
 {
@@ -217,7 +233,8 @@ void deaf_node(struct sim *s)
 
 /*
  * The node leaves and returns. The frames of the synchronisation are too large as well, and the ring then
- * waits as upstream's does: no node can tell whether it is itself at fault, or the sender.
+ * waits as upstream's does: no node can tell whether it is itself at fault, or the sender
+ * [only-link-loses-packets].
  */
 void large_frames_never_arrive(struct sim *s)
 {

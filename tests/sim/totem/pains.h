@@ -45,6 +45,7 @@ void loss_in_quiet_ring(struct sim *s);
 void heavy_loss(struct sim *s);
 void lasting_multicast_loss(struct sim *s);
 void lossy_node_repaired(struct sim *s);
+void lossy_node_ousts_another(struct sim *s);
 void deaf_node(struct sim *s);
 void large_frames_never_arrive(struct sim *s);
 

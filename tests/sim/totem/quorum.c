@@ -17,22 +17,13 @@ static bool disjoint(const struct node_list *a, const struct node_list *b)
     return true;
 }
 
-/*
- * A tie is broken by who was in the last majority. Two halves of nodes that never were in one each have a tie
- * breaker, as the field's daemons have it: such clusters want wait_for_all.
- */
-static bool may_both_win(const struct sim *s, const struct sim_node *n, const struct sim_node *other)
-{
-    return s->votes.auto_tie_breaker && (!n->had_majority || !other->had_majority);
-}
-
 static void check_exclusive(struct sim *s, struct sim_node *n)
 {
     for (unsigned i = 0; i < s->n_nodes; i++) {
         struct sim_node *other = &s->node[i];
 
         if (other != n && other->alive && other->quorate &&
-            disjoint(&n->vote_members, &other->vote_members) && !may_both_win(s, n, other)) {
+            disjoint(&n->vote_members, &other->vote_members)) {
             sim_fail(s, n, "is quorate, and so is node %u in another partition", other->id);
         }
     }
@@ -52,7 +43,6 @@ static void on_quorum(void *ctx, bool quorate, const uint32_t *members, size_t c
     for (size_t i = 0; i < count; i++) {
         node_list_add(&n->vote_members, members[i]);
     }
-    n->had_majority = n->had_majority || (quorate && 2 * count > S(ctx)->n_nodes);
     sim_note(S(ctx), n, "  %squorate {%s}", quorate ? "" : "not ",
              node_list_text(&n->vote_members, text, sizeof(text)));
     if (quorate && S(ctx)->exclusive_quorum) {
@@ -154,6 +144,7 @@ void quorum_pick(struct sim *s)
     if (dice < 15) {
         s->votes.wait_for_all_set = s->votes.wait_for_all = true;
     } else if (dice < 30) {
+        /* without wait_for_all, so not [tie-breaker-with-odd-votes]; nor [tie-breaker-list] */
         s->votes.auto_tie_breaker = true;
     } else if (dice < 40) {
         s->votes.last_man_standing = true;

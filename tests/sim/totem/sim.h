@@ -110,7 +110,6 @@ struct message {
     uint16_t sender;                        /* node index */
     uint32_t life;                          /* the sender's incarnation */
     uint32_t size;                          /* bytes of body */
-    uint64_t ring_seq;                      /* ring the sender had installed when it sent it */
     bool mandatory;                         /* sent in the calm at the end: all must get it */
     struct totem_ring at_ring;              /* where somebody delivered it; rep 0 = nobody yet */
     uint32_t at_seq;
@@ -139,7 +138,6 @@ struct closing {
     uint16_t node;
     struct log order;                       /* all messages delivered on the ring left */
     uint32_t mark;                          /* how many of them before the transitional change */
-    uint64_t together_since[SIM_MAX_NODES];
 };
 
 /* A client of the process groups. */
@@ -201,7 +199,6 @@ struct sim_node {
     uint64_t device_polled;                 /* us, when the quorum device's client last polled ... */
     uint64_t device_synced;                 /* ... and when a synchronisation last began to wait for it */
     bool quorate;
-    bool had_majority;                      /* ever */
     struct node_list vote_members;          /* of the last report */
 
     /* check.c */
@@ -212,7 +209,6 @@ struct sim_node {
     bool between;                           /* a transitional change is not followed by its regular one yet */
     struct totem_ring announced;
     struct node_list trans;
-    uint64_t together_since[SIM_MAX_NODES]; /* ring seq since which it and a peer moved together */
     uint8_t *delivered;                     /* bit per message number, this incarnation */
     uint32_t delivered_size;                /* bytes */
     uint32_t last_heard[SIM_MAX_NODES];     /* last message of each peer, for FIFO */

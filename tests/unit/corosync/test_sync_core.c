@@ -267,6 +267,23 @@ static void test_damaged_messages(void **state)
     assert_false(sync_in_progress(world.nodes[1].sync));
 }
 
+/* [group-misses-messages] The services are told that node 2 has stayed, although it was apart. */
+static void test_interruption_hides_an_absence(void **state)
+{
+    const int32_t services[] = {2};
+    const uint32_t one[] = {1}, both[] = {1, 2};
+
+    add_node(1, services, 1);
+    add_node(2, services, 1);
+    configure(5, NULL, 0, both, 2);
+    run();
+    configure(9, one, 1, both, 2);
+    world.story[0] = '\0';
+    configure(13, both, 2, both, 2);
+    run();
+    assert_non_null(strstr(world.story, "1 init 2 trans 2 members 2"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -274,6 +291,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_process_is_repeated, setup, teardown),
         cmocka_unit_test_setup_teardown(test_no_services, setup, teardown),
         cmocka_unit_test_setup_teardown(test_abort_in_process, setup, teardown),
+        cmocka_unit_test_setup_teardown(test_interruption_hides_an_absence, setup, teardown),
         cmocka_unit_test_setup_teardown(test_full_queue_is_retried, setup, teardown),
         cmocka_unit_test_setup_teardown(test_damaged_messages, setup, teardown),
     };

@@ -270,7 +270,8 @@ static void test_reassembly(void **state)
     PG(4, 2, 0, ", end", "more");
     assert_null(c->node[1].totem->assembly[0]);
 
-    /* a continuation of something unknown: thrown away until a frame that ends whole */
+    /* a continuation of something unknown: thrown away until a frame that ends whole. An upstream sender
+     * does not repeat it [joiner-misses-large-message]. */
     PG(5, 7, 8, "tail");
     a = c->node[1].totem->assembly[0];
     assert_true(a->throw_away);

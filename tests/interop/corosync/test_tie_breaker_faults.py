@@ -1,0 +1,47 @@
+#!/usr/bin/env python3
+# check: rest long, 45 s
+"""Settings of auto_tie_breaker that give two partitions quorum, on both stacks' daemons (TAP).
+
+A test fails when its fault is gone. ONLY in the environment chooses the tests whose functions match it."""
+import sys
+
+from lib.cibs import changed
+from lib.rings import configuration, main, on_both_stacks, wait_for
+
+
+def partition(nodes, *groups):
+    """Each node hears only its group. One command replaces its rules, so that nothing else slips through."""
+    group_of = {number: group for group in groups for number in group}
+    for node in nodes:
+        others = ", ".join(f"10.90.0.{number}" for number in group_of if number not in group_of[node.number])
+        node.run("nft", "flush chain inet t in; add rule inet t in ip saddr { %s } drop" % others)
+    wait_for(f"the partitions {groups}",
+             lambda: all(node.members() == group_of[node.number] for node in nodes))
+
+
+def with_tie_breaker(count, option):
+    return configuration(count, totem="token: 1000", quorum="auto_tie_breaker: 1\n" + option)
+
+
+def all_have_quorum_after(count, text, *partitions):
+    def case(nodes):
+        for groups in partitions:
+            partition(nodes, *groups)
+        wait_for("quorum in both partitions", lambda: all(node.is_quorate() for node in nodes))
+
+    return on_both_stacks(count, text, case)
+
+
+def test_odd_votes():
+    """[tie-breaker-with-odd-votes] one vote of three keeps quorum beside the other two"""
+    text = changed(with_tie_breaker(2, "wait_for_all: 1"), "2\nquorum_votes: 1", "2\nquorum_votes: 2")
+    return all_have_quorum_after(2, text, ([1], [2]))
+
+
+def test_list():
+    """[tie-breaker-list] a half that forms again gains quorum by the list's second node"""
+    text = with_tie_breaker(4, "auto_tie_breaker_node: 1 3")
+    return all_have_quorum_after(4, text, ([1, 2], [3], [4]), ([1, 2], [3, 4]))
+
+
+sys.exit(main(globals()))
