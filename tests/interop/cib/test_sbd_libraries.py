@@ -140,6 +140,17 @@ def check_recorded_states(schemas):
         tap.empty("%s reads %d recorded states" % (libraries, len(names)), faults[release])
 
 
+def check_unreadable(schemas):
+    """[sbd-cannot-read-schema] No schema before 4.0 has both that option and that role."""
+    job = cibs.primitive("job", ops=cibs.op("job", "monitor", 1, role="Promoted"))
+    cases = [("trixie", "next", cibs.configuration("", nodes="")),
+             ("bookworm", "4.0", cibs.configuration(job, options={"expected-quorum-votes": 2}, nodes=""))]
+    for release, schema, configuration in cases:
+        text = cibs.document(configuration, validate_with="pacemaker-" + schema)
+        tap.report("%s cannot read a CIB of pacemaker-%s that Quorate takes" % (RELEASES[release], schema),
+                   by_quorate(text) is not None and by_libraries(release, schemas, text) is None)
+
+
 def main():
     for release in RELEASES:
         upstream.root(release)
@@ -151,6 +162,7 @@ def main():
         check_against_quorate("constructs of older schemas", upgradable.constructs(), schemas)
         check_against_quorate("generated configurations", generated, schemas)
         check_recorded_states(schemas)
+        check_unreadable(schemas)
     return tap.finish()
 
 

@@ -6,19 +6,17 @@ The cases are rows of "Fencing" in doc/differences.md and its details, and one i
 agree. Each is staged on a new cluster of each stack, side by side. An administrator on the first host asks
 to reboot the last."""
 import collections
-import os
 import threading
 from concurrent.futures import ThreadPoolExecutor
 
 from lib import cibs, tap
 from lib.hosts import lab as L
 from lib.hosts import labtest, sbd
-from lib.hosts.fenced import PORT_A, PORT_B, Fenced, configuration, device
+from lib.hosts.fenced import PORT_A, PORT_B, device
 from lib.hosts.power import PowerSwitch
+from lib.hosts.sbd_cluster import SbdCluster
 from lib.tap import expect
 
-LOG = "/var/log/pacemaker/pacemaker.log"
-WAIT = 3 * sbd.WATCHDOG_TIMEOUT
 ATTEMPTS = 3    # to stage a case
 NEVER = 600     # seconds; longer than any case lasts
 
@@ -48,56 +46,15 @@ class FirstSupply(PowerSwitch):
         return "ok"
 
 
-class Stage(Fenced):
-    """A cluster with sbd. With case.outsider, the target is a further host without corosync."""
-
+class Stage(SbdCluster):
     def __init__(self, stack, build, name, case):
-        self.upstream = stack != "ours"
-        outsiders = ["debian-remote" if self.upstream else stack] if case.outsider else []
-        super().__init__([stack] * case.members + outsiders, build, name, after_boot=lambda hosts: None,
-                         members=case.members, switch=FirstSupply)
-        self.hosts = self.c.hosts
-        self.members, self.first, self.target = self.hosts[:case.members], self.hosts[0], self.hosts[-1]
-        L.configure_corosync(self.members)      # the default token, since sbd resets a node that misses it
-
-    def form(self):
-        self.c.boot()
-        self.c.hosts = self.members
-        sbd.install(self.members)
-        sbd.enable(self.members)
-        self.c.form()
-
-    def configure(self, resources, constraints="", more="", wait=WAIT):
-        self.first.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", configuration(
-            resources, constraints, more, stonith_enabled="true", stonith_watchdog_timeout=wait))
-        self.c.wait_rest()
-
-    def serve(self, resources, constraints=""):
-        """Configures these resources, and the ledger on the target."""
-        self.configure(resources + cibs.primitive("ledger", "ocf:lab:Ledger"),
-                       constraints + cibs.location("ledger", self.target.name, 100))
-        self.wait_writer([self.target.name])
-        self.c.wait_rest()
+        super().__init__(stack, build, name, case.members, case.outsider, FirstSupply)
 
     def configure_two_supplies(self):
         name = self.target.name
         self.configure(device("a", ipport=PORT_A, pcmk_host_list=name) +
                        device("b", ipport=PORT_B, pcmk_host_list=name),
                        more=cibs.element("fencing-topology", cibs.fencing_levels(name, "a,b")), wait=NEVER)
-
-    def start_remote(self):
-        if self.upstream:       # sbd needs the libraries of corosync there too
-            L.run("sh", "-c", 'cd "$0" && cp -an --parents usr/lib/*/lib[cqv]*.so.* "$1"', self.first.root,
-                  self.target.root)
-        key = os.urandom(256)
-        for h in self.hosts:
-            h.write("/etc/pacemaker/authkey", key, 0o640)
-            h.run("chgrp", "haclient", "/etc/pacemaker/authkey")
-        sbd.install([self.target])
-        self.target.run("systemctl", "enable", "sbd_remote")
-        self.target.run("systemctl", "start", "--no-block", "pacemaker_remote")
-        L.wait_until(lambda: self.target.pids("sbd") and self.target.pids("pacemaker-remoted"), 30,
-                     "the remote node's daemons")
 
     def reboot(self):
         """A target that hears of its own fencing is reset soon afterwards, so its log counts too."""
@@ -110,10 +67,6 @@ class Stage(Fenced):
     def others_reset(self):
         return sum(not h.running() for h in self.others(self.target))
 
-    @staticmethod
-    def logged(host, text):
-        return host.read(LOG).count(text) if os.path.exists(host.path(LOG)) else 0
-
     def waits(self):
         """For the watchdog, on the administrator's behalf. If the first host is the DC, it waits too.
         Quorate's last wait begins when the target leaves the ring."""
@@ -125,10 +78,6 @@ class Stage(Fenced):
                     for when, action, _ in switch.requests]
         return [text for _, text in sorted(requests)]
 
-    def report(self):
-        return "".join("".join([line for line in h.read(LOG).splitlines(True) if "info:" not in line][-25:])
-                       for h in self.members)
-
 
 def same(seen, wanted):
     expect(seen == wanted, "expected %s, but saw %s" % (wanted, seen))
@@ -137,6 +86,7 @@ def same(seen, wanted):
 # ---- the cases ----
 
 def watchdog_has_a_delay(s):
+    """Quorate's second wait is [watchdog-wait-begins-late]."""
     s.serve(device("watchdog", "fence_watchdog", pcmk_delay_base=NEVER))
     same(s.reboot(), FALSE_SUCCESS if s.upstream else FENCED)
     same(s.waits(), 1 if s.upstream else 2)

@@ -7,6 +7,7 @@
 #include "pengine/pengine.h"
 #include "stonithd/client/stonith_client.h"
 #include "stonithd/devices/self_fencing.h"
+#include "tests/sim/cluster/excuses.h"
 
 #define LOOK_US (250 * SIM_MS)
 #define USUAL_S 5U
@@ -14,7 +15,7 @@
 
 /* ---- the configuration ---- */
 
-/* With two nodes or a quorum device sbd needs a disk or much longer timeouts. */
+/* With two nodes sbd needs a disk [two-nodes-reset], and with a quorum device much longer timeouts. */
 void plan_watchdog(struct world *c)
 {
     struct sim *s = c->sim;
@@ -201,8 +202,8 @@ void sbd_repair(struct world *c)
     }
 }
 
-/* Nothing can fence a remote node that was lost while it lacked sbd (doc/known-faults.md). The administrator
- * switches it off, runs stonith_admin --confirm, and switches it on. Returns whether that was needed. */
+/* Nothing can fence a remote node that was lost while it lacked sbd. The administrator switches it off,
+ * runs stonith_admin --confirm, and switches it on. Returns whether that was needed. */
 bool sbd_confirm_remote(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *h = &c->host[0];
@@ -215,6 +216,7 @@ bool sbd_confirm_remote(struct world *c)
     if (sbd_recorded(cib, remote->name) != SBD_NONE || !is_unclean(remote, h)) {
         return false;
     }
+    excuse(c, KNOWN("remote-without-sbd"));
     host_power_off(remote, "is switched off by the administrator, who confirms that");
     admin_fence_with(h, remote->name, ST_OPT_MANUAL_ACK, 0);
     cluster_advance(c, 10 * SIM_SECOND);

@@ -13,6 +13,7 @@ extern const struct scenario by_hand_scenarios[], cib_scenarios[], daemons_scena
     resources_scenarios[], restarts_scenarios[], shutdown_scenarios[], transitions_scenarios[],
     unprobed_scenarios[], watchdog_scenarios[];
 extern const struct scenario known_remote_scenarios[];
+extern const struct scenario known_watchdog_scenarios[];
 extern const struct scenario known_resources_scenarios[];
 extern const struct scenario known_what_if_scenarios[], lists_scenarios[];
 extern const struct scenario known_forgotten_scenarios[];

@@ -157,7 +157,8 @@ static bool watchdog_resets_without_corosync(struct world *c)
     return recovers_from(c, h);
 }
 
-/* The others have begun to wait for its watchdog, which never fires. */
+/* The others have begun to wait for its watchdog, which never fires. Its return looks like that of
+ * [watchdog-target-returns]. */
 static bool watchdog_target_returns_in_time(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -221,7 +222,8 @@ static bool target_reads_the_order_late(struct world *c)
     return is_reset_once(c, h);
 }
 
-/* The ring misses it shortly before the first wait ends, and its sbd needs 5 s from then. */
+/* The ring misses it shortly before the first wait ends, and its sbd needs 5 s from then. That is the
+ * reason for [watchdog-wait-begins-late]. */
 static bool target_is_cut_off_with_the_order_unread(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -234,6 +236,7 @@ static bool target_is_cut_off_with_the_order_unread(struct world *c)
     return recovers_from(c, h) && expect(c, h->successes_reported > 0, "the node does not count as fenced");
 }
 
+/* The reason for [watchdog-target-without-fencer]: nothing resets this node. */
 static bool member_has_no_fencer(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -569,6 +572,7 @@ static bool remote_node_is_lost_without_sbd(struct world *c)
 {
     struct host *far = host_find(c, REMOTE_NAME);
 
+    expect_fault(KNOWN("remote-without-sbd"));
     set_timeout(c, "0");
     c->plan.without_sbd = 1U << far->index;
     restart_remote(c, far);

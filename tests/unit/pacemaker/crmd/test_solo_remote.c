@@ -438,6 +438,7 @@ static void shut_down_in_maintenance(void)
     hear(2, "do_shutdown", "crm_sys_from='tengine'", "");
 }
 
+/* [remote-release-unrecorded] */
 static void the_watchdog_is_released_only_after_its_record(void **state)
 {
     static const struct {

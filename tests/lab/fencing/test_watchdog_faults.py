@@ -1,0 +1,117 @@
+#!/usr/bin/env python3
+# check: rest long-lab, 350 s
+"""Known faults of watchdog fencing, with the real sbd, on Quorate and then on Pacemaker 2.1.5 (TAP).
+
+A step fails when its fault is gone. Where the fault is the price of a guarantee, upstream breaks that."""
+import functools
+
+from lib import cibs
+from lib.hosts import lab as L
+from lib.hosts import labtest, sbd
+from lib.hosts.sbd_cluster import WAIT, SbdCluster
+from lib.tap import expect
+
+VERBOSE = '"-R -v"'
+
+
+def form_watched(s):
+    s.form(SBD_OPTS=VERBOSE)
+    s.serve("")
+    for h in s.members:
+        sbd.wait_logged(h, "Node state: online")
+
+
+def wait_reset(host):
+    L.wait_until(lambda: not host.running(), 60, "the reset of " + host.name)
+
+
+def wait_fencing(s, result):
+    L.wait_until(lambda: "%s %s" % (s.target.name, result) in s.history(s.first, s.target.name), 90,
+                 "a fencing that is listed as " + result)
+
+
+def connection(name):
+    return cibs.primitive(name, "ocf:pacemaker:remote", ops=cibs.op(name, "start", timeout="10s") +
+                          cibs.op(name, "monitor", "3s", timeout="10s"))
+
+
+def one_of_two_is_lost(s):
+    """[two-nodes-reset]"""
+    L.configure_corosync(s.members, extra_quorum="    two_node: 1\n")
+    form_watched(s)
+    s.target.power_off()
+    wait_reset(s.first)
+
+
+def cib_manager_pauses(s):
+    """[sbd-resets-stalled-node]"""
+    form_watched(s)
+    s.target.run("kill", "-STOP", str(s.target.pids("pacemaker-based")[0]))
+    wait_reset(s.target)
+    expect(not s.logged(s.target, "Respawning"), "the reset has followed the daemon's replacement")
+
+
+def ticket_is_revoked(s):
+    """[ticket-fence-without-reset]"""
+    s.form()
+    s.start_remote()
+    s.first.run("crm_ticket", "--ticket", "site", "--grant", "--force")
+    s.serve(connection(s.target.name),
+            cibs.element("rsc_ticket", id="needs-site", rsc="ledger", ticket="site", loss_policy="fence"))
+    s.first.run("crm_ticket", "--ticket", "site", "--revoke", "--force")
+    wait_fencing(s, "successful")
+    expect(s.target.running(), "the node was reset")
+
+
+def target_runs_only_corosync(s):
+    """[watchdog-target-without-fencer] The others cannot tell this node from one that has rebooted."""
+    form_watched(s)
+    s.first.run("crm_resource", "-r", "ledger", "--meta", "-p", "is-managed", "-v", "false")
+    s.c.wait_rest()
+    s.target.run("systemctl", "stop", "pacemaker")
+    s.first.run("stonith_admin", "--reboot", s.target.name, "--timeout", str(WAIT), check=False)
+    wait_fencing(s, "successful" if s.upstream else "failed")
+    s.wait_writer([s.target.name])
+
+
+def remote_node_lacks_sbd(s):
+    """[remote-without-sbd] The timeout is set late, because Quorate's node would leave when it hears it."""
+    s.form()
+    s.start_remote(with_sbd=False)
+    s.serve(connection(s.target.name), wait=0)
+    s.target.cut()
+    s.first.run("crm_attribute", "-n", "stonith-watchdog-timeout", "-v", str(WAIT))
+    if s.upstream:
+        L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+    else:
+        wait_fencing(s, "failed")
+        s.one_writer()
+
+
+REMOTE = {"members": 1, "outsider": True}
+FAULTS = [("the loss of one node of two resets the other", one_of_two_is_lost, {"members": 2}),
+          ("a pause of the CIB manager resets its node", cib_manager_pauses, {"members": 1}),
+          ("a remote node counts as fenced for a ticket, and runs on", ticket_is_revoked, REMOTE),
+          ("only upstream counts a member without Pacemaker as fenced", target_runs_only_corosync,
+           {"members": 2}),
+          ("only upstream counts a remote node without sbd as fenced", remote_node_lacks_sbd, REMOTE)]
+
+
+class WatchdogFaults:
+    def __init__(self, args):
+        self.build = args.build
+
+    def show(self, stack, fault, hosts):
+        s = SbdCluster(stack, self.build, "t-wd-faults", **hosts)
+        try:
+            fault(s)
+        finally:
+            s.down()
+
+    def steps(self):
+        return [("%s: %s" % (stack, name), functools.partial(self.show, stack, fault, hosts))
+                for stack in ("ours", "debian") for name, fault, hosts in FAULTS]
+
+
+if __name__ == "__main__":
+    labtest.main(WatchdogFaults, set_up=0)
