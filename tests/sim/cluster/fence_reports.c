@@ -232,7 +232,7 @@ static bool has_missed_its_fencing(const struct host *h)
 
 void reports_check_not_barred(struct host *h, const char *deed)
 {
-    if (has_missed_its_fencing(h)) {
+    if (has_missed_its_fencing(h) && host_quorate(h)) {
         excuse(h->cluster, KNOWN("rejoins-without-storage"));
     }
     if (h->barred_at > h->powered_at && h->cluster->sim->now > h->barred_at + STACK_STOP_US) {

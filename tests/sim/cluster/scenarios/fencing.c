@@ -26,6 +26,10 @@ static const struct plan delegated = {.fencing = true,
                                       .fence = &kept_from_first,
                                       .switch_late_ms = 15000};
 
+/* A split goes unnoticed for longer than the controllers take to start. */
+static const struct plan long_token = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .token_ms = 10000};
+
 /* A fenced host stays off. */
 static const struct plan for_good = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .stays_off = true};
@@ -132,7 +136,7 @@ static bool lost_without_a_dc(struct world *c)
 }
 
 /* Two nodes have met, but their controllers have not when the network fails. Each once took the other for one
- * that does nothing, and both started all services. */
+ * that does nothing, and both started all services. The price is [idle-node-fenced]. */
 static bool split_while_starting(struct world *c)
 {
     for (unsigned i = 0; i < 2; i++) {
@@ -143,6 +147,11 @@ static bool split_while_starting(struct world *c)
         cluster_advance(c, SIM_MS);
     }
     c->sim->link[0][1].cut = c->sim->link[1][0].cut = true;
+    seconds(c, 5);
+    const peer_t *other = peers_find(daemon_of(&c->host[0], CONTROLD)->peers, 2, NULL);
+
+    expect(c, other != NULL && other->state == PEER_MEMBER && !other->met,
+           "the controller has not found a member without a controller");
     seconds(c, 120);
     memset(c->sim->link, 0, sizeof c->sim->link);
     return expect(c, c->fencings >= 1, "nobody was fenced");
@@ -296,7 +305,7 @@ const struct scenario fencing_scenarios[] = {
      "a node that is rebooted returns before its fence agent answers"},
     {"fencing/lost-with-dc", 22, 5, &plain, lost_with_the_dc, "a node is lost with the DC"},
     {"fencing/lost-without-dc", 23, 2, &plain, lost_without_a_dc, "a node is lost while there is no DC"},
-    {"fencing/split-at-start", 24, 2, &plain, split_while_starting,
+    {"fencing/split-at-start", 24, 2, &long_token, split_while_starting,
      "two nodes are split while their controllers start"},
     {"fencing/dc-never-met", 25, 3, &busy, lost_unseen_by_the_next_dc,
      "a DC is lost that the next one never met"},

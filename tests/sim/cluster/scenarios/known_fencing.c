@@ -181,8 +181,10 @@ static bool rejoins_after_a_split(struct world *c)
         return false;
     }
     memset(c->sim->link, 0, sizeof c->sim->link);
-    seconds(c, 60);
-    return true;
+    seconds(c, 30);
+    admin_cleanup(c, dc_of(c));
+    seconds(c, 30);
+    return expect(c, h->cut_off, "the node was unfenced");
 }
 
 const struct scenario known_fencing_scenarios[] = {
