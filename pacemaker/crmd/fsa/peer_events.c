@@ -164,15 +164,18 @@ static void unexpected_down(struct crmd *c, peer_t *peer)
 
 /* A graph keeps its fencing until the next decision, and by then the node may have returned. No decision
  * comes while the join waits for a controller that has ended. But a node that was back before the result may
- * be about to lose its power: if its next controller joined, it would be fenced again. */
+ * be about to lose its power: if its next controller joined at once, it would be fenced again. So its offer
+ * stays, and that controller gets a new one only when it asks. */
 static void fencing_target_changed(struct crmd *c, peer_t *peer)
 {
     bool owes_answer = peer->join_phase == JOIN_WELCOMED || peer->join_phase == JOIN_FINALIZED;
 
     log_info("Node return implies fencing of %s is in progress or done", peer->name);
-    if (owes_answer && !peer_active(peer) && !fence_counted_as_reboot(c, peer)) {
+    if (owes_answer && !peer_active(peer)) {
         log_info("Node %s has left during its join", peer->name);
-        join_phase_set(c, peer, JOIN_NONE, __func__);
+        if (peer->join_phase == JOIN_FINALIZED || !fence_counted_as_reboot(c, peer)) {
+            join_phase_set(c, peer, JOIN_NONE, __func__);
+        }
         join_check(c, __func__);
     }
 }

@@ -15,21 +15,11 @@ static void log_pop(const struct crmd *c, unsigned id)
     }
 }
 
-/* The join keeps its offer to a fenced node whose controller has ended, because the next one usually comes at
- * once (fencing_target_changed()). If none has come by now, the finalization must not wait for it too. */
-static void drop_if_absent(peer_t *peer, void *arg)
-{
-    if (!peer_active(peer)) {
-        join_phase_set(arg, peer, JOIN_NONE, __func__);
-    }
-}
-
 static void integration_popped(struct crmd *c)
 {
     if (join_count(c, JOIN_WELCOMED) == 0) {
         fsa_error(c, C_TIMER_POPPED, I_ELECTION, NULL, __func__);
     } else {
-        peers_foreach(c->peers, drop_if_absent, c);
         fsa_prepend(c, C_TIMER_POPPED, I_INTEGRATED, NULL, __func__);
     }
 }

@@ -52,8 +52,9 @@ struct phase_count {
 static void count_phase(peer_t *peer, void *arg)
 {
     struct phase_count *count = arg;
+    bool cannot_answer = peer->join_phase == JOIN_WELCOMED && !peer_active(peer);
 
-    count->count += peer->join_phase == count->phase;
+    count->count += peer->join_phase == count->phase && !cannot_answer;
 }
 
 unsigned join_count(struct crmd *c, int phase)

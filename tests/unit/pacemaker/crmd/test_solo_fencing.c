@@ -458,7 +458,8 @@ static void a_quick_reboot_counts_once_and_the_node_joins_again(void **state)
     }
 }
 
-/* After a device's success the same signs mean a node that was only cut off, and has just been fenced. */
+/* After a device's success the same signs mean a node that was only cut off, and has just been fenced.
+ * So one that has rebooted counts as lost [back-before-fenced]. */
 static void a_node_that_is_back_with_its_old_process_id_after_a_reset_joins_again(void **state)
 {
     for (int by_watchdog = 0; by_watchdog <= 1; by_watchdog++) {
@@ -514,18 +515,23 @@ static void a_join_request_from_before_the_fencing_causes_no_second_one(void **s
     assert_true(is_recorded_as_fenced(3));
 }
 
-static void the_join_waits_only_once_for_a_fenced_node_whose_controller_has_ended(void **state)
+static void the_join_does_not_wait_for_a_fenced_node_whose_controller_has_ended(void **state)
 {
-    lose_node3();
-    request_fencing();
-    node_returns(3);
-    succeed();
-    peers_set_processes(solo.peers, peer(3), 0);
-    settle();
-    assert_state("S_INTEGRATION");
-    forget();
-    expire(CRMD_TIMER_INTEGRATION);
-    assert_true(did("pe_calc"));
+    for (int has_asked = 0; has_asked <= 1; has_asked++) {
+        lose_node3();
+        request_fencing();
+        node_returns(3);
+        succeed();
+        if (has_asked) {
+            hear_request(3, 1);
+        }
+        assert_state(has_asked ? "S_FINALIZE_JOIN" : "S_INTEGRATION");
+        forget();
+        peers_set_processes(solo.peers, peer(3), 0);
+        settle();
+        pass(5000);
+        assert_true(did("pe_calc"));
+    }
 }
 
 /* The transition ends without the result, so the node can be put to work. */
@@ -856,7 +862,7 @@ int main(void)
         cmocka_unit_test(a_node_that_was_back_for_a_moment_does_not_delay_the_recovery),
         cmocka_unit_test(a_node_whose_history_the_fencing_erases_is_asked_for_it_again),
         cmocka_unit_test(a_join_request_from_before_the_fencing_causes_no_second_one),
-        cmocka_unit_test(the_join_waits_only_once_for_a_fenced_node_whose_controller_has_ended),
+        cmocka_unit_test(the_join_does_not_wait_for_a_fenced_node_whose_controller_has_ended),
         cmocka_unit_test(a_late_answer_counts_only_when_the_node_is_lost_for_the_second_time),
         cmocka_unit_test(an_answer_that_did_not_count_does_not_count_after_a_further_loss),
         cmocka_unit_test(the_end_of_an_earlier_request_is_not_taken_for_that_of_the_last),
