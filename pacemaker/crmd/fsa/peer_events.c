@@ -71,7 +71,6 @@ static void post_membership(struct crmd *c, uint64_t sequence)
     crmd_set_flag(c, F_MEMBERSHIP);
     if (crmd_has(c, F_THE_DC)) {
         write_node_states(c, UPDATE_CLUSTER | UPDATE_PEER | UPDATE_EXPECTED, __func__);
-        te_ring_changed(c);
     }
     fsa_add_actions(c, A_ELECTION_CHECK);
     send_noop(c);
@@ -98,11 +97,7 @@ static bool state_changed(struct crmd *c, peer_t *peer, enum peer_state old)
 
     log_info("%s node %s is now %s (was %s)", peer->remote ? "Remote" : "Cluster", peer->name,
              text_or(peer_state_text(peer), "unset"), words[old]);
-    if (peer->state == PEER_MEMBER) {
-        if (!peer->remote) {
-            fence_cleanup_remove(c, peer->name);
-        }
-    } else if (!peer->remote) {
+    if (peer->state != PEER_MEMBER && !peer->remote) {
         elect_peer_lost(c, peer->name);
     }
     alert_node(c, peer);
@@ -267,6 +262,9 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
         }
         appeared = (peer->processes & PEER_PROC_CPG) != 0;
         break;
+    }
+    if (appeared && !peer->remote) {
+        fence_cleanup_remove(c, peer->name);
     }
     expect_of_unmet(c, peer, appeared);
     if (!appeared) {

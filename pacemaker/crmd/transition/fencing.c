@@ -209,7 +209,7 @@ static void remember_life(struct crmd *c, const char *target, int transition, in
 /* A node that reboots within the token time is back before the answer, which waits for the next ring. While
  * the transition that asked is the present one, no other has given the node anything to run, and on its own
  * it would have had to fence us first. So the fencing counts: what the CIB says of the node is void. But the
- * node is not taken for lost, for nothing would bring it back; it joins again. True if that is the case, also
+ * node is not taken for down, for nothing would bring it back; it joins again. True if that is the case, also
  * for the later one of result and notification. */
 static bool count_as_reboot(struct crmd *c, const char *target)
 {
@@ -281,7 +281,12 @@ static bool would_unfence_lost_node(const struct crmd *c, const char *target, co
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
 
-    return same_text(type, "on") && peer != NULL && peer->state == PEER_LOST;
+    if (!same_text(type, "on") || peer == NULL) {
+        return false;
+    }
+    bool controller_has_left = peer->met && !peer->was_away && !peer_active(peer);
+
+    return peer->state == PEER_LOST || controller_has_left;
 }
 
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action)
@@ -572,7 +577,9 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
         recovery_node_fenced(c, peer->name);
         join_phase_set(c, peer, JOIN_NONE, __func__);
         set_expected(c, peer, "down");
-        peers_set_state(c->peers, peer, PEER_LOST, peer->last_seen, c->ops.wall(c->arg));
+        if (remote || peer->state != PEER_MEMBER) { /* only corosync ends a membership of the ring */
+            peers_set_state(c->peers, peer, PEER_LOST, peer->last_seen, c->ops.wall(c->arg));
+        }
         if (!remote) {
             peers_set_processes(c->peers, peer, 0);
         }

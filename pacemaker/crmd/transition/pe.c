@@ -104,16 +104,6 @@ void crmd_sched_lost(crmd_t *c)
     fsa_error(c, C_FSA_INTERNAL, I_ERROR, NULL, "save_cib_contents");
 }
 
-/* A fenced node that is still in the ring is pending for the scheduler, and starts wait for probes there.
- * The peer cache has it as lost already, so no change of a peer causes a decision when it leaves. */
-void te_ring_changed(struct crmd *c)
-{
-    if (c->te->had_fenced_member && c->te->graph != NULL) {
-        te_schedule_again(c, "Fenced node has left");
-    }
-    c->te->had_fenced_member = false;
-}
-
 static void send_to_scheduler(struct crmd *c, const xmlNode *stored)
 {
     xmlNode *msg XML_AUTO = message_request("pe_calc", NULL, NULL, SYS_PENGINE, "pacemaker-controld",

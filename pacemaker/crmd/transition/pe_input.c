@@ -8,18 +8,6 @@
 
 /* ---- what the DC remembers of this input ---- */
 
-static void note_fenced_members(struct crmd *c, const xmlNode *cib)
-{
-    c->te->had_fenced_member = false;
-    xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        const peer_t *peer = xml_id(state) != NULL ? peers_find_uuid(c->peers, xml_id(state)) : NULL;
-
-        if (peer != NULL && !peer->remote && peer->state == PEER_LOST && node_state_is_member(state)) {
-            c->te->had_fenced_member = true;
-        }
-    }
-}
-
 static void note_migrations(struct crmd *c, const xmlNode *cib)
 {
     c->te->moves_known = false;
@@ -94,7 +82,6 @@ void pe_input_prepare(struct crmd *c, xmlNode *cib)
         {.edit = correct_unseen_states},
         {.edit = node_times_convert},
         {.read = watch_pending_nodes},
-        {.read = note_fenced_members},
         {.read = note_guest_machines},
         {.read = remote_drop_ended_requests},
         /* 2. The histories. What is forgotten counts for nothing that follows. */

@@ -36,7 +36,6 @@ void te_list_awaited(const struct crmd *c, xmlNode *answer);
 void te_trigger(struct crmd *c);
 void te_log_wait(struct crmd *c);          /* what the transition waits for, if anything */
 void te_resume(struct crmd *c);            /* if an action is held back */
-void te_ring_changed(struct crmd *c);      /* DC: after it has written the nodes' states */
 void te_remote_integrated(struct crmd *c); /* aborts */
 /* detail: text between "aborted" and ": text" with its leading blank, or NULL. */
 void te_abort(struct crmd *c, int priority, enum completion completion, const char *text, const char *detail);

@@ -89,7 +89,6 @@ struct transition {
     long long recheck_by;
     bool has_uncounted_failure; /* since the attribute manager went missing */
     bool moves_known;           /* the last decision was based on live migrations, too */
-    bool had_fenced_member;     /* its input had a fenced node that was still in the ring */
     bool looked_again;          /* it was made because probes may have changed what they mean */
 
     /* job limits */

@@ -239,26 +239,6 @@ static bool only_rebalances(const struct host *dc, const pe_sched *s)
            next.active == last.active && next.promoted == last.promoted;
 }
 
-static bool is_taken_for_lost(const struct host *dc, const struct host *h)
-{
-    const peer_t *peer = peers_find(dc->daemon[CONTROLD].peers, 0, h->name);
-
-    return h->lasting >= DAEMON_CANNOT_START && peer != NULL && peer->state == PEER_LOST;
-}
-
-bool idle_overlooks_return(const struct host *dc, const struct host *h)
-{
-    return is_taken_for_lost(dc, h) && host_quorate(h);
-}
-
-/* The DC then overlooks its next reset too, so the CIB still has it as a member. */
-static bool has_overlooked_return(const struct host *dc, const pe_sched *s, const struct host *h)
-{
-    const xmlNode *state = xml_find(xml_first(s->cib, "status"), "node_state", "uname", h->name);
-
-    return idle_overlooks_return(dc, h) || (is_taken_for_lost(dc, h) && node_state_is_member(state));
-}
-
 /* Each decision probes the target of a migration whose source is lost, but no result counts before that is
  * fenced. Without quorum the probe brings nothing forward. */
 static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNode *work)
@@ -312,9 +292,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (same_text(xml_get(work, "operation"), "delete") && dc->idle.had_work) {
         return KNOWN("orphan-history");
-    }
-    if (target != NULL && has_overlooked_return(dc, s, target)) {
-        return KNOWN("back-before-fenced");
     }
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
         target->daemon[CONTROLD].paused_until != 0) {

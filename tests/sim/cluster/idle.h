@@ -8,8 +8,6 @@
 void idle_see_decision(struct host *dc, const pe_sched *s);
 /* A new decision on a copy of the DC's CIB, which is completed as the controller does it. */
 pe_sched *idle_decide(struct host *dc, xmlNode *cib);
-/* The node has rebooted before its fencing was reported, and has no controller to show that it is back. */
-bool idle_overlooks_return(const struct host *dc, const struct host *h);
 void idle_check(struct host *h);           /* every second */
 const char *idle_at_rest(struct world *c); /* NULL, or an action that a new decision would run */
 

@@ -70,6 +70,28 @@ static bool returns_before_the_answer(struct world *c)
            expect(c, has_joined(c, h), "the node does not serve");
 }
 
+/* Its controller arrives with a merge of rings, and has the process ID of the former one. */
+static bool merges_before_the_answer(struct world *c)
+{
+    c->plan.network_late_ms = 8000;
+    return returns_before_the_answer(c);
+}
+
+/* The DC once took it for lost while it was in the ring, so that node-pending-timeout did not apply. */
+static bool returns_without_a_controller(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_option(h, "node-pending-timeout", "60s");
+    seconds(c, 5);
+    host_power_off(h, "power fails");
+    h->lasting = DAEMON_CANNOT_START;
+    h->broken_part = CONTROLD;
+    seconds(c, 120);
+    h->lasting = NO_LASTING_FAULT;
+    return expect(c, h->fencings == 2, "the pending node was not fenced once more");
+}
+
 static bool reboots_before_the_answer(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -270,10 +292,14 @@ static bool decides_before_the_ring(struct world *c)
     h->lasting = STAYS_OFF;
     c->plan.power_lasts_ms = 2000;
     admin_fence(dc_of(c), h->name);
+    for (unsigned i = 0; i < 60000 && h->power; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    g_hash_table_remove_all(c->logged);
     seconds(c, 60);
     h->lasting = NO_LASTING_FAULT;
     return expect(c, host_of(c, "single1") != NULL, "the service was not recovered") &&
-           reached(c, "Scheduling again after") && expect(c, c->fencings == 1, "more than one fencing");
+           reached(c, "Node failure") && expect(c, c->fencings == 1, "more than one fencing");
 }
 
 /* The DC asks again, and the node that runs the agent has both commands from a client of one name. */
@@ -301,6 +327,10 @@ const struct scenario fencing_scenarios[] = {
      "a node that is back at once is not fenced again"},
     {"fencing/lost-returns-early", 20, 3, &hasty, returns_before_the_answer,
      "a node that was lost returns before its fence agent answers"},
+    {"fencing/merges-early", 20, 3, &very_hasty, merges_before_the_answer,
+     "such a node first runs alone, and its controller has the former process ID"},
+    {"fencing/pending-returns-early", 20, 3, &hasty, returns_without_a_controller,
+     "such a node's controller cannot start, and node-pending-timeout applies"},
     {"fencing/rebooted-returns-early", 21, 3, &hasty, reboots_before_the_answer,
      "a node that is rebooted returns before its fence agent answers"},
     {"fencing/lost-with-dc", 22, 5, &plain, lost_with_the_dc, "a node is lost with the DC"},

@@ -59,9 +59,6 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
         !daemon_of(dc, ATTRD)->serving) {
         return KNOWN("shutdown-unrecorded");
     }
-    if (idle_overlooks_return(dc, h)) {
-        return KNOWN("back-before-fenced");
-    }
     if (node != NULL && (hangs(h, EXECD) || hangs(h, CONTROLD) || hangs(h, BASED)) &&
         hides_failure(h, node)) {
         return KNOWN("failure-unreported");

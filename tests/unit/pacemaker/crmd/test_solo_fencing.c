@@ -458,8 +458,7 @@ static void a_quick_reboot_counts_once_and_the_node_joins_again(void **state)
     }
 }
 
-/* After a device's success the same signs mean a node that was only cut off, and has just been fenced.
- * So one that has rebooted counts as lost [back-before-fenced]. */
+/* After a device's success the same signs mean a node that was only cut off, and has just been fenced. */
 static void a_node_that_is_back_with_its_old_process_id_after_a_reset_joins_again(void **state)
 {
     for (int by_watchdog = 0; by_watchdog <= 1; by_watchdog++) {
@@ -629,7 +628,7 @@ static void only_a_success_for_the_present_life_takes_a_node_down(void **state)
                    .target_joined = returned);
             assert_int_equal(is_recorded_as_fenced(3), down);
             new_ring();
-            assert_int_equal(cib_has("//node_state[@id=3][@in_ccm='false'][@crmd='offline']"), down);
+            assert_int_equal(cib_has("//node_state[@id=3][@in_ccm='true'][@crmd='offline']"), down);
         }
     }
 }
