@@ -54,6 +54,7 @@ def hang_controller(host):
 
 
 def device_start_waits(s):
+    """[device-is-busy]"""
     s.add(cibs.primitive("odd", "stonith:fence_odd", {"pcmk_host_list": "absent"},
                          ops=cibs.op("odd", "start", timeout="10s")),
           "".join(cibs.ban("odd", h.name) for h in s.others(s.dc)))
@@ -66,6 +67,7 @@ def device_start_waits(s):
 
 
 def switch_unfences(s):
+    """[unfencing-missed]"""
     s.member.run("systemctl", "stop", "pacemaker", "corosync")
     s.add(device("odd", "fence_odd", "unfencing", pcmk_host_check="dynamic-list") + SERVICE,
           "".join(cibs.ban("service", h.name) for h in s.others(s.member)))

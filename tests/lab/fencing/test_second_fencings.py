@@ -279,6 +279,7 @@ def is_cut_off_before_the_answer(s):
 
 
 def is_elected_before_the_cut(s):
+    """[returned-before-the-result]"""
     s.begin()
     s.favour(s.target, s.others(s.target))
     s.isolate_target()
@@ -304,6 +305,7 @@ def serves_before_the_answer(s):
 
 
 def device_fails_after_the_cut(s):
+    """[fenced-but-failed]"""
     s.begin()
     s.isolate_target()
     order = s.a.take()
@@ -322,6 +324,7 @@ def earlier_request_is_retried(s):
 
 
 def answer_misses_the_timeout(s):
+    """[fenced-but-failed]"""
     s.begin(pcmk_reboot_timeout="20s")
     s.isolate_target()
     s.a.take()
@@ -329,7 +332,7 @@ def answer_misses_the_timeout(s):
 
 
 def switches_itself_off(s):
-    """The switch carries out the target's request and the majority's."""
+    """[switched-itself-off] The switch carries out the target's request and the majority's."""
     s.begin(policy="suicide")
     s.isolate_target()
     s.wait_logged([s.target], "Requesting that %s perform" % s.target.name)
@@ -359,7 +362,7 @@ def return_to_the_minority(s):
 
 
 def returns_to_a_minority(s):
-    """The DC's fencing of itself fails, so that the partition still exists."""
+    """[returns-to-a-minority] The DC's fencing of itself fails, so that the partition still exists."""
     fence_in_a_minority(s).answer()
     own = s.a.take()
     return_to_the_minority(s)

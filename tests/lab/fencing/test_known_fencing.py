@@ -1,0 +1,265 @@
+#!/usr/bin/env python3
+# check: rest long-lab, 270 s
+"""The faults of tests/faults/fencing.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
+
+A step that names a fault fails when that is gone. The fence agents only note their calls, and the test cuts
+the power. "left", "right" and "dual" are names that no host has."""
+import os
+import pathlib
+import time
+
+from lib import cibs
+from lib.hosts import lab as L
+from lib.hosts import labtest
+from lib.hosts.fenced import Fenced, configuration, device
+from lib.tap import expect
+
+LOG = "/var/log/pacemaker/pacemaker.log"
+CONTROLLER, FENCER = "pacemaker-controld", "pacemaker-fenced"
+NODES = "node1 node2 node3"
+WATCH_S = 10
+AGENT = """#!/bin/sh
+while read -r line; do
+    case $line in action=*) action=${line#*=} ;; nodename=*) target=${line#*=} ;; esac
+done
+case $action in
+metadata)
+    while [ -e /shared/slow ]; do sleep 1; done
+    echo '<resource-agent name="x"><parameters/><actions><action name="off"/>%s</actions></resource-agent>' ;;
+on | off | reboot)
+    echo "$action $target" >>/shared/calls
+    while [ -e /shared/held ]; do sleep 1; done ;;
+esac
+"""
+ACTIONS = {"fence_power": '<action name="on"/><action name="reboot"/>',
+           "fence_disk": '<action name="on" on_target="1" automatic="1"/>'}
+
+
+class Site(Fenced):
+    """The witness runs the agents of power switches. The fourth host can become a remote node."""
+
+    def __init__(self, stack, build):
+        super().__init__([stack] * 3 + ["debian-remote"], build, "t-fencing-k", members=3)
+        key = os.urandom(256)
+        for h in self.c.hosts:
+            h.write("/etc/pacemaker/authkey", key, 0o644)
+            for agent, actions in ACTIONS.items():
+                h.write("/usr/sbin/" + agent, AGENT % actions, 0o755)
+        self.remote = self.c.hosts.pop()
+        self.c.boot()
+        self.c.form()
+        self.dc = self.witness = self.target = None
+
+    def reset(self):
+        """All nodes are online, and there are no resources."""
+        for name in ("held", "slow"):
+            self.flag(name, False)
+        for h in self.c.hosts:
+            if not h.running():
+                h.boot()
+                self.c.start_stack([h])
+        self.c.wait_complete()
+        self.dc = self.by_name(self.c.dc())
+        self.witness, self.target = self.others(self.dc)
+        self.dc.run("cibadmin", "--delete-all", "--force", "--xpath",
+                    "//resources/* | //constraints/* | //fencing-topology")
+        self.c.wait_rest()
+        self.flag("calls", False)
+
+    def flag(self, name, is_set=True):
+        path = pathlib.Path(self.shared, name)
+        if is_set:
+            path.touch()
+        else:
+            path.unlink(missing_ok=True)
+
+    def add(self, resources, constraints="", more=""):
+        self.dc.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
+                    configuration(resources, constraints, more, stonith_enabled="true"))
+
+    def add_switch(self, name, targets=NODES, **parameters):
+        self.add(device(name, "fence_power", pcmk_host_list=targets, **parameters),
+                 cibs.ban(name, self.dc.name) + cibs.ban(name, self.target.name))
+        self.c.wait_rest()
+
+    def add_disk(self, targets=NODES):
+        self.add(device("disk", "fence_disk", "unfencing", pcmk_host_list=targets))
+
+    def calls(self):
+        return self.text("calls").splitlines()
+
+    def wait_call(self, call, times=1):
+        L.wait_until(lambda: self.calls().count(call) >= times, 30, "%d calls of %s" % (times, call))
+
+    def lose_target(self):
+        """Returns while the agent is at work."""
+        self.flag("held")
+        self.target.power_off()
+        self.wait_call("reboot " + self.target.name)
+
+    def answer(self):
+        success = "Peer %s was terminated" % self.target.name
+        before = self.dc.read(LOG).count(success)
+        self.flag("held", False)
+        L.wait_until(lambda: self.dc.read(LOG).count(success) > before, 30, "the fencing to succeed")
+
+    def dc_lists_target(self, state):
+        return "%s %s" % (self.target.name, state) in self.dc.out("crm_node", "-l")
+
+
+def kill_fencer(host):
+    host.run("kill", "-KILL", str(host.pids(FENCER)[0]))
+
+
+def fencing_waits(s):
+    """[fencing-waits-its-turn]"""
+    s.add_switch("busy", "left right")
+    s.flag("held")
+    s.dc.run("systemd-run", "stonith_admin", "--reboot", "left", "--timeout", "300")
+    s.wait_call("reboot left")
+    done = s.dc.run("stonith_admin", "--reboot", "right", "--timeout", "3", check=False)
+    expect(done.returncode == 124, "the status is %d" % done.returncode)
+    expect(s.calls() == ["reboot left"], "the agent has had its turn")
+
+
+def reboot_leaves_off(s):
+    """[rebooted-node-stays-off]"""
+    s.add("", more=cibs.element("fencing-topology", cibs.fencing_levels("dual", "a,b")))
+    s.add_switch("a", "dual")
+    s.add_switch("b", "dual")
+    s.dc.run("stonith_admin", "--reboot", "dual")
+    expect(s.calls() == ["off dual"] * 2, "the node was not just switched off")
+    s.witness.run("stonith_admin", "--reboot", "dual")
+    s.wait_call("on dual", 2)
+
+
+def requesting_fencer_dies(s):
+    """[parallel-agent-outlives-fencer]"""
+    s.add_switch("parallel", pcmk_action_limit=2)
+    s.lose_target()
+    kill_fencer(s.dc)
+    s.wait_call("reboot " + s.target.name, 2)
+    s.answer()
+
+
+def acting_fencer_dies(s):
+    """[fencer-lost]"""
+    s.add_switch("orphaned", pcmk_reboot_timeout="10s")
+    s.lose_target()
+    kill_fencer(s.witness)
+    s.flag("held", False)
+    s.wait_call("reboot " + s.target.name, 2)
+    s.c.wait_rest()
+
+
+def returned_node_stays_a_member(s):
+    s.add_switch("late", pcmk_reboot_timeout="300s")
+    s.lose_target()
+    s.target.boot()
+    s.target.run("systemctl", "start", "corosync")
+    L.wait_until(lambda: s.dc_lists_target("member"), 30, "the node's return")
+    s.answer()
+    try:
+        expect(s.dc_lists_target("member"), "the node counts as lost")
+    finally:
+        s.target.power_off()
+
+
+def controller_ends_in_join(s):
+    """Its pacemakerd is stopped, so no controller follows the one that hears of its own fencing."""
+    s.add_switch("later", pcmk_reboot_timeout="300s")
+    s.lose_target()
+    s.target.boot()
+    connections = s.target.read(LOG).count("Fencer successfully connected")
+    s.c.start_stack([s.target])
+    L.wait_until(lambda: s.target.read(LOG).count("Fencer successfully connected") > connections
+                 and s.dc_lists_target("member"), 30, "the node's return")
+    s.target.run("kill", "-STOP", str(s.target.pids("pacemakerd")[0]))
+    s.answer()
+    L.wait_until(lambda: not s.target.pids(CONTROLLER), 30, "the controller's end")
+    try:
+        L.wait_until(s.c.idle, 15, "an idle DC")
+    finally:
+        s.target.power_off()
+
+
+def metadata_is_slow(s):
+    """[slow-metadata] No earlier step may use this agent, because fencers keep its metadata."""
+    failures = s.dc.read(LOG).count("giving up")
+    s.flag("slow")
+    s.add_disk()
+    L.wait_until(lambda: s.dc.read(LOG).count("giving up") > failures, 30, "the DC to give up")
+    L.wait_until(s.c.idle, 30, "an idle DC")
+    s.flag("slow", False)
+    time.sleep(WATCH_S)
+    expect(not s.calls(), "a node was unfenced")
+
+    def is_unfenced_after_a_change():
+        s.dc.run("crm_attribute", "--name", "any-change", "--update", str(time.time()))
+        return len(set(s.calls())) == len(s.c.hosts)
+    L.wait_until(is_unfenced_after_a_change, 30, "the unfencing", interval=5)
+
+
+def rejoins_after_a_split(s):
+    """[rejoins-without-storage]"""
+    s.add_disk()
+    s.c.wait_rest()
+    controller = s.target.pids(CONTROLLER)
+    s.flag("held")
+    s.target.part_from(s.others(s.target))
+    s.wait_call("off " + s.target.name)
+    s.answer()
+    s.target.part_from([])
+    s.c.wait_complete()
+    expect(s.target.pids(CONTROLLER) == controller, "the controller was restarted")
+
+
+def remote_is_not_unfenced(s):
+    """[remote-never-unfenced]"""
+    name = s.remote.name
+    s.remote.boot()
+    s.remote.run("systemctl", "start", "pacemaker_remote")
+    s.add_disk(NODES + " " + name)
+    s.add(cibs.primitive(name, "ocf:pacemaker:remote", {"server": s.remote.addresses[0]}) +
+          cibs.primitive("ledger", "ocf:lab:Ledger", meta={"requires": "unfencing"}),
+          "".join(cibs.ban("ledger", h.name) for h in s.c.hosts))
+    L.wait_until(lambda: "unfencing of " + name in s.c.mon(s.dc) and s.c.idle(), 30, "a failed unfencing")
+    expect("on " + name not in s.calls() and not s.writer(), "the remote node was unfenced")
+    s.add_switch("power", name)
+    s.wait_writer([name], 20)
+
+
+STEPS = {"a fencing times out behind another": fencing_waits,
+         "a reboot through two devices that are banned from its owner leaves the node off": reboot_leaves_off,
+         "a second agent runs beside the first when the DC's fencer dies": requesting_fencer_dies,
+         "a node is fenced again when the fencer that runs the agent dies": acting_fencer_dies,
+         "a node that is back in the ring before the answer stays a member": returned_node_stays_a_member,
+         "the DC does not wait for its controller once that has ended": controller_ends_in_join,
+         "the DC gives up an unfencing after slow metadata": metadata_is_slow,
+         "a node that was fenced from its storage during a split joins again": rejoins_after_a_split,
+         "only a power switch counts as unfencing a remote node": remote_is_not_unfenced}
+
+
+class KnownFaults:
+    def __init__(self, stack, build):
+        self.stack, self.build, self.site = stack, build, None
+
+    def start(self):
+        self.site = Site(self.stack, self.build)
+
+    def show(self, step):
+        self.site.reset()
+        step(self.site)
+
+    def steps(self):
+        shown = [(name, lambda step=step: self.show(step)) for name, step in STEPS.items()]
+        steps = [("start", self.start), *shown, ("end", lambda: self.site.down())]
+        return [(self.stack + ": " + name, step) for name, step in steps]
+
+    def report(self):
+        notices = [line for line in self.site.dc.read(LOG).splitlines(True) if "info:" not in line]
+        return "calls: %s\n%s%s" % (self.site.calls(), self.site.c.mon(self.site.dc), "".join(notices[-30:]))
+
+
+if __name__ == "__main__":
+    labtest.main(lambda args: [KnownFaults(stack, args.build) for stack in ("ours", "debian")])
