@@ -130,6 +130,7 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
         xml_setf(state, "node_fenced", "%lld", c->ops.wall(c->arg));
         /* Its connection's failure can expire only now, and reconnect_interval may have passed already. */
         c->te->recheck_by = c->ops.wall(c->arg);
+        pe_await_remote_report(c);
     }
     core_cib_call(c, "cib_modify", "status", status, CIB_QUORUM_OVERRIDE | CIB_SCOPE_LOCAL | CIB_CAN_CREATE,
                   update_done, NULL, NULL);

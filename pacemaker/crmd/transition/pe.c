@@ -209,6 +209,16 @@ static bool may_invoke(struct crmd *c, const struct fsa_entry *entry)
     return true;
 }
 
+/* 1. A remote node is fenced, which erases its history.
+ * 2. Until its host reports the failure of the connection, the scheduler would probe the node.
+ * 3. The failed probes would get it fenced again, and restart those resources where they run.
+ * Upstream decides a second after it has recorded a fencing. That second is not cut short here
+ * (unprobed/fenced-remote). */
+void pe_await_remote_report(struct crmd *c)
+{
+    c->te->remote_report_due = c->ops.mono_ms(c->arg) + fsa_timer_period(c, CRMD_TIMER_PE_QUERY);
+}
+
 void act_pe_invoke(struct crmd *c, const struct fsa_entry *entry)
 {
     if (!may_invoke(c, entry)) {
@@ -222,6 +232,12 @@ void act_pe_invoke(struct crmd *c, const struct fsa_entry *entry)
     if (wait_ms > 0) {
         log_info("Waiting up to %ums for a lost controller to return", wait_ms);
         fsa_timer_run_for(c, CRMD_TIMER_PE_QUERY, wait_ms);
+        return;
+    }
+    long long report_ms = c->te->remote_report_due - c->ops.mono_ms(c->arg);
+
+    if (report_ms > 0) {
+        fsa_timer_run_for(c, CRMD_TIMER_PE_QUERY, (unsigned)report_ms);
         return;
     }
     if (c->te->superseded.count >= MAX_SUPERSEDED_QUERIES) {

@@ -85,6 +85,7 @@ struct transition {
     } superseded;
     char *sched_ref;               /* reference of the expected reply */
     xmlNode *sched_reply;          /* reply waiting for TE_INVOKE */
+    long long remote_report_due;   /* monotonic ms; see pe_await_remote_report() */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
     bool has_uncounted_failure; /* since the attribute manager went missing */
@@ -156,6 +157,7 @@ void te_graph_complete(struct crmd *c);
 void te_drop_graph(struct crmd *c);
 bool te_state_idle(const struct crmd *c); /* states in which nothing is executed */
 void pe_query_forget(struct crmd *c);
+void pe_await_remote_report(struct crmd *c);
 
 /* ---- te_number.c ---- */
 void te_number_read(struct crmd *c, const xmlNode *cib);       /* go on after what the histories show */

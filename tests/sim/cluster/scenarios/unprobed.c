@@ -188,6 +188,41 @@ static bool host_of_a_connection_is_lost(struct world *c)
     return expect(c, rehearsal_foresees(c, router, "box"), "the analysis has misplaced a replica");
 }
 
+/* The second refresh comes at different points of the decision and the probes that the first one causes. */
+static bool refreshed_with_its_host(struct world *c)
+{
+    struct host *remote = settle(c);
+    uint64_t starts = c->starts;
+
+    for (unsigned gap_ms = 1; gap_ms < 400; gap_ms *= 2) {
+        admin_reprobe(dc_of(c), remote);
+        cluster_advance(c, gap_ms * SIM_MS);
+        admin_reprobe(dc_of(c), remote_router(remote));
+        seconds(c, 15); /* for the check of an idle DC */
+    }
+    return is_unharmed(remote, starts);
+}
+
+/* The fencing erases the node's history, and its connection still counts as started until the host reports. */
+static bool host_reports_fencing_late(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *h = not_dc(c);
+
+    admin_move(dc_of(c), REMOTE_NAME, h->name);
+    admin_move(dc_of(c), "single1", dc_of(c)->name);
+    seconds(c, 60);
+    uint64_t starts = c->starts;
+
+    admin_fence(dc_of(c), REMOTE_NAME);
+    for (unsigned waited_ms = 0; waited_ms < 10000 && remote->fencings == 0; waited_ms++) {
+        cluster_advance(c, SIM_MS);
+    }
+    daemon_pause(daemon_of(h, CONTROLD), c->sim->now + 500 * SIM_MS);
+    seconds(c, 60);
+    return expect(c, remote->fencings == 1, "the remote node was not fenced once") &&
+           expect(c, c->starts == starts, "a service was started again");
+}
+
 const struct scenario unprobed_scenarios[] = {
     {"unprobed/guest-refreshed", 1, 3, &with_guest, refreshed, "a guest node is refreshed in every way"},
     {"unprobed/guest-refreshed-unfenced", 2, 3, &with_guest_unfenced, refreshed,
@@ -214,5 +249,9 @@ const struct scenario unprobed_scenarios[] = {
      "a change of reconnect_interval reloads the connection"},
     {"unprobed/what-if-lost-connection", 1, 3, &bundle_and_remote, host_of_a_connection_is_lost,
      "the what-if analysis places a replica when the host of a remote node's connection is lost"},
+    {"unprobed/two-refreshes", 1, 3, &with_remote, refreshed_with_its_host,
+     "a remote node and the host of its connection are refreshed, one right after the other"},
+    {"unprobed/fenced-remote", 1, 3, &with_remote, host_reports_fencing_late,
+     "a fenced remote node is not probed, although its connection fails half a second late"},
     {0},
 };

@@ -226,6 +226,7 @@ static void attributes_are_purged_before_the_fencing_and_not_after_it(void **sta
         assert_int_equal(did("purge"), fencing);
         forget();
         hear_of_fencing((struct crmd_fence_event){.target = "far"});
+        pass(1000);
         assert_false(did("purge"));
         carry_out("start", "node1", CONNECTION);
         assert_true(did("purge"));
@@ -239,6 +240,7 @@ static void a_fencing_by_hand_leaves_the_purge_to_the_stop(void **state)
     lose_connection();
     forget();
     hear_of_fencing((struct crmd_fence_event){.target = "far"});
+    pass(1000);
     assert_false(did("purge"));
     carry_out("stop", "node1", CONNECTION);
     assert_true(did("purge"));
