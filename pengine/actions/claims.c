@@ -26,16 +26,23 @@ static pe_rsc *instance_of(pe_sched *s, pe_rsc *r, uint32_t i)
     return i < top->children.n ? pe_find_member(s, top->children.v[i], pe_config_id(s, r)) : NULL;
 }
 
-/* The instances of an anonymous clone have one name. The claim is for the instance that runs on n, or else
- * for the one that has a history there (a_claim_is_probed_once_and_for_its_own_instance). */
-static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
+static pe_rsc *named_resource(pe_sched *s, const char *id)
 {
-    pe_rsc *r = pe_rsc_by_id(s, id), *instance, *known = NULL;
+    pe_rsc *r = pe_rsc_by_id(s, id);
 
     if (r == NULL) {
         r = pe_rsc_by_id(s, pe_printf(s, "%s:0", pe_base_name(s, id)));
         r = r != NULL && !r->unique ? r : NULL;
     }
+    return r;
+}
+
+/* The instances of an anonymous clone have one name. The claim is for the instance that runs on n, or else
+ * for the one that has a history there (a_claim_is_probed_once_and_for_its_own_instance). */
+static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
+{
+    pe_rsc *r = named_resource(s, id), *instance, *known = NULL;
+
     if (r == NULL || r->variant != PE_PRIMITIVE || !is_anonymous(r)) {
         return r != NULL && r->variant == PE_PRIMITIVE ? r : NULL;
     }
@@ -111,13 +118,31 @@ static const char *name_of_claim(pe_sched *s, const xmlNode *claim, const pe_nod
     return xml_first(pe_history_of(s, n->name, name), "lrm_rsc_op") != NULL ? name : NULL;
 }
 
+/* The history of an offline host can keep a connection, and so its node, as an orphan. */
+static bool is_deleted(const pe_node *n)
+{
+    return n == NULL || (n->conn != NULL && n->conn->orphan && n->conn->running.n == 0);
+}
+
+/* A deleted bundle takes its nodes and its resource with it, and nobody erases their histories. */
+static const char *name_without_node(pe_sched *s, const char *claimed)
+{
+    const pe_rsc *r = named_resource(s, claimed);
+
+    return r != NULL && !r->orphan ? claimed : NULL;
+}
+
 void pe_report_misnamed_claims(pe_sched *s)
 {
     xml_foreach(claim, claims_of(s->cib), "claim") {
-        const pe_node *n = claim_counts(claim) ? pe_node_by_name(s, xml_get(claim, "node")) : NULL;
-        const char *name = n != NULL ? name_of_claim(s, claim, n) : NULL;
+        if (!claim_counts(claim)) {
+            continue;
+        }
+        const pe_node *n = pe_node_by_name(s, xml_get(claim, "node"));
+        const char *name =
+            is_deleted(n) ? name_without_node(s, xml_get(claim, "rsc")) : name_of_claim(s, claim, n);
 
-        if (n != NULL && !same_text(name, xml_get(claim, "rsc"))) {
+        if (!same_text(name, xml_get(claim, "rsc"))) {
             xmlNode *xml = xml_add(s->graph, CLAIM_MISNAMED);
 
             xml_set(xml, "id", xml_id(claim));

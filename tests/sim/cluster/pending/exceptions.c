@@ -2,7 +2,7 @@
  * and the trial goes on under all other checks. */
 #include "tests/sim/cluster/pending/trial.h"
 
-#include "pacemaker/common/config/claim.h"
+#include "pacemaker/common/config/history_entry.h"
 
 #define COUNTING_US (300 * SIM_MS) /* from a failure until its fail count is in the CIB */
 
@@ -83,17 +83,22 @@ bool excuse_stop(struct trial *t, const struct call *call)
     return true;
 }
 
-/* Only a probe releases the claim after an earlier DC's stop, and a deleted replica gets none. */
-bool excuse_claim(struct trial *t)
+/* The stop of the failed connection has ended its failure, and an abort has skipped the container's stop. With
+ * no history of the service, nothing calls for that stop before the new start of the connection has failed. */
+bool excuse_late_recovery(struct trial *t)
 {
-    if (!t->is_deleted || t->cell.place != ON_REPLICA) {
+    struct host *dc = working_dc(t->c);
+
+    if (dc == NULL || t->cell.place != ON_REPLICA || t->lost != t->place) {
         return false;
     }
-    xml_foreach(claim, claims_of(based_cib(node_of_trial(t, DC_NODE))), "claim") {
-        if (same_text(xml_get(claim, "node"), t->place->name) && !claim_is_released(claim)) {
-            note_exception(t, KNOWN("claim-of-deleted-replica"));
-            return true;
-        }
+    const xmlNode *connection = trial_history(based_cib(dc), t->host, t->place->name);
+    const xmlNode *start = xml_find(connection, "lrm_rsc_op", "operation", "start");
+    bool is_connecting = start != NULL && entry_status(start) == EXEC_PENDING;
+
+    if (!is_connecting || !same_text(t->cell.operation->name, "probe")) {
+        return false;
     }
-    return false;
+    note_exception(t, KNOWN("replica-recovered-late"));
+    return true;
 }

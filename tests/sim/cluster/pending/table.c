@@ -29,6 +29,7 @@ static const char *const sampled_always[] = {
     "start/succeeds/remote/node-lost/no-lock/same-dc",          /* the recovery waited for the start */
     "stop/succeeds/remote/election/no-lock/same-dc",            /* the history was erased */
     "stop/fails/replica/fenced-crashes/no-lock/new-dc",         /* a probe hid the failed stop */
+    "stop/succeeds/replica/deletion/no-lock/new-dc",            /* a claim was left */
     "stop/hangs/member/escalation/no-lock/same-dc",             /* the controller stayed */
     "promote/hangs/member/join-and-refresh/no-lock/same-dc",    /* the command had no answer */
     "monitor/succeeds/dc/standby/no-lock/same-dc",              /* the status lacked a service */

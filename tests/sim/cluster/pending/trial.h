@@ -140,6 +140,7 @@ bool call_has_failed(const struct call *call);
 
 /* The DC that has finished its join, or NULL. */
 struct host *working_dc(struct world *c);
+const xmlNode *trial_history(const xmlNode *cib, const struct host *h, const char *rsc);
 /* After the event: lets the cluster settle, and fails the run if the outcome is wrong. */
 void trial_judge(struct trial *t);
 
@@ -150,6 +151,6 @@ void excuse_parameters(struct trial *t, const struct call *call, GHashTable *par
 /* Whether a known fault explains that the failure of the held call is not counted. */
 bool excuse_fail_count(struct trial *t);
 bool excuse_stop(struct trial *t, const struct call *call);
-bool excuse_claim(struct trial *t);
+bool excuse_late_recovery(struct trial *t);
 
 #endif

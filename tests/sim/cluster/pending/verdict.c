@@ -43,7 +43,7 @@ static const xmlNode *state_of(const xmlNode *cib, const struct host *h)
     return xml_find(xml_first(cib, "status"), "node_state", "uname", h->name);
 }
 
-static const xmlNode *history_of(const xmlNode *cib, const struct host *h, const char *rsc)
+const xmlNode *trial_history(const xmlNode *cib, const struct host *h, const char *rsc)
 {
     return xml_find(xml_first(xml_first(state_of(cib, h), "lrm"), "lrm_resources"), "lrm_resource", "id",
                     rsc);
@@ -53,7 +53,7 @@ static const xmlNode *history_of(const xmlNode *cib, const struct host *h, const
 
 static void check_result(struct trial *t, const xmlNode *cib)
 {
-    xml_foreach(op, history_of(cib, t->place, t->subject), "lrm_rsc_op") {
+    xml_foreach(op, trial_history(cib, t->place, t->subject), "lrm_rsc_op") {
         int rc = xml_int_or(op, "rc-code", OCF_UNKNOWN);
         bool is_result = entry_status(op) != EXEC_PENDING && xml_int_or(op, "call-id", 0) > 0;
 
@@ -73,7 +73,7 @@ static void check_result(struct trial *t, const xmlNode *cib)
 static void check_status(struct trial *t, struct host *reader)
 {
     if (t->needs_no_join && t->c->fencings == 0 &&
-        history_of(based_cib(reader), node_of_trial(t, SPARE_NODE), STRANGER) == NULL) {
+        trial_history(based_cib(reader), node_of_trial(t, SPARE_NODE), STRANGER) == NULL) {
         cluster_fail(t->c, reader, "[status] the status lacks a service that runs");
     }
 }
@@ -193,7 +193,7 @@ static const char *is_unsettled(struct trial *t, bool is_final)
     if (complaint == NULL && is_final && t->cell.place == ON_REMOTE && remote_router(t->place) == NULL) {
         complaint = "[unfinished] the remote node is not connected";
     }
-    if (complaint == NULL && is_final && invariants_records(t->c) != NULL && !excuse_claim(t)) {
+    if (complaint == NULL && is_final && invariants_records(t->c) != NULL) {
         complaint = wrong("[records] %s", invariants_records(t->c));
     }
     return complaint;
@@ -230,7 +230,7 @@ static void check_meanwhile(struct trial *t)
     }
     if (t->lost != NULL && recovery_has_begun(t)) {
         t->lost = NULL;
-    } else if (t->lost != NULL && passed > RECOVERY_S * SIM_SECOND) {
+    } else if (t->lost != NULL && passed > RECOVERY_S * SIM_SECOND && !excuse_late_recovery(t)) {
         cluster_fail(c, t->lost, "[late] its recovery has not begun");
     }
     t->is_unanswered = t->is_unanswered || c->fencings > 0;
