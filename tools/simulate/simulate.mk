@@ -14,6 +14,7 @@ TESTS += tests/conformance/circles.py tests/unit/pengine/test_assignment.py
 TESTS += tests/unit/pengine/test_scheduler_history_order.py
 TESTS += tests/conformance/outside.py
 TESTS += tests/interop/pengine/test_freeze.py tests/interop/pengine/test_connection_stalls.py
+TESTS += tests/interop/pengine/test_remote_faults.py
 TESTS += tests/interop/pengine/test_other_decisions.py tests/interop/tools/test_faults_on_files.py
 TESTS += tests/unit/tools/test_simulate_large_input.py tests/unit/tools/test_agent_calls.py
 TESTS += tests/conformance/upgrade.py

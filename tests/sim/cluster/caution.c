@@ -14,6 +14,7 @@
 
 #include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/op_key.h"
+#include "tests/sim/cluster/excuses.h"
 
 #define ONE_IN 16u /* of the decisions for which the scheduler itself doubts no claim */
 
@@ -136,6 +137,26 @@ static bool fences_another_guest(const struct comparison *c)
     return false;
 }
 
+/* A guest that has lost its connection's host counts as fenced anyway. But a container on a remote node
+ * outlives that host, and only the claim has it stopped. */
+static bool restarts_surviving_container(const struct comparison *c)
+{
+    for (uint32_t i = 0; i < c->with->nodes.n; i++) {
+        const pe_node *n = c->with->nodes.v[i], *bare = c->without->nodes.v[i];
+
+        if (!pe_is_guest(n) || !n->conn->container->failed || bare->conn->container->failed) {
+            continue;
+        }
+        const struct pe_node_vec *hosts = &n->conn->container->running;
+
+        if (hosts->n == 1 && pe_is_remote(hosts->v[0]) && has_open_claim(c->cib, NULL, n->name)) {
+            excuse(c->dc->cluster, KNOWN("claim-restarts-replica"));
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool delays_a_start(const struct comparison *c)
 {
     GHashTableIter iter;
@@ -161,7 +182,8 @@ static bool may_be_added(const struct comparison *c, const xmlNode *action)
     if (is(action, "stonith")) {
         return has_open_claim(c->cib, NULL, node);
     }
-    return fences_another_guest(c) || (is(action, "stop") && delays_a_start(c));
+    return fences_another_guest(c) || (is(action, "stop") && delays_a_start(c)) ||
+           restarts_surviving_container(c);
 }
 
 /* The probe of a replica's connection follows the start of its container. */

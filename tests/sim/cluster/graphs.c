@@ -54,10 +54,6 @@ static const struct known_fault *cause_of(const GPtrArray *circle)
     if (!has_action(circle, "operation", "migrate_*")) {
         return NULL;
     }
-    if (has_action(circle, "operation_key", REMOTE_NAME "_*_0") &&
-        has_action(circle, "on_node", GUEST_NAME)) {
-        return KNOWN("cycle-with-connection");
-    }
     if (has_action(circle, "operation", "stopped") && has_action(circle, "operation", "promoted")) {
         return KNOWN("cycle-with-promotion");
     }

@@ -94,7 +94,7 @@ static void administer(struct world *c)
     struct host *h = &c->host[draw_below(c, STREAM_ADMIN, c->n)];
     const char *node = c->host[draw_below(c, STREAM_ADMIN, c->n)].name;
     bool often = draw_chance(c, STREAM_ADMIN, 70);
-    /* a live migration to a remote node fails if the connection moves too (doc/known-faults.md) */
+    /* a live migration to a remote node fails if the connection moves too [migration-with-connection] */
     bool connection_moves = c->plan.remote && !c->plan.migration;
 
     switch (draw_below(c, STREAM_ADMIN, 10)) {

@@ -83,8 +83,8 @@ bool excuse_stop(struct trial *t, const struct call *call)
     return true;
 }
 
-/* The stop of the failed connection has ended its failure, and an abort has skipped the container's stop. With
- * no history of the service, nothing calls for that stop before the new start of the connection has failed. */
+/* The stop of the failed connection has ended its failure, and an abort has skipped the container's stop.
+ * The service has no history, so nothing calls for that stop until the connection's start has failed. */
 bool excuse_late_recovery(struct trial *t)
 {
     struct host *dc = working_dc(t->c);

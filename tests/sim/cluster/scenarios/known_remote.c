@@ -14,6 +14,12 @@ static const struct plan with_remote = {
 static const struct plan with_bundle = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .bundle = true, .migration = true};
 
+static const struct plan with_guest = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
+
+static const struct plan bundle_and_remote = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .bundle = true};
+
 static bool cannot_be_fenced(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
@@ -57,6 +63,43 @@ static bool migrates_after_a_bundle(struct world *c)
     return true;
 }
 
+/* The DC's next decision comes so late that no probe precedes what the scenario does next. */
+static void erase_history(struct world *c, const char *node)
+{
+    daemon_pause(daemon_of(dc_of(c), SCHEDULERD), c->sim->now + 10 * SIM_SECOND);
+    admin_reprobe(dc_of(c), host_find(c, node));
+    seconds(c, 1);
+}
+
+static bool host_of_unprobed_guest_is_fenced(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_fault(KNOWN("restarted-guest"));
+    admin_move(dc_of(c), "single1", dc_of(c)->name);
+    admin_prefer(dc_of(c), "vm", h->name, "100");
+    admin_option(dc_of(c), "stonith-action", "off");
+    seconds(c, 30);
+    erase_history(c, GUEST_NAME);
+    admin_attribute(h, "terminate", "true");
+    seconds(c, 60);
+    return true;
+}
+
+static bool unprobed_replica_loses_connection(struct world *c)
+{
+    struct host *h = not_dc(c), *remote = host_find(c, REMOTE_NAME);
+
+    expect_fault(KNOWN("claim-restarts-replica"));
+    admin_prefer(dc_of(c), REMOTE_NAME, h->name, "100");
+    admin_prefer(dc_of(c), "box", REMOTE_NAME, "100");
+    seconds(c, 60);
+    erase_history(c, host_of(c, "box-docker-0") == remote ? "box-0" : "box-1");
+    host_power_off(h, "power fails");
+    seconds(c, 60);
+    return true;
+}
+
 const struct scenario known_remote_scenarios[] = {
     {"known/remote-without-device", 3, 3, &without_a_device, cannot_be_fenced,
      "the service of a lost remote node that nothing can fence stays down"},
@@ -64,5 +107,9 @@ const struct scenario known_remote_scenarios[] = {
      "a remote node whose connection is disabled is fenced when the cluster starts"},
     {"known/cycle-with-bundle", 1, 2, &with_bundle, migrates_after_a_bundle,
      "the live migration of a bundle's dependent and the stop of a replica wait for each other"},
+    {"known/restarted-guest", 1, 3, &with_guest, host_of_unprobed_guest_is_fenced,
+     "a guest node without a history is not probed when it has started on another host"},
+    {"known/claim-restarts-replica", 1, 3, &bundle_and_remote, unprobed_replica_loses_connection,
+     "a container on a remote node is restarted for a claim when its connection's host is lost"},
     {0},
 };

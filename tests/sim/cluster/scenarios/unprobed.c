@@ -203,7 +203,7 @@ static bool refreshed_with_its_host(struct world *c)
     return is_unharmed(remote, starts);
 }
 
-/* The fencing erases the node's history, and its connection still counts as started until the host reports. */
+/* The fencing erases the node's history, and its connection counts as started until the host reports. */
 static bool host_reports_fencing_late(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME), *h = not_dc(c);

@@ -1,0 +1,242 @@
+#!/usr/bin/env python3
+# check: rest long-lab, 400 s
+"""Known faults of remote nodes and bundles, on Quorate and then on Pacemaker 2.1.5 (TAP).
+
+A step fails when its fault is gone."""
+import contextlib
+import fcntl
+import os
+import re
+import shutil
+import time
+
+from lib import cibs
+from lib.hosts import lab as L
+from lib.hosts import labtest
+from lib.hosts.fenced import OCF_FOLDER, PORT_A, Fenced, configuration, device
+from lib.tap import expect
+
+WATCH_S = 10
+REMOTE = "node3"
+EXECUTOR = "/usr/sbin/pacemaker-remoted"
+GATED = "ocf:lab:Gated"
+
+
+def connection(monitor=True, **parameters):
+    ops = cibs.op(REMOTE, "start", timeout="10s")
+    if monitor:
+        ops += cibs.op(REMOTE, "monitor", "5s", timeout="10s")
+    return cibs.primitive(REMOTE, cibs.REMOTE, parameters, ops=ops)
+
+
+def service(name, gate=None, ops=""):
+    return cibs.primitive(name, GATED, {"gate": gate}, ops=ops)
+
+
+@contextlib.contextmanager
+def paused(host, program):
+    pid = str(host.pids(program)[0])
+    host.run("kill", "-STOP", pid)
+    yield
+    host.run("kill", "-CONT", pid)
+
+
+class Site(Fenced):
+    """Two cluster nodes, and a remote node whose daemon does not start again after a fencing."""
+
+    def __init__(self, stack, build):
+        super().__init__([stack, stack, stack.replace("debian", "debian-remote")], build,
+                         "t-remote-f" + stack[0], after_boot=lambda hosts: None, members=2,
+                         extra_quorum="    two_node: 1\n")
+        self.remote, key = self.c.hosts[2], os.urandom(256)
+        for h in self.c.hosts:
+            h.write("/etc/pacemaker/authkey", key)
+            h.write(OCF_FOLDER + "Gated", L.agent("Gated"), 0o755)
+            h.write("/usr/local/bin/podman", L.agent("podman"), 0o755)
+            if not os.path.exists(h.path(EXECUTOR)):        # for a bundle's container
+                shutil.copy(self.remote.path(EXECUTOR), h.path(EXECUTOR))
+        self.c.boot()
+        self.c.hosts.pop()
+        self.remote.run("systemctl", "start", "pacemaker_remote")
+        self.c.form()
+        self.dc = self.by_name(self.c.dc())
+        self.member, = self.others(self.dc)
+
+    def add(self, resources, constraints="", targets="node1 node2 node3"):
+        resources += device("switch", ipport=PORT_A, pcmk_host_list=targets)
+        constraints += cibs.location("switch", self.dc.name, 100)
+        self.dc.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
+                    configuration(resources, constraints, stonith_enabled="true"))
+        self.wait(self.c.at_rest, "the cluster to come to rest")
+
+    def connect(self, resources, constraints="", **more):
+        """The member holds the connection, and `app` runs on the remote node."""
+        self.add(resources, constraints + cibs.location(REMOTE, self.member.name, 100) +
+                 cibs.location("app", REMOTE, 100), **more)
+        self.wait(lambda: "app start " + REMOTE in self.text("calls"), "the service to start")
+        os.unlink(self.shared + "/calls")
+
+    def wait(self, condition, what):
+        L.wait_until(condition, 30, lambda: "%s:\n%s%s" % (what, self.c.mon(self.dc), self.text("calls")),
+                     interval=1)
+
+    def has(self, xpath):
+        return self.dc.run("cibadmin", "-Q", "--xpath", xpath, check=False).returncode == 0
+
+    def log(self):
+        return self.dc.out("cat", "/var/log/pacemaker/pacemaker.log")
+
+    def requests(self, key):
+        """How often the DC has requested that operation."""
+        return len(re.findall(r"Initiating \w+ operation " + key, self.log()))
+
+    @contextlib.contextmanager
+    def held(self, key, cause):
+        """Within the block, the DC has requested that operation, and the member has yet to run it."""
+        with contextlib.ExitStack() as pause:
+            with paused(self.dc, "pacemaker-schedulerd"):
+                cause()
+                pause.enter_context(paused(self.member, "pacemaker-controld"))
+            self.wait(lambda: self.requests(key), key)
+            yield
+
+    def change(self):
+        self.dc.run("crm_attribute", "--name", "any-change", "--update", str(time.monotonic_ns()))
+
+    def await_fail_counts(self):
+        """Without the delay, a decision may or may not see the fail count of the last attempt to connect."""
+        self.dc.run("crm_attribute", "--name", "transition-delay", "--update", "1s")
+        time.sleep(2)
+
+    def fencings(self):
+        return self.a.count("reboot", REMOTE)
+
+    @contextlib.contextmanager
+    def closed_gate(self, node):
+        self.dc.run("touch", "/shared/place." + node)
+        with open(self.shared + "/gate", "w") as gate:
+            fcntl.flock(gate, fcntl.LOCK_EX)
+            yield
+
+
+def probed_after_fencing(s):
+    s.connect(connection() + service("app", "stop", cibs.op("app", "stop", timeout="2s")) + service("other"),
+              cibs.location("other", s.dc.name, 100))
+    probe = "other_monitor_0 on " + REMOTE
+    probes = s.requests(probe)
+    with s.closed_gate(REMOTE), contextlib.ExitStack() as pause:
+        with s.a.lock:
+            s.dc.run("crm_resource", "-r", "app", "--meta", "-p", "target-role", "-v", "Stopped")
+            s.wait(s.fencings, "the fencing to begin")
+            s.change()
+            pause.enter_context(paused(s.member, "pacemaker-controld"))
+        s.wait(lambda: s.requests(probe) > probes, "a probe of the fenced node")
+    s.wait(lambda: "other stop" in s.text("calls") and s.fencings() > 1, "a restart and a second fencing")
+
+
+def kill_container(s):
+    s.member.run("kill", "-9", str(min(s.member.pids("pacemaker-remoted"))))
+    s.wait(lambda: s.has("//lrm_rsc_op[@id='box-0_last_failure_0']"), "the connection to fail")
+
+
+def empty_replica_dies(s):
+    s.add(cibs.bundle("box", '<podman image="lab:latest"/><network control-port="3122"/>' +
+                      cibs.primitive("app", GATED, meta={"target-role": "Stopped"})),
+          cibs.ban("box", s.dc.name))
+    with s.held("box-0_stop_0", cause=lambda: kill_container(s)):
+        s.change()
+    s.wait(lambda: s.requests("box-podman-0_stop_0") or s.requests("box-0_start_0") > 1, "the next action")
+    time.sleep(WATCH_S)
+    expect(not s.requests("box-podman-0_stop_0"), "the container was recovered")
+
+
+def daemon_stops(s):
+    """These are the steps of pcs cluster node remove-remote, with a pause between them."""
+    s.connect(connection() + service("app"))
+    s.await_fail_counts()
+    starts = s.requests(REMOTE + "_start_0")
+    s.remote.run("systemctl", "stop", "pacemaker_remote")
+    time.sleep(WATCH_S)
+    expect(s.requests(REMOTE + "_start_0") == starts, "the cluster tries to connect")
+    s.dc.run("cibadmin", "--delete", "--xpath", "//rsc_location[@node='%s']" % REMOTE)
+    s.wait(s.fencings, "the fencing")
+
+
+def unprobed_guest_moves(s):
+    history = "//node_state[@uname='%s']//lrm_resource" % REMOTE
+    s.add(cibs.primitive("vm", GATED, meta={"remote-node": REMOTE}) + service("app"),
+          cibs.location("vm", s.member.name, 100) + cibs.location("app", s.dc.name, 100))
+    s.dc.run("crm_attribute", "--name", "transition-delay", "--update", "5s")
+    with paused(s.dc, "pacemaker-schedulerd"):
+        s.dc.run("crm_resource", "--refresh", "--node", REMOTE)
+        s.member.run("attrd_updater", "--name", "terminate", "--update", "true")
+        s.wait(lambda: s.has("//nvpair[@name='terminate']") and not s.has(history), "both changes")
+    s.wait(lambda: "vm start " + s.dc.name in s.text("calls"), "the machine to move")
+    time.sleep(2 * WATCH_S)
+    expect("GuestOnline" in s.c.mon(s.dc) and not s.has(history), "the guest is offline, or was probed")
+
+
+def lost_without_monitor(s):
+    s.connect(connection(monitor=False) + service("app", ops=cibs.op("app", "monitor", "1s", timeout="5s")))
+    s.remote.power_off()
+    time.sleep(2 * WATCH_S)
+    expect("RemoteOnline" in s.c.mon() and not s.text("calls"), "the loss was noticed")
+
+
+def lost_without_device(s):
+    s.connect(connection() + service("app"), targets="node1 node2")
+    s.remote.power_off()
+    s.wait(lambda: "Failed Fencing Actions" in s.c.mon(s.dc), "the fencing to fail")
+    time.sleep(WATCH_S)
+    expect("UNCLEAN" in s.c.mon() and not s.text("calls"), "the service was recovered")
+
+
+def stays_away(s):
+    s.connect(connection() + service("app"))
+    s.await_fail_counts()
+    s.remote.power_off()
+    s.wait(lambda: s.fencings() > 1, "a second fencing")
+
+
+def ask_to_leave(s, host):
+    host.run("systemctl", "stop", "--no-block", "pacemaker")
+    s.wait(lambda: s.has("//node_state[@uname='%s']//nvpair[@name='shutdown'][@value!=0]" % host.name),
+           "the request to leave")
+
+
+def all_stop(s):
+    s.connect(connection() + service("app"))
+    with s.held(REMOTE + "_migrate_to_0", cause=lambda: ask_to_leave(s, s.member)):
+        ask_to_leave(s, s.dc)
+    s.wait(lambda: s.fencings() or not s.dc.pids("pacemakerd"), "the end")
+    expect(s.fencings(), "the node was not fenced")
+
+
+FAULTS = {"[fenced-remote-probed] a late report of the connection's failure": probed_after_fencing,
+          "[replica-recovered-late] a change interrupts the recovery": empty_replica_dies,
+          "[remote-stopped] [pcs-remove-remote] a change follows the daemon's stop": daemon_stops,
+          "[restarted-guest] the host of a guest without a history is fenced": unprobed_guest_moves,
+          "[connection-without-monitor] a power failure": lost_without_monitor,
+          "[remote-without-device] a power failure": lost_without_device,
+          "[remote-fenced-again] the daemon does not start at boot": stays_away,
+          "[remote-fenced-at-full-stop] both cluster nodes stop": all_stop}
+
+
+class RemoteFaults:
+    def __init__(self, stack, build):
+        self.stack, self.build = stack, build
+
+    def show(self, fault):
+        site = Site(self.stack, self.build)
+        try:
+            fault(site)
+        finally:
+            site.down()
+
+    def steps(self):
+        return [("%s: %s" % (self.stack, name), lambda fault=fault: self.show(fault))
+                for name, fault in FAULTS.items()]
+
+
+if __name__ == "__main__":
+    labtest.main(lambda args: [RemoteFaults(stack, args.build) for stack in ("ours", "debian")], set_up=0)
