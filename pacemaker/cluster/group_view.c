@@ -84,8 +84,7 @@ static void process_present(const struct group_view *view, const struct cpg_addr
     }
 }
 
-/* A process joins only from inside the membership. Who was fenced may be back before its fencing is known
- * here and be taken for lost again, and then nothing else would say that it is there. */
+/* A process joins only from inside the membership. */
 static void process_joined(const struct group_view *view, const struct cpg_address *who)
 {
     peer_t *peer = peers_find(view->peers, who->nodeid, NULL);

@@ -169,7 +169,7 @@ void crmd_cluster_message(crmd_t *c, const char *sender, xmlNode *msg)
     if (peer && !(peer->processes & PEER_PROC_CPG)) {
         log_warn("Receiving messages from a node we think is dead: %s[%u]", sender, peer->id);
         peers_set_processes(c->peers, peer, peer->processes | PEER_PROC_CPG);
-        if (peer->state == PEER_LOST) {         /* back before we were told that it was fenced */
+        if (peer->state == PEER_LOST) {         /* a message comes only from inside the ring */
             peers_set_state(c->peers, peer, PEER_MEMBER, peer->last_seen, c->ops.wall(c->arg));
         }
     }
