@@ -105,3 +105,15 @@ bool attrd_await(struct crmd *c)
     fsa_timer_run(c, CRMD_TIMER_ATTRD);
     return true;
 }
+
+/* Without fail counts a resource would be tried on the same node for ever, and without its attribute
+ * "shutdown" a node would never leave. Upstream's DC ends so at the first update that fails. */
+bool quit_without_attrd(struct crmd *c)
+{
+    if (!crmd_has(c, F_THE_DC) || !c->attrd_is_missing || !c->attrd_is_needed) {
+        return false;
+    }
+    log_crit("Cannot record a failure or a shutdown without the attribute manager, giving up");
+    crmd_quit(c, CRM_EX_FATAL);
+    return true;
+}

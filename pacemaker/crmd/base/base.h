@@ -73,6 +73,7 @@ struct crmd {
     long long started_ms; /* by ops.mono_ms */
     bool first_join_done;
     bool attrd_is_missing; /* nothing waits for the attribute manager until it answers again */
+    bool attrd_is_needed;  /* an update is queued without which a DC must not go on */
     bool leaves_after_join;
     bool signal_expected; /* SIGTERM will say what is known already */
 
@@ -99,6 +100,8 @@ static inline bool crmd_has(const struct crmd *c, unsigned flag)
 GHashTable *name_table(GDestroyNotify free_value); /* owned text keys, compared without case */
 /* Is the caller to wait for the queued attributes? If so, the time for that begins to run. */
 bool attrd_await(struct crmd *c);
+/* Ends a DC whose attribute manager is both missing and needed, and returns whether it did. */
+bool quit_without_attrd(struct crmd *c);
 void crmd_set_flag(struct crmd *c, unsigned flag);
 void crmd_clear_flag(struct crmd *c, unsigned flag);
 void crmd_quit(struct crmd *c, int status);

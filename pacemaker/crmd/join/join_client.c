@@ -179,8 +179,8 @@ void crmd_attrd_restarted(crmd_t *c)
 
 static void end_attrd_wait(struct crmd *c, bool is_missing)
 {
-    if (!c->stopped) {
-        c->attrd_is_missing = is_missing;
+    c->attrd_is_missing = is_missing;
+    if (!c->stopped && !quit_without_attrd(c)) {
         fsa_timer_halt(c, CRMD_TIMER_ATTRD);
         remote_report_results(c);
         te_resume(c);
@@ -189,6 +189,7 @@ static void end_attrd_wait(struct crmd *c, bool is_missing)
 
 void crmd_attrd_caught_up(crmd_t *c)
 {
+    c->attrd_is_needed = false;
     end_attrd_wait(c, false);
 }
 

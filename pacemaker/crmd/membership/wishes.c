@@ -15,4 +15,9 @@ void update_attr_shutdown(struct crmd *c, const char *node)
 
     c->ops.attr_update(c->arg, node, peers_find_remote(c->peers, node) != NULL, &attr, 1);
     g_free(now);
+    if (c->ops.attr_pending(c->arg)) {
+        c->attrd_is_needed = true;
+        fsa_timer_run(c, CRMD_TIMER_ATTRD);
+        (void)quit_without_attrd(c);
+    }
 }

@@ -193,12 +193,7 @@ static bool may_invoke(struct crmd *c, const struct fsa_entry *entry)
         log_notice("Not invoking the scheduler because in state %s", fsa_state_name(c->state));
         return false;
     }
-    /* Without fail counts a resource would be tried on the same node for ever. Upstream's DC ends so at the
-     * first update that fails. */
-    c->te->has_uncounted_failure = c->te->has_uncounted_failure && c->attrd_is_missing;
-    if (c->te->has_uncounted_failure) {
-        log_crit("Cannot count failures without the attribute manager, giving up");
-        crmd_quit(c, CRM_EX_FATAL);
+    if (quit_without_attrd(c)) {
         return false;
     }
     if (!crmd_has(c, F_HAVE_CIB)) {

@@ -54,8 +54,8 @@ static void update_failcount(struct crmd *c, const xmlNode *op, const char *node
         log_info("Updating %s for %s on %s after failed %s: rc=%d (update=%s, time=%s)",
                  ignore ? "last failure" : "failcount", rsc, node, task, rc, value, now);
         c->ops.attr_update(c->arg, node, peers_find_remote(c->peers, node) != NULL, attrs, ignore ? 1 : 2);
-        if (!ignore) {
-            c->te->has_uncounted_failure = c->attrd_is_missing;
+        if (!ignore && c->attrd_is_missing) {
+            c->attrd_is_needed = true;
         }
         g_free(fail_name);
         g_free(last_name);

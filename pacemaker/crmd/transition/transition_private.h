@@ -88,9 +88,8 @@ struct transition {
     long long remote_report_due;   /* monotonic ms; see pe_await_remote_report() */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
-    bool has_uncounted_failure; /* since the attribute manager went missing */
-    bool moves_known;           /* the last decision was based on live migrations, too */
-    bool looked_again;          /* it was made because probes may have changed what they mean */
+    bool moves_known;  /* the last decision was based on live migrations, too */
+    bool looked_again; /* it was made because probes may have changed what they mean */
 
     /* job limits */
     GHashTable *jobs;     /* node -> struct node_jobs */

@@ -127,6 +127,29 @@ static bool ends_in_join_after_fencing(struct world *c)
                   "a node was fenced again, or a service restarted");
 }
 
+/* The request was never recorded, so the member kept its services until shutdown-escalation. */
+static bool shuts_down_without_attributes(struct world *c, enum lasting fault)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    lasting_strike(dc, fault, ATTRD);
+    host_stop_pacemaker(h);
+    seconds(c, 120);
+    dc->lasting = NO_LASTING_FAULT;
+    return expect(c, !daemon_of(h, CONTROLD)->running && h->fencings == 0, "the member has not shut down") &&
+           reached(c, "without the attribute manager, giving up");
+}
+
+static bool attribute_manager_cannot_start(struct world *c)
+{
+    return shuts_down_without_attributes(c, DAEMON_CANNOT_START);
+}
+
+static bool attribute_manager_hangs(struct world *c)
+{
+    return shuts_down_without_attributes(c, DAEMON_HANGS);
+}
+
 const struct scenario daemons_scenarios[] = {
     {"daemons/scheduler-away", 4, 3, &plain, scheduler_is_away, "the scheduler of a new DC is away"},
     {"daemons/each-dies", 7, 3, &plain, every_daemon_dies, "each daemon of each node dies"},
@@ -138,5 +161,9 @@ const struct scenario daemons_scenarios[] = {
      "a controller from another partition dies before it has joined"},
     {"daemons/ends-in-join-after-fencing", 1, 3, &plain, ends_in_join_after_fencing,
      "the controller of a fenced node returns, and ends for good before it has joined"},
+    {"daemons/shutdown-without-attrd", 1, 3, &plain, attribute_manager_cannot_start,
+     "a member shuts down while the DC's attribute manager cannot start"},
+    {"daemons/shutdown-with-hung-attrd", 1, 3, &plain, attribute_manager_hangs,
+     "a member shuts down while the DC's attribute manager hangs with pacemakerd"},
     {0},
 };

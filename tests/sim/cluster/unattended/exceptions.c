@@ -1,4 +1,4 @@
-/* The stalls that doc/known-faults.md lists, each recognised by its cause. */
+/* The stalls that are known faults, each recognised by its cause. */
 #include "pacemaker/common/text.h"
 #include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/idle.h"
@@ -55,10 +55,6 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
     if (h == dc && lacks_fencer(h) && wants_fencing(dc, s)) {
         return KNOWN("dc-without-fencer");
     }
-    if (h != dc && h->leaving && h->power && dc->lasting >= DAEMON_CANNOT_START &&
-        !daemon_of(dc, ATTRD)->serving) {
-        return KNOWN("shutdown-unrecorded");
-    }
     if (node != NULL && (hangs(h, EXECD) || hangs(h, CONTROLD) || hangs(h, BASED)) &&
         hides_failure(h, node)) {
         return KNOWN("failure-unreported");
@@ -75,6 +71,7 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
         wants_fencing(dc, s)) {
         return KNOWN("watchdog-target-returns");
     }
+    /* A real sbd would reset h, but the model does not watch pacemakerd. So h stands for a node without. */
     if (p->watchdog_s != 0 && (p->no_switch || p->remote_unfenced) && hangs(h, FENCED) &&
         wants_fencing(dc, s)) {
         return KNOWN("watchdog-awaits-fencer");

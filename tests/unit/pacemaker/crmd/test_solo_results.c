@@ -220,6 +220,18 @@ static void a_dc_that_cannot_count_failures_gives_up(void **state)
     assert_true(did("quit[@status=100]"));
 }
 
+static void a_dc_that_cannot_record_a_shutdown_gives_up(void **state)
+{
+    begin_dc();
+    solo.attrd_is_slow = true;
+    hear(2, "req_shutdown", "", "");
+    crmd_attrd_caught_up(solo.core);
+    crmd_attrd_missing(solo.core);
+    assert_false(solo.has_quit);
+    hear(3, "req_shutdown", "", "");
+    assert_true(did("quit[@status=100]"));
+}
+
 static void urgent_stops_wait_for_no_fail_count(void **state)
 {
     static void (*const causes[])(void) = {lose_quorum, shut_down};
@@ -449,6 +461,7 @@ int main(void)
         cmocka_unit_test(the_wait_for_a_silent_attribute_manager_ends),
         cmocka_unit_test(an_attribute_manager_that_is_back_is_awaited_again),
         cmocka_unit_test(a_dc_that_cannot_count_failures_gives_up),
+        cmocka_unit_test(a_dc_that_cannot_record_a_shutdown_gives_up),
         cmocka_unit_test(urgent_stops_wait_for_no_fail_count),
         cmocka_unit_test(an_aborted_transition_waits_for_no_fail_count),
         cmocka_unit_test(each_kind_of_failure_has_its_weight),
