@@ -89,6 +89,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/devices.c tests/sim/cluster/scenarios/devices.h \
 	tests/sim/cluster/scenarios/disks.c \
 	tests/sim/cluster/scenarios/fencing.c \
+	tests/sim/cluster/scenarios/known_daemons.c \
 	tests/sim/cluster/scenarios/known_fencing.c \
 	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/known_remote.c \

@@ -84,7 +84,7 @@ static void judge_stall(struct world *c, const char *kind, const char *missing)
     fail_unless_known(c, exception, NULL, "[%s] %s", kind, text);
 }
 
-static bool recovers(struct world *c, const char *kind)
+bool unattended_recovers(struct world *c, const char *kind)
 {
     unsigned steady_s = 0;
 
@@ -112,10 +112,10 @@ bool unattended_run(struct world *c)
     for (unsigned s = 10; s <= AFTERMATH_S; s += 10) {
         world_task(c, s * SIM_SECOND, start_healthy_hosts, NULL, NULL);
     }
-    if (recovers(c, "no-takeover")) {
+    if (unattended_recovers(c, "no-takeover")) {
         cluster_advance(c, draw_below(c, STREAM_FAULTS, 240 * SIM_SECOND));
         services_kill_one(c);
-        (void)recovers(c, "no-recovery");
+        (void)unattended_recovers(c, "no-recovery");
     }
     return !c->sim->failed;
 }

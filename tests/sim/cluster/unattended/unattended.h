@@ -2,7 +2,7 @@
  *   run.c          the cluster, and the course of a run
  *   lasting.c      the faults that stay
  *   services.c     which services must run
- *   exceptions.c   the stalls that doc/known-faults.md lists
+ *   exceptions.c   the stalls that are known faults
  */
 #ifndef TESTS_SIM_CLUSTER_UNATTENDED_H
 #define TESTS_SIM_CLUSTER_UNATTENDED_H
@@ -13,6 +13,8 @@
 
 void plan_unattended(struct world *c);
 bool unattended_run(struct world *c);
+/* Waits until all services run. A stall ends the run, as a known fault or as a failure of that kind. */
+bool unattended_recovers(struct world *c, const char *kind);
 
 /* The part matters only for a fault of a daemon. */
 void lasting_strike(struct host *h, enum lasting fault, enum part part);
