@@ -144,6 +144,16 @@ static void list_action(struct te_graph *graph, struct te_action *action)
     }
 }
 
+/* A synapse has its resource's priority. With the highest, it fires in spite of an abort or a failed input,
+ * such as the stop on another node or a fencing. What activates a resource must never do that. */
+static int highest_priority_for(const struct te_action *action)
+{
+    const char *task = te_task(action);
+    bool activates = same_text(task, "start") || same_text(task, "promote") || same_text(task, "migrate_to");
+
+    return activates ? SCORE_INF - 1 : SCORE_INF;
+}
+
 static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)
 {
     struct te_synapse *synapse = g_new0(struct te_synapse, 1);
@@ -160,6 +170,7 @@ static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)
 
             if (action) {
                 g_ptr_array_add(synapse->actions, action);
+                synapse->priority = MIN(synapse->priority, highest_priority_for(action));
                 list_action(graph, action);
                 (*count)++;
             }

@@ -30,6 +30,7 @@ static bool controller_ends_before_the_stop(struct world *c)
     c->plan.boot_ms = 100000;
     struct host *target = break_migration(c);
 
+    daemon_pause(daemon_of(target, CONTROLD), c->sim->now + 20 * SIM_SECOND);
     seconds(c, 15);
     daemon_kill(daemon_of(target, CONTROLD));
     seconds(c, 5);
@@ -171,7 +172,7 @@ static bool claim_names_a_surplus_instance(struct world *c)
 
 const struct scenario known_resources_scenarios[] = {
     {"known/stop-lost-with-controller", 1, 3, &long_migration, controller_ends_before_the_stop,
-     "a half-received guest is not stopped if its controller ends while the source is being fenced"},
+     "a half-received guest is not stopped if its controller ends with that request unread"},
     {"known/half-received-overlooked", 1, 3, &long_migration_unfenced, migration_breaks_without_fencing,
      "without fencing, a half-received guest is not stopped when its source is lost"},
     {"known/open-migration", 1, 3, &long_migration, migration_breaks_with_the_quorum,

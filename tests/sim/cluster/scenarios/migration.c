@@ -284,7 +284,7 @@ static bool is_started_again(struct world *c, struct host *target)
 {
     seconds(c, 120);
     return expect(c, host_of(c, "single1") == target, "the guest was not started on the target") &&
-           reached(c, "Scheduling again after transition");
+           reached(c, "Interrupted live migration ended");
 }
 
 /* The fencing aborted its transition, and the next one only probed the target. */
@@ -319,6 +319,50 @@ static bool changed_while_source_is_fenced(struct world *c)
     return target != NULL && is_started_again(c, target);
 }
 
+/* The stop had waited for the fencing, and was lost with the controller. */
+static bool target_restarts_while_source_is_fenced(struct world *c)
+{
+    c->plan.switch_holds = true;
+    struct host *target = lose_source(c, false);
+
+    if (target == NULL) {
+        return false;
+    }
+    seconds(c, 15);
+    expect(c, !service_find(target, "single1")->half_received, "the stop waits for the fencing");
+    daemon_kill(daemon_of(target, CONTROLD));
+    seconds(c, 5);
+    c->plan.switch_holds = false;
+    return fetch(c, target);
+}
+
+/* The service arrives after the stop on its target, and before its source is fenced. */
+static bool arrives_before_the_fencing(struct world *c)
+{
+    struct host *dc = dc_of(c), *source = not_dc(c), *target = third(c, source, dc);
+
+    fetch(c, source);
+    c->plan.switch_late_ms = 25000;
+    admin_move(dc, "single1", target->name);
+    seconds(c, 1);
+    admin_move(dc, "single1", dc->name);
+    seconds(c, 1);
+    daemon_pause(daemon_of(source, CONTROLD), c->sim->now + 22 * SIM_SECOND);
+    isolate(source);
+    seconds(c, 20);
+    if (!expect(c, host_of(c, "single1") == target && source->fencings == 0, "the service has not arrived")) {
+        return false;
+    }
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") == dc, "the service does not run where it is wanted");
+}
+
+static bool arrives_with_the_highest_priority(struct world *c)
+{
+    admin_meta(dc_of(c), "single1", "priority", "INFINITY");
+    return arrives_before_the_fencing(c);
+}
+
 static const struct plan migrating_guest = {
     .singles = 1, .no_quorum_policy = "stop", .guest = true, .migration = true};
 
@@ -347,6 +391,12 @@ const struct scenario migration_scenarios[] = {
      "a half-received guest is stopped on the target when its source was the DC"},
     {"migration/aborted-during-fencing", 3, 3, &moving_slowly, changed_while_source_is_fenced,
      "a half-received guest is stopped although a change aborts the transition that fences its source"},
+    {"migration/target-restarts", 1, 3, &moving_slowly, target_restarts_while_source_is_fenced,
+     "a half-received guest is stopped although its controller ends while the source is being fenced"},
+    {"migration/arrives-before-fencing", 1, 3, &moving_slowly, arrives_before_the_fencing,
+     "a service that arrives while its source is being fenced does not start elsewhere too"},
+    {"migration/arrives-with-priority", 1, 3, &moving_slowly, arrives_with_the_highest_priority,
+     "nor does such a service with priority=INFINITY"},
     {"migration/source-controller-dies", 9, 4, &moving, source_forgets,
      "a service has migrated when its source's controller dies"},
     {"migration/source-fenced", 10, 4, &moving, source_is_fenced,

@@ -244,6 +244,37 @@ static bool start_with_new_address_fails(struct world *c)
     return expect(c, !service_active(service_find(h, "single1")), "what the start has left was not stopped");
 }
 
+/* Its start was sent although the stop before it had failed. */
+static bool stop_fails_with_the_highest_priority(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    admin_meta(dc, "single1", "priority", "INFINITY");
+    fetch(c, h);
+    c->chaos = true;
+    c->plan.stop_fails = 1000;
+    admin_move(dc, "single1", dc->name);
+    seconds(c, 10);
+    c->chaos = false;
+    return fetch(c, dc) && expect(c, h->fencings > 0, "the stop has not failed");
+}
+
+/* [infinite-priority] */
+static bool fencing_fails_with_the_highest_priority(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_meta(dc_of(c), "single1", "priority", "INFINITY");
+    fetch(c, h);
+    c->chaos = true;
+    c->plan.fence_fails = 100;
+    host_power_off(h, "power fails");
+    seconds(c, 30);
+    c->chaos = false;
+    return reached(c, "Fencing operation %d for %s failed") &&
+           expect(c, host_of(c, "single1") == NULL, "the service has started without a fencing");
+}
+
 const struct scenario resources_scenarios[] = {
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
@@ -266,6 +297,10 @@ const struct scenario resources_scenarios[] = {
      "an instance with on-fail=demote is demoted and promoted again"},
     {"resources/new-address-fails", 1, 3, &slow, start_with_new_address_fails,
      "a start with a changed address fails halfway"},
+    {"resources/priority-stop-fails", 1, 3, &slow, stop_fails_with_the_highest_priority,
+     "a service with priority=INFINITY waits for the fencing after its failed stop"},
+    {"resources/priority-fencing-fails", 1, 3, &slow, fencing_fails_with_the_highest_priority,
+     "a service with priority=INFINITY does not start after a failed fencing"},
     {"resources/ticket", 41, 3, &with_ticket, ticket_comes_and_goes, "a ticket is granted and revoked"},
     {0},
 };

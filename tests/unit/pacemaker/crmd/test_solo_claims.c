@@ -76,7 +76,7 @@ static void what_cannot_run_twice_is_not_claimed(void **state)
 static void a_claim_that_was_not_stored_starts_nothing(void **state)
 {
     begin_dc();
-    plan("start", "node3", .priority = 1000000); /* no abort stops it */
+    plan("start", "node3", .priority = 1000000);
     hold(WRITE);
     decide();
     solo.busy = true;
@@ -123,7 +123,7 @@ static void a_claim_that_only_a_member_remembers_allows_no_start(void **state)
     hear_confirmation(
         2, text("<claims><claim id='a' rsc='r' node='far' transition='%d'/></claims>", solo.transition));
     finish(1, OCF_OK);
-    assert_true(sent("start") && cib_has(CLAIM "[@node='far']"));
+    assert_false(sent("start")); /* the join has aborted the transition, whatever the priority */
 }
 
 static void a_deposed_dc_starts_nothing_when_its_claim_is_stored(void **state)
