@@ -1,0 +1,150 @@
+#!/usr/bin/env python3
+# check: default, 4 s
+"""The schedulers of Quorate, Pacemaker 2.1.5 and 3.0.0 plan the same known faults (TAP).
+
+A case has the facts of a state (tests/unit/pengine/decisions/README.md), and what the graph shows: ACTION can
+run, `no ACTION` cannot, and with `A !< B` both can and B does not wait for A. It fails when its fault is
+gone."""
+import subprocess
+import sys
+import tempfile
+import xml.etree.ElementTree as ET
+
+from lib import tap, tree, upstream
+from lib.sched.transition import Action, stuck
+
+PROBED = "option enable-startup-probes=false; "
+PROMOTABLE = PROBED + "clone cl promotable=true; primitive db in cl; "
+PAIR = "primitive db; primitive web; rsc_order first=db then=web; "
+REMOTE = "primitive far; node far remote_node=true; "
+GUEST = "primitive vm remote-node=guest allow-migrate=true; node guest remote_node=true; prefer db guest; "
+WEB_IS_FOUND = "web@a probe=0; web@b probe; prefer web a; "
+FOUND_CONNECTION = "probe=0 op-digest=1dbaa1569a09b2a43b8d2b8037a48749"
+
+CASES = [
+    ("[second-order-ignored]",
+     PROBED + "rsc_order first=db then=web kind=Optional; " + PAIR + "meta db target-role=Stopped",
+     "start web a; no start db a; no start db b"),
+    ("[cycle-with-promotion]",
+     PROMOTABLE + "db@a promote; db@b start; attr b master-db=10; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; rsc_order first=cl then=vm; "
+     "rsc_order first=cl first-action=promote then=vm then-action=start kind=Optional",
+     "demote db a; no promote db b; no migrate_to vm a"),
+    ("[start-before-reconnection]",
+     PROBED + PAIR + REMOTE + "prefer far a; far@a stop; prefer db far; db@far start; prefer web b",
+     "start far a !< start web b"),
+    ("[any-of-collectives] a set",
+     PROBED + "group g; primitive ip in g; primitive db in g; prefer g a; primitive web; prefer web b; "
+     "primitive other target-role=Stopped; rsc_order id=o; set o g,other sequential=false require-all=false; "
+     "set o web",
+     "start db a !< start web b"),
+    ("[any-of-collectives] clone-min",
+     PROBED + "clone cl clone-min=2; group g in cl; primitive ip in g; primitive db in g; primitive web; "
+     "prefer web b; rsc_order first=cl then=web",
+     "start db a !< start web b"),
+    ("[switchover-beneath]",
+     PROMOTABLE + "db@a promote; db@b start; attr b master-db=10; primitive web; web@a start; "
+     "rsc_order first=cl first-action=promote then=web then-action=start",
+     "demote db a; promote db b; no stop web a"),
+    ("[restart-of-notifying-clone]",
+     PROBED + "clone dbs; primitive db in dbs; db@a@b start; primitive ip; ip@a start; prefer ip b; "
+     "rsc_order first=ip then=dbs; clone webs notify=true; primitive web in webs; web@a@b start; "
+     "rsc_order first=dbs then=webs",
+     "stop web a !< stop db a"),
+    ("[unmanaged-in-between]",
+     PROBED + PAIR + "db@a start; web@a start; meta db target-role=Stopped; meta web is-managed=false",
+     "stop db a; no stop web a"),
+    ("[unmanaged-not-notified]",
+     PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; attr b maintenance=true; ban cl a",
+     "notify db a; stop db a; no notify db b"),
+    ("[absent-in-maintenance]",
+     PROBED + PAIR + "db@b start; web@a start; attr b maintenance=true; node b left",
+     "stop web a"),
+    ("[fenced-after-maintenance]",
+     PROBED + "primitive db; db@b start, monitor=1; attr b maintenance=true; node b left",
+     "stonith b"),
+    ("[disabled-beneath-unmanaged] the connection stops",
+     PROBED + REMOTE + "meta far target-role=Stopped; far@b start; "
+     "primitive db is-managed=false; db@far start",
+     "stop far b; no stop db far"),
+    ("[disabled-beneath-unmanaged] the resource is managed again",
+     PROBED + REMOTE + "meta far target-role=Stopped; far@b stop; primitive db; db@far start",
+     "stonith far"),
+    ("[remote-state-lost] a remote node",
+     REMOTE + "far@a@b probe; clone cl promotable=true; primitive db in cl; db@a@b probe=0; primitive web; " +
+     WEB_IS_FOUND + "rsc_order first=cl first-action=promote then=web then-action=start",
+     "monitor db far !< stop web a"),
+    ("[remote-state-lost] a guest whose machine is still unmanaged",
+     PAIR + GUEST + WEB_IS_FOUND + "meta vm is-managed=false; vm@a probe=0; vm@b probe; guest@a@b probe; "
+     "db@a@b probe; ban db a; ban db b",
+     "stop web a; no monitor db guest"),
+    ("[score-delayed]",
+     PROMOTABLE + "db@a promote; db@b start; attr a master-db=5; attr b master-db=6",
+     "demote db a; promote db b"),
+    ("[guest-migrated] the connection restarts",
+     PROBED + PAIR + GUEST + "vm@a start; guest@a start; db@guest start; prefer vm b",
+     "migrate_to vm a; stop guest a; start guest b"),
+    ("[guest-migrated] the score is gone",
+     PROMOTABLE + GUEST + "vm@b start; guest@b start; db@a@b start; attr a master-db=5; db@guest probe=8",
+     "demote db guest"),
+    ("[guest-migration-interrupted]",
+     PROBED + PAIR + GUEST + "db@guest start; guest@a stop; vm@a migrate_to to=b; prefer vm b",
+     "start vm b; start db guest; no migrate_from vm b"),
+    ("[new-dc-amid-actions] a refresh",
+     "member c; node c lost; primitive db; prefer db a; db@a probe; web@a probe; web@b start; "
+     "primitive web; rsc_colocation rsc=web with-rsc=db score=INFINITY",
+     "monitor db b !< stop web b"),
+    ("[demoted-after-failure]",
+     PROMOTABLE + "db@a monitor=1, demote; db@b promote; attr b master-db=10",
+     "stop db a; start db a"),
+    ("[failed-stop-blocks]",
+     PROBED + "option stonith-enabled=false; primitive db; group g; primitive ip in g; primitive web in g; "
+     "rsc_order first=db then=g; db@a start, monitor=1; ip@a stop=1; web@a start",
+     "stop web a; no stop db a"),
+    ("[cancel-repeated]",
+     PROBED + "option maintenance-mode=true; primitive db; op db monitor; "
+     "db@a start, monitor=1 id=db_last_failure_0",
+     "cancel db a"),
+    ("[found-connection-expires]",
+     PROBED + REMOTE + "param far reconnect_interval=60s; "
+     f"far@a {FOUND_CONNECTION} id=far_last_failure_0, {FOUND_CONNECTION} id=far_last_0",
+     "clear_failcount far a; no stop far a"),
+]
+
+
+def graph_of(command, environment, cib):
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run([*command, "--run", "--xml-pipe", "--save-graph", folder + "/graph"], input=cib,
+                       env={**environment, "CIB_shadow_dir": folder}, capture_output=True, check=True)
+        return [Action(synapse) for synapse in ET.parse(folder + "/graph").iter("synapse")]
+
+
+def can_run(name, graph):
+    return any(str(action) == name for action in set(graph) - set(stuck(graph)))
+
+
+def holds(statement, graph):
+    if statement.startswith("no "):
+        return not can_run(statement.removeprefix("no "), graph)
+    if " !< " in statement:
+        first, then = statement.split(" !< ")
+        return can_run(first, graph) and can_run(then, [action for action in graph if str(action) != first])
+    return can_run(statement, graph)
+
+
+def main():
+    schedulers = {"Quorate": ([tree.named("crm_simulate")], tree.environment()),
+                  "2.1.5": (upstream.command("crm_simulate"), {}),
+                  "3.0.0": (upstream.command("crm_simulate", "trixie"), {})}
+    for name, facts, statements in CASES:
+        cib = subprocess.check_output([tree.program("tests/unit/pengine/decisions/test_decisions"), "--cib",
+                                       facts])
+        graphs = {version: graph_of(*scheduler, cib) for version, scheduler in schedulers.items()}
+        tap.empty(name, [f"{version}: not so: {statement}; it plans: {', '.join(map(str, graph))}"
+                         for version, graph in graphs.items() for statement in statements.split("; ")
+                         if not holds(statement, graph)])
+    return tap.finish()
+
+
+if __name__ == "__main__":
+    sys.exit(main())
