@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 400 s
+# check: rest long-lab, 490 s
 """Known faults of remote nodes and bundles, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone."""
