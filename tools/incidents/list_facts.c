@@ -457,7 +457,7 @@ static void add_own_hint(const struct join *j, struct entry *e, const struct dep
         add_line(e, HINT_UNRECORDED, j->own, d->at);
     } else if (heard != NULL && has_later_fact) {
         entry_add(e, &(struct trouble){HINT_HALTED, d->at, j->own, .fact = *heard});
-    } else if (account->unreached && !account->interface_failed && !account->paused) {
+    } else if (account->unreached && !account->interface_failed && !account->paused && has_later_fact) {
         add_line(e, HINT_UNREACHED, j->own, d->at);
     }
 }

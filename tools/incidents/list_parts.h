@@ -32,7 +32,13 @@ struct spell {
 
 static inline long long spell_begin(const struct spell *spell)
 {
-    return spell->loss != NULL ? earliest(spell->loss->since, spell->loss->at) : spell->down->at;
+    const struct loss *loss = spell->loss;
+
+    if (loss == NULL) {
+        return spell->down->at;
+    }
+    /* the service may have started there while a slow fencing was under way */
+    return loss->since > 0 ? earliest(MAX(loss->since, spell->down->service.well), loss->at) : loss->at;
 }
 
 /* The time without a service, or without its promoted instance, within one entry. */

@@ -367,7 +367,7 @@ static void take_result(observer_t *o, const struct result *r)
     set_role(o, r, role_after(r->op, r->place->role), true);
     if (r->place->role == STOPPED) {
         r->place->well_at = 0;
-    } else if (!failed) {
+    } else if (!failed && !is_repetition(r->op)) {
         r->place->well_at = end_of(r);
     }
     if (failed && !is_probe(r->op)) {

@@ -103,6 +103,21 @@ static bool was_seen_running(const struct host *h, const char *id, struct period
     return false;
 }
 
+/* An outage by a slow fencing counts from the service's last success, if that came after the request. */
+static bool ran_after_request(const struct host *reader, const xmlNode *service, long long at)
+{
+    xml_foreach(trouble, service->parent, "trouble") {
+        const struct host *target = host_find(reader->cluster, text_or(xml_get(trouble, "node"), ""));
+        long long asked = event_number(trouble, "asked");
+
+        if (target != NULL && asked > 0 && asked < at &&
+            was_seen_running(target, xml_id(service), around(reader, at))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A merge may then bring back the other partition's history of that host, from before the stop. */
 static bool has_stopped_apart(const struct host *reader, const struct host *h, const char *id, long long at)
 {
@@ -142,8 +157,10 @@ static void check_times(struct host *reader, const xmlNode *service)
     if (!xml_get_true(service, "unseen")) {
         bool by_agent = truth_has_call(NULL, id, NULL, false, around(reader, began)) ||
                         truth_has_call(NULL, id, "monitor", true, around(reader, began));
+        bool by_trouble =
+            has_trouble_at(service, began) || (began == well && ran_after_request(reader, service, began));
 
-        check_time(reader, service, began, by_agent || has_trouble_at(service, began), "fault was noticed");
+        check_time(reader, service, began, by_agent || by_trouble, "fault was noticed");
     }
     if (to != NULL && !xml_get_true(service, "resumed")) {
         check_return(reader, service, to);
@@ -266,6 +283,13 @@ static bool has_missed_reboot(const struct host *reader, const struct host *h, l
            truth_has_mishap(reader, MISHAP_POWER_OFF, earlier);
 }
 
+/* The list awaits a fencing after a loss too, until it sees the node return. */
+static bool is_fenced_after_missed_return(const struct host *reader, const struct host *h, long long at)
+{
+    return blind_spot_hides_return(reader, h, around(reader, at).from) &&
+           truth_has_mishap(h, MISHAP_SWITCHED, period_of(reader, at - 3LL * NEAR_S, at + ROUNDING_S));
+}
+
 static void check_loss(struct host *reader, const xmlNode *loss)
 {
     const struct host *h = host_find(reader->cluster, xml_get(loss, "node"));
@@ -277,7 +301,7 @@ static void check_loss(struct host *reader, const xmlNode *loss)
     statements_count(OF_LOSSES, xml_get_true(loss, "incomplete"));
     if (!xml_get_true(loss, "incomplete") && !truth_has_mishap(h, h == reader ? MISHAP_OUTVOTED : MISHAP_LEFT,
                                                                period_of(reader, at - LATE_S, at + NEAR_S))) {
-        if (has_missed_reboot(reader, h, at)) {
+        if (has_missed_reboot(reader, h, at) || is_fenced_after_missed_return(reader, h, at)) {
             excuse(reader->cluster, KNOWN("fencing-in-old-incident"));
             return;
         }
@@ -297,9 +321,11 @@ static void check_fencing(struct host *reader, const xmlNode *fencing)
     }
     const struct period request = around(reader, asked), result = around(reader, event_number(fencing, "at"));
     const struct period period = {reports_first_request(h, request.from, request.to), result.to};
+    /* the administrator cuts the power by hand, right before stonith_admin --confirm */
+    bool is_confirmed = strstr(xml_get(fencing, "text"), "by a human") != NULL;
+    enum mishap deed = is_confirmed ? MISHAP_POWER_OFF : MISHAP_SWITCHED;
 
-    check_time(reader, fencing, asked, truth_has_mishap(h, MISHAP_SWITCHED, period),
-               "fencing followed a request");
+    check_time(reader, fencing, asked, truth_has_mishap(h, deed, period), "fencing followed a request");
 }
 
 /* The controller and the executor also record failures for which they have called no agent. */
@@ -322,19 +348,14 @@ static void check_failure(struct host *reader, const xmlNode *failure)
     }
 }
 
-/* Of a hint that rests on the absence of facts. */
+/* Of a hint that rests on the absence of facts. Nothing here sees [old-link-blamed]. */
 static void check_absence(struct host *reader, const xmlNode *hint)
 {
     long long at = event_number(hint, "at");
     const struct period before = period_of(reader, at - NEAR_S, at);
 
     statements_count(OF_ABSENCES, false);
-    if (!truth_has_mishap(reader, MISHAP_UNWRITTEN, before)) {
-        return;
-    }
-    if (truth_has_mishap(reader, MISHAP_POWER_OFF, before)) {
-        excuse(reader->cluster, KNOWN("facts-lost-with-power"));
-    } else {
+    if (truth_has_mishap(reader, MISHAP_UNWRITTEN, before)) {
         refute(reader, hint, "facts could not be written");
     }
 }

@@ -128,6 +128,9 @@ static void note_leaving(const struct host *h, bool is_outvoted)
 void recorders_corosync_ends(const struct host *h)
 {
     note_leaving(h, true);
+    if (h->leaving && !h->power) {
+        truth_mishap(h, MISHAP_CUT_SHORT);
+    }
 }
 
 void recorders_report(void *host, enum fact_kind kind, int number, const char *text)

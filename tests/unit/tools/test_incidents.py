@@ -156,6 +156,9 @@ def nodes():
     repeated = state(5, cibs.ran("db", "start", call=0, last_rc_change=T + 4))
     equal("what a new controller reports as still running is no action",
           ET.fromstring(tool("--output-as=xml", states=[state(0), repeated]).stdout).findall(".//action"), [])
+    equal("nor is it a recorded success",
+          told("incident", state(0), repeated, state(108, "", "", LOST), state(125, "", moved, DOWN))[-1],
+          "db was down, and moved from a to b (the recovery took 12 s)")
     failed = ran("db", "monitor", 4, 7)
     equal("a history that a new DC writes again is no new failure",
           ET.fromstring(tool("--output-as=xml", states=[RUNS, state(5, failed), state(6), state(7, failed)])

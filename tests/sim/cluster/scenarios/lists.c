@@ -79,7 +79,71 @@ static bool merged_after_the_cut(struct world *c)
     return lists_pass(c) && expect(c, c->fenced_beforehand > 0, "no request came after the power cut");
 }
 
+static bool started_during_fencing(struct world *c)
+{
+    struct host *reader = &c->host[0], *h = &c->host[2];
+
+    watch_with_service_on(c, reader);
+    c->fence->devices[0].late_s = 40;
+    admin_fence(reader, h->name);
+    seconds(c, 15);
+    long long moved = host_wall(reader);
+
+    admin_move(reader, "single1", h->name);
+    await_state(h, SERVICE_STARTED);
+    seconds(c, SETTLE_S);
+    XML_AUTO xmlNode *list = recorders_list(reader);
+    const xmlNode *service = xml_find(xml_first(list, "incident"), "service", "id", "single1");
+
+    expect(c, event_number(service, "began") >= moved, "the outage counts from before the service's start");
+    return lists_pass(c);
+}
+
+/* The last fact on its disk is about the link to a node that has left. */
+static bool corosync_dies_with_a_full_disk(struct world *c)
+{
+    struct host *h = &c->host[1];
+
+    watch_with_service_on(c, &c->host[0]);
+    host_stop_stack(&c->host[3]);
+    seconds(c, 6);
+    disk_set_health(h, DISK_FULL);
+    seconds(c, 6);
+    host_kill_corosync(h);
+    seconds(c, 10);
+    disk_set_health(h, DISK_GOOD);
+    lists_pass(c);
+    host_start_stack(&c->host[3]);
+    return !c->sim->failed;
+}
+
+/* The last fact on its disk is about the link to a node that has left. */
+static bool facts_are_lost_with_power(struct world *c)
+{
+    struct host *h = &c->host[1];
+
+    watch_with_service_on(c, &c->host[0]);
+    host_stop_pacemaker(&c->host[3]);
+    seconds(c, 6);
+    disk_set_health(h, DISK_FAILING);
+    seconds(c, 28);
+    host_power_off(h, "power fails");
+    host_power_on(h, 8 * SIM_SECOND);
+    return lists_pass(c);
+}
+
 /* ---- known faults ---- */
+
+static bool power_fails_during_shutdown(struct world *c)
+{
+    struct host *h = &c->host[2];
+
+    expect_fault(KNOWN("lost-during-shutdown"));
+    watch_with_service_on(c, h);
+    shut_down_with_a_hung_stop(h);
+    host_power_off(h, "power fails");
+    return lists_pass(c);
+}
 
 static bool start_is_not_reported(struct world *c)
 {
@@ -140,19 +204,21 @@ static bool old_start_comes_back(struct world *c)
     return lists_pass(c);
 }
 
-/* The last fact on its disk is about the link to a node that has left. */
-static bool facts_are_lost_with_power(struct world *c)
+static bool old_link_is_blamed(struct world *c)
 {
     struct host *h = &c->host[1];
 
-    expect_fault(KNOWN("facts-lost-with-power"));
     watch_with_service_on(c, &c->host[0]);
-    host_stop_pacemaker(&c->host[3]);
-    seconds(c, 6);
-    disk_set_health(h, DISK_FAILING);
-    seconds(c, 28);
+    host_stop_stack(&c->host[3]);
+    seconds(c, 30);
     host_power_off(h, "power fails");
     host_power_on(h, 8 * SIM_SECOND);
+    seconds(c, SETTLE_S);
+    XML_AUTO xmlNode *list = recorders_list(h);
+    const xmlNode *hint = xml_find(xml_first(list, "incident"), "trouble", "fact", "unreached");
+
+    still_happens(c, KNOWN("old-link-blamed"), hint != NULL);
+    host_start_stack(&c->host[3]);
     return lists_pass(c);
 }
 
@@ -177,6 +243,27 @@ static bool fencing_joins_an_old_incident(struct world *c)
     admin_role(reader, "single1", "Started");
     seconds(c, 240);           /* until the check no longer takes the power cut for the loss */
     service_die(h, "single1"); /* a new incident, which takes the loss */
+    seconds(c, 20);
+    admin_fence(reader, h->name);
+    return lists_pass(c);
+}
+
+static bool fencing_joins_an_old_loss(struct world *c)
+{
+    struct host *reader = &c->host[0], *h = &c->host[2];
+
+    expect_fault(KNOWN("fencing-in-old-incident"));
+    watch_with_service_on(c, &c->host[1]);
+    c->fence->devices[0].health = HANGS;
+    host_power_off(h, "power fails");
+    seconds(c, 15);
+    c->fence->devices[0].health = WORKS;
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_off(&c->host[i], "power fails");
+        host_power_on(&c->host[i], (&c->host[i] == reader ? 120 : 30) * SIM_SECOND);
+    }
+    seconds(c, 330);                     /* until the check no longer takes the power cut for the loss */
+    service_die(&c->host[1], "single1"); /* a new incident, which takes the loss */
     seconds(c, 20);
     admin_fence(reader, h->name);
     return lists_pass(c);
@@ -209,17 +296,27 @@ const struct scenario lists_scenarios[] = {
      "the outage is listed when a node is fenced from its storage during its shutdown"},
     {"lists/merged-after-cut", 1, 3, &switched, merged_after_the_cut,
      "a fencing that two clients have asked for is listed with true times"},
+    {"lists/started-during-fencing", 1, 3, &switched, started_during_fencing,
+     "an outage by a slow fencing counts no earlier than the service's start on that node"},
+    {"lists/corosync-dies-disk-full", 1, 5, &unfenced, corosync_dies_with_a_full_disk,
+     "a node that could not record the end of its corosync does not suspect the network"},
+    {"lists/facts-lost-with-power", 1, 5, &unfenced, facts_are_lost_with_power,
+     "a node that could not record its boot does not say that it was running"},
+    {"known/lost-during-shutdown", 1, 3, &unfenced, power_fails_during_shutdown,
+     "without fencing, the incidents lack the outage of a service whose node is lost during its shutdown"},
     {"known/start-not-reported", 1, 3, &switched, start_is_not_reported,
      "the incidents lack the outage of a service whose node is lost before it reports the start"},
     {"known/guest-stays-a-member", 1, 3, &unfenced_guest, guest_stays_a_member,
      "without fencing, the incidents lack the outage of a service whose guest node has lost its host"},
     {"known/old-start-comes-back", 1, 3, &unfenced, old_start_comes_back,
      "a node that was cut off lists the return of a service at the time of its stop"},
-    {"known/facts-lost-with-power", 1, 5, &unfenced, facts_are_lost_with_power,
-     "a node whose disk fails before its power says that it was running"},
+    {"known/old-link-blamed", 1, 5, &unfenced, old_link_is_blamed,
+     "a node whose power fails soon after another node has left says that it was running"},
     {"known/connection-listed-late", 1, 3, &unfenced_remote, connection_is_listed_late,
      "the return of a remote node's connection is listed with a time that is yet to come"},
     {"known/fencing-in-old-incident", 1, 3, &switched, fencing_joins_an_old_incident,
      "a fencing is listed with a failed stop from before a power cut, and its target as lost"},
+    {"known/fencing-with-old-loss", 1, 3, &switched, fencing_joins_an_old_loss,
+     "a fencing is listed with a loss from before a power cut, and its target as lost again"},
     {0},
 };
