@@ -9,6 +9,7 @@
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 
+#define CIB_MANAGER 0
 #define EXECUTOR 2u
 #define CONTROLLER 5u
 
@@ -75,6 +76,11 @@ void launcher_free(launcher_t *l)
 enum launcher_state launcher_state(const launcher_t *l)
 {
     return l->state;
+}
+
+bool launcher_is_stopping_cib(const launcher_t *l)
+{
+    return l->stopping == CIB_MANAGER;
 }
 
 long long launcher_progress(const launcher_t *l)

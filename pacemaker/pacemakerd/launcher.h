@@ -83,6 +83,7 @@ void launcher_shut_down(launcher_t *l);
 void launcher_stop_expired(launcher_t *l);
 
 enum launcher_state launcher_state(const launcher_t *l);
+bool launcher_is_stopping_cib(const launcher_t *l); /* the last step of a shutdown */
 long long launcher_progress(const launcher_t *l);   /* epoch seconds of the last check that went well */
 
 #endif

@@ -66,7 +66,9 @@ static void handle_ping(ipc_client_t *client, const xmlNode *request)
     xml_set(data, "pacemakerd_state", launcher_state_text(state));
     xml_set_int(data, "crm-timestamp", launcher_progress(launcher));
     xml_set(data, "result", "ok");
-    if (sbd && sbd_asker == NULL && client->privileged) {
+    /* sbd may replace its watcher when the CIB manager ends. The new one pings once, and then waits for
+     * the CIB, so it would never read "shutdown_complete". */
+    if (sbd && sbd_asker == NULL && client->privileged && !launcher_is_stopping_cib(launcher)) {
         log_info("sbd follows the state of pacemakerd");
         sbd_asker = g_strdup(client->id);
     }

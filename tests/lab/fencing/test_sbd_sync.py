@@ -9,6 +9,19 @@ from lib.tap import expect
 
 VARIABLE = "SBD_SYNC_RESOURCE_STARTUP"
 LOG = "/var/log/pacemaker/pacemaker.log"
+CIB_MANAGER = "/usr/lib/pacemaker/pacemaker-based"
+LINGERS = """#!/bin/sh
+/opt/pacemaker-based &
+trap 'kill $!; wait; sleep 2; exit 0' TERM
+wait
+"""
+
+
+def let_cib_manager_linger(h):
+    """Until the next boot, pacemakerd sees the daemon's end late. So sbd's next watcher pings before that."""
+    h.run("cp", CIB_MANAGER, "/opt")
+    h.write("/opt/lingers", LINGERS, 0o755)
+    h.run("mount", "--bind", "/opt/lingers", CIB_MANAGER)
 
 
 def start_and_stop(h, setting, default, *waits):
@@ -21,6 +34,8 @@ def start_and_stop(h, setting, default, *waits):
             "[Service]\nEnvironment=%s=%s\n" % (VARIABLE, default) if default else "")
     sbd.install([h], SBD_WATCHDOG_TIMEOUT=20, SBD_OPTS='"-R -v"', **{VARIABLE: setting})
     sbd.enable([h])
+    if default == "no":
+        let_cib_manager_linger(h)
     h.run("rm", "-f", LOG)
     h.run("systemctl", "start", "corosync", "pacemaker")
     sbd.wait_logged(h, "Servant pcmk is healthy")
