@@ -6,6 +6,7 @@ many tests run at a time. A test also fails when it breaks its plan or ends with
 explains, and a stage fails when it runs no test.
 """
 import argparse
+import collections
 import concurrent.futures
 import contextlib
 import dataclasses
@@ -17,6 +18,8 @@ import shlex
 import subprocess
 import sys
 import time
+
+from lib import faults
 
 SOURCE = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 INTERPRETERS = {".sh": ["bash"], ".py": [sys.executable]}
@@ -34,10 +37,11 @@ class Outcome:
     passed: int = 0
     failed: list[list[str]] = dataclasses.field(default_factory=list)      # the result, then its comments
     skipped: list[str] = dataclasses.field(default_factory=list)
+    excused: dict[str, int] = dataclasses.field(default_factory=dict)      # seeds, by known fault
 
 
 def read_tap(test: str, output: str, status: int) -> Outcome:
-    outcome, planned, comments = Outcome(test), None, None
+    outcome, planned, comments = Outcome(test, excused=dict(faults.excused_seeds(output))), None, None
     lines = output.splitlines()
     for line in lines:
         plan, result = re.match(r"1\.\.(\d+)(.*)", line), RESULT.match(line)
@@ -182,7 +186,10 @@ def sum_up(args: argparse.Namespace) -> int:
     with contextlib.suppress(FileNotFoundError), open(os.path.join(args.logs, TIMES)) as file:
         for seconds, stage in (line.rstrip().split(" ", 1) for line in file):
             print(f"   {seconds:>5} s  {stage}")
-    for title, lines in (("Skipped", [f"{o.test}: {what}" for o in outcomes for what in o.skipped]),
+    excused = sum((collections.Counter(o.excused) for o in outcomes), collections.Counter())
+    for title, lines in (("Seeds that a known fault has excused",
+                          [f"{seeds:5}  {name}" for name, seeds in excused.most_common()]),
+                         ("Skipped", [f"{o.test}: {what}" for o in outcomes for what in o.skipped]),
                          ("Failed", [f"{o.test}: {what[0]}" for o in outcomes for what in o.failed])):
         if lines:
             print(f"== {title}", *lines, sep="\n   ")

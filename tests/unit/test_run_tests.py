@@ -58,7 +58,7 @@ def continues(folder):
 
 
 def main():
-    tap.plan(len(CASES) + 2)
+    tap.plan(len(CASES) + 3)
     for name, scripts, expected_skips, last_line in CASES:
         with tempfile.TemporaryDirectory() as folder:
             done = summed_up(scripts, expected_skips, folder)
@@ -69,6 +69,9 @@ def main():
     tap.report("the summary has the stage's time", re.search(r" \d+ s  stage \(", done.stdout), done.stdout)
     with tempfile.TemporaryDirectory() as folder:
         tap.report("an interrupted run continues", continues(folder))
+    with tempfile.TemporaryDirectory() as folder:
+        done = summed_up([GOOD + "; echo '# excused by late: 2 seeds, the first is 7'"] * 2, None, folder)
+        tap.report("the summary adds up the excused seeds", " 4  late\n" in done.stdout, done.stdout)
     return tap.finish()
 
 
