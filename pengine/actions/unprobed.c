@@ -133,28 +133,40 @@ static pe_action *planned_fencing(const pe_sched *s, const pe_node *n)
     return NULL;
 }
 
-/* Orders the fencing of n after the probes of r, and collects these. */
-static void probe_before_fencing(pe_sched *s, pe_rsc *r, pe_node *n, struct pe_action_vec *probes)
+/* Adds the probes of r that can begin at once. */
+static void add_probes(pe_sched *s, pe_rsc *r, struct pe_action_vec *probes)
 {
     const struct pe_action_vec *monitors = pe_actions_of(r, TASK_MONITOR);
-    pe_action *fencing = planned_fencing(s, n);
 
     for (uint32_t i = 0; i < monitors->n; i++) {
         if (begins_at_once(s, monitors->v[i])) {
             PE_PUSH(s, probes, monitors->v[i]);
-            pe_link(s, monitors->v[i], fencing, LF_SEQ);
         }
     }
 }
 
-/* Notifications are pseudo actions at this stage. A connection's stop waits for its container's probes. */
+/* Orders the fencing of n after the probes of r, and collects these. */
+static void probe_before_fencing(pe_sched *s, pe_rsc *r, pe_node *n, struct pe_action_vec *probes)
+{
+    pe_action *fencing = planned_fencing(s, n);
+    uint32_t first = probes->n;
+
+    add_probes(s, r, probes);
+    for (uint32_t i = first; i < probes->n; i++) {
+        pe_link(s, probes->v[i], fencing, LF_SEQ);
+    }
+}
+
+/* Notifications are pseudo actions at this stage. The one after an action must not wait: the probe's answer
+ * aborts the transition, and no later one would send it. A connection's stop waits for its container's
+ * probes. */
 static bool disturbs_a_service(pe_sched *s, const pe_action *a)
 {
     if (a->rsc == NULL || a->rsc->is_conn || !pe_eligible(s, a)) {
         return false;
     }
     if (a->flags & AF_PSEUDO) {
-        return a->task == TASK_NOTIFY;
+        return a->task == TASK_NOTIFY && same_text(pe_table_get(&a->meta, "notify_type"), "pre");
     }
     return a->task == TASK_STOP || a->task == TASK_DEMOTE || a->task == TASK_MIGRATE_TO;
 }
@@ -262,7 +274,8 @@ static bool is_whole(const pe_sched *s)
     return s->quorum;
 }
 
-/* The plan starts or promotes that resource again, and restarts what is ordered after it. */
+/* The plan starts or promotes that resource again, and restarts what is ordered after it. If a refresh has
+ * also erased the history of the connection to its node, the probes of that connection answer first. */
 static void probe_claimed_resources_first(pe_sched *s)
 {
     struct pe_action_vec probes = {0};
@@ -270,9 +283,18 @@ static void probe_claimed_resources_first(pe_sched *s)
 
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         pe_action *answer = s->doubts.v[i].answer;
+        pe_rsc *connection = s->doubts.v[i].node->conn;
+        uint32_t before = probes.n;
 
-        if (answer != NULL && answer->task == TASK_MONITOR && begins_at_once(s, answer)) {
+        if (answer == NULL || answer->task != TASK_MONITOR) {
+            continue;
+        }
+        if (begins_at_once(s, answer)) {
             PE_PUSH(s, &probes, answer);
+        } else if (connection != NULL && connection->running.n == 0) {
+            add_probes(s, connection, &probes);
+        }
+        if (probes.n > before) {
             PE_PUSH(s, &doubted, s->doubts.v[i].rsc);
         }
     }
