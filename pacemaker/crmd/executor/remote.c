@@ -666,7 +666,7 @@ void crmd_remote_new_client(crmd_t *c, const char *name)
     if (c->stopped || conn == NULL || !node->connected) {
         return;
     }
-    if (conn->takeover != TAKEOVER_EXPECTED) {
+    if (conn->takeover == TAKEOVER_NONE) {
         log_err("Disconnecting from Pacemaker Remote node %s due to unexpected client takeover", name);
         replace_text(&conn->life, NULL);
         remote_lost(c, name);

@@ -28,6 +28,18 @@ static void the_former_host_does_not_record_what_begins(void **state)
     assert_false(cib_has(HISTORY));
 }
 
+/* A refresh of the new host erases the arrival, so the DC asks for that again. */
+static void a_second_takeover_is_no_failure_on_the_former_host(void **state)
+{
+    begin_connected();
+    carry_out("monitor", "node1", CONNECTION, .interval = 5000);
+    carry_out("migrate_to", "node1", CONNECTION);
+    crmd_remote_new_client(solo.core, "far");
+    crmd_remote_new_client(solo.core, "far");
+    pass(1000);
+    assert_false(cib_has("//lrm_rsc_op[@id='far_last_failure_0']"));
+}
+
 static void a_stop_of_the_connection_fails_what_runs_but_not_what_recurs(void **state)
 {
     begin_connected();
@@ -254,6 +266,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_node_restarts_while_its_connection_moves),
         cmocka_unit_test(the_former_host_does_not_record_what_begins),
+        cmocka_unit_test(a_second_takeover_is_no_failure_on_the_former_host),
         cmocka_unit_test(a_stop_of_the_connection_fails_what_runs_but_not_what_recurs),
         cmocka_unit_test(an_inherited_monitor_is_cancelled_on_request),
         cmocka_unit_test(an_inherited_monitor_ends_before_the_next_operation),
