@@ -64,7 +64,7 @@ static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
 static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
     const char *plain = pe_config_id(s, r), *name = plain;
-    int latest = -1;
+    struct history_entry latest = {0};
 
     xml_foreach(history, xml_first(xml_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {
         const char *id = xml_id(history) != NULL ? xml_id(history) : "";
@@ -73,8 +73,10 @@ static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
             continue;
         }
         xml_foreach(op, history, "lrm_rsc_op") {
-            if (entry_transition(op) > latest) {
-                latest = entry_transition(op);
+            const struct history_entry entry = entry_of(op);
+
+            if (entry_transition(op) >= 0 && (latest.xml == NULL || entry_is_later(&entry, &latest))) {
+                latest = entry;
                 name = id;
             }
         }
