@@ -12,6 +12,7 @@ PAGE = "doc/known-faults.md"
 HARMS = ("twice", "fenced", "down", "disturbed", "answer", "other")
 KINDS = ("own", "shared", "price")
 TABLE = re.compile(r"^<!--faults: (\w+) (\w+)-->\n(?:\n?\|.*\n)*", re.M)
+HEAD = "\n\n| symptom | trigger | remedy |\n|---|---|---|\n"
 EXCUSED = re.compile(r"^# excused by ([a-z0-9-]+): (\d+) seeds", re.M)
 
 
@@ -62,7 +63,7 @@ def with_tables(page, all_records):
     """The page's text, with a new table after each comment <!--faults: KIND HARM-->."""
     def table(found):
         rows = [row(record) for record in all_records if (record.kind, record.harm) == found.groups()]
-        return "".join([found[0].partition("\n")[0], "\n\n| symptom | trigger | remedy |\n|---|---|---|\n", *rows])
+        return "".join([found[0].partition("\n")[0], HEAD, *rows])
 
     return TABLE.sub(table, page)
 

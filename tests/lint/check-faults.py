@@ -72,7 +72,8 @@ def main():
     names, sections = [r.name for r in records], {(r.kind, r.harm) for r in records}
     sources = {path: read(path) for path in sorted(glob.glob("tests/sim/**/*.[ch]", recursive=True))}
     tap.empty("each record is complete", of_each(records, wrong_fields))
-    tap.empty("each fault has one record", repeated(names) + repeated((r.symptom, r.trigger) for r in records))
+    tap.empty("each fault has one record",
+              repeated(names) + repeated((r.symptom, r.trigger) for r in records))
     tap.empty("each record has a test", of_each(records, missing_tests, "".join(sources.values())))
     tap.empty("each excuse has a record",
               [f"{path}: {name}" for path, text in sources.items()
@@ -80,7 +81,8 @@ def main():
     tap.empty("each record has its place in the manual", of_each(records, missing_row, page))
     tap.empty("each table of the page has a record",
               [" ".join(section) for section in faults.TABLE.findall(page) if section not in sections])
-    tap.report("the page is up to date", page == faults.with_tables(page, records), "run tests/faults/page.py")
+    tap.report("the page is up to date", page == faults.with_tables(page, records),
+               "run tests/faults/page.py")
     return tap.finish()
 
 

@@ -6,6 +6,8 @@
  * steps. */
 #include "tests/sim/cluster/by_hand.h"
 
+#include "tests/sim/cluster/excuses.h"
+
 #define STREAM STREAM_ADMIN
 
 #define SEEDS_PERCENT 50u
@@ -71,6 +73,23 @@ static bool is_active_anywhere(struct world *c, const char *rsc)
 
 /* ---- waiting ---- */
 
+/* The connection to a dead container is started again and again if the container is in maintenance. */
+static const struct known_fault *cause_of_unrest(const struct routine *r)
+{
+    struct world *c = r->c;
+
+    for (struct host *h = c->host + c->n; h < c->host + c->n + c->remotes; h++) {
+        if (r->way == NODE_MAINTENANCE && host_is_guest(h) && guest_is_container(h) && !h->power) {
+            const struct service *container = service_find(r->home, h->container);
+
+            if (container != NULL && container->died) {
+                return KNOWN("bundle-stop-repeats");
+            }
+        }
+    }
+    return NULL;
+}
+
 /* A broken agent can have its node fenced again and again, until it is repaired. */
 static bool wait_until_idle(struct routine *r)
 {
@@ -82,7 +101,7 @@ static bool wait_until_idle(struct routine *r)
             agent_files_repair(c, r->rsc);
         }
         if (waited == PATIENCE_S) {
-            cluster_fail(c, NULL, "no rest while the administrator works on %s", r->rsc);
+            fail_unless_known(c, cause_of_unrest(r), NULL, "no rest while the administrator works on %s", r->rsc);
         }
         faults_end(c);
         wait_s(c, 2);

@@ -98,6 +98,7 @@ struct service {
     struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */
     uint32_t stop_owed_life;        /* ... and the life of its controller */
     uint32_t stop_router_life;      /* ... and of the controller here */
+    int stop_owed_in;               /* ... and the transition that has the stop */
     enum agent_file file;
     const char *address, *setting;  /* the parameters that it runs with, interned; NULL: it has none */
     struct agent *agent;            /* at work, or NULL */
@@ -306,6 +307,7 @@ struct world {
     struct delays *delays;          /* of a busy run that has begun, or NULL */
     GHashTable *fence_operations;   /* fence_reports.c */
     unsigned fenced_beforehand;     /* reports of a success whose target was last down before the request */
+    bool is_seed;                   /* a random run, and no scenario, sweep or trial */
     bool chaos;                     /* agents may fail, faults come */
     const char *inputs;             /* folder for the scheduler's inputs, or NULL */
     unsigned guests;                /* percent of the seeds that have a guest node; a bundle */
@@ -469,6 +471,7 @@ void plan_disks(struct world *c);
 void remote_add(struct world *c, const char *name, const char *container);
 bool host_is_remote(const struct host *h);
 struct host *remote_router(struct host *remote);        /* the host with a connection, or NULL */
+unsigned remote_routers(struct host *remote);           /* how many; two while the connection migrates */
 void remote_start(struct host *remote);                 /* it has booted */
 void remote_executor_ended(struct host *remote);        /* it was killed */
 void remote_ask_to_leave(struct host *remote);          /* its executor is told to end */

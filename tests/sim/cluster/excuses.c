@@ -40,11 +40,6 @@ static struct entry *place_of(struct entry *table, const char *name)
     return entry;
 }
 
-static bool is_seed(const struct world *c)
-{
-    return c->streams[STREAM_FAULTS] != 0;
-}
-
 void excuse(struct world *c, const struct known_fault *fault)
 {
     sim_note(c->sim, NULL, "* known fault: %s", fault_name(fault));
@@ -60,7 +55,7 @@ void fail_unless_known(struct world *c, const struct known_fault *fault, const s
     g_autofree char *text = g_strdup_vprintf(format, ap);
     va_end(ap);
 
-    if (!c->sim->failed && fault != NULL && (is_seed(c) || same_text(expected, fault_name(fault)))) {
+    if (!c->sim->failed && fault != NULL && (c->is_seed || same_text(expected, fault_name(fault)))) {
         excuse(c, fault);
         has_ended_excused = true;
     }
@@ -101,7 +96,7 @@ bool excuses_judge(struct world *c, bool has_passed)
         struct entry *total = place_of(totals, one->name);
 
         total->name = one->name;
-        if (!is_seed(c)) {
+        if (!c->is_seed) {
             total->others++;
         } else if (++total->seeds == 1) {
             total->first_seed = c->sim->seed;

@@ -2,6 +2,8 @@
  * else changes, which in a run with faults mostly comes soon enough to hide it. */
 #include "tests/sim/cluster/excuses.h"
 
+#include "pacemaker/crmd/transition/transition_private.h"
+
 struct search {
     GHashTable *synapses; /* by the id of their action; without those that are known to be in no circle */
     GPtrArray *path;      /* of synapses, each waiting for the next */
@@ -49,6 +51,22 @@ static bool has_action(const GPtrArray *circle, const char *attribute, const cha
     return false;
 }
 
+/* Whether the start of a clone's instance waits in the circle for its own stop. */
+static bool restarts_an_instance(const GPtrArray *circle)
+{
+    for (guint i = 0; i < circle->len; i++) {
+        const xmlNode *start = action_of(circle->pdata[i]);
+        const xmlNode *stop = action_of(circle->pdata[(i + 1) % circle->len]);
+        const char *instance = xml_get(xml_first(start, "primitive"), "long-id");
+
+        if (instance != NULL && same_text(xml_get(xml_first(stop, "primitive"), "long-id"), instance) &&
+            same_text(xml_get(start, "operation"), "start") && same_text(xml_get(stop, "operation"), "stop")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const struct known_fault *cause_of(const GPtrArray *circle)
 {
     if (!has_action(circle, "operation", "migrate_*")) {
@@ -57,7 +75,10 @@ static const struct known_fault *cause_of(const GPtrArray *circle)
     if (has_action(circle, "operation", "stopped") && has_action(circle, "operation", "promoted")) {
         return KNOWN("cycle-with-promotion");
     }
-    return has_action(circle, "operation_key", "box*_stop*_0") ? KNOWN("cycle-with-bundle") : NULL;
+    if (has_action(circle, "operation_key", "box*_stop*_0")) {
+        return KNOWN("cycle-with-bundle");
+    }
+    return restarts_an_instance(circle) ? KNOWN("cycle-with-restart") : NULL;
 }
 
 static void tell_circle(struct host *h, const GPtrArray *circle)
@@ -97,6 +118,18 @@ static void note_stop(struct host *dc, const xmlNode *synapse)
         service->stop_owed_by = waits_only_for_fencing(synapse) ? dc : NULL;
         service->stop_owed_life = daemon_of(dc, CONTROLD)->life;
         service->stop_router_life = daemon_of(h, CONTROLD)->life;
+        service->stop_owed_in = xml_int_or(synapse->parent, "transition_id", -1);
+    }
+}
+
+/* A join can overtake the scheduler's answer. The DC never takes that graph, and owes none of its stops. */
+static void forget_discarded_stop(gpointer name, gpointer data, gpointer dc)
+{
+    struct service *service = data;
+    const struct te_graph *taken = controld_core(dc) != NULL ? controld_core(dc)->te->graph : NULL;
+
+    if (service->stop_owed_by == dc && taken != NULL && taken->id < service->stop_owed_in) {
+        service->stop_owed_by = NULL;
     }
 }
 
@@ -104,6 +137,9 @@ void invariants_graph(struct host *h, const xmlNode *graph)
 {
     struct search search = {g_hash_table_new(g_str_hash, g_str_equal), g_ptr_array_new()};
 
+    for (unsigned i = 0; i < h->cluster->n + h->cluster->remotes; i++) {
+        g_hash_table_foreach(h->cluster->host[i].services, forget_discarded_stop, h);
+    }
     xml_foreach(synapse, graph, "synapse") {
         g_hash_table_insert(search.synapses, (gpointer)xml_id(action_of(synapse)), synapse);
         note_stop(h, synapse);

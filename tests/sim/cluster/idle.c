@@ -162,6 +162,11 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
 
 /* ---- the exceptions ---- */
 
+static bool is_probe(const xmlNode *action)
+{
+    return g_str_has_suffix(text_or(xml_get(action, "operation_key"), ""), "_monitor_0");
+}
+
 static struct te_graph *last_graph(struct host *dc)
 {
     return controld_core(dc)->te->graph;
@@ -203,14 +208,32 @@ static bool are_of_one_primitive(const char *instance, const char *other)
     return strcspn(other, ":") == length && strncmp(instance, other, length) == 0;
 }
 
-static bool probes_for_renamed_claim(struct host *dc, const xmlNode *work)
+static bool probes_for_renamed_claim(const xmlNode *graph, const xmlNode *work)
 {
-    if (!g_str_has_suffix(text_or(xml_get(work, "operation_key"), ""), "_monitor_0")) {
+    if (!is_probe(work)) {
         return false;
     }
-    xml_foreach(claim, last_graph(dc)->xml, CLAIM_MISNAMED) {
+    xml_foreach(claim, graph, CLAIM_MISNAMED) {
         if (xml_get(claim, "name") != NULL && same_text(xml_get(claim, "node"), xml_get(work, "on_node")) &&
             are_of_one_primitive(xml_get(claim, "rsc"), xml_id(xml_first(work, "primitive")))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The entry of the cancelled monitor was the only one that showed the resource's role. */
+static bool probes_after_cancellation(const xmlNode *graph, const xmlNode *work)
+{
+    if (!is_probe(work)) {
+        return false;
+    }
+    xml_foreach(synapse, graph, "synapse") {
+        const xmlNode *action = action_of(synapse);
+
+        if (same_text(xml_get(action, "operation"), "cancel") &&
+            same_text(xml_get(action, "on_node"), xml_get(work, "on_node")) &&
+            same_text(xml_id(xml_first(action, "primitive")), xml_id(xml_first(work, "primitive")))) {
             return true;
         }
     }
@@ -259,7 +282,7 @@ static bool probes_restarted_guest(const struct host *dc, const struct host *tar
 {
     return target != NULL && host_is_remote(target) &&
            dc->idle.guest_restarts[target->index - dc->cluster->n] &&
-           g_str_has_suffix(text_or(xml_get(work, "operation_key"), ""), "_monitor_0");
+           is_probe(work);
 }
 
 /* The demotion has replaced the entry of the start or promotion that showed the recovery. */
@@ -312,7 +335,10 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     if (was_blocked_by_failed_stop(dc, s, work)) {
         return KNOWN("failed-stop-blocks");
     }
-    if (probes_for_renamed_claim(dc, work)) {
+    if (probes_after_cancellation(last_graph(dc)->xml, work)) {
+        return KNOWN("probe-after-cancellation");
+    }
+    if (probes_for_renamed_claim(last_graph(dc)->xml, work) || probes_for_renamed_claim(s->graph, work)) {
         return KNOWN("claim-renamed");
     }
     if (only_rebalances(dc, s)) {
@@ -386,10 +412,27 @@ static void decide_again(struct host *dc)
     pe_free(s);
 }
 
+/* The ring has yet to miss a dead member, or a member's CIB manager holds its changes back for a while. */
+static bool awaits_news(const struct host *dc)
+{
+    for (struct host *h = dc->cluster->host; h < dc->cluster->host + dc->cluster->n; h++) {
+        const peer_t *peer = peers_find(dc->daemon[CONTROLD].peers, 0, h->name);
+        bool is_held = daemon_of(h, BASED)->paused_until != 0 && !h->launcher_hangs;
+
+        if (peer != NULL && peer->state == PEER_MEMBER && is_held) {
+            return true;
+        }
+        if (!h->node->alive && node_list_has(&dc->node->installed->members, h->node->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The verdict waits two seconds, since the news of a change may just be on its way to the controller. */
 void idle_check(struct host *h)
 {
-    if (!is_idle_dc(h)) {
+    if (!is_idle_dc(h) || awaits_news(h)) {
         h->idle.seconds = 0;
         h->idle.complaint = NULL;
     } else if (++h->idle.seconds == IDLE_S && has_pending_operation(xml_first(based_cib(h), "status"))) {

@@ -85,6 +85,24 @@ static bool lost_lately(struct world *c)
     return false;
 }
 
+/* By this host's CIB the resource runs on the remote node, whose connection is being made again. */
+static bool is_behind_new_connection(struct host *h, const char *name)
+{
+    g_autofree char *path = g_strdup_printf(
+        "//status[.//lrm_rsc_op[@operation_key='" REMOTE_NAME "_start_0'][@op-status=-1]]"
+        "/node_state[@uname='" REMOTE_NAME "']//lrm_rsc_op[@id='%s_last_0'][@operation!='stop'][@rc-code=0]",
+        name);
+
+    if (host_is_remote(h) || based_cib(h) == NULL) {
+        return false;
+    }
+    xpath_result_t *found = xpath_eval((xmlNode *)based_cib(h), path, NULL);
+    bool is_behind = xpath_count(found) > 0;
+
+    xpath_free(found);
+    return is_behind;
+}
+
 /* B never starts before A. But a start that was sent before the ring missed A's host is carried out, and with
  * the slowest agents, daemons and token that takes up to two minutes: so long the check pauses. A start
  * that has waited in a paused daemon is late too. */
@@ -92,7 +110,12 @@ static void check_order(struct host *h, const char *first, const char *then)
 {
     bool was_held = h->cluster->plan.unattended && h->cluster->sim->now < h->cluster->next_pause_at;
 
-    if (runs_on(h->cluster, first, NULL) == NULL && !was_held && !lost_lately(h->cluster)) {
+    if (runs_on(h->cluster, first, NULL) != NULL || was_held || lost_lately(h->cluster)) {
+        return;
+    }
+    if (is_behind_new_connection(h, first)) {
+        excuse(h->cluster, KNOWN("start-before-reconnection"));
+    } else {
         cluster_fail(h->cluster, h, "%s starts although %s runs nowhere", then, first);
     }
 }

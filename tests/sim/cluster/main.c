@@ -125,6 +125,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
     assert(s != NULL && c != NULL);
     s->seed = job->seed;
     s->trace = trace;
+    c->is_seed = job->kind == SEED || job->kind == REHEARSAL;
     c->inputs = inputs;
     c->slow_s = slow_s;
     c->guests = guests;

@@ -98,6 +98,16 @@ struct host *remote_router(struct host *remote)
     return NULL;
 }
 
+unsigned remote_routers(struct host *remote)
+{
+    unsigned routers = 0;
+
+    for (struct host *h = remote->cluster->host; !host_is_remote(h); h++) {
+        routers += h->daemon[CONTROLD].running && works(remote, &h->daemon[CONTROLD]);
+    }
+    return routers;
+}
+
 /* Until the next message in one direction arrives; they stay in order. */
 static uint64_t in_order(struct world *c, uint64_t *last)
 {

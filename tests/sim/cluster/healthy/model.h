@@ -116,6 +116,10 @@ struct healthy {
     unsigned round;          /* 0 is the start */
     unsigned serial;         /* for values that have to be new */
     struct excuses *excuses;
+
+    /* Pacemaker was stopped in this round ... */
+    bool amid_handover;    /* ... while two hosts had the connection to the remote node */
+    bool left_connection; /* ... on its host, in maintenance, and no other node could take it */
 };
 
 #define foreach_unit(u, m) for (struct unit *u = (m)->units; u < (m)->units + (m)->n_units; u++)

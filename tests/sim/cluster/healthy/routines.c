@@ -76,6 +76,26 @@ static void maintain_resource(struct healthy *m)
     set_meta(m, u, name, is_unmanaged ? "true" : "false");
 }
 
+static bool is_last_host_of_connection(struct healthy *m, const struct host *h)
+{
+    const struct unit *connection = unit_of_kind(m, CONNECTION);
+    unsigned other_hosts = m->workers - 1 - (m->in_standby != NULL && m->in_standby != h);
+
+    return connection != NULL && remote_router(host_find(m->c, REMOTE_NAME)) == h &&
+           (connection->is_disabled || other_hosts == 0);
+}
+
+/* A maintenance during the cluster's start holds instances back. Their late start restarts what is ordered
+ * after the whole clone, as the configuration asks. */
+static void release_followers_of_late_instances(struct healthy *m, const struct host *h)
+{
+    foreach_unit(u, m) {
+        if (m->round == 0 && is_cloned(u) && u->members[u->n_members - 1].on[h->index].role == DOWN) {
+            release(m, u->followers);
+        }
+    }
+}
+
 static void maintain_node(struct healthy *m)
 {
     struct host *h = some_worker(m);
@@ -84,9 +104,11 @@ static void maintain_node(struct healthy *m)
     maybe_refresh(m);
     if (chance(m, 50)) {
         await_idle(m);
+        m->left_connection |= is_last_host_of_connection(m, h);
         stack_restart(m, h);
         await_idle(m);
     }
+    release_followers_of_late_instances(m, h);
     admin_node_attribute(console(m), h->name, "maintenance", "false");
 }
 

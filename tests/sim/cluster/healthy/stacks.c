@@ -14,8 +14,11 @@ static bool none_is_stopping(struct healthy *m)
 
 static void ask_pacemaker_to_stop(struct healthy *m, struct host *h)
 {
+    struct host *remote = host_find(m->c, REMOTE_NAME);
+
     if (!h->leaving) {
         m->has_restarted = m->has_restarted || h != m->spare;
+        m->amid_handover |= h != m->spare && remote != NULL && remote_routers(remote) > 1;
         h->keeps_corosync = true;
         host_stop_stack(h);
     }

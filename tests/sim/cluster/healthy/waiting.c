@@ -6,12 +6,21 @@
 #define IDLE_US (3 * SIM_SECOND)
 #define PATIENCE_US (900 * SIM_SECOND)
 
-/* The connection is disabled, and no controller has reached the node since the cluster started. */
 static const struct known_fault *cause_of_fencing(struct world *c, const struct host *target)
 {
-    if (!same_text(target->name, REMOTE_NAME) || !unit_of_kind(c->healthy, CONNECTION)->is_disabled) {
+    if (!same_text(target->name, REMOTE_NAME)) {
         return NULL;
     }
+    if (c->healthy->amid_handover) {
+        return KNOWN("handover-interrupted");
+    }
+    if (c->healthy->left_connection) {
+        return KNOWN("connection-left-in-maintenance");
+    }
+    if (!unit_of_kind(c->healthy, CONNECTION)->is_disabled) {
+        return NULL;
+    }
+    /* no controller may have reached the node since the cluster started */
     for (unsigned i = 0; i < c->n; i++) {
         const xmlNode *status = xml_first(based_cib(&c->host[i]), "status");
 

@@ -47,6 +47,21 @@ static bool hides_failure(struct host *h, const pe_node *node)
     return false;
 }
 
+static bool retries_failed_start(const pe_node *node)
+{
+    for (uint32_t i = 0; i < node->running.n; i++) {
+        const pe_rsc *rsc = node->running.v[i];
+        const xmlNode *histories = xml_first(xml_first(node->state, "lrm"), "lrm_resources");
+        g_autofree char *id = g_strconcat(rsc->id, "_last_failure_0", NULL);
+        const xmlNode *failure = xml_find(xml_find(histories, NULL, "id", rsc->id), NULL, "id", id);
+
+        if (rsc->assigned == node && same_text(xml_get(failure, "operation"), "start")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const struct known_fault *cause_on_node(struct host *h, struct host *dc, const pe_sched *s)
 {
     const struct plan *p = &h->cluster->plan;
@@ -58,6 +73,9 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
     if (node != NULL && (hangs(h, EXECD) || hangs(h, CONTROLD) || hangs(h, BASED)) &&
         hides_failure(h, node)) {
         return KNOWN("failure-unreported");
+    }
+    if (node != NULL && is_absent(h, ATTRD) && retries_failed_start(node)) {
+        return KNOWN("failures-uncounted");
     }
     /* node-pending-timeout applies only where in_ccm has a time */
     if (node != NULL && node->pending && (h->lasting >= DAEMON_CANNOT_START || h->launcher_hangs) &&
@@ -79,6 +97,17 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
     return NULL;
 }
 
+/* Without concurrent fencing, that of a cluster node waits for that of the remote node. */
+static bool has_unclean_member(const pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        if (s->nodes.v[i]->unclean && s->nodes.v[i]->conn == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const struct known_fault *cause_on_remote(const struct host *dc, const pe_sched *s)
 {
     const struct plan *p = &dc->cluster->plan;
@@ -89,6 +118,9 @@ static const struct known_fault *cause_on_remote(const struct host *dc, const pe
     }
     if (p->remote_unfenced && dc->idle.had_unclean_remote && node->in_use && !node->was_fenced) {
         return KNOWN("remote-without-device");
+    }
+    if (p->remote_unfenced && node->unclean && has_unclean_member(s)) {
+        return KNOWN("fencing-behind-remote");
     }
     bool is_off = !host_find(dc->cluster, REMOTE_NAME)->power;
 
@@ -128,6 +160,9 @@ const struct known_fault *stall_exception(struct world *c, struct host *dc)
         }
         if (dc != NULL && hangs(dc, SCHEDULERD) && h->lasting >= DAEMON_CANNOT_START) {
             return KNOWN("scheduler-wait-renewed");
+        }
+        if (h->lasting == NO_LASTING_FAULT && !h->power && h->barred_at > h->powered_at) {
+            return KNOWN("hears-of-own-fencing");
         }
         if ((dc == NULL || is_joining(dc)) && (hangs(h, CONTROLD) || hangs(h, BASED))) {
             return KNOWN("member-hangs-in-join");

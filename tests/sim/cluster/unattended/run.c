@@ -61,6 +61,29 @@ static void start_healthy_hosts(void *owner, void *data)
     }
 }
 
+static void start_after_shutdown(void *owner, void *data)
+{
+    struct host *h = data;
+
+    if (h->power && h->leaving) {
+        world_task(owner, SIM_SECOND, start_after_shutdown, h, NULL);
+    } else {
+        host_power_on(h, SIM_SECOND);
+    }
+}
+
+/* A shutdown that the administrator has ordered can outlast the aftermath, as when the scheduler hangs. */
+static void follow_shutdowns(void *owner, void *data)
+{
+    struct world *c = owner;
+
+    for (struct host *h = c->host; h < c->host + c->n; h++) {
+        if (h->lasting == NO_LASTING_FAULT && h->power && h->leaving) {
+            start_after_shutdown(c, h);
+        }
+    }
+}
+
 static struct host *quorate_dc(struct world *c)
 {
     for (struct host *h = c->host; h < c->host + c->n; h++) {
@@ -112,6 +135,7 @@ bool unattended_run(struct world *c)
     for (unsigned s = 10; s <= AFTERMATH_S; s += 10) {
         world_task(c, s * SIM_SECOND, start_healthy_hosts, NULL, NULL);
     }
+    world_task(c, AFTERMATH_S * SIM_SECOND, follow_shutdowns, NULL, NULL);
     if (unattended_recovers(c, "no-takeover")) {
         cluster_advance(c, draw_below(c, STREAM_FAULTS, 240 * SIM_SECOND));
         services_kill_one(c);
