@@ -3,8 +3,8 @@
 """The schedulers of Quorate, Pacemaker 2.1.5 and 3.0.0 plan the same known faults (TAP).
 
 A case has the facts of a state (tests/unit/pengine/decisions/README.md), and what the graph shows: ACTION can
-run, `no ACTION` cannot, and with `A !< B` both can and B does not wait for A. It fails when its fault is
-gone."""
+run, `no ACTION` cannot, and with `A !< B` both can and B does not wait for A; with `A < B` it does. A case
+fails when its fault is gone."""
 import subprocess
 import sys
 import tempfile
@@ -30,6 +30,20 @@ CASES = [
      "primitive vm allow-migrate=true; vm@a start; rsc_order first=cl then=vm; "
      "rsc_order first=cl first-action=promote then=vm then-action=start kind=Optional",
      "demote db a; no promote db b; no migrate_to vm a"),
+    ("[cycle-with-restart]",
+     PROBED + "primitive ip; ip@a start; clone cl; primitive db in cl; db@a@b start; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=cl; rsc_order first=cl then=vm",
+     "no stop db b; no migrate_to vm a; no stop vm a; no start ip b"),
+    ("[handover-interrupted]",
+     PROBED + REMOTE + "primitive db; db@far start; far@a migrate_to to=b; far@b probe",
+     "stonith far"),
+    ("[fencing-behind-remote]",
+     PROBED + REMOTE + "option concurrent-fencing=false; member x; node x lost; far@a start, monitor=1; "
+     "param far reconnect_interval=60000s; attr a fail-count-far=1",
+     "stonith far < stonith x"),
+    ("[moves-to-crashing-node]",
+     "primitive db; db@a start; prefer db b",
+     "monitor db b !< stop db a; start db b"),
     ("[start-before-reconnection]",
      PROBED + PAIR + REMOTE + "prefer far a; far@a stop; prefer db far; db@far start; prefer web b",
      "start far a !< start web b"),
@@ -74,7 +88,7 @@ CASES = [
      REMOTE + "far@a@b probe; clone cl promotable=true; primitive db in cl; db@a@b probe=0; primitive web; " +
      WEB_IS_FOUND + "rsc_order first=cl first-action=promote then=web then-action=start",
      "monitor db far !< stop web a"),
-    ("[remote-state-lost] a guest whose machine is still unmanaged",
+    ("[remote-state-lost] [unmanaged-guest-refreshed] a guest whose machine is unmanaged",
      PAIR + GUEST + WEB_IS_FOUND + "meta vm is-managed=false; vm@a probe=0; vm@b probe; guest@a@b probe; "
      "db@a@b probe; ban db a; ban db b",
      "stop web a; no monitor db guest"),
@@ -129,6 +143,9 @@ def holds(statement, graph):
     if " !< " in statement:
         first, then = statement.split(" !< ")
         return can_run(first, graph) and can_run(then, [action for action in graph if str(action) != first])
+    if " < " in statement:
+        both_can_run = all(can_run(name, graph) for name in statement.split(" < "))
+        return both_can_run and not holds(statement.replace(" < ", " !< "), graph)
     return can_run(statement, graph)
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 270 s
+# check: rest long-lab, 320 s
 """The faults of tests/faults/fencing.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step that names a fault fails when that is gone. The fence agents only note their calls, and the test cuts
@@ -183,6 +183,23 @@ def controller_ends_in_join(s):
         s.target.power_off()
 
 
+def hears_of_its_fencing(s):
+    """[hears-of-own-fencing]"""
+    s.add_switch("tardy", pcmk_reboot_timeout="300s")
+    s.target.run("systemctl", "stop", "pacemaker", "corosync")
+    s.flag("held")
+    s.witness.run("systemd-run", "stonith_admin", "--reboot", s.target.name, "--timeout", "300")
+    s.wait_call("reboot " + s.target.name)
+    s.c.start_stack([s.target])
+    s.add(cibs.primitive("early", "ocf:pacemaker:Dummy"), cibs.location("early", s.target.name, "INFINITY"))
+    L.wait_until(lambda: "Started " + s.target.name in s.c.mon(s.dc), 30, "a service on the node")
+    s.answer()
+    try:
+        L.wait_until(lambda: not s.target.pids("pacemakerd"), 30, "the end of Pacemaker")
+    finally:
+        s.target.power_off()
+
+
 def metadata_is_slow(s):
     """[slow-metadata] No earlier step may use this agent, because fencers keep its metadata."""
     failures = s.dc.read(LOG).count("giving up")
@@ -235,6 +252,7 @@ STEPS = {"a fencing times out behind another": fencing_waits,
          "a node is fenced again when the fencer that runs the agent dies": acting_fencer_dies,
          "a node that is back in the ring before the answer stays a member": returned_node_stays_a_member,
          "the DC does not wait for its controller once that has ended": controller_ends_in_join,
+         "a node that runs a service before the answer stops Pacemaker": hears_of_its_fencing,
          "the DC gives up an unfencing after slow metadata": metadata_is_slow,
          "a node that was fenced from its storage during a split joins again": rejoins_after_a_split,
          "only a power switch counts as unfencing a remote node": remote_is_not_unfenced}

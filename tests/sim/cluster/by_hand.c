@@ -101,7 +101,8 @@ static bool wait_until_idle(struct routine *r)
             agent_files_repair(c, r->rsc);
         }
         if (waited == PATIENCE_S) {
-            fail_unless_known(c, cause_of_unrest(r), NULL, "no rest while the administrator works on %s", r->rsc);
+            fail_unless_known(c, cause_of_unrest(r), NULL, "no rest while the administrator works on %s",
+                              r->rsc);
         }
         faults_end(c);
         wait_s(c, 2);

@@ -91,7 +91,6 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/fencing.c \
 	tests/sim/cluster/scenarios/known_daemons.c \
 	tests/sim/cluster/scenarios/known_fencing.c \
-	tests/sim/cluster/scenarios/known.c \
 	tests/sim/cluster/scenarios/known_remote.c \
 	tests/sim/cluster/scenarios/known_resources.c \
 	tests/sim/cluster/scenarios/known_forgotten.c \

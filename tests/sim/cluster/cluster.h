@@ -169,6 +169,7 @@ struct host {
     uint64_t unfenced_at;           /* when that last ended */
     uint64_t stack_started_at;      /* when the launcher's first controller did */
     uint64_t barred_at;             /* when that stack learnt that it was fenced; 0 = it has not */
+    uint64_t told_fenced_at;        /* when any stack here last did, also one that had started meanwhile */
     uint64_t timeout_reported_at;   /* by its fencer, of an operation that others may share */
     uint64_t first_service_at;      /* since it was last without power or cut off; 0 = none has started */
     unsigned successes_reported, failures_reported;     /* of its fencing, by all fencers together */
@@ -274,6 +275,7 @@ struct plan {                       /* what a seed or a scenario chose */
     unsigned disk_ms;               /* a write of the CIB takes up to this, 0 = as usual */
     bool disks;                     /* disks have faults, and sync a while after they write */
     bool migration;                 /* single resources can be migrated live */
+    bool reloads;                   /* agents can reload the parameter "level" */
     unsigned threshold;             /* migration-threshold, 0 = not set */
     bool failure_timeout, start_not_fatal, failures_fence;
     bool failures_demote;           /* the promoted instance has on-fail=demote */

@@ -251,7 +251,7 @@ static const char dummy_metadata[] =
 static void metadata_read(void *owner, void *data)
 {
     const struct world *c = host_of(owner)->cluster;
-    const char *text = c->healthy != NULL ? healthy_metadata
+    const char *text = c->plan.reloads    ? healthy_metadata
                        : c->trial != NULL ? pending_metadata
                                           : dummy_metadata;
 

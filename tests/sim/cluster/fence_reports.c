@@ -215,6 +215,9 @@ void reports_controller_hears(struct host *h, const xmlNode *notification)
     bool fenced =
         xml_int_or(data, "state", 0) == FENCING_DONE && !same_text(xml_get(data, "st_device_action"), "on");
 
+    if (fenced && op->target == h) {
+        h->told_fenced_at = h->cluster->sim->now;
+    }
     if (fenced && op->target == h && h->stack_started_at < op->asked_at) {
         h->barred_at = h->cluster->sim->now;
     }

@@ -60,7 +60,8 @@ static bool restarts_an_instance(const GPtrArray *circle)
         const char *instance = xml_get(xml_first(start, "primitive"), "long-id");
 
         if (instance != NULL && same_text(xml_get(xml_first(stop, "primitive"), "long-id"), instance) &&
-            same_text(xml_get(start, "operation"), "start") && same_text(xml_get(stop, "operation"), "stop")) {
+            same_text(xml_get(start, "operation"), "start") &&
+            same_text(xml_get(stop, "operation"), "stop")) {
             return true;
         }
     }

@@ -281,8 +281,7 @@ static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNo
 static bool probes_restarted_guest(const struct host *dc, const struct host *target, const xmlNode *work)
 {
     return target != NULL && host_is_remote(target) &&
-           dc->idle.guest_restarts[target->index - dc->cluster->n] &&
-           is_probe(work);
+           dc->idle.guest_restarts[target->index - dc->cluster->n] && is_probe(work);
 }
 
 /* The demotion has replaced the entry of the start or promotion that showed the recovery. */
@@ -412,9 +411,13 @@ static void decide_again(struct host *dc)
     pe_free(s);
 }
 
-/* The ring has yet to miss a dead member, or a member's CIB manager holds its changes back for a while. */
-static bool awaits_news(const struct host *dc)
+/* The ring has yet to miss a dead member, or a member's CIB manager holds its changes back for a while.
+ * A DC that has gained quorum leaves the other nodes a few seconds to join, as upstream. */
+static bool awaits_news(struct host *dc)
 {
+    if (fsa_timer_running(controld_core(dc), CRMD_TIMER_DELAYED_ABORT)) {
+        return true;
+    }
     for (struct host *h = dc->cluster->host; h < dc->cluster->host + dc->cluster->n; h++) {
         const peer_t *peer = peers_find(dc->daemon[CONTROLD].peers, 0, h->name);
         bool is_held = daemon_of(h, BASED)->paused_until != 0 && !h->launcher_hangs;

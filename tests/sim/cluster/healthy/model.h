@@ -118,7 +118,7 @@ struct healthy {
     struct excuses *excuses;
 
     /* Pacemaker was stopped in this round ... */
-    bool amid_handover;    /* ... while two hosts had the connection to the remote node */
+    bool amid_handover;   /* ... while two hosts had the connection to the remote node */
     bool left_connection; /* ... on its host, in maintenance, and no other node could take it */
 };
 

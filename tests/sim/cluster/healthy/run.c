@@ -8,6 +8,7 @@
 void plan_healthy(struct world *c)
 {
     c->plan = (struct plan){.healthy = true, .fencing = true, .counted = true, .no_quorum_policy = "stop"};
+    c->plan.reloads = true;
     c->plan.remote = sim_chance(c->sim, 30);
     c->plan.guest = sim_chance(c->sim, c->guests);
     c->plan.bundle = sim_chance(c->sim, c->guests);

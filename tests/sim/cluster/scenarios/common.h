@@ -8,7 +8,7 @@
 /* ---- one table for each subject, in the file of that name ---- */
 
 extern const struct scenario by_hand_scenarios[], cib_scenarios[], daemons_scenarios[], disks_scenarios[],
-    fencing_scenarios[], known_scenarios[], losses_scenarios[], membership_scenarios[], migration_scenarios[],
+    fencing_scenarios[], losses_scenarios[], membership_scenarios[], migration_scenarios[],
     orders_scenarios[], reasons_scenarios[], remote_scenarios[], remote_stop_scenarios[],
     resources_scenarios[], restarts_scenarios[], shutdown_scenarios[], transitions_scenarios[],
     unprobed_scenarios[], watchdog_scenarios[];

@@ -170,6 +170,22 @@ static bool claim_names_a_surplus_instance(struct world *c)
     return still_happens(c, KNOWN("claim-of-surplus-instance"), is_left);
 }
 
+/* ---- a role that only a monitor shows ---- */
+
+static const struct plan reloading = {
+    .fencing = true, .singles = 1, .promotable = true, .reloads = true, .no_quorum_policy = "stop"};
+
+static bool maintenance_follows_a_reload(struct world *c)
+{
+    expect_fault(KNOWN("probe-after-cancellation"));
+    admin_parameter(dc_of(c), "db", "level", "2");
+    seconds(c, 30);
+    admin_option(dc_of(c), "maintenance-mode", "true");
+    seconds(c, 30);
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    return true;
+}
+
 const struct scenario known_resources_scenarios[] = {
     {"known/stop-lost-with-controller", 1, 3, &long_migration, controller_ends_before_the_stop,
      "a half-received guest is not stopped if its controller ends with that request unread"},
@@ -187,5 +203,7 @@ const struct scenario known_resources_scenarios[] = {
      "a renamed claim is left when its probe runs under another name"},
     {"known/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
      "no probe releases the claim of an instance beyond clone-max"},
+    {"known/probe-after-cancellation", 1, 3, &reloading, maintenance_follows_a_reload,
+     "a reloaded instance loses its role in the status when a maintenance cancels its monitor"},
     {0},
 };

@@ -21,7 +21,7 @@ static bool stalls_without(struct world *c, enum part part, unsigned off_s)
     host_power_on(h, off_s * SIM_SECOND);
     seconds(c, 200);
     if (host_of(c, "single1") == NULL) {
-        fail_unless_known(c, stall_exception(c, dc_of(c)), NULL, "the service was not recovered");
+        fail_unless_known(c, stall_exception(c, dc_of(c), 0), NULL, "the service was not recovered");
     }
     return true;
 }

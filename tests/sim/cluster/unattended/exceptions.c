@@ -152,7 +152,7 @@ static bool is_joining(struct host *dc)
            strcmp(state, "S_FINALIZE_JOIN") == 0;
 }
 
-const struct known_fault *stall_exception(struct world *c, struct host *dc)
+const struct known_fault *stall_exception(struct world *c, struct host *dc, unsigned comebacks)
 {
     for (struct host *h = c->host; h < c->host + c->n; h++) {
         if (h == dc && (hangs(h, CONTROLD) || hangs(h, BASED))) {
@@ -161,8 +161,11 @@ const struct known_fault *stall_exception(struct world *c, struct host *dc)
         if (dc != NULL && hangs(dc, SCHEDULERD) && h->lasting >= DAEMON_CANNOT_START) {
             return KNOWN("scheduler-wait-renewed");
         }
-        if (h->lasting == NO_LASTING_FAULT && !h->power && h->barred_at > h->powered_at) {
+        if (h->lasting == NO_LASTING_FAULT && !h->power && h->told_fenced_at > h->powered_at) {
             return KNOWN("hears-of-own-fencing");
+        }
+        if (h->lasting == DAEMON_KEEPS_ENDING && h->fencings > 2 && comebacks > 2) {
+            return KNOWN("moves-to-crashing-node");
         }
         if ((dc == NULL || is_joining(dc)) && (hangs(h, CONTROLD) || hangs(h, BASED))) {
             return KNOWN("member-hangs-in-join");

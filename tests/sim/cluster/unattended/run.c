@@ -94,10 +94,10 @@ static struct host *quorate_dc(struct world *c)
     return NULL;
 }
 
-static void judge_stall(struct world *c, const char *kind, const char *missing)
+static void judge_stall(struct world *c, const char *kind, const char *missing, unsigned comebacks)
 {
     struct host *dc = quorate_dc(c);
-    const struct known_fault *exception = stall_exception(c, dc);
+    const struct known_fault *exception = stall_exception(c, dc, comebacks);
     g_autofree char *faults = lasting_describe(c);
     g_autofree char *text =
         g_strdup_printf("%s is down after %u s; the DC is %s, in %s; faults:%s", missing, recovery_limit_s(c),
@@ -109,16 +109,17 @@ static void judge_stall(struct world *c, const char *kind, const char *missing)
 
 bool unattended_recovers(struct world *c, const char *kind)
 {
-    unsigned steady_s = 0;
+    unsigned steady_s = 0, comebacks = 0;
 
     for (unsigned waited_s = 0; steady_s < STEADY_S && !c->sim->failed; waited_s++) {
         const char *missing = services_missing(c);
 
         if (missing != NULL && waited_s >= recovery_limit_s(c)) {
-            judge_stall(c, kind, missing);
+            judge_stall(c, kind, missing, comebacks);
             return false;
         }
         steady_s = missing == NULL ? steady_s + 1 : 0;
+        comebacks += steady_s == 1;
         seconds(c, 1);
     }
     return !c->sim->failed;

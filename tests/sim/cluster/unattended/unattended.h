@@ -26,6 +26,7 @@ const char *services_missing(struct world *c); /* one that could run and does no
 void services_kill_one(struct world *c);       /* on a healthy node */
 
 /* The name of the known cause, or NULL. dc is that of the majority, or NULL. */
-const struct known_fault *stall_exception(struct world *c, struct host *dc);
+/* comebacks: how often all services have run for a moment. */
+const struct known_fault *stall_exception(struct world *c, struct host *dc, unsigned comebacks);
 
 #endif
