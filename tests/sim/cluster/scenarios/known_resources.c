@@ -177,12 +177,14 @@ static const struct plan reloading = {
 
 static bool maintenance_follows_a_reload(struct world *c)
 {
+    const struct host *h = host_of_promoted(c);
+
     expect_fault(KNOWN("probe-after-cancellation"));
     admin_parameter(dc_of(c), "db", "level", "2");
     seconds(c, 30);
-    admin_option(dc_of(c), "maintenance-mode", "true");
+    admin_node_attribute(dc_of(c), h->name, "maintenance", "true");
     seconds(c, 30);
-    admin_option(dc_of(c), "maintenance-mode", "false");
+    admin_node_attribute(dc_of(c), h->name, "maintenance", "false");
     return true;
 }
 
