@@ -1,5 +1,6 @@
 /* The known faults of tests/faults/resources.ini. Each scenario fails when its fault is gone. */
 #include "tests/sim/cluster/claims.h"
+#include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/scenarios/common.h"
 #include "tests/sim/cluster/shapes.h"
 
@@ -175,17 +176,29 @@ static bool claim_names_a_surplus_instance(struct world *c)
 static const struct plan reloading = {
     .fencing = true, .singles = 1, .promotable = true, .reloads = true, .no_quorum_policy = "stop"};
 
+static bool status_has_promoted(struct world *c)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc_of(c)));
+    pe_sched *s = idle_decide(dc_of(c), cib);
+    const pe_node *node = pe_node_by_name(s, host_of_promoted(c)->name);
+    bool has_promoted = false;
+
+    for (uint32_t i = 0; i < node->running.n; i++) {
+        has_promoted |= node->running.v[i]->role == ROLE_PROMOTED;
+    }
+    pe_free(s);
+    return has_promoted;
+}
+
 static bool maintenance_follows_a_reload(struct world *c)
 {
-    const struct host *h = host_of_promoted(c);
-
-    expect_fault(KNOWN("probe-after-cancellation"));
     admin_parameter(dc_of(c), "db", "level", "2");
     seconds(c, 30);
-    admin_node_attribute(dc_of(c), h->name, "maintenance", "true");
+    expect(c, status_has_promoted(c), "the reload alone has hidden the role");
+    admin_option(dc_of(c), "maintenance-mode", "true");
     seconds(c, 30);
-    admin_node_attribute(dc_of(c), h->name, "maintenance", "false");
-    return true;
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    return still_happens(c, KNOWN("probe-after-cancellation"), !status_has_promoted(c));
 }
 
 const struct scenario known_resources_scenarios[] = {
