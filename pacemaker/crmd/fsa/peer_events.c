@@ -173,6 +173,10 @@ static void fencing_target_changed(struct crmd *c, peer_t *peer)
         }
         join_check(c, __func__);
     }
+    /* The decision that is being made may have the node as pending, so that starts wait for probes there. */
+    if (!peer->remote && peer->state == PEER_LOST && c->state == S_POLICY_ENGINE) {
+        te_abort(c, SCORE_INF, DONE_RESTART, "Fenced node has left", NULL);
+    }
 }
 
 /* What the DC does about any change of a peer. */

@@ -302,6 +302,25 @@ static bool decides_before_the_ring(struct world *c)
            reached(c, "Node failure") && expect(c, c->fencings == 1, "more than one fencing");
 }
 
+/* The same, but the node leaves while the scheduler computes, and the last graph still has its fencing. */
+static bool leaves_during_the_decision(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    fetch(c, h);
+    h->lasting = STAYS_OFF;
+    c->plan.power_lasts_ms = 2000;
+    c->plan.switch_late_ms = 3000;
+    admin_attribute(h, "terminate", "true");
+    seconds(c, 2);
+    admin_change(c, dc);
+    daemon_pause(daemon_of(dc, SCHEDULERD), c->sim->now + 20 * SIM_SECOND);
+    seconds(c, 60);
+    h->lasting = NO_LASTING_FAULT;
+    return expect(c, host_of(c, "single1") != NULL, "the service was not recovered") &&
+           reached(c, "Fenced node has left");
+}
+
 /* The DC asks again, and the node that runs the agent has both commands from a client of one name. */
 static bool requesting_fencer_dies(struct world *c)
 {
@@ -351,5 +370,7 @@ const struct scenario fencing_scenarios[] = {
      "a new DC reads the claims of its fenced predecessor while it releases them"},
     {"fencing/decided-before-the-ring", 1, 3, &plain, decides_before_the_ring,
      "the DC decides while a fenced node is still in the ring, and that node stays off"},
+    {"fencing/leaves-during-the-decision", 1, 3, &plain, leaves_during_the_decision,
+     "such a node leaves the ring before the scheduler has answered"},
     {0},
 };
