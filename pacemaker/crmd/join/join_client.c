@@ -16,8 +16,8 @@ void act_join_query(struct crmd *c, const struct fsa_entry *entry)
 
 void join_query_now(struct crmd *c)
 {
-    /* somebody may have offered or won meanwhile */
-    if (c->state == S_PENDING && !crmd_has(c, F_SHUTDOWN | F_THE_DC) && c->dc == NULL) {
+    /* somebody may have offered or won meanwhile; a node that is to leave needs a DC too */
+    if (c->state == S_PENDING && !crmd_has(c, F_THE_DC) && c->dc == NULL) {
         note_first_announcement(c);
         announce(c);
     }

@@ -18,7 +18,7 @@ static void only_a_node_that_looks_for_a_dc_announces_itself(void **state)
             crmd_shutdown_signal(solo.core);
         }
         expire(CRMD_TIMER_JOIN_QUERY);
-        assert_int_equal(did("join_announce[@crm_sys_to='dc']"), it == WAITS);
+        assert_int_equal(did("join_announce[@crm_sys_to='dc']"), it == WAITS || it == LEAVES);
     }
 }
 
