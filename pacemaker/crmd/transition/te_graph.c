@@ -148,10 +148,9 @@ static void list_action(struct te_graph *graph, struct te_action *action)
  * such as the stop on another node or a fencing. What activates a resource must never do that. */
 static int highest_priority_for(const struct te_action *action)
 {
-    const char *task = te_task(action);
-    bool activates = same_text(task, "start") || same_text(task, "promote") || same_text(task, "migrate_to");
+    static const char *const activating[] = {"start", "promote", "migrate_to", "migrate_from", NULL};
 
-    return activates ? SCORE_INF - 1 : SCORE_INF;
+    return g_strv_contains(activating, text_or(te_task(action), "")) ? SCORE_INF - 1 : SCORE_INF;
 }
 
 static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)

@@ -51,7 +51,11 @@ static void a_failure_skips_all_but_more_urgent_actions(void **state)
     static const struct {
         int failed, other;
         bool runs;
-    } priorities[] = {{5, 5, false}, {5, 6, true}, {1000000, 999999, false}, {1000000, 1000000, true}};
+    } priorities[] = {{5, 5, false},
+                      {5, 6, true},
+                      {1000000, 999999, false},
+                      {1000000, 1000000, false},
+                      {999999, 1000000, true}};
 
     for_each(priority, priorities) {
         begin_dc();
@@ -62,6 +66,24 @@ static void a_failure_skips_all_but_more_urgent_actions(void **state)
         finish(1, OCF_UNKNOWN_ERROR);
         finish(2, OCF_OK);
         assert_int_equal(sent("notify"), priority->runs);
+    }
+}
+
+static void no_priority_carries_an_operation_past_the_failure_before_it(void **state)
+{
+    static const struct {
+        const char *failed, *next;
+    } pairs[] = {{"stop", "start"}, {"stop", "demote"}, {"demote", "stop"}, {"migrate_to", "migrate_from"}};
+
+    for_each(pair, pairs) {
+        begin_dc();
+        plan(pair->failed, "node2", .priority = 1000000,
+             .meta = "CRM_meta_migrate_source='node2' CRM_meta_migrate_target='node3'");
+        plan(pair->next, "node3", .after = 1, .priority = 1000000);
+        decide();
+        assert_true(sent(pair->failed));
+        finish(1, OCF_UNKNOWN_ERROR);
+        assert_false(sent(pair->next));
     }
 }
 
@@ -452,6 +474,7 @@ int main(void)
         cmocka_unit_test(only_the_expected_result_lets_the_transition_go_on),
         cmocka_unit_test(an_ignored_failure_stops_nothing_and_is_not_counted),
         cmocka_unit_test(a_failure_skips_all_but_more_urgent_actions),
+        cmocka_unit_test(no_priority_carries_an_operation_past_the_failure_before_it),
         cmocka_unit_test(the_result_of_another_request_confirms_nothing_and_aborts),
         cmocka_unit_test(a_pending_or_repeated_result_changes_nothing),
         cmocka_unit_test(a_monitor_that_fails_during_its_transition_is_noticed_once),
