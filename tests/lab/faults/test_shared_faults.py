@@ -1,19 +1,21 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 240 s
-"""Faults that doc/known-faults.md lists as shared, on Quorate and then on Pacemaker 2.1.5 (TAP).
+# check: rest long-lab, 2100 s
+"""Faults that the register (tests/faults) lists as shared, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
-A step fails when its fault is gone. Then remove the row, or move it if only upstream has lost it."""
+A step fails when its fault is gone. Then delete its record, or change its kind if only upstream has
+lost it."""
 import time
 
 from lib import cibs
 from lib.hosts import lab as L
-from lib.hosts import labtest
+from lib.hosts import labtest, sbd
 from lib.hosts.fenced import PORT_A, Fenced, configuration, device
 from lib.tap import expect
 
 WATCH_S = 45    # longer than pacemakerd needs to replace a daemon that hangs
 CONTROLLER = "pacemaker-controld"
 SERVICE = cibs.primitive("service", "ocf:lab:Ledger")
+LOG = "/var/log/pacemaker/pacemaker.log"
 # Its reboot lasts, and its list fails once /shared/broken exists.
 AGENT = """#!/bin/sh
 case $(sed -n 's/^action=//p') in
@@ -42,6 +44,19 @@ class Site(Fenced):
         self.witness.run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
                          configuration(resources, constraints, stonith_enabled="true"))
 
+    def run_job(self, host, meta=None):
+        self.add(cibs.primitive("job", "ocf:pacemaker:Dummy", {"state": "/shared/job"}, meta,
+                                cibs.op("job", "monitor", "2s")),
+                 cibs.location("job", host.name, 100, resource_discovery="exclusive"))
+        self.c.wait_rest()
+
+    def fence_for_good(self):
+        self.dc.run("crm_attribute", "--name", "stonith-action", "--update", "off")
+        self.c.wait_rest()
+
+    def wait_fenced(self, host):
+        L.wait_until(lambda: self.a.count("off", host.name), 120, "the fencing of " + host.name)
+
     def nothing_starts(self):
         self.add(SERVICE)
         time.sleep(WATCH_S)
@@ -49,8 +64,18 @@ class Site(Fenced):
         expect(not self.a.requests, "the switch was asked for %s" % self.a.requests)
 
 
-def hang_controller(host):
-    host.run("kill", "-STOP", *(str(host.pids(program)[0]) for program in ("pacemakerd", CONTROLLER)))
+def send(host, signal, *programs):
+    host.run("kill", "-" + signal, *(str(host.pids(program)[0]) for program in programs))
+
+
+def hang(host, daemon):
+    send(host, "STOP", "pacemakerd", daemon)
+
+
+def break_program(host, daemon):
+    """From its next start on."""
+    program = host.out("readlink", "/proc/%d/exe" % host.pids(daemon)[0]).strip()
+    host.run("mount", "--bind", "/bin/false", program)
 
 
 def device_start_waits(s):
@@ -79,26 +104,146 @@ def switch_unfences(s):
 
 
 def member_stays_pending(s):
-    program = s.member.out("readlink", "/proc/%d/exe" % s.member.pids(CONTROLLER)[0]).strip()
+    """[pending-node]"""
+    break_program(s.member, CONTROLLER)
     s.member.run("systemctl", "stop", "pacemaker", "corosync")
-    s.member.run("mount", "--bind", "/bin/false", program)
     s.c.start_stack([s.member])
     L.wait_until(lambda: s.member.name + ": pending" in s.c.mon(s.dc), 60, "a pending node")
     s.nothing_starts()
 
 
 def dc_hangs(s):
-    hang_controller(s.dc)
+    """[dc-hangs]"""
+    hang(s.dc, CONTROLLER)
     s.nothing_starts()
 
 
 def member_hangs(s):
+    """[member-hangs-in-join]"""
     s.add("", cibs.location("switch", s.witness.name, "INFINITY"))
     s.c.wait_rest()
-    hang_controller(s.member)
+    hang(s.member, CONTROLLER)
     s.dc.run("systemctl", "stop", "pacemaker", "corosync")
     s.nothing_starts()
     expect("S_ELECTION" in s.witness.out("crmadmin", "-S", s.witness.name), "the election has ended")
+
+
+def hung_daemon_is_replaced(s):
+    """[hung-daemon-replaced-late]"""
+    hung = s.dc.pids(CONTROLLER)
+    send(s.dc, "STOP", CONTROLLER)
+    s.add(SERVICE)
+    L.wait_until(lambda: s.text("ledger"), 180, "the service to start")
+    expect(s.a.requests or s.dc.pids(CONTROLLER) != hung, "the controller was not replaced first")
+    expect("unresponsive to ipc after 5 tries" in s.dc.read(LOG), "pacemakerd has not waited for five checks")
+
+
+def scheduler_hangs(s):
+    """[scheduler-wait-renewed] Without the joins, the DC would give up after two minutes."""
+    hang(s.dc, "pacemaker-schedulerd")
+    for _ in range(3):
+        s.nothing_starts()
+        send(s.member, "KILL", CONTROLLER)
+    s.nothing_starts()
+    expect(s.c.dc(s.witness) == s.dc.name, "the DC has changed")
+
+
+def scheduler_crashes(s):
+    """[scheduler-crash-after-restart]"""
+    s.fence_for_good()
+    send(s.dc, "KILL", "pacemakerd")
+    L.wait_until(lambda: "Tracking existing " + CONTROLLER in s.dc.read(LOG), 60, "a new pacemakerd")
+    send(s.dc, "KILL", "pacemaker-schedulerd")
+    s.wait_fenced(s.dc)
+
+
+def executor_hangs(s):
+    """[failure-unreported]"""
+    s.run_job(s.member)
+    hang(s.member, "pacemaker-execd")
+    s.dc.run("rm", "/shared/job")
+    time.sleep(WATCH_S)
+    expect("<failure " not in s.c.mon(s.dc, "--output-as=xml") and not s.a.requests, "the failure is known")
+
+
+def failure_does_not_expire(s):
+    """[clearing-unread]"""
+    def has_fail_count():
+        return "fail-count-job" in s.dc.out("cibadmin", "-Q", "-o", "status")
+
+    s.run_job(s.member)
+    s.dc.run("rm", "/shared/job")
+    L.wait_until(has_fail_count, 60, "the failure")
+    s.c.wait_rest()
+    hang(s.member, CONTROLLER)
+    s.dc.run("crm_resource", "-r", "job", "--meta", "-p", "failure-timeout", "-v", "1s")
+    time.sleep(WATCH_S)
+    expect(has_fail_count(), "the fail count is cleared")
+    expect("S_IDLE" in s.dc.out("crmadmin", "-S", s.dc.name), "the DC waits for the clearing")
+    send(s.member, "CONT", CONTROLLER)
+    L.wait_until(lambda: not has_fail_count(), 60, "the clearing")
+
+
+def dc_fencer_hangs(s):
+    """[dc-without-fencer]"""
+    hang(s.dc, "pacemaker-fenced")
+    s.member.power_off()
+    s.nothing_starts()
+
+
+def watchdog_awaits_fencer(s):
+    """[watchdog-awaits-fencer] The witness has no sbd, which would reset it when pacemakerd hangs."""
+    watched = s.others(s.witness)
+    names = [h.name for h in watched]
+    s.dc.run("cibadmin", "-D", "--xpath", "//primitive[@id='switch']")
+    s.dc.run("crm_attribute", "-n", "startup-fencing", "-v", "false")
+    for h in (s.witness, s.member, s.dc):
+        h.run("systemctl", "stop", "pacemaker", "corosync")
+    sbd.install(watched)
+    sbd.enable(watched)
+    s.c.start_stack(watched)
+    L.wait_until(lambda: s.c.quorate(s.dc), 90, "a DC with sbd")
+    s.dc.run("crm_attribute", "-n", "stonith-watchdog-timeout", "-v", str(2 * sbd.WATCHDOG_TIMEOUT))
+    s.dc.run("cibadmin", "-C", "-o", "resources", "-X",
+             device("watchdog", "fence_watchdog", pcmk_host_list=" ".join(names)))
+    s.c.start_stack([s.witness])
+    s.c.wait_complete()
+    s.dc, s.member = watched if s.c.dc() == names[0] else reversed(watched)
+    s.run_job(s.member)
+    hang(s.witness, "pacemaker-fenced")
+    s.member.power_off()
+    time.sleep(WATCH_S)
+    expect(s.member.name + ": UNCLEAN" in s.c.mon(s.dc), "the lost node counts as fenced")
+    send(s.witness, "CONT", "pacemaker-fenced")
+    L.wait_until(lambda: "UNCLEAN" not in s.c.mon(s.dc), 60, "the fencing")
+
+
+def no_free_descriptors(s):
+    """[no-free-descriptors] The client is pacemakerd, with its checks."""
+    pid = s.member.pids("pacemaker-execd")[0]
+    count = len(s.member.out("ls", "/proc/%d/fd" % pid).split())
+    s.member.run("prlimit", "--nofile=%d:" % (count - 2), "--pid", str(pid))
+    L.wait_until(lambda: s.member.read(LOG).count("Too many open files") > 1000, 20, "the log to grow")
+
+
+def shutdown_fences_dc(s):
+    """The DC cannot record the request, and makes way for one that can."""
+    s.member.run("systemctl", "stop", "--no-block", "pacemaker")
+    s.wait_fenced(s.dc)
+    L.wait_until(lambda: not s.member.pids("pacemakerd"), 120, "the shutdown")
+
+
+def attribute_manager_cannot_start(s):
+    s.fence_for_good()
+    break_program(s.dc, "pacemaker-attrd")
+    send(s.dc, "KILL", "pacemaker-attrd")
+    shutdown_fences_dc(s)
+
+
+def attribute_manager_hangs(s):
+    s.fence_for_good()
+    hang(s.dc, "pacemaker-attrd")
+    shutdown_fences_dc(s)
 
 
 def lost_in_maintenance(s):
@@ -107,7 +252,7 @@ def lost_in_maintenance(s):
     s.wait_writer([s.member.name])
     s.dc.run("crm_attribute", "--node", s.member.name, "--name", "maintenance", "--update", "true")
     s.c.wait_rest()
-    s.dc.run("crm_attribute", "--name", "stonith-action", "--update", "off")
+    s.fence_for_good()
     s.member.power_off()
     L.wait_until(lambda: s.member.name + ": OFFLINE" in s.c.mon(s.dc), 120, "the fencing")
     time.sleep(WATCH_S)
@@ -122,6 +267,16 @@ FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "starts wait for a member whose controller cannot start": member_stays_pending,
           "nothing starts while the DC's controller hangs with pacemakerd": dc_hangs,
           "such a hang on another node stalls an election": member_hangs,
+          "a shutdown fences a DC whose attribute manager cannot start": attribute_manager_cannot_start,
+          "a shutdown fences a DC whose attribute manager hangs": attribute_manager_hangs,
+          "a start waits until a hung controller is replaced": hung_daemon_is_replaced,
+          "each join renews the wait for a hung scheduler": scheduler_hangs,
+          "a crash of an adopted scheduler gets the DC fenced": scheduler_crashes,
+          "a hung executor hides a failure": executor_hangs,
+          "a hung controller clears no expired failure": failure_does_not_expire,
+          "nobody is fenced while the DC's fencer hangs": dc_fencer_hangs,
+          "with sbd alone, another node's hung fencer delays a fencing": watchdog_awaits_fencer,
+          "a daemon without free descriptors floods its log": no_free_descriptors,
           "services of a node that is lost in maintenance wait for the next decision": lost_in_maintenance}
 
 
