@@ -228,6 +228,19 @@ static void what_never_happened_there_is_forgotten(void **state)
     assert_true(cib_has(HISTORY "/*[@operation='start']"));
 }
 
+/* That host was cut off, and has returned for a moment without knowing that it had lost the connection. */
+static void what_a_fenced_former_host_has_written_is_corrected(void **state)
+{
+    begin_connected();
+    carry_out("start", "far", ROUTED);
+    record("stop", "far", .status = EXEC_PENDING);
+    assert_true(cib_has(HISTORY "/*[@operation='stop']"));
+    node_vanishes(3);
+    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    assert_false(cib_has(HISTORY "/*[@operation='stop']"));
+    assert_true(cib_has(HISTORY "/*[@operation='start']"));
+}
+
 static void a_node_is_in_use_until_it_is_known_to_be_empty(void **state)
 {
     begin_connected();
@@ -279,6 +292,7 @@ int main(void)
         cmocka_unit_test(a_migrating_service_is_not_forgotten_early),
         cmocka_unit_test(the_claim_outlasts_the_history_when_another_partition_takes_the_connection),
         cmocka_unit_test(what_never_happened_there_is_forgotten),
+        cmocka_unit_test(what_a_fenced_former_host_has_written_is_corrected),
         cmocka_unit_test(a_node_is_in_use_until_it_is_known_to_be_empty),
         cmocka_unit_test(a_claim_outlasts_a_forgotten_history),
     };
