@@ -14,7 +14,7 @@ from tracked import tracked
 PAGE = re.compile(r"README\.md|doc/((guide|reference)/)?[^/]+\.md")
 TRUST = [f"doc/{name}.md" for name in ("safety", "differences", "testing", "performance")]
 FAULTS = "doc/known-faults.md"
-MANUAL_WORDS, TRUST_WORDS, CELL_WORDS = 49050, 5150, 25
+MANUAL_WORDS, TRUST_WORDS, CELL_WORDS = 49050, 5250, 25
 FOR_PROGRAMMERS = "\n## For programmers\n"      # a last section, which may link anywhere
 INSIDE = re.compile(r"\]\([./]*(doc/)?(design|protocol)/")
 RELEASE = re.compile(r"\b(Quorate|[Rr]eleases?)( up to| before)? 0\.\d")

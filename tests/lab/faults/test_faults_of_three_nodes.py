@@ -3,7 +3,6 @@
 """Shared faults that need three nodes and a power switch, on Quorate and then on upstream (TAP).
 
 A step fails when its fault is gone. Each has a new cluster."""
-import functools
 import pathlib
 import time
 
@@ -122,18 +121,5 @@ FAULTS = {"[offline-attribute-lost] a standby until reboot is lost": attribute_o
           "[promoted-on-pending-node] a second instance is promoted": promoted_on_pending_node}
 
 
-class ThreeNodes:
-    def __init__(self, stack, build):
-        self.stack, self.build = stack, build
-
-    def show(self, fault):
-        with labtest.teardown():
-            fault(Site(self.stack, self.build))
-
-    def steps(self):
-        return [(f"{self.stack}: {name}", functools.partial(self.show, fault))
-                for name, fault in FAULTS.items()]
-
-
 if __name__ == "__main__":
-    labtest.main(lambda args: [ThreeNodes(stack, args.build) for stack in ("ours", "debian")], set_up=0)
+    labtest.show_on_both_stacks(Site, FAULTS)

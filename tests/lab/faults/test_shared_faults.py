@@ -262,6 +262,41 @@ def lost_in_maintenance(s):
     s.wait_writer(others)
 
 
+def start_is_repeated(s, host):
+    """It fails only on that host."""
+    for h in s.others(host):
+        h.run("mkdir", "/run/job")
+    s.add(cibs.primitive("job", "ocf:pacemaker:Dummy", {"state": "/run/job/state", "op_sleep": "1"}),
+          cibs.location("job", host.name, 100))
+    L.wait_until(lambda: host.read(LOG).count("Result of start operation for job") >= 5, 60, "five starts")
+
+
+def member_lacks_attribute_manager(s):
+    """[failures-uncounted]"""
+    break_program(s.member, "pacemaker-attrd")
+    send(s.member, "KILL", "pacemaker-attrd")
+    start_is_repeated(s, s.member)
+
+
+def attribute_writer_hangs(s):
+    """[attribute-writer-hangs]"""
+    def writer():
+        name = "probe-%d" % time.monotonic_ns()
+        s.witness.run("attrd_updater", "--name", name, "--update", "1")
+        return L.wait_until(lambda: [h for h in s.c.hosts if "1 change for " + name in h.read(LOG)], 30,
+                            "the attribute's write")[0]
+
+    if writer() is s.dc:
+        send(s.dc, "STOP", "pacemakerd")
+        send(s.dc, "KILL", "pacemaker-attrd")
+        writer()
+        send(s.dc, "CONT", "pacemakerd")
+        L.wait_until(lambda: s.dc.run("attrd_updater", "-n", "back", "-U", "1", check=False).returncode == 0,
+                     30, "the DC's attribute manager")
+    hang(writer(), "pacemaker-attrd")
+    start_is_repeated(s, s.dc)
+
+
 FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "a power switch counts for a storage device whose list fails": switch_unfences,
           "starts wait for a member whose controller cannot start": member_stays_pending,
@@ -269,6 +304,8 @@ FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "such a hang on another node stalls an election": member_hangs,
           "a shutdown fences a DC whose attribute manager cannot start": attribute_manager_cannot_start,
           "a shutdown fences a DC whose attribute manager hangs": attribute_manager_hangs,
+          "a start is repeated on a node without its attribute manager": member_lacks_attribute_manager,
+          "a start is repeated while the writer of attributes hangs": attribute_writer_hangs,
           "a start waits until a hung controller is replaced": hung_daemon_is_replaced,
           "each join renews the wait for a hung scheduler": scheduler_hangs,
           "a crash of an adopted scheduler gets the DC fenced": scheduler_crashes,
@@ -280,21 +317,5 @@ FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "services of a node that is lost in maintenance wait for the next decision": lost_in_maintenance}
 
 
-class SharedFaults:
-    def __init__(self, stack, build):
-        self.stack, self.build = stack, build
-
-    def show(self, fault):
-        site = Site(self.stack, self.build)
-        try:
-            fault(site)
-        finally:
-            site.down()
-
-    def steps(self):
-        return [("%s: %s" % (self.stack, name), lambda fault=fault: self.show(fault))
-                for name, fault in FAULTS.items()]
-
-
 if __name__ == "__main__":
-    labtest.main(lambda args: [SharedFaults(stack, args.build) for stack in ("ours", "debian")], set_up=0)
+    labtest.show_on_both_stacks(Site, FAULTS)

@@ -222,21 +222,5 @@ FAULTS = {"[fenced-remote-probed] a late report of the connection's failure": pr
           "[remote-fenced-at-full-stop] both cluster nodes stop": all_stop}
 
 
-class RemoteFaults:
-    def __init__(self, stack, build):
-        self.stack, self.build = stack, build
-
-    def show(self, fault):
-        site = Site(self.stack, self.build)
-        try:
-            fault(site)
-        finally:
-            site.down()
-
-    def steps(self):
-        return [("%s: %s" % (self.stack, name), lambda fault=fault: self.show(fault))
-                for name, fault in FAULTS.items()]
-
-
 if __name__ == "__main__":
-    labtest.main(lambda args: [RemoteFaults(stack, args.build) for stack in ("ours", "debian")], set_up=0)
+    labtest.show_on_both_stacks(Site, FAULTS)

@@ -1,6 +1,7 @@
 """What every lab test does around its steps: the command line, the results, and the end of its hosts."""
 import argparse
 import contextlib
+import functools
 import os
 import re
 import signal
@@ -89,6 +90,30 @@ def main(make, options=None, set_up=1, usual=None):
         for name, step, test in steps:
             tap.run_step(name, step, lambda test=test: report_of(test))
     sys.exit(tap.finish())
+
+
+class EachOnItsOwn:
+    """A test whose steps each get a new cluster from site(stack, build). faults: {name: function of it}"""
+
+    def __init__(self, site, faults, stack, build):
+        self.site, self.faults, self.stack, self.build = site, faults, stack, build
+
+    def show(self, fault):
+        site = self.site(self.stack, self.build)
+        try:
+            fault(site)
+        finally:
+            site.down()
+
+    def steps(self):
+        return [(f"{self.stack}: {name}", functools.partial(self.show, fault))
+                for name, fault in self.faults.items()]
+
+
+def show_on_both_stacks(site, faults):
+    """As main(), on Quorate and then on Pacemaker 2.1.5."""
+    main(lambda args: [EachOnItsOwn(site, faults, stack, args.build) for stack in ("ours", "debian")],
+         set_up=0)
 
 
 def report_of(test):

@@ -200,6 +200,22 @@ static bool awaits_delayed_container(const struct comparison *c, const xmlNode *
     return g_hash_table_contains(c->steps_without, start) && !g_hash_table_contains(c->steps_with, start);
 }
 
+/* A guest whose container is not found counts as down only after the fencing of each unclean host. A claim
+ * for any resource can make a host unclean. */
+static bool awaits_claimed_host(const struct comparison *c, const char *guest)
+{
+    const pe_rsc *container = pe_node_by_name((pe_sched *)c->with, guest)->conn->container;
+
+    for (uint32_t i = 0; container->running.n == 0 && i < c->with->nodes.n; i++) {
+        const pe_node *n = c->with->nodes.v[i];
+
+        if (n->conn == NULL && n->unclean && !is_fenced(c->without, n->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool may_be_missing(const struct comparison *c, const xmlNode *action)
 {
     if (is_probe(action) && awaits_delayed_container(c, action)) {
@@ -211,7 +227,8 @@ static bool may_be_missing(const struct comparison *c, const xmlNode *action)
     if (is(action, "stonith")) {
         const struct host *guest = host_find(c->dc->cluster, xml_get(action, "on_node"));
 
-        return guest != NULL && host_is_guest(guest) && has_open_claim(c->cib, guest->container, NULL);
+        return guest != NULL && host_is_guest(guest) &&
+               (has_open_claim(c->cib, guest->container, NULL) || awaits_claimed_host(c, guest->name));
     }
     return has_open_claim(c->cib, NULL, NULL);
 }

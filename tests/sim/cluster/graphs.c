@@ -51,18 +51,19 @@ static bool has_action(const GPtrArray *circle, const char *attribute, const cha
     return false;
 }
 
-/* Whether the start of a clone's instance waits in the circle for its own stop. */
+/* Whether a clone's instance is to go down and up again within the circle. */
 static bool restarts_an_instance(const GPtrArray *circle)
 {
     for (guint i = 0; i < circle->len; i++) {
-        const xmlNode *start = action_of(circle->pdata[i]);
-        const xmlNode *stop = action_of(circle->pdata[(i + 1) % circle->len]);
-        const char *instance = xml_get(xml_first(start, "primitive"), "long-id");
+        const xmlNode *action = action_of(circle->pdata[i]), *rsc = xml_first(action, "primitive");
+        bool stops = same_text(xml_get(action, "operation"), "stop");
 
-        if (instance != NULL && same_text(xml_get(xml_first(stop, "primitive"), "long-id"), instance) &&
-            same_text(xml_get(start, "operation"), "start") &&
-            same_text(xml_get(stop, "operation"), "stop")) {
-            return true;
+        if (xml_get(rsc, "long-id") != NULL && (stops || same_text(xml_get(action, "operation"), "demote"))) {
+            g_autofree char *up = g_strconcat(xml_id(rsc), stops ? "_start_0" : "_promote_0", NULL);
+
+            if (has_action(circle, "operation_key", up)) {
+                return true;
+            }
         }
     }
     return false;

@@ -331,7 +331,8 @@ static void check_fencing(struct host *reader, const xmlNode *fencing)
 /* The controller and the executor also record failures for which they have called no agent. */
 static bool is_of_agent(const xmlNode *failure)
 {
-    return g_regex_match_simple("bad luck|too slow|[(]not running[)]$", xml_get(failure, "text"), 0, 0);
+    return g_regex_match_simple("bad luck|(?<!earlier agent was )too slow|[(]not running[)]$",
+                                xml_get(failure, "text"), 0, 0);
 }
 
 static void check_failure(struct host *reader, const xmlNode *failure)

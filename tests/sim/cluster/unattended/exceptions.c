@@ -1,4 +1,5 @@
 /* The stalls that are known faults, each recognised by its cause. */
+#include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/text.h"
 #include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/idle.h"
@@ -77,6 +78,11 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
     if (node != NULL && is_absent(h, ATTRD) && retries_failed_start(node)) {
         return KNOWN("failures-uncounted");
     }
+    for (uint32_t i = 0; hangs(h, ATTRD) && i < s->nodes.n; i++) {
+        if (retries_failed_start(s->nodes.v[i])) {
+            return KNOWN("attribute-writer-hangs");
+        }
+    }
     /* node-pending-timeout applies only where in_ccm has a time */
     if (node != NULL && node->pending && (h->lasting >= DAEMON_CANNOT_START || h->launcher_hangs) &&
         same_text(xml_get(node->state, "in_ccm"), "true")) {
@@ -118,6 +124,10 @@ static const struct known_fault *cause_on_remote(const struct host *dc, const pe
     }
     if (p->remote_unfenced && dc->idle.had_unclean_remote && node->in_use && !node->was_fenced) {
         return KNOWN("remote-without-device");
+    }
+    if (p->remote_unfenced && dc->idle.had_unclean_remote && xml_first(node->state, "lrm") == NULL &&
+        xml_find(claims_of(s->cib), "claim", "node", REMOTE_NAME) != NULL) {
+        return KNOWN("remote-lost-unprobed");
     }
     if (p->remote_unfenced && node->unclean && has_unclean_member(s)) {
         return KNOWN("fencing-behind-remote");
