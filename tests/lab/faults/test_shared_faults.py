@@ -283,8 +283,11 @@ def attribute_writer_hangs(s):
     def writer():
         name = "probe-%d" % time.monotonic_ns()
         s.witness.run("attrd_updater", "--name", name, "--update", "1")
-        return L.wait_until(lambda: [h for h in s.c.hosts if "1 change for " + name in h.read(LOG)], 30,
-                            "the attribute's write")[0]
+
+        def have_sent():
+            return [h for h in s.c.hosts if "1 change for " + name in h.read(LOG)]
+        L.wait_until(have_sent, 30, "the attribute's write")
+        return have_sent()[0]
 
     if writer() is s.dc:
         send(s.dc, "STOP", "pacemakerd")
