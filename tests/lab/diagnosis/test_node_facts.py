@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 240 s
+# check: rest long-lab, 400 s
 """Why a node was fenced: after each real fault, what the others list, and what the node lists when it is
 back (TAP)."""
 import time
@@ -43,9 +43,10 @@ class NodeFacts:
         expect(not wrong, "%s also lists %s" % (host.name, wrong))
 
     def fenced_after(self, fault, seen, own):
-        """The pause lets the previous entry end."""
+        """The pause lets the recorder hear corosync, and the previous entry end. That takes 30 s, and the
+        node's own record can end one tick of 10 s before the fault."""
         host = self.c.hosts[2]
-        time.sleep(31 if self.since else 0)
+        time.sleep(42)
         self.since = int(time.time())
         fault(host)
         self.wait_listed(self.witness, "node3 was fenced", "run crm_incidents there", *seen)

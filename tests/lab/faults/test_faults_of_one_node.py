@@ -137,8 +137,9 @@ class OneNode:
                  self.notifications_are_unfiltered,
                  "[deleted-without-history] the service keeps running": self.deleted_resource_is_forgotten,
                  "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
-                 "[shared-memory-left] a killed daemon's folders stay": self.folders_stay,
-                 "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added}
+                 "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
+                 # last, because upstream's fencer may end with its CIB manager and not return
+                 "[shared-memory-left] a killed daemon's folders stay": self.folders_stay}
         return [(f"{self.stack}: {name}", step) for name, step in steps.items()]
 
 
