@@ -74,6 +74,7 @@ void node_times_convert(struct crmd *c, xmlNode *cib);
 
 /* ---- node-pending-timeout ---- */
 void node_pending_review(struct crmd *c);
+bool node_pending_restart(struct crmd *c, peer_t *peer); /* false: no timeout was running for it */
 bool node_pending_any(struct crmd *c); /* it is set, and some node's controller has not come yet */
 
 /* ---- wishes to leave ---- */

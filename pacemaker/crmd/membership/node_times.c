@@ -158,6 +158,17 @@ void node_pending_review(struct crmd *c)
     }
 }
 
+bool node_pending_restart(struct crmd *c, peer_t *peer)
+{
+    if (!awaits_controller(peer) || pending_timeout(c) == 0) {
+        return false;
+    }
+    peer->when_member = 0;
+    node_times_note(c, peer);
+    node_pending_review(c);
+    return true;
+}
+
 static void find_awaited(peer_t *peer, void *found)
 {
     *(bool *)found = *(bool *)found || awaits_controller(peer);

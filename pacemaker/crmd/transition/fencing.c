@@ -120,6 +120,10 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
         peers_set_state(c->peers, peer, PEER_LOST, 0, c->ops.wall(c->arg));
         peers_set_processes(c->peers, peer, 0);
     }
+    /* A node that reboots within the token time stays a member. Its new controller gets the whole timeout. */
+    if (node_pending_restart(c, peer)) {
+        flags |= UPDATE_CLUSTER;
+    }
     join_phase_set(c, peer, JOIN_NONE, __func__);
     set_expected(c, peer, "down");
     state = node_state_add(c, status, peer, flags, __func__);

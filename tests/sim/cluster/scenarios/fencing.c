@@ -92,6 +92,26 @@ static bool returns_without_a_controller(struct world *c)
     return expect(c, h->fencings == 2, "the pending node was not fenced once more");
 }
 
+/* The ring never misses the node, and its old time as a member had it fenced at every decision. */
+static bool pending_node_reboots_at_once(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_option(h, "node-pending-timeout", "60s");
+    host_stop_pacemaker(h);
+    seconds(c, 30);
+    h->lasting = DAEMON_CANNOT_START;
+    h->broken_part = CONTROLD;
+    host_power_on(h, SIM_SECOND);
+    seconds(c, 80);
+    admin_change(c, dc_of(c));
+    seconds(c, 20);
+    expect(c, h->fencings == 1, "the node was not fenced once");
+    seconds(c, 50);
+    h->lasting = NO_LASTING_FAULT;
+    return expect(c, h->fencings == 2, "the timeout has not begun again");
+}
+
 static bool reboots_before_the_answer(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -350,6 +370,8 @@ const struct scenario fencing_scenarios[] = {
      "such a node first runs alone, and its controller has the former process ID"},
     {"fencing/pending-returns-early", 20, 3, &hasty, returns_without_a_controller,
      "such a node's controller cannot start, and node-pending-timeout applies"},
+    {"fencing/pending-reboots-at-once", 1, 3, &quick, pending_node_reboots_at_once,
+     "node-pending-timeout begins again for a node that reboots within the token time"},
     {"fencing/rebooted-returns-early", 21, 3, &hasty, reboots_before_the_answer,
      "a node that is rebooted returns before its fence agent answers"},
     {"fencing/lost-with-dc", 22, 5, &plain, lost_with_the_dc, "a node is lost with the DC"},
