@@ -187,6 +187,21 @@ static bool rejoins_after_a_split(struct world *c)
     return expect(c, h->cut_off, "the node was unfenced");
 }
 
+/* The join of the target's new fencer counts as a sign that the node has returned. */
+static bool fencer_of_target_restarts(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    c->plan.switch_late_ms = 5000;
+    c->plan.boot_ms = 60000;
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 1);
+    daemon_kill(daemon_of(h, FENCED));
+    seconds(c, 60);
+    return reached(c, "it does not count as down") &&
+           still_happens(c, KNOWN("target-fencer-restarts"), h->fencings > 1);
+}
+
 const struct scenario known_fencing_scenarios[] = {
     {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
      "a node that has switched itself off is fenced by the others, too"},
@@ -208,5 +223,7 @@ const struct scenario known_fencing_scenarios[] = {
      "a power switch unfences a node whose fencer does not offer the storage"},
     {"known/rejoins-without-storage", 1, 3, FENCED_BY(&storage), rejoins_after_a_split,
      "a node that was fenced from its storage during a split joins without a restart"},
+    {"known/target-fencer-restarts", 1, 3, &plain, fencer_of_target_restarts,
+     "a node whose fencer restarts between the request and the power cut is fenced again"},
     {0},
 };
