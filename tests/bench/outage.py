@@ -3,7 +3,7 @@
 
 member: one of three nodes loses power. Also, which pause of corosync gets a healthy node fenced.
 remote: a remote node loses power while another resource starts there, with a timeout of 120 s. The
-connection's monitor has an interval of 5 s and a timeout of 15 s."""
+connection's monitor has a timeout of 15 s, and an interval of 1 s so that its phase matters little."""
 import argparse
 import fcntl
 import os
@@ -19,7 +19,7 @@ import stacks
 PAUSES = 0.5, 1.0, 1.25, 1.5, 1.75, 2.0, 2.25, 2.5, 3.0       # seconds
 POWER = fenced.device("power", ipport=fenced.PORT_A, pcmk_host_list="node1 node2 node3")
 CONNECTION = cibs.primitive("node3", cibs.REMOTE, {"reconnect_interval": "10min"},
-                            ops=cibs.op("node3", "monitor", "5s", timeout="15s"))
+                            ops=cibs.op("node3", "monitor", "1s", timeout="15s"))
 SLOW = cibs.primitive("slow", "ocf:lab:Gated", {"gate": "start"},
                       ops=cibs.op("slow", "start", timeout="120s"))
 
@@ -92,6 +92,7 @@ def cut_busy_remote(stack, build):
             (shared / "place.node3").touch()
             add_on_remote(rig, "slow", SLOW)
             L.wait_until((shared / "waits.slow").exists, 60, "the start to begin")
+            time.sleep(2)   # until the executor has acknowledged the request; a lost reply has its own limit
             return power_cut(rig)
     finally:
         rig.down()
