@@ -75,6 +75,20 @@ static void imply_demotes(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *tar
     }
 }
 
+/* A service that migrates live may arrive until its source is down: only then a stop finds it.
+ * The stop need not wait if the start waits for the fencing of a cluster node, because that fencing aborts
+ * the transition, and the target is probed for the migration's claim. */
+static void order_arrival(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *target)
+{
+    pe_action **stops;
+    uint32_t n = r->arrives_on != NULL && r->arrives_from == target
+                     ? pe_find_adopt(s, pe_actions_of(r, TASK_STOP), r->arrives_on, &stops) : 0;
+
+    for (uint32_t i = 0; i < n; i++) {
+        pe_link(s, fence, stops[i], LF_SEQ);
+    }
+}
+
 static void order_resource(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *target)
 {
     bool implicit = r->req_fencing || pe_is_guest(target);
@@ -89,6 +103,9 @@ static void order_resource(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *ta
         return;
     }
     order_starts(s, r, fence, target);
+    if (!r->req_fencing || target->conn != NULL) {
+        order_arrival(s, r, fence, target);
+    }
     imply_stops(s, r, fence, target, implicit);
     imply_demotes(s, r, fence, target, implicit);
 }
