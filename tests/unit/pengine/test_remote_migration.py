@@ -365,8 +365,10 @@ def main():
           "far_start_0", ["node1"], stop)
     waits("a guest node is not down while its machine is looked for", machine_unknown(), "vm_monitor_0",
           ["node1", "node2"])
-    waits("a service that may still arrive is stopped after the fencing", lost_source(),
-          "stonith-node1-reboot", ["node1"], stop + "[@on_node='node2']")
+    waits("a service that may still arrive from a cluster node is stopped at once", lost_source(),
+          "stonith-node1-reboot", [], stop + "[@on_node='node2']")
+    waits("it starts only after the fencing", lost_source(), "stonith-node1-reboot", ["node1"],
+          "rsc_op[@operation_key='s_start_0']")
     for arrived, task, node in (False, "migrate_to", "node1"), (True, "monitor", "guest"):
         waits("%s of a service that moves to a guest node waits for its connection" % task,
               moving_to_moving_machine(arrived), "guest_start_0", ["node2"],
