@@ -14,10 +14,14 @@ from lib import tree
 from lib.rings import (NO_UPSTREAM, configuration, has_upstream, logged, main, on_both_stacks, ring, traffic,
                        wait_for, write)
 
+MESSAGE_LENGTHS = "meta length 170-400"     # encrypted: more than a token, less than a probe of the MTU
+# Longer than a test. But libknet counts from the boot, so with an hour it may never search on a new machine.
+ONE_MTU_SEARCH = "knet_pmtud_interval: 300"
+
 
 def large_packets_vanish(links):
     # libknet would find the new MTU by itself in the end, and hide a failure
-    with ring(3, configuration(3, links, "knet_pmtud_interval: 3600")) as nodes:
+    with ring(3, configuration(3, links, ONE_MTU_SEARCH)) as nodes:
         wait_for("libknet's MTU", lambda: all(
             re.findall(r"Global data MTU changed to: (\d{4})", node.log()) for node in nodes))
         rings = [node.log().count("A new membership") for node in nodes]
@@ -77,7 +81,7 @@ def hang_spare_card(victim):
 def test_hung_card():
     """while libknet retries on a spare link's card, the ring goes on and commands are answered"""
     # libknet's own search for the MTU would stop all sending, on any stack
-    totem = "detect_silent_nodes: yes\nknet_pmtud_interval: 3600"
+    totem = "detect_silent_nodes: yes\n" + ONE_MTU_SEARCH
     with ring(3, configuration(3, 2, totem, absent=1)) as nodes:
         victim = nodes[2]
         rings = [node.log().count("A new membership") for node in nodes]
@@ -98,7 +102,7 @@ def test_hung_card():
 def test_keys_beside_hung_card():
     """a node that cannot load new keys drops out, and takes no healthy node's place"""
     def text(cipher):
-        return configuration(3, 2, "knet_pmtud_interval: 3600\ncrypto_hash: sha256\n"
+        return configuration(3, 2, f"{ONE_MTU_SEARCH}\ncrypto_hash: sha256\n"
                                    f"crypto_cipher: {cipher}\nkey: {'k' * 128}")
 
     with ring(3, text("aes128")) as nodes:
@@ -109,8 +113,29 @@ def test_keys_beside_hung_card():
                        stdout=subprocess.DEVNULL)
         wait_for("a ring without node 3", lambda: nodes[0].members() == nodes[1].members() == [1, 2])
         for node, begin in zip(nodes[:2], before):
-            rings = re.findall(r"\] Members\[\d+\]: ([ \d]*)", node.log()[begin:])
-            assert set(rings) == {"1 2"}, rings
+            # The healthy nodes may part for a moment, on either stack [key-change-splits].
+            rings = re.findall(r"\] (?:Sync m|M)embers\[\d+\]: ([ \d]*)", node.log()[begin:])
+            assert not any("3" in members for members in rings), rings
+
+
+def test_keys_and_lost_packet():
+    """on both stacks one lost packet during a change of the keys splits the ring [key-change-splits]"""
+    def text(key):
+        return configuration(2, totem="token: 1000\ncrypto_cipher: aes256\ncrypto_hash: sha256\n"
+                                      f"key: {key * 128}")
+
+    def case(nodes):
+        traffic(nodes)
+        wait_for("the last message", lambda: "group" not in nodes[1].tool("corosync-cpgtool"))
+        write(nodes[0].conf, text("b"))
+        nodes[1].drop(f"{MESSAGE_LENGTHS} numgen inc mod 1000000 eq 0")
+        nodes[0].tool("corosync-cfgtool", "-R")
+        wait_for("two rings", lambda: [node.members() for node in nodes] == [[1], [2]])
+        assert "reload requested" not in nodes[1].log()
+        nodes[1].tool("corosync-cfgtool", "-R")
+        wait_for("one ring", lambda: all(node.members() == [1, 2] for node in nodes))
+
+    return on_both_stacks(2, text("a"), case)
 
 
 def test_upstream_member():
