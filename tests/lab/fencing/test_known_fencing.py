@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 320 s
+# check: rest long-lab, 380 s
 """The faults of tests/faults/fencing.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step that names a fault fails when that is gone. The fence agents only note their calls, and the test cuts
@@ -40,6 +40,7 @@ class Site(Fenced):
 
     def __init__(self, stack, build):
         super().__init__([stack] * 3 + ["debian-remote"], build, "t-fencing-k", members=3)
+        self.stack = stack
         key = os.urandom(256)
         for h in self.c.hosts:
             h.write("/etc/pacemaker/authkey", key, 0o644)
@@ -152,6 +153,24 @@ def acting_fencer_dies(s):
     s.c.wait_rest()
 
 
+def target_fencer_restarts(s):
+    """[target-fencer-restarts] Upstream fences the node once."""
+    call = "reboot " + s.target.name
+    s.add_switch("manual", pcmk_reboot_timeout="300s")
+    s.flag("held")
+    s.dc.run("systemd-run", "stonith_admin", "--reboot", s.target.name, "--timeout", "300")
+    s.wait_call(call)
+    connections = s.target.read(LOG).count("Fencer successfully connected")
+    kill_fencer(s.target)
+    L.wait_until(lambda: s.target.read(LOG).count("Fencer successfully connected") > connections, 60,
+                 "the target's next fencer")
+    s.target.power_off()
+    s.answer()
+    L.wait_until(lambda: s.dc_lists_target("lost"), 30, "the node's loss")
+    time.sleep(WATCH_S)
+    expect(s.calls().count(call) == (2 if s.stack == "ours" else 1), "the calls are %s" % s.calls())
+
+
 def returned_node_stays_a_member(s):
     s.add_switch("late", pcmk_reboot_timeout="300s")
     s.lose_target()
@@ -250,6 +269,7 @@ STEPS = {"a fencing times out behind another": fencing_waits,
          "a reboot through two devices that are banned from its owner leaves the node off": reboot_leaves_off,
          "a second agent runs beside the first when the DC's fencer dies": requesting_fencer_dies,
          "a node is fenced again when the fencer that runs the agent dies": acting_fencer_dies,
+         "a node's fencer restarts while the administrator fences it": target_fencer_restarts,
          "a node that is back in the ring before the answer stays a member": returned_node_stays_a_member,
          "the DC does not wait for its controller once that has ended": controller_ends_in_join,
          "a node that runs a service before the answer stops Pacemaker": hears_of_its_fencing,
