@@ -160,7 +160,8 @@ static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)
     synapse->actions = g_ptr_array_new_with_free_func(action_free);
     synapse->inputs = g_ptr_array_new_with_free_func(action_free);
     synapse->id = (int)int_parse(xml_id(xml), -1);
-    synapse->priority = score_parse(xml_get(xml, "priority"), NULL);
+    synapse->stated_priority = score_parse(xml_get(xml, "priority"), NULL);
+    synapse->priority = synapse->stated_priority;
     synapse->held_by = xml_get(xml, "held-by");
     g_ptr_array_add(graph->synapses, synapse);
     xml_foreach(set, xml, "action_set") {

@@ -170,7 +170,7 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
     }
     te_confirm(c, action);
     if (action->failed) {
-        abort_for_result(c, r, action->synapse->priority + 1, "Event failed");
+        abort_for_result(c, r, action->synapse->stated_priority + 1, "Event failed");
     } else if (promotes_again(c, action)) {
         te_schedule_again(c, "Monitors of an instance that was promoted again");
     }

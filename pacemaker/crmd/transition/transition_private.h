@@ -33,7 +33,8 @@ enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_
 
 struct te_synapse {
     int id;
-    int priority;
+    int priority;        /* with which it fires: see highest_priority_for() */
+    int stated_priority; /* in the graph; a failure skips all synapses up to this one */
     bool executed, confirmed, failed;
     const char *held_by; /* it is skipped for an earlier DC's operation of this resource; or NULL */
     GPtrArray *actions;  /* of struct te_action, owned */

@@ -73,7 +73,9 @@ static void no_priority_carries_an_operation_past_the_failure_before_it(void **s
 {
     static const struct {
         const char *failed, *next;
-    } pairs[] = {{"stop", "start"}, {"stop", "demote"}, {"demote", "stop"}, {"migrate_to", "migrate_from"}};
+    } pairs[] = {
+        {"stop", "start"},    {"stop", "demote"},     {"demote", "stop"},     {"migrate_to", "migrate_from"},
+        {"start", "monitor"}, {"promote", "monitor"}, {"migrate_to", "stop"}, {"migrate_from", "stop"}};
 
     for_each(pair, pairs) {
         begin_dc();
