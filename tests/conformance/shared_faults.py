@@ -30,7 +30,11 @@ CASES = [
      "primitive vm allow-migrate=true; vm@a start; rsc_order first=cl then=vm; "
      "rsc_order first=cl first-action=promote then=vm then-action=start kind=Optional",
      "demote db a; no promote db b; no migrate_to vm a"),
-    ("[cycle-with-restart]",
+    ("[cycle-with-restart] a group",
+     PROBED + "primitive ip; ip@a start; group g; primitive db in g; db@b start; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=g; rsc_order first=g then=vm",
+     "no stop db b; no migrate_to vm a; no stop vm a; no start ip b"),
+    ("[cycle-with-restart] a clone",
      PROBED + "primitive ip; ip@a start; clone cl; primitive db in cl; db@a@b start; attr a standby=on; "
      "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=cl; rsc_order first=cl then=vm",
      "no stop db b; no migrate_to vm a; no stop vm a; no start ip b"),
@@ -92,6 +96,14 @@ CASES = [
      PAIR + GUEST + WEB_IS_FOUND + "meta vm is-managed=false; vm@a probe=0; vm@b probe; guest@a@b probe; "
      "db@a@b probe; ban db a; ban db b",
      "stop web a; no monitor db guest"),
+    ("[disabled-machine-unprobed]",
+     GUEST + "primitive db; ban db a; meta vm target-role=Stopped; vm@a probe=0; vm@b probe; "
+     "guest@a@b probe; db@a@b probe",
+     "stop vm a !< start db b; no monitor db guest"),
+    ("[slow-clock-revives-migration]",
+     "primitive vm allow-migrate=true; prefer vm a; vm@a migrate_to to=b on_node=a last-rc-change=100; "
+     "vm@b probe on_node=b last-rc-change=50; vm@a start on_node=a last-rc-change=200",
+     "stop vm a"),
     ("[score-delayed]",
      PROMOTABLE + "db@a promote; db@b start; attr a master-db=5; attr b master-db=6",
      "demote db a; promote db b"),

@@ -51,14 +51,17 @@ static bool has_action(const GPtrArray *circle, const char *attribute, const cha
     return false;
 }
 
-/* Whether a clone's instance is to go down and up again within the circle. */
-static bool restarts_an_instance(const GPtrArray *circle)
+/* Whether a clone's instance or a group's member is to go down and up again within the circle. */
+static bool restarts_a_member(const GPtrArray *circle)
 {
+    bool has_collective = has_action(circle, "operation", "running");
+
     for (guint i = 0; i < circle->len; i++) {
         const xmlNode *action = action_of(circle->pdata[i]), *rsc = xml_first(action, "primitive");
         bool stops = same_text(xml_get(action, "operation"), "stop");
+        bool is_member = has_collective || xml_get(rsc, "long-id") != NULL;
 
-        if (xml_get(rsc, "long-id") != NULL && (stops || same_text(xml_get(action, "operation"), "demote"))) {
+        if (is_member && (stops || same_text(xml_get(action, "operation"), "demote"))) {
             g_autofree char *up = g_strconcat(xml_id(rsc), stops ? "_start_0" : "_promote_0", NULL);
 
             if (has_action(circle, "operation_key", up)) {
@@ -80,7 +83,7 @@ static const struct known_fault *cause_of(const GPtrArray *circle)
     if (has_action(circle, "operation_key", "box*_stop*_0")) {
         return KNOWN("cycle-with-bundle");
     }
-    if (restarts_an_instance(circle)) {
+    if (restarts_a_member(circle)) {
         return KNOWN("cycle-with-restart");
     }
     bool restarts_guest = has_action(circle, "operation_key", "vm_stop_0") &&
