@@ -75,6 +75,8 @@ DIFFERENT = [
     ("does not start", {"statuses": [124]}),
     # [as-typed] Upstream does not wait for a member of a cloned group, which a busy cluster then never stops.
     ("bystander .*--restart -r e2", {"stopped": ["e2@node1", "e2@node2", "e2@node3"]}),
+    # [as-typed] Of two restarts at once, upstream's second can time out and leave its resource disabled.
+    ("--restart -r b1 .*--restart -r b2", {"statuses": [0], "down": [], "left": []}),
     # [as-typed] Upstream's own ban replaces the earlier one.
     ("--ban -r a2-clone .*--restart", {"left": ['rsc_location id="cli-ban-a2-clone-on-node2" node="node2" '
                                                 'role="Promoted" rsc="a2-clone" score="-INFINITY"']})]
