@@ -29,7 +29,7 @@ OPTIONS = {"dc-deadtime": "5s", "startup-fencing": "false", "stonith-timeout": "
 # From Pacemaker 2.1.7 on, a time stands for the first word, and 0 for the second
 WORDS = {"in_ccm": ("true", "false"), "crmd": ("online", "offline")}
 # What Quorate adds (controller.md §2.5)
-OWN = ("lost", "recovered", "in_use", "executor_life")
+OWN = ("lost", "recovered", "in_use", "executor_life", "executor_host")
 
 
 def exists(host, path):
