@@ -19,11 +19,17 @@ MESSAGE_LENGTHS = "meta length 170-400"     # encrypted: more than a token, less
 ONE_MTU_SEARCH = "knet_pmtud_interval: 300"
 
 
+def knows_all_mtus(node, links):
+    """The first search may end before the last peer has joined."""
+    found = re.findall(r"PMTUD link change for host: (\d+) link: (\d+) from \d+ to \d{4}", node.log())
+    last = re.findall(r"Global data MTU changed to: (\d+)", node.log())[-1:]
+    return len(set(found)) == 2 * links and any(int(mtu) > 900 for mtu in last)
+
+
 def large_packets_vanish(links):
     # libknet would find the new MTU by itself in the end, and hide a failure
     with ring(3, configuration(3, links, ONE_MTU_SEARCH)) as nodes:
-        wait_for("libknet's MTU", lambda: all(
-            re.findall(r"Global data MTU changed to: (\d{4})", node.log()) for node in nodes))
+        wait_for("libknet's MTU", lambda: all(knows_all_mtus(node, links) for node in nodes))
         rings = [node.log().count("A new membership") for node in nodes]
         nodes[1].drop("iifname eth0 meta length gt 900")
         traffic(nodes)
