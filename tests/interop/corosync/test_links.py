@@ -15,7 +15,7 @@ from lib.rings import (NO_UPSTREAM, configuration, has_upstream, logged, main, o
                        wait_for, write)
 
 MESSAGE_LENGTHS = "meta length 170-400"     # encrypted: more than a token, less than a probe of the MTU
-# Longer than a test. But libknet counts from the boot, so with an hour it may never search on a new machine.
+# Longer than a test, but less than the uptime: on a new machine, libknet can miss its first search otherwise.
 ONE_MTU_SEARCH = "knet_pmtud_interval: 300"
 
 
@@ -75,8 +75,7 @@ def refused_packets(node):
 
 
 def hang_spare_card(victim):
-    found = [f"PMTUD link change for host: {peer} link: {link}" for peer in (1, 2) for link in (0, 1)]
-    wait_for("libknet's MTUs", lambda: all(line in victim.log() for line in found))
+    wait_for("libknet's MTUs", lambda: knows_all_mtus(victim, 2))
     for peer in (1, 2):     # an address that is forgotten would end the retries
         victim.run("ip", "neigh", "change", f"10.91.0.{peer}", "dev", "eth1", "nud", "permanent")
     victim.drop("iifname eth1")

@@ -54,12 +54,11 @@ static bool has_action(const GPtrArray *circle, const char *attribute, const cha
 /* Whether a clone's instance or a group's member is to go down and up again within the circle. */
 static bool restarts_a_member(const GPtrArray *circle)
 {
-    bool has_collective = has_action(circle, "operation", "running");
-
     for (guint i = 0; i < circle->len; i++) {
         const xmlNode *action = action_of(circle->pdata[i]), *rsc = xml_first(action, "primitive");
         bool stops = same_text(xml_get(action, "operation"), "stop");
-        bool is_member = has_collective || xml_get(rsc, "long-id") != NULL;
+        bool is_member =
+            xml_get(rsc, "long-id") != NULL || g_str_has_prefix(text_or(xml_id(rsc), ""), "group");
 
         if (is_member && (stops || same_text(xml_get(action, "operation"), "demote"))) {
             g_autofree char *up = g_strconcat(xml_id(rsc), stops ? "_start_0" : "_promote_0", NULL);
