@@ -275,11 +275,16 @@ class Operations:
 
     def no_monitor(self):
         self.run_far(monitor=False)
+        self.forget_calls()
         self.far.run("kill", "-KILL", *map(str, self.far.pids("pacemaker-remoted")))
         time.sleep(WHILE)
         self.nothing_failed()
         self.host.run("crm_resource", "-r", "app", "--meta", "-p", "target-role", "-v", "Stopped")
-        L.wait_until(lambda: "fail-count-app" in self.host.read(LOG), 60, "the loss to count")
+        blamed = self.far.name if self.stack == "ours" else "app"
+        L.wait_until(lambda: "fail-count-" + blamed in self.host.read(LOG), 60, "the loss to count")
+        if self.stack == "ours":
+            L.wait_until(lambda: "app stop" in self.calls(self.far), 60, "the stop on a new connection")
+            expect("fail-count-app" not in self.host.read(LOG), "the loss counts against the service")
 
     def first_process(self):
         """The daemon is process 1 of a namespace, as in a container."""
