@@ -62,6 +62,8 @@ class Site(Fenced):
         self.c.wait_complete()
         self.dc = self.by_name(self.c.dc())
         self.witness, self.target = self.others(self.dc)
+        # With fencing but no device, upstream may never delete the history of the last resource.
+        self.dc.run("crm_attribute", "--name", "stonith-enabled", "--update", "false")
         self.dc.run("cibadmin", "--delete-all", "--force", "--xpath",
                     "//resources/* | //constraints/* | //fencing-topology")
         self.c.wait_rest()
