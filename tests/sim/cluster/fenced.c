@@ -47,13 +47,14 @@ static char *client_name(const struct daemon *client)
     return g_strdup_printf("pacemaker-%s.%d", part_name((int)client->part), (int)client->pid);
 }
 
-/* It stands for a connection, so a client that outlives a fencer has another one with the next. */
+/* It stands for a connection: no other node has it, and a client that outlives a fencer has another one with
+ * the next. */
 static char *id_of_client(const struct daemon *client)
 {
-    pid_t fencer = client->host->daemon[FENCED].pid;
+    pid_t later = MAX(client->host->daemon[FENCED].pid, client->pid);
     g_autofree char *name = client_name(client);
 
-    return fencer > client->pid ? g_strdup_printf("%s.%d", name, (int)fencer) : g_strdup(name);
+    return g_strdup_printf("%s.%d@%s", name, (int)later, client->host->name);
 }
 
 static bool is_client(const struct daemon *client, const char *id)
