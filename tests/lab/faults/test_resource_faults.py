@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 460 s
+# check: rest long-lab, 650 s
 """Faults of tests/faults/resources.ini and healthy.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone. The steps share three members and a remote node. A resource runs only
@@ -338,6 +338,26 @@ def connection_left_in_maintenance(s):
     s.dc.run(*maintenance, "--delete")
 
 
+def maintenance_ends_without_host(s):
+    """[fenced-without-host-again] Upstream's next fencing needs a decision."""
+    fencings = functools.partial(s.a.count, "reboot", s.remote.name, time.monotonic())
+    s.connect(s.member)
+    s.enable_fencing()
+    s.prepare(cibs.primitive("db", "ocf:lab:Gated"), allow("db", s.remote), cluster_delay="1s")
+    s.prepare(maintenance_mode="true")
+    s.member.run("systemctl", "stop", "pacemaker")
+    s.change(maintenance_mode="false")
+    L.wait_until(fencings, 60, "the remote node's fencing")
+    if s.dc.stack != "ours":
+        s.wait_idle()
+        time.sleep(WATCH_S)
+        expect(s.c.idle() and fencings() == 1, "upstream has gone on by itself")
+        s.decide()
+    L.wait_until(lambda: fencings() > 1, 90, "the next fencing")
+    s.member.run("systemctl", "start", "pacemaker")
+    s.change(cluster_delay="60s")
+
+
 # ---- a live migration whose source is lost ----
 
 def break_migration(s, meanwhile=lambda: None):
@@ -398,6 +418,7 @@ FAULTS = {"[rebalance]": rebalance,
           "[start-before-reconnection]": start_before_reconnection,
           "[disabled-beneath-unmanaged]": disabled_beneath_unmanaged,
           "[connection-left-in-maintenance]": connection_left_in_maintenance,
+          "[maintenance-ends-without-host]": maintenance_ends_without_host,
           "[remote-lost-without-fencing]": remote_lost_without_fencing}
 
 

@@ -203,11 +203,13 @@ class Watched:
         if self.remote.stack == "ours":
             self.wait_record(self.remote, "none")
         two.run("systemctl", "start", "pacemaker")
+        self.c.wait_complete()
         self.c.wait_rest()
         self.one.run("crm_attribute", "-n", "maintenance-mode", "-D")
         if self.remote.stack == "ours":
             self.wait_record(self.remote, "%ds" % sbd.WATCHDOG_TIMEOUT)
         self.c.wait_rest()
+        expect(self.holders() == [self.remote], "the service has moved")
 
     def sbd_stops(self, h):
         self.bring(h)
