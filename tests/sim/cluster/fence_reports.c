@@ -130,15 +130,33 @@ static bool was_down_since(const struct host *h, uint64_t since)
     return !h->power || h->powered_at >= since || h->cut_off || h->unfenced_at >= since;
 }
 
-/* The protocol has two ways to a success without an act after the request: a request shares the result of an
- * earlier one, or the fencer only waits for a watchdog. Both are harmless if the target was down before, and
- * had started no service between that and the request. */
+/* The earlier one may switch a strip on between the two that this one switches off. */
+static bool overlaps_a_success(const struct operation *op)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, op->target->cluster->fence_operations);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct operation *other = value;
+
+        if (other->to_fence == op->target && other->asked_at < op->asked_at &&
+            other->fenced_at > op->asked_at) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The protocol has three ways to a success without an act after the request: a request shares the result of
+ * an earlier one, overlaps with it, or the fencer only waits for a watchdog. All are harmless if the target
+ * was down before, and had started no service between that and the request. */
 static bool was_down_before(const struct operation *op)
 {
     const struct host *h = op->target;
     bool had_run_nothing = h->first_service_at == 0 || h->first_service_at > op->asked_at;
 
-    return (is_merged(op) || h->sbd.watched) && had_run_nothing;
+    return (is_merged(op) || overlaps_a_success(op) || h->sbd.watched) && had_run_nothing;
 }
 
 static void check_success(void *owner, void *data)
