@@ -187,7 +187,8 @@ def returned_node_stays_a_member(s):
 
 
 def controller_ends_in_join(s):
-    """Its pacemakerd is stopped, so no controller follows the one that hears of its own fencing."""
+    """Its pacemakerd is stopped, so no controller follows the one that hears of its own fencing. Upstream's
+    DC does wait if that controller ends just before it confirms the join."""
     s.add_switch("later", pcmk_reboot_timeout="300s")
     s.lose_target()
     s.target.boot()
@@ -199,7 +200,8 @@ def controller_ends_in_join(s):
     s.answer()
     L.wait_until(lambda: not s.target.pids(CONTROLLER), 30, "the controller's end")
     try:
-        L.wait_until(s.c.idle, 15, "an idle DC")
+        if s.stack == "ours":
+            L.wait_until(s.c.idle, 15, "an idle DC")
     finally:
         s.target.power_off()
 
