@@ -166,8 +166,11 @@ def target_fencer_restarts(s):
     kill_fencer(s.target)
     L.wait_until(lambda: s.target.read(LOG).count("Fencer successfully connected") > connections, 60,
                  "the target's next fencer")
-    s.target.power_off()
+    # The answer must precede the loss. So the node is silent, but stays in the ring until then.
+    for daemon in ("pacemakerd", CONTROLLER, FENCER):
+        s.target.run("kill", "-STOP", str(s.target.pids(daemon)[0]))
     s.answer()
+    s.target.power_off()
     L.wait_until(lambda: s.dc_lists_target("lost"), 30, "the node's loss")
     time.sleep(WATCH_S)
     expect(s.calls().count(call) == (2 if s.stack == "ours" else 1), "the calls are %s" % s.calls())
