@@ -87,6 +87,11 @@ CORRECTED = {
         "+ " + ACTION + "Promote    d-p:0   ( Stopped -> Promoted node1 )",
         "+ " + ACTION + "Start      d-p:1   (                     node2 )"],
 }
+# Their plan is that of 3.0, or listed in tests/conformance/otherwise.list; outside.py compares it
+OTHER_PLAN = {"group-anticolocation", "promoted-probed-score", "whitebox-migrate1"}
+PLAN = re.compile(r"[-+] \((log_list_item|pcmk__execute_graph|pcmk__clone_apply_coloc_score)\)")
+# The words of 3.0, for those of 2.1.5 (doc/protocol/differences.md)
+NEWER_WORDS = {"fencing was requested": "termination was requested", "unmigrateable": "unrunnable"}
 VERIFY = ("crm_verify", ["-VV"])
 MESSAGE = re.compile(r"^\(\w+\) \t(crit|error|warning|notice): |^crm_verify: |^-V may|"
                      r"^Schema validation|^Resource ")
@@ -95,7 +100,10 @@ MESSAGE = re.compile(r"^\(\w+\) \t(crit|error|warning|notice): |^crm_verify: |^-
 def run(command, env):
     p = subprocess.run(command, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
                        stderr=subprocess.PIPE, text=True, errors="replace", timeout=600)
-    return p.returncode, sorted({line for line in in_own_words(p.stderr).splitlines() if MESSAGE.match(line)})
+    text = in_own_words(p.stderr)
+    for newer, older in NEWER_WORDS.items():
+        text = text.replace(newer, older)
+    return p.returncode, sorted({line for line in text.splitlines() if MESSAGE.match(line)})
 
 
 def compare(ours, theirs):
@@ -139,6 +147,7 @@ def tools(cases, names, programs):
             args = ["-x", path] + options
             ours, theirs = run([program] + args, mine), run(upstream.command(program) + args, env)
             found, listed = compare(ours, theirs), CORRECTED.get((program, name), [])
+            found = [x for x in found if not (name in OTHER_PLAN and PLAN.match(x))]
             bad = [x for x in found if x not in listed] + ["missing: " + x for x in listed if x not in found]
             tap.empty("%s %s %s" % (program, " ".join(options), name), bad)
 
