@@ -94,7 +94,8 @@ class PowerCuts(pair.Pair):
                    "%s was in ring %x, and has stored %r" % (host.name, self.ring, stored))
 
     def recover(self):
-        """The daemons find nothing wrong with their files."""
+        """The daemons find nothing wrong with their files. A cut during a write leaves a temporary file,
+        whose removal is logged."""
         for h in self.nodes:
             self.inspect_disk(h)
         self.boot()
@@ -103,7 +104,7 @@ class PowerCuts(pair.Pair):
         expect(self.ring > earlier, "ring %x follows ring %x" % (self.ring, earlier))
         complaints = pair.each(self.nodes, lambda h: h.sh(
             "journalctl -b -q -p warning -o cat -t corosync -t pacemaker-based -t pacemaker-schedulerd |"
-            "grep -i /var/lib/", check=False).stdout)
+            "grep -i /var/lib/ | grep -vF 'Removed %s/cib/.cib.new-'" % LIB, check=False).stdout)
         expect(not any(complaints), "".join(complaints))
 
     def cut_after_fencing(self):
