@@ -96,7 +96,8 @@ def ask_for(t, action, held, following=()):
 
 
 def operations(action, node, t):
-    """An agent and a unit are at work when the pause begins, and one more action becomes due in it."""
+    """An agent and a unit are at work when the pause begins, and one more action becomes due in it.
+    With the remote node's own daemon paused, this is [silent-remote]."""
     ask_for(t, action, ["job-" + node, "unit-" + node, "cue"], ["next-" + node])
     t.pause()
 

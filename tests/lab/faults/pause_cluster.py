@@ -26,6 +26,7 @@ WORKERS = ("dc", "other", "remote")
 DISKS = {"log-disk": "/var/log", "cib-disk": "/var/lib/pacemaker"}
 PROGRAMS = {"pacemakerd": "pacemakerd", "corosync": "corosync", "systemd": "systemd", "dbus": "dbus-daemon"}
 TIMEOUT, BRIEF_TIMEOUT = 90, 20
+UNCLEAN = "is unclean"
 CIB_PORT, PASSWORD, USER = 9898, "only-for-this-test", "operator1"
 OUTSIDER = "outsider"       # a plug of the switch that belongs to no node
 PING_STATE = "/run/ping.state"
@@ -231,7 +232,7 @@ class PauseCluster:
             # a node that runs only corosync is shown as pending
             member = status.find(path + "[@online='true'][@pending='false']") is not None
             if status.find(path + "[@unclean='true']") is not None:
-                yield name, "is unclean"
+                yield name, UNCLEAN
             elif member != (node != "third" or self.third_is_member):
                 yield name, "has not left" if member else "is not online"
         for name, role in self.roles.items():

@@ -12,7 +12,7 @@ import time
 
 from lib.hosts import lab as L
 
-from pause_cluster import NODES, NOTED, TIMEOUT, failures
+from pause_cluster import NODES, NOTED, TIMEOUT, UNCLEAN, failures
 
 HARMS = FENCED, STOPPED, OPERATION, COMMAND, NO_RESULT, LOST, UNFINISHED = (
     "node fenced", "service stopped", "operation failed", "command failed", "success without result",
@@ -22,6 +22,11 @@ HARMS = FENCED, STOPPED, OPERATION, COMMAND, NO_RESULT, LOST, UNFINISHED = (
 Command = collections.namedtuple("Command", "line prints stores", defaults=("", ""))
 Run = collections.namedtuple("Run", "name command process output")
 LIMIT = TIMEOUT + 30        # seconds after the pause at which an event counts as unfinished
+CLUSTER_DELAY = 60          # what a DC waits for a result beyond the operation's timeout
+
+
+def has_unclean(harm):
+    return any(text == UNCLEAN for _, _, text in harm)
 
 
 class Trial(contextlib.ExitStack):
@@ -124,9 +129,10 @@ class Trial(contextlib.ExitStack):
 
     def harm(self):
         """Watches until the cluster is twice found at rest, with the event finished or an operation failed,
-        or until a node is fenced that should not be."""
+        or until a node is fenced that should not be. An unclean node is watched until the DC has given up
+        the results that it waits for, since its fencing comes only then."""
         end, calm, failed, outstanding = time.monotonic() + LIMIT, 0, [], []
-        while calm < 2 and time.monotonic() < end:
+        while calm < 2 and time.monotonic() < end + (CLUSTER_DELAY if has_unclean(outstanding) else 0):
             time.sleep(3)
             if any(kind == FENCED for kind, _, _ in self.outages()):
                 outstanding = []
