@@ -6,6 +6,7 @@ A step that names a fault fails when that is gone. The fence agents only note th
 the power. "left", "right" and "dual" are names that no host has."""
 import os
 import pathlib
+import re
 import time
 
 from lib import cibs
@@ -189,6 +190,30 @@ def returned_node_stays_a_member(s):
         s.target.power_off()
 
 
+def recovery_waits_for_returned_node(s):
+    """[recovery-awaits-returned-node] Without the change, the first transition would start the service."""
+    def runs_on(hosts):
+        return any(re.search(r"service\s.*Started " + h.name, s.c.mon(s.dc)) for h in hosts)
+
+    s.add_switch("slow", pcmk_reboot_timeout="300s")
+    s.add(cibs.primitive("service", "ocf:pacemaker:Dummy"), cibs.location("service", s.target.name, "100"))
+    L.wait_until(lambda: runs_on([s.target]), 30, "the service on the node")
+    s.lose_target()
+    s.dc.run("crm_attribute", "--name", "any-change", "--update", str(time.time()))
+    s.target.boot()
+    s.target.run("systemctl", "start", "corosync")
+    L.wait_until(lambda: s.dc_lists_target("member"), 30, "the node's return")
+    s.answer()
+    try:
+        time.sleep(WATCH_S)
+        L.wait_until(s.c.idle, 30, "an idle DC")
+        expect(not runs_on(s.c.hosts), "the service was recovered")
+        s.target.run("systemctl", "stop", "corosync")
+        L.wait_until(lambda: runs_on(s.others(s.target)), 30, "the service on another node")
+    finally:
+        s.target.power_off()
+
+
 def controller_ends_in_join(s):
     """Its pacemakerd is stopped, so no controller follows the one that hears of its own fencing. Upstream's
     DC does wait if that controller ends just before it confirms the join."""
@@ -278,6 +303,7 @@ STEPS = {"a fencing times out behind another": fencing_waits,
          "a node is fenced again when the fencer that runs the agent dies": acting_fencer_dies,
          "a node's fencer restarts while the administrator fences it": target_fencer_restarts,
          "a node that is back in the ring before the answer stays a member": returned_node_stays_a_member,
+         "after a change, the recovery of its service waits for it": recovery_waits_for_returned_node,
          "the DC does not wait for its controller once that has ended": controller_ends_in_join,
          "a node that runs a service before the answer stops Pacemaker": hears_of_its_fencing,
          "the DC gives up an unfencing after slow metadata": metadata_is_slow,
