@@ -101,6 +101,11 @@ class Site(Fenced):
         self.target.power_off()
         self.wait_call("reboot " + self.target.name)
 
+    def return_without_pacemaker(self):
+        self.target.boot()
+        self.target.run("systemctl", "start", "corosync")
+        L.wait_until(lambda: self.dc_lists_target("member"), 30, "the node's return")
+
     def answer(self):
         success = "Peer %s was terminated" % self.target.name
         before = self.dc.read(LOG).count(success)
@@ -180,9 +185,7 @@ def target_fencer_restarts(s):
 def returned_node_stays_a_member(s):
     s.add_switch("late", pcmk_reboot_timeout="300s")
     s.lose_target()
-    s.target.boot()
-    s.target.run("systemctl", "start", "corosync")
-    L.wait_until(lambda: s.dc_lists_target("member"), 30, "the node's return")
+    s.return_without_pacemaker()
     s.answer()
     try:
         expect(s.dc_lists_target("member"), "the node counts as lost")
@@ -200,9 +203,7 @@ def recovery_waits_for_returned_node(s):
     L.wait_until(lambda: runs_on([s.target]), 30, "the service on the node")
     s.lose_target()
     s.dc.run("crm_attribute", "--name", "any-change", "--update", str(time.time()))
-    s.target.boot()
-    s.target.run("systemctl", "start", "corosync")
-    L.wait_until(lambda: s.dc_lists_target("member"), 30, "the node's return")
+    s.return_without_pacemaker()
     s.answer()
     try:
         time.sleep(WATCH_S)
