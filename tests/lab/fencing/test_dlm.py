@@ -38,7 +38,7 @@ class Dlm:
         L.configure_corosync(self.lab.hosts(), extra_quorum="    two_node: 1\n    wait_for_all: 0\n")
         self.host = host = self.lab.host(1)
         files = unpacked.files(host.release(), "dlm-controld")
-        L.run("cp", files + "/usr/sbin/dlm_stonith", host.path("/usr/sbin"))
+        L.run("cp", files + "/usr/sbin/dlm_stonith", host.path("/usr/sbin/dlm_stonith"))
         host.write("/usr/sbin/fence_note", AGENT, 0o755)
         host.boot()
         host.run("ldconfig")

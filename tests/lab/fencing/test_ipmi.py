@@ -17,8 +17,7 @@ FADING = 6      # seconds until the power is gone: ipmitool repeats a request th
 
 def start(f):
     for h in f.c.hosts:
-        L.run("sh", "-c", 'tar -C "$0" -c usr | tar -C "$1" -x --keep-directory-symlink --skip-old-files',
-              unpacked.files(roots.machine_release(), *AGENT), h.root)
+        h.add_files(unpacked.files(roots.machine_release(), *AGENT), ("usr",), replace=False)
     f.start(device("ipmi", "fence_ipmilan", plug=HUB, port_as_ip=1, ipport=PORT, username="admin",
                    password="secret", lanplus=1, cipher=3, pcmk_host_list="node3") + LEDGER,
             constraints='<rsc_location id="at-3" rsc="ledger" node="node3" score="100"/>',

@@ -201,7 +201,7 @@ class Manual:
 
     def after_back_up(self):
         for h in self.c.hosts[1:]:
-            L.run("cp", self.one.path("/root/cluster-files.tar.gz"), h.path("/root"))
+            L.run("cp", self.one.path("/root/cluster-files.tar.gz"), h.path("/root/cluster-files.tar.gz"))
 
     def wrong_change(self):
         self.one.run("crm_resource", "-r", "queue", "--meta", "-p", "target-role", "-v", "Stopped")

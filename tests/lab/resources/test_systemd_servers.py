@@ -6,7 +6,6 @@ A witness stands between each two units. When it starts, it records whether the 
 it stops, it records whether a process of the server after it is left. Through a start, a move, a kill and a
 poweroff, no unit may fare worse on Quorate."""
 import glob
-import os
 import re
 
 from lib import cibs, tap
@@ -88,7 +87,7 @@ def prepare(host):
     for name in SERVERS:
         for enabled in ("/etc/systemd/system/*.wants/%s.*", "/etc/rc?.d/S??%s"):
             for link in glob.glob(host.path(enabled % name)):
-                os.unlink(link)
+                host.remove(link[len(host.root):])
 
 
 def records(cluster):

@@ -70,8 +70,8 @@ def edited(hosts, path, change, mode=0o644):
     def put(host, text):
         if text is not None:
             host.write(path, text, mode)
-        elif os.path.exists(host.path(path)):
-            os.unlink(host.path(path))
+        else:
+            host.remove(path)
 
     for h, text in before:
         put(h, change(text))

@@ -79,8 +79,7 @@ class Hosts:
             self.hosts = dict(enumerate(self.lab.hosts(), 1))
             for host, stack in zip(self.hosts.values(), self.stacks):
                 if stack == "debian":
-                    L.run("sh", "-c", 'tar -C "$0" -c lib usr/lib usr/sbin usr/share/pacemaker | '
-                          'tar -C "$1" -x --keep-directory-symlink', files, host.root)
+                    host.add_files(files, ("lib", "usr/lib", "usr/sbin", "usr/share/pacemaker"))
                 host.write("/etc/corosync/corosync.conf", corosync_conf(self.lab.hosts()))
                 host.write("/var/lib/pacemaker/cib/cib.xml", CIB, 0o600)
                 L.run("chroot", host.root, "bash", "-ec", FOLDERS)

@@ -43,7 +43,7 @@ class Fenced:
             for agent, folder in (("fence_lab", "/usr/sbin/"), ("Ledger", OCF_FOLDER),
                                   ("VirtualHost", OCF_FOLDER)):
                 h.write(folder + agent, L.agent(agent), 0o755)
-            os.symlink("fence_lab", h.path("/usr/sbin/fence_lab_key"))
+            h.link("/usr/sbin/fence_lab_key", "fence_lab")
         self.a = switch(self.lab, PORT_A, after_boot)
         self.b = PowerSwitch(self.lab, PORT_B, after_boot)
 

@@ -20,7 +20,7 @@ import subprocess
 import time
 
 from lib import tree
-from lib.hosts import cgroups
+from lib.hosts import cgroups, rooted
 from lib.tap import Explained
 
 RUN = "/run/quorate-lab"
@@ -361,15 +361,19 @@ class Host:
         self.addresses = ["%s.%d" % (net, number) for net in NET]
 
     def path(self, inside):
-        return self.root + inside
+        """This machine's name for a file of the host, with all links followed within the host's root."""
+        return rooted.path(self.root, inside)
 
     def write(self, inside, text, mode=0o644):
-        """Write a file on the host, whether it runs or not."""
-        os.makedirs(os.path.dirname(self.path(inside)), exist_ok=True)
-        data = text if isinstance(text, bytes) else text.encode()
-        with open(self.path(inside), "wb") as f:
-            f.write(data)
-        os.chmod(self.path(inside), mode)
+        """Write a file on the host, whether it runs or not. It replaces a link of that name."""
+        rooted.write(self.path("/"), inside, text, mode)
+
+    def remove(self, inside):
+        """Remove a file or a link, if it is there."""
+        rooted.remove(self.path("/"), inside)
+
+    def link(self, inside, target):
+        rooted.link(self.path("/"), inside, target)
 
     def read(self, inside):
         with open(self.path(inside), errors="replace") as f:
@@ -379,9 +383,13 @@ class Host:
         """Add to a file of the running host, as an editor would."""
         self.run("sh", "-c", 'cat >>"$0" && sync "$0"', inside, input=text)
 
-    def add_files(self, folder):
-        """Copy a tree of files, such as unpacked packages, over the host's root."""
-        run("sh", "-c", 'tar -C "$0" -c . | tar -C "$1" -x --keep-directory-symlink', folder, self.root)
+    def add_files(self, folder, parts=(".",), replace=True):
+        """Copy a tree of files, such as unpacked packages, over the host's root.
+
+        tar follows the links to folders, so the one that writes runs inside that root."""
+        unpack = "tar -x --keep-directory-symlink" + ("" if replace else " --skip-old-files")
+        run("sh", "-c", 'root=$1; shift; tar -C "$0" -c "$@" | chroot "$root" ' + unpack,
+            folder, self.root, *parts)
 
     def release(self):
         return release_in(self.read("/etc/os-release"))
@@ -411,11 +419,8 @@ class Host:
         self.mount(self.description()["lowers"])
         units = "/etc/systemd/system/"
         for folder, names in (units, MASKED), ("/etc/systemd/system-generators/", MASKED_GENERATORS):
-            os.makedirs(self.path(folder), exist_ok=True)
             for name in names:
-                with contextlib.suppress(FileNotFoundError):
-                    os.unlink(self.path(folder + name))
-                os.symlink("/dev/null", self.path(folder + name))
+                self.link(folder + name, "/dev/null")
         self.write(units + "lab.target",
                    "[Unit]\nDescription=Lab host\nRequires=basic.target\nWants=dbus.socket\n"
                    "After=basic.target\nAllowIsolate=yes\n")
@@ -425,8 +430,7 @@ class Host:
         for path in "/etc/fstab", "/root/.bashrc", "/root/.profile", "/root/.bash_profile":
             self.write(path, "")
         # if this machine has setuptools, crmsh would load all of it in the place of distutils
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(self.path("/usr/lib/python3/dist-packages/distutils-precedence.pth"))
+        self.remove("/usr/lib/python3/dist-packages/distutils-precedence.pth")
         self.write(FENCING_LIBRARY, fencing_library())
         if self.stack in PARTS and PARTS[self.stack] is None:
             run("systemd-sysusers", "--root=" + self.root)

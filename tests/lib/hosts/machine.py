@@ -14,6 +14,7 @@ import sys
 
 from lib.hosts import lab as L
 from lib.hosts import machine_image as image
+from lib.hosts import rooted
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 CONTROL_NET = "10.77.2"
@@ -59,7 +60,7 @@ class Machine(L.Host):
                           for i, net in enumerate(NETS))
         with self.system_disk() as root:
             for path, text in {**self.identity(), "/etc/lab-network": network}.items():
-                image.put(root, path, text)
+                rooted.write(root, path, text)
 
     def system_disk(self):
         """A context in which the files of a machine that is off are below the folder that it gives."""

@@ -9,7 +9,7 @@ import os
 import shutil
 import tempfile
 
-from lib.hosts import cache, roots
+from lib.hosts import cache, rooted, roots
 from lib.hosts import lab as L
 
 RELEASE = "bookworm"
@@ -97,16 +97,9 @@ def mounted(image, folder):
         yield folder
 
 
-def put(root, path, text, mode=0o644):
-    os.makedirs(os.path.dirname(root + path), exist_ok=True)
-    with open(root + path, "w") as f:
-        f.write(text)
-    os.chmod(root + path, mode)
-
-
 def install(root, *packages):
     """Nothing is started meanwhile."""
-    put(root, "/usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101\n", 0o755)
+    rooted.write(root, "/usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101\n", 0o755)
     roots.apt(root, "-o", "Dpkg::Options::=--force-confold", "--no-install-recommends", "install", *packages)
     os.unlink(root + "/usr/sbin/policy-rc.d")
 
@@ -129,14 +122,15 @@ def make_initrd(root, version, target):
         for place, module in enumerate(modules):
             shutil.copyfile(root + module, "%s/modules/%02d.ko" % (folder, place))
         shutil.copy(root + "/bin/busybox", folder)
-        put(folder, "/init", INIT, 0o755)
+        rooted.write(folder, "/init", INIT, 0o755)
         L.run("env", "-C", folder, "sh", "-c", 'find . | ./busybox cpio -o -H newc >"$0"', target)
 
 
 def make_base(folder, work):
     bare = roots.bare_root(RELEASE)
     with roots.layer(work + "/layer", bare) as root:
-        put(root, "/etc/dpkg/dpkg.cfg.d/lab", "".join("path-exclude=%s/*\n" % path for path in LEFT_OUT))
+        rooted.write(root, "/etc/dpkg/dpkg.cfg.d/lab",
+                     "".join("path-exclude=%s/*\n" % path for path in LEFT_OUT))
         os.mkdir(root + "/run/lock")        # drbd-utils has a folder in the place of the link to it
         roots.apt(root, "update")
         L.run("chroot", root, "dpkg-divert", "--local", "--divert", "/etc/kernel/tiny-initramfs", "--rename",
@@ -146,7 +140,7 @@ def make_base(folder, work):
         unpack_kernel(root, version, folder + "/kernel")
         make_initrd(root, version, folder + "/initrd")
         for path, text in FILES.items():
-            put(root, path, text)
+            rooted.write(root, path, text)
         os.makedirs(root + "/var/log/journal", exist_ok=True)
         L.run("chroot", root, "systemctl", "enable", "lab-network", "lab-shell", "lab-terminal")
         for unit in DISABLED:
@@ -171,7 +165,7 @@ def make_with_package(base, package, image, work):
         finally:
             L.unmount(root + "/proc")
         L.run("chroot", root, "systemctl", "disable", "corosync", "pacemaker")
-        put(root, "/etc/resolv.conf", "")
+        rooted.write(root, "/etc/resolv.conf", "")
 
 
 def digest(path):

@@ -144,7 +144,7 @@ class Packages:
         for h in self.c.hosts:
             L.run("sh", "-c", 'mv "$0"/packages/*_*.deb "$0"/var/cache/apt/archives', h.root)
             for name in ("corosync.conf", "authkey"):
-                os.unlink(h.path("/etc/corosync/" + name))
+                h.remove("/etc/corosync/" + name)
         self.c.boot()
         self.first_installation(self.c.hosts[0])
         # as doc/guide/pcs.md says

@@ -1,7 +1,6 @@
 """What administrators' hosts have beyond the lab's: ssh between them, synchronised clocks, management
 controllers, and a boot after a reboot."""
 import contextlib
-import os
 import threading
 
 from lib.hosts import bmc
@@ -29,14 +28,13 @@ def allow_ssh(lab):
         h.write("/root/.ssh/config", SSH_CONFIG)
         h.write("/etc/ssh/sshd_config.d/lab.conf", "UsePAM no\nUseDNS no\n")
         h.write("/usr/local/bin/timedatectl", "#!/bin/sh\necho yes\n", 0o755)
-        os.unlink(h.path("/etc/systemd/system/ssh.service"))
+        h.remove("/etc/systemd/system/ssh.service")
         at_boot(h, "ssh")
 
 
 def at_boot(host, unit):
-    os.makedirs(host.path("/etc/systemd/system/lab.target.wants"), exist_ok=True)
-    os.symlink("/lib/systemd/system/%s.service" % unit,
-               host.path("/etc/systemd/system/lab.target.wants/%s.service" % unit))
+    host.link("/etc/systemd/system/lab.target.wants/%s.service" % unit,
+              "/lib/systemd/system/%s.service" % unit)
 
 
 @contextlib.contextmanager

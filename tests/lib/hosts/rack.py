@@ -8,7 +8,7 @@ import signal
 import subprocess
 
 from lib import cibs
-from lib.hosts import cluster, power
+from lib.hosts import cluster, power, rooted
 from lib.hosts import lab as L
 
 PORT = 7001
@@ -78,7 +78,7 @@ class Remote:
         process.wait()
 
     def path(self, inside):
-        return "/proc/%d/root%s" % (L.children(self.process.pid)[0], inside)
+        return rooted.path("/proc/%d/root" % L.children(self.process.pid)[0], inside)
 
     def serves(self):
         return bool(self.process) and os.path.exists(self.path("/run/light.service"))

@@ -1,6 +1,4 @@
 """The servers of the lab's stack "ours+services", for Debian's agents."""
-import contextlib
-import os
 
 UNITS = ["nginx", "redis-server", "postgresql", "rsync", "dnsmasq", "podman", "podman-restart",
          "podman-auto-update"]
@@ -24,8 +22,7 @@ graphroot = "/var/lib/containers/storage"
 def disable_at_boot(host):
     for unit in UNITS:
         for target in ("multi-user", "default"):
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(host.path("/etc/systemd/system/%s.target.wants/%s.service" % (target, unit)))
+            host.remove("/etc/systemd/system/%s.target.wants/%s.service" % (target, unit))
 
 
 def configure_podman(host):
