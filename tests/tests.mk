@@ -7,7 +7,7 @@ tests/unit/%.o: CFLAGS += $(if $(filter %_cases.o,$@),,-O0 -Wp,-U_FORTIFY_SOURCE
 
 TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-memory.sh \
 	tests/lint/check-citations.py tests/lint/check-layers.py tests/lint/check-calls.py tests/lint/check-lint.py \
-	tests/lint/check-links.py tests/lint/check-differences.py tests/lint/check-manual.py tests/lint/check-dist.sh \
+	tests/lint/check-links.py tests/lint/check-manual.py tests/lint/check-dist.sh \
 	tests/lint/check-headers.py tests/lint/check-protocol.py tests/lint/check-faults.py
 TESTS += tests/faults/test_shown.py tests/faults/test_linter.py
 TESTS += tests/conformance/simulated.py tests/conformance/enumerated.py tests/conformance/shared_faults.py

@@ -18,7 +18,8 @@ import itertools
 import os
 import sys
 
-from lib import register, tap, tree, upstream
+from lib import tap, tree, upstream
+from lib.faults import unknown_differences
 from lib.sched.covering import covering
 from lib.sched.daemon import Daemon
 from lib.sched.situations import FACTORS, REQUESTS, Cluster, Situation, is_possible, requests_in, steps_to
@@ -147,7 +148,7 @@ def main():
         len(chosen), judge.cases, judge.steps, judge.quorate.decisions + judge.upstream.decisions))
     tap.note("%5d end where both stall" % judge.stalls)
     tap.note("%5d accepted: %s" % (count, cause) for cause, count in judge.accepted.items())
-    tap.empty("each accepted cause has a row in the manual", register.unknown(judge.accepted))
+    tap.empty("each accepted cause has a row in the manual", unknown_differences(judge.accepted))
     tap.report("Quorate does no harm that upstream safely avoids", not judge.failures,
                "%d cases fail, as listed above" % len(judge.failures))
     return tap.finish()

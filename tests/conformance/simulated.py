@@ -19,7 +19,7 @@ import tempfile
 import time
 import xml.etree.ElementTree as ET
 
-from lib import register, tap, tree, upstream
+from lib import faults, tap, tree, upstream
 
 from simulated_causes import CAUSES
 
@@ -144,7 +144,8 @@ def main():
             os.makedirs(args.keep, exist_ok=True)
             ET.ElementTree(cib).write(os.path.join(args.keep, name))
     tap.note("%5d %s" % (len(names), verdict) for verdict, names in sorted(found.items()))
-    tap.empty("each cause has a row in the manual", register.unknown(cause.name for cause in CAUSES))
+    tap.empty("each cause has a row in the manual",
+              faults.unknown_differences(cause.name for cause in CAUSES))
     tap.empty("all schedulers accept the saved states", found[INVALID])
     tap.empty("each difference in %d states has a named cause" % sum(map(len, found.values())),
               found[UNNAMED])

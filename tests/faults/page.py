@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes the tables of doc/known-faults.md from the register, and prints the number of records."""
+"""Writes the tables of doc/known-faults.md and doc/differences.md from the records, and counts those."""
 import collections
 import pathlib
 
@@ -7,12 +7,14 @@ from lib import faults, tree
 
 
 def main():
-    records, page = faults.records(), pathlib.Path(tree.source(faults.PAGE))
-    page.write_text(faults.with_tables(page.read_text("utf-8"), records), "utf-8")
-    counts = collections.Counter((record.harm, record.kind) for record in records)
+    for page in (pathlib.Path(tree.source(name)) for name in faults.PAGES):
+        page.write_text(faults.with_tables(page.read_text("utf-8"), faults.records()), "utf-8")
+    counts = collections.Counter((fault.harm, fault.kind) for fault in faults.known_faults())
     print(f"{'harm':10}", *(f"{kind:>7}" for kind in faults.KINDS))
     for harm in faults.HARMS:
         print(f"{harm:10}", *(f"{counts[harm, kind]:7}" for kind in faults.KINDS))
+    differences = faults.differences()
+    print(f"{len(differences)} differences, of which {sum(not d.tests() for d in differences)} name no test")
 
 
 if __name__ == "__main__":

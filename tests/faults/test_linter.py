@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The linter of the register refuses each kind of mistake, in a tree that has one record (TAP)."""
+"""The linter of the register refuses each kind of mistake, in a tree with two records (TAP)."""
 import pathlib
 import subprocess
 import sys
@@ -8,7 +8,7 @@ import tempfile
 from lib import tap, tree
 
 LINTER = "tests/lint/check-faults.py"
-PROGRAMS = [LINTER, *(f"tests/lib/{name}.py" for name in ("faults", "register", "tap", "tree"))]
+PROGRAMS = [LINTER, *(f"tests/lib/{name}.py" for name in ("faults", "tap", "tree"))]
 RECORD = """[late]
 harm = down
 kind = shared
@@ -20,14 +20,43 @@ upstream = daemons: 2.1.5 does the same.
 test = scenario known/late
     tests/test_late.py
 """
+DIFFERENCE = """[sooner]
+case = A node starts.
+upstream = It waits.
+quorate = It does not.
+detail = Except:
+    - at
+      night
+ordinary = a later start: tests/test_sooner.py
+test = tests/test_sooner.py
+"""
 SOUND = {
     "tests/faults/a.ini": RECORD,
     "tests/faults/b.ini": "# empty",
     "tests/sim/check.c": 'KNOWN("late"); {"known/late", 1}',
     "tests/test_late.py": "# [late]",
-    "doc/differences.md": "",
-    "doc/known-faults.md": "<!--faults: shared down-->\n\n| symptom | trigger | remedy |\n|---|---|---|\n"
-                           "| A service starts late. <!--late--> | The disk is 100% full. | Wait. |\n\nEnd\n",
+    "tests/faults/differences/nodes.ini": DIFFERENCE,
+    "tests/test_sooner.py": 'row("sooner", 1)',
+    "doc/differences.md": """<!--differences: nodes-->
+
+| case | upstream | Quorate |
+|---|---|---|
+| A node starts. <!--sooner--> | It waits. | It does not. See the note on `sooner` below. |
+
+**`sooner`:** Except:
+
+- at night
+
+<!--end-->
+""",
+    "doc/known-faults.md": """<!--faults: shared down-->
+
+| symptom | trigger | remedy | upstream |
+|---|---|---|---|
+| A service starts late. <!--late--> | The disk is 100% full. | Wait. | 2.1.5 does the same. |
+
+<!--end-->
+""",
 }
 # the mistake, a text and what replaces it, the complaint
 MISTAKES = [
@@ -39,12 +68,18 @@ MISTAKES = [
     ("a test that does not cite its record", "# [late]", "# late", "does not cite it"),
     ("a shared fault that nobody has compared", "daemons:", "not compared:", "upstream must begin"),
     ("a comparison without a version", "2.1.5", "Upstream", "must name the version"),
-    ("a price without a difference", "kind = shared", "kind = price", "differences.md has no row"),
+    ("a price among the faults", "kind = shared", "kind = price", "is a difference"),
+    ("a fault that names no test", "scenario known/late\n    tests/test_late.py", "not named", "no test"),
+    ("a difference that its test does not cite", 'row("sooner"', 'row("other"', "[sooner]: tests/test_soon"),
+    ("an ordinary case without a test", "start: tests/test_sooner.py", "start", "ordinary must end"),
+    ("a difference without a table", "differences: nodes", "differences: rings", "<!--differences: nodes-->"),
+    ("a difference with the name of a fault", "[sooner]", "[late]", "- nothing has two records\n# late"),
+    ("an edit of a note", "- at night", "- by day", "doc/differences.md: change the records"),
     ("a record without a table", "harm = down", "harm = fenced", "needs a section"),
     ("an unknown harm", "harm = down", "harm = bad", "harm must be one of"),
     ("a symptom without a subject", "A service", "It", "must name its subject"),
     ("a misspelt field", "remedy =", "cure =", "a.ini: [late] has wrong fields"),
-    ("a second record of a fault", "# empty", RECORD, "- each fault has one record\n# late"),
+    ("a second record of a fault", "# empty", RECORD, "- nothing has two records\n# late"),
     ("an edit of the page", "| Wait. |", "| Reboot. |", "run tests/faults/page.py"),
 ]
 

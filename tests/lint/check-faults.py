@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""Each excuse names a record of the register of faults, each record has a test, and the manual's page is
-that of the records (TAP). tests/faults/README.md has the rules."""
+"""Each excuse names a record of a fault or a difference, each record has a test, and the manual's pages
+are those of the records (TAP). tests/faults/README.md has the rules."""
 import collections
 import glob
 import os
@@ -8,10 +8,13 @@ import pathlib
 import re
 import sys
 
-from lib import faults, register, tap, tree
+from lib import faults, tap, tree
 
 SEEN = ("daemons", "scheduler", "tool")
 UNSEEN = ("no counterpart", "not compared")
+CHOICES = {"harm": faults.HARMS, "kind": faults.KINDS, "everyday": ("yes", "no"), "frequent": ("yes", "no")}
+# the bare name does not count, since some names are also values of options
+CITATION = r'\[{0}\]|\b(row|beside|Named|Cause)\("{0}",'
 
 
 def read(path):
@@ -19,11 +22,23 @@ def read(path):
 
 
 def wrong_fields(record):
-    for field, values in (("harm", faults.HARMS), ("kind", faults.KINDS), ("frequent", ("yes", "no"))):
-        if getattr(record, field) not in values:
+    for field, values in CHOICES.items():
+        if getattr(record, field, values[0]) not in values:
             yield f"{field} must be one of: {', '.join(values)}"
-    if not all(record.cells()) or any("|" in cell for cell in record.cells()):
-        yield "symptom, trigger and remedy each need a text, without a |"
+    for column, cell in record.cells().items():
+        if not cell.strip() or "|" in cell:
+            yield f'the column "{column}" needs a text, without a |'
+    yield from wrong_in_fault(record) if isinstance(record, faults.Fault) else wrong_in_difference(record)
+
+
+def wrong_in_difference(record):
+    if record.ordinary and not os.path.isfile(record.ordinary.split()[-1]):
+        yield "ordinary must end with the path of a test"
+
+
+def wrong_in_fault(record):
+    if record.kind == "price":
+        yield "what a guarantee needs is a difference: move the record to tests/faults/differences"
     if re.match(r"(It|Its|They)\b", record.symptom):
         yield "the symptom must name its subject"
     way, _, what = record.upstream.partition(":")
@@ -35,7 +50,8 @@ def wrong_fields(record):
 
 
 def missing_tests(record, simulator):
-    if not record.tests():
+    is_admitted = isinstance(record, faults.Difference) and record.test == faults.NO_TEST
+    if not record.tests() and not is_admitted:
         yield "it has no test"
     for test in record.tests():
         kind, _, rest = test.partition(" ")
@@ -46,16 +62,13 @@ def missing_tests(record, simulator):
                 yield "the simulator does not know this fault"
         elif not os.path.isfile(test) or test.endswith((".md", ".ini")):
             yield f"there is no test {test}"
-        elif f"[{record.name}]" not in read(test):
+        elif not re.search(CITATION.format(re.escape(record.name)), read(test)):
             yield f"{test} does not cite it"
 
 
-def missing_row(record, page):
-    if record.kind == "price":
-        if register.unknown([record.name]):
-            yield "doc/differences.md has no row of that name"
-    elif (record.kind, record.harm) not in faults.TABLE.findall(page):
-        yield f"{faults.PAGE} needs a section with <!--faults: {record.kind} {record.harm}-->"
+def missing_table(record, tables):
+    if record.place() not in tables:
+        yield "{} needs a section with the lines <!--{}--> and <!--end-->".format(*record.place())
 
 
 def of_each(records, check, *arguments):
@@ -68,21 +81,22 @@ def repeated(values):
 
 def main():
     os.chdir(tree.SOURCE)
-    records, page = faults.records(), read(faults.PAGE)
-    names, sections = [r.name for r in records], {(r.kind, r.harm) for r in records}
+    records, pages = faults.records(), {path: read(path) for path in faults.PAGES}
+    names = [r.name for r in records]
+    tables = {(path, name) for path, text in pages.items() for name in faults.TABLE.findall(text)}
     sources = {path: read(path) for path in sorted(glob.glob("tests/sim/**/*.[ch]", recursive=True))}
     tap.empty("each record is complete", of_each(records, wrong_fields))
-    tap.empty("each fault has one record",
-              repeated(names) + repeated((r.symptom, r.trigger) for r in records))
+    tap.empty("nothing has two records",
+              repeated(names) + repeated(tuple(r.cells().values())[:2] for r in records))
     tap.empty("each record has a test", of_each(records, missing_tests, "".join(sources.values())))
     tap.empty("each excuse has a record",
               [f"{path}: {name}" for path, text in sources.items()
                for name in re.findall(r'\bKNOWN\(\s*"(.*?)"', text) if name not in names])
-    tap.empty("each record has its place in the manual", of_each(records, missing_row, page))
-    tap.empty("each table of the page has a record",
-              [" ".join(section) for section in faults.TABLE.findall(page) if section not in sections])
-    tap.report("the page is up to date", page == faults.with_tables(page, records),
-               "run tests/faults/page.py")
+    tap.empty("each record has its place in the manual", of_each(records, missing_table, tables))
+    tap.empty("each table of the manual has a record", sorted(tables - {r.place() for r in records}))
+    tap.empty("the pages are up to date",
+              [f"{path}: change the records and not the tables, and run tests/faults/page.py"
+               for path, text in pages.items() if text != faults.with_tables(text, records)])
     return tap.finish()
 
 

@@ -18,7 +18,7 @@ import re
 import sys
 import tempfile
 
-from lib import register, tap
+from lib import faults, tap
 from command_sides import Side, here, make_cib, one_side, read_lines, report, run_sides, select_commands
 
 
@@ -54,7 +54,7 @@ def main():
         make_cib(folder)
         results = run_sides(folder, patterns or ['^(file|shadow): '])
     report(*results, '-f' in options, listed)
-    tap.empty('doc/differences.md has every cited name', register.unknown(names))
+    tap.empty('doc/differences.md has every cited name', faults.unknown_differences(names))
     return tap.finish()
 
 

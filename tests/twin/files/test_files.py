@@ -17,7 +17,7 @@ import sys
 import time
 import xml.etree.ElementTree as ET
 
-from lib import register, tap, tree, upstream
+from lib import faults, tap, tree, upstream
 from lib.twin import stacks
 import cibs
 import fencers
@@ -134,7 +134,7 @@ def run(args):
     fencing = fencers.Fencers(twin.stacks)
     report("the generator knows every option of upstream", twin.forgotten_options())
     report("every named difference has a row in doc/differences.md",
-           register.unknown(named.name for named in verdict.NAMED))
+           faults.unknown_differences(named.name for named in verdict.NAMED))
     with fencing.node():
         for seed in seeds(args):
             if args.devices or seed % DEVICES_EVERY == 0 and not args.only:

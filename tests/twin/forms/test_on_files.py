@@ -11,7 +11,7 @@ import socket
 import subprocess
 import sys
 
-from lib import register, tap, tree, upstream
+from lib import faults, tap, tree, upstream
 from lib.twin import stacks
 import setting
 import table
@@ -30,7 +30,8 @@ def run(args):
                                {"cib.xml": setting.before_start()}).files
     tap.report("the test cluster runs its resources", "db_promote_0" in files["cib.xml"])
     forms, verdicts = list(table.forms("file", SAMPLE if args.sample else args.only)), collections.Counter()
-    tap.empty("every named difference has a row", register.unknown(form.name for form in forms if form.name))
+    tap.empty("every named difference has a row",
+              faults.unknown_differences(form.name for form in forms if form.name))
     for form in forms:
         @functools.cache
         def outcome(side, form=form):

@@ -5,7 +5,7 @@ import dataclasses
 import re
 import time
 
-from lib import cibs, register
+from lib import cibs, faults
 from lib.hosts import lab as L
 from lib.tap import expect, note
 
@@ -33,7 +33,7 @@ class Case:
 
     def compare(self, twins):
         if self.row:
-            expect(not register.unknown([self.row]), "doc/differences.md has no such row")
+            expect(not faults.unknown_differences([self.row]), "doc/differences.md has no such row")
         upstream, quorate = twins.on_both(self.function)
         note("upstream: %s\nQuorate: %s" % (upstream, quorate))
         expect(self.expected is None or quorate == self.expected, "expected: %s" % (self.expected,))

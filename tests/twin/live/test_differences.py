@@ -9,7 +9,7 @@ import re
 import sys
 import time
 
-from lib import cibs, register
+from lib import cibs, faults
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.tap import expect, run_steps
@@ -319,7 +319,7 @@ def the_words_of_a_fence_agent_are_shown(side):
 
 
 def show(twins, name, function, expected):
-    expect(not register.unknown([name]), "doc/differences.md has no such row")
+    expect(not faults.unknown_differences([name]), "doc/differences.md has no such row")
     twins.start_afresh()
     seen = twins.on_both(function)
     expect(seen == expected, "upstream: %s, Quorate: %s" % tuple(seen))

@@ -14,7 +14,7 @@ import re
 import sys
 import time
 
-from lib import register, tap
+from lib import faults, tap
 from lib.hosts import labtest
 
 import compare
@@ -149,8 +149,8 @@ def main():
     if not run.weights and not run.in_turn:
         parser.error("no routine matches; there are: " +
                      " ".join(r.__name__ for r in routines.WEIGHTS | handwork.WEIGHTS))
-    if register.unknown(compare.ALLOWED):
-        parser.error("doc/differences.md lacks " + " ".join(register.unknown(compare.ALLOWED)))
+    if faults.unknown_differences(compare.ALLOWED):
+        parser.error("doc/differences.md lacks " + " ".join(faults.unknown_differences(compare.ALLOWED)))
     with labtest.teardown():
         return run.run()
 
