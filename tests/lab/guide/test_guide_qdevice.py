@@ -18,7 +18,8 @@ rsc_defaults resource-stickiness=200
 """ % cluster.VIP
 TWO_NODE = "    two_node: 1\n"
 CRASH = "systemctl poweroff"
-UNNOTICED = ("Add the quorum device", "Test the loss of the arbiter")
+REMOVE = "Remove the quorum device"
+UNNOTICED = ("Add the quorum device", "Test the loss of the arbiter", REMOVE)
 # heading -> patterns for the output of the last commands below it
 OUTPUT = {
     "Add the quorum device": [r"(?s)Total votes: +3\n.*Flags: +Quorate Qdevice *\n",
@@ -26,6 +27,7 @@ OUTPUT = {
     "Test the loss of the arbiter": [r"(?s)Quorate: +Yes\n.*Total votes: +2\n", "", r"Total votes: +3\n"],
     "Test a network split": [r"reboot of node2 successful.*\n1 event found", "running on: node1"],
     "Test the loss of a node": [r"reboot of node1 successful.*\n1 event found", "running on: node2"],
+    REMOVE: [r"(?s)Total votes: +2\n.*Flags: +2Node Quorate"],
 }
 
 
@@ -93,7 +95,8 @@ class Pair:
             output, path = "", command.text.split()[1]
             section = guide.in_the_lab("\n".join(command.lines) + "\n", self.recipe.names)
             for h in self.c.hosts:
-                h.write(path, h.read(path).replace(TWO_NODE, section))
+                h.write(path, re.sub(r"(?s)(corosync_votequorum\n).*?(}\n\nlogging)",
+                                     rf"\g<1>{section}\2", h.read(path)))
         else:
             output = self.recipe.type(command)
         for begin, wait in self.after.items():
@@ -114,10 +117,18 @@ class Pair:
         """The address stays where it is, and no node is fenced."""
         self.c.wait_rest()
         holders, before = self.holders(), self.last_operations()
+        fenced = [request[2] for request in self.switch.requests]
         expect(len(holders) == 1 and before, "the address does not run on one node")
         self.follow(heading)
-        self.expect_state(holders, [])
+        self.expect_state(holders, fenced)
         expect(self.last_operations() == before, "the address was restarted")
+
+    def replace_arbiter(self):
+        """The new one has another certificate authority, as its package would create it."""
+        self.arbiter.sh("systemctl stop corosync-qnetd && rm -r /etc/corosync/qnetd/nssdb && "
+                        "corosync-qnetd-certutil -i -G && chgrp -R coroqnetd /etc/corosync/qnetd")
+        self.follow("Install")
+        self.follow_unnoticed("Add the quorum device")
 
     def steps(self):
         headings = self.recipe.headings()
@@ -125,7 +136,8 @@ class Pair:
         return [("two nodes with fencing, and an arbiter", self.boot)] + [
             (name, functools.partial(self.follow_unnoticed if name in UNNOTICED else self.follow, name))
             for name in headings
-        ] + [("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
+        ] + [("another arbiter takes over", self.replace_arbiter),
+             ("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
 
     def report(self):
         return "".join(self.c.mon(h) + h.run("corosync-quorumtool", check=False).stdout
