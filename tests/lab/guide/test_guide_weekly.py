@@ -166,6 +166,15 @@ class Week:
             guide.Recipe("guide/pcs.md", self.c.hosts, {r"\bdelta\b": "node4"}).follow("Add a node")
             self.c.wait_complete([h.name for h in self.lab.hosts()])
 
+    def remove_node(self):
+        self.alpha.sh("pcs stonith create power-node4 fence_ipmilan ip=192.168.9.4 pcmk_host_list=node4")
+        self.c.wait_rest()
+        with self.stopping_only(["power-node4"]):
+            guide.Recipe("guide/pcs.md", self.c.hosts, {r"\bdelta\b": "node4"}).follow("Remove a node")
+            self.c.wait_complete()
+        known = self.alpha.sh(CONFIGURATION + " && crm_node -l && corosync-quorumtool -l").stdout
+        expect("node4" not in known, known)
+
     def steps(self):
         steps = [("the first cluster", self.set_up)]
         for column, shell in enumerate(["plain tools", "crmsh", "pcs"], 2):
@@ -173,7 +182,7 @@ class Week:
             steps += [("%s: %s" % (shell, name), partial(self.task, name, commands))
                       for name, commands in guide.rows(TASKS, column)]
         return steps + [("corosync says why it does not start", self.corosync_does_not_start),
-                        ("pcs adds a node", self.add_node)]
+                        ("pcs adds a node", self.add_node), ("pcs removes it", self.remove_node)]
 
     def report(self):
         return self.c.mon()

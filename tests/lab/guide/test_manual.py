@@ -16,6 +16,7 @@ from lib.tap import expect
 NAMES = {r"\bpower-delta\b": "power-node4", r"\bedge\b": "node5"}
 NEW_ADDRESS = L.NET[0] + ".44"
 ON_A_COPY = ("Fencing levels", "A guest node")
+NEEDS_A_BMC = "Change a BMC's password"        # test_guide_two_nodes.py types it
 THREE = ["node1", "node2", "node3"]
 
 
@@ -304,7 +305,8 @@ class Manual:
         pages = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
         return [("three nodes with fencing and the web server", self.start),
                 *(("%s: %s" % (page, heading), lambda p=page, h=heading: self.section(p, h))
-                  for page in pages for heading in guide.Recipe(page, []).headings()),
+                  for page in pages for heading in guide.Recipe(page, []).headings()
+                  if heading != NEEDS_A_BMC),
                 ("nothing has failed, and only the hung and the renamed node were fenced", self.healthy)]
 
     def report(self):

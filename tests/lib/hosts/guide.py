@@ -49,7 +49,7 @@ PAGES = {
     "guide/virtual-fencing.md": "test_guide_libvirt.py",
     "guide/virtual-machines.md": "test_guide_libvirt.py",
     "guide/watchdog.md": "tests/machines/test_guide_watchdog.py",
-    "guide/two-nodes.md": "tests/machines/test_levels.py",
+    "guide/two-nodes.md": "tests/machines/test_levels.py",      # and test_guide_two_nodes.py
     "guide/drbd-nfs.md": "tests/machines/test_drbd_nfs.py",
     "guide/gfs2.md": "tests/machines/test_gfs2.py",
     "guide/iscsi.md": "tests/machines/test_iscsi.py",
