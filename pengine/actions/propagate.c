@@ -242,6 +242,9 @@ static void restart_flags(pe_sched *s, pe_action *a, pe_action *t, uint32_t filt
     }
 }
 
+/* One kind of order, from action a to action t. filter has the flags that this step may pass on. mask has the
+ * flags of a as the order sees them. For a primitive those are a's own, so a test for a flag that a has and
+ * mask lacks never holds there. It can for a group or clone, whose flags also depend on its members. */
 static int basic_update(pe_sched *s, pe_action *a, pe_action *t, uint32_t mask, uint32_t filter,
                         uint32_t type)
 {

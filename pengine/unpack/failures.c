@@ -1,4 +1,4 @@
-/* Fail counts and the expiry of failures (scheduler input §12). */
+/* Fail counts and the expiry of failures. */
 #include "config.h"
 #include "pengine/unpack/unpack.h"
 #include "pacemaker/common/config/op_result.h"

@@ -1,4 +1,4 @@
-/* Fence devices and topology as a CIB configures them (fencer.md §8.11). Pure. */
+/* Fence devices and topology as a CIB configures them. Pure. */
 #ifndef STONITHD_CIB_DEVICES_H
 #define STONITHD_CIB_DEVICES_H
 

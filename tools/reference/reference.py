@@ -3,7 +3,7 @@
 The pages are written by hand. A comment above a table says where its rows come from:
 
   <!-- options -->          The page chooses the names and their order. All else is from the tables in the
-                            C sources, also the list below the table, which has what is too long for a cell.
+                            C sources, also the list below the table, which has the details of several sentences.
   <!-- versions -->         The options of the page that some versions lack.
   <!-- schema: ELEMENT -->  Names, values and "required" are from the schemas. The page has the defaults and
                             the meanings. Elements with the same attributes can share a table.
@@ -25,7 +25,7 @@ from schema_elements import Element
 TABLE = re.compile(r"(?m)^(<!-- (options|versions|schema:)(.*) -->\n)((?:\|.*\n)*)"
                    r"(?:\n(?:- `[\w-]+`: .*\n)+)?")
 COLUMNS = ["name", "values", "default", "meaning"]
-CELL_WORDS = 25
+MOST_VALUES = 25                                        # more are a set of names, which the page describes
 COMMON_ATTRIBUTES = {"id", "id-ref", "description"}     # configuration.md describes them once
 UNITS = " In seconds or with a unit."                   # and so it does with this
 
@@ -73,7 +73,7 @@ def options_table(options: list[Option]) -> str:
     rows, notes = [], ""
     for option in options:
         name, meaning = f"`{option.common_name()}`", option.summary() + option.details()
-        if len(meaning.split()) > CELL_WORDS:
+        if ". " in option.details():
             meaning = option.summary()
             notes += f"- {name}:{option.details()}\n"
         rows.append([name, option.values, option.default, meaning])
@@ -129,7 +129,8 @@ class Reference:
                 continue
             default = "required" if name in element.required else default.replace("required", "")
             values = element.values[name]
-            rows.append([cell, ", ".join(values) if len(values) <= CELL_WORDS else "name", default, meaning])
+            listed = ", ".join(values) if len(values) <= MOST_VALUES else "name"
+            rows.append([cell, listed, default, meaning])
         return table(COLUMNS, rows)
 
     def find_missing(self) -> None:

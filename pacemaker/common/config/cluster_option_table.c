@@ -60,9 +60,12 @@ const struct cluster_option cluster_options[] = {
      .type = "percentage",
      .default_value = "80%",
      .listed_by = OPTION_CONTROLLER,
-     .short_desc = "Processor load above which a node is given fewer actions at once",
-     .long_desc = "A percentage of the node's cores, with the % sign. A lower value spares running "
-                  "services and slows recovery."},
+     .short_desc = "Share of the processors that the cluster tries not to exceed on a node",
+     .long_desc = "Write it with the % sign. Multiply it by the node's cores, where a single core counts "
+                  "as 0.6. When the load average exceeds 1.2 times that product, the node gets half as many "
+                  "actions at once; at 1.6 times a quarter; and at twice the product only one. The node is "
+                  "slowed in the same steps when its CIB manager uses more than 0.8, 0.9 and 1 times this "
+                  "share of one core. A lower value spares running services and slows recovery."},
     {.name = "node-action-limit",
      .type = "integer",
      .default_value = "0",
