@@ -4,8 +4,7 @@
 usage: sched_fuzz.py --ours BINARY [--oracle BINARY] [--seeds FROM-TO] [--mutate SHARE] [--options SHARE]
 [--keep DIR] [--answers DIR] [--jobs N]
 
-A share of the states is changed in a few more places, and a share run with more options than -S, as
-sched_mutate.py does with recorded states.
+A share of the states is changed in a few more places, and a share run with more options than -S.
 
 States that the oracle refuses (the schema) or does not survive (it aborts, or is not done after 30 s) are
 named and counted; ours must still answer. Compared are the exit status, actions, orderings and summary, with
@@ -16,8 +15,38 @@ import xml.etree.ElementTree as ET
 
 from lib.sched.case import environment
 from lib.sched.generator import Gen
-import sched_mutate, sched_mutations
+import sched_mutations
 from sched_minimise import add_programs, judge, schemas_of
+
+
+def arguments(r, cib, share):
+    """Options of the run: the plain ones, and for a share of the seeds one of the others"""
+    args = ["-S"]
+    names = [n.get("uname") for n in cib.iter("node_state") if n.get("uname")]
+    tickets = [t.get("ticket") for t in cib.iter("rsc_ticket")]
+    ops = [(o.get("operation_key"), o.get("operation")) for o in cib.iter("lrm_rsc_op")
+           if o.get("operation_key")]
+    if r.random() >= share:
+        return args
+    x = r.random()
+    if x < .3 and names:
+        args += [r.choice(["-u", "-d", "-f"]), r.choice(names)]
+    elif x < .38:
+        args += ["-q", r.choice(["true", "false", "0"])]
+    elif x < .6 and names and ops:
+        args += [r.choice(["-i", "-F"]), "%s@%s=%s" %
+                 (r.choice(ops)[0], r.choice(names), r.choice(["0", "1", "5", "7", "8", "9"]))]
+    elif x < .75 and tickets:
+        args += [r.choice(["-g", "-r", "-b", "-e"]), r.choice(tickets)]
+    elif x < .82:
+        args += ["-t", r.choice(["2005-020", "2024-05-05 10:00:00Z", "2023-11-14 22:35:00Z"])]
+    elif x < .9:
+        args += ["-U"]
+    elif x < .95:
+        args += ["-w", r.choice(["true", "false"])]
+    else:
+        args += [r.choice(["-a", "-n"])]
+    return args
 
 
 def one(seed, options, env):
@@ -25,7 +54,7 @@ def one(seed, options, env):
     r = random.Random(seed)
     if r.random() < options.mutate:
         sched_mutations.mutate(cib, seed)
-    args = sched_mutate.arguments(r, cib, options.options) if options.options else ["-S"]
+    args = arguments(r, cib, options.options) if options.options else ["-S"]
     verdict, what = judge(cib, args, options, env)
     if verdict == "crash" and args == ["-S"]:               # perhaps only in the simulated execution
         args = ["-R"]

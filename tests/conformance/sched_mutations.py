@@ -892,16 +892,14 @@ MUTATIONS = [(node_state, 12), (node_attribute, 8), (cluster_option, 9), (quorum
              (origin, 1)]
 
 
-def mutate(cib, seed, names=None, more=()):
-    """Changes a CIB in 1 to 4 places (by the named functions only), by the functions of more as well; returns
-    the names of the changes"""
+def mutate(cib, seed):
+    """Changes a CIB in 1 to 4 places; returns the names of the changes"""
     s = State(cib, seed)
     if cib.get("execution-date") is None:
         cib.set("execution-date", str(NOW))
     if cib.get("validate-with", "").startswith("pacemaker-3"):
         cib.set("validate-with", "pacemaker-3.9")       # what a change needs may be newer than the state
-    chosen = [m for m in MUTATIONS + list(more) if not names or m[0].__name__ in names]
-    functions, weights = [m[0] for m in chosen], [m[1] for m in chosen]
+    functions, weights = zip(*MUTATIONS)
     done = []
     wanted = s.r.randrange(1, 5)
     for _ in range(20):
