@@ -44,5 +44,3 @@ TESTS += tests/interop/tools/test_commands.py tests/interop/tools/test_tool_outp
 	tests/interop/tools/test_damaged_files.py tests/interop/tools/test_scripts.sh
 TESTS += tests/interop/tools/test_own_words.py tests/interop/tools/test_own_messages.py
 TESTS += tests/unit/tools/test_xml_results.py
-# one file of cases a subject
-TESTS += tests/interop/tools/test_commands13.py

@@ -150,7 +150,7 @@ class Side:
         text = re.sub(r' uname="[^"]*" rsc-id="[^"]*"/>', "/>", text)
         # ours: why a text cannot be parsed
         text = re.sub(r"(?m)^(line \d+: .*|no text)\n", "", text)
-        # the findings in crm_verify's result came with Pacemaker 2.1.7: test_commands13.py compares them
+        # the findings in crm_verify's result came with Pacemaker 2.1.7: test_commands.py compares them
         text = re.sub(r"(?s)>\s*<errors>.*<error>Configuration invalid \(with.*</status>", "/>", text)
         # how many schemas a nameless CIB is tried against
         text = re.sub(r"(?m)^(.* validity error : .*\n)(?=(?s:.*)^\1)", "", text)

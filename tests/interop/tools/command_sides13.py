@@ -1,33 +1,14 @@
-#!/usr/bin/env python3
-"""What the tools have gained since Pacemaker 2.1.5 does the same in Quorate as in Debian 13's Pacemaker
-3.0.0: text, XML, exit status and the CIB afterwards. Quorate's XML output is valid by both stacks' schemas.
-
-test_commands13.py [-f] [-s SUBJECT] [PATTERN...]    only that subject, and what matches a pattern
-
-The machinery, the cluster and the ways to run a command are those of test_commands.py. Each file
-commands13/SUBJECT.txt has one-line shell commands, which may begin with:
-
-    differs:    it does not do the same, for the reason in the comment above it
-    shadow:     the CIB is in a shadow copy, not in a file
-    live:       the CIB is in Quorate's pacemaker-based, on both sides
-
-$CIB is the CIB's file and $CASES the folder commands13, for a subject's own input. A daemon is called by its
-name. Whole XML results that a command prints are validated; "valid" is a filter that validates its input
-before a pipe cuts it down. Speaks TAP, one test a tool."""
-import getopt
+"""The two sides of test_commands.py for Pacemaker 3.0.0, and the validation of their XML results."""
 import glob
 import json
 import os
 import re
 import subprocess
-import sys
-import tempfile
 
-from lib import additions, option_versions, tap, tree, upstream
+from lib import additions, option_versions, tree, upstream
 import command_sides as base
 
-CASES = base.here + '/commands13'
-DIFFERS = 'differs: '
+CASES = base.here + '/commands'
 DAEMONS = ('pacemaker-attrd pacemaker-based pacemaker-controld pacemaker-execd pacemaker-fenced '
            'pacemaker-schedulerd pacemakerd').split()
 RESULT = re.compile(r'^<pacemaker-result .*?^</pacemaker-result>$', re.DOTALL | re.MULTILINE)
@@ -105,38 +86,3 @@ def invalid(folder):
         for path, command in commands.items():
             if path + ' validates' not in said:
                 yield f'{command}: {schema}: ' + next((line for line in said if path in line), said[0])
-
-
-def with_way(line):
-    line = line.removeprefix(DIFFERS)
-    return line if line.split(': ')[0] in base.WAYS else 'file: ' + line
-
-
-def read_cases(subject):
-    """All commands, and those of them that differ."""
-    lines = [line for path in sorted(glob.glob(f'{CASES}/{subject}.txt')) for line in base.read_lines(path)]
-    if not lines:
-        raise SystemExit(f'{CASES}/{subject}.txt has no commands')
-    return [with_way(line) for line in lines], {with_way(line) for line in lines if line.startswith(DIFFERS)}
-
-
-def main():
-    options, patterns = getopt.getopt(sys.argv[1:], 'fs:', ['side='])
-    options = dict(options)
-    if '--side' in options:
-        folder, subject, *patterns = patterns
-        base.one_side(Side, options['--side'], folder, base.select_commands(read_cases(subject)[0], patterns))
-        return 0
-    subject = options.get('-s', '*')
-    differing = read_cases(subject)[1]
-    upstream.root('trixie')
-    with tempfile.TemporaryDirectory(prefix='commands13.') as folder:
-        base.make_cib(folder)
-        results = base.run_sides(folder, [subject, *(patterns or [''])])
-        base.report(*results, '-f' in options, dict.fromkeys(differing, set()))
-        tap.empty('XML results are valid', list(invalid(folder + '/ours')))
-    return tap.finish()
-
-
-if __name__ == '__main__':
-    sys.exit(main())
