@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 180 s
+# check: rest long-lab, 90 s: --mix 0
+# check: ports upstream, 90 s: --mix 1
 """Shared faults that a cluster of one node shows, on Quorate and then on upstream (TAP).
 
 A step fails when its fault is gone."""

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 240 s
+# check: rest long-lab, 120 s: --mix 0
+# check: ports upstream, 120 s: --mix 1
 """Shared faults that need three nodes and a power switch, on Quorate and then on upstream (TAP).
 
 A step fails when its fault is gone. Each has a new cluster."""

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 650 s
+# check: rest long-lab, 320 s: --mix 0
+# check: ports upstream, 320 s: --mix 1
 """Faults of tests/faults/resources.ini and healthy.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone. The steps share three members and a remote node. A resource runs only

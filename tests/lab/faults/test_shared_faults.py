@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 2100 s
+# check: rest long-lab, 1050 s: --mix 0
+# check: ports upstream, 1050 s: --mix 1
 """Faults that the register (tests/faults) lists as shared, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone. Then delete its record, or change its kind if only upstream has

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 380 s
+# check: rest long-lab, 190 s: --mix 0
+# check: ports upstream, 190 s: --mix 1
 """The faults of tests/faults/fencing.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step that names a fault fails when that is gone. The fence agents only note their calls, and the test cuts

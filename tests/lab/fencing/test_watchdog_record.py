@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 240 s
-# check: rest debian13, 240 s: --debian13
 """Watchdog fencing of an absent node whose sbd was slow or missing, with the real sbd on both stacks (TAP).
 
 [watchdog-record]"""

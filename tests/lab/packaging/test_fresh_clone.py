@@ -1,5 +1,4 @@
 #!/usr/bin/env python3
-# check: rest long, 900 s: --only demo
 # check: ports ports, 1800 s
 """./demo and then ./check, as in the README, in a git clone on a bare host of the Debian release that this
 machine does not run (TAP). They install what they need, and boot their own hosts inside that one.

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 490 s
+# check: rest long-lab, 240 s: --mix 0
+# check: ports upstream, 240 s: --mix 1
 """Known faults of remote nodes and bundles, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone."""

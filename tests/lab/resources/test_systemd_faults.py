@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 330 s
+# check: rest long-lab, 160 s: --mix 0
+# check: ports upstream, 160 s: --mix 1
 """The known faults of systemd resources, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 The node is alone, so a step ends at the failed stop for which peers would fence it. A step fails when its

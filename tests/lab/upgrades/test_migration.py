@@ -1,6 +1,7 @@
-# check: rest long-lab, 90 s
+# check: never, 90 s
 """A running cluster of Debian's moves to our stack node by node; the web service goes on all the while
-(TAP). With --mix 1 it comes from Pacemaker 3.0, and moves back too."""
+(TAP). With --mix 1 it comes from Pacemaker 3.0, and moves back too. ./check has test_round_trip.py
+instead; this one is for --testing, where Quorate has no packages."""
 from lib.hosts import labtest
 from lib.hosts import lab as L
 from lib.hosts.migration import Migration
