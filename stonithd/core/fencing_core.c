@@ -37,6 +37,7 @@ static void report_end(fencing_op_t *op, const fence_message_t *broadcast);
 static void record_end(fencing_op_t *op, bool merged);
 static void start(fencing_op_t *op);
 static void resume_predecessors(const fencing_op_t *successor);
+static void note_unfencing(const fencing_op_t *unfencing);
 
 static void finish_merged(fencing_op_t *op, const fence_message_t *broadcast)
 {
@@ -122,6 +123,7 @@ void fencing_on_broadcast(fencing_t *f, const fence_message_t *msg)
     op->target_joined = op->target_joined || msg->target_joined;
     fence_grounds_complete(&op->grounds, &msg->grounds);
     record_end(op, msg->merged);
+    note_unfencing(op);
     if (op->state == FENCING_DONE) {
         op->unreported = fence_message_copy(msg);
         op_arm(op, TIMER_CATCH_UP, 0);
@@ -550,16 +552,71 @@ static bool enough_alone(const fencing_op_t *op, const char *device)
     return !op_uses_topology(op) && !same_text(op->asked_action, "on");
 }
 
+static void target_returns(fencing_op_t *op)
+{
+    bool is_upstream = op->target_answered && op->target_boot == NULL;
+
+    op->target_joined = true;
+    watchdog_event(op, is_upstream ? UPSTREAM_RETURNS : TARGET_RETURNS);
+}
+
 void fencing_peer_joined(fencing_t *f, const char *node)
 {
     for (GList *item = f->order.head; item != NULL; item = item->next) {
         fencing_op_t *op = item->data;
 
         if (same_word(op->target, node)) {
-            bool is_upstream = op->target_answered && op->target_boot == NULL;
+            target_returns(op);
+        }
+    }
+}
 
-            op->target_joined = true;
-            watchdog_event(op, is_upstream ? UPSTREAM_RETURNS : TARGET_RETURNS);
+/* A new fencer may only replace one that has crashed. Its node has outlived the fencing only if it has
+ * rebooted, which takes a new ring, or if it was unfenced. These events can come in either order. A wait for
+ * the watchdog has its own rules, in which each new fencer counts. */
+void fencing_fencer_joined(fencing_t *f, const char *node)
+{
+    for (GList *item = f->order.head; item != NULL; item = item->next) {
+        fencing_op_t *op = item->data;
+
+        if (!same_word(op->target, node)) {
+            continue;
+        }
+        op->has_new_fencer = true;
+        if (op->may_be_outlived || op->watchdog != WAIT_NONE) {
+            target_returns(op);
+        }
+    }
+}
+
+static void note_way_back(fencing_op_t *op)
+{
+    fencing_t *f = op->fencing;
+
+    op->may_be_outlived = true;
+    if (op->has_new_fencer && f->ops->is_member(f->arg, op->target)) {
+        op->target_joined = true;
+    }
+}
+
+void fencing_ring_changed(fencing_t *f)
+{
+    for (GList *item = f->order.head; item != NULL; item = item->next) {
+        note_way_back(item->data);
+    }
+}
+
+/* Its agent acts at some moment between the query and the result, so both call this. */
+static void note_unfencing(const fencing_op_t *unfencing)
+{
+    if (action_fences(unfencing->asked_action)) {
+        return;
+    }
+    for (GList *item = unfencing->fencing->order.head; item != NULL; item = item->next) {
+        fencing_op_t *op = item->data;
+
+        if (op != unfencing && same_word(op->target, unfencing->target)) {
+            note_way_back(op);
         }
     }
 }
@@ -1029,6 +1086,7 @@ void fencing_on_query(fencing_t *f, const fence_message_t *query)
     }
     if (fencing_find(f, id) != NULL) {
         note_successor(f, fencing_find(f, id));
+        note_unfencing(fencing_find(f, id));
     }
 }
 

@@ -76,7 +76,9 @@ struct fencing_op {
     bool followed;                       /* a peer's: its query came, and its owner has been here since */
     char *target_boot;                   /* the boot id in the target's answer to the query, or NULL */
     bool target_answered;
-    bool target_joined;                  /* the ring or the fencers, since it was created */
+    bool has_new_fencer;                 /* the target's has joined the others since it was created */
+    bool may_be_outlived;                /* there has been a new ring since then, or an unfencing */
+    bool target_joined;                  /* both of these, or the target has joined the ring */
     enum fencing_phase phase;
     unsigned level;                      /* current topology level, 0 = none yet */
     GList *devices;                      /* char *: still to be used in this level, first is current */
@@ -149,8 +151,10 @@ void fencing_on_relay(fencing_t *fencing, const fence_message_t *request);
 void fencing_on_heartbeat(fencing_t *fencing, const char *id);               /* id may be NULL */
 void fencing_on_timer(fencing_op_t *op, enum fencing_timer timer);
 
-/* A node has joined the ring, or its fencer has joined the others. */
-void fencing_peer_joined(fencing_t *fencing, const char *node);
+void fencing_peer_joined(fencing_t *fencing, const char *node);      /* the ring */
+void fencing_fencer_joined(fencing_t *fencing, const char *node);    /* the other fencers */
+/* Also one with the same members: a node that reboots within the token time is never missed. */
+void fencing_ring_changed(fencing_t *fencing);
 /* A node was lost together with its fencer, and is back in the ring without Pacemaker. Had it only been cut
  * off, Pacemaker would be back too. So a wait for its watchdog goes on. */
 void fencing_node_restarted(fencing_t *fencing, const char *node);

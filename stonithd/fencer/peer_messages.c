@@ -99,20 +99,14 @@ bool fencer_is_member(void *arg, const char *node)
     return fencer_peer_active(f, node);
 }
 
-static void node_joined(fencer_t *f, const char *node)
-{
-    fencing_peer_joined(f->core, node);
-    commands_peer_joined(f, node);
-}
-
 static void member_joined(fencer_t *f, gpointer id, const char *node)
 {
     if (g_hash_table_remove(f->went_dark, id) && !f->fx->runs_pacemaker(f->arg, GPOINTER_TO_UINT(id))) {
         fencing_node_restarted(f->core, node);
-        commands_peer_joined(f, node);
     } else {
-        node_joined(f, node);
+        fencing_peer_joined(f->core, node);
     }
+    commands_peer_joined(f, node);
 }
 
 static void member_left(fencer_t *f, gpointer id, const char *node)
@@ -144,6 +138,7 @@ void fencer_on_ring(fencer_t *f, const uint32_t *ids, const char *const *names, 
     }
     report_missing(f, before, f->ring, member_left);
     report_missing(f, f->ring, before, member_joined);
+    fencing_ring_changed(f->core);
 }
 
 /* Lets the peers learn this node's name and boot. One poke serves every peer that joins the group before it
@@ -164,7 +159,8 @@ void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *pee
     /* A node without a name in corosync.conf is recognized only by its first message. */
     if ((was_absent || what == PEER_NAME) && active_fencer(peer)) {
         g_hash_table_remove(f->went_dark, GUINT_TO_POINTER(peer->id));
-        node_joined(f, peer->name);
+        fencing_fencer_joined(f->core, peer->name);
+        commands_peer_joined(f, peer->name);
     }
     if (what == PEER_PROCESSES && peer->went_dark) {
         g_hash_table_add(f->went_dark, GUINT_TO_POINTER(peer->id));

@@ -163,7 +163,6 @@ def acting_fencer_dies(s):
 
 
 def target_fencer_restarts(s):
-    """[target-fencer-restarts] Upstream fences the node once."""
     call = "reboot " + s.target.name
     s.add_switch("manual", pcmk_reboot_timeout="300s")
     s.flag("held")
@@ -180,7 +179,7 @@ def target_fencer_restarts(s):
     s.target.power_off()
     L.wait_until(lambda: s.dc_lists_target("lost"), 30, "the node's loss")
     time.sleep(WATCH_S)
-    expect(s.calls().count(call) == (2 if s.stack == "ours" else 1), "the calls are %s" % s.calls())
+    expect(s.calls().count(call) == 1, "the calls are %s" % s.calls())
 
 
 def returned_node_stays_a_member(s):

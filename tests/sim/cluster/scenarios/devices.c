@@ -28,6 +28,9 @@ static const struct fence_plan dump_first = {.devices = {KDUMP{.id = "Fencing"}}
                                              .levels = {"Dump", "Fencing"}};
 static const struct fence_plan patient_storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}},
                                                   .long_timeout = true};
+static const struct fence_plan parallel_storage = {
+    .devices = {{.id = "Storage", .kind = KIND_STORAGE, .params = "pcmk_action_limit=2"}},
+    .long_timeout = true};
 
 struct host *lose_holder(struct world *c)
 {
@@ -384,6 +387,43 @@ static bool idle_node_stays_cut_off(struct world *c)
     return reached(c, "allegedly just fenced") && expect(c, h->cut_off, "the node is unfenced");
 }
 
+/* ---- a target with a new fencer ---- */
+
+static bool is_fenced_once_with_a_new_fencer(struct world *c)
+{
+    struct host *h = not_dc(c);
+    uint32_t life = daemon_of(h, FENCED)->life;
+
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 1);
+    daemon_kill(daemon_of(h, FENCED));
+    seconds(c, 3);
+    expect(c, h->power && daemon_of(h, FENCED)->serving && daemon_of(h, FENCED)->life != life,
+           "the node has no new fencer before the power cut");
+    seconds(c, 90);
+    return expect(c, h->fencings == 1, "the node was not fenced once");
+}
+
+/* The node never leaves the ring. It is unfenced, and runs its service when the first agent answers. */
+static bool restarts_pacemaker_before_the_answer(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    fetch(c, h);
+    c->fence->devices[0].waits_s = 120;
+    admin_fence_with(dc_of(c), h->name, 0, 900);
+    seconds(c, 5);
+    c->fence->devices[0].waits_s = 0;
+    h->keeps_corosync = true;
+    host_stop_stack(h);
+    seconds(c, 30);
+    host_start_stack(h);
+    seconds(c, 60);
+    expect(c, host_of(c, "single1") == h && h->successes_reported == 0, "the node does not serve in time");
+    seconds(c, 60);
+    return reached(c, "came back while it was being fenced");
+}
+
 /* ---- races of two nodes ---- */
 
 /* NULL: both were fenced, or neither. */
@@ -475,6 +515,14 @@ const struct scenario devices_scenarios[] = {
      "a target that uses its own device is lost at the end of the wait for it"},
     {"devices/stays-cut-off", 1, 3, FENCED_BY(&patient_storage), idle_node_stays_cut_off,
      "an idle node is cut off from its storage soon after its start"},
+    {"devices/target-fencer-restarts", 1, 3, FENCED_BY(&one_switch, .switch_late_ms = 5000, .boot_ms = 60000),
+     is_fenced_once_with_a_new_fencer, "the target's fencer restarts between the request and the power cut"},
+    {"devices/target-fencer-restarts-and-is-missed", 1, 3,
+     FENCED_BY(&one_switch, .switch_late_ms = 5000, .switch_waits_ms = 15000, .boot_ms = 60000),
+     is_fenced_once_with_a_new_fencer, "the same, and the ring misses the node before the agent answers"},
+    {"devices/unfenced-before-the-answer", 1, 3, FENCED_BY(&parallel_storage),
+     restarts_pacemaker_before_the_answer,
+     "a node that is cut off from its storage restarts Pacemaker, and serves before the agent answers"},
     {"devices/race", 1, 2, FENCED_BY(&one_switch), race_without_a_delay,
      "without a delay two nodes fence each other"},
     {"devices/race-base-delay", 1, 2, FENCED_BY(&spares_node2), race_with_a_base_delay,

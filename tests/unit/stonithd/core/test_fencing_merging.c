@@ -419,6 +419,35 @@ static void a_return_after_the_request_does_not_undo_its_merge(void **state)
     assert_string_equal(history("st_state"), "2 2");
 }
 
+/* f: the target's fencer joins. r: a new ring forms. u: the target's unfencing begins; U: it ends. */
+static bool counts_as_return(const char *events)
+{
+    start_over();
+    if (strchr(events, 'u') == NULL) {
+        peer_begins("unfencing", "node2", strchr(events, 'U') != NULL ? "node3" : "node4", "on");
+    }
+    under_way("off", "", DEVICE("a"));
+    const fencing_op_t *op = fencing_find(world.fencing, last_id());
+
+    for (const char *event = events; *event != '\0'; event++) {
+        switch (*event) {
+        case 'f': fencing_fencer_joined(world.fencing, "node3"); break;
+        case 'r': fencing_ring_changed(world.fencing); break;
+        case 'u': peer_begins("unfencing", "node2", "node3", "on"); break;
+        default: peer_ends("unfencing", 0, EXEC_DONE, "");
+        }
+    }
+    return op->target_joined;
+}
+
+static void a_new_fencer_is_a_return_only_beside_a_new_ring_or_an_unfencing(void **state)
+{
+    assert_false(counts_as_return("f") || counts_as_return("ff"));
+    assert_false(counts_as_return("r") || counts_as_return("uU"));
+    assert_true(counts_as_return("rf") && counts_as_return("fr"));
+    assert_true(counts_as_return("uf") && counts_as_return("fu") && counts_as_return("fU"));
+}
+
 static void a_success_that_is_not_reported_yet_is_not_lost(void **state)
 {
     peer_begins("theirs", "node2", "node3", "off");
@@ -509,6 +538,7 @@ int main(void)
         TEST(a_relayed_request_ends_with_its_owner),
         TEST(a_request_that_overtakes_the_targets_return_gets_its_own_fencing),
         TEST(a_return_after_the_request_does_not_undo_its_merge),
+        TEST(a_new_fencer_is_a_return_only_beside_a_new_ring_or_an_unfencing),
         TEST(a_success_that_is_not_reported_yet_is_not_lost),
         TEST(an_owner_sends_heartbeats_until_the_end),
         TEST(a_merged_request_ends_when_the_heartbeats_do),

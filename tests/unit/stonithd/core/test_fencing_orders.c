@@ -270,7 +270,7 @@ static void fencer_comes(void)
 {
     w.trip = w.trip == NO_TRIP ? OTHER_TRIP : w.trip;
     w.fencer_runs = w.owes_poke = w.has_returned = true;
-    fencing_peer_joined(w.core, TARGET);
+    fencing_fencer_joined(w.core, TARGET);
 }
 
 static void leave(bool with_fencer)
@@ -283,6 +283,7 @@ static void leave(bool with_fencer)
         fencer_goes();
     }
     fencing_member_left(w.core, TARGET);
+    fencing_ring_changed(w.core);
 }
 
 static void come_back(void)
@@ -297,6 +298,7 @@ static void come_back(void)
     } else {
         fencing_peer_joined(w.core, TARGET);
     }
+    fencing_ring_changed(w.core);
 }
 
 static void report_boot(void)
