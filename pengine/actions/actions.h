@@ -85,6 +85,7 @@ void pe_order_probes(pe_sched *s);
 
 /* ---- circles.c ---- */
 void pe_open_circles(pe_sched *s);
+void pe_drop_circular_migrations(pe_sched *s);
 
 /* ---- eligible.c ---- */
 bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l);

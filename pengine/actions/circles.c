@@ -44,10 +44,9 @@ static bool ends_connection_migration(const pe_action *a)
     return a->task == TASK_STOP && (a->flags & AF_MIG) && a->rsc != NULL && a->rsc->is_conn;
 }
 
-static enum loss loss_without(const struct step *step)
+static enum loss loss_without_link(const pe_action *then, const struct pe_link *link)
 {
-    const struct pe_link *link = &step->action->inputs[step->input];
-    const pe_action *first = link->action, *then = step->action;
+    const pe_action *first = link->action;
 
     if (first->task == TASK_STONITH && (first->flags & AF_PSEUDO) && then->task == TASK_START &&
         then->rsc != NULL && then->rsc->is_conn && then->rsc->container == NULL) {
@@ -79,6 +78,11 @@ static enum loss loss_without(const struct step *step)
         return CLOSES_EARLY;
     }
     return INDISPENSABLE;
+}
+
+static enum loss loss_without(const struct step *step)
+{
+    return loss_without_link(step->action, &step->action->inputs[step->input]);
 }
 
 static void give_way(const struct step *step)
@@ -164,4 +168,50 @@ void pe_open_circles(pe_sched *s)
     }
     g_free(search.visit);
     g_free(search.path);
+}
+
+/* ---- live migrations that wait for themselves ---- */
+
+/* Only the orders count that pe_open_circles() would keep. */
+static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migrant)
+{
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+
+    for (g_ptr_array_add(open, last); open->len > 0;) {
+        pe_action *a = g_ptr_array_steal_index(open, open->len - 1);
+
+        if (a == NULL || !pe_eligible(s, a) || !g_hash_table_add(seen, a)) {
+            continue;
+        }
+        if (a->rsc == migrant && a->task == TASK_MIGRATE_TO) {
+            return true;
+        }
+        for (uint32_t i = 0; i < a->before.n; i++) {
+            struct pe_link link = a->before.v[i]; /* a copy, because the question can disable it */
+
+            if (pe_input_accepted(s, a, &link) && loss_without_link(a, &link) == INDISPENSABLE) {
+                g_ptr_array_add(open, link.action);
+            }
+        }
+    }
+    return false;
+}
+
+/* 1. A resource is to migrate into a guest node whose machine restarts, so it waits for the new connection.
+ * 2. The machine's stop waits for that of a clone's instance in the guest.
+ * 3. The resource is ordered after that clone, so the instance waits for the migration's end.
+ * No order can give way, so the resource moves by a stop and a start. Upstream lacks the first wait: it
+ * migrates the resource, and then stops the machine beneath it. */
+void pe_drop_circular_migrations(pe_sched *s)
+{
+    for (uint32_t i = 0; s->have_remotes && i < s->actions.n; i++) {
+        pe_action *a = s->actions.v[i];
+        pe_rsc *connection = a->task == TASK_MIGRATE_FROM && a->node != NULL ? a->node->conn : NULL;
+
+        if (connection != NULL &&
+            waits_for_migration(s, pe_find_first(connection, TASK_START, NULL), a->rsc)) {
+            pe_block_action(s, a);
+        }
+    }
 }

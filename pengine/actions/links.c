@@ -204,6 +204,7 @@ void pe_apply_orderings(pe_sched *s)
     }
     pe_block_for_claims(s);
     pe_probe_before_reconnections(s);
+    pe_drop_circular_migrations(s);
     for (uint32_t i = 0; i < s->resources.n; i++) {
         order_large_clone(s, s->resources.v[i]);
     }

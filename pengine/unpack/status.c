@@ -273,6 +273,17 @@ bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n)
            entry_transition(last.xml) < entry_transition(found.xml);
 }
 
+/* 1. Pacemaker is stopped on the connection's host in maintenance, so its history still has the connection.
+ * 2. The remote node is fenced, and no host reports the end of that connection.
+ * 3. Upstream would send probes through the absent host. They time out, and get the node fenced again. */
+static bool was_fenced_without_host(const pe_node *n)
+{
+    const pe_node *host = n->conn->running.n == 1 ? n->conn->running.v[0] : NULL;
+    bool host_is_absent = host != NULL && !host->unclean && (!host->online || host->pending);
+
+    return host_is_absent && n->in_use && n->was_fenced && xml_first(n->state, "lrm") == NULL;
+}
+
 void pe_remote_online(pe_node *n)
 {
     pe_rsc *conn = n->conn, *container = conn != NULL ? conn->container : NULL;
@@ -294,7 +305,7 @@ void pe_remote_online(pe_node *n)
     if (container != NULL && container->failed) {
         n->online = false;
         n->reset_needed = true;
-    } else if (conn->failed) {
+    } else if (conn->failed || was_fenced_without_host(n)) {
         n->online = false;
     } else if (conn->role == ROLE_STOPPED || (container != NULL && container->role == ROLE_STOPPED)) {
         n->online = false;

@@ -340,7 +340,7 @@ def connection_left_in_maintenance(s):
 
 
 def maintenance_ends_without_host(s):
-    """[fenced-without-host-again] Upstream's next fencing needs a decision."""
+    """[fenced-remote-unprobed] Upstream fences the node again after the next decision."""
     fencings = functools.partial(s.a.count, "reboot", s.remote.name, time.monotonic())
     s.connect(s.member)
     s.enable_fencing()
@@ -349,12 +349,13 @@ def maintenance_ends_without_host(s):
     s.member.run("systemctl", "stop", "pacemaker")
     s.change(maintenance_mode="false")
     L.wait_until(fencings, 60, "the remote node's fencing")
-    if s.dc.stack != "ours":
-        s.wait_idle()
+    s.wait_idle()
+    s.decide()
+    if s.dc.stack == "ours":
         time.sleep(WATCH_S)
-        expect(s.c.idle() and fencings() == 1, "upstream has gone on by itself")
-        s.decide()
-    L.wait_until(lambda: fencings() > 1, 90, "the next fencing")
+        expect(s.c.idle() and fencings() == 1, "the DC does not leave the fenced node alone")
+    else:
+        L.wait_until(lambda: fencings() > 1, 90, "the next fencing")
     s.member.run("systemctl", "start", "pacemaker")
     s.change(cluster_delay="60s")
 

@@ -82,13 +82,7 @@ static const struct known_fault *cause_of(const GPtrArray *circle)
     if (has_action(circle, "operation_key", "box*_stop*_0")) {
         return KNOWN("cycle-with-bundle");
     }
-    if (restarts_a_member(circle)) {
-        return KNOWN("cycle-with-restart");
-    }
-    bool restarts_guest = has_action(circle, "operation_key", "vm_stop_0") &&
-                          has_action(circle, "operation_key", GUEST_NAME "_start_0");
-
-    return restarts_guest && has_action(circle, "on_node", GUEST_NAME) ? KNOWN("cycle-with-guest") : NULL;
+    return restarts_a_member(circle) ? KNOWN("cycle-with-restart") : NULL;
 }
 
 static void tell_circle(struct host *h, const GPtrArray *circle)

@@ -165,7 +165,33 @@ static bool executor_of_a_guest_is_stopped(struct world *c)
                   "the service did not move");
 }
 
+/* The connection's history stays on a host whose Pacemaker is stopped, so the remote node is fenced. */
+static bool maintenance_ends_without_the_host(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME), *h = not_dc(c);
+    g_autofree char *only_there = g_strdup_printf(
+        "<rsc_location id='cli-ban' rsc='" REMOTE_NAME "'><rule id='rule' score='-INFINITY'>"
+        "<expression id='e' attribute='#uname' operation='ne' value='%s'/></rule></rsc_location>",
+        h->name);
+
+    admin_modify(dc_of(c), "constraints", only_there);
+    fetch(c, remote);
+    admin_option(dc_of(c), "maintenance-mode", "true");
+    seconds(c, 10);
+    h->keeps_corosync = true;
+    host_stop_stack(h);
+    seconds(c, 30);
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    seconds(c, 600);
+    expect(c, remote->fencings == 1, "the remote node was not fenced once");
+    expect(c, host_of(c, "single1") != NULL, "its service was not recovered");
+    host_start_stack(h);
+    return !c->sim->failed;
+}
+
 const struct scenario remote_stop_scenarios[] = {
+    {"remoted/host-stays-stopped", 1, 3, &fenced, maintenance_ends_without_the_host,
+     "a remote node is fenced only once when a maintenance ends without its connection's host"},
     {"remoted/rebooted", 7, 3, &fenced, is_rebooted,
      "a remote node that is back before the next transition is connected, and not fenced"},
     {"remoted/without-fencing", 7, 3, &without_fencing, is_rebooted,
