@@ -472,6 +472,7 @@ static void last_one_ends(struct world *c)
             return;
         }
     }
+    c->status_lost_at = c->sim->now;
     for (unsigned i = 0; i < c->n; i++) {
         c->host[i].is_unmet = true;
     }

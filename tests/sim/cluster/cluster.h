@@ -146,6 +146,7 @@ struct idle {
     bool guest_restarts[REMOTES_MAX];
     bool had_unclean_remote;
     bool had_unclean_in_maintenance;
+    const char *unmanaged_on_unclean;   /* such a resource that is the first of an order, or NULL */
     bool lacked_fence_device;       /* its fencer has answered so */
     unsigned seconds;               /* for which it has been idle */
     const char *complaint;
@@ -330,6 +331,7 @@ struct world {
     uint64_t fencings, starts;
     unsigned adopted;               /* resources that were created for running services */
     uint64_t last_fault_at;         /* of those that come at random */
+    uint64_t status_lost_at;        /* when all CIB managers were last down at once */
     uint64_t next_pause_at;         /* pauses.c: at the earliest; 0 = there has been none */
     uint64_t daemon_events;
     uint64_t points;                /* of a sweep that were tried */

@@ -22,6 +22,12 @@ static bool is_undisturbed_since(const struct world *c, uint64_t since)
     return c->chaos && !disturbed && power_network_is_whole(c);
 }
 
+/* The status is not stored, and all CIB managers have been down at once since the last order. */
+static bool is_forgotten(const struct host *h)
+{
+    return h->is_unmet && h->cluster->status_lost_at > last_order_for(h)->at;
+}
+
 static const struct known_fault *known_cause(const struct host *asker, const struct host *h)
 {
     const struct world *c = h->cluster;
@@ -32,6 +38,9 @@ static const struct known_fault *known_cause(const struct host *asker, const str
     }
     if (same_text(c->plan.no_quorum_policy, "suicide") && !host_quorate(asker)) {
         return KNOWN("returns-to-a-minority");
+    }
+    if (is_forgotten(h)) {
+        return KNOWN("fencing-forgotten");
     }
     if (!last->agent_ended && last->fencer->life != last->fencer_life) {
         return KNOWN("fencer-lost");

@@ -158,6 +158,15 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         dc->idle.had_unclean_in_maintenance |= s->nodes.v[i]->unclean && s->nodes.v[i]->maintenance;
     }
+    for (uint32_t i = 0; i < s->resources.n; i++) {
+        const pe_rsc *rsc = s->resources.v[i];
+        const xmlNode *constraints = xml_first(xml_first(s->cib, "configuration"), "constraints");
+
+        if (!rsc->managed && rsc->running.n == 1 && rsc->running.v[0]->unclean &&
+            xml_find(constraints, "rsc_order", "first", rsc->id) != NULL) {
+            dc->idle.unmanaged_on_unclean = g_intern_string(rsc->id);
+        }
+    }
 }
 
 /* ---- the exceptions ---- */
@@ -298,6 +307,25 @@ static bool recovers_from_old_failure(const pe_sched *s, const xmlNode *work)
     return node_has(s, work, history);
 }
 
+/* The last decision has counted the unmanaged resource as active, and has fenced its node. */
+static bool stops_after_fenced_unmanaged(const struct host *dc, const pe_sched *s, const xmlNode *work)
+{
+    const pe_rsc *first = pe_rsc_by_id(s, text_or(dc->idle.unmanaged_on_unclean, ""));
+    const pe_rsc *then = pe_rsc_by_id(s, text_or(xml_id(xml_first(work, "primitive")), ""));
+
+    if (first == NULL || then == NULL || first->managed || first->running.n > 0 ||
+        !same_text(xml_get(work, "operation"), "stop")) {
+        return false;
+    }
+    xml_foreach(order, xml_first(xml_first(s->cib, "configuration"), "constraints"), "rsc_order") {
+        if (same_text(xml_get(order, "first"), first->id) &&
+            same_text(xml_get(order, "then"), pe_outer(then)->id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const struct known_fault *exception_for(struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
@@ -321,6 +349,9 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (dc->idle.had_unclean_in_maintenance && dc->idle.had_work) {
         return KNOWN("lost-in-maintenance");
+    }
+    if (stops_after_fenced_unmanaged(dc, s, work)) {
+        return KNOWN("unmanaged-on-fenced-node");
     }
     if (probes_restarted_guest(dc, target, work)) {
         return KNOWN("restarted-guest");

@@ -76,6 +76,17 @@ static bool scheduler_hangs(struct world *c)
     return stalls(c, KNOWN("scheduler-wait-renewed"));
 }
 
+static bool two_controllers_keep_ending(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = busy_member(c);
+
+    c->plan.boot_ms = 2000;
+    lasting_strike(h, DAEMON_KEEPS_ENDING, CONTROLD);
+    lasting_strike(third(c, dc, h), DAEMON_KEEPS_ENDING, CONTROLD);
+    service_die(h, "single1");
+    return stalls(c, KNOWN("crashing-nodes-take-turns"));
+}
+
 static bool controller_cannot_start(struct world *c)
 {
     admin_role(dc_of(c), "single1", "Stopped");
@@ -110,6 +121,8 @@ const struct scenario known_daemons_scenarios[] = {
      "with sbd alone, a lost node is not fenced while a member's fencer hangs"},
     {"known/scheduler-wait-renewed", 1, 3, &with_switch, scheduler_hangs,
      "a controller that comes and goes keeps the DC waiting for its hung scheduler"},
+    {"known/crashing-nodes-take-turns", 1, 5, &with_switch, two_controllers_keep_ending,
+     "nothing starts while two nodes are fenced in turns, because their controllers keep crashing"},
     {"known/pending-node", 1, 3, &with_switch, controller_cannot_start,
      "a start waits for a member whose controller cannot start"},
     {"known/clearing-unread", 1, 3, &forgiving, failure_does_not_expire,

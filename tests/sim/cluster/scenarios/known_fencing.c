@@ -109,6 +109,25 @@ static bool agent_answers_too_late(struct world *c)
     return reached(c, "Fencing operation %d for %s failed") && was_fenced_twice(c, h);
 }
 
+/* The reset of the others is no fault of the run: sbd does that to nodes that have lost quorum. */
+static bool others_restart_during_the_boot(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_second_fencing(c, KNOWN("fencing-forgotten"));
+    c->plan.boot_ms = 200000;
+    admin_fence(dc_of(c), h->name);
+    seconds(c, 30);
+    for (struct host *other = c->host; other < c->host + c->n; other++) {
+        if (other != h) {
+            host_power_off(other, "is reset");
+            host_power_on(other, 5 * SIM_SECOND);
+        }
+    }
+    seconds(c, 90);
+    return was_fenced_twice(c, h);
+}
+
 /* node1 is the DC, node2 runs the agent, and node3 is the target. */
 static void kill_fencer_after_the_cut(struct world *c, struct host *h)
 {
@@ -187,21 +206,6 @@ static bool rejoins_after_a_split(struct world *c)
     return expect(c, h->cut_off, "the node was unfenced");
 }
 
-/* The join of the target's new fencer counts as a sign that the node has returned. */
-static bool fencer_of_target_restarts(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    c->plan.switch_late_ms = 5000;
-    c->plan.boot_ms = 60000;
-    admin_fence(dc_of(c), h->name);
-    seconds(c, 1);
-    daemon_kill(daemon_of(h, FENCED));
-    seconds(c, 60);
-    return reached(c, "it does not count as down") &&
-           still_happens(c, KNOWN("target-fencer-restarts"), h->fencings > 1);
-}
-
 const struct scenario known_fencing_scenarios[] = {
     {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
      "a node that has switched itself off is fenced by the others, too"},
@@ -213,6 +217,8 @@ const struct scenario known_fencing_scenarios[] = {
      "a node that returns and becomes the DC between the request and the power cut is fenced again"},
     {"known/answer-after-the-timeout", 1, 3, &plain, agent_answers_too_late,
      "a node whose fence agent succeeds after the request's timeout is fenced again"},
+    {"known/fencing-forgotten", 1, 3, &plain, others_restart_during_the_boot,
+     "a node is fenced again if all others restart before it has booted"},
     {"known/fencer-lost", 1, 3, FENCED_BY(&run_by_node2), acting_fencer_dies,
      "a node is fenced again when the fencer that runs the agent dies before the answer"},
     {"known/parallel-agent-outlives-fencer", 1, 3, FENCED_BY(&two_at_once), requesting_fencer_dies,
@@ -223,7 +229,5 @@ const struct scenario known_fencing_scenarios[] = {
      "a power switch unfences a node whose fencer does not offer the storage"},
     {"known/rejoins-without-storage", 1, 3, FENCED_BY(&storage), rejoins_after_a_split,
      "a node that was fenced from its storage during a split joins without a restart"},
-    {"known/target-fencer-restarts", 1, 3, &plain, fencer_of_target_restarts,
-     "a node whose fencer restarts between the request and the power cut is fenced again"},
     {0},
 };

@@ -5,6 +5,8 @@
 #include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/unattended/unattended.h"
 
+#define TURN_US (60 * SIM_SECOND)
+
 static bool hangs(struct host *h, enum part part)
 {
     return h->launcher_hangs && daemon_of(h, part)->paused_until != 0 && host_quorate(h);
@@ -162,6 +164,19 @@ static bool is_joining(struct host *dc)
            strcmp(state, "S_FINALIZE_JOIN") == 0;
 }
 
+/* Each is fenced again and again, so that the DC always has one of them to fence. */
+static bool crashing_nodes_take_turns(const struct world *c)
+{
+    unsigned nodes = 0;
+
+    for (const struct host *h = c->host; h < c->host + c->n; h++) {
+        bool was_just_fenced = c->sim->now < h->lost_power_at + TURN_US;
+
+        nodes += h->lasting == DAEMON_KEEPS_ENDING && h->fencings > 10 && was_just_fenced;
+    }
+    return nodes > 1;
+}
+
 const struct known_fault *stall_exception(struct world *c, struct host *dc, unsigned comebacks)
 {
     for (struct host *h = c->host; h < c->host + c->n; h++) {
@@ -180,6 +195,9 @@ const struct known_fault *stall_exception(struct world *c, struct host *dc, unsi
         if ((dc == NULL || is_joining(dc)) && (hangs(h, CONTROLD) || hangs(h, BASED))) {
             return KNOWN("member-hangs-in-join");
         }
+    }
+    if (crashing_nodes_take_turns(c)) {
+        return KNOWN("crashing-nodes-take-turns");
     }
     return dc != NULL && based_cib(dc) != NULL ? cause_in_decision(dc) : NULL;
 }
