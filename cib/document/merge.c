@@ -163,7 +163,7 @@ xmlNode *tree_create(xmlNode *parent, const xmlNode *object)
     const struct track *track = track_get(parent);
     xmlNode *node;
 
-    if (track != NULL && track->as_3_0) {
+    if (track != NULL && track->creations_count) {
         return track_add_copy(parent, object);
     }
     node = track_add(parent, is_comment(object) ? "comment" : xml_name(object));

@@ -510,7 +510,7 @@ static xmlNode *replace_element(xmlNode *old, const xmlNode *input)
     if (track_get(old) != NULL) {
         tree_compare(old, copy);
         tree_expand_all(copy);
-        track_child_is_new(copy->parent);
+        track_mark_replaced(copy);
     }
     xmlUnlinkNode(old);
     xmlFreeNode(old);

@@ -220,8 +220,8 @@ static void track_new_tree(struct cib_env *env, const struct cib_change *change,
         tree_compare(was, is);
     }
     if (args->was != NULL) {        /* one element was replaced */
-        track_get(fresh)->as_3_0 = counts_with(change, fresh, TRAIT_MEANING_3_0);
-        track_child_is_new(is->parent);
+        track_get(fresh)->replacements_count = counts_with(change, fresh, TRAIT_REPLACEMENTS_COUNT);
+        track_mark_replaced(is);
     }
     tree_expand_all(is);
     if (checks_access(change)) {
@@ -295,11 +295,11 @@ static void stamp(struct cib_env *env, const struct cib_change *change, xmlNode 
         return;
     }
     set_or_unset(cib, "update-origin", change->origin);
-    /* Pacemaker 3.0 writes the user here. With another value, the replacement of the CIB by itself would
-     * count as a change on some nodes only. */
-    bool beside_3_0 = generation_has(change->upstream_features, TRAIT_MEANING_3_0);
+    /* With another value than the other members', the replacement of the CIB by itself would count as a
+     * change on some nodes only. */
+    bool names_user = generation_has(change->upstream_features, TRAIT_USER_AS_CLIENT);
 
-    set_or_unset(cib, "update-client", beside_3_0 ? change->user : change->client);
+    set_or_unset(cib, "update-client", names_user ? change->user : change->client);
     set_or_unset(cib, "update-user", change->user);
 }
 
@@ -436,7 +436,8 @@ static void perform_edit(struct cib_env *env, const struct cib_change *change, c
     track = track_begin(args->cib);
     track->index = args->index;
     track->counting = counting_of(change, current);
-    track->as_3_0 = counts_with(change, current, TRAIT_MEANING_3_0);
+    track->creations_count = counts_with(change, current, TRAIT_CREATIONS_COUNT);
+    track->replacements_count = counts_with(change, current, TRAIT_REPLACEMENTS_COUNT);
     if (change->limited) {
         acl_mark(env, args->cib, current, change->user);
     }

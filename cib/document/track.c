@@ -289,13 +289,24 @@ void track_unset_attr(xmlNode *node, const char *name)
     mark_dirty_up(node);
 }
 
-void track_child_is_new(xmlNode *parent)
+static void count_change_below(xmlNode *parent)
 {
-    struct track *track = track_get(parent);
+    track_get(parent)->dirty = true;
+    mark_dirty_up(parent);
+}
 
-    if (track != NULL && track->as_3_0) {
-        track->dirty = true;
-        mark_dirty_up(parent);
+static void note_new_child(xmlNode *parent)
+{
+    touch(parent);
+    if (track_get(parent)->creations_count) {
+        count_change_below(parent);
+    }
+}
+
+void track_mark_replaced(xmlNode *node)
+{
+    if (track_get(node)->replacements_count) {
+        count_change_below(node->parent);
     }
 }
 
@@ -307,8 +318,7 @@ xmlNode *track_add(xmlNode *parent, const char *name)
         id_index_added(track_index(parent), node);
         mark_touched(node);
         mark_set(node, MARK_CREATED);
-        touch(parent);
-        track_child_is_new(parent);
+        note_new_child(parent);
     }
     return node;
 }
@@ -335,8 +345,7 @@ xmlNode *track_add_copy(xmlNode *parent, const xmlNode *node)
         id_index_added(track->index, copy);
         mark_created_tree(copy);
         track->dirty = true;
-        touch(parent);
-        track_child_is_new(parent);
+        note_new_child(parent);
     }
     return copy;
 }

@@ -39,7 +39,8 @@ enum counting {
 
 struct track {
     enum counting counting;
-    bool as_3_0;                /* every creation and replacement counts (cib.md §2.2) */
+    bool creations_count;       /* TRAIT_CREATIONS_COUNT (cib.md §2.2) */
+    bool replacements_count;    /* TRAIT_REPLACEMENTS_COUNT */
     bool dirty;                 /* something changed that a patch shows */
     bool lazy;                  /* order of attributes is no change */
     bool acl_marked;            /* permissions are marked all over the tree */
@@ -105,8 +106,7 @@ void track_delete(xmlNode *node);                                   /* remove an
 
 /* For comparison: mark without editing. */
 void track_mark_created(xmlNode *node);             /* whole subtree, counted as a change of its parents */
-/* A child of that element was created or replaced. */
-void track_child_is_new(xmlNode *parent);
+void track_mark_replaced(xmlNode *node);
 void track_mark_moved(xmlNode *node);
 void track_attr_changed(xmlNode *node, xmlAttr *attr, unsigned bits);
 void track_record_deleted(struct track *track, const xmlNode *node, int position);

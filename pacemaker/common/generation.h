@@ -21,10 +21,13 @@ enum trait {
     TRAIT_SYNC_POINTS,      /* attrd confirms updates; a joiner that is refused stays down */
     TRAIT_NODE_STATE_TIMES, /* reads times in node_state */
     TRAIT_TRANSACTIONS,     /* executes CIB transactions */
+    TRAIT_USER_AS_CLIENT,   /* writes the user's name into update-client */
     TRAIT_NEW_SPELLING,     /* SPELLING_2_1_8 */
     TRAIT_SCORE_OPTION,     /* expands NAME++ only when the request asks for it */
+    TRAIT_CREATIONS_COUNT,  /* every new element is a change, and a create copies its XML as it is */
     TRAIT_SCHEMA_3_10,
-    TRAIT_QUORUM_FENCE, /* knows no-quorum-policy=fence */
+    TRAIT_QUORUM_FENCE,       /* knows no-quorum-policy=fence */
+    TRAIT_REPLACEMENTS_COUNT, /* replacing an element is a change, even if nothing differs */
     TRAIT_SCHEMA_4_0,
     TRAIT_MEANING_3_0,  /* the defaults of Pacemaker 3.0 */
     TRAIT_FENCING_NAMES /* knows fencing-enabled and the other option names of 3.0.2 */
