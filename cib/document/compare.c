@@ -295,3 +295,22 @@ void tree_compare(const xmlNode *old, xmlNode *fresh)
     side_clear(&before);
     side_clear(&after);
 }
+
+bool tree_equal(const xmlNode *a, const xmlNode *b)
+{
+    if (a == NULL || b == NULL || a->type != b->type) {
+        return a == b;
+    }
+    if (is_comment(a)) {
+        return xmlStrEqual(a->content, b->content);
+    }
+    if (strcmp(xml_name(a), xml_name(b)) != 0 || !same_attributes(a, b)) {
+        return false;
+    }
+    for (a = tree_first(a), b = tree_first(b); a != NULL && b != NULL; a = tree_next(a), b = tree_next(b)) {
+        if (!tree_equal(a, b)) {
+            return false;
+        }
+    }
+    return a == NULL && b == NULL;
+}

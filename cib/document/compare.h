@@ -11,4 +11,8 @@ void tree_compare(const xmlNode *old, xmlNode *fresh);
 /* The same without their children. */
 void tree_compare_attributes(const xmlNode *old, xmlNode *fresh);
 
+/* Whether two trees that are not tracked would be written alike; NULL equals only NULL. The marks cannot
+ * tell that, since they follow upstream, which overlooks some changes. */
+bool tree_equal(const xmlNode *a, const xmlNode *b);
+
 #endif

@@ -8,6 +8,7 @@
 #include <strings.h>
 #include "cib/document/acl.h"
 #include "cib/cib_client.h"
+#include "cib/document/compare.h"
 #include "cib/replication/core_private.h"
 #include "cib/document/patch.h"
 #include "cib/schema/schema_files.h"
@@ -344,14 +345,23 @@ static bool patch_touches(const xmlNode *patch, const char *part)
     return false;
 }
 
-/* Such a result must go to disk. The reference does not count a modification that only creates as a change of
- * the configuration, and neither do we since all copies must count alike; but it must survive a power
- * failure. The same holds for the root's settings, which are never edited in place. */
-static bool changes_configuration(const cib_core_t *core, const struct cib_result *result)
+/* Such a result must go to disk. The counters and the patch follow upstream, since all copies must count
+ * alike, and upstream overlooks some changes (cib.md §2.2). So the trees themselves are compared. Only the
+ * daemons are trusted to stay within the section that they name. */
+static bool changes_configuration(const cib_core_t *core, const struct cib_change *change,
+                                  const struct cib_result *result)
 {
-    return result->config_changed
-        || (result->cib != NULL && !core_same_root_settings(core->cib, result->cib))
-        || (result->patch != NULL && patch_touches(result->patch, "/cib/configuration"));
+    const xmlNode *before = result->in_place ? result->before : core->cib;
+    const xmlNode *after = result->in_place ? core->cib : result->cib;
+
+    if (result->config_changed) {
+        return true;
+    }
+    if (before == NULL || after == NULL || (result->status_only && !core_is_administrator(change->message))) {
+        return false;
+    }
+    return !core_same_root_settings(before, after)
+        || !tree_equal(xml_first(before, "configuration"), xml_first(after, "configuration"));
 }
 
 /* A whole document that a CIB manager has sent. */
@@ -364,7 +374,8 @@ static bool is_copy(const struct cib_change *change)
 static void activate(cib_core_t *core, const struct cib_change *change, struct cib_result *result,
                      const struct cib_version *was, unsigned *refreshed)
 {
-    bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0, configured = changes_configuration(core, result);
+    bool replace = strcmp(change->op, CIB_OP_REPLACE) == 0;
+    bool configured = changes_configuration(core, change, result);
     bool commit = strcmp(change->op, CIB_OP_COMMIT) == 0, has_all = false, stamped;
     struct cib_version is;
 

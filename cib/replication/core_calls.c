@@ -44,8 +44,7 @@ void cib_core_ask(xmlNode *request)
     bool changes_document = op != NULL && op->modifies && strcmp(op->name, CIB_OP_PRIMARY) != 0;
 
     xml_unset(request, "cib_durable");
-    if (changes_document && !section_is_status(xml_get(request, "cib_section")) &&
-        (cib_request_options(request) & (CIB_OPT_DISCARD_REPLY | CIB_OPT_DRYRUN)) == 0) {
+    if (changes_document && (cib_request_options(request) & (CIB_OPT_DISCARD_REPLY | CIB_OPT_DRYRUN)) == 0) {
         xml_set(request, "cib_durable", strict ? "required" : "wanted");
     }
 }
@@ -247,11 +246,13 @@ void calls_timer(cib_core_t *core)
     }
 }
 
-/* A request that changes nothing may repeat one that got a warning, on any node: it is no safer than that. */
+/* A request that changes nothing may repeat one that got a warning, on any node: it is no safer than that.
+ * One that names the status waits only if it has changed the configuration all the same, as an erase does. */
 bool calls_begin(cib_core_t *core, const xmlNode *request, const xmlNode *reply, enum effect effect)
 {
     const char *durable = xml_get(request, "cib_durable");
     bool repeats = effect == EFFECT_NONE && xml_int_or(reply, "cib_rc", 0) == 0 &&
+                   !section_is_status(xml_get(request, "cib_section")) &&
                    (core->alone ? core->behind : !stamp_is_acknowledged(&core->stamp));
     bool committed = core->exchange.phase == PHASE_SETTLED && core->exchange.committed > 0 &&
                      core->exchange.committed == core->exchange.step;

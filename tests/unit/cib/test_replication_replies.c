@@ -46,7 +46,7 @@ static void a_copy_that_lacks_a_setting_of_the_root_fails_its_command(void **sta
     expect_replies("-202");
 }
 
-static void only_a_change_of_the_configuration_asks_for_the_disks(void **state)
+static void only_a_change_asks_for_the_disks(void **state)
 {
     static const char *const cases[][2] = {
         {"", "cib_durable='wanted'"},
@@ -55,7 +55,7 @@ static void only_a_change_of_the_configuration_asks_for_the_disks(void **state)
         {"cib_op='cib_query' cib_durable='required'", "cib_durable='-'"},
         {"cib_op='cib_master'", "cib_durable='-'"},
         {"cib_op='unknown'", "cib_durable='-'"},
-        {"cib_section='status'", "cib_durable='-'"},
+        {"cib_section='status'", "cib_durable='wanted'"}, /* its effect decides */
         {"cib_callopt='16'", "cib_durable='-'"},  /* no reply */
         {"cib_callopt='512'", "cib_durable='-'"}, /* a dry run */
     };
@@ -479,7 +479,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         manager_test(a_copy_that_lacks_a_setting_of_the_root_fails_its_command),
-        manager_test(only_a_change_of_the_configuration_asks_for_the_disks),
+        manager_test(only_a_change_asks_for_the_disks),
         manager_test(failures_the_status_and_the_clients_of_peers_wait_for_nothing),
         manager_test(a_repetition_is_no_safer_than_the_change),
         manager_test(a_repetition_in_a_new_term_needs_a_commit_of_that_term),
