@@ -151,12 +151,16 @@ static void update_notices(cib_core_t *core)
 
 /* ---- replies ---- */
 
-static void fail(cib_core_t *core, struct call *call, int rc, const char *why)
+/* rc: for a client that wants a failure in place of the warning. */
+static void warn_client(cib_core_t *core, struct call *call, int rc, const char *why)
 {
-    xml_free(xml_first(call->reply, "cib_calldata"));
-    xml_add_taken(xml_add(call->reply, "cib_calldata"), core_failure_new(call->reply, why));
-    xml_set_int(call->reply, "cib_rc", rc);
-    log_warn("%s", why);
+    if (call->strict) {
+        xml_free(xml_first(call->reply, "cib_calldata"));
+        xml_add_taken(xml_add(call->reply, "cib_calldata"), core_failure_new(call->reply, why));
+        xml_set_int(call->reply, "cib_rc", rc);
+    } else {
+        xml_set(call->reply, "cib_warning", why);
+    }
     core_reply_to_client(core, call->reply, call->reply);
 }
 
@@ -174,16 +178,13 @@ static void answer(cib_core_t *core, struct call *call)
                            : commit_in_majority(core) ? "the cluster has no quorum"
                                                       : "Pacemaker runs on too few nodes",
                            nodes);
-    if (core->warned_of == NULL) {
+    if (core->warned_of == NULL || call->strict) {
         log_warn("%s", text);
+    }
+    if (core->warned_of == NULL) {
         core->warned_of = g_strdup("?");
     }
-    if (call->strict) {
-        fail(core, call, core->written < call->write ? -PCMK_ERR_CIB_SAVE : -PCMK_ERR_NO_QUORUM, text);
-    } else {
-        xml_set(call->reply, "cib_warning", text);
-        core_reply_to_client(core, call->reply, call->reply);
-    }
+    warn_client(core, call, core->written < call->write ? -PCMK_ERR_CIB_SAVE : -PCMK_ERR_NO_QUORUM, text);
 }
 
 /* The own disk is waited for in any case, so that even a node that is alone keeps the change over a power
@@ -298,8 +299,13 @@ void calls_term_begins(cib_core_t *core)
     calls_review(core);
 }
 
+/* A copy without the mark may have the change all the same: a request that is delivered during an exchange is
+ * executed on both sides, and leaves another mark on each. So the command does not fail. */
 void calls_replaced(cib_core_t *core, bool has_all)
 {
+    static const char doubt[] =
+        "The change was made, but another node's copy has replaced this one and may lack it";
+
     for (GList *item = core->calls.head, *next; item != NULL; item = next) {
         struct call *call = item->data;
 
@@ -314,8 +320,8 @@ void calls_replaced(cib_core_t *core, bool has_all)
             call->step = UNCOMMITTED;
         } else {
             g_queue_delete_link(&core->calls, item);
-            fail(core, call, -PCMK_ERR_NO_QUORUM,
-                 "The change was made, but another node's copy has replaced this one and may lack it");
+            log_warn("%s", doubt);
+            warn_client(core, call, -PCMK_ERR_NO_QUORUM, doubt);
             call_free(call);
         }
     }

@@ -37,13 +37,13 @@ static void boot_beside_upstream(unsigned total)
 
 /* ---- what waits ---- */
 
-static void a_copy_that_lacks_a_setting_of_the_root_fails_its_command(void **state)
+static void a_copy_that_lacks_a_setting_of_the_root_warns_its_command(void **state)
 {
     boot_beside_upstream(2);
     run_tool(command(CIB_OP_MODIFY, NULL, "<cib remote-tls-port='5560'/>"));
     expect_replies("");
     receive("n2", same_copy("epoch='9' remote-tls-port='-'"));
-    expect_replies("-202");
+    expect_replies("warning");
 }
 
 static void only_a_change_asks_for_the_disks(void **state)
@@ -349,16 +349,16 @@ static void a_stand_alone_manager_answers_for_its_own_disk(void **state)
 
 /* ---- other copies ---- */
 
-static void a_change_that_a_copy_undoes_fails(void **state)
+static void a_change_that_a_copy_may_lack_warns(void **state)
 {
     boot_into_term(3, "12");
     run_tool(change());
     xmlNode *with_the_first = stamped(same_copy("admin_epoch='1'"), 1);
 
     run_tool(change());
-    run_tool(change());
+    run_tool(strict(change()));
     receive("n2", with_the_first);
-    expect_replies("-202 -202");
+    expect_replies("warning -202");
     assert_string_equal(replies_after_exactly(2000), "warning");
 }
 
@@ -375,7 +375,7 @@ static void a_change_that_a_copy_has_too_waits_for_the_write_of_that_copy(void *
     receive("n3", with_the_first);
     echo();
     cib_core_write_ends(n1.core, true);
-    expect_replies("-202");
+    expect_replies("warning");
     disk_writes(true);
     expect_replies("ok");
 }
@@ -478,7 +478,7 @@ static void a_node_reports_the_first_failure_of_its_own_disk_alone(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        manager_test(a_copy_that_lacks_a_setting_of_the_root_fails_its_command),
+        manager_test(a_copy_that_lacks_a_setting_of_the_root_warns_its_command),
         manager_test(only_a_change_asks_for_the_disks),
         manager_test(failures_the_status_and_the_clients_of_peers_wait_for_nothing),
         manager_test(a_repetition_is_no_safer_than_the_change),
@@ -498,7 +498,7 @@ int main(void)
         manager_test(a_manager_outside_the_term_asks_for_a_new_one_for_its_client),
         manager_test(upstream_is_trusted_only_where_it_completes_a_majority),
         manager_test(a_stand_alone_manager_answers_for_its_own_disk),
-        manager_test(a_change_that_a_copy_undoes_fails),
+        manager_test(a_change_that_a_copy_may_lack_warns),
         manager_test(a_change_that_a_copy_has_too_waits_for_the_write_of_that_copy),
         manager_test(the_warning_names_each_cluster_node_that_lacks_the_change_once),
         manager_test(the_notice_follows_the_disks_until_a_majority_has_all),
