@@ -65,7 +65,7 @@ uint32_t cib_request_options(const xmlNode *message);
 /* Update target in place to show everything in update: attributes set ("name++" and "name+=N" counted),
  * children merged by name and id, missing ones created. */
 void tree_merge(xmlNode *target, const xmlNode *update);
-/* Create a child of parent like object (a comment becomes an element of that name, as in the reference). */
+/* Create a child of parent like object. Beside Pacemaker up to 2.1.7, a comment becomes an element. */
 xmlNode *tree_create(xmlNode *parent, const xmlNode *object);
 /* For id_index_find(): something like wanted below top. */
 struct tree_search {

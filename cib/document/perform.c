@@ -438,6 +438,7 @@ static void perform_edit(struct cib_env *env, const struct cib_change *change, c
     track->counting = counting_of(change, current);
     track->creations_count = counts_with(change, current, TRAIT_CREATIONS_COUNT);
     track->replacements_count = counts_with(change, current, TRAIT_REPLACEMENTS_COUNT);
+    track->keeps_comments = change->keeps_comments;
     if (change->limited) {
         acl_mark(env, args->cib, current, change->user);
     }

@@ -40,6 +40,7 @@ struct cib_change {
     bool privileged;            /* may execute privileged operations */
     bool count_versions;        /* false for synchronisation between daemons */
     bool in_file;               /* no cluster has to follow its feature set */
+    bool keeps_comments;        /* no copy belongs to a Pacemaker that turns created comments into elements */
     const xmlNode *message;     /* the request; NULL for none */
     const xmlNode *input;
     const char *origin, *client;    /* for update-origin and update-client */

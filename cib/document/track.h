@@ -41,6 +41,7 @@ struct track {
     enum counting counting;
     bool creations_count;       /* TRAIT_CREATIONS_COUNT (cib.md §2.2) */
     bool replacements_count;    /* TRAIT_REPLACEMENTS_COUNT */
+    bool keeps_comments;        /* in what is created, where creations do not count */
     bool dirty;                 /* something changed that a patch shows */
     bool lazy;                  /* order of attributes is no change */
     bool acl_marked;            /* permissions are marked all over the tree */

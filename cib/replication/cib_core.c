@@ -472,6 +472,7 @@ struct cib_change core_change_of(const struct cib_op *op, const xmlNode *request
         .user = xml_get(request, "cib_user"), .privileged = privileged, .message = request,
         .input = cib_request_input(request), .origin = xml_get(request, "src"),
         .client = xml_get(request, "cib_clientname"),
+        .keeps_comments = xml_get_true(request, "cib_keeps_comments"),
     };
 
     change.count_versions = !update && (change.options & CIB_OPT_INHIBIT_BCAST) == 0;
@@ -680,6 +681,7 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
     static const char *const managers_only[] = {
         "cib_term_exchange", "cib_step", "cib_copy_stamp", "cib_copy_stamp_7", "cib_term_id",
+        "cib_keeps_comments",
         /* of earlier releases */
         "cib_stamps", "cib_exchange", "cib_confirm", "cib_confirmation", "cib_stamp", "cib_term",
     };
@@ -708,6 +710,10 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
         /* changed by one node alone the copies would differ, and nobody would reply */
         xml_unset(request, "cib_host");
         host = NULL;
+    }
+    if ((is_op(op, CIB_OP_CREATE) || is_op(op, CIB_OP_COMMIT)) && upstream_features(core) == NULL) {
+        /* The client's node decides for all: what an earlier release refuses there must happen nowhere. */
+        xml_set(request, "cib_keeps_comments", "true");
     }
     if (core->alone && is_op(op, CIB_OP_UPGRADE) && xml_get(request, "cib_schema_max") == NULL) {
         xml_set(request, "cib_schema_max", cib_upgrade_goal(core->cib));
