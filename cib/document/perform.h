@@ -17,7 +17,7 @@ struct cib_env {
     /* Is the schema of that name at least the other one? */
     bool (*schema_at_least)(void *arg, const char *name, const char *least);
     /* The answer to cib_schemas for one who has that schema; NULL: it is no schema's name. */
-    xmlNode *(*schemas_after)(const char *name);
+    xmlNode *(*schemas_after)(const char *name, const char *in_use);
     /* ctime() text of now without newline. */
     void (*time_text)(void *arg, char *out, size_t size);
     long long (*monotonic_seconds)(void *arg);

@@ -241,8 +241,9 @@ static bool manager_operation(cib_core_t *core, const char *op, const xmlNode *r
         *rc = 0;
     } else if (strcmp(op, CIB_OP_SCHEMAS) == 0) {
         const char *known = xml_get(xml_first(xml_first(request, "cib_calldata"), NULL), "version");
+        const char *in_use = xml_get(core->cib, "validate-with");
 
-        *output = core->env->schemas_after != NULL ? core->env->schemas_after(known) : NULL;
+        *output = core->env->schemas_after != NULL ? core->env->schemas_after(known, in_use) : NULL;
         *rc = *output != NULL ? 0 : -EPROTO;
     } else {
         return false;

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <glib.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -99,7 +100,15 @@ static void add_schema(xmlNode *schemas, const char *name, GHashTable *sent)
     }
 }
 
-xmlNode *schema_files_after(const char *name)
+/* 0 for a schema without a number. */
+static long major_of(const char *name)
+{
+    return version_of(name) != NULL ? strtol(version_of(name), NULL, 10) : 0;
+}
+
+/* Upstream's tools bring their copy of the CIB to the highest major version that they have a schema of, and
+ * fail if it does not conform. */
+xmlNode *schema_files_after(const char *name, const char *in_use)
 {
     const char *known = version_of(name);
 
@@ -108,9 +117,12 @@ xmlNode *schema_files_after(const char *name)
     }
     g_autoptr(GHashTable) sent = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     xmlNode *schemas = xml_new("schemas");
+    long highest_major = MAX(major_of(name), major_of(in_use));
 
     for (int i = 0; schema_name(i) != NULL; i++) {
-        if (is_installed(schema_name(i)) && feature_set_compare(version_of(schema_name(i)), known) > 0) {
+        bool is_later = feature_set_compare(version_of(schema_name(i)), known) > 0;
+
+        if (is_later && major_of(schema_name(i)) <= highest_major && is_installed(schema_name(i))) {
             add_schema(schemas, schema_name(i), sent);
         }
     }

@@ -117,8 +117,9 @@ static void a_manager_leaves_only_on_the_first_answer_to_its_own_wish(void **sta
 
 /* ---- schemas ---- */
 
-static xmlNode *schemas_after(const char *name)
+static xmlNode *schemas_after(const char *name, const char *in_use)
 {
+    assert_string_equal(in_use, xml_get(own_cib(), "validate-with"));
     return xml_new(name);
 }
 

@@ -84,7 +84,7 @@ static int validate(const char *resources)
 
 static void an_older_node_validates_with_what_it_fetched(void **state)
 {
-    XML_AUTO xmlNode *answer = schema_files_after("pacemaker-3.9");
+    XML_AUTO xmlNode *answer = schema_files_after("pacemaker-3.9", "pacemaker-4.0");
     g_autofree char *wire = xml_text(answer);
     XML_AUTO xmlNode *received = xml_parse(wire, NULL);
 
@@ -105,13 +105,39 @@ static void an_older_node_validates_with_what_it_fetched(void **state)
 
 static void a_node_that_lacks_nothing_gets_nothing(void **state)
 {
-    XML_AUTO xmlNode *same = schema_files_after(schema_files_newest());
-    XML_AUTO xmlNode *newer = schema_files_after("pacemaker-99.0");
+    XML_AUTO xmlNode *same = schema_files_after(schema_files_newest(), "pacemaker-4.0");
+    XML_AUTO xmlNode *newer = schema_files_after("pacemaker-99.0", "pacemaker-4.0");
 
     assert_true(same != NULL && same->children == NULL);
     assert_true(newer != NULL && newer->children == NULL);
-    assert_null(schema_files_after(NULL));
-    assert_null(schema_files_after("none"));
+    assert_null(schema_files_after(NULL, "pacemaker-4.0"));
+    assert_null(schema_files_after("none", "pacemaker-4.0"));
+}
+
+static void a_major_version_is_sent_only_when_the_cib_has_reached_it(void **state)
+{
+    static const char *const cases[][3] = {
+        /* the node's newest, the CIB's, and what is sent */
+        {"pacemaker-3.10", "pacemaker-3.7", ""},
+        {"pacemaker-3.10", "pacemaker-3.10", ""},
+        {"pacemaker-3.10", "pacemaker-next", ""},
+        {"pacemaker-3.10", "none", ""},
+        {"pacemaker-3.10", NULL, ""},
+        {"pacemaker-3.10", "pacemaker-4.0", " pacemaker-4.0.rng"},
+        {"pacemaker-3.9", "pacemaker-2.10", " pacemaker-3.10.rng"},
+        {"pacemaker-3.9", "pacemaker-3.9", " pacemaker-3.10.rng"},
+        {"pacemaker-3.9", "pacemaker-4.0", " pacemaker-3.10.rng pacemaker-4.0.rng"},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        XML_AUTO xmlNode *answer = schema_files_after(cases[i][0], cases[i][1]);
+        g_autoptr(GString) sent = g_string_new(NULL);
+
+        xml_foreach(schema, answer, "schema") {
+            g_string_append_printf(sent, " %s", xml_get(schema, "version"));
+        }
+        assert_string_equal(sent->str, cases[i][2]);
+    }
 }
 
 static int store(const char *path, unsigned count, size_t length)
@@ -176,6 +202,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(an_older_node_validates_with_what_it_fetched, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_node_that_lacks_nothing_gets_nothing, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_major_version_is_sent_only_when_the_cib_has_reached_it, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_bad_answer_changes_nothing, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_link_in_the_folder_is_not_followed, set_up, tear_down),
         cmocka_unit_test_setup_teardown(every_user_can_read_them, set_up, tear_down),
