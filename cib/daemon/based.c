@@ -223,9 +223,7 @@ static bool start_core(void)
     cib_core_set_stamp(based.core, stamp);
     cib_core_set_alone(based.core, based.alone);
     options_changed(NULL);
-    if (status == 0) {
-        based_disk_write(NULL);
-    }
+    based_disk_write(NULL);
     return true;
 }
 
@@ -294,7 +292,7 @@ int main(int argc, char **argv)
         log_crit("The CIB daemon is already running");
         daemon_exit(CRM_EX_OK);
     }
-    if (access(based.dir, R_OK | W_OK | X_OK) != 0) {
+    if (access(based.dir, R_OK | X_OK) != 0) {      /* a write that fails is reported, and tried again */
         log_crit("Could not use directory %s: %s", based.dir, strerror(errno));
         daemon_exit(CRM_EX_FATAL);
     }

@@ -28,6 +28,7 @@ static guint retry_timer;
 static bool wanted;                 /* something to write that the running child does not have */
 static pid_t writer;                /* 0 = none */
 static struct cib_version written;  /* by that child */
+static bool is_usable;              /* what was loaded; otherwise the files stay as they are */
 static bool start_pending;          /* the main loop starts a writer next */
 
 /* ---- writing ---- */
@@ -37,7 +38,6 @@ static int exit_code(int rc)
     switch (rc) {
     case 0: return CRM_EX_OK;
     case -PCMK_ERR_CIB_MODIFIED: return CRM_EX_DIGEST;
-    case -PCMK_ERR_CIB_BACKUP:
     case -PCMK_ERR_CIB_SAVE: return CRM_EX_CANTCREAT;
     default: return CRM_EX_ERROR;
     }
@@ -142,6 +142,9 @@ static void start_writer(void)
 void based_disk_write(void *arg)
 {
     (void)arg;
+    if (!is_usable) {
+        return;
+    }
     if (writer == 0 && !start_pending) {
         start_pending = true;
         g_idle_add_full(G_PRIORITY_HIGH, start_wanted, NULL, NULL);
@@ -247,5 +250,6 @@ xmlNode *based_disk_load(int *status)
                     xml_get(cib, "validate-with"));
         }
     }
+    is_usable = *status == 0;
     return cib;
 }

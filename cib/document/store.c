@@ -114,7 +114,7 @@ static int verify(const xmlNode *cib, const char *file, const char *signature_fi
     int rc;
     g_autofree char *expected = read_signature(signature_file, &rc);
 
-    if (rc == -ENOENT) {
+    if (expected == NULL) { /* one that cannot be read says as little as none */
         expected = inner_signature(file);
         if (expected == NULL) {
             log_warn("No signature %s to check the configuration against", signature_file);
@@ -123,7 +123,7 @@ static int verify(const xmlNode *cib, const char *file, const char *signature_fi
     }
     if (!signs(expected, cib)) {
         log_err("The signature in %s is '%.40s', which is not the configuration's digest in either spelling",
-                rc == -ENOENT ? file : signature_file, expected != NULL ? expected : "unreadable");
+                rc != 0 ? file : signature_file, expected);
         return -PCMK_ERR_CIB_MODIFIED;
     }
     return 0;
@@ -154,7 +154,7 @@ int store_read(const char *file, xmlNode **cib)
     return rc;
 }
 
-/* ---- writing ---- */
+/* ---- temporary files ---- */
 
 /* A root process leaves files the daemon can use. */
 static void give_to_daemon(int fd)
@@ -205,6 +205,104 @@ static int finish_temps(new_file_t *first, new_file_t *second)
     return failed->rc;
 }
 
+/* ---- what an earlier write or a fault has left ---- */
+
+static bool fits_pattern(const char *name, const char *prefix)
+{
+    return g_str_has_prefix(name, prefix) && strlen(name) == strlen(prefix) + strlen("XXXXXX");
+}
+
+static bool put_signature(const char *dir, const char *text, const char *signature)
+{
+    g_auto(new_file_t) temp = write_temp(dir, text);
+
+    return finish_temps(&temp, NULL) == 0 && new_file_rename(&temp, signature) == 0 && file_sync(dir) == 0;
+}
+
+/* The power or the disk failed between the two renames: the signature is still under its temporary name.
+ * Upstream and earlier releases name theirs cib.XXXXXX. Such a file may as well be an administrator's, so it
+ * is only read. Returns as read_live() does. */
+static int finish_interrupted_write(const char *dir, const char *signature, const xmlNode *cib)
+{
+    g_autoptr(GDir) files = g_dir_open(dir, 0, NULL);
+    const char *name;
+
+    while (files != NULL && (name = g_dir_read_name(files)) != NULL) {
+        bool is_own = fits_pattern(name, TEMP_PREFIX);
+
+        if (!is_own && !fits_pattern(name, "cib.")) {
+            continue;
+        }
+        int rc;
+        g_autofree char *path = g_build_filename(dir, name, NULL), *text = read_signature(path, &rc);
+
+        if (signs(text, cib)) {
+            log_notice("Finishing the interrupted write of the configuration: %s has its signature", path);
+            if (is_own ? rename(path, signature) == 0 && file_sync(dir) == 0
+                       : put_signature(dir, text, signature)) {
+                return 0;
+            }
+            log_err("Could not put %s in the place of %s", path, signature);
+            return -PCMK_ERR_CIB_SAVE;
+        }
+    }
+    return -PCMK_ERR_CIB_MODIFIED;
+}
+
+/* NULL unless the file is well-formed. parse_file() also takes what it can of one that was cut off. */
+static xmlNode *parse_whole(const char *file)
+{
+    size_t length = 0;
+    int rc;
+    g_autofree char *text = read_text(file, &length, &rc);
+
+    return text != NULL ? xml_parse_strict(text, length, NULL) : NULL;
+}
+
+/* As store_read() for cib.xml, and finishes an interrupted write. If the disk does not allow that, the result
+ * is -PCMK_ERR_CIB_SAVE, and *cib is good all the same. */
+static int read_live(const char *dir, const char *file, const char *signature, xmlNode **cib)
+{
+    int rc;
+
+    *cib = parse_file(file, signature, &rc);
+    if (*cib != NULL && verify(*cib, file, signature) != 0) {
+        rc = finish_interrupted_write(dir, signature, *cib);
+    }
+    if (rc == -PCMK_ERR_CIB_MODIFIED) {
+        xml_free(*cib);
+        *cib = NULL;
+    }
+    return rc;
+}
+
+static bool set_aside(const char *dir, const char *file, const char *signature)
+{
+    char *name = g_strdup_printf("%s/cib.auto.XXXXXX", dir), *name_signature;
+    int fd = mkostemp(name, O_CLOEXEC);
+    bool done = false;
+
+    if (fd >= 0) {
+        close(fd);
+        name_signature = g_strconcat(name, ".sig", NULL);
+        done = rename(file, name) == 0;
+        if (done) {
+            (void)rename(signature, name_signature);
+        }
+        g_free(name_signature);
+    }
+    if (done) {
+        log_err("The damaged configuration %s is kept as %s", file, name);
+    } else {
+        log_err("Could not set aside the damaged configuration %s: %s", file, strerror(errno));
+        (void)unlink(name);
+    }
+    g_free(name);
+    return done;
+}
+
+/* ---- replacing the file ---- */
+
 static unsigned backup_number(const char *counter_file)
 {
     size_t length;
@@ -216,21 +314,25 @@ static unsigned backup_number(const char *counter_file)
     return number < STORE_BACKUPS ? (unsigned)number : 0;
 }
 
-/* Not synced: after a power failure the count may be behind, which costs one backup. It is written over the
- * old one, so that the file is never empty. */
-static int write_counter(const char *file, unsigned number)
+/* Not synced: after a power failure the count may be behind, which costs one backup. So does a failure here.
+ * It is written over the old one, so that the file is never empty, unless that belongs to another user. */
+static void write_counter(const char *file, unsigned number)
 {
     char text[16];
-    int fd = open(file, O_WRONLY | O_CREAT | O_CLOEXEC, 0640), length, rc;
+    int length = snprintf(text, sizeof(text), "%u", number);
 
-    if (fd < 0) {
-        return -errno;
+    if (access(file, R_OK | W_OK) != 0) {
+        (void)unlink(file);
     }
-    give_to_daemon(fd);
-    length = snprintf(text, sizeof(text), "%u", number);
-    rc = dprintf(fd, "%s", text) < 0 || ftruncate(fd, length) != 0 ? -errno : 0;
-    close(fd);
-    return rc;
+    int fd = open(file, O_WRONLY | O_CREAT | O_CLOEXEC, 0640);
+
+    if (fd < 0 || dprintf(fd, "%s", text) < 0 || ftruncate(fd, length) != 0) {
+        log_warn("Could not write %s: %s", file, strerror(errno));
+    }
+    if (fd >= 0) {
+        give_to_daemon(fd);
+        close(fd);
+    }
 }
 
 static int link_backup(const char *from, const char *to)
@@ -241,7 +343,8 @@ static int link_backup(const char *from, const char *to)
     return (link(from, to) != 0 && errno != ENOENT) ? -errno : 0;
 }
 
-static int keep_backup(const char *dir, const char *file, const char *signature)
+/* The new version matters more than the old one, so a failure here does not hinder the write. */
+static void keep_backup(const char *dir, const char *file, const char *signature)
 {
     char *counter = g_strdup_printf("%s/cib.last", dir);
     unsigned number = backup_number(counter);
@@ -252,16 +355,13 @@ static int keep_backup(const char *dir, const char *file, const char *signature)
     if (rc == 0) {
         rc = link_backup(signature, backup_signature);
     }
-    if (rc == 0) {
-        rc = write_counter(counter, (number + 1) % STORE_BACKUPS);
-    }
     if (rc != 0) {
-        log_err("Could not keep %s as %s: %s", file, backup, strerror(-rc));
+        log_warn("Could not keep %s as %s: %s", file, backup, strerror(-rc));
     }
+    write_counter(counter, (number + 1) % STORE_BACKUPS);
     g_free(counter);
     g_free(backup);
     g_free(backup_signature);
-    return rc == 0 ? 0 : -PCMK_ERR_CIB_BACKUP;
 }
 
 #define ONLY_ATTRIBUTES 2      /* for xmlDocCopyNode() */
@@ -296,18 +396,26 @@ static int replace_unsigned(const char *dir, new_file_t *temp, const char *file,
     return rc == 0 || rc == -ENOENT ? new_file_rename(temp, file) : rc;
 }
 
+/* After the first rename, only the new signature fits the file. It stays for finish_interrupted_write(). */
 static int replace_signed(new_file_t *temp, new_file_t *temp_signature, const char *file,
                           const char *signature)
 {
     int rc = new_file_rename(temp, file);
 
-    return rc == 0 ? new_file_rename(temp_signature, signature) : rc;
+    if (rc == 0) {
+        rc = new_file_rename(temp_signature, signature);
+        new_file_keep(temp_signature);
+    }
+    return rc;
 }
+
+/* What becomes of the file that a write replaces. */
+enum old_file { OLD_BACK_UP, OLD_DROP, OLD_SET_ASIDE };
 
 /* The temporary files become the real ones; temp_signature is NULL for a file that holds its signature. The
  * backup comes only now: writes that fail one after the other must not push the older versions out. */
 static int put_in_place(const char *dir, new_file_t *temp, new_file_t *temp_signature, const char *file,
-                        const char *signature, bool backup)
+                        const char *signature, enum old_file old)
 {
     g_autofree char *absent = g_strconcat(temp->path, ".sig", NULL);
     XML_AUTO xmlNode *check = NULL;
@@ -315,8 +423,10 @@ static int put_in_place(const char *dir, new_file_t *temp, new_file_t *temp_sign
     if (read_and_verify(temp->path, temp_signature != NULL ? temp_signature->path : absent, &check) != 0) {
         return -PCMK_ERR_CIB_SAVE;
     }
-    if (backup && keep_backup(dir, file, signature) != 0) {
-        return -PCMK_ERR_CIB_BACKUP;
+    if (old == OLD_BACK_UP) {
+        keep_backup(dir, file, signature);
+    } else if (old == OLD_SET_ASIDE && !set_aside(dir, file, signature)) {
+        return -PCMK_ERR_CIB_SAVE;
     }
     int rc = temp_signature == NULL ? replace_unsigned(dir, temp, file, signature)
                                     : replace_signed(temp, temp_signature, file, signature);
@@ -365,14 +475,17 @@ static bool is_only_restamped(const xmlNode *content, xmlNode *present, const ch
 }
 
 static int write_new(const char *dir, const xmlNode *cib, const char *stamp, const char *file,
-                     const char *signature, xmlNode *present)
+                     const char *signature, xmlNode *present, bool is_unusable)
 {
     XML_AUTO xmlNode *content = file_content(cib);
     g_autofree char *digest = xml_digest_v1(content, false, false, SPELLING_2_1_5);
     g_autofree char *text = file_text(content, digest, stamp);
     bool signed_inside = xml_spellings_differ(content);
-    bool backup = stamp == NULL || !is_only_restamped(content, present, digest);
+    enum old_file old = is_unusable ? OLD_SET_ASIDE : OLD_BACK_UP;
 
+    if (stamp != NULL && is_only_restamped(content, present, digest)) {
+        old = OLD_DROP;
+    }
     text = signed_inside ? with_signature(text, content) : text;
 
     g_auto(new_file_t) temp = write_temp(dir, text);
@@ -382,7 +495,7 @@ static int write_new(const char *dir, const xmlNode *cib, const char *stamp, con
     if (finish_temps(&temp, second) != 0) {
         return -PCMK_ERR_CIB_SAVE;
     }
-    return put_in_place(dir, &temp, second, file, signature, backup);
+    return put_in_place(dir, &temp, second, file, signature, old);
 }
 
 int store_write(const char *dir, const xmlNode *cib)
@@ -395,13 +508,13 @@ int store_write_stamped(const char *dir, const xmlNode *cib, const char *stamp)
     char *file = g_strconcat(dir, "/cib.xml", NULL), *signature = g_strconcat(file, ".sig", NULL);
     mode_t mask = umask(026);
     XML_AUTO xmlNode *present = NULL;
-    int rc = read_and_verify(file, signature, &present);
+    int rc = read_live(dir, file, signature, &present);
+    XML_AUTO xmlNode *edited = rc == -PCMK_ERR_CIB_MODIFIED ? parse_whole(file) : NULL;
 
-    if (rc != 0 && rc != -ENOENT) {
+    if (edited != NULL) {
         log_err("%s was manually modified while the cluster was active: not replacing it", file);
-        rc = -PCMK_ERR_CIB_MODIFIED;
-    } else {
-        rc = write_new(dir, cib, stamp, file, signature, present);
+    } else if (rc != -PCMK_ERR_CIB_SAVE) {
+        rc = write_new(dir, cib, stamp, file, signature, present, rc != 0 && rc != -ENOENT);
     }
     umask(mask);
     g_free(file);
@@ -424,50 +537,12 @@ int store_keep_replaced(const char *dir, const xmlNode *cib, char **path)
         rc = new_file_rename(&written, *path);
     }
     if (rc == 0) {
-        rc = write_counter(counter, (number + 1) % STORE_REPLACED);
+        write_counter(counter, (number + 1) % STORE_REPLACED);
     }
     return rc == 0 ? file_sync(dir) : rc;
 }
 
 /* ---- starting ---- */
-
-static bool fits_pattern(const char *name, const char *prefix)
-{
-    return g_str_has_prefix(name, prefix) && strlen(name) == strlen(prefix) + strlen("XXXXXX");
-}
-
-static bool put_signature(const char *dir, const char *text, const char *signature)
-{
-    g_auto(new_file_t) temp = write_temp(dir, text);
-
-    return finish_temps(&temp, NULL) == 0 && new_file_rename(&temp, signature) == 0 && file_sync(dir) == 0;
-}
-
-/* Power failed between the two renames: the signature is still under its temporary name. True when one was
- * found and put in place. Upstream and earlier releases name theirs cib.XXXXXX. Such a file may as well be an
- * administrator's, so it is only read. */
-static bool finish_interrupted_write(const char *dir, const char *signature, const xmlNode *cib)
-{
-    g_autoptr(GDir) files = g_dir_open(dir, 0, NULL);
-    const char *name;
-
-    while (files != NULL && (name = g_dir_read_name(files)) != NULL) {
-        bool is_own = fits_pattern(name, TEMP_PREFIX);
-
-        if (!is_own && !fits_pattern(name, "cib.")) {
-            continue;
-        }
-        int rc;
-        g_autofree char *path = g_build_filename(dir, name, NULL), *text = read_signature(path, &rc);
-
-        if (signs(text, cib)) {
-            log_notice("Finishing the interrupted write of the configuration: %s has its signature", path);
-            return is_own ? rename(path, signature) == 0 && file_sync(dir) == 0
-                          : put_signature(dir, text, signature);
-        }
-    }
-    return false;
-}
 
 static void remove_left_overs(const char *dir)
 {
@@ -481,26 +556,6 @@ static void remove_left_overs(const char *dir)
             log_warn("Removed %s, which an interrupted write of the configuration had left", path);
         }
     }
-}
-
-static void set_aside(const char *dir, const char *file, const char *signature)
-{
-    char *name = g_strdup_printf("%s/cib.auto.XXXXXX", dir), *name_signature;
-    int fd = mkostemp(name, O_CLOEXEC);
-    bool done = false;
-
-    if (fd >= 0) {
-        close(fd);
-        name_signature = g_strconcat(name, ".sig", NULL);
-        done = rename(file, name) == 0 && (rename(signature, name_signature) == 0 || errno == ENOENT);
-        g_free(name_signature);
-    }
-    if (done) {
-        log_err("The damaged configuration %s is kept as %s", file, name);
-    } else {
-        log_err("Could not set aside the damaged configuration %s: %s", file, strerror(errno));
-    }
-    g_free(name);
 }
 
 struct candidate {
@@ -571,58 +626,21 @@ static xmlNode *newest_backup(const char *dir, char **path)
     return cib;
 }
 
-static bool accessible(const struct stat *info)
-{
-    uid_t uid;
-    gid_t gid;
-
-    if (geteuid() == 0) {
-        return true;
-    }
-    if (daemon_user_ids(&uid, &gid) != 0) {
-        uid = geteuid();
-        gid = getegid();
-    }
-    return (info->st_uid == uid && (info->st_mode & (S_IRUSR | S_IWUSR)) != 0)
-        || (info->st_gid == gid && (info->st_mode & (S_IRGRP | S_IWGRP)) != 0);
-}
-
+/* A file that is there but closed to the daemon may be the newest there is, so no backup takes its place. */
 static int check_access(const char *dir, const char *file)
 {
     struct stat info;
 
-    if (stat(file, &info) == 0) {
-        if (S_ISREG(info.st_mode) && accessible(&info)) {
-            return 0;
-        }
+    if (access(dir, R_OK | X_OK) != 0) {
+        log_err("%s must be a directory that belongs to user %s or group %s", dir, DAEMON_USER, DAEMON_GROUP);
+        return -EACCES;
+    }
+    if (stat(file, &info) == 0 && (!S_ISREG(info.st_mode) || access(file, R_OK) != 0)) {
         log_err("%s must be a regular file that belongs to and can be read by user %s or group %s", file,
                 DAEMON_USER, DAEMON_GROUP);
         return -EACCES;
     }
-    if (errno == ENOENT && stat(dir, &info) == 0 && S_ISDIR(info.st_mode) && accessible(&info)) {
-        return 0;
-    }
-    log_err("%s must be a directory that belongs to user %s or group %s", dir, DAEMON_USER, DAEMON_GROUP);
-    return -EACCES;
-}
-
-/* The file itself, after repair of an interrupted write when it does not match its signature. */
-static int load_file(const char *dir, const char *file, const char *signature, xmlNode **cib)
-{
-    int rc;
-    xmlNode *tree = parse_file(file, signature, &rc);
-
-    if (tree != NULL && verify(tree, file, signature) != 0) {
-        rc = finish_interrupted_write(dir, signature, tree) ? 0 : -PCMK_ERR_CIB_MODIFIED;
-    }
-    if (rc == 0) { /* or else the next start may need them */
-        remove_left_overs(dir);
-    } else {
-        xml_free(tree);
-        tree = NULL;
-    }
-    *cib = tree;
-    return rc;
+    return 0;
 }
 
 /* So it is after a write of which only the new signature reached the disk. */
@@ -637,10 +655,7 @@ static bool has_same_content(const xmlNode *cib, const xmlNode *backup)
  * start with it or without it could both stop services or undo changes, so the administrator decides. */
 static bool needs_decision(const char *file, const xmlNode *backup)
 {
-    size_t length = 0;
-    int rc;
-    g_autofree char *text = read_text(file, &length, &rc);
-    XML_AUTO xmlNode *cib = text != NULL ? xml_parse_strict(text, length, NULL) : NULL;
+    XML_AUTO xmlNode *cib = parse_whole(file);
 
     if (xml_first(cib, "configuration") == NULL) {
         return false;
@@ -689,13 +704,12 @@ int store_load(const char *dir, xmlNode **cib)
     int rc = check_access(dir, file);
 
     *cib = NULL;
-    if (rc == 0 && access(signature, F_OK) == 0) {
-        rc = check_access(dir, signature);
-    }
     if (rc == 0) {
-        int file_rc = load_file(dir, file, signature, cib);
+        int file_rc = read_live(dir, file, signature, cib);
 
-        if (*cib == NULL) {
+        if (file_rc == 0) { /* or else the next start may need them */
+            remove_left_overs(dir);
+        } else if (*cib == NULL) {
             rc = fall_back(dir, file, signature, file_rc, cib);
         }
     }
@@ -708,12 +722,14 @@ char *store_stamp(const char *dir)
 {
     g_autofree char *file = g_strconcat(dir, "/cib.xml", NULL), *text = NULL, *opening = NULL;
     XML_AUTO xmlNode *cib = NULL;
+    g_autofree char *signature = g_strconcat(file, ".sig", NULL);
     const char *start, *end;
     size_t length = 0;
     char *digest;
     int rc;
 
-    if (store_read(file, &cib) != 0 || (text = read_text(file, &length, &rc)) == NULL) {
+    (void)read_live(dir, file, signature, &cib);
+    if (cib == NULL || (text = read_text(file, &length, &rc)) == NULL) {
         return NULL;
     }
     digest = xml_digest_v1(cib, false, false, SPELLING_2_1_5);

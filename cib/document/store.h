@@ -18,11 +18,12 @@
 
 /* Read file and check it against file.sig, or without that against the signature in its last line.
  * 0; -errno when it cannot be read; -PCMK_ERR_CIB_CORRUPT empty or unparsable; -PCMK_ERR_CIB_MODIFIED
- * signature differs (*cib is NULL in all these cases). A missing signature is accepted. */
+ * signature differs (*cib is NULL in all these cases). A missing or unreadable signature is accepted. */
 int store_read(const char *file, xmlNode **cib);
 
-/* Write cib as dir/cib.xml, keeping the present version as a backup. 0; -PCMK_ERR_CIB_MODIFIED: the present
- * file was changed by somebody else, nothing was written; -PCMK_ERR_CIB_BACKUP, -PCMK_ERR_CIB_SAVE. */
+/* Write cib as dir/cib.xml, keeping the present version as a backup if that is possible, or as cib.auto.* if
+ * it cannot be read. 0; -PCMK_ERR_CIB_MODIFIED: the present file was changed by somebody else, nothing was
+ * written; -PCMK_ERR_CIB_SAVE. */
 int store_write(const char *dir, const xmlNode *cib);
 
 /* The same, with its stamp in a comment after the document, unless that is NULL. */
@@ -35,8 +36,8 @@ char *store_stamp(const char *dir);
 int store_keep_replaced(const char *dir, const xmlNode *cib, char **path);
 
 /* What to start with: the file, or after damage (which is set aside as cib.auto.*) the newest good backup;
- * *cib is NULL when there is none. 0, or -EACCES when file or directory belong to another user than the
- * daemon's; -PCMK_ERR_CIB_MODIFIED when the file is a whole configuration that does not match its signature:
+ * *cib is NULL when there is none. 0, or -EACCES when this process may not read the file or the
+ * directory; -PCMK_ERR_CIB_MODIFIED when the file is a whole configuration that does not match its signature:
  * it stays in place, and the log says what the administrator can do. */
 int store_load(const char *dir, xmlNode **cib);
 

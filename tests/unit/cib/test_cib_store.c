@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,6 +24,8 @@
 #include "pacemaker/common/results.h"
 
 static char dir[64];
+/* The names that end so cannot be made, by a rename or a link. NULL: all can. */
+static const char *refused_ending;
 
 static char *in_dir(const char *name)
 {
@@ -32,6 +35,7 @@ static char *in_dir(const char *name)
 static int setup(void **state)
 {
     (void)state;
+    refused_ending = NULL;
     strcpy(dir, "/tmp/test-cib-store.XXXXXX");
     return mkdtemp(dir) == NULL;
 }
@@ -532,6 +536,7 @@ static void a_new_stamp_alone_makes_no_backup(void **state)
  * after the other would fail. */
 static struct {
     bool watched;
+    int error;
     gint files, folders;
 } syncs;
 
@@ -550,7 +555,8 @@ int fsync(int fd)
         }
         g_usleep(1000);
     }
-    return 0;
+    errno = syncs.error;
+    return syncs.error != 0 ? -1 : 0;
 }
 
 static void a_write_takes_two_syncs_in_a_row(void **state)
@@ -608,6 +614,85 @@ static void the_last_replaced_configurations_are_kept(void **state)
     assert_int_equal(store_keep_replaced("/nonexistent/cib", empty, &nowhere), -ENOENT);
 }
 
+/* ---- disks that fail in part ---- */
+
+static bool is_refused(const char *path)
+{
+    errno = EIO;
+    return refused_ending != NULL && g_str_has_suffix(path, refused_ending);
+}
+
+int rename(const char *from, const char *to)
+{
+    return is_refused(to) ? -1 : renameat(AT_FDCWD, from, AT_FDCWD, to);
+}
+
+int link(const char *from, const char *to)
+{
+    return is_refused(to) ? -1 : linkat(AT_FDCWD, from, AT_FDCWD, to, 0);
+}
+
+static void a_sync_on_a_disk_that_has_turned_read_only_is_a_failure(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_empty(2);
+
+    write_epoch(1);
+    syncs.error = EROFS;
+
+    int rc = store_write(dir, cib);
+
+    syncs.error = 0;
+    assert_int_equal(rc, -PCMK_ERR_CIB_SAVE);
+}
+
+static void no_backup_and_no_counter_hinders_a_write(void **state)
+{
+    g_autofree char *counter = in_dir("cib.last"), *of_replaced = in_dir("cib.replaced.last"), *path = NULL;
+    XML_AUTO xmlNode *cib = cib_empty(1);
+
+    assert_int_equal(mkdir(counter, 0700) | mkdir(of_replaced, 0700), 0);
+    write_epoch(1);
+    write_epoch(2);
+    assert_int_equal(store_keep_replaced(dir, cib, &path), 0);
+    assert_int_equal(rmdir(counter) | rmdir(of_replaced), 0);
+    refused_ending = ".raw";
+    write_epoch(3);
+    refused_ending = ".raw.sig";
+    write_epoch(4);
+    assert_int_equal(loaded_epoch(), 4);
+}
+
+static void a_signature_that_cannot_be_renamed_neither_stops_a_start_nor_later_writes(void **state)
+{
+    XML_AUTO xmlNode *cib = cib_empty(2);
+
+    for (int restarts = 0; restarts < 2; restarts++) {
+        write_epoch(1);
+        refused_ending = "cib.xml.sig";
+        assert_int_equal(store_write_stamped(dir, cib, "mine"), -PCMK_ERR_CIB_SAVE);
+        assert_int_equal(store_write_stamped(dir, cib, "mine"), -PCMK_ERR_CIB_SAVE);
+        for (int i = 0; i < 2 * restarts; i++) {
+            g_autofree char *stamp = store_stamp(dir);
+
+            assert_string_equal(stamp, "mine");
+            assert_int_equal(loaded_epoch(), 2);
+        }
+        refused_ending = NULL;
+        write_epoch(3);
+        assert_false(exists_like(".cib.new-"));
+        assert_int_equal(loaded_epoch(), 3);
+    }
+}
+
+static void a_write_sets_a_damaged_file_aside(void **state)
+{
+    write_epoch(1);
+    put("cib.xml", "<cib epoch=");
+    write_epoch(2);
+    assert_true(exists_like("cib.auto."));
+    assert_int_equal(loaded_epoch(), 2);
+}
+
 #define store_test(function) cmocka_unit_test_setup_teardown(function, setup, teardown)
 
 int main(void)
@@ -639,6 +724,10 @@ int main(void)
         store_test(a_write_takes_two_syncs_in_a_row),
         store_test(the_last_replaced_configurations_are_kept),
         store_test(test_directory_missing),
+        store_test(a_sync_on_a_disk_that_has_turned_read_only_is_a_failure),
+        store_test(no_backup_and_no_counter_hinders_a_write),
+        store_test(a_signature_that_cannot_be_renamed_neither_stops_a_start_nor_later_writes),
+        store_test(a_write_sets_a_damaged_file_aside),
     };
 
     return cmocka_run_group_tests_name("cib store", tests, NULL, NULL);
