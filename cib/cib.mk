@@ -98,6 +98,9 @@ check_LIBRARIES += tests/unit/libcibmanager.a
 tests_unit_libcibmanager_a_SOURCES = tests/unit/cib/one_manager.c tests/unit/cib/one_manager.h
 libcibmanager = tests/unit/libcibmanager.a $(libcibcore) $(CMOCKA_LIBS)
 
+unit_tests += tests/unit/cib/test_every_change
+tests_unit_cib_test_every_change_LDADD = $(libcibmanager)
+
 unit_tests += tests/unit/cib/test_replication_choice
 tests_unit_cib_test_replication_choice_LDADD = $(libcibcore) $(CMOCKA_LIBS)
 

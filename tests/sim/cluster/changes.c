@@ -123,7 +123,7 @@ void change_answered(struct host *h, struct change *change, int rc)
     change->disks = disks_with(c, change);
     change->warned = h->was_warned;
     change->counts = rc == 0 && !change->warned;
-    if (rc == -PCMK_ERR_CIB_SAVE || (rc == -PCMK_ERR_NO_QUORUM && h->replaced == NULL)) {
+    if (rc == -PCMK_ERR_CIB_SAVE || rc == -PCMK_ERR_NO_QUORUM) {
         cluster_fail(c, h, "change %u fails although it is in effect", change->number);
     } else if (change->counts && !change_is_on_most_disks(c, change)) {
         cluster_fail(c, h, "change %u is acknowledged while it is on %u of %u disks", change->number,

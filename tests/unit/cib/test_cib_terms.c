@@ -448,8 +448,8 @@ static void one_of_two_waits_only_for_its_own_disk(void **state)
     assert_true(told(SUCCESS) && told(WARNING "it is not on the disks of n2\n"));
 }
 
-/* It is not in effect any more. */
-static void a_change_that_another_copy_replaces_fails(void **state)
+/* Its manager cannot tell whether it is still in effect. */
+static void a_change_that_another_copy_replaces_warns(void **state)
 {
     cluster_of("12", 1);
     cut[1] = true;
@@ -459,7 +459,7 @@ static void a_change_that_another_copy_replaces_fails(void **state)
     change("2", "b");
     forget();
     form("12");
-    assert_true(told("n1 " FAILURE));
+    assert_true(told(SUCCESS) && told("copy has replaced this one and may lack it"));
     assert_non_null(find(0, "resources", "b"));
 }
 
@@ -1246,7 +1246,7 @@ int main(void)
         terms_test(a_change_outlasts_the_loss_of_a_peer),
         terms_test(a_node_that_was_cut_off_warns),
         terms_test(one_of_two_waits_only_for_its_own_disk),
-        terms_test(a_change_that_another_copy_replaces_fails),
+        terms_test(a_change_that_another_copy_replaces_warns),
         terms_test(nodes_without_a_cib_manager_are_not_waited_for),
         terms_test(a_silent_member_is_no_disk),
         terms_test(upstream_is_not_waited_for),

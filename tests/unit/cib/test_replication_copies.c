@@ -392,8 +392,8 @@ static void a_patch_that_is_ahead_fails_everywhere_and_hinders_no_other(void **s
     expect_sent("");
 }
 
-/* n2 and n3 have published these feature sets. Does replacing a section by itself raise the epoch? */
-static bool idle_replacement_counts(const char *of_n2, const char *n2_says, const char *of_n3)
+/* n2 and n3 have published these feature sets. */
+static void boot_beside(const char *of_n2, const char *n2_says, const char *of_n3)
 {
     const char *const features[] = {of_n2, of_n3};
 
@@ -411,6 +411,12 @@ static bool idle_replacement_counts(const char *of_n2, const char *n2_says, cons
 
         receive("n3", command(CIB_OP_CREATE, "status", node));
     }
+}
+
+/* Does replacing a section by itself raise the epoch? */
+static bool idle_replacement_counts(const char *of_n2, const char *n2_says, const char *of_n3)
+{
+    boot_beside(of_n2, n2_says, of_n3);
     receive("n3", command(CIB_OP_REPLACE, "nodes", "<nodes/>"));
     return xml_int_or(own_cib(), "epoch", 0) > 1;
 }
@@ -418,10 +424,94 @@ static bool idle_replacement_counts(const char *of_n2, const char *n2_says, cons
 static void changes_count_as_on_the_oldest_upstream_member(void **state)
 {
     assert_true(idle_replacement_counts("3.20.0", "", "3.20.5"));
-    assert_false(idle_replacement_counts("3.19.6", "", "3.20.5"));
+    assert_true(idle_replacement_counts("3.19.6", "", "3.20.5"));
+    assert_false(idle_replacement_counts("3.19.5", "", "3.20.5"));
     assert_false(idle_replacement_counts("3.20.5", "", "3.16.1"));
     assert_true(idle_replacement_counts("3.16.1", "cib_terms='true'", "3.20.0"));
     assert_true(idle_replacement_counts("3.16.1", "cib_stamps='true'", "3.20.0"));
+}
+
+/* The feature sets of 2.1.5, 2.1.6, 2.1.7, 2.1.8, 2.1.9 to 2.1.11, and 3.0.0. */
+static const char *const releases[] = {"3.16.1", "3.17.4", "3.19.0", "3.19.5", "3.19.6", "3.20.0"};
+
+/* What those releases did: they raise the epoch (e), only num_updates (u), or nothing (-). */
+static void changes_count_as_on_each_release(void **state)
+{
+    static const struct {
+        const char *raises, *op, *section, *options, *data;
+    } changes[] = {
+        {"uuueee", CIB_OP_MODIFY, "nodes", "cib_callopt='8'", "<node id='2' uname='n2'/>"},
+        {"uuueee", CIB_OP_MODIFY, "constraints", "cib_callopt='8'", "<rsc_location id='l'/>"},
+        {"---eee", CIB_OP_CREATE, "configuration", "", "<op_defaults/>"},
+        {"---eee", CIB_OP_MODIFY, "configuration", "", "<configuration><fencing-topology/></configuration>"},
+        {"uuueee", CIB_OP_MODIFY, "resources", "", "<resources><!-- why --></resources>"},
+        {"----ee", CIB_OP_REPLACE, "resources", "", "<resources/>"},
+        {"----ee", CIB_OP_REPLACE, "constraints", "", "<constraints/>"},
+        {"----uu", CIB_OP_REPLACE, "configuration", "", NULL},
+        {"----uu", CIB_OP_REPLACE, "status", "", NULL},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(changes); i++) {
+        char raised[G_N_ELEMENTS(releases) + 1] = "";
+
+        for (size_t k = 0; k < G_N_ELEMENTS(releases); k++) {
+            boot_beside(releases[k], "", releases[k]);
+
+            g_autofree char *same = xml_text(below(own_cib(), changes[i].section));
+            const char *data = changes[i].data != NULL ? changes[i].data : same;
+            int updates = xml_int_or(own_cib(), "num_updates", 0);
+
+            submit(with(command(changes[i].op, changes[i].section, data), changes[i].options));
+            echo();
+            raised[k] = xml_int_or(own_cib(), "num_updates", 0) > updates ? 'u' : '-';
+            raised[k] = xml_int_or(own_cib(), "epoch", 0) > 1 ? 'e' : raised[k];
+        }
+        assert_string_equal(raised, changes[i].raises);
+    }
+}
+
+static bool any_schema_will_do(void *arg, const char *name, const char *least)
+{
+    return true;
+}
+
+static void the_client_is_named_as_on_each_release(void **state)
+{
+    for (size_t k = 0; k < G_N_ELEMENTS(releases); k++) {
+        boot_beside(releases[k], "", releases[k]);
+        n1.env.schema_at_least = any_schema_will_do;
+        submit(with(change(), "cib_user='root'"));
+        echo();
+        assert_string_equal(xml_get(own_cib(), "update-client"), k < 2 ? "cibadmin" : "root");
+    }
+}
+
+static xmlNode *commented(void)
+{
+    return command(CIB_OP_CREATE, "resources",
+                   "<resources><!-- a --><primitive id='p'><!-- b --><!-- b --></primitive></resources>");
+}
+
+static bool has_the_comments(void)
+{
+    g_autofree char *text = xml_text(below(own_cib(), "resources"));
+
+    return strstr(text, "<!-- a --><primitive id=\"p\"><!-- b --><!-- b --></primitive>") != NULL;
+}
+
+static void created_comments_stay_unless_a_member_makes_elements_of_them(void **state)
+{
+    for (size_t k = 0; k < G_N_ELEMENTS(releases); k++) {
+        boot_beside(releases[k], "", releases[k]);
+        run_tool(with(commented(), "cib_keeps_comments='true'")); /* no client has a say in it */
+        assert_int_equal(has_the_comments(), k >= 3);
+    }
+    boot_into_term(3, "123");
+    run_tool(commented());
+    assert_true(has_the_comments());
+    boot_into_term(3, "123");
+    receive("n2", with(commented(), "cib_terms='true'")); /* of release 0.10, which refuses it there */
+    assert_false(has_the_comments());
 }
 
 int main(void)
@@ -443,6 +533,9 @@ int main(void)
         manager_test(answers_are_compared_with_the_copy_at_the_time_of_their_ping),
         manager_test(no_answer_brings_a_copy_in_place_of_an_exchange),
         manager_test(changes_count_as_on_the_oldest_upstream_member),
+        manager_test(changes_count_as_on_each_release),
+        manager_test(the_client_is_named_as_on_each_release),
+        manager_test(created_comments_stay_unless_a_member_makes_elements_of_them),
         manager_test(a_patch_keeps_a_digest_on_which_all_agree),
         manager_test(a_patch_that_is_ahead_fails_everywhere_and_hinders_no_other),
     };
