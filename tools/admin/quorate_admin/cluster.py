@@ -163,6 +163,7 @@ def judge_here(inquiry: Inquiry, config: Configuration, nodes: Nodes) -> list[Fi
         return []
     lines = verify.generations(own, config.path, None)
     lines.append(local.check_decisions(own, config.path, inquiry.folder))
+    lines.extend(local.check_failovers(own, config.path, inquiry.folder))
     path = verify.write(inquiry.folder, "verified.xml", config.text)
     return verify.as_findings(lines) + verify.cib_findings(own, path)
 

@@ -6,7 +6,7 @@ import shutil
 import xml.etree.ElementTree as ET
 from typing import Iterator, NamedTuple, Optional
 
-from quorate_admin import cib, conf, programs, system, verify
+from quorate_admin import cib, conf, failovers, programs, system, verify
 from quorate_admin.facts import NOTE, PROBLEM, SKIPPED
 from quorate_admin.programs import INSTALLED, Programs
 from quorate_admin.verify import Line
@@ -114,6 +114,11 @@ def check_decisions(own: Programs, path: str, folder: str) -> Line:
                 tuple(new.changes))
 
 
+def check_failovers(own: Programs, path: str, folder: str) -> Iterator[Line]:
+    if program := other_scheduler(own):
+        yield failovers.check(own, program, path, folder)
+
+
 # ---- defaults of the build ----
 
 def built_in(stack: Programs, program: str) -> set[str]:
@@ -194,6 +199,7 @@ def check_cib(own: Programs, path: str, settings_path: Optional[str], folder: st
     yield check_validity(own, verify.write(folder, "shut-down.xml", shut_down) if shut_down else path)
     yield check_decisions(own, copy, folder)
     yield check_agents(own, copy)
+    yield from check_failovers(own, copy, folder)
 
 
 def check(own: Programs, package: Optional[str], conf_path: str, cib_path: Optional[str],

@@ -1,0 +1,213 @@
+"""Compares the installed scheduler with Quorate's after the loss of each node, and after its return.
+
+Quorate's crm_simulate plays the events, and the installed one is asked what it would do in each state on the
+way. It plays nothing itself: upstream's takes most of a minute for one return in a large cluster."""
+import collections
+import os
+import re
+import sys
+import xml.etree.ElementTree as ET
+from typing import Iterator, NamedTuple
+
+from quorate_admin import system
+from quorate_admin.facts import PROBLEM, SKIPPED
+from quorate_admin.programs import INSTALLED, Programs
+from quorate_admin.verify import Line
+
+TRANSITIONS_MAX = 6     # after one event; those beyond are not compared
+# operation -> whether it concerns the promoted role, and what it adds
+EFFECTS = {"start": (False, 1), "migrate_from": (False, 1), "stop": (False, -1),
+           "promote": (True, 1), "demote": (True, -1)}
+# The transient attributes that a node does not get again when it returns. No agent runs that could decide on
+# a promotion score.
+PASSING = re.compile(r"(fail-count|last-failure|master)-.*|#node-unfenced|#digests-.*|shutdown|terminate")
+
+
+class NoAnswer(Exception):
+    """A scheduler has failed; the text says which."""
+
+
+class Place(NamedTuple):
+    resource: str       # without the number of an instance
+    node: str
+    is_promoted: bool   # a promoted instance has a place of each kind
+
+
+Places = collections.Counter[Place]
+
+
+class Node(NamedTuple):
+    name: str
+    id: str
+    is_remote: bool
+
+
+class Transition(NamedTuple):
+    effect: Places      # by how many instances each place grows or shrinks
+    after: ET.Element   # the cluster's status, as crm_simulate prints it
+    is_empty: bool
+
+
+def place(resource: str, node: str, is_promoted: bool) -> Place:
+    return Place(re.sub(r":\d+$", "", resource), node, is_promoted)
+
+
+def places_in(status: ET.Element) -> Places:
+    places: Places = collections.Counter()
+    for resource in status.iterfind("resources//resource"):
+        kinds = (False, True) if resource.get("role") in ("Promoted", "Master") else (False,)
+        places.update(place(resource.get("id", ""), node.get("name", ""), kind)
+                      for node in resource.iterfind("node") for kind in kinds)
+    return places
+
+
+def effect_of(graph: ET.Element) -> Places:
+    """A restart has none."""
+    effect: Places = collections.Counter()
+    for action in graph.iterfind("synapse/action_set/rsc_op"):
+        primitive, operation = action.find("primitive"), action.get("operation", "")
+        if primitive is not None and operation in EFFECTS:
+            is_promoted, added = EFFECTS[operation]
+            effect[place(primitive.get("id", ""), action.get("on_node", ""), is_promoted)] += added
+    return effect
+
+
+def where(places: Places, resource: str) -> str:
+    nodes = [at.node + (" (promoted)" if places[at._replace(is_promoted=True)] > 0 else "")
+             for at in sorted(places.elements()) if at.resource == resource and not at.is_promoted]
+    return "on " + ", ".join(nodes) if nodes else "nowhere"
+
+
+class Simulation:
+    """A cluster's state in a file, and the two schedulers."""
+
+    def __init__(self, own: Programs, installed: str, folder: str) -> None:
+        self.own, self.installed = own, installed
+        self.state, self.graph = os.path.join(folder, "failover.xml"), os.path.join(folder, "failover.graph")
+
+    def ask(self, stack: Programs, program: str, *options: str) -> tuple[str, ET.Element]:
+        """What it prints about the state, and its graph."""
+        whose = "the installed scheduler" if stack is INSTALLED else "Quorate's scheduler"
+        ran = stack.run(program, "--xml-file=" + self.state, "--save-graph=" + self.graph, *options,
+                        CIB_shadow_dir=os.path.dirname(self.state))     # for upstream's working copy
+        try:
+            graph = ET.parse(self.graph).getroot()
+            os.unlink(self.graph)
+        except (OSError, ET.ParseError):
+            raise NoAnswer(f"{whose} gives no answer") from None
+        if ran.status != 0:
+            raise NoAnswer(f"{whose} ends with status {ran.status}")
+        return ran.out, graph
+
+    def inject(self, event: str) -> None:
+        self.ask(self.own, "crm_simulate", "--quiet", event, "--save-input=" + self.state)
+
+    def play(self) -> Transition:
+        """Quorate's next transition, which changes the state."""
+        text, graph = self.ask(self.own, "crm_simulate", "--simulate", "--output-as=xml",
+                               "--save-output=" + self.state)
+        after = ET.fromstring(text).find("revised_cluster_status")
+        if after is None:
+            raise NoAnswer("Quorate's scheduler shows no outcome")
+        return Transition(effect_of(graph), after, graph.find("synapse") is None)
+
+    def come_to_rest(self) -> ET.Element:
+        for _ in range(TRANSITIONS_MAX):
+            if (transition := self.play()).is_empty:
+                break
+        return transition.after
+
+    def differences(self) -> Iterator[str]:
+        """Plays until nothing is left to do. Where the installed scheduler first decides otherwise about a
+        resource, its choice is compared with where Quorate ends, which may take one more transition."""
+        chosen: dict[str, str] = {}
+        for _ in range(TRANSITIONS_MAX):
+            theirs = effect_of(self.ask(INSTALLED, self.installed, "--run")[1])
+            transition = self.play()
+            theirs.subtract(transition.effect)
+            disputed = {at.resource for at, count in theirs.items() if count != 0}
+            theirs.update(places_in(transition.after))
+            chosen = {resource: where(theirs, resource) for resource in disputed} | chosen
+            if transition.is_empty:
+                break
+        ours = places_in(transition.after)
+        for resource, before in sorted(chosen.items()):
+            if where(ours, resource) != before:
+                yield f"{resource} would run {where(ours, resource)}; with the installed scheduler {before}"
+
+
+# ---- events ----
+
+def state_of(cib: ET.ElementTree, node: Node) -> ET.Element:
+    return next((state for state in cib.iterfind("status/node_state") if state.get("id") == node.id),
+                ET.Element("node_state"))
+
+
+def set_attributes(state: ET.Element, values: dict[str, str]) -> None:
+    """They become the node's only transient ones."""
+    for old in state.findall("transient_attributes"):
+        state.remove(old)
+    name = "status-" + state.get("id", "")
+    parent = ET.SubElement(ET.SubElement(state, "transient_attributes", id=state.get("id", "")),
+                           "instance_attributes", id=name)
+    for number, (key, value) in enumerate(values.items()):
+        ET.SubElement(parent, "nvpair", id=f"{name}-{number}", name=key, value=value)
+
+
+def lose_and_return(simulation: Simulation, start: str, node: Node) -> Iterator[str]:
+    """crm_simulate cannot lose a remote node, so that is put in standby."""
+    cib = ET.parse(start)
+    attributes = {pair.get("name", ""): pair.get("value", "")
+                  for pair in state_of(cib, node).iterfind("transient_attributes/instance_attributes/nvpair")}
+    if node.is_remote:
+        set_attributes(state_of(cib, node), attributes | {"standby": "on"})
+    cib.write(simulation.state, encoding="utf-8")
+    if not node.is_remote:
+        simulation.inject("--node-fail=" + node.name)
+    yield from (f"after the loss of {node.name}: {text}" for text in simulation.differences())
+
+    cib = ET.parse(simulation.state)
+    state = state_of(cib, node)
+    for history in state.findall("lrm"):
+        state.remove(history)
+    set_attributes(state, {key: value for key, value in attributes.items() if not PASSING.fullmatch(key)})
+    cib.write(simulation.state, encoding="utf-8")
+    if not node.is_remote:
+        simulation.inject("--node-up=" + node.name)
+    yield from (f"after the return of {node.name}: {text}" for text in simulation.differences())
+
+
+def online_nodes(status: ET.Element) -> list[Node]:
+    """Guest nodes are lost with their hosts."""
+    return [Node(node.get("name", ""), node.get("id", ""), node.get("type") == "remote")
+            for node in status.iterfind("nodes/node[@online='true']") if node.get("id_as_resource") is None]
+
+
+def compare(simulation: Simulation, path: str) -> Line:
+    start = simulation.state + ".start"
+    ET.parse(path).write(simulation.state, encoding="utf-8")
+    status = simulation.come_to_rest()
+    os.rename(simulation.state, start)
+    nodes = online_nodes(status)
+    if len(nodes) < 2:
+        return Line(SKIPPED, "failovers: not compared, because fewer than two nodes are online")
+    if status.find("resources//resource[@managed='true']") is None:
+        return Line(SKIPPED, "failovers: not compared, because the cluster manages no resource")
+    found: list[str] = []
+    for number, node in enumerate(nodes, 1):
+        print(system.plain(f"quorate-check: simulating the loss and return of {node.name} "
+                           f"({number} of {len(nodes)})"), file=sys.stderr, flush=True)
+        found += lose_and_return(simulation, start, node)
+    if found:
+        return Line(PROBLEM, "failovers: Quorate would run resources elsewhere than the installed scheduler:",
+                    tuple(found))
+    return Line("ok", "failovers: both schedulers choose the same nodes after the loss and the return of "
+                f"each of {len(nodes)} nodes")
+
+
+def check(own: Programs, installed: str, path: str, folder: str) -> Line:
+    """installed: the path of the other crm_simulate."""
+    try:
+        return compare(Simulation(own, installed, folder), path)
+    except (NoAnswer, ET.ParseError) as error:
+        return Line(SKIPPED, f"failovers: not compared, because {error}")
