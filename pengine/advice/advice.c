@@ -62,12 +62,17 @@ const char *time_words(struct adviser *a, uint64_t ms)
                           : words(a, "%llums", (unsigned long long)ms);
 }
 
-const char *promoted_word(const struct adviser *a)
+bool schema_is_at_least(const struct adviser *a, const char *least)
 {
     const char *schema = xml_get(a->cib, "validate-with");
     const char *version = schema != NULL ? strpbrk(schema, G_CSET_DIGITS) : NULL;
 
-    return version != NULL && version_compare(version, "3.7") < 0 ? "Master" : "Promoted";
+    return version == NULL || version_compare(version, least) >= 0;
+}
+
+const char *promoted_word(const struct adviser *a)
+{
+    return schema_is_at_least(a, "3.7") ? "Promoted" : "Master";
 }
 
 /* A value of the configuration must not break the line, or steer the terminal. */

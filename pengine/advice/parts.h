@@ -50,7 +50,8 @@ struct remedy *only_if(const char *condition, struct remedy *remedy);
 struct remedy *renaming(struct adviser *a, const xmlNode *pair, const char *name);
 struct remedy *deletion(struct adviser *a, const xmlNode *element);
 const char *time_words(struct adviser *a, uint64_t ms);
-const char *promoted_word(const struct adviser *a); /* as the CIB's schema spells the role */
+bool schema_is_at_least(const struct adviser *a, const char *least); /* least: as in "3.7" */
+const char *promoted_word(const struct adviser *a);                  /* as the CIB's schema spells the role */
 
 /* ---- nearest.c ---- */
 

@@ -96,6 +96,54 @@ static void check_colocation(struct adviser *a, const pe_colocation *c)
     }
 }
 
+/* The only node that the resource's location constraints leave it; NULL if there are more, or none. */
+static const pe_node *only_node_of(const struct adviser *a, const pe_rsc *r)
+{
+    const pe_node *only = NULL;
+
+    for (uint32_t i = 0; i < a->s->nodes.n; i++) {
+        const pe_node *n = a->s->nodes.v[i];
+
+        if (!pe_is_bundle_node(n) && may_run_on(a, r, n)) {
+            if (only != NULL) {
+                return NULL;
+            }
+            only = n;
+        }
+    }
+    return only;
+}
+
+/* Whether r may run both on that node and on another. A clone's instance is not moved for this. */
+static bool can_make_room(const struct adviser *a, const pe_rsc *r, const pe_node *node)
+{
+    enum pe_variant outer = pe_outer(r)->variant;
+
+    return may_run_on(a, r, node) && only_node_of(a, r) == NULL &&
+           (outer == PE_PRIMITIVE || outer == PE_GROUP);
+}
+
+/* The setting that lets needs_room() of the scheduler move a healthy resource, whatever runs where today. */
+static void check_anti_colocation(struct adviser *a, const pe_colocation *c)
+{
+    const pe_node *node = c->score < 0 && c->influence ? only_node_of(a, c->dependent) : NULL;
+    const xmlNode *constraints = xml_first(xml_first(a->cib, "configuration"), "constraints");
+
+    if (node == NULL || !can_make_room(a, c->primary, node) || c->primary->stickiness >= -c->score) {
+        return;
+    }
+    bool is_written = xml_find(constraints, "rsc_colocation", "id", c->id) != NULL;
+    bool can_edit = is_written && schema_is_at_least(a, "3.6");
+
+    advise(
+        a, "read-otherwise", c->id,
+        can_edit ? edit(a, REMEDY_MODIFY, "<rsc_colocation id=\"%s\" influence=\"false\"/>", c->id) : NULL,
+        "The colocation %s keeps %s away from %s, and %s may run only on %s. If %s runs there, it is moved to "
+        "make room as soon as another node can take it, as with Pacemaker 3.0; 2.1.5 leaves it there. With "
+        "influence=false it stays.",
+        c->id, c->dependent->id, c->primary->id, c->dependent->id, node->name, c->primary->id);
+}
+
 void advise_on_readings(struct adviser *a)
 {
     for (uint32_t i = 0; a->s != NULL && i < a->s->resources.n; i++) {
@@ -103,6 +151,7 @@ void advise_on_readings(struct adviser *a)
 
         for (uint32_t k = 0; k < r->this_with.n; k++) {
             check_colocation(a, r->this_with.v[k]);
+            check_anti_colocation(a, r->this_with.v[k]);
         }
     }
     check_below(a, xml_first(a->cib, "configuration"));
