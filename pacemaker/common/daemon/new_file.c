@@ -28,7 +28,8 @@ static int write_all(int fd, const char *data, size_t size)
 
 static int sync_and_close(int fd)
 {
-    int rc = fsync(fd) == 0 || errno == EINVAL ? 0 : -errno; /* EINVAL: a pipe, or a folder without that call */
+    int rc =
+        fsync(fd) == 0 || errno == EINVAL ? 0 : -errno; /* EINVAL: a pipe, or a folder without that call */
 
     return close(fd) != 0 && rc == 0 ? -errno : rc;
 }

@@ -55,8 +55,9 @@ static xmlNode *any_in(xmlNode *top, bool with_comments)
 static void add_something(xmlNode *parent)
 {
     static const char *const pieces[] = {
-        "<select><select_fencing/></select>", "<operations/>", "<instance_attributes id-ref='shared'/>",
-        "<instance_attributes id-ref='own'/>", "<nvpair id='q' name='q' value='value++'/>", "<primitive id='c'/>",
+        "<select><select_fencing/></select>",        "<operations/>",
+        "<instance_attributes id-ref='shared'/>",    "<instance_attributes id-ref='own'/>",
+        "<nvpair id='q' name='q' value='value++'/>", "<primitive id='c'/>",
     };
 
     if (below_limit(4) == 0) {

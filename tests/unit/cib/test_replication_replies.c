@@ -56,8 +56,8 @@ static void only_a_change_asks_for_the_disks(void **state)
         {"cib_op='cib_master'", "cib_durable='-'"},
         {"cib_op='unknown'", "cib_durable='-'"},
         {"cib_section='status'", "cib_durable='wanted'"}, /* its effect decides */
-        {"cib_callopt='16'", "cib_durable='-'"},  /* no reply */
-        {"cib_callopt='512'", "cib_durable='-'"}, /* a dry run */
+        {"cib_callopt='16'", "cib_durable='-'"},          /* no reply */
+        {"cib_callopt='512'", "cib_durable='-'"},         /* a dry run */
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
