@@ -1,8 +1,7 @@
 """Layers of installed packages for the roots of lab hosts: above this machine's root, or above a bare one."""
-import contextlib
 import os
 
-from lib.hosts import cache, roots
+from lib.hosts import cache, rooted, roots
 from lib.hosts import lab as L
 
 LEFT_OUT = ("usr/share/doc", "usr/share/locale", "var/cache/apt", "var/lib/apt/lists", "etc/resolv.conf")
@@ -11,11 +10,9 @@ LEFT_OUT = ("usr/share/doc", "usr/share/locale", "var/cache/apt", "var/lib/apt/l
 def install(layer, lowers, installed, purged):
     """Fills the folder of a layer above the lower ones."""
     with roots.layer(layer, *lowers) as root:
-        with open(root + "/usr/sbin/policy-rc.d", "w") as f:
-            f.write("#!/bin/sh\nexit 101\n")      # nothing is started while packages are installed
-        os.chmod(f.name, 0o755)
-        with contextlib.suppress(FileNotFoundError):
-            os.unlink(root + "/var/lib/man-db/auto-update")         # the index of manuals takes minutes
+        # nothing is started while packages are installed
+        rooted.write(root, "/usr/sbin/policy-rc.d", "#!/bin/sh\nexit 101\n", 0o755)
+        rooted.remove(root, "/var/lib/man-db/auto-update")         # the index of manuals takes minutes
         command = ["-o", "Dpkg::Options::=--force-confold", "--no-install-recommends", "--no-upgrade",
                    "install", *installed]
         if installed and roots.apt(root, *command, check=False).returncode != 0:
@@ -24,8 +21,7 @@ def install(layer, lowers, installed, purged):
         if purged:
             L.run("chroot", root, "dpkg", "--purge", "--force-depends", *purged)
         for leftover in ("/usr/sbin/policy-rc.d", "/etc/corosync/corosync.conf", "/etc/corosync/authkey"):
-            with contextlib.suppress(FileNotFoundError):
-                os.unlink(root + leftover)
+            rooted.remove(root, leftover)
 
 
 def above_bare_root(name, lowers, installed, purged, say):

@@ -158,7 +158,8 @@ def make_with_package(base, package, image, work):
     with mounted(image, work + "/root") as root:
         shutil.copyfile(package, root + "/root/quorate.deb")
         for name in ("resolv.conf", "hosts"):
-            shutil.copyfile("/etc/" + name, root + "/etc/" + name)
+            with open("/etc/" + name, "rb") as own:
+                rooted.write(root, "/etc/" + name, own.read())
         L.run("mount", "-t", "proc", "proc", root + "/proc")
         try:
             install(root, "/root/quorate.deb")
