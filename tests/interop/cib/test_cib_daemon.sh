@@ -207,6 +207,7 @@ stop TERM
 sed -i 's/the shop/the ship/' $work/cib/cib.xml
 "$based" -s -r $work/cib
 [ $? = 100 ] && grep -q "Not starting: the configuration $work/cib/cib.xml does not match" $work/log
+# [wrong-signature]
 result "a whole configuration that does not match its signature stops the start"
 eval "$(sed -n 's/.*To use it as it is, run: //p' $work/log)"
 start && ours -Q | grep -q 'the ship' && ours -M -o resources -X '<primitive id="k11" description="d"/>'

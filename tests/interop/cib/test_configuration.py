@@ -165,6 +165,7 @@ def date_cases():
                         ("2027-03-01 08:00:00 ", 8), ("202703011000", 0), ("2027-03-01 08:00:00 -05:00", 13)):
         yield f"the date '{date}'", same(str(midnight + hours * hour)), read(date)
     # Pacemaker reads an offset that touches the time from 3.0.2 on.
+    # [time-offset]
     for date, hours in (("2027-03-01T22:00:00-05:00", 27), ("2027-03-01 22:00+03:00", 19),
                         ("20270301T220000+0300", 19), ("2027-03-01T22:00:00+03", 19),
                         ("2027-03-01T22:00:00.5+03:00", 19)):
@@ -212,6 +213,7 @@ def switch_cases():
 
     yield "enable-acl=false in a set whose rule has ended", same(4), deletion("true", ("false", ENDED))
     yield "enable-acl=true in a set whose rule has ended", same(0), deletion("false", ("true", ENDED))
+    # [enable-acl-sets]
     yield "enable-acl=false in a second set", as_3_0(4, 0), deletion("true", ("false",))
     yield ("enable-acl=true in the set with the higher score", as_3_0(4, 0),
            deletion(None, ("true", "", 10), ("false", "", 1)))

@@ -23,6 +23,7 @@ KNOWN = {
     (r"corosync_ykd", "start"): "not implemented (doc/known-faults.md)",
     (r"window_size: 20000", "reload"): "upstream takes it, and crashes",
     (r"knet_transport: sctp", "start"): "3.1.7 runs alone if the kernel lacks SCTP",
+    # [reload-node-id]
     (r"peer: nodeid: 1$", "reload"): "3.1.7 takes a duplicate id (doc/differences.md)",
     (r"^top: : nameless|watchdog_timeout: soon", "start"): "ignored with a warning",
     (r"^top: : nameless|watchdog_timeout: soon", "reload"): "ignored with a warning",

@@ -205,6 +205,7 @@ if [ "${1-}" = --names ]; then
     [ $? = 8 ]
     result "a test of the file does not wait for a name"
     start_second -c $NODE_DIR/corosync.conf
+    # [name-at-start]
     within 15 grep -q "Cannot resolve the name 'late.test'" $NODE_DIR/log2 &&
         echo '127.0.0.2 late.test' >>/etc/hosts &&
         within 15 grep -q 'ready to provide service' $NODE_DIR/log2 && ! grep -q bindnetaddr $NODE_DIR/log2
@@ -274,6 +275,7 @@ fi
 if [ "${1-}" = --logs ]; then
     cmapctl() { timeout 20 "$cmapctl" "$@"; }
     cause_a_line() { cmapctl -s totem.token u32 "$1"; }
+    # [stuck-log]
     mkfifo /run/stuck && exec 3<>/run/stuck
     dd if=/dev/zero of=/run/stuck bs=1 oflag=nonblock 2>/dev/null
     cmapctl -s logging.logfile str /run/stuck && cmapctl -s logging.to_logfile str yes &&

@@ -156,6 +156,7 @@ def test_upstream_member():
     return ""
 
 
+# [reload-token]
 def test_link_mode():
     """link_mode takes effect at a reload"""
     with ring(2, configuration(2, 2)) as nodes:

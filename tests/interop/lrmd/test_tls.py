@@ -274,6 +274,7 @@ def client_judges_the_cib():
             says(query(certificates.settings("client", "CIB_")), reason)
 
 
+# [some-certificate-variables]
 def never_anonymous_by_mistake():
     with based({}):
         says(query(certificates.settings("client", "CIB_")), "cannot be encrypted")

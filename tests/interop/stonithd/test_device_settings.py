@@ -96,6 +96,7 @@ RACKS = {"far": cibs.pairs("instance_attributes", "one", {"rack": 1}) +
 # title: (the CIB's resources and further parts, what happens before the request, the calls)
 CASES = {
     "a parameter action is ignored, as in 3.0":
+        # [action-parameter]
         (device("a", pcmk_host_list="far", action="off"), {}, None, "a reboot far\n"),
     "the last of two equal levels counts":
         (A + B, {"sections": topology(("a", {"target": "far"}), ("b", {"target": "far"}))}, None,

@@ -200,6 +200,7 @@ check 'and kept' gives first cat "$work/story.tar.bz2"
 
 # What the site has configured, and the programs beside the stack
 etc=$CRM_REPORT_ROOT/etc
+# [report-without-cores]
 mkdir -p "$etc/booth" "$etc/default" "$state/blackbox" "$state/cores" "$work/bin"
 echo 'PCMK_logfile="/var/log/detail"' >"$etc/default/pacemaker"
 echo '    logfile: /var/log/ring.log' >>"$etc/corosync/corosync.conf"

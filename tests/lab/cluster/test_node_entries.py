@@ -107,6 +107,7 @@ class Entries:
         self.c.start_stack([self.idle])
         L.wait_until(lambda: self.idle.run("crm_node", "-l", check=False).returncode == 0, 60, "its start")
         early = self.idle.run("crmadmin", "-D", "-t", "1s", check=False)
+        # [crmadmin-without-dc]
         expect(early.returncode == NO_DC, f"crmadmin -D: {early.returncode} {early.stdout} {early.stderr}")
         L.wait_until(lambda: "node_state" in self.idle.out("cibadmin", "-Q", "-o", "status"), 90,
                      "its own DC")
@@ -115,6 +116,7 @@ class Entries:
         former = self.query("//node_state[@id=3]")
         expect(not former, "the former id has a state: " + former)
 
+    # [monitor-after-demote]
     def promoted_again(self):
         monitors = (cibs.op("db", "monitor", interval="2s", role="Promoted", **{"on-fail": "demote"}) +
                     cibs.op("db", "monitor", interval="3s", role="Unpromoted"))

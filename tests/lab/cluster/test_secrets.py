@@ -55,6 +55,7 @@ def secret_parameters(host):
                    not NO_SECRET.search(name)})
 
 
+# [secrets-masked]
 class Secrets:
     def __init__(self, lab):
         self.c = Cluster(lab)

@@ -85,6 +85,7 @@ def same(seen, wanted):
 
 # ---- the cases ----
 
+# [watchdog-delay]
 def watchdog_has_a_delay(s):
     """Quorate's second wait is [watchdog-wait-begins-late]."""
     s.serve(device("watchdog", "fence_watchdog", pcmk_delay_base=NEVER))
@@ -92,6 +93,7 @@ def watchdog_has_a_delay(s):
     same(s.waits(), 1 if s.upstream else 2)
 
 
+# [target-uses-slow-device]
 def target_uses_a_slow_device(s):
     s.serve(device("own", ipport=PORT_B, pcmk_host_list=s.target.name, pcmk_delay_base=NEVER),
             "".join(cibs.ban("own", h.name) for h in s.others(s.target)))

@@ -207,6 +207,7 @@ class Systemd:
         states = self.ours.run("systemctl", "is-active", *many, *slow, check=False).stdout.split()
         expect(states == ["active"] * len(many) + ["inactive"] * len(slow), "the units are %s" % states)
 
+    # [systemd-restarts]
     def disturb(self):
         for command in ("daemon-reexec", "daemon-reload", "restart dbus", "daemon-reexec"):
             time.sleep(1)
@@ -216,6 +217,7 @@ class Systemd:
         listed = self.ours.sh("systemctl stop dbus.service; crm_resource --list-standards").stdout
         expect("systemd" in listed.split(), "the standards are " + listed)
 
+    # [systemd-job-waits]
     def waiting(self):
         """A unit whose start has to wait for another one is not failed."""
         write_units(self.ours, {

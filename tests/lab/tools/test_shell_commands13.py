@@ -135,6 +135,7 @@ DIFFERENT = (
     (r"^(  Description:) .*", r"\1"),           # each stack describes an option in its own words
     # pcs 0.12.3 and crmsh 5.1 find the new names in the metadata, which 3.0.1 lacks
     (r"^Warning: cluster property option 'stonith-.* use 'fencing-[\w-]+' instead\n", ""),
+    # [deprecated-names]
     (r'^WARNING: "stonith-[\w-]+" is deprecated, please consider using "fencing-[\w-]+"\n', ""),
     # texts that stay as Pacemaker 2.1.5 prints them
     (r"(To lift it, remove the constraint)\.$", r"\1"),

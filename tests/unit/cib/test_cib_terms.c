@@ -621,6 +621,7 @@ static void a_newcomer_brings_its_configuration_and_the_status_stays(void **stat
     expect_equal_copies();
 }
 
+/* [majority-status] */
 static void the_status_of_the_majority_stays(void **state)
 {
     cluster_of("123", 2);

@@ -469,6 +469,7 @@ static void test_a_spinning_daemon_is_killed(void **state)
 }
 
 /* [starved-daemon-kept] */
+/* [starved-daemon] */
 static void test_a_starved_daemon_gets_time(void **state)
 {
     started();

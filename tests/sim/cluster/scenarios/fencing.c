@@ -374,6 +374,7 @@ const struct scenario fencing_scenarios[] = {
      "node-pending-timeout begins again for a node that reboots within the token time"},
     {"fencing/rebooted-returns-early", 21, 3, &hasty, reboots_before_the_answer,
      "a node that is rebooted returns before its fence agent answers"},
+    /* [idle-lost-with-dc] */
     {"fencing/lost-with-dc", 22, 5, &plain, lost_with_the_dc, "a node is lost with the DC"},
     {"fencing/lost-without-dc", 23, 2, &plain, lost_without_a_dc, "a node is lost while there is no DC"},
     {"fencing/split-at-start", 24, 2, &long_token, split_while_starting,

@@ -134,6 +134,7 @@ static void allow_downscale_follows_an_orderly_leave(void **state)
 }
 
 /* expected_votes is how far a cluster may shrink, not what its first nodes begin with. */
+/* [allow-downscale] */
 static void allow_downscale_ends_at_the_configured_votes(void **state)
 {
     struct vq_config config = config_of(5);
@@ -270,6 +271,7 @@ static void tracked_votes_are_a_minimum(void **state)
     assert_true(nodes[3].quorate && !nodes[1].quorate);
 }
 
+/* [votes-tracking] */
 static void a_restart_does_not_forget_the_tracked_votes(void **state)
 {
     for (unsigned options = 0; options < 4; options++) {

@@ -135,6 +135,7 @@ static void the_tie_breaker_does_not_override_a_peer_that_expects_more(void **st
 /* ---- the last majority ---- */
 
 /* Node 1 remembers that it was the lowest of the last majority; node 4 knows of a later one without it. */
+/* [tie-breaker-remembers] */
 static void who_comes_back_learns_of_the_last_majority(void **state)
 {
     struct vq_config config = config_of(4);
