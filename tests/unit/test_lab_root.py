@@ -66,6 +66,6 @@ def a_loop_ends():
 
 
 if __name__ == "__main__":
-    sys.exit(tap.run_steps(
-        [(f"{way} does not lead outside", lambda case=case: stays_inside(*case)) for way, case in WAYS.items()]
-        + [("links are followed as on the host", links_are_the_hosts), ("a loop is an error", a_loop_ends)]))
+    sys.exit(tap.run_steps([
+        *((f"{way} stays inside", lambda case=case: stays_inside(*case)) for way, case in WAYS.items()),
+        ("links are followed as on the host", links_are_the_hosts), ("a loop is an error", a_loop_ends)]))

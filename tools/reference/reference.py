@@ -3,7 +3,7 @@
 The pages are written by hand. A comment above a table says where its rows come from:
 
   <!-- options -->          The page chooses the names and their order. All else is from the tables in the
-                            C sources, also the list below the table, which has the details of several sentences.
+                            C sources, also the list below the table, which has the longer explanations.
   <!-- versions -->         The options of the page that some versions lack.
   <!-- schema: ELEMENT -->  Names, values and "required" are from the schemas. The page has the defaults and
                             the meanings. Elements with the same attributes can share a table.
