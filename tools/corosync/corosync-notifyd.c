@@ -383,8 +383,8 @@ int main(int argc, char **argv)
     if (options.dbus) {
         (void)notify_dbus_open(); /* each notification tries again */
     }
-    if (options.snmp && !notify_snmp_open(options.manager, options.community)) {
-        return EXIT_FAILURE;
+    if (options.snmp) {
+        notify_snmp_open(options.manager, options.community);
     }
     local_node_read();
     watch_everything();

@@ -28,8 +28,8 @@ struct notification {
 bool notify_dbus_open(void);
 void notify_dbus(const struct notification *notification);
 
-/* SNMP traps, version 2c. False after a message when the manager's name does not resolve. */
-bool notify_snmp_open(const char *manager, const char *community);
+/* SNMP traps, version 2c. The manager's name must stay valid; it is resolved when a trap is due. */
+void notify_snmp_open(const char *manager, const char *community);
 void notify_snmp(const struct notification *notification);
 
 #endif

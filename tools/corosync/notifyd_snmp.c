@@ -51,7 +51,7 @@ struct packet {
     bool full;
 };
 
-static int trap_socket = -1;
+static const char *trap_manager;
 static char trap_community[128];
 
 /* ---- encoding ---- */
@@ -149,16 +149,17 @@ static void put_object_string(struct packet *packet, enum object object, const c
     put_tag(packet, TAG_SEQUENCE, end);
 }
 
-static void put_object_number(struct packet *packet, enum object object, uint32_t number)
+static void put_object_number(struct packet *packet, enum object object, enum tag tag, uint32_t number)
 {
     size_t end = packet->begin;
 
-    put_number(packet, TAG_UNSIGNED, number);
+    put_number(packet, tag, number);
     put_own_oid(packet, 1, object);
     put_tag(packet, TAG_SEQUENCE, end);
 }
 
-/* In reverse, like all. */
+/* In reverse, like all. A trap about a link has the local ID before the peer's, as upstream sends it,
+ * although the MIB lists them the other way round: some receivers go by the position. */
 static void put_objects(struct packet *packet, const struct notification *n)
 {
     switch (n->kind) {
@@ -173,11 +174,13 @@ static void put_objects(struct packet *packet, const struct notification *n)
         break;                          /* not sent */
     case NOTIFY_LINK:
         put_object_string(packet, OBJECT_LINK_STATUS, n->state);
-        put_object_number(packet, OBJECT_LINK, n->link);
-        put_object_number(packet, OBJECT_LOCAL_ID, n->local_nodeid);
+        put_object_number(packet, OBJECT_LINK, TAG_INTEGER, n->link);
         break;
     }
-    put_object_number(packet, OBJECT_ID, n->nodeid);
+    put_object_number(packet, OBJECT_ID, TAG_UNSIGNED, n->nodeid);
+    if (n->kind == NOTIFY_LINK) {
+        put_object_number(packet, OBJECT_LOCAL_ID, TAG_UNSIGNED, n->local_nodeid);
+    }
     put_object_string(packet, OBJECT_NAME, n->name);
 }
 
@@ -228,15 +231,19 @@ static void trap_encode(struct packet *packet, const struct notification *n)
 /* As net-snmp writes it: [udp:|udp6:]HOST[:PORT], where an IPv6 address with a port has brackets. */
 static int resolve_manager(const char *manager, struct addrinfo **addresses)
 {
-    static const char *const prefixes[] = {"udp:", "udp6:", "udpv6:", "udpipv6:"};
-    const struct addrinfo hints = {.ai_socktype = SOCK_DGRAM};
+    static const struct {
+        const char *text;
+        int family;
+    } prefixes[] = {{"udp:", AF_INET}, {"udp6:", AF_INET6}, {"udpv6:", AF_INET6}, {"udpipv6:", AF_INET6}};
+    struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_DGRAM};
     const char *port = TRAP_PORT;
     char text[NI_MAXHOST];
     char *host = text;
 
     for (size_t i = 0; i < COUNT(prefixes); i++) {
-        if (strncasecmp(manager, prefixes[i], strlen(prefixes[i])) == 0) {
-            manager += strlen(prefixes[i]);
+        if (strncasecmp(manager, prefixes[i].text, strlen(prefixes[i].text)) == 0) {
+            manager += strlen(prefixes[i].text);
+            hints.ai_family = prefixes[i].family;
         }
     }
     snprintf(text, sizeof(text), "%s", manager);
@@ -251,31 +258,72 @@ static int resolve_manager(const char *manager, struct addrinfo **addresses)
         *bracket = '\0';
         host++;
     }
-    return getaddrinfo(host, port, &hints, addresses);
+    int error = getaddrinfo(host, port, &hints, addresses);
+
+    if (error != 0 && hints.ai_family != AF_UNSPEC) { /* a host that has only the other kind of address */
+        hints.ai_family = AF_UNSPEC;
+        error = getaddrinfo(host, port, &hints, addresses);
+    }
+    return error;
 }
 
-bool notify_snmp_open(const char *manager, const char *community)
+/* The socket is not connected: on one that is, the "port unreachable" of a manager that was down would
+ * fail the next trap. Returns 0 or a negative errno. */
+static int send_to(const struct addrinfo *address, const struct packet *packet)
 {
-    struct addrinfo *addresses;
-    int error = resolve_manager(manager, &addresses);
+    static int ipv4 = -1, ipv6 = -1;
+    int *fd = address->ai_family == AF_INET ? &ipv4 : &ipv6;
 
-    if (error != 0) {
-        fprintf(stderr, "SNMP manager %s: %s\n", manager, gai_strerror(error));
-        return false;
+    if (*fd < 0) {
+        *fd = socket(address->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     }
-    snprintf(trap_community, sizeof(trap_community), "%s", community);
-    for (const struct addrinfo *a = addresses; a != NULL && trap_socket < 0; a = a->ai_next) {
-        trap_socket = socket(a->ai_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-        if (trap_socket >= 0 && connect(trap_socket, a->ai_addr, a->ai_addrlen) != 0) {
-            close(trap_socket);
-            trap_socket = -1;
+    if (*fd < 0 || sendto(*fd, packet->bytes + packet->begin, TRAP_MAX - packet->begin, 0, address->ai_addr,
+                          address->ai_addrlen) < 0) {
+        return -errno;
+    }
+    return 0;
+}
+
+/* To the first address that can be reached; those of IPv4 come first, as with net-snmp. */
+static int send_to_any(const struct addrinfo *addresses, const struct packet *packet)
+{
+    static const int families[] = {AF_INET, AF_INET6};
+    int rc = -EAFNOSUPPORT;
+
+    for (size_t i = 0; i < COUNT(families); i++) {
+        for (const struct addrinfo *a = addresses; a != NULL && rc < 0; a = a->ai_next) {
+            if (a->ai_family == families[i]) {
+                rc = send_to(a, packet);
+            }
         }
     }
-    freeaddrinfo(addresses);
-    if (trap_socket < 0) {
-        fprintf(stderr, "SNMP manager %s: %s\n", manager, strerror(errno));
+    return rc;
+}
+
+/* The name is resolved for the first trap, and again after a failure. */
+static void send_trap(const struct packet *packet)
+{
+    static struct addrinfo *addresses;
+    int error = addresses == NULL ? resolve_manager(trap_manager, &addresses) : 0;
+
+    if (error != 0) {
+        addresses = NULL;
+        syslog(LOG_ERR, "Can't send SNMP trap to %s: %s", trap_manager, gai_strerror(error));
+        return;
     }
-    return trap_socket >= 0;
+    int rc = send_to_any(addresses, packet);
+
+    if (rc < 0) {
+        syslog(LOG_ERR, "Can't send SNMP trap to %s: %s", trap_manager, strerror(-rc));
+        freeaddrinfo(addresses);
+        addresses = NULL;
+    }
+}
+
+void notify_snmp_open(const char *manager, const char *community)
+{
+    trap_manager = manager;
+    snprintf(trap_community, sizeof(trap_community), "%s", community);
 }
 
 void notify_snmp(const struct notification *notification)
@@ -290,7 +338,7 @@ void notify_snmp(const struct notification *notification)
     trap_encode(&packet, notification);
     if (packet.full) {
         syslog(LOG_ERR, "SNMP trap is longer than %d bytes", TRAP_MAX);
-    } else if (send(trap_socket, packet.bytes + packet.begin, TRAP_MAX - packet.begin, 0) < 0) {
-        syslog(LOG_ERR, "Can't send SNMP trap: %s", strerror(errno));
+    } else {
+        send_trap(&packet);
     }
 }
