@@ -68,12 +68,79 @@ long long sbd_configured_ms(void)
     return ms > 0 ? ms : 0;
 }
 
-/* Otherwise sbd does not reset a node that loses quorum. The option -P overrides the variable. */
+/* ---- sbd's settings, read as sbd 1.5 reads them ---- */
+
+#define OPTIONS_WITH_VALUE "Cwdnp12345tIFSsr"
+
+struct sbd_options {
+    unsigned pacemaker;   /* how often -P is given */
+    bool has_disk;        /* -d */
+    long long timeout_ms; /* -1; 0: not given */
+};
+
+/* One word may have several letters, and then the value of the last. Returns whether the next word is that
+ * value. */
+static bool read_letters(struct sbd_options *options, const char *letters, const char *next)
+{
+    size_t flags = strcspn(letters, OPTIONS_WITH_VALUE);
+
+    for (size_t i = 0; i < flags; i++) {
+        options->pacemaker += letters[i] == 'P';
+    }
+    if (letters[flags] == '\0') {
+        return false;
+    }
+    const char *rest = letters + flags + 1;
+
+    if (letters[flags] == 'd') {
+        options->has_disk = true;
+    } else if (letters[flags] == '1') {
+        options->timeout_ms = msec_parse(*rest != '\0' ? rest : next);
+    }
+    return *rest == '\0' && next != NULL;
+}
+
+/* systemd splits SBD_OPTS into words as a shell does. */
+static struct sbd_options read_options(void)
+{
+    struct sbd_options options = {0};
+    const char *text = getenv("SBD_OPTS");
+    g_auto(GStrv) words = NULL;
+
+    if (text == NULL || !g_shell_parse_argv(text, NULL, &words, NULL)) {
+        return options;
+    }
+    for (char **word = words; *word != NULL; word++) {
+        if ((*word)[0] == '-' && read_letters(&options, *word + 1, word[1])) {
+            word++;
+        }
+    }
+    return options;
+}
+
+/* Otherwise sbd does not reset a node that loses quorum. -P overrides the variable, and a second -P undoes
+ * the first. A value of the variable that is no boolean means "no". */
 static bool sbd_watches_pacemaker(void)
 {
-    const char *options = getenv("SBD_OPTS");
+    unsigned count = read_options().pacemaker;
+    const char *setting = getenv("SBD_PACEMAKER");
 
-    return bool_parse(getenv("SBD_PACEMAKER")) != 0 || (options != NULL && strchr(options, 'P') != NULL);
+    if (count > 0) {
+        return count % 2 == 1;
+    }
+    setting = setting != NULL ? setting + strspn(setting, " \t") : "";
+    return *setting == '\0' || bool_true(setting);
+}
+
+/* With a disk, the timeout in its header overrides both. That one is not read. */
+static long long watchdog_timeout_ms(void)
+{
+    long long option_ms = read_options().timeout_ms;
+
+    if (option_ms > 0 && !sbd_has_disk()) {
+        return option_ms;
+    }
+    return sbd_configured_ms() > 0 ? sbd_configured_ms() : SBD_DEFAULT_TIMEOUT_MS;
 }
 
 /* Commands such as "sbd list" have the daemon's name, too. So the processes are searched only once, for a
@@ -88,19 +155,20 @@ long long sbd_timeout_ms(void)
     if (daemon == 0 || !sbd_watches_pacemaker()) {
         return 0;
     }
-    return sbd_configured_ms() > 0 ? sbd_configured_ms() : SBD_DEFAULT_TIMEOUT_MS;
+    return watchdog_timeout_ms();
 }
 
-/* In SBD_OPTS, -d can follow options without a value in the same word. */
 bool sbd_has_disk(void)
 {
-    const char *devices = getenv("SBD_DEVICE"), *options = getenv("SBD_OPTS");
+    const char *devices = getenv("SBD_DEVICE");
 
     if (devices != NULL && devices[strspn(devices, "; \t")] != '\0') {
         return true;
     }
-    return options != NULL && g_regex_match_simple("(^|\\s)-[cDPRTvWzZ]*d", options, 0, 0);
+    return read_options().has_disk;
 }
+
+/* ---- giving up the node ---- */
 
 static void sysrq(char key)
 {

@@ -83,9 +83,45 @@ static void test_disks(void **state)
     }
 }
 
+static void test_watch_and_timeout(void **state)
+{
+    static const struct {
+        const char *pacemaker, *options;
+        long long timeout_ms; /* 0: it does not watch Pacemaker */
+    } cases[] = {
+        {"", "", 7000},
+        {" yes", "-R", 7000},
+        {"no", "", 0},
+        {"maybe", "", 0},
+        {"no", "-P", 7000},
+        {"no", "-WP", 7000},
+        {"yes", "-PP", 0},
+        {"yes", "-P -v -P", 0},
+        {"no", "-PPP", 7000},
+        {"no", "-w /dev/PCI", 0},
+        {"no", "-nPeter", 0},
+        {"no", "-n -P", 0},
+        {"no", "-n 'a -P'", 0},
+        {"yes", "-P -p /run/P", 7000},
+        {"yes", "-1 30", 30000},
+        {"yes", "-v130", 30000},
+        {"yes", "-1 30 -d /dev/a", 7000},
+        {"yes", "-1", 7000},
+    };
+
+    unsetenv("SBD_DEVICE");
+    setenv("SBD_WATCHDOG_TIMEOUT", "7", 1);
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        setenv("SBD_PACEMAKER", cases[i].pacemaker, 1);
+        setenv("SBD_OPTS", cases[i].options, 1);
+        assert_int_equal(sbd_watches_pacemaker() ? watchdog_timeout_ms() : 0, cases[i].timeout_ms);
+    }
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(test_actions), cmocka_unit_test(test_disks)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(test_actions), cmocka_unit_test(test_disks),
+                                       cmocka_unit_test(test_watch_and_timeout)};
 
     unsetenv("HA_panic_action");
     return cmocka_run_group_tests_name("panic", tests, NULL, NULL);
