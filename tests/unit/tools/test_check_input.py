@@ -187,6 +187,25 @@ class Test:
                  verdicts("device.votes", ""), verdicts("two_node auto_tie_breaker", "")]
         tap.expect(found == [["problem"], [], [], []], found)
 
+    def sbd_cannot_start(self):
+        def found(settings, state="active", **device):
+            write(self.tmp + "/sbd", settings)
+            parsed = module("conf").Parsed(settings={"quorum.device." + k: v for k, v in device.items()})
+            states = {("is-enabled", "sbd"): "enabled", ("is-active", "sbd"): state}
+            with mock.patch.object(module("environment"), "FOLDERS", [self.tmp]), \
+                    mock.patch.object(module("system"), "unit_state", lambda *asked: states.get(asked)):
+                return [finding.id for finding in module("sbd").check(parsed)]
+
+        tap.expect(found("") == [] and found("", "failed") == ["sbd-failed"], found("", "failed"))
+        for settings, sync_timeout, is_distrusted in [
+                ("", "30000", True), ("SBD_WATCHDOG_TIMEOUT=29", "30000", True),
+                ("SBD_WATCHDOG_TIMEOUT=30", "30999", False), ("SBD_WATCHDOG_TIMEOUT=1min", "30000", False),
+                ("SBD_WATCHDOG_TIMEOUT=5000ms", "6000", True), ("SBD_WATCHDOG_TIMEOUT=5", "3000", False),
+                ("SBD_OPTS='-v -1 35'", "30000", False), ("SBD_DEVICE=/dev/d", "30000", False)]:
+            ids = found(settings, model="net", sync_timeout=sync_timeout)
+            tap.expect(ids == ["sbd-distrusts-quorum"] * is_distrusted, (settings, sync_timeout, ids))
+        tap.expect(found("", model="net") == ["sbd-distrusts-quorum"], "the defaults do not fit")
+
     def not_root(self):
         os.chmod(self.tmp, 0o755)
         status, said = self.run("--facts", before=["setpriv", "--reuid=65534"] * (os.geteuid() == 0))
@@ -233,6 +252,7 @@ def main():
                 ("what is not known is not checked", test.unknown_is_not_good),
                 ("a proof that has lapsed is none", test.lapsed_proof),
                 ("two nodes with sbd need a disk or a quorum device", test.two_nodes_with_sbd),
+                ("what keeps sbd from starting is a problem", test.sbd_cannot_start),
                 ("a user who is not root is told so", test.not_root),
                 ("a slow login is no closed port", test.slow_login)]:
             tap.run_step(name, step)

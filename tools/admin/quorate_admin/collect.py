@@ -11,7 +11,7 @@ import tempfile
 from dataclasses import dataclass
 from typing import Any, Optional
 
-from quorate_admin import agents, cib, conf, environment, facts, mistakes, proof, system, verify
+from quorate_admin import agents, cib, conf, environment, facts, mistakes, proof, sbd, system, verify
 from quorate_admin.facts import (NOTE, PROBLEM, SKIPPED, CibFacts, Conf, Facts, Finding, Interface, Sbd,
                                  Versions)
 from quorate_admin.facts import rejection
@@ -188,10 +188,8 @@ class Collector:
         try:
             settings = {name: value for name, value in environment.read(environment.find("sbd")).items()
                         if name.startswith("SBD_")}
-        except environment.Unreadable as error:
-            self.remarks.append(Finding("sbd-unreadable", "sbd", f"{error}. Correct the file; until then "
-                                        "sbd's settings, watchdog and disks are not checked."))
-            return None
+        except environment.Unreadable:
+            return None     # sbd.check() reports that
         watchdog = settings.get("SBD_WATCHDOG_DEV", "/dev/watchdog")
         disks = filter(None, map(str.strip, settings.get("SBD_DEVICE", "").split(";")))
         faults = {disk: self.disk_fault(disk) for disk in disks}
@@ -212,7 +210,7 @@ class Collector:
         try:
             disks = environment.read(environment.find("sbd")).get("SBD_DEVICE", "")
         except environment.Unreadable:
-            disks = ""      # sbd_facts() reports that
+            disks = ""      # sbd.check() reports that
         settings = self.request.parsed.settings
         has_two_node = settings.get("quorum.two_node") == "1"
         return has_two_node and settings.get("quorum.auto_tie_breaker") != "1" and not disks.strip()
@@ -276,6 +274,7 @@ class Collector:
 
     def all_facts(self, of_cib: Optional[CibFacts]) -> Facts:
         request = self.request
+        self.remarks += sbd.check(request.parsed)
         units = {unit: system.unit_state("is-enabled", unit) for unit in UNITS}
         addresses = (address for links in request.parsed.links().values() for address in links.values())
         resolved = {name: resolve(name) for name in dict.fromkeys([*request.names, *addresses])}

@@ -6,7 +6,7 @@ import shutil
 import xml.etree.ElementTree as ET
 from typing import Iterator, NamedTuple, Optional
 
-from quorate_admin import cib, conf, failovers, programs, system, verify
+from quorate_admin import cib, conf, failovers, programs, sbd, system, verify
 from quorate_admin.facts import NOTE, PROBLEM, SKIPPED
 from quorate_admin.programs import INSTALLED, Programs
 from quorate_admin.verify import Line
@@ -50,6 +50,11 @@ def check_corosync(own: Programs, path: str) -> Iterator[Line]:
         yield Line(SKIPPED, f"corosync: {path} is not checked, because that needs root")
     else:
         yield Line(PROBLEM, f"corosync: {path} is refused", tuple(programs.lines(ran)))
+
+
+def check_sbd(own: Programs, conf_path: str) -> Iterator[Line]:
+    for finding in sbd.check(conf.parse(own, system.read_text(conf_path) or "")):
+        yield Line(PROBLEM, "sbd: " + finding.text)
 
 
 def check_validity(own: Programs, path: str) -> Line:
@@ -210,6 +215,7 @@ def check(own: Programs, package: Optional[str], conf_path: str, cib_path: Optio
     yield check_packages(package)
     yield from check_defaults(own)
     yield from check_corosync(own, conf_path)
+    yield from check_sbd(own, conf_path)
     if path := cib_path or find_cib(folder):
         is_fallback = cib_path is None and path == verify.STORED_CIB
         if is_fallback and system.unit_state("is-active", "pacemaker") == "active":
