@@ -120,6 +120,15 @@ static void check_connection(void)
     }
 }
 
+/* systemd stops sbd together with this daemon, so nothing would reset the node later. A host that leaves
+ * resources here on purpose has sent 0 before, or has refused the shutdown. */
+void execd_leave_unannounced(void)
+{
+    if (check_timer != 0 && has_resources()) {
+        node_reset("a stop without the cluster, which counts on this node's watchdog");
+    }
+}
+
 /* An sbd that is stopped disarms the watchdog. The cluster may already be waiting for this node to reset
  * itself, and cannot be told otherwise. When systemd stops both, this daemon may be the second to hear of
  * it. */

@@ -87,6 +87,7 @@ static void peer_lost(remote_peer_t *peer)
     peer_free(peer);
     accept_while_room();
     if (shutting_down && was_host) {    /* a host that it had replaced will stop nothing */
+        execd_leave_unannounced();
         execd_quit();
     }
 }
@@ -456,6 +457,7 @@ bool execd_remote_shutdown(void)
         return true;
     }
     if (provider == NULL) {
+        execd_leave_unannounced();
         return false;
     }
     XML_AUTO xmlNode *msg = xml_new("lrmd_ipc_proxy");
@@ -463,6 +465,7 @@ bool execd_remote_shutdown(void)
     xml_set(msg, "lrmd_ipc_session", "0");
     shutting_down = true;
     if (peer_send(provider, msg, 0, "notify") < 0) {
+        execd_leave_unannounced();
         return false;
     }
     log_notice("Asking the cluster to stop resources on this node");
@@ -477,6 +480,7 @@ void remoted_shutdown_answer(bool ack)
     }
     if (!ack) {
         log_notice("The cluster does not manage this node now, ending at once");
+        shutting_down = false;          /* the host may close the connection before alerts have ended */
         execd_quit();
         return;
     }

@@ -49,6 +49,9 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/remote_state.c \
 	pacemaker/crmd/executor/remote_proxy.c \
 	pacemaker/crmd/executor/watchdog.c \
+	pacemaker/crmd/executor/watchdog.h \
+	pacemaker/crmd/executor/watchdog_options.c \
+	pacemaker/crmd/executor/watchdog_release.c \
 	pacemaker/crmd/transition/claims.c \
 	pacemaker/crmd/transition/claims.h \
 	pacemaker/crmd/transition/claims_table.c \
@@ -149,6 +152,8 @@ unit_tests += tests/unit/pacemaker/crmd/test_solo_results
 tests_unit_pacemaker_crmd_test_solo_results_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_shutdown
 tests_unit_pacemaker_crmd_test_solo_shutdown_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_watchdog
+tests_unit_pacemaker_crmd_test_solo_watchdog_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_transitions
 tests_unit_pacemaker_crmd_test_solo_transitions_LDADD = $(libcrmdsolo)
 

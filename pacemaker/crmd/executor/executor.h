@@ -93,7 +93,10 @@ void watchdog_introduce(xmlNode *msg);
 void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *msg);
 void watchdog_peer_left(struct crmd *c, const char *name);
 bool watchdog_made_us_leave(const struct crmd *c);
-void watchdog_release_unmanaged(struct crmd *c); /* this controller leaves remote nodes in maintenance */
+/* This controller stops, and leaves remote nodes in maintenance, or resources of its own node. False: it
+ * must wait, and the state machine is woken. */
+bool watchdog_release_unmanaged(struct crmd *c);
+bool watchdog_release_self(struct crmd *c);
 bool watchdog_is_recording(const struct crmd *c);
 
 #endif

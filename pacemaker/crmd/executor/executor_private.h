@@ -259,6 +259,7 @@ void remote_still_lost(struct crmd *c, const char *name);
 bool remote_is_guest(struct crmd *c, const char *name);
 bool remote_ignores_results(const struct exec_node *node);
 void proxy_clear(struct crmd *c);
+void proxy_refuse_shutdown(struct crmd *c, const char *node);
 void proxy_close_node(struct crmd *c, const char *node);
 
 /* ---- remote_hosts.c ---- */
@@ -280,6 +281,10 @@ void watchdog_check_remote(struct crmd *c, const char *name);
 /* Its connection is about to be ended on purpose. False: not before the CIB has answered or the call has
  * timed out, when remote_resume_stop() is called. */
 bool watchdog_release_remote(struct crmd *c, const struct exec_node *node);
+/* That remote node in maintenance asks to be shut down. True: proxy_refuse_shutdown() is called for it. */
+bool watchdog_delays_refusal(struct crmd *c, const struct exec_node *node);
+/* May sbd on that remote node, which is connected here, watch the CIB? */
+bool watchdog_watches_cib(struct crmd *c, const char *name);
 /* Nothing may start on that remote node, which is about to leave. NULL is the local node. */
 bool watchdog_bars_remote(struct crmd *c, const char *name);
 /* A resource is about to start here: a node that must not run any begins to leave instead. */

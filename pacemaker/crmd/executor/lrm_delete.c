@@ -53,6 +53,35 @@ static void forget_resource(struct crmd *c, struct exec_node *node, const char *
     g_hash_table_foreach_remove(node->pending, pending_of, (gpointer)rsc_id);
 }
 
+/* sbd on a remote node takes that node for offline, and resets it, while the CIB lacks the history of its
+ * connection. The probe after a refresh can wait for a whole transition. It would find what this controller
+ * knows already, so a refresh keeps the successes of such a connection. */
+static bool is_needed_by_sbd(struct crmd *c, struct exec_node *node, const char *rsc_id)
+{
+    const struct rsc_history *history = history_get(node, rsc_id, NULL);
+    const lrmd_event_t *latest = history != NULL ? history_latest(history) : NULL;
+
+    if (node != c->lrm->local || latest == NULL || latest->rc != OCF_OK) {
+        return false;
+    }
+    return watchdog_watches_cib(c, rsc_id);
+}
+
+static void forget_only_failures(struct crmd *c, struct rsc_history *history)
+{
+    g_autofree char *xpath =
+        g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource[@id='%s']"
+                                   "/lrm_rsc_op[@id='%s_last_failure_0' or @rc-code!='0']",
+                        c->name, history->id, history->id);
+
+    log_info("Keeping the history of connection %s, which sbd reads", history->id);
+    if (history_latest(history) != history->failed) { /* else it is a probe that has found it running */
+        history_drop_failure(history);
+    }
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
+                  NULL);
+}
+
 /* Requests that waited for the executor to let go of the resource. */
 static void answer_waiting(struct crmd *c, struct exec_node *node, const char *rsc_id)
 {
@@ -118,6 +147,11 @@ static void unregister(struct crmd *c, struct exec_node *node, const xmlNode *ms
     const struct exec_call call = {unregistered, rsc_id, .request = msg};
     int rc = 0;
 
+    if (!from_engine(msg) && is_needed_by_sbd(c, node, rsc_id)) {
+        forget_only_failures(c, history_get(node, rsc_id, NULL));
+        answer(c, node, msg, rsc_id, 0);
+        return;
+    }
     if (remote_is_connection(c, rsc_id)) {
         if (from_engine(msg)) {
             remote_unregister(c, rsc_id);
@@ -274,17 +308,31 @@ void lrm_delete_cib_only(struct crmd *c, const xmlNode *msg, lrm_vouched_fn vouc
 static void reprobe_node(struct crmd *c, struct exec_node *node)
 {
     GList *names = g_hash_table_get_keys(node->history);
+    g_autoptr(GString) others = g_string_new(NULL); /* a condition for the histories that are not kept */
 
     for (GList *item = names; item; item = item->next) {
         g_autofree char *rsc_id = g_strdup(item->data);
 
+        if (is_needed_by_sbd(c, node, rsc_id)) {
+            forget_only_failures(c, history_get(node, rsc_id, NULL));
+            g_string_append_printf(others, "[@id!='%s']", rsc_id);
+            continue;
+        }
         if (node->connected && !remote_is_connection(c, rsc_id)) {
             exec_unregister(c, node, &(struct exec_call){.rsc_id = rsc_id});
         }
         forget_resource(c, node, rsc_id);
     }
     g_list_free(names);
-    erase_node_state(c, text_or(node->name, c->name), STATE_LRM, CIB_SCOPE_LOCAL);
+    if (others->len == 0) {
+        erase_node_state(c, text_or(node->name, c->name), STATE_LRM, CIB_SCOPE_LOCAL);
+        return;
+    }
+    g_autofree char *xpath =
+        g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource%s", c->name, others->str);
+
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
+                  NULL);
 }
 
 /* The remote nodes whose connections are in the history of node. */

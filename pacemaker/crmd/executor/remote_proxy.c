@@ -213,8 +213,15 @@ static void shutdown_request(struct crmd *c, const char *name)
     if (!refuse) {
         peers_get_remote(c->peers, name);
         update_attr_shutdown(c, name);
+        send_payload(c, name, "0", "shutdown_ack", NULL, NULL);
+    } else if (node == NULL || !watchdog_delays_refusal(c, node)) {
+        proxy_refuse_shutdown(c, name);
     }
-    send_payload(c, name, "0", refuse ? "shutdown_nack" : "shutdown_ack", NULL, NULL);
+}
+
+void proxy_refuse_shutdown(struct crmd *c, const char *node)
+{
+    send_payload(c, node, "0", "shutdown_nack", NULL, NULL);
 }
 
 xmlNode *remote_proxy_message(struct crmd *c, const char *node, const xmlNode *msg)

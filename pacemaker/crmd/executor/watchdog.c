@@ -6,41 +6,17 @@
  *      record says that it has none, and waits longer for one whose record is slower than the timeout.
  *   2. A node without a suitable sbd leaves the cluster, because an upstream fencer counts on every node. It
  *      stays only if all fencers are known to follow rule 1, and no cluster node has a suitable sbd.
- * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Rule 2 allows for that. */
-#include "pacemaker/crmd/executor/executor_private.h"
+ * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Rule 2 allows for that.
+ * watchdog_release.c has what happens to a record when its node is left in good order. */
+#include "pacemaker/crmd/executor/watchdog.h"
 
 #include "pacemaker/common/config/cluster_options.h"
 #include "stonithd/devices/cib_devices.h"
-#include "stonithd/devices/self_fencing.h"
 
 #define INTRODUCTION "sbd-recorded"
 #define SETTLE_TICKS 3U  /* by then a node has made its own check, or has been asked to probe */
 #define STARTUP_TICKS 2U /* by then a remote node's connection has started, and so has its sbd */
 #define RETRY_TICKS 10U  /* after a record was refused */
-
-/* A peer's controller, or a remote node that is connected here. */
-struct contact {
-    bool reports;  /* of a peer: it keeps its own record, and its fencer follows rule 1 */
-    long long sbd; /* of a remote node: what it reported, or SBD_UNKNOWN */
-    enum sbd_disk disk;
-    bool expected;  /* a remote node is expected to self-fence */
-    bool told;      /* a remote node has been sent the option ... */
-    bool current;   /* ... and it has checked the one that applies now */
-    bool leaving;   /* its record "none" is being written */
-    unsigned ticks; /* since it came, or since the timeout changed */
-};
-
-struct watchdog {
-    bool involved; /* sbd or the option has been seen; other clusters pay nothing */
-    bool querying, query_again;
-    xmlNode *cib; /* the configuration alone; NULL before the first answer */
-    long long timeout_ms, sbd;
-    long long former_timeout_ms; /* what older nodes take for the timeout */
-    bool expected;               /* this node is expected to self-fence */
-    GHashTable *peers, *remotes; /* name -> struct contact */
-    unsigned writes, pause_ticks, joined_ticks;
-    bool warned, leaving, exits_at_once;
-};
 
 static void record(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk);
 static void read_configuration(struct crmd *c);
@@ -148,7 +124,7 @@ static void find_vanished(peer_t *peer, void *found)
     *(bool *)found = *(bool *)found || (peer->state == PEER_LOST && peer->went_dark);
 }
 
-static bool is_cut_off(struct crmd *c)
+bool watchdog_is_cut_off(struct crmd *c)
 {
     bool vanished = false;
 
@@ -199,7 +175,7 @@ static void enforce(struct crmd *c)
     warn_once(c);
     if (!must_leave(c)) {
         w->exits_at_once = false;
-    } else if (runs_resources && is_exposed(c) && is_cut_off(c)) {
+    } else if (runs_resources && is_exposed(c) && watchdog_is_cut_off(c)) {
         log_crit("Quorum lost without a suitable sbd while peers count on the watchdog: panicking this host");
         c->ops.panic(c->arg);
     } else if (w->exits_at_once && !is_exposed(c)) {
@@ -227,7 +203,7 @@ bool watchdog_made_us_leave(const struct crmd *c)
 
 /* ---- records ---- */
 
-static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node)
+void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node)
 {
     c->lrm->watchdog->writes--;
     c->ops.wake_fsa(c->arg);
@@ -237,11 +213,11 @@ static void written(struct crmd *c, int call_id, int rc, const xmlNode *output, 
     }
 }
 
-static void write_record(struct crmd *c, const char *node, const char *operation, xmlNode *data)
+void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data)
 {
     log_info("Updating the record of sbd on %s", node);
     c->lrm->watchdog->writes++;
-    core_cib_call(c, operation, "nodes", data, CIB_QUORUM_OVERRIDE, written, g_strdup(node), g_free);
+    core_cib_call(c, operation, "nodes", data, CIB_QUORUM_OVERRIDE, watchdog_written, g_strdup(node), g_free);
     xml_free(data);
 }
 
@@ -257,12 +233,12 @@ static void record(struct crmd *c, const char *node, const char *id, long long s
     bool disk_differs = sbd_disk_recorded(cib, node) != disk;
 
     if (disk_differs && disk == SBD_DISK_UNKNOWN) {
-        write_record(c, node, "cib_delete", xml_copy(sbd_disk_pair(cib, node)));
+        watchdog_write(c, node, "cib_delete", xml_copy(sbd_disk_pair(cib, node)));
     }
     if (timeout_differs && sbd == SBD_UNKNOWN) {
-        write_record(c, node, "cib_delete", xml_copy(sbd_record_pair(cib, node)));
+        watchdog_write(c, node, "cib_delete", xml_copy(sbd_record_pair(cib, node)));
     } else if (timeout_differs || (disk_differs && disk != SBD_DISK_UNKNOWN)) {
-        write_record(c, node, "cib_modify", sbd_record_new(cib, node, id, sbd, disk));
+        watchdog_write(c, node, "cib_modify", sbd_record_new(cib, node, id, sbd, disk));
     }
 }
 
@@ -325,15 +301,23 @@ static void update_records(struct crmd *c)
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         record_remote(c, name, value);
     }
+    if (crmd_has(c, F_THE_DC)) {
+        watchdog_translate_options(c);
+    }
 }
 
 /* ---- remote nodes ---- */
 
-static gboolean is_disconnected(gpointer name, gpointer contact, gpointer c)
+static bool is_disconnected(const char *name, struct crmd *c)
 {
     const struct exec_node *node = lrm_node_find(c, name);
 
     return node == NULL || !node->connected || remote_is_guest(c, name);
+}
+
+static gboolean has_lost_contact(gpointer name, gpointer contact, gpointer c)
+{
+    return is_disconnected(name, c);
 }
 
 static bool is_known_to_lack(const struct crmd *c, const struct contact *remote)
@@ -389,99 +373,11 @@ void watchdog_check_remote(struct crmd *c, const char *name)
     }
 }
 
-/* Is something left to run there, and nothing that may have called for the node's fencing? */
-static bool keeps_healthy_services(const struct exec_node *node)
-{
-    GHashTableIter iter;
-    gpointer value;
-    bool found = false;
-
-    g_hash_table_iter_init(&iter, node->history);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        const struct rsc_history *history = value;
-        const lrmd_event_t *latest = history_latest(history);
-
-        if (!lrm_may_be_left(history)) {
-            continue;
-        }
-        if (latest == history->failed && latest->rc != OCF_OK && latest->rc != OCF_RUNNING_PROMOTED) {
-            return false;
-        }
-        found = true;
-    }
-    return found;
-}
-
-/* If the record has failed, the fencers may still count on the node, so it must reset itself. */
-static void release_recorded(struct crmd *c, int call_id, int rc, const xmlNode *output, void *name)
+bool watchdog_watches_cib(struct crmd *c, const char *name)
 {
     const struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
 
-    written(c, call_id, rc, output, name);
-    if (remote != NULL && remote->leaving) {
-        if (rc == 0 && !is_disconnected(name, NULL, c)) {
-            c->ops.remote_check_watchdog(c->arg, name, "0");
-        }
-        g_hash_table_remove(c->lrm->watchdog->remotes, name);
-    }
-    remote_resume_stop(c, name);
-}
-
-/* It is written even if our copy of the configuration has it: that copy may be out of date. */
-static void record_release(struct crmd *c, const char *name)
-{
-    struct watchdog *w = c->lrm->watchdog;
-    XML_AUTO xmlNode *none = sbd_record_new(w->cib, name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
-
-    log_notice("Leaving resources on remote node %s: its watchdog no longer counts", name);
-    if (sbd_disk_pair(w->cib, name) != NULL) {
-        write_record(c, name, "cib_delete", xml_copy(sbd_disk_pair(w->cib, name)));
-    }
-    w->writes++;
-    core_cib_call(c, "cib_modify", "nodes", none, CIB_QUORUM_OVERRIDE, release_recorded, g_strdup(name),
-                  g_free);
-}
-
-/* The node would take the end of its connection for a failure, and reset itself. It is sent 0 instead. If
- * services may stay there, the CIB must first have the record that no fencer may count on it. The next
- * connection records its sbd again. */
-bool watchdog_release_remote(struct crmd *c, const struct exec_node *node)
-{
-    struct watchdog *w = c->lrm->watchdog;
-    struct contact *remote = g_hash_table_lookup(w->remotes, node->name);
-
-    if (remote != NULL && remote->leaving) {
-        return false;
-    }
-    if (remote == NULL || remote->sbd <= 0 || w->cib == NULL || w->timeout_ms == 0 || !c->quorate) {
-        return true;
-    }
-    if (remote_is_known_empty(node)) {
-        c->ops.remote_check_watchdog(c->arg, node->name, "0");
-        g_hash_table_remove(w->remotes, node->name);
-        return true;
-    }
-    if (!node->in_maintenance && !keeps_healthy_services(node)) {
-        return true;
-    }
-    remote->leaving = true;
-    record_release(c, node->name);
-    return false;
-}
-
-void watchdog_release_unmanaged(struct crmd *c)
-{
-    GHashTableIter iter;
-    gpointer value;
-
-    g_hash_table_iter_init(&iter, c->lrm->remotes);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        const struct exec_node *node = value;
-
-        if (node->connected && node->in_maintenance) {
-            (void)watchdog_release_remote(c, node);
-        }
-    }
+    return remote != NULL && remote->sbd > 0 && !is_disconnected(name, c);
 }
 
 bool watchdog_is_recording(const struct crmd *c)
@@ -518,7 +414,7 @@ void crmd_remote_sbd(crmd_t *c, const char *name, long long sbd_ms, int has_disk
 {
     struct contact remote = {.sbd = sbd_ms < 0 ? SBD_UNKNOWN : sbd_ms, .disk = (enum sbd_disk)has_disk};
 
-    if (c->stopped || is_disconnected((gpointer)(uintptr_t)name, NULL, c)) {
+    if (c->stopped || is_disconnected(name, c)) {
         return;
     }
     remote.expected = is_expected(c, name);
@@ -563,9 +459,10 @@ void watchdog_review(struct crmd *c)
         return;
     }
     w->sbd = c->ops.sbd_timeout_ms(c->arg);
-    g_hash_table_foreach_remove(w->remotes, is_disconnected, c);
+    g_hash_table_foreach_remove(w->remotes, has_lost_contact, c);
     update_records(c);
     check_remotes(c);
+    watchdog_resume_releases(c);
     enforce(c);
 }
 

@@ -237,8 +237,7 @@ void act_shutdown(struct crmd *c, const struct fsa_entry *entry)
 {
     crmd_set_flag(c, F_SHUTDOWN);
     if (crmd_has(c, F_CIB_CONNECTED) && !crmd_has(c, F_IN_RECOVERY)) {
-        watchdog_release_unmanaged(c);
-        if (watchdog_is_recording(c)) {
+        if (!watchdog_release_unmanaged(c) || watchdog_is_recording(c)) {
             fsa_stall(c, entry, A_SHUTDOWN);
             return;
         }
@@ -264,8 +263,11 @@ void act_lrm_disconnect(struct crmd *c, const struct fsa_entry *entry)
 
 void act_ha_disconnect(struct crmd *c, const struct fsa_entry *entry)
 {
-    (void)entry;
     if (crmd_has(c, F_HA_CONNECTED)) {
+        if (!watchdog_release_self(c)) { /* all results are in, and the quorum is still known */
+            fsa_stall(c, entry, A_HA_DISCONNECT);
+            return;
+        }
         crmd_clear_flag(c, F_HA_CONNECTED);
         c->ops.cluster_disconnect(c->arg);
         log_info("Disconnected from the cluster layer");

@@ -270,6 +270,13 @@ static const xmlNode *change_element(const xmlNode *change, const char *op)
     return NULL;
 }
 
+/* What the CIB managers note about their disks decides nothing. A deletion has only the path. */
+static bool is_notice_on_disks(const xmlNode *element, const char *path)
+{
+    return xml_is(element, "cib_unsaved") || g_str_has_suffix(path, "]/cib_unsaved") ||
+           xml_is(element, "cib_unreplicated") || g_str_has_suffix(path, "]/cib_unreplicated");
+}
+
 static enum scan process_change(struct crmd *c, const xmlNode *change)
 {
     const char *op = xml_get(change, "operation");
@@ -286,7 +293,7 @@ static enum scan process_change(struct crmd *c, const xmlNode *change)
     if (element == NULL && (same_text(op, "create") || same_text(op, "modify"))) {
         return SCAN_ON;         /* a comment */
     }
-    if (xml_is(element, "claims") || xml_is(element, "cib_unsaved") || xml_is(element, "cib_unreplicated")) {
+    if (xml_is(element, "claims") || is_notice_on_disks(element, path)) {
         return SCAN_ON;
     }
     if (strstr(path, "/cib/configuration")) {

@@ -267,7 +267,7 @@ static work_fn choose_work(const struct routine *r)
 {
     bool is_promoted = state_on(r->home, r->rsc) == SERVICE_PROMOTED;
     bool is_off_everywhere = r->way != NODE_MAINTENANCE;
-    bool has_sbd = r->c->plan.watchdog_s != 0 || r->c->plan.sbd; /* it resets a node that leaves services */
+    bool has_sbd = r->c->plan.watchdog_s != 0 || r->c->plan.sbd; /* it resets the last nodes, without quorum */
     const struct {
         work_fn work;
         bool fits;
@@ -277,7 +277,7 @@ static work_fn choose_work(const struct routine *r)
         {restart, true},
         {move, is_off_everywhere && !is_promoted},
         {promote_another, is_off_everywhere && is_promoted},
-        {restart_one_stack, !has_sbd && (r->way == NODE_MAINTENANCE || r->way == CLUSTER_MAINTENANCE)},
+        {restart_one_stack, r->way == NODE_MAINTENANCE || r->way == CLUSTER_MAINTENANCE},
         {restart_all_stacks, !has_sbd && r->way == CLUSTER_MAINTENANCE},
         {restart_all_stacks, !has_sbd && r->way == CLUSTER_MAINTENANCE},
     };

@@ -119,9 +119,12 @@ struct sbd {
     uint64_t fed_at;                /* the watchdog */
     bool watched, had_quorum, killed;
     bool unused;                    /* a remote node's executor was sent 0, and does not answer sbd */
+    bool passive;                   /* Pacemaker has stopped in good order, and has not started again ... */
+    bool ended;                     /* ... and corosync was stopped too, and sbd with it */
+    bool controller_failed;         /* the last one has not ended in good order */
     bool abandoned;                 /* Pacemaker has ended and left services running */
     long long cib_version;          /* of the copy that it read last ... */
-    bool unclean;                   /* ... and what that says of this host */
+    bool unclean, offline;          /* ... and what that says of this host */
     unsigned resets;
 };
 
@@ -549,6 +552,8 @@ const char *service_state_name(enum service_state state);
 void plan_watchdog(struct world *c);
 void plan_pick_watchdog(struct world *c);   /* for some seeds */
 void sbd_boot(struct host *h);
+void sbd_stack_stopped(struct host *h, bool fatal);
+void sbd_stack_starts(struct host *h);
 void sbd_reset(struct host *h);             /* at once */
 void sbd_panic(struct host *h);             /* by the watchdog if there is one, else at once */
 void sbd_repair(struct world *c);

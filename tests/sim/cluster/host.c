@@ -185,6 +185,9 @@ static void end_process(struct daemon *d, int status, int signo, bool told)
     note(h, "%s ends, status %d signal %d", parts[d->part].name, status, signo);
     d->running = d->serving = false;
     d->life++;
+    if (d->part == CONTROLD) {
+        h->sbd.controller_failed = status != CRM_EX_OK || signo != 0;
+    }
     if (d->part == EXECD || d->part == CONTROLD) {
         h->history_lost_at = h->cluster->sim->now;
     }
@@ -323,8 +326,8 @@ static void on_panic(void *arg)
 
 static void drop_launcher(struct host *h);
 
-/* Everything has stopped in good order: the host goes down, and an administrator starts it again. Where
- * watchdogs are to end them, services that were left behind run on. */
+/* Everything has stopped in good order: the host goes down, and an administrator starts it again. With sbd,
+ * services that were left behind run on, to show whether anybody counts on a reset. */
 static void stopped(void *owner, void *data)
 {
     struct host *h = owner;
@@ -348,6 +351,7 @@ static void stopped(void *owner, void *data)
 
 static void on_down(void *arg, bool fatal)
 {
+    sbd_stack_stopped(arg, fatal);
     host_task(arg, SIM_MS, stopped, NULL, NULL);
 }
 
@@ -393,6 +397,7 @@ static void start_launcher(void *owner, void *data)
         host_task(h, COROSYNC_POLL_US, start_launcher, NULL, NULL);
         return;
     }
+    sbd_stack_starts(h);
     h->launcher = launcher_new(false, &launcher_ops, h);
     launcher_start(h->launcher);
     host_task(h, SIM_SECOND, tick, NULL, NULL);

@@ -1,9 +1,13 @@
-/* sbd, and the watchdog that it feeds. Without a disk it stops feeding when corosync is gone, when quorum is
- * lost, and when the local CIB shows the node as unclean; on a remote node, when it has services and no
- * quorate host is connected, or that host's CIB shows either as unclean. A disk that it can read is enough
- * for it to go on. A host that does not run cannot feed either. */
+/* sbd, and the watchdog that it feeds, after the table in doc/design/fencing.md.
+ *
+ * Without a disk it stops feeding when corosync is gone, when quorum is lost, and when the local CIB shows
+ * the node as unclean. A disk that it can read is enough for it to go on. After an orderly stop of Pacemaker
+ * it watches only corosync, and it ends when that is stopped too. On a remote node with services it stops
+ * feeding when no quorate host is connected, or that host's CIB shows either as unclean or has no history of
+ * the connection. A host that does not run cannot feed either. */
 #include "tests/sim/cluster/controld.h"
 
+#include "pacemaker/common/config/history_entry.h"
 #include "pengine/pengine.h"
 #include "stonithd/client/stonith_client.h"
 #include "stonithd/devices/self_fencing.h"
@@ -65,6 +69,28 @@ bool host_has_services(const struct host *h)
     return false;
 }
 
+/* Upstream's library knows the option only as stonith-enabled. */
+static void drop_new_names(xmlNode *cib)
+{
+    xml_foreach(set, xml_first(xml_first(cib, "configuration"), "crm_config"), "cluster_property_set") {
+        xml_free(xml_find(set, "nvpair", "name", "fencing-enabled"));
+    }
+}
+
+/* For upstream's library a remote node is online only while some history shows its connection as active. */
+static bool lacks_connection(const xmlNode *cib, const struct host *remote)
+{
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        const xmlNode *histories = xml_first(xml_first(state, "lrm"), "lrm_resources");
+        const struct history_entry last = entry_latest(xml_find(histories, "lrm_resource", "id", remote->name));
+
+        if (last.xml != NULL && entry_shows(&last) != SHOWS_STOPPED) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* sbd reads the CIB with the scheduler's library; on a remote node, that of the connection's host. */
 static bool is_unclean(struct host *h, struct host *with_cib)
 {
@@ -79,11 +105,14 @@ static bool is_unclean(struct host *h, struct host *with_cib)
         XML_AUTO xmlNode *copy = xml_copy(cib);
         struct pe_hooks hooks = {0};
         struct pe_input input = {.cib = copy, .now = {.epoch = host_wall(h)}, .hooks = &hooks};
+
+        drop_new_names(copy);
         pe_sched *s = pe_unpack(&input);
         const pe_node *node = pe_node_by_name(s, h->name);
 
         h->sbd.cib_version = version;
         h->sbd.unclean = node != NULL && node->unclean && !node->unseen;
+        h->sbd.offline = host_is_remote(h) && lacks_connection(cib, h);
         pe_free(s);
     }
     return h->sbd.unclean;
@@ -104,16 +133,37 @@ static bool is_healthy(struct host *h)
         return h->sbd.unused || sbd_spares(h) ||
                (router != NULL && !h->line[router->index].cut && host_quorate(router) &&
                 router->node->paused_until <= h->cluster->sim->now && !is_unclean(router, router) &&
-                !is_unclean(h, router));
+                !is_unclean(h, router) && !h->sbd.offline);
+    }
+    if (h->sbd.ended) {
+        return true;
     }
     if (h->sbd.has_disk) {
         return h->node->paused_until <= h->cluster->sim->now;
+    }
+    if (h->sbd.passive) {
+        return h->node->alive && h->node->paused_until <= h->cluster->sim->now;
     }
     h->sbd.had_quorum = h->sbd.had_quorum || host_quorate(h);
     if (!h->sbd.had_quorum) {
         return true;
     }
     return host_quorate(h) && h->node->paused_until <= h->cluster->sim->now && !is_unclean(h, h);
+}
+
+/* After a fatal error pacemakerd stops corosync itself, and sbd watches on. Where the controller has failed,
+ * the administrator keeps the guide's rule, and leaves sbd alone. */
+void sbd_stack_stopped(struct host *h, bool fatal)
+{
+    h->sbd.passive = !fatal && !h->sbd.controller_failed;
+    h->sbd.ended = h->sbd.passive && h->node->alive && !h->keeps_corosync;
+}
+
+void sbd_stack_starts(struct host *h)
+{
+    if (h->sbd.passive) {
+        h->sbd.passive = h->sbd.ended = h->sbd.had_quorum = false;
+    }
 }
 
 void sbd_reset(struct host *h)

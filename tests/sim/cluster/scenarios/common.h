@@ -14,7 +14,7 @@ extern const struct scenario by_hand_scenarios[], cib_scenarios[], daemons_scena
     unprobed_scenarios[], watchdog_scenarios[];
 extern const struct scenario known_daemons_scenarios[];
 extern const struct scenario known_remote_scenarios[];
-extern const struct scenario known_watchdog_scenarios[];
+extern const struct scenario known_watchdog_scenarios[], watchdog_left_scenarios[];
 extern const struct scenario known_resources_scenarios[];
 extern const struct scenario known_what_if_scenarios[], lists_scenarios[];
 extern const struct scenario known_forgotten_scenarios[];

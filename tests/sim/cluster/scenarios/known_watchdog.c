@@ -5,7 +5,6 @@
 #define WITH_SBD .fencing = true, .singles = 1, .no_quorum_policy = "stop"
 
 static const struct plan quick_boot = {WITH_SBD, .no_switch = true, .watchdog_s = 20, .boot_ms = 16000};
-static const struct plan with_remote = {WITH_SBD, .no_switch = true, .watchdog_s = 10, .remote = true};
 static const struct plan late_switch = {WITH_SBD, .watchdog_s = 10, .switch_late_ms = 25000};
 
 /* The service's node crashes, and comes back without that daemon. */
@@ -56,51 +55,6 @@ static bool switch_acts_after_the_return(struct world *c)
     return still_happens(c, KNOWN("device-acts-after-watchdog"), h->fencings > 0);
 }
 
-/* ---- remote nodes ---- */
-
-static bool is_reset_at_the_stop(struct world *c, void (*event)(struct host *far))
-{
-    struct host *far = host_find(c, REMOTE_NAME);
-
-    if (!fetch(c, far)) {
-        return false;
-    }
-    admin_meta(dc_of(c), "single1", "is-managed", "false");
-    seconds(c, 10);
-    event(far);
-    seconds(c, 60);
-    if (!expect(c, far->sbd.resets == 0, "the node was reset before the stop")) {
-        return false;
-    }
-    admin_role(dc_of(c), REMOTE_NAME, "Stopped");
-    seconds(c, 60);
-    admin_meta(dc_of(c), "single1", "is-managed", "true");
-    admin_role(dc_of(c), REMOTE_NAME, "Started");
-    return still_happens(c, KNOWN("remote-reset-at-stop"), far->sbd.resets > 0);
-}
-
-static void fail_service(struct host *far)
-{
-    service_set_by_hand(far, "single1", SERVICE_STOPPED);
-}
-
-static void move_connection(struct host *far)
-{
-    struct world *c = far->cluster;
-
-    admin_move(dc_of(c), REMOTE_NAME, third(c, remote_router(far), NULL)->name);
-}
-
-static bool stop_after_a_failure(struct world *c)
-{
-    return is_reset_at_the_stop(c, fail_service);
-}
-
-static bool stop_after_a_move(struct world *c)
-{
-    return is_reset_at_the_stop(c, move_connection);
-}
-
 const struct scenario known_watchdog_scenarios[] = {
     {"known/watchdog-without-fencer", 92, 3, &quick_boot, target_has_no_fencer,
      "a node is back without a fencer before its fencing begins, and never counts as fenced"},
@@ -108,9 +62,5 @@ const struct scenario known_watchdog_scenarios[] = {
      "a node without a controller is back within each wait for its watchdog"},
     {"known/switch-after-watchdog", 92, 3, &late_switch, switch_acts_after_the_return,
      "a slow switch cuts the power of a node that has counted as fenced, and is back"},
-    {"known/remote-reset-after-failure", 99, 3, &with_remote, stop_after_a_failure,
-     "a connection stops beside an unmanaged service that has failed, and sbd resets the node"},
-    {"known/remote-reset-after-move", 99, 3, &with_remote, stop_after_a_move,
-     "a connection moves and then stops beside an unmanaged service, and sbd resets the node"},
     {0},
 };

@@ -161,9 +161,9 @@ static bool op_watchdog(void *arg)
     return solo.watchdog;
 }
 
-static long long op_no_sbd(void *arg)
+static long long op_sbd_timeout(void *arg)
 {
-    return 0;
+    return solo.sbd_ms;
 }
 
 static bool op_no_disk(void *arg)
@@ -336,7 +336,7 @@ static struct crmd_ops ops = {
     .attr_purge = op_attr_purge,
     .attr_refresh = op_attr_refresh,
     .attr_pending = op_attr_pending,
-    .sbd_timeout_ms = op_no_sbd,
+    .sbd_timeout_ms = op_sbd_timeout,
     .sbd_has_disk = op_no_disk,
     .panic = op_panic,
     .quit = op_quit,

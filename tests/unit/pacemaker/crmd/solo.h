@@ -71,7 +71,7 @@ struct solo {
     bool has_quit;
 
     /* for tests to set */
-    long long now_ms;
+    long long now_ms, sbd_ms;
     bool busy; /* events are queued, and nothing runs */
     bool watchdog, attrd_is_slow, lacks_quorum;
     bool executors_are_gone; /* calls fail, and the controller is not told */

@@ -401,105 +401,6 @@ static void a_request_to_leave_ends_with_the_connection(void **state)
     assert_true(cib_has(FAR "[@in_ccm='false'][not(.//nvpair)]"));
 }
 
-/* ---- a node with sbd that is left with its resources ---- */
-
-#define RELEASED "check_watchdog[@node='far'][@timeout='0']"
-#define NO_SBD "//nvpair[@name='sbd-watchdog-timeout'][@value='none']"
-#define STOPPED "//lrm_resource[@id='far']/*[@operation='stop'][@rc-code=0]"
-
-static void connect_with_sbd(const char *task)
-{
-    dc_requests(task, "node1", CONNECTION);
-    pass(1000);
-    crmd_remote_sbd(solo.core, "far", 5000, 0);
-    pass(1000);
-    assert_true(cib_has("//node[@id='far']//nvpair[@value='5s']"));
-}
-
-/* node1 has no sbd, and would leave if fencing were on. */
-static void begin_with_watchdog(void)
-{
-    begin_member();
-    set_option("stonith-enabled", "false");
-    set_option("stonith-watchdog-timeout", "10");
-}
-
-static void stop_connection(void)
-{
-    dc_requests("stop", "node1", CONNECTION);
-    pass(1000);
-}
-
-static void shut_down_in_maintenance(void)
-{
-    hear(2, "maintenance_nodes", "",
-         "<crm_xml><pseudo_event><maintenance><node id='far' node_in_maintenance='1'/></maintenance>"
-         "</pseudo_event></crm_xml>");
-    crmd_shutdown_signal(solo.core);
-    settle();
-    hear(2, "do_shutdown", "crm_sys_from='tengine'", "");
-}
-
-/* [remote-release-unrecorded] */
-static void the_watchdog_is_released_only_after_its_record(void **state)
-{
-    static const struct {
-        void (*leave)(void);
-        int rc;
-    } cases[] = {{stop_connection, 0},
-                 {stop_connection, -ETIME},
-                 {shut_down_in_maintenance, 0},
-                 {shut_down_in_maintenance, -ETIME}};
-
-    for_each(c, cases) {
-        begin_with_watchdog();
-        connect_with_sbd("start");
-        dc_requests("start", "far", ROUTED);
-        forget();
-        hold("cib_modify[.//node[@id='far']" NO_SBD "]");
-        c->leave();
-        assert_false(did(RELEASED));
-        assert_false(cib_has(STOPPED) || solo.has_quit);
-        answer(c->rc);
-        pass(1000);
-        assert_int_equal(did(RELEASED), c->rc == 0);
-        assert_int_equal(cib_has("//node[@id='far']" NO_SBD), c->rc == 0);
-        assert_true(cib_has(STOPPED) || solo.has_quit);
-    }
-}
-
-static void only_a_failure_that_lasts_keeps_the_watchdog(void **state)
-{
-    for (int recovers = 0; recovers <= 1; recovers++) {
-        begin_with_watchdog();
-        connect_with_sbd("start");
-        hold("run[@node='far']");
-        dc_requests("start", "far", ROUTED);
-        answer(OCF_UNKNOWN_ERROR);
-        if (recovers) {
-            dc_requests("stop", "far", ROUTED);
-            dc_requests("start", "far", ROUTED);
-        }
-        forget();
-        stop_connection();
-        assert_int_equal(did(RELEASED), recovers);
-    }
-}
-
-static void a_new_host_knows_of_the_maintenance(void **state)
-{
-    for (int maintenance = 0; maintenance <= 1; maintenance++) {
-        begin_with_watchdog();
-        cib_modify("status", text("<node_state id='far' uname='far' remote_node='true' "
-                                  "node_in_maintenance='%d'/>",
-                                  maintenance));
-        connect_with_sbd("migrate_from");
-        forget();
-        stop_connection();
-        assert_int_equal(did(RELEASED), maintenance);
-    }
-}
-
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -531,9 +432,6 @@ int main(void)
         cmocka_unit_test(a_request_of_an_unknown_session_ends_it),
         cmocka_unit_test(the_sessions_of_its_clients_end_with_the_connection),
         cmocka_unit_test(a_request_to_leave_ends_with_the_connection),
-        cmocka_unit_test(the_watchdog_is_released_only_after_its_record),
-        cmocka_unit_test(only_a_failure_that_lasts_keeps_the_watchdog),
-        cmocka_unit_test(a_new_host_knows_of_the_maintenance),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);

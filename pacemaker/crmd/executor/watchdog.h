@@ -1,0 +1,50 @@
+/* What the controller's files on sbd share. */
+#ifndef PCMK_CRMD_WATCHDOG_H
+#define PCMK_CRMD_WATCHDOG_H
+
+#include "pacemaker/crmd/executor/executor_private.h"
+#include "stonithd/devices/self_fencing.h"
+
+/* A peer's controller, or a remote node that is connected here. */
+struct contact {
+    bool reports;  /* of a peer: it keeps its own record, and its fencer follows rule 1 */
+    long long sbd; /* of a remote node: what it reported, or SBD_UNKNOWN */
+    enum sbd_disk disk;
+    bool expected;  /* a remote node is expected to self-fence */
+    bool told;      /* a remote node has been sent the option ... */
+    bool current;   /* ... and it has checked the one that applies now */
+    bool leaving;   /* its release waits for the CIB */
+    bool quits;     /* it has asked to be shut down in maintenance, and waits for the refusal */
+    unsigned ticks; /* since it came, or since the timeout changed */
+};
+
+/* The release of this node, when its controller stops. */
+enum own_release { RELEASE_NOT_BEGUN, RELEASE_READS, RELEASE_WRITES, RELEASE_FAILED, RELEASE_DONE };
+
+struct watchdog {
+    bool involved; /* sbd or the option has been seen; other clusters pay nothing */
+    bool querying, query_again;
+    xmlNode *cib; /* the configuration alone; NULL before the first answer */
+    long long timeout_ms, sbd;
+    long long former_timeout_ms; /* what older nodes take for the timeout */
+    bool expected;               /* this node is expected to self-fence */
+    GHashTable *peers, *remotes; /* name -> struct contact */
+    unsigned writes, pause_ticks, joined_ticks;
+    bool warned, leaving, exits_at_once;
+    enum own_release release;
+};
+
+/* ---- watchdog.c ---- */
+bool watchdog_is_cut_off(struct crmd *c); /* this node has lost quorum because others have vanished */
+/* Changes the node's entry in the configuration, and frees data. */
+void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data);
+/* Ends a CIB call that is counted in writes. */
+void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node);
+
+/* ---- watchdog_release.c ---- */
+void watchdog_resume_releases(struct crmd *c); /* quorum may have changed, or a pause has ended */
+
+/* ---- watchdog_options.c ---- */
+void watchdog_translate_options(struct crmd *c); /* on the DC */
+
+#endif

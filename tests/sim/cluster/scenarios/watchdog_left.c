@@ -1,0 +1,262 @@
+/* Scenarios in which sbd does less, or more, than the cluster would expect of a process that simply runs.
+ * That no service runs twice is checked throughout. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+#include "stonithd/devices/self_fencing.h"
+
+#define WITH_SBD .fencing = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "freeze"
+
+static const struct plan sbd_alone = {WITH_SBD, .no_switch = true};
+static const struct plan with_remote = {WITH_SBD, .no_switch = true, .remote = true};
+static const struct plan slow_switch = {WITH_SBD, .switch_late_ms = 20000};
+
+static long long record_of(struct world *c, const struct host *h)
+{
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc_of(c)));
+
+    return sbd_recorded(cib, h->name);
+}
+
+/* ---- a cluster node is stopped, and its service runs on ---- */
+
+typedef void (*unmanage_fn)(struct host *h, bool on);
+
+static void cluster_maintenance(struct host *h, bool on)
+{
+    admin_option(dc_of(h->cluster), "maintenance-mode", on ? "true" : "false");
+}
+
+static void node_maintenance(struct host *h, bool on)
+{
+    admin_node_attribute(dc_of(h->cluster), h->name, "maintenance", on ? "true" : "false");
+}
+
+static void unmanaged_service(struct host *h, bool on)
+{
+    admin_meta(dc_of(h->cluster), "single1", "is-managed", on ? "false" : "true");
+}
+
+static bool unmanage(struct host *h, unmanage_fn how)
+{
+    bool is_there = fetch(h->cluster, h);
+
+    how(h, true);
+    seconds(h->cluster, 10);
+    return is_there;
+}
+
+static void stop_stack(struct host *h)
+{
+    host_stop_stack(h);
+    seconds(h->cluster, 60);
+}
+
+static void start_stack(struct host *h)
+{
+    host_start_stack(h);
+    seconds(h->cluster, 60);
+}
+
+/* [left-with-resources] */
+static bool is_not_counted_on(struct world *c, struct host *h, unmanage_fn how)
+{
+    how(h, false);
+    seconds(c, 120);
+    if (!expect(c, h->sbd.resets == 0 && host_of(c, "single1") == h, "the service has not stayed") ||
+        !expect(c, h->successes_reported == 0, "the node counts as fenced")) {
+        return false;
+    }
+    start_stack(h);
+    seconds(c, 120);
+    return expect(c, record_of(c, h) > 0, "the node is not recorded again");
+}
+
+static bool is_left(struct host *h, unmanage_fn how)
+{
+    if (!unmanage(h, how)) {
+        return false;
+    }
+    stop_stack(h);
+    return is_not_counted_on(h->cluster, h, how);
+}
+
+static bool left_in_maintenance(struct world *c)
+{
+    return is_left(not_dc(c), cluster_maintenance);
+}
+
+static bool dc_is_left(struct world *c)
+{
+    return is_left(dc_of(c), node_maintenance);
+}
+
+static bool left_with_unmanaged(struct world *c)
+{
+    return is_left(not_dc(c), unmanaged_service);
+}
+
+static bool pacemaker_alone_stops(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    h->keeps_corosync = true;
+    if (!unmanage(h, cluster_maintenance)) {
+        return false;
+    }
+    stop_stack(h);
+    isolate(h);
+    cluster_maintenance(h, false);
+    seconds(c, 120);
+    bool has_stayed = h->successes_reported == 0 && host_of(c, "single1") == h;
+
+    host_power_off(h, "is switched off by the administrator");
+    return expect(c, has_stayed, "the node counts as fenced");
+}
+
+/* A node in maintenance is not probed, so its second controller knows of no service. */
+static bool returns_and_is_left_again(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!unmanage(h, node_maintenance)) {
+        return false;
+    }
+    stop_stack(h);
+    start_stack(h);
+    admin_refresh(dc_of(c), h->name);
+    seconds(c, 10);
+    stop_stack(h);
+    return is_not_counted_on(c, h, node_maintenance);
+}
+
+static bool left_beside_a_slow_switch(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!unmanage(h, cluster_maintenance)) {
+        return false;
+    }
+    stop_stack(h);
+    cluster_maintenance(h, false);
+    seconds(c, 120);
+    return expect(c, h->fencings > 0 && host_of(c, "single1") != NULL, "the switch has not fenced the node");
+}
+
+/* [stop-unrecorded] The stop is over before sbd would have acted. */
+static bool stops_while_cut_off(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!unmanage(h, unmanaged_service)) {
+        return false;
+    }
+    isolate(h);
+    host_stop_stack(h);
+    unmanaged_service(h, false);
+    seconds(c, 120);
+    return expect(c, h->sbd.resets == 1, "the node was not reset once") &&
+           expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+}
+
+static bool empty_node_stops(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!fetch(c, h)) {
+        return false;
+    }
+    long long epoch = xml_int_or(based_cib(dc_of(c)), "epoch", 0);
+
+    stop_stack(h);
+    bool is_unchanged = xml_int_or(based_cib(dc_of(c)), "epoch", 0) == epoch && record_of(c, h) > 0;
+
+    start_stack(h);
+    return expect(c, is_unchanged, "the stop has changed the configuration");
+}
+
+/* ---- a connection stops, and a service stays on its remote node ---- */
+
+static bool outlasts_the_stop(struct world *c, void (*event)(struct host *far))
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!unmanage(far, unmanaged_service)) {
+        return false;
+    }
+    event(far);
+    seconds(c, 60);
+    admin_role(dc_of(c), REMOTE_NAME, "Stopped");
+    seconds(c, 60);
+    bool is_released = remote_router(far) == NULL && record_of(c, far) == SBD_NONE;
+
+    admin_role(dc_of(c), REMOTE_NAME, "Started");
+    seconds(c, 60);
+    unmanaged_service(far, false);
+    return expect(c, far->sbd.resets == 0, "the node was reset") &&
+           expect(c, is_released, "the node was not released");
+}
+
+static void fail_service(struct host *far)
+{
+    service_set_by_hand(far, "single1", SERVICE_STOPPED);
+}
+
+static void move_connection(struct host *far)
+{
+    struct world *c = far->cluster;
+
+    admin_move(dc_of(c), REMOTE_NAME, third(c, remote_router(far), NULL)->name);
+}
+
+static bool stop_after_a_failure(struct world *c)
+{
+    return outlasts_the_stop(c, fail_service);
+}
+
+static bool stop_after_a_move(struct world *c)
+{
+    return outlasts_the_stop(c, move_connection);
+}
+
+/* ---- what sbd reads in the CIB ---- */
+
+/* [refresh-keeps-connection] The probes wait for longer than sbd would. */
+static bool remote_node_is_refreshed(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!fetch(c, far)) {
+        return false;
+    }
+    admin_option(dc_of(c), "transition-delay", "20s");
+    seconds(c, 60);
+    admin_reprobe(dc_of(c), NULL);
+    seconds(c, 120);
+    admin_refresh(dc_of(c), remote_router(far) != NULL ? remote_router(far)->name : far->name);
+    seconds(c, 120);
+    admin_option(dc_of(c), "transition-delay", "0");
+    return expect(c, far->sbd.resets == 0 && host_of(c, "single1") == far, "the node was reset");
+}
+
+const struct scenario watchdog_left_scenarios[] = {
+    {"watchdog/left-in-maintenance", 92, 3, &sbd_alone, left_in_maintenance,
+     "the cluster is stopped on a node in maintenance, which ends before that node is back"},
+    {"watchdog/left-dc", 92, 3, &sbd_alone, dc_is_left, "the same with the DC, in a maintenance of its own"},
+    {"watchdog/left-unmanaged", 92, 3, &sbd_alone, left_with_unmanaged, "the same with an unmanaged service"},
+    {"watchdog/left-by-pacemaker", 92, 3, &sbd_alone, pacemaker_alone_stops,
+     "only Pacemaker is stopped in maintenance, and the node is then cut off"},
+    {"watchdog/left-twice", 92, 3, &sbd_alone, returns_and_is_left_again,
+     "a node in maintenance is stopped, returns, and is stopped again without a probe"},
+    {"watchdog/left-slow-switch", 92, 3, &slow_switch, left_beside_a_slow_switch,
+     "a node that was stopped in maintenance is fenced by a switch that is slower than the wait"},
+    {"watchdog/left-cut-off", 92, 3, &sbd_alone, stops_while_cut_off,
+     "a node with an unmanaged service is stopped just after it was cut off"},
+    {"watchdog/left-empty", 92, 3, &sbd_alone, empty_node_stops, "a node stops, and its service moves away"},
+    {"watchdog/remote-left-failed", 99, 3, &with_remote, stop_after_a_failure,
+     "a connection stops beside an unmanaged service that has failed"},
+    {"watchdog/remote-left-moved", 99, 3, &with_remote, stop_after_a_move,
+     "a connection moves and then stops beside an unmanaged service"},
+    {"watchdog/remote-refreshed", 99, 3, &with_remote, remote_node_is_refreshed,
+     "everything is refreshed while the transitions are delayed"},
+    {0},
+};
