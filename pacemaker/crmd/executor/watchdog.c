@@ -52,6 +52,12 @@ static const char *configured(struct crmd *c, const char *name)
     return cluster_option_in(c->lrm->watchdog->cib, c->ops.rule_time(c->arg), name);
 }
 
+/* Without fencing nobody counts on a remote node's reset, so it is left as upstream leaves it. */
+static bool is_remote_expected(struct crmd *c, const char *node)
+{
+    return is_expected(c, node) && bool_parse(configured(c, "fencing-enabled")) != 0;
+}
+
 static bool has_suitable_record(xmlNode *cib, const char *node, void *arg)
 {
     const struct crmd *c = arg;
@@ -263,14 +269,15 @@ static void record_survivor(struct crmd *c, const peer_t *peer, const struct con
 }
 
 /* Under a remote executor that does not report, sbd runs but never resets the node (execd_answer_ping()).
- * Only an administrator who knows better can say "assumed" of it. */
+ * Only an administrator who knows better can say "assumed" of it. Nor is a node reset that was sent 0, and
+ * it may be out of reach when the cluster begins to expect that. */
 static void record_remote(struct crmd *c, const char *name, const struct contact *remote)
 {
     if (remote->leaving) {
         return;
     }
     if (remote->sbd != SBD_UNKNOWN) {
-        record_report(c, name, NULL, remote->sbd, remote->disk);
+        record_report(c, name, NULL, remote->expected ? remote->sbd : SBD_NONE, remote->disk);
     } else if (sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
         record_report(c, name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
     }
@@ -350,7 +357,7 @@ static void send_check(struct crmd *c, const char *name, struct contact *remote)
  * its connection starts. */
 static bool may_check(const struct crmd *c, const struct contact *remote)
 {
-    return !is_known_to_lack(c, remote) || remote->ticks >= STARTUP_TICKS;
+    return !remote->expected || !is_known_to_lack(c, remote) || remote->ticks >= STARTUP_TICKS;
 }
 
 bool watchdog_bars_remote(struct crmd *c, const char *name)
@@ -377,7 +384,7 @@ bool watchdog_watches_cib(struct crmd *c, const char *name)
 {
     const struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
 
-    return remote != NULL && remote->sbd > 0 && !is_disconnected(name, c);
+    return remote != NULL && remote->sbd > 0 && remote->expected && !is_disconnected(name, c);
 }
 
 bool watchdog_is_recording(const struct crmd *c)
@@ -417,7 +424,7 @@ void crmd_remote_sbd(crmd_t *c, const char *name, long long sbd_ms, int has_disk
     if (c->stopped || is_disconnected(name, c)) {
         return;
     }
-    remote.expected = is_expected(c, name);
+    remote.expected = is_remote_expected(c, name);
     g_hash_table_replace(c->lrm->watchdog->remotes, g_strdup(name), g_memdup2(&remote, sizeof remote));
     if (remote.sbd > 0) {
         get_involved(c);
@@ -474,7 +481,7 @@ static void reconsider_remotes(struct crmd *c, bool timeout_changed)
     g_hash_table_iter_init(&iter, c->lrm->watchdog->remotes);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         struct contact *contact = value;
-        bool expected = is_expected(c, name);
+        bool expected = is_remote_expected(c, name);
 
         if (timeout_changed || expected != contact->expected) {
             contact->expected = expected;

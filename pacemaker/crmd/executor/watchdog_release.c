@@ -251,9 +251,9 @@ static void remote_resources_read(struct crmd *c, int call_id, int rc, const xml
     remote_resume_stop(c, name);
 }
 
-static bool has_sbd(const struct crmd *c, const struct contact *remote)
+static bool is_counted_on(const struct contact *remote)
 {
-    return remote != NULL && remote->sbd > 0 && c->lrm->watchdog->cib != NULL;
+    return remote != NULL && remote->sbd > 0 && remote->expected;
 }
 
 bool watchdog_release_remote(struct crmd *c, const struct exec_node *node)
@@ -263,7 +263,7 @@ bool watchdog_release_remote(struct crmd *c, const struct exec_node *node)
     if (remote != NULL && remote->leaving) {
         return false;
     }
-    if (!has_sbd(c, remote) || !c->quorate) {
+    if (!is_counted_on(remote) || !c->quorate) {
         return true;
     }
     if (remote_is_known_empty(node) && !node->in_maintenance) {
@@ -306,12 +306,13 @@ bool watchdog_release_unmanaged(struct crmd *c)
  * meanwhile, the executor resets its node. */
 static void answer_quitting(struct crmd *c, const struct exec_node *node, struct contact *remote)
 {
-    bool may_record = c->quorate && c->lrm->watchdog->pause_ticks == 0;
-
-    if (may_record) {
-        (void)watchdog_release_remote(c, node);
-    } else if (!remote->expected && !remote->leaving) {
+    if (remote->leaving) {
+        return;
+    }
+    if (!is_counted_on(remote)) {
         refuse_shutdown(c, node->name, remote);
+    } else if (c->quorate && c->lrm->watchdog->pause_ticks == 0) {
+        (void)watchdog_release_remote(c, node);
     }
 }
 
@@ -319,7 +320,7 @@ bool watchdog_delays_refusal(struct crmd *c, const struct exec_node *node)
 {
     struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, node->name);
 
-    if (!has_sbd(c, remote)) {
+    if (!is_counted_on(remote)) {
         return false;
     }
     remote->quits = true;

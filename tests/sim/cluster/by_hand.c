@@ -267,7 +267,7 @@ static work_fn choose_work(const struct routine *r)
 {
     bool is_promoted = state_on(r->home, r->rsc) == SERVICE_PROMOTED;
     bool is_off_everywhere = r->way != NODE_MAINTENANCE;
-    bool has_sbd = r->c->plan.watchdog_s != 0 || r->c->plan.sbd; /* it resets the last nodes, without quorum */
+    bool has_sbd = r->c->plan.watchdog_s != 0 || r->c->plan.sbd; /* it resets a node without quorum */
     const struct {
         work_fn work;
         bool fits;

@@ -82,7 +82,8 @@ static bool lacks_connection(const xmlNode *cib, const struct host *remote)
 {
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         const xmlNode *histories = xml_first(xml_first(state, "lrm"), "lrm_resources");
-        const struct history_entry last = entry_latest(xml_find(histories, "lrm_resource", "id", remote->name));
+        const xmlNode *history = xml_find(histories, "lrm_resource", "id", remote->name);
+        const struct history_entry last = entry_latest(history);
 
         if (last.xml != NULL && entry_shows(&last) != SHOWS_STOPPED) {
             return false;

@@ -35,18 +35,19 @@ def check_quorum_device(settings: dict[str, str], corosync: conf.Parsed) -> Iter
     if not corosync.settings.get("quorum.device.model") or timeout is None or not sync_ms.isdecimal():
         return
     if (sync := int(sync_ms) // 1000) > timeout:
-        yield Finding("sbd-distrusts-quorum", "sbd", f"sbd's timeout ({timeout} s) is shorter than the quorum "
-                      f"device's sync_timeout ({sync} s), so sbd keeps Pacemaker from starting, and resets a "
-                      f"running node. Set SBD_WATCHDOG_TIMEOUT={sync + 5} on all nodes, and "
-                      f"stonith-watchdog-timeout={2 * sync + 15}s.")
+        yield Finding("sbd-distrusts-quorum", "sbd",
+                      f"sbd's timeout ({timeout} s) is shorter than the quorum device's sync_timeout "
+                      f"({sync} s), so sbd keeps Pacemaker from starting, and resets a running node. Set "
+                      f"stonith-watchdog-timeout={2 * sync + 15}s, and then SBD_WATCHDOG_TIMEOUT={sync + 5} "
+                      "on all nodes.")
 
 
 def check(corosync: conf.Parsed) -> Iterator[Finding]:
     for unit in UNITS:
         if system.unit_state("is-active", unit) == "failed":
             yield Finding("sbd-failed", unit, f"{unit}.service has failed, so Pacemaker does not start. "
-                          f"\"journalctl -u {unit}\" has the reason. With SBD_STARTMODE=clean, sbd refuses to "
-                          "start after a fencing until you run \"sbd -d DISK message NODE clear\".")
+                          f"\"journalctl -u {unit}\" has the reason. With SBD_STARTMODE=clean, sbd refuses "
+                          "to start after a fencing until you run \"sbd -d DISK message NODE clear\".")
     if system.unit_state("is-enabled", "sbd") == "enabled":
         try:
             yield from check_quorum_device(environment.read(environment.find("sbd")), corosync)

@@ -139,14 +139,6 @@ static void connect_with_sbd(const char *task)
     assert_true(cib_has("//node[@id='far']//nvpair[@value='5s']"));
 }
 
-/* node1 has no sbd, and would leave if fencing were on. */
-static void begin_with_watchdog(void)
-{
-    begin_member();
-    set_option("stonith-enabled", "false");
-    set_option("stonith-watchdog-timeout", "10");
-}
-
 static void stop_connection(void)
 {
     dc_requests("stop", "node1", CONNECTION);
@@ -178,7 +170,7 @@ static void the_watchdog_is_released_only_after_its_record(void **state)
                  {shut_down_in_maintenance, -ETIME}};
 
     for_each(c, cases) {
-        begin_with_watchdog();
+        begin_with_own_sbd("true");
         connect_with_sbd("start");
         dc_requests("start", "far", ROUTED);
         forget();
@@ -197,7 +189,7 @@ static void the_watchdog_is_released_only_after_its_record(void **state)
 /* If the failure calls for a fencing, the DC stops the connection only after that. */
 static void a_failed_resource_stays_too(void **state)
 {
-    begin_with_watchdog();
+    begin_with_own_sbd("true");
     connect_with_sbd("start");
     hold("run[@node='far']");
     dc_requests("start", "far", ROUTED);
@@ -214,7 +206,7 @@ static void a_new_host_asks_the_cib_what_stays(void **state)
     } cases[] = {{"start", false, true}, {"stop", true, false}, {NULL, true, true}, {NULL, false, false}};
 
     for_each(c, cases) {
-        begin_with_watchdog();
+        begin_with_own_sbd("true");
         connect_with_sbd("migrate_from");
         if (c->last_task != NULL) {
             record(c->last_task, "far", .rsc = "r");
@@ -234,7 +226,7 @@ static void an_executor_quits_in_maintenance_only_after_its_record(void **state)
 {
     XML_AUTO xmlNode *request = parsed("<lrmd_ipc_proxy lrmd_ipc_op='shutdown_req' lrmd_ipc_session='0'/>");
 
-    begin_with_watchdog();
+    begin_with_own_sbd("true");
     connect_with_sbd("start");
     dc_requests("start", "far", ROUTED);
     begin_maintenance();
@@ -246,6 +238,25 @@ static void an_executor_quits_in_maintenance_only_after_its_record(void **state)
     pass(MINUTE);
     assert_int_equal(times("to_remote[@op='shutdown_nack']"), 1);
     assert_true(cib_has("//node[@id='far']" NO_SBD));
+}
+
+static void a_remote_node_promises_no_reset_unless_it_is_asked_for_one(void **state)
+{
+    static const char *const options[][3] = {{"stonith-enabled", "false", "true"},
+                                             {"stonith-watchdog-timeout", "0", "10"}};
+
+    for_each(option, options) {
+        begin_with_own_sbd("true");
+        connect_with_sbd("start");
+        forget();
+        set_option((*option)[0], (*option)[1]);
+        pass(1000);
+        assert_true(did(RELEASED) && cib_has("//node[@id='far']" NO_SBD));
+        forget();
+        set_option((*option)[0], (*option)[2]);
+        pass(1000);
+        assert_true(did("check_watchdog[@timeout='10']") && !cib_has("//node[@id='far']" NO_SBD));
+    }
 }
 
 /* ---- what sbd reads in the CIB ---- */
@@ -273,7 +284,7 @@ static void a_refresh_keeps_the_connection_that_sbd_reads(void **state)
         {refresh_connection, true}, {refresh_all, true}, {refresh_connection, false}, {refresh_all, false}};
 
     for_each(c, cases) {
-        begin_with_watchdog();
+        begin_with_own_sbd("true");
         solo.hello.connection_rc = -ECONNREFUSED;
         dc_requests("start", "node1", CONNECTION);
         pass(MINUTE);
@@ -348,6 +359,7 @@ int main(void)
         cmocka_unit_test(a_failed_resource_stays_too),
         cmocka_unit_test(a_new_host_asks_the_cib_what_stays),
         cmocka_unit_test(an_executor_quits_in_maintenance_only_after_its_record),
+        cmocka_unit_test(a_remote_node_promises_no_reset_unless_it_is_asked_for_one),
         cmocka_unit_test(a_refresh_keeps_the_connection_that_sbd_reads),
         cmocka_unit_test(sbd_reads_what_the_new_name_says),
         cmocka_unit_test(notices_on_disks_abort_nothing),
