@@ -1,0 +1,284 @@
+#!/usr/bin/env python3
+# check: rest long-lab, 900 s
+"""The states of the real sbd, as doc/design/fencing.md lists them, and what the cluster counts on in each.
+On Quorate, and where the stacks can differ also on Pacemaker 2.1.5 (TAP)."""
+import functools
+import time
+
+from lib import cibs
+from lib.hosts import lab as L
+from lib.hosts import labtest, sbd
+from lib.hosts.sbd_cluster import WAIT, SbdCluster
+from lib.tap import expect
+
+SPARED_S = 4 * sbd.WATCHDOG_TIMEOUT     # by then sbd would have reset the node
+DEVICE = "    device {\n model: net\n votes: 1\n net {\n host: absent\n }\n }\n"
+
+
+def form_watched(s, **settings):
+    s.form(**settings)
+    s.serve("")
+    for h in s.members:
+        sbd.wait_logged(h, "Servant pcmk is healthy")
+
+
+def form_with_remote(s):
+    s.form()
+    s.start_remote()
+    name = s.target.name
+    s.serve(cibs.primitive(name, "ocf:pacemaker:remote", ops=cibs.op(name, "start", timeout="10s") +
+                           cibs.op(name, "monitor", "3s", timeout="10s")))
+    if not s.upstream:
+        sbd.wait_logged(s.target, "Servant pcmk is healthy")
+
+
+def boot_with_disk(s, **settings):
+    s.lab.cleanup.enter_context(sbd.shared_disk(s.lab))
+    s.c.boot()
+    sbd.install(s.members, SBD_DEVICE=sbd.DISK, **settings)
+    sbd.enable(s.members)
+    s.first.run("sbd", "-d", sbd.DISK, "create")
+    for h in s.members:
+        s.first.run("sbd", "-d", sbd.DISK, "allocate", h.name)
+
+
+def set_option(s, name, value):
+    s.first.run("crm_attribute", "-n", name, "-v", value)
+
+
+def begin_maintenance(s):
+    set_option(s, "maintenance-mode", "true")
+    s.c.wait_rest()
+
+
+def record(s):
+    return s.first.out("crm_attribute", "-N", s.target.name, "-n", "sbd-watchdog-timeout", "-G", "-q").strip()
+
+
+def wait_reset(host):
+    L.wait_until(lambda: not host.running(), 60, "the reset of " + host.name)
+
+
+def is_spared(host):
+    time.sleep(SPARED_S)
+    expect(host.running(), host.name + " was reset")
+
+
+def only_upstream_writes_twice(s):
+    set_option(s, "maintenance-mode", "false")
+    if s.upstream:
+        L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+        return
+    L.wait_until(lambda: s.target.name + " failed" in s.history(s.first, s.target.name), 90, "the failure")
+    time.sleep(WAIT)
+    s.one_writer()
+    expect(record(s) == "none" and s.writer() == s.target.name, "the service has not stayed")
+
+
+# ---- before sbd watches ----
+
+def start_is_delayed(s):
+    s.c.boot()
+    sbd.install(s.members, SBD_DELAY_START=SPARED_S)
+    sbd.enable(s.members)
+    s.target.run("systemctl", "start", "--no-block", "corosync", "pacemaker")
+    L.wait_until(lambda: s.target.pids("pacemakerd"), 90, "Pacemaker")
+    times = [int(s.target.out("systemctl", "show", "--value", "-p", "InactiveExitTimestampMonotonic", unit))
+             for unit in ("sbd", "pacemaker")]
+    expect(times[1] - times[0] >= SPARED_S * 1000000, "Pacemaker has not waited for sbd")
+
+
+def start_is_refused(s):
+    boot_with_disk(s, SBD_STARTMODE="clean")
+    s.target.run("sbd", "-d", sbd.DISK, "message", s.target.name, "reset")
+    expect(s.target.run("systemctl", "start", "pacemaker", check=False).returncode != 0, "Pacemaker starts")
+    expect("sbd.service has failed" in s.target.run("quorate-check", check=False).stdout, "not named")
+    s.target.run("sbd", "-d", sbd.DISK, "message", s.target.name, "clear")
+    s.target.run("systemctl", "start", "pacemaker")
+
+
+def quorum_was_never_there(s):
+    s.c.boot()
+    sbd.install([s.target])
+    sbd.enable([s.target])
+    s.target.run("systemctl", "start", "corosync")
+    is_spared(s.target)
+    s.target.run("systemctl", "start", "pacemaker")
+    sbd.wait_logged(s.target, "Servant pcmk is healthy")
+    is_spared(s.target)
+
+
+def pacemaker_is_not_watched(s):
+    s.form(SBD_OPTS='"-R -PP"', SBD_SYNC_RESOURCE_STARTUP="no")
+    s.serve("")
+    expect(record(s) == "none", "the record promises a reset")
+    s.target.cut()
+    is_spared(s.target)
+    s.one_writer()
+
+
+# ---- while it watches ----
+
+def quorum_device_is_added(s):
+    form_watched(s)
+    L.configure_corosync(s.members, extra_quorum=DEVICE)
+    said = s.target.run("quorate-check", check=False).stdout
+    expect("shorter than the quorum device's sync_timeout" in said, said)
+    s.target.run("corosync-cfgtool", "-R")
+    wait_reset(s.target)
+
+
+def stop_fails_without_fencing(s):
+    """[former-name-for-sbd] Pacemaker 2.1.5 does not know the new name either."""
+    form_watched(s)
+    set_option(s, "stonith-enabled" if s.upstream else "fencing-enabled", "false")
+    s.c.wait_rest()
+    s.target.run("touch", "/run/lab-ledger.refuse")
+    s.first.run("crm_resource", "-r", "ledger", "--meta", "-p", "target-role", "-v", "Stopped")
+    L.wait_until(lambda: "blocked" in s.c.mon(), 30, "the failed stop")
+    is_spared(s.target)
+
+
+# ---- after an orderly stop ----
+
+def node_is_left(s):
+    """[left-with-resources]"""
+    form_watched(s)
+    begin_maintenance(s)
+    s.target.run("systemctl", "stop", "pacemaker")
+    s.target.cut()
+    only_upstream_writes_twice(s)
+    expect(s.target.running() and s.target.pids("sbd"), "sbd has not been passive")
+    s.target.run("kill", "-KILL", str(s.target.pids("corosync")[0]))
+    wait_reset(s.target)
+
+
+def node_returns(s):
+    form_watched(s)
+    begin_maintenance(s)
+    s.target.run("systemctl", "stop", "pacemaker", "corosync")
+    expect(not s.target.pids("sbd") and record(s) == "none", "sbd runs, or the record says so")
+    s.c.start_stack([s.target])
+    s.c.wait_complete()
+    s.target.run("systemctl", "restart", "pacemaker")
+    s.c.wait_complete()
+    s.c.wait_rest()
+    set_option(s, "maintenance-mode", "false")
+    L.wait_until(lambda: record(s) == "%ds" % sbd.WATCHDOG_TIMEOUT, 30, "the record")
+    s.c.wait_rest()
+    s.target.cut()
+    s.wait_writer([h.name for h in s.others(s.target)], 120)
+    expect(not s.target.running(), "the node was not reset")
+    s.one_writer()
+
+
+def empty_node_stops(s):
+    form_watched(s)
+    before = s.first.out("cibadmin", "-Q", "-o", "configuration")
+    s.target.run("systemctl", "stop", "pacemaker", "corosync")
+    s.wait_writer([h.name for h in s.others(s.target)])
+    expect(s.target.running(), "the node was reset")
+    expect(s.first.out("cibadmin", "-Q", "-o", "configuration") == before, "the configuration has changed")
+
+
+def disk_is_no_longer_read(s):
+    """[disk-unread-after-stop] With Pacemaker alone stopped, sbd still obeys the disk."""
+    boot_with_disk(s)
+    s.c.form()
+    s.serve(cibs.primitive("disk", "stonith:fence_sbd", {"devices": sbd.DISK}), wait=0)
+    begin_maintenance(s)
+    s.target.run("systemctl", "stop", "pacemaker", "corosync")
+    set_option(s, "maintenance-mode", "false")
+    L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+    s.members[1].run("systemctl", "stop", "pacemaker")
+    s.first.run("sbd", "-d", sbd.DISK, "message", s.members[1].name, "reset")
+    wait_reset(s.members[1])
+
+
+# ---- a remote node ----
+
+def remote_node_is_refreshed(s):
+    """[refresh-keeps-connection]"""
+    form_with_remote(s)
+    set_option(s, "transition-delay", "%ds" % SPARED_S)
+    for which in ([], ["-r", s.target.name]):
+        s.first.run("crm_resource", "--refresh", *which)
+        is_spared(s.target)
+    s.wait_writer([s.target.name])
+
+
+def remote_executor_hangs(s):
+    """Only sbd can notice that."""
+    form_with_remote(s)
+    s.first.run("crm_resource", "--refresh")
+    s.target.run("kill", "-STOP", str(s.target.pids("pacemaker-remoted")[0]))
+    if s.upstream:
+        is_spared(s.target)
+    else:
+        wait_reset(s.target)
+        s.one_writer()
+
+
+def remote_node_is_lost_without_fencing(s):
+    form_with_remote(s)
+    set_option(s, "stonith-enabled", "false")
+    s.c.wait_rest()
+    s.target.cut()
+    is_spared(s.target)
+
+
+def remote_executor_stops_in_maintenance(s):
+    """[left-with-resources]"""
+    form_with_remote(s)
+    begin_maintenance(s)
+    s.target.run("systemctl", "stop", "pacemaker_remote")
+    only_upstream_writes_twice(s)
+
+
+def remote_executor_stops_alone(s):
+    """[stop-unrecorded] Its host is gone, and the stop would be over before anything resets the node."""
+    form_with_remote(s)
+    s.first.run("kill", "-STOP", str(s.first.pids("pacemakerd")[0]))
+    s.first.run("kill", "-KILL", str(s.first.pids("pacemaker-controld")[0]))
+    s.target.run("systemctl", "stop", "--no-block", "pacemaker_remote", check=False)
+    wait_reset(s.target)
+
+
+OURS, BOTH = ("ours",), ("ours", "debian")
+ONE, THREE, REMOTE = {"members": 1}, {}, {"members": 1, "outsider": True}
+STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
+          ("a message on the disk prevents a clean start", start_is_refused, ONE, OURS),
+          ("a node that has never had quorum is spared", quorum_was_never_there, THREE, OURS),
+          ("with -PP nothing is promised", pacemaker_is_not_watched, THREE, OURS),
+          ("a slow quorum device resets a running node", quorum_device_is_added, ONE, OURS),
+          ("without fencing a failed stop resets nothing", stop_fails_without_fencing, ONE, BOTH),
+          ("only upstream counts on a node that was left", node_is_left, THREE, BOTH),
+          ("a node that returns is watched again", node_returns, THREE, OURS),
+          ("a stop without resources changes nothing", empty_node_stops, THREE, BOTH),
+          ("an sbd that has ended reads no disk", disk_is_no_longer_read, THREE, BOTH),
+          ("a refresh resets no remote node", remote_node_is_refreshed, REMOTE, BOTH),
+          ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
+          ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
+          ("only upstream counts on a remote node that was stopped", remote_executor_stops_in_maintenance,
+           REMOTE, BOTH),
+          ("a remote node that stops without its host is reset", remote_executor_stops_alone, REMOTE, OURS)]
+
+
+class States:
+    def __init__(self, args):
+        self.build = args.build
+
+    def show(self, stack, state, hosts):
+        s = SbdCluster(stack, self.build, "t-sbd-states", **hosts)
+        try:
+            state(s)
+        finally:
+            s.down()
+
+    def steps(self):
+        return [("%s: %s" % (stack, name), functools.partial(self.show, stack, state, hosts))
+                for name, state, hosts, stacks in STATES for stack in stacks]
+
+
+if __name__ == "__main__":
+    labtest.main(States, set_up=0)
