@@ -83,25 +83,17 @@ static void load_environment(void)
     }
 }
 
-static pid_t executor;
-
 static void on_sigint(int signum)
 {
     _exit(CRM_EX_OK);
 }
 
-static void pass_on(int signum)
-{
-    if (executor > 0) {
-        kill(executor, signum);
-    }
-}
-
-/* Everybody's parent: reap until the executor ends. */
-_Noreturn static void reap_all(void)
+/* Everybody's parent: reap until the executor ends. SIGTERM is ignored, as upstream: an executor that left in
+ * order would end the container while the cluster takes it for running. */
+_Noreturn static void reap_all(pid_t executor)
 {
     signal(SIGINT, on_sigint);
-    signal(SIGTERM, pass_on);
+    signal(SIGTERM, SIG_IGN);
     for (;;) {
         int status = 0;
         pid_t pid = waitpid(-1, &status, 0);
@@ -129,13 +121,14 @@ void execd_early(int argc, char **argv)
     if (env_option("logfile") == NULL) {
         setenv("PCMK_logfile", INIT_LOG_FILE, 0);
     }
-    executor = fork();
+    pid_t executor = fork();
+
     if (executor < 0) {
         perror("pacemaker-remoted: fork");
         exit(CRM_EX_OSERR);
     }
     if (executor > 0) {
-        reap_all();
+        reap_all(executor);
     }
     setsid();
     setenv("PCMK_remote_pid1", "none", 1);

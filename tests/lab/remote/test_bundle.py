@@ -11,7 +11,8 @@ from lib.tap import expect
 
 NAME = "t-bundle"
 ADDRESSES = ["10.77.0.120", "10.77.0.121"]
-BUNDLE = """<bundle id="web"><podman image="lab:latest" replicas="2" promoted-max="1"/>
+BUNDLE = """<bundle id="web">
+<podman image="lab:latest" replicas="2" promoted-max="1" options="--stop-signal=SIGINT"/>
 <network ip-range-start="10.77.0.120" host-interface="eth0" host-netmask="24"/>
 <storage><storage-mapping id="web-data" source-dir-root="/srv/web" target-dir="/mnt" options="rw"/></storage>
 <primitive id="st" class="ocf" provider="pacemaker" type="Stateful"><operations>

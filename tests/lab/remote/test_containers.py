@@ -28,7 +28,8 @@ tar -C /root/image -c . | podman import - localhost/lab:latest
 
 
 def bundle(name, port, primitive, settings=""):
-    container = '<podman image="localhost/lab:latest" network="host" %s/>' % settings
+    container = ('<podman image="localhost/lab:latest" network="host" options="--stop-signal=SIGINT" %s/>' %
+                 settings)
     return cibs.bundle(name, container + '<network control-port="%d"/>' % port + primitive)
 
 
