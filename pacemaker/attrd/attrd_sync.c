@@ -87,6 +87,19 @@ struct sync {
     struct attribute *attribute;
 };
 
+/* A client on a remote node does not say what kind of node that is, and its value may be older than our
+ * knowledge of the node. */
+static gboolean mark_remote_value(gpointer key, gpointer data, gpointer arg)
+{
+    struct value *value = data;
+    const attrd_t *a = arg;
+
+    if (peers_find_remote(a->peers, value->node) != NULL && peers_find(a->peers, 0, value->node) == NULL) {
+        value->remote = true;
+    }
+    return FALSE;
+}
+
 /* Of the values that the writer did not list each manager tells those of its own node. A remote node has no
  * manager, and one that was just started anew may not know those of its own node: anybody tells them. */
 static bool tells(const struct sync *sync, const struct value *value)
@@ -113,6 +126,7 @@ static gboolean sync_attribute(gpointer key, gpointer data, gpointer arg)
     struct sync *sync = arg;
 
     sync->attribute = data;
+    g_tree_foreach(sync->attribute->values, mark_remote_value, sync->a);
     g_tree_foreach(sync->attribute->values, sync_value, sync);
     return FALSE;
 }

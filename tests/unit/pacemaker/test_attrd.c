@@ -1361,6 +1361,27 @@ static void test_remote_node(void **state)
     expect_story(&story, "");
 }
 
+/* A client on a remote node does not say that its node is one. A writer that lacks the value learns it. */
+static void test_unmarked_value_of_a_remote_node(void **state)
+{
+    join(1);
+    join(2);
+    nodes[2].partition = 1;
+    see(&nodes[1], &nodes[2], false);
+    see(&nodes[2], &nodes[1], false);
+    deliver();
+    ask(2, "<x task='update' attr_name='early' attr_value='1' attr_host='r1'/>", NULL);
+    ask(2, "<x task='update' attr_name='probe_complete' attr_host='r1' attr_is_remote='1'/>", NULL);
+    ask(2, "<x task='update' attr_name='ready' attr_value='7' attr_host='r1'/>", NULL);
+    now += 60;
+    nodes[2].partition = 0;
+    see(&nodes[1], &nodes[2], true);
+    see(&nodes[2], &nodes[1], true);
+    deliver();
+    shown_everywhere("early", "r1=1");
+    shown_everywhere("ready", "r1=7");
+}
+
 /* Its attributes were erased from the CIB just before a value was written there. */
 static void test_remote_node_goes_down_during_a_write(void **state)
 {
@@ -1781,6 +1802,7 @@ int main(void)
         TEST(test_next_writer_erases),
         TEST(test_node_returns_during_the_erasure),
         TEST(test_removed_remote_node_is_erased),
+        TEST(test_unmarked_value_of_a_remote_node),
         TEST(test_manager_is_replaced),
         TEST(test_lone_manager_is_replaced),
         TEST(test_others_know_better_than_the_cib),
