@@ -481,7 +481,8 @@ void lrm_clear_last_failure(struct crmd *c, const char *node, const char *rsc, c
                  node);
         return;
     }
-    if (still_fails(history)) {
+    /* A connection's monitor ends with its failure, and remote_still_lost() reports the loss again. */
+    if (!remote_is_connection(c, rsc) && still_fails(history)) {
         log_info("Keeping the last failure of %s on %s: nothing has been done about it yet", rsc, node);
         return;
     }

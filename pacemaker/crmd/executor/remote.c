@@ -592,9 +592,39 @@ int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsign
 
 /* ---- events of the connection ---- */
 
+/* No transition has asked for this stop. */
+static void record_stop(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+    lrmd_event_t event = {
+        .rsc_id = node->name,
+        .op_type = "stop",
+        .run_time = c->ops.wall(c->arg),
+        .rcchange_time = c->ops.wall(c->arg),
+        .call_id = ++c->lrm->remote_call_id,
+    };
+
+    lrm_drop_pending(c, node);
+    remote_step(node, REMOTE_STOPS);
+    drop_list(c, &conn->recurring);
+    remote_node_stopped(c, node, &(struct remote_end){.keeps_attrs = conn->life, .empty = !conn->guest});
+    lrm_handle_result(c, c->lrm->local, &event, NULL);
+}
+
+/* A start that only asks whether a guest without a connection is well (doc/design/remote-connections.md). */
+static bool is_trial(const struct remote_cmd *cmd)
+{
+    return bool_true(g_hash_table_lookup(cmd->params, "CRM_meta_trial"));
+}
+
+/* A trial leaves no failure in the history. The scheduler recovers the guest because of the stop. */
 static void give_up(struct crmd *c, struct exec_node *node, int rc, int status, const char *reason)
 {
     remote_step(node, REMOTE_GAVE_UP);
+    if (is_trial(node->remote->current)) {
+        record_stop(c, node);
+        status = EXEC_CANCELLED;
+    }
     finish(c, node->remote, rc, status, reason);
 }
 
@@ -617,6 +647,8 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
     } else if (rc == -ENOKEY || rc == -EKEYREJECTED) {
         give_up(c, node, OCF_INVALID_PARAM, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
+    } else if (is_trial(conn->current)) {
+        give_up(c, node, OCF_UNKNOWN_ERROR, EXEC_ERROR, text_or(event->exit_reason, pcmk_strerror(rc)));
     } else if (rc != -ENXIO && time_left(c, conn->current) > MIN_RETRY_LEFT_MS) { /* ENXIO: unknown name */
         log_info("Could not connect to Pacemaker Remote node %s, will retry: %s", name, pcmk_strerror(rc));
         arm(c, conn, &conn->timer, RETRY_DELAY_MS);
@@ -714,24 +746,6 @@ void remote_fenced(struct crmd *c, const char *name)
     remote_step(node, REMOTE_WAS_FENCED);
 }
 
-static void lost_in_maintenance(struct crmd *c, struct exec_node *node)
-{
-    struct remote_conn *conn = node->remote;
-    lrmd_event_t event = {
-        .rsc_id = node->name,
-        .op_type = "stop",
-        .run_time = c->ops.wall(c->arg),
-        .rcchange_time = c->ops.wall(c->arg),
-        .call_id = ++c->lrm->remote_call_id,
-    };
-
-    lrm_drop_pending(c, node);
-    remote_step(node, REMOTE_STOPS);
-    drop_list(c, &conn->recurring);
-    remote_node_stopped(c, node, &(struct remote_end){.keeps_attrs = conn->life, .empty = !conn->guest});
-    lrm_handle_result(c, c->lrm->local, &event, NULL);
-}
-
 /* Only the last failure is on record, and only that of a recurring monitor has the node fenced. */
 static bool failure_is_told(struct crmd *c, const struct remote_conn *conn)
 {
@@ -761,14 +775,15 @@ void remote_lost(struct crmd *c, const char *name)
     }
     hang_up(c, node, REMOTE_DROPPED);
     if (unexpected && node->in_maintenance) {
-        lost_in_maintenance(c, node);
+        record_stop(c, node);
     }
     wake(c, conn);
 }
 
 /* The cluster uses a node whose connection was lost. That had no monitor, or the failure was cleaned up
  * before anybody could act on it. So a monitor is failed that never ran: the cluster would else go on using
- * the node as if it were connected. */
+ * the node as if it were connected. No DC has asked for that monitor, and none raises a fail count for the
+ * status EXEC_INVALID. */
 void remote_still_lost(struct crmd *c, const char *name)
 {
     const struct exec_node *node = remote_find(c, name);
@@ -781,8 +796,9 @@ void remote_still_lost(struct crmd *c, const char *name)
         cmd->action = g_strdup("monitor");
         cmd->call_id = ++c->lrm->remote_call_id;
         cmd->queued_ms = c->ops.mono_ms(c->arg);
-        conn->recurring = g_list_append(NULL, cmd);
-        fail_monitors(c, conn, "Lost connection to remote executor");
+        set_result(cmd, OCF_UNKNOWN_ERROR, EXEC_INVALID, "Lost connection to remote executor");
+        report_soon(conn, cmd);
+        wake(c, conn);
     }
 }
 

@@ -167,6 +167,7 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
         r->ignore = true;
     } else if (r->rc != r->asked.target_rc) {
         action->failed = true;
+        r->ignore = te_meta(action, "CRM_meta_trial") != NULL; /* a host of upstream records its failure */
     }
     te_confirm(c, action);
     if (action->failed) {

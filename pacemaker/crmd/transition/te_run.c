@@ -657,6 +657,26 @@ static void initiate_pseudo(struct crmd *c, struct te_action *action)
     te_confirm(c, action);
 }
 
+static bool is_out_of_reach(struct crmd *c, const char *router)
+{
+    const peer_t *peer = peers_find(c->peers, 0, router);
+
+    return peer != NULL && !peer_active(peer) && !same_name(router, c->name);
+}
+
+/* The scheduler routes some actions through the former host of a connection, also when that host is lost. No
+ * result would come. A notification counts as sent, as when it fails. Another action holds back only what
+ * needs it. The transition goes on, because a new one would have the same action, and the fencing of the host
+ * and the start of the connection are in this one. */
+static void drop_action(struct crmd *c, struct te_action *action, const char *router)
+{
+    log_notice("Not sending %s operation %s for %s: its route leads through %s, which is lost | action %d",
+               te_task(action), te_key(action), te_node(action), router, action->id);
+    action->failed = !same_text(te_task(action), "notify");
+    jobs_add(c, action, 1);
+    te_confirm(c, action);
+}
+
 static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
     const char *node = te_node(action);
@@ -665,6 +685,10 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
     if (node == NULL || router == NULL || te_task(action) == NULL) {
         log_err("Corrupted resource action %d: no %s", action->id, node ? "operation" : "node");
         return false;
+    }
+    if (!same_name(router, node) && is_out_of_reach(c, router)) {
+        drop_action(c, action, router);
+        return true;
     }
 
     char *key = te_transition_key(c, graph, action);

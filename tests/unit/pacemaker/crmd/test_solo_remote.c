@@ -2,7 +2,7 @@
 #include "tests/unit/pacemaker/crmd/solo.h"
 
 #define FAILURE "//lrm_rsc_op[@id='far_last_failure_0']"
-#define LOST "Result of probe operation for far on node1: Error (Lost connection to remote"
+#define LOST "Result of probe operation for far on node1: Cannot execute now (Lost connection to remote"
 
 static void lose_connection(void)
 {
@@ -53,6 +53,73 @@ static void a_loss_without_a_monitor_is_reported_at_the_next_request(void **stat
     carry_out("monitor", "far", ROUTED);
     assert_logged(LOST);
     assert_true(cib_has(FAILURE "[@rc-code=1]"));
+    assert_false(did("attribute[starts-with(@name,'fail-count-')]")); /* no DC has asked for that monitor */
+}
+
+#define TRIAL .meta = "CRM_meta_container='vm' CRM_meta_trial='true'"
+
+static void a_failed_trial_leaves_only_a_stop(void **state)
+{
+    static const int errors[] = {-ECONNREFUSED, -ETIME, -EKEYREJECTED, -ENXIO};
+
+    for_each(error, errors) {
+        begin_dc();
+        solo.graph_attributes = "failed-start-offset='INFINITY'";
+        solo.hello.connection_rc = *error;
+        plan("start", "node1", CONNECTION, TRIAL);
+        carry_out("start", "node2", .after = 1);
+        assert_true(input_has("//lrm_rsc_op[@id='far_last_0'][@operation='stop'][@rc-code=0]"));
+        pass(MINUTE);
+        assert_int_equal(times("connect"), 1);
+        assert_false(cib_has(FAILURE) || did("attribute[starts-with(@name,'fail-count-')]") || sent("start"));
+        assert_state("S_IDLE");
+    }
+}
+
+static void a_trial_that_succeeds_is_a_start(void **state)
+{
+    begin_dc();
+    carry_out("start", "node1", CONNECTION, TRIAL);
+    assert_true(input_has("//lrm_rsc_op[@id='far_last_0'][@operation='start'][@rc-code=0]"));
+}
+
+static void a_failed_trial_on_a_host_of_upstream_is_not_counted(void **state)
+{
+    begin_dc();
+    solo.graph_attributes = "failed-start-offset='INFINITY'";
+    carry_out("start", "node2", CONNECTION, TRIAL);
+    finish(1, OCF_UNKNOWN_ERROR);
+    assert_true(did("attribute[@name='last-failure-far#start_0']"));
+    assert_false(did("attribute[@name='fail-count-far#start_0']"));
+}
+
+/* As when the connection is an orphan. Until then, the node behind it counts as offline. */
+static void the_failure_of_a_lost_connection_can_be_cleared(void **state)
+{
+    begin_monitored();
+    lose_connection();
+    assert_true(cib_has(FAILURE));
+    carry_out("clear_failcount", "node1", CONNECTION, .element = "crm_event",
+              .meta = "CRM_meta_op_no_wait='true'");
+    assert_false(cib_has(FAILURE));
+}
+
+static void nothing_waits_for_an_action_through_a_lost_host(void **state)
+{
+    static const char *const tasks[] = {"notify", "cancel", "monitor", "demote", "stop", "migrate_to"};
+
+    for_each(task, tasks) {
+        begin_dc();
+        add_remote_node();
+        node_vanishes(3);
+        plan(*task, "far", .more = "router_node='node3'");
+        plan("monitor", "node1", .rsc = "dependent", .after = 1);
+        carry_out("monitor", "node1", .rsc = "unrelated");
+        assert_state("S_IDLE");
+        assert_false(did("lrm_invoke[@to='node3']"));
+        assert_true(did("run[@rsc='unrelated']"));
+        assert_int_equal(did("run[@rsc='dependent']"), same_text(*task, "notify"));
+    }
 }
 
 static void an_unknown_name_fails_the_start_at_once(void **state)
@@ -407,6 +474,11 @@ int main(void)
         cmocka_unit_test(a_remote_node_comes_is_lost_and_goes),
         cmocka_unit_test(a_loss_in_the_second_of_the_first_monitor_is_the_newer_result),
         cmocka_unit_test(a_loss_without_a_monitor_is_reported_at_the_next_request),
+        cmocka_unit_test(a_failed_trial_leaves_only_a_stop),
+        cmocka_unit_test(a_trial_that_succeeds_is_a_start),
+        cmocka_unit_test(a_failed_trial_on_a_host_of_upstream_is_not_counted),
+        cmocka_unit_test(the_failure_of_a_lost_connection_can_be_cleared),
+        cmocka_unit_test(nothing_waits_for_an_action_through_a_lost_host),
         cmocka_unit_test(an_unknown_name_fails_the_start_at_once),
         cmocka_unit_test(a_failed_monitor_stays_on_record),
         cmocka_unit_test(the_monitor_notices_the_loss_first),
