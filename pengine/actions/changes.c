@@ -217,7 +217,7 @@ static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc)
     xmlNode **ops;
 
     if (r->orphan) {
-        if (!pe_is_anonymous_clone(pe_top(r))) {
+        if (!pe_is_anonymous_clone(pe_top(r)) && !pe_shadows_replica(s, r, n)) {
             pe_schedule_cleanup(s, r, n, false);
         }
         return;

@@ -43,6 +43,9 @@ static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
 {
     pe_rsc *r = named_resource(s, id), *instance, *known = NULL;
 
+    if (r != NULL && pe_shadows_replica(s, r, n)) {
+        r = pe_former_clone(s, r)->children.v[0];
+    }
     if (r == NULL || r->variant != PE_PRIMITIVE || !is_anonymous(r)) {
         return r != NULL && r->variant == PE_PRIMITIVE ? r : NULL;
     }

@@ -39,7 +39,7 @@ enum pe_remote_state pe_remote_state(const pe_node *n)
 static bool lacks_probe(pe_sched *s, pe_rsc *r, pe_node *n)
 {
     if (r->variant == PE_PRIMITIVE) {
-        return pe_may_probe(s, r, n);
+        return r->req_fencing && pe_may_probe(s, r, n);
     }
     bool any = false, all = r->children.n > 0;
 
@@ -53,7 +53,7 @@ static bool lacks_probe(pe_sched *s, pe_rsc *r, pe_node *n)
     return pe_is_anonymous_clone(r) ? all : any; /* one instance answers for all */
 }
 
-/* Services may run there that nobody has looked for. */
+/* Services that require fencing may run there, and nobody has looked for them. */
 static bool may_hide_services(pe_sched *s, pe_node *n)
 {
     for (uint32_t i = 0; n->discovery_enabled && i < s->resources.n; i++) {
@@ -67,7 +67,7 @@ static bool may_hide_services(pe_sched *s, pe_node *n)
 /* The connection is stopped because it could not be made. */
 static bool is_abandoned(pe_sched *s, const pe_node *n)
 {
-    if (!(n->in_use || n->use_unknown) || n->was_fenced || !s->stonith_enabled ||
+    if (!(n->in_use || n->use_unknown) || n->was_fenced || !s->stonith_enabled || n->maintenance ||
         pe_remote_state(n) != REMOTE_STOPPED) {
         return false;
     }

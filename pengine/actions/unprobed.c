@@ -3,6 +3,7 @@
  * A refresh, a cleanup or a new controller erases what a host knew of a connection or a container, while the
  * node behind it goes on running resources. So the cluster looks before it recovers anything. */
 #include "pacemaker/common/config/claim.h"
+#include "pacemaker/common/config/history_entry.h"
 #include "pengine/actions/actions.h"
 
 /* ---- a container that runs without a connection ---- */
@@ -74,6 +75,21 @@ void pe_connect_guests(pe_sched *s)
 
         if (pe_guest_awaits_connection(s, n) && runs_managed(n)) {
             connect_or_fence(s, n);
+        }
+    }
+}
+
+/* Upstream would recover these guests at once, so the starts of their connections must cost no more than a
+ * probe. The host makes one attempt, and records a stop if that fails. */
+static void mark_trials(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        pe_node *n = s->nodes.v[i];
+        bool is_tried = pe_guest_awaits_connection(s, n) && runs_managed(n);
+        pe_action *start = is_tried ? pe_find_first(n->conn, TASK_START, NULL) : NULL;
+
+        if (start != NULL) {
+            pe_table_set(s, &start->meta, "trial", "true");
         }
     }
 }
@@ -334,17 +350,50 @@ static void probe_before_shutdowns(pe_sched *s)
 
 /* ---- a promoted instance that nobody remembers ---- */
 
+/* Nobody has been connected to the node since the cluster started, and the cluster has not booted it. */
+static bool is_unmet(pe_sched *s, const pe_node *n)
+{
+    if (n->conn == NULL || n->state != NULL) {
+        return false;
+    }
+    const pe_rsc *machine = n->conn->container;
+    const pe_node *host = machine != NULL ? pe_current(machine, NULL, NULL) : NULL;
+    const struct history_entry last =
+        entry_latest(host != NULL ? pe_history_of(s, host->name, machine->id) : NULL);
+
+    return machine == NULL || entry_is(&last, "monitor");
+}
+
+/* The probe itself, or the first start of the connection to its node. That start aborts the transition if it
+ * succeeds, and gets the node fenced if it fails. NULL: there is nothing to wait for. */
+static pe_action *first_step_of(pe_sched *s, pe_action *probe)
+{
+    if (begins_at_once(s, probe)) {
+        return probe;
+    }
+    bool needs_proof = s->stonith_enabled && probe->rsc->req_fencing;
+
+    if (!needs_proof || !pe_eligible(s, probe) || !is_unmet(s, probe->node)) {
+        return NULL;
+    }
+    pe_action *start = pe_find_first(probe->node->conn, TASK_START, NULL);
+
+    return start != NULL && begins_at_once(s, start) ? start : NULL;
+}
+
 /* 1. All nodes restart Pacemaker in maintenance, which loses the claims.
  * 2. The promoted instance is on a node that is probed late.
  * 3. Nothing is to start there, so the order of probes before starts does not hold the promotion back.
- * It gets an order of its own, but not after a probe that waits for a connection, which may never come. */
+ * It gets an order of its own, but only after an action that can begin at once. */
 static void probe_before_promotion(pe_sched *s, pe_rsc *r, pe_action *promotion)
 {
     const struct pe_action_vec *monitors = pe_actions_of(r, TASK_MONITOR);
 
     for (uint32_t i = 0; i < monitors->n; i++) {
-        if (begins_at_once(s, monitors->v[i]) && !pe_known_on(r, monitors->v[i]->node)) {
-            pe_link(s, monitors->v[i], promotion, LF_SEQ);
+        pe_action *step = first_step_of(s, monitors->v[i]);
+
+        if (step != NULL && !pe_known_on(r, monitors->v[i]->node)) {
+            pe_link(s, step, promotion, LF_SEQ);
         }
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
@@ -369,6 +418,7 @@ void pe_probe_before_recovery(pe_sched *s)
         probe_before_promotions(s);
         probe_before_shutdowns(s);
     }
+    mark_trials(s);
     probe_missing_nodes_first(s);
     if (is_whole(s)) {
         probe_claimed_resources_first(s);

@@ -417,8 +417,10 @@ static bool stays_promoted(pe_sched *s, const pe_rsc *r)
     if (n == NULL || r->role != ROLE_PROMOTED) {
         return false;
     }
-    return (pe_is_guest(n) && !pe_can_fence(s, n)) ||
-           (!n->unclean && (!r->managed || n->pending) && !is_switched_off(s, n));
+    if (pe_is_guest(n) && s->stonith_enabled && r->req_fencing && !pe_can_fence(s, n)) {
+        return true;
+    }
+    return !n->unclean && (!r->managed || n->pending) && !is_switched_off(s, n);
 }
 
 /* An instance that stays promoted takes one place, whether or not it is chosen. */

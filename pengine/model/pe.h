@@ -269,6 +269,8 @@ bool pe_is_true_meta(const pe_rsc *r, const char *name);
 pe_rsc *pe_bundle_of(const pe_rsc *r);      /* bundle r is part of, or NULL */
 struct pe_replica *pe_replica_of_container(const pe_rsc *bundle, const pe_rsc *container);
 struct pe_replica *pe_replica_on_node(const pe_rsc *bundle, const pe_node *node);
+pe_rsc *pe_former_clone(const pe_sched *s, const pe_rsc *r);
+bool pe_shadows_replica(const pe_sched *s, const pe_rsc *r, const pe_node *node);
 bool pe_is_inner_clone(const pe_rsc *r);    /* clone inside a bundle */
 const char *pe_remote_addr(pe_sched *s, pe_rsc *r, struct pe_table *params);
 bool pe_needs_uname_addr(const pe_rsc *r);

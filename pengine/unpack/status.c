@@ -245,7 +245,8 @@ bool pe_is_connected(const pe_rsc *connection)
 /* Its container runs well, and the cluster node that would hold its connection has no record of one that
  * failed or was stopped. That node was refreshed, or has a new controller: the guest may be well.
  * A stop from before the container was found is of an earlier time, when that node was the host once before
- * (an_old_stop_of_its_connection_does_not_condemn_a_guest). */
+ * (an_old_stop_of_its_connection_does_not_condemn_a_guest). A stop without a transition has no known age: the
+ * host records one when the connection ends in maintenance, or when a trial of it fails. */
 bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n)
 {
     if (!pe_is_guest(n) || n->reset_needed || n->conn->failed || n->conn->running.n > 0) {
@@ -268,9 +269,9 @@ bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n)
         return true;
     }
     const struct history_entry found = entry_latest(pe_history_of(s, host->name, container->id));
+    const int stopped = entry_is(&last, "stop") ? entry_transition(last.xml) : -1;
 
-    return entry_is(&last, "stop") && entry_is(&found, "monitor") &&
-           entry_transition(last.xml) < entry_transition(found.xml);
+    return stopped >= 0 && entry_is(&found, "monitor") && stopped < entry_transition(found.xml);
 }
 
 /* 1. Pacemaker is stopped on the connection's host in maintenance, so its history still has the connection.

@@ -2,7 +2,7 @@
 """Known faults of remote nodes, guest nodes and bundles, in the schedulers of Quorate, Pacemaker 2.1.5 and
 3.0.0 (TAP). tests/unit/pengine/decisions/README.md explains the facts.
 
-A result fails when its fault is gone."""
+A result of FAULTS fails when its fault is gone. Only upstream has those of UPSTREAMS."""
 import pathlib
 import subprocess
 import sys
@@ -98,6 +98,22 @@ def stop_without_connection(scheduler):
         "r@box-0 start, stop=1 op-status=8; box-0@a@b start=1, stop")).runs
 
 
+def promoted_before_connection(scheduler, more=""):
+    plan = Plan(scheduler, state(
+        "clone cl promotable=true; primitive r in cl; r@a start; r@b probe; ban cl b; claim r a; "
+        "attr a master-r=1; primitive far; prefer far a; far@a@b probe; ban cl far" + more))
+    return "promote r a" in plan.runs - plan.after("start far a")
+
+
+def remaining_replica_erased(scheduler):
+    return "delete r box-0" in Plan(scheduler, state(
+        "bundle box; primitive r in box; box-docker-0@a start; box-0@a start; box-docker-1@b start; "
+        "box-1@b start; history box-1 b container=box-docker-1 class=ocf provider=pacemaker type=remote; "
+        "r@box-1 start; r@box-0 start")).runs
+
+
+UPSTREAMS = {"[first-connection] a promotion does not wait for it": promoted_before_connection,
+             "[removed-replica] the replica that remains counts as an orphan": remaining_replica_erased}
 FAULTS = {"[disabled-remote-at-start] an unseen node is fenced": disabled_at_start,
           "[remote-retried] a start waits for each attempt to connect": tried_without_pause,
           "[reconnection-forgotten] no timer is set": never_tried_again,
@@ -110,4 +126,10 @@ FAULTS = {"[disabled-remote-at-start] an unseen node is fenced": disabled_at_sta
 for name, happens in FAULTS.items():
     tap.empty(name,
               ["not with " + version for version, command in SCHEDULERS.items() if not happens(command)])
+for name, happens in UPSTREAMS.items():
+    tap.equal(name, [version for version, command in SCHEDULERS.items() if happens(command)],
+              ["2.1.5", "3.0.0"])
+tap.empty("no promotion waits for the connection to a node that was seen before",
+          [version for version, command in SCHEDULERS.items()
+           if not promoted_before_connection(command, "; node far")])
 sys.exit(tap.finish())
