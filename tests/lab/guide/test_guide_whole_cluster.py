@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 120 s
 """guide/whole-cluster.md, typed in a cluster with a remote node and a guest node. Nobody is fenced, and every
-service comes back where it was (TAP)."""
+service comes back where it was. A restart of Pacemaker alone leaves them all running (TAP)."""
 import os
+import re
 
 from lib import cibs
 from lib.hosts import guide, labtest
@@ -24,6 +25,10 @@ RESOURCES = (
 CONSTRAINTS = "".join('<rsc_location id="place-%s" rsc="%s" node="%s" score="INFINITY"/>' % (rsc, rsc, node)
                       for rsc, node in {**PLACES, "vm": "node3"}.items())
 
+DATABASE = cibs.clone("db-clone", cibs.primitive("db", "ocf:pacemaker:Stateful"), promotable="true")
+PROMOTED_ON_EDGE = (cibs.location("db-clone", "edge", 1000, role="Promoted") +
+                    cibs.order("db-clone", "at-home", first_action="promote", then_action="start"))
+
 
 def start_units(hosts):
     """Of what the page leaves enabled."""
@@ -37,7 +42,8 @@ class WholeCluster(Fenced):
                          switch=Hypervisor)
         self.all = self.c.hosts
         self.c.hosts, self.edge, self.guest = self.all[:3], self.all[3], self.all[4]
-        self.page = guide.Recipe("guide/whole-cluster.md", self.c.hosts)
+        self.page = guide.Recipe("guide/whole-cluster.md", self.c.hosts,
+                                 {"db-clone web": " ".join(["db-clone", *PLACES])})
 
     def services(self):
         return [[rsc for rsc in PLACES if h.running() and
@@ -93,10 +99,51 @@ class WholeCluster(Fenced):
         calls = [request[1] for request in self.a.machine_requests]
         expect(calls == ["start", "stop", "start"], "the guest's machine had the calls %s" % calls)
 
+    def promoted(self):
+        return [h.name for h in self.all
+                if "Promoted" in h.run("cat", "/run/Stateful-db.state", check=False).stdout]
+
+    def actions(self):
+        """What any DC has requested for the services so far, other than monitors."""
+        logs = "".join(h.out("cat", "/var/log/pacemaker/pacemaker.log") for h in self.c.hosts)
+        return re.findall(r"Initiating \w+ operation ((?:db|vm|%s)\S*_(?:start|stop|promote|demote)_0)" %
+                          "|".join(PLACES), logs)
+
+    def promote_on_edge(self):
+        self.c.hosts[0].run("cibadmin", "-M", "-c", "-o", "configuration", "-X",
+                            configuration(DATABASE, PROMOTED_ON_EDGE, stonith_enabled="true"))
+        L.wait_until(lambda: self.promoted() == [self.edge.name], 60, "the promotion on the remote node")
+        self.wait_services()
+
+    def restart_pacemaker(self):
+        def slow_remote_node():
+            self.edge.sh("pid=$(pidof pacemaker-remoted); kill -STOP $pid; "
+                         "systemd-run --on-active=4 --timer-property=AccuracySec=100ms kill -CONT $pid")
+
+        def wait_online(pattern):
+            L.wait_until(lambda: re.search(pattern, self.c.mon()), 120, self.c.mon)
+
+        before = self.actions()
+        for command in self.page.section("Restart Pacemaker while the services run"):
+            if command.text == "crm_mon -1":
+                wait_online(r"Online: \[ node1 node2 node3 \]")
+            elif command.text.endswith("maintenance-mode=false"):
+                slow_remote_node()
+            elif command.text == "crm_mon -1A":
+                wait_online(r"(?s)(?=.*RemoteOnline)(?=.*GuestOnline).*Promoted edge")
+            self.page.type(command)
+        self.wait_services()
+        expect(before and self.actions() == before, "%s became %s" % (before, self.actions()))
+        expect(self.promoted() == [self.edge.name], "promoted: %s" % self.promoted())
+        expect(not re.search("maintenance|unmanaged", self.c.mon()), self.c.mon())
+        self.expect_no_fencing()
+
     def steps(self):
         return [("a cluster node, a remote node and a guest node each run a service", self.set_up),
                 ("the whole cluster stops", self.stop_all),
-                ("it starts again, and fences nobody", self.start_all)]
+                ("it starts again, and fences nobody", self.start_all),
+                ("an instance is promoted on the remote node", self.promote_on_edge),
+                ("Pacemaker restarts on all nodes, and no service notices", self.restart_pacemaker)]
 
 
 if __name__ == "__main__":
