@@ -41,6 +41,15 @@ CASES = [
     ("[handover-interrupted]",
      PROBED + REMOTE + "primitive db; db@far start; far@a migrate_to to=b; far@b probe",
      "stonith far"),
+    ("[removed-replica-killed]",
+     PROBED + REMOTE + "far@a start; bundle box; primitive db in box; box-docker-1@far start; box-1@a start; "
+     "history box-1 a container=box-docker-1 class=ocf provider=pacemaker type=remote; db@box-1 start",
+     "stop db box-1 !< stop box-docker-1 far"),
+    ("[bundle-demoted-first] the container's digest is that of other parameters",
+     PROBED + "bundle box; edit docker promoted-max=1; primitive db in box; attr box-0 master-db=5; "
+     "box-docker-0@a start; box-0@a start; db@box-0 promote; primitive web; web@a start; prefer web a; "
+     "rsc_order first=box first-action=promote then=web then-action=start",
+     "demote db box-0; stop box-docker-0 a; no stop web a"),
     ("[fencing-behind-remote]",
      PROBED + REMOTE + "option concurrent-fencing=false; member x; node x lost; far@a start, monitor=1; "
      "param far reconnect_interval=60000s; attr a fail-count-far=1",

@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 240 s: --mix 0
+# check: rest long-lab, 540 s: --mix 0
 # check: ports upstream, 240 s: --mix 1
-"""Known faults of remote nodes and bundles, on Quorate and then on Pacemaker 2.1.5 (TAP).
+"""Faults of remote nodes and bundles, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
-A step fails when its fault is gone."""
+A step of FAULTS fails when its known fault is gone. The steps of RECOVERIES show a recovery."""
 import contextlib
 import fcntl
 import os
@@ -49,6 +49,7 @@ class Site(Fenced):
         super().__init__([stack, stack, stack.replace("debian", "debian-remote")], build,
                          "t-remote-f" + stack[0], after_boot=lambda hosts: None, members=2,
                          extra_quorum="    two_node: 1\n")
+        self.is_upstream = stack != "ours"
         self.remote, key = self.c.hosts[2], os.urandom(256)
         for h in self.c.hosts:
             h.write("/etc/pacemaker/authkey", key)
@@ -213,7 +214,106 @@ def all_stop(s):
     expect(s.fencings(), "the node was not fenced")
 
 
-FAULTS = {"[fenced-remote-probed] a late report of the connection's failure": probed_after_fencing,
+def add_replica(s, inner, container="", resources="", constraints=""):
+    """The bundle can run only on the remote node, so its connection has only one possible host."""
+    settings = '<podman image="lab:latest" %s/><network control-port="3122"/>' % container
+    s.add(connection() + cibs.bundle("box", settings + inner) + resources,
+          cibs.ban("box", "node1") + cibs.ban("box", "node2") + cibs.location(REMOTE, s.member.name, 100) +
+          constraints)
+
+
+DATABASE = cibs.primitive("db", "ocf:pacemaker:Stateful", ops=cibs.op("db", "monitor", "2s", role="Promoted"))
+AFTER_PROMOTION = cibs.order("box", "web", first_action="promote", then_action="start")
+
+
+def expect_dependent_stops(s, *options):
+    s.wait(lambda: "web start" in s.text("calls") and s.c.at_rest(), "the dependent to start")
+    os.unlink(s.shared + "/calls")
+    s.dc.run("crm_resource", *options)
+    s.wait(lambda: "web stop" in s.text("calls"), "the dependent to stop")
+
+
+def connection_of_replica_moves(s):
+    add_replica(s, DATABASE, 'promoted-max="1"', service("web"), cibs.ban("web", REMOTE) + AFTER_PROMOTION)
+    expect_dependent_stops(s, "--ban", "-r", REMOTE, "--node", s.member.name)
+
+
+def bundle_is_refreshed(s):
+    settings = '<podman image="lab:latest" replicas="2" promoted-max="1"/><network control-port="3122"/>'
+    s.add(cibs.bundle("box", settings + DATABASE) + service("web"), AFTER_PROMOTION)
+    expect_dependent_stops(s, "--refresh", "-r", "box")
+
+
+def start_replica(s):
+    add_replica(s, service("app"))
+    s.wait(lambda: "app start" in s.text("calls") and s.c.at_rest(), "the service to start")
+    os.unlink(s.shared + "/calls")
+
+
+def expect_replica_back(s):
+    s.wait(lambda: "app start" in s.text("calls"), "the service to start again")
+    expect(not s.has("//nvpair[starts-with(@name,'fail-count-box-0#start')]") and not s.fencings(), s.c.mon())
+
+
+def container_is_stopped(s):
+    start_replica(s)
+    s.remote.run("podman", "stop", "-t=3", "box-podman-0")
+    expect_replica_back(s)
+    expect("app stop" not in s.text("calls"), "the first process has passed the signal on")
+
+
+def container_ends_in_maintenance(s):
+    start_replica(s)
+    s.dc.run("crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    s.wait(lambda: s.has("//node_state[@id='box-0'][@node_in_maintenance='1']"), "the maintenance")
+    s.dc.run("crm_resource", "--refresh", "--force", "-r", "box-podman-0")
+    s.wait(s.c.at_rest, "the probe")
+    s.remote.run("podman", "kill", "box-podman-0")
+    s.wait(lambda: s.has("//lrm_rsc_op[@operation_key='box-0_stop_0']"), "the end of the connection")
+    s.dc.run("crm_attribute", "--name", "maintenance-mode", "--delete")
+    expect_replica_back(s)
+
+
+def dead_container_is_refreshed(s):
+    """The refresh erases the only sign that the container has ended."""
+    start_replica(s)
+    s.dc.run("crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    s.wait(lambda: s.has("//node_state[@id='box-0'][@node_in_maintenance='1']"), "the maintenance")
+    s.remote.run("podman", "kill", "box-podman-0")
+    s.wait(lambda: s.has("//lrm_rsc_op[@operation_key='box-0_stop_0']"), "the end of the connection")
+    s.dc.run("crm_resource", "--refresh", "--force", "-r", "box-0")
+    s.wait(lambda: not s.has("//lrm_rsc_op[@operation_key='box-0_stop_0']") and s.c.at_rest(), "the probe")
+    s.dc.run("crm_attribute", "--name", "maintenance-mode", "--delete")
+    expect_replica_back(s)
+    expect(not s.has("//lrm_rsc_op[@id='box-0_last_failure_0']"), "the attempt has left a failure")
+
+
+def host_is_lost(s):
+    """The notification must be due before the fencing ends, so the DC is not throttled."""
+    s.dc.run("crm_attribute", "--name", "load-threshold", "--update", "10000%")
+    caches = cibs.clone("all", service("cache"), notify="true")
+    s.connect(connection() + service("app") + service("web") + caches,
+              cibs.location("web", s.member.name, 100) + cibs.ban("web", REMOTE))
+    s.wait(s.c.at_rest, "the cluster to come to rest")
+    with s.a.lock:
+        s.member.power_off()
+        s.wait(lambda: s.a.count("reboot", s.member.name), "the fencing to begin")
+        s.wait(lambda: re.search("cache_pre_notify_stop_0 (on|for) " + REMOTE, s.log()), "the notification")
+    if s.is_upstream:
+        time.sleep(2 * WATCH_S)
+        expect("web start " + s.dc.name not in s.text("calls"), "the service was recovered")
+    else:
+        s.wait(lambda: "web start " + s.dc.name in s.text("calls"), "the recovery")
+    expect(not s.fencings() and "app stop" not in s.text("calls"), "the remote node was disturbed")
+
+
+RECOVERIES = {"podman stop ends a replica on a remote node": container_is_stopped,
+              "a refreshed container ends in maintenance": container_ends_in_maintenance,
+              "the connection of a dead container is refreshed": dead_container_is_refreshed,
+              "[lost-route] only upstream waits for a notification through a lost host": host_is_lost}
+FAULTS = {"[bundle-dependents-restart] a connection moves": connection_of_replica_moves,
+          "[bundle-dependents-restart] the bundle is refreshed": bundle_is_refreshed,
+          "[fenced-remote-probed] a late report of the connection's failure": probed_after_fencing,
           "[replica-recovered-late] a change interrupts the recovery": empty_replica_dies,
           "[remote-stopped] [pcs-remove-remote] a change follows the daemon's stop": daemon_stops,
           "[restarted-guest] the host of a guest without a history is fenced": unprobed_guest_moves,
@@ -224,4 +324,4 @@ FAULTS = {"[fenced-remote-probed] a late report of the connection's failure": pr
 
 
 if __name__ == "__main__":
-    labtest.show_on_both_stacks(Site, FAULTS)
+    labtest.show_on_both_stacks(Site, {**FAULTS, **RECOVERIES})
