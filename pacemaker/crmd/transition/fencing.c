@@ -649,12 +649,10 @@ void crmd_fence_notify(crmd_t *c, const struct crmd_fence_event *event)
         fenced_ourselves(c, event);
         return;
     }
-    if (!crmd_has(c, F_THE_DC)) {
-        if (ok) {
-            fence_reset_count(c, event->target);
-        } else {
-            count_failure(c, event->target);
-        }
+    if (ok) {
+        fence_reset_count(c, event->target);
+    } else if (!crmd_has(c, F_THE_DC)) {
+        count_failure(c, event->target);
     }
     log_notification(event, ok);
     if (ok && node_known(c, event->target) && !is_outlived(c, event)) {

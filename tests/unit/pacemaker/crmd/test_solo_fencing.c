@@ -333,6 +333,17 @@ static void attempts_are_limited_for_each_target_until_one_succeeds(void **state
     assert_true(is_retried_after_a_failure("node3"));
 }
 
+/* [attempts-renewed] */
+static void a_fencing_by_hand_renews_the_attempts(void **state)
+{
+    lose_node3();
+    set_option("stonith-max-attempts", "2");
+    assert_true(is_retried_after_a_failure("node3"));
+    assert_false(is_retried_after_a_failure("node3"));
+    notify(.target = "node3");
+    assert_true(is_retried_after_a_failure("node3"));
+}
+
 static void a_new_dc_knows_the_failures_under_the_last(void **state)
 {
     for (int succeeded = 0; succeeded <= 1; succeeded++) {
@@ -850,6 +861,7 @@ int main(void)
         cmocka_unit_test(a_remote_node_that_has_connected_since_the_request_is_not_down),
         cmocka_unit_test(a_node_is_assumed_unused_only_if_unseen_and_without_a_device),
         cmocka_unit_test(attempts_are_limited_for_each_target_until_one_succeeds),
+        cmocka_unit_test(a_fencing_by_hand_renews_the_attempts),
         cmocka_unit_test(a_new_dc_knows_the_failures_under_the_last),
         cmocka_unit_test(a_lost_fencer_fails_the_fencings_and_nothing_else),
         cmocka_unit_test(a_lost_fencer_confirms_no_fencing_that_was_not_requested),
