@@ -58,10 +58,12 @@ CASES = [
      "primitive db; db@a start; prefer db b",
      "monitor db b !< stop db a; start db b"),
     ("[crashing-nodes-take-turns] both are to be fenced",
-     "option concurrent-fencing=false; member c; member d; node c lost; node d lost; primitive db; prefer db a",
+     "option concurrent-fencing=false; member c; member d; node c lost; node d lost; "
+     "primitive db; prefer db a",
      "stonith c < start db a; stonith d < start db a"),
     ("[crashing-nodes-take-turns] one is back without its controller",
-     "member c; member d; node c lost; node d crmd=offline join=down expected=down; primitive db; prefer db a",
+     "member c; member d; node c lost; node d crmd=offline join=down expected=down; "
+     "primitive db; prefer db a",
      "stonith c; no start db a"),
     ("[fencing-forgotten]",
      "unseen b",

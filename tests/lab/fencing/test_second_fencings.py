@@ -257,6 +257,7 @@ def send(number, host, program):
 # ---- the ways ----
 
 def starts_before_the_cut(s):
+    """[returned-node-serves]"""
     s.begin()
     order = s.request_while_stopped()
     s.start_target()
@@ -296,6 +297,7 @@ def is_elected_before_the_cut(s):
 
 
 def serves_before_the_answer(s):
+    """[returned-node-serves]"""
     s.begin()
     order = s.request_while_stopped()
     s.a.fence(s.target)

@@ -19,6 +19,7 @@
 
 #define STREAM STREAM_AGENTS
 #define LOOK_US (100 * SIM_MS)      /* at the agent of a former executor */
+#define REPORT_US (10 * SIM_SECOND) /* a result that is younger may be lost with its host */
 
 struct agent {
     struct host *host;
@@ -73,6 +74,7 @@ static void set_state(struct host *h, struct service *service, enum service_stat
 
     if (old != state) {
         service->state = state;
+        service->seen_stopped_at = 0;
         if (old == SERVICE_STOPPED && h->first_service_at == 0) {
             h->first_service_at = h->cluster->sim->now;
         }
@@ -97,6 +99,9 @@ void services_power_off(struct host *h)
         service->state = SERVICE_STOPPED;
         service->died = service->by_hand = service->half_received = false;
         service->agent = NULL;
+        if (h->cluster->sim->now < service->seen_stopped_at + REPORT_US) {
+            service->seen_stopped_at = 0;
+        }
         truth_service(h, service);
     }
     truth_mishap(h, MISHAP_POWER_OFF);
@@ -176,16 +181,17 @@ static void begin_to_receive(struct host *h, const char *name)
     if (service != NULL && service->state == SERVICE_STOPPED) {
         service->half_received = true;
         service->stop_owed_by = NULL;
+        service->stop_was_planned = false;
     }
 }
 
-/* Why a half-received guest has got no stop, or NULL if the DC still owes that. */
+/* Why a half-received guest has got no stop, or NULL if the DC owes that or has never planned it. */
 static const struct known_fault *cause_of_missed_stop(struct host *h, const struct service *service)
 {
     struct host *dc = service->stop_owed_by;
 
     if (dc == NULL) {
-        return KNOWN("half-received-overlooked");
+        return !h->cluster->plan.fencing || service->stop_was_planned ? KNOWN("half-received-overlooked") : NULL;
     }
     bool has_same_dc =
         daemon_of(dc, CONTROLD)->life == service->stop_owed_life && crmd_is_dc(controld_core(dc));
@@ -345,6 +351,11 @@ static void end(void *owner, void *data)
     truth_call(a->host, a->service->name, a->action, true);
     if (a->runs) {
         act(a);
+    }
+    bool reports_stopped = is(a, "stop") ? a->rc == OCF_OK : is(a, "monitor") && a->rc == OCF_NOT_RUNNING;
+
+    if (reports_stopped && a->done != NULL && !a->service->start_is_planned && !a->service->died) {
+        a->service->seen_stopped_at = a->host->cluster->sim->now;
     }
     if (a->host->cluster->healthy != NULL) {
         healthy_call_ends(a->host, a->service->name, a->rc);

@@ -99,6 +99,9 @@ struct service {
     uint32_t stop_owed_life;        /* ... and the life of its controller */
     uint32_t stop_router_life;      /* ... and of the controller here */
     int stop_owed_in;               /* ... and the transition that has the stop */
+    bool stop_was_planned;          /* by any decision since it began to arrive */
+    bool start_is_planned;          /* here, by the last decision */
+    uint64_t seen_stopped_at;       /* by an agent, and no start has been planned since; or 0 */
     enum agent_file file;
     const char *address, *setting;  /* the parameters that it runs with, interned; NULL: it has none */
     struct agent *agent;            /* at work, or NULL */
@@ -213,6 +216,7 @@ struct host {
     struct idle idle;
 
     struct sbd sbd;
+    unsigned sbd_doubt_s;           /* a remote node was connected without sbd: so long it must be with one */
     bool corosync_only;             /* Pacemaker waits to be started */
     unsigned open_calls;            /* of the administrator, without an answer */
     bool was_warned;                /* by the last answer of its CIB manager */
@@ -557,6 +561,7 @@ void sbd_stack_starts(struct host *h);
 void sbd_reset(struct host *h);             /* at once */
 void sbd_panic(struct host *h);             /* by the watchdog if there is one, else at once */
 void sbd_repair(struct world *c);
+void sbd_tick(struct world *c);             /* each second */
 bool sbd_spares(const struct host *h);
 bool sbd_confirm_remote(struct world *c);
 bool sbd_is_record(const xmlNode *data);    /* of a call to the CIB manager */

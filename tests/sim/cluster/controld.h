@@ -16,7 +16,8 @@ struct controld {
     unsigned attrd_unread;          /* requests that wait for the end of its pause */
     GQueue for_attrd;               /* requests that wait until it is back */
     int fence_call;                 /* number of the last call */
-    GHashTable *fence_calls;        /* the numbers of those without an answer */
+    GHashTable *fence_calls;        /* number -> the target's host, of those without an answer */
+    unsigned fencings_failed[HOSTS_MAX + REMOTES_MAX]; /* of each host, since it last heard of a success */
 };
 
 static inline struct controld *controld_of(void *daemon)

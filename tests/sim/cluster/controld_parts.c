@@ -333,12 +333,20 @@ static void on_fencer_disconnect(void *arg)
     controld_of(arg)->fencer = controld_of(arg)->fencer_wanted = false;
 }
 
+static void count_failed_fencing(struct controld *c, const struct host *target)
+{
+    if (target != NULL) {
+        c->fencings_failed[target->index]++;
+    }
+}
+
 static int on_fence(void *arg, const char *target, const char *action, unsigned timeout_s, int delay_s,
                     bool allow_suicide, const char *why)
 {
     struct controld *c = controld_of(arg);
     unsigned options = allow_suicide ? ST_OPT_ALLOW_SUICIDE : ST_OPT_NONE;
     XML_AUTO xmlNode *data = xml_new("stonith_fence");
+    struct host *victim = host_find(host_of(arg)->cluster, target);
     int rc;
 
     if (!c->fencer && daemon_of(host_of(arg), FENCED)->serving) {
@@ -346,6 +354,7 @@ static int on_fence(void *arg, const char *target, const char *action, unsigned 
         crmd_fencer_connected(c->core);
     }
     if (!c->fencer) {
+        count_failed_fencing(c, victim);
         return -ENOTCONN;
     }
     xml_set(data, "st_target", target);
@@ -357,9 +366,10 @@ static int on_fence(void *arg, const char *target, const char *action, unsigned 
     rc = fenced_call(host_of(arg), CONTROLD,
                      fenced_command(++c->fence_call, "st_fence", options, timeout_s, data));
     if (rc < 0) {
+        count_failed_fencing(c, victim);
         return rc;
     }
-    g_hash_table_add(c->fence_calls, GINT_TO_POINTER(c->fence_call));
+    g_hash_table_insert(c->fence_calls, GINT_TO_POINTER(c->fence_call), victim);
     return c->fence_call;
 }
 
@@ -376,15 +386,33 @@ static void fence_reply(struct daemon *d, const xmlNode *msg)
 {
     struct controld *c = controld_of(d);
     int call = xml_int_or(msg, "st_callid", 0);
+    const struct host *target = g_hash_table_lookup(c->fence_calls, GINT_TO_POINTER(call));
     fence_result_t result = {0};
 
     if (!g_hash_table_remove(c->fence_calls, GINT_TO_POINTER(call))) {
         return;
     }
     fence_result_from_xml(msg, &result);
+    count_failed_fencing(c, fence_result_ok(&result) ? NULL : target);
     d->host->idle.lacked_fence_device |= result.op_status == EXEC_NO_FENCE_DEVICE;
     crmd_fence_result(c->core, call, result.exit_status, result.op_status, result.exit_reason);
     fence_result_clear(&result);
+}
+
+/* The DC learns of its own failures from the replies. */
+static void count_notice(struct daemon *d, const struct crmd_fence_event *event, bool ok)
+{
+    struct controld *c = controld_of(d);
+    const struct host *target = host_find(d->host->cluster, event->target);
+
+    if (target == NULL || g_strcmp0(event->action, "on") == 0) {
+        return;
+    }
+    if (ok) {
+        c->fencings_failed[target->index] = 0;
+    } else if (!crmd_is_dc(c->core)) {
+        count_failed_fencing(c, target);
+    }
 }
 
 static void fence_notice(struct daemon *d, const xmlNode *msg)
@@ -408,6 +436,7 @@ static void fence_notice(struct daemon *d, const xmlNode *msg)
             .age_ms = xml_int_or(data, "st_age_ms", 0),
         };
         reports_controller_hears(d->host, msg);
+        count_notice(d, &event, fence_result_ok(&result));
         crmd_fence_notify(controld_of(d)->core, &event);
         fence_result_clear(&result);
     }
@@ -432,6 +461,7 @@ static void fail_fence_calls(struct daemon *d)
     struct controld *c = controld_of(d);
 
     for (int call = 1; call <= c->fence_call; call++) {
+        count_failed_fencing(c, g_hash_table_lookup(c->fence_calls, GINT_TO_POINTER(call)));
         if (g_hash_table_remove(c->fence_calls, GINT_TO_POINTER(call))) {
             crmd_fence_result(c->core, call, CRM_EX_ERROR, EXEC_NOT_CONNECTED, "Lost connection to fencer");
         }

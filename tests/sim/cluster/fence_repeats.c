@@ -3,6 +3,7 @@
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/fencing.h"
 
+#include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 
 static struct last_order *last_order_for(const struct host *h)
@@ -45,10 +46,13 @@ static const struct known_fault *known_cause(const struct host *asker, const str
     if (!last->agent_ended && last->fencer->life != last->fencer_life) {
         return KNOWN("fencer-lost");
     }
-    if (last->agent_failed || h->failures_reported > last->failures_before) {
+    if (last->agent_failed || last->timed_out) {
         return KNOWN("fenced-but-failed");
     }
-    return last->target_returned ? KNOWN("returned-before-the-result") : NULL;
+    if (last->target_was_dc) {
+        return KNOWN("returned-before-the-result");
+    }
+    return last->target_served || last->target_was_cut ? KNOWN("returned-node-serves") : NULL;
 }
 
 static void check_not_again(const struct host *asker, const struct host *h)
@@ -79,7 +83,6 @@ void fence_order_begins(struct host *asker, const struct host *target)
         .fencer = fencer,
         .fencer_life = fencer->life,
         .successes_before = target->successes_reported,
-        .failures_before = target->failures_reported,
     };
 }
 
@@ -100,4 +103,30 @@ void fence_target_returns(const struct host *h)
     if (h->successes_reported == last->successes_before) {
         last->target_returned = true;
     }
+}
+
+/* False unless it has returned, and no success has been reported yet. */
+static bool observe_target(struct host *h)
+{
+    struct last_order *last = last_order_for(h);
+
+    if (!last->target_returned || h->successes_reported > last->successes_before) {
+        return false;
+    }
+    last->target_was_dc |= controld_core(h) != NULL && crmd_is_dc(controld_core(h));
+    last->target_served |= h->first_service_at > last->at;
+    return true;
+}
+
+void fence_target_is_cut(struct host *h)
+{
+    last_order_for(h)->target_was_cut |= observe_target(h);
+}
+
+void fence_result_is_reported(struct host *h, int op_status)
+{
+    struct last_order *last = last_order_for(h);
+
+    last->timed_out |= op_status == EXEC_TIMEOUT && !last->agent_ended;
+    observe_target(h);
 }

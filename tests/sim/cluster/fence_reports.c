@@ -279,6 +279,7 @@ void reports_check(struct host *reporter, const xmlNode *notification)
         }
         return;
     }
+    fence_result_is_reported(op->target, xml_int_or(notification, "op-status", 0));
     if (!ok) {
         op->target->failures_reported++;
         check_failure(reporter, op, notification);

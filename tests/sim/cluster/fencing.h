@@ -56,9 +56,13 @@ struct last_order {
     uint64_t at;
     const struct daemon *fencer; /* that runs the agent */
     uint32_t fencer_life;
-    unsigned successes_before, failures_before; /* the host's counts of reports */
+    unsigned successes_before; /* the host's count of reports */
     bool agent_ended, agent_failed;
-    bool target_returned; /* to a ring, before any fencer had reported a success */
+    bool timed_out; /* a fencer has reported a timeout before the agent had ended */
+
+    /* What the target has done before any fencer had reported a success. */
+    bool target_returned; /* to a ring; the following only after that */
+    bool target_was_dc, target_served, target_was_cut;
 };
 
 struct fence_plan {
@@ -118,6 +122,8 @@ bool fence_rehearsal_run(struct world *c);
 void fence_order_begins(struct host *asker, const struct host *target); /* fails the run if it is needless */
 void fence_order_ends(const struct host *target, uint64_t began_at, bool ok);
 void fence_target_returns(const struct host *h);
+void fence_target_is_cut(struct host *h);
+void fence_result_is_reported(struct host *h, int op_status); /* before it is counted */
 
 /* ---- fence_reports.c ---- */
 

@@ -110,15 +110,22 @@ static bool waits_only_for_fencing(const xmlNode *synapse)
     return true;
 }
 
-/* For the check in service_is_monitored(). An abort can skip what a stop waits for, on upstream too. */
-static void note_stop(struct host *dc, const xmlNode *synapse)
+/* For the checks in service_is_monitored() and unattended/exceptions.c. An abort can skip what a stop waits
+ * for, on upstream too. */
+static void note_action(struct host *dc, const xmlNode *synapse)
 {
     const xmlNode *action = action_of(synapse);
     struct host *h = host_find(dc->cluster, xml_get(action, "on_node"));
     const char *rsc = xml_id(xml_first(action, "primitive"));
     struct service *service = h != NULL && rsc != NULL ? service_find(h, rsc) : NULL;
+    const char *task = xml_get(action, "operation");
 
-    if (service != NULL && g_strcmp0(xml_get(action, "operation"), "stop") == 0) {
+    if (service != NULL && (same_text(task, "start") || same_text(task, "migrate_from"))) {
+        service->start_is_planned = true;
+        service->seen_stopped_at = 0;
+    }
+    if (service != NULL && same_text(task, "stop")) {
+        service->stop_was_planned = true;
         service->stop_owed_by = waits_only_for_fencing(synapse) ? dc : NULL;
         service->stop_owed_life = daemon_of(dc, CONTROLD)->life;
         service->stop_router_life = daemon_of(h, CONTROLD)->life;
@@ -127,11 +134,12 @@ static void note_stop(struct host *dc, const xmlNode *synapse)
 }
 
 /* A join can overtake the scheduler's answer. The DC never takes that graph, and owes none of its stops. */
-static void forget_discarded_stop(gpointer name, gpointer data, gpointer dc)
+static void forget_last_graph(gpointer name, gpointer data, gpointer dc)
 {
     struct service *service = data;
     const struct te_graph *taken = controld_core(dc) != NULL ? controld_core(dc)->te->graph : NULL;
 
+    service->start_is_planned = false;
     if (service->stop_owed_by == dc && taken != NULL && taken->id < service->stop_owed_in) {
         service->stop_owed_by = NULL;
     }
@@ -142,11 +150,11 @@ void invariants_graph(struct host *h, const xmlNode *graph)
     struct search search = {g_hash_table_new(g_str_hash, g_str_equal), g_ptr_array_new()};
 
     for (unsigned i = 0; i < h->cluster->n + h->cluster->remotes; i++) {
-        g_hash_table_foreach(h->cluster->host[i].services, forget_discarded_stop, h);
+        g_hash_table_foreach(h->cluster->host[i].services, forget_last_graph, h);
     }
     xml_foreach(synapse, graph, "synapse") {
         g_hash_table_insert(search.synapses, (gpointer)xml_id(action_of(synapse)), synapse);
-        note_stop(h, synapse);
+        note_action(h, synapse);
     }
     xml_foreach(synapse, graph, "synapse") {
         if (finds_circle(&search, action_of(synapse))) {

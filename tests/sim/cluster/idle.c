@@ -7,9 +7,11 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/crmd/transition/transition_private.h"
+#include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/excuses.h"
 
 #define IDLE_S 10U
+#define FENCING_ATTEMPTS 10U /* the default of stonith-max-attempts, which no run changes */
 
 /* ---- what a graph would run ---- */
 
@@ -184,15 +186,14 @@ static struct te_graph *last_graph(struct host *dc)
 /* Without a device, an unseen remote node counts as unused, and the DC decides again. */
 static bool is_fencing_given_up(struct te_action *action, const void *host)
 {
-    struct host *dc = (struct host *)host;
-    struct crmd *core = controld_core(dc);
+    const struct host *dc = host;
 
     if (!action->failed || !same_text(te_task(action), "stonith")) {
         return false;
     }
-    int failures = GPOINTER_TO_INT(g_hash_table_lookup(core->te->fence_failures, te_node(action)));
+    const struct host *target = host_find(dc->cluster, te_node(action));
 
-    return failures >= score_parse(option_text(core, "fencing-max-attempts"), NULL) ||
+    return dc->controld->fencings_failed[target->index] >= FENCING_ATTEMPTS ||
            (dc->idle.lacked_fence_device && te_meta(action, "CRM_meta_unseen") == NULL);
 }
 

@@ -207,6 +207,7 @@ static void check_dcs(struct world *c)
 
 void invariants_tick(struct world *c)
 {
+    sbd_tick(c);
     for (unsigned i = 0; i < c->n; i++) {
         c->host[i].is_unmet = c->host[i].is_unmet && !admin_can_work(&c->host[i]);
         check_quorum(&c->host[i]);

@@ -97,6 +97,7 @@ static void turn_off(struct host *h, enum device_kind kind)
             return;
         }
     }
+    fence_target_is_cut(h);
     h->cluster->fencings++;
     h->fencings++;
     if (kind == KIND_STORAGE) {

@@ -253,6 +253,21 @@ void sbd_repair(struct world *c)
     }
 }
 
+void sbd_tick(struct world *c)
+{
+    const unsigned time_to_record_s = 30;
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    if (remote == NULL || remote_router(remote) == NULL) {
+        return;
+    }
+    if (remote->sbd.timeout_s == 0) {
+        remote->sbd_doubt_s = time_to_record_s;
+    } else if (remote->sbd_doubt_s > 0) {
+        remote->sbd_doubt_s--;
+    }
+}
+
 /* Nothing can fence a remote node that was lost while it lacked sbd. The administrator switches it off,
  * runs stonith_admin --confirm, and switches it on. Returns whether that was needed. */
 bool sbd_confirm_remote(struct world *c)
@@ -265,6 +280,10 @@ bool sbd_confirm_remote(struct world *c)
     XML_AUTO xmlNode *cib = xml_copy(based_cib(h));
 
     if (sbd_recorded(cib, remote->name) != SBD_NONE || !is_unclean(remote, h)) {
+        return false;
+    }
+    if (remote->sbd_doubt_s == 0) {
+        cluster_fail(c, remote, "is recorded without sbd, although it ran sbd");
         return false;
     }
     excuse(c, KNOWN("remote-without-sbd"));

@@ -79,7 +79,7 @@ static bool starts_before_the_cut(struct world *c)
 
     host_stop_pacemaker(h);
     seconds(c, 60);
-    expect_second_fencing(c, KNOWN("returned-before-the-result"));
+    expect_second_fencing(c, KNOWN("returned-node-serves"));
     admin_fence(dc_of(c), h->name);
     host_power_on(h, SIM_SECOND);
     seconds(c, 90);

@@ -105,11 +105,41 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
     return NULL;
 }
 
-/* Without concurrent fencing, that of a cluster node waits for that of the remote node. */
-static bool has_unclean_member(const pe_sched *s)
+static bool is_fencing_of(const xmlNode *action, const char *node)
 {
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if (s->nodes.v[i]->unclean && s->nodes.v[i]->conn == NULL) {
+    return same_text(xml_get(action, "operation"), "stonith") && same_text(xml_get(action, "on_node"), node);
+}
+
+/* Fencings are not concurrent, and that of a cluster node waits for that of the remote node. */
+static bool member_is_fenced_behind_remote(const struct world *c, const pe_sched *s)
+{
+    const xmlNode *options = xml_first(xml_first(xml_first(s->cib, "configuration"), "crm_config"), NULL);
+
+    if (xml_get_true(xml_find(options, "nvpair", "name", "concurrent-fencing"), "value")) {
+        return false;
+    }
+    xml_foreach(synapse, s->graph, "synapse") {
+        const xmlNode *action = xml_first(xml_first(synapse, "action_set"), NULL);
+
+        for (const struct host *h = c->host; h < c->host + c->n; h++) {
+            xml_foreach(trigger, xml_first(synapse, "inputs"), "trigger") {
+                if (is_fencing_of(action, h->name) && is_fencing_of(xml_first(trigger, NULL), REMOTE_NAME)) {
+                    return true;
+                }
+            }
+        }
+    }
+    return false;
+}
+
+/* A claim is stale if an agent has reported the service as stopped, and no start has been planned since. */
+static bool has_rightful_claim(struct host *remote, const pe_sched *s)
+{
+    xml_foreach(claim, claims_of(s->cib), "claim") {
+        const struct service *service = service_find(remote, text_or(xml_get(claim, "rsc"), ""));
+
+        if (same_text(xml_get(claim, "node"), remote->name) &&
+            (service == NULL || service->seen_stopped_at == 0)) {
             return true;
         }
     }
@@ -128,10 +158,10 @@ static const struct known_fault *cause_on_remote(const struct host *dc, const pe
         return KNOWN("remote-without-device");
     }
     if (p->remote_unfenced && dc->idle.had_unclean_remote && xml_first(node->state, "lrm") == NULL &&
-        xml_find(claims_of(s->cib), "claim", "node", REMOTE_NAME) != NULL) {
+        has_rightful_claim(host_find(dc->cluster, REMOTE_NAME), s)) {
         return KNOWN("remote-lost-unprobed");
     }
-    if (p->remote_unfenced && node->unclean && has_unclean_member(s)) {
+    if (p->remote_unfenced && node->unclean && member_is_fenced_behind_remote(dc->cluster, s)) {
         return KNOWN("fencing-behind-remote");
     }
     bool is_off = !host_find(dc->cluster, REMOTE_NAME)->power;
