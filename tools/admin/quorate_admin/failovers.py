@@ -15,9 +15,7 @@ from quorate_admin.programs import INSTALLED, Programs
 from quorate_admin.verify import Line
 
 TRANSITIONS_MAX = 6     # after one event; those beyond are not compared
-# operation -> whether it concerns the promoted role, and what it adds
-EFFECTS = {"start": (False, 1), "migrate_from": (False, 1), "stop": (False, -1),
-           "promote": (True, 1), "demote": (True, -1)}
+BEGINNINGS, ENDINGS = ("start", "migrate_from", "promote"), ("stop", "demote")
 # The transient attributes that a node does not get again when it returns. No agent runs that could decide on
 # a promotion score.
 PASSING = re.compile(r"(fail-count|last-failure|master)-.*|#node-unfenced|#digests-.*|shutdown|terminate")
@@ -42,9 +40,16 @@ class Node(NamedTuple):
     is_remote: bool
 
 
+class Plan(NamedTuple):
+    """A restart is in both."""
+    ended: Places
+    begun: Places
+
+
 class Transition(NamedTuple):
-    effect: Places      # by how many instances each place grows or shrinks
-    after: ET.Element   # the cluster's status, as crm_simulate prints it
+    plan: Plan
+    before: ET.Element      # the cluster's status, as crm_simulate prints it
+    after: ET.Element
     is_empty: bool
 
 
@@ -61,15 +66,27 @@ def places_in(status: ET.Element) -> Places:
     return places
 
 
-def effect_of(graph: ET.Element) -> Places:
-    """A restart has none."""
-    effect: Places = collections.Counter()
-    for action in graph.iterfind("synapse/action_set/rsc_op"):
-        primitive, operation = action.find("primitive"), action.get("operation", "")
-        if primitive is not None and operation in EFFECTS:
-            is_promoted, added = EFFECTS[operation]
-            effect[place(primitive.get("id", ""), action.get("on_node", ""), is_promoted)] += added
-    return effect
+def plan_of(graph: ET.Element) -> Plan:
+    def places_of(operations: tuple[str, ...]) -> Places:
+        return collections.Counter(
+            place(primitive.get("id", ""), action.get("on_node", ""),
+                  action.get("operation") in ("promote", "demote"))
+            for action in graph.iterfind("synapse/action_set/rsc_op") if action.get("operation") in operations
+            for primitive in action.iterfind("primitive"))
+
+    return Plan(places_of(ENDINGS), places_of(BEGINNINGS))
+
+
+def outcome(plan: Plan, instead_of: Transition) -> Places:
+    """A graph has no stops for what was on a fenced node, so those are taken from the other transition."""
+    ours = instead_of.plan
+    surviving = (places_in(instead_of.after) - ours.begun + ours.ended) & places_in(instead_of.before)
+    return surviving - plan.ended + plan.begun
+
+
+def disputed(one: Plan, other: Plan) -> set[str]:
+    """The resources for which the plans differ."""
+    return {at.resource for these, those in zip(one, other) for at in (these - those) + (those - these)}
 
 
 def where(places: Places, resource: str) -> str:
@@ -106,10 +123,11 @@ class Simulation:
         """Quorate's next transition, which changes the state."""
         text, graph = self.ask(self.own, "crm_simulate", "--simulate", "--output-as=xml",
                                "--save-output=" + self.state)
-        after = ET.fromstring(text).find("revised_cluster_status")
-        if after is None:
+        shown = ET.fromstring(text)
+        before, after = shown.find("cluster_status"), shown.find("revised_cluster_status")
+        if before is None or after is None:
             raise NoAnswer("Quorate's scheduler shows no outcome")
-        return Transition(effect_of(graph), after, graph.find("synapse") is None)
+        return Transition(plan_of(graph), before, after, graph.find("synapse") is None)
 
     def come_to_rest(self) -> ET.Element:
         for _ in range(TRANSITIONS_MAX):
@@ -122,18 +140,17 @@ class Simulation:
         resource, its choice is compared with where Quorate ends, which may take one more transition."""
         chosen: dict[str, str] = {}
         for _ in range(TRANSITIONS_MAX):
-            theirs = effect_of(self.ask(INSTALLED, self.installed, "--run")[1])
+            plan = plan_of(self.ask(INSTALLED, self.installed, "--run")[1])
             transition = self.play()
-            theirs.subtract(transition.effect)
-            disputed = {at.resource for at, count in theirs.items() if count != 0}
-            theirs.update(places_in(transition.after))
-            chosen = {resource: where(theirs, resource) for resource in disputed} | chosen
+            theirs, ours = outcome(plan, transition), places_in(transition.after)
+            for resource in disputed(plan, transition.plan):
+                if where(theirs, resource) != where(ours, resource):
+                    chosen.setdefault(resource, where(theirs, resource))
             if transition.is_empty:
                 break
-        ours = places_in(transition.after)
-        for resource, before in sorted(chosen.items()):
-            if where(ours, resource) != before:
-                yield f"{resource} would run {where(ours, resource)}; with the installed scheduler {before}"
+        for resource, other in sorted(chosen.items()):
+            if where(ours, resource) != other:
+                yield f"{resource} would run {where(ours, resource)}; with the installed scheduler {other}"
 
 
 # ---- events ----
