@@ -38,14 +38,6 @@ static void print_version(void)
     out_info(daemon_output(), "CRM Version: %s (%s)", PACEMAKER_VERSION, quorate_build);
 }
 
-static void require_writable(const char *folder)
-{
-    if (access(folder, W_OK) != 0) {
-        log_crit("Bad permissions on %s: %s", folder, strerror(errno));
-        daemon_exit(CRM_EX_FATAL);
-    }
-}
-
 static void on_sigterm(int signum)
 {
     (void)signum;
@@ -126,8 +118,6 @@ int main(int argc, char **argv)
         log_crit("Aborting start-up because another controller instance is already active");
         daemon_exit(CRM_EX_OK);
     }
-    require_writable(PCMK_STATE_DIR "/pengine");
-    require_writable(PCMK_STATE_DIR "/cib");
     message_set_clock(epoch_seconds);
     setenv("OCF_OUTPUT_FORMAT", "log", 1);          /* for agents that we ask for their metadata */
     signal(SIGPIPE, SIG_IGN);
