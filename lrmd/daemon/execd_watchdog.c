@@ -71,14 +71,15 @@ static bool has_resources(void)
 }
 
 /* sbd watches the cluster only after pacemakerd has answered its ping. Upstream refuses that connection on a
- * remote node, where sbd then feeds the watchdog whatever happens to the cluster. sbd stops watching when
- * it hears that the node has shut down. It is told so when the cluster has said that it does not count on the
- * watchdog, and when the node is disconnected and all its resources have stopped. */
+ * remote node, where sbd then feeds the watchdog whatever happens to the cluster. A node that is
+ * disconnected counts as shut down, and is not reset, if all its resources have stopped or the cluster has
+ * said that it does not count on the watchdog. One that is connected never does: an sbd that hears of a
+ * shutdown while it still has the CIB takes the end of its watcher for a failure, and resets the node. */
 void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,
                        bool connected)
 {
     bool is_released = checked && check_timer == 0;
-    bool down = is_released || (!connected && !has_resources());
+    bool down = !connected && (is_released || !has_resources());
 
     if (g_strcmp0(xml_get(request, "crm_task"), "ping") != 0) {
         ipc_ack(client, id, flags, "ack", CRM_EX_INVALID_PARAM);

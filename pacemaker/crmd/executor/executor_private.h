@@ -283,7 +283,7 @@ void watchdog_check_remote(struct crmd *c, const char *name);
 bool watchdog_release_remote(struct crmd *c, const struct exec_node *node);
 /* That remote node in maintenance asks to be shut down. True: proxy_refuse_shutdown() is called for it. */
 bool watchdog_delays_refusal(struct crmd *c, const struct exec_node *node);
-/* Does sbd on that remote node, which is connected here, watch the CIB? */
+/* May sbd on that remote node, which is connected here, watch the CIB? */
 bool watchdog_watches_cib(struct crmd *c, const char *name);
 /* Nothing may start on that remote node, which is about to leave. NULL is the local node. */
 bool watchdog_bars_remote(struct crmd *c, const char *name);

@@ -380,11 +380,12 @@ void watchdog_check_remote(struct crmd *c, const char *name)
     }
 }
 
+/* Once sbd watches, it goes on until the connection ends, even if the node has been sent 0 since. */
 bool watchdog_watches_cib(struct crmd *c, const char *name)
 {
     const struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
 
-    return remote != NULL && remote->sbd > 0 && remote->expected && !is_disconnected(name, c);
+    return remote != NULL && remote->sbd > 0 && !is_disconnected(name, c);
 }
 
 bool watchdog_is_recording(const struct crmd *c)

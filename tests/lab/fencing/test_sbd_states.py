@@ -222,7 +222,7 @@ def remote_executor_hangs(s):
 def remote_node_is_lost_without_fencing(s):
     form_with_remote(s)
     set_option(s, "stonith-enabled", "false")
-    s.c.wait_rest()
+    is_spared(s.target)
     s.target.cut()
     is_spared(s.target)
 
@@ -244,7 +244,7 @@ def remote_executor_stops_alone(s):
     wait_reset(s.target)
 
 
-OURS, BOTH = ("ours",), ("ours", "debian")
+OURS, BOTH, WITH_AGENTS = ("ours",), ("ours", "debian"), ("ours+shells", "debian")
 ONE, THREE, REMOTE = {"members": 1}, {}, {"members": 1, "outsider": True}
 STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("a message on the disk prevents a clean start", start_is_refused, ONE, OURS),
@@ -255,7 +255,7 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("only upstream counts on a node that was left", node_is_left, THREE, BOTH),
           ("a node that returns is watched again", node_returns, THREE, OURS),
           ("a stop without resources changes nothing", empty_node_stops, THREE, BOTH),
-          ("an sbd that has ended reads no disk", disk_is_no_longer_read, THREE, BOTH),
+          ("an sbd that has ended reads no disk", disk_is_no_longer_read, THREE, WITH_AGENTS),
           ("a refresh resets no remote node", remote_node_is_refreshed, REMOTE, BOTH),
           ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
           ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
