@@ -141,9 +141,15 @@ def controller_frozen(m):
 
 @fault("failed stop")
 def failed_stop(m):
+    """A change that aborts the fencing's transition can delay the recovery, on both stacks. So that chance
+    does not decide which stack suffers that, the change comes only when the fencing has begun."""
+    def is_being_fenced():
+        return m.victim.name + " pending" in m.history(m.survivors[0], m.victim.name) or m.fenced()
+
     m.change(m.victim)
     m.victim.run("touch", "/run/lab-ledger.refuse")
     m.constrain_writer("-INFINITY")
+    m.wait(is_being_fenced, 10)
     return failover(m)
 
 

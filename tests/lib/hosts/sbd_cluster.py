@@ -14,7 +14,7 @@ WAIT = 3 * sbd.WATCHDOG_TIMEOUT
 class SbdCluster(Fenced):
     def __init__(self, stack, build, name, members=3, outsider=False, switch=PowerSwitch):
         """outsider: the target is a further host, without corosync"""
-        self.upstream = stack != "ours"
+        self.upstream = not stack.startswith("ours")
         outsiders = ["debian-remote" if self.upstream else stack] if outsider else []
         super().__init__([stack] * members + outsiders, build, name, after_boot=lambda hosts: None,
                          members=members, switch=switch)
