@@ -181,6 +181,7 @@ static void begin_to_receive(struct host *h, const char *name)
     if (service != NULL && service->state == SERVICE_STOPPED) {
         service->half_received = true;
         service->stop_owed_by = NULL;
+        service->arrives_since = h->cluster->sim->now;
         service->stop_was_planned = false;
     }
 }
@@ -191,7 +192,10 @@ static const struct known_fault *cause_of_missed_stop(struct host *h, const stru
     struct host *dc = service->stop_owed_by;
 
     if (dc == NULL) {
-        return !h->cluster->plan.fencing || service->stop_was_planned ? KNOWN("half-received-overlooked") : NULL;
+        bool is_forgotten = h->cluster->status_lost_at >= service->arrives_since;
+        bool is_known = !h->cluster->plan.fencing || service->stop_was_planned || is_forgotten;
+
+        return is_known ? KNOWN("half-received-overlooked") : NULL;
     }
     bool has_same_dc =
         daemon_of(dc, CONTROLD)->life == service->stop_owed_life && crmd_is_dc(controld_core(dc));

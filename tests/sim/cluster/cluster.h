@@ -99,7 +99,8 @@ struct service {
     uint32_t stop_owed_life;        /* ... and the life of its controller */
     uint32_t stop_router_life;      /* ... and of the controller here */
     int stop_owed_in;               /* ... and the transition that has the stop */
-    bool stop_was_planned;          /* by any decision since it began to arrive */
+    uint64_t arrives_since;         /* when that migration began */
+    bool stop_was_planned;          /* by any decision since then */
     bool start_is_planned;          /* here, by the last decision */
     uint64_t seen_stopped_at;       /* by an agent, and no start has been planned since; or 0 */
     enum agent_file file;
@@ -216,7 +217,7 @@ struct host {
     struct idle idle;
 
     struct sbd sbd;
-    unsigned sbd_doubt_s;           /* a remote node was connected without sbd: so long it must be with one */
+    unsigned sbd_doubt_s;           /* above 0: a remote node was lately connected without an sbd in use */
     bool corosync_only;             /* Pacemaker waits to be started */
     unsigned open_calls;            /* of the administrator, without an answer */
     bool was_warned;                /* by the last answer of its CIB manager */

@@ -253,16 +253,17 @@ void sbd_repair(struct world *c)
     }
 }
 
+#define RECORD_S 30U /* the cluster has so long to record the sbd of a connected node */
+
 void sbd_tick(struct world *c)
 {
-    const unsigned time_to_record_s = 30;
     struct host *remote = host_find(c, REMOTE_NAME);
 
     if (remote == NULL || remote_router(remote) == NULL) {
         return;
     }
-    if (remote->sbd.timeout_s == 0) {
-        remote->sbd_doubt_s = time_to_record_s;
+    if (remote->sbd.timeout_s == 0 || remote->sbd.unused) {
+        remote->sbd_doubt_s = RECORD_S;
     } else if (remote->sbd_doubt_s > 0) {
         remote->sbd_doubt_s--;
     }
@@ -320,6 +321,9 @@ void sbd_check_remote(void *controld, const char *node, const char *timeout)
     long long timeout_ms = watchdog_timeout_parse(timeout);
 
     remote->sbd.unused = timeout_ms == 0;
+    if (remote->sbd.unused) { /* the connection may end before the next tick */
+        remote->sbd_doubt_s = RECORD_S;
+    }
     if (timeout_ms != 0 && !sbd_suits(remote->sbd.timeout_s * 1000LL, timeout_ms)) {
         daemon_task(controld, SIM_MS, remote_asks_to_leave, remote, NULL);
     }
