@@ -255,7 +255,7 @@ static GOptionEntry command_entry(const struct command *c)
 
     flags |= (c->need & NOT_IN_HELP) != 0 ? G_OPTION_FLAG_HIDDEN : 0;
     if (c->argument == NULL) {
-        flags = G_OPTION_FLAG_NO_ARG;
+        flags |= G_OPTION_FLAG_NO_ARG;
     }
     return (GOptionEntry){
         c->name, c->letter, flags, G_OPTION_ARG_CALLBACK, choose_command, c->help, c->argument,
