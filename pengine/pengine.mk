@@ -43,7 +43,8 @@ PURE_LIBS += pengine/libdiagnosis.a
 pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis/parts.h \
 	pengine/diagnosis/diagnosis.c pengine/diagnosis/inquiry.c pengine/diagnosis/outlook.c \
 	pengine/diagnosis/units.c pengine/diagnosis/waiting.c pengine/diagnosis/planned.c \
-	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/constraints.c \
+	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/bundles.c \
+	pengine/diagnosis/constraints.c \
 	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
 	pengine/diagnosis/fencing.c \
 	pengine/diagnosis/actions.c pengine/diagnosis/promotion.c pengine/diagnosis/sentences.c \
@@ -135,3 +136,4 @@ tests_unit_pengine_diagnosis_probe_LDADD = $(libdiagnosis) $(libpcmkcommon)
 TESTS += tests/unit/pengine/test_claims.py
 TESTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py
 TESTS += tests/unit/pengine/test_diagnosis_lookalikes.py
+TESTS += tests/unit/pengine/test_diagnosis_bundles.py

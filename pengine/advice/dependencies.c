@@ -8,6 +8,7 @@ typedef GHashTable graph_t;
 struct ties {
     graph_t *before;          /* it starts or is promoted before them */
     graph_t *promoted_before; /* the part of that in which it is promoted */
+    graph_t *restarts;        /* the part of it in which its restart makes them restart */
     graph_t *beside;          /* colocated, in both directions */
     graph_t *with_role;       /* it is colocated with one role of them */
     GPtrArray *colocations;   /* pe_colocation: the mandatory ones of the constraints section */
@@ -115,6 +116,8 @@ static void read_ties(struct ties *t, const pe_sched *s)
             add_edge(t->before, first, then);
             if (is_promotion(o->first_key)) {
                 add_edge(t->promoted_before, first, then);
+            } else if ((o->flags & LF_PULL_THEN) != 0 && !is_promotion(o->then_key)) {
+                add_edge(t->restarts, first, then);
             }
         }
     }
@@ -181,7 +184,7 @@ static void check_colocation(struct adviser *a, const struct ties *t, const pe_c
         check_role(a, t, c);
     }
     if (pe_is_clone(dependent) && pe_is_clone(primary) && dependent->clone->max > 1 &&
-        primary->clone->max > 1 && !promoted && has_edge(t->before, primary, dependent) &&
+        primary->clone->max > 1 && !promoted && has_edge(t->restarts, primary, dependent) &&
         pe_meta(dependent, "interleave") == NULL) {
         advise(
             a, "not-interleaved", dependent->id,
@@ -203,20 +206,19 @@ static void check_order(struct adviser *a, const struct ties *t, const pe_orderi
         !leads(t->beside, t->beside, then, first)) {
         const char *id = o->then_rsc->id, *with = o->first_rsc->id;
 
-        advise(
-            a, "order-without-colocation", o->id,
-            edit(a, REMEDY_CONSTRAIN,
-                 "<rsc_colocation id=\"%s-with-%s\" rsc=\"%s\" with-rsc=\"%s\" score=\"INFINITY\"/>", id,
-                 with, id, with),
-            "%s starts after %s (order %s), but may run on another node than that storage. Should they run "
-            "together?",
-            id, with, o->id);
+        advise(a, "order-without-colocation", o->id,
+               edit(a, REMEDY_CONSTRAIN,
+                    "<rsc_colocation id=\"%s-with-%s\" rsc=\"%s\" with-rsc=\"%s\" score=\"INFINITY\"/>", id,
+                    with, id, with),
+               "%s starts after %s (order %s), but no colocation keeps it from another node than that of the "
+               "storage. Should they run together?",
+               id, with, o->id);
     }
 }
 
 void advise_on_dependencies(struct adviser *a)
 {
-    struct ties t = {graph_new(), graph_new(), graph_new(), graph_new(), g_ptr_array_new()};
+    struct ties t = {graph_new(), graph_new(), graph_new(), graph_new(), graph_new(), g_ptr_array_new()};
 
     read_ties(&t, a->s);
     for (guint i = 0; i < t.colocations->len; i++) {
@@ -227,6 +229,7 @@ void advise_on_dependencies(struct adviser *a)
     }
     g_hash_table_unref(t.before);
     g_hash_table_unref(t.promoted_before);
+    g_hash_table_unref(t.restarts);
     g_hash_table_unref(t.beside);
     g_hash_table_unref(t.with_role);
     g_ptr_array_unref(t.colocations);

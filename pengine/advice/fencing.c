@@ -31,6 +31,16 @@ static bool is_harmed_by_two(struct adviser *a, pe_rsc *r)
     return type == NULL || !g_strv_contains(harmless, type);
 }
 
+static bool has_several_nodes(const struct adviser *a, const pe_rsc *r)
+{
+    unsigned nodes = 0;
+
+    for (uint32_t i = 0; i < a->s->nodes.n; i++) {
+        nodes += !pe_is_bundle_node(a->s->nodes.v[i]) && may_run_on(a, r, a->s->nodes.v[i]);
+    }
+    return nodes > 1;
+}
+
 static void check_without_fencing(struct adviser *a)
 {
     for (guint i = 0; i < a->primitives->len; i++) {
@@ -38,13 +48,13 @@ static void check_without_fencing(struct adviser *a)
         const pe_rsc *top = pe_top(r);
         bool promotable = pe_is_clone(top) && top->promotable;
 
-        if (promotable || is_harmed_by_two(a, r)) {
+        if ((promotable || is_harmed_by_two(a, r)) && has_several_nodes(a, pe_outer(r))) {
             const char *id = configured_id(promotable ? pe_outer(r) : r);
 
             advise(
                 a, "no-fencing", id,
                 a->s->fence_device_exists ? set_option(a, "fencing-enabled", "true") : NULL,
-                "Fencing is off: when a node hangs or the network fails, %s can be %s, which destroys data. "
+                "Fencing is off: when a node hangs or the network fails, %s can be %s, which can destroy data. "
                 "Configure and test a fence device for each node, and then switch it on.",
                 id, promotable ? "promoted on two nodes" : "written by two nodes that ignore each other");
         }
@@ -169,7 +179,8 @@ static const char *only_on_target(fence_survey_t *survey, const fence_answer_t *
 
 static void report_unreachable(struct adviser *a, fence_survey_t *survey, const pe_node *n)
 {
-    static const char outcome[] = "once it is lost, it stays UNCLEAN and nothing is recovered";
+    static const char outcome[] =
+        "once it is lost, it stays UNCLEAN, and what needs its fencing is not recovered";
     const struct fence_request alive = {.target = n->name, .allow_suicide = true};
     const fence_answer_t *by_itself = fence_ask(survey, &alive);
     const fence_answer_t *answer = fence_ask_if_lost(survey, n->name, AGENTS_WORK);
@@ -337,8 +348,13 @@ static void check_sbd_disk(struct adviser *a)
     if (!any_cluster_node(a->cib, is_spared_by_disk, a)) {
         return;
     }
-    bool has_device = sbd_form_of(a->cib, a->s->now) == SBD_WITH_DISK;
+    bool has_device = false;
 
+    for (guint i = 0; i < a->primitives->len; i++) {
+        const pe_rsc *r = g_ptr_array_index(a->primitives, i);
+
+        has_device = has_device || same_text(r->type, "fence_sbd") || same_text(r->type, "external/sbd");
+    }
     advise(
         a, "watchdog-with-disk", "stonith-watchdog-timeout",
         has_device ? set_option(a, "fencing-watchdog-timeout", "0") : NULL,
@@ -352,10 +368,11 @@ static void check_two_with_sbd(struct adviser *a)
     const char *why = sbd_resets_remaining(sbd_form_of(a->cib, a->s->now), true, true);
 
     if (why != NULL && !quorum_decides(a)) {
-        advise(a, "sbd-resets-both", "sbd", NULL,
-               "Unless a quorum device decides between the two nodes, no service survives the loss of one of "
-               "them, or of the network between them: %s. %s.",
-               why, SBD_RESET_REMEDY);
+        advise(
+            a, "sbd-resets-both", "sbd", NULL,
+            "Unless a quorum device decides between the two nodes or sbd has a disk, no service survives the "
+            "loss of one of them, or of the network between them: %s. %s.",
+            why, SBD_RESET_REMEDY);
     }
 }
 
@@ -367,7 +384,7 @@ void advise_on_fencing(struct adviser *a)
     if (a->s->no_quorum_policy == QUORUM_IGNORE && a->members->len > 2) {
         advise(a, "quorum-ignored", "no-quorum-policy", set_option(a, "no-quorum-policy", "stop"),
                "no-quorum-policy is ignore with %u nodes: a node that is cut off %s.", a->members->len,
-               a->s->stonith_enabled ? "may fence all the others" : "starts every service a second time");
+               a->s->stonith_enabled ? "may fence all the others" : "may start services a second time");
     }
     if (!a->s->stonith_enabled) {
         if (a->members->len > 1) {

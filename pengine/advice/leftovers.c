@@ -29,11 +29,28 @@ static void check_unmanaged(struct adviser *a, const xmlNode *owner, const char 
     }
 }
 
+/* The management tools leave such a value behind when they end a member's own maintenance. */
+static void check_override(struct adviser *a, const xmlNode *member, const char *name, bool pausing)
+{
+    const xmlNode *own = switched(member, "meta_attributes", name, !pausing);
+
+    for (const xmlNode *above = member->parent; own != NULL && xml_id(above) != NULL; above = above->parent) {
+        if (switched(above, "meta_attributes", name, pausing) != NULL) {
+            advise(a, "unmanaged", xml_id(member), deletion(a, own),
+                   "%s has %s=%s, which overrides %s=%s of %s. Is that meant?", xml_id(member), name,
+                   pausing ? "false" : "true", name, pausing ? "true" : "false", xml_id(above));
+            return;
+        }
+    }
+}
+
 static void check_resources(struct adviser *a, const xmlNode *parent)
 {
     xml_foreach(rsc, parent, NULL) {
         if (xml_id(rsc) != NULL) {
-            check_unmanaged(a, rsc, xml_id(rsc), "it");
+            check_unmanaged(a, rsc, xml_id(rsc), xml_is(rsc, "primitive") ? "it" : "what inherits that");
+            check_override(a, rsc, "maintenance", true);
+            check_override(a, rsc, "is-managed", false);
             check_resources(a, rsc);
         }
     }
@@ -80,8 +97,8 @@ static void check_failures(struct adviser *a, pe_rsc *r, pe_node *n)
     if (r->threshold > 0 && r->failure_timeout == 0 && !r->fail_ignored &&
         pe_fail_count(a->s, r, n, &last, PE_FC_EFFECTIVE, NULL) >= r->threshold) {
         advise(a, "old-failure", id, cure(a, REMEDY_CLEANUP, .resource = id, .node = n->name),
-               "%s failed on %s%s and has no failure-timeout: that node is never tried again, even after a "
-               "repair. Clean up when that is fixed.",
+               "%s failed on %s%s and has no failure-timeout: its fail count keeps it from that node, even "
+               "after a repair. Clean up when that is fixed.",
                id, n->name, age_words(a, last));
     }
 }

@@ -26,14 +26,14 @@ static void check_leftover(struct adviser *a, const xmlNode *constraint)
                id, rsc);
     } else if (node != NULL && author_of(constraint) == AUTHOR_BAN) {
         advise(a, "leftover-ban", id, cure(a, REMEDY_CLEAR, .resource = rsc),
-               "The constraint %s, left by a move or ban, never ends: %s cannot fail over to %s.", id, rsc,
+               "The constraint %s, left by a move or ban, never ends: %s cannot %s %s.", id, rsc,
+               role_parse(xml_get(constraint, "role")) == ROLE_PROMOTED ? "be promoted on" : "fail over to",
                node);
     } else if (node != NULL && author_of(constraint) == AUTHOR_MOVE) {
-        advise(
-            a, "leftover-move", id, cure(a, REMEDY_CLEAR, .resource = rsc),
-            "The constraint %s, left by a move, never ends: %s moves back whenever %s returns, whatever its "
-            "stickiness. Is that meant?",
-            id, rsc, node);
+        advise(a, "leftover-move", id, cure(a, REMEDY_CLEAR, .resource = rsc),
+               "The constraint %s, left by a move, never ends: %s can move back whenever %s returns. Is that "
+               "meant?",
+               id, rsc, node);
     }
 }
 
@@ -101,13 +101,15 @@ static void check_attribute(struct adviser *a, const xmlNode *constraint, const 
         return;
     }
     const char *meant = nearest.name != NULL ? nearest.name : strstr(name, "ping") != NULL ? of_ping : NULL;
+    bool is_of_promotion = role_parse(xml_get(constraint, "role")) == ROLE_PROMOTED ||
+                           role_parse(xml_get(xml_first(constraint, "rule"), "role")) == ROLE_PROMOTED;
 
     advise(a, "unset-attribute", xml_id(constraint),
            meant != NULL
                ? edit(a, REMEDY_MODIFY, "<expression id=\"%s\" attribute=\"%s\"/>", xml_id(expression), meant)
                : NULL,
-           "The constraint %s bans %s wherever the attribute %s is not defined, and no node has it.%s",
-           xml_id(constraint), resource_of(constraint), name,
+           "The constraint %s bans %s%s wherever the attribute %s is not defined, and no node has it.%s",
+           xml_id(constraint), is_of_promotion ? "the promoted " : "", resource_of(constraint), name,
            meant != NULL ? words(a, " Is %s meant? Then change it in each expression.", meant)
                          : " Set it on the nodes where that may run.");
 }

@@ -11,7 +11,7 @@ enum kind { OF_CLUSTER, OF_RESOURCE, OF_OPERATION, OF_DEVICE, KINDS };
 struct set {
     enum kind kind;    /* OF_DEVICE: the parameters of any resource */
     const char *owner; /* the resource, "rsc_defaults" or "op_defaults"; NULL: the cluster */
-    bool of_defaults;
+    bool of_defaults, of_clone;
 };
 
 static const struct cluster_option *option_at(enum kind kind, size_t i)
@@ -139,6 +139,12 @@ static bool is_misplaced(struct adviser *a, const struct set *set, const xmlNode
     static const char *const homes[] = {"a cluster option", "a meta-attribute of resources",
                                         "a setting of operations", "a parameter of fence devices"};
 
+    if (set->of_clone && known_as(OF_RESOURCE, name) != NULL && strchr(name, '-') == NULL) {
+        advise(a, "misplaced-name", set->owner, move(a, set, pair, OF_RESOURCE, name),
+               "The %s only goes to the agent. Is the meta-attribute of that name meant?",
+               place_of(a, set, name));
+        return true;
+    }
     /* An agent may well have a parameter "timeout" or "priority", but no shell variable has a hyphen. */
     if (set->kind == OF_DEVICE && (strchr(name, '-') == NULL || same_text(name, "stonith-timeout"))) {
         return false;
@@ -168,11 +174,13 @@ static void check_pair(struct adviser *a, const struct set *set, const xmlNode *
     } else if (!is_misplaced(a, set, pair, name)) {
         const char *meant = nearest_of(set->kind, name);
 
-        if (meant != NULL) {
+        /* the parameter "provider" of an agent is no misspelt "provides" */
+        if (meant != NULL && (set->kind != OF_DEVICE || g_str_has_prefix(meant, "pcmk_"))) {
             bool is_free = xml_find(pair->parent, "nvpair", "name", meant) == NULL;
 
             advise(a, "unknown-name", subject_of(set, name), is_free ? renaming(a, pair, meant) : NULL,
-                   "The %s is unknown and has no effect. Is %s meant?", place_of(a, set, name), meant);
+                   "The %s is unknown, so the cluster ignores it. Is %s meant?", place_of(a, set, name),
+                   meant);
         }
     }
 }
@@ -196,10 +204,11 @@ static void check_resources(struct adviser *a, const xmlNode *parent)
         if (id == NULL || !g_strv_contains(kinds, xml_name(rsc))) {
             continue;
         }
-        check_sets(a, rsc, "meta_attributes", (struct set){OF_RESOURCE, id, false});
-        check_sets(a, rsc, "instance_attributes", (struct set){OF_DEVICE, id, false});
+        check_sets(a, rsc, "meta_attributes", (struct set){OF_RESOURCE, id, .of_defaults = false});
+        check_sets(a, rsc, "instance_attributes",
+                   (struct set){OF_DEVICE, id, .of_clone = xml_is(rsc, "clone") || xml_is(rsc, "master")});
         xml_foreach(op, xml_first(rsc, "operations"), "op") {
-            check_sets(a, op, "meta_attributes", (struct set){OF_OPERATION, id, false});
+            check_sets(a, op, "meta_attributes", (struct set){OF_OPERATION, id, .of_defaults = false});
             advise_on_times_of_op(a, op, id);
         }
         check_resources(a, rsc);
@@ -209,10 +218,10 @@ static void check_resources(struct adviser *a, const xmlNode *parent)
 void advise_on_names(struct adviser *a)
 {
     check_sets(a, cib_section(a->cib, "crm_config"), "cluster_property_set",
-               (struct set){OF_CLUSTER, NULL, false});
+               (struct set){OF_CLUSTER, NULL, .of_defaults = false});
     check_sets(a, cib_section(a->cib, "rsc_defaults"), "meta_attributes",
-               (struct set){OF_RESOURCE, "rsc_defaults", true});
+               (struct set){OF_RESOURCE, "rsc_defaults", .of_defaults = true});
     check_sets(a, cib_section(a->cib, "op_defaults"), "meta_attributes",
-               (struct set){OF_OPERATION, "op_defaults", true});
+               (struct set){OF_OPERATION, "op_defaults", .of_defaults = true});
     check_resources(a, cib_section(a->cib, "resources"));
 }

@@ -89,9 +89,12 @@ static void check_monitors(struct adviser *a, pe_rsc *r)
         return;
     }
     if (!of_others) {
-        advise(a, "no-monitor", id, new_monitor(a, r, false),
-               "%s has no recurring monitor%s: if it dies, it is still shown as running and not recovered.",
-               id, promotable && of_promoted ? " for the unpromoted role" : "");
+        /* the cluster notices the end of a connection without a monitor */
+        advise(a, "no-monitor", id, new_monitor(a, r, false), "%s has no recurring monitor%s%s.", id,
+               promotable && of_promoted ? " for the unpromoted role" : "",
+               r->is_conn || r->is_container
+                   ? ""
+                   : ": if it dies, it is still shown as running and not recovered");
     } else if (promotable && !of_promoted) {
         advise(a, "no-promoted-monitor", id, new_monitor(a, r, true),
                "%s has no monitor for the promoted role: the death of the promoted instance is not noticed.",
@@ -107,6 +110,25 @@ static uint64_t timeout_of(struct adviser *a, pe_rsc *r, const char *name, uint3
     return (uint64_t)int_parse(pe_table_get(&meta, "timeout"), 0);
 }
 
+/* In a bundle, the replica's container is recovered, which fences no host. */
+static const char *outcome_of_slow(struct adviser *a, pe_rsc *r, const char *name)
+{
+    struct pe_hooks hooks = a->s->hooks;
+    enum pcmk_role role;
+
+    if (!same_text(name, "stop") || pe_bundled(r) || r->is_conn) {
+        return "counts as a failure";
+    }
+    a->s->hooks = (struct pe_hooks){0}; /* the scheduler has logged what there is to log */
+    enum pe_on_fail on_fail = pe_op_on_fail(a->s, r, name, 0, name, &role);
+
+    a->s->hooks = hooks;
+    if (on_fail == ONFAIL_FENCE) {
+        return "gets the node fenced";
+    }
+    return on_fail == ONFAIL_BLOCK ? "blocks the resource" : "counts as a failure";
+}
+
 /* why: continues "The stop of web times out after 20s, but". */
 static void report_timeout(struct adviser *a, const char *advice, pe_rsc *r, const char *name,
                            uint32_t interval, uint64_t better, const char *why)
@@ -114,7 +136,6 @@ static void report_timeout(struct adviser *a, const char *advice, pe_rsc *r, con
     const struct pe_op *op = pe_find_op(r, name, interval, true);
     const char *id = configured_id(r), *limit = time_words(a, better);
     const struct remedy *remedy = NULL;
-    const char *outcome = "counts as a failure";
 
     if (op != NULL && op->id != NULL) {
         remedy = edit(a, REMEDY_MODIFY, "<op id=\"%s\" timeout=\"%s\"/>", op->id, limit);
@@ -124,11 +145,8 @@ static void report_timeout(struct adviser *a, const char *advice, pe_rsc *r, con
                       "timeout=\"%s\"/></operations></primitive>",
                       id, id, name, name, limit);
     }
-    if (same_text(name, "stop")) {
-        outcome = a->s->stonith_enabled ? "gets the node fenced" : "blocks the resource";
-    }
     advise(a, advice, id, remedy, "The %s of %s times out after %s, but %s: a slow %s %s.", name, id,
-           time_words(a, timeout_of(a, r, name, interval)), why, name, outcome);
+           time_words(a, timeout_of(a, r, name, interval)), why, name, outcome_of_slow(a, r, name));
 }
 
 static void check_advised(struct adviser *a, pe_rsc *r, const char *name, uint32_t interval, bool promoted)
@@ -182,7 +200,7 @@ static void check_unit(struct adviser *a, pe_rsc *r)
         g_autofree char *command = shell_command((const char *[]){"systemctl", "disable", r->type, NULL});
 
         advise(a, "unit-enabled", id, cure(a, REMEDY_OUTSIDE, .command = command),
-               "The unit %s of %s is enabled on %s: systemd starts it at boot, and it then runs twice.",
+               "The unit %s of %s is enabled on %s: systemd starts it at boot, and it can then run twice.",
                r->type, id, host->node);
     }
     check_unit_time(a, r, "start", unit.start_ms);

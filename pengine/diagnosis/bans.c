@@ -1,6 +1,29 @@
 /* Why a resource got no node: for each node, what took it away. */
 #include "pengine/diagnosis/parts.h"
 
+/* The node's table has what is left when all resources are placed. */
+static const char *capacity_text(pe_sched *s, const pe_node *n, const char *name)
+{
+    long long left = int_parse(pe_table_get(&n->utilization, name), 0), offered = left;
+
+    for (uint32_t i = 0; i < n->assigned.n; i++) {
+        offered += int_parse(pe_table_get(&n->assigned.v[i]->utilization, name), 0);
+    }
+    return pe_printf(s, "%lld offered, %lld left", offered, left);
+}
+
+static const char *capacities_text(pe_sched *s, const pe_node *n)
+{
+    g_autoptr(GPtrArray) all = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < n->utilization.n; i++) {
+        const char *name = n->utilization.pairs[i].name;
+
+        g_ptr_array_add(all, pe_printf(s, "%s: %s", name, capacity_text(s, n, name)));
+    }
+    return pe_printf(s, " (%s)", all->len > 0 ? list_text(s, all) : "no capacity is set");
+}
+
 static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 {
     unsigned roots = q->roots;
@@ -11,11 +34,12 @@ static void why_no_capacity(struct inquiry *q, const pe_rsc *r, const pe_node *n
 
         if (int_parse(need->value, 0) > int_parse(left, 0)) {
             tell(q, (struct clause){left != NULL ? WHY_CAPACITY_USED : WHY_CAPACITY_UNSET, need->name,
-                                    .rsc = r, .node = n, .value = need->value});
+                                    .rsc = r, .node = n, .value = need->value,
+                                    .detail = capacity_text(q->s, n, need->name)});
         }
     }
     if (q->roots == roots) {
-        tell(q, (struct clause){WHY_CAPACITY, .rsc = r, .node = n});
+        tell(q, (struct clause){WHY_CAPACITY, .rsc = r, .node = n, .detail = capacities_text(q->s, n)});
     }
 }
 
@@ -87,8 +111,10 @@ static bool why_own_bans(struct inquiry *q, const pe_rsc *r, const pe_node *n)
 
     for (uint32_t i = 0; i < notes->n; i++) {
         unsigned roots = q->roots;
+        /* no cleanup reaches a node that is offline, and it reports a new history when it returns */
+        bool is_outdated = !n->online && cause_row(notes->v[i].why)->is_failure;
 
-        if (bans(&notes->v[i], n) && notes->v[i].colocation == NULL) {
+        if (bans(&notes->v[i], n) && notes->v[i].colocation == NULL && !is_outdated) {
             why_banned(q, r, &notes->v[i]);
             if (is_intended_since(q, roots)) {
                 return true;

@@ -2,6 +2,7 @@
 #include "pengine/diagnosis/parts.h"
 
 #include "pacemaker/common/text.h"
+#include "pengine/fence_reasons.h"
 
 #define RULES_MAX 4u /* that are named as not applying to a node */
 
@@ -168,6 +169,20 @@ void why_ticket(struct inquiry *q, const pe_rsc *r)
             if (clause.why != WHY_UNKNOWN) {
                 tell(q, clause);
             }
+        }
+    }
+}
+
+void why_ticket_fences(struct inquiry *q, const pe_node *n)
+{
+    for (uint32_t i = 0; i < n->running.n; i++) {
+        const pe_rsc *r = n->running.v[i];
+        const struct pe_ticket_constraint *c = pe_deadman_constraint(r);
+
+        if (c != NULL) {
+            tell(q, ticket_cause(q->s, r, c->ticket));
+            tell(q, (struct clause){WHY_TICKET, c->ticket->id, .rsc = r,
+                                    .says = pe_printf(q->s, "has loss-policy=fence (constraint %s)", c->id)});
         }
     }
 }

@@ -199,16 +199,22 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
                      const pe_node *n)
 {
     bool well = f->state <= DIAGNOSIS_PROMOTED && (r == NULL || r->clone_number < 0);
+    const char *replicas = r != NULL && f->should_run ? idle_replicas_text(q->s, r) : NULL;
 
+    f->lacks_replicas = replicas != NULL;
     keep_causes(q, f);
     keep_failures(q, f, r, NULL);
     f->summary = pe_printf(q->s, "%s %s", f->subject, is);
     f->cause_key = cause_key(q, f);
     f->reason = reason_text(q, r, n);
-    f->text = f->reason == NULL || well ? pe_printf(q->s, "%s %s.", f->subject, is)
-                                        : pe_printf(q->s, "%s %s: %s.", f->subject, is, f->reason);
+    if (f->reason == NULL || (well && replicas == NULL)) {
+        f->text = pe_printf(q->s, "%s.%s", f->summary, text_or(replicas, ""));
+    } else {
+        f->text = pe_printf(q->s, "%s%s: %s.%s", f->summary, well ? ", but not in all replicas" : "",
+                            f->reason, text_or(replicas, ""));
+    }
     if (!well && shorten_clauses(q)) {
-        f->brief = pe_printf(q->s, "%s: %s.", f->summary, reason_text(q, r, n));
+        f->brief = pe_printf(q->s, "%s: %s.%s", f->summary, reason_text(q, r, n), text_or(replicas, ""));
     }
     g_hash_table_insert(q->d->findings, r != NULL ? (void *)r : (void *)n, f);
     inquiry_end(q);
@@ -248,10 +254,17 @@ static void add_possible_nodes(pe_sched *s, const pe_rsc *r, GPtrArray *names)
     }
 }
 
+static bool is_unclean_or_its_host(const pe_node *n)
+{
+    const pe_node *host = pe_is_guest(n) ? pe_current(pe_node_container(n), NULL, NULL) : NULL;
+
+    return n->unclean || (host != NULL && host->unclean);
+}
+
 static const pe_node *promoted_on_unclean(const pe_rsc *r)
 {
     for (uint32_t i = 0; r->role == ROLE_PROMOTED && i < r->running.n; i++) {
-        if (r->running.v[i]->unclean) {
+        if (is_unclean_or_its_host(r->running.v[i])) {
             return r->running.v[i];
         }
     }
@@ -275,7 +288,7 @@ static void count_primitive(pe_sched *s, const pe_rsc *r, struct census *c)
         c->maybe_promoted_on = promoted_on_unclean(r);
     }
     for (uint32_t i = 0; i < r->running.n; i++) {
-        c->is_on_unclean = c->is_on_unclean || r->running.v[i]->unclean;
+        c->is_on_unclean = c->is_on_unclean || is_unclean_or_its_host(r->running.v[i]);
     }
     if (!r->managed) {
         add_possible_nodes(s, r, c->maybe_on);
@@ -466,7 +479,8 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
                                  : "is running, but is not managed";
     }
     why_stopped(q, r);
-    if (c->maybe_on->len > 0) {
+    f->may_be_active = c->maybe_on->len > 0;
+    if (f->may_be_active) {
         return pe_printf(q->s, "may still be active on %s, and is not managed", list_text(q->s, c->maybe_on));
     }
     return "is not running, and is not managed";
@@ -583,13 +597,13 @@ static const char *preference_text(diagnosis_t *d, const pe_rsc *leaf, const pe_
     }
     const struct pe_note *note = entry->score < leaf->assigned_score ? deciding_note(leaf, n) : NULL;
     const char *origin = note != NULL ? diagnosis_of_note(d, leaf, note)
-                         : entry->score == leaf->assigned_score
+                         : entry->score == leaf->assigned_score && d->s->placement == PLACE_DEFAULT
                              ? "of equal nodes, it keeps its own or takes an idle one"
                              : NULL;
 
     return pe_printf(
         d->s, "%sit may run there with the score %s, but is placed on %s with the score %s%s",
-        pe_is_clone(top) ? pe_printf(d->s, "all instances are placed (clone-max is %u); ", top->children.n)
+        pe_is_clone(top) ? pe_printf(d->s, "all instances are placed (clone-max is %d); ", top->clone->max)
                          : "",
         score_text(entry->score, here), leaf->assigned->name, score_text(leaf->assigned_score, there),
         origin != NULL ? pe_printf(d->s, " (%s)", origin) : "");

@@ -197,12 +197,15 @@ static const char *outlook_of(pe_sched *s, const pe_rsc *r, const pe_node *n)
     if (has_threshold && count >= r->threshold && count < SCORE_INF) {
         return pe_printf(s, "That has reached its migration-threshold (%d) there.", r->threshold);
     }
-    if (count <= 0 || r->assigned != n || !r->managed || r->fail_ignored) {
+    /* what fails within a guest also counts against its container */
+    bool is_counted_alone = r->fillers.n == 0 && r->container == NULL && !pe_is_guest(n);
+
+    if (count <= 0 || r->assigned != n || !r->managed || r->fail_ignored || !is_counted_alone) {
         return NULL;
     }
     return has_threshold ? pe_printf(s, "That was failure %d of %d there (migration-threshold), so it stays.",
                                      count, r->threshold)
-                         : "Without a migration-threshold, it never leaves a node for such failures.";
+                         : "Without a migration-threshold, the number of failures does not move it.";
 }
 
 static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_failed_op *failed, bool is_cause)
@@ -286,7 +289,8 @@ static void add_unwatched(pe_sched *s, const pe_rsc *r, GPtrArray *names)
 {
     bool stays = r->variant == PE_PRIMITIVE && r->assigned != NULL && pe_runs_on(r, r->assigned);
 
-    if (stays && !r->fencedev && !is_watched(r) &&
+    /* the cluster notices the end of a connection, and so that of a guest's container */
+    if (stays && !r->fencedev && !r->is_conn && !r->is_container && !is_watched(r) &&
         !g_ptr_array_find_with_equal_func(names, name_of(s, r), g_str_equal, NULL)) {
         g_ptr_array_add(names, (gpointer)name_of(s, r));
     }

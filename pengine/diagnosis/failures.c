@@ -276,7 +276,9 @@ void why_blocked(struct inquiry *q, const pe_rsc *r)
                                 .value = q->s->stonith_enabled ? "there is no fence device"
                                                                : "stonith-enabled is false"});
     } else if (q->roots > roots) {
-        tell(q, (struct clause){WHY_ON_FAIL_BLOCK, .rsc = r, .detail = setting});
+        tell(q, (struct clause){WHY_ON_FAIL_BLOCK, .rsc = r, .detail = setting,
+                                .value = r->failure_timeout > 0 ? "that failure is cleared"
+                                                                : "an administrator acts"});
     }
     why_ticket(q, r);
     for (uint32_t i = 0; q->roots == roots && r->parent != NULL && i < r->parent->children.n; i++) {

@@ -75,7 +75,9 @@ static void tell_if_alive(struct inquiry *q, const pe_node *n, const char *way_o
     bool is_supposed_lost = q->d->is_simulated && !node_state_is_member(n->state);
 
     if (is_member(n) && !is_supposed_lost) {
-        tell(q, (struct clause){WHY_NODE_ALIVE, .node = n, .detail = way_on});
+        /* a remote node may count as a member after its connection has failed */
+        tell(q, (struct clause){WHY_NODE_ALIVE, .node = n, .value = n->type == PE_REMOTE ? "may be" : "is",
+                                .detail = way_on});
     }
 }
 
@@ -164,6 +166,7 @@ void why_unclean(struct inquiry *q, const pe_node *n)
     const struct diagnosis_fencings fencings = fencings_of(q->d, n);
 
     why_failure_fences(q, n);
+    why_ticket_fences(q, n);
     if (!fencings.is_pending && !can_be_fenced(q->d, n)) {
         why_cannot_fence(q, n);
     } else if (fencings.failed > 0) {

@@ -106,8 +106,10 @@ static const char *decide(foresight_t *f, xmlNode *cib, GHashTable **seen)
         }
         for (uint32_t k = 0; k < n->running.n; k++) {
             const pe_rsc *r = n->running.v[k];
+            const char *name = name_of(s, is_bundle_plumbing(r) ? r->parent : r);
+            bool is_silent = r->fencedev || (is_bundle_plumbing(r) && r->is_conn);
 
-            note(f, r->fencedev ? INTERRUPTIONS : interruption_of(r, n), name_of(s, r), n, &found);
+            note(f, is_silent ? INTERRUPTIONS : interruption_of(r, n), name, n, &found);
         }
     }
     const char *text = in_words(f->s, &found);

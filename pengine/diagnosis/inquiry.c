@@ -71,6 +71,13 @@ static void add_clause(struct inquiry *q, struct clause clause)
 
 void tell(struct inquiry *q, struct clause clause)
 {
+    bool leads_to_itself =
+        clause.step && clause.rsc != NULL && same_name_of(q->s, clause.rsc, clause.leads_to);
+
+    if (leads_to_itself || is_step_within_bundle(&clause)) {
+        return;
+    }
+    clause = as_of_bundle(clause);
     clause = clause.says != NULL ? clause : in_present(q->s, clause);
     add_clause(q, clause);
     offer_of_row(q, &clause);

@@ -116,6 +116,30 @@ static void why_absent(struct inquiry *q, const pe_node *n)
     }
 }
 
+/* A guest is fenced by the recovery of its container, or together with its host. */
+bool why_guest_is_lost(struct inquiry *q, const pe_node *n)
+{
+    const pe_rsc *container = pe_node_container(n);
+    unsigned roots = q->roots;
+
+    if (why_not_stopped(q, container)) {
+        return true;
+    }
+    for (uint32_t i = 0; i < container->running.n; i++) {
+        const pe_node *host = container->running.v[i];
+
+        if (host->unclean) {
+            tell(q, (struct clause){WHY_ON_LOST_NODE, .rsc = container, .node = host, .step = true,
+                                    .says = "was active on"});
+            why_unavailable(q, host);
+        }
+    }
+    if (q->roots == roots && container->failed) {
+        why_failed(q, container, NULL);
+    }
+    return q->roots > roots;
+}
+
 static void why_node(struct inquiry *q, const pe_node *n)
 {
     const pe_rsc *holder = n->conn != NULL && n->conn->container != NULL && !will_serve(n->conn->container)
@@ -130,7 +154,9 @@ static void why_node(struct inquiry *q, const pe_node *n)
              (struct clause){WHY_CONNECTION, .node = n, .leads_to = holder, .value = name_of(q->s, holder)});
         why_stopped(q, holder);
     } else if (n->unclean) {
-        why_unclean(q, n);
+        if (!pe_is_guest(n) || !why_guest_is_lost(q, n)) {
+            why_unclean(q, n);
+        }
     } else if (n->type == PE_PING) {
         tell(q, (struct clause){WHY_PING_NODE, .node = n});
     } else if (n->pending || !n->online) {
@@ -185,7 +211,6 @@ void why_not_durable(struct inquiry *q, const pe_node *n)
         tell(q, (struct clause){WHY_CIB_UNREPLICATED, .node = n,
                                 .detail = xml_first(n->state, "cib_unsaved") != NULL
                                               ? " (its disk does not take them)"
-                                          : n->online ? " (its disk is slow)"
-                                                      : NULL});
+                                              : NULL});
     }
 }

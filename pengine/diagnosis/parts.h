@@ -146,6 +146,17 @@ void why_unassigned(struct inquiry *q, const pe_rsc *r);
 /* Of a note that has lowered a score. */
 void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
 
+/* ---- bundles.c ---- */
+
+/* A container, address or connection that the cluster has made for a bundle. */
+bool is_bundle_plumbing(const pe_rsc *r);
+/* The step leads from one part of a bundle to another. */
+bool is_step_within_bundle(const struct clause *c);
+/* The clause with the bundle as its subject, unless it is about a fault of that very part. */
+struct clause as_of_bundle(struct clause c);
+/* A sentence, after a blank, that names the replicas of r that do not work; NULL: there are none. */
+const char *idle_replicas_text(pe_sched *s, const pe_rsc *r);
+
 /* ---- constraints.c ---- */
 
 void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note, bool of_promotion);
@@ -158,6 +169,8 @@ bool is_allowed_when_up(pe_sched *s, const pe_rsc *r, const pe_node *n);
 /* Why r does not have the ticket; WHY_UNKNOWN: it has. */
 struct clause ticket_cause(const pe_sched *s, const pe_rsc *r, const pe_ticket *t);
 void why_ticket(struct inquiry *q, const pe_rsc *r);
+/* The tickets for whose lack loss-policy asks for the fencing of n. */
+void why_ticket_fences(struct inquiry *q, const pe_node *n);
 /* r depends on a primary that does not run, or not in the role. False: the primary does. */
 bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocation *c);
 /* An instance that got no node knows why the clone or bundle has none on a certain one. Or NULL. */
@@ -231,6 +244,8 @@ const xmlNode *histories_of(const pe_node *n); /* its <lrm_resources>, or NULL *
 GPtrArray *services_left_on(pe_sched *s, const pe_node *n);
 bool node_can_run(const pe_node *n);
 void why_unavailable(struct inquiry *q, const pe_node *n);
+/* Its host is unclean, or its container has failed. False: neither. */
+bool why_guest_is_lost(struct inquiry *q, const pe_node *n);
 bool is_transient(const pe_node *n, const char *attribute);
 void why_unhealthy(struct inquiry *q, const pe_node *n);
 /* Adds nothing if the node has all changes, or a majority of the disks has. */

@@ -270,6 +270,8 @@ static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
             tell(q, (struct clause){WHY_ON_LOST_NODE, .rsc = r, .says = "was active on",
                                     .node = r->running.v[i], .step = true});
             why_unavailable(q, r->running.v[i]);
+        } else if (pe_is_guest(r->running.v[i])) {
+            why_guest_is_lost(q, r->running.v[i]);
         }
     }
     why_claimed(q, r);

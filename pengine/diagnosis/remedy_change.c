@@ -189,6 +189,16 @@ static bool is_failure(const struct change *c, const xmlNode *entry)
     return false;
 }
 
+static bool has_failure(const struct change *c, const xmlNode *history)
+{
+    xml_foreach(entry, history, "lrm_rsc_op") {
+        if (is_failure(c, entry)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Where a resource runs well, the probe after a cleanup finds that again. */
 static bool is_forgotten(const struct change *c, const xmlNode *element)
 {
@@ -201,7 +211,10 @@ static bool is_forgotten(const struct change *c, const xmlNode *element)
     if (xml_is(element, "lrm_rsc_op")) {
         return is_meant(c, xml_id(element->parent)) && is_failure(c, element);
     }
-    return xml_is(element, "lrm_resource") && is_meant(c, xml_id(element)) && !is_well_on(c, element);
+    if (!xml_is(element, "lrm_resource") || !is_meant(c, xml_id(element))) {
+        return false;
+    }
+    return (c->remedy->kind == REMEDY_REFRESH || has_failure(c, element)) && !is_well_on(c, element);
 }
 
 static void forget(struct change *c)
@@ -221,7 +234,10 @@ static void forget(struct change *c)
         }
     }
     xml_foreach(state, c->status, "node_state") {
-        if (node != NULL && !same_text(node, xml_get(state, "uname"))) {
+        const pe_node *n = pe_node_by_name(c->model, xml_get(state, "uname"));
+
+        /* a node that is offline keeps its histories, unless the command names it */
+        if (node != NULL ? !same_text(node, xml_get(state, "uname")) : n == NULL || !n->online) {
             continue;
         }
         prune(state, is_forgotten, c);

@@ -106,6 +106,7 @@ struct pe_params {
 };
 
 struct pe_ticket_constraint {
+    const char *id;
     pe_ticket *ticket;
     enum pcmk_role role;
     enum { LOSS_STOP, LOSS_DEMOTE, LOSS_FENCE, LOSS_FREEZE } policy;
@@ -322,6 +323,7 @@ void pe_order_full(pe_sched *s, const char *id, pe_rsc *first_rsc, struct pe_key
 
 /* ---- actions.c ---- */
 #define PE_NO_QUORUM "no quorum"            /* the reason of an action that cannot run */
+#define PE_TICKET_LOST "deadman ticket was lost" /* the reason of a fencing */
 #define PE_FAILURE_EXPIRED "it expired"     /* what has created a clear_failcount */
 pe_action *pe_action_get(pe_sched *s, pe_rsc *r, struct pe_keyset *key, const char *task, pe_node *node,
                          bool optional, const char *why);

@@ -2,6 +2,7 @@
 #include "pengine/reasons/trace.h"
 
 #include "pacemaker/common/config/history_entry.h"
+#include "pengine/fence_reasons.h"
 
 /* ---- failures ---- */
 
@@ -85,7 +86,7 @@ static void trace_unclean(struct trace *t, const pe_node *n)
 {
     g_autofree char *key = g_strdup_printf("stonith-%s-%s", n->name, t->s->stonith_action);
     const pe_action *fencing = g_hash_table_lookup(t->s->priv->singletons, key);
-    const char *why = fencing != NULL ? fencing->reason : NULL;
+    const char *why = fencing != NULL ? pe_fence_reason(t->s, fencing) : NULL;
 
     trace_cause(t, (struct clause){WHY_FENCING, .node = n,
                                    .detail = why != NULL ? pe_printf(t->s, " (%s)", why) : NULL});
@@ -109,7 +110,9 @@ static void trace_connection(struct trace *t, const pe_node *n)
         container != NULL && trace_required(container, TASK_STOP, NULL) ? container : n->conn;
     const pe_action *stop = trace_required(needed, TASK_STOP, NULL);
 
-    trace_cause(t, (struct clause){WHY_CONNECTION, .node = n, .value = needed->id});
+    if (!pe_is_bundle_node(n) || stop == NULL) {
+        trace_cause(t, (struct clause){WHY_CONNECTION, .node = n, .value = needed->id});
+    }
     if (stop != NULL) {
         trace_action(t, stop);
     }
@@ -226,7 +229,7 @@ static void trace_found_copies(struct trace *t, const pe_rsc *r)
         const char *node = r->running.v[i]->name;
         struct history_entry latest = entry_latest(pe_history_of(t->s, node, text_or(r->hname, r->id)));
 
-        if (entry_is(&latest, "monitor")) {
+        if (entry_is(&latest, "monitor") && !latest.recurs) {
             g_ptr_array_add(nodes, (char *)node);
         }
     }

@@ -57,7 +57,9 @@ static void say_colocation(struct trace *t, const pe_colocation *c)
     if (is_of_group(c)) {
         trace_say(t, "the members of group %s run together", name_of(t->s, c->primary->parent));
     } else if (!c->is_explicit) {
-        trace_say(t, "%s runs with %s", dependent, primary);
+        if (!is_bundle_plumbing(c->dependent) || !is_bundle_plumbing(c->primary)) {
+            trace_say(t, "%s runs with %s", dependent, primary);
+        }
     } else {
         trace_say(t, "%s%s is %s %s%s (constraint %s)", role_words(c->dependent_role), dependent,
                   c->score > 0 ? "colocated with" : "kept apart from", role_words(c->primary_role), primary,

@@ -327,7 +327,9 @@ static void add_assumptions(const rehearsal_t *r, xmlNode *report)
         assume_notably(report, "sbd", "sbd resets a node that is lost, although the DC has found no sbd");
     }
     if (r->present->stonith_enabled) {
-        assume(report, "A fence device works unless it has failed");
+        assume_notably(report, "fencing",
+                       "The CIB has all fence devices and levels, and each device works within its timeout "
+                       "unless it has failed");
     }
     assume(report, "What fails stays away (a guest is started again), and resources start wherever the "
                    "cluster starts them");

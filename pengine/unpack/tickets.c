@@ -23,7 +23,7 @@ static void lost(pe_sched *s, pe_rsc *r, const struct pe_ticket_constraint *c)
             }
             pe_ban(s, r, NULL, WHY_TICKET);
             for (uint32_t i = 0; i < r->running.n; i++) {
-                pe_fence_request(s, r->running.v[i], "deadman ticket was lost", false);
+                pe_fence_request(s, r->running.v[i], PE_TICKET_LOST, false);
             }
             break;
         case LOSS_FREEZE:
@@ -63,6 +63,7 @@ static void add(pe_sched *s, xmlNode *xml, pe_ticket *ticket, pe_rsc *r, const c
     struct pe_ticket_constraint **grown;
     uint32_t cap = r->n_tickets;
 
+    c->id = xml_id(xml);
     c->ticket = ticket;
     c->role = role_parse(role_text);
     if (c->role == ROLE_STARTED) {

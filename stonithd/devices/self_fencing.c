@@ -336,6 +336,11 @@ GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now)
 
 /* ---- the nodes that remain ---- */
 
+static bool records_disk(xmlNode *cib, const char *node, void *unused)
+{
+    return sbd_disk_recorded(cib, node) == SBD_DISK_YES;
+}
+
 enum sbd_form sbd_form_of(xmlNode *cib, struct iso_now now)
 {
     static const char devices[] =
@@ -346,7 +351,7 @@ enum sbd_form sbd_form_of(xmlNode *cib, struct iso_now now)
         return SBD_UNUSED;
     }
     xpath_result_t *writers = xpath_eval(cib, devices, NULL);
-    bool has_disk = xpath_count(writers) > 0;
+    bool has_disk = xpath_count(writers) > 0 || any_cluster_node(cib, records_disk, NULL);
 
     xpath_free(writers);
     return has_disk ? SBD_WITH_DISK : SBD_WITHOUT_DISK;

@@ -150,11 +150,12 @@ void observer_ask_why_fenced(observer_t *o, xmlNode *cib)
 
     for (uint32_t i = 0; s != NULL && i < s->actions.n; i++) {
         const pe_action *a = s->actions.v[i];
+        const char *reason = pe_fence_reason(s, a);
 
-        if (pe_fence_reason(a) != NULL) {
+        if (reason != NULL) {
             struct node *n = observer_node(o, a->node->name);
 
-            n->why_fenced = n->why_fenced != NULL ? n->why_fenced : g_strdup(pe_fence_reason(a));
+            n->why_fenced = n->why_fenced != NULL ? n->why_fenced : g_strdup(reason);
         }
     }
     for (uint32_t i = 0; s != NULL && i < s->n_failed; i++) {

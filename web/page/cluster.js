@@ -59,6 +59,7 @@ export function readFinding(element) {
     return [get(element, "kind") + "/" + get(element, "id"), {
         state: get(element, "state"), text: get(element, "text"), active: yes(element, "active"),
         lacksPromoted: yes(element, "lacks-promoted"), recovering: yes(element, "recovering"),
+        mayBeActive: yes(element, "may-be-active"),
         summary: get(element, "summary"), brief: get(element, "brief"), causeKey: get(element, "cause-key"),
         mayConfirm: get(element, "confirmation") === "possible",
         causes: [...element.querySelectorAll("cause")].map(attributesOf),
@@ -177,7 +178,7 @@ function judge(service) {
     case "disabled":
         return service.places.some(place => place.node) ? {state: "working", words: "Stopping"} : {state: "off", words: "disabled"};
     case "unmanaged":
-        return {state: "paused", words: service.places.some(place => place.node) ? "not managed" : "stopped, not managed"};
+        return {state: "paused", words: finding.mayBeActive || service.places.some(place => place.node) ? "not managed" : "stopped, not managed"};
     case "degraded":
         return {state: "degraded", words: finding.lacksPromoted ? unpromotedWords() : "degraded"};
     default:

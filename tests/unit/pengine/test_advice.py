@@ -124,6 +124,10 @@ def names_and_values():
             "it is a meta-attribute")
     mistake("misplaced-name:web", cluster(monitored("web", params={"resource-stickiness": "100"})),
             "The parameter resource-stickiness of web", HOST)
+    mistake("misplaced-name:c", cluster(clone("c", pairs("instance_attributes", "p", {"notify": "true"}) + WEB)),
+            "The parameter notify of c only goes to the agent")
+    sound("an agent's parameter that resembles a fence device's",
+          cluster(monitored("web", params={"provider": "x"})), None)
     mistake("removed-option:default-resource-stickiness",
             cluster(WEB, options={"default-resource-stickiness": "100"}),
             "resource-stickiness in rsc_defaults", remedy="")
@@ -196,6 +200,9 @@ def agents_and_operations():
     ops = op("web", "monitor", "9s") + op("web", "start", "0", timeout="40s")
     mistake("short-timeout:web", cluster(primitive("web", "ocf:heartbeat:apache", ops=ops)),
             "after 20s, but its agent advises 60s: a slow stop gets the node fenced", HOST)
+    blocking = ops + op("web", "stop", "0", on_fail="block")
+    mistake("short-timeout:web", cluster(primitive("web", "ocf:heartbeat:apache", ops=blocking)),
+            "a slow stop blocks the resource", HOST)
     sound("timeouts from op_defaults",
           defaults(cluster(monitored("web", "ocf:heartbeat:apache")), "op_defaults", {"timeout": "1min"}))
     mistake("near-timeout:web", cluster(WEB, running={"beta": started("web", 18000)}), "taken 18s on beta")
@@ -249,6 +256,11 @@ def constraints():
             "the promotion?")
     mistake("not-interleaved:top", cluster(clone("base", DATA) + clone("top", WEB),
                                            beside("top", "base") + order("base", "top")), "on all nodes")
+    for how in {"symmetrical": "false"}, {"kind": "Optional"}:
+        sound("an ordering of clones that passes no restart on: %s" % how,
+              cluster(clone("base", DATA) + clone("top", WEB), beside("top", "base") + order("base", "top", **how)))
+    mistake("leftover-ban:cli-ban-db", cluster(DB, ban("db-clone", "beta", id="cli-ban-db", role="Promoted")),
+            "cannot be promoted on beta", remedy="crm_resource --clear -r db-clone")
     sound("chains of orders and of colocations",
           cluster(DATA + WEB + monitored("x"), order("data", "x") + order("x", "web") +
                   beside("web", "data") + beside("x", "web")))
@@ -292,6 +304,7 @@ def fencing():
     off = {"stonith-enabled": "false"}
     mistake("no-fencing:data", cluster(DATA, options=off), "written by two nodes")
     mistake("no-fencing:db-clone", cluster(DB, options=off), "promoted on two nodes")
+    sound("a file system that only one node may mount", cluster(DATA, ban("data", "beta"), options=off))
     sound("NFS without fencing", cluster(monitored("data", "ocf:heartbeat:Filesystem",
                                                    {"directory": "/srv", "fstype": "nfs"}), options=off))
     mistake("quorum-ignored:no-quorum-policy",
@@ -306,6 +319,8 @@ def fencing():
           HOST.replace("<host ", "<host quorum-decides='true' "))
     disk = monitored("disk", "stonith:fence_sbd", {"pcmk_delay_max": "9s"})
     sound("sbd with a disk", cluster(WEB, devices=disk, options=sbd), None)
+    recorded = {node: pairs("instance_attributes", node + "-sbd", {"sbd-has-disk": "true"}) for node in TWO}
+    sound("sbd with a disk that no device uses", cluster(WEB, options=sbd, node_inner=recorded))
     waits = {**sbd, "stonith-watchdog-timeout": "10s"}
     mistake("watchdog-with-disk:stonith-watchdog-timeout",
             cluster(WEB, nodes=THREE, devices=disk, options=waits), "Set the timeout to 0")
@@ -317,6 +332,11 @@ def leftovers():
     mistake("bad-value:web", cluster(monitored("web", meta={"target-role": "stoped"}),
                                      running={"alpha": started("web", 1)}), "The command stops web.")
     mistake("unmanaged:web", with_meta("is-managed", "false"), "does not recover it")
+    for name, pausing, own in ("maintenance", "true", "false"), ("is-managed", "false", "true"):
+        text = cluster(group("site", DATA, monitored("web", meta={name: own}), **{name: pausing}))
+        equal("a member that overrides %s is named" % name, [a["text"].split(". ")[0] for a in advice(text)],
+              [f"site has {name}={pausing}: the cluster does not recover what inherits that",
+               f"web has {name}={own}, which overrides {name}={pausing} of site"])
     mistake("standby:beta",
             cluster(WEB, node_inner={"beta": pairs("instance_attributes", "n", {"standby": "on"})}),
             "fail over to it")

@@ -155,8 +155,17 @@ def constraints():
     balanced = {"placement-strategy": "balanced"}
     why("capacity", cluster(TWO, machine, options=balanced,
                             node_inner={"a": pairs("utilization", "a-u", {"cpu": 3})}), "vm",
-        "vm is down: it needs more cpu (4) than is free on a. vm needs cpu (4), but that capacity is not set "
-        "for b.")
+        "vm is down: it needs more cpu (4) than is free on a (3 offered, 3 left). vm needs cpu (4), but that "
+        "capacity is not set for b.")
+    pair = group("pair", *(dummy(name, pairs("utilization", name + "-u", {"cpu": 2})) for name in "xy"))
+    why("what is left of it",
+        cluster(["a"], pair, options=balanced, node_inner={"a": pairs("utilization", "a-u", {"cpu": 3})}),
+        "y", "y is down: it needs more cpu (2) than is free on a (3 offered, 1 left).")
+    deadman = cluster(TWO, dummy("db"), "<rsc_ticket id='t' rsc='db' ticket='site' loss-policy='fence'/>",
+                      running={"b": started("db", 1)})
+    equal("a fencing for a ticket names the ticket",
+          "b may still be running db: db needs the ticket site, which is not granted. db has loss-policy=fence "
+          "(constraint t). b has to be fenced." in run(deadman, "crm_resource", "--why", "-N", "b"), True)
     chain = "".join(colocation("r%d" % (k + 1), "r%d" % k, id="c%d" % k) for k in range(30))
     members = meta("r0", "target-role", "Stopped") + "".join(dummy("r%d" % k) for k in range(1, 31))
     said = run(cluster(TWO, members, chain), "crm_resource", "--why", "-r", "r30")

@@ -53,7 +53,7 @@ def runs_well(history):
 
 def as_the_daemons_do(path, words):
     """A cleanup and a confirmed fencing are the work of daemons: history and fail counts are forgotten, and
-    probes find again what runs."""
+    probes find again what runs. A cleanup leaves a history without a failure, and that of an offline node."""
     cib = ET.parse(path)
     rsc, node = option(words, "-r"), option(words, "-N") or option(words, "--confirm")
     ids = {rsc} | {p.get("id") for e in cib.iterfind("configuration/resources//*") if e.get("id") == rsc
@@ -71,11 +71,13 @@ def as_the_daemons_do(path, words):
         return True
 
     online = {f.get("id") for f in diagnose(path) if f.get("kind") == "node" and f.get("active") == "true"}
+    offline = {f.get("id") for f in diagnose(path) if f.get("kind") == "node" and
+               f.find("cause[@code='node-offline'][@node='%s']" % f.get("id")) is not None}
     cloned, found = {p.get("id") for c in cib.iter("clone") for p in c.iter("primitive")}, set()
     for state in cib.iter("node_state"):
-        if node in (None, state.get("uname")):
-            remove(state,
-                   lambda e: e.tag == "lrm_resource" and meant(e.get("id")) and not is_found_again(e, state))
+        if node == state.get("uname") or (node is None and state.get("uname") not in offline):
+            remove(state, lambda e: e.tag == "lrm_resource" and meant(e.get("id")) and
+                   not is_found_again(e, state) and ("--cleanup" not in words or any(map(has_failed, e))))
             for history in state.iter("lrm_resource"):
                 if meant(history.get("id")):
                     remove(history, has_failed)

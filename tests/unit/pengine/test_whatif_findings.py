@@ -59,7 +59,7 @@ def down_now():
          "Assumptions", "two_node", "no quorum device and no tie breaker",
          never=["Down now", "Nothing fences"])
     says("nothing is assumed of a quorum that is given", cib(TWO, both + dummy("job"), running=JOB_ON_A),
-         "--what-if --quorum=1", ALL, never=["Assumptions"])
+         "--what-if --quorum=1", ALL, never=["vote", "quorum"])
     bans = ban("job", "a", id="cli-ban-job-on-a") + ban("job", "b", id="cli-ban-job-on-b")
     says("banned everywhere", cib(TWO, both + dummy("job") + dummy("other"), bans, running=idle), "--what-if",
          "Down now", "job is down", "cli-ban-job-on-a", "crm_resource --clear -r job", NOT_ALL)

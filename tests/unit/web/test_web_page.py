@@ -138,20 +138,19 @@ def cleanup():
     equal("the cleanup of a member erases its group's failures, and no others",
           (("a", "ip") in left, ("a", "other") in left), (False, True))
     given(dummy("www"), running={"b": failed("www", "start", 1)}, states={"b": DOWN})
-    equal("[cleanup-misjudged] the preview erases the history of an offline node",
-          after_cleanup("www"), set())
+    equal("it leaves the history of an offline node", after_cleanup("www"), {("b", "www")})
     given(dummy("www"), running={"a": failed("www", "start", 1), "b": ran("www", "stop")})
-    equal("[cleanup-misjudged] and a history without a failure", after_cleanup("www"), set())
+    equal("and a history without a failure", after_cleanup("www"), {("b", "www")})
 
 
 def claimed():
-    """The page calls an unmanaged resource stopped if the feed gives it no node."""
+    """The page calls an unmanaged resource stopped unless the feed says that it may be active."""
     given(meta("www", "is-managed", "false"), states={"b": DOWN},
           status='<claims dc="1"><claim id="c" rsc="www" node="b" transition="1"/></claims>')
     parts = {(part.tag, part.get("id")): part for part in feed()}
-    equal("[web-claimed-as-stopped] a resource that may run on an offline node has no node in the feed",
+    equal("the feed says of a claimed resource on an offline node that it may be active",
           (parts["finding", "b"].get("may-be-active"), parts["finding", "www"].get("state"),
-           parts["resource", "www"].findall("node")), ("true", "unmanaged", []))
+           parts["finding", "www"].get("may-be-active")), ("true", "unmanaged", "true"))
 
 
 def fencing():
