@@ -102,14 +102,19 @@ static struct entry *stuck_entry(const incident_list_t *list, const struct event
     struct entry *e = NULL;
 
     if (event->kind == EVENT_FENCING) {
-        e = g_hash_table_lookup(list->unfenced, event->node);
+        bool overlaps = list->fencing != NULL && same_text(list->fencing->node, event->node) &&
+                        event->fencing.asked > 0 && event->fencing.asked < list->fencing->at;
+
+        e = overlaps ? list->fenced_in : g_hash_table_lookup(list->unfenced, event->node);
     }
     /* A node may be back before its fence agent answers. Only the controller asks because of a loss. */
     if (event->kind == EVENT_FENCING && e == NULL && event->fencing.client == NULL) {
         e = g_hash_table_lookup(list->returned, event->node);
     }
-    /* A node that returns reads the whole fencing history, which may have the answer to an earlier loss. */
-    if (e != NULL && event->at < e->at) {
+    /* A node that returns reads the whole fencing history, which may have the answer to an earlier loss. And
+     * the target may have returned unseen while this node was away. */
+    if (e != NULL &&
+        (event->at < e->at || (e->faults_end < list->recording && list->recording < event->fencing.asked))) {
         e = NULL;
     }
     /* the CIB may show that fencing before the fencer's history does */

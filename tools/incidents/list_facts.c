@@ -36,6 +36,7 @@ struct departure {
     long long lost;              /* 0: no loss is recorded */
     long long asked;             /* for its fencing; 0: unknown */
     bool offline;                /* it went after that request */
+    bool by_controller;          /* which alone has asked for a fencing, as it never does for a guest */
 };
 
 static struct departure departure_of(const struct entry *e, const char *node)
@@ -51,6 +52,7 @@ static struct departure departure_of(const struct entry *e, const char *node)
             d.first = d.first != NULL ? d.first : trouble;
             d.lost = trouble->kind == TROUBLE_LOST ? at : d.lost;
             d.offline = d.offline || trouble->kind == TROUBLE_OFFLINE;
+            d.by_controller = d.by_controller || (trouble->kind == TROUBLE_FENCING && !trouble->by_client);
             d.asked = earliest(d.asked, trouble->asked);
             d.at = earliest(d.at, earliest(at, d.asked));
             d.end = MAX(d.end, trouble->count > 1 ? e->end : at);
@@ -212,9 +214,9 @@ static void add_peer(const struct join *j, struct entry *e, const char *peer, co
         add_leaving(j, e, d, leaving);
     }
     add_later_leavings(j, e, peer, leaving);
-    if (d->first->remote) {
+    if (d->first->remote && d->by_controller) {
         add_line(e, HINT_REMOTE, peer, d->at);
-    } else if (j->own != NULL && j->facts[0].at <= d->end) {
+    } else if (!d->first->remote && j->own != NULL && j->facts[0].at <= d->end) {
         add_line(e, HINT_ASK_THERE, peer, d->at);
     }
 }
@@ -376,8 +378,8 @@ static bool lists_fact(const struct entry *e, enum fact_kind kind)
 /* What the lines of one entry have said. */
 struct account {
     unsigned lines;
-    bool paused;
-    bool unreached;        /* the ring failed while the interface was up */
+    bool paused, ring_failed;
+    bool unreached;        /* a link or the token failed while the interface was up */
     bool interface_failed; /* or while it was not */
     int first;             /* the fact of the first line, apart from a start */
 };
@@ -399,6 +401,7 @@ static void add_own(const struct join *j, struct entry *e, int i, struct account
     e->unobserved = e->unobserved || f->kind == FACT_STACK_STOPPED || is_corosync_lost(f);
     account->paused = account->paused || is_pause(f);
     account->unreached = account->unreached || f->state == INTERFACE_UP;
+    account->ring_failed = account->ring_failed || f->kind == FACT_TOKEN_LOST || f->kind == FACT_PEER_SILENT;
     account->interface_failed = account->interface_failed || node_fact_blames_interface(f);
     if (line.kind == OWN_SUDDEN_BOOT) {
         list_add_outages_of_boot(j->list, e, line.fact.alive, line.at);
@@ -457,7 +460,8 @@ static void add_own_hint(const struct join *j, struct entry *e, const struct dep
         add_line(e, HINT_UNRECORDED, j->own, d->at);
     } else if (heard != NULL && has_later_fact) {
         entry_add(e, &(struct trouble){HINT_HALTED, d->at, j->own, .fact = *heard});
-    } else if (account->unreached && !account->interface_failed && !account->paused && has_later_fact) {
+    } else if (account->ring_failed && account->unreached && !account->interface_failed && !account->paused &&
+               has_later_fact) {
         add_line(e, HINT_UNREACHED, j->own, d->at);
     }
 }
@@ -557,7 +561,8 @@ static void add_departures(const struct join *j, struct entry *e)
 
 static bool is_daemon_fault(const struct node_fact *f)
 {
-    return f->kind == FACT_DAEMON_HUNG || f->kind == FACT_DAEMON_KILLED || f->kind == FACT_DAEMON_EXITED;
+    return f->kind == FACT_DAEMON_HUNG || f->kind == FACT_DAEMON_KILLED ||
+           (f->kind == FACT_DAEMON_EXITED && !node_fact_is_rejoining(f));
 }
 
 bool node_fact_is_fault(const struct node_fact *f)

@@ -68,8 +68,9 @@ static bool came_first(incident_list_t *list, const struct event *fencing, const
     return was_in_ring(list, loss, begin_of(fencing));
 }
 
-/* Its result may come later, or never; and an agent that fails may have cut the power all the same. */
-static bool was_under_way(incident_list_t *list, const struct entry *e, const struct loss *loss)
+/* When a fencing was requested that was under way at the loss; or 0. Its result may come later, or never; and
+ * an agent that fails may have cut the power all the same. */
+static long long under_way_since(incident_list_t *list, const struct entry *e, const struct loss *loss)
 {
     long long asked = loss->event->loss.asked;
 
@@ -82,7 +83,14 @@ static bool was_under_way(incident_list_t *list, const struct entry *e, const st
             asked = earliest(asked, event->fencing.asked);
         }
     }
-    return !loss->event->remote && asked > 0 && asked + 1 < loss->at && was_in_ring(list, loss, asked);
+    return !loss->event->remote && asked + 1 < loss->at && was_in_ring(list, loss, asked) ? asked : 0;
+}
+
+/* The CIB may keep a remote node as a member after its connection has failed, and the controller then asks. */
+static bool found_connected(const struct event *fencing, const struct loss *loss)
+{
+    return fencing->fencing.client != NULL &&
+           (loss->connection.down == NULL || begin_of(fencing) <= loss->connection.down->at);
 }
 
 static const struct event *fencing_before(incident_list_t *list, const struct entry *e,
@@ -90,14 +98,12 @@ static const struct event *fencing_before(incident_list_t *list, const struct en
 {
     const struct event *first = NULL;
 
-    if (loss->event->remote) { /* the CIB may keep it as a member after its connection has failed */
-        return NULL;
-    }
     for (unsigned i = 0; i < e->fencings->len; i++) {
         const struct event *event = e->fencings->pdata[i];
         bool is_earlier = first == NULL || begin_of(event) < begin_of(first);
 
         if (is_earlier && !event->fencing.failed && same_name(event->node, loss->event->node) &&
+            (!loss->event->remote || found_connected(event, loss)) &&
             came_first(list, event, loss, previous)) {
             first = event;
         }
@@ -134,8 +140,9 @@ static void count_as_offline(struct entry *e, struct loss *loss, const struct lo
     bool had_returned = previous != NULL && loss->joined != NULL && loss->fencing != NULL &&
                         begin_of(loss->fencing) <= loss->joined->at;
 
-    loss->trouble = entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE,
-                                                   loss->at, lost->node, .event = loss->event});
+    loss->trouble =
+        entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE, loss->at,
+                                       lost->node, .event = loss->event, .remote = lost->remote});
     e->at = earliest(e->at, loss->fencing != NULL ? begin_of(loss->fencing) : 0);
     if (--lost->count == 0) {
         g_hash_table_remove(e->distinct, lost);
@@ -153,6 +160,23 @@ static void count_as_offline(struct entry *e, struct loss *loss, const struct lo
     }
 }
 
+/* A request that was made during another fencing of the node may only answer what that one had done. */
+static void drop_reason_of_effect(const struct entry *e, struct event *request)
+{
+    const struct trouble *lost =
+        g_hash_table_lookup(e->distinct, &(struct trouble){TROUBLE_LOST, .node = request->node});
+
+    for (unsigned i = 0; (lost == NULL || lost->incomplete) && i < e->fencings->len; i++) {
+        const struct event *other = e->fencings->pdata[i];
+        bool is_during = begin_of(other) < request->fencing.asked && request->fencing.asked <= other->at;
+
+        if (is_during && same_name(other->node, request->node) &&
+            !same_text(other->fencing.why, request->fencing.why)) {
+            request->fencing.why = NULL;
+        }
+    }
+}
+
 void list_finish_losses(incident_list_t *list)
 {
     g_autoptr(GHashTable) latest = g_hash_table_new(g_str_hash, g_str_equal);
@@ -165,15 +189,23 @@ void list_finish_losses(incident_list_t *list)
             struct loss *loss = e->losses->pdata[k];
             const struct loss *previous = g_hash_table_lookup(latest, loss->event->node);
             const struct event *f = loss->fencing = fencing_before(list, e, loss, previous);
-            bool is_slow = f != NULL && f->at <= loss->at + 1 && is_slow_fencing(f->fencing.asked, f->at);
+            long long asked = f != NULL ? f->fencing.asked : under_way_since(list, e, loss);
 
-            loss->since = is_slow ? MAX(f->fencing.asked, loss->joined != NULL ? loss->joined->at : 0) : 0;
-            if (loss->fencing != NULL || was_under_way(list, e, loss)) {
+            if (is_slow_fencing(asked, f != NULL ? f->at : loss->at)) {
+                loss->since = MAX(asked, loss->joined != NULL ? loss->joined->at : 0);
+            } else if (loss->connection.down != NULL &&
+                       is_slow_fencing(spell_begin(&loss->connection), loss->at)) {
+                loss->since = spell_begin(&loss->connection);
+            }
+            if (f != NULL || asked > 0) {
                 count_as_offline(e, loss, previous);
             } else if (may_be_fenced(list, e, loss)) {
                 loss->trouble->incomplete = true;
             }
             g_hash_table_insert(latest, (gpointer)loss->event->node, loss);
+        }
+        for (unsigned k = 0; k < e->fencings->len; k++) {
+            drop_reason_of_effect(e, e->fencings->pdata[k]);
         }
     }
 }

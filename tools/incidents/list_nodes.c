@@ -16,6 +16,7 @@ static void keep_circumstances(struct trouble *t, const struct event *event)
     t->remote = t->remote || event->remote;
     if (event->kind == EVENT_FENCING) {
         t->asked = earliest(t->asked, event->fencing.asked);
+        t->by_client = t->by_client || event->fencing.client != NULL;
         trouble_add_request(t, event);
     }
 }
@@ -42,6 +43,7 @@ static bool is_fenced_already(const struct loss *loss)
 void list_add_loss(incident_list_t *list, const struct event *event)
 {
     struct entry *e = entry_for(list, event, true);
+    const struct outage *connection = event->remote ? outage_find(e->outages, event->node, false) : NULL;
     struct loss *loss = g_new(struct loss, 1);
 
     *loss = (struct loss){.event = event,
@@ -51,6 +53,7 @@ void list_add_loss(incident_list_t *list, const struct event *event)
                           .recorded_after = event->kind == EVENT_LOST ? list->fencing : NULL,
                           .trouble = entry_add_event(e, TROUBLE_LOST, event),
                           .services = g_ptr_array_new()};
+    loss->connection = connection != NULL && connection->open ? *last_spell(connection) : loss->connection;
     keep_circumstances(loss->trouble, event);
     g_ptr_array_add(e->losses, loss);
     list->loss = loss;
@@ -160,9 +163,6 @@ void list_add_fencing(incident_list_t *list, const struct event *event)
     list->fenced = entry_add_event(e, TROUBLE_FENCING, event);
     list->fenced_in = e;
     add_request(list, event);
-    if (trouble_is_fenced(list->fenced) && e->locks != NULL && same_text(e->locks->node, event->node)) {
-        e->locks->fencing = event;
-    }
     if (!f->failed) {
         g_hash_table_remove(list->returned, event->node);
         g_hash_table_remove(list->unfenced, event->node);

@@ -46,11 +46,6 @@ static bool drop_open_spell(struct outage *outage)
     return outage->spells->len > 0;
 }
 
-static bool belongs_to(const struct event *down, const struct event *cause)
-{
-    return down->at <= cause->at + cause->took_ms / 1000 + QUIET_S;
-}
-
 static struct outage *outage_new(struct entry *e, const struct event *down)
 {
     struct outage *outage = g_new(struct outage, 1);
@@ -62,51 +57,6 @@ static struct outage *outage_new(struct entry *e, const struct event *down)
                               .spells = g_array_new(FALSE, FALSE, sizeof(struct spell))};
     g_hash_table_add(e->outages, outage);
     return outage;
-}
-
-void list_begin_outage(incident_list_t *list, const struct event *down)
-{
-    struct entry *e = list->last;
-
-    g_hash_table_remove(list->running[down->service.promoted], down->resource);
-    if (e == NULL && list->repeated != NULL && belongs_to(down, list->repeated)) {
-        return;
-    }
-    if (e == NULL || down->at > e->end + QUIET_S) { /* a probe has found it, and that is no event */
-        e = entry_for(list, down, false);
-    }
-    struct outage *open = outage_find(list->open, down->resource, down->service.promoted);
-    struct outage *outage = outage_find(e->outages, down->resource, down->service.promoted);
-    bool with_its_node = list->loss != NULL && same_text(list->loss->event->node, down->node);
-
-    if (outage != NULL && outage->open) {
-        if (!with_its_node) {
-            outage->loss = NULL; /* a failure has confirmed it */
-        }
-        return;
-    }
-    /* a move whose start fails: the outage has begun with the planned stop */
-    bool goes_on = open != NULL && !open->entry->incident && down->at - open->entry->end <= QUIET_S;
-
-    if (outage == NULL) {
-        outage = outage_new(e, down);
-        outage->from = goes_on ? open->from : down->node;
-    }
-    outage->open = true;
-    outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
-    outage->loss = with_its_node ? list->loss : NULL;
-    if (with_its_node) {
-        g_ptr_array_add(list->loss->services, (gpointer)down);
-    }
-    struct spell spell = goes_on ? *last_spell(open) : (struct spell){down, .loss = outage->loss};
-
-    g_array_append_val(outage->spells, spell);
-    outage->since = spell.down->at;
-    outage->earlier = goes_on ? open->earlier : open;
-    g_hash_table_add(list->open, outage);
-    if (goes_on && !drop_open_spell(open)) {
-        g_hash_table_remove(open->entry->outages, open);
-    }
 }
 
 static bool is_to_return(const struct outage *outage)
@@ -152,9 +102,10 @@ static bool is_back_without_start(const incident_list_t *list, const struct outa
 {
     const struct event *joined = g_hash_table_lookup(list->joins, up->node);
     bool was_lost = outage->loss != NULL && same_text(outage->loss->event->node, up->node);
-    bool has_instance = outage->of_instances && joined != NULL && joined->at >= outage->since;
+    bool with_its_node = joined != NULL && joined->at >= outage->since &&
+                         (outage->of_instances || llabs(up->at - joined->at) <= ROUNDING_S);
 
-    return (was_lost || has_instance) && !is_started(list, up, outage->since);
+    return (was_lost || with_its_node) && !is_started(list, up, outage->since);
 }
 
 static void note_running(incident_list_t *list, const struct event *up)
@@ -169,15 +120,8 @@ static void note_running(incident_list_t *list, const struct event *up)
     g_hash_table_insert(running, (gpointer)up->resource, (gpointer)up);
 }
 
-void list_end_outage(incident_list_t *list, const struct event *event, bool promoted)
+static void end_outage(incident_list_t *list, struct outage *outage, const struct event *event)
 {
-    struct outage *outage = outage_find(list->open, event->resource, promoted);
-
-    if (event->kind == EVENT_UP) {
-        note_running(list, event);
-    } else {
-        g_hash_table_remove(list->running[promoted], event->resource);
-    }
     if (outage != NULL) {
         g_hash_table_remove(list->open, outage);
     }
@@ -199,25 +143,88 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
     }
 }
 
+void list_begin_outage(incident_list_t *list, const struct event *down)
+{
+    struct outage *unended = outage_find(list->open, down->resource, down->service.promoted);
+    struct entry *e = list->last;
+
+    if (unended != NULL && !down->service.found && down->service.well > unended->since) {
+        struct event up = {.kind = EVENT_UP, .node = down->node, .at = down->service.well};
+
+        up.service.seen_since = up.at; /* this node has missed the start */
+        end_outage(list, unended, &up);
+    }
+    bool was_running = g_hash_table_remove(list->running[down->service.promoted], down->resource);
+
+    if (e == NULL && list->repeated != NULL &&
+        down->at <= list->repeated->at + list->repeated->took_ms / 1000 + QUIET_S) {
+        return;
+    }
+    if (e == NULL || down->at > e->end + QUIET_S) { /* a probe has found it, and that is no event */
+        e = entry_for(list, down, false);
+    }
+    struct outage *open = outage_find(list->open, down->resource, down->service.promoted);
+    struct outage *outage = outage_find(e->outages, down->resource, down->service.promoted);
+    bool with_its_node = list->loss != NULL && same_text(list->loss->event->node, down->node);
+
+    if (outage != NULL && (outage->open || (outage->deleted && !was_running))) {
+        if (!with_its_node) {
+            outage->loss = NULL; /* a failure has confirmed it */
+        }
+        return;
+    }
+    /* a move whose start fails: the outage has begun with the planned stop */
+    bool goes_on = open != NULL && !open->entry->incident && down->at - open->entry->end <= QUIET_S;
+
+    if (outage == NULL) {
+        outage = outage_new(e, down);
+        outage->from = goes_on ? open->from : down->node;
+    }
+    outage->open = true;
+    outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
+    outage->loss = with_its_node ? list->loss : NULL;
+    if (with_its_node) {
+        g_ptr_array_add(list->loss->services, (gpointer)down);
+    }
+    struct spell spell = goes_on ? *last_spell(open) : (struct spell){down, .loss = outage->loss};
+
+    g_array_append_val(outage->spells, spell);
+    outage->since = spell.down->at;
+    outage->earlier = goes_on ? open->earlier : open;
+    g_hash_table_add(list->open, outage);
+    if (goes_on && !drop_open_spell(open)) {
+        g_hash_table_remove(open->entry->outages, open);
+    }
+}
+
+void list_end_outage(incident_list_t *list, const struct event *event, bool promoted)
+{
+    if (event->kind == EVENT_UP) {
+        note_running(list, event);
+    } else {
+        g_hash_table_remove(list->running[promoted], event->resource);
+    }
+    end_outage(list, outage_find(list->open, event->resource, promoted), event);
+}
+
 /* ---- the times that were observed ---- */
 
-/* From when that node has run nothing; G_MAXINT64 if the entry does not show that. */
-static long long silenced_at(const struct entry *e, const struct loss *loss)
+/* The end of the node's first fencing since that time; G_MAXINT64 if the entry has none. */
+static long long fenced_at(const struct entry *e, const char *node, long long since)
 {
-    long long at = loss->event->loss.written_off ? loss->at : G_MAXINT64;
+    long long at = G_MAXINT64;
 
     for (unsigned i = 0; i < e->fencings->len; i++) {
         const struct event *event = e->fencings->pdata[i];
-        bool is_of_loss = event->at >= loss->at || event == loss->fencing;
 
-        if (is_of_loss && !event->fencing.failed && same_name(event->node, loss->event->node)) {
+        if (event->at >= since && !event->fencing.failed && same_name(event->node, node)) {
             at = MIN(at, event->at);
         }
     }
     return at;
 }
 
-/* A node that is cut off may run the service until its fencing. */
+/* A node that is cut off may run the service until its fencing, and so may one where it has failed. */
 static void measure_open(const incident_list_t *list, struct outage *outage)
 {
     const struct entry *e = outage->entry;
@@ -230,12 +237,25 @@ static void measure_open(const incident_list_t *list, struct outage *outage)
         bool may_have_instance = outage->of_instances && !outage->promoted && loss->at <= spell->down->at;
 
         if ((spell->loss != NULL && loss == spell->loss) || may_have_instance) {
-            certain = MAX(certain, silenced_at(e, loss));
+            long long since = earliest(loss->at, loss->fencing != NULL ? loss->fencing->at : 0);
+
+            certain = MAX(certain, MIN(fenced_at(e, loss->event->node, since),
+                                       loss->event->loss.written_off ? loss->at : G_MAXINT64));
+        }
+    }
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        const struct trouble *t = e->troubles->pdata[i];
+        bool is_its_failure = t->kind == TROUBLE_FAILED && same_text(t->resource, outage->resource);
+
+        if (is_its_failure && t->last + t->event->took_ms / 1000 >= outage->since &&
+            !entry_has_stop_after(e, t->event)) {
+            certain = MAX(certain, fenced_at(e, t->node, t->last));
         }
     }
     if (certain != G_MAXINT64) {
         outage->certain = certain;
-    } else if (spell->loss != NULL && g_hash_table_lookup(list->unfenced, spell->down->node) == e) {
+    } else if (spell->loss != NULL && !spell->loss->event->remote &&
+               g_hash_table_lookup(list->unfenced, spell->down->node) == e) {
         outage->may_run_on = spell->down->node;
     }
 }

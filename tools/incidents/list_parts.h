@@ -8,19 +8,6 @@
 #define STUCK_S 3600 /* as QUIET_S, for an event about what the incident has not recovered yet */
 #define UNTIMED (-1)
 
-/* One time that a node went without a shutdown. A trouble may count several. */
-struct loss {
-    const struct event *event;
-    long long at;
-    long long since;                    /* a slow fencing took the node at some time since then; or 0 */
-    bool has_note;                      /* `at` is from the DC's note */
-    const struct event *joined;         /* the latest join of the node before, or NULL */
-    const struct event *fencing;        /* the one that came first, so that the node was not lost; or NULL */
-    const struct event *recorded_after; /* the latest fencing in the record before it, or NULL */
-    struct trouble *trouble;
-    GPtrArray *services; /* the EVENT_DOWN of each that it took with it */
-};
-
 /* One time that a service was down: from when the cluster noticed that until it ran again. */
 struct spell {
     const struct event *down;
@@ -28,6 +15,20 @@ struct spell {
     long long end, seen_since; /* of the event that has ended it */
     bool resumed;              /* it has ended without a start: the lost node came back with the service */
     bool unseen;               /* nobody saw it begin, and `down` has the time of this node's last record */
+};
+
+/* One time that a node went without a shutdown. A trouble may count several. */
+struct loss {
+    const struct event *event;
+    long long at;
+    long long since;                    /* the node went at some time since then; or 0 */
+    bool has_note;                      /* `at` is from the DC's note */
+    const struct event *joined;         /* the latest join of the node before, or NULL */
+    const struct event *fencing;        /* the one that came first, so that the node was not lost; or NULL */
+    const struct event *recorded_after; /* the latest fencing in the record before it, or NULL */
+    struct spell connection;            /* of a remote or guest node, if that was down already */
+    struct trouble *trouble;
+    GPtrArray *services; /* the EVENT_DOWN of each that it took with it */
 };
 
 static inline long long spell_begin(const struct spell *spell)
@@ -61,6 +62,11 @@ struct outage {
     long long certain;      /* if open: no lost node has run it since then; 0: one may have */
     const char *may_run_on; /* if open: its node, while that is lost and not fenced; or NULL */
 };
+
+static inline struct spell *first_spell(const struct outage *outage)
+{
+    return &g_array_index(outage->spells, struct spell, 0);
+}
 
 static inline struct spell *last_spell(const struct outage *outage)
 {
@@ -161,6 +167,7 @@ GHashTable *departures_new(void);
 void list_note_departure(struct entry *e, const struct event *event);
 /* Whether the scheduler took the resource from that node in order to run it again. */
 bool entry_plans_return(const struct entry *e, const char *resource, const char *node);
+bool entry_has_stop_after(const struct entry *e, const struct event *failure); /* that has succeeded */
 /* Whether an administrator had asked for the stop with which it last went down, and for no start. */
 bool outage_was_to_last(const struct outage *outage);
 /* Before the events are grouped, because a reason follows its operation. */

@@ -72,6 +72,14 @@ bool entry_plans_return(const struct entry *e, const char *resource, const char 
            (same_text(event->reason.plan, "move") || same_text(event->reason.plan, "restart"));
 }
 
+bool entry_has_stop_after(const struct entry *e, const struct event *failure)
+{
+    const struct event *stop = NULL;
+
+    return g_hash_table_lookup_extended(e->departures, failure, (gpointer *)&stop, NULL) &&
+           stop->kind == EVENT_DONE && same_text(stop->operation.task, "stop") && stop->at >= failure->at;
+}
+
 bool outage_was_to_last(const struct outage *outage)
 {
     const struct event *event = g_hash_table_lookup(outage->entry->departures, last_spell(outage)->down);
@@ -136,20 +144,14 @@ void list_join_found(incident_list_t *list)
 
 /* ---- the change that came before ---- */
 
-static unsigned changes_until(const incident_list_t *list, long long at)
+unsigned list_changes_until(const incident_list_t *list, long long at)
 {
-    unsigned low = 0, high = list->changes->len;
+    unsigned end = list->changes->len;
 
-    while (low < high) {
-        unsigned middle = low + (high - low) / 2;
-
-        if (((const struct event *)list->changes->pdata[middle])->at <= at) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
+    while (end > 0 && ((const struct event *)list->changes->pdata[end - 1])->at > at) {
+        end--;
     }
-    return low;
+    return end;
 }
 
 /* Whether the change has edited that primitive, apart from what only pauses its management. */
@@ -197,7 +199,7 @@ GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reas
 {
     const char *after = text_or(reason->reason.after, ""), *until = reason->reason.version;
     GPtrArray *changes = g_ptr_array_new();
-    unsigned end = changes_until(list, reason->at + QUIET_S);
+    unsigned end = list_changes_until(list, reason->at + QUIET_S);
 
     for (unsigned i = end; i > 0 && i + CHANGES_SEARCHED > end; i--) {
         struct event *change = list->changes->pdata[i - 1];
@@ -257,6 +259,12 @@ static struct reason_line *add_to_line(struct summary *s, struct reason_line *li
     return line;
 }
 
+/* In the answer for a bundle, a replica that has gone down stands for what ran in it. */
+static bool is_told(const struct summary *s, GHashTable *resources, const struct event *event)
+{
+    return is_among(resources, event->resource) && !summary_has_replica(s, resources, event->node);
+}
+
 /* No stop is executed on a lost node, so no reason of the scheduler is recorded. */
 static void add_losses(struct summary *s, GHashTable *resources)
 {
@@ -272,7 +280,7 @@ static void add_losses(struct summary *s, GHashTable *resources)
             bool ran_on = outage != NULL && outage->times == 1 &&
                           (last_spell(outage)->resumed || (outage->loss != NULL && outage->loss != loss));
 
-            if (is_among(resources, down->resource) && !ran_on) {
+            if (is_told(s, resources, down) && !ran_on) {
                 struct reason_line *line = g_hash_table_lookup(lines, loss->trouble);
 
                 line = add_to_line(s, line, FROM_LOSS, down);
@@ -321,7 +329,7 @@ static void add_recorded(struct summary *s, GHashTable *resources)
     for (unsigned i = 0; i < s->entry->reasons->len; i++) {
         struct event *event = s->entry->reasons->pdata[i];
 
-        if (is_among(resources, event->resource)) {
+        if (is_told(s, resources, event)) {
             const struct event *shared = shared_reason(s->entry, resources, event);
             struct reason_line *line = g_hash_table_lookup(lines, &shared->reason);
 
@@ -354,7 +362,7 @@ static void add_unknown(struct summary *s, GHashTable *resources, enum reason_so
         bool is_explained = reason != NULL || g_hash_table_contains(troubled, event->resource);
 
         if (!is_explained && event->operation.by_upstream == (source == UNKNOWN_UPSTREAM) &&
-            is_among(resources, event->resource)) {
+            is_told(s, resources, event)) {
             line = add_to_line(s, line, source, event);
         }
     }

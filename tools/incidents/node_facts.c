@@ -155,13 +155,9 @@ static char *ring_words(const struct node_fact *fact)
     }
 }
 
-static char *exit_words(const char *daemon, int status)
+bool node_fact_is_rejoining(const struct node_fact *fact)
 {
-    if (status < 0) {
-        return g_strdup_printf("%s ended unexpectedly", daemon);
-    }
-    return g_strdup_printf("%s exited unexpectedly with status %d (%s)", daemon, status,
-                           crm_exit_str((crm_exit_t)status));
+    return fact->number == CRM_EX_TEMPFAIL && same_text(fact->text, "pacemaker-controld");
 }
 
 static char *process_words(const struct node_fact *fact)
@@ -185,7 +181,11 @@ static char *process_words(const struct node_fact *fact)
     case FACT_DAEMON_HUNG: return g_strdup_printf("%s did not answer, so pacemakerd killed it", text);
     case FACT_DAEMON_KILLED:
         return g_strdup_printf("%s was ended by signal %d (%s)", text, number, g_strsignal(number));
-    case FACT_DAEMON_EXITED: return exit_words(text, number);
+    case FACT_DAEMON_EXITED:
+        return number < 0 ? g_strdup_printf("%s ended unexpectedly", text)
+                          : g_strdup_printf("%s exited with status %d (%s)", text, number,
+                                            node_fact_is_rejoining(fact) ? "to join again"
+                                                                         : crm_exit_str((crm_exit_t)number));
     case FACT_DAEMON_REPLACED: return g_strdup_printf("%s was started again", text);
     case FACT_PANIC: return g_strdup_printf("Pacemaker began to reset the machine because of %s", text);
     case FACT_OUT_OF_MEMORY:

@@ -39,6 +39,9 @@ bool node_fact_is_listed(const struct node_fact *fact);
 /* What happened, to g_free(); NULL for a fact that is not listed. */
 char *node_fact_words(const struct node_fact *fact);
 
+/* The controller exits on purpose, so that a new one joins the cluster. */
+bool node_fact_is_rejoining(const struct node_fact *fact);
+
 static inline bool node_fact_blames_interface(const struct node_fact *fact)
 {
     return fact->state != INTERFACE_UNKNOWN && fact->state != INTERFACE_UP;

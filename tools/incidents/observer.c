@@ -25,8 +25,9 @@ struct place {
     bool deleted;        /* from the configuration */
     enum role left_as;   /* when its node left in order, until something shows its end */
     long long seen;
-    long long well_at; /* the end of the latest operation that has shown it active; 0: it is not */
-    char *results;     /* signatures of the results in its history */
+    long long well_at;            /* the end of the latest operation that has shown it active; 0: it is not */
+    char *results;                /* signatures of the results in its history */
+    long long last_call, last_at; /* of the latest result since the node joined */
 };
 
 /* A result that has not been seen before. */
@@ -353,6 +354,8 @@ static void take_result(observer_t *o, const struct result *r)
 {
     bool failed = entry_is_failure(r->op);
 
+    r->place->last_call = r->call;
+    r->place->last_at = r->at;
     if (failed || !(is_task(r->op, "monitor") || is_task(r->op, "notify") || is_repetition(r->op))) {
         tell_result(o, r, failed);
     }
@@ -390,17 +393,11 @@ static int earlier_first(gconstpointer a, gconstpointer b)
     return x->at != y->at ? (x->at > y->at) - (x->at < y->at) : (x->call > y->call) - (x->call < y->call);
 }
 
-/* Another partition's copy can bring back a success that this one had dropped, such as a monitor from before
- * a stop. known: the resource's latest result that was seen before; from: its first among the fresh ones. */
-static void drop_superseded(GArray *fresh, unsigned from, const struct result *known)
+/* Another partition's copy can bring back a success from before the latest result that was seen. */
+static bool is_superseded(const struct result *r)
 {
-    for (unsigned i = fresh->len; i > from; i--) {
-        const struct result *r = &g_array_index(fresh, struct result, i - 1);
-
-        if (r->call > 0 && r->call < known->call && r->at <= known->at && !entry_is_failure(r->op)) {
-            g_array_remove_index(fresh, i - 1);
-        }
-    }
+    return r->call > 0 && r->call < r->place->last_call && r->at <= r->place->last_at &&
+           !entry_is_failure(r->op);
 }
 
 /* The history is written again whenever a node joins or a DC is elected, and has a failure twice: so a result
@@ -421,7 +418,6 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
         g_hash_table_insert(n->places, g_strdup(r.resource), r.place);
     }
     GString *results = g_string_new(NULL);
-    struct result known = {0};
 
     secret_declared_add(o->declared, history);
     xml_foreach(op, history, "lrm_rsc_op") {
@@ -438,14 +434,14 @@ static void see_resource(observer_t *o, const char *node, const xmlNode *history
         g_string_append(results, signature);
         bool is_repeated = is_repetition(op) && r.place->seen != 0;
 
-        if (!is_repeated && strstr(r.place->results, signature) == NULL) {
+        if (!is_repeated && strstr(r.place->results, signature) == NULL && !is_superseded(&found)) {
             found.at = found.at > 0 ? found.at : o->now;
+            if (same_text(xml_get(history, "type"), "remote")) { /* a connection's result may have its end */
+                found.at = MIN(found.at, o->now - took_ms(op) / 1000);
+            }
             g_array_append_val(fresh, found);
-        } else if (found.call > known.call) {
-            known = found;
         }
     }
-    drop_superseded(fresh, fresh_before, &known);
     if (r.place->when_lost != STOPPED && fresh->len == fresh_before && results->len > 0) {
         set_role(o, &r, r.place->when_lost, true);
     }
@@ -495,6 +491,7 @@ void observer_end_resources(observer_t *o, const char *name, bool in_order)
         struct result r = {name, i->data, g_hash_table_lookup(n->places, i->data), .at = o->now};
 
         r.place->when_lost = r.place->role;
+        r.place->last_call = 0; /* the node may come back with new call IDs and another clock */
         r.place->left_as = MAX(r.place->left_as, in_order ? r.place->role : STOPPED);
         set_role(o, &r, STOPPED, !in_order);
     }

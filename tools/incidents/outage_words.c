@@ -20,12 +20,12 @@ const char *length_text(long long seconds, char out[48])
 }
 
 /* Of seconds that end with the outage's last spell. The record has whole seconds. To g_free(). */
-static char *recovery_text(const struct outage *outage, long long seconds)
+static char *recovery_text(const struct outage *outage, long long seconds, bool is_bound)
 {
     const struct loss *loss = last_spell(outage)->loss;
     char room[48];
 
-    return g_strconcat(loss != NULL && loss->since > 0 ? "up to " : "",
+    return g_strconcat(is_bound || (loss != NULL && loss->since > 0) ? "up to " : "",
                        seconds > 0 ? length_text(seconds, room) : "1 s or less", NULL);
 }
 
@@ -40,8 +40,9 @@ static char *not_back_text(const struct outage *outage)
                                outage->promoted ? "be promoted" : "run", outage->may_run_on);
     }
     if (outage->certain == 0) {
-        return g_strdup_printf("%s has not been seen %s since the loss of its node", id,
-                               outage->promoted ? "promoted" : "running");
+        return g_strdup_printf("%s has not been seen %s since %s", id,
+                               outage->promoted ? "promoted" : "running",
+                               last_spell(outage)->loss != NULL ? "the loss of its node" : "this time");
     }
     if (outage->certain > outage->since) {
         return g_strdup_printf("%s has not %s since the fencing", id,
@@ -64,11 +65,16 @@ static char *service_text(const struct outage *outage, const char *length)
         return g_strdup_printf("%s was %s on %s", id, outage->promoted ? "demoted" : "stopped", from);
     }
     if (outage->deleted) {
-        return g_strdup_printf("%s was %s, and then deleted", id, outage->promoted ? "not promoted" : "down");
+        return g_strdup_printf("%s was deleted from the configuration", id);
     }
     if (last_spell(outage)->resumed) {
-        return g_strdup_printf("%s came back with %s, and may have %s all the time", id, to,
-                               outage->promoted ? "been promoted" : "run");
+        return g_strdup_printf("%s came back with %s, and this node saw no %s", id, to,
+                               outage->promoted ? "promotion" : "start");
+    }
+    if (first_spell(outage)->down->service.found) { /* it may never have run before */
+        return g_strdup_printf(outage->promoted ? "%s had no promoted instance%s and was promoted on %s"
+                                                : "%s was down%s and started on %s",
+                               id, length, to);
     }
     if (outage->promoted && same_text(from, to)) {
         return g_strdup_printf("%s had no promoted instance%s and was promoted again on %s", id, length, to);
@@ -90,7 +96,7 @@ static char *recovered_text(const struct outage *outage, const char *well)
     const struct spell *spell = last_spell(outage);
     /* the cluster has stopped it, so that is all of the outage */
     bool is_whole = (!outage->entry->incident || outage_was_to_last(outage)) && !spell->down->service.found;
-    g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery);
+    g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery, false);
     g_autofree char *length = g_strconcat(" for ", took, NULL);
 
     if (is_whole && outage->recovery != UNTIMED) {
@@ -136,7 +142,7 @@ static void add_words(xmlNode *service, const incident_list_t *list, const struc
 void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct summary *s,
                        const struct outage *outage)
 {
-    const struct spell *first = &g_array_index(outage->spells, struct spell, 0);
+    const struct spell *first = first_spell(outage);
     xmlNode *service = xml_add(entry, "service");
 
     xml_set(service, "id", outage->resource);
@@ -165,22 +171,11 @@ void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct
 
 /* ---- the heading; each text is to g_free() ---- */
 
-/* Where no outage is listed. */
-static char *general_outcome(const struct summary *s)
-{
-    if (s->excerpt) {
-        return g_strdup("other services went down");
-    }
-    if (s->entry->locks != NULL) {
-        return g_strdup("shared storage had to wait");
-    }
-    return s->partial ? NULL : g_strdup("no service went down");
-}
-
 /* The outages of one state. */
 struct outcome {
     bool lacks_only_role, is_timed, may_have_run, was_to_last;
     bool repeats; /* then only those are named that went down again */
+    bool differ;  /* in the time of their recovery */
     const struct outage *longest;
 };
 
@@ -210,6 +205,7 @@ static struct outcome outcome_of(const struct summary *s, GPtrArray *names)
         if (o.repeats && outage->times == 1) {
             continue;
         }
+        o.differ = o.differ || (o.longest != NULL && outage->recovery != o.longest->recovery);
         o.longest = o.longest == NULL || outage->recovery > o.longest->recovery ? outage : o.longest;
         if (!g_ptr_array_find_with_equal_func(names, outage->resource, g_str_equal, NULL)) {
             g_ptr_array_add(names, (gpointer)outage->resource);
@@ -239,19 +235,19 @@ static char *named_outcome(const struct summary *s)
                                                  : "not back");
     }
     if (first->deleted) {
-        return g_strdup_printf("%s %s down, and then deleted", who, were);
+        return g_strdup_printf("%s %s deleted", who, were);
     }
     if (o.repeats) {
         return g_strdup_printf("%s %s recovered repeatedly", who, were);
     }
     if (o.may_have_run) {
-        return g_strdup_printf("%s may have run all the time", who);
+        return g_strdup_printf("%s came back without a recorded start", who);
     }
     if (!o.is_timed) {
         return g_strdup_printf("%s %s %s for an unknown time", who, were,
                                o.lacks_only_role ? "not promoted" : "down");
     }
-    g_autofree char *took = recovery_text(o.longest, o.longest->recovery);
+    g_autofree char *took = recovery_text(o.longest, o.longest->recovery, o.differ);
 
     return g_strdup_printf("the recovery of %s%s took %s", o.lacks_only_role ? "the promoted role of " : "",
                            who, took);
@@ -266,7 +262,9 @@ void report_add_heading(xmlNode *entry, const struct summary *s)
         return;
     }
     const struct outage *worst = s->outages->len > 0 ? s->outages->pdata[0] : NULL;
-    g_autofree char *outcome = worst != NULL ? named_outcome(s) : general_outcome(s);
+    bool may_omit_outage = s->excerpt || s->partial || s->entry->locks != NULL;
+    g_autofree char *outcome =
+        worst != NULL ? named_outcome(s) : g_strdup(may_omit_outage ? NULL : "no outage was recorded");
     g_autofree char *cause = trouble_causes(s->troubles, worst != NULL ? worst->resource : NULL);
 
     xml_setf(entry, "text", "Incident%s%s%s", outcome != NULL ? ": " : "", text_or(outcome, ""), partly);

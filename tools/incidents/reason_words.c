@@ -74,6 +74,9 @@ static const char *plan_words(const char *plan)
 
 static const char *loss_words(const struct loss *loss)
 {
+    if (loss->trouble->kind == TROUBLE_LOST && loss->event->remote) {
+        return "together with that node"; /* the cluster may have stopped a guest */
+    }
     if (loss->trouble->kind == TROUBLE_LOST) {
         return loss->trouble->incomplete ? "because that node was lost or fenced"
                                          : "because that node was lost";
@@ -111,7 +114,9 @@ void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct
         xml_set(xml, "cause", "node");
         xml_set(xml, "lost", unames);
         g_string_printf(text, "%s went down on %s %s%s", resources, nodes, loss_words(line->loss),
-                        line->loss->since > 0 ? ", between this time and the end of the fencing" : "");
+                        line->loss->since > 0 && line->loss->fencing != NULL
+                            ? ", between this time and the end of the fencing"
+                            : "");
         break;
     case UNKNOWN_UPSTREAM:
     case UNKNOWN_UNRECORDED:

@@ -242,13 +242,12 @@ static void print_heading(output_t *out, const xmlNode *item)
              part != NULL && xml_next(part, "part") != NULL ? "; and more" : "");
 }
 
-/* The change that came just before the entry; or NULL. An earlier one has undone that of an older entry. */
+/* The change that came just before the entry; or NULL. */
 static const xmlNode *change_below(const xmlNode *entry)
 {
     const xmlNode *next = xml_next(entry, NULL);
-    bool is_near = event_number(next, "at") >= event_number(entry, "at") - QUIET_S;
 
-    return xml_is(next, "change") && is_near && xml_first(next, "part") != NULL ? next : NULL;
+    return xml_is(next, "change") && xml_first(next, "part") != NULL ? next : NULL;
 }
 
 void report_print_latest(output_t *out, const xmlNode *report)
@@ -263,11 +262,6 @@ void report_print_latest(output_t *out, const xmlNode *report)
 
 /* ---- the short answer for a node ---- */
 
-static const xmlNode *departure_in(const xmlNode *history)
-{
-    return xml_find(history, NULL, "departure", "true");
-}
-
 static bool is_fencing_of(const xmlNode *trouble, const char *node)
 {
     bool is_fencing = same_text(xml_get(trouble, "kind"), "fenced") && !xml_get_true(trouble, "unfencing");
@@ -281,7 +275,7 @@ bool report_print_cause(output_t *out, const xmlNode *history, const char *node)
     const xmlNode *latest = NULL;
     char time[48], end[48];
 
-    xml_foreach(trouble, departure_in(history), "trouble") {
+    xml_foreach(trouble, xml_find(history, NULL, "departure", "true"), "trouble") {
         bool is_better = latest == NULL || same_text(xml_get(trouble, "kind"), "fenced");
 
         latest = is_fencing_of(trouble, node) && is_better ? trouble : latest;
@@ -361,7 +355,8 @@ static GArray *best_lines(const xmlNode *entry, const char *node, int *room)
 
 void report_print_departure(output_t *out, const xmlNode *history, const char *node, int room)
 {
-    const xmlNode *entry = departure_in(history), *lately = xml_first(history, "lately");
+    const xmlNode *entry = xml_find(history, NULL, "departure", "true"),
+                  *lately = xml_first(history, "lately");
     char heading[48], time[48];
 
     entry = entry != NULL ? entry : xml_first(history, "incident");

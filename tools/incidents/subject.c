@@ -10,13 +10,13 @@
 
 static bool has_resource(const struct incident_subject *subject, const char *resource)
 {
-    return subject->resources != NULL && resource != NULL && is_among(subject->resources, resource);
+    return subject->resources != NULL && is_among(subject->resources, resource);
 }
 
 static bool is_about(const struct trouble *t, const struct incident_subject *subject)
 {
     if (subject->resources != NULL) {
-        return has_resource(subject, t->resource);
+        return t->resource != NULL && g_hash_table_contains(subject->resources, t->resource);
     }
     return same_name(t->node, subject->name) ||
            (trouble_is_flapping(t) && same_name(t->fact.peer, subject->name));
@@ -38,9 +38,9 @@ static struct share share_of(const struct entry *e, const struct incident_subjec
         if (t->kind == TROUBLE_FAILED) {
             share.failures += t->count;
             share.first_failure = earliest(share.first_failure, t->at);
-        } else if (t->kind == TROUBLE_LOST || t->kind == TROUBLE_OFFLINE) {
-            share.downs += t->count;
-            share.first_down = earliest(share.first_down, t->at);
+        } else if (t->kind == TROUBLE_LOST || t->kind == TROUBLE_OFFLINE || trouble_is_fenced(t)) {
+            *(trouble_is_fenced(t) ? &share.fencings : &share.downs) += t->count;
+            share.first_down = earliest(share.first_down, earliest(t->asked, t->at));
         }
     }
     /* an instance of a clone and a live migration leave a node without an outage */
@@ -55,7 +55,10 @@ static struct share share_of(const struct entry *e, const struct incident_subjec
         const struct outage *outage = value;
 
         if (has_resource(subject, outage->resource)) {
-            share.downs = MAX(share.downs, outage->times);
+            /* a failed start has ended nothing that ran */
+            bool is_doubtful = first_spell(outage)->down->service.found || last_spell(outage)->resumed;
+
+            share.downs = MAX(share.downs, outage->promoted ? 0 : outage->times - is_doubtful);
             share.first = earliest(share.first, outage->first);
             share.first_down = earliest(share.first_down, outage->first);
         }
@@ -111,6 +114,10 @@ static void choose_troubles(struct summary *s, struct share share, const struct 
     for (unsigned i = 0; i < s->entry->troubles->len; i++) {
         struct trouble *t = s->entry->troubles->pdata[i];
 
+        if (t->resource == NULL && t->kind != TROUBLE_FENCING &&
+            summary_has_replica(s, subject->resources, t->node)) {
+            continue;
+        }
         if (is_about(t, subject)) {
             g_ptr_array_add(s->troubles, t);
         } else if (may_be_reason(s, t, share) && (others < LINES_TOLD || is_of_its_lost_node(s, t))) {
@@ -140,74 +147,15 @@ static void choose_actions(struct summary *s, const struct incident_subject *sub
     }
 }
 
-/* The latest one shortly before; or NULL. The record has whole seconds, of different clocks. */
-static const struct event *change_before(const incident_list_t *list, long long at)
+/* The latest one shortly before, unless it is among those told. The record has whole seconds. */
+static void add_change_before(xmlNode *report, const incident_list_t *list, long long at, GHashTable *told)
 {
-    for (unsigned i = list->changes->len; i > 0; i--) {
-        const struct event *change = list->changes->pdata[i - 1];
+    unsigned end = list_changes_until(list, at + 1);
+    struct event *change = end > 0 ? list->changes->pdata[end - 1] : NULL;
 
-        if (change->at <= at + 1) {
-            return change->at >= at - QUIET_S ? change : NULL;
-        }
+    if (change != NULL && change->at >= at - QUIET_S && g_hash_table_add(told, change)) {
+        report_add_change(report, change, LINES_TOLD);
     }
-    return NULL;
-}
-
-/* What a difference is about: "target-role of primitive db" in "changed target-role of primitive db from
- * ...". To g_free(). */
-static char *topic_of(const char *difference)
-{
-    const char *topic = difference + strcspn(difference, " "), *from = strstr(topic, " from ");
-    const char *colon = strstr(topic, ": "), *end = colon != NULL ? colon : topic + strlen(topic);
-
-    return g_strndup(topic, (from != NULL && from < end ? from : end) - topic);
-}
-
-/* The next change of anything that this one has changed, such as the end of a standby; or NULL. */
-static const struct event *change_undoing(const incident_list_t *list, const struct event *change)
-{
-    g_autoptr(GHashTable) topics = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    unsigned place = 0;
-
-    for (unsigned i = 0; i < change->change.parts->len; i++) {
-        g_hash_table_add(topics, topic_of(change->change.parts->pdata[i]));
-    }
-    g_ptr_array_find(list->changes, change, &place);
-    for (unsigned i = place + 1; i < list->changes->len; i++) {
-        const struct event *later = list->changes->pdata[i];
-
-        for (unsigned k = 0; k < later->change.parts->len; k++) {
-            g_autofree char *topic = topic_of(later->change.parts->pdata[k]);
-
-            if (g_hash_table_contains(topics, topic)) {
-                return later;
-            }
-        }
-    }
-    return NULL;
-}
-
-/* Adds the change before the entry that was added last, and above that entry the change that has undone it.
- * told: the changes in the report. */
-static void add_changes(xmlNode *report, const incident_list_t *list, long long at, GHashTable *told)
-{
-    const struct event *change = change_before(list, at);
-    xmlNode *below = report->last;
-
-    if (change == NULL || !g_hash_table_add(told, (gpointer)change)) {
-        return;
-    }
-    const struct event *undoing = change_undoing(list, change);
-
-    report_add_change(report, change, LINES_TOLD);
-    if (undoing == NULL || !g_hash_table_add(told, (gpointer)undoing)) {
-        return;
-    }
-    while (below->prev != NULL && event_number(below->prev, "at") + 1 < undoing->at) {
-        below = below->prev;
-    }
-    report_add_change(report, undoing, LINES_TOLD);
-    xmlAddPrevSibling(below, report->last);
 }
 
 static void add_entry(xmlNode *report, const incident_list_t *list, const struct entry *e, struct share share,
@@ -285,15 +233,17 @@ xmlNode *incident_list_about(const incident_list_t *list, const struct incident_
         if (share.first != 0 && (told++ < ENTRIES_TOLD || e == departure)) {
             add_entry(report, list, e, share, subject);
             set_if_true(report->last, "departure", e == departure);
-            add_changes(report, list, share.first, told_changes);
+            add_change_before(report, list, share.first, told_changes);
         }
         if (share.first != 0 && e->end >= now - LATELY_S) {
             lately.downs += share.downs;
+            lately.fencings += share.fencings;
             lately.failures += share.failures;
             lately.first_down = earliest(lately.first_down, share.first_down);
             lately.first_failure = earliest(lately.first_failure, share.first_failure);
         }
     }
+    lately.downs = MAX(lately.downs, lately.fencings); /* a fenced node sees few of its losses */
     if (lately.downs > 1 || lately.failures > 1) {
         report_add_lately(report, subject, &lately);
     }

@@ -35,15 +35,10 @@ static long long last_moment(const struct entry *e)
     return end;
 }
 
-static long long end_of(const struct entry *e)
-{
-    return e->incident ? last_moment(e) : e->end;
-}
-
 /* A boot is listed with the last record before it, and a node's return with its loss. */
 static long long last_line(const struct entry *e)
 {
-    long long end = end_of(e);
+    long long end = e->incident ? last_moment(e) : e->end;
 
     for (unsigned i = 0; i < e->troubles->len; i++) {
         end = MAX(end, ((const struct trouble *)e->troubles->pdata[i])->last);
@@ -57,7 +52,7 @@ struct summary summary_of(const incident_list_t *list, const struct entry *e, GH
     struct summary s = {
         .entry = e,
         .at = e->at,
-        .end = end_of(e),
+        .end = e->incident ? last_moment(e) : e->end,
         .troubles = g_ptr_array_ref(e->troubles),
         .actions = g_ptr_array_ref(e->actions),
         .outages = g_ptr_array_new(),

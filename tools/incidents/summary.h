@@ -32,7 +32,7 @@ struct summary {
 /* A resource's or node's part in some entries. */
 struct share {
     unsigned downs; /* of the resource that went down most often; of a node, its losses */
-    unsigned failures;
+    unsigned failures, fencings;
     long long first; /* when it began; 0: it has no part */
     long long first_down, first_failure;
 };
@@ -40,7 +40,14 @@ struct share {
 /* resources: a set of ids; NULL: all. */
 static inline bool is_among(GHashTable *resources, const char *id)
 {
-    return resources == NULL || g_hash_table_contains(resources, id);
+    return resources == NULL || g_hash_table_lookup(resources, id) != NULL;
+}
+
+/* The node is a bundle's replica, whose outage the summary has. */
+static inline bool summary_has_replica(const struct summary *s, GHashTable *resources, const char *node)
+{
+    return resources != NULL && node != NULL && is_among(resources, node) &&
+           outage_find(s->entry->outages, node, false) != NULL;
 }
 
 /* ---- summary.c ---- */
@@ -52,6 +59,7 @@ void summary_clear(struct summary *s);
 /* ---- list_reasons.c ---- */
 
 void summary_add_reasons(struct summary *s, GHashTable *resources);
+unsigned list_changes_until(const incident_list_t *list, long long at); /* their number */
 /* The changes between the scheduler's decision that first had the reason and the one before it, the latest
  * first. The array is the caller's. */
 GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reason);

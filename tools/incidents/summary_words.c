@@ -110,11 +110,11 @@ void report_add_lately(xmlNode *report, const struct incident_subject *subject, 
     xml_set_int(lately, "downs", share->downs);
     xml_set_int(lately, "failures", share->failures);
     if (share->downs < 2) {
-        xml_setf(lately, "text", "The first of %u failed operations %s %s in the last day", share->failures,
+        xml_setf(lately, "text", "Since this time, at least %u operations %s %s have failed", share->failures,
                  is_node ? "on" : "of", subject->name);
     } else {
-        xml_setf(lately, "text", "The first of %u times in the last day that %s %s%s", share->downs,
-                 subject->name, is_node ? "was lost or fenced" : "went down",
-                 share->failures == 0 && !is_node ? ", without a failure of its own" : "");
+        xml_setf(lately, "text", "Since this time, %s%s %s at least %u times", subject->name,
+                 !is_node && g_hash_table_size(subject->resources) > 1 ? " or a part of it" : "",
+                 is_node ? "was lost or fenced" : "went down", share->downs);
     }
 }

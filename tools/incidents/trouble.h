@@ -50,11 +50,10 @@ struct trouble {
 
     /* of a loss or fencing; of several, the earliest times */
     long long asked, shutdown;
-    bool remote;
-    bool incomplete; /* TROUBLE_LOST: a fencing that this node has not seen may have come first */
+    bool remote, by_client; /* the latter: not only the controller has asked for the fencing */
+    bool incomplete;        /* TROUBLE_LOST: a fencing that this node has not seen may have come first */
 
-    GSList *requests;            /* TROUBLE_FENCING: an event for each requester */
-    const struct event *fencing; /* TROUBLE_LOCKS: the one that has ended the wait, or NULL */
+    GSList *requests; /* TROUBLE_FENCING: an event for each requester */
 };
 
 void trouble_free(gpointer trouble);

@@ -29,15 +29,6 @@ static const char *task_of(const struct trouble *t)
     return same_text(task, "asyncmon") ? "external check" : or_unknown(task);
 }
 
-static struct wording say_failure(const struct trouble *t)
-{
-    const struct operation_event *op = &t->event->operation;
-
-    return say("failed", NULL, "%s of %s on %s failed (%s)%s%s", task_of(t), t->resource, t->node,
-               text_or(op->result, "unknown"), op->exit_reason != NULL ? ": " : "",
-               text_or(op->exit_reason, ""));
-}
-
 static void append_requester(GString *text, const struct fencing_event *f)
 {
     if (f->client != NULL) {
@@ -77,29 +68,6 @@ static struct wording say_fencing(const struct trouble *t, const char *times)
                f->failed ? "could not be" : "was", text->str);
 }
 
-static struct wording say_locks(const struct trouble *t)
-{
-    if (t->fencing == NULL) {
-        return say("locks", NULL, "file systems and volumes that use DLM wait for its fencing");
-    }
-    return say("locks", NULL, "file systems and volumes that use DLM waited %lld s for its fencing",
-               MAX(0, t->fencing->at - t->at));
-}
-
-static struct wording say_found(const struct trouble *t)
-{
-    if (t->event->unit != NULL) {
-        return say("hint", "found",
-                   "a probe found %s already running on %s: run \"systemctl is-enabled %s\" there, "
-                   "to see whether it starts at boot",
-                   t->resource, t->node, t->event->unit);
-    }
-    return say(
-        "hint", "found",
-        "a probe found %s already running on %s: check whether something outside the cluster starts it there",
-        t->resource, t->node);
-}
-
 static struct wording say_fact(const struct node_fact *fact, const char *node, const char *at)
 {
     g_autofree char *words = node_fact_words(fact);
@@ -107,9 +75,18 @@ static struct wording say_fact(const struct node_fact *fact, const char *node, c
     return say("own", node_fact_name(fact->kind), "%s%s: %s", node, at, words);
 }
 
+#define FOUND "a probe found %s already running on %s: "
+
 static struct wording say_hint(const struct trouble *t, const char *node)
 {
     switch (t->kind) {
+    case HINT_FOUND:
+        return t->event->unit != NULL
+                   ? say("hint", "found",
+                         FOUND "run \"systemctl is-enabled %s\" there, to see whether it starts at boot",
+                         t->resource, node, t->event->unit)
+                   : say("hint", "found", FOUND "check whether something outside the cluster starts it there",
+                         t->resource, node);
     case HINT_ON_FAIL:
         return say("hint", "on-fail", "the %s of %s has %s %s", t->event->on_fail.task, t->resource,
                    t->event->on_fail.fences
@@ -141,8 +118,8 @@ static struct wording say_hint(const struct trouble *t, const char *node)
             node, t->fact.sbd ? "sbd, " : "");
     case HINT_UNREACHED:
         return say("hint", "unreached",
-                   "%s was running with its interface up when its ring failed; if the other nodes "
-                   "were running too, check the network and firewalls between them",
+                   "%s saw its ring fail while its interface was up; if the other nodes "
+                   "were running, check the network and firewalls between them",
                    node);
     default: return (struct wording){0};
     }
@@ -154,15 +131,21 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
     const char *node = text_or(t->node, "this node"), *fact = node_fact_name(t->fact.kind);
 
     switch (t->kind) {
-    case TROUBLE_FAILED: return say_failure(t);
+    case TROUBLE_FAILED:
+        return say("failed", NULL, "%s of %s on %s failed (%s)%s%s", task_of(t), t->resource, node,
+                   text_or(t->event->operation.result, "unknown"),
+                   t->event->operation.exit_reason != NULL ? ": " : "",
+                   text_or(t->event->operation.exit_reason, ""));
     case TROUBLE_MULTIPLE:
         return say("multiple", NULL, "%s was active on several nodes, by its latest results on %s",
                    t->resource, t->event->nodes);
     case TROUBLE_LOST: return say("lost", NULL, "%s was lost%s", node, t->incomplete ? " or fenced" : "");
     case TROUBLE_OFFLINE: return say("offline", NULL, "%s went offline during its fencing", node);
     case TROUBLE_RETURNED:
-        return say("offline", NULL, "%s had returned, but its fencing was carried out all the same", node);
-    case TROUBLE_LOCKS: return say_locks(t);
+        return say("offline", NULL, "%s had returned, but counted as down again when its fencing ended",
+                   node);
+    case TROUBLE_LOCKS:
+        return say("locks", NULL, "%s ran DLM, whose users wait until a lost node is fenced", node);
     case TROUBLE_LEFT: return say("left", NULL, "%s left the cluster", node);
     case TROUBLE_JOINED: return say("joined", NULL, "%s joined the cluster", node);
     case TROUBLE_NO_QUORUM:
@@ -188,24 +171,13 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
         return say("own", fact, "%s%s: the machine booted; it had recorded no shutdown, and last recorded%s",
                    node, at, more);
     case OWN_FENCED_ALIVE:
-        return say(
-            "own", fact,
-            "%s%s: Pacemaker stopped because it learned of its own fencing, which had not reset the machine",
-            node, at);
+        return say("own", fact, "%s%s: Pacemaker stopped because it learned of its own fencing", node, at);
     case OWN_UNWRITTEN:
         return say("own", "unwritten",
                    "%s%s: it could not write to its disk, so some of what it saw until then is missing", node,
                    at);
-    case HINT_FOUND: return say_found(t);
-    case HINT_ON_FAIL:
-    case HINT_RACE:
-    case HINT_UNRECORDED:
-    case HINT_REMOTE:
-    case HINT_ASK_THERE:
-    case HINT_HALTED:
-    case HINT_UNREACHED: return say_hint(t, node);
+    default: return say_hint(t, node);
     }
-    return (struct wording){0};
 }
 
 char *at_words(time_text_fn time_text, long long at, long long entry_at)
@@ -391,7 +363,7 @@ static char *joined_causes(char *of_lead, bool is_of_one, const struct trouble *
         return of_lead;
     }
     bool is_its_own = same_name(other->node, lead->node);
-    bool led_to_it = is_of_one && rank_of_fate(lead) > 0 && other->at <= lead->at &&
+    bool led_to_it = is_of_one && rank_of_fate(lead) > 0 && !lead->by_client && other->at <= begin_of(lead) &&
                      (is_its_own || same_name(other->fact.peer, lead->node));
     bool is_own_fact = led_to_it && other->kind == OWN_FACT && is_its_own && !trouble_is_flapping(other);
     g_autofree char *of_other = is_own_fact ? node_fact_words(&other->fact) : cause_text(other);

@@ -52,7 +52,8 @@ static void show_finding(struct answer *a, const struct diagnosis_finding *f, xm
 {
     if (f != NULL && parent != NULL) {
         diagnosis_add_finding(parent, f);
-    } else if (f != NULL && (f->state > DIAGNOSIS_PROMOTED || f->node != NULL || f->n_failures > 0)) {
+    } else if (f != NULL &&
+               (f->state > DIAGNOSIS_PROMOTED || f->node != NULL || f->n_failures > 0 || f->lacks_replicas)) {
         g_autofree char *text = text_once(a, f);
         g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
@@ -201,7 +202,15 @@ static void add_ids(GHashTable *ids, const pe_rsc *rsc)
         add_ids(ids, rsc->children.v[i]);
     }
     for (uint32_t i = 0; rsc->variant == PE_BUNDLE && i < rsc->bundle->n; i++) {
-        add_ids(ids, rsc->bundle->replicas[i].child);
+        const struct pe_replica *replica = &rsc->bundle->replicas[i];
+
+        add_ids(ids, replica->child);
+        if (replica->ip != NULL) {
+            g_hash_table_insert(ids, (char *)replica->ip->id, NULL);
+        }
+        if (replica->remote != NULL) { /* it has the replica's name, and stands for it */
+            g_hash_table_insert(ids, (char *)replica->container->id, NULL);
+        }
     }
 }
 

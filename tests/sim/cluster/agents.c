@@ -330,7 +330,6 @@ static void act(struct agent *a)
         }
         if (is(a, "stop")) {
             a->host->stop_failed_at = a->host->cluster->sim->now;
-            truth_mishap(a->host, MISHAP_BAD_STOP);
         }
     } else if (is(a, "demote") && service->state == SERVICE_STOPPED) {
         a->rc = OCF_NOT_RUNNING;

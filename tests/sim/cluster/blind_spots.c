@@ -23,28 +23,18 @@ struct unmarked {
     struct period period;
 };
 
-/* Of a cluster node in a reader's CIB. */
-struct absence {
-    const struct host *reader, *host;
-    int64_t from;
-    uint32_t last_seen_by; /* the life of the reader's CIB manager */
-    enum { ABSENT, RETURN_SEEN, RETURN_MISSED } end;
-};
-
-static GArray *starts, *unmarked_guests, *absences;
+static GArray *starts, *unmarked_guests;
 
 void blind_spots_start(void)
 {
     starts = g_array_new(FALSE, FALSE, sizeof(struct start));
     unmarked_guests = g_array_new(FALSE, FALSE, sizeof(struct unmarked));
-    absences = g_array_new(FALSE, FALSE, sizeof(struct absence));
 }
 
 void blind_spots_stop(void)
 {
     g_array_unref(g_steal_pointer(&starts));
     g_array_unref(g_steal_pointer(&unmarked_guests));
-    g_array_unref(g_steal_pointer(&absences));
 }
 
 static const xmlNode *state_in_cib(struct host *reader, const struct host *h)
@@ -145,46 +135,6 @@ static void see_guest(struct host *reader, struct host *guest)
 
 /* ---- cluster nodes ---- */
 
-static struct absence *last_absence(const struct host *reader, const struct host *h, int64_t before)
-{
-    for (unsigned i = absences->len; i > 0; i--) {
-        struct absence *a = &g_array_index(absences, struct absence, i - 1);
-
-        if (a->reader == reader && a->host == h && a->from < before) {
-            return a;
-        }
-    }
-    return NULL;
-}
-
-static void see_node(struct host *reader, const struct host *h)
-{
-    const xmlNode *state = state_in_cib(reader, h);
-    struct absence *last = last_absence(reader, h, G_MAXINT64);
-    bool was_absent = last != NULL && last->end == ABSENT;
-    uint32_t life = reader->daemon[BASED].life;
-
-    if (xml_get(state, "in_ccm") == NULL) {
-        return;
-    }
-    if (was_absent && node_state_is_member(state)) {
-        last->end = last->last_seen_by == life ? RETURN_SEEN : RETURN_MISSED;
-    } else if (was_absent) {
-        last->last_seen_by = life;
-    } else if (!node_state_is_member(state)) {
-        struct absence begun = {reader, h, (int64_t)reader->cluster->sim->now, life, ABSENT};
-
-        g_array_append_val(absences, begun);
-    }
-}
-
-bool blind_spot_hides_return(const struct host *reader, const struct host *h, int64_t before)
-{
-    const struct absence *last = last_absence(reader, h, before);
-
-    return last != NULL && last->end == RETURN_MISSED;
-}
-
 /* The power of h has ended the service, or its stop, during a shutdown. */
 static bool was_cut_short(const struct host *h, const char *name, struct period outage)
 {
@@ -205,9 +155,6 @@ void blind_spots_see_cib(struct host *reader)
         return;
     }
     see_reports(reader);
-    for (unsigned i = 0; i < c->n; i++) {
-        see_node(reader, &c->host[i]);
-    }
     for (unsigned i = c->n; i < c->n + c->remotes; i++) {
         if (!c->plan.fencing && host_is_guest(&c->host[i])) {
             see_guest(reader, &c->host[i]);

@@ -16,7 +16,5 @@ void blind_spots_see_cib(struct host *reader);
 
 /* The known fault that hides this outage from the reader, or NULL. */
 const struct known_fault *blind_spot_over(const struct host *reader, const char *name, struct period outage);
-/* Whether h has returned from its last absence before that time while the reader had no CIB. */
-bool blind_spot_hides_return(const struct host *reader, const struct host *h, int64_t before);
 
 #endif

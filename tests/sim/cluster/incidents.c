@@ -54,7 +54,7 @@ static void check_time(struct host *reader, const xmlNode *line, long long at, b
     }
 }
 
-/* A connection to a remote node has no agent. So nothing here sees [connection-listed-late]. */
+/* A connection to a remote node has no agent. */
 static bool has_agent(const struct host *reader, const char *resource)
 {
     const struct period ever = {0, G_MAXINT64};
@@ -118,11 +118,18 @@ static bool ran_after_request(const struct host *reader, const xmlNode *service,
     return false;
 }
 
-/* A merge may then bring back the other partition's history of that host, from before the stop. */
-static bool has_stopped_apart(const struct host *reader, const struct host *h, const char *id, long long at)
+/* The outage of a service on a remote or guest node counts from that of the node's connection. */
+static bool lacked_connection(const struct host *reader, const xmlNode *service, long long at)
 {
-    return truth_has_call(h, id, "stop", false, around(reader, at)) &&
-           truth_has_mishap(reader, MISHAP_OUTVOTED, period_of(reader, at - LATE_S, at + NEAR_S));
+    xml_foreach(other, service->parent, "service") {
+        bool has_ended = xml_get(other, "to") != NULL && event_number(other, "at") < at;
+
+        if (host_find(reader->cluster, xml_id(other)) != NULL && event_number(other, "began") <= at &&
+            !has_ended) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void check_return(struct host *reader, const xmlNode *service, const struct host *to)
@@ -134,10 +141,6 @@ static void check_return(struct host *reader, const xmlNode *service, const stru
     bool by_monitor = is_untimed && truth_has_call(to, id, "monitor", false, around(reader, at));
     bool happened = by_monitor || was_seen_running(to, id, around(reader, at));
 
-    if (!happened && is_untimed && has_stopped_apart(reader, to, id, at)) {
-        excuse(reader->cluster, KNOWN("old-start-comes-back"));
-        return;
-    }
     check_time(reader, service, at, happened, "agent ran it again");
 }
 
@@ -157,8 +160,8 @@ static void check_times(struct host *reader, const xmlNode *service)
     if (!xml_get_true(service, "unseen")) {
         bool by_agent = truth_has_call(NULL, id, NULL, false, around(reader, began)) ||
                         truth_has_call(NULL, id, "monitor", true, around(reader, began));
-        bool by_trouble =
-            has_trouble_at(service, began) || (began == well && ran_after_request(reader, service, began));
+        bool by_trouble = has_trouble_at(service, began) || lacked_connection(reader, service, began) ||
+                          (began == well && ran_after_request(reader, service, began));
 
         check_time(reader, service, began, by_agent || by_trouble, "fault was noticed");
     }
@@ -274,22 +277,6 @@ static void note_readers_apart(void *owner, void *data)
 
 /* ---- nodes ---- */
 
-/* After a failed stop the list awaits a fencing of h, and a reader without power has not seen h return. */
-static bool has_missed_reboot(const struct host *reader, const struct host *h, long long at)
-{
-    const struct period earlier = period_of(reader, at - 2LL * LATE_S, at - 3LL * NEAR_S);
-
-    return truth_has_mishap(h, MISHAP_BAD_STOP, earlier) && truth_has_mishap(h, MISHAP_POWER_OFF, earlier) &&
-           truth_has_mishap(reader, MISHAP_POWER_OFF, earlier);
-}
-
-/* The list awaits a fencing after a loss too, until it sees the node return. */
-static bool is_fenced_after_missed_return(const struct host *reader, const struct host *h, long long at)
-{
-    return blind_spot_hides_return(reader, h, around(reader, at).from) &&
-           truth_has_mishap(h, MISHAP_SWITCHED, period_of(reader, at - 3LL * NEAR_S, at + ROUNDING_S));
-}
-
 static void check_loss(struct host *reader, const xmlNode *loss)
 {
     const struct host *h = host_find(reader->cluster, xml_get(loss, "node"));
@@ -301,10 +288,6 @@ static void check_loss(struct host *reader, const xmlNode *loss)
     statements_count(OF_LOSSES, xml_get_true(loss, "incomplete"));
     if (!xml_get_true(loss, "incomplete") && !truth_has_mishap(h, h == reader ? MISHAP_OUTVOTED : MISHAP_LEFT,
                                                                period_of(reader, at - LATE_S, at + NEAR_S))) {
-        if (has_missed_reboot(reader, h, at) || is_fenced_after_missed_return(reader, h, at)) {
-            excuse(reader->cluster, KNOWN("fencing-in-old-incident"));
-            return;
-        }
         refute(reader, loss, "the node was a member until its fencing, if it had one");
     }
 }
@@ -349,7 +332,7 @@ static void check_failure(struct host *reader, const xmlNode *failure)
     }
 }
 
-/* Of a hint that rests on the absence of facts. Nothing here sees [old-link-blamed]. */
+/* Of a hint that rests on the absence of facts. */
 static void check_absence(struct host *reader, const xmlNode *hint)
 {
     long long at = event_number(hint, "at");

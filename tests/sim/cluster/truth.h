@@ -43,7 +43,6 @@ enum mishap {
     MISHAP_UNWRITTEN, /* a fact has not reached its disk, and the record can show that */
     MISHAP_POWER_OFF, /* for any reason */
     MISHAP_CUT_SHORT, /* its power has gone during a shutdown */
-    MISHAP_BAD_STOP,  /* an agent has failed to stop a service there */
     MISHAP_RENAMED,   /* its administrator has given the services of shapes.c other names */
 };
 

@@ -19,6 +19,7 @@
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/results.h"
 #include "tools/incidents/fact_writer.h"
+#include "pacemaker/common/text.h"
 #include "tools/incidents/record.h"
 #include "tools/incidents/report.h"
 #include "stonithd/devices/cib_devices.h"
@@ -484,20 +485,42 @@ static xmlNode *history_after(const char *text)
     return history_of(&(struct incident_subject){"group", ids}, text);
 }
 
-static void test_history_has_the_change_that_undid_one(void **state)
+static void test_history_counts_fencings_that_took_no_recorded_loss(void **state)
 {
-    XML_AUTO xmlNode *history = history_after(
-        "<e><done at='60' node='a' resource='db' task='stop'/><down at='60' node='a' resource='db'/>"
-        "<change at='60' version='0.1'><part text='added standby of node a: on'/></change>"
-        "<change at='500' version='0.2'><part text='added standby of node b: on'/></change>"
-        "<change at='900' version='0.3'><part text='changed standby of node a from on to off'/></change>"
-        "</e>");
-    g_autoptr(GString) order = g_string_new(NULL);
+    XML_AUTO xmlNode *history =
+        history_of(&(struct incident_subject){"a", NULL},
+                   "<e><fencing at='10' node='a' action='off'/><fencing at='35' node='a' action='off'/>"
+                   "<lost at='80' node='a' written-off='true'/></e>");
+    const xmlNode *lately = xml_first(history, "lately");
 
-    xml_foreach(item, history, NULL) {
-        g_string_append_printf(order, "%s %s;", xml_name(item), xml_get(item, "at"));
+    assert_int_equal(event_number(lately, "at"), 10);
+    assert_string_equal(xml_get(lately, "text"), "Since this time, a was lost or fenced at least 2 times");
+}
+
+static void test_history_of_a_bundle_has_a_line_for_a_replica(void **state)
+{
+    g_autoptr(GHashTable) ids = g_hash_table_new(g_str_hash, g_str_equal);
+    g_autoptr(GString) lines = g_string_new(NULL);
+
+    g_hash_table_add(ids, (char *)"db");
+    g_hash_table_add(ids, (char *)"box-0");
+    g_hash_table_insert(ids, (char *)"box-podman-0", NULL);
+    XML_AUTO xmlNode *history = history_of(
+        &(struct incident_subject){"box", ids},
+        "<e><failed at='60' node='a' resource='box-podman-0' task='monitor'/>"
+        "<down at='60' node='a' resource='box-podman-0'/>"
+        "<done at='60' node='a' resource='box-0' task='stop'/><down at='60' node='a' resource='box-0'/>"
+        "<reason at='60' node='a' resource='box-0' plan='restart' text='it failed'/>"
+        "<lost at='61' node='box-0' remote='true'/><down at='61' node='box-0' resource='db'/>"
+        "<up at='62' node='a' resource='box-podman-0'/><up at='63' node='a' resource='box-0'/>"
+        "<joined at='63' node='box-0'/><up at='64' node='box-0' resource='db'/></e>");
+
+    xml_foreach(line, xml_first(history, "incident"), NULL) {
+        g_string_append_printf(
+            lines, "%s %s;", xml_name(line),
+            text_or(xml_get(line, "resource"), text_or(xml_get(line, "resources"), xml_id(line))));
     }
-    assert_string_equal(order->str, "change 900;activity 60;change 60;");
+    assert_string_equal(lines->str, "trouble box-podman-0;reason box-0;service box-0;service db;");
 }
 
 static void test_short_answer_for_a_fenced_node(void **state)
@@ -675,7 +698,8 @@ int main(void)
         TEST(test_fencing_without_an_answer_may_be_carried_out_later),
         TEST(test_history_of_a_service_keeps_the_doubt_about_a_loss),
         TEST(test_fencing_is_undelayed_only_without_any_delay),
-        TEST(test_history_has_the_change_that_undid_one),
+        TEST(test_history_counts_fencings_that_took_no_recorded_loss),
+        TEST(test_history_of_a_bundle_has_a_line_for_a_replica),
         TEST(test_short_answer_for_a_fenced_node),
         TEST(test_full_disk_becomes_a_gap),
         TEST(test_readers_need_the_whole_cib),

@@ -96,7 +96,7 @@ def failures():
     many = [state(0, resources=resources), state(9, starts, resources=resources)]
     equal("the last of 55 starts, which fails, is listed", told("incident", *many),
           ["Incident: vm54 is not back", "start of vm54 on a failed (error)",
-           "vm54 was down, and has not run since"])
+           "vm54 has not been seen running since this time"])
     route = ET.fromstring(run([sys.executable, HISTORY], many).stdout)
     equal("the web view's route adds only the names and times of the saved states",
           [(t.get("file"), int(t.get("at")), len(t)) for t in route.iterfind("transition")],
@@ -115,8 +115,8 @@ def failures():
     broken = ran("db", "start", 4, 1)
     equal("a resource that is deleted does not keep its incident open",
           told("incident", RUNS, state(5, broken), state(20, broken, resources="", epoch=2)),
-          ["Incident: db was down, and then deleted", "start of db on a failed (error)",
-           "db was down, and then deleted"])
+          ["Incident: db was deleted", "start of db on a failed (error)",
+           "db was deleted from the configuration"])
     both = dummy("db") + dummy("www")
     equal("nor does one that is stopped because it was deleted",
           told("incident", state(0, ran("db", "start", -9), ran("www", "start", -9), resources=both),
@@ -297,7 +297,7 @@ def lost_nodes():
              '<joined at="1030" node="a"/>', '<up at="1030" node="a" resource="db"/>']
     equal("a second loss of its node does not prove that a service has stopped",
           told("incident/service", record=recorded(*twice)),
-          ["db came back with a, and may have run all the time"])
+          ["db came back with a, and this node saw no start"])
     merged = [fencing % (999, 990, "false"), (fencing % (999, 980, "false")).replace("/>", ' client="x"/>')]
     up = '<up at="1002" node="b" resource="db"/>'
     equal("of two requests for one fencing, the outage counts from the first",
@@ -314,7 +314,7 @@ def overlapping_faults():
             '<joined at="1010" node="a"/>', db("up", 1010, "a")]
     equal("a service whose node comes back may never have stopped",
           told("incident/service", record=recorded(*back)),
-          ["db came back with a, and may have run all the time"])
+          ["db came back with a, and this node saw no start"])
     gone = ['<lost at="1060" node="a" written-off="true"/>', db("down", 1060, "a", 'unnoticed="5"')]
     fencing = ['<fencing at="1060" asked="1000" node="a" action="off"/>']
     for first, events in ("CIB", gone + fencing), ("fencer", fencing + gone):
@@ -323,13 +323,13 @@ def overlapping_faults():
               told("incident/*[@count='1']", record=record) + told("incident/*[@times='1']", record=record),
               ["a was lost", "a joined the cluster",
                "a was fenced (off) between 00:16:40Z and 00:17:40Z",
-               "a had returned, but its fencing was carried out all the same",
+               "a had returned, but counted as down again when its fencing ended",
                recovered("moved from a to b", "up to 52 s")])
 
     at_once = recorded(back[0], '<joined at="1000" node="a"/>', *gone, *fencing)
     equal("a node can be back within the second of the request",
           told("incident/trouble[@kind='offline']", record=at_once),
-          ["a had returned, but its fencing was carried out all the same"])
+          ["a had returned, but counted as down again when its fencing ended"])
     equal("a fenced node cannot know that no service went down",
           told("incident", record=recorded('<fencing at="1000" node="a" own="true"/>'))[0],
           "Incident (partial)")
@@ -436,17 +436,17 @@ def headings():
           "Incident: a was lost and fenced; the recovery of db took 2 s")
     equal("a lost node comes before a failure that was noticed earlier",
           heading((failed % (995, "www")).replace('"a"', '"b"'), lost[0]),
-          "Incident: a was lost, and monitor of www on b failed; no service went down")
+          "Incident: a was lost, and monitor of www on b failed; no outage was recorded")
     equal("a fenced node comes before the failure that led to that",
           heading(failed % (995, "www"), fencing % 1001),
-          "Incident: a was fenced after monitor of www on a failed; no service went down")
+          "Incident: a was fenced after monitor of www on a failed; no outage was recorded")
     both = [lost[0], lost[0].replace('"a"', '"b"'), fencing % 1001, (fencing % 1001).replace('"a"', '"b"')]
     equal("each lost node is named", [heading(*both[:count]).split(";")[0] for count in (2, 3, 4)],
           ["Incident: a and b were lost", "Incident: a was lost and fenced, and b was lost",
            "Incident: a and b were lost and fenced"])
     equal("what leads to a fencing is the failed stop, not the monitor before it",
           heading(failed % (995, "www"), failed.replace("monitor", "stop") % (996, "www"), fencing % 1001),
-          "Incident: a was fenced after stop of www on a failed; no service went down")
+          "Incident: a was fenced after stop of www on a failed; no outage was recorded")
     slow = '<fencing at="1000" asked="980" node="a" action="off" passed-over="kdump timed out"/>'
     lines = told("incident", record=recorded(slow, *lost, up))
     equal("a recovery that a slow fencing has caused counts from the request, in the heading and in its line",
@@ -467,7 +467,7 @@ def headings():
           "Incident: a was fenced (not recorded in full on this node)")
     equal("an outage is not put down to another service's failure",
           heading(failed % (995, "www"), failed % (1000, "db"), down % ""),
-          "Incident: monitor of www on a failed, and monitor of db on a failed; db is down")
+          "Incident: monitor of www on a failed, and monitor of db on a failed; db is not back")
     equal("an earlier fencing is no part of a later loss",
           len(told("incident", record=recorded(lost[0], fencing % 900))), 4)
     edits = recorded('<done at="1000" node="a" resource="db" task="stop"/>',
@@ -631,7 +631,7 @@ def records():
           told("gap[@open]", record={"events-v1": ""})[0].split(":")[0], "This node is not recording")
     equal("damaged lines are counted, and the rest is read",
           tool(record=recorded("<lost at=", "\0\0", '<later-kind at="1"/>', lost[0])).stdout.splitlines(),
-          ["1970-01-01 00:16:40Z  Incident: a was lost; no service went down", "    00:16:40  a was lost",
+          ["1970-01-01 00:16:40Z  Incident: a was lost; no outage was recorded", "    00:16:40  a was lost",
            "2 damaged lines of the record are left out"])
     equal("so is a fencing without a node, which release 0.6 has written",
           tool(record=recorded('<fencing at="1000" action="off" failed="false"/>')).stdout,
@@ -659,11 +659,7 @@ def evidence():
     dlm = cibs.ran("dlm", "start", "ocf:pacemaker:controld", last_rc_change=T - 9)
     equal("what uses DLM waits for a fencing",
           told("incident", state(0, dlm, dlm), state(9, dlm, dlm, LOST)),
-          ["Incident: shared storage had to wait", "a was lost",
-           "file systems and volumes that use DLM wait for its fencing"])
-    equal("and how long is told",
-          told("incident", record=recorded(loss % 'locks="true"', fenced % (1012, "")))[2],
-          "file systems and volumes that use DLM waited 12 s for its fencing")
+          ["Incident", "a was lost", "a ran DLM, whose users wait until a lost node is fenced"])
     failed = cibs.ran("db", "start", rc=1, last_rc_change=T + 1, agent_output=r"port in use\ngiving up",
                       agent_output_of="5:1:%d" % (T + 1))
     equal("the agent's words outlast the history",
@@ -699,20 +695,90 @@ def clusters():
           [["new", "old"]] * 3)
 
 
+def line(kind, at, node, resource=None, **more):
+    return cibs.element(kind, at=at, node=node, resource=resource, **more)
+
+
+def fencings_by_hand():
+    def lines(*events):
+        return told("incident", record=recorded(*events))
+
+    def slow(node, why, action="reboot", ends=1035):
+        return [line("fencing", 1035, node, asked=1000, action="reboot", client="stonith_admin.7", origin="b"),
+                line("fencing", ends, node, asked=1018, action=action, why=why)]
+
+    lost, up = [line("lost", 1018, "a"), line("down", 1018, "a", "db")], line("up", 1036, "b", "db")
+    by_hand = "was fenced (reboot) between 00:16:40Z and 00:17:15Z; requested by stonith_admin on b"
+    equal("a slow fencing by hand has no reason, and the outage counts from the request",
+          lines(*lost, *slow("a", "it is gone"), up),
+          ["Incident: the recovery of db took up to 36 s", "a " + by_hand, "a went offline during its fencing",
+           recovered("moved from a to b", "up to 36 s")])
+    equal("nor has it on the node itself, or if the DC's request is carried out separately",
+          [any("reason" in text for text in lines(*events))
+           for events in (slow("a", "it is gone"), lost + slow("a", "it is gone", "off", 1070))], [False] * 2)
+    failing = line("fencing", 1030, "a", asked=1000, failed="true", client="stonith_admin.7")
+    equal("the outage counts from the request also if that fails after the reset",
+          lines(*lost, failing, line("fencing", 1035, "a", asked=1031), up)[0],
+          "Incident: the recovery of db took up to 36 s")
+    remote = [line("failed", 1018, "b", "far", task="monitor"), line("down", 1018, "b", "far"),
+              *slow("far", "the connection is gone"), line("lost", 1035, "far", remote="true"),
+              line("down", 1035, "far", "db"), up]
+    equal("a remote node that is fenced by hand was not lost",
+          [text for text in lines(*remote) if text.startswith(("far w", "far is", "db"))],
+          ["far " + by_hand, "far went offline during its fencing",
+           recovered("moved from far to b", "up to 36 s")])
+    failure = line("failed", 995, "a", "www", task="monitor")
+    equal("a failure before a fencing by hand has not led to it",
+          "after" in tool(record=recorded(failure, slow("a", "")[0])).stdout, False)
+
+
+def guests():
+    def outage(node, resource, begin, end):
+        return line("down", begin, node, resource), (line("done", end, node, resource, task="start") + "\n"
+                                                     + line("up", end, node, resource))
+
+    connection, service = outage("a", "guest", 1000, 1040), outage("guest", "db", 1035, 1041)
+    events = [line("lost", 1000, "a"), connection[0], line("fencing", 1035, "a", asked=1000),
+              line("lost", 1035, "guest", remote="true"), service[0]]
+    lines = told("incident", record=recorded(*events, connection[1], service[1]))
+    equal("a guest's service counts from the loss of its host, and a heading gives the longest time as a bound",
+          [lines[0], recovered("started again on guest", "up to 41 s") in lines],
+          ["Incident: the recovery of db and guest took up to 41 s", True])
+    equal("a guest has no hint at a journal, and is not waiting for a fencing",
+          [text for text in told("incident", record=recorded(*events)) if "journal" in text or "still" in text],
+          [])
+
+
+def what_is_not_shown():
+    hung = ran("db", "stop", 7, 1)
+    equal("a deleted service whose stop fails has gone down once",
+          told("incident/service[@times='1']", RUNS, state(5, ran("db", "start", -500), resources="", epoch=2),
+               state(9, hung, resources="", epoch=2)), ["db was deleted from the configuration"])
+    equal("a service is not called down after a failure, until it has been stopped",
+          [told("incident/service", RUNS, state(5, ran("db", "monitor", 4, 1)), state(9, last))
+           for last in (hung, ran("db", "stop", 7))],
+          [["db has not been seen running since this time"], ["db was down, and has not run since"]])
+    equal("a service that has never run has not moved",
+          told("incident/service", state(0), state(5, ran("db", "start", 1, 1)),
+               state(9, ran("db", "stop", 3), ran("db", "start", 5))), [recovered("started on b", "5 s")])
+    missed = recorded(line("done", 100, "a", "db", task="stop"), line("down", 100, "a", "db"),
+                      line("lost", 150, "a"), line("down", 150, "a", "db", well=138), line("joined", 153, "a"),
+                      line("up", 153, "a", "db", seen_since=153))
+    services = ET.fromstring(tool("--output-as=xml", record=missed).stdout).iter("service")
+    equal("a start that this node has missed is not dated at the return of a node",
+          [(s.get("at"), s.get("resumed")) for s in services], [("153", "true"), ("138", None)])
+
+
 def known_faults():
     crashes = [line for name, at in (("db", 1000), ("www", 1020))
                for line in ('<failed at="%d" node="a" resource="%s" task="monitor"/>' % (at, name),
                             *cycle(name, at))]
     equal("[incidents-joined] two unrelated failures within 30 s are one incident",
           told("incident", record=recorded(*crashes))[0], "Incident: the recovery of db and www took 1 s")
-    equal("[first-start-as-move] a service that has never run is said to have moved",
-          told("incident/service", state(0), state(5, ran("db", "start", 1, 1)),
-               state(9, ran("db", "stop", 3), ran("db", "start", 5))),
-          [recovered("moved from a to b", "5 s")])
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
              clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings, headings,
-             found_by_a_probe, ends, boots, known_faults):
+             found_by_a_probe, ends, boots, fencings_by_hand, guests, what_is_not_shown, known_faults):
     part()
 sys.exit(tap.finish())

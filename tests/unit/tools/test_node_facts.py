@@ -80,11 +80,12 @@ def of_others():
           ["b dropped out of the ring at 01:00:00Z",
            "corosync on b was shut down: it sent its leave message at 01:00:25Z",
            "b was still in the ring when its fencing was requested at 01:00:45Z"])
-    equal("a fencing that two DCs have requested keeps both reasons",
+    equal("a fencing that two DCs have requested keeps the first reason, since the second may be its effect",
           listed([fenced("b", asked=3590, why="db failed"), fenced("b", asked=3600, why="gone")], [],
                  ["fenced"]), ["b was fenced (reboot) by c between 00:59:50Z and "
-                              "01:00:05Z; reason: db failed; reason: gone"])
-    equal("a remote node has no record", listed([event("lost", 3600, node="b", remote="true")], []),
+                              "01:00:05Z; reason: db failed"])
+    equal("a remote node has no record",
+          listed([event("lost", 3600, node="b", remote="true"), fenced("b")], []),
           ['b is a remote node, of which the cluster sees only the connection: run "journalctl -u '
            'pacemaker_remote" there'])
 
@@ -128,9 +129,8 @@ def of_itself():
     stops = [fact(3605, "daemon-exited", text="pacemaker-controld", number=100),
              fact(3606, "stack-stopped", number=1), fact(3606, "corosync-stop", text="by a request")]
     equal("a stack that stops after its own fencing has not failed", listed([fenced("a")], stops),
-          ["a at 01:00:05Z: Pacemaker stopped because it learned of its own fencing, which had not reset the "
-           "machine"])
-    equal("but one that is fenced later has", "unexpectedly" in listed([fenced("a", 3620)], stops)[0], True)
+          ["a at 01:00:05Z: Pacemaker stopped because it learned of its own fencing"])
+    equal("but one that is fenced later has", "status 100" in listed([fenced("a", 3620)], stops)[0], True)
     equal("a record that ends long before the loss proves no halt", listed(OWN_LOSS, [booted(600)])[1:], [])
     equal("beside a corosync that reports nothing, no facts prove nothing",
           listed(OWN_LOSS, [booted()], started=STARTED[:1]), [boot % 0])
@@ -152,6 +152,10 @@ def without_fencing():
           listed([], [fact(600, "daemon-" + kind, text="crmd") for kind in ("hung", "killed", "replaced")]),
           ["a at 00:10:00Z: crmd did not answer, so pacemakerd killed it",
            "a at 00:10:00Z: crmd was started again"])
+    rejoin = [fact(3605, "daemon-exited", text="pacemaker-controld", number=75)]
+    equal("a controller that exits to join again is none, and has not failed",
+          [listed([], rejoin), listed([fenced("a")], rejoin)],
+          [[], ["a at 01:00:05Z: pacemaker-controld exited with status 75 (to join again)"]])
     flaps = [fact(600 + 40 * i, ("link-down", "link-up")[i % 2], peer="b") for i in range(6)]
     equal("so is a link that goes down three times, unless its peer has left in between",
           [listed([], facts) for facts in (flaps, flaps[:4], [*flaps[:3], fact(690, "peer-left", peer="b"),

@@ -132,6 +132,116 @@ static bool facts_are_lost_with_power(struct world *c)
     return lists_pass(c);
 }
 
+/* The service may run nowhere else, so no other start ends its outage. Its first monitor has not ended
+ * at the cut, so the two histories have no later result in common. */
+static bool old_start_comes_back(struct world *c)
+{
+    struct host *h = &c->host[0];
+
+    incidents_watch(c);
+    admin_standby(h, "node2", true);
+    admin_standby(h, "node3", true);
+    admin_role(h, "single1", "Stopped");
+    seconds(c, SETTLE_S);
+    c->plan.monitor_s = 15;
+    admin_role(h, "single1", "Started");
+    await_state(h, SERVICE_STARTED);
+    seconds(c, 5);
+    isolate(h);
+    seconds(c, 60);
+    c->plan.monitor_s = 0;
+    admin_role(&c->host[1], "single1", "Stopped");
+    seconds(c, 5);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    return lists_pass(c);
+}
+
+static bool power_fails_after_a_peer_left(struct world *c)
+{
+    struct host *h = &c->host[1];
+
+    watch_with_service_on(c, &c->host[0]);
+    host_stop_stack(&c->host[3]);
+    seconds(c, 30);
+    host_power_off(h, "power fails");
+    host_power_on(h, 8 * SIM_SECOND);
+    seconds(c, SETTLE_S);
+    XML_AUTO xmlNode *list = recorders_list(h);
+    const xmlNode *hint = xml_find(xml_first(list, "incident"), "trouble", "fact", "unreached");
+
+    expect(c, hint == NULL, "the list suspects the network");
+    host_start_stack(&c->host[3]);
+    return lists_pass(c);
+}
+
+static bool fencing_after_an_old_failed_stop(struct world *c)
+{
+    struct host *reader = &c->host[0], *h = &c->host[2];
+
+    watch_with_service_on(c, h);
+    c->fence->devices[0].health = HANGS;
+    c->plan.stop_fails = 1000;
+    c->chaos = true;
+    admin_role(reader, "single1", "Stopped");
+    seconds(c, 15);
+    c->chaos = false;
+    c->fence->devices[0].health = WORKS;
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_off(&c->host[i], "power fails");
+        host_power_on(&c->host[i], 60 * SIM_SECOND);
+    }
+    seconds(c, 90);
+    admin_role(reader, "single1", "Started");
+    seconds(c, 240);           /* until the check no longer takes the power cut for the loss */
+    service_die(h, "single1"); /* a new incident, which takes the loss */
+    seconds(c, 20);
+    admin_fence(reader, h->name);
+    return lists_pass(c);
+}
+
+static bool fencing_after_an_old_loss(struct world *c)
+{
+    struct host *reader = &c->host[0], *h = &c->host[2];
+
+    watch_with_service_on(c, &c->host[1]);
+    c->fence->devices[0].health = HANGS;
+    host_power_off(h, "power fails");
+    seconds(c, 15);
+    c->fence->devices[0].health = WORKS;
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_off(&c->host[i], "power fails");
+        host_power_on(&c->host[i], (&c->host[i] == reader ? 120 : 30) * SIM_SECOND);
+    }
+    seconds(c, 330);                     /* until the check no longer takes the power cut for the loss */
+    service_die(&c->host[1], "single1"); /* a new incident, which takes the loss */
+    seconds(c, 20);
+    admin_fence(reader, h->name);
+    return lists_pass(c);
+}
+
+/* The history has the end of a connection's start, where it has the beginning of an agent's. */
+static bool connection_starts_slowly(struct world *c)
+{
+    struct host *reader = &c->host[0], *remote = host_find(c, REMOTE_NAME);
+
+    watch_with_service_on(c, reader);
+    admin_role(reader, REMOTE_NAME, "Stopped");
+    seconds(c, 5);
+    host_power_off(remote, "is rebooted");
+    host_power_on(remote, 10 * SIM_SECOND);
+    admin_role(reader, REMOTE_NAME, "Started");
+    for (unsigned waited = 0; waited < 60 && remote_router(remote) == NULL; waited++) {
+        seconds(c, 1);
+    }
+    seconds(c, 3);
+    XML_AUTO xmlNode *list = recorders_list(reader);
+    const xmlNode *service = xml_find(xml_first(list, "activity"), "service", "id", REMOTE_NAME);
+
+    expect(c, xml_get(service, "to") != NULL && event_number(service, "at") <= host_wall(reader),
+           "the return is not listed, or with a time that is yet to come");
+    return lists_pass(c);
+}
+
 /* ---- known faults ---- */
 
 static bool power_fails_during_shutdown(struct world *c)
@@ -179,118 +289,6 @@ static bool guest_stays_a_member(struct world *c)
     return lists_pass(c);
 }
 
-/* The service may run nowhere else, so no other start ends its outage. Its first monitor has not ended
- * at the cut, so the two histories have no later result in common. */
-static bool old_start_comes_back(struct world *c)
-{
-    struct host *h = &c->host[0];
-
-    expect_fault(KNOWN("old-start-comes-back"));
-    incidents_watch(c);
-    admin_standby(h, "node2", true);
-    admin_standby(h, "node3", true);
-    admin_role(h, "single1", "Stopped");
-    seconds(c, SETTLE_S);
-    c->plan.monitor_s = 15;
-    admin_role(h, "single1", "Started");
-    await_state(h, SERVICE_STARTED);
-    seconds(c, 5);
-    isolate(h);
-    seconds(c, 60);
-    c->plan.monitor_s = 0;
-    admin_role(&c->host[1], "single1", "Stopped");
-    seconds(c, 5);
-    memset(c->sim->link, 0, sizeof c->sim->link);
-    return lists_pass(c);
-}
-
-static bool old_link_is_blamed(struct world *c)
-{
-    struct host *h = &c->host[1];
-
-    watch_with_service_on(c, &c->host[0]);
-    host_stop_stack(&c->host[3]);
-    seconds(c, 30);
-    host_power_off(h, "power fails");
-    host_power_on(h, 8 * SIM_SECOND);
-    seconds(c, SETTLE_S);
-    XML_AUTO xmlNode *list = recorders_list(h);
-    const xmlNode *hint = xml_find(xml_first(list, "incident"), "trouble", "fact", "unreached");
-
-    still_happens(c, KNOWN("old-link-blamed"), hint != NULL);
-    host_start_stack(&c->host[3]);
-    return lists_pass(c);
-}
-
-static bool fencing_joins_an_old_incident(struct world *c)
-{
-    struct host *reader = &c->host[0], *h = &c->host[2];
-
-    expect_fault(KNOWN("fencing-in-old-incident"));
-    watch_with_service_on(c, h);
-    c->fence->devices[0].health = HANGS;
-    c->plan.stop_fails = 1000;
-    c->chaos = true;
-    admin_role(reader, "single1", "Stopped");
-    seconds(c, 15);
-    c->chaos = false;
-    c->fence->devices[0].health = WORKS;
-    for (unsigned i = 0; i < c->n; i++) {
-        host_power_off(&c->host[i], "power fails");
-        host_power_on(&c->host[i], 60 * SIM_SECOND);
-    }
-    seconds(c, 90);
-    admin_role(reader, "single1", "Started");
-    seconds(c, 240);           /* until the check no longer takes the power cut for the loss */
-    service_die(h, "single1"); /* a new incident, which takes the loss */
-    seconds(c, 20);
-    admin_fence(reader, h->name);
-    return lists_pass(c);
-}
-
-static bool fencing_joins_an_old_loss(struct world *c)
-{
-    struct host *reader = &c->host[0], *h = &c->host[2];
-
-    expect_fault(KNOWN("fencing-in-old-incident"));
-    watch_with_service_on(c, &c->host[1]);
-    c->fence->devices[0].health = HANGS;
-    host_power_off(h, "power fails");
-    seconds(c, 15);
-    c->fence->devices[0].health = WORKS;
-    for (unsigned i = 0; i < c->n; i++) {
-        host_power_off(&c->host[i], "power fails");
-        host_power_on(&c->host[i], (&c->host[i] == reader ? 120 : 30) * SIM_SECOND);
-    }
-    seconds(c, 330);                     /* until the check no longer takes the power cut for the loss */
-    service_die(&c->host[1], "single1"); /* a new incident, which takes the loss */
-    seconds(c, 20);
-    admin_fence(reader, h->name);
-    return lists_pass(c);
-}
-
-/* The history has the end of a connection's start, where it has the beginning of an agent's. */
-static bool connection_is_listed_late(struct world *c)
-{
-    struct host *reader = &c->host[0], *remote = host_find(c, REMOTE_NAME);
-
-    watch_with_service_on(c, reader);
-    admin_role(reader, REMOTE_NAME, "Stopped");
-    seconds(c, 5);
-    host_power_off(remote, "is rebooted");
-    host_power_on(remote, 10 * SIM_SECOND);
-    admin_role(reader, REMOTE_NAME, "Started");
-    for (unsigned waited = 0; waited < 60 && remote_router(remote) == NULL; waited++) {
-        seconds(c, 1);
-    }
-    seconds(c, 3);
-    XML_AUTO xmlNode *list = recorders_list(reader);
-    const xmlNode *service = xml_find(xml_first(list, "activity"), "service", "id", REMOTE_NAME);
-
-    still_happens(c, KNOWN("connection-listed-late"), event_number(service, "at") > host_wall(reader));
-    return lists_pass(c);
-}
-
 const struct scenario lists_scenarios[] = {
     {"lists/fenced-during-shutdown", 1, 3, &with_storage, fenced_during_shutdown,
      "the outage is listed when a node is fenced from its storage during its shutdown"},
@@ -302,21 +300,21 @@ const struct scenario lists_scenarios[] = {
      "a node that could not record the end of its corosync does not suspect the network"},
     {"lists/facts-lost-with-power", 1, 5, &unfenced, facts_are_lost_with_power,
      "a node that could not record its boot does not say that it was running"},
+    {"lists/old-start-comes-back", 1, 3, &unfenced, old_start_comes_back,
+     "a node that was cut off takes no older history for the return of a service that it has stopped"},
+    {"lists/old-link", 1, 5, &unfenced, power_fails_after_a_peer_left,
+     "a node whose power fails soon after another node has left does not suspect the network"},
+    {"lists/slow-connection", 1, 3, &unfenced_remote, connection_starts_slowly,
+     "the seconds in which a remote node's connection starts are counted once"},
+    {"lists/fencing-after-old-stop", 1, 3, &switched, fencing_after_an_old_failed_stop,
+     "a fencing is not listed with a failed stop from before a power cut"},
+    {"lists/fencing-after-old-loss", 1, 3, &switched, fencing_after_an_old_loss,
+     "a fencing is not listed with a loss from before a power cut"},
     {"known/lost-during-shutdown", 1, 3, &unfenced, power_fails_during_shutdown,
      "without fencing, the incidents lack the outage of a service whose node is lost during its shutdown"},
     {"known/start-not-reported", 1, 3, &switched, start_is_not_reported,
      "the incidents lack the outage of a service whose node is lost before it reports the start"},
     {"known/guest-stays-a-member", 1, 3, &unfenced_guest, guest_stays_a_member,
      "without fencing, the incidents lack the outage of a service whose guest node has lost its host"},
-    {"known/old-start-comes-back", 1, 3, &unfenced, old_start_comes_back,
-     "a node that was cut off lists the return of a service at the time of its stop"},
-    {"known/old-link-blamed", 1, 5, &unfenced, old_link_is_blamed,
-     "a node whose power fails soon after another node has left says that it was running"},
-    {"known/connection-listed-late", 1, 3, &unfenced_remote, connection_is_listed_late,
-     "the return of a remote node's connection is listed with a time that is yet to come"},
-    {"known/fencing-in-old-incident", 1, 3, &switched, fencing_joins_an_old_incident,
-     "a fencing is listed with a failed stop from before a power cut, and its target as lost"},
-    {"known/fencing-with-old-loss", 1, 3, &switched, fencing_joins_an_old_loss,
-     "a fencing is listed with a loss from before a power cut, and its target as lost again"},
     {0},
 };
