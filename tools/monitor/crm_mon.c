@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <syslog.h>
 #include <unistd.h>
 
 #include "pacemaker/common/daemon/daemon.h"
@@ -445,7 +446,13 @@ static char *render(void)
 static void redraw(void)
 {
     if (metrics) {
-        mon_write_metrics(&data, options.args.output_to);
+        static bool has_failed;
+        bool fails = mon_write_metrics(&data, options.args.output_to) == CRM_EX_CANTCREAT;
+
+        if (fails && !has_failed && options.daemonize) { /* a daemon has no standard error */
+            syslog(LOG_ERR, "The metrics could not be written to %s", options.args.output_to);
+        }
+        has_failed = fails;
     } else if (console) {
         char *text = render();
 

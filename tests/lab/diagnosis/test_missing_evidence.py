@@ -63,7 +63,7 @@ class MissingEvidence:
         L.wait_until(lambda: self.host.sh(f"test ! -e {PID}"), 60, "its end")
         logs = self.host.sh("journalctl --sync; journalctl; cat /var/log/pacemaker/pacemaker.log").stdout
         complaints = [line for line in logs.splitlines() if "could not be written" in line]
-        expect(not complaints, complaints)
+        expect(complaints, logs[-2000:])
 
     def report(self):
         return self.c.mon(self.host, "-r")
@@ -72,7 +72,7 @@ class MissingEvidence:
         return [("one node runs", self.start),
                 ("[diagnosis-quotes-nothing] a server's own log is not quoted", self.own_log),
                 ("[diagnosis-hung-agent] the command in which an agent hung is not named", self.hung_agent),
-                ("[metrics-go-stale] no log says that the metrics cannot be written", self.stale_metrics)]
+                ("the journal says that the metrics cannot be written", self.stale_metrics)]
 
 
 if __name__ == "__main__":
