@@ -69,6 +69,8 @@ def target_runs_only_corosync(s):
     s.first.run("crm_resource", "-r", "ledger", "--meta", "-p", "is-managed", "-v", "false")
     s.c.wait_rest()
     s.target.run("systemctl", "stop", "pacemaker")
+    if not s.upstream:      # after a crash it would not have withdrawn its record
+        s.first.run("crm_attribute", "-N", s.target.name, "-n", "sbd-watchdog-timeout", "-v", "5s")
     s.first.run("stonith_admin", "--reboot", s.target.name, "--timeout", str(WAIT), check=False)
     wait_fencing(s, "successful" if s.upstream else "failed")
     s.wait_writer([s.target.name])
