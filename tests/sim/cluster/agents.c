@@ -81,6 +81,7 @@ static void set_state(struct host *h, struct service *service, enum service_stat
         note(h, "service %s is %s", service->name, state_names[state]);
         invariants_service_changed(h, service, old);
         if (state == SERVICE_STARTED && old != SERVICE_PROMOTED) {
+            service->started_at = host_wall(h);
             blind_spots_see_start(h, service);
         }
     }
@@ -174,7 +175,7 @@ void agent_files_repair(struct world *c, const char *name)
 
 /* ---- half-received guests ---- */
 
-static void begin_to_receive(struct host *h, const char *name)
+static void begin_to_receive(struct host *h, const char *name, bool seems_older)
 {
     struct service *service = h->power ? service_get(h, name) : NULL;
 
@@ -183,6 +184,7 @@ static void begin_to_receive(struct host *h, const char *name)
         service->stop_owed_by = NULL;
         service->arrives_since = h->cluster->sim->now;
         service->stop_was_planned = false;
+        service->seems_older = seems_older;
     }
 }
 
@@ -192,8 +194,8 @@ static const struct known_fault *cause_of_missed_stop(struct host *h, const stru
     struct host *dc = service->stop_owed_by;
 
     if (dc == NULL) {
-        bool is_forgotten = h->cluster->status_lost_at >= service->arrives_since;
-        bool is_known = !h->cluster->plan.fencing || service->stop_was_planned || is_forgotten;
+        bool is_unseen = h->cluster->status_lost_at >= service->arrives_since || service->seems_older;
+        bool is_known = !h->cluster->plan.fencing || service->stop_was_planned || is_unseen;
 
         return is_known ? KNOWN("half-received-overlooked") : NULL;
     }
@@ -452,7 +454,7 @@ static void begin(struct agent *a, uint64_t us)
     } else if (is(a, "demote")) {
         truth_doubt(a->host, service->name, (int64_t)a->host->cluster->sim->now);
     } else if (is(a, "migrate_to") && service->state == SERVICE_STARTED && a->migrate_target != NULL) {
-        begin_to_receive(a->migrate_target, service->name);
+        begin_to_receive(a->migrate_target, service->name, host_wall(a->host) < service->started_at);
         faults_migration_begins(a->host, a->migrate_target, us);
     }
 }

@@ -101,6 +101,8 @@ struct service {
     int stop_owed_in;               /* ... and the transition that has the stop */
     uint64_t arrives_since;         /* when that migration began */
     bool stop_was_planned;          /* by any decision since then */
+    bool seems_older;               /* than the start on its source, whose clock was set back */
+    long long started_at;           /* by its host's clock */
     bool start_is_planned;          /* here, by the last decision */
     uint64_t seen_stopped_at;       /* by an agent, and no start has been planned since; or 0 */
     enum agent_file file;
