@@ -657,24 +657,41 @@ static void initiate_pseudo(struct crmd *c, struct te_action *action)
     te_confirm(c, action);
 }
 
-static bool is_out_of_reach(struct crmd *c, const char *router)
+static bool fences(struct te_action *action, const void *node)
 {
-    const peer_t *peer = peers_find(c->peers, 0, router);
-
-    return peer != NULL && !peer_active(peer) && !same_name(router, c->name);
+    return same_text(te_task(action), "stonith") && same_name(te_node(action), node);
 }
 
-/* The scheduler routes some actions through the former host of a connection, also when that host is lost. No
- * result would come. A notification counts as sent, as when it fails. Another action holds back only what
- * needs it. The transition goes on, because a new one would have the same action, and the fencing of the host
- * and the start of the connection are in this one. */
-static void drop_action(struct crmd *c, struct te_action *action, const char *router)
+/* The scheduler routes some actions through the former host of a connection, also when that host is gone. No
+ * result would come, so the action ends here. False: it is sent all the same.
+ * 1. What leaves no entry in the history, such as a notification, counts as done.
+ * 2. Another action fails without an entry if the next decision will have another route. It does not abort
+ *    the transition, which has yet to fence the host.
+ * 3. Otherwise the host was stopped in maintenance, and still has the connection on record. Only the action's
+ *    timeout leads on from there, to the fencing of the remote node, and the host may be back before. */
+static bool ends_without_route(struct crmd *c, struct te_graph *graph, struct te_action *action,
+                               const char *router)
 {
-    log_notice("Not sending %s operation %s for %s: its route leads through %s, which is lost | action %d",
+    const peer_t *host = peers_find(c->peers, 0, router);
+    bool is_relayed = !same_name(router, c->name) && !same_name(router, te_node(action));
+
+    if (!is_relayed || host == NULL || peer_active(host)) {
+        return false;
+    }
+    bool has_entry = op_recordable(te_task(action));
+
+    if (has_entry && graph->abort_priority == 0) {
+        if (graph_find(graph, fences, router) == NULL) {
+            return false;
+        }
+        te_schedule_again(c, "An action had no route");
+    }
+    log_notice("Not sending %s operation %s for %s: its route leads through %s, which is gone | action %d",
                te_task(action), te_key(action), te_node(action), router, action->id);
-    action->failed = !same_text(te_task(action), "notify");
+    action->failed = has_entry;
     jobs_add(c, action, 1);
     te_confirm(c, action);
+    return true;
 }
 
 static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_action *action)
@@ -686,8 +703,7 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
         log_err("Corrupted resource action %d: no %s", action->id, node ? "operation" : "node");
         return false;
     }
-    if (!same_name(router, node) && is_out_of_reach(c, router)) {
-        drop_action(c, action, router);
+    if (ends_without_route(c, graph, action, router)) {
         return true;
     }
 

@@ -104,22 +104,42 @@ static void the_failure_of_a_lost_connection_can_be_cleared(void **state)
     assert_false(cib_has(FAILURE));
 }
 
+static void plan_through_lost_host(const char *task)
+{
+    begin_dc();
+    add_remote_node();
+    node_vanishes(3);
+    plan(task, "far", .more = "router_node='node3'");
+    plan("monitor", "node1", .rsc = "dependent", .after = 1);
+}
+
 static void nothing_waits_for_an_action_through_a_lost_host(void **state)
 {
     static const char *const tasks[] = {"notify", "cancel", "monitor", "demote", "stop", "migrate_to"};
 
     for_each(task, tasks) {
-        begin_dc();
-        add_remote_node();
-        node_vanishes(3);
-        plan(*task, "far", .more = "router_node='node3'");
-        plan("monitor", "node1", .rsc = "dependent", .after = 1);
-        carry_out("monitor", "node1", .rsc = "unrelated");
+        bool leaves_entry = task >= &tasks[2];
+
+        plan_through_lost_host(*task);
+        carry_out("stonith", "node3");
+        assert_true(did("fence[@target='node3']"));
+        fencer_answers(0, EXEC_DONE);
+        pass(5000);
         assert_state("S_IDLE");
-        assert_false(did("lrm_invoke[@to='node3']"));
-        assert_true(did("run[@rsc='unrelated']"));
-        assert_int_equal(did("run[@rsc='dependent']"), same_text(*task, "notify"));
+        assert_false(did("lrm_invoke[@to='node3']") || cib_has(FAR "//lrm_rsc_op"));
+        assert_int_equal(did("run[@rsc='dependent']"), !leaves_entry);
+        assert_true(did("pe_calc") || !leaves_entry);
     }
+}
+
+/* As after its stop in maintenance. Without the failure, the service would never be recovered. */
+static void a_stop_through_a_host_that_is_not_fenced_times_out(void **state)
+{
+    plan_through_lost_host("stop");
+    run_plan();
+    assert_false(cib_has(FAR "//lrm_rsc_op"));
+    pass(3 * MINUTE);
+    assert_true(cib_has(FAR "//lrm_rsc_op[@operation='stop'][@op-status=2]"));
 }
 
 static void an_unknown_name_fails_the_start_at_once(void **state)
@@ -479,6 +499,7 @@ int main(void)
         cmocka_unit_test(a_failed_trial_on_a_host_of_upstream_is_not_counted),
         cmocka_unit_test(the_failure_of_a_lost_connection_can_be_cleared),
         cmocka_unit_test(nothing_waits_for_an_action_through_a_lost_host),
+        cmocka_unit_test(a_stop_through_a_host_that_is_not_fenced_times_out),
         cmocka_unit_test(an_unknown_name_fails_the_start_at_once),
         cmocka_unit_test(a_failed_monitor_stays_on_record),
         cmocka_unit_test(the_monitor_notices_the_loss_first),
