@@ -64,10 +64,11 @@ static bool may_hide_services(pe_sched *s, pe_node *n)
     return false;
 }
 
-/* The connection is stopped because it could not be made. */
+/* Nobody has reached the node since the cluster started, so no claim says what it runs. The first failure of
+ * its connection called for its fencing, which the connection's stop has not made needless. */
 static bool is_abandoned(pe_sched *s, const pe_node *n)
 {
-    if (!(n->in_use || n->use_unknown) || n->was_fenced || !s->stonith_enabled || n->maintenance ||
+    if (!n->use_unknown || n->was_fenced || !s->stonith_enabled || n->maintenance ||
         pe_remote_state(n) != REMOTE_STOPPED) {
         return false;
     }

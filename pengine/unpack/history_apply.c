@@ -157,14 +157,6 @@ static void report_orphan(pe_sched *s, const pe_rsc *r, const pe_node *n)
     }
 }
 
-/* A remote node that may return is not fenced then, and what failed there has to be recovered. Other nodes
- * may have to be fenced for what they live in: that does not wait for it. */
-static bool outlives_loss(const pe_rsc *r, const pe_node *n)
-{
-    return !r->is_container && !pe_bundled(r) && pe_is_remote(n) && n->unseen && n->conn != NULL &&
-           !n->conn->failed;
-}
-
 void history_apply(struct evaluation *e)
 {
     pe_sched *s = e->s;
@@ -179,7 +171,7 @@ void history_apply(struct evaluation *e)
         fence_for_activity(e);
     }
     saved = e->on_fail;
-    if (n->unclean && !outlives_loss(r, n)) {
+    if (n->unclean) {
         e->on_fail = ONFAIL_IGNORE;
     }
     act_on_failure(e);

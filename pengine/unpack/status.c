@@ -405,7 +405,7 @@ static void stop_failed_containers(pe_sched *s)
 }
 
 /* The guest's own history may not name what another node's says has moved there. Nothing can be stopped
- * through a connection that has failed. */
+ * through a connection that has failed. For what that history does name, upstream's rules decide. */
 static void fence_guest_out_of_reach(pe_sched *s, pe_node *n)
 {
     if (!pe_is_guest(n) || !n->conn->failed || !n->conn->container->managed || n->maintenance) {
@@ -413,8 +413,9 @@ static void fence_guest_out_of_reach(pe_sched *s, pe_node *n)
     }
     for (uint32_t i = 0; i < n->running.n && !n->reset_needed; i++) {
         const pe_rsc *r = n->running.v[i];
+        const struct history_entry own = entry_latest(pe_history_of(s, n->name, text_or(r->hname, r->id)));
 
-        if (r->managed) {
+        if (r->managed && entry_shows(&own) < SHOWS_ACTIVE) {
             pe_fence_request(s, n, pe_printf(s, "%s is thought to be active there", r->id), false);
         }
     }

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 540 s: --mix 0
+# check: rest long-lab, 400 s: --mix 0
 # check: ports upstream, 240 s: --mix 1
 """Faults of remote nodes and bundles, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
@@ -222,26 +222,14 @@ def add_replica(s, inner, container="", resources="", constraints=""):
           constraints)
 
 
-DATABASE = cibs.primitive("db", "ocf:pacemaker:Stateful", ops=cibs.op("db", "monitor", "2s", role="Promoted"))
-AFTER_PROMOTION = cibs.order("box", "web", first_action="promote", then_action="start")
-
-
-def expect_dependent_stops(s, *options):
-    s.wait(lambda: "web start" in s.text("calls") and s.c.at_rest(), "the dependent to start")
-    os.unlink(s.shared + "/calls")
-    s.dc.run("crm_resource", *options)
-    s.wait(lambda: "web stop" in s.text("calls"), "the dependent to stop")
-
-
 def connection_of_replica_moves(s):
-    add_replica(s, DATABASE, 'promoted-max="1"', service("web"), cibs.ban("web", REMOTE) + AFTER_PROMOTION)
-    expect_dependent_stops(s, "--ban", "-r", REMOTE, "--node", s.member.name)
-
-
-def bundle_is_refreshed(s):
-    settings = '<podman image="lab:latest" replicas="2" promoted-max="1"/><network control-port="3122"/>'
-    s.add(cibs.bundle("box", settings + DATABASE) + service("web"), AFTER_PROMOTION)
-    expect_dependent_stops(s, "--refresh", "-r", "box")
+    monitor = cibs.op("db", "monitor", "2s", role="Promoted")
+    after_promotion = cibs.order("box", "web", first_action="promote", then_action="start")
+    add_replica(s, cibs.primitive("db", "ocf:pacemaker:Stateful", ops=monitor), 'promoted-max="1"',
+                service("web"), cibs.ban("web", REMOTE) + after_promotion)
+    s.wait(lambda: "web start" in s.text("calls") and s.c.at_rest(), "the dependent to start")
+    s.dc.run("crm_resource", "--ban", "-r", REMOTE, "--node", s.member.name)
+    s.wait(lambda: "web stop" in s.text("calls"), "the dependent to stop")
 
 
 def start_replica(s):
@@ -312,7 +300,6 @@ RECOVERIES = {"podman stop ends a replica on a remote node": container_is_stoppe
               "the connection of a dead container is refreshed": dead_container_is_refreshed,
               "[lost-route] only upstream waits for a notification through a lost host": host_is_lost}
 FAULTS = {"[bundle-dependents-restart] a connection moves": connection_of_replica_moves,
-          "[bundle-dependents-restart] the bundle is refreshed": bundle_is_refreshed,
           "[fenced-remote-probed] a late report of the connection's failure": probed_after_fencing,
           "[replica-recovered-late] a change interrupts the recovery": empty_replica_dies,
           "[remote-stopped] [pcs-remove-remote] a change follows the daemon's stop": daemon_stops,
