@@ -51,12 +51,11 @@ static void check_without_fencing(struct adviser *a)
         if ((promotable || is_harmed_by_two(a, r)) && has_several_nodes(a, pe_outer(r))) {
             const char *id = configured_id(promotable ? pe_outer(r) : r);
 
-            advise(
-                a, "no-fencing", id,
-                a->s->fence_device_exists ? set_option(a, "fencing-enabled", "true") : NULL,
-                "Fencing is off: when a node hangs or the network fails, %s can be %s, which can destroy data. "
-                "Configure and test a fence device for each node, and then switch it on.",
-                id, promotable ? "promoted on two nodes" : "written by two nodes that ignore each other");
+            advise(a, "no-fencing", id,
+                   a->s->fence_device_exists ? set_option(a, "fencing-enabled", "true") : NULL,
+                   "Fencing is off: when a node hangs or the network fails, %s can be %s, which can destroy "
+                   "data. Configure and test a fence device for each node, and then switch it on.",
+                   id, promotable ? "promoted on two nodes" : "written by two nodes that ignore each other");
         }
     }
 }

@@ -1,5 +1,6 @@
 /* A bundle is one thing to its user. The scheduler makes a container, an address and a connection for each
- * replica, and ties them together. A finding leaves those ties out, and names a part only for its own fault. */
+ * replica, and ties them together. A finding leaves those ties out, and names a part only for its own
+ * fault. */
 #include "pengine/diagnosis/parts.h"
 
 #include "pacemaker/common/text.h"

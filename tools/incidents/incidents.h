@@ -132,12 +132,12 @@ xmlNode *incident_list_report(const incident_list_t *list, long long from, long 
 
 struct incident_subject {
     const char *name;
-    GHashTable
-        *resources; /* the ids of its primitives, without a value if only their failures count; or NULL */
+    GHashTable *resources; /* its primitives' ids, with no value if only failures count; NULL: a node */
 };
 
 /* <history>, the caller's: the latest entries about it, each followed by the change of the configuration just
- * before it, and <lately> if it has gone down or failed more than once within a day. The entry that says why a node went has the attribute "departure". */
+ * before it, and <lately> if it has gone down or failed more than once within a day. The entry that says why
+ * a node went has the attribute "departure". */
 xmlNode *incident_list_about(const incident_list_t *list, const struct incident_subject *subject,
                              long long now);
 

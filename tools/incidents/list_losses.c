@@ -86,7 +86,7 @@ static long long under_way_since(incident_list_t *list, const struct entry *e, c
     return !loss->event->remote && asked + 1 < loss->at && was_in_ring(list, loss, asked) ? asked : 0;
 }
 
-/* The CIB may keep a remote node as a member after its connection has failed, and the controller then asks. */
+/* The CIB may keep a remote node as a member after its connection has failed. The controller asks then. */
 static bool found_connected(const struct event *fencing, const struct loss *loss)
 {
     return fencing->fencing.client != NULL &&

@@ -124,7 +124,8 @@ def names_and_values():
             "it is a meta-attribute")
     mistake("misplaced-name:web", cluster(monitored("web", params={"resource-stickiness": "100"})),
             "The parameter resource-stickiness of web", HOST)
-    mistake("misplaced-name:c", cluster(clone("c", pairs("instance_attributes", "p", {"notify": "true"}) + WEB)),
+    notify = pairs("instance_attributes", "p", {"notify": "true"})
+    mistake("misplaced-name:c", cluster(clone("c", notify + WEB)),
             "The parameter notify of c only goes to the agent")
     sound("an agent's parameter that resembles a fence device's",
           cluster(monitored("web", params={"provider": "x"})), None)
@@ -258,7 +259,8 @@ def constraints():
                                            beside("top", "base") + order("base", "top")), "on all nodes")
     for how in {"symmetrical": "false"}, {"kind": "Optional"}:
         sound("an ordering of clones that passes no restart on: %s" % how,
-              cluster(clone("base", DATA) + clone("top", WEB), beside("top", "base") + order("base", "top", **how)))
+              cluster(clone("base", DATA) + clone("top", WEB),
+                      beside("top", "base") + order("base", "top", **how)))
     mistake("leftover-ban:cli-ban-db", cluster(DB, ban("db-clone", "beta", id="cli-ban-db", role="Promoted")),
             "cannot be promoted on beta", remedy="crm_resource --clear -r db-clone")
     sound("chains of orders and of colocations",

@@ -164,8 +164,9 @@ def constraints():
     deadman = cluster(TWO, dummy("db"), "<rsc_ticket id='t' rsc='db' ticket='site' loss-policy='fence'/>",
                       running={"b": started("db", 1)})
     equal("a fencing for a ticket names the ticket",
-          "b may still be running db: db needs the ticket site, which is not granted. db has loss-policy=fence "
-          "(constraint t). b has to be fenced." in run(deadman, "crm_resource", "--why", "-N", "b"), True)
+          "b may still be running db: db needs the ticket site, which is not granted. db has "
+          "loss-policy=fence (constraint t). b has to be fenced."
+          in run(deadman, "crm_resource", "--why", "-N", "b"), True)
     chain = "".join(colocation("r%d" % (k + 1), "r%d" % k, id="c%d" % k) for k in range(30))
     members = meta("r0", "target-role", "Stopped") + "".join(dummy("r%d" % k) for k in range(1, 31))
     said = run(cluster(TWO, members, chain), "crm_resource", "--why", "-r", "r30")

@@ -56,12 +56,14 @@ def configurations():
             (order("fs", "cache"), "waits for fs (ordering fs-cache), which has target-role=Stopped"),
             (colocation("cache", "fs"),
              "must run with fs (colocation cache-with-fs), which has target-role=Stopped"),
-            ("<rsc_ticket id='t' rsc='cache' ticket='site'/>", "needs the ticket site, which is not granted")):
+            ("<rsc_ticket id='t' rsc='cache' ticket='site'/>",
+             "needs the ticket site, which is not granted")):
         equal("it " + words, said(cluster(TWO, cache() + disabled, constraint)),
               "cache is down: it %s. %s" % (words, NONE_RUNS))
     large = cache(store=dummy("store", pairs("utilization", "u", {"cpu": 4})))
     small = {node: pairs("utilization", node + "-u", {"cpu": 0}) for node in TWO}
-    equal("it does not fit", said(cluster(TWO, large, options={"placement-strategy": "balanced"}, node_inner=small)),
+    equal("it does not fit",
+          said(cluster(TWO, large, options={"placement-strategy": "balanced"}, node_inner=small)),
           "cache is down: it needs more cpu (4) than is free on a and b (0 offered, 0 left). " + NONE_RUNS)
 
 
@@ -77,7 +79,8 @@ def faults():
     equal("a replica may still run on a host that is lost", said(after(runs, "-f", "b")),
           "cache may be down: it was active on b, which has to be fenced. store can start on cache-0 only "
           "when that has succeeded. " + UNSURE)
-    address = after(cluster(["a"], cache(1, ip_range_start="10.0.0.1")), "-i", "cache-ip-10.0.0.1_start_0@a=1")
+    address = after(cluster(["a"], cache(1, ip_range_start="10.0.0.1")),
+                    "-i", "cache-ip-10.0.0.1_start_0@a=1")
     equal("an address that has failed is the cause", said(settled(address)),
           "cache is down: cache-ip-10.0.0.1 failed to start on a. store does not run in the replica cache-0.")
 

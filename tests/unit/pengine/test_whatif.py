@@ -168,10 +168,12 @@ def with_sbd():
     equal("so do three nodes without one", verdict(text(THREE), "--what-if=a"), moves)
     disks = {node: pairs("instance_attributes", node + "-sbd", {"sbd-has-disk": "true"}) for node in two}
     switched = text(two, fence_device(*two), {"stonith-watchdog-timeout": "0"}, node_inner=disks)
-    equal("a disk that the nodes have recorded counts without a device", verdict(switched, "--what-if=a"), moves)
+    equal("a disk that the nodes have recorded counts without a device",
+          verdict(switched, "--what-if=a"), moves)
     said = run(switched, "crm_simulate", "--what-if=a")
     equal("the answer says that it knows only the CIB's devices, and counts on their timeouts",
-          [words in said for words in ("CIB has all fence devices and levels", "within its timeout")], [True] * 2)
+          [words in said for words in ("CIB has all fence devices and levels", "within its timeout")],
+          [True] * 2)
     equal("sbd does not obey no-quorum-policy",
           verdict(text(THREE, options={"no-quorum-policy": "ignore"}), "--what-if=a,b"), reset)
     for devices, words in ("", "has no disk"), (disk, "still reach its disk"):

@@ -704,15 +704,16 @@ def fencings_by_hand():
         return told("incident", record=recorded(*events))
 
     def slow(node, why, action="reboot", ends=1035):
-        return [line("fencing", 1035, node, asked=1000, action="reboot", client="stonith_admin.7", origin="b"),
+        return [line("fencing", 1035, node, asked=1000, action="reboot", client="stonith_admin.7",
+                     origin="b"),
                 line("fencing", ends, node, asked=1018, action=action, why=why)]
 
     lost, up = [line("lost", 1018, "a"), line("down", 1018, "a", "db")], line("up", 1036, "b", "db")
     by_hand = "was fenced (reboot) between 00:16:40Z and 00:17:15Z; requested by stonith_admin on b"
     equal("a slow fencing by hand has no reason, and the outage counts from the request",
           lines(*lost, *slow("a", "it is gone"), up),
-          ["Incident: the recovery of db took up to 36 s", "a " + by_hand, "a went offline during its fencing",
-           recovered("moved from a to b", "up to 36 s")])
+          ["Incident: the recovery of db took up to 36 s", "a " + by_hand,
+           "a went offline during its fencing", recovered("moved from a to b", "up to 36 s")])
     equal("nor has it on the node itself, or if the DC's request is carried out separately",
           [any("reason" in text for text in lines(*events))
            for events in (slow("a", "it is gone"), lost + slow("a", "it is gone", "off", 1070))], [False] * 2)
@@ -728,8 +729,9 @@ def fencings_by_hand():
           ["far " + by_hand, "far went offline during its fencing",
            recovered("moved from far to b", "up to 36 s")])
     failure = line("failed", 995, "a", "www", task="monitor")
+    prompt = line("fencing", 1001, "a", asked=1000, client="stonith_admin.7")
     equal("a failure before a fencing by hand has not led to it",
-          "after" in tool(record=recorded(failure, slow("a", "")[0])).stdout, False)
+          "after" in tool(record=recorded(failure, prompt)).stdout, False)
 
 
 def guests():
@@ -741,18 +743,20 @@ def guests():
     events = [line("lost", 1000, "a"), connection[0], line("fencing", 1035, "a", asked=1000),
               line("lost", 1035, "guest", remote="true"), service[0]]
     lines = told("incident", record=recorded(*events, connection[1], service[1]))
-    equal("a guest's service counts from the loss of its host, and a heading gives the longest time as a bound",
+    equal("a guest's service counts from the loss of its host, and a heading's time is a bound",
           [lines[0], recovered("started again on guest", "up to 41 s") in lines],
           ["Incident: the recovery of db and guest took up to 41 s", True])
     equal("a guest has no hint at a journal, and is not waiting for a fencing",
-          [text for text in told("incident", record=recorded(*events)) if "journal" in text or "still" in text],
+          [text for text in told("incident", record=recorded(*events))
+           if "journal" in text or "still" in text],
           [])
 
 
 def what_is_not_shown():
     hung = ran("db", "stop", 7, 1)
     equal("a deleted service whose stop fails has gone down once",
-          told("incident/service[@times='1']", RUNS, state(5, ran("db", "start", -500), resources="", epoch=2),
+          told("incident/service[@times='1']", RUNS,
+               state(5, ran("db", "start", -500), resources="", epoch=2),
                state(9, hung, resources="", epoch=2)), ["db was deleted from the configuration"])
     equal("a service is not called down after a failure, until it has been stopped",
           [told("incident/service", RUNS, state(5, ran("db", "monitor", 4, 1)), state(9, last))
@@ -762,8 +766,8 @@ def what_is_not_shown():
           told("incident/service", state(0), state(5, ran("db", "start", 1, 1)),
                state(9, ran("db", "stop", 3), ran("db", "start", 5))), [recovered("started on b", "5 s")])
     missed = recorded(line("done", 100, "a", "db", task="stop"), line("down", 100, "a", "db"),
-                      line("lost", 150, "a"), line("down", 150, "a", "db", well=138), line("joined", 153, "a"),
-                      line("up", 153, "a", "db", seen_since=153))
+                      line("lost", 150, "a"), line("down", 150, "a", "db", well=138),
+                      line("joined", 153, "a"), line("up", 153, "a", "db", seen_since=153))
     services = ET.fromstring(tool("--output-as=xml", record=missed).stdout).iter("service")
     equal("a start that this node has missed is not dated at the return of a node",
           [(s.get("at"), s.get("resumed")) for s in services], [("153", "true"), ("138", None)])
