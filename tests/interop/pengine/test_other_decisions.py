@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Small states that the manual lists as decided otherwise, on Quorate and on Pacemaker 3.0.0 (TAP)."""
+"""Small states that the manual lists as decided otherwise, on Quorate and on upstream (TAP)."""
 import os
 import re
 import subprocess
@@ -12,10 +12,10 @@ from lib.sched.small import run
 NO_FENCING = {"stonith-enabled": "false"}
 
 
-def executed(text, tasks):
+def executed(text, tasks, release="trixie"):
     """The actions of Quorate with one of those tasks, and those of upstream."""
     with tempfile.TemporaryDirectory() as folder:
-        theirs = subprocess.run(upstream.command("crm_simulate", "trixie") + ["-p", "-S"], input=text,
+        theirs = subprocess.run(upstream.command("crm_simulate", release) + ["-p", "-S"], input=text,
                                 text=True, env={**os.environ, "CIB_shadow_dir": folder},
                                 capture_output=True, check=False).stdout
     assert "Current cluster status" in theirs, theirs
@@ -62,6 +62,32 @@ def bundle_with_ipv6():
     return cibs.cib(["a"], bundle, "", NO_FENCING)
 
 
+def banned_by(condition):
+    rule = "<rsc_location id='l' rsc='web'><rule id='r' score='-INFINITY'>%s</rule></rsc_location>"
+    return cibs.cib(["a"], cibs.primitive("web"), rule % condition, NO_FENCING, running={"a": ""})
+
+
+def stopped_by(condition):
+    values = cibs.changed(cibs.pairs("meta_attributes", "defaults", {"target-role": "Stopped"}), "<nvpair",
+                          "<rule id='r' score='INFINITY'>%s</rule><nvpair" % condition)
+    return cibs.changed(cibs.cib(["a"], cibs.primitive("web"), "", NO_FENCING, running={"a": ""}),
+                        "</configuration>", cibs.element("rsc_defaults", values) + "</configuration>")
+
+
+def starts(text):
+    """Whether Quorate, 3.0.0 and 2.1.5 start the resource."""
+    return [bool(found) for found in executed(text, "start") + executed(text, "start", "bookworm")[1:]]
+
+
+tap.equal("[empty-value] only 2.1.5 takes an empty value for a missing attribute",
+          starts(banned_by("<expression id='e' attribute='drained' operation='ne' value=''/>")),
+          [False, False, True])
+tap.equal("[agent-without-provider] only 2.1.5 needs the provider",
+          starts(stopped_by("<rsc_expression id='e' class='ocf' type='Dummy'/>")), [False, False, True])
+for days in ("6,7", "*"):
+    tap.equal("[bad-date-range] only 2.1.5 lets a rule with the range %s pass" % days,
+              starts(banned_by("<date_expression id='e' operation='date_spec'><date_spec id='s' "
+                               "weekdays='%s'/></date_expression>" % days)), [True, True, False])
 tap.equal("[promoted-group] only upstream promotes a second group beside one in maintenance",
           executed(group_in_maintenance(), "promote"), [[], ["data promote b", "log promote b"]])
 tap.equal("[promoted-by-attribute] only Quorate compares the attribute",

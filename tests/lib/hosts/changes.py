@@ -17,9 +17,9 @@ class Changes:
         self.lab, self.c, self.hosts = L.Lab(name), None, []
         self.asked, self.acknowledged = 0, set()
 
-    def form(self, build):
+    def form(self, build, stack="ours"):
         self.lab.down()
-        self.lab.create(["ours"] * 3, build)
+        self.lab.create([stack] * 3, build)
         self.c = cluster.Cluster(self.lab)
         self.hosts = self.c.hosts
         self.c.configure()

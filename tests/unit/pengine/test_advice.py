@@ -166,6 +166,14 @@ def names_and_values():
     mistake("read-otherwise:app-clone-with",
             cluster(both, beside("app-clone", "db-clone", node_attribute="site", **apart)),
             "compares the attribute site", remedy="")
+    spare, avoids = WEB + monitored("test"), beside("test", "web", score="-INFINITY")
+    mistake("read-otherwise:test-with", cluster(spare, ban("test", "alpha") + avoids), "moved to make room")
+    mistake("read-otherwise:test-with",
+            cluster(spare, ban("test", "alpha") + avoids, validate_with="pacemaker-3.5"), "only on beta",
+            remedy="")
+    sound("resources that are kept apart, and may run anywhere", cluster(spare, avoids))
+    sound("resources that are kept apart, on a node each",
+          cluster(spare, ban("test", "alpha") + ban("web", "beta") + avoids))
     sound("promoted roles that are kept apart by node",
           cluster(both, beside("app-clone", "db-clone", **apart)))
     sound("names of agents and users, and all forms of values",
