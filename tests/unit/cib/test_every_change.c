@@ -71,7 +71,7 @@ static void edit(xmlNode *top)
 {
     static const char *const names[] = {"description", "id-ref", "remote-tls-port"};
     xmlNode *node = any_in(top, true);
-    unsigned how = below_limit(6);
+    unsigned how = xml_get(node, "id-ref") != NULL ? below_limit(2) : below_limit(6);
 
     if (how == 0 && node != top) {
         xmlUnlinkNode(node);
