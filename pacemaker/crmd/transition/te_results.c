@@ -145,6 +145,13 @@ static bool promotes_again(struct crmd *c, const struct te_action *action)
            graph_find_of(c->te->graph, rsc, is_task_on, &(struct task_on){"stop", node}) == NULL;
 }
 
+/* A cleanup cancels the operations that wait in the executor's queue, and they end with the code of a
+ * success. A service whose stop is cancelled still runs. */
+static bool was_never_run(const struct result *r)
+{
+    return r->interval_ms == 0 && r->status == EXEC_CANCELLED;
+}
+
 /* The result belongs to the running transition: confirm its action. False: nothing more to do. */
 static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *action)
 {
@@ -165,7 +172,7 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
     }
     if (same_text(te_meta(action, "CRM_meta_on_fail"), "ignore")) {
         r->ignore = true;
-    } else if (r->rc != r->asked.target_rc) {
+    } else if (r->rc != r->asked.target_rc || was_never_run(r)) {
         action->failed = true;
         r->ignore = te_meta(action, "CRM_meta_trial") != NULL; /* a host of upstream records its failure */
     }

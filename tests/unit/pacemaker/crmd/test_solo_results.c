@@ -171,6 +171,19 @@ static void a_cancellation_is_confirmed_by_its_own_node_and_interval(void **stat
     assert_false(did("attribute"));
 }
 
+static void nothing_follows_a_cancelled_operation_and_it_counts_as_no_failure(void **state)
+{
+    static const char *const tasks[] = {"stop", "demote", "start"};
+
+    for_each(task, tasks) {
+        begin_with((struct op){.task = *task, .node = "node2"});
+        solo.planned[1].status = EXEC_CANCELLED;
+        finish(1, OCF_OK);
+        assert_false(sent("notify") || did("attribute"));
+        assert_true(did("pe_calc"));
+    }
+}
+
 static void the_end_of_an_old_monitor_does_not_confirm_a_new_one(void **state)
 {
     begin_with((struct op){.task = "monitor", .node = "node2", .interval = 10});
@@ -481,6 +494,7 @@ int main(void)
         cmocka_unit_test(a_pending_or_repeated_result_changes_nothing),
         cmocka_unit_test(a_monitor_that_fails_during_its_transition_is_noticed_once),
         cmocka_unit_test(a_cancellation_is_confirmed_by_its_own_node_and_interval),
+        cmocka_unit_test(nothing_follows_a_cancelled_operation_and_it_counts_as_no_failure),
         cmocka_unit_test(the_end_of_an_old_monitor_does_not_confirm_a_new_one),
         cmocka_unit_test(resources_wait_for_a_queued_fail_count_and_fencing_does_not),
         cmocka_unit_test(the_wait_for_a_silent_attribute_manager_ends),
