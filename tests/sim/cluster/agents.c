@@ -175,7 +175,7 @@ void agent_files_repair(struct world *c, const char *name)
 
 /* ---- half-received guests ---- */
 
-static void begin_to_receive(struct host *h, const char *name, bool seems_older)
+static void begin_to_receive(struct host *h, struct host *source, const char *name)
 {
     struct service *service = h->power ? service_get(h, name) : NULL;
 
@@ -184,8 +184,21 @@ static void begin_to_receive(struct host *h, const char *name, bool seems_older)
         service->stop_owed_by = NULL;
         service->arrives_since = h->cluster->sim->now;
         service->stop_was_planned = false;
-        service->seems_older = seems_older;
+        service->source = source;
+        service->source_fencings = source->successes_reported;
+        service->seems_older = host_wall(source) < service_find(source, name)->started_at;
     }
+}
+
+/* No history shows the migration as pending. A source that joins with a new controller replaces its own. */
+static bool is_arrival_unseen(const struct host *h, const struct service *service)
+{
+    const struct host *source = service->source;
+    bool is_back_unfenced = source->history_lost_at >= service->arrives_since &&
+                            source->successes_reported == service->source_fencings &&
+                            source->daemon[host_is_remote(source) ? EXECD : CONTROLD].running;
+
+    return h->cluster->status_lost_at >= service->arrives_since || service->seems_older || is_back_unfenced;
 }
 
 /* Why a half-received guest has got no stop, or NULL if the DC owes that or has never planned it. */
@@ -194,8 +207,7 @@ static const struct known_fault *cause_of_missed_stop(struct host *h, const stru
     struct host *dc = service->stop_owed_by;
 
     if (dc == NULL) {
-        bool is_unseen = h->cluster->status_lost_at >= service->arrives_since || service->seems_older;
-        bool is_known = !h->cluster->plan.fencing || service->stop_was_planned || is_unseen;
+        bool is_known = !h->cluster->plan.fencing || service->stop_was_planned || is_arrival_unseen(h, service);
 
         return is_known ? KNOWN("half-received-overlooked") : NULL;
     }
@@ -454,7 +466,7 @@ static void begin(struct agent *a, uint64_t us)
     } else if (is(a, "demote")) {
         truth_doubt(a->host, service->name, (int64_t)a->host->cluster->sim->now);
     } else if (is(a, "migrate_to") && service->state == SERVICE_STARTED && a->migrate_target != NULL) {
-        begin_to_receive(a->migrate_target, service->name, host_wall(a->host) < service->started_at);
+        begin_to_receive(a->migrate_target, a->host, service->name);
         faults_migration_begins(a->host, a->migrate_target, us);
     }
 }

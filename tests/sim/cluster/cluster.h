@@ -100,6 +100,8 @@ struct service {
     uint32_t stop_router_life;      /* ... and of the controller here */
     int stop_owed_in;               /* ... and the transition that has the stop */
     uint64_t arrives_since;         /* when that migration began */
+    struct host *source;            /* of that migration ... */
+    unsigned source_fencings;       /* ... and its count of reported successes then */
     bool stop_was_planned;          /* by any decision since then */
     bool seems_older;               /* than the start on its source, whose clock was set back */
     long long started_at;           /* by its host's clock */
