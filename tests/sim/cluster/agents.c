@@ -207,7 +207,8 @@ static const struct known_fault *cause_of_missed_stop(struct host *h, const stru
     struct host *dc = service->stop_owed_by;
 
     if (dc == NULL) {
-        bool is_known = !h->cluster->plan.fencing || service->stop_was_planned || is_arrival_unseen(h, service);
+        bool is_known =
+            !h->cluster->plan.fencing || service->stop_was_planned || is_arrival_unseen(h, service);
 
         return is_known ? KNOWN("half-received-overlooked") : NULL;
     }
