@@ -120,15 +120,16 @@ def a_closed_connection():
 
 def an_abandoned_remote_node():
     """No host can connect to a node that was in use."""
-    def outcome(histories):
+    def outcome(is_claimed):
         text = cluster(THREE, dummy("web") + primitive("far", REMOTE), "",
                        {n: {"fail-count-far#start_0": "INFINITY"} for n in THREE},
                        running={n: CLOSED + absent("web") for n in THREE},
                        status="<node_state id='far' uname='far' remote_node='true' in_ccm='false' "
-                       "in_use='true'><lrm><lrm_resources>%s</lrm_resources></lrm></node_state>" % histories)
+                       "in_use='true'/>")
+        text = claim(text, "web", "far") if is_claimed else text
         return "Fencing far" in steps(text, "web"), "far: UNCLEAN" in run(text, "crm_mon", "-1")
     equal("crm_mon calls a remote node unclean if starts wait for its fencing",
-          [outcome(""), outcome(absent("web"))], [(True, True), (False, False)])
+          [outcome(True), outcome(False)], [(True, True), (False, False)])
 
 
 def promotion():
