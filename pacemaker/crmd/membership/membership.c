@@ -12,6 +12,7 @@ struct membership *membership_new(void)
     members->gone = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     members->quorate_with = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     members->glimpsed = g_hash_table_new(NULL, NULL);
+    members->left_in_order = g_hash_table_new(NULL, NULL);
     members->with_lineage = name_table(NULL);
     members->generations = name_table(g_free);
     members->known_nodes = name_table(g_free);
@@ -25,6 +26,7 @@ void membership_free(struct membership *members)
     g_hash_table_destroy(members->gone);
     g_hash_table_destroy(members->quorate_with);
     g_hash_table_destroy(members->glimpsed);
+    g_hash_table_destroy(members->left_in_order);
     g_hash_table_destroy(members->with_lineage);
     g_hash_table_destroy(members->generations);
     g_hash_table_destroy(members->known_nodes);
@@ -86,6 +88,19 @@ void expect_to_leave(struct crmd *c, peer_t *peer)
         set_expected(c, peer, "down");
     }
     peer->wants_down = true;
+}
+
+/* Its controller has asked to shut down, has then ended in sight of a member, and has not been seen since. */
+bool has_left_in_order(const struct crmd *c, const peer_t *peer)
+{
+    return g_hash_table_contains(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
+}
+
+void note_left_in_order(struct crmd *c, peer_t *peer)
+{
+    g_hash_table_add(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
+    peer->went_dark = false;
+    set_expected(c, peer, "down");
 }
 
 /* ---- the DC ---- */
@@ -501,6 +516,13 @@ unsigned missing_controller_wait_ms(struct crmd *c)
     return found ? (unsigned)left : 0;
 }
 
+/* On the DC, a node that has returned is still expected down until it joins. */
+static bool was_shutting_down(const struct crmd *c, const peer_t *peer)
+{
+    return same_text(peer->expected, "down") &&
+           (!crmd_has(c, F_THE_DC) || peer->join_phase == JOIN_CONFIRMED);
+}
+
 /* The process bit changed. False: no further consequence. */
 bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
 {
@@ -511,6 +533,11 @@ bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     }
     log_info("Node %s is %s a peer | DC=%s old=%#07x new=%#07x", peer->name, now ? "now" : "no longer",
              text_or(c->dc, "<none>"), old, peer->processes);
+    if (!now && !peer->went_dark && was_shutting_down(c, peer)) {
+        g_hash_table_add(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
+    } else {
+        g_hash_table_remove(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
+    }
     if (!now) {
         g_hash_table_remove(c->members->announced, peer->name);
         generations_peer_left(c, peer->name);

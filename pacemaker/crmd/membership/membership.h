@@ -35,6 +35,8 @@ bool node_known(const struct crmd *c, const char *name);
 const char *peer_state_text(const peer_t *peer);
 void set_expected(struct crmd *c, peer_t *peer, const char *expected);
 void expect_to_leave(struct crmd *c, peer_t *peer); /* it asked for that */
+bool has_left_in_order(const struct crmd *c, const peer_t *peer);
+void note_left_in_order(struct crmd *c, peer_t *peer); /* another member has seen that */
 void set_dc(struct crmd *c, const char *name, const char *version);
 bool accept_dc(struct crmd *c, const xmlNode *msg); /* false: refuse the message (§3.6) */
 /* How long the next decision is to wait for a controller that may return at once; 0: not at all. */

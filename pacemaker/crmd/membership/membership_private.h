@@ -15,6 +15,7 @@ struct membership {
     GHashTable *quorate_with; /* nodes that have been here since there was quorum */
     enum { RING_UNTRIED, RING_HEARD, RING_ASKED, RING_WORKS } ring; /* see note_own_message() */
     GHashTable *glimpsed;         /* ids of nodes that count as never seen, see note_glimpse() */
+    GHashTable *left_in_order;    /* ids, see has_left_in_order() */
     long long controller_left_at; /* mono_ms: when a peer's controller last left the group */
     long long pending_due;        /* epoch seconds at which CRMD_TIMER_NODE_PENDING runs out */
 

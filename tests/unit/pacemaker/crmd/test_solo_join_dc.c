@@ -304,6 +304,47 @@ static void a_node_that_has_asked_to_join_is_fenced_if_it_goes(void **state)
     assert_true(is_expected(3, "member"));
 }
 
+/* The DC has seen the shutdown, or has seen the node vanish. The members' reports come in either order. */
+static void a_node_that_a_member_saw_shut_down_is_not_fenced(void **state)
+{
+    static const struct {
+        bool dc_saw_it;
+        const char *first, *second;
+    } cases[] = {{true, "vanished='4'", "vanished='4'"},
+                 {false, "left-in-order='4'", "vanished='4'"},
+                 {false, "vanished='4'", "left-in-order='4'"}};
+
+    for_each(c, cases) {
+        begin_pending();
+        node_comes(4);
+        if (c->dc_saw_it) {
+            hear(4, "req_shutdown", "", "");
+            node_leaves(4);
+        } else {
+            node_vanishes(4);
+        }
+        win_election();
+        hear_request_with(2, text("crm_feature_set='3.16.1' %s", c->first), OLD_CIB);
+        hear_request_with(3, text("crm_feature_set='3.16.1' %s", c->second), OLD_CIB);
+        new_ring();
+        assert_true(is_expected(4, "down"));
+    }
+}
+
+static void an_earlier_shutdown_does_not_excuse_what_the_dc_has_seen(void **state)
+{
+    for (int has_crashed = 0; has_crashed <= 1; has_crashed++) {
+        begin_dc();
+        if (has_crashed) {
+            peers_set_processes(solo.peers, peer(3), 0);
+        }
+        hear(2, "join_announce", "", "");
+        hear_request_with(2, "crm_feature_set='3.16.1' left-in-order='3'", OLD_CIB);
+        new_ring();
+        assert_true(is_expected(3, "member"));
+    }
+}
+
 static void a_node_that_another_saw_vanish_is_fenced_but_not_twice(void **state)
 {
     static const unsigned left[] = {4, 5, 7, UINT32_MAX - 1, UINT32_MAX};
@@ -737,6 +778,8 @@ int main(void)
         cmocka_unit_test(a_refused_node_needs_a_new_offer),
         cmocka_unit_test(a_late_request_of_a_lost_node_is_neither_used_nor_refused),
         cmocka_unit_test(a_node_that_has_asked_to_join_is_fenced_if_it_goes),
+        cmocka_unit_test(a_node_that_a_member_saw_shut_down_is_not_fenced),
+        cmocka_unit_test(an_earlier_shutdown_does_not_excuse_what_the_dc_has_seen),
         cmocka_unit_test(a_node_that_another_saw_vanish_is_fenced_but_not_twice),
         cmocka_unit_test(the_newest_cib_wins_and_that_of_the_dc_among_equals),
         cmocka_unit_test(a_lone_dc_does_not_overwrite_the_newer_cib_of_a_newcomer),

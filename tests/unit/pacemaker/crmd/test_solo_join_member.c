@@ -128,6 +128,24 @@ static void a_node_that_cannot_read_its_cib_does_not_join(void **state)
     }
 }
 
+static void a_shutdown_is_reported_until_that_controller_returns(void **state)
+{
+    begin_member();
+    for (unsigned id = 4; id <= 7; id++) {
+        node_comes(id);
+        if (id != 7) {
+            hear(id, "req_shutdown", "", "");
+        }
+    }
+    node_leaves(4);
+    node_leaves(5);
+    node_comes(5);
+    node_vanishes(6); /* before its shutdown has ended */
+    node_leaves(7);   /* its controller has crashed */
+    hear_offer(2, "");
+    assert_true(did("join_request[@left-in-order='4']"));
+}
+
 static void only_nodes_that_need_fencing_are_reported_as_vanished(void **state)
 {
     begin_pending();
@@ -361,6 +379,7 @@ int main(void)
         cmocka_unit_test(a_superseded_offer_is_not_answered),
         cmocka_unit_test(the_offer_of_a_deposed_dc_is_not_answered),
         cmocka_unit_test(a_node_that_cannot_read_its_cib_does_not_join),
+        cmocka_unit_test(a_shutdown_is_reported_until_that_controller_returns),
         cmocka_unit_test(only_nodes_that_need_fencing_are_reported_as_vanished),
         cmocka_unit_test(the_feature_set_is_lowered_only_for_an_older_upstream_dc),
         cmocka_unit_test(a_failure_to_lower_it_does_not_block_the_join),
