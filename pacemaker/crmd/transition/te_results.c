@@ -75,12 +75,12 @@ static bool is_cancel_of(struct te_action *action, const void *arg)
 {
     const struct cancel_match *match = arg;
 
-    return same_text(te_task(action), "cancel")
+    return action->executed && same_text(te_task(action), "cancel")
            && same_text(xml_get(action->xml, "operation_key"), match->key)
            && same_text(te_node_uuid(action), match->uuid);
 }
 
-/* Confirm the graph's cancellation of an operation on a node; false when there is none. */
+/* Confirm the graph's cancellation of an operation on a node; false when none has been sent. */
 bool te_confirm_cancel(struct crmd *c, const char *key, const char *uuid)
 {
     struct cancel_match match = {key, uuid};
