@@ -38,6 +38,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/lrm_nodes.c \
 	pacemaker/crmd/executor/lrm_params.c \
 	pacemaker/crmd/executor/lrm_pending.c \
+	pacemaker/crmd/executor/pending_reports.c \
 	pacemaker/crmd/executor/lrm_resources.c \
 	pacemaker/crmd/executor/lrm_result.c \
 	pacemaker/crmd/executor/lrm_stale.c \

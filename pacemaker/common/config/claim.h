@@ -23,6 +23,10 @@
 /* A boolean attribute of a synapse: its action is not to be claimed while it still waits for others. */
 #define CLAIM_WHEN_READY "claim-when-ready"
 
+/* An attribute of a synapse with the probe for a claim: for how many milliseconds it may be queued behind an
+ * operation of its resource that the DC does not know of. The DC waits that much longer for its result. */
+#define CLAIM_PROBE_QUEUED "may-be-queued"
+
 /* NULL: there are none, or a DC that does not keep them has taken over since they were written. */
 static inline xmlNode *claims_of(const xmlNode *cib)
 {

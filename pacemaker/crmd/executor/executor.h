@@ -39,7 +39,8 @@ GHashTable *request_params(const xmlNode *data); /* parameters of a request; the
 bool op_recordable(const char *op);
 void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
                     const lrmd_event_t *event, const char *origin);
-xmlNode *history_node_state(struct crmd *c);       /* this node's, for the join; NULL: not available */
+/* This node's, for the join; NULL: not available. An older DC of Quorate reads no PENDING_REPORT. */
+xmlNode *history_node_state(struct crmd *c, bool for_older_dc);
 int history_unanswered_call(const struct crmd *c); /* the last update in the CIB; 0: it is answered */
 void history_respell_remotes(struct crmd *c);
 void lrm_record_slow(struct crmd *c); /* monitors that still have no result */
@@ -50,6 +51,13 @@ void lrm_late_stored(struct crmd *c, const xmlNode *patchset);
 /* The CIB was replaced or edited, and may have lost the history of a remote node that is connected here. */
 void lrm_restore_remotes(struct crmd *c);
 void lrm_restore_remotes_at_join(struct crmd *c); /* those that had to wait for it */
+
+/* ---- operations that were pending when their node joined ---- */
+#define PENDING_REPORT "pending_op"
+/* Adds a pending <lrm_rsc_op> to an <lrm_resource>, beside the entry that it would replace. */
+void pending_report_add(xmlNode *resource, const xmlNode *op);
+/* In a copy of an <lrm>: makes ordinary entries of those that are still pending, and drops the rest. */
+void pending_reports_unfold(xmlNode *lrm);
 
 /* ---- what an earlier controller left running ---- */
 /* What a host's copy of the CIB knows of it; NULL: ours. done gets the host. Returns the call. */

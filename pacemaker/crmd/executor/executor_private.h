@@ -16,8 +16,9 @@ struct rsc_history {
     struct lrmd_rsc_info info;
     int last_callid;
     lrmd_event_t *last, *failed;
-    lrmd_event_t *moved; /* away, and nobody has said yet that it came to rest */
-    GList *recurring;    /* of lrmd_event_t, newest first */
+    lrmd_event_t *moved;           /* away, and nobody has said yet that it came to rest */
+    lrmd_event_t *before_demotion; /* see result_in_effect(); NULL: unknown */
+    GList *recurring;              /* of lrmd_event_t, newest first */
     GHashTable *stop_params;
 };
 

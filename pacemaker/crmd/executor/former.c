@@ -34,6 +34,7 @@ void former_keep(struct crmd *c, const xmlNode *history)
 {
     xml_free(c->lrm->former_history);
     c->lrm->former_history = xml_copy(history);
+    pending_reports_unfold(c->lrm->former_history);
 }
 
 /* 1. The controller dies during a stop, a demotion or a migration, so nobody hears the result.

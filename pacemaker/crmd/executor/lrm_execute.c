@@ -215,12 +215,13 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
  * of the cluster tells that anew when it joins; a remote node has to be asked again. */
 static void take_back(struct crmd *c, const struct exec_node *node, const lrmd_event_t *event)
 {
-    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/lrm_rsc_op[@interval='0' "
+    char *xpath = g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']/*[@interval='0' "
                                              "and @op-status='%d' and @transition-key='%s']%s",
                                   text_or(node->name, c->name), event->rsc_id, EXEC_PENDING,
                                   text_or(event->user_data, ""), node->name ? "/.." : "");
 
-    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH, NULL, NULL, NULL);
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
+                  NULL);
     g_free(xpath);
 }
 

@@ -31,6 +31,7 @@ void history_free(void *data)
     lrmd_event_free(history->last);
     lrmd_event_free(history->failed);
     lrmd_event_free(history->moved);
+    lrmd_event_free(history->before_demotion);
     recurring_clear(history);
     if (history->stop_params) {
         g_hash_table_destroy(history->stop_params);
@@ -92,15 +93,7 @@ static bool remembers_stop_params(const char *op)
     return false;
 }
 
-/* Such a start may have done part of its work, which a stop with earlier parameters would not find. After
- * any other failure the agent has refused its parameters, and might refuse them for the stop too. */
-static bool may_have_half_started(const lrmd_event_t *event)
-{
-    return same_text(event->op_type, "start") &&
-           (event->rc == OCF_UNKNOWN_ERROR || event->status == EXEC_TIMEOUT);
-}
-
-/* Instance parameters a stop will be run with: those of the last start, or successful reload or probe. */
+/* Instance parameters a stop will be run with: those of the last successful start, reload or probe. */
 static void remember_stop_params(struct rsc_history *history, GHashTable *params)
 {
     GHashTableIter iter;
@@ -136,16 +129,37 @@ static void remember_move(struct rsc_history *history, const lrmd_event_t *event
     }
 }
 
+/* The result that has the parameters with which the service runs; NULL: unknown. A probe that has found the
+ * service is kept as a failure. */
+static const lrmd_event_t *result_in_effect(const struct rsc_history *history)
+{
+    const lrmd_event_t *latest = history_latest(history), *last = history->last;
+
+    if (latest != NULL && latest->interval_ms == 0 && same_text(latest->op_type, "monitor")) {
+        return latest;
+    }
+    return last != NULL && same_text(last->op_type, "demote") ? history->before_demotion : last;
+}
+
+static void remember_before_demotion(struct rsc_history *history)
+{
+    const lrmd_event_t *before = result_in_effect(history);
+    lrmd_event_t *kept = before != NULL ? lrmd_event_keep(before) : NULL;
+
+    lrmd_event_free(history->before_demotion);
+    history->before_demotion = kept;
+}
+
 static void remember_result(struct rsc_history *history, const lrmd_event_t *event)
 {
     remember_move(history, event);
     if (op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
         lrmd_event_free(history->failed);
         history->failed = lrmd_event_keep(event);
-        if (may_have_half_started(event)) {
-            remember_stop_params(history, event->params);
-        }
     } else if (event->interval_ms == 0) {
+        if (same_text(event->op_type, "demote")) {
+            remember_before_demotion(history);
+        }
         lrmd_event_free(history->last);
         history->last = lrmd_event_keep(event);
         if (remembers_stop_params(event->op_type)) {
@@ -306,8 +320,8 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     return op;
 }
 
-void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
-                    const lrmd_event_t *event, const char *origin)
+static xmlNode *add_entries(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
+                            const lrmd_event_t *event, const char *origin)
 {
     const char *task = recorded_task(event);
     bool failed = event->status != EXEC_PENDING
@@ -327,6 +341,41 @@ void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info 
     g_free(ids.id);
     g_free(ids.second);
     g_free(ids.key);
+    return op;
+}
+
+/* 1. A parameter of a promoted instance changes, so the instance is to be demoted, stopped and started.
+ * 2. The agent lowers its promotion score in the demotion, and that aborts the transition.
+ * 3. The demotion's entry has replaced the only one that showed the old parameters. No restart follows.
+ * So that entry keeps the digests of the one that it replaces, and names their operation. Upstream compares
+ * no digest of a demotion. A new host of a remote connection does not know the earlier result. It writes no
+ * digests, which leaves those of the promotion in the CIB, and so does a pending demotion. */
+static void add_demotion(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
+                         const lrmd_event_t *event, const char *origin)
+{
+    struct exec_node *node = event->status == EXEC_DONE ? lrm_node_find(c, event->node) : NULL;
+    const struct rsc_history *history = node != NULL ? history_get(node, event->rsc_id, NULL) : NULL;
+    const lrmd_event_t *before = history != NULL ? result_in_effect(history) : NULL;
+    lrmd_event_t recorded = *event;
+
+    recorded.params = before != NULL ? before->params : NULL;
+
+    xmlNode *op = add_entries(c, parent, info, &recorded, origin);
+
+    if (event->status == EXEC_DONE) {
+        xml_set(op, ENTRY_DIGESTS_OF, before != NULL ? recorded_task(before) : "promote");
+    }
+}
+
+void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
+                    const lrmd_event_t *event, const char *origin)
+{
+    if (same_text(event->op_type, "demote") &&
+        !op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
+        add_demotion(c, parent, info, event, origin);
+    } else {
+        add_entries(c, parent, info, event, origin);
+    }
 }
 
 static xmlNode *resource_add(xmlNode *parent, const char *id, const struct lrmd_rsc_info *info,
@@ -460,19 +509,40 @@ static void dump_history(struct crmd *c, xmlNode *resources, const struct rsc_hi
     }
 }
 
-/* Without it a DC that did not ask for the operation would not know of it. */
-static void dump_pending(struct crmd *c, const struct lrmd_rsc_info *info,
-                         const lrmd_event_t *event, void *resources)
+static xmlNode *resource_of(xmlNode *resources, const struct lrmd_rsc_info *info, const lrmd_event_t *event)
 {
     xmlNode *resource = xml_find(resources, "lrm_resource", "id", event->rsc_id);
 
-    if (resource == NULL) {
-        resource = resource_add(resources, event->rsc_id, info, event->params);
-    }
-    history_add_op(c, resource, info, event, "build_active_RAs");
+    return resource != NULL ? resource : resource_add(resources, event->rsc_id, info, event->params);
 }
 
-static void dump_node(struct crmd *c, struct exec_node *node, xmlNode *resources)
+/* As record-pending writes it: in the place of the last result. */
+static void dump_pending(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
+                         void *resources)
+{
+    history_add_op(c, resource_of(resources, info, event), info, event, "build_active_RAs");
+}
+
+/* Such a DC would take an instance whose demotion is pending for stopped. If it finds the promotion instead,
+ * it asks for the demotion again, as upstream. */
+static void dump_pending_for_older_dc(struct crmd *c, const struct lrmd_rsc_info *info,
+                                      const lrmd_event_t *event, void *resources)
+{
+    if (!same_text(event->op_type, "demote")) {
+        dump_pending(c, info, event, resources);
+    }
+}
+
+static void dump_pending_beside(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
+                                void *resources)
+{
+    XML_AUTO xmlNode *scratch = xml_new("lrm_resource");
+
+    history_add_op(c, scratch, info, event, "build_active_RAs");
+    pending_report_add(resource_of(resources, info, event), xml_first(scratch, "lrm_rsc_op"));
+}
+
+static void dump_node(struct crmd *c, struct exec_node *node, xmlNode *resources, lrm_pending_fn add_pending)
 {
     GList *names = g_list_sort(g_hash_table_get_keys(node->history), compare_text);
 
@@ -480,18 +550,18 @@ static void dump_node(struct crmd *c, struct exec_node *node, xmlNode *resources
         dump_history(c, resources, g_hash_table_lookup(node->history, item->data));
     }
     g_list_free(names);
-    lrm_foreach_pending(c, node, dump_pending, resources);
+    lrm_foreach_pending(c, node, add_pending, resources);
 }
 
 xmlNode *history_add_remote(struct crmd *c, struct exec_node *node, xmlNode *status)
 {
     xmlNode *resources = lrm_skeleton(c, xml_add(status, "node_state"), node->name, __func__);
 
-    dump_node(c, node, resources);
+    dump_node(c, node, resources, dump_pending);
     return resources;
 }
 
-xmlNode *history_node_state(struct crmd *c)
+xmlNode *history_node_state(struct crmd *c, bool for_older_dc)
 {
     xmlNode *parent XML_AUTO = xml_new("status");
     xmlNode *state = node_state_add(c, parent, local_peer(c), UPDATE_CLUSTER | UPDATE_PEER, __func__);
@@ -503,7 +573,7 @@ xmlNode *history_node_state(struct crmd *c)
     lrm = xml_add(state, "lrm");
     xml_set(lrm, "id", c->uuid);
     resources = xml_add(lrm, "lrm_resources");
-    dump_node(c, c->lrm->local, resources);
+    dump_node(c, c->lrm->local, resources, for_older_dc ? dump_pending_for_older_dc : dump_pending_beside);
     if (c->leaves_after_join) {
         former_add(c, resources);
     }

@@ -31,23 +31,28 @@ void act_join_announce(struct crmd *c, const struct fsa_entry *entry)
     }
 }
 
-static void list_vanished(peer_t *peer, void *list)
+struct absentees {
+    const struct crmd *c;
+    xmlNode *msg;
+};
+
+static void list_absentee(peer_t *peer, void *arg)
 {
-    if (peer->state == PEER_LOST && peer->went_dark && same_text(peer->expected, "member")) {
-        g_string_append_printf(list, "%s%u", ((GString *)list)->len > 0 ? " " : "", (unsigned)peer->id);
+    const struct absentees *report = arg;
+    bool has_vanished = peer->state == PEER_LOST && peer->went_dark && same_text(peer->expected, "member");
+    const char *list = has_vanished ? "vanished" : "left-in-order";
+
+    if (has_vanished || has_left_in_order(report->c, peer)) {
+        g_autofree char *before = g_strdup(xml_get(report->msg, list));
+
+        xml_setf(report->msg, list, "%s%s%u", text_or(before, ""), before ? " " : "", (unsigned)peer->id);
     }
 }
 
-/* The new DC may have come to the group only after a node had vanished from it. */
-static void tell_vanished(struct crmd *c, xmlNode *msg)
+/* The DC may not have seen how a node has gone: it was in another partition, or came to the group later. */
+static void report_absentees(struct crmd *c, xmlNode *msg)
 {
-    GString *list = g_string_new(NULL);
-
-    peers_foreach(c->peers, list_vanished, list);
-    if (list->len > 0) {
-        xml_set(msg, "vanished", list->str);
-    }
-    g_string_free(list, TRUE);
+    peers_foreach(c->peers, list_absentee, &(struct absentees){c, msg});
 }
 
 static void query_generation(struct crmd *c);
@@ -102,7 +107,7 @@ static void generation_done(struct crmd *c, int call_id, int rc, const xmlNode *
     xml_set_int(msg, "join_id", c->join->query_id);
     xml_set(msg, "crm_feature_set", OWN_FEATURE_SET);
     election_introduce(msg);
-    tell_vanished(c, msg);
+    report_absentees(c, msg);
     watchdog_introduce(msg);
     c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
 }
@@ -210,9 +215,9 @@ void crmd_attrd_missing(crmd_t *c)
     }
 }
 
-static void confirm(struct crmd *c, long long join_id)
+static void confirm(struct crmd *c, long long join_id, bool for_older_dc)
 {
-    xmlNode *state XML_AUTO = history_node_state(c);
+    xmlNode *state XML_AUTO = history_node_state(c, for_older_dc);
 
     if (state == NULL) {
         log_err("Could not send our resource history: it is not available");
@@ -281,5 +286,5 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
     expect_leaving_dc(c, msg);
     claims_joined(c, msg);
     c->new_spelling = xml_get_true(msg, "new-spelling");
-    confirm(c, join_id);
+    confirm(c, join_id, !election_is_foreign(msg) && !xml_get_true(msg, "reads-pending-ops"));
 }

@@ -270,21 +270,40 @@ static void consider_generation(struct crmd *c, const char *node, const xmlNode 
     c->join->best_generation = xml_copy(generation);
 }
 
-/* Nodes that the sender saw vanish, by id. What we did not see ourselves we took for an orderly leave. */
-static void expect_vanished(struct crmd *c, const char *ids)
+/* A member saw it vanish. What we did not see ourselves we took for an orderly leave. */
+static void expect_vanished(struct crmd *c, peer_t *peer)
 {
-    char **list = g_strsplit(text_or(ids, ""), " ", -1);
+    if (peer->state == PEER_LOST && !peer->went_dark && !has_left_in_order(c, peer)) {
+        peer->went_dark = true;
+        set_expected(c, peer, "member");
+    }
+}
+
+/* 1. Four nodes split two and two, and the administrator stops the cluster on beta. alpha sees that.
+ * 2. gamma and delta only saw beta vanish, and would have it fenced after the merge.
+ * 3. alpha's word counts, whoever is the DC. If anything may run on beta, its claim still has it fenced.
+ * A DC that saw the controller end knows more than a member that may have been away since an earlier stop. */
+static void expect_left(struct crmd *c, peer_t *peer)
+{
+    bool has_seen_its_end = peer->met && !peer->went_dark;
+
+    if ((peer->processes & PEER_PROC_CPG) == 0 && (!has_seen_its_end || same_text(peer->expected, "down"))) {
+        note_left_in_order(c, peer);
+    }
+}
+
+static void foreach_listed(struct crmd *c, const char *ids, void (*expect)(struct crmd *c, peer_t *peer))
+{
+    g_auto(GStrv) list = g_strsplit(text_or(ids, ""), " ", -1);
 
     for (size_t i = 0; list[i]; i++) {
         long long id = int_parse(list[i], 0);
         peer_t *peer = id > 0 && id <= UINT32_MAX ? peers_find(c->peers, (uint32_t)id, NULL) : NULL;
 
-        if (peer && peer->state == PEER_LOST && !peer->went_dark) {
-            peer->went_dark = true;
-            set_expected(c, peer, "member");
+        if (peer != NULL) {
+            expect(c, peer);
         }
     }
-    g_strfreev(list);
 }
 
 void act_join_process_req(struct crmd *c, const struct fsa_entry *entry)
@@ -319,7 +338,8 @@ void act_join_process_req(struct crmd *c, const struct fsa_entry *entry)
     } else {
         generations_note_request(c, name, entry->msg);
         consider_generation(c, name, generation);
-        expect_vanished(c, xml_get(entry->msg, "vanished"));
+        foreach_listed(c, xml_get(entry->msg, "vanished"), expect_vanished);
+        foreach_listed(c, xml_get(entry->msg, "left-in-order"), expect_left);
         join_phase_set(c, peer, JOIN_INTEGRATED, __func__);
         set_expected(c, peer, "member");
     }
@@ -359,6 +379,7 @@ static void welcome_peer(peer_t *peer, void *arg)
     xml_set(ack, "new-spelling", generations_upstream_has(c, TRAIT_NEW_SPELLING) ? "true" : NULL);
     remote_hosts_add_to_welcome(c, ack);
     claims_announce(ack);
+    xml_set_bool(ack, "reads-pending-ops", true);
     log_debug("join-%d: ACK'ing join request from %s", join_round(c), peer->name);
     join_phase_set(c, peer, JOIN_FINALIZED, __func__);
     set_expected(c, peer, "member");
@@ -485,7 +506,7 @@ void act_join_process_ack(struct crmd *c, const struct fsa_entry *entry)
     dc_version_node_joined(c, name, entry->msg);
     claims_merge(c, entry->msg);
     if (same_name(name, c->name)) {
-        xmlNode *state XML_AUTO = history_node_state(c);
+        xmlNode *state XML_AUTO = history_node_state(c, false);
 
         store_history(c, name, state);
     } else if (xml_is(message_data(entry->msg), "node_state")) {

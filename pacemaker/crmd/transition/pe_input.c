@@ -47,6 +47,14 @@ static void watch_pending_nodes(struct crmd *c, const xmlNode *cib)
     node_pending_review(c);
 }
 
+static void unfold_pending_reports(struct crmd *c, xmlNode *cib)
+{
+    (void)c;
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        pending_reports_unfold(xml_first(state, "lrm"));
+    }
+}
+
 /* ---- what only the DC knows ---- */
 
 static bool has_shared_quorum(const void *c, const char *node)
@@ -85,6 +93,7 @@ void pe_input_prepare(struct crmd *c, xmlNode *cib)
         {.read = note_guest_machines},
         {.read = remote_drop_ended_requests},
         /* 2. The histories. What is forgotten counts for nothing that follows. */
+        {.edit = unfold_pending_reports},
         {.edit = former_probes_forget},
         {.edit = under_way_mark},
         {.read = note_migrations},

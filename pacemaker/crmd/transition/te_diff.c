@@ -168,7 +168,7 @@ static void process_element(struct crmd *c, const xmlNode *element, const char *
         process_resource(c, element, node);
     } else if (xml_is(element, "lrm_rsc_op")) {
         te_process_result(c, element, node);
-    } else {
+    } else if (!xml_is(element, PENDING_REPORT)) {
         log_warn("Ignoring change '%s' of %s at %s", op, xml_name(element), path);
     }
     g_free(node);

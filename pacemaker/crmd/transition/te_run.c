@@ -1,5 +1,6 @@
 /* Running the transition: initiating actions, timers, aborts, completion (controller.md §4.3, §4.4, §4.6,
  * §4.7). */
+#include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/crmd/transition/claims.h"
@@ -482,6 +483,7 @@ static void start_timer(struct crmd *c, const struct te_graph *graph, struct te_
     unsigned long long ms = (action->timeout_ms ? action->timeout_ms : graph->network_delay_ms);
 
     ms += graph->network_delay_ms;
+    ms += (unsigned)MAX(xml_int_or(action->xml->parent->parent, CLAIM_PROBE_QUEUED, 0), 0);
     action->timer = dynamic_timer(c);
     g_hash_table_insert(c->te->action_timers, GUINT_TO_POINTER(action->timer), action);
     c->ops.timer_start(c->arg, action->timer, ms > INT32_MAX ? INT32_MAX : (unsigned)ms);

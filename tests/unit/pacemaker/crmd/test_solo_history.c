@@ -64,7 +64,7 @@ static void a_result_outlasts_the_report_of_its_pending_operation(void **state)
     dc_requests("stop", "node1");
     hear_offer(2, "");
     hear_welcome(2, "");
-    assert_true(did("join_confirm" LAST "[@op-status=-1]"));
+    assert_true(did("join_confirm//pending_op[@operation='stop']"));
     answer(OCF_OK);
     cib_delete("//lrm");
     dc_stores_report();

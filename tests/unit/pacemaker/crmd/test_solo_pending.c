@@ -116,6 +116,120 @@ static void a_cleanup_is_answered_while_a_node_joins_amid_a_transition(void **st
 
 /* ---- a join ---- */
 
+#define READS_REPORTS AS_QUORATE "reads-pending-ops='true'"
+#define REPORT "join_confirm//pending_op"
+
+static const struct pending_case {
+    const char *before, *pending;
+} pending_cases[] = {
+    {"stop", "start"},     {"start", "stop"},       {"start", "promote"},
+    {"promote", "demote"}, {"start", "migrate_to"}, {"stop", "migrate_from"},
+};
+
+static void join_during(const struct pending_case *it, const char *dc)
+{
+    begin_member();
+    dc_requests(it->before, "node1", .action = 1);
+    hold("run");
+    dc_requests(it->pending, "node1", .action = 2);
+    hear_offer(2, dc);
+    hear_welcome(2, dc);
+}
+
+static void a_joining_node_reports_the_last_result_and_the_pending_operation_beside_it(void **state)
+{
+    static const char *const dcs[] = {"", READS_REPORTS};
+
+    for_each(dc, dcs) {
+        for_each(it, pending_cases) {
+            join_during(it, *dc);
+            assert_int_equal(times("join_confirm//lrm_rsc_op"), 1);
+            assert_true(did("join_confirm" LAST "[@operation='%s'][@op-status=0]", it->before));
+            assert_true(did(REPORT "[@operation='%s'][@op-status=-1]", it->pending));
+        }
+    }
+}
+
+static void an_older_dc_gets_the_form_that_it_waits_for(void **state)
+{
+    for_each(it, pending_cases) {
+        bool is_demotion = same_text(it->pending, "demote");
+
+        join_during(it, AS_QUORATE);
+        assert_false(did(REPORT));
+        assert_int_equal(did("join_confirm//lrm_rsc_op[@operation='%s'][@op-status=-1]", it->pending),
+                         !is_demotion);
+        assert_int_equal(did("join_confirm" LAST "[@operation='promote'][@op-status=0]"), is_demotion);
+    }
+}
+
+static void the_dc_awaits_a_reported_operation_until_the_result_is_replaced(void **state)
+{
+    for_each(it, pending_cases) {
+        begin_dc();
+        carry_out(it->before, "node1");
+        hold("run");
+        carry_out(it->pending, "node1");
+        take_over();
+        assert_true(cib_has("//pending_op[@operation='%s']", it->pending));
+
+        g_autofree char *status = xml_text(xml_first(solo.cib, "status"));
+
+        answer(0);
+        decide();
+        assert_false(input_has("//pending_op | //lrm_rsc_op[@op-status=-1]"));
+
+        begin_dc();
+        cib_modify("status", status);
+        decide();
+        assert_true(input_has("//lrm_rsc_op[@operation='%s'][@under-way='true']", it->pending));
+        assert_false(input_has("//pending_op"));
+    }
+}
+
+static const char *last_digest(void)
+{
+    return text("%s", xml_get(xml_find_below(xml_first(solo.cib, "status"), "lrm_rsc_op", 5), "op-digest"));
+}
+
+static void a_demotion_keeps_the_digests_of_the_running_service(void **state)
+{
+    for (int is_refreshed = 0; is_refreshed <= 1; is_refreshed++) {
+        const char *before = is_refreshed ? "monitor" : "promote";
+
+        begin_member();
+        hold("run");
+        dc_requests(before, "node1", .meta = "port='1'",
+                    .target_rc = is_refreshed ? OCF_NOT_RUNNING : OCF_OK);
+        answer(is_refreshed ? OCF_RUNNING_PROMOTED : OCF_OK);
+
+        const char *kept =
+            text(LAST "[@operation='demote'][@op-digest='%s'][@digests-of='%s']", last_digest(), before);
+
+        dc_requests("demote", "node1", .meta = "port='2'");
+        dc_requests("demote", "node1", .meta = "port='2'");
+        assert_true(cib_has("%s", kept));
+        hear_offer(2, "");
+        hear_welcome(2, "");
+        assert_true(did("join_confirm%s", kept));
+    }
+}
+
+/* A refresh has cancelled the monitor while the DC's own cancellation waits for its turn. */
+static void a_cancellation_is_confirmed_only_after_it_was_sent(void **state)
+{
+    begin_dc();
+    record("monitor", "node2", .interval = 10000);
+    plan("stop", "node2", .rsc = "other");
+    plan("cancel", "node2", .interval = 10000, .after = 1, .priority = 1000000,
+         .meta = "CRM_meta_operation='monitor' CRM_meta_call_id='1'");
+    run_plan();
+    cib_delete("//lrm_rsc_op[@id='r_monitor_10000']");
+    assert_int_equal(logged("Cancellation of"), 0);
+    finish(1, OCF_OK);
+    assert_true(sent("cancel"));
+}
+
 static void a_pending_reload_does_not_replace_the_start(void **state)
 {
     begin_member();
@@ -284,6 +398,11 @@ int main(void)
         cmocka_unit_test(a_monitor_that_has_only_failed_is_cancelled_on_a_remote_node),
         cmocka_unit_test(a_cancelled_monitor_is_no_failure),
         cmocka_unit_test(a_cleanup_is_answered_while_a_node_joins_amid_a_transition),
+        cmocka_unit_test(a_joining_node_reports_the_last_result_and_the_pending_operation_beside_it),
+        cmocka_unit_test(an_older_dc_gets_the_form_that_it_waits_for),
+        cmocka_unit_test(the_dc_awaits_a_reported_operation_until_the_result_is_replaced),
+        cmocka_unit_test(a_demotion_keeps_the_digests_of_the_running_service),
+        cmocka_unit_test(a_cancellation_is_confirmed_only_after_it_was_sent),
         cmocka_unit_test(a_pending_reload_does_not_replace_the_start),
         cmocka_unit_test(a_result_outlasts_a_history_that_is_stored_in_place),
         cmocka_unit_test(a_busy_remote_node_keeps_its_history),
