@@ -246,6 +246,7 @@ struct pe_rsc {
     bool supposed;                  /* to be active, since a probe failed: nobody has seen it run */
     bool start_pending;             /* a start has no result yet */
     bool stop_under_way;            /* an earlier DC has requested it */
+    bool demote_under_way;          /* likewise */
     bool stop_unexpected;           /* active on several nodes: stop it where it should not be */
     bool reload;                    /* changed parameters take effect without a restart */
     bool nested_ok;                 /* connection into a bundle: may run on a remote node itself */
@@ -459,6 +460,7 @@ struct pe_doubt {
     pe_rsc *rsc;
     pe_node *node;                  /* that of the claim, or the source of its migration */
     pe_action *answer;              /* the probe or stop that is planned there, or NULL */
+    bool waits_for_fencing;         /* fencing is enabled, and the resource requires it */
 };
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt);      /* nobody can probe there now */
 

@@ -256,6 +256,7 @@ static void add_doubt(pe_sched *s, struct pe_doubt doubt)
 
     /* nobody probes an orphan, nor what is only watched in its container */
     if (!r->orphan && r->container == NULL) {
+        doubt.waits_for_fencing = pe_waits_for_fencing(s, r);
         PE_PUSH(s, &s->doubts, doubt);
     }
 }
@@ -298,7 +299,7 @@ void pe_unpack_claims(pe_sched *s)
 
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt)
 {
-    return !pe_clean(doubt->node) && doubt->rsc->req_fencing && doubt->rsc->managed;
+    return !pe_clean(doubt->node) && doubt->waits_for_fencing && doubt->rsc->managed;
 }
 
 static bool can_probe(pe_sched *s, const struct pe_doubt *doubt)
@@ -356,7 +357,7 @@ void pe_fence_for_claims(pe_sched *s)
         const struct pe_doubt *doubt = &s->doubts.v[i];
         pe_node *n = doubt->node;
 
-        if (!doubt->rsc->req_fencing || !doubt->rsc->managed || can_probe(s, doubt)) {
+        if (!doubt->waits_for_fencing || !doubt->rsc->managed || can_probe(s, doubt)) {
             continue;
         }
         if (pe_is_guest(n) && (n->maintenance || !n->conn->container->managed) && seems_switched_off(s, n)) {
@@ -429,9 +430,9 @@ static bool is_settled(pe_sched *s, const struct pe_doubt *doubt)
     pe_node *n = doubt->node;
 
     if (pe_is_guest(n) ? n->reset_needed : n->unclean) {
-        return !doubt->rsc->req_fencing || pe_can_fence(s, n);
+        return !doubt->waits_for_fencing || pe_can_fence(s, n);
     }
-    return doubt->answer != NULL ? (doubt->answer->flags & AF_RUNNABLE) != 0 : !doubt->rsc->req_fencing;
+    return doubt->answer != NULL ? (doubt->answer->flags & AF_RUNNABLE) != 0 : !doubt->waits_for_fencing;
 }
 
 static void block(pe_sched *s, const struct pe_doubt *doubt, pe_rsc *r, enum pe_task task)

@@ -280,6 +280,10 @@ static void create_primitive(pe_sched *s, pe_rsc *r)
             need_stop = need_stop || !(start->flags & AF_OPTIONAL);
         }
     }
+    if (r->demote_under_way && r->role == ROLE_PROMOTED) {
+        step_demote(s, r, current, false);
+        need_promote = r->next == ROLE_PROMOTED;
+    }
     restart(s, r, current, need_stop, need_promote);
     change_role(s, r);
     pe_recurring_actions(s, r);

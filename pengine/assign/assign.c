@@ -283,7 +283,7 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
     }
     r->assigning = true;
     follow_colocations(s, r);
-    if (frozen && s->may_be_split) {
+    if (frozen && s->may_be_split && (pe_waits_for_fencing(s, r) || (s->stonith_enabled && r->is_conn))) {
         freeze_out(s, r);
     }
     if (r->next == ROLE_STOPPED) {

@@ -49,6 +49,23 @@ static bool is_claimed_late(const pe_sched *s, const pe_action *a)
     return !(s->startup_probes && pe_is_discovered(a->rsc, a->node)) && claims_of(s->cib) != NULL;
 }
 
+/* 1. A slow notification runs on a node, and the DC is lost. No history shows a notification.
+ * 2. The next DC probes that node for a claim. The executor queues the probe behind the notification.
+ * 3. If the DC gave the probe up in the usual time, it would stop a healthy service. */
+static uint32_t longest_timeout_ms(pe_sched *s, pe_rsc *r)
+{
+    static const char *const tasks[] = {"start",  "stop",         "promote",    "demote",      "monitor",
+                                        "notify", "reload-agent", "migrate_to", "migrate_from"};
+    uint32_t longest = 0;
+
+    for (size_t i = 0; i < G_N_ELEMENTS(tasks); i++) {
+        uint32_t timeout = pe_timeout_ms(s, r, tasks[i]);
+
+        longest = MAX(longest, timeout);
+    }
+    return longest;
+}
+
 static void add_action(pe_sched *s, pe_action *a, int *synapses)
 {
     xmlNode *synapse, *set, *inputs;
@@ -69,6 +86,9 @@ static void add_action(pe_sched *s, pe_action *a, int *synapses)
     }
     if (is_claimed_late(s, a)) {
         xml_set(synapse, CLAIM_WHEN_READY, "true");
+    }
+    if (a->answers_claim) {
+        xml_set_int(synapse, CLAIM_PROBE_QUEUED, longest_timeout_ms(s, a->rsc));
     }
     set = xml_add(synapse, "action_set");
     pe_action_xml(s, set, a, true);
@@ -184,7 +204,7 @@ static void start_graph(pe_sched *s)
 
 /* ---- failures that nothing can be done about yet ---- */
 
-/* Not when anything before it is missing, or waits for it in turn. */
+/* Not when anything before it is missing. A cycle does not count: the failure's expiry may end it. */
 static bool may_run(GHashTable *known, pe_action *a)
 {
     gpointer result = NULL;
@@ -192,16 +212,14 @@ static bool may_run(GHashTable *known, pe_action *a)
     if (g_hash_table_lookup_extended(known, a, NULL, &result)) {
         return result != NULL;
     }
-    g_hash_table_insert(known, a, NULL);
-    for (uint32_t i = 0; i < a->n_inputs; i++) {
-        if (a->inputs[i].accepted && !may_run(known, a->inputs[i].action)) {
-            return false;
-        }
+    bool may = (a->flags & AF_IN_GRAPH) != 0;
+
+    g_hash_table_insert(known, a, a);
+    for (uint32_t i = 0; may && i < a->n_inputs; i++) {
+        may = !a->inputs[i].accepted || may_run(known, a->inputs[i].action);
     }
-    if (a->flags & AF_IN_GRAPH) {
-        g_hash_table_insert(known, a, a);
-    }
-    return (a->flags & AF_IN_GRAPH) != 0;
+    g_hash_table_insert(known, a, may ? a : NULL);
+    return may;
 }
 
 static void drop_synapse(pe_sched *s, const pe_action *a)

@@ -31,10 +31,9 @@ static bool has_to_wait(const pe_action *a, const struct pe_in_flight *op)
 
     switch (a->task) {
     case TASK_MONITOR:
-        /* A probe could report "not running" just before the resource arrives. After a stop that fails it
-         * could do so because it has the new parameters, and hide that failure. */
-        return a->interval == 0 &&
-               (is_on_target || (op->task == TASK_STOP && is_same_service && a->node == op->node));
+        /* A probe could report "not running" just before the resource arrives. On the operation's own node it
+         * would be queued behind the operation, and count as failed if that outlasts the probe's timer. */
+        return a->interval == 0 && (is_on_target || (is_same_service && a->node == op->node));
     case TASK_STOP:
         /* With this priority the scheduler has given up on the source, which reports no result. If the
          * service arrives after this stop, the migration's claim has the target probed. */
@@ -44,8 +43,9 @@ static bool has_to_wait(const pe_action *a, const struct pe_in_flight *op)
     case TASK_DEMOTE:
     case TASK_MIGRATE_TO:
     case TASK_MIGRATE_FROM: return is_same_service;
+    case TASK_RELOAD:
     case TASK_DELETE:
-        /* If a stop fails, the resource must not have been forgotten. */
+        /* A reload would be queued too. If a stop fails, the resource must not have been forgotten. */
         return is_same_service && a->node == op->node;
     default: return false;
     }
@@ -111,9 +111,10 @@ void pe_hold_for_in_flight(pe_sched *s)
     for (uint32_t i = 0; i < s->in_flight.n; i++) {
         const struct pe_in_flight *op = &s->in_flight.v[i];
         bool is_fenced = pe_is_guest(op->node) ? op->node->reset_needed : op->node->unclean;
+        bool is_given_up = !op->node->online && !pe_is_guest(op->node) && !pe_waits_for_fencing(s, op->rsc);
         bool activates = op->task == TASK_START || op->task == TASK_PROMOTE;
 
-        if (is_fenced) { /* no result will come */
+        if (is_fenced || is_given_up) { /* no result will come */
             continue;
         }
         hold_own_actions(s, op);

@@ -32,7 +32,7 @@ enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r)
 
 static void check_quorum(pe_sched *s, pe_action *a)
 {
-    bool may_run_elsewhere = a->rsc->supposed && s->may_be_split;
+    bool may_run_elsewhere = a->rsc->supposed && s->may_be_split && pe_waits_for_fencing(s, a->rsc);
 
     switch (pe_effective_quorum_policy(s, a->rsc)) {
         case QUORUM_STOP:

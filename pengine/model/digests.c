@@ -1,5 +1,6 @@
 /* Digests of operation parameters: has the configuration changed since an
  * operation ran? (scheduler input §13) */
+#include "pacemaker/common/config/history_entry.h"
 #include "pengine/model/pe.h"
 
 #include <ctype.h>
@@ -233,8 +234,8 @@ static struct pe_digest *digest_of(pe_sched *s, pe_rsc *r, const char *task, uin
 struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node)
 {
     uint32_t interval = pe_op_interval(op);
-    const char *task = xml_get(op, "operation"), *restart = pe_op_restart_digest(s, op);
-    const char *all = xml_get(op, "op-digest");
+    const char *task = text_or(entry_digests_of(op), xml_get(op, "operation"));
+    const char *restart = pe_op_restart_digest(s, op), *all = xml_get(op, "op-digest");
     struct pe_digest *d = digest_of(s, r, task != NULL ? task : "", interval, node, op);
 
     if (d->restart != NULL && restart != NULL

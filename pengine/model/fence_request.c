@@ -16,7 +16,7 @@ static bool can_settle(pe_sched *s, pe_node *host, const pe_rsc *container)
     if (host->pending && !host->unclean) {
         return false;
     }
-    if (pe_clean(host) || !container->req_fencing) {
+    if (pe_clean(host) || !pe_waits_for_fencing(s, container)) {
         return true;
     }
     bool is_spared = !host->unclean && !host->reset_needed && (host->maintenance || !container->managed);

@@ -256,6 +256,11 @@ int pe_compare_capacity(const pe_node *a, const pe_node *b);
 bool pe_can_fence(pe_sched *s, pe_node *n);
 /* Nobody knows where the container runs, nor can ask that host any more. */
 bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container);
+/* No rule of Quorate's own waits for a fencing or a lost node unless this holds (doc/design/own-rules.md). */
+static inline bool pe_waits_for_fencing(const pe_sched *s, const pe_rsc *r)
+{
+    return s->stonith_enabled && r->req_fencing;
+}
 static inline bool pe_clean(const pe_node *n)
 {
     return n->online && !n->unclean;

@@ -288,8 +288,12 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure
     bool recorded = false;
     enum pcmk_role role;
 
-    if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc_is_degraded(rc) ||
-        pe_op_on_fail(s, r, task, interval, task, &role) == ONFAIL_IGNORE) {
+    if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc_is_degraded(rc)) {
+        return false;
+    }
+    enum pe_on_fail on_fail = pe_op_on_fail(s, r, task, interval, task, &role);
+
+    if (on_fail == ONFAIL_IGNORE || on_fail == ONFAIL_BLOCK) { /* no recovery will come */
         return false;
     }
     /* an expired failure that stays in the history has its monitor started again in each transition */

@@ -296,7 +296,8 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
 }
 
 /* An operation that the DC awaits will end: a start is as good as done, though what depends on it waits; what
- * stops has to be started again when it is still wanted. Where nodes live is not decided before it ended. */
+ * stops or is demoted still has its role, loses it, and gets it again if that is wanted. Where nodes live is
+ * not decided before it ended. */
 static void under_way(struct evaluation *e, const xmlNode *op)
 {
     enum pe_task task = pe_task_of(xml_get(op, "operation"));
@@ -317,6 +318,9 @@ static void under_way(struct evaluation *e, const xmlNode *op)
         if (e->r->role < ROLE_STARTED) {
             set_active(e->r);
         }
+    } else if (task == TASK_DEMOTE) {
+        e->r->demote_under_way = true;
+        e->r->role = ROLE_PROMOTED;
     }
 }
 
