@@ -11,6 +11,7 @@ TESTS += tests/lint/check-pure.sh tests/lint/check-style.sh tests/lint/check-mem
 	tests/lint/check-headers.py tests/lint/check-protocol.py tests/lint/check-faults.py
 TESTS += tests/faults/test_shown.py tests/faults/test_linter.py
 TESTS += tests/conformance/simulated.py tests/conformance/enumerated.py tests/conformance/shared_faults.py
+TESTS += tests/conformance/second_reader.py
 TESTS += tests/unit/test_run_tests.py tests/unit/test_soak.py tests/unit/test_lab_root.py tests/unit/test_configure.sh \
 	tests/unit/test_make_targets.py tests/unit/test_hardening.sh tests/cores/test_bugs.py
 

@@ -11,8 +11,6 @@ import glob
 import itertools
 import os
 import random
-import re
-import shutil
 import subprocess
 import sys
 import tempfile
@@ -20,18 +18,14 @@ import time
 import xml.etree.ElementTree as ET
 
 from lib import faults, tap, tree, upstream
+from lib.sched.plans import Invalid, actions
 
 from simulated_causes import CAUSES
 
 MODES = ("", "--rough", "--dense", "--slow 20", "--guests 60", "--watchdog", "--disks", "--fencing",
          "--pauses", "--unattended", "--healthy", "--healthy --one-failure", "--rehearsals")
 RELEASES = ("trixie", "bookworm")
-ACTION = re.compile(r"Resource action:(.*)|\* (Fencing \S+ \(.*)|(invalid transition)")
 AGREED, UNNAMED, INVALID = "the same actions", "unnamed", "invalid"
-
-
-class Invalid(Exception):
-    """A scheduler has refused the state."""
 
 
 def states(first_seed, per_run):
@@ -54,22 +48,6 @@ def remove_live_marks(cib):
         cib.find("status").remove(claims)
     for entry in cib.iter("lrm_rsc_op"):
         entry.attrib.pop("under-way", None)
-
-
-def actions(program, cib):
-    """What the agents and the fencer are asked to do, and whether the graph gets stuck."""
-    folder = tempfile.mkdtemp()
-    try:
-        ET.ElementTree(cib).write(folder + "/cib.xml")
-        text = subprocess.run([program, "-S", "-x", folder + "/cib.xml"], text=True, check=False,
-                              env=tree.environment(CIB_shadow_dir=folder) if program.startswith(tree.BUILD)
-                              else {"CIB_shadow_dir": folder},
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
-    finally:
-        shutil.rmtree(folder)
-    if "Transition Summary" not in text:
-        raise Invalid("%s: %s" % (program, text[-300:]))
-    return {" ".join("".join(groups).split()) for groups in ACTION.findall(text)}
 
 
 def without(resources, planned):

@@ -98,7 +98,7 @@ void services_power_off(struct host *h)
         struct service *service = value;
 
         service->state = SERVICE_STOPPED;
-        service->died = service->by_hand = service->half_received = false;
+        service->died = service->by_hand = service->half_received = service->half_started = false;
         service->agent = NULL;
         if (h->cluster->sim->now < service->seen_stopped_at + REPORT_US) {
             service->seen_stopped_at = 0;
@@ -341,6 +341,7 @@ static void act(struct agent *a)
         if (service->state != SERVICE_STOPPED) {
             bool down = is(a, "start") && draw_chance(a->host->cluster, STREAM, 50);
 
+            service->half_started = is(a, "start") && !down;
             set_state(a->host, service, down ? SERVICE_STOPPED : SERVICE_FAILED);
         }
         if (is(a, "stop")) {
@@ -351,7 +352,7 @@ static void act(struct agent *a)
     } else if (is(a, "start") && service->half_received) {
         return;
     } else {
-        service->died = service->by_hand = service->half_received = false;
+        service->died = service->by_hand = service->half_received = service->half_started = false;
         set_state(a->host, service, goal(a));
         if (service->promotable && !is(a, "demote")) {
             service_set_score(a->host, service->name, !is(a, "stop"));
@@ -452,7 +453,11 @@ static void begin(struct agent *a, uint64_t us)
     if (is(a, "start")) {
         reports_check_not_barred(a->host, "starts a service");
     }
-    if (overlooks_service(a)) {
+    if (overlooks_service(a) && is(a, "stop") && service->half_started) {
+        excuse(a->host->cluster, KNOWN("failed-start-parameters"));
+        service->half_started = false;
+        set_state(a->host, service, SERVICE_STOPPED); /* by the administrator, so that the run can go on */
+    } else if (overlooks_service(a)) {
         if (is(a, "start")) {
             cluster_fail(a->host->cluster, a->host, "%s starts at address %s while it runs at %s",
                          service->name, a->address, service->address);

@@ -114,6 +114,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/watchdog_left.c \
 	tests/sim/cluster/scenarios/watchdog.c \
 	tests/sim/cluster/schedulerd.c \
+	tests/sim/cluster/statuses.c tests/sim/cluster/statuses.h \
 	tests/sim/cluster/shapes.c tests/sim/cluster/shapes.h \
 	tests/sim/cluster/statements.c tests/sim/cluster/statements.h \
 	tests/sim/cluster/sweep.c \

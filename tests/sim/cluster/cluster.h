@@ -93,6 +93,7 @@ struct service {
     bool promotable;
     bool died;                      /* nobody stopped it: it is down and the cluster may not know */
     bool was_found_dead;            /* ... but a monitor has seen it (busy/run.c) */
+    bool half_started;              /* its last start has failed, and left it so */
     bool by_hand;                   /* the administrator has brought it into its state */
     bool half_received;             /* a live migration has left a paused guest, which is not the service */
     struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */
@@ -633,6 +634,7 @@ void invariants_tick(struct world *c);
 /* NULL when everything is as it should be at rest, else what is not. moving: the scheduler had work
  * lately. */
 const char *invariants_rest(struct world *c, bool *moving);
+const char *invariants_pending_operation(const xmlNode *cib); /* its key, or NULL; monitors do not count */
 const char *invariants_records(struct world *c);    /* its part about monitors, histories and claims */
 
 /* ---- changes.c ---- */

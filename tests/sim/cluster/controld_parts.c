@@ -11,6 +11,7 @@
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/pending/pending.h"
+#include "tests/sim/cluster/statuses.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)
 #define EXECUTOR_REPLY_US (30 * SIM_SECOND)
@@ -55,6 +56,7 @@ static void on_cib_call(void *arg, const struct crmd_cib_call *call)
     XML_AUTO xmlNode *nothing = withheld ? xml_new("nodes") : NULL;
     int rc = -ENOTCONN;
 
+    statuses_see_call(((struct daemon *)arg)->host, call->data);
     if (controld_of(arg)->cib) {
         rc = based_call(arg, call->op, call->host, call->section, withheld ? nothing : call->data,
                         (uint32_t)call->options,

@@ -380,20 +380,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
 
 /* ---- the checks ---- */
 
-/* A DC that awaits an operation of an earlier DC is in S_IDLE too. The result makes it decide again. */
-static bool has_pending_operation(const xmlNode *parent)
-{
-    xml_foreach(child, parent, NULL) {
-        bool is_pending = xml_int_or(child, "op-status", 0) == EXEC_PENDING &&
-                          !same_text(xml_get(child, "operation"), "monitor");
-
-        if (is_pending || has_pending_operation(child)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* While a daemon is paused, the DC may not have heard of a change yet. */
 static bool is_idle_dc(struct host *h)
 {
@@ -470,7 +456,8 @@ void idle_check(struct host *h)
     if (!is_idle_dc(h) || awaits_news(h)) {
         h->idle.seconds = 0;
         h->idle.complaint = NULL;
-    } else if (++h->idle.seconds == IDLE_S && has_pending_operation(xml_first(based_cib(h), "status"))) {
+    } else if (++h->idle.seconds == IDLE_S && invariants_pending_operation(based_cib(h)) != NULL) {
+        /* A DC that awaits an operation of an earlier DC is in S_IDLE too. The result makes it decide. */
         h->idle.seconds = 0;
     } else if (h->idle.seconds == IDLE_S) {
         decide_again(h);

@@ -286,17 +286,25 @@ static const char *rest_of_controllers(struct world *c)
     return dcs == 1 ? NULL : wrong("there are %u DCs", dcs);
 }
 
+/* One that a joining node has reported counts while the result that it will replace stands. */
+const char *invariants_pending_operation(const xmlNode *cib)
+{
+    static const char path[] =
+        "//lrm_rsc_op[@op-status='-1'][@interval='0'][@operation!='monitor']"
+        "|//pending_op[@replaces=../lrm_rsc_op/@transition-magic or (@replaces='' and not(@id=../lrm_rsc_op/@id))]";
+    xpath_result_t *found = xpath_eval((xmlNode *)(uintptr_t)cib, path, NULL);
+    const char *key = xpath_count(found) > 0 ? xml_get(xpath_get(found, 0), "operation_key") : NULL;
+
+    xpath_free(found);
+    return key;
+}
+
 /* What nobody is doing must not seem to be under way: its resource would be left alone. */
 static const char *rest_of_histories(struct world *c)
 {
-    xmlNode *cib = (xmlNode *)(uintptr_t)based_cib(&c->host[0]);
-    xpath_result_t *found =
-        xpath_eval(cib, "//lrm_rsc_op[@op-status='-1'][@interval='0'][@operation!='monitor']", NULL);
-    const char *result = xpath_count(found) == 0 ? NULL
-        : wrong("%s seems to be under way", xml_get(xpath_get(found, 0), "operation_key"));
+    const char *key = invariants_pending_operation(based_cib(&c->host[0]));
 
-    xpath_free(found);
-    return result;
+    return key != NULL ? wrong("%s seems to be under way", key) : NULL;
 }
 
 static const char *rest_of_cibs(struct world *c)

@@ -10,6 +10,7 @@
 #include "tests/sim/cluster/reasons.h"
 #include "tests/sim/cluster/recorders.h"
 #include "tests/sim/cluster/statements.h"
+#include "tests/sim/cluster/statuses.h"
 
 #define THINKING_MIN_US (1 * SIM_MS)
 #define THINKING_SPREAD_US (20 * SIM_MS)
@@ -44,19 +45,11 @@ static void calculated(void *owner, void *data)
 /* Keep the input, for crm_simulate -x. */
 static void save_input(struct host *h, const xmlNode *cib)
 {
-    const char *folder = h->cluster->inputs;
-    char *path, *text;
+    g_autofree char *input = g_strdup_printf("%d.xml", h->scheduler_transition);
+    g_autofree char *status = g_strdup_printf("%d.cib", h->scheduler_transition);
 
-    if (folder == NULL) {
-        return;
-    }
-    path = g_strdup_printf("%s/%012llu-%s-%d.xml", folder,
-                           (unsigned long long)(h->cluster->sim->now / SIM_MS), h->name,
-                           h->scheduler_transition);
-    text = xml_text_pretty(cib);
-    g_file_set_contents(path, text, -1, NULL);
-    free(text);
-    g_free(path);
+    statuses_save(h, cib, input);
+    statuses_save(h, based_cib(h), status);
 }
 
 void schedulerd_request(struct daemon *d, xmlNode *msg)

@@ -88,14 +88,14 @@ static uint64_t hold(struct trial *t, struct call *call, int *rc)
 {
     t->held = call;
     note(call->host, "the pending operation begins: %s", call->key);
-    if (t->cell.outcome != SUCCEEDS && !same_text(call->action, "notify")) {
+    if (!ends_well(t) && !same_text(call->action, "notify")) {
         t->is_released = true;
     }
-    if (t->cell.outcome != SUCCEEDS && same_text(call->action, "stop")) {
+    if (!ends_well(t) && same_text(call->action, "stop")) {
         trial_disturb(t, call->host);
     }
-    *rc = t->cell.outcome == SUCCEEDS ? OCF_OK : OCF_UNKNOWN_ERROR;
-    return t->cell.outcome == HANGS ? UINT64_MAX : OPERATION_S * SIM_SECOND;
+    *rc = ends_well(t) ? OCF_OK : OCF_UNKNOWN_ERROR;
+    return t->cell.outcome == HANGS ? UINT64_MAX : duration_of(t) * SIM_SECOND;
 }
 
 uint64_t pending_call_begins(struct host *h, struct agent *agent, const lrmd_op_t *op, int *rc)

@@ -19,7 +19,7 @@
 #define MIDDLE_US (2 * SIM_SECOND)
 #define BEGIN_LIMIT_US (30 * SIM_SECOND)
 
-static const char *const outcome_names[OUTCOMES] = {"succeeds", "fails", "hangs"};
+static const char *const outcome_names[OUTCOMES] = {"succeeds", "fails", "hangs", "outlasts"};
 static const char *const place_names[PLACES] = {"dc", "member", "remote", "guest", "replica"};
 
 /* These cells have shown faults, so every sample has them. */
@@ -40,6 +40,9 @@ static const char *const sampled_always[] = {
     "stop/hangs/remote/dc-controld-crashes/lock/new-dc",        /* a fenced node was probed */
     "reload/succeeds/remote/dc-lost/no-lock/new-dc",            /* the partner was stopped */
     "promote/hangs/replica/election/no-lock/new-dc",            /* a cancellation was not confirmed */
+    "demote/outlasts/member/dc-lost/no-lock/same-dc",           /* a probe was sent behind the demotion */
+    "demote/outlasts/remote/election/no-lock/new-dc",           /* the same, without a join */
+    "notify/outlasts/member/dc-lost/no-lock/same-dc",           /* the probe for a claim was given up */
     NULL,
 };
 
@@ -96,6 +99,9 @@ static const char *lacks_meaning(const struct cell *cell)
 {
     if (cell->operation->is_migration && cell->place == ON_REPLICA) {
         return "the resource in a bundle does not migrate";
+    }
+    if (cell->outcome == OUTLASTS && same_text(cell->operation->action, "monitor")) {
+        return "a probe or monitor that is so slow has failed";
     }
     return cell->event->lacks_meaning != NULL ? cell->event->lacks_meaning(cell->place) : NULL;
 }
@@ -326,6 +332,9 @@ static void walk_to_middle(struct walk *w)
     const struct operation *op = t->cell.operation;
     bool counts_request = !t->cell.has_new_dc && op->cause != NULL;
 
+    if (t->cell.outcome == OUTLASTS) {
+        trial_shorten_probes(t);
+    }
     t->is_armed = true;
     if (op->cause != NULL) {
         op->cause(t);
@@ -353,14 +362,14 @@ static void walk_moments(struct walk *w)
 
     walk_to_middle(w);
     try_moment(w, 0);
-    for (unsigned moment = 1; moment <= CROSSINGS && t->cell.outcome != HANGS && !t->c->sim->failed;
+    for (unsigned moment = 1; moment <= CROSSINGS && duration_of(t) == OPERATION_S && !t->c->sim->failed;
          moment++) {
         try_moment(w, moment);
     }
     if (t->c->sim->failed || (w->moments->only >= 0 && (unsigned)w->moments->only < w->next_moment)) {
         return;
     }
-    uint64_t end = t->held->began_at + (t->cell.outcome == HANGS ? TIMEOUT_S : OPERATION_S) * SIM_SECOND;
+    uint64_t end = t->held->began_at + duration_of(t) * SIM_SECOND;
 
     cluster_advance(t->c, end - STEP_US - t->c->sim->now);
     walk_for(w, ECHO_US);

@@ -17,6 +17,10 @@
 #define OPERATION_S 15U /* how long the pending operation takes, unless it hangs ... */
 #define TIMEOUT_S 100U  /* ... for so long */
 #define ESCALATION_S 5U
+/* An operation that outlasts succeeds after so long. The DC then gives a probe up after twice PROBE_S, since
+ * that is both the probe's timeout and cluster-delay. */
+#define OUTLASTING_S 80U
+#define PROBE_S 10U
 
 /* The resources. All are sticky, and the subject would otherwise prefer the spare node. */
 #define SUBJECT "subject"     /* has the pending operation, if it is a primitive ... */
@@ -28,7 +32,7 @@
 /* The cluster nodes, by their part when the event comes. The member has the connection or container. */
 enum { DC_NODE, MEMBER_NODE, SPARE_NODE, ABSENT_NODE };
 
-enum outcome_kind { SUCCEEDS, FAILS, HANGS, OUTCOMES };
+enum outcome_kind { SUCCEEDS, FAILS, HANGS, OUTLASTS, OUTCOMES };
 enum place { ON_DC, ON_MEMBER, ON_REMOTE, ON_GUEST, ON_REPLICA, PLACES };
 enum tie { NO_PARTNER, PARTNER_BEFORE, PARTNER_AFTER, PARTNER_BESIDE };
 
@@ -119,10 +123,22 @@ static inline bool is_disturbed(const struct trial *t, const struct host *h)
     return (t->disturbed >> h->index & 1U) != 0;
 }
 
+static inline bool ends_well(const struct trial *t)
+{
+    return t->cell.outcome == SUCCEEDS || t->cell.outcome == OUTLASTS;
+}
+
+/* In seconds. An operation that hangs ends with its timeout. */
+static inline unsigned duration_of(const struct trial *t)
+{
+    return t->cell.outcome == HANGS ? TIMEOUT_S : t->cell.outcome == OUTLASTS ? OUTLASTING_S : OPERATION_S;
+}
+
 /* ---- configuration.c ---- */
 
 /* Starts the cluster of the cell, and leaves it at rest with every resource in its place. */
 bool trial_start_cluster(struct trial *t);
+void trial_shorten_probes(struct trial *t);
 
 /* ---- operations.c, events.c: each list ends with a row without a name ---- */
 

@@ -127,7 +127,7 @@ static const char *check_service(const struct trial *t, const char *name, unsign
  * it too if a probe then overlooks the service, because its container is not restarted. */
 static bool is_replica_banned(const struct trial *t)
 {
-    if (t->cell.place != ON_REPLICA || t->held == NULL || t->cell.outcome == SUCCEEDS) {
+    if (t->cell.place != ON_REPLICA || t->held == NULL || ends_well(t)) {
         return false;
     }
     return same_text(t->held->action, "start") || same_text(t->held->action, "reload-agent") ||

@@ -663,7 +663,7 @@ const struct scenario remote_scenarios[] = {
      "a service has migrated from a remote node that is refreshed"},
     {"remote/migration-two-connections", 52, 3, &moving_far_slowly, move_outlasts_two_connections,
      "a live migration from a remote node outlasts two connections"},
-    {"remote/frozen-partition", 53, 3, &with_remote_frozen, frozen_part_has_a_remote_node,
+    {"remote/frozen-partition", 53, 3, &with_remote_frozen_and_fenced, frozen_part_has_a_remote_node,
      "a partition without quorum moves nothing to a remote node"},
     {"remote/frozen-last-node", 53, 3, &with_remote_frozen_and_fenced, last_node_is_frozen,
      "a service moves from a remote node without quorum if the other nodes have left in order"},
