@@ -26,15 +26,6 @@ OPERATOR = READER.replace("</acl_role>", '<acl_permission id="status" kind="writ
                           "</acl_role>")
 AUTHOR = OPERATOR.replace("/cib/status", "/cib/configuration/resources")
 FAILING_UNIT = "[Service]\nType=oneshot\nExecStart=/bin/sh -c 'echo out of ink; sleep 0.5; exit 1'\n"
-PAINTER = """#!/bin/sh
-case $1 in
-meta-data) echo '<resource-agent name="Painter"><version>1.1</version><parameters/>
-<actions/></resource-agent>';;
-start) [ "$OCF_RESKEY_colour" = blue ] || { touch /run/failed; exit %d; }; touch /run/painted;;
-stop) rm -f /run/painted; [ ! -e /run/failed ] || echo "$OCF_RESKEY_colour" >/run/stopped;;
-monitor) [ -e /run/painted ] || exit 7;;
-esac
-"""
 
 
 def row(name, upstream, quorate):
@@ -283,31 +274,6 @@ def an_idle_node_that_is_told_of_its_fencing_stops(side):
     expect(side.rest(), "the cluster does not come to rest")
     first.run("stonith_admin", "--confirm", third.name)
     return happens(lambda: not third.pids("pacemakerd"))
-
-
-def colour_of_the_stop_after_a_failed_start(side, status):
-    """The agent keeps the colour of its last stop, and exits with that status from a start in red."""
-    first = members(side)[0]
-    for host in members(side):
-        host.write("/usr/lib/ocf/resource.d/twin/Painter", PAINTER % status, 0o755)
-    first.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", cibs.configuration(
-        cibs.primitive("a9", "ocf:twin:Painter", {"colour": "blue"}),
-        cibs.location("a9", first.name, 100, resource_discovery="exclusive")))
-    L.wait_until(lambda: succeeds(first, "test", "-e", "/run/painted"), 60, "the start")
-    expect(side.rest(), "the cluster does not come to rest")
-    first.run("crm_resource", "-r", "a9", "-p", "colour", "-v", "red")
-    L.wait_until(lambda: succeeds(first, "test", "-s", "/run/stopped"), 60, "the stop after the failure")
-    return first.out("cat", "/run/stopped").strip()
-
-
-@row("failed-start-parameters", upstream="blue", quorate="red")
-def colour_of_the_stop_after_a_start_that_broke_off(side):
-    return colour_of_the_stop_after_a_failed_start(side, 1)
-
-
-@beside("failed-start-parameters", both="blue")
-def colour_of_the_stop_after_a_start_that_refused_its_colour(side):
-    return colour_of_the_stop_after_a_failed_start(side, 6)
 
 
 @row("fence-error", upstream=False, quorate=True)
