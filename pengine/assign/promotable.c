@@ -417,7 +417,10 @@ static bool stays_promoted(pe_sched *s, const pe_rsc *r)
     if (n == NULL || r->role != ROLE_PROMOTED) {
         return false;
     }
-    if (pe_is_guest(n) && s->stonith_enabled && r->req_fencing && !pe_can_fence(s, n)) {
+    if (!pe_waits_for_fencing(s, r)) {
+        return !r->managed && pe_clean(n) && !n->pending;
+    }
+    if (pe_is_guest(n) && !pe_can_fence(s, n)) {
         return true;
     }
     return !n->unclean && (!r->managed || n->pending) && !is_switched_off(s, n);
