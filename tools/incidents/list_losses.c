@@ -199,6 +199,7 @@ void list_finish_losses(incident_list_t *list)
             }
             if (f != NULL || asked > 0) {
                 count_as_offline(e, loss, previous);
+                loss->trouble->asked = earliest(loss->trouble->asked, f != NULL ? 0 : asked);
             } else if (may_be_fenced(list, e, loss)) {
                 loss->trouble->incomplete = true;
             }

@@ -24,9 +24,8 @@ G_GNUC_PRINTF(3, 4) static struct wording say(const char *kind, const char *fact
 
 static const char *task_of(const struct trouble *t)
 {
-    const char *task = t->event->operation.task;
-
-    return same_text(task, "asyncmon") ? "external check" : or_unknown(task);
+    return same_text(t->event->operation.task, "asyncmon") ? "external check"
+                                                           : or_unknown(t->event->operation.task);
 }
 
 static void append_requester(GString *text, const struct fencing_event *f)
