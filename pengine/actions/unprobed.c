@@ -357,11 +357,15 @@ static bool is_unmet(pe_sched *s, const pe_node *n)
         return false;
     }
     const pe_rsc *machine = n->conn->container;
-    const pe_node *host = machine != NULL ? pe_current(machine, NULL, NULL) : NULL;
+
+    if (machine == NULL) {
+        return true;
+    }
+    const pe_node *host = pe_current(machine, NULL, NULL);
     const struct history_entry last =
         entry_latest(host != NULL ? pe_history_of(s, host->name, machine->id) : NULL);
 
-    return machine == NULL || entry_is(&last, "monitor");
+    return entry_is(&last, "monitor");
 }
 
 /* The probe itself, or the first start of the connection to its node. That start aborts the transition if it

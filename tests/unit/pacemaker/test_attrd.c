@@ -1364,20 +1364,23 @@ static void test_remote_node(void **state)
 /* A client on a remote node does not say that its node is one. A writer that lacks the value learns it. */
 static void test_unmarked_value_of_a_remote_node(void **state)
 {
+    static const char *const updates[] = {
+        "<x task='update' attr_name='early' attr_value='1' attr_host='r1'/>",
+        "<x task='update' attr_name='probe_complete' attr_host='r1' attr_is_remote='1'/>",
+        "<x task='update' attr_name='ready' attr_value='7' attr_host='r1'/>",
+    };
+
     join(1);
     join(2);
-    nodes[2].partition = 1;
-    see(&nodes[1], &nodes[2], false);
-    see(&nodes[2], &nodes[1], false);
-    deliver();
-    ask(2, "<x task='update' attr_name='early' attr_value='1' attr_host='r1'/>", NULL);
-    ask(2, "<x task='update' attr_name='probe_complete' attr_host='r1' attr_is_remote='1'/>", NULL);
-    ask(2, "<x task='update' attr_name='ready' attr_value='7' attr_host='r1'/>", NULL);
+    join(3);
+    for (size_t i = 0; i < G_N_ELEMENTS(updates); i++) {
+        XML_AUTO xmlNode *update = xml_parse(updates[i], NULL);
+
+        attrd_peer_message(nodes[3].attrd, peers_find(nodes[3].peers, 0, "n1"), update);
+    }
     now += 60;
-    nodes[2].partition = 0;
-    see(&nodes[1], &nodes[2], true);
-    see(&nodes[2], &nodes[1], true);
-    deliver();
+    leave(1);
+    assert_true(attrd_is_writer(nodes[2].attrd));
     shown_everywhere("early", "r1=1");
     shown_everywhere("ready", "r1=7");
 }
