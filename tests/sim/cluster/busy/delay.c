@@ -17,6 +17,7 @@ struct trouble {
     struct host *dc;                /* the one that learnt of it, until there is an election or a join */
     uint64_t busy_until[HOSTS_MAX]; /* when each host's actions end that were in flight then */
     bool awaits_fencing;            /* one was in flight then, and still is */
+    bool was_decided_at_once;       /* those actions had ended, and the DC has decided within NEWS_US */
     uint64_t excused_until;
 };
 
@@ -191,8 +192,9 @@ void delays_see_call(struct host *h, const char *family, const char *action, uin
             continue;
         }
         if (c->sim->now <= t->known_at + NEWS_US) {
+            t->was_decided_at_once |= c->last_scheduler_run > end_of_flight(c, t);
             t->busy_until[h->index] = MAX(t->busy_until[h->index], end);
-        } else {
+        } else if (!t->was_decided_at_once) {
             check_not_early(c, t, family, action);
         }
         if (is_first_step(t, h, family, action)) {
