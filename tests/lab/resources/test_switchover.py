@@ -118,8 +118,9 @@ class Switchover:
             expect(self.state(self.b)[1:] == ["new"], f"the other instance has {self.state(self.b)}")
 
     def dc_lost_in_slow_demotion(self):
-        self.begin_database(service("ip"), cibs.colocation("ip", "all", with_rsc_role="Promoted") + cibs.order(
-            "all", "ip", first_action="demote", then_action="stop", symmetrical="false", kind="Optional"))
+        order = cibs.order("all", "ip", first_action="demote", then_action="stop", symmetrical="false",
+                           kind="Optional")
+        self.begin_database(service("ip"), cibs.colocation("ip", "all", with_rsc_role="Promoted") + order)
         self.change(cluster_delay="%ds" % PROBE_S)
         with self.holding("demote") as wait_until_held:
             self.switch_over()
@@ -180,7 +181,8 @@ class Switchover:
             ("the cluster starts", self.set_up),
             ("a switchover stops nothing", self.plain_switchover),
             ("a parameter changes after that [demoted-with-old-parameters]", self.change_after_switchover),
-            ("a promoted instance's parameter changes [demoted-with-old-parameters]", self.change_of_promoted),
+            ("a promoted instance's parameter changes [demoted-with-old-parameters]",
+             self.change_of_promoted),
             ("a new DC waits for a slow demotion [earlier-dc]", self.dc_lost_in_slow_demotion),
             ("the stop after a failed start gets the old parameters [failed-start-parameters]",
              self.mistyped_parameter),

@@ -291,7 +291,8 @@ const char *invariants_pending_operation(const xmlNode *cib)
 {
     static const char path[] =
         "//lrm_rsc_op[@op-status='-1'][@interval='0'][@operation!='monitor']"
-        "|//pending_op[@replaces=../lrm_rsc_op/@transition-magic or (@replaces='' and not(@id=../lrm_rsc_op/@id))]";
+        "|//pending_op[@replaces=../lrm_rsc_op/@transition-magic"
+        " or (@replaces='' and not(@id=../lrm_rsc_op/@id))]";
     xpath_result_t *found = xpath_eval((xmlNode *)(uintptr_t)cib, path, NULL);
     const char *key = xpath_count(found) > 0 ? xml_get(xpath_get(found, 0), "operation_key") : NULL;
 

@@ -245,8 +245,8 @@ void trial_shorten_probes(struct trial *t)
     struct host *console = node_of_trial(t, DC_NODE);
     g_autofree char *time = g_strdup_printf("%us", PROBE_S);
     g_autofree char *probe = g_strdup_printf(
-        "<primitive id='%s'><operations><op id='probe' name='monitor' interval='0' timeout='%s'/></operations>"
-        "</primitive>",
+        "<primitive id='%s'><operations><op id='probe' name='monitor' interval='0' timeout='%s'/>"
+        "</operations></primitive>",
         t->subject, time);
 
     admin_option(console, "cluster-delay", time);
