@@ -247,6 +247,12 @@ void trace_not_placed(struct trace *t, const pe_rsc *r, const pe_node *n)
     if (trace_disabled(t, r, ROLE_STOPPED) || trace_node(t, n) || trace_stop_without_quorum(t, r)) {
         return;
     }
+    /* a replica's connection only follows its container */
+    if (is_bundle_plumbing(r) && r->is_conn && leaves(r->container, n)) {
+        trace_own_cause(t, r->container, n);
+        return;
+    }
+    const char *name = name_of(t->s, is_bundle_plumbing(r) ? r->parent : r);
     const struct pe_note *ban = scores_ban(t->reader, r, n);
     const struct pe_entry *here = pe_entry_of(&r->allowed, n);
     const struct pe_entry *there = r->assigned != NULL ? pe_entry_of(&r->allowed, r->assigned) : NULL;
@@ -257,15 +263,14 @@ void trace_not_placed(struct trace *t, const pe_rsc *r, const pe_node *n)
     } else if (here == NULL) {
         trace_not_allowed(t, r, n);
     } else if (here->score < 0) {
-        trace_say(t, "%s had a negative score on %s (%s)", name_of(t->s, r), n->name,
-                  number_text(t->s, here->score));
+        trace_say(t, "%s had a negative score on %s (%s)", name, n->name, number_text(t->s, here->score));
         trace_factor(t, scores_strongest(t->reader, r, alone), alone);
     } else if (there != NULL && there->score == here->score) {
         trace_tie(t, r, contest, here->score);
         news_of_contest(t, r, contest);
     } else if (there != NULL && there->score > here->score) {
-        trace_say(t, "%s had a higher score on %s (%s) than on %s (%s%s%s)", name_of(t->s, r),
-                  contest.to->name, number_text(t->s, there->score), n->name, number_text(t->s, here->score),
+        trace_say(t, "%s had a higher score on %s (%s) than on %s (%s%s%s)", name, contest.to->name,
+                  number_text(t->s, there->score), n->name, number_text(t->s, here->score),
                   pe_runs_on(r, n) ? ", with " : "", pe_runs_on(r, n) ? stickiness_text(t, r) : "");
         trace_factor(t, scores_strongest(t->reader, r, contest), contest);
         news_of_contest(t, r, contest);
