@@ -134,14 +134,14 @@ static bool is_task_on(struct te_action *action, const void *arg)
     return same_text(te_task(action), wanted->task) && same_text(te_node(action), wanted->node);
 }
 
-/* The demotion has cancelled the instance's monitors. A scheduler plans them anew after a stop, but without
- * one it sees only in the history that they are gone. */
-static bool promotes_again(struct crmd *c, const struct te_action *action)
+/* A demotion takes the place of a reload that is due, and cancels the instance's monitors. A stop and a start
+ * make up for both. Without them, only the next decision plans the reload, or the monitors of an instance
+ * that is promoted again. */
+static bool demotes_without_stop(struct crmd *c, const struct te_action *action)
 {
     const char *rsc = xml_id(xml_first(action->xml, "primitive")), *node = te_node(action);
 
-    return same_text(te_task(action), "promote") &&
-           graph_find_of(c->te->graph, rsc, is_task_on, &(struct task_on){"demote", node}) != NULL &&
+    return same_text(te_task(action), "demote") &&
            graph_find_of(c->te->graph, rsc, is_task_on, &(struct task_on){"stop", node}) == NULL;
 }
 
@@ -179,8 +179,8 @@ static bool result_of_graph(struct crmd *c, struct result *r, struct te_action *
     te_confirm(c, action);
     if (action->failed) {
         abort_for_result(c, r, action->synapse->stated_priority + 1, "Event failed");
-    } else if (promotes_again(c, action)) {
-        te_schedule_again(c, "Monitors of an instance that was promoted again");
+    } else if (demotes_without_stop(c, action)) {
+        te_schedule_again(c, "A reload or monitor may be due after a demotion");
     }
     return true;
 }

@@ -215,6 +215,19 @@ static void a_demotion_keeps_the_digests_of_the_running_service(void **state)
     }
 }
 
+static void a_demotion_without_a_stop_is_followed_by_a_decision(void **state)
+{
+    for (int stops = 0; stops <= 1; stops++) {
+        begin_dc();
+        plan("demote", "node1");
+        if (stops) {
+            plan("stop", "node1", .after = 1);
+        }
+        run_plan();
+        assert_int_equal(logged("Scheduling again"), !stops);
+    }
+}
+
 /* A refresh has cancelled the monitor while the DC's own cancellation waits for its turn. */
 static void a_cancellation_is_confirmed_only_after_it_was_sent(void **state)
 {
@@ -402,6 +415,7 @@ int main(void)
         cmocka_unit_test(an_older_dc_gets_the_form_that_it_waits_for),
         cmocka_unit_test(the_dc_awaits_a_reported_operation_until_the_result_is_replaced),
         cmocka_unit_test(a_demotion_keeps_the_digests_of_the_running_service),
+        cmocka_unit_test(a_demotion_without_a_stop_is_followed_by_a_decision),
         cmocka_unit_test(a_cancellation_is_confirmed_only_after_it_was_sent),
         cmocka_unit_test(a_pending_reload_does_not_replace_the_start),
         cmocka_unit_test(a_result_outlasts_a_history_that_is_stored_in_place),
