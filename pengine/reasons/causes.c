@@ -229,7 +229,7 @@ static void trace_found_copies(struct trace *t, const pe_rsc *r)
         const char *node = r->running.v[i]->name;
         struct history_entry latest = entry_latest(pe_history_of(t->s, node, text_or(r->hname, r->id)));
 
-        if (entry_is(&latest, "monitor") && !latest.recurs) {
+        if (entry_is(&latest, "monitor")) {
             g_ptr_array_add(nodes, (char *)node);
         }
     }
