@@ -138,9 +138,9 @@ static void check_anti_colocation(struct adviser *a, const pe_colocation *c)
     advise(
         a, "read-otherwise", c->id,
         can_edit ? edit(a, REMEDY_MODIFY, "<rsc_colocation id=\"%s\" influence=\"false\"/>", c->id) : NULL,
-        "The colocation %s keeps %s away from %s, and %s may run only on %s. If %s runs there, it is moved to "
-        "make room as soon as another node can take it, as with Pacemaker 3.0; 2.1.5 leaves it there. With "
-        "influence=false it stays.",
+        "The colocation %s keeps %s away from %s, and %s may run only on %s. If %s runs there, it is moved "
+        "to make room as soon as another node can take it, as with Pacemaker 3.0; 2.1.5 leaves it there. "
+        "With influence=false it stays.",
         c->id, c->dependent->id, c->primary->id, c->dependent->id, node->name, c->primary->id);
 }
 

@@ -13,7 +13,7 @@ export PCMK_schema_directory=$top_builddir/xml PCMK_logfile=/var/log/pacemaker/c
 unset CIB_file CIB_shadow
 mkdir -p $dir
 chown -R hacluster:haclient /var/log/pacemaker /var/lib/pacemaker
-cibadmin=$(program tools/cibadmin) based=$(program cib/pacemaker-based)
+cibadmin=$(program tools/cibadmin) based=$(program cib/pacemaker-based) seen=''
 
 on_failure() {
     echo "seen: $seen"
@@ -124,7 +124,13 @@ compare "of_root cib.xml 644" saves neither neither
 compare "of_root cib.xml.sig 600" saves neither neither
 compare "of_root . 755" serves neither neither
 compare next_backup_is_a_folder saves serves serves
-compare cut_write_on_read_only serves serves serves
+
+new_disk
+cut_write_on_read_only
+start "$based"
+quietly has second
+result "a write that was cut between its renames counts, although it cannot be finished"
+stop
 
 for fault in "of_root cib.last 600" "of_root cib.xml 600" "of_root cib.xml 644" "of_root cib.xml.sig 600" \
     next_backup_is_a_folder cut_off; do

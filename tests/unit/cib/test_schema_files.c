@@ -202,7 +202,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(an_older_node_validates_with_what_it_fetched, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_node_that_lacks_nothing_gets_nothing, set_up, tear_down),
-        cmocka_unit_test_setup_teardown(a_major_version_is_sent_only_when_the_cib_has_reached_it, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_major_version_is_sent_only_when_the_cib_has_reached_it, set_up,
+                                        tear_down),
         cmocka_unit_test_setup_teardown(a_bad_answer_changes_nothing, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_link_in_the_folder_is_not_followed, set_up, tear_down),
         cmocka_unit_test_setup_teardown(every_user_can_read_them, set_up, tear_down),
