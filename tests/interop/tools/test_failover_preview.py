@@ -4,6 +4,7 @@
 installed scheduler after a node's loss or return, although both agree about the present. Speaks TAP."""
 
 import os
+import re
 import subprocess
 import sys
 import tempfile
@@ -17,6 +18,7 @@ STICKY = cibs.element("rsc_defaults", cibs.pairs("meta_attributes", "defaults", 
 DIFFERENT = "problem failovers: Quorate would run resources elsewhere than the installed scheduler:"
 SAME = "ok failovers: both schedulers choose the same nodes after the loss and the return of each of %d nodes"
 SKIPPED = "skipped failovers: not compared, because "
+SILENT = "not compared for %s, because the installed scheduler gives no answer"
 ONLINE = ("<rsc_location id='online' rsc='db'><rule id='online-r' score='-INFINITY'>"
           "<expression id='online-e' attribute='pingd' operation='not_defined'/></rule></rsc_location>")
 
@@ -58,8 +60,8 @@ def check(tmp, programs, state, scheduler):
                          env=dict(os.environ, PATH=os.pathsep.join([stack, os.environ["PATH"]])),
                          capture_output=True, text=True, check=False)
     lines = [" ".join(line.split()) for line in ran.stdout.splitlines()]
-    return [line for line in lines if "failovers:" in line or line.startswith("after the ")
-            and "upgrade" not in line], ran.stderr.splitlines()
+    about_failovers = re.compile(r"\w+ failovers:|after the (loss|return)|not compared for")
+    return list(filter(about_failovers.match, lines)), ran.stderr.splitlines()
 
 
 def scenarios(old, new):
@@ -84,7 +86,10 @@ def scenarios(old, new):
         ("one node has no failover", cluster(primitive("db"), "", nodes=["a"]), old,
          [SKIPPED + "fewer than two nodes are online"]),
         ("the installed scheduler fails", spare_node(), "false",
-         [SKIPPED + "the installed scheduler gives no answer"]),
+         ["skipped failovers: no difference was found, but not all were compared:", SILENT % "a",
+          SILENT % "b"]),
+        ("it fails for one node", spare_node(), "grep -q 'uname=.b. in_ccm=.false' ${1#*=} || " + old,
+         [*makes_room, SILENT % "b"]),
     ]
 
 

@@ -211,13 +211,21 @@ def compare(simulation: Simulation, path: str) -> Line:
     if status.find("resources//resource[@managed='true']") is None:
         return Line(SKIPPED, "failovers: not compared, because the cluster manages no resource")
     found: list[str] = []
+    unanswered: list[str] = []
     for number, node in enumerate(nodes, 1):
         print(system.plain(f"quorate-check: simulating the loss and return of {node.name} "
                            f"({number} of {len(nodes)})"), file=sys.stderr, flush=True)
-        found += lose_and_return(simulation, start, node)
+        try:
+            for text in lose_and_return(simulation, start, node):
+                found.append(text)
+        except NoAnswer as error:
+            unanswered.append(f"not compared for {node.name}, because {error}")
     if found:
         return Line(PROBLEM, "failovers: Quorate would run resources elsewhere than the installed scheduler:",
-                    tuple(found))
+                    (*found, *unanswered))
+    if unanswered:
+        return Line(SKIPPED, "failovers: no difference was found, but not all were compared:",
+                    tuple(unanswered))
     return Line("ok", "failovers: both schedulers choose the same nodes after the loss and the return of "
                 f"each of {len(nodes)} nodes")
 
