@@ -304,10 +304,17 @@ char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms
                            node);
 }
 
-static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool counted_on)
+/* A node that lacks sbd records no disk. With one, "none" means that its sbd does not watch for now. */
+static bool is_released(const xmlNode *entry)
+{
+    return sbd_of(entry) == SBD_NONE && pair_of(entry, SBD_DISK_ATTRIBUTE) != NULL;
+}
+
+static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool is_mistake)
 {
     GPtrArray *problems = g_ptr_array_new_with_free_func(g_free);
     long long timeout_ms = watchdog_timeout_of(cib, now);
+    bool has_fencing = bool_parse(cluster_option_in(cib, now, "fencing-enabled")) != 0;
 
     if (timeout_ms == 0) {
         return problems;
@@ -315,10 +322,18 @@ static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool coun
     xml_foreach(entry, cib_section(cib, "nodes"), "node") {
         const char *node = xml_get(entry, "uname");
         long long sbd = sbd_of(entry);
+        bool lacks_sbd = !counts_on(sbd) && !is_released(entry);
 
-        if (!sbd_suits(sbd, timeout_ms) && counts_on(sbd) == counted_on && is_machine(cib, entry) &&
-            self_fencing_expected(cib, node, now)) {
+        if (sbd_suits(sbd, timeout_ms) || lacks_sbd != is_mistake || !is_machine(cib, entry) ||
+            !self_fencing_expected(cib, node, now)) {
+            continue;
+        }
+        if (!is_released(entry)) {
             g_ptr_array_add(problems, self_fencing_problem(node, sbd, timeout_ms));
+        } else if (has_fencing) {
+            g_ptr_array_add(problems, g_strdup_printf("%s cannot be fenced by watchdog until it is back: it "
+                                                      "was stopped while resources stayed there",
+                                                      node));
         }
     }
     return problems;
@@ -326,12 +341,12 @@ static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool coun
 
 GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
 {
-    return unsuitable_records(cib, now, false);
+    return unsuitable_records(cib, now, true);
 }
 
 GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now)
 {
-    return unsuitable_records(cib, now, true);
+    return unsuitable_records(cib, now, false);
 }
 
 /* ---- the nodes that remain ---- */

@@ -66,9 +66,9 @@ bool self_fencing_is_certain(xmlNode *cib, const char *node);
 unsigned self_fencing_wait_s(xmlNode *cib, const char *node, long long timeout_ms, long long own_sbd_ms);
 /* What follows if that sbd does not suit the timeout, as a sentence; NULL if it does. The caller frees it. */
 char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms);
-/* Those sentences for the nodes that are expected to self-fence, but are not counted on ... */
+/* Those sentences for the nodes that are expected to self-fence, but lack sbd ... */
 GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now);
-/* ... and for those that are given longer than the timeout. */
+/* ... and for those that are given longer than the timeout, or were left with resources. */
 GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now);
 
 /* ---- the nodes that remain ---- */

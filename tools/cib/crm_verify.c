@@ -223,7 +223,7 @@ static void check_watchdog(struct check *c, xmlNode *cib)
         c->findings |= PE_CONFIG_WARNING;
         out_err(c->out, "warning: %s", (const char *)g_ptr_array_index(problems, i));
     }
-    /* These nodes can be fenced, so the command does not fail. */
+    /* Nothing is wrong with the configuration of these nodes, so the command does not fail. */
     for (guint i = 0; i < delays->len; i++) {
         out_err(c->out, "notice: %s", (const char *)g_ptr_array_index(delays, i));
     }

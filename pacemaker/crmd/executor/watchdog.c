@@ -130,7 +130,7 @@ static void find_vanished(peer_t *peer, void *found)
     *(bool *)found = *(bool *)found || (peer->state == PEER_LOST && peer->went_dark);
 }
 
-bool watchdog_is_cut_off(struct crmd *c)
+static bool is_cut_off(struct crmd *c)
 {
     bool vanished = false;
 
@@ -140,6 +140,9 @@ bool watchdog_is_cut_off(struct crmd *c)
 
 static enum sbd_disk own_disk(struct crmd *c)
 {
+    if (c->lrm->watchdog->sbd == SBD_NONE) {
+        return SBD_DISK_UNKNOWN;
+    }
     return c->ops.sbd_has_disk(c->arg) ? SBD_DISK_YES : SBD_DISK_NO;
 }
 
@@ -181,7 +184,7 @@ static void enforce(struct crmd *c)
     warn_once(c);
     if (!must_leave(c)) {
         w->exits_at_once = false;
-    } else if (runs_resources && is_exposed(c) && watchdog_is_cut_off(c)) {
+    } else if (runs_resources && is_exposed(c) && is_cut_off(c)) {
         log_crit("Quorum lost without a suitable sbd while peers count on the watchdog: panicking this host");
         c->ops.panic(c->arg);
     } else if (w->exits_at_once && !is_exposed(c)) {
@@ -219,7 +222,7 @@ void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output
     }
 }
 
-void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data)
+static void write_record(struct crmd *c, const char *node, const char *operation, xmlNode *data)
 {
     log_info("Updating the record of sbd on %s", node);
     c->lrm->watchdog->writes++;
@@ -231,20 +234,16 @@ void watchdog_write(struct crmd *c, const char *node, const char *operation, xml
 static void record(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk)
 {
     xmlNode *cib = c->lrm->watchdog->cib;
-
-    if (sbd <= SBD_NONE) {
-        disk = SBD_DISK_UNKNOWN;
-    }
     bool timeout_differs = sbd_recorded(cib, node) != sbd;
     bool disk_differs = sbd_disk_recorded(cib, node) != disk;
 
     if (disk_differs && disk == SBD_DISK_UNKNOWN) {
-        watchdog_write(c, node, "cib_delete", xml_copy(sbd_disk_pair(cib, node)));
+        write_record(c, node, "cib_delete", xml_copy(sbd_disk_pair(cib, node)));
     }
     if (timeout_differs && sbd == SBD_UNKNOWN) {
-        watchdog_write(c, node, "cib_delete", xml_copy(sbd_record_pair(cib, node)));
+        write_record(c, node, "cib_delete", xml_copy(sbd_record_pair(cib, node)));
     } else if (timeout_differs || (disk_differs && disk != SBD_DISK_UNKNOWN)) {
-        watchdog_write(c, node, "cib_modify", sbd_record_new(cib, node, id, sbd, disk));
+        write_record(c, node, "cib_modify", sbd_record_new(cib, node, id, sbd, disk));
     }
 }
 
@@ -276,9 +275,9 @@ static void record_remote(struct crmd *c, const char *name, const struct contact
     if (remote->leaving) {
         return;
     }
-    if (remote->sbd != SBD_UNKNOWN) {
+    if (remote->sbd > 0) {
         record_report(c, name, NULL, remote->expected ? remote->sbd : SBD_NONE, remote->disk);
-    } else if (sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
+    } else if (remote->sbd == SBD_NONE || sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
         record_report(c, name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
     }
 }

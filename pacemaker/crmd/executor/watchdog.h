@@ -35,9 +35,6 @@ struct watchdog {
 };
 
 /* ---- watchdog.c ---- */
-bool watchdog_is_cut_off(struct crmd *c); /* this node has lost quorum because others have vanished */
-/* Changes the node's entry in the configuration, and frees data. */
-void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data);
 /* Ends a CIB call that is counted in writes. */
 void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node);
 

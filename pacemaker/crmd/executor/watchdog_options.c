@@ -28,6 +28,15 @@ static bool uses_sbd(const struct watchdog *w)
     return w->sbd > 0;
 }
 
+static bool has_new_name(const xmlNode *config, struct iso_now now)
+{
+    g_autoptr(GHashTable) options = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    struct rule_context context = {.now = now};
+
+    cluster_options_unpack(config, &context, &(struct nvset_sink){nvset_put, options});
+    return g_hash_table_lookup(options, NEW_NAME) != NULL;
+}
+
 static void option_written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *unused)
 {
     watchdog_written(c, call_id, rc, output, c->name);
@@ -62,15 +71,13 @@ void watchdog_translate_options(struct crmd *c)
     const xmlNode *former = xml_find(first_set, "nvpair", "name", FORMER_NAME);
     bool is_copy = former != NULL && same_text(xml_id(former), COPY_ID);
     struct iso_now now = c->ops.rule_time(c->arg);
-    /* without the new name, both are the text of the same pair */
     const char *meant = cluster_option_in(w->cib, now, NEW_NAME);
     const char *seen = cluster_option_formerly_in(w->cib, now, NEW_NAME);
-    bool has_new_name = meant != seen;
     bool is_misread = (bool_parse(meant) != 0) != (bool_parse(seen) != 0);
     const char *value = bool_parse(meant) != 0 ? "true" : "false";
     bool is_written = is_copy && same_text(xml_get(former, "value"), value); /* but a rule hides its set */
 
-    if (is_copy && !has_new_name) {
+    if (is_copy && !has_new_name(config, now)) {
         log_notice("Deleting " FORMER_NAME ", which was a copy of " NEW_NAME " for sbd");
         change_options(c, "cib_delete", former);
     } else if (is_misread && !is_written && uses_sbd(w)) {

@@ -80,7 +80,8 @@ static bool something_stays(const struct exec_node *node, int rc, const xmlNode 
     return false;
 }
 
-/* It is written even if our copy of the configuration has it: that copy may be out of date.
+/* It is written even if our copy of the configuration has it: that copy may be out of date. The record
+ * of the disk stays, and tells the tools that the node does not lack sbd.
  * id NULL: a remote node. done must call watchdog_written(). */
 static void record_none(struct crmd *c, const char *name, const char *id, core_cib_done_fn done)
 {
@@ -88,9 +89,6 @@ static void record_none(struct crmd *c, const char *name, const char *id, core_c
     XML_AUTO xmlNode *none = sbd_record_new(w->cib, name, id, SBD_NONE, SBD_DISK_UNKNOWN);
 
     log_notice("Leaving resources on %s: its watchdog no longer counts", name);
-    if (sbd_disk_pair(w->cib, name) != NULL) {
-        watchdog_write(c, name, "cib_delete", xml_copy(sbd_disk_pair(w->cib, name)));
-    }
     w->writes++;
     core_cib_call(c, "cib_modify", "nodes", none, CIB_QUORUM_OVERRIDE, done, g_strdup(name), g_free);
 }
@@ -149,14 +147,30 @@ static bool has_record_to_withdraw(struct crmd *c)
     return w->sbd > 0 || sbd_recorded(w->cib, c->name) > 0;
 }
 
-/* Without quorum nothing can be recorded. If the others have left in good order, as when the whole cluster
- * stops, nobody is there to count on this node either. */
+static void find_unfenced(peer_t *peer, void *found)
+{
+    bool has_vanished = peer->state == PEER_LOST && peer->went_dark;
+
+    *(bool *)found = *(bool *)found || (has_vanished && !same_text(peer->expected, "down"));
+}
+
+static bool is_cut_off(struct crmd *c)
+{
+    bool found = false;
+
+    peers_foreach(c->peers, find_unfenced, &found);
+    return found && c->ever_quorate;
+}
+
+/* Without quorum nothing can be recorded. If the others have left in good order or were fenced, as when the
+ * whole cluster stops, nobody is there to count on this node either. What they do after their next start is
+ * a condition in doc/safety.md. */
 static void settle_without_quorum(struct crmd *c)
 {
     struct watchdog *w = c->lrm->watchdog;
 
     if (w->release == RELEASE_WRITES && !c->quorate) {
-        set_own_release(c, watchdog_is_cut_off(c) ? RELEASE_FAILED : RELEASE_DONE);
+        set_own_release(c, is_cut_off(c) ? RELEASE_FAILED : RELEASE_DONE);
     }
 }
 

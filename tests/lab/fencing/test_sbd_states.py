@@ -136,7 +136,9 @@ def stop_fails_without_fencing(s):
     s.target.run("touch", "/run/lab-ledger.refuse")
     s.first.run("crm_resource", "-r", "ledger", "--meta", "-p", "target-role", "-v", "Stopped")
     L.wait_until(lambda: "blocked" in s.c.mon(), 30, "the failed stop")
+    before = s.first.out("cibadmin", "-Q", "--no-children")
     is_spared(s.target)
+    expect(s.first.out("cibadmin", "-Q", "--no-children") == before, "the DC keeps changing the CIB")
 
 
 # ---- after an orderly stop ----
@@ -158,6 +160,7 @@ def node_returns(s):
     begin_maintenance(s)
     s.target.run("systemctl", "stop", "pacemaker", "corosync")
     expect(not s.target.pids("sbd") and record(s) == "none", "sbd runs, or the record says so")
+    expect("until it is back" in s.first.run("crm_verify", "-L").stdout, "crm_verify does not name the node")
     s.c.start_stack([s.target])
     s.c.wait_complete()
     s.target.run("systemctl", "restart", "pacemaker")
@@ -223,6 +226,7 @@ def remote_node_is_lost_without_fencing(s):
     form_with_remote(s)
     set_option(s, "stonith-enabled", "false")
     is_spared(s.target)
+    s.first.run("crm_verify", "-L")
     s.target.cut()
     is_spared(s.target)
 

@@ -73,6 +73,7 @@ static void the_record_is_withdrawn_only_if_something_stays(void **state)
         shut_down();
         assert_int_equal(did(OWN_WRITE), c->stays);
         assert_true(did("quit[@status=0]") && !did("panic"));
+        assert_true(cib_has("//node[@uname='node1']//nvpair[@name='sbd-has-disk']"));
     }
 }
 
@@ -99,6 +100,15 @@ static void be_left_alone(void)
     lose_quorum(node_leaves);
 }
 
+static void be_left_after_a_fencing(void)
+{
+    node_vanishes(3);
+    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    solo.lacks_quorum = true;
+    node_leaves(2);
+    answer(0);
+}
+
 /* [stop-unrecorded] */
 static void a_node_that_cannot_withdraw_its_record_is_reset(void **state)
 {
@@ -106,11 +116,9 @@ static void a_node_that_cannot_withdraw_its_record_is_reset(void **state)
         void (*event)(void);
         const char *fencing;
         bool panics;
-    } cases[] = {{refuse_record, "true", true},
-                 {refuse_record, "false", false},
-                 {be_cut_off, "true", true},
-                 {be_cut_off, "false", false},
-                 {be_left_alone, "true", false}};
+    } cases[] = {{refuse_record, "true", true},  {refuse_record, "false", false},
+                 {be_cut_off, "true", true},     {be_cut_off, "false", false},
+                 {be_left_alone, "true", false}, {be_left_after_a_fencing, "true", false}};
 
     for_each(c, cases) {
         begin_with_own_sbd(c->fencing);
@@ -328,6 +336,9 @@ static void sbd_reads_what_the_new_name_says(void **state)
         pass(2000);
         assert_int_equal(matches(solo.cib, FORMER_NAME), c->seen != NULL);
         assert_true(c->seen == NULL || cib_has(FORMER_NAME "[@value='%s']", c->seen));
+        forget();
+        pass(5000);
+        assert_false(did("cib_modify[@section='crm_config']") || did("cib_delete"));
         cib_delete("//nvpair[@name='fencing-enabled']");
         pass(2000);
         assert_int_equal(matches(solo.cib, FORMER_NAME), c->left != NULL);
