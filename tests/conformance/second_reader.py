@@ -4,8 +4,12 @@
 
 An upstream DC and sbd read such a status. So Pacemaker 2.1.5 and 3.0.0 get each status twice: as it is, and
 as nodes of upstream would have written it. For the first they must plan no start, promotion, stop or fencing
-that they do not plan for the second, and must leave out no demotion or stop that precedes those. Without
-options the test takes a small sample that is always the same."""
+that they do not plan for the second, and must leave out no demotion or stop that precedes those.
+
+sbd resets its node unless upstream's library shows that as online. So both versions must show each healthy
+node with sbd so, in every status that lasts for some seconds.
+
+Without options the test takes a small sample that is always the same."""
 import argparse
 import collections
 import copy
@@ -28,6 +32,7 @@ OPERATIONS = ("start", "stop", "promote", "demote", "migrate-to", "migrate-from"
 SAMPLE = ["--pending ^%s/succeeds/member/election/no-lock/new-dc --point 0" % name for name in OPERATIONS]
 MODES = ("--slow 20", "--dense", "--rough", "--slow 20 --guests 60", "--watchdog", "--healthy",
          "--unattended")
+SBD_SAMPLE = ["--scenario watchdog/remote-refreshed", "--scenario watchdog/fencing-off-by-new-name"]
 HARMFUL = {"start", "promote", "stop", "migrate_to", "Fencing"}
 COMES_AFTER = {"demote": "promote", "stop": "start"}
 UPSTREAM_ATTRIBUTES = {
@@ -136,6 +141,47 @@ def further_harm(plan, other):
             if (action not in other and HARMFUL & set(action[:2])) or action[:2] in unguarded}
 
 
+def views_of_sbd(arguments):
+    """(name, status, the healthy nodes whose sbd has read it), once for each status of a run."""
+    readers = collections.defaultdict(list)
+    with tempfile.TemporaryDirectory() as folder:
+        subprocess.run([tree.program(SIMULATOR), *arguments.split(), "--inputs", folder],
+                       capture_output=True, check=False)
+        for file in sorted(glob.glob(folder + "/*-sbd")):
+            with open(file, encoding="utf-8") as status:
+                readers[status.read()].append(os.path.basename(file))
+    return [("%s: %s" % (arguments, files[0]), text, {file.split("-")[1] for file in files})
+            for text, files in readers.items()]
+
+
+def healthy_for_sbd(release, status):
+    """crm_mon has the same library, and shows the three flags that sbd looks at."""
+    with tempfile.NamedTemporaryFile("w") as file:
+        file.write(status)
+        file.flush()
+        shown = subprocess.run([*upstream.command("crm_mon", release), "--output-as=xml"], check=False,
+                               env={"CIB_file": file.name}, capture_output=True, text=True).stdout
+    nodes = ET.fromstring(shown).findall("nodes/node[@online='true'][@unclean='false'][@pending='false']")
+    return {node.get("name") for node in nodes}
+
+
+def check_sbd(runs):
+    count, resets = 0, []
+    for name, status, nodes in itertools.chain.from_iterable(map(views_of_sbd, runs)):
+        count += 1
+        for release in RELEASES:
+            if missing := nodes - healthy_for_sbd(release, status):
+                resets.append("%s, %s: %s" % (name, release, ", ".join(sorted(missing))))
+    tap.report("the runs have statuses that sbd reads", count > 0, [])
+    tap.empty("sbd takes each healthy node for online in these %d statuses" % count, resets)
+
+
+def for_minutes(minutes, runs):
+    """The time counts from the first run."""
+    end = time.monotonic() + 60 * minutes
+    yield from itertools.takewhile(lambda _: time.monotonic() < end, runs)
+
+
 def fresh_runs(first_seed):
     """Without end: in turn a random run, and a cell of the table of pending operations."""
     listed = subprocess.run([tree.program(SIMULATOR), "--pending",
@@ -154,10 +200,11 @@ def main():
     parser.add_argument("--keep", metavar="FOLDER", help="save both forms of each status that does harm")
     args = parser.parse_args()
     programs = [upstream.command("crm_simulate", release)[0] for release in RELEASES]
-    runs, most = SAMPLE, 2
+    runs, most, sbd_runs = SAMPLE, 2, SBD_SAMPLE
     if args.minutes is not None:
-        end = time.monotonic() + 60 * args.minutes
-        runs, most = itertools.takewhile(lambda _: time.monotonic() < end, fresh_runs(args.seed)), 4
+        runs, most = for_minutes(0.75 * args.minutes, fresh_runs(args.seed)), 4
+        with_sbd = ("--seed %d --seeds 1 --watchdog" % seed for seed in itertools.count(args.seed))
+        sbd_runs = for_minutes(0.25 * args.minutes, with_sbd)
     count, breaches = 0, []
     for name, cib, other in itertools.chain.from_iterable(pairs_of_run(run, most) for run in runs):
         count += 1
@@ -171,6 +218,7 @@ def main():
                 ET.ElementTree(other).write(os.path.join(args.keep, "%d-upstream.xml" % count))
     tap.report("the runs have statuses that upstream would have written otherwise", count > 0, [])
     tap.empty("upstream plans no further harm for any of these %d statuses" % count, breaches)
+    check_sbd(sbd_runs)
     return tap.finish()
 
 

@@ -134,6 +134,8 @@ struct sbd {
     bool abandoned;                 /* Pacemaker has ended and left services running */
     long long cib_version;          /* of the copy that it read last ... */
     bool unclean, offline;          /* ... and what that says of this host */
+    long long lasting_version;      /* statuses.c saves that copy ... */
+    uint64_t save_at;               /* ... if it is still there then; 0: never */
     unsigned resets;
 };
 

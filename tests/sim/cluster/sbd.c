@@ -12,6 +12,7 @@
 #include "stonithd/client/stonith_client.h"
 #include "stonithd/devices/self_fencing.h"
 #include "tests/sim/cluster/excuses.h"
+#include "tests/sim/cluster/statuses.h"
 
 #define LOOK_US (250 * SIM_MS)
 #define USUAL_S 5U
@@ -187,6 +188,9 @@ static void look(void *owner, void *data)
     world_task(h->cluster, LOOK_US, look, h, NULL);
     if (h->power && h->leaving && host_is_remote(h) && remote_router(h) == NULL && !host_has_services(h)) {
         host_power_off(h, "has stopped in good order");
+    }
+    if (h->power && h->sbd.timeout_s > 0) {
+        statuses_see_sbd(h);
     }
     if (!h->power || h->sbd.timeout_s == 0 || (!h->sbd.killed && is_healthy(h))) {
         h->sbd.fed_at = now;

@@ -238,6 +238,36 @@ static bool remote_node_is_refreshed(struct world *c)
     return expect(c, far->sbd.resets == 0 && host_of(c, "single1") == far, "the node was reset");
 }
 
+/* [former-name-for-sbd] */
+static bool stop_fails_without_fencing(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!fetch(c, h)) {
+        return false;
+    }
+    admin_option(dc_of(c), "fencing-enabled", "false");
+    seconds(c, 10);
+    long long epoch = xml_int_or(based_cib(h), "epoch", 0);
+
+    seconds(c, 10);
+    if (!expect(c, xml_int_or(based_cib(h), "epoch", 0) == epoch, "the DC keeps changing the options")) {
+        return false;
+    }
+    c->chaos = true;
+    c->plan.stop_fails = 1000;
+    admin_role(dc_of(c), "single1", "Stopped");
+    seconds(c, 60);
+    c->chaos = false;
+    bool is_spared = h->stop_failed_at > 0 && h->sbd.resets == 0;
+
+    admin_cleanup(c, dc_of(c));
+    seconds(c, 60);
+    admin_role(dc_of(c), "single1", "Started");
+    admin_option(dc_of(c), "fencing-enabled", "true");
+    return expect(c, is_spared, "the node was reset, or the stop has not failed");
+}
+
 const struct scenario watchdog_left_scenarios[] = {
     {"watchdog/left-in-maintenance", 92, 3, &sbd_alone, left_in_maintenance,
      "the cluster is stopped on a node in maintenance, which ends before that node is back"},
@@ -258,5 +288,7 @@ const struct scenario watchdog_left_scenarios[] = {
      "a connection moves and then stops beside an unmanaged service"},
     {"watchdog/remote-refreshed", 99, 3, &with_remote, remote_node_is_refreshed,
      "everything is refreshed while the transitions are delayed"},
+    {"watchdog/fencing-off-by-new-name", 92, 3, &sbd_alone, stop_fails_without_fencing,
+     "a stop fails while fencing-enabled is false"},
     {0},
 };
