@@ -53,6 +53,18 @@ static char *read_text(const char *file, size_t *length, int *rc)
     return text;
 }
 
+/* The digest a signature file holds, g_free()d by the caller. */
+static char *read_signature(const char *file, int *rc)
+{
+    size_t length = 0;
+    char *text = read_text(file, &length, rc);
+
+    if (text != NULL) {
+        g_strchomp(text);
+    }
+    return text;
+}
+
 /* With a signature to check the result against, text the reference wrote badly escaped may be repaired. */
 static xmlNode *parse_file(const char *file, const char *signature_file, int *rc)
 {
@@ -65,8 +77,11 @@ static xmlNode *parse_file(const char *file, const char *signature_file, int *rc
     }
     if (length > 0 && strlen(text) == length) {
         cib = xml_parse_strict(text, length, &error);
-        if (cib == NULL && access(signature_file, F_OK) == 0) {
-            cib = xml_parse(text, NULL);
+        if (cib == NULL) {
+            int signature_rc;
+            g_autofree char *signature = read_signature(signature_file, &signature_rc);
+
+            cib = signature != NULL ? xml_parse(text, NULL) : NULL;
         }
     }
     if (cib == NULL) {
@@ -78,18 +93,6 @@ static xmlNode *parse_file(const char *file, const char *signature_file, int *rc
     free(error);
     g_free(text);
     return cib;
-}
-
-/* The digest a signature file holds, g_free()d by the caller. */
-static char *read_signature(const char *file, int *rc)
-{
-    size_t length = 0;
-    char *text = read_text(file, &length, rc);
-
-    if (text != NULL) {
-        g_strchomp(text);
-    }
-    return text;
 }
 
 /* The digest in the comment after the document, for g_free(); NULL when there is none. */

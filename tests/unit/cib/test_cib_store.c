@@ -693,6 +693,19 @@ static void a_write_sets_a_damaged_file_aside(void **state)
     assert_int_equal(loaded_epoch(), 2);
 }
 
+/* Nothing could show that what the parser saves of the file is too little. */
+static void a_truncated_file_with_an_unreadable_signature_is_damage(void **state)
+{
+    g_autofree char *signature = in_dir("cib.xml.sig");
+
+    write_epoch(1);
+    write_epoch(2);
+    put("cib.xml", "<cib epoch='2'><configuration><crm_config/><nodes/><resources/><constraints>");
+    assert_int_equal(unlink(signature) | symlink("/dev/null", signature), 0);
+    assert_int_equal(loaded_epoch(), 1);
+    assert_true(exists_like("cib.auto."));
+}
+
 #define store_test(function) cmocka_unit_test_setup_teardown(function, setup, teardown)
 
 int main(void)
@@ -728,6 +741,7 @@ int main(void)
         store_test(no_backup_and_no_counter_hinders_a_write),
         store_test(a_signature_that_cannot_be_renamed_neither_stops_a_start_nor_later_writes),
         store_test(a_write_sets_a_damaged_file_aside),
+        store_test(a_truncated_file_with_an_unreadable_signature_is_damage),
     };
 
     return cmocka_run_group_tests_name("cib store", tests, NULL, NULL);
