@@ -96,6 +96,20 @@ static void check_colocation(struct adviser *a, const pe_colocation *c)
     }
 }
 
+/* A group needs a node that all of its members may use. */
+static bool may_run_whole_on(const struct adviser *a, const pe_rsc *r, const pe_node *n)
+{
+    if (r->variant != PE_GROUP) {
+        return may_run_on(a, r, n);
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        if (!may_run_on(a, r->children.v[i], n)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* The only node that the resource's location constraints leave it; NULL if there are more, or none. */
 static const pe_node *only_node_of(const struct adviser *a, const pe_rsc *r)
 {
@@ -104,7 +118,7 @@ static const pe_node *only_node_of(const struct adviser *a, const pe_rsc *r)
     for (uint32_t i = 0; i < a->s->nodes.n; i++) {
         const pe_node *n = a->s->nodes.v[i];
 
-        if (!pe_is_bundle_node(n) && may_run_on(a, r, n)) {
+        if (!pe_is_bundle_node(n) && may_run_whole_on(a, r, n)) {
             if (only != NULL) {
                 return NULL;
             }
@@ -119,7 +133,7 @@ static bool can_make_room(const struct adviser *a, const pe_rsc *r, const pe_nod
 {
     enum pe_variant outer = pe_outer(r)->variant;
 
-    return may_run_on(a, r, node) && only_node_of(a, r) == NULL &&
+    return may_run_whole_on(a, r, node) && only_node_of(a, r) == NULL &&
            (outer == PE_PRIMITIVE || outer == PE_GROUP);
 }
 
@@ -138,9 +152,9 @@ static void check_anti_colocation(struct adviser *a, const pe_colocation *c)
     advise(
         a, "read-otherwise", c->id,
         can_edit ? edit(a, REMEDY_MODIFY, "<rsc_colocation id=\"%s\" influence=\"false\"/>", c->id) : NULL,
-        "The colocation %s keeps %s away from %s, and %s may run only on %s. If %s runs there, it is moved "
-        "to make room as soon as another node can take it, as with Pacemaker 3.0; 2.1.5 leaves it there. "
-        "With influence=false it stays.",
+        "The colocation %s keeps %s away from %s, and %s may run only on %s. So %s prefers every other node, "
+        "and can be moved to make room unless something stronger holds it. Pacemaker 3.0 scores that alike, "
+        "but 2.1.5 does not. influence=false ends that preference while it runs.",
         c->id, c->dependent->id, c->primary->id, c->dependent->id, node->name, c->primary->id);
 }
 

@@ -171,6 +171,9 @@ def names_and_values():
     mistake("read-otherwise:test-with",
             cluster(spare, ban("test", "alpha") + avoids, validate_with="pacemaker-3.5"), "only on beta",
             remedy="")
+    mistake("read-otherwise:test-with",
+            cluster(WEB + group("test", monitored("t1"), monitored("t2")), ban("t2", "alpha") + avoids),
+            "test may run only on beta")
     sound("resources that are kept apart, and may run anywhere", cluster(spare, avoids))
     sound("resources that are kept apart, on a node each",
           cluster(spare, ban("test", "alpha") + ban("web", "beta") + avoids))
