@@ -19,7 +19,6 @@
 #include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/ipc/bz.h"
 #include "pacemaker/common/xml/input.h"
-#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
@@ -227,7 +226,8 @@ int file_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
         .op = args->op, .section = args->section,
         .options = args->options | CIB_OPT_NO_MTIME | CIB_OPT_SCOPE_LOCAL,
         .user = cib->user, .privileged = true, .in_file = true,
-        .keeps_comments = cib_has_3_0_meaning(cib->tree),
+        /* a later feature set names upstream's DC, and so the release to follow */
+        .keeps_comments = feature_set_compare(xml_get(cib->tree, "crm_feature_set"), CRM_FEATURE_SET) <= 0,
         .count_versions = (args->options & CIB_OPT_INHIBIT_BCAST) == 0,
         .input = cib_input_of(args->data, args->section), .client = cib->name,
     };

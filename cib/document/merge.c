@@ -109,16 +109,16 @@ static bool is_wide(const xmlNode *parent)
 
 static void merge_tree(xmlNode *target, const xmlNode *update, bool creating);
 
-static bool keeps_comments(const xmlNode *node)
+bool tree_keeps_comments(const xmlNode *node)
 {
     const struct track *track = track_get(node);
 
-    return track != NULL && track->keeps_comments;
+    return track != NULL && (track->keeps_comments || track->creations_count);
 }
 
 static void merge_comment(xmlNode *target, const xmlNode *comment, bool creating)
 {
-    if (creating && !keeps_comments(target)) {
+    if (creating && !tree_keeps_comments(target)) {
         /* Pacemaker up to 2.1.7 creates by name, and a comment's name is "comment"; replicas have to agree */
         if (!child_has_comment(target)) {
             track_add(target, "comment");
@@ -170,7 +170,7 @@ xmlNode *tree_create(xmlNode *parent, const xmlNode *object)
     const struct track *track = track_get(parent);
     xmlNode *node;
 
-    if ((track != NULL && track->creations_count) || (is_comment(object) && keeps_comments(parent))) {
+    if ((track != NULL && track->creations_count) || (is_comment(object) && tree_keeps_comments(parent))) {
         return track_add_copy(parent, object);
     }
     node = track_add(parent, is_comment(object) ? "comment" : xml_name(object));

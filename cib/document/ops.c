@@ -201,7 +201,7 @@ static bool exists(const xmlNode *section, const child_index_t *index, const xml
     const char *name = xml_name(object), *id = xml_id(object);
 
     if (is_comment(object)) {
-        return child_has_comment(section);
+        return !tree_keeps_comments(section) && child_has_comment(section);
     }
     return (index != NULL ? child_index_find(index, name, id) : child_find(section, name, id)) != NULL;
 }

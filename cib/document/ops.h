@@ -67,6 +67,7 @@ uint32_t cib_request_options(const xmlNode *message);
 void tree_merge(xmlNode *target, const xmlNode *update);
 /* Create a child of parent like object. Beside Pacemaker up to 2.1.7, a comment becomes an element. */
 xmlNode *tree_create(xmlNode *parent, const xmlNode *object);
+bool tree_keeps_comments(const xmlNode *parent);
 /* For id_index_find(): something like wanted below top. */
 struct tree_search {
     const xmlNode *top, *wanted;

@@ -712,8 +712,8 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
         xml_unset(request, "cib_host");
         host = NULL;
     }
-    if ((is_op(op, CIB_OP_CREATE) || is_op(op, CIB_OP_COMMIT)) && upstream_features(core) == NULL) {
-        /* The client's node decides for all: what an earlier release refuses there must happen nowhere. */
+    if ((is_op(op, CIB_OP_CREATE) || is_op(op, CIB_OP_COMMIT)) && exchange_all_keep_comments(core)) {
+        /* The client's node decides for all, so that no copy gets what another refuses. */
         xml_set(request, "cib_keeps_comments", "true");
     }
     if (core->alone && is_op(op, CIB_OP_UPGRADE) && xml_get(request, "cib_schema_max") == NULL) {

@@ -91,6 +91,20 @@ static bool lacks_stamps(const struct member *member)
     return member->dialect == DIALECT_PLAIN;
 }
 
+/* A member that has only just joined, and has said nothing yet, makes no command fail. */
+bool exchange_all_keep_comments(const cib_core_t *core)
+{
+    for (guint i = 0; i < core->exchange.members->len; i++) {
+        const struct member *member = core->exchange.members->pdata[i];
+
+        if (!member->keeps_comments && member->dialect != DIALECT_UNKNOWN &&
+            !core_is_me(core, member->name)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 /* ---- the beginning ---- */
 
 static bool has_status(const cib_core_t *core)
@@ -127,6 +141,7 @@ static void send_offer(cib_core_t *core)
     xml_set_int(message, "cib_total_votes", votes.total);
     xml_set_int(message, "cib_nodelist", votes.nodelist);
     xml_set_int(message, "cib_hosts", votes.hosts);
+    xml_set(message, "cib_keeps_comments", "true");
     core->exchange.offer_under_way = core_send(core, NULL, message) == 0;
 }
 
@@ -446,6 +461,7 @@ static void take_offer(cib_core_t *core, struct member *member, const xmlNode *m
         send_offer(core);
     }
     member->votes = offer.votes;
+    member->keeps_comments = xml_get_true(message, "cib_keeps_comments");
     g_array_append_val(core->exchange.offers, offer);
     if (own) {
         core->exchange.offer_under_way = false;

@@ -20,6 +20,8 @@ struct member {
     enum dialect dialect;
     bool is_quorate; /* although of DIALECT_PLAIN: release 0.3, with the feature set of Pacemaker 3.0.2 */
     unsigned votes;
+    bool keeps_comments; /* in what is created, if the request says so; release 0.10 does not */
+
     bool in_term;    /* it has made an offer in the last exchange */
     long long saved; /* the last step of the term that is on its disk, or -1 */
     bool behind;     /* its disk has failed or has been waited for in vain, and has not caught up since */
@@ -157,6 +159,7 @@ void exchange_clear(struct exchange *exchange);
 struct member *exchange_member(const cib_core_t *core, const char *node);
 /* This manager made the first offer: it does what only one of them should. */
 bool exchange_leads(const cib_core_t *core);
+bool exchange_all_keep_comments(const cib_core_t *core);
 /* Asks all for a new exchange. */
 void exchange_again(cib_core_t *core);
 /* True: the message waits for the winner's copy, or was that copy. */

@@ -4,6 +4,7 @@ results, output and files must be equal.
 
 CIB_SEEDS: how many random stories (default 2); CIB_FIRST_SEED: the first one (default 1). Speaks TAP."""
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -49,6 +50,8 @@ def compare_operations(seed, folder, restricted=False, count=60):
     shutil.copy(theirs, ours)
     for step in range(count):
         arguments = (['-U', 'tony'] if restricted and r.chance(.8) else []) + r.operation(read(theirs))
+        if '-C' in arguments:       # 2.1.5 makes elements of their comments; Quorate keeps them, as 3.0 does
+            arguments = [re.sub('<!--.*?-->', '', word) for word in arguments]
         a = run(True, 'cibadmin', arguments, CIB_file=theirs)
         b = run(False, 'cibadmin', arguments, CIB_file=ours)
         if a[0] < 0:    # some requests crash the reference

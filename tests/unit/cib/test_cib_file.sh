@@ -100,6 +100,14 @@ result "the library asks for values to be counted up"
 "$cibadmin" -M -X '<nvpair id="a" value="x&#9;y&#10;z"/>' && change b &&
     "$cibadmin" -Q | grep -q 'value="x&#x09;y&#x0A;z"'
 result "a tab and a newline in a value are kept"
+commented() {
+    "$cibadmin" -C -o resources -X \
+        "<resources><!-- why --><primitive id='$1' class='lsb' type='t'/></resources>"
+}
+commented one && commented two && [ "$(grep -c -e '<!-- why -->' "$CIB_file")" = 2 ] &&
+    "$cibadmin" -a >"$CIB_file" && commented one && commented two &&
+    [ "$(grep -c -e '<!-- why -->' "$CIB_file")" = 2 ]
+result "comments in what is created are kept, also under the feature set of 2.1.5"
 (unset PCMK_schema_directory && change c && ! "$cibadmin" -C -o resources -X '<nonsense id="n"/>' 2>/dev/null)
 result "a tool that is not installed, and not told where the schemas are, finds those of the build tree"
 finish

@@ -489,14 +489,15 @@ static void the_client_is_named_as_on_each_release(void **state)
 static xmlNode *commented(void)
 {
     return command(CIB_OP_CREATE, "resources",
-                   "<resources><!-- a --><primitive id='p'><!-- b --><!-- b --></primitive></resources>");
+                   "<resources><!-- a --><primitive id='p'><!-- b --><!-- b --></primitive>"
+                   "<!-- a --></resources>");
 }
 
 static bool has_the_comments(void)
 {
     g_autofree char *text = xml_text(below(own_cib(), "resources"));
 
-    return strstr(text, "<!-- a --><primitive id=\"p\"><!-- b --><!-- b --></primitive>") != NULL;
+    return strstr(text, "<!-- a --><primitive id=\"p\"><!-- b --><!-- b --></primitive><!-- a -->") != NULL;
 }
 
 static void created_comments_stay_unless_a_member_makes_elements_of_them(void **state)
@@ -506,12 +507,16 @@ static void created_comments_stay_unless_a_member_makes_elements_of_them(void **
         run_tool(with(commented(), "cib_keeps_comments='true'")); /* no client has a say in it */
         assert_int_equal(has_the_comments(), k >= 3);
     }
-    boot_into_term(3, "123");
-    run_tool(commented());
-    assert_true(has_the_comments());
-    boot_into_term(3, "123");
-    receive("n2", with(commented(), "cib_terms='true'")); /* of release 0.10, which refuses it there */
-    assert_false(has_the_comments());
+    for (int n3_is_of_0_10 = 0; n3_is_of_0_10 < 2; n3_is_of_0_10++) {
+        boot(3);
+        regroup("123");
+        echo();
+        expect_attributes(last("offer"), "cib_keeps_comments='true'");
+        receive("n2", with(offer(), "cib_keeps_comments='true'"));
+        receive("n3", with(offer(), n3_is_of_0_10 ? "" : "cib_keeps_comments='true'"));
+        run_tool(commented());
+        assert_int_equal(has_the_comments(), !n3_is_of_0_10);
+    }
 }
 
 int main(void)
