@@ -58,6 +58,17 @@ struct clause as_of_bundle(struct clause c)
     return c;
 }
 
+void why_replicas_are_fenced(struct inquiry *q, const pe_rsc *r)
+{
+    for (uint32_t i = 0; r->variant == PE_BUNDLE && i < r->bundle->n; i++) {
+        const struct pe_replica *replica = &r->bundle->replicas[i];
+
+        if (replica->node != NULL && replica->container->failed) {
+            why_ticket_fences(q, replica->node);
+        }
+    }
+}
+
 const char *idle_replicas_text(pe_sched *s, const pe_rsc *r)
 {
     g_autoptr(GPtrArray) names = g_ptr_array_new();

@@ -254,17 +254,18 @@ static void add_possible_nodes(pe_sched *s, const pe_rsc *r, GPtrArray *names)
     }
 }
 
-static bool is_unclean_or_its_host(const pe_node *n)
+/* A guest is fenced with its host, or by the stop of its container. */
+static bool awaits_fencing(const pe_node *n)
 {
     const pe_node *host = pe_is_guest(n) ? pe_current(pe_node_container(n), NULL, NULL) : NULL;
 
-    return n->unclean || (host != NULL && host->unclean);
+    return n->unclean || (host != NULL && (host->unclean || pe_node_container(n)->failed));
 }
 
 static const pe_node *promoted_on_unclean(const pe_rsc *r)
 {
     for (uint32_t i = 0; r->role == ROLE_PROMOTED && i < r->running.n; i++) {
-        if (is_unclean_or_its_host(r->running.v[i])) {
+        if (awaits_fencing(r->running.v[i])) {
             return r->running.v[i];
         }
     }
@@ -288,7 +289,7 @@ static void count_primitive(pe_sched *s, const pe_rsc *r, struct census *c)
         c->maybe_promoted_on = promoted_on_unclean(r);
     }
     for (uint32_t i = 0; i < r->running.n; i++) {
-        c->is_on_unclean = c->is_on_unclean || is_unclean_or_its_host(r->running.v[i]);
+        c->is_on_unclean = c->is_on_unclean || awaits_fencing(r->running.v[i]);
     }
     if (!r->managed) {
         add_possible_nodes(s, r, c->maybe_on);
@@ -400,6 +401,7 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
     if (f->lacks_promoted) {
         close_circle(q, r);
     }
+    why_replicas_are_fenced(q, r);
     why_keeps_failing(q, r);
     why_unit_in_transition(q, r);
 

@@ -115,7 +115,15 @@ void offer_cleanup(struct inquiry *q, const pe_rsc *r)
     }
 }
 
-bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
+bool failure_is_recovered(const struct pe_failed_op *failed)
+{
+    const struct history_entry failure = entry_of(failed->xml), latest = entry_latest(failed->xml->parent);
+
+    return latest.xml != NULL && entry_is_later(&latest, &failure) && !entry_is(&latest, "stop") &&
+           !entry_is_failure(latest.xml);
+}
+
+static bool tell_failures(struct inquiry *q, const pe_rsc *r, const pe_node *n, bool also_recovered)
 {
     const GPtrArray *failures = failures_within(q->d, r);
     bool any = false;
@@ -123,7 +131,7 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
     for (guint i = 0; i < failures->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
 
-        if (!failure_concerns(q->s, failed, r, n)) {
+        if (!failure_concerns(q->s, failed, r, n) || (!also_recovered && failure_is_recovered(failed))) {
             continue;
         }
         struct clause clause = failure_clause(q->s, failed);
@@ -144,6 +152,16 @@ bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
         }
     }
     return any;
+}
+
+bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n)
+{
+    return tell_failures(q, r, n, true);
+}
+
+bool why_failed_now(struct inquiry *q, const pe_rsc *r)
+{
+    return tell_failures(q, r, NULL, false);
 }
 
 void why_failure_fences(struct inquiry *q, const pe_node *n)

@@ -116,6 +116,13 @@ static void why_absent(struct inquiry *q, const pe_node *n)
     }
 }
 
+const pe_node *guest_in(const pe_sched *s, const pe_rsc *container)
+{
+    const pe_rsc *connection = container->is_container ? pe_contained_connection(s, container) : NULL;
+
+    return connection != NULL ? pe_node_by_name(s, connection->id) : NULL;
+}
+
 /* A guest is fenced by the recovery of its container, or together with its host. */
 bool why_guest_is_lost(struct inquiry *q, const pe_node *n)
 {
@@ -135,7 +142,8 @@ bool why_guest_is_lost(struct inquiry *q, const pe_node *n)
         }
     }
     if (q->roots == roots && container->failed) {
-        why_failed(q, container, NULL);
+        why_ticket_fences(q, n);
+        why_failed_now(q, container);
     }
     return q->roots > roots;
 }

@@ -154,6 +154,8 @@ bool is_bundle_plumbing(const pe_rsc *r);
 bool is_step_within_bundle(const struct clause *c);
 /* The clause with the bundle as its subject, unless it is about a fault of that very part. */
 struct clause as_of_bundle(struct clause c);
+/* For a ticket. They run until then, and are started again. */
+void why_replicas_are_fenced(struct inquiry *q, const pe_rsc *r);
 /* A sentence, after a blank, that names the replicas of r that do not work; NULL: there are none. */
 const char *idle_replicas_text(pe_sched *s, const pe_rsc *r);
 
@@ -189,6 +191,9 @@ const struct pe_failed_op *latest_failure(diagnosis_t *d, const pe_rsc *r, const
 /* Failed operations of r, or of the clone that it is an anonymous instance of. n NULL: anywhere. False:
  * there are none. */
 bool why_failed(struct inquiry *q, const pe_rsc *r, const pe_node *n);
+/* A failure stays in the history after the resource has been started again. */
+bool failure_is_recovered(const struct pe_failed_op *failed);
+bool why_failed_now(struct inquiry *q, const pe_rsc *r); /* without those that a start has followed */
 bool failure_is_supposed(const diagnosis_t *d, const struct pe_failed_op *failed);
 /* The failures on n for which on-fail asks for its fencing. */
 void why_failure_fences(struct inquiry *q, const pe_node *n);
@@ -244,8 +249,9 @@ const xmlNode *histories_of(const pe_node *n); /* its <lrm_resources>, or NULL *
 GPtrArray *services_left_on(pe_sched *s, const pe_node *n);
 bool node_can_run(const pe_node *n);
 void why_unavailable(struct inquiry *q, const pe_node *n);
-/* Its host is unclean, or its container has failed. False: neither. */
+/* Its host is unclean, its container has failed, or a ticket asks for its fencing. False: none of these. */
 bool why_guest_is_lost(struct inquiry *q, const pe_node *n);
+const pe_node *guest_in(const pe_sched *s, const pe_rsc *container); /* or NULL */
 bool is_transient(const pe_node *n, const char *attribute);
 void why_unhealthy(struct inquiry *q, const pe_node *n);
 /* Adds nothing if the node has all changes, or a majority of the disks has. */

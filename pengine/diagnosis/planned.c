@@ -263,7 +263,7 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_
 static void why_primitive_not_yet(struct inquiry *q, const pe_rsc *r)
 {
     if (r->failed) {
-        why_failed(q, r, NULL);
+        why_failed_now(q, r);
     }
     for (uint32_t i = 0; i < r->running.n; i++) {
         if (r->running.v[i]->unclean) {

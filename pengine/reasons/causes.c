@@ -266,12 +266,52 @@ bool trace_failure_inside(struct trace *t, const pe_rsc *r)
             return true;
         }
     }
+    const pe_node *guest = guest_in(t->s, r);
+
+    for (uint32_t i = 0; guest != NULL && i < guest->running.n; i++) {
+        if (guest->running.v[i]->failed && trace_failure(t, guest->running.v[i], guest)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The scheduler fences a guest by counting its container as failed. */
+static bool trace_fencing_for_ticket(struct trace *t, const pe_rsc *container)
+{
+    const pe_node *guest = guest_in(t->s, container);
+
+    for (uint32_t i = 0; guest != NULL && i < guest->running.n; i++) {
+        const struct pe_ticket_constraint *c = pe_deadman_constraint(guest->running.v[i]);
+
+        if (c != NULL) {
+            trace_say(t, "%s was to be fenced (constraint %s has loss-policy=fence)", guest->name, c->id);
+            trace_cause(t, ticket_cause(t->s, guest->running.v[i], c->ticket));
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool has_present_failure(const struct trace *t, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < t->s->n_failed; i++) {
+        t->reader->work++;
+        if (pe_rsc_by_id(t->s, t->s->failed[i].rsc_id) == r && !failure_is_recovered(&t->s->failed[i])) {
+            return true;
+        }
+    }
     return false;
 }
 
 static void trace_recovery(struct trace *t, const pe_rsc *r, const pe_node *n)
 {
-    if (!trace_failure(t, r, n) && !trace_failure_inside(t, r)) {
+    bool is_own = !r->is_container || has_present_failure(t, r);
+
+    if (!is_own && trace_fencing_for_ticket(t, r)) {
+        return;
+    }
+    if (!(is_own && trace_failure(t, r, n)) && !trace_failure_inside(t, r)) {
         trace_end(t, WHY_OPERATION_FAILED, "%s counted as failed", name_of(t->s, r));
     }
     if (r->assigned != n) {

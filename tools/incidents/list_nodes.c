@@ -60,8 +60,8 @@ void list_add_loss(incident_list_t *list, const struct event *event)
     if (!event->loss.written_off && !is_fenced_already(loss)) {
         g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
     }
-    if (event->loss.locks && e->locks == NULL) {
-        e->locks = entry_add_event(e, TROUBLE_LOCKS, event);
+    if (event->loss.locks) {
+        entry_add_event(e, TROUBLE_LOCKS, event);
     }
 }
 

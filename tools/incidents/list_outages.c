@@ -81,6 +81,8 @@ static void hand_over(struct outage *outage, struct entry *incident)
         outage->entry->disturbed = true;
         return;
     }
+    g_array_remove_range(outage->spells, 0, outage->spells->len - 1); /* they had ended before */
+    outage->from = first_spell(outage)->down->node;
     g_hash_table_steal(outage->entry->outages, outage);
     g_hash_table_add(incident->outages, outage);
     outage->entry = incident;
@@ -273,8 +275,11 @@ static bool is_timed(const incident_list_t *list, const struct spell *spell)
 static void measure(const incident_list_t *list, struct outage *outage)
 {
     const struct spell *spells = (const void *)outage->spells->data;
-    unsigned times = 0;
 
+    if (outage->open) {
+        measure_open(list, outage);
+    }
+    outage->downs = 0;
     outage->first = spell_begin(&spells[0]);
     outage->seconds = 0;
     for (unsigned i = 0; i < outage->spells->len; i++) {
@@ -287,12 +292,12 @@ static void measure(const incident_list_t *list, struct outage *outage)
             outage->recovery = MAX(0, spell->end - spell_begin(spell));
             outage->seconds += outage->recovery;
         }
-        times += !repeats && !spell->resumed;
+        bool may_run = !is_recovered && outage->open && outage->certain == 0;
+
+        /* a start that fails ends nothing that ran */
+        outage->downs += !repeats && !spell->resumed && !spell->down->service.found && !may_run;
     }
-    outage->times = MAX(1, times);
-    if (outage->open) {
-        measure_open(list, outage);
-    }
+    outage->times = MAX(1, outage->downs);
 }
 
 /* If all nodes go down together, none is left to record that. Only the starts after the boot show it. */
@@ -338,6 +343,7 @@ static void join_to_faults(incident_list_t *list, unsigned entry, struct outage 
         }
         if (outage->open && lasts_into(outage, e) && follows_closely(e, outage) && is_to_return(outage)) {
             hand_over(outage, e);
+            measure(list, outage);
             return;
         }
         bool came_meanwhile = !outage->open && e->at <= outage->since;

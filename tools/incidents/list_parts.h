@@ -55,7 +55,7 @@ struct outage {
     const struct loss *loss; /* of the last spell, unless a failure has confirmed that */
 
     /* list_finish_outages() */
-    unsigned times;
+    unsigned times, downs;  /* the first is at least 1; the second counts what has stopped for certain */
     long long first;        /* when it was first noticed */
     long long recovery;     /* the seconds of the last spell; UNTIMED if this node has not seen all of it */
     long long seconds;      /* of all spells that are timed */
@@ -85,8 +85,7 @@ struct entry {
     GHashTable *distinct; /* the same, as a set */
     GPtrArray *actions;   /* the first few EVENT_DONE */
     unsigned more_troubles, more_actions;
-    struct trouble *locks; /* says that DLM waits for a fencing; or NULL */
-    GHashTable *outages;   /* a set, by role and resource */
+    GHashTable *outages; /* a set, by role and resource */
     GPtrArray *losses;
     GPtrArray *fencings; /* their events */
 

@@ -94,9 +94,10 @@ static char *service_text(const struct outage *outage, const char *length)
 static char *recovered_text(const struct outage *outage, const char *well)
 {
     const struct spell *spell = last_spell(outage);
-    /* the cluster has stopped it, so that is all of the outage */
+    /* the cluster has stopped it, so that is all of the outage; after a failed stop it may have run on */
     bool is_whole = (!outage->entry->incident || outage_was_to_last(outage)) && !spell->down->service.found;
-    g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery, false);
+    g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery,
+                                          is_whole && outage->entry->incident);
     g_autofree char *length = g_strconcat(" for ", took, NULL);
 
     if (is_whole && outage->recovery != UNTIMED) {
@@ -107,12 +108,9 @@ static char *recovered_text(const struct outage *outage, const char *well)
         well != NULL ? g_strdup_printf("last recorded %s%s; ", spell->unseen ? "as running" : "success", well)
                      : g_strdup("");
 
-    if (outage->recovery == UNTIMED) {
-        return g_strdup_printf("%s (%snot timed, because this node did not see %s)", text, before,
-                               spell->unseen ? "it go down" : "all of it");
-    }
-    return g_strdup_printf("%s (%sthe %srecovery took %s)", text, before, outage->times > 1 ? "last " : "",
-                           took);
+    return outage->recovery == UNTIMED ? g_strdup_printf("%s (%snot timed)", text, before)
+                                       : g_strdup_printf("%s (%sthe %srecovery took %s)", text, before,
+                                                         outage->times > 1 ? "last " : "", took);
 }
 
 static void add_words(xmlNode *service, const incident_list_t *list, const struct summary *s,
@@ -262,7 +260,7 @@ void report_add_heading(xmlNode *entry, const struct summary *s)
         return;
     }
     const struct outage *worst = s->outages->len > 0 ? s->outages->pdata[0] : NULL;
-    bool may_omit_outage = s->excerpt || s->partial || s->entry->locks != NULL;
+    bool may_omit_outage = s->excerpt || s->partial || s->entry->losses->len + s->entry->fencings->len > 0;
     g_autofree char *outcome =
         worst != NULL ? named_outcome(s) : g_strdup(may_omit_outage ? NULL : "no outage was recorded");
     g_autofree char *cause = trouble_causes(s->troubles, worst != NULL ? worst->resource : NULL);

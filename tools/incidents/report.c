@@ -155,7 +155,7 @@ static char *line_text(const xmlNode *xml, const char *heading, bool verbose)
                                clock_text(event_number(xml, "last"), heading, room));
     }
     if (event_number(xml, "times") > 1) {
-        return g_strdup_printf("%s; it went down %lld times in all", text, event_number(xml, "times"));
+        return g_strdup_printf("%s; it went down at least %lld times", text, event_number(xml, "times"));
     }
     return g_strdup(text);
 }

@@ -55,10 +55,7 @@ static struct share share_of(const struct entry *e, const struct incident_subjec
         const struct outage *outage = value;
 
         if (has_resource(subject, outage->resource)) {
-            /* a failed start has ended nothing that ran */
-            bool is_doubtful = first_spell(outage)->down->service.found || last_spell(outage)->resumed;
-
-            share.downs = MAX(share.downs, outage->promoted ? 0 : outage->times - is_doubtful);
+            share.downs = MAX(share.downs, outage->promoted ? 0 : outage->downs);
             share.first = earliest(share.first, outage->first);
             share.first_down = earliest(share.first_down, outage->first);
         }

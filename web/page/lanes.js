@@ -16,7 +16,7 @@ export const endOf = line => Math.max(number(line, "at"), number(line, "end"));
 export function textOf(line) {
     const count = number(line, "count"), times = number(line, "times");
     return (get(line, "brief") || get(line, "text")) +
-        (count > 1 ? " (" + count + " times)" : times > 1 ? "; it went down " + times + " times in all" : "");
+        (count > 1 ? " (" + count + " times)" : times > 1 ? "; it went down at least " + times + " times" : "");
 }
 
 const done = {start: "started", stop: "stopped", promote: "promoted", demote: "demoted",

@@ -71,14 +71,21 @@ def faults():
     runs = settled(cluster(TWO, cache(1), location("cache", "b", 10)))
     equal("a container that has failed is the cause",
           said(after(runs, "-i", "cache-podman-0_monitor_60000@b=1")),
-          "cache is down: cache-podman-0 failed its monitor on b. store is about to be started on cache-0. "
-          + UNSURE)
+          "cache may be down: cache-podman-0 failed its monitor on b. store is about to be started on "
+          "cache-0. " + UNSURE)
+    recovered = settled(after(runs, "-i", "cache-0_monitor_30000@b=1"))
+    equal("a failure of its connection from which it has recovered is not",
+          said(after(recovered, "-i", "cache-podman-0_monitor_60000@b=1")).split(". ")[0],
+          "cache may be down: cache-podman-0 failed its monitor on b")
     equal("so is one that has failed to stop",
           said(after(runs, "-i", "cache-podman-0_stop_0@b=1")).split(". ")[:2],
           ["cache may be down: cache-podman-0 failed to stop on b", "b has to be fenced"])
     equal("a replica may still run on a host that is lost", said(after(runs, "-f", "b")),
           "cache may be down: it was active on b, which has to be fenced. store can start on cache-0 only "
           "when that has succeeded. " + UNSURE)
+    ticket = element("rsc_ticket", id="t", rsc="store", ticket="site", loss_policy="fence")
+    answer = said(cibs.changed(runs, "</constraints>", ticket + "</constraints>"))
+    tap.report("a ticket for which a replica is fenced is named", "needs the ticket site" in answer, answer)
     address = after(cluster(["a"], cache(1, ip_range_start="10.0.0.1")),
                     "-i", "cache-ip-10.0.0.1_start_0@a=1")
     equal("an address that has failed is the cause", said(settled(address)),

@@ -364,7 +364,7 @@ def unseen_events():
     equal("an outage whose end this node has not watched has no figure",
           [outages(*fenced, *end) for end in (['<gap at="1005" end="1020"/>', *runs(1010, "b")],
                                               [db("up", 1010, "b", 'seen-since="1010"')])],
-          [["db was down, and moved from a to b (not timed, because this node did not see all of it)"]] * 2)
+          [["db was down, and moved from a to b (not timed)"]] * 2)
 
     crash = [db("failed", 1010, "b", 'task="monitor"'), db("down", 1010, "b"), *runs(1013, "b")]
     equal("of several outages, the last recovery is given", outages(*fenced, *runs(1002, "b"), *crash),
@@ -436,17 +436,17 @@ def headings():
           "Incident: a was lost and fenced; the recovery of db took 2 s")
     equal("a lost node comes before a failure that was noticed earlier",
           heading((failed % (995, "www")).replace('"a"', '"b"'), lost[0]),
-          "Incident: a was lost, and monitor of www on b failed; no outage was recorded")
+          "Incident: a was lost, and monitor of www on b failed")
     equal("a fenced node comes before the failure that led to that",
           heading(failed % (995, "www"), fencing % 1001),
-          "Incident: a was fenced after monitor of www on a failed; no outage was recorded")
+          "Incident: a was fenced after monitor of www on a failed")
     both = [lost[0], lost[0].replace('"a"', '"b"'), fencing % 1001, (fencing % 1001).replace('"a"', '"b"')]
     equal("each lost node is named", [heading(*both[:count]).split(";")[0] for count in (2, 3, 4)],
           ["Incident: a and b were lost", "Incident: a was lost and fenced, and b was lost",
            "Incident: a and b were lost and fenced"])
     equal("what leads to a fencing is the failed stop, not the monitor before it",
           heading(failed % (995, "www"), failed.replace("monitor", "stop") % (996, "www"), fencing % 1001),
-          "Incident: a was fenced after stop of www on a failed; no outage was recorded")
+          "Incident: a was fenced after stop of www on a failed")
     slow = '<fencing at="1000" asked="980" node="a" action="off" passed-over="kdump timed out"/>'
     lines = told("incident", record=recorded(slow, *lost, up))
     equal("a recovery that a slow fencing has caused counts from the request, in the heading and in its line",
@@ -560,8 +560,7 @@ def boots():
     record = recorded(*cycle("db", 200)[2:], '<gap at="2000" end="2105"/>', *cycle("db", 2120)[2:])
     cut = {**record, "facts-v8": first + boot}
     equal("a start after a boot without a shutdown ends an outage", told("incident/service", record=cut),
-          ["db was down, and started again on a (last recorded as running at 00:33:20Z; not timed, because "
-           "this node did not see it go down)"])
+          ["db was down, and started again on a (last recorded as running at 00:33:20Z; not timed)"])
     two = {**cut, "events-v1": recorded(*cycle("www", 190)[2:])["events-v1"] + cut["events-v1"]}
     equal("[power-cut-lacks-service] a service that has not started again is left out",
           [line.split()[0] for line in told("incident/service", record=two)], ["db"])
@@ -631,7 +630,7 @@ def records():
           told("gap[@open]", record={"events-v1": ""})[0].split(":")[0], "This node is not recording")
     equal("damaged lines are counted, and the rest is read",
           tool(record=recorded("<lost at=", "\0\0", '<later-kind at="1"/>', lost[0])).stdout.splitlines(),
-          ["1970-01-01 00:16:40Z  Incident: a was lost; no outage was recorded", "    00:16:40  a was lost",
+          ["1970-01-01 00:16:40Z  Incident: a was lost", "    00:16:40  a was lost",
            "2 damaged lines of the record are left out"])
     equal("so is a fencing without a node, which release 0.6 has written",
           tool(record=recorded('<fencing at="1000" action="off" failed="false"/>')).stdout,
@@ -685,7 +684,7 @@ def clusters():
                           line % (5000, name, version, resources), '<lost at="6000" node="new"/>')
         record["changes-v1"] = '<change at="950" version="0.30"/>\n'
         return [line.split()[1] for line in tool(*options, record=record).stdout.splitlines()
-                if line.endswith("was lost")]
+                if line.endswith("was lost") and "Incident" not in line]
 
     equal("the incidents of a destroyed cluster are not the next one's",
           [listed("web", "0.5", 0), listed("other", "0.99", 3)], [["new"], ["new"]])
@@ -765,6 +764,23 @@ def what_is_not_shown():
     equal("a service that has never run has not moved",
           told("incident/service", state(0), state(5, ran("db", "start", 1, 1)),
                state(9, ran("db", "stop", 3), ran("db", "start", 5))), [recovered("started on b", "5 s")])
+    first = [line("failed", 100, "a", "db", task="start"), line("down", 100, "a", "db", found="true"),
+             *cycle("db", 102)[2:], line("failed", 110, "a", "db", task="monitor"), *cycle("db", 110)]
+    equal("nor has it gone down when its first start failed", told("incident", record=recorded(*first))[0],
+          "Incident: the recovery of db took 1 s")
+    moves = [*cycle("db", 100), *cycle("db", 110), *cycle("db", 120)[:2], line("lost", 121, "b"),
+             *cycle("db", 122)[2:]]
+    equal("what was planned before a fault does not count in its incident",
+          len(told("incident/service[@times='1']", record=recorded(*moves))), 1)
+    planned = line("reason", 100, "a", "db", plan="stop", planned="true", text="t")
+    equal("the time since a stop that has failed is a bound",
+          told("incident/service", record=recorded(line("failed", 100, "a", "db", task="stop"),
+                                                   line("down", 100, "a", "db"), planned,
+                                                   *cycle("db", 113)[2:])),
+          ["db was down for up to 14 s and started again on a"])
+    equal("only an incident without a loss or fencing is said to have no outage",
+          told("incident", record=recorded(line("failed", 100, "a", "power", task="monitor")))[0],
+          "Incident: no outage was recorded")
     missed = recorded(line("done", 100, "a", "db", task="stop"), line("down", 100, "a", "db"),
                       line("lost", 150, "a"), line("down", 150, "a", "db", well=138),
                       line("joined", 153, "a"), line("up", 153, "a", "db", seen_since=153))
