@@ -340,7 +340,8 @@ bool trace_own_cause(struct trace *t, const pe_rsc *r, const pe_node *n)
 
     if (n->unclean) {
         trace_node(t, n);
-    } else if (r->upset == UPSET_MULTIPLE) {
+    } else if (r->upset == UPSET_MULTIPLE &&
+               !r->orphan) { /* the instances of a deleted clone are one orphan */
         trace_multiple(t, r);
     } else if (r->upset == UPSET_MIGRATION || (stop != NULL && (stop->flags & AF_DANGLE) != 0)) {
         trace_cause(t, (struct clause){WHY_MIGRATION, .rsc = r});

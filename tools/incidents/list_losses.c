@@ -140,9 +140,8 @@ static void count_as_offline(struct entry *e, struct loss *loss, const struct lo
     bool had_returned = previous != NULL && loss->joined != NULL && loss->fencing != NULL &&
                         begin_of(loss->fencing) <= loss->joined->at;
 
-    loss->trouble =
-        entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE, loss->at,
-                                       lost->node, .event = loss->event, .remote = lost->remote});
+    loss->trouble = entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE,
+                                                   loss->at, lost->node, .event = loss->event});
     e->at = earliest(e->at, loss->fencing != NULL ? begin_of(loss->fencing) : 0);
     if (--lost->count == 0) {
         g_hash_table_remove(e->distinct, lost);
@@ -197,10 +196,10 @@ void list_finish_losses(incident_list_t *list)
                        is_slow_fencing(spell_begin(&loss->connection), loss->at)) {
                 loss->since = spell_begin(&loss->connection);
             }
-            if (f != NULL || asked > 0) {
+            if (!loss->event->remote && (f != NULL || asked > 0)) { /* a remote node may have been dead */
                 count_as_offline(e, loss, previous);
                 loss->trouble->asked = earliest(loss->trouble->asked, f != NULL ? 0 : asked);
-            } else if (may_be_fenced(list, e, loss)) {
+            } else if (f != NULL || may_be_fenced(list, e, loss)) {
                 loss->trouble->incomplete = true;
             }
             g_hash_table_insert(latest, (gpointer)loss->event->node, loss);

@@ -81,8 +81,6 @@ static void hand_over(struct outage *outage, struct entry *incident)
         outage->entry->disturbed = true;
         return;
     }
-    g_array_remove_range(outage->spells, 0, outage->spells->len - 1); /* they had ended before */
-    outage->from = first_spell(outage)->down->node;
     g_hash_table_steal(outage->entry->outages, outage);
     g_hash_table_add(incident->outages, outage);
     outage->entry = incident;
@@ -293,9 +291,9 @@ static void measure(const incident_list_t *list, struct outage *outage)
             outage->seconds += outage->recovery;
         }
         bool may_run = !is_recovered && outage->open && outage->certain == 0;
+        bool was_over = outage->prolonged && spell->end > 0 && spell->end < outage->entry->at;
 
-        /* a start that fails ends nothing that ran */
-        outage->downs += !repeats && !spell->resumed && !spell->down->service.found && !may_run;
+        outage->downs += !repeats && !spell->resumed && !spell->down->service.found && !may_run && !was_over;
     }
     outage->times = MAX(1, outage->downs);
 }

@@ -55,7 +55,7 @@ struct outage {
     const struct loss *loss; /* of the last spell, unless a failure has confirmed that */
 
     /* list_finish_outages() */
-    unsigned times, downs;  /* the first is at least 1; the second counts what has stopped for certain */
+    unsigned times, downs;  /* the first is at least 1; the second counts only what ran and has stopped */
     long long first;        /* when it was first noticed */
     long long recovery;     /* the seconds of the last spell; UNTIMED if this node has not seen all of it */
     long long seconds;      /* of all spells that are timed */

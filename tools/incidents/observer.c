@@ -294,7 +294,7 @@ static enum role role_after(const xmlNode *op, enum role before)
         return STOPPED;
     }
     if (is_task(op, "start") || is_task(op, "migrate_from")) {
-        return STARTED;
+        return MAX(before, STARTED); /* the history has a reload as a start */
     }
     return is_task(op, "promote") ? PROMOTED : is_task(op, "demote") ? MIN(before, STARTED) : before;
 }
@@ -352,11 +352,12 @@ static bool may_have_on_fail(observer_t *o, const char *resource, const char *va
 
 static void take_result(observer_t *o, const struct result *r)
 {
-    bool failed = entry_is_failure(r->op);
+    bool failed = entry_is_failure(r->op), may_reload = is_task(r->op, "start") && r->place->role != STOPPED;
 
     r->place->last_call = r->call;
     r->place->last_at = r->at;
-    if (failed || !(is_task(r->op, "monitor") || is_task(r->op, "notify") || is_repetition(r->op))) {
+    if (failed ||
+        !(is_task(r->op, "monitor") || is_task(r->op, "notify") || is_repetition(r->op) || may_reload)) {
         tell_result(o, r, failed);
     }
     if (is_task(r->op, "notify")) {

@@ -113,7 +113,9 @@ void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct
         xml_set(xml, "nodes", unames);
         xml_set(xml, "cause", "node");
         xml_set(xml, "lost", unames);
-        g_string_printf(text, "%s went down on %s %s%s", resources, nodes, loss_words(line->loss),
+        g_string_printf(text, "%s %s on %s %s%s", resources,
+                        line->loss->trouble->kind == TROUBLE_LOST ? "counted as down" : "went down", nodes,
+                        loss_words(line->loss),
                         line->loss->since > 0 && line->loss->fencing != NULL
                             ? ", between this time and the end of the fencing"
                             : "");

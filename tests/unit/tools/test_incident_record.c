@@ -596,7 +596,7 @@ static void test_history_of_a_service_names_its_lost_node(void **state)
     const xmlNode *incident = xml_first(history, "incident"), *reason = xml_first(incident, "reason");
 
     assert_non_null(reason);
-    assert_string_equal(xml_get(reason, "text"), "db went down on a because that node was lost");
+    assert_string_equal(xml_get(reason, "text"), "db counted as down on a because that node was lost");
     assert_non_null(xml_find(incident, "trouble", "kind", "fenced"));
 }
 
@@ -606,7 +606,7 @@ static void test_history_of_a_service_keeps_the_doubt_about_a_loss(void **state)
         "<e><lost at='70' node='a' given-up='true'/><down at='70' node='a' resource='db'/></e>");
 
     assert_non_null(xml_find(xml_first(history, "incident"), "reason", "text",
-                             "db went down on a because that node was lost or fenced"));
+                             "db counted as down on a because that node was lost or fenced"));
 }
 
 static void test_history_of_a_service_names_a_fencing_that_came_first(void **state)

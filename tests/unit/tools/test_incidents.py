@@ -723,9 +723,9 @@ def fencings_by_hand():
     remote = [line("failed", 1018, "b", "far", task="monitor"), line("down", 1018, "b", "far"),
               *slow("far", "the connection is gone"), line("lost", 1035, "far", remote="true"),
               line("down", 1035, "far", "db"), up]
-    equal("a remote node that is fenced by hand was not lost",
+    equal("a remote node that is fenced by hand may have been alive",
           [text for text in lines(*remote) if text.startswith(("far w", "far is", "db"))],
-          ["far " + by_hand, "far went offline during its fencing",
+          ["far " + by_hand, "far was lost or fenced",
            recovered("moved from far to b", "up to 36 s")])
     failure = line("failed", 995, "a", "www", task="monitor")
     prompt = line("fencing", 1001, "a", asked=1000, client="stonith_admin.7")
@@ -764,6 +764,10 @@ def what_is_not_shown():
     equal("a service that has never run has not moved",
           told("incident/service", state(0), state(5, ran("db", "start", 1, 1)),
                state(9, ran("db", "stop", 3), ran("db", "start", 5))), [recovered("started on b", "5 s")])
+    reloaded = [state(0, ran("db", "promote", -500), **CLONED), state(5, ran("db", "start", 4), **CLONED)]
+    listed = ET.fromstring(tool("--output-as=xml", states=reloaded).stdout)
+    equal("a reload, which the history has as a start, ends no role and starts nothing",
+          [e.tag for e in listed.iter() if e.tag in ("service", "action") and int(e.get("at")) > T], [])
     first = [line("failed", 100, "a", "db", task="start"), line("down", 100, "a", "db", found="true"),
              *cycle("db", 102)[2:], line("failed", 110, "a", "db", task="monitor"), *cycle("db", 110)]
     equal("nor has it gone down when its first start failed", told("incident", record=recorded(*first))[0],
