@@ -317,8 +317,8 @@ def checks():
            then_on_target(op("stop", "last_0", 2, 58, 0, 1600000000)), "no s stop on node1")
     yield ("a service on a remote node is down when it was stopped last, whatever the clocks say",
            stopped_by_way_of_another(), "s start on far")
-    yield ("a service is recovered when a lost remote node is back, not taken for running", unanswered(),
-           "s stop on far")
+    yield ("a service that has failed behind a lost connection is not taken for running", unanswered(),
+           "FAILED far")
     yield "it is left alone when it is found where it went", found_after_moving(), "no s stop on node2"
     yield ("a service that moved to a remote node is looked for there, though nobody is connected",
            moved_to_unconnected(), "s monitor on far")

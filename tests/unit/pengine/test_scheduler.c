@@ -18,9 +18,10 @@
     "</cluster_property_set></crm_config>"
 #define FREEZE                                                                      \
     "<crm_config><cluster_property_set id='o'>"                                     \
-    "<nvpair id='os' name='stonith-enabled' value='false'/>"                        \
+    "<nvpair id='os' name='startup-fencing' value='false'/>"                        \
     "<nvpair id='oq' name='no-quorum-policy' value='freeze'/>"                      \
     "</cluster_property_set></crm_config>"
+#define SWITCH "<primitive id='switch' class='stonith' type='fence_dummy'/>"
 #define UP(id, name)                                                                \
     "<node_state id='" id "' uname='" name "' in_ccm='true' crmd='online' "         \
     "join='member' expected='member'/>"
@@ -154,7 +155,7 @@ static void a_failed_probe_is_no_reason_to_start_without_quorum(void **state)
     static const char cib[] =
         "<cib have-quorum='%d' dc-uuid='2' validate-with='pacemaker-3.9'><configuration>"
         FREEZE NODES
-        "<resources>" DUMMY("x") "</resources><constraints/></configuration><status>"
+        "<resources>" SWITCH DUMMY("x") "</resources><constraints/></configuration><status>"
         "<node_state id='2' uname='b' in_ccm='true' crmd='online' join='member' expected='member'>"
         LAST("x", "monitor", "1") "</node_state></status></cib>";
 
@@ -177,7 +178,8 @@ static void a_part_without_quorum_uses_no_new_node(void **state)
     static const char cib[] =
         "<cib have-quorum='0' dc-uuid='1' validate-with='pacemaker-3.9'><configuration>"
         FREEZE "<nodes><node id='1' uname='a'/><node id='2' uname='b'/><node id='3' uname='c'/></nodes>"
-        "<resources><primitive id='x' class='ocf' provider='pacemaker' type='Stateful'/></resources>"
+        "<resources>" SWITCH "<primitive id='x' class='ocf' provider='pacemaker' type='Stateful'/>"
+        "</resources>"
         "<constraints><rsc_location id='l' rsc='x' node='b' score='INFINITY'/></constraints></configuration>"
         "<status>"
         "<node_state id='1' uname='a' in_ccm='true' crmd='online' join='member' expected='member'>"
