@@ -124,7 +124,7 @@ static bool only_secret(pe_sched *s, const struct pe_digest *d, xmlNode *op)
 
 static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
 {
-    const char *task = text_or(entry_digests_of(op), xml_get(op, "operation"));
+    const char *task = entry_keeps_digests(op) ? "start" : xml_get(op, "operation");
     uint32_t interval = pe_op_interval(op);
     struct pe_digest *d;
 
@@ -238,7 +238,7 @@ static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc)
         return;
     }
     for (int i = start < 0 ? 0 : start; i < count; i++) {
-        const char *task = text_or(entry_digests_of(ops[i]), xml_get(ops[i], "operation"));
+        const char *task = entry_keeps_digests(ops[i]) ? "start" : xml_get(ops[i], "operation");
         uint32_t interval = pe_op_interval(ops[i]);
 
         if (task == NULL) {

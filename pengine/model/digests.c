@@ -231,10 +231,9 @@ static struct pe_digest *digest_of(pe_sched *s, pe_rsc *r, const char *task, uin
     return d;
 }
 
-struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node)
+static struct pe_digest *compare_as(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node, const char *task)
 {
     uint32_t interval = pe_op_interval(op);
-    const char *task = text_or(entry_digests_of(op), xml_get(op, "operation"));
     const char *restart = pe_op_restart_digest(s, op), *all = xml_get(op, "op-digest");
     struct pe_digest *d = digest_of(s, r, task != NULL ? task : "", interval, node, op);
 
@@ -254,6 +253,26 @@ struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
         add_secure(s, d, pe_params(s, r, node));
     }
     return d;
+}
+
+/* The digests that a demotion keeps are those of a promotion, a probe or a reload, which is recorded as a
+ * start. Each of these operations can have parameters of its own, so any of them may match. */
+struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node)
+{
+    static const char *const earlier[] = {"promote", "monitor", "start"};
+    struct pe_digest *best = NULL;
+
+    if (!entry_keeps_digests(op)) {
+        return compare_as(s, r, op, node, xml_get(op, "operation"));
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(earlier); i++) {
+        struct pe_digest *d = compare_as(s, r, op, node, earlier[i]);
+
+        if (best == NULL || d->rc == DIGEST_MATCH || best->rc == DIGEST_RESTART) {
+            best = d;
+        }
+    }
+    return best;
 }
 
 static bool device_listed(const char *list, const pe_rsc *r, const char *agent, const char *digest)

@@ -68,17 +68,13 @@ static inline bool entry_is_failure(const xmlNode *op)
 }
 
 /* A successful demotion that Quorate has recorded keeps the digests of the operation before it. */
-#define ENTRY_DIGESTS_OF "digests-of"
+#define ENTRY_DIGESTS_KEPT "digests-kept"
 
-/* That operation, or NULL. Entries are updated in place, so the attribute outlasts the demotion. */
-static inline const char *entry_digests_of(const xmlNode *op)
+/* Entries are updated in place, so the attribute outlasts the demotion. */
+static inline bool entry_keeps_digests(const xmlNode *op)
 {
-    const char *task = xml_get(op, ENTRY_DIGESTS_OF);
-
-    return task != NULL && same_text(xml_get(op, "operation"), "demote") && entry_status(op) == EXEC_DONE &&
-                   xml_get(op, "op-digest") != NULL
-               ? task
-               : NULL;
+    return xml_get_true(op, ENTRY_DIGESTS_KEPT) && same_text(xml_get(op, "operation"), "demote") &&
+           entry_status(op) == EXEC_DONE && xml_get(op, "op-digest") != NULL;
 }
 
 /* The transition that requested the operation, in the count that DCs of Quorate hand on; -1: it is of another

@@ -347,9 +347,9 @@ static xmlNode *add_entries(struct crmd *c, xmlNode *parent, const struct lrmd_r
 /* 1. A parameter of a promoted instance changes, so the instance is to be demoted, stopped and started.
  * 2. The agent lowers its promotion score in the demotion, and that aborts the transition.
  * 3. The demotion's entry has replaced the only one that showed the old parameters. No restart follows.
- * So that entry keeps the digests of the one that it replaces, and names their operation. Upstream compares
+ * So that entry keeps the digests of the one that it replaces, and is marked as such. Upstream compares
  * no digest of a demotion. A new host of a remote connection does not know the earlier result. It writes no
- * digests, which leaves those of the promotion in the CIB, and so does a pending demotion. */
+ * digests, which leaves the earlier ones in the CIB, and so does a pending demotion. */
 static void add_demotion(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
                          const lrmd_event_t *event, const char *origin)
 {
@@ -363,7 +363,7 @@ static void add_demotion(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_
     xmlNode *op = add_entries(c, parent, info, &recorded, origin);
 
     if (event->status == EXEC_DONE) {
-        xml_set(op, ENTRY_DIGESTS_OF, before != NULL ? recorded_task(before) : "promote");
+        xml_set_bool(op, ENTRY_DIGESTS_KEPT, true);
     }
 }
 

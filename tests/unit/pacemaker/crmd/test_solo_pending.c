@@ -204,7 +204,7 @@ static void a_demotion_keeps_the_digests_of_the_running_service(void **state)
         answer(is_refreshed ? OCF_RUNNING_PROMOTED : OCF_OK);
 
         const char *kept =
-            text(LAST "[@operation='demote'][@op-digest='%s'][@digests-of='%s']", last_digest(), before);
+            text(LAST "[@operation='demote'][@op-digest='%s'][@digests-kept='true']", last_digest());
 
         dc_requests("demote", "node1", .meta = "port='2'");
         dc_requests("demote", "node1", .meta = "port='2'");
