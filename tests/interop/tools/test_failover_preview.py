@@ -19,6 +19,8 @@ DIFFERENT = "problem failovers: Quorate would run resources elsewhere than the i
 SAME = "ok failovers: both schedulers choose the same nodes after the loss and the return of each of %d nodes"
 SKIPPED = "skipped failovers: not compared, because "
 SILENT = "not compared for %s, because the installed scheduler gives no answer"
+STANDBY = cibs.pairs("instance_attributes", "a-attributes", {"standby": "on"})
+UNFENCES = cibs.pairs("meta_attributes", "power-m", {"provides": "unfencing"})
 ONLINE = ("<rsc_location id='online' rsc='db'><rule id='online-r' score='-INFINITY'>"
           "<expression id='online-e' attribute='pingd' operation='not_defined'/></rule></rsc_location>")
 
@@ -73,6 +75,10 @@ def scenarios(old, new):
     return [
         ("[makes-room] 2.1.5 moves nothing for a test system", spare_node(), old, makes_room),
         ("the same without fencing", spare_node({"stonith-enabled": "false"}), old, makes_room),
+        ("the same with the node in standby",
+         cibs.changed(spare_node(), 'uname="a"></node>', 'uname="a">%s</node>' % STANDBY), old, makes_room),
+        ("the same with unfencing, which a simulation repeats",
+         cibs.changed(spare_node(), 'fence_dummy">', 'fence_dummy">' + UNFENCES), old, makes_room),
         ("3.0.0 decides as Quorate does", spare_node(), new, [SAME % 2]),
         ("with influence=false, so does 2.1.5", spare_node(influence="false"), old, [SAME % 2]),
         ("[group-stickiness] 2.1.5 leaves a group and its primary", preferred_node(), old,

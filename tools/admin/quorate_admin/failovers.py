@@ -14,7 +14,7 @@ from quorate_admin.facts import PROBLEM, SKIPPED
 from quorate_admin.programs import INSTALLED, Programs
 from quorate_admin.verify import Line
 
-TRANSITIONS_MAX = 6     # after one event; those beyond are not compared
+TRANSITIONS_MAX = 8     # after one event
 BEGINNINGS, ENDINGS = ("start", "migrate_from", "promote"), ("stop", "demote")
 # The transient attributes that a node does not get again when it returns. No agent runs that could decide on
 # a promotion score.
@@ -50,7 +50,7 @@ class Transition(NamedTuple):
     plan: Plan
     before: ET.Element      # the cluster's status, as crm_simulate prints it
     after: ET.Element
-    is_empty: bool
+    is_empty: bool          # it has no operation of a resource
 
 
 def place(resource: str, node: str, is_promoted: bool) -> Place:
@@ -127,27 +127,34 @@ class Simulation:
         before, after = shown.find("cluster_status"), shown.find("revised_cluster_status")
         if before is None or after is None:
             raise NoAnswer("Quorate's scheduler shows no outcome")
-        return Transition(plan_of(graph), before, after, graph.find("synapse") is None)
+        return Transition(plan_of(graph), before, after, graph.find("synapse/action_set/rsc_op") is None)
+
+    def transitions(self, asks_installed: bool) -> Iterator[tuple[Transition, Plan]]:
+        """Until the cluster is at rest; each with the installed scheduler's plan for the same state, or
+        else with its own. What leaves no trace in a simulation, such as unfencing, is done again and again,
+        so two transitions in a row that move nothing count as rest too."""
+        still = 0
+        for _ in range(TRANSITIONS_MAX):
+            plan = plan_of(self.ask(INSTALLED, self.installed, "--run")[1]) if asks_installed else None
+            transition = self.play()
+            yield transition, plan or transition.plan
+            still = still + 1 if places_in(transition.before) == places_in(transition.after) else 0
+            if transition.is_empty or still == 2:
+                return
+        raise NoAnswer("the simulated cluster does not come to rest")
 
     def come_to_rest(self) -> ET.Element:
-        for _ in range(TRANSITIONS_MAX):
-            if (transition := self.play()).is_empty:
-                break
-        return transition.after
+        return [transition.after for transition, _ in self.transitions(asks_installed=False)][-1]
 
     def differences(self) -> Iterator[str]:
         """Plays until nothing is left to do. Where the installed scheduler first decides otherwise about a
         resource, its choice is compared with where Quorate ends, which may take one more transition."""
         chosen: dict[str, str] = {}
-        for _ in range(TRANSITIONS_MAX):
-            plan = plan_of(self.ask(INSTALLED, self.installed, "--run")[1])
-            transition = self.play()
+        for transition, plan in self.transitions(asks_installed=True):
             theirs, ours = outcome(plan, transition), places_in(transition.after)
             for resource in disputed(plan, transition.plan):
                 if where(theirs, resource) != where(ours, resource):
                     chosen.setdefault(resource, where(theirs, resource))
-            if transition.is_empty:
-                break
         for resource, other in sorted(chosen.items()):
             if where(ours, resource) != other:
                 yield f"{resource} would run {where(ours, resource)}; with the installed scheduler {other}"
@@ -200,9 +207,17 @@ def online_nodes(status: ET.Element) -> list[Node]:
             for node in status.iterfind("nodes/node[@online='true']") if node.get("id_as_resource") is None]
 
 
+def without_standby(cib: ET.ElementTree) -> ET.ElementTree:
+    """A node is in standby just before its upgrade, and would hide what happens when it returns."""
+    for parent in ("configuration/nodes/node", "status/node_state/transient_attributes"):
+        for pair in cib.iterfind(parent + "/instance_attributes/nvpair[@name='standby']"):
+            pair.set("value", "off")
+    return cib
+
+
 def compare(simulation: Simulation, path: str) -> Line:
     start = simulation.state + ".start"
-    ET.parse(path).write(simulation.state, encoding="utf-8")
+    without_standby(ET.parse(path)).write(simulation.state, encoding="utf-8")
     status = simulation.come_to_rest()
     os.rename(simulation.state, start)
     nodes = online_nodes(status)
