@@ -147,7 +147,8 @@ int event_target_rc(const char *key);
 /* ---- lrm_delete.c ---- */
 void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info);
 void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id);
-void lrm_end_deletions(struct crmd *c, struct exec_node *node); /* what they wait for is lost */
+void lrm_end_deletions(struct crmd *c, struct exec_node *node);     /* what they wait for is lost */
+void lrm_forget_recovered_loss(struct crmd *c, const char *remote); /* that node goes into maintenance */
 void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 void lrm_fail(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 
@@ -286,6 +287,7 @@ bool watchdog_release_remote(struct crmd *c, const struct exec_node *node);
 bool watchdog_delays_refusal(struct crmd *c, const struct exec_node *node);
 /* May sbd on that remote node, which is connected here, watch the CIB? */
 bool watchdog_watches_cib(struct crmd *c, const char *name);
+bool watchdog_knows_sbd(struct crmd *c, const char *name); /* by its record, wherever it is connected */
 /* Nothing may start on that remote node, which is about to leave. NULL is the local node. */
 bool watchdog_bars_remote(struct crmd *c, const char *name);
 /* A resource is about to start here: a node that must not run any begins to leave instead. */

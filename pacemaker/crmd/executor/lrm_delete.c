@@ -82,6 +82,21 @@ static void forget_only_failures(struct crmd *c, struct rsc_history *history)
                   NULL);
 }
 
+/* 1. A connection has failed once, and has been made again.
+ * 2. In maintenance, upstream's library takes that old failure for a present one, and the node for offline.
+ * 3. sbd resets the healthy node.
+ * So each controller forgets such a failure when the maintenance begins. The fail count stays. */
+void lrm_forget_recovered_loss(struct crmd *c, const char *remote)
+{
+    struct rsc_history *history = history_get(c->lrm->local, remote, NULL);
+    const lrmd_event_t *latest = history != NULL ? history_latest(history) : NULL;
+    bool has_recovered = latest != NULL && latest->rc == OCF_OK && latest != history->failed;
+
+    if (has_recovered && history->failed != NULL && watchdog_knows_sbd(c, remote)) {
+        forget_only_failures(c, history);
+    }
+}
+
 /* Requests that waited for the executor to let go of the resource. */
 static void answer_waiting(struct crmd *c, struct exec_node *node, const char *rsc_id)
 {

@@ -287,6 +287,9 @@ void remote_record_maintenance(struct crmd *c, const xmlNode *action)
         xmlNode *status XML_AUTO = xml_new("status");
         xmlNode *state;
 
+        if (xml_id(element) != NULL && xml_get_true(element, "node_in_maintenance")) {
+            lrm_forget_recovered_loss(c, xml_id(element));
+        }
         if (node == NULL || node->remote == NULL || !remote_is_wanted(node->remote)) {
             continue;
         }

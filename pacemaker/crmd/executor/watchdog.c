@@ -276,7 +276,9 @@ static void record_remote(struct crmd *c, const char *name, const struct contact
         return;
     }
     if (remote->sbd > 0) {
-        record_report(c, name, NULL, remote->expected ? remote->sbd : SBD_NONE, remote->disk);
+        bool is_armed = remote->expected && !remote->disarmed;
+
+        record_report(c, name, NULL, is_armed ? remote->sbd : SBD_NONE, remote->disk);
     } else if (remote->sbd == SBD_NONE || sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
         record_report(c, name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
     }
@@ -337,6 +339,16 @@ static bool binds_remote(struct crmd *c, const struct contact *remote)
     return remote->expected && (!is_known_to_lack(c, remote) || in_effect(c));
 }
 
+static void check_has_arrived(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
+                              const xmlNode *reply)
+{
+    struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, node->name);
+
+    if (rc == 0 && remote != NULL && remote->expected && remote->current) {
+        remote->disarmed = false;
+    }
+}
+
 /* sbd does not watch a remote node that was sent 0. So a slow one that may stay is sent its own timeout,
  * since the fencers count on it after a longer wait. */
 static void send_check(struct crmd *c, const char *name, struct contact *remote)
@@ -350,6 +362,12 @@ static void send_check(struct crmd *c, const char *name, struct contact *remote)
         timeout = configured(c, "fencing-watchdog-timeout");
     }
     c->ops.remote_check_watchdog(c->arg, name, timeout);
+    if (!remote->expected) {
+        remote->disarmed = true;
+    } else if (remote->disarmed && remote->sbd > 0 && !is_disconnected(name, c)) {
+        /* The node may be cut off already. The check has no reply, but this harmless call comes after it. */
+        exec_list_recurring(c, lrm_node_find(c, name), check_has_arrived);
+    }
 }
 
 /* One that lacks sbd asks to be shut down. That request would be erased with the node's old attributes while
@@ -385,6 +403,13 @@ bool watchdog_watches_cib(struct crmd *c, const char *name)
     const struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
 
     return remote != NULL && remote->sbd > 0 && !is_disconnected(name, c);
+}
+
+bool watchdog_knows_sbd(struct crmd *c, const char *name)
+{
+    xmlNode *cib = c->lrm->watchdog->cib;
+
+    return sbd_recorded(cib, name) > 0 || sbd_disk_pair(cib, name) != NULL;
 }
 
 bool watchdog_is_recording(const struct crmd *c)

@@ -13,6 +13,7 @@ struct contact {
     bool expected;  /* a remote node is expected to self-fence */
     bool told;      /* a remote node has been sent the option ... */
     bool current;   /* ... and it has checked the one that applies now */
+    bool disarmed;  /* it was sent 0, and has not answered since it was sent another timeout */
     bool leaving;   /* its release waits for the CIB */
     bool quits;     /* it has asked to be shut down in maintenance, and waits for the refusal */
     unsigned ticks; /* since it came, or since the timeout changed */

@@ -22,12 +22,12 @@ def form_watched(s, **settings):
         sbd.wait_logged(h, "Servant pcmk is healthy")
 
 
-def form_with_remote(s):
+def form_with_remote(s, monitor="3s"):
     s.form()
     s.start_remote()
     name = s.target.name
-    s.serve(cibs.primitive(name, "ocf:pacemaker:remote", ops=cibs.op(name, "start", timeout="10s") +
-                           cibs.op(name, "monitor", "3s", timeout="10s")))
+    s.serve(cibs.primitive(name, "ocf:pacemaker:remote", ops=cibs.op(name, "start", timeout="60s") +
+                           cibs.op(name, "monitor", monitor, timeout="10s")))
     if not s.upstream:
         sbd.wait_logged(s.target, "Servant pcmk is healthy")
 
@@ -231,6 +231,33 @@ def remote_node_is_lost_without_fencing(s):
     is_spared(s.target)
 
 
+def fencing_is_turned_on_too_late(s):
+    """The node is cut off before it can hear that the cluster counts on its watchdog again."""
+    form_with_remote(s, monitor="300s")
+    set_option(s, "stonith-enabled", "false")
+    L.wait_until(lambda: record(s) == "none", 30, "the record")
+    s.target.cut()
+    set_option(s, "stonith-enabled", "true")
+    L.wait_until(lambda: s.target.name + " failed" in s.history(s.first, s.target.name), 90, "the failure")
+    s.one_writer()
+
+
+def maintenance_follows_a_recovery(s):
+    """[refresh-keeps-connection] Upstream's library then takes the old failure for a present one."""
+    form_with_remote(s)
+    s.target.power_off()
+    time.sleep(2)       # so that the last record of the ledger is an old one
+    s.target.boot()
+    s.target.run("systemctl", "start", "pacemaker_remote")
+    s.wait_writer([s.target.name], 30)
+    s.c.wait_rest()
+    expect("Failed Resource Actions" in s.c.mon(), "the failure is no longer on record")
+    if not s.upstream:
+        sbd.wait_logged(s.target, "Servant pcmk is healthy")
+    begin_maintenance(s)
+    is_spared(s.target)
+
+
 def remote_executor_stops_in_maintenance(s):
     """[left-with-resources]"""
     form_with_remote(s)
@@ -263,6 +290,9 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("a refresh resets no remote node", remote_node_is_refreshed, REMOTE, BOTH),
           ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
           ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
+          ("a lost remote node is not counted on later", fencing_is_turned_on_too_late, REMOTE, OURS),
+          ("maintenance resets no remote node that has recovered", maintenance_follows_a_recovery, REMOTE,
+           BOTH),
           ("only upstream counts on a remote node that was stopped", remote_executor_stops_in_maintenance,
            REMOTE, BOTH),
           ("a remote node that stops without its host is reset", remote_executor_stops_alone, REMOTE, OURS)]

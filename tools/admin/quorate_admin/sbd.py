@@ -44,7 +44,8 @@ def check_quorum_device(settings: dict[str, str], corosync: conf.Parsed) -> Iter
 
 def check(corosync: conf.Parsed) -> Iterator[Finding]:
     for unit in UNITS:
-        if system.unit_state("is-active", unit) == "failed":
+        is_enabled = system.unit_state("is-enabled", unit) == "enabled"
+        if is_enabled and system.unit_state("is-active", unit) == "failed":
             yield Finding("sbd-failed", unit, f"{unit}.service has failed, so Pacemaker does not start. "
                           f"\"journalctl -u {unit}\" has the reason. With SBD_STARTMODE=clean, sbd refuses "
                           "to start after a fencing until you run \"sbd -d DISK message NODE clear\".")

@@ -260,9 +260,9 @@ static void a_remote_node_promises_no_reset_unless_it_is_asked_for_one(void **st
         set_option((*option)[0], (*option)[1]);
         pass(1000);
         assert_true(did(RELEASED) && cib_has("//node[@id='far']" NO_SBD));
-        forget();
+        dc_requests("monitor", "far", ROUTED, .interval = MINUTE); /* so the executor can list something */
         set_option((*option)[0], (*option)[2]);
-        pass(1000);
+        pass(2000);
         assert_true(did("check_watchdog[@timeout='10']") && !cib_has("//node[@id='far']" NO_SBD));
     }
 }
@@ -288,8 +288,11 @@ static void a_refresh_keeps_the_connection_that_sbd_reads(void **state)
     static const struct {
         void (*refresh)(void);
         bool has_sbd;
-    } cases[] = {
-        {refresh_connection, true}, {refresh_all, true}, {refresh_connection, false}, {refresh_all, false}};
+    } cases[] = {{refresh_connection, true},
+                 {refresh_all, true},
+                 {refresh_connection, false},
+                 {refresh_all, false},
+                 {begin_maintenance, true}};
 
     for_each(c, cases) {
         begin_with_own_sbd("true");
@@ -300,6 +303,7 @@ static void a_refresh_keeps_the_connection_that_sbd_reads(void **state)
         stop_connection();
         start_connection();
         crmd_remote_sbd(solo.core, "far", c->has_sbd ? 5000 : 0, 0);
+        pass(1000);
         start_service();
         assert_true(cib_has(CONNECTION_HISTORY "/*[@id='far_last_failure_0']"));
         c->refresh();
