@@ -92,6 +92,9 @@ void offer_of_row(struct inquiry *q, const struct clause *c)
     case REMEDY_META: offer_meta(q, when, c, remedy); break;
     case REMEDY_NODE_ATTRIBUTE: offer_attribute(q, when, c->node, remedy); break;
     case REMEDY_CLEANUP:
+        if (c->why == WHY_FATAL_ERROR && latest_failure(q->d, c->rsc, NULL) == NULL) {
+            break; /* the error is in the history of a node that is offline */
+        }
         if (c->rsc != NULL) {
             offer_cleanup(q, c->rsc);
         } else {

@@ -108,9 +108,20 @@ static const char *when_to_forget(struct inquiry *q, const pe_rsc *r)
     return WHEN_FIXED;
 }
 
+/* A cleanup leaves the histories of nodes that are offline. */
+static bool is_out_of_reach(pe_sched *s, const struct pe_failed_op *failed)
+{
+    const pe_node *n = pe_node_by_name(s, failed->node);
+
+    return n != NULL && !n->online;
+}
+
 void offer_cleanup(struct inquiry *q, const pe_rsc *r)
 {
-    if (!is_supposed_to_fail(q->d, r)) {
+    const struct pe_failed_op *latest = latest_failure(q->d, r, NULL);
+    bool is_in_vain = latest != NULL && is_out_of_reach(q->s, latest);
+
+    if (!is_supposed_to_fail(q->d, r) && !is_in_vain) {
         offer(q, when_to_forget(q, r), REMEDY_CLEANUP, .resource = name_of(q->s, r));
     }
 }
@@ -144,7 +155,8 @@ static bool tell_failures(struct inquiry *q, const pe_rsc *r, const pe_node *n, 
         }
         tell(q, clause);
         offer_log(q, failed, &clause);
-        if (q->is_about_node || !will_serve(clause.rsc) || !will_serve(r)) {
+        if ((q->is_about_node || !will_serve(clause.rsc) || !will_serve(r)) &&
+            !is_out_of_reach(q->s, failed)) {
             /* a cleanup leaves the probes alone that count as "not running" */
             offer(q, when_to_forget(q, clause.rsc),
                   pe_maskable_probe(failed->xml) ? REMEDY_REFRESH : REMEDY_CLEANUP,

@@ -71,8 +71,8 @@ def as_the_daemons_do(path, words):
         return True
 
     online = {f.get("id") for f in diagnose(path) if f.get("kind") == "node" and f.get("active") == "true"}
-    offline = {f.get("id") for f in diagnose(path) if f.get("kind") == "node" and
-               f.find("cause[@code='node-offline'][@node='%s']" % f.get("id")) is not None}
+    offline = {s.get("uname") for s in cib.iter("node_state") if s.get("in_ccm") in ("false", "0") and
+               s.get("remote_node") is None}
     cloned, found = {p.get("id") for c in cib.iter("clone") for p in c.iter("primitive")}, set()
     for state in cib.iter("node_state"):
         if node == state.get("uname") or (node is None and state.get("uname") not in offline):
@@ -148,7 +148,10 @@ def unannounced(before, after, path, said):
     # an orphan may have the name of a clone, whose stop is only a step in the graph
     primitives -= {clone.get("id") for clone in ET.parse(path).iter("clone")}
     hit = (names(after, "interrupted") - names(before, "interrupted")) & primitives
-    return hit - devices - set(re.findall(r"[\w.-]*\w", effects))
+    named = set(re.findall(r"[\w.-]*\w", effects))
+    # a bundle's name stands for its containers, addresses and connections
+    bundles = tuple(b.get("id") + "-" for b in ET.parse(path).iter("bundle") if b.get("id") in named)
+    return {name for name in hit - devices - named if not name.startswith(bundles)}
 
 
 def on_stopped_guests(path, before):
