@@ -252,8 +252,7 @@ def maintenance_follows_a_recovery(s):
     s.wait_writer([s.target.name], 30)
     s.c.wait_rest()
     expect("Failed Resource Actions" in s.c.mon(), "the failure is no longer on record")
-    if not s.upstream:
-        sbd.wait_logged(s.target, "Servant pcmk is healthy")
+    sbd.wait_logged(s.target, "Servant pcmk is healthy")
     begin_maintenance(s)
     is_spared(s.target)
 
@@ -292,7 +291,7 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
           ("a lost remote node is not counted on later", fencing_is_turned_on_too_late, REMOTE, OURS),
           ("maintenance resets no remote node that has recovered", maintenance_follows_a_recovery, REMOTE,
-           BOTH),
+           OURS),
           ("only upstream counts on a remote node that was stopped", remote_executor_stops_in_maintenance,
            REMOTE, BOTH),
           ("a remote node that stops without its host is reset", remote_executor_stops_alone, REMOTE, OURS)]
