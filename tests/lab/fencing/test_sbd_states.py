@@ -231,6 +231,16 @@ def remote_node_is_lost_without_fencing(s):
     is_spared(s.target)
 
 
+def remote_node_is_still_watched(s):
+    """[remote-watched-without-fencing] The delay stands for a slow action that holds the recovery up."""
+    form_with_remote(s)
+    set_option(s, "stonith-enabled", "false")
+    s.c.wait_rest()
+    set_option(s, "transition-delay", "%ds" % (2 * SPARED_S))
+    s.first.run("crm_resource", "--fail", "-r", s.target.name, "-N", s.first.name)
+    (is_spared if s.upstream else wait_reset)(s.target)
+
+
 def fencing_is_turned_on_too_late(s):
     """The node is cut off before it can hear that the cluster counts on its watchdog again."""
     form_with_remote(s, monitor="300s")
@@ -289,6 +299,7 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("a refresh resets no remote node", remote_node_is_refreshed, REMOTE, BOTH),
           ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
           ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
+          ("without fencing only Quorate's sbd still watches", remote_node_is_still_watched, REMOTE, BOTH),
           ("a lost remote node is not counted on later", fencing_is_turned_on_too_late, REMOTE, OURS),
           ("maintenance resets no remote node that has recovered", maintenance_follows_a_recovery, REMOTE,
            OURS),
