@@ -22,7 +22,7 @@ def inputs_by_configuration(folder):
         subprocess.run([tree.program("tests/sim/cluster/cluster-sim"), "--healthy", *sample.split(),
                         "--inputs", folder], stdout=subprocess.DEVNULL, check=False)
     return {re.search(r"(?s)<configuration>.*</configuration>", path.read_text())[0]: path
-            for path in pathlib.Path(folder).iterdir()}
+            for path in pathlib.Path(folder).glob("*.xml")}
 
 
 def main():
