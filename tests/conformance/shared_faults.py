@@ -68,6 +68,10 @@ CASES = [
     ("[fencing-forgotten]",
      "unseen b",
      "stonith b"),
+    ("[migration-target-fenced-again]",
+     PROBED + "member x; member y; primitive vm allow-migrate=true; vm@x start, migrate_to pending to=y; "
+     "node x lost; node y left",
+     "stonith x; stonith y"),
     ("[unmanaged-on-fenced-node] the fencing",
      PROBED + PAIR + "meta db is-managed=false; db@b start; web@a start; attr b terminate=true",
      "stonith b; no stop web a"),
