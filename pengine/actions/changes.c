@@ -122,9 +122,15 @@ static bool only_secret(pe_sched *s, const struct pe_digest *d, xmlNode *op)
            pe_digest_matches(s, secure, d->secure, &d->secure_params);
 }
 
+/* A demotion that keeps earlier digests shows the running service's parameters, as a start does. */
+static const char *task_of_digests(const xmlNode *op)
+{
+    return entry_keeps_digests(op) ? "start" : xml_get(op, "operation");
+}
+
 static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
 {
-    const char *task = entry_keeps_digests(op) ? "start" : xml_get(op, "operation");
+    const char *task = task_of_digests(op);
     uint32_t interval = pe_op_interval(op);
     struct pe_digest *d;
 
@@ -238,7 +244,7 @@ static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc)
         return;
     }
     for (int i = start < 0 ? 0 : start; i < count; i++) {
-        const char *task = entry_keeps_digests(ops[i]) ? "start" : xml_get(ops[i], "operation");
+        const char *task = task_of_digests(ops[i]);
         uint32_t interval = pe_op_interval(ops[i]);
 
         if (task == NULL) {

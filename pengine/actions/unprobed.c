@@ -375,9 +375,7 @@ static pe_action *first_step_of(pe_sched *s, pe_action *probe)
     if (begins_at_once(s, probe)) {
         return probe;
     }
-    bool needs_proof = s->stonith_enabled && probe->rsc->req_fencing;
-
-    if (!needs_proof || !pe_eligible(s, probe) || !is_unmet(s, probe->node)) {
+    if (!pe_waits_for_fencing(s, probe->rsc) || !pe_eligible(s, probe) || !is_unmet(s, probe->node)) {
         return NULL;
     }
     pe_action *start = pe_find_first(probe->node->conn, TASK_START, NULL);

@@ -67,6 +67,12 @@ static bool is_needed_by_sbd(struct crmd *c, struct exec_node *node, const char 
     return watchdog_watches_cib(c, rsc_id);
 }
 
+static void erase_matches(struct crmd *c, const char *xpath)
+{
+    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
+                  NULL);
+}
+
 static void forget_only_failures(struct crmd *c, struct rsc_history *history)
 {
     g_autofree char *xpath =
@@ -78,8 +84,7 @@ static void forget_only_failures(struct crmd *c, struct rsc_history *history)
     if (history_latest(history) != history->failed) { /* else it is a probe that has found it running */
         history_drop_failure(history);
     }
-    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
-                  NULL);
+    erase_matches(c, xpath);
 }
 
 /* 1. A connection has failed once, and has been made again.
@@ -346,8 +351,7 @@ static void reprobe_node(struct crmd *c, struct exec_node *node)
     g_autofree char *xpath =
         g_strdup_printf(STATE_PATH "/lrm/lrm_resources/lrm_resource%s", c->name, others->str);
 
-    core_cib_call(c, "cib_delete", xpath, NULL, CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL,
-                  NULL);
+    erase_matches(c, xpath);
 }
 
 /* The remote nodes whose connections are in the history of node. */

@@ -154,7 +154,7 @@ static void find_unfenced(peer_t *peer, void *found)
     *(bool *)found = *(bool *)found || (has_vanished && !same_text(peer->expected, "down"));
 }
 
-static bool is_cut_off(struct crmd *c)
+static bool has_lost_unfenced_peer(struct crmd *c)
 {
     bool found = false;
 
@@ -170,7 +170,7 @@ static void settle_without_quorum(struct crmd *c)
     struct watchdog *w = c->lrm->watchdog;
 
     if (w->release == RELEASE_WRITES && !c->quorate) {
-        set_own_release(c, is_cut_off(c) ? RELEASE_FAILED : RELEASE_DONE);
+        set_own_release(c, has_lost_unfenced_peer(c) ? RELEASE_FAILED : RELEASE_DONE);
     }
 }
 
