@@ -9,7 +9,6 @@
 # Inputs worth keeping are in corpus/TARGET; new ones go to a temporary folder, a crashing input to the
 # current one. Speaks TAP. Without clang every target is skipped.
 # check: full, 200 s: --seconds 2
-# check: rest all-cases, 240 s
 set -u
 . "$(dirname "$0")/../lib/tap.sh"
 seconds=${FUZZ_SECONDS:-5}

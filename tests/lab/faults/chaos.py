@@ -1,5 +1,4 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 150 s
 """Chaos: three lab hosts under a random sequence of faults drawn from a seed must always come to rest (TAP).
 
 A burst is a few faults in quick succession: daemons killed or halted, cables pulled, packets lost, power cut,

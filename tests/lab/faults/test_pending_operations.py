@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 1200 s: --place remote --on-harm
-# check: rest long-lab, 1000 s: --place other --on-harm
+# check: rest long-lab, 150 s: --place other --on-harm --event dc-is-lost|escalation
 # check: rest long-lab, 300 s: --place dc --event execd|escalation
 """One operation of each kind is pending on a node, and an event comes (TAP).
 

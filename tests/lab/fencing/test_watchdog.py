@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 400 s
-# check: rest debian13, 400 s: --debian13
 """Watchdog fencing with the real sbd: three cluster nodes and a remote node, with and without sbd (TAP)."""
 import contextlib
 import os

@@ -11,7 +11,7 @@ from lib.hosts.source import installed_release
 
 NAME = "t-upgrade"
 RELEASES = ("e4b239d", "12271e2", "3bf5c6d8", "0762961d", "847b8b46", "ec704305", "f7eb30aa", "57b73243",
-            "f57024da")
+            "f57024da", "dc4c6db0")
 
 
 class Upgrade(Changes):

@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 # check: full lab, 250 s: --steps 5
-# check: rest long-lab, 470 s
 """Generated routines of an administrator have the same outcome on a cluster of Quorate and on one of upstream
 (TAP, one test for each seed). tests/twin/README.md describes it.
 
