@@ -40,21 +40,11 @@ OPTION_PROSE = re.compile(r'^(\s+-\w +: ).*')
 
 # ---- the commands ----
 
-def read_lines(path):
-    with open(path, encoding='utf8') as f:
-        return [line for line in f.read().splitlines() if line and not line.startswith('#')]
-
-
-def select_commands(lines, patterns):
+def select_commands(forms, patterns):
     """{way: [command]} in their order."""
-    commands = {way: [] for way in WAYS}
-    for line in lines:
-        ways = [way for way in WAYS if line.startswith(way + ': ')]
-        command = line.split(': ', 1)[1] if ways else line
-        for way in ways or WAYS:
-            if any(re.search(pattern, f'{way}: {command}') for pattern in patterns):
-                commands[way].append(command)
-    return commands
+    return {way: [form.command for form in forms if way in form.places
+                  and any(re.search(pattern, f'{way}: {form.command}') for pattern in patterns)]
+            for way in WAYS}
 
 
 def tool_of(command):
@@ -294,7 +284,7 @@ def run_sides(folder, patterns):
 
 
 def aspects(found):
-    """What differs, in the words of differences.txt."""
+    """What differs, in the words of forms.txt."""
     return {re.sub(r"^status: Debian's (.*), ours ", r'status \1/', line).split(':')[0] for line in found}
 
 

@@ -1,27 +1,21 @@
-"""Reads forms.txt, and judges the outcomes of a form."""
+"""Chooses among the calls of forms.txt, and judges the outcomes of one."""
 import collections
-import os
 import re
 
 from lib import additions, tap
 from lib.twin import compare
+from lib.twin import forms as listed
 
-PATH = os.path.join(os.path.dirname(os.path.abspath(__file__)), "forms.txt")
-LINE = re.compile(r"(file|live|both) (.*?)(?: #(2\.1|3\.0))?(?: # \[([\w-]+)\] (.*))?")
-VERSIONS = {None: ("2.1.5", "3.0.0"), "2.1": ("2.1.5",), "3.0": ("3.0.0",)}
 Form = collections.namedtuple("Form", "command versions name excused")
 TIME = re.compile(r"\w{3} \w{3} [ \d]\d [\d:]{8} \d{4}|\d{4}-\d\d-\d\d [\d:.]{8,}(Z| [+-]\d\d:\d\d)")
 
 
 def forms(place, only):
-    with open(PATH, encoding="utf8") as f:
-        for number, line in enumerate(f.read().splitlines(), 1):
-            if not line or line.startswith(("#", "==")):
-                continue
-            where, command, series, name, excused = LINE.fullmatch(line).groups()
-            if where in (place, "both") and re.search(only, line):
-                yield Form(command.replace("NEW", "new%d" % number),
-                           VERSIONS[series], name, excused)
+    for form in listed.of_part("calls"):
+        if place in form.places and re.search(only, f"{form.command} #{form.version or ''}"):
+            (name, excused), = form.marks or [(None, None)]
+            versions = (form.version,) if form.version else tuple(listed.VERSIONS.values())
+            yield Form(form.command, versions, name, excused)
 
 
 def differences(form, theirs, ours, version):
