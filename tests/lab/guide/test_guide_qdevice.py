@@ -2,7 +2,9 @@
 # check: rest long-lab, 240 s
 """The guide's recipe for two nodes with a quorum device: each command in its order, with certificates, and an
 arbiter that has upstream's packages alone. The cluster must then survive the loss of the arbiter, a network
-split and the loss of a node, as the recipe says (TAP)."""
+split and the loss of a node, as the recipe says. At the end the arbiter is replaced, the new one dies, and a
+third node takes its place (TAP)."""
+import contextlib
 import functools
 import re
 
@@ -17,6 +19,8 @@ primitive vip ocf:heartbeat:IPaddr2 params ip=%s cidr_netmask=24 op monitor inte
 rsc_defaults resource-stickiness=200
 """ % cluster.VIP
 TWO_NODE = "    two_node: 1\n"
+NODE = "    node {\n        name: node4\n        nodeid: 4\n        ring0_addr: %s\n    }\n"
+CONF = "/etc/corosync/corosync.conf"
 CRASH = "systemctl poweroff"
 REMOVE = "Remove the quorum device"
 UNNOTICED = ("Add the quorum device", "Test the loss of the arbiter", REMOVE)
@@ -41,10 +45,10 @@ def start_enabled_units(hosts):
 class Pair:
     def __init__(self, lab):
         self.c = cluster.Cluster(lab)
-        self.recipe = guide.Recipe("guide/quorum-device.md", lab.hosts(), {r"\barbiter\b": "node3"})
-        self.arbiter = self.c.hosts.pop()
+        self.recipe = guide.Recipe("guide/quorum-device.md", lab.hosts()[:3], {r"\barbiter\b": "node3"})
+        self.delta, self.arbiter = self.c.hosts.pop(), self.c.hosts.pop()
         self.alpha, self.beta = self.c.hosts
-        guide.install_boards(self.c.hosts)
+        guide.install_boards([*self.c.hosts, self.delta])
         self.switch = PowerSwitch(lab, guide.POWER_PORT, start_enabled_units)
         # what a user waits for after a command
         self.after = {
@@ -110,16 +114,22 @@ class Pair:
             expect(re.search(pattern, output), "%s is not in:\n%s" % (pattern, output))
 
     def last_operations(self):
-        return sorted(re.findall(r'<lrm_rsc_op id="vip_last_0"[^>]*? call-id="(\d+)"',
+        """Without probes, which a new node gets."""
+        return sorted(re.findall(r'<lrm_rsc_op id="vip_last_0"[^>]*? operation="st[^>]*? call-id="(\d+)"',
                                  self.alpha.out("cibadmin", "-Q", "-o", "status")))
 
     def follow_unnoticed(self, heading):
+        with self.unnoticed():
+            self.follow(heading)
+
+    @contextlib.contextmanager
+    def unnoticed(self):
         """The address stays where it is, and no node is fenced."""
         self.c.wait_rest()
         holders, before = self.holders(), self.last_operations()
         fenced = [request[2] for request in self.switch.requests]
         expect(len(holders) == 1 and before, "the address does not run on one node")
-        self.follow(heading)
+        yield
         self.expect_state(holders, fenced)
         expect(self.last_operations() == before, "the address was restarted")
 
@@ -130,6 +140,29 @@ class Pair:
         self.follow("Install")
         self.follow_unnoticed("Add the quorum device")
 
+    def remove_dead_arbiter(self):
+        self.arbiter.power_off()
+        self.wait_votes(2)
+        self.follow_unnoticed(REMOVE)
+
+    def add_node(self):
+        """The steps of guide/nodes.md, in a cluster that lacks gamma."""
+        self.delta.boot()
+        with self.unnoticed():
+            self.c.hosts.append(self.delta)
+            recipe = guide.Recipe("guide/nodes.md", self.c.hosts, {r"\bdelta\b": "node4", r" node3\b": ""})
+            for command in recipe.section("Add a node"):
+                if command.text.startswith("$EDITOR"):
+                    section = NODE % self.delta.addresses[0]
+                    conf = self.alpha.read(CONF).replace(TWO_NODE, "")
+                    self.alpha.write(CONF, conf.replace("nodelist {\n", "nodelist {\n" + section))
+                else:
+                    recipe.type(command)
+            self.c.wait_complete([h.name for h in self.c.hosts])
+            self.wait_votes(3)
+        said = self.delta.out("corosync-quorumtool")
+        expect(re.search(r"(?s)Quorum: +2 *\n.*Flags: +Quorate", said), said)
+
     def steps(self):
         headings = self.recipe.headings()
         expect(set(OUTPUT) <= set(headings), "the recipe has the sections %s" % headings)
@@ -137,7 +170,9 @@ class Pair:
             (name, functools.partial(self.follow_unnoticed if name in UNNOTICED else self.follow, name))
             for name in headings
         ] + [("another arbiter takes over", self.replace_arbiter),
-             ("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
+             ("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts)),
+             ("the device of a dead arbiter is removed", self.remove_dead_arbiter),
+             ("a third node joins", self.add_node)]
 
     def report(self):
         return "".join(self.c.mon(h) + h.run("corosync-quorumtool", check=False).stdout
@@ -145,4 +180,5 @@ class Pair:
 
 
 if __name__ == "__main__":
-    labtest.main(lambda args: Pair(L.new_lab("t-qdevice", ["ours+shells"] * 2 + ["debian"], args.build)))
+    stacks = ["ours+shells", "ours+shells", "debian", "ours+shells"]
+    labtest.main(lambda args: Pair(L.new_lab("t-qdevice", stacks, args.build)))

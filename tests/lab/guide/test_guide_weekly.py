@@ -5,15 +5,17 @@ the status and the log. Each task has its effect, and stops nothing else (TAP)."
 import contextlib
 import re
 import shlex
+import shutil
 from functools import partial
 
-from lib.hosts import cluster, guide, labtest, premises
+from lib.hosts import cluster, guide, labtest, premises, roots, unpacked
 from lib.hosts import lab as L
 from lib.hosts.power import PowerSwitch
 from lib.tap import expect
 
 TASKS, STATUS = "guide/operation.md", "guide/status.md"
 CONF, KEY = "/etc/corosync/corosync.conf", "/etc/corosync/authkey"
+PACEMAKER_LOG, COROSYNC_LOG = "/var/log/pacemaker/pacemaker.log", "/var/log/corosync/corosync.log"
 # It writes in place: pcs does not see a file that has replaced its own
 EDITOR = '#!/bin/sh\ntext=$(sed s/90s/95s/ "$1") && echo "$text" >"$1"\n'
 WEBSITE, ALL_ON_ALPHA = ["vip", "web"], object()
@@ -157,6 +159,30 @@ class Week:
         self.c.wait_complete()
         self.c.wait_rest()
 
+    def rotate_logs(self):
+        """With Debian's logrotate. Both daemons go on writing, into the new files."""
+        def have(text, *logs):
+            return all(text in self.alpha.sh("zcat -f " + log, check=False).stdout for log in logs)
+
+        def log(text):
+            self.alpha.run("attrd_updater", "-n", "mark", "-U", text)
+            self.alpha.run("corosync-cfgtool", "-R")
+            L.wait_until(lambda: have(text, PACEMAKER_LOG) and have("reload", COROSYNC_LOG), 30, "log lines")
+
+        program = unpacked.files(roots.machine_release(), "logrotate") + "/usr/sbin/logrotate"
+        shutil.copy(program, self.alpha.path("/usr/sbin"))
+        self.alpha.write(CONF, self.alpha.read(CONF).replace(
+            "to_syslog: yes", "to_syslog: yes\nto_logfile: yes\nlogfile: " + COROSYNC_LOG))
+        self.alpha.run("corosync-cfgtool", "-R")
+        with self.stopping_only([]):
+            log("before-rotation")
+            self.alpha.sh("logrotate --force --state /run/rotated /etc/logrotate.d/corosync "
+                          "/etc/logrotate.d/pacemaker")
+            expect(have("before-rotation", PACEMAKER_LOG + "-*.gz") and have("reload", COROSYNC_LOG + ".1"),
+                   "the copies lack lines")
+            expect(not have("before-rotation", PACEMAKER_LOG), "the log was not emptied")
+            log("after-rotation")
+
     def add_node(self):
         self.delta.boot()
         for h in self.lab.hosts():
@@ -182,6 +208,7 @@ class Week:
             steps += [("%s: %s" % (shell, name), partial(self.task, name, commands))
                       for name, commands in guide.rows(TASKS, column)]
         return steps + [("corosync says why it does not start", self.corosync_does_not_start),
+                        ("logrotate rotates both logs", self.rotate_logs),
                         ("pcs adds a node", self.add_node), ("pcs removes it", self.remove_node)]
 
     def report(self):
