@@ -3,7 +3,8 @@
 """While nothing fails, Quorate does no harm to a service that upstream leaves alone (TAP, one test for each
 routine). tests/twin/README.md describes it.
 
-Without options it runs each routine of harmless.py once. With --minutes fresh seeds draw the routines."""
+Without options it runs each routine of harmless.py once. With --minutes fresh seeds draw the routines.
+The last lines have each stack's totals, which include what the routines have asked for."""
 import collections
 import itertools
 import random
@@ -13,6 +14,7 @@ import time
 
 from lib import tap
 from lib.hosts import labtest
+from lib.hosts import lab as L
 
 import harmless
 import options
@@ -23,6 +25,7 @@ from workload import WorkingSide
 
 ROUTINES = 10       # of a seed
 DISTURBING = ("stop", "demote", "promote", "migrate_to")
+TOTALS = {"stop": "stops", "demote": "demotions", "migrate_to": "live migrations", "fenced": "fencings"}
 
 
 def harm(outcome):
@@ -64,6 +67,7 @@ class Run:
         self.args, self.routines = args, routines
         self.twins = Twins(args.lab, args.build, WorkingSide)
         self.alike, self.steps, self.verdicts = False, 0, collections.Counter()
+        self.totals = {side.title: collections.Counter() for side in self.twins.sides}
 
     def describe(self, outcomes):
         for side, outcome in zip(self.twins.sides, outcomes):
@@ -81,6 +85,8 @@ class Run:
             outcomes = self.twins.on_both(WorkingSide.outcome)
         upstream, quorate = outcomes
         theirs, ours = harm(upstream), harm(quorate)
+        for total, found in zip(self.totals.values(), (theirs, ours)):
+            total.update(fact.split()[0] for fact in found.elements())
         self.alike = upstream.view.running == quorate.view.running and all(
             outcome.rests and not outcome.fenced for outcome in outcomes)
         more = excess(ours, theirs)
@@ -125,11 +131,16 @@ class Run:
             admin.random.seed("%d %d %s" % (seed, index, routine.__name__))
             self.follow(seed, routine, admin)
         tap.note([", ".join("%s: %d" % pair for pair in self.verdicts.most_common())])
+        tap.note("%s: %s" % (title, ", ".join("%d %s" % (total[kind], name) for kind, name in TOTALS.items()))
+                 for title, total in self.totals.items())
         return tap.finish()
 
 
 def main():
-    args = options.parse(options.parser("t-healthy"))
+    parser = options.parser("t-healthy")
+    parser.add_argument("--debian13", action="store_true", help="beside Pacemaker 3.0")
+    args = options.parse(parser)
+    L.Lab.on_debian13 = args.debian13
     routines = [routine for routine in harmless.WEIGHTS if re.search(args.only, routine.__name__)]
     if not routines:
         sys.exit("no routine matches; there are: " + " ".join(r.__name__ for r in harmless.WEIGHTS))
