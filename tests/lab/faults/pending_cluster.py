@@ -23,6 +23,7 @@ REFUGE = "node3"
 ACTIONS = ("start", "stop", "promote", "demote", "monitor", "probe", "reload-agent", "notify", "migrate_to",
            "migrate_from")
 PLANNED_STOPS = {"base", "on-stop", "on-migrate-to", "on-migrate-from"}
+LASTS = 12      # seconds for which the operations go on after the event
 IDLE_LOOKS = 5      # in a row, after which a cluster counts as at rest in a wrong state
 # No wait of a test is as long as an operation's timeout, and the machine's load throttles nothing
 TIMEOUT, SOON = "900s", 180
@@ -111,8 +112,10 @@ class PendingCluster:
 
     # ---- steps ----
 
-    def create(self):
-        """The first node runs Pacemaker alone until it is the DC."""
+    def create(self, builds=None):
+        """The first node runs Pacemaker alone until it is the DC.
+
+        builds: {name of a host: another build for it}"""
         members, key = self.c.hosts[:3], os.urandom(256)
         L.configure_corosync(members, links=1, extra_totem="    token: 10000\n")
         for host in self.c.hosts:
@@ -120,6 +123,8 @@ class PendingCluster:
             host.write("/usr/sbin/fence_lab", L.agent("fence_lab"), 0o755)
             host.write(OCF_FOLDER + "Gated", L.agent("Gated"), 0o755)
         self.c.boot()
+        for name, build in (builds or {}).items():
+            self.c.by_name(name).replace_stack(build)
         cluster.store_cib(self.dc, cluster.FIRST_CIB)
         for host in members:
             host.run("systemctl", "start", "--no-block", "corosync")
@@ -147,6 +152,10 @@ class PendingCluster:
         with contextlib.suppress(L.LabError):
             L.wait_until(lambda: len(waiting()) == len(ACTIONS), 40, "the operations to begin", 1)
         return [action for action in ACTIONS if name_of(action) in waiting()]
+
+    @staticmethod
+    def let_operations_last():
+        time.sleep(LASTS)
 
     def open_gate(self):
         fcntl.flock(self.gate, fcntl.LOCK_UN)

@@ -12,7 +12,6 @@ import os
 import re
 import shutil
 import sys
-import time
 
 from lib import tap
 from lib.hosts import labtest
@@ -20,7 +19,6 @@ from lib.hosts import labtest
 from pending_cluster import ACTIONS, PLACES, PendingCluster, name_of
 
 OURS, UPSTREAM = ["ours"] * 4, ["debian13"] * 3 + ["debian13-remote"]
-LASTS = 12      # seconds for which the operations go on after the event
 
 # costs: a pattern for the harms that the event explains; PLACE stands for that node's name
 Event = collections.namedtuple("Event", "happen costs before after places", defaults=("", None, None, PLACES))
@@ -113,7 +111,7 @@ def trial(args, stacks, place, name):
         t.create()
         pending = t.begin_operations()
         event.happen(t)
-        time.sleep(LASTS)
+        t.let_operations_last()
         if event.after:
             t.open_gate()
             t.expect_soon(t.is_idle, "no rest")

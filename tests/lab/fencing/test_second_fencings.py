@@ -8,7 +8,6 @@ Quorate may fence more often only where upstream is seen to run the service twic
 import collections
 import os
 import signal
-import socket
 import subprocess
 import threading
 from concurrent.futures import ThreadPoolExecutor
@@ -16,13 +15,13 @@ from concurrent.futures import ThreadPoolExecutor
 from lib import cibs, tap
 from lib.hosts import lab as L
 from lib.hosts import labtest
+from lib.hosts.cluster import favour
 from lib.hosts.fenced import PORT_A, Fenced, configuration, device
 from lib.hosts.power import PowerSwitch
 from lib.tap import expect
 
 LOG = "/var/log/pacemaker/pacemaker.log"
 CONTROLLER, CIB_MANAGER = "pacemaker-controld", "pacemaker-based"
-LEAD_TICKS = 15     # more processor time than a controller uses during one way
 
 # gave_up: the target's controller has stopped for good, because it was told of its own fencing
 Outcome = collections.namedtuple("Outcome", "fencings two_writers gave_up")
@@ -175,26 +174,6 @@ class Stage(Fenced):
         for h in self.others(self.target):
             h.part_from([self.target])
 
-    def favour(self, host, rivals):
-        """The controller that has used most processor time wins an election. Clients cost it some."""
-        def stat(h):
-            return "/proc/%d/root/proc/%d/stat" % (h.leader(), h.pids(CONTROLLER)[0])
-
-        def ticks(path):
-            with open(path) as f:
-                return int(f.read().split()[13])
-
-        def is_ahead():
-            with L.network_of(host.netns):
-                for _ in range(500):
-                    with socket.socket(socket.AF_UNIX) as client:
-                        client.connect(address)
-            return ticks(own) >= goal
-        own, goal = stat(host), max(ticks(stat(h)) for h in rivals) + LEAD_TICKS
-        address = next(word for word in host.out("cat", "/proc/net/unix").split()
-                       if word.rstrip("@") == "@crmd").replace("@", "\0")
-        L.wait_until(is_ahead, 30, "the controller of %s to use processor time" % host.name, interval=0.01)
-
     def report(self):
         words = ("fenc", "Fenc", "State transition", "is now", "ledger")
         return "cuts: %s\n" % self.a.cuts + "".join(
@@ -282,7 +261,7 @@ def is_cut_off_before_the_answer(s):
 def is_elected_before_the_cut(s):
     """[returned-before-the-result]"""
     s.begin()
-    s.favour(s.target, s.others(s.target))
+    favour(s.target, s.others(s.target))
     s.isolate_target()
     order = s.a.take()
     s.wait_logged([s.target], "-> S_IDLE")
@@ -290,7 +269,7 @@ def is_elected_before_the_cut(s):
         h.part_from([])
     L.wait_until(lambda: all(s.c.dc(h) == s.target.name for h in s.c.hosts), 30, "the target to be the DC")
     s.wait_serving()
-    s.favour(s.dc, [s.witness])
+    favour(s.dc, [s.witness])
     s.a.fence(s.target)
     s.wait_next_request()
     order.answer()
@@ -383,7 +362,7 @@ def successor_learns_while_joining(s):
 
     It confirms after the DC has recorded the fencing, and before its own CIB manager has told it so."""
     s.begin(target_is_dc=True)
-    s.favour(s.dc, [s.witness])
+    favour(s.dc, [s.witness])
     order = s.request()
     send(signal.SIGSTOP, s.witness, CIB_MANAGER)
     s.a.fence(s.target)

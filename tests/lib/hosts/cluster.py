@@ -3,6 +3,7 @@ import contextlib
 import http.client
 import os
 import re
+import socket
 
 from lib import cibs, tree
 from lib.hosts import lab as L
@@ -14,6 +15,7 @@ UPSTREAM_CONTROLLERS = ("debian", "debian+schedulerd", "debian+servers", "ours-c
 # No fencing, since a node may start later than the short wait ends
 START_OPTIONS = {"dc-deadtime": "5s", "stonith-enabled": "false"}
 FIRST_CIB = cibs.document(cibs.configuration("", options=START_OPTIONS, nodes=""))
+LEAD_TICKS = 15     # more processor time than a controller uses during one fault
 
 
 def online_in(status):
@@ -28,6 +30,27 @@ def store_cib(host, text):
     """The CIB with which a booted host's stack starts for the first time."""
     host.write("/var/lib/pacemaker/cib/cib.xml", text, 0o600)
     host.run("chown", "hacluster:haclient", "/var/lib/pacemaker/cib/cib.xml")
+
+
+def favour(host, rivals):
+    """The controller that has used most processor time wins an election. Clients cost it some."""
+    def stat(h):
+        return "/proc/%d/root/proc/%d/stat" % (h.leader(), h.pids("pacemaker-controld")[0])
+
+    def ticks(path):
+        with open(path) as f:
+            return int(f.read().split()[13])
+
+    def is_ahead():
+        with L.network_of(host.netns):
+            for _ in range(500):
+                with socket.socket(socket.AF_UNIX) as client:
+                    client.connect(address)
+        return ticks(own) >= goal
+    own, goal = stat(host), max(ticks(stat(h)) for h in rivals) + LEAD_TICKS
+    address = next(word for word in host.out("cat", "/proc/net/unix").split()
+                   if word.rstrip("@") == "@crmd").replace("@", "\0")
+    L.wait_until(is_ahead, 30, "the controller of %s to use processor time" % host.name, interval=0.01)
 
 
 class Cluster:
