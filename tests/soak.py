@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """Runs a simulator on new seeds for a number of minutes, in all its modes in turn (TAP).
-With --seeds it runs so many instead, in the mode that the remaining options name.
 
 It goes on after a failure. A seed that meets a known fault passes, unless that fault has become
 frequent (tests/faults/README.md). Each seed that fails comes with the command that repeats it."""
@@ -73,16 +72,11 @@ def judge_excuses(excused, limit):
 def main():
     parser = argparse.ArgumentParser(description=__doc__, allow_abbrev=False)
     parser.add_argument("what", choices=SIMULATORS)
-    length = parser.add_mutually_exclusive_group(required=True)
-    length.add_argument("--minutes", type=float)
-    length.add_argument("--seeds", type=int)
+    parser.add_argument("--minutes", type=float, required=True)
     parser.add_argument("--seed", type=int, default=int(time.time()), help="the first")
     parser.add_argument("--build", default=tree.BUILD)
-    args, mode = parser.parse_known_args()
-    if mode and args.seeds is None:
-        parser.error(f"a mode needs --seeds: {' '.join(mode)}")
-    soak(os.path.join(args.build, "tests/sim", SIMULATORS[args.what][0]),
-         in_turn(args) if args.seeds is None else [(args.seed, args.seeds, mode)])
+    args = parser.parse_args()
+    soak(os.path.join(args.build, "tests/sim", SIMULATORS[args.what][0]), in_turn(args))
     return tap.finish()
 
 

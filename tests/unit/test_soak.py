@@ -34,13 +34,13 @@ CASES = [
 ]
 
 
-def check(name, script, failing, texts, length=("--minutes", "0")):
+def check(name, script, failing, texts):
     with tempfile.TemporaryDirectory() as build:
         os.makedirs(build + "/tests/sim/cluster")
         with open(build + "/tests/sim/cluster/cluster-sim", "w") as file:
             file.write("#!/bin/sh\n" + script)
             os.fchmod(file.fileno(), 0o755)
-        done = subprocess.run([sys.executable, SOAK, "clusters", *length, "--build", build],
+        done = subprocess.run([sys.executable, SOAK, "clusters", "--minutes", "0", "--build", build],
                               capture_output=True, text=True, check=False)
     failed = [int(number) for number in re.findall(r"(?m)^not ok (\d+)", done.stdout)]
     is_printed = all(text in done.stdout for text in texts)
@@ -51,9 +51,6 @@ def check(name, script, failing, texts, length=("--minutes", "0")):
 def main():
     for case in CASES:
         check(*case)
-    check("--seeds runs those seeds in the given mode, and fails with them", "exit 1", [1],
-          ["1 of 30 seeds", "cluster-sim --seed 7 --seeds 30 --slow 20\n"],
-          ("--seed", "7", "--seeds", "30", "--slow", "20"))
     return tap.finish()
 
 
