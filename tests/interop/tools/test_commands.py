@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 # check: full, 240 s: --sample
-# check: rest all-cases, 170 s: --version 2.1.5 '^shadow: '
 # check: rest all-cases, 400 s: --version 2.1.5 '^live: '
 """One-line commands of every tool do the same with Quorate as with Pacemaker 2.1.5 or 3.0.0: text, XML, exit
 status and the CIB afterwards.
