@@ -57,7 +57,8 @@ class Site(Fenced):
         self.wait_idle()
         self.dc = self.by_name(self.c.dc())
         self.member, self.witness = self.others(self.dc)
-        self.change(stonith_enabled="false", symmetric_cluster="false", load_threshold="9000%")
+        self.change(stonith_enabled="false", symmetric_cluster="false", load_threshold="9000%",
+                    transition_delay="0s")
         for section in ("constraints", "resources"):
             self.dc.run("cibadmin", "--delete-all", "--force", "--xpath", f"//{section}/*", check=False)
             self.wait_idle()
@@ -175,8 +176,9 @@ def fencing_given_up(s):
 
 
 def remote_lost_without_fencing(s):
+    """The delay lets the fail count arrive before the decision. A later one would cause a second decision."""
     s.connect(s.member, reconnect_interval="600s")
-    s.prepare(service("db"), allow("db", s.remote, s.dc))
+    s.prepare(service("db"), allow("db", s.remote, s.dc), transition_delay="2s")
     signal(s.remote, "KILL", REMOTED)
     s.wait_for(f"//lrm_rsc_op[@operation_key='{s.remote.name}_stop_0'][@rc-code='0']")
     s.needs_a_decision(lambda: s.called("db start", s.dc))

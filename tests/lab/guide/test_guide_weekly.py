@@ -103,7 +103,7 @@ class Week:
         self.c.wait_rest()
 
     def stops(self):
-        logs = (h.read("/var/log/pacemaker/pacemaker.log") for h in self.c.hosts)
+        logs = (h.sh("zcat -f %s*" % PACEMAKER_LOG).stdout for h in self.c.hosts)
         return re.findall(r"Result of stop operation for (\S+)", "".join(logs))
 
     @contextlib.contextmanager

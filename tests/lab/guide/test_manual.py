@@ -195,6 +195,15 @@ class Manual:
         self.refused("watcher", "queue")
         self.refused("helper", "website")
 
+    def after_how_permissions_combine(self):
+        """Only a user who cannot see the passwords is told of restarts."""
+        expect("Restart" not in self.output("crm_simulate"), self.output("crm_simulate"))
+        self.one.run("cibadmin", "--modify", "--xml-text", '<acl_role id="look"><acl_permission id="hide" '
+                     'kind="deny" xpath="//nvpair[@name=\'password\']"/></acl_role>')
+        plan = self.one.out("runuser", "-u", "watcher", "--", "crm_simulate", "-LS")
+        expect(re.search(r"Restart +power-node1", plan), plan)
+        self.one.run("cibadmin", "--delete", "--xml-text", '<acl_permission id="hide"/>')
+
     def after_test_it(self):
         expect("WRITABLE" in self.output("cibadmin --query --user"), self.output("cibadmin"))
 
