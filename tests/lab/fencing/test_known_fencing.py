@@ -217,7 +217,15 @@ def recovery_waits_for_returned_node(s):
 
 def controller_ends_in_join(s):
     """Its pacemakerd is stopped, so no controller follows the one that hears of its own fencing. Upstream's
-    DC does wait if that controller ends just before it confirms the join."""
+    DC does wait if that controller ends just before it confirms the join.
+
+    [fenced-rejoin] If Quorate's DC has sent a new offer before it sees the end, it waits for the next
+    controller. Which comes first is a race."""
+    def has_offer():
+        since = s.dc.read(LOG).rpartition("Node %s has started again" % s.target.name)[2]
+        status = s.dc.run("crmadmin", "--status", s.dc.name).stdout
+        return "offer to " + s.target.name in since and "S_INTEGRATION" in status
+
     s.add_switch("later", pcmk_reboot_timeout="300s")
     s.lose_target()
     s.target.boot()
@@ -225,11 +233,15 @@ def controller_ends_in_join(s):
     s.c.start_stack([s.target])
     L.wait_until(lambda: s.target.read(LOG).count("Fencer successfully connected") > connections
                  and s.dc_lists_target("member"), 30, "the node's return")
-    s.target.run("kill", "-STOP", str(s.target.pids("pacemakerd")[0]))
+    launcher = str(s.target.pids("pacemakerd")[0])
+    s.target.run("kill", "-STOP", launcher)
     s.answer()
     L.wait_until(lambda: not s.target.pids(CONTROLLER), 30, "the controller's end")
     try:
         if s.stack == "ours":
+            time.sleep(WATCH_S)
+            if has_offer():
+                s.target.run("kill", "-CONT", launcher)
             L.wait_until(s.c.idle, 15, "an idle DC")
     finally:
         s.target.power_off()

@@ -16,7 +16,7 @@ from lib.hosts.cluster import Cluster, store_cib
 from lib.tap import expect
 
 LOG = "/var/log/pacemaker/pacemaker.log"
-JOURNAL = "/var/log/journal.txt"
+JOURNAL = "/var/log/journal"
 SLEEPS = "[Service]\nExecStart=/bin/sleep infinity\n"
 AFTER = "[Unit]\nAfter=%s.service\n" + SLEEPS
 UNITS = {"plain.service": SLEEPS, "plain.socket": "[Socket]\nListenStream=/run/plain.socket\n",
@@ -93,16 +93,13 @@ class SystemdFaults:
         """[late-ordering-cycle] Which job systemd then drops is a matter of chance."""
         self.run(unit("later" + suffix))
         self.host.run("systemctl", "start", "late")
-        self.host.run("systemd-run", "-p", "DefaultDependencies=no", "-p", "StandardOutput=file:" + JOURNAL,
-                      "journalctl", "-f")
-        L.wait_until(lambda: Path(self.host.path(JOURNAL)).exists() and self.host.read(JOURNAL), 20,
-                     "a copy of the journal")
+        self.host.sh("mkdir -p %s && journalctl --flush" % JOURNAL)      # so that it outlasts the host
         self.host.run("systemctl", "poweroff", check=False)
         L.wait_until(lambda: not self.host.running() or self.has_cycle(), 90, "the poweroff")
         expect(self.has_cycle() == self.is_ordered(suffix), "a cycle: %s" % self.has_cycle())
 
     def has_cycle(self):
-        return "ordering cycle" in self.host.read(JOURNAL)
+        return "ordering cycle" in L.run("journalctl", "-D", self.host.path(JOURNAL), check=False).stdout
 
     def after_the_cluster(self):
         """[unit-stops-before-dependents] With the order, upstream has a cycle instead."""
