@@ -286,12 +286,13 @@ static const char *rest_of_controllers(struct world *c)
     return dcs == 1 ? NULL : wrong("there are %u DCs", dcs);
 }
 
-/* One that a joining node has reported counts while the result that it will replace stands. */
+/* One that a joining node has reported counts while the result that it will replace stands. The copy of that
+ * result as the last failure is never replaced. */
 const char *invariants_pending_operation(const xmlNode *cib)
 {
     static const char path[] =
         "//lrm_rsc_op[@op-status='-1'][@interval='0'][@operation!='monitor']"
-        "|//pending_op[@replaces=../lrm_rsc_op/@transition-magic"
+        "|//pending_op[@replaces=../lrm_rsc_op[not(contains(@id,'_last_failure_'))]/@transition-magic"
         " or (@replaces='' and not(@id=../lrm_rsc_op/@id))]";
     xpath_result_t *found = xpath_eval((xmlNode *)(uintptr_t)cib, path, NULL);
     const char *key = xpath_count(found) > 0 ? xml_get(xpath_get(found, 0), "operation_key") : NULL;
