@@ -533,6 +533,10 @@ def ends():
         return [(e.tag, [s.get("id") for s in e.iter("service")]) for e in entries if e.tag != "gap"]
 
     crash = ['<failed at="1000" node="a" resource="db" task="monitor"/>', *cycle("db", 1000)]
+    late = recorded(*crash[:3], '<up at="990" node="b" resource="db" seen-since="1020"/>')
+    equal("[old-start-ends-outage] an earlier run that is recorded late ends the outage",
+          [line.split(" (")[0] for line in told("incident/service", record=late)],
+          ["db was down, and moved from a to b"])
     apart = [("activity", ["www"]), ("incident", ["db"])]
     equal("an incident ends with its recovery", services(*crash, *cycle("www", 1015)), apart)
     www = cycle("www", 1003)
