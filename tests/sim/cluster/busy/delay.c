@@ -161,7 +161,10 @@ static bool is_first_step(const struct trouble *t, const struct host *h, const c
     bool takes_down = same_text(action, "stop") || same_text(action, "demote");
 
     if (t->kind == SERVICE_HAS_FAILED) {
-        return (takes_down || same_text(action, "monitor")) && same_text(family, t->family);
+        /* What a probe has found stopped needs no stop. */
+        bool starts_again = same_text(action, "start") && h == t->host;
+
+        return (takes_down || starts_again || same_text(action, "monitor")) && same_text(family, t->family);
     }
     return takes_down && t->kind == NODE_WANTS_TO_LEAVE && h == t->host;
 }
@@ -191,7 +194,8 @@ void delays_see_call(struct host *h, const char *family, const char *action, uin
         if (t->known_at == 0) {
             continue;
         }
-        if (c->sim->now <= t->known_at + NEWS_US) {
+        /* A request of this DC may have waited in the executor for a call of an earlier one. */
+        if (c->sim->now <= MAX(t->known_at, c->delays->foreign_until) + NEWS_US) {
             t->was_decided_at_once |= c->last_scheduler_run > end_of_flight(c, t);
             t->busy_until[h->index] = MAX(t->busy_until[h->index], end);
         } else if (!t->was_decided_at_once) {

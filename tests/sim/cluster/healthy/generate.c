@@ -209,6 +209,8 @@ static void add_family(struct healthy *m, struct unit *eldest, unsigned more)
 
         u->anywhere = eldest->anywhere;
         u->migrates = u->migrates && eldest->kind != BUNDLE; /* [cycle-with-bundle] */
+        /* An interleaved instance needs a replica on its node, and the bundle has two. */
+        u->interleaved = u->interleaved && (eldest->kind != BUNDLE || m->workers <= 2);
         eldest->family |= u->bit;
         tie(m, eldest, u);
     }
