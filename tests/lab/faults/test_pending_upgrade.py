@@ -33,6 +33,9 @@ def lose_dc(build, place, old):
         t.let_operations_last()
         harm = t.harm()
         expect(harm == {"fenced node1"}, f"harm: {sorted(harm)}")
+        # A DC that cannot read the report sends these again, although the service has moved by then.
+        halves = [" ".join(call[:2]) for call in t.calls()[t.before:] if call[1].startswith("migrate_")]
+        expect(len(halves) == len(set(halves)), f"a live migration was repeated: {halves}")
     finally:
         t.lab.down()
 
