@@ -23,6 +23,7 @@ NETS = (*L.NET, CONTROL_NET)
 OWN_DISKS = {"data": "256M", "small": "32M"}
 SHARED_DISKS = {"sbd": "16M", "shared": "512M"}
 BOOT_SECONDS = 120
+CONSOLE_LINES = 60
 # Without what only costs time on an emulated processor
 KERNEL_OPTIONS = "console=ttyS0 quiet net.ifnames=0 panic=1 mitigations=off cryptomgr.notests " \
     "no_timer_check tsc=reliable init_on_alloc=0 audit=0 apparmor=0 selinux=0 norandmaps i8042.noaux"
@@ -151,8 +152,12 @@ class Machine(L.Host):
         return None
 
     def wait_booted(self, timeout=BOOT_SECONDS):
-        L.wait_until(self.booted, max(timeout, BOOT_SECONDS),
-                     "%s to boot; its console: %s" % (self.name, self.file("console.log")), interval=0.5)
+        L.wait_until(self.booted, max(timeout, BOOT_SECONDS), interval=0.5,
+                     what=lambda: "%s to boot; its console ends with:\n%s" % (self.name, self.console()))
+
+    def console(self):
+        with open(self.file("console.log"), errors="replace") as f:
+            return "".join(f.readlines()[-CONSOLE_LINES:])
 
     def booted(self):
         return self.run("systemctl", "is-active", "basic.target", check=False).stdout.strip() == "active"
