@@ -99,6 +99,27 @@ CASES = [
      "rsc_order first=ip then=dbs; clone webs notify=true; primitive web in webs; web@a@b start; "
      "rsc_order first=dbs then=webs",
      "stop web a !< stop db a"),
+    ("[new-instance-restarts] a clone",
+     PROBED + "clone dbs; primitive db in dbs; db@a start; clone webs; primitive web in webs; web@a start; "
+     "rsc_order first=dbs then=webs",
+     "start db b; stop web a"),
+    ("[new-instance-restarts] a primitive",
+     PROBED + "clone dbs; primitive db in dbs; db@a start; primitive web; web@b start; prefer web b; "
+     "rsc_order first=dbs then=web",
+     "start db b; stop web b"),
+    ("[guest-group-restarts-alone]",
+     PROBED + "primitive vm remote-node=guest; node guest remote_node=true; vm@a start; guest@a start; "
+     "prefer vm b; group g; primitive db in g; prefer g guest; db@guest start; primitive web; web@a start; "
+     "prefer web a; rsc_order first=g then=web",
+     "stop db guest; no stop web a"),
+    ("[unmanaged-draws-promotion]",
+     PROMOTABLE + "db@a start; db@b promote; attr a master-db=5; attr b master-db=10; "
+     "primitive web is-managed=false; web@a start; rsc_colocation rsc=web with-rsc=cl score=INFINITY",
+     "demote db b; promote db a"),
+    ("[half-received-overlooked] the target has rejoined",
+     "member x; primitive vm allow-migrate=true; prefer vm b; vm@x start, migrate_to=1 to=b; vm@a probe; "
+     "node x lost",
+     "monitor vm b; no stop vm b"),
     ("[unmanaged-in-between]",
      PROBED + PAIR + "db@a start; web@a start; meta db target-role=Stopped; meta web is-managed=false",
      "stop db a; no stop web a"),

@@ -56,6 +56,14 @@ class OneNode:
         self.c.wait_complete()
         self.c.wait_rest()
 
+    def kill(self, daemon):
+        """Returns its process id, once it has been replaced."""
+        pid = self.node.pids(daemon)[0]
+        self.node.run("kill", "-KILL", str(pid))
+        L.wait_until(lambda: set(self.node.pids(daemon)) - {pid}, 30, "another " + daemon)
+        self.c.wait_complete()
+        return pid
+
     def add(self, resources, **more):
         self.node.run("cibadmin", "-M", "-c", "-o", "configuration", "-X", configuration(resources, **more))
 
@@ -110,11 +118,32 @@ class OneNode:
         self.start("later")
         expect(self.calls("deleted") == ["start"], "the calls were %s" % self.calls("deleted"))
 
+    def wrong_instance_is_stopped(self):
+        def set_meta(name, value):
+            self.node.run("crm_resource", "-r", "apps", "--meta", "-p", name, "-v", value, "--force")
+
+        def runs(instance):
+            return self.node.run("test", "-e", f"/run/Dummy-{instance}.state", check=False).returncode == 0
+
+        self.add('<clone id="apps">%s</clone>' % cibs.primitive("app", "ocf:pacemaker:Dummy"))
+        L.wait_until(lambda: runs("app"), 30, "the anonymous instance")
+        self.c.wait_rest()
+        self.add("", maintenance_mode="true")
+        set_meta("globally-unique", "true")
+        self.kill("pacemaker-controld")
+        self.add("", maintenance_mode="false")
+        L.wait_until(lambda: runs("app:0"), 30, "the unique instance")
+        self.c.wait_rest()
+        set_meta("globally-unique", "false")
+        set_meta("target-role", "Stopped")
+        L.wait_until(lambda: not runs("app"), 30, "the stop")
+        L.wait_until(self.c.idle, 30, "the DC to be idle")
+        expect(runs("app:0"), "the unique instance has stopped too")
+        self.node.run("cibadmin", "-D", "--xpath", "//clone[@id='apps']")
+        self.c.wait_rest()
+
     def folders_stay(self):
-        manager = self.node.pids("pacemaker-based")[0]
-        self.node.run("kill", "-KILL", str(manager))
-        L.wait_until(lambda: set(self.node.pids("pacemaker-based")) - {manager}, 30, "another CIB manager")
-        self.c.wait_complete()
+        manager = self.kill("pacemaker-based")
         self.c.wait_rest()
         expect(self.node.out("find", "/dev/shm", "-type", "d", "-name", f"qb-{manager}-*"), "none is left")
 
@@ -139,6 +168,7 @@ class OneNode:
                  "[deleted-without-history] the service keeps running": self.deleted_resource_is_forgotten,
                  "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
                  "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
+                 "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped,
                  # last, because upstream's fencer may end with its CIB manager and not return
                  "[shared-memory-left] a killed daemon's folders stay": self.folders_stay}
         return [(f"{self.stack}: {name}", step) for name, step in steps.items()]

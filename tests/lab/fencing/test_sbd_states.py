@@ -241,6 +241,34 @@ def remote_node_is_still_watched(s):
     (is_spared if s.upstream else wait_reset)(s.target)
 
 
+def fencing_follows_a_failed_stop(s):
+    s.target.run("touch", "/run/lab-ledger.refuse")
+    s.first.run("crm_resource", "--ban", "-r", "ledger", "-N", s.target.name)
+    L.wait_until(lambda: "blocked" in s.c.mon(), 30, "the failed stop")
+    set_option(s, "stonith-enabled", "true")
+
+
+def watching_sbd_sees_the_failed_stop(s):
+    """[remote-watched-without-fencing] The executor leaves sbd watching for this case."""
+    form_with_remote(s)
+    set_option(s, "stonith-enabled", "false")
+    is_spared(s.target)
+    fencing_follows_a_failed_stop(s)
+    wait_reset(s.target)
+    s.one_writer()
+
+
+def new_sbd_misses_the_failed_stop(s):
+    """[remote-unclean-before-watch]"""
+    form_with_remote(s)
+    set_option(s, "stonith-enabled", "false")
+    s.first.run("crm_resource", "--restart", "-r", s.target.name)
+    s.wait_writer([s.target.name])
+    s.c.wait_rest()
+    fencing_follows_a_failed_stop(s)
+    L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+
+
 def fencing_is_turned_on_too_late(s):
     """The node is cut off before it can hear that the cluster counts on its watchdog again."""
     form_with_remote(s, monitor="300s")
@@ -300,6 +328,8 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
           ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
           ("without fencing only Quorate's sbd still watches", remote_node_is_still_watched, REMOTE, BOTH),
+          ("a watching sbd resets an unclean node", watching_sbd_sees_the_failed_stop, REMOTE, OURS),
+          ("a new watcher spares an unclean node", new_sbd_misses_the_failed_stop, REMOTE, BOTH),
           ("a lost remote node is not counted on later", fencing_is_turned_on_too_late, REMOTE, OURS),
           ("maintenance resets no remote node that has recovered", maintenance_follows_a_recovery, REMOTE,
            OURS),

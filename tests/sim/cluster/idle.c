@@ -308,6 +308,27 @@ static bool recovers_from_old_failure(const pe_sched *s, const xmlNode *work)
     return node_has(s, work, history);
 }
 
+/* The last graph had this action too, at a time when the monitor still failed. So it has erased nothing. */
+static bool clears_again(const xmlNode *graph, const xmlNode *work)
+{
+    if (!same_text(xml_get(work, "operation"), "clear_failcount")) {
+        return false;
+    }
+    const char *rsc = xml_id(xml_first(work, "primitive"));
+    bool has_cleared = false, has_stopped = false;
+
+    xml_foreach(synapse, graph, "synapse") {
+        const xmlNode *action = action_of(synapse);
+
+        if (same_text(xml_id(xml_first(action, "primitive")), rsc) &&
+            same_text(xml_get(action, "on_node"), xml_get(work, "on_node"))) {
+            has_cleared |= same_text(xml_get(action, "operation"), "clear_failcount");
+            has_stopped |= same_text(xml_get(action, "operation"), "stop");
+        }
+    }
+    return has_cleared && has_stopped;
+}
+
 /* The last decision has counted the unmanaged resource as active, and has fenced its node. */
 static bool stops_after_fenced_unmanaged(const struct host *dc, const pe_sched *s, const xmlNode *work)
 {
@@ -359,6 +380,9 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (dc->idle.had_work && recovers_from_old_failure(s, work)) {
         return KNOWN("demoted-after-failure");
+    }
+    if (clears_again(last_graph(dc)->xml, work)) {
+        return KNOWN("failure-outlasts-change");
     }
     if (probes_in_vain(dc, s, work)) {
         return KNOWN("open-migration");

@@ -803,6 +803,31 @@ def known_faults():
                             *cycle(name, at))]
     equal("[incidents-joined] two unrelated failures within 30 s are one incident",
           told("incident", record=recorded(*crashes))[0], "Incident: the recovery of db and www took 1 s")
+    apart = recorded(line("lost", 202, "b"), line("down", 202, "b", "db"), line("joined", 250, "b"),
+                     line("recovery", 231, "b", took=0, unnoticed=4, watched="true"),
+                     line("done", 203, "c", "db", task="start"), line("up", 203, "c", "db", seen_since=250))
+    services = ET.fromstring(tool("--output-as=xml", record=apart).stdout).iter("service")
+    equal("[later-loss-dates-outage] a start at 203 is dated at the later loss",
+          [s.get("at") for s in services], ["231"])
+    prolonged = recorded(line("done", 143, "a", "db", task="stop"), line("down", 143, "a", "db"),
+                         line("reason", 143, "a", "db", plan="stop", planned="true", text="t"),
+                         line("lost", 177, "b"), line("joined", 181, "b"),
+                         line("done", 184, "b", "power", task="start"),
+                         line("done", 204, "b", "db", task="start"), line("up", 204, "b", "db"))
+    equal("[lost-start-counts-as-planned] the whole outage is planned",
+          told("*[@planned]/service", record=prolonged), ["db was down for 61 s and moved from a to b"])
+    broken = recorded(line("failed", 119, "far", "db", task="migrate_to"),
+                      line("failed", 119, "a", "db", task="monitor"),
+                      line("done", 119, "a", "db", task="stop"), line("done", 152, "a", "db", task="start"))
+    equal("[migration-hides-outage] the 33 s until the start are missing",
+          told("incident", record=broken)[0], "Incident: no outage was recorded")
+    back = recorded(line("lost", 96, "b", asked=85), line("joined", 125, "b"),
+                    line("lost", 166, "c", asked=141),
+                    line("fencing", 166, "b", asked=96, action="reboot", why="w"),
+                    line("fencing", 166, "b", asked=85, action="reboot", client="stonith_admin.1"),
+                    line("lost", 166, "b"), line("joined", 166, "b"))
+    equal("[returned-node-called-lost] the end of its controller is a second loss",
+          "b was lost" in told("incident", record=back), True)
 
 
 for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,

@@ -137,6 +137,20 @@ static bool failed_stop_blocks_a_recovery(struct world *c)
     return true;
 }
 
+/* The delay lets the change come before the recovery. */
+static bool parameter_changes_after_a_failure(struct world *c)
+{
+    expect_fault(KNOWN("failure-outlasts-change"));
+    admin_option(dc_of(c), "transition-delay", "20s");
+    seconds(c, 30);
+    service_die(host_of(c, "single1"), "single1");
+    seconds(c, 15);
+    admin_parameter(dc_of(c), "single1", "level", "2");
+    seconds(c, 120);
+    admin_option(dc_of(c), "transition-delay", "0");
+    return true;
+}
+
 /* ---- a unique clone of three instances becomes an anonymous one of two ---- */
 
 static const struct plan reshaped = {.fencing = true, .shapes = true, .no_quorum_policy = "stop"};
@@ -238,6 +252,8 @@ const struct scenario known_resources_scenarios[] = {
      "without fencing, the service of a lost remote node waits for the next decision"},
     {"known/failed-stop-blocks", 1, 3, &ordered_unfenced, failed_stop_blocks_a_recovery,
      "without fencing, a failed stop in a group holds back the stop of what the group needs"},
+    {"known/failure-outlasts-change", 1, 3, &plain, parameter_changes_after_a_failure,
+     "a change of parameters does not erase a failure whose recovery has not begun"},
     {"known/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
      "a renamed claim is left when its probe runs under another name"},
     {"known/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
