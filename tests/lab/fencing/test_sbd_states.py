@@ -249,7 +249,7 @@ def fencing_follows_a_failed_stop(s):
 
 
 def watching_sbd_sees_the_failed_stop(s):
-    """[remote-watched-without-fencing] The executor leaves sbd watching for this case."""
+    """[remote-watched-without-fencing] A fix of that fault must not lose this reset."""
     form_with_remote(s)
     set_option(s, "stonith-enabled", "false")
     is_spared(s.target)

@@ -308,7 +308,7 @@ static bool recovers_from_old_failure(const pe_sched *s, const xmlNode *work)
     return node_has(s, work, history);
 }
 
-/* The last graph had this action too, at a time when the monitor still failed. So it has erased nothing. */
+/* The last graph had this action beside the resource's stop. The controller keeps a failure until that. */
 static bool clears_again(const xmlNode *graph, const xmlNode *work)
 {
     if (!same_text(xml_get(work, "operation"), "clear_failcount")) {
