@@ -10,7 +10,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/guide/resources.md doc/guide/sbd.md doc/guide/troubleshooting.md doc/guide/two-nodes.md \
 	doc/guide/last-node.md doc/guide/links.md doc/guide/outage.md doc/guide/report.md doc/guide/whole-cluster.md \
 	doc/guide/virtual-fencing.md doc/guide/virtual-machines.md doc/guide/watchdog.md \
-	doc/guide/status.md doc/reference/limits.md doc/design/bad-links.md \
+	doc/guide/corosync-conf.md doc/guide/status.md doc/reference/limits.md doc/design/bad-links.md \
 	doc/reference/cluster-options.md doc/reference/environment.md doc/reference/fence-parameters.md \
 	doc/reference/meta-attributes.md doc/reference/operations.md \
 	doc/reference/acls.md doc/reference/alerts.md doc/reference/bundles.md doc/reference/configuration.md \

@@ -1,4 +1,5 @@
 #!/usr/bin/env python3
+# check: rest long-lab, 240 s
 # check: rest debian13, 240 s: --debian13
 """The guide's first page, typed on three fresh hosts with management controllers: a service with tested
 fencing in at most 15 commands (TAP). test_packages.py installs from the folder as the page does."""

@@ -24,7 +24,7 @@ NOT_TYPED = {
     "quorate-check --cluster": "test_first_page.py does it, with management controllers",
     "quorate-roll --fence": "the same",
     "quorate-roll --nodes": "the same",
-    "passwd hacluster": "it asks for the password; test_guide_pcs.py sets one",
+    "passwd hacluster": "it asks for the password; test_first_page.py sets one",
     "passwd monitor": "it asks for the password; test_rights.py sets one",
     "export CIB_server": "test_logins.py does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
@@ -32,6 +32,8 @@ NOT_TYPED = {
 }
 # Sections that leave another address behind, or take long. test_guide_weekly.py types them.
 WEEKLY = ("Change a resource", "Rename or delete a resource")
+# pcs takes long to create a cluster. test_first_page.py types that section, and this test the page instead.
+WITH_PCS, BY_HAND = "Create the cluster", "guide/corosync-conf.md"
 
 
 class Guide:
@@ -105,10 +107,10 @@ class Guide:
     def steps(self):
         typed = [("each page has a test", self.all_pages_are_typed), ("three fresh hosts", self.boot)]
         own = [page for page, test in guide.PAGES.items() if test == os.path.basename(__file__)]
-        for page in ["guide.md", *own]:
+        for page in dict.fromkeys([BY_HAND, "guide.md", *own]):
             typed += [("%s: %s" % (page, c.text), lambda c=c: self.type(c))
                       for c in guide.commands(page)
-                      if not c.text.startswith(tuple(NOT_TYPED)) and c.section not in WEEKLY]
+                      if not c.text.startswith(tuple(NOT_TYPED)) and c.section not in (WITH_PCS, *WEEKLY)]
         return typed + [("all is well at the end", self.healthy),
                         ("the check finds nothing", lambda: guide.expect_no_findings(self.c.hosts))]
 

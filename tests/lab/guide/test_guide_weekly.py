@@ -90,9 +90,9 @@ class Week:
         for h in self.c.hosts:
             h.write("/var/www/html/index.html", "<h1>served by %s</h1>\n" % h.name)
         self.alpha.write("/root/editor", EDITOR, 0o755)
-        first = guide.Recipe("guide.md", self.c.hosts)
-        first.follow("Create the cluster", {"crm_mon": self.c.wait_complete})
-        first.follow("Add fencing and a service")
+        by_hand = guide.Recipe("guide/corosync-conf.md", self.c.hosts)
+        by_hand.follow("Write corosync.conf", {"crm_mon": self.c.wait_complete})
+        guide.Recipe("guide.md", self.c.hosts).follow("Add fencing and a service")
         self.alpha.sh("crm configure location home website 100: node1 && %s >/root/first.xml" % CONFIGURATION)
 
     def move_to(self, host):

@@ -20,6 +20,7 @@ DOC = tree.source("doc")
 PAGES = {
     "guide.md": "test_first_page.py",
     "guide/pcs.md": "test_guide_pcs.py",        # its later tables: the tests of their tasks
+    "guide/corosync-conf.md": "test_guide.py",
     "guide/automation.md": "test_guide.py",
     "guide/operation.md": "test_guide.py",      # all its columns, with their effects: test_guide_weekly.py
     "guide/monitoring.md": "test_guide.py",

@@ -133,7 +133,8 @@ def rows(folder):
         yield wanted, found == status and re.search(wanted, said), "status %d\n%s" % (found, said)
     sound = [(name, changed(pairs)) for name, *pairs in SOUND]
     sound += [(path, documented(path, folder)) for path in (
-        "doc/guide.md", "doc/man/corosync.conf.5", "corosync/engine/dist/corosync.conf.example")]
+        "doc/guide/corosync-conf.md", "doc/man/corosync.conf.5",
+        "corosync/engine/dist/corosync.conf.example")]
     for name, text in sound:
         found, said = check(text, folder)
         yield "sound: " + name, (found, said) == (0, ""), "status %d\n%s" % (found, said)
