@@ -100,7 +100,7 @@ void advise(struct adviser *a, const char *id, const char *subject, const struct
     }
     /* No tool opens a CIB that violates its schema, and a command that is shown changed would be another. */
     g_autofree char *command = remedy_command(remedy);
-    bool is_shown = a->s != NULL && remedy != NULL && is_printable(command, "");
+    bool is_shown = a->foresight != NULL && remedy != NULL && is_printable(command, "");
     const char *effect = is_shown ? foresee(a->foresight, remedy) : NULL;
     g_autofree char *condition = is_shown ? remedy_condition(remedy) : NULL;
     struct advice *advice = g_new(struct advice, 1);
@@ -159,6 +159,7 @@ static void advise_on_model(struct adviser *a)
 
 GPtrArray *advice_for(const struct advice_input *input)
 {
+    bool offers_commands = input->model != NULL && !input->is_draft;
     struct adviser a = {
         .cib = input->cib,
         .s = input->model,
@@ -172,7 +173,7 @@ GPtrArray *advice_for(const struct advice_input *input)
         .histories = g_array_new(FALSE, FALSE, sizeof(struct history)),
         .texts = g_string_chunk_new(4096),
         .remedies = g_ptr_array_new_with_free_func(g_free),
-        .foresight = input->model != NULL ? foresight_new(input->model, FORESIGHT_IN_PASSING) : NULL,
+        .foresight = offers_commands ? foresight_new(input->model, FORESIGHT_IN_PASSING) : NULL,
     };
 
     silence(&a, input->silenced);

@@ -44,6 +44,7 @@ struct advice_input {
     pe_sched *model;
     struct advice_host host;
     const char *silenced; /* ID or ID:SUBJECT, separated by commas or blanks; NULL: only what the CIB lists */
+    bool is_draft;        /* the cluster does not have this CIB, so no command is offered that edits it */
 };
 
 /* The cluster property with such a list. */

@@ -30,7 +30,7 @@ struct adviser {
     GArray *histories;     /* struct history, of those primitives */
     GStringChunk *texts;
     GPtrArray *remedies;
-    foresight_t *foresight; /* NULL without a model */
+    foresight_t *foresight; /* NULL: no commands are offered */
 };
 
 /* ---- advice.c; the texts live as long as the adviser ---- */
