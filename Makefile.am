@@ -117,6 +117,7 @@ include tools/resource/resource.mk
 include tools/metrics/metrics.mk
 include tools/incidents/incidents.mk
 include tools/agent/agent.mk
+include tools/configuration/configuration.mk
 include tools/reference/reference.mk
 include doc/doc.mk
 include doc/man/generated.mk

@@ -87,10 +87,10 @@ static void append_name(GString *text, const xmlNode *element)
     }
 }
 
-static void add_part(const struct change *change, const GString *public_text, const GString *text,
-                     bool is_detail)
+static void add_part(const struct change *change, const xmlNode *element, const GString *public_text,
+                     const GString *text, bool is_detail)
 {
-    change->fn(&(struct change_part){public_text->str, text->str, is_detail}, change->arg);
+    change->fn(&(struct change_part){public_text->str, text->str, is_detail, element}, change->arg);
 }
 
 /* Every cleanup sets it. */
@@ -155,7 +155,7 @@ static void tell_whole(const struct change *change, const xmlNode *element, cons
     g_autoptr(GString) public_text = whole_text(change, element, verb, true);
     g_autoptr(GString) text = whole_text(change, element, verb, is_new_parameter);
 
-    add_part(change, public_text, text, is_detail);
+    add_part(change, element, public_text, text, is_detail);
 }
 
 static void compare(const struct change *change, const xmlNode *old, const xmlNode *new);
@@ -168,7 +168,7 @@ static void tell_moved(const struct change *change, const xmlNode *old, const xm
     append_name(text, new);
     g_string_append(text, stands_alone ? " out of " : " into ");
     append_name(text, stands_alone ? old->parent : new->parent);
-    add_part(change, text, text, false);
+    add_part(change, new, text, text, false);
     compare(change, old, new);
 }
 
@@ -235,7 +235,7 @@ static void compare_attribute(const struct change *change, const xmlNode *old, c
     } else {
         g_string_append_printf(text, " from %s to %s", shown(change, old, name), shown(change, new, name));
     }
-    add_part(change, is_public(old, name) && is_public(new, name) ? text : subject, text, false);
+    add_part(change, new, is_public(old, name) && is_public(new, name) ? text : subject, text, false);
 }
 
 /* Siblings can be alike in all that names them, as two references to one resource are. They are then matched
@@ -285,7 +285,7 @@ static void compare_children(const struct change *change, const xmlNode *old, co
         g_autoptr(GString) text = g_string_new("changed the order in ");
 
         append_name(text, new);
-        add_part(change, text, text, false);
+        add_part(change, new, text, text, false);
     }
 }
 

@@ -14,6 +14,7 @@ struct change_part {
     /* A part of something that was added whole, such as a parameter of a new resource. No agent has said yet
      * whether such a parameter is private, so its value is left out of both texts. */
     bool is_detail;
+    const xmlNode *element; /* what it is about: of the later configuration, unless it was removed */
 };
 
 typedef void (*change_part_fn)(const struct change_part *part, void *arg);

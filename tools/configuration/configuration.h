@@ -1,0 +1,60 @@
+/* The configuration as a file: what `quorate export` prints, and what `plan` and `apply` make of a file
+ * (doc/design/configuration-files.md). All but file.c is pure.
+ *
+ * declared: the names of private parameters, as in secrets.h. Errors are sentences, to g_free(). */
+#ifndef CONFIGURATION_H
+#define CONFIGURATION_H
+
+#include <glib.h>
+
+#include "pacemaker/common/xml/xml.h"
+
+/* In the place of a secret. crmsh prints the same. */
+#define PLACEHOLDER "******"
+
+/* ---- owned.c ---- */
+
+/* A new <configuration> with what a file decides, in a fixed form: no comments, nothing that agents and
+ * daemons write, and the sections and attributes in one order. */
+xmlNode *configuration_owned(const xmlNode *configuration, bool with_nodes);
+
+/* A new CIB of version 0 around a copy of a <configuration>. schema may be NULL. */
+xmlNode *configuration_document(const xmlNode *configuration, const char *schema);
+
+/* The present configuration after an apply of the file's, as a new <configuration>. NULL with *error if a
+ * placeholder has no present value, or the file has a node that the cluster lacks. */
+xmlNode *configuration_wanted(const xmlNode *present, const xmlNode *file, bool with_nodes, char **error);
+
+/* A sentence for each property of the file that an apply will not set, although the cluster has another
+ * value and no daemon decides it. */
+GPtrArray *configuration_left_alone(const xmlNode *present, const xmlNode *file);
+
+/* ---- placeholders.c ---- */
+
+/* A whole CIB with the owned part of that one, and placeholders for its secrets, as text to free(). */
+char *configuration_export(const xmlNode *cib, bool with_nodes, GHashTable *declared);
+
+/* Gives each placeholder of the file its present value. Both are <configuration>. */
+bool placeholders_fill(xmlNode *file, const xmlNode *present, char **error);
+
+/* ---- differences.c ---- */
+
+/* A line for each difference, with the secrets masked. None: the two mean the same. */
+GPtrArray *configuration_differences(const xmlNode *before, const xmlNode *after, GHashTable *declared);
+
+/* The ids of the primitives and bundles that only before has. The texts belong to before. */
+GPtrArray *configuration_deleted(const xmlNode *before, const xmlNode *after);
+
+/* ---- file.c ---- */
+
+/* Reads a file, "-" for standard input, and returns its <cib> or <configuration>, or NULL with *error. */
+xmlNode *configuration_read(const char *path, bool *is_unreadable, char **error);
+
+/* A new <configuration> with that of the file, which must be valid. One of an older schema than the cluster's
+ * is upgraded. NULL with *error. */
+xmlNode *configuration_in_schema(const xmlNode *file, const char *path, const char *schema, char **error);
+
+/* Whether a <configuration> is valid by that schema. */
+bool configuration_conforms(const xmlNode *configuration, const char *schema, char **error);
+
+#endif

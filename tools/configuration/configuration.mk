@@ -1,0 +1,16 @@
+# The configuration as a file, and the record for undo: for quorate export, plan, apply and undo
+noinst_LIBRARIES += tools/libconfigurationcore.a
+PURE_LIBS += tools/libconfigurationcore.a
+tools_libconfigurationcore_a_SOURCES = tools/configuration/configuration.h tools/configuration/owned.c \
+	tools/configuration/placeholders.c tools/configuration/differences.c tools/configuration/delta.c \
+	tools/configuration/delta.h tools/configuration/undo.h tools/configuration/undo_record.c \
+	tools/configuration/review.c tools/configuration/review.h
+
+noinst_LIBRARIES += tools/libconfiguration.a
+tools_libconfiguration_a_SOURCES = tools/configuration/file.c tools/configuration/undo_file.c
+libconfiguration = tools/libconfiguration.a tools/libconfigurationcore.a $(libadvice)
+
+if HAVE_CMOCKA
+unit_tests += tests/unit/tools/test_delta
+tests_unit_tools_test_delta_LDADD = $(libconfiguration) $(CMOCKA_LIBS)
+endif

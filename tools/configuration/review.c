@@ -1,0 +1,139 @@
+/* Reads a configuration as the scheduler does, and compares what is said of two (review.h). Pure. */
+#include "config.h"
+#include "tools/configuration/review.h"
+
+#include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/printable.h"
+#include "pacemaker/common/text.h"
+
+static void keep_error(void *errors, enum pe_severity severity, const char *function, const char *text)
+{
+    (void)function;
+    if (severity <= PE_ERROR) {
+        g_autofree char *masked = secret_hide_inside(text);
+
+        g_ptr_array_add(errors, printable(masked, ""));
+    }
+}
+
+struct review *review_new(xmlNode *cib, struct iso_now now)
+{
+    struct review *review = g_new(struct review, 1);
+
+    review->cib = cib;
+    review->errors = g_ptr_array_new_with_free_func(g_free);
+    const struct pe_hooks hooks = {.message = keep_error, .least = PE_ERROR, .arg = review->errors};
+
+    review->model = pe_unpack(&(struct pe_input){.cib = cib, .now = now, .hooks = &hooks});
+    pe_unpack_constraints(review->model);
+    return review;
+}
+
+void review_free(struct review *review)
+{
+    pe_free(review->model);
+    xml_free(review->cib);
+    g_ptr_array_unref(review->errors);
+    g_free(review);
+}
+
+/* ---- secrets ---- */
+
+static void declare(const struct pe_rsc_vec *resources, const struct advice_host *host, GHashTable *asked,
+                    GHashTable *declared)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        const pe_rsc *r = resources->v[i];
+
+        if (r->variant != PE_PRIMITIVE) {
+            declare(&r->children, host, asked, declared);
+        } else if (g_hash_table_add(asked, g_strjoin(":", r->class, r->type, r->provider, NULL))) {
+            g_autofree char *text = host->metadata(host->arg, r);
+            XML_AUTO xmlNode *metadata = text != NULL ? xml_parse_input(text, NULL) : NULL;
+
+            secret_declared_by_agent(declared, metadata);
+        }
+    }
+}
+
+void review_declare(const struct review *review, const struct advice_host *host, GHashTable *declared)
+{
+    g_autoptr(GHashTable) asked = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    declare(&review->model->resources, host, asked, declared);
+}
+
+/* ---- what is new ---- */
+
+static GPtrArray *advice_on(const struct review *review, const struct advice_host *host)
+{
+    return advice_for(
+        &(struct advice_input){.cib = review->cib, .model = review->model, .host = *host, .is_draft = true});
+}
+
+GPtrArray *review_new_advice(const struct review *before, const struct review *after,
+                             const struct advice_host *host)
+{
+    g_autoptr(GPtrArray) old = advice_on(before, host);
+    g_autoptr(GHashTable) said = g_hash_table_new(g_str_hash, g_str_equal);
+    GPtrArray *new = advice_on(after, host);
+
+    for (guint i = 0; i < old->len; i++) {
+        g_hash_table_add(said, ((struct advice *)old->pdata[i])->text);
+    }
+    for (guint i = new->len; i > 0; i--) {
+        if (g_hash_table_contains(said, ((struct advice *)new->pdata[i - 1])->text)) {
+            g_ptr_array_remove_index(new, i - 1);
+        }
+    }
+    return new;
+}
+
+GPtrArray *review_new_errors(const struct review *before, const struct review *after)
+{
+    g_autoptr(GHashTable) said = g_hash_table_new(g_str_hash, g_str_equal);
+    GPtrArray *new = g_ptr_array_new_with_free_func(g_free);
+
+    for (guint i = 0; i < before->errors->len; i++) {
+        g_hash_table_add(said, before->errors->pdata[i]);
+    }
+    for (guint i = 0; i < after->errors->len; i++) {
+        if (g_hash_table_add(said, after->errors->pdata[i])) {
+            g_ptr_array_add(new, g_strdup(after->errors->pdata[i]));
+        }
+    }
+    return new;
+}
+
+/* Only the outermost resource of a maintenance is listed, since its members inherit it. */
+static void add_ended(GArray *ended, const struct pe_rsc_vec *resources, const pe_sched *after)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        const pe_rsc *r = resources->v[i], *later = pe_rsc_by_id(after, r->id);
+
+        if (r->maint && later != NULL && !later->maint) {
+            g_array_append_val(ended, ((struct maintenance){.resource = xml_id(r->xml)}));
+        } else {
+            add_ended(ended, &r->children, after);
+        }
+    }
+}
+
+GArray *review_ended_maintenances(const struct review *before, const struct review *after)
+{
+    GArray *ended = g_array_new(FALSE, FALSE, sizeof(struct maintenance));
+
+    if (before->model->maintenance_mode && !after->model->maintenance_mode) {
+        g_array_append_val(ended, (struct maintenance){0});
+        return ended;
+    }
+    for (uint32_t i = 0; i < before->model->nodes.n; i++) {
+        const pe_node *n = before->model->nodes.v[i], *later = pe_node_by_name(after->model, n->name);
+
+        if (n->maintenance && later != NULL && !later->maintenance) {
+            g_array_append_val(ended, (struct maintenance){.node = n->name});
+        }
+    }
+    add_ended(ended, &before->model->resources, after->model);
+    return ended;
+}

@@ -1,0 +1,39 @@
+/* What the scheduler and the advice say of a configuration, wherever its resources run. Pure. */
+#ifndef CONFIGURATION_REVIEW_H
+#define CONFIGURATION_REVIEW_H
+
+#include "pengine/advice/advice.h"
+
+/* A configuration as the scheduler has read it. */
+struct review {
+    xmlNode *cib;
+    pe_sched *model;
+    GPtrArray *errors; /* the scheduler's messages */
+};
+
+/* cib: without histories, as schema_as_scheduled() gives it. The review takes it. */
+struct review *review_new(xmlNode *cib, struct iso_now now);
+void review_free(struct review *review);
+typedef struct review review_t;
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(review_t, review_free)
+
+/* Adds the names of the parameters that its agents declare as private (secrets.h). */
+void review_declare(const struct review *review, const struct advice_host *host, GHashTable *declared);
+
+/* The following return what only the later configuration has, in arrays that own their elements. */
+
+/* struct advice, without remedies. */
+GPtrArray *review_new_advice(const struct review *before, const struct review *after,
+                             const struct advice_host *host);
+
+/* Texts. */
+GPtrArray *review_new_errors(const struct review *before, const struct review *after);
+
+/* Of the cluster if both are NULL. */
+struct maintenance {
+    const char *resource, *node;
+};
+/* struct maintenance: those that end. The names belong to before. */
+GArray *review_ended_maintenances(const struct review *before, const struct review *after);
+
+#endif
