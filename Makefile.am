@@ -12,7 +12,7 @@ AM_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(SAN_FLAGS) $(THREAD_FLAGS) -std=gn
 AM_LDFLAGS = $(HARDEN_LDFLAGS) $(if $(filter %.la,$@)$(findstring .so,$@),,$(PIE_LDFLAGS)) $(SAN_FLAGS)
 AM_CPPFLAGS = -I$(top_srcdir) -I$(top_srcdir)/include \
 	$(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS) $(GNUTLS_CFLAGS) \
-	$(SYSTEMD_CFLAGS) $(UUID_CFLAGS) $(MICROHTTPD_CFLAGS) \
+	$(SYSTEMD_CFLAGS) $(UUID_CFLAGS) $(MICROHTTPD_CFLAGS) $(JANSSON_CFLAGS) \
 	-DSYSCONFDIR='"$(sysconfdir)"' -DLOCALSTATEDIR='"$(localstatedir)"' \
 	-DSBINDIR='"$(sbindir)"' -DDATADIR='"$(datadir)"' \
 	-DPCMK_DAEMON_DIR='"$(pcmkdaemondir)"' -DPCMK_SCHEMA_DIR='"$(pcmkschemadir)"' \
@@ -100,6 +100,7 @@ include pacemaker/attrd/attrd.mk
 include pacemaker/crmd/crmd.mk
 include cib/cib.mk
 include pengine/pengine.mk
+include pengine/plan/plan.mk
 include lrmd/lrmd.mk
 include stonithd/stonithd.mk
 include stonithd/libstonithd.mk
@@ -117,6 +118,7 @@ include tools/resource/resource.mk
 include tools/metrics/metrics.mk
 include tools/incidents/incidents.mk
 include tools/agent/agent.mk
+include tools/quorate/quorate.mk
 include tools/configuration/configuration.mk
 include tools/reference/reference.mk
 include doc/doc.mk

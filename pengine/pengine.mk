@@ -5,7 +5,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/simulate.h pengine/summary.h \
 	pengine/causes.def pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
 	pengine/display.h pengine/display.c \
-	pengine/candidates.h pengine/candidates.c \
+	pengine/candidates.h pengine/candidates.c pengine/fitness.h pengine/fitness.c \
 	pengine/model/pe.h pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c \
 	pengine/model/lookup.c pengine/model/messages.c pengine/model/options.c pengine/model/nodes.c \
 	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
@@ -84,7 +84,7 @@ TESTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py \
 noinst_LIBRARIES += pengine/librehearsal.a
 PURE_LIBS += pengine/librehearsal.a
 pengine_librehearsal_a_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h \
-	pengine/rehearsal/rehearsal_parts.h pengine/rehearsal/rehearsal_quorum.c \
+	pengine/rehearsal/rehearsal_parts.h pengine/rehearsal/rehearsal_quorum.c pengine/rehearsal/services.h \
 	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c \
 	pengine/rehearsal/rehearsal_now.c pengine/rehearsal/rehearsal_risks.c pengine/rehearsal/rehearsal_settle.c
 librehearsal = pengine/librehearsal.a $(libdiagnosis) $(libvotequorumcore)

@@ -26,6 +26,13 @@ int schema_index(const char *name);
 const char *schema_name(int index);                 /* NULL when out of range */
 int schema_latest(void);                            /* index of the newest that all nodes know */
 bool schema_at_least(const char *name, const char *least);
+/* Whether the schema of that CIB knows the roles only as Master and Slave. */
+static inline bool schema_has_old_roles(const xmlNode *cib)
+{
+    const char *schema = xml_get(cib, "validate-with");
+
+    return schema_index(schema) >= 0 && !schema_at_least(schema, "pacemaker-3.7");
+}
 
 /* Does cib conform to what it says in validate-with? Without that attribute all schemas are tried and it is
  * set to the last that fits: "none". 0 or -PCMK_ERR_SCHEMA_VALIDATION. report NULL: messages are logged as

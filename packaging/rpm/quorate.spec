@@ -98,6 +98,7 @@ BuildRequires:  pkgconfig(libxml-2.0)
 BuildRequires:  pkgconfig(libxslt)
 BuildRequires:  pkgconfig(ncurses)
 BuildRequires:  pkgconfig(uuid)
+BuildRequires:  pkgconfig(jansson) >= 2.13
 %if %{with web}
 BuildRequires:  pkgconfig(libmicrohttpd) >= 0.9.75
 %endif
@@ -331,7 +332,11 @@ fi
 %{_sbindir}/[!q]*
 %{_sbindir}/quorate-check
 %{_sbindir}/quorate-roll
+%{_sbindir}/quorate
 %{_sbindir}/quorate-test-agent
+%dir %{_datadir}/bash-completion
+%dir %{_datadir}/bash-completion/completions
+%{_datadir}/bash-completion/completions/quorate
 %{_libdir}/lib*.so.*
 %{_libdir}/quorate/
 %{_libexecdir}/pacemaker/
@@ -350,6 +355,7 @@ fi
 %{_mandir}/man[578]/[!q]*
 %{_mandir}/man8/quorate-check.8*
 %{_mandir}/man8/quorate-roll.8*
+%{_mandir}/man8/quorate.8*
 %{_mandir}/man8/quorate-test-agent.8*
 
 %files devel

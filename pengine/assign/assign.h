@@ -46,6 +46,7 @@ bool pe_colocation_places(const pe_rsc *dependent, const pe_rsc *primary, const 
 pe_rsc *pe_compatible(pe_sched *s, pe_rsc *d, pe_rsc *x, enum pcmk_role role, bool current);
 
 /* ---- promotable.c ---- */
+const char *pe_agent_score(pe_sched *s, pe_rsc *r, pe_node *n); /* of a primitive, as it is set; or NULL */
 int pe_promotion_score(pe_sched *s, pe_rsc *r, pe_node *n, bool *is_default);
 void pe_add_promotion_scores(pe_sched *s, pe_rsc *r);
 void pe_assign_roles(pe_sched *s, pe_rsc *r);

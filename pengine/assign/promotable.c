@@ -58,9 +58,24 @@ static const char *score_attribute(pe_sched *s, pe_node *n, const char *name, pe
     return value;
 }
 
+const char *pe_agent_score(pe_sched *s, pe_rsc *r, pe_node *n)
+{
+    const char *name = r->hname != NULL ? r->hname : r->id;
+    const char *value = score_attribute(s, n, name, r);
+
+    if (value == NULL && !r->unique) {
+        const char *base = pe_base_name(s, name);
+
+        if (strcmp(base, name) != 0) {
+            value = score_attribute(s, n, base, r);
+        }
+    }
+    return value;
+}
+
 int pe_promotion_score(pe_sched *s, pe_rsc *r, pe_node *n, bool *is_default)
 {
-    const char *name, *value;
+    const char *value;
 
     if (is_default != NULL) {
         *is_default = true;
@@ -83,15 +98,7 @@ int pe_promotion_score(pe_sched *s, pe_rsc *r, pe_node *n, bool *is_default)
     if (!score_applies(s, r, n)) {
         return 0;
     }
-    name = r->hname != NULL ? r->hname : r->id;
-    value = score_attribute(s, n, name, r);
-    if (value == NULL && !r->unique) {
-        const char *base = pe_base_name(s, name);
-
-        if (strcmp(base, name) != 0) {
-            value = score_attribute(s, n, base, r);
-        }
-    }
+    value = pe_agent_score(s, r, n);
     if (value == NULL) {
         return 0;
     }

@@ -64,17 +64,22 @@ static bool is_overruled(const struct diagnosis_finding *f, const struct diagnos
     return false;
 }
 
-bool waits_for_agent(const struct diagnosis_finding *f)
+const struct diagnosis_cause *cause_up_to_agent(const struct diagnosis_finding *f)
 {
     if (has_cause(f, "no-quorum") || has_cause(f, "cannot-fence") || has_cause(f, "no-fence-device")) {
-        return false;
+        return NULL;
     }
     for (size_t i = 0; i < f->n_causes; i++) {
         if (is_up_to_agent(&f->causes[i]) && !is_overruled(f, &f->causes[i])) {
-            return true;
+            return &f->causes[i];
         }
     }
-    return false;
+    return NULL;
+}
+
+bool waits_for_agent(const struct diagnosis_finding *f)
+{
+    return cause_up_to_agent(f) != NULL;
 }
 
 xmlNode *supposed_finding(const struct diagnosis_finding *f, const char *standby)

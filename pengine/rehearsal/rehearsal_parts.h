@@ -7,46 +7,10 @@
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 #include "pengine/rehearsal/rehearsal.h"
+#include "pengine/rehearsal/services.h"
 #include "stonithd/devices/self_fencing.h"
 
 #define ROUNDS_MAX 12u /* decisions until the cluster must have come to rest */
-
-/* ---- rehearsal_services.c ---- */
-
-/* Where an instance of a service runs: a primitive, a group, an instance of a clone or bundle. */
-struct place {
-    const char *node;
-    enum pcmk_role role;
-    uint32_t active; /* resources of the instance that run there */
-};
-struct places {
-    GArray *v;             /* struct place, in order of nodes and roles */
-    uint32_t active, best; /* resources that run; the most in one place */
-    bool promoted;
-};
-/* Names of nodes are those of lasting, which outlives the result; s: an unpacked cluster. */
-struct places places_of(const pe_rsc *service, const pe_sched *lasting);
-void places_free(struct places *p);
-bool places_equal(const struct places *a, const struct places *b);
-void places_add_xml(xmlNode *service, const struct places *p);
-
-enum outcome {
-    OUTCOME_NONE,
-    OUTCOME_MOVES,
-    OUTCOME_RESTARTS,
-    OUTCOME_REDUCED,
-    OUTCOME_STOPS,
-    OUTCOME_STARTS,
-    OUTCOME_DISABLED, /* it stops, wholly or in part, as it would without the failure */
-};
-const char *outcome_text(enum outcome outcome);
-enum outcome outcome_of(const pe_rsc *service, const struct places *before, const struct places *after,
-                        bool interrupted);
-
-/* Top-level resources that are there for users: no fence devices, no connections, nothing orphaned.
- * pe_rsc *, in order of the configuration; the caller's. */
-GPtrArray *services_of(const pe_sched *s);
-const char *service_kind(const pe_rsc *service);
 
 /* ---- rehearsal_rest.c ---- */
 
@@ -62,6 +26,8 @@ bool records_nothing(const xmlNode *cib);
 xmlNode *settled_copy(const struct rehearsal_input *input);
 /* The <nvpair> of a transient attribute in a <node_state>. It is added, without a value, if there is none. */
 xmlNode *transient_attribute(xmlNode *state, const char *name);
+/* Writes into the status what the controller records after the unfencings that s has planned. */
+void record_unfencing(const pe_sched *s, const xmlNode *status);
 
 /* ---- rehearsal_now.c ---- */
 
@@ -79,6 +45,7 @@ bool lost_only_disabled(const pe_rsc *service, const struct diagnosis_finding *f
 /* Of a service that is down after the last round: whether a promotion score or a transient node attribute
  * would cure it. Agents set those, and the analysis runs none. */
 bool waits_for_agent(const struct diagnosis_finding *f);
+const struct diagnosis_cause *cause_up_to_agent(const struct diagnosis_finding *f); /* that cause, or NULL */
 /* An element, the caller's, around the <finding> about a failure that has not happened.
  * standby: the node whose standby is only supposed, or NULL. */
 xmlNode *supposed_finding(const struct diagnosis_finding *f, const char *standby);

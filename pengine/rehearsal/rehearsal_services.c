@@ -18,6 +18,11 @@ static bool is_infrastructure(const pe_rsc *r)
     return r->variant != PE_BUNDLE && (r->children.n > 0 || r->fencedev || r->is_conn);
 }
 
+bool is_service(const pe_rsc *top)
+{
+    return !top->orphan && !is_infrastructure(top);
+}
+
 GPtrArray *services_of(const pe_sched *s)
 {
     GPtrArray *services = g_ptr_array_new();
@@ -25,7 +30,7 @@ GPtrArray *services_of(const pe_sched *s)
     for (uint32_t i = 0; i < s->resources.n; i++) {
         pe_rsc *r = s->resources.v[i];
 
-        if (!r->orphan && !is_infrastructure(r)) {
+        if (is_service(r)) {
             g_ptr_array_add(services, r);
         }
     }
@@ -61,15 +66,16 @@ static const pe_node *runs_on(const pe_rsc *r)
 }
 
 /* Places of the instance at hand begin at first. */
-static void add_place(struct places *p, guint first, const char *node, enum pcmk_role role)
+static void add_place(struct places *p, guint first, const pe_node *n, enum pcmk_role role)
 {
-    struct place place = {node, role, 1};
+    const pe_node *host = pe_is_guest(n) ? pe_current(pe_node_container(n), NULL, NULL) : NULL;
+    struct place place = {n->name, role, 1, (host != NULL ? host : n)->name};
 
     p->active++;
     for (guint i = first; i < p->v->len; i++) {
         struct place *known = &g_array_index(p->v, struct place, i);
 
-        if (known->node == node) {
+        if (known->node == n->name) {
             known->role = MAX(known->role, role);
             known->active++;
             return;
@@ -91,7 +97,7 @@ static void add_instance(struct places *p, guint first, const pe_rsc *r, const p
     if (n != NULL) {
         bool unpromoted = r->role == ROLE_STARTED && pe_top(r)->promotable;
 
-        add_place(p, first, n->name, unpromoted ? ROLE_UNPROMOTED : r->role);
+        add_place(p, first, n, unpromoted ? ROLE_UNPROMOTED : r->role);
     }
 }
 

@@ -66,8 +66,15 @@ static void add_promotion_scores(xmlNode *state, const struct pe_rsc_vec *resour
     }
 }
 
+static void set_attribute(xmlNode *state, const char *name, const char *value)
+{
+    if (value != NULL) {
+        xml_set(transient_attribute(state, name), "value", value);
+    }
+}
+
 /* As the controller does; the simulation leaves no trace of it, and would unfence in every round. */
-static void record_unfencing(const pe_sched *s, const xmlNode *status)
+void record_unfencing(const pe_sched *s, const xmlNode *status)
 {
     for (uint32_t i = 0; i < s->actions.n; i++) {
         const pe_action *a = s->actions.v[i];
@@ -76,9 +83,9 @@ static void record_unfencing(const pe_sched *s, const xmlNode *status)
         xmlNode *state = unfences ? xml_find(status, "node_state", "id", a->node->id) : NULL;
 
         if (state != NULL) {
-            add_attribute(state, "#node-unfenced", "1");
-            add_attribute(state, "#digests-all", pe_table_get(&a->meta, "digests-all"));
-            add_attribute(state, "#digests-secure", pe_table_get(&a->meta, "digests-secure"));
+            set_attribute(state, "#node-unfenced", "1");
+            set_attribute(state, "#digests-all", pe_table_get(&a->meta, "digests-all"));
+            set_attribute(state, "#digests-secure", pe_table_get(&a->meta, "digests-secure"));
         }
     }
 }

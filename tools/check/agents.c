@@ -7,7 +7,6 @@
 #include "pacemaker/services/agents.h"
 #include "pacemaker/services/fence_agents.h"
 #include "pacemaker/services/services.h"
-#include "tools/check/json.h"
 #include "tools/check/parts.h"
 
 #define METADATA_TIMEOUT_S 30u
@@ -32,23 +31,23 @@ const xmlNode *metadata_of(struct cluster *c, const char *provider, const char *
     return g_hash_table_lookup(c->metadata, key);
 }
 
-static void print_secret_files(const char *id, GHashTable *params)
+static void add_secret_files(json_t *parent, const char *id, GHashTable *params)
 {
     GHashTableIter iter;
     gpointer name = NULL, value = NULL;
 
-    json_object("files");
+    json_t *files_json = put(parent, "files", json_object());
     for (g_hash_table_iter_init(&iter, params); g_hash_table_iter_next(&iter, &name, &value);) {
         g_autofree char *file = svc_secret_file(id, name, value);
 
         if (file != NULL) {
-            json_text(name, file);
+            put_text(files_json, name, file);
         }
     }
-    json_end_object();
 }
 
-void print_secrets(const struct cluster *c, const char *id, GHashTable *params, const xmlNode *metadata)
+void add_secrets(json_t *parent, const struct cluster *c, const char *id, GHashTable *params,
+                 const xmlNode *metadata)
 {
     g_autoptr(GHashTable) declared = secret_declared_new();
     GHashTableIter iter;
@@ -63,13 +62,11 @@ void print_secrets(const struct cluster *c, const char *id, GHashTable *params, 
     g_autoptr(GPtrArray) values = secret_values(params, NULL, declared);
     g_autoptr(GPtrArray) forms = secret_forms(values);
 
-    json_object("secrets");
-    json_array("texts");
+    json_t *secrets_json = put(parent, "secrets", json_object());
+    json_t *texts_json = put(secrets_json, "texts", json_array());
     for (guint i = 0; i < forms->len; i++) {
-        json_text(NULL, g_ptr_array_index(forms, i));
+        put_text(texts_json, NULL, g_ptr_array_index(forms, i));
     }
-    json_end_array();
-    print_secret_files(id, params);
-    json_bool("from_script", secret_from_script(params));
-    json_end_object();
+    add_secret_files(secrets_json, id, params);
+    put(secrets_json, "from_script", json_boolean(secret_from_script(params)));
 }

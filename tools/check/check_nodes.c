@@ -21,7 +21,6 @@
 #include "pengine/inspect.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
-#include "tools/check/json.h"
 #include "tools/check/parts.h"
 #include "tools/cib/cib_source.h"
 
@@ -105,61 +104,57 @@ const char *name_as_given(const struct cluster *c, const char *node)
     return given != NULL ? given : node;
 }
 
-static void print_node(struct cluster *c, const pe_node *node)
+static void add_node(json_t *parent, struct cluster *c, const pe_node *node)
 {
-    json_object(name_as_given(c, node->name));
-    json_text("name", name_as_given(c, node->name));
-    json_bool("is_remote", node->type == PE_REMOTE);
-    json_object("attributes");
+    json_t *item = put(parent, name_as_given(c, node->name), json_object());
+    put_text(item, "name", name_as_given(c, node->name));
+    put(item, "is_remote", json_boolean(node->type == PE_REMOTE));
+    json_t *attributes_json = put(item, "attributes", json_object());
     for (uint32_t i = 0; i < node->attrs.n; i++) {
         if (node->attrs.pairs[i].name[0] != '#') {
-            json_text(node->attrs.pairs[i].name, node->attrs.pairs[i].value);
+            put_text(attributes_json, node->attrs.pairs[i].name, node->attrs.pairs[i].value);
         }
     }
-    json_end_object();
-    print_resources(c, node);
-    print_devices(c, node);
-    print_fencing(c, node);
-    json_end_object();
+    add_resources(item, c, node);
+    add_devices(item, c, node);
+    add_fencing(item, c, node);
 }
 
-static void print_alerts(const pe_sched *s)
+static void add_alerts(json_t *parent, const pe_sched *s)
 {
     g_autoptr(GPtrArray) alerts = alerts_parse(cib_section(s->cib, "alerts"), s->now);
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
 
-    json_object("alerts");
+    json_t *alerts_json = put(parent, "alerts", json_object());
     for (guint i = 0; i < alerts->len; i++) {
         const struct alert *alert = g_ptr_array_index(alerts, i);
 
         if (g_hash_table_add(seen, alert->id)) { /* there is one for each recipient */
-            json_text(alert->id, alert->path);
+            put_text(alerts_json, alert->id, alert->path);
         }
     }
-    json_end_object();
 }
 
 static void print_cluster(struct cluster *c, const char *schema)
 {
-    json_object(NULL);
-    json_text("schema", schema != NULL ? schema : "none");
-    json_bool("fencing_is_on", c->s->stonith_enabled);
-    json_bool("has_resources", c->s->resources.n > 0);
-    json_bool("self_fences", watchdog_timeout_of(c->s->cib, c->s->now) != 0);
-    json_bool("panics_when_fenced", same_name(pe_option(c->s, "fencing-reaction"), "panic"));
-    json_array("remote_keys");
-    json_text(NULL, TLS_NODE_KEY);
-    json_text(NULL, TLS_NODE_KEY_FALLBACK);
-    json_end_array();
-    print_alerts(c->s);
-    json_object("nodes");
+    json_auto_t *item = json_object();
+    put_text(item, "schema", schema != NULL ? schema : "none");
+    put(item, "fencing_is_on", json_boolean(c->s->stonith_enabled));
+    put(item, "has_resources", json_boolean(c->s->resources.n > 0));
+    put(item, "self_fences", json_boolean(watchdog_timeout_of(c->s->cib, c->s->now) != 0));
+    put(item, "panics_when_fenced", json_boolean(same_name(pe_option(c->s, "fencing-reaction"), "panic")));
+    json_t *remote_keys_json = put(item, "remote_keys", json_array());
+    put_text(remote_keys_json, NULL, TLS_NODE_KEY);
+    put_text(remote_keys_json, NULL, TLS_NODE_KEY_FALLBACK);
+    add_alerts(item, c->s);
+    json_t *nodes_json = put(item, "nodes", json_object());
     for (guint i = 0; i < c->nodes->len; i++) {
-        print_node(c, g_ptr_array_index(c->nodes, i));
+        add_node(nodes_json, c, g_ptr_array_index(c->nodes, i));
     }
-    json_end_object();
-    print_unplaced(c);
-    print_services(c);
-    json_end_object();
+    add_unplaced(item, c);
+    add_services(item, c);
+    json_dumpf(item, stdout, JSON_COMPACT);
+    putchar('\n');
 }
 
 static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)

@@ -12,7 +12,6 @@
 #include "pengine/inspect.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
-#include "tools/check/json.h"
 #include "tools/check/parts.h"
 
 #define DIGEST_LENGTH 16u
@@ -98,7 +97,7 @@ static char *machine_of(const device_t *device, const char *input, const xmlNode
     return g_strdup(machine->str);
 }
 
-static void print_question(struct cluster *c, const device_t *device, const char *target)
+static void add_question(json_t *parent, struct cluster *c, const device_t *device, const char *target)
 {
     /* An agent that is only installed on other nodes most likely has the action. */
     bool has_status = (device->flags & DEVICE_STATUS) != 0 || !fence_agent_exists(device->agent);
@@ -112,51 +111,46 @@ static void print_question(struct cluster *c, const device_t *device, const char
     g_autofree char *input = fence_agent_input(&call);
     g_autofree char *machine = machine_of(device, input, call.metadata);
 
-    json_object(NULL);
-    json_text("target", name_as_given(c, target));
-    json_bool("is_listed", is_listed(device));
-    json_text("input", input);
-    json_text("machine", machine);
-    json_end_object();
+    json_t *item = put(parent, NULL, json_object());
+    put_text(item, "target", name_as_given(c, target));
+    put(item, "is_listed", json_boolean(is_listed(device)));
+    put_text(item, "input", input);
+    put_text(item, "machine", machine);
 }
 
-static void print_device(struct cluster *c, const device_t *device, const pe_node *user)
+static void add_device(json_t *parent, struct cluster *c, const device_t *device, const pe_node *user)
 {
     g_autofree char *path = fence_agent_path(device->agent);
     g_autoptr(GList) names = sorted_keys(device->params);
 
-    json_object(NULL);
-    json_text("id", device->id);
-    json_text("agent", device->agent);
-    json_text("path", path);
-    json_object("parameters");
+    json_t *item = put(parent, NULL, json_object());
+    put_text(item, "id", device->id);
+    put_text(item, "agent", device->agent);
+    put_text(item, "path", path);
+    json_t *parameters_json = put(item, "parameters", json_object());
     for (const GList *name = names; name != NULL; name = name->next) {
-        json_text(name->data, device_param(device, name->data));
+        put_text(parameters_json, name->data, device_param(device, name->data));
     }
-    json_end_object();
-    json_bool("cuts_storage", device->automatic_unfencing);
-    json_array("questions");
+    put(item, "cuts_storage", json_boolean(device->automatic_unfencing));
+    json_t *questions_json = put(item, "questions", json_array());
     for (guint i = 0; !same_text(device->agent, FENCE_WATCHDOG_AGENT) && i < c->nodes->len; i++) {
         const pe_node *target = g_ptr_array_index(c->nodes, i);
 
         if (target != user && !device_leaves_out(device, target->name)) {
-            print_question(c, device, target->name);
+            add_question(questions_json, c, device, target->name);
         }
     }
-    json_end_array();
-    print_secrets(c, device->id, device->params, metadata_of(c, NULL, device->agent));
-    json_end_object();
+    add_secrets(item, c, device->id, device->params, metadata_of(c, NULL, device->agent));
 }
 
-void print_devices(struct cluster *c, const pe_node *node)
+void add_devices(json_t *parent, struct cluster *c, const pe_node *node)
 {
     const device_user_t *user = c->s->stonith_enabled ? device_map_user(device_map(c), node->name) : NULL;
 
-    json_array("devices");
+    json_t *devices_json = put(parent, "devices", json_array());
     for (guint i = 0; user != NULL && i < user->devices->len; i++) {
-        print_device(c, ((const shared_device_t *)user->devices->pdata[i])->device, node);
+        add_device(devices_json, c, ((const shared_device_t *)user->devices->pdata[i])->device, node);
     }
-    json_end_array();
 }
 
 /* ---- how a node is fenced ---- */
@@ -192,7 +186,7 @@ static void note_devices(const struct cluster *c, const char *target, GHashTable
     }
 }
 
-static void print_digest(GHashTable *facts)
+static void add_digest(json_t *parent, GHashTable *facts)
 {
     g_autoptr(GChecksum) sum = g_checksum_new(G_CHECKSUM_SHA256);
     g_autoptr(GList) lines = sorted_keys(facts);
@@ -202,26 +196,24 @@ static void print_digest(GHashTable *facts)
     }
     g_autofree char *digest = g_strndup(g_checksum_get_string(sum), DIGEST_LENGTH);
 
-    json_text("digest", digest);
+    put_text(parent, "digest", digest);
 }
 
-static void print_levels(const topology_entry_t *entry, GHashTable *facts)
+static void add_levels(json_t *parent, const topology_entry_t *entry, GHashTable *facts)
 {
-    json_array("levels");
+    json_t *levels_json = put(parent, "levels", json_array());
     for (unsigned i = 1; entry != NULL && i <= TOPOLOGY_LEVEL_MAX; i++) {
         if (entry->levels[i] == NULL || entry->levels[i]->len == 0) {
             continue;
         }
-        json_array(NULL);
+        json_t *level = put(levels_json, NULL, json_array());
         for (guint k = 0; k < entry->levels[i]->len; k++) {
             const char *id = g_ptr_array_index(entry->levels[i], k);
 
-            json_text(NULL, id);
+            put_text(level, NULL, id);
             g_hash_table_add(facts, g_strdup_printf("level %u %u %s", i, k, id));
         }
-        json_end_array();
     }
-    json_end_array();
 }
 
 static int cluster_timeout_s(const pe_sched *s)
@@ -230,7 +222,7 @@ static int cluster_timeout_s(const pe_sched *s)
 }
 
 /* Rules can give a device other parameters on each node. Those of the first other node are described. */
-static void print_step(const struct cluster *c, const char *id, const char *target)
+static void add_step(json_t *parent, const struct cluster *c, const char *id, const char *target)
 {
     g_autoptr(GPtrArray) devices = fence_devices_for(c->survey, target, false);
     const char *action = c->s->stonith_action;
@@ -238,8 +230,8 @@ static void print_step(const struct cluster *c, const char *id, const char *targ
     bool has_other_user = false;
     int base_s = 0, max_s = 0;
 
-    json_object(NULL);
-    json_array("nodes");
+    json_t *item = put(parent, NULL, json_object());
+    json_t *nodes_json = put(item, "nodes", json_array());
     for (guint i = 0; i < devices->len; i++) {
         const shared_device_t *shared = devices->pdata[i];
 
@@ -252,31 +244,30 @@ static void print_step(const struct cluster *c, const char *id, const char *targ
 
             if (!same_text(user->name, target)) {
                 has_other_user = true;
-                json_text(NULL, name_as_given(c, user->name));
+                put_text(nodes_json, NULL, name_as_given(c, user->name));
             }
         }
     }
-    json_end_array();
     must_hold(device != NULL, "%s is tried for %s, but no node has it", id, target);
     const char *real_action = device_real_action(device, action);
     int own_timeout_s = device_own_timeout(device, action);
 
     device_delays(device, action, target, &base_s, &max_s);
-    json_text("device", id);
-    json_text("agent", device->agent);
-    json_bool("is_listed", is_listed(device));
-    json_text("action", text_or(fence_agent_own_action(device->params, real_action), real_action));
-    json_int("timeout_s", own_timeout_s > 0 ? own_timeout_s : cluster_timeout_s(c->s));
-    json_int("delay_s", max_s);
-    json_bool("cuts_storage", device->automatic_unfencing);
-    json_bool("has_metadata", device->metadata_known);
-    json_end_object();
+    put_text(item, "device", id);
+    put_text(item, "agent", device->agent);
+    put(item, "is_listed", json_boolean(is_listed(device)));
+    put_text(item, "action", text_or(fence_agent_own_action(device->params, real_action), real_action));
+    put(item, "timeout_s", json_integer(own_timeout_s > 0 ? own_timeout_s : cluster_timeout_s(c->s)));
+    put(item, "delay_s", json_integer(max_s));
+    put(item, "cuts_storage", json_boolean(device->automatic_unfencing));
+    put(item, "has_metadata", json_boolean(device->metadata_known));
 }
 
 /* The devices of the levels that would not fence the target as its only level, even with its own help. */
-static void print_unusable(const struct cluster *c, const topology_entry_t *entry, const char *target)
+static void add_unusable(json_t *parent, const struct cluster *c, const topology_entry_t *entry,
+                         const char *target)
 {
-    json_array("unusable");
+    json_t *unusable_json = put(parent, "unusable", json_array());
     for (unsigned i = 1; entry != NULL && i <= TOPOLOGY_LEVEL_MAX; i++) {
         for (guint k = 0; entry->levels[i] != NULL && k < entry->levels[i]->len; k++) {
             const char *id = g_ptr_array_index(entry->levels[i], k);
@@ -284,27 +275,27 @@ static void print_unusable(const struct cluster *c, const topology_entry_t *entr
             enum fence_outcome wanted = same_text(id, WATCHDOG_DEVICE) ? FENCE_BY_WATCHDOG : FENCE_BY_DEVICES;
 
             if (fence_ask(c->survey, &alone)->outcome != wanted) {
-                json_text(NULL, id);
+                put_text(unusable_json, NULL, id);
             }
         }
     }
-    json_end_array();
 }
 
-static void print_answers(const struct cluster *c, const pe_node *target)
+static void add_answers(json_t *parent, const struct cluster *c, const pe_node *target)
 {
     const fence_answer_t *answer = fence_ask_if_lost(c->survey, target->name, AGENTS_WORK);
     bool by_host = c->s->stonith_enabled && pe_is_guest(target);
 
-    json_bool("is_possible", answer->is_fenced || by_host);
-    json_text("why_not", by_host ? NULL : answer->why_not);
-    json_bool("needs_unlisted",
-              answer->is_fenced &&
-                  !fence_ask_if_lost(c->survey, target->name, AGENTS_ONLY_LISTED)->is_fenced);
-    json_bool("by_watchdog", fence_ask_if_lost(c->survey, target->name, AGENTS_FAIL)->is_fenced);
+    put(parent, "is_possible", json_boolean(answer->is_fenced || by_host));
+    put_text(parent, "why_not", by_host ? NULL : answer->why_not);
+    put(parent, "needs_unlisted",
+        json_boolean(answer->is_fenced &&
+                     !fence_ask_if_lost(c->survey, target->name, AGENTS_ONLY_LISTED)->is_fenced));
+    put(parent, "by_watchdog",
+        json_boolean(fence_ask_if_lost(c->survey, target->name, AGENTS_FAIL)->is_fenced));
 }
 
-void print_fencing(struct cluster *c, const pe_node *target)
+void add_fencing(json_t *parent, struct cluster *c, const pe_node *target)
 {
     const pe_sched *s = c->s;
     const topology_entry_t *levels = rehearser_levels(fence_survey_rehearser(c->survey), target->name);
@@ -314,17 +305,15 @@ void print_fencing(struct cluster *c, const pe_node *target)
     note_devices(c, target->name, facts);
     g_hash_table_add(facts, g_strdup_printf("cluster %s %d %lld", s->stonith_action, cluster_timeout_s(s),
                                             watchdog_timeout_of(s->cib, s->now)));
-    json_object("fencing");
-    print_answers(c, target);
-    json_text("action", s->stonith_action);
-    json_int("timeout_s", cluster_timeout_s(s));
-    print_levels(levels, facts);
-    print_unusable(c, levels, target->name);
-    json_array("steps");
+    json_t *fencing_json = put(parent, "fencing", json_object());
+    add_answers(fencing_json, c, target);
+    put_text(fencing_json, "action", s->stonith_action);
+    put(fencing_json, "timeout_s", json_integer(cluster_timeout_s(s)));
+    add_levels(fencing_json, levels, facts);
+    add_unusable(fencing_json, c, levels, target->name);
+    json_t *steps_json = put(fencing_json, "steps", json_array());
     for (guint i = 0; i < tried->len; i++) {
-        print_step(c, g_ptr_array_index(tried, i), target->name);
+        add_step(steps_json, c, g_ptr_array_index(tried, i), target->name);
     }
-    json_end_array();
-    print_digest(facts);
-    json_end_object();
+    add_digest(fencing_json, facts);
 }

@@ -5,6 +5,7 @@
 
 #include <glib.h>
 
+#include "pacemaker/common/output/json_text.h"
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 
@@ -19,6 +20,19 @@ struct cluster {
     GHashTable *placed;   /* the ids of the resources that may run on one of the nodes */
 };
 
+/* Adds the value to an object, or without a name to an array, and returns it. */
+static inline json_t *put(json_t *parent, const char *name, json_t *value)
+{
+    (void)(name != NULL ? json_object_set_new(parent, name, value) : json_array_append_new(parent, value));
+    return value;
+}
+
+/* The reader takes a missing text as the empty one. */
+static inline void put_text(json_t *parent, const char *name, const char *text)
+{
+    put(parent, name, json_text(text != NULL ? text : ""));
+}
+
 /* ---- check_nodes.c ---- */
 
 /* The cluster ignores the case of a node's name, and the reader does not. */
@@ -29,18 +43,19 @@ const char *name_as_given(const struct cluster *c, const char *node);
 /* From the agent on this node, which is asked once. NULL: it gives none. provider NULL: a fence agent. */
 const xmlNode *metadata_of(struct cluster *c, const char *provider, const char *type);
 /* id: as the executor or the fencer knows it. metadata may be NULL. */
-void print_secrets(const struct cluster *c, const char *id, GHashTable *params, const xmlNode *metadata);
+void add_secrets(json_t *parent, const struct cluster *c, const char *id, GHashTable *params,
+                 const xmlNode *metadata);
 
 /* ---- resources.c ---- */
 
-void print_resources(struct cluster *c, const pe_node *node);
-void print_unplaced(struct cluster *c); /* after those of all nodes */
-void print_services(const struct cluster *c);
+void add_resources(json_t *parent, struct cluster *c, const pe_node *node);
+void add_unplaced(json_t *parent, struct cluster *c); /* after those of all nodes */
+void add_services(json_t *parent, const struct cluster *c);
 
 /* ---- fencing.c ---- */
 
 void begin_fence_survey(struct cluster *c); /* before the others */
-void print_devices(struct cluster *c, const pe_node *node);
-void print_fencing(struct cluster *c, const pe_node *target);
+void add_devices(json_t *parent, struct cluster *c, const pe_node *node);
+void add_fencing(json_t *parent, struct cluster *c, const pe_node *target);
 
 #endif

@@ -10,7 +10,6 @@
 #include "pacemaker/services/services.h"
 #include "pacemaker/services/systemd.h"
 #include "pengine/candidates.h"
-#include "tools/check/json.h"
 #include "tools/check/parts.h"
 
 static bool has_agent(const pe_rsc *r)
@@ -37,39 +36,38 @@ static bool is_prerequisite(const pe_rsc *r, enum pe_prerequisite kind)
     return kind == PREREQUISITE_STORAGE ? brings_storage(r) : may_be_unit(r);
 }
 
-static void print_prerequisite(const char *key, const pe_rsc *r)
+static void add_prerequisite(json_t *parent, const char *key, const pe_rsc *r)
 {
-    json_text(key, r != NULL ? xml_id(r->xml) : NULL);
+    put_text(parent, key, r != NULL ? xml_id(r->xml) : NULL);
 }
 
-static void print_environment(const svc_request_t *request)
+static void add_environment(json_t *parent, const svc_request_t *request)
 {
     bool is_ocf = rsc_class(request->standard) == CLASS_OCF && request->provider != NULL;
     g_auto(GStrv) variables = is_ocf ? svc_ocf_environment(NULL, request) : NULL;
 
-    json_object("environment");
+    json_t *environment_json = put(parent, "environment", json_object());
     for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
         char *value = strchr(variables[i], '=');
 
         *value++ = '\0';
-        json_text(variables[i], value);
+        put_text(environment_json, variables[i], value);
     }
-    json_end_object();
 }
 
 /* Only the node itself can tell whether a "service" is a script or a unit. */
-static void print_agent(const pe_rsc *r)
+static void add_agent(json_t *parent, const pe_rsc *r)
 {
     rsc_class_t class = rsc_class(r->class);
     g_autofree char *standard = g_ascii_strdown(r->class, -1);
     g_autofree char *path = svc_agent_path(class == CLASS_SERVICE ? CLASS_LSB : class, r->provider, r->type);
     g_autofree char *unit = may_be_unit(r) ? systemd_unit_name(r->type, true) : NULL;
 
-    json_text("standard", standard);
-    json_text("provider", r->provider);
-    json_text("type", r->type);
-    json_text("path", path);
-    json_text("unit", unit);
+    put_text(parent, "standard", standard);
+    put_text(parent, "provider", r->provider);
+    put_text(parent, "type", r->type);
+    put_text(parent, "path", path);
+    put_text(parent, "unit", unit);
 }
 
 static bool found_it_working(const struct history_entry *entry)
@@ -117,7 +115,7 @@ static bool has_started(const struct cluster *c, const pe_rsc *r)
     return false;
 }
 
-static void print_resource(struct cluster *c, const struct pe_candidate *found)
+static void add_resource(json_t *parent, struct cluster *c, const struct pe_candidate *found)
 {
     const pe_rsc *r = found->rsc;
     g_autoptr(GHashTable) passed = rsc_params_from_xml(xml_first(found->start, "attributes"));
@@ -128,29 +126,29 @@ static void print_resource(struct cluster *c, const struct pe_candidate *found)
                                    .params = passed};
     bool may_have_private = r->provider != NULL && found->params->n > 0;
 
-    json_object(NULL);
-    json_text("id", xml_id(r->xml));
-    print_agent(r);
-    json_object("parameters");
+    json_t *item = put(parent, NULL, json_object());
+    put_text(item, "id", xml_id(r->xml));
+    add_agent(item, r);
+    json_t *parameters_json = put(item, "parameters", json_object());
     for (uint32_t i = 0; i < found->params->n; i++) {
         if (found->params->pairs[i].value != NULL) {
-            json_text(found->params->pairs[i].name, found->params->pairs[i].value);
+            put_text(parameters_json, found->params->pairs[i].name, found->params->pairs[i].value);
         }
     }
-    json_end_object();
-    print_environment(&request);
-    json_bool("is_cloned", pe_is_clone(pe_top(r)));
-    json_bool("is_connection", r->is_conn);
-    json_bool("has_started", has_started(c, r));
-    print_prerequisite("after_storage", found->prerequisite[PREREQUISITE_STORAGE]);
-    print_prerequisite("after_unit", found->prerequisite[PREREQUISITE_UNIT]);
-    print_secrets(c, request.rsc_id, passed, may_have_private ? metadata_of(c, r->provider, r->type) : NULL);
-    json_end_object();
+    add_environment(item, &request);
+    put(item, "is_cloned", json_boolean(pe_is_clone(pe_top(r))));
+    put(item, "is_connection", json_boolean(r->is_conn));
+    put(item, "has_started", json_boolean(has_started(c, r)));
+    add_prerequisite(item, "after_storage", found->prerequisite[PREREQUISITE_STORAGE]);
+    add_prerequisite(item, "after_unit", found->prerequisite[PREREQUISITE_UNIT]);
+    add_secrets(item, c, request.rsc_id, passed,
+                may_have_private ? metadata_of(c, r->provider, r->type) : NULL);
 }
 
 struct listing {
     struct cluster *c;
     GPtrArray *kept_off; /* ids */
+    json_t *resources;
 };
 
 static void take_candidate(const struct pe_candidate *found, void *arg)
@@ -164,66 +162,62 @@ static void take_candidate(const struct pe_candidate *found, void *arg)
     if (found->is_kept_off) {
         g_ptr_array_add(listing->kept_off, g_strdup(xml_id(found->rsc->xml)));
     } else {
-        print_resource(listing->c, found);
+        add_resource(listing->resources, listing->c, found);
     }
 }
 
-void print_resources(struct cluster *c, const pe_node *node)
+void add_resources(json_t *parent, struct cluster *c, const pe_node *node)
 {
     g_autoptr(GPtrArray) kept_off = g_ptr_array_new_with_free_func(g_free);
 
-    json_array("resources");
+    json_t *resources_json = put(parent, "resources", json_array());
     pe_candidates(&(struct pe_candidate_query){c->s->cib, c->status, c->s->now, node->name, is_prerequisite,
-                                               take_candidate, &(struct listing){c, kept_off}});
-    json_end_array();
-    json_array("kept_off");
+                                               take_candidate,
+                                               &(struct listing){c, kept_off, resources_json}});
+    json_t *kept_off_json = put(parent, "kept_off", json_array());
     for (guint i = 0; i < kept_off->len; i++) {
-        json_text(NULL, g_ptr_array_index(kept_off, i));
+        put_text(kept_off_json, NULL, g_ptr_array_index(kept_off, i));
     }
-    json_end_array();
 }
 
-static void print_unplaced_among(struct cluster *c, const struct pe_rsc_vec *resources)
+static void add_unplaced_among(json_t *parent, struct cluster *c, const struct pe_rsc_vec *resources)
 {
     for (uint32_t i = 0; i < resources->n; i++) {
         const pe_rsc *r = resources->v[i];
 
         if (r->variant == PE_GROUP || r->variant == PE_CLONE) {
-            print_unplaced_among(c, &r->children);
+            add_unplaced_among(parent, c, &r->children);
         } else if (!r->fencedev && g_hash_table_add(c->placed, g_strdup(xml_id(r->xml)))) {
-            json_text(NULL, xml_id(r->xml));
+            put_text(parent, NULL, xml_id(r->xml));
         }
     }
 }
 
-void print_unplaced(struct cluster *c)
+void add_unplaced(json_t *parent, struct cluster *c)
 {
-    json_array("unplaced");
-    print_unplaced_among(c, &c->s->resources);
-    json_end_array();
+    json_t *unplaced_json = put(parent, "unplaced", json_array());
+    add_unplaced_among(unplaced_json, c, &c->s->resources);
 }
 
-static void print_services_among(const struct pe_rsc_vec *resources, GHashTable *seen)
+static void add_services_among(json_t *parent, const struct pe_rsc_vec *resources, GHashTable *seen)
 {
     for (uint32_t i = 0; i < resources->n; i++) {
         const pe_rsc *r = resources->v[i];
 
         if (r->variant == PE_GROUP || r->variant == PE_CLONE) {
-            print_services_among(&r->children, seen);
+            add_services_among(parent, &r->children, seen);
         } else if (r->variant == PE_PRIMITIVE && has_agent(r) && !r->is_conn && !r->orphan &&
                    g_hash_table_add(seen, (char *)xml_id(r->xml))) {
-            json_object(xml_id(r->xml));
-            print_agent(r);
-            json_end_object();
+            json_t *item = put(parent, xml_id(r->xml), json_object());
+            add_agent(item, r);
         }
     }
 }
 
-void print_services(const struct cluster *c)
+void add_services(json_t *parent, const struct cluster *c)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(g_str_hash, g_str_equal);
 
-    json_object("services");
-    print_services_among(&c->s->resources, seen);
-    json_end_object();
+    json_t *services_json = put(parent, "services", json_object());
+    add_services_among(services_json, &c->s->resources, seen);
 }

@@ -3,11 +3,36 @@
 #include "tools/resource/controller_rsc.h"
 
 #include <glib.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/transition_key.h"
+
+struct controller_rsc controller_rsc_of(const pe_rsc *rsc)
+{
+    const char *id = rsc->hname != NULL ? rsc->hname : rsc->unique ? rsc->id : xml_id(rsc->xml);
+
+    return (struct controller_rsc){.id = id,
+                                   .long_id = strcmp(id, rsc->id) != 0 ? rsc->id : NULL,
+                                   .standard = rsc->class,
+                                   .provider = rsc->provider,
+                                   .type = rsc->type};
+}
+
+bool remote_is_connected(const pe_node *remote)
+{
+    return remote->conn != NULL && remote->conn->running.n > 0;
+}
+
+const char *router_of(const pe_node *n)
+{
+    if (n->type == PE_REMOTE && remote_is_connected(n)) {
+        return n->conn->running.v[0]->name;
+    }
+    return n->name;
+}
 
 static int send_with(controller_client_t *client, const char *task, const char *router, const xmlNode *data)
 {

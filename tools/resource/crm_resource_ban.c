@@ -9,8 +9,7 @@
 #include <time.h>
 
 #include "cib/schema/schema.h"
-
-#define CLI_PREFIX "cli-"
+#include "pengine/plan/cli_constraints.h"
 
 /* --lifetime, which has been checked, as the time it ends. */
 static void lifetime_end(struct res *r, char out[48])
@@ -26,45 +25,19 @@ static void lifetime_end(struct res *r, char out[48])
 
 static const char *constraint_role(const struct res *r)
 {
-    const char *schema = xml_get(r->doc, "validate-with");
-    bool has_old_roles = schema_index(schema) >= 0 && !schema_at_least(schema, "pacemaker-3.7");
-
     if (!r->o.promoted) {
         return "Started";
     }
-    return has_old_roles ? "Master" : "Promoted";
+    return schema_has_old_roles(r->doc) ? "Master" : "Promoted";
 }
 
-static xmlNode *constraint(const struct res *r, const char *id)
+/* end: room for the end of --lifetime. */
+static struct cli_constraint constraint(struct res *r, const char *node, char end[48])
 {
-    xmlNode *top = xml_new("constraints");
-    xmlNode *location = xml_add(top, "rsc_location");
-
-    xml_set(location, "id", id);
-    xml_set(location, "rsc", r->o.resource);
-    xml_set(location, "role", constraint_role(r));
-    return location;
-}
-
-/* A rule that holds until the lifetime is over. ids: the ids of rule, expression and date expression. */
-static void timed_rule(xmlNode *location, const char *const ids[3], const char *score, const char *node,
-                       const char *end)
-{
-    xmlNode *rule = xml_add(location, "rule"), *e;
-
-    xml_set(rule, "id", ids[0]);
-    xml_set(rule, "score", score);
-    xml_set(rule, "boolean-op", "and");
-    e = xml_add(rule, "expression");
-    xml_set(e, "id", ids[1]);
-    xml_set(e, "attribute", "#uname");
-    xml_set(e, "operation", "eq");
-    xml_set(e, "value", node);
-    xml_set(e, "type", "string");
-    e = xml_add(rule, "date_expression");
-    xml_set(e, "id", ids[2]);
-    xml_set(e, "operation", "lt");
-    xml_set(e, "end", end);
+    if (r->o.lifetime != NULL) {
+        lifetime_end(r, end);
+    }
+    return (struct cli_constraint){r->o.resource, node, constraint_role(r), r->o.lifetime != NULL ? end : NULL};
 }
 
 static bool has_location(const struct res *r, const char *id)
@@ -89,29 +62,11 @@ static int write_constraint(struct res *r, xmlNode *location)
 
 static int prefer(struct res *r, const char *node)
 {
-    g_autofree char *id = g_strconcat("cli-prefer-", r->o.resource, NULL);
-    xmlNode *location = constraint(r, id), *top = location->parent;
+    XML_AUTO xmlNode *top = xml_new("constraints");
     char end[48];
-    int rc;
+    struct cli_constraint c = constraint(r, node, end);
 
-    if (r->o.lifetime != NULL) {
-        char *ids[3] = {g_strdup_printf("cli-prefer-rule-%s", r->o.resource),
-                        g_strdup_printf("cli-prefer-expr-%s", r->o.resource),
-                        g_strdup_printf("cli-prefer-lifetime-end-%s", r->o.resource)};
-
-        lifetime_end(r, end);
-        timed_rule(location, (const char *const *)ids, "INFINITY", node, end);
-        rc = write_constraint(r, location);
-        for (int i = 0; i < 3; i++) {
-            g_free(ids[i]);
-        }
-    } else {
-        xml_set(location, "node", node);
-        xml_set(location, "score", "INFINITY");
-        rc = write_constraint(r, location);
-    }
-    xml_free(top);
-    return rc;
+    return write_constraint(r, cli_add_prefer(top, &c));
 }
 
 /* pcs matches the first four words, and cuts out those from "using" to "tool". */
@@ -127,51 +82,28 @@ static void ban_warning(struct res *r, const char *id, const char *node)
              id, r->o.resource, node, r->o.resource, what, node);
 }
 
-static char *ban_id(const struct res *r, const char *node)
-{
-    return g_strdup_printf("cli-ban-%s-on-%s", r->o.resource, node);
-}
-
 static int write_ban(struct res *r, const char *id, const char *node, bool tell)
 {
-    xmlNode *location = constraint(r, id), *top = location->parent;
+    XML_AUTO xmlNode *top = xml_new("constraints");
     char end[48];
-    int rc;
+    struct cli_constraint c = constraint(r, node, end);
 
-    if (r->o.lifetime != NULL) {
-        char *ids[3] = {g_strdup_printf("%s-rule", id), g_strdup_printf("%s-expr", id),
-                        g_strdup_printf("%s-lifetime", id)};
-
-        lifetime_end(r, end);
-        if (tell) {
-            ban_warning(r, id, node);
-        }
-        timed_rule(location, (const char *const *)ids, "-INFINITY", node, end);
-        for (int i = 0; i < 3; i++) {
-            g_free(ids[i]);
-        }
-    } else {
-        if (tell) {
-            ban_warning(r, id, node);
-        }
-        xml_set(location, "node", node);
-        xml_set(location, "score", "-INFINITY");
+    if (tell) {
+        ban_warning(r, id, node);
     }
-    rc = write_constraint(r, location);
-    xml_free(top);
-    return rc;
+    return write_constraint(r, cli_add_ban(top, id, &c));
 }
 
 static int ban(struct res *r, const char *node)
 {
-    g_autofree char *id = ban_id(r, node);
+    g_autofree char *id = cli_ban_id(r->o.resource, node);
 
     return write_ban(r, id, node, true);
 }
 
 int res_keep_off(struct res *r, char **id)
 {
-    g_autofree char *usual = ban_id(r, r->node->name);
+    g_autofree char *usual = cli_ban_id(r->o.resource, r->node->name);
 
     *id = g_strconcat(usual, has_location(r, usual) ? "-restart" : "", NULL);
     return write_ban(r, *id, r->node->name, false);
@@ -194,42 +126,13 @@ static bool rule_expired(struct res *r, const xmlNode *location)
     return false;
 }
 
-static bool rule_names_node(const xmlNode *location, const char *node)
-{
-    xml_foreach(rule, location, "rule") {
-        xml_foreach(e, rule, "expression") {
-            if (g_strcmp0(xml_get(e, "attribute"), "#uname") == 0 && xml_get(e, "value") != NULL &&
-                strcasecmp(xml_get(e, "value"), node) == 0) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 static bool is_ours(struct res *r, const xmlNode *location, const char *rsc, const char *node)
 {
-    const char *id = xml_id(location);
-    bool prefers;
-    const char *at = xml_get(location, "node");
+    bool prefers = xml_id(location) != NULL && g_str_has_prefix(xml_id(location), CLI_PREFER);
+    bool of_any_node = prefers && r->o.force && !r->o.expired;
 
-    if (id == NULL || !g_str_has_prefix(id, CLI_PREFIX)) {
-        return false;
-    }
-    prefers = g_str_has_prefix(id, "cli-prefer-");
-    if (!prefers && !g_str_has_prefix(id, "cli-ban-")) {
-        return false;
-    }
-    if (rsc != NULL && g_strcmp0(xml_get(location, "rsc"), rsc) != 0) {
-        return false;
-    }
-    if (r->o.expired && !rule_expired(r, location)) {
-        return false;
-    }
-    if (node == NULL || (prefers && r->o.force && !r->o.expired)) {
-        return true;
-    }
-    return at != NULL ? strcasecmp(at, node) == 0 : rule_names_node(location, node);
+    return cli_constraint_is_for(location, rsc, of_any_node ? NULL : node) &&
+           (!r->o.expired || rule_expired(r, location));
 }
 
 int res_remove_location(struct res *r, const char *id)
@@ -249,7 +152,7 @@ static int clear(struct res *r, const char *rsc, const char *node, bool prefers_
         int rc;
 
         if (!is_ours(r, location, rsc, node) ||
-            (!prefers_too && g_str_has_prefix(xml_id(location), "cli-prefer-"))) {
+            (!prefers_too && g_str_has_prefix(xml_id(location), CLI_PREFER))) {
             continue;
         }
         rc = res_remove_location(r, xml_id(location));

@@ -23,31 +23,6 @@ struct forget {
     GHashTable *cleaned;               /* of cleaned_key() */
 };
 
-static struct controller_rsc controller_rsc_of(const pe_rsc *rsc)
-{
-    const char *id = rsc->hname != NULL ? rsc->hname : rsc->unique ? rsc->id : xml_id(rsc->xml);
-
-    return (struct controller_rsc){.id = id,
-                                   .long_id = strcmp(id, rsc->id) != 0 ? rsc->id : NULL,
-                                   .standard = rsc->class,
-                                   .provider = rsc->provider,
-                                   .type = rsc->type};
-}
-
-static bool is_connected(const pe_node *remote)
-{
-    return remote->conn != NULL && remote->conn->running.n > 0;
-}
-
-/* The cluster node whose controller handles a node: itself, or where the remote node's connection runs. */
-static const char *router_of(const pe_node *n)
-{
-    if (n->type == PE_REMOTE && is_connected(n)) {
-        return n->conn->running.v[0]->name;
-    }
-    return n->name;
-}
-
 static bool operation_matches(const struct res *r, const xmlNode *op)
 {
     const char *key = xml_get(op, "operation_key"), *rsc, *task;
@@ -304,7 +279,7 @@ crm_exit_t res_cmd_refresh(struct res *r)
         if (rc == 0) {
             res_show_checks(r, rsc);
         }
-    } else if (r->node != NULL && r->node->type == PE_REMOTE && !is_connected(r->node)) {
+    } else if (r->node != NULL && r->node->type == PE_REMOTE && !remote_is_connected(r->node)) {
         out_err(r->out, "No cluster connection to Pacemaker Remote node %s detected", r->node->name);
         rc = -ENXIO;
     } else if (f.dry_run) {

@@ -1,0 +1,341 @@
+/* The intents that begin and end a maintenance. The end takes the steps that doc/safety.md asks for. */
+#include "pengine/plan/parts.h"
+
+/* The id of a set that keeps a service in maintenance while the connections start. */
+#define AWAITS "-awaits-connections"
+
+struct scope {
+    const pe_rsc *rsc;   /* or NULL */
+    const pe_node *node; /* or NULL */
+    const char *id;      /* of rsc, as configured */
+};
+
+static bool look_up(plan_t *plan, const struct intent *intent, struct scope *scope)
+{
+    scope->id = plan_keep(plan, intent->resource);
+    scope->rsc = scope->id != NULL ? known_resource(plan, scope->id) : NULL;
+    scope->node = intent->node != NULL ? known_node(plan, intent->node) : NULL;
+    return plan->obstacles->len == 0;
+}
+
+static struct aim aim_of(enum aim_kind kind, struct scope scope)
+{
+    return (struct aim){kind, scope.id, .node = scope.node != NULL ? scope.node->name : NULL};
+}
+
+static struct setting meta(xmlNode *element, const char *name)
+{
+    return (struct setting){element, "meta_attributes", name};
+}
+
+static struct setting maintenance_mode(const xmlNode *configuration)
+{
+    return (struct setting){xml_first(configuration, "crm_config"), "cluster_property_set",
+                            "maintenance-mode"};
+}
+
+static bool is_not_true(const char *value)
+{
+    return !bool_true(value);
+}
+
+/* ---- on ---- */
+
+static void begin_for_cluster(xmlNode *configuration, const struct step *step)
+{
+    (void)step;
+    if (maintenance_mode(configuration).owner != NULL) {
+        setting_put(maintenance_mode(configuration), "true");
+    }
+}
+
+static void follow_parent(xmlNode *member)
+{
+    if (setting_has(meta(member, "maintenance"), is_not_true)) {
+        setting_reset(meta(member, "maintenance"), "true");
+    }
+}
+
+static void begin_for_resource(xmlNode *configuration, const struct step *step)
+{
+    xmlNode *element = resource_element(configuration, step->resource);
+
+    if (element != NULL) {
+        setting_put(meta(element, "maintenance"), "true");
+        each_member(element, follow_parent);
+    }
+}
+
+void intent_maintenance_on(plan_t *plan, const struct intent *intent)
+{
+    struct scope scope;
+    struct step step = {.text = "set maintenance-mode=true",
+                        plan->model->maintenance_mode ? NULL : begin_for_cluster};
+
+    if (!look_up(plan, intent, &scope)) {
+        return;
+    }
+    if (scope.node != NULL) {
+        step = node_switch(plan, scope.node, "maintenance", "true");
+    } else if (scope.rsc != NULL) {
+        step = (struct step){plan_text(plan, "set maintenance=true for %s", scope.id), begin_for_resource,
+                             .resource = scope.id};
+    }
+    step.aim = aim_of(AIM_UNMANAGED, scope);
+    plan_add_step(plan, step);
+}
+
+/* ---- off: what is probed ---- */
+
+/* The history also has the parameters with which the resource was started. If they have changed, the cluster
+ * needs it to know that a restart is due. */
+static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    if (!pe_runs_on(r, n)) {
+        return false;
+    }
+    xml_foreach(entry, pe_history_of(s, n->name, text_or(r->hname, r->id)), "lrm_rsc_op") {
+        bool has_digest = xml_get(entry, "op-digest") != NULL && pe_op_interval(entry) == 0;
+
+        if (has_digest && pe_digest_compare(s, (pe_rsc *)r, entry, (pe_node *)n)->rc != DIGEST_MATCH) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* To erase the history of a connection, or of a running guest's container, would cut that node off. That of
+ * a deleted resource is all that the cluster knows of it. */
+static bool may_be_probed(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    bool carries_node = r->is_conn || (r->is_container && pe_runs_on(r, n));
+
+    return !r->orphan && !r->fencedev && !carries_node && pe_known_on(r, n) &&
+           !runs_with_old_parameters(s, r, n);
+}
+
+static GPtrArray *primitives_in(const pe_sched *s, const char *id)
+{
+    GPtrArray *primitives = g_ptr_array_new();
+    g_autoptr(GPtrArray) named = id != NULL ? resources_named(s, id) : g_ptr_array_new();
+
+    for (guint i = 0; i < named->len; i++) {
+        add_primitives_of(named->pdata[i], primitives);
+    }
+    for (uint32_t i = 0; id == NULL && i < s->resources.n; i++) {
+        add_primitives_of(s->resources.v[i], primitives);
+    }
+    return primitives;
+}
+
+/* A node's maintenance marks only the resources that run there. */
+static bool is_left_alone(const pe_rsc *r, const pe_node *n)
+{
+    return !r->managed || n->maintenance;
+}
+
+GArray *plan_probes(pe_sched *s, const struct step *step)
+{
+    GArray *probes = g_array_new(FALSE, FALSE, sizeof(struct probe));
+    g_autoptr(GPtrArray) primitives = primitives_in(s, step->resource);
+
+    for (uint32_t k = 0; k < s->nodes.n; k++) {
+        const pe_node *n = s->nodes.v[k];
+        bool is_meant = step->node == NULL || same_name(step->node, n->name);
+
+        for (guint i = 0; is_meant && pe_clean(n) && !n->pending && i < primitives->len; i++) {
+            struct probe probe = {primitives->pdata[i], n};
+
+            if (is_left_alone(probe.rsc, n) && may_be_probed(s, probe.rsc, n)) {
+                g_array_append_val(probes, probe);
+            }
+        }
+    }
+    return probes;
+}
+
+/* ---- off: nodes that are away ---- */
+
+/* Its connection does not start in maintenance-mode, and the last step waits for it. */
+static bool comes_with_connection(const pe_sched *s, const pe_node *n)
+{
+    return n->conn != NULL && !n->online && !is_disabled(s, n->conn) && !is_disabled(s, pe_outer(n->conn));
+}
+
+static void refuse_if_away(plan_t *plan, const pe_node *n, struct scope scope)
+{
+    g_autoptr(GPtrArray) left = services_left_on(plan->model, n);
+    bool is_whole = scope.rsc == NULL && scope.node == NULL;
+
+    if (scope.rsc != NULL) {
+        g_autoptr(GPtrArray) primitives = primitives_in(plan->model, scope.id);
+        bool has_it = false;
+
+        for (guint i = 0; i < primitives->len; i++) {
+            const pe_rsc *r = primitives->pdata[i];
+
+            has_it = has_it ||
+                     g_ptr_array_find_with_equal_func(left, name_of(plan->model, r), g_str_equal, NULL) ||
+                     g_ptr_array_find_with_equal_func(left, pe_outer(r)->id, g_str_equal, NULL);
+        }
+        g_ptr_array_set_size(left, has_it ? (gint)left->len : 0);
+    }
+    bool is_unknown = n->type == PE_MEMBER && (n->pending || n->unclean);
+
+    if ((is_whole && comes_with_connection(plan->model, n)) || (left->len == 0 && !is_unknown)) {
+        return;
+    }
+    plan_refuse(plan, OBSTACLE_NODE_AWAY, scope.id, n->name,
+                "%s is away, and may still be running %s. Start the cluster there before you end the "
+                "maintenance, or fence that node.",
+                n->name, left->len > 0 ? list_text(plan->model, left) : "services");
+}
+
+/* ---- off: the settings ---- */
+
+static void await_connections(xmlNode *configuration, const struct step *step)
+{
+    for (const char *const *id = step->arg; *id != NULL; id++) {
+        xmlNode *element = resource_element(configuration, *id);
+        g_autofree char *set_id = g_strconcat(*id, AWAITS, NULL);
+
+        if (element == NULL || xml_find(element, "meta_attributes", "id", set_id) != NULL) {
+            continue;
+        }
+        xmlNode *set = xml_add(element, "meta_attributes"), *pair = xml_add(set, "nvpair");
+
+        xml_set(set, "id", set_id);
+        xml_set(set, "score", "INFINITY");
+        xml_setf(pair, "id", "%s-maintenance", set_id);
+        xml_set(pair, "name", "maintenance");
+        xml_set(pair, "value", "true");
+    }
+    setting_reset(maintenance_mode(configuration), "false");
+}
+
+static void end_awaiting(xmlNode *element)
+{
+    g_autofree char *set_id = g_strconcat(xml_id(element), AWAITS, NULL);
+
+    xml_free(xml_find(element, "meta_attributes", "id", set_id));
+}
+
+static void end_for_cluster(xmlNode *configuration, const struct step *step)
+{
+    (void)step;
+    each_member(xml_first(configuration, "resources"), end_awaiting);
+    if (maintenance_mode(configuration).owner != NULL &&
+        setting_has(maintenance_mode(configuration), bool_true)) {
+        setting_reset(maintenance_mode(configuration), "false");
+    }
+}
+
+static void manage(xmlNode *element)
+{
+    end_awaiting(element);
+    if (setting_has(meta(element, "maintenance"), bool_true)) {
+        setting_reset(meta(element, "maintenance"), "false");
+    }
+    if (setting_has(meta(element, "is-managed"), is_not_true)) {
+        setting_put(meta(element, "is-managed"), "true");
+    }
+}
+
+static void end_for_resource(xmlNode *configuration, const struct step *step)
+{
+    xmlNode *element = resource_element(configuration, step->resource);
+    xmlNode *defaults = xml_first(configuration, "rsc_defaults");
+
+    if (element == NULL) {
+        return;
+    }
+    for (xmlNode *around = element; is_resource_element(around); around = around->parent) {
+        manage(around);
+    }
+    each_member(element, manage);
+    if (defaults != NULL && setting_has(meta(defaults, "maintenance"), bool_true)) {
+        setting_put(meta(element, "maintenance"), "false");
+    }
+    if (defaults != NULL && setting_has(meta(defaults, "is-managed"), is_not_true)) {
+        setting_put(meta(element, "is-managed"), "true");
+    }
+}
+
+static bool carries_node(const pe_rsc *top)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+    bool found = false;
+
+    add_primitives_of(top, primitives);
+    for (guint i = 0; i < primitives->len; i++) {
+        found = found || pe_carries_node(primitives->pdata[i]);
+    }
+    return found;
+}
+
+/* Until a remote or guest node is connected and probed, the cluster takes its services for stopped. */
+static void connect_first(plan_t *plan)
+{
+    g_autoptr(GPtrArray) services = services_of(plan->model);
+    g_autoptr(GPtrArray) ids = g_ptr_array_new();
+    bool is_needed = false;
+
+    for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
+        is_needed = is_needed || comes_with_connection(plan->model, plan->model->nodes.v[i]);
+    }
+    for (guint i = 0; i < services->len; i++) {
+        if (!carries_node(services->pdata[i])) {
+            g_ptr_array_add(ids, (gpointer)((const pe_rsc *)services->pdata[i])->id);
+        }
+    }
+    if (is_needed && plan->model->maintenance_mode) {
+        plan_add_step(plan, (struct step){"connect to the remote and guest nodes, while the services stay in "
+                                          "maintenance",
+                                          await_connections, .arg = (void *)plan_keep_list(plan, ids)});
+    }
+}
+
+static bool ends_something(const plan_t *plan, const struct step *step)
+{
+    XML_AUTO xmlNode *edited = plan_edit(present_configuration(plan), NULL, step);
+    XML_AUTO xmlNode *patch = plan_patch(plan->input.cib, edited);
+
+    return patch != NULL || step->request != REQUEST_NONE;
+}
+
+void intent_maintenance_off(plan_t *plan, const struct intent *intent)
+{
+    struct scope scope;
+    struct step last = {.text = "end the maintenance of the cluster", end_for_cluster};
+
+    if (!look_up(plan, intent, &scope)) {
+        return;
+    }
+    if (scope.node != NULL) {
+        last = node_switch(plan, scope.node, "maintenance", NULL);
+    } else if (scope.rsc != NULL) {
+        last = (struct step){plan_text(plan, "let the cluster manage %s", scope.id), end_for_resource,
+                             .resource = scope.id};
+    }
+    last.aim = aim_of(AIM_MANAGED, scope);
+    if (!ends_something(plan, &last)) {
+        plan_add_step(plan, last);
+        return;
+    }
+    plan->private->data_at_stake = true;
+    for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
+        const pe_node *n = plan->model->nodes.v[i];
+
+        if ((!pe_clean(n) || n->pending) && (scope.node == NULL || scope.node == n)) {
+            refuse_if_away(plan, n, scope);
+        }
+    }
+    if (plan->input.is_live) {
+        plan_add_step(plan, (struct step){"probe where the services really run", .request = REQUEST_PROBE,
+                                          .resource = scope.id, .node = last.aim.node});
+    }
+    if (scope.rsc == NULL && scope.node == NULL && plan->input.is_live) {
+        connect_first(plan);
+    }
+    plan_add_step(plan, last);
+}

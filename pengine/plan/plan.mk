@@ -1,0 +1,10 @@
+# What will a change do, and may it be made?
+noinst_LIBRARIES += pengine/libplan.a
+PURE_LIBS += pengine/libplan.a
+pengine_libplan_a_SOURCES = pengine/plan/plan.h pengine/plan/forecast.h pengine/plan/parts.h \
+	pengine/plan/plan.c pengine/plan/names.c pengine/plan/settings.c pengine/plan/patch.c \
+	pengine/plan/cli_constraints.h pengine/plan/cli_constraints.c pengine/plan/hold.c \
+	pengine/plan/intent_resource.c pengine/plan/intent_move.c pengine/plan/intent_node.c \
+	pengine/plan/intent_maintenance.c pengine/plan/aim.c pengine/plan/agents.c pengine/plan/play.c \
+	pengine/plan/forecast.c pengine/plan/verdict.c pengine/plan/progress.h pengine/plan/progress.c
+libplan = pengine/libplan.a $(librehearsal) $(libcibcore) $(libnearestname)

@@ -1,0 +1,124 @@
+/* The verdict: what stands against a plan. Harm counts only if it would not come without the change. */
+#include "pengine/plan/parts.h"
+
+struct judge {
+    plan_t *plan;
+    struct play *anyway; /* made when needed */
+};
+
+static const struct play *anyway(struct judge *j)
+{
+    if (j->anyway == NULL) {
+        j->anyway = play_new(j->plan, AGENTS_AS_USUAL, false);
+    }
+    return j->anyway;
+}
+
+static void judge_fencing(struct judge *j, const struct forecast_fencing *fencing)
+{
+    const GArray *due = anyway(j)->fencings;
+
+    for (guint i = 0; i < due->len; i++) {
+        if (g_array_index(due, struct forecast_fencing, i).node == fencing->node) {
+            return;
+        }
+    }
+    plan_refuse(j->plan, OBSTACLE_FENCING, NULL, fencing->node, "%s %s be fenced: %s.", fencing->node,
+                fencing->is_certain ? "would" : "may", fencing->reason);
+}
+
+static bool promotes_on(const struct destiny *destiny, const char *node)
+{
+    for (guint i = 0; destiny != NULL && i < destiny->deeds->len; i++) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+
+        if (same_text(deed->task, "promote") && deed->node == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void judge_promotions(struct judge *j, const struct destiny *destiny)
+{
+    for (guint i = 0; i < destiny->deeds->len; i++) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+
+        if (deed->offer.fitness != PE_UNFIT ||
+            promotes_on(g_hash_table_lookup(anyway(j)->by_id, destiny->id), deed->node)) {
+            continue;
+        }
+        const char *node = same_text(destiny->kind, "bundle") ? deed->host : deed->node;
+
+        plan_refuse(j->plan, OBSTACLE_UNFIT_REPLICA, destiny->id, node,
+                    "%s would be promoted on %s, but the agent does not offer %s for promotion (%s%s).",
+                    destiny->id, node, node, deed->offer.has_score ? "score " : "no score",
+                    deed->offer.has_score ? number_text(j->plan->model, deed->offer.score) : "");
+        return;
+    }
+}
+
+/* It is compared with what it would be without the change, and not with what it is now: a service that is on
+ * its way to another node runs nowhere at the moment. */
+static void judge_service(struct judge *j, const struct play *usual, const struct destiny *destiny)
+{
+    const pe_rsc *r = pe_rsc_by_id(usual->end, destiny->id);
+
+    if (!destiny->is_service || destiny->is_excused || r == NULL) {
+        return;
+    }
+    if (!destiny->is_down && !(r->variant == PE_CLONE && r->unique && destiny->deeds->len > 0)) {
+        return;
+    }
+    const struct destiny *without = g_hash_table_lookup(anyway(j)->by_id, destiny->id);
+
+    if (without == NULL || outcome_of(r, &without->after, &destiny->after, true) != OUTCOME_STOPS) {
+        return;
+    }
+    bool lacks_only_role = destiny->after.active > 0 && without->after.promoted && !destiny->after.promoted;
+
+    plan_refuse(j->plan, lacks_only_role ? OBSTACLE_NO_PROMOTED : OBSTACLE_SERVICE_DOWN, destiny->id, NULL,
+                "%s would %s%s%s.", destiny->id,
+                lacks_only_role             ? "have no promoted instance"
+                : destiny->after.active > 0 ? "stay down in part"
+                                            : "stay down",
+                destiny->reason != NULL ? ", because then " : "", text_or(destiny->reason, ""));
+    g_array_index(j->plan->obstacles, struct obstacle, j->plan->obstacles->len - 1).depends_on =
+        destiny->awaits;
+}
+
+static void judge_aim(plan_t *plan, const struct play *usual)
+{
+    const struct aim *aim = &plan_step(plan, usual->missed_step)->aim;
+    const struct step *earlier = usual->missed_step > 0 ? plan_step(plan, usual->missed_step - 1) : NULL;
+    bool falls_back = earlier != NULL && earlier->take_back != NULL && earlier->aim.kind == aim->kind;
+
+    plan_refuse(plan, OBSTACLE_AIM_MISSED, aim->resource, aim->node, "%s%s%s",
+                falls_back ? "It would leave again as soon as the constraint is removed. " : "",
+                usual->missed, falls_back ? " Pin it there, or give it a higher resource-stickiness." : "");
+}
+
+void judge_play(plan_t *plan, const struct play *usual)
+{
+    struct judge j = {plan, NULL};
+
+    if (!usual->comes_to_rest) {
+        plan_refuse(plan, OBSTACLE_CANNOT_FORECAST, NULL, NULL,
+                    "No forecast can be made. The cluster would go on moving or restarting resources.");
+        return;
+    }
+    if (usual->missed != NULL) {
+        judge_aim(plan, usual);
+    }
+    if (!plan_changes(plan)) {
+        return;
+    }
+    for (guint i = 0; i < plan->forecast->fencings->len; i++) {
+        judge_fencing(&j, &g_array_index(plan->forecast->fencings, struct forecast_fencing, i));
+    }
+    for (guint i = 0; i < usual->destinies->len; i++) {
+        judge_promotions(&j, usual->destinies->pdata[i]);
+        judge_service(&j, usual, usual->destinies->pdata[i]);
+    }
+    play_free(j.anyway);
+}

@@ -1,0 +1,345 @@
+/* A plan as text, and as JSON. */
+#include "config.h"
+#include "tools/quorate/parts.h"
+
+#include <stdio.h>
+
+void say(const struct invocation *call, const char *format, ...)
+{
+    FILE *out = call->json ? stderr : stdout;
+    va_list args;
+
+    va_start(args, format);
+    vfprintf(out, format, args);
+    va_end(args);
+    fputc('\n', out);
+    fflush(out);
+}
+
+/* ---- text ---- */
+
+static const struct place *place_at(const struct places *places, guint i)
+{
+    return &g_array_index(places->v, struct place, i);
+}
+
+static bool is_on(const struct places *places, const char *node, bool promoted)
+{
+    for (guint i = 0; places != NULL && i < places->v->len; i++) {
+        if (same_text(place_at(places, i)->node, node) &&
+            (!promoted || place_at(places, i)->role == ROLE_PROMOTED)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The nodes of some places, without those of others (or NULL). To g_free(). */
+static char *nodes_of(const struct places *some, const struct places *others, bool promoted)
+{
+    GString *names = g_string_new(NULL);
+
+    for (guint i = 0; i < some->v->len; i++) {
+        const char *node = place_at(some, i)->node;
+        bool is_repeated = i > 0 && same_text(node, place_at(some, i - 1)->node);
+
+        if (is_on(some, node, promoted) && !is_on(others, node, promoted) && !is_repeated) {
+            g_string_append_printf(names, "%s%s", names->len > 0 ? " " : "", node);
+        }
+    }
+    return g_string_free(names, FALSE);
+}
+
+G_GNUC_PRINTF(2, 3) static void add_phrase(GString *text, const char *format, ...)
+{
+    va_list args;
+
+    g_string_append(text, text->len > 0 ? ", " : "");
+    va_start(args, format);
+    g_string_append_vprintf(text, format, args);
+    va_end(args);
+}
+
+/* Such as "stops" or "may stop". */
+static void add_verb(GString *text, bool may, const char *verb)
+{
+    add_phrase(text, "%s%s%s", may ? "may " : "", verb, may ? "" : "s");
+}
+
+static bool has_action(const struct forecast_service *service, const char *task, bool only_certain)
+{
+    for (guint i = 0; i < service->actions->len; i++) {
+        const struct forecast_action *action = &g_array_index(service->actions, struct forecast_action, i);
+
+        if (same_text(action->task, task) && (action->is_certain || !only_certain)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void add_places(GString *text, const struct forecast_service *service)
+{
+    g_autofree char *left = nodes_of(&service->before, &service->after, false);
+    g_autofree char *reached = nodes_of(&service->after, &service->before, false);
+    g_autofree char *kept = nodes_of(&service->after, NULL, false);
+    bool may_start = !has_action(service, "start", true) && service->depends_on != NULL;
+    bool may_stop = !has_action(service, "stop", true) && service->depends_on != NULL;
+
+    if (*left != '\0' && *reached != '\0') {
+        add_phrase(text, "%s%s -> %s", may_start ? "may move " : "", left, reached);
+    } else if (*left != '\0') {
+        add_verb(text, may_stop, "stop");
+        g_string_append_printf(text, " on %s", left);
+    } else if (*reached != '\0') {
+        add_verb(text, may_start, "start");
+        g_string_append_printf(text, " on %s", reached);
+    } else if (service->before.active != service->after.active) {
+        bool grows = service->after.active > service->before.active;
+
+        add_verb(text, grows ? may_start : may_stop, grows ? "start" : "stop");
+        g_string_append_printf(text, " in part on %s", kept);
+    } else if (has_action(service, "stop", false) && service->outcome != OUTCOME_NONE) {
+        add_verb(text, may_stop, "restart");
+        g_string_append_printf(text, " on %s", kept);
+    }
+}
+
+static void add_roles(GString *text, const struct forecast_service *service)
+{
+    g_autofree char *demoted = nodes_of(&service->before, &service->after, true);
+    g_autofree char *promoted = nodes_of(&service->after, &service->before, true);
+    g_autofree char *kept = nodes_of(&service->after, NULL, true);
+    const char *may = has_action(service, "promote", true) ? "" : "may be ";
+
+    if (*demoted != '\0' && *promoted != '\0') {
+        add_phrase(text, "%spromoted on %s -> %s", may, demoted, promoted);
+    } else if (*promoted != '\0' || (*kept != '\0' && has_action(service, "promote", false))) {
+        add_phrase(text, "%spromoted on %s", may, kept);
+    } else if (*demoted != '\0' && service->after.active > 0) {
+        add_phrase(text, "%sdemoted on %s", has_action(service, "demote", true) ? "" : "may be ", demoted);
+    }
+}
+
+/* To g_free(); NULL: there is nothing to say. */
+static char *service_text(const struct forecast_service *service)
+{
+    if (service->changes == CERTAINLY_NOT && !service->is_blocked) {
+        return NULL;
+    }
+    GString *text = g_string_new(NULL);
+
+    add_places(text, service);
+    add_roles(text, service);
+    if (text->len == 0 && service->changes != CERTAINLY_NOT) {
+        add_phrase(text, "%s",
+                   has_action(service, "reload", true) ? "is reloaded"
+                   : service->changes == CERTAINLY     ? "is stopped where it has failed"
+                                                       : "may move or stop");
+    }
+    if (service->interrupted != CERTAINLY_NOT && service->after.active > 0) {
+        add_phrase(text, "%sinterrupted", service->interrupted == POSSIBLY ? "may be " : "");
+    }
+    if (service->depends_on != NULL) {
+        add_phrase(text, "how it ends depends on %s", service->depends_on);
+    }
+    if (service->is_down || service->is_blocked) {
+        add_phrase(text, "%s: %s", service->is_down ? "then down" : "blocked",
+                   text_or(service->diagnosis, "unknown"));
+    }
+    return g_string_free(text, FALSE);
+}
+
+void add_steps_text(const plan_t *plan, GString *text)
+{
+    for (guint i = 0; i < plan->steps->len; i++) {
+        if (plan_step(plan, i)->changes) {
+            g_string_append_printf(text, "%s %s.\n",
+                                   text->len == 0 ? "Plan:" : "Then:", plan_step(plan, i)->text);
+        }
+    }
+}
+
+static void add_summary(const struct forecast *f, GString *text)
+{
+    unsigned interrupted = 0, maybe = 0, stopped = 0;
+
+    for (guint i = 0; i < f->services->len; i++) {
+        const struct forecast_service *service = f->services->pdata[i];
+        bool stops = service->before.active > 0 &&
+                     (service->after.active == 0 || (service->is_down && service->changes != CERTAINLY_NOT));
+
+        stopped += service->is_service && stops;
+        interrupted += service->is_service && !stops && service->interrupted == CERTAINLY;
+        maybe += service->is_service && !stops && service->interrupted == POSSIBLY;
+    }
+    if (interrupted == 0) {
+        g_string_append(text, "No service is interrupted");
+    } else {
+        g_string_append_printf(text, "%u %s interrupted", interrupted,
+                               interrupted == 1 ? "service is" : "services are");
+    }
+    if (maybe > 0) {
+        g_string_append_printf(text, "%s, %u may be", interrupted == 0 ? " for certain" : "", maybe);
+    }
+    if (stopped == 0) {
+        g_string_append(text, ", and none stays down.\n");
+    } else {
+        g_string_append_printf(text, ", and %u %s down.\n", stopped, stopped == 1 ? "stays" : "stay");
+    }
+}
+
+void add_forecast_text(const plan_t *plan, GString *text)
+{
+    const struct forecast *f = plan->forecast;
+    int width = 0;
+
+    if (f == NULL) {
+        return;
+    }
+    for (guint i = 0; i < f->services->len; i++) {
+        const struct forecast_service *service = f->services->pdata[i];
+
+        width = MAX(width,
+                    service->changes != CERTAINLY_NOT || service->is_blocked ? (int)strlen(service->id) : 0);
+    }
+    for (guint i = 0; i < f->services->len; i++) {
+        const struct forecast_service *service = f->services->pdata[i];
+        g_autofree char *line = service_text(service);
+
+        if (line != NULL) {
+            g_string_append_printf(text, "  %-*s  %s\n", width, service->id, line);
+        }
+    }
+    for (guint i = 0; i < f->fencings->len; i++) {
+        const struct forecast_fencing *fencing = &g_array_index(f->fencings, struct forecast_fencing, i);
+
+        g_string_append_printf(text, "  %-*s  %s fenced: %s\n", width, fencing->node,
+                               fencing->is_certain ? "is" : "may be", fencing->reason);
+    }
+    if (plan_changes(plan)) {
+        add_summary(f, text);
+    }
+}
+
+char *obstacles_text(const plan_t *plan)
+{
+    GString *text = g_string_new(NULL);
+
+    for (guint i = 0; i < plan->obstacles->len; i++) {
+        g_string_append_printf(text, "%s%s", i > 0 ? "\n" : "",
+                               g_array_index(plan->obstacles, struct obstacle, i).text);
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* ---- JSON ---- */
+
+json_t *places_json(const struct places *places)
+{
+    json_t *list = json_array();
+
+    for (guint i = 0; i < places->v->len; i++) {
+        const struct place *place = place_at(places, i);
+
+        json_array_append_new(list, json_pack("{ss ss ss si}", "node", place->node, "host", place->host,
+                                              "role", role_text(place->role), "active", (int)place->active));
+    }
+    return list;
+}
+
+json_t *replicas_json(pe_sched *s, const pe_rsc *r)
+{
+    json_t *list = json_array();
+    g_autoptr(GArray) ratings = r != NULL ? pe_ratings(s, r) : NULL;
+
+    for (guint i = 0; ratings != NULL && i < ratings->len; i++) {
+        const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
+        const pe_node *host =
+            pe_is_guest(one->host) ? pe_current(pe_node_container(one->host), NULL, NULL) : NULL;
+        enum pcmk_role role =
+            pe_state(one->instance, true) == ROLE_PROMOTED ? ROLE_PROMOTED : ROLE_UNPROMOTED;
+
+        json_array_append_new(
+            list, json_pack("{ss ss ss so so}", "node", one->host->name, "host",
+                            (host != NULL ? host : one->host)->name, "role", role_text(role), "score",
+                            one->has_score ? json_integer(one->score) : json_null(), "fit",
+                            one->fitness == PE_UNRATED ? json_null() : json_boolean(one->fitness == PE_FIT)));
+    }
+    return list;
+}
+
+static json_t *actions_json(const GArray *actions)
+{
+    json_t *list = json_array();
+
+    for (guint i = 0; i < actions->len; i++) {
+        const struct forecast_action *action = &g_array_index(actions, struct forecast_action, i);
+
+        json_array_append_new(list,
+                              json_pack("{ss ss ss sb}", "resource", action->resource, "task", action->task,
+                                        "node", action->node, "certain", action->is_certain));
+    }
+    return list;
+}
+
+static json_t *service_json(const plan_t *plan, const struct forecast_service *service)
+{
+    static const char *const certainties[] = {
+        [CERTAINLY_NOT] = "no", [POSSIBLY] = "may", [CERTAINLY] = "yes"};
+    g_autofree char *text = service_text(service);
+    json_t *object =
+        json_pack("{ss ss sb}", "id", service->id, "kind", service->kind, "service", service->is_service);
+
+    json_object_set_new(object, "before", places_json(&service->before));
+    json_object_set_new(object, "after", places_json(&service->after));
+    json_object_set_new(object, "outcome", json_text(outcome_text(service->outcome)));
+    json_object_set_new(object, "changes", json_text(certainties[service->changes]));
+    json_object_set_new(object, "interrupted", json_text(certainties[service->interrupted]));
+    json_object_set_new(object, "depends_on", json_text(service->depends_on));
+    json_object_set_new(object, "down", json_boolean(service->is_down));
+    json_object_set_new(object, "may_stay_down", json_boolean(service->may_stay_down));
+    json_object_set_new(object, "blocked", json_boolean(service->is_blocked));
+    json_object_set_new(object, "diagnosis", json_text(service->diagnosis));
+    json_object_set_new(object, "text", json_text(text));
+    json_object_set_new(object, "actions", actions_json(service->actions));
+    json_object_set_new(object, "replicas",
+                        replicas_json(plan->model, pe_rsc_by_id(plan->model, service->id)));
+    return object;
+}
+
+static json_t *obstacle_json(const struct obstacle *obstacle)
+{
+    return json_pack("{ss so so so sb so}", "code", obstacle_name(obstacle->code), "resource",
+                     json_text(obstacle->resource), "node", json_text(obstacle->node), "text",
+                     json_text(obstacle->text), "forceable", obstacle->can_be_forced, "depends_on",
+                     json_text(obstacle->depends_on));
+}
+
+json_t *plan_json(const plan_t *plan)
+{
+    const struct forecast *f = plan->forecast;
+    json_t *steps = json_array(), *obstacles = json_array(), *fencings = json_array(),
+           *services = json_array();
+
+    for (guint i = 0; i < plan->steps->len; i++) {
+        if (plan_step(plan, i)->changes) {
+            json_array_append_new(steps, json_text(plan_step(plan, i)->text));
+        }
+    }
+    for (guint i = 0; i < plan->obstacles->len; i++) {
+        json_array_append_new(obstacles, obstacle_json(&g_array_index(plan->obstacles, struct obstacle, i)));
+    }
+    for (guint i = 0; f != NULL && i < f->fencings->len; i++) {
+        const struct forecast_fencing *fencing = &g_array_index(f->fencings, struct forecast_fencing, i);
+
+        json_array_append_new(fencings,
+                              json_pack("{ss so sb}", "node", fencing->node, "reason",
+                                        json_text(fencing->reason), "certain", fencing->is_certain));
+    }
+    for (guint i = 0; f != NULL && i < f->services->len; i++) {
+        json_array_append_new(services, service_json(plan, f->services->pdata[i]));
+    }
+    return json_pack("{ss sb so so so so}", "id", plan->id, "changes", plan_changes(plan), "steps", steps,
+                     "obstacles", obstacles, "fencings", fencings, "services", services);
+}
