@@ -145,18 +145,6 @@ bool aim_holds(diagnosis_t *d, const struct aim *aim)
 
 /* ---- why not ---- */
 
-/* The scheduler notes which action has made another one unrunnable. */
-static const pe_rsc *first_blocker(const pe_action *a)
-{
-    const pe_rsc *blocker = NULL;
-
-    for (unsigned depth = 0; a->blocked_by != NULL && depth < PE_MAX_CHAIN; depth++) {
-        a = a->blocked_by;
-        blocker = a->rsc != NULL ? a->rsc : blocker;
-    }
-    return blocker;
-}
-
 static const pe_action *blocked_action(const pe_rsc *r)
 {
     for (uint32_t i = 0; i < r->actions.n; i++) {
@@ -170,7 +158,7 @@ static const pe_action *blocked_action(const pe_rsc *r)
     return NULL;
 }
 
-/* An unmanaged resource that should stop has no action that could be noted. */
+/* Among all that the stop waits for in vain. */
 static const pe_rsc *unmanaged_successor(const pe_action *stop)
 {
     g_autoptr(GPtrArray) open = g_ptr_array_new();
@@ -203,7 +191,7 @@ const char *blocked_text(diagnosis_t *d, const pe_rsc *r)
         const pe_rsc *part = primitives->pdata[i];
         const pe_action *a = blocked_action(part);
 
-        if (part->blocked && part->running.n > 0) {
+        if (part->blocked && part->failed && part->running.n > 0) {
             return text_or(finding_of(d, pe_outer(part))->reason, "it is blocked");
         }
         if (a == NULL || is_executed(a)) {
@@ -212,14 +200,11 @@ const char *blocked_text(diagnosis_t *d, const pe_rsc *r)
         const pe_rsc *blocker = unmanaged_successor(a);
         const char *name = name_of(d->s, part);
 
-        blocker = blocker != NULL ? blocker : first_blocker(a);
-        if (blocker != NULL && pe_outer(blocker) != pe_outer(part)) {
-            return pe_printf(d->s, "%s cannot stop before %s does, and %s", name, name_of(d->s, blocker),
-                             text_or(finding_of(d, blocker)->reason, "that is blocked"));
+        if (blocker != NULL) {
+            return pe_printf(d->s, "%s cannot stop before %s does, which is %s", name, name_of(d->s, blocker),
+                             blocker->blocked && blocker->failed ? "blocked after a failure" : "not managed");
         }
-        const char *reason = blocker != NULL && !blocker->managed
-                                 ? finding_of(d, blocker)->reason
-                                 : diagnosis_of_node(d, a->node->name)->reason;
+        const char *reason = diagnosis_of_node(d, a->node->name)->reason;
 
         return pe_printf(d->s, "%s cannot stop on %s%s%s", name, a->node->name, reason != NULL ? ": " : "",
                          text_or(reason, ""));

@@ -145,7 +145,8 @@ struct plan {
 };
 
 plan_t *plan_new(const struct plan_input *input, const struct intent *intent);
-/* The steps of a plan from that one on (which is not the first), for the CIB as it is now. The earlier plan must outlive it. */
+/* The steps of a plan from that one on (which is not the first), for the CIB as it is now. The earlier plan
+ * must outlive it. */
 plan_t *plan_remainder(const struct plan_input *input, const plan_t *earlier, guint first);
 void plan_free(plan_t *plan);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(plan_t, plan_free)

@@ -133,7 +133,7 @@ static const char *lacks_daemons(const struct run *run)
         bool has_request = plan_step(plan, i)->request != REQUEST_NONE;
 
         if (!run->snapshot->is_live && (has_request || (plan->steps->len > 1 && last->edit == NULL))) {
-            return "This needs a running cluster, but the environment names a copy of the CIB. Use --dry-run.";
+            return "This needs a running cluster, but the environment names a copy. Use --dry-run.";
         }
         if (has_request && tool_is_elsewhere()) {
             return "This cannot be done from another machine. Run the command on a node of the cluster.";

@@ -37,7 +37,8 @@ static struct cli_constraint constraint(struct res *r, const char *node, char en
     if (r->o.lifetime != NULL) {
         lifetime_end(r, end);
     }
-    return (struct cli_constraint){r->o.resource, node, constraint_role(r), r->o.lifetime != NULL ? end : NULL};
+    return (struct cli_constraint){r->o.resource, node, constraint_role(r),
+                                   r->o.lifetime != NULL ? end : NULL};
 }
 
 static bool has_location(const struct res *r, const char *id)

@@ -21,8 +21,8 @@ FENCER = primitive("fencer", "stonith:fence_dummy", {"pcmk_host_list": " ".join(
 def needs(rsc, attribute):
     tests = (element("expression", id=f"{rsc}-unset", attribute=attribute, operation="not_defined")
              + element("expression", id=f"{rsc}-low", attribute=attribute, operation="lt", value=1))
-    return element("rsc_location", element("rule", tests, id=f"{rsc}-rule", score="-INFINITY", boolean_op="or"),
-                   id=f"{rsc}-needs-{attribute}", rsc=rsc)
+    rule = element("rule", tests, id=f"{rsc}-rule", score="-INFINITY", boolean_op="or")
+    return element("rsc_location", rule, id=f"{rsc}-needs-{attribute}", rsc=rsc)
 
 
 def scores(*values, name="master-db"):
