@@ -5,6 +5,8 @@
 /* For a clone of which nothing runs, and no score is left. Any two positive numbers would do. */
 #define UNKNOWN_LOW 5
 #define UNKNOWN_HIGH 10
+/* By so much an agent may prefer a node to the one that has the promoted instance. */
+#define FAVOUR 10
 
 /* A change of a transient attribute that comes with a deed. */
 struct effect {
@@ -141,7 +143,9 @@ static void expect_score(agents_t *agents, const pe_action *a, const struct deed
         return;
     }
     if (a->task == TASK_START) {
-        effect.value = plan_text(plan, "%d", scale.low);
+        bool is_favoured = agents->conduct == AGENTS_FAVOUR_NEW;
+
+        effect.value = plan_text(plan, "%d", is_favoured ? scale.high + FAVOUR + (int)n->index : scale.low);
         effect.only_if_unset = true;
     } else if (a->task == TASK_PROMOTE) {
         effect.value = plan_text(plan, "%d", MAX(score, scale.high));
@@ -273,10 +277,11 @@ static void take_effect(agents_t *agents, const struct effect *effect, xmlNode *
         return;
     }
     add_once(agents->variables, effect->name);
-    if (deletes && (agents->conduct == AGENTS_ONLY_DELETE ||
-                    (agents->conduct == AGENTS_AS_USUAL && !effect->is_guess))) {
+    bool is_active = agents->conduct == AGENTS_AS_USUAL || agents->conduct == AGENTS_FAVOUR_NEW;
+
+    if (deletes && (agents->conduct == AGENTS_ONLY_DELETE || (is_active && !effect->is_guess))) {
         xml_free(pair);
-    } else if (!deletes && agents->conduct == AGENTS_AS_USUAL) {
+    } else if (!deletes && is_active) {
         xml_set(pair != NULL ? pair : transient_attribute(state, effect->name), "value", effect->value);
     }
 }

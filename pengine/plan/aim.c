@@ -42,7 +42,7 @@ static bool is_promoted_on(const pe_rsc *r, const pe_node *n)
     const pe_node *at = serving_node(r);
     const pe_node *host = at != NULL && pe_is_bundle_node(at) ? serving_node(pe_node_container(at)) : at;
 
-    return is_promoted(r) && host == n && r->pending_task == NULL;
+    return is_promoted(r) && host == n;
 }
 
 static bool is_managed(const pe_rsc *r, const pe_node *n)

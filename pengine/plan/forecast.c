@@ -97,7 +97,7 @@ static bool is_action(const struct forecast_action *action, const struct deed *d
 static void merge_actions(struct forecast_service *service, const struct destiny *destiny, bool first)
 {
     guint known = service->actions->len;
-    g_autofree bool *is_seen = g_new0(bool, known + 1);
+    bool *is_seen = g_new0(bool, known + 1);
 
     for (guint i = 0; i < destiny->deeds->len; i++) {
         const struct deed *deed = destiny->deeds->pdata[i];
@@ -118,6 +118,7 @@ static void merge_actions(struct forecast_service *service, const struct destiny
     for (guint k = 0; k < known; k++) {
         g_array_index(service->actions, struct forecast_action, k).is_certain &= is_seen[k];
     }
+    g_free(is_seen);
 }
 
 static enum certainty agreed(enum certainty so_far, bool happens)

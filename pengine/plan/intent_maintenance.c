@@ -87,6 +87,12 @@ void intent_maintenance_on(plan_t *plan, const struct intent *intent)
 
 /* ---- off: what is probed ---- */
 
+/* A guest whose container is stopped can count as online, so that something is placed there. */
+static bool is_present(const pe_node *n)
+{
+    return pe_clean(n) && !n->pending && (n->conn == NULL || serves(n->conn));
+}
+
 /* The history also has the parameters with which the resource was started. If they have changed, the cluster
  * needs it to know that a restart is due. */
 static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node *n)
@@ -105,12 +111,13 @@ static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node
 }
 
 /* To erase the history of a connection, or of a running guest's container, would cut that node off. That of
- * a deleted resource is all that the cluster knows of it. */
+ * a deleted resource is all that the cluster knows of it. A failure is left for a cleanup. */
 static bool may_be_probed(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
     bool carries_node = r->is_conn || (r->is_container && pe_runs_on(r, n));
+    bool has_failed = r->failed && pe_runs_on(r, n);
 
-    return !r->orphan && !r->fencedev && !carries_node && pe_known_on(r, n) &&
+    return !r->orphan && !r->fencedev && !has_failed && !carries_node && pe_known_on(r, n) &&
            !runs_with_old_parameters(s, r, n);
 }
 
@@ -143,7 +150,7 @@ GArray *plan_probes(pe_sched *s, const struct step *step)
         const pe_node *n = s->nodes.v[k];
         bool is_meant = step->node == NULL || same_name(step->node, n->name);
 
-        for (guint i = 0; is_meant && pe_clean(n) && !n->pending && i < primitives->len; i++) {
+        for (guint i = 0; is_meant && is_present(n) && i < primitives->len; i++) {
             struct probe probe = {primitives->pdata[i], n};
 
             if (is_left_alone(probe.rsc, n) && may_be_probed(s, probe.rsc, n)) {
@@ -159,7 +166,8 @@ GArray *plan_probes(pe_sched *s, const struct step *step)
 /* Its connection does not start in maintenance-mode, and the last step waits for it. */
 static bool comes_with_connection(const pe_sched *s, const pe_node *n)
 {
-    return n->conn != NULL && !n->online && !is_disabled(s, n->conn) && !is_disabled(s, pe_outer(n->conn));
+    return n->conn != NULL && !is_present(n) && !is_disabled(s, n->conn) &&
+           !is_disabled(s, pe_outer(n->conn));
 }
 
 static void refuse_if_away(plan_t *plan, const pe_node *n, struct scope scope)
@@ -326,7 +334,7 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
     for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
         const pe_node *n = plan->model->nodes.v[i];
 
-        if ((!pe_clean(n) || n->pending) && (scope.node == NULL || scope.node == n)) {
+        if (!is_present(n) && (scope.node == NULL || scope.node == n)) {
             refuse_if_away(plan, n, scope);
         }
     }

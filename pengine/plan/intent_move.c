@@ -43,6 +43,16 @@ static void prefer(xmlNode *configuration, const struct step *step)
     replace_earlier(cli_add_prefer(constraints_in(configuration), &c));
 }
 
+/* The scheduler ignores the role of a constraint that has a rule. For a clone that is welcome: an instance whose
+ * score turns negative meanwhile is then not promoted. In a bundle it would draw a container to that node. */
+static void prefer_replica(xmlNode *configuration, const struct step *step)
+{
+    prefer(configuration, step);
+    xmlNode *location = xml_find(constraints_in(configuration), "rsc_location", "id", step->name);
+
+    xml_set(xml_first(location, "rule"), "role", step->value);
+}
+
 static void pin(xmlNode *configuration, const struct step *step)
 {
     remove_constraints(configuration, CLI_BAN, step->resource, step->node);
@@ -87,7 +97,8 @@ static void add_move(plan_t *plan, const pe_rsc *r, const pe_node *node, struct 
                   (struct step){plan_text(plan, "%s %s %s %s with the constraint %s%s",
                                           promotes ? "promote" : "move", r->id, promotes ? "on" : "to",
                                           aim.node, id, replaces ? ", in the place of the present one" : ""),
-                                prefer, .take_back = remove_constraint, .resource = r->id, .node = node->name,
+                                pe_is_bundle_node(node) && promotes ? prefer_replica : prefer,
+                                .take_back = remove_constraint, .resource = r->id, .node = node->name,
                                 .name = id, .value = promotes ? promoted_role(plan) : "Started", .aim = aim});
     plan_add_step(plan, (struct step){plan_text(plan, "remove the constraint %s", id), .aim = aim});
 }

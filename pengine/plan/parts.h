@@ -81,12 +81,13 @@ bool has_failures(pe_sched *s, const pe_rsc *r); /* that a cleanup would erase *
 /* ---- agents.c ---- */
 
 /* What agents do with scores and attributes. */
-enum conduct { AGENTS_AS_USUAL, AGENTS_KEEP_ALL, AGENTS_ONLY_DELETE, CONDUCTS };
+enum conduct { AGENTS_AS_USUAL, AGENTS_KEEP_ALL, AGENTS_ONLY_DELETE, AGENTS_FAVOUR_NEW, CONDUCTS };
 
 /* An operation that changes a primitive's role or place. */
 struct deed {
     const char *service, *resource, *task, *node;
     const char *host;       /* for a part of a bundle: where its container is; otherwise the node */
+    const char *guest;      /* the node that a start of this container brings up, empty; or NULL */
     bool interrupts;        /* the service, whatever its other instances do */
     bool ends_instance;     /* it stops what has served */
     struct pe_rating offer; /* of a promotion; only the score and the fitness are set */

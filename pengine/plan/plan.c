@@ -18,6 +18,7 @@ static const struct {
     [OBSTACLE_UNFIT_REPLICA] = {"unfit-replica", false},
     [OBSTACLE_SERVICE_DOWN] = {"service-down", true},
     [OBSTACLE_NO_PROMOTED] = {"no-promoted", true},
+    [OBSTACLE_UNMANAGED_DEPENDENT] = {"unmanaged-dependent", true},
     [OBSTACLE_NODE_AWAY] = {"node-away", false},
     [OBSTACLE_NOT_CONFIRMABLE] = {"not-confirmable", false},
     [OBSTACLE_STALE_PLAN] = {"stale-plan", false},

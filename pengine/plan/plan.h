@@ -5,7 +5,7 @@
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/plan/forecast.h"
 
-typedef struct plan plan_t;
+typedef struct change_plan plan_t;
 
 /* ---- the intent ---- */
 
@@ -101,6 +101,7 @@ enum obstacle_code {
     OBSTACLE_UNFIT_REPLICA,
     OBSTACLE_SERVICE_DOWN,
     OBSTACLE_NO_PROMOTED,
+    OBSTACLE_UNMANAGED_DEPENDENT,
     OBSTACLE_NODE_AWAY,
     OBSTACLE_NOT_CONFIRMABLE,
     OBSTACLE_STALE_PLAN,
@@ -133,7 +134,7 @@ struct plan_input {
     void *arg;
 };
 
-struct plan {
+struct change_plan {
     struct plan_input input;
     pe_sched *model;           /* the cluster as it is: unpacked, and not decided */
     GArray *steps;             /* struct step */

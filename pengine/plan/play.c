@@ -86,6 +86,9 @@ static struct deed *new_deed(plan_t *plan, pe_sched *s, const pe_action *a)
     deed->interrupts =
         (a->task == TASK_DEMOTE && has_served) ||
         (deed->ends_instance && (!has_instances || (outer->variant == PE_CLONE && outer->unique)));
+    const pe_node *guest = a->task == TASK_START && r->is_container ? guest_in(s, r) : NULL;
+
+    deed->guest = guest != NULL ? plan_keep(plan, guest->name) : NULL;
     if (a->task == TASK_PROMOTE) {
         struct pe_rating rating = pe_rate(s, r->parent == pe_top(r) ? r : r->parent, a->node);
 
@@ -236,6 +239,9 @@ static bool execute(struct player *p, pe_sched *s)
 
         append_to(p->deeds, deed->service, deed);
         agents_act(p->agents, deed, status);
+        if (deed->guest != NULL) { /* what was left unmanaged there has ended with the container */
+            xml_free(xml_first(xml_find(status, "node_state", "uname", deed->guest), "lrm"));
+        }
     }
     for (guint i = 0; i < p->expired->len; i += 2) {
         apply_remedy(p, (struct remedy){REMEDY_CLEANUP, .node = p->expired->pdata[i],
@@ -333,6 +339,18 @@ static bool is_newly_disabled(const plan_t *plan, const struct diagnosis_cause *
     return (same_text(cause->code, "target-role") || same_text(cause->code, "removed")) && !was_disabled;
 }
 
+/* The diagnosis speaks of the end as the present. A reader must not take the planned standby for a fact. */
+static const char *as_supposed(plan_t *plan, const char *reason)
+{
+    g_autoptr(GString) text = g_string_new(reason);
+
+    if (plan_step(plan, 0)->aim.kind == AIM_NODE_EMPTY && plan_step(plan, 0)->changes) {
+        g_string_replace(text, " is in standby", " would be in standby", 0);
+        g_string_replace(text, " are in standby", " would be in standby", 0);
+    }
+    return reason != NULL ? plan_keep(plan, text->str) : NULL;
+}
+
 static void diagnose(plan_t *plan, diagnosis_t *d, const pe_rsc *r, struct destiny *destiny)
 {
     const struct diagnosis_finding *f = finding_of(d, r);
@@ -349,7 +367,7 @@ static void diagnose(plan_t *plan, diagnosis_t *d, const pe_rsc *r, struct desti
 
         destiny->awaits = cause != NULL ? plan_keep(plan, text_or(cause->source, "an attribute")) : NULL;
     }
-    destiny->reason = plan_keep(plan, destiny->is_down || blocked == NULL ? f->reason : blocked);
+    destiny->reason = as_supposed(plan, destiny->is_down || blocked == NULL ? f->reason : blocked);
 }
 
 static struct destiny *add_destiny(struct player *p, const pe_rsc *r)

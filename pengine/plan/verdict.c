@@ -87,6 +87,54 @@ static void judge_service(struct judge *j, const struct play *usual, const struc
         destiny->awaits;
 }
 
+/* The order constraint by which the dependent needs a primitive that is stopped or demoted; or NULL. */
+static const pe_ordering *broken_order(struct reader *reader, const struct destiny *destiny,
+                                       const pe_rsc *dependent)
+{
+    for (guint i = 0; i < destiny->deeds->len; i++) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+        bool is_lost = deed->interrupts || (deed->ends_instance && destiny->after.active == 0);
+        const pe_rsc *first = is_lost ? pe_rsc_by_id(reader->s, deed->resource) : NULL;
+        const pe_ordering *order = first != NULL ? ordering_between(reader, first, dependent) : NULL;
+
+        if (order != NULL && (order->flags & LF_RUN_LEFT) && !(order->flags & LF_ASYM) &&
+            order->then_key != NULL && strstr(order->then_key->key, "_stop") == NULL &&
+            strstr(order->then_key->key, "_demote") == NULL) {
+            return order;
+        }
+    }
+    return NULL;
+}
+
+/* The scheduler does not always wait for an unmanaged resource, as upstream's does not. It would unmount the
+ * file system beneath a database that goes on running. */
+static void judge_unmanaged(struct judge *j, const struct play *usual, const pe_rsc *top)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+    struct reader reader = {.s = usual->end};
+    const pe_rsc *dependent = NULL;
+
+    add_primitives_of(top, primitives);
+    for (guint i = 0; dependent == NULL && i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+
+        dependent = !r->managed && serves(r) ? r : NULL;
+    }
+    for (guint i = 0; dependent != NULL && i < usual->destinies->len; i++) {
+        const struct destiny *destiny = usual->destinies->pdata[i];
+        const pe_ordering *order = broken_order(&reader, destiny, dependent);
+        const struct destiny *without =
+            order != NULL ? g_hash_table_lookup(anyway(j)->by_id, destiny->id) : NULL;
+
+        if (without != NULL && broken_order(&reader, without, dependent) == NULL) {
+            plan_refuse(j->plan, OBSTACLE_UNMANAGED_DEPENDENT, top->id, NULL,
+                        "%s needs %s (order %s), but is not managed. It would go on running while %s stops.",
+                        top->id, destiny->id, order->id, destiny->id);
+        }
+    }
+    reader_clear(&reader);
+}
+
 static void judge_aim(plan_t *plan, const struct play *usual)
 {
     const struct aim *aim = &plan_step(plan, usual->missed_step)->aim;
@@ -119,6 +167,9 @@ void judge_play(plan_t *plan, const struct play *usual)
     for (guint i = 0; i < usual->destinies->len; i++) {
         judge_promotions(&j, usual->destinies->pdata[i]);
         judge_service(&j, usual, usual->destinies->pdata[i]);
+    }
+    for (uint32_t i = 0; i < usual->end->resources.n; i++) {
+        judge_unmanaged(&j, usual, usual->end->resources.v[i]);
     }
     play_free(j.anyway);
 }

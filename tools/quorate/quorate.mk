@@ -8,3 +8,4 @@ quorate_LDADD = $(libplan) $(liblivefacts) $(libattrdclient) $(JANSSON_LIBS)
 dist_man_MANS += doc/man/quorate.8
 bashcompletiondir = $(datadir)/bash-completion/completions
 dist_bashcompletion_DATA = tools/quorate/completion/quorate
+TESTS += tests/unit/tools/test_quorate.py

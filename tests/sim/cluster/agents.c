@@ -13,6 +13,7 @@
 #include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/excuses.h"
+#include "tests/sim/cluster/forecasts/forecasts.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/truth.h"
@@ -385,6 +386,7 @@ static void end(void *owner, void *data)
         busy_call_ends(a->host, a->service->name, a->action, a->rc);
     }
     pending_call_ends(a->host, a, a->rc);
+    forecasts_call_ends(a->host, a->service->name, a->action, a->rc);
     guests_follow(a->host->cluster);
     a->host->orphans = g_list_remove(a->host->orphans, a);
     if (a->done != NULL) {

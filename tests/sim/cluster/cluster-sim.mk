@@ -38,6 +38,8 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/fence_reports.c \
 	tests/sim/cluster/fence_seeds.c \
 	tests/sim/cluster/fenced.c tests/sim/cluster/fencing.h \
+	tests/sim/cluster/forecasts/command.c tests/sim/cluster/forecasts/compare.c \
+	tests/sim/cluster/forecasts/forecasts.h tests/sim/cluster/forecasts/world.c \
 	tests/sim/cluster/graphs.c \
 	tests/sim/cluster/groups.c \
 	tests/sim/cluster/guests.c \
@@ -129,7 +131,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/unattended/services.c \
 	tests/sim/cluster/unattended/unattended.h
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
-tests_sim_cluster_cluster_sim_LDADD = $(libincidents) \
+tests_sim_cluster_cluster_sim_LDADD = $(libplan) $(libincidents) \
 	$(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
 	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal) $(libfencer)
 TESTS += tests/sim/test_names.sh tests/sim/test_healthy_schema.py

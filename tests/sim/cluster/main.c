@@ -21,6 +21,7 @@
  * With --healthy nothing fails, and services must be left alone; --one-failure adds one failure at a time.
  * With --unattended some faults stay, and the healthy majority must recover without an administrator.
  * With --busy the cluster is never at rest, and the DC must begin each recovery in time.
+ * --forecasts compares the plans of the command quorate with what then happens.
  * --starts only counts the messages of a start.
  * --pending runs the cells of the table of pending operations whose names match, or one in N of them
  * (--cells): each at its moment 0, and at one in so many (--every) of the others, or only at one (--point).
@@ -38,6 +39,7 @@
 #include <unistd.h>
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/excuses.h"
+#include "tests/sim/cluster/forecasts/forecasts.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/memory.h"
 #include "tests/sim/cluster/pauses.h"
@@ -137,6 +139,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
             : job->kind == PENDING ? pending_run(c, job->number, job->choice)
             : job->kind == START ? traffic_of_start(c, job->number == 1)
             : job->kind == SEED ? scenario_seed(c)
+            : worsen == plan_forecasts ? forecasts_run(c)
             : worsen == plan_fencing ? fence_rehearsal_run(c) : rehearsal_run(c);
     o->ok = excuses_judge(c, o->ok);
     o->points = c->points;
@@ -241,6 +244,7 @@ static void print_command(const struct job *job)
                : worsen == plan_unattended ? " --unattended"
                : worsen == plan_busy     ? " --busy"
                : worsen == plan_fencing  ? " --fencing"
+               : worsen == plan_forecasts ? " --forecasts"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
     }
@@ -414,6 +418,7 @@ static struct options parse_options(int argc, char **argv)
         {"one-failure", no_argument, NULL, 'O'}, {"unattended", no_argument, NULL, 'U'},
         {"busy", no_argument, NULL, 'B'}, {"pending", required_argument, NULL, 'P'},
         {"cells", required_argument, NULL, 'c'}, {"leave-orphans", no_argument, NULL, 'o'},
+        {"forecasts", no_argument, NULL, 'f'},
         {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
@@ -454,6 +459,10 @@ static struct options parse_options(int argc, char **argv)
         case 'o': leaves_orphans = true; break;
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
+        case 'f':
+            worsen = plan_forecasts;
+            forecasts_begin_figures();
+            G_GNUC_FALLTHROUGH;
         case 'r':
             o.rehearsals = true;
             o.scenarios_too = false;
@@ -465,7 +474,7 @@ static struct options parse_options(int argc, char **argv)
         || (o.sweep != UINT64_MAX && o.sweep >= sweeps_count())) {
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
-                        "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
+                        "                   [--rehearsals | --forecasts] [--slow SECONDS] [--guests PERCENT]\n"
                         "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
                         "                    --pauses | --healthy [--one-failure] | --unattended | --busy]\n"
                         "                   [--pending REGEX [--cells N]] [--leave-orphans]\n"
@@ -549,6 +558,7 @@ int main(int argc, char **argv)
         all = run_all(&o, scenarios);
     }
     excuses_print();
+    forecasts_print_figures();
     if (o.verbose) {
         printf("# %llu events, %llu s of virtual time, %llu service starts, %llu fencings, %llu schedules, "
                "%llu changes, %.1f s\n", (unsigned long long)total.steps, (unsigned long long)total.virtual_s,

@@ -1,0 +1,256 @@
+#!/usr/bin/env python3
+"""The command quorate on files and shadow copies: forecasts, each refusal, and what it writes. TAP."""
+import os
+import pty
+import subprocess
+import sys
+
+from lib import cibs, tap
+from lib.cibs import STATEFUL, ban, clone, colocation, element, group, location, order, pairs, primitive
+from lib.tap import equal, report
+from quorate_cases import (BUILD, FENCER, NODES, PING, Copy, codes, database, needs, scores, service, where)
+
+REFUSED, NOT_CONFIRMED, USAGE, NO_SUCH = 3, 5, 64, 105
+WEB = primitive("web")
+
+
+def refused(what, result, code, *words, forceable=True):
+    obstacle = next((o for o in result["plan"]["obstacles"] if o["code"] == code), None)
+    report(what, result["status"] == REFUSED and obstacle is not None and obstacle["forceable"] == forceable
+           and all(word in obstacle["text"] for word in words), result["message"])
+
+
+def forecasts():
+    c = database()
+    result = c.plan("standby", "alpha")
+    db, billing = service(result, "db-clone"), service(result, "billing")
+    equal("a standby moves the primary and its follower, for certain",
+          (where(db["after"], "Promoted"), where(billing["after"]), billing["interrupted"], db["depends_on"],
+           billing["may_stay_down"]), (["beta"], ["beta"], "yes", None, False))
+    equal("losing a standby interrupts nothing",
+          service(c.plan("standby", "gamma"), "db-clone")["interrupted"], "no")
+    equal("a switchover takes the highest score",
+          where(service(database((10, 3, 7)).plan("switchover", "db"), "db-clone")["after"], "Promoted"),
+          ["gamma"])
+    db = service(c.plan("restart", "db-clone"), "db-clone")
+    equal("after the restart of a clone, its agent decides", (db["outcome"], db["depends_on"]),
+          ("restarts", "master-db"))
+    c.json("stop", "db-clone", "--yes")
+    for node in NODES:
+        c.settle().attribute(node, "master-db", None, "reboot")
+    billing = service(c.plan("start", "db-clone"), "billing")
+    equal("the follower of a clone that starts may start", (billing["changes"], billing["depends_on"]),
+          ("may", "master-db"))
+
+    c = Copy(WEB).create("constraints", location("web", "gamma", 50))
+    equal("a restart shows the node to which it returns",
+          where(service(c.plan("restart", "web"), "web")["after"]), ["gamma"])
+
+    c = Copy(clone("pings", primitive("ping", PING)) + WEB, needs("web", "pingd") + location("web", "gamma", 500),
+             transient=scores(1, 1, None, name="pingd"),
+             node_inner={"gamma": pairs("instance_attributes", "g", {"standby": "on"})})
+    web = service(c.plan("unstandby", "gamma"), "web")
+    equal("what waits for pingd may move", (web["changes"], where(web["after"]), web["depends_on"]),
+          ("may", ["gamma"], "pingd"))
+    refused("the stop of ping would take web down", c.plan("stop", "pings"), "service-down", "web", "pingd")
+
+
+def missed_aims():
+    c = Copy(WEB + primitive("log"), ban("web", "beta") + colocation("log", "web") + order("web", "log"))
+    refused("a move names the ban", c.plan("move", "web", "beta"), "aim-missed", "web-on-beta")
+    refused("and the colocation", c.plan("move", "log", "beta"), "aim-missed", "log-with-web")
+    equal("what depends on a stopped service may stop", codes(c.plan("stop", "web")), [])
+    c.meta("log", "is-managed", "false")
+    refused("nothing stops beneath an unmanaged service", c.plan("stop", "web"), "unmanaged-dependent", "log")
+    refused("an unmanaged service does not stop", c.plan("stop", "log"), "aim-missed", "is-managed")
+    refused("nor does it leave its node", c.plan("standby", "alpha"), "aim-missed", "log would stay")
+
+    c = database().meta("app", "is-managed", "false")
+    result = c.plan("stop", "db-clone")
+    refused("a blocked stop names the dependent", result, "aim-missed", "app")
+    equal("and is not forecast to happen", (service(result, "db-clone")["blocked"],
+                                            service(result, "db-clone")["changes"]), (True, "no"))
+    refused("a move that would not last", Copy(WEB, location("web", "alpha", 500)).plan("move", "web", "beta"),
+            "aim-missed", "leave again")
+
+
+def harm():
+    c = Copy(WEB, ban("web", "beta") + ban("web", "gamma"))
+    before = c.read()
+    refused("the last node of a service", c.json("standby", "alpha", "--yes"), "service-down", "web",
+            "alpha would be in standby")
+    equal("a refusal changes nothing", c.read(), before)
+    equal("--force overrides it", c.json("standby", "alpha", "--yes", "--force")["result"], "done")
+    equal("a service that is down anyway is no obstacle", codes(c.settle().plan("standby", "beta")), [])
+
+    c = Copy(WEB, ban("web", "gamma"))
+    c.json("standby", "alpha", "--yes")
+    c.simulate("-i", "web_stop_0@alpha=0")
+    refused("a service on its way counts as running", c.plan("standby", "beta"), "service-down", "web")
+    refused("no fit replica is left", database((10, -5, -5)).plan("standby", "alpha"), "no-promoted", "db-clone")
+
+    c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
+    node = service(c.plan("clear", "web"), "web")["before"][0]["node"]
+    c.must("tools/crm_attribute", "-n", "maintenance-mode", "-v", "true")
+    c.simulate("-i", f"web_stop_0@{node}=1")
+    refused("a fencing", c.plan("maintenance", "off"), "fencing", node)
+
+
+def unfit_replicas():
+    for score in (0, -1000, None):
+        refused(f"a switchover to the score {score}",
+                database((10, 5, score)).json("switchover", "db-clone", "gamma", "--force", "--yes"),
+                "unfit-replica", "gamma", "beta is fit", forceable=False)
+    c = database((10, 5, 0))
+    refused("a move that would promote it", c.plan("move", "billing", "gamma"), "unfit-replica", "score 0",
+            forceable=False)
+    equal("the replicas in the status",
+          [(r["node"], r["score"], r["fit"]) for r in c.json("status")["services"][0]["replicas"]],
+          [("alpha", 10, True), ("beta", 5, True), ("gamma", 0, False)])
+    refused("a standby that would", database((10, 0, 0)).plan("standby", "alpha"), "unfit-replica",
+            forceable=False)
+
+
+def bundles():
+    inner = (element("podman", image="db", replicas=3, promoted_max=1) + element("network", control_port=3121)
+             + primitive("db", STATEFUL))
+    c = Copy(cibs.bundle("box", inner, container_attribute_target="host"), transient=scores(10, 5, 0)).settle()
+    result = c.plan("switchover", "box", "beta")
+    box = service(result, "box")
+    equal("a bundle is switched over by the names of its hosts",
+          (codes(result), where(box["before"], "Promoted"), where(box["after"], "Promoted")),
+          ([], ["alpha"], ["beta"]))
+    refused("but not to an unfit one", c.plan("switchover", "box", "gamma"), "unfit-replica", forceable=False)
+    result = c.plan("standby", "beta")
+    equal("a bundle may lose a replica", (codes(result), service(result, "box")["outcome"]), ([], "reduced"))
+
+
+def state_of(node, state):
+    return " ".join(f'{name}="{value}"' for name, value in {"uname": node, **state}.items())
+
+
+def nodes_that_are_away():
+    c = Copy(WEB, options={"no-quorum-policy": "ignore"})
+    equal("a maintenance begins", c.json("maintenance", "on", "--yes")["result"], "done")
+    c.write(cibs.changed(c.read(), state_of("alpha", cibs.UP), state_of("alpha", cibs.DOWN)))
+    refused("it does not end while a node with services is away", c.plan("maintenance", "off"), "node-away",
+            "alpha", "web", forceable=False)
+    refused("a member is not confirmed as off", c.plan("confirm-off", "beta"), "not-confirmable",
+            forceable=False)
+    c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
+    c.write(cibs.changed(c.read(), state_of("gamma", cibs.UP), state_of("gamma", cibs.LOST)))
+    equal("a lost node is", c.plan("confirm-off", "gamma")["result"], "planned")
+    c.write(cibs.changed(c.read(), 'have-quorum="1"', 'have-quorum="0"'))
+    refused("but not without quorum", c.plan("confirm-off", "gamma"), "not-confirmable", "quorum",
+            forceable=False)
+
+
+def ids():
+    c = Copy(WEB + primitive("other"))
+    first = c.plan("standby", "alpha")["plan"]["id"]
+    c.meta("other", "failure-timeout", "1h")
+    equal("an unrelated change keeps the id", c.plan("standby", "alpha")["plan"]["id"], first)
+    c.attribute("beta", "standby", "on").attribute("gamma", "standby", "on")
+    refused("a stale plan", c.json("standby", "alpha", "--yes", "--force", "--expect", first), "stale-plan",
+            forceable=False)
+    c.attribute("beta", "standby", None).attribute("gamma", "standby", None)
+    equal("the expected one is written", c.json("standby", "alpha", "--yes", "--expect=" + first)["result"],
+          "done")
+
+
+def is_running(c, name):
+    return bool(next(s for s in c.settle().json("status")["services"] if s["id"] == name)["places"])
+
+
+def inherited_settings():
+    stopped = {"target-role": "Stopped"}
+    template = element("template", pairs("meta_attributes", "t-m", stopped), id="t",
+                       **cibs.agent_attributes(cibs.DUMMY))
+    shared = element("meta_attributes", id_ref="other-m")
+    for what, c in (("the defaults", Copy(WEB + primitive("other"), defaults=stopped)),
+                    ("a template", Copy(template + element("primitive", id="web", template="t")
+                                        + element("primitive", id="other", template="t"))),
+                    ("a shared set", Copy(primitive("web", inner=shared) + primitive("other", meta=stopped)))):
+        c.json("start", "web", "--yes")
+        equal(f"start overrules {what}, for that resource alone", (is_running(c, "web"), is_running(c, "other")),
+              (True, False))
+    c = Copy(group("both", WEB, primitive("log", meta={"target-role": "Started"})))
+    c.json("stop", "both", "--yes")
+    equal("stop overrules a member", is_running(c, "both"), False)
+    c.json("start", "log", "--yes")
+    equal("to start a member starts its group", is_running(c, "both"), True)
+    c.attribute("beta", "standby", "on", "reboot")
+    equal("unstandby also ends a transient standby", c.plan("unstandby", "beta")["result"], "planned")
+
+
+def writes():
+    for ours, theirs in ((["pin", "web", "beta"], ["--move", "-N", "beta"]),
+                         (["ban", "web", "alpha"], ["--ban", "-N", "alpha"])):
+        c, other = Copy(WEB), Copy(WEB).must("crm_resource", "-r", "web", *theirs)
+        c.json(*ours, "--yes")
+        equal(f"{ours[0]} writes the constraint of crm_resource", c.find("rsc_location").attrib,
+              other.find("rsc_location").attrib)
+        equal("again it has nothing to do", c.settle().json(*ours)["result"], "nothing-to-do")
+        c.json("clear", "web", "--yes")
+        equal("clear removes it", c.find("rsc_location"), None)
+    c = Copy(WEB + primitive("far", cibs.REMOTE))
+    c.json("standby", "far", "--yes")
+    equal("a remote node gets an element", c.find("node[@uname='far']").get("type"), "remote")
+    equal("its name is ambiguous for a maintenance", codes(c.plan("maintenance", "on", "far")), ["not-applicable"])
+    equal("unless it is marked", c.plan("maintenance", "on", "node=far")["plan"]["steps"],
+          ["set maintenance=true for far"])
+    equal("a file is not restarted", c.json("restart", "web", "--yes")["result"], "failed")
+    c.simulate("-i", "web_monitor_10000@%s=7" % where(service(c.plan("clear", "web"), "web")["before"])[0])
+    equal("a failure can be cleaned up", c.plan("cleanup", "web")["plan"]["steps"], ["erase the failures of web"])
+
+    c = Copy(clone("copies", group("both", WEB, primitive("log"))))
+    equal("a member of a cloned group restarts alone",
+          {a["resource"] for a in service(c.plan("restart", "log"), "copies")["actions"]}, {"log"})
+
+
+def shadow_copies():
+    c = Copy(WEB)
+    with open(os.path.join(c.folder.name, "shadow.try"), "w", encoding="utf-8") as file:
+        file.write(c.read())
+    done = subprocess.run([os.path.join(BUILD, "quorate"), "stop", "web", "--yes"], capture_output=True,
+                          env=dict(os.environ, CIB_shadow="try", CIB_shadow_dir=c.folder.name), check=False)
+    with open(file.name, encoding="utf-8") as file:
+        equal("a shadow copy is changed", (done.returncode, 'value="Stopped"' in file.read()), (0, True))
+
+
+def answer(c, text):
+    typed, terminal = pty.openpty()
+    os.write(typed, text)
+    done = c.run("stop", "web", given=terminal)
+    os.close(typed)
+    os.close(terminal)
+    return done.returncode, "Go on?" in done.stdout, c.find("nvpair[@name='target-role']") is not None
+
+
+def usage():
+    c = Copy(WEB)
+    equal("without a terminal and --yes nothing changes",
+          (c.run("stop", "web").returncode, c.find("nvpair[@name='target-role']")), (NOT_CONFIRMED, None))
+    equal("the answer no", answer(c, b"\n"), (NOT_CONFIRMED, True, False))
+    equal("the answer yes", answer(c, b"y\n"), (0, True, True))
+    for words, status, meant in ((["stop", "wbe"], NO_SUCH, "web"), (["standby", "alhpa"], NO_SUCH, "alpha"),
+                                 (["stpo", "web"], USAGE, "stop")):
+        result = c.json(*words)
+        equal(f"{' '.join(words)} gets the nearest name",
+              (result["status"], f"Did you mean {meant}?" in result["message"]), (status, True))
+    for words in (["stop"], ["stop", "a", "b"], ["stop", "web", "--timeout=soon"], ["maintenance", "maybe"],
+                  ["stop", "web", "--nonsense"]):
+        equal(f"{' '.join(words)} is wrong usage", c.json(*words)["status"], USAGE)
+    equal("a name that is not UTF-8 still gives JSON", c.json("stop", os.fsdecode(b"w\xff"))["status"], NO_SUCH)
+    for words, wanted in ((["sw"], "switchover"), (["stop", "w"], "web"), (["move", "web", "b"], "beta"),
+                          (["stop", "--dr"], "--dry-run"), (["maintenance", "of"], "off")):
+        equal(f"the completion of {' '.join(words)}", c.run("--complete", *words).stdout.split(), [wanted])
+    report("why runs crm_resource", "target-role" in c.run("why", "web").stdout)
+    shown = Copy(WEB, "".join(ban("web", node) for node in NODES)).run().stdout
+    report("the status says what is wrong", "web is down" in shown and "web-on-alpha" in shown, shown)
+
+
+for test in (forecasts, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away, ids,
+             inherited_settings, writes, shadow_copies, usage):
+    test()
+sys.exit(tap.finish())
