@@ -110,14 +110,23 @@ static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node
     return false;
 }
 
+static bool has_open_failure(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    for (uint32_t i = 0; i < s->n_failed; i++) {
+        if (failure_concerns(s, &s->failed[i], r, n) && !failure_is_recovered(&s->failed[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* To erase the history of a connection, or of a running guest's container, would cut that node off. That of
  * a deleted resource is all that the cluster knows of it. A failure is left for a cleanup. */
 static bool may_be_probed(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
     bool carries_node = r->is_conn || (r->is_container && pe_runs_on(r, n));
-    bool has_failed = r->failed && pe_runs_on(r, n);
 
-    return !r->orphan && !r->fencedev && !has_failed && !carries_node && pe_known_on(r, n) &&
+    return !r->orphan && !r->fencedev && !has_open_failure(s, r, n) && !carries_node && pe_known_on(r, n) &&
            !runs_with_old_parameters(s, r, n);
 }
 

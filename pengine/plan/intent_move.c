@@ -43,8 +43,9 @@ static void prefer(xmlNode *configuration, const struct step *step)
     replace_earlier(cli_add_prefer(constraints_in(configuration), &c));
 }
 
-/* The scheduler ignores the role of a constraint that has a rule. For a clone that is welcome: an instance whose
- * score turns negative meanwhile is then not promoted. In a bundle it would draw a container to that node. */
+/* The scheduler ignores the role of a constraint that has a rule. For a clone that is welcome: an instance
+ * whose score turns negative meanwhile is then not promoted. In a bundle it would draw a container to that
+ * node. */
 static void prefer_replica(xmlNode *configuration, const struct step *step)
 {
     prefer(configuration, step);

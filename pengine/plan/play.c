@@ -289,10 +289,33 @@ static void configure(struct player *p, const xmlNode *configuration)
     }
 }
 
-/* The probes of a REQUEST_PROBE are taken to find what is recorded. */
+/* The probes are taken to find what is recorded. But a monitor that has found an unmanaged resource stopped
+ * would count as a failure once that is managed, and is forgotten. */
+static void forget_stopped(struct player *p, const struct step *step)
+{
+    g_autoptr(GArray) probes = plan_probes(p->plan->model, step);
+
+    for (guint i = 0; i < probes->len; i++) {
+        const struct probe *probe = &g_array_index(probes, struct probe, i);
+        const char *name = text_or(probe->rsc->hname, probe->rsc->id);
+        const xmlNode *known = pe_history_of(p->plan->model, probe->node->name, name);
+
+        if (!pe_runs_on(probe->rsc, probe->node) && known != NULL &&
+            xmlChildElementCount((xmlNode *)known) > 1) {
+            const xmlNode *state =
+                xml_find(xml_first(p->play->cib, "status"), "node_state", "uname", probe->node->name);
+
+            xml_free(
+                xml_find(xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource", "id", name));
+        }
+    }
+}
+
 static void grant_request(struct player *p, const struct step *step)
 {
-    if (step->request == REQUEST_CLEANUP) {
+    if (step->request == REQUEST_PROBE) {
+        forget_stopped(p, step);
+    } else if (step->request == REQUEST_CLEANUP) {
         apply_remedy(p, (struct remedy){REMEDY_CLEANUP, .resource = step->resource});
     } else if (step->request == REQUEST_CONFIRM_OFF) {
         apply_remedy(p, (struct remedy){REMEDY_CONFIRM, .node = step->node});

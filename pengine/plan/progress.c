@@ -311,8 +311,8 @@ static struct progress_look judge_services(progress_t *p, diagnosis_t *d)
 
     for (guint i = 0; forecast != NULL && i < forecast->services->len; i++) {
         const struct forecast_service *service = forecast->services->pdata[i];
-        bool should_work =
-            service->changes != CERTAINLY_NOT && !service->is_down && service->after.active > 0;
+        bool should_work = service->is_service && service->changes != CERTAINLY_NOT && !service->is_down &&
+                           service->after.active > 0;
         const struct diagnosis_finding *f = should_work ? diagnosis_of_resource(d, service->id) : NULL;
 
         if (f != NULL && finding_is_down(f)) {

@@ -121,10 +121,15 @@ static void add_roles(GString *text, const struct forecast_service *service)
     }
 }
 
+static bool is_shown(const struct forecast_service *service)
+{
+    return service->changes != CERTAINLY_NOT || service->is_blocked;
+}
+
 /* To g_free(); NULL: there is nothing to say. */
 static char *service_text(const struct forecast_service *service)
 {
-    if (service->changes == CERTAINLY_NOT && !service->is_blocked) {
+    if (!is_shown(service)) {
         return NULL;
     }
     GString *text = g_string_new(NULL);
@@ -139,6 +144,9 @@ static char *service_text(const struct forecast_service *service)
     }
     if (service->interrupted != CERTAINLY_NOT && service->after.active > 0) {
         add_phrase(text, "%sinterrupted", service->interrupted == POSSIBLY ? "may be " : "");
+    }
+    if (service->is_deleted) {
+        add_phrase(text, "deleted");
     }
     if (service->depends_on != NULL) {
         add_phrase(text, "how it ends depends on %s", service->depends_on);
@@ -169,7 +177,7 @@ static void add_summary(const struct forecast *f, GString *text)
         bool stops = service->before.active > 0 &&
                      (service->after.active == 0 || (service->is_down && service->changes != CERTAINLY_NOT));
 
-        stopped += service->is_service && stops;
+        stopped += service->is_service && stops && !service->is_deleted;
         interrupted += service->is_service && !stops && service->interrupted == CERTAINLY;
         maybe += service->is_service && !stops && service->interrupted == POSSIBLY;
     }
@@ -200,8 +208,7 @@ void add_forecast_text(const plan_t *plan, GString *text)
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];
 
-        width = MAX(width,
-                    service->changes != CERTAINLY_NOT || service->is_blocked ? (int)strlen(service->id) : 0);
+        width = MAX(width, is_shown(service) ? (int)strlen(service->id) : 0);
     }
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];

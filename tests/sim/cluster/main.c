@@ -474,11 +474,11 @@ static struct options parse_options(int argc, char **argv)
         || (o.sweep != UINT64_MAX && o.sweep >= sweeps_count())) {
         fprintf(stderr, "usage: cluster-sim [--seed N] [--seeds COUNT] [--scenario NAME] [--list]\n"
                         "                   [--sweep N] [--every N] [--point N] [--trace] [--inputs FOLDER]\n"
-                        "                   [--rehearsals | --forecasts] [--slow SECONDS] [--guests PERCENT]\n"
+                        "                   [--rehearsals] [--slow SECONDS] [--guests PERCENT]\n"
                         "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
                         "                    --pauses | --healthy [--one-failure] | --unattended | --busy]\n"
                         "                   [--pending REGEX [--cells N]] [--leave-orphans]\n"
-                        "                   [--starts] [--nodes 2..32] [--verbose]\n");
+                        "                   [--starts] [--forecasts] [--nodes 2..32] [--verbose]\n");
         exit(2);
     }
     return o;

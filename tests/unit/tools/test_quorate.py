@@ -46,7 +46,8 @@ def forecasts():
     equal("a restart shows the node to which it returns",
           where(service(c.plan("restart", "web"), "web")["after"]), ["gamma"])
 
-    c = Copy(clone("pings", primitive("ping", PING)) + WEB, needs("web", "pingd") + location("web", "gamma", 500),
+    c = Copy(clone("pings", primitive("ping", PING)) + WEB,
+             needs("web", "pingd") + location("web", "gamma", 500),
              transient=scores(1, 1, None, name="pingd"),
              node_inner={"gamma": pairs("instance_attributes", "g", {"standby": "on"})})
     web = service(c.plan("unstandby", "gamma"), "web")
@@ -70,8 +71,8 @@ def missed_aims():
     refused("a blocked stop names the dependent", result, "aim-missed", "app")
     equal("and is not forecast to happen", (service(result, "db-clone")["blocked"],
                                             service(result, "db-clone")["changes"]), (True, "no"))
-    refused("a move that would not last", Copy(WEB, location("web", "alpha", 500)).plan("move", "web", "beta"),
-            "aim-missed", "leave again")
+    c = Copy(WEB, location("web", "alpha", 500))
+    refused("a move that would not last", c.plan("move", "web", "beta"), "aim-missed", "leave again")
 
 
 def harm():
@@ -87,7 +88,8 @@ def harm():
     c.json("standby", "alpha", "--yes")
     c.simulate("-i", "web_stop_0@alpha=0")
     refused("a service on its way counts as running", c.plan("standby", "beta"), "service-down", "web")
-    refused("no fit replica is left", database((10, -5, -5)).plan("standby", "alpha"), "no-promoted", "db-clone")
+    refused("no fit replica is left", database((10, -5, -5)).plan("standby", "alpha"), "no-promoted",
+            "db-clone")
 
     c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
     node = service(c.plan("clear", "web"), "web")["before"][0]["node"]
@@ -114,7 +116,8 @@ def unfit_replicas():
 def bundles():
     inner = (element("podman", image="db", replicas=3, promoted_max=1) + element("network", control_port=3121)
              + primitive("db", STATEFUL))
-    c = Copy(cibs.bundle("box", inner, container_attribute_target="host"), transient=scores(10, 5, 0)).settle()
+    c = Copy(cibs.bundle("box", inner, container_attribute_target="host"), transient=scores(10, 5, 0))
+    c.settle()
     result = c.plan("switchover", "box", "beta")
     box = service(result, "box")
     equal("a bundle is switched over by the names of its hosts",
@@ -170,10 +173,11 @@ def inherited_settings():
     for what, c in (("the defaults", Copy(WEB + primitive("other"), defaults=stopped)),
                     ("a template", Copy(template + element("primitive", id="web", template="t")
                                         + element("primitive", id="other", template="t"))),
-                    ("a shared set", Copy(primitive("web", inner=shared) + primitive("other", meta=stopped)))):
+                    ("a shared set", Copy(primitive("web", inner=shared)
+                                          + primitive("other", meta=stopped)))):
         c.json("start", "web", "--yes")
-        equal(f"start overrules {what}, for that resource alone", (is_running(c, "web"), is_running(c, "other")),
-              (True, False))
+        equal(f"start overrules {what}, for that resource alone",
+              (is_running(c, "web"), is_running(c, "other")), (True, False))
     c = Copy(group("both", WEB, primitive("log", meta={"target-role": "Started"})))
     c.json("stop", "both", "--yes")
     equal("stop overrules a member", is_running(c, "both"), False)
@@ -196,12 +200,14 @@ def writes():
     c = Copy(WEB + primitive("far", cibs.REMOTE))
     c.json("standby", "far", "--yes")
     equal("a remote node gets an element", c.find("node[@uname='far']").get("type"), "remote")
-    equal("its name is ambiguous for a maintenance", codes(c.plan("maintenance", "on", "far")), ["not-applicable"])
+    equal("its name is ambiguous for a maintenance", codes(c.plan("maintenance", "on", "far")),
+          ["not-applicable"])
     equal("unless it is marked", c.plan("maintenance", "on", "node=far")["plan"]["steps"],
           ["set maintenance=true for far"])
     equal("a file is not restarted", c.json("restart", "web", "--yes")["result"], "failed")
     c.simulate("-i", "web_monitor_10000@%s=7" % where(service(c.plan("clear", "web"), "web")["before"])[0])
-    equal("a failure can be cleaned up", c.plan("cleanup", "web")["plan"]["steps"], ["erase the failures of web"])
+    equal("a failure can be cleaned up", c.plan("cleanup", "web")["plan"]["steps"],
+          ["erase the failures of web"])
 
     c = Copy(clone("copies", group("both", WEB, primitive("log"))))
     equal("a member of a cloned group restarts alone",
@@ -241,7 +247,8 @@ def usage():
     for words in (["stop"], ["stop", "a", "b"], ["stop", "web", "--timeout=soon"], ["maintenance", "maybe"],
                   ["stop", "web", "--nonsense"]):
         equal(f"{' '.join(words)} is wrong usage", c.json(*words)["status"], USAGE)
-    equal("a name that is not UTF-8 still gives JSON", c.json("stop", os.fsdecode(b"w\xff"))["status"], NO_SUCH)
+    equal("a name that is not UTF-8 still gives JSON",
+          c.json("stop", os.fsdecode(b"w\xff"))["status"], NO_SUCH)
     for words, wanted in ((["sw"], "switchover"), (["stop", "w"], "web"), (["move", "web", "b"], "beta"),
                           (["stop", "--dr"], "--dry-run"), (["maintenance", "of"], "off")):
         equal(f"the completion of {' '.join(words)}", c.run("--complete", *words).stdout.split(), [wanted])
