@@ -8,9 +8,15 @@ tools_libconfigurationcore_a_SOURCES = tools/configuration/configuration.h tools
 
 noinst_LIBRARIES += tools/libconfiguration.a
 tools_libconfiguration_a_SOURCES = tools/configuration/file.c tools/configuration/undo_file.c
-libconfiguration = tools/libconfiguration.a tools/libconfigurationcore.a $(libadvice)
+libconfiguration = tools/libconfiguration.a tools/libconfigurationcore.a $(libplan) $(libadvice)
 
 if HAVE_CMOCKA
 unit_tests += tests/unit/tools/test_delta
 tests_unit_tools_test_delta_LDADD = $(libconfiguration) $(CMOCKA_LIBS)
 endif
+TESTS += tests/unit/tools/test_configuration_files.py
+
+quorate_SOURCES += tools/quorate/reconfigure.c tools/quorate/reconfigure.h tools/quorate/files.c \
+	tools/quorate/undo.c tools/cib/verify_host.c tools/cib/verify_host.h
+quorate_LDADD += $(libconfiguration) $(libservices) corosync/client/libvotequorum.la \
+	corosync/client/libcorosync_common.la

@@ -57,16 +57,53 @@ static xmlNode *child_named(const struct children *children, const char *key)
 }
 
 /* The keys that the filter has too, in their order, as one text. */
-static char *order_of(const struct children *children, GHashTable *filter)
+static char *order_of(const GPtrArray *keys, GHashTable *filter)
 {
     GString *order = g_string_new(NULL);
 
-    for (guint i = 0; i < children->keys->len; i++) {
-        if (g_hash_table_contains(filter, children->keys->pdata[i])) {
-            g_string_append_printf(order, "%s;", (const char *)children->keys->pdata[i]);
+    for (guint i = 0; i < keys->len; i++) {
+        if (g_hash_table_contains(filter, keys->pdata[i])) {
+            g_string_append_printf(order, "%s;", (const char *)keys->pdata[i]);
         }
     }
     return g_string_free(order, FALSE);
+}
+
+static const char *kind_of(const xmlNode *element)
+{
+    return xml_is(element->parent, "resources") ? "resource" : xml_name(element);
+}
+
+static gint by_kind(gconstpointer a, gconstpointer b, gpointer children)
+{
+    return strcmp(kind_of(child_named(children, *(char *const *)a)),
+                  kind_of(child_named(children, *(char *const *)b)));
+}
+
+/* As order_of(), but alike wherever siblings of different kinds stand among each other. */
+static char *order_within_kinds(const struct children *children, GHashTable *filter)
+{
+    g_autoptr(GPtrArray) keys = g_ptr_array_new();
+
+    g_ptr_array_extend(keys, children->keys, NULL, NULL);
+    g_ptr_array_sort_with_data(keys, by_kind, (gpointer)children);
+    return order_of(keys, filter);
+}
+
+/* It means nothing whether a group has its meta-attributes before or after its members, and crmsh moves them.
+ * But a new element is placed after a sibling of any kind, so then all must be in their order. */
+static bool needs_new_order(const struct children *old, const struct children *new)
+{
+    bool has_new = false;
+
+    for (guint i = 0; i < new->keys->len; i++) {
+        has_new = has_new || child_named(old, new->keys->pdata[i]) == NULL;
+    }
+    g_autofree char *one = has_new ? order_of(old->keys, new->by_key) : order_within_kinds(old, new->by_key);
+    g_autofree char *other =
+        has_new ? order_of(new->keys, old->by_key) : order_within_kinds(new, old->by_key);
+
+    return !same_text(one, other);
 }
 
 static bool has_attributes_of(const xmlNode *element, const xmlNode *other)
@@ -117,10 +154,11 @@ static void describe(xmlNode *parent, const char *key, const xmlNode *from, cons
 static void describe_children(xmlNode *entry, const xmlNode *from, const xmlNode *to)
 {
     CHILDREN_AUTO struct children old = children_of(from), new = children_of(to);
-    g_autofree char *old_order = order_of(&old, new.by_key), *new_order = order_of(&new, old.by_key);
-    bool is_reordered = !same_text(old_order, new_order);
+    bool is_reordered = needs_new_order(&old, &new);
 
     if (is_reordered) {
+        g_autofree char *old_order = order_of(old.keys, new.by_key);
+
         xml_set(entry, "order", old_order);
     }
     for (guint i = 0; i < old.keys->len; i++) {
@@ -291,7 +329,7 @@ static bool has_order(const struct children *children, const xmlNode *entries)
             g_hash_table_add(moved, (gpointer)xml_get(entry, "key"));
         }
     }
-    g_autofree char *order = order_of(children, moved);
+    g_autofree char *order = order_of(children->keys, moved);
 
     return same_text(order, xml_get(entries, "order"));
 }

@@ -11,6 +11,7 @@
 #include "pacemaker/common/text.h"
 #include "pengine/advice/advice.h"
 #include "pengine/diagnosis/reader.h"
+#include "pengine/plan/plan.h"
 #include "tools/configuration/delta.h"
 
 static const struct {
@@ -79,7 +80,9 @@ static bool is_left_alone(const xmlNode *element)
         return is_foreign_set(element);
     }
     /* It keeps an outdated copy of the data from being promoted. */
-    return xml_is(element, "rsc_location") && author_of(element) == AUTHOR_DRBD;
+    bool is_of_drbd = xml_is(element, "rsc_location") && author_of(element) == AUTHOR_DRBD;
+
+    return is_of_drbd || plan_is_temporary(element);
 }
 
 /* What names the element comes first, and the rest is sorted. Each tool has an order of its own. */

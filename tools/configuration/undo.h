@@ -24,8 +24,9 @@ xmlNode *undo_record_revert(const xmlNode *record, const xmlNode *present, char 
 
 /* ---- undo_file.c ---- */
 
-/* Replaces this user's record. If that fails, the earlier record is gone too. */
-bool undo_save(const xmlNode *record, char **error);
+/* Notes in it which CIB is meant, and replaces this user's record. If that fails, the earlier
+ * record is gone too. */
+bool undo_save(xmlNode *record, char **error);
 
 /* This user's record. NULL without *error: there is none. */
 xmlNode *undo_load(char **error);

@@ -41,28 +41,43 @@ static char *folder_of_records(void)
     return g_build_filename(home, ".local", "state", "quorate", NULL);
 }
 
-/* Nodes can share a home, administrators share root through sudo, and the environment can name another CIB
- * than the cluster's. Each of these has a record of its own. */
-static char *path_of_record(void)
+/* The CIB that the environment names in the place of the cluster's; "" if there is none. */
+static char *other_cib(void)
 {
-    static const char *const variables[] = {"SUDO_USER", "CIB_shadow", "CIB_server", "CIB_port", "CIB_user"};
-    const char *file = g_getenv("CIB_file");
-    g_autofree char *whole_file = file != NULL ? g_canonicalize_filename(file, NULL) : g_strdup("");
-    g_autoptr(GString) whose = g_string_new(NULL);
+    static const char *const variables[] = {"CIB_file", "CIB_shadow", "CIB_server", "CIB_port", "CIB_user"};
+    GString *words = g_string_new(NULL);
 
-    g_string_printf(whose, "%s\n%s\n", g_get_host_name(), whole_file);
     for (size_t i = 0; i < G_N_ELEMENTS(variables); i++) {
-        g_string_append_printf(whose, "%s\n", text_or(g_getenv(variables[i]), ""));
-    }
-    g_autofree char *digest = g_compute_checksum_for_string(G_CHECKSUM_SHA256, whose->str, -1);
-    g_autofree char *folder = folder_of_records();
+        const char *value = text_or(g_getenv(variables[i]), "");
 
-    return g_strdup_printf("%s/undo-%.16s.xml", folder, digest);
+        if (value[0] != '\0') {
+            bool is_path = same_text(variables[i], "CIB_file");
+            g_autofree char *whole = is_path ? g_canonicalize_filename(value, NULL) : g_strdup(value);
+
+            g_string_append_printf(words, "%s=", variables[i]);
+            g_string_append_uri_escaped(words, whole, "/", FALSE);
+            g_string_append_c(words, ';');
+        }
+    }
+    return g_string_free(words, FALSE);
 }
 
-bool undo_save(const xmlNode *record, char **error)
+/* Nodes can share a home, and administrators share root through sudo. All other CIBs share a second file, so
+ * that work on copies neither displaces the cluster's record nor fills the folder. */
+static char *path_of_record(void)
 {
-    g_autofree char *path = path_of_record(), *folder = g_path_get_dirname(path);
+    g_autofree char *whose = g_strjoin("\n", g_get_host_name(), g_getenv("SUDO_USER"), NULL);
+    g_autofree char *digest = g_compute_checksum_for_string(G_CHECKSUM_SHA256, whose, -1);
+    g_autofree char *folder = folder_of_records(), *other = other_cib();
+
+    return g_strdup_printf("%s/undo-%.16s%s.xml", folder, digest, other[0] != '\0' ? "-other" : "");
+}
+
+bool undo_save(xmlNode *record, char **error)
+{
+    g_autofree char *path = path_of_record(), *folder = g_path_get_dirname(path), *other = other_cib();
+
+    xml_set(record, "cib", other);
     g_autofree char *text = xml_text_pretty(record);
     int rc = g_mkdir_with_parents(folder, 0700) == 0 ? file_replace(path, text, strlen(text), 0600) : -errno;
 
@@ -78,9 +93,9 @@ bool undo_save(const xmlNode *record, char **error)
 
 xmlNode *undo_load(char **error)
 {
-    g_autofree char *path = path_of_record(), *reason = NULL;
+    g_autofree char *path = path_of_record(), *other = other_cib(), *reason = NULL;
     g_autofree char *text = input_read_file(path);
-    xmlNode *record = NULL;
+    XML_AUTO xmlNode *record = NULL;
 
     if (text == NULL && errno == ENOENT) {
         return NULL;
@@ -95,7 +110,7 @@ xmlNode *undo_load(char **error)
     if (record == NULL) {
         *error = g_strdup_printf("The record of your last change, %s, cannot be used: %s.", path, reason);
     }
-    return record;
+    return same_text(xml_get(record, "cib"), other) ? g_steal_pointer(&record) : NULL;
 }
 
 void undo_forget(void)

@@ -2,6 +2,8 @@
 #include "config.h"
 #include "tools/quorate/parts.h"
 
+#include "tools/quorate/reconfigure.h"
+
 int run_intent(const struct invocation *call)
 {
     struct intent intent = {.add_steps = call->subcommand->intent};
@@ -77,6 +79,10 @@ const struct subcommand *const subcommands[] = {
                                .changes = true},
     CHANGES("confirm-off", "NODE", "Confirm that a node which cannot be fenced is off", intent_confirm_off,
             WORD_NODE),
+    &subcommand_export,
+    &subcommand_plan,
+    &subcommand_apply,
+    &subcommand_undo,
     RUNS("why", "[RESOURCE [NODE]]", "Explain why a resource runs where it does, or does not run",
          .words = {WORD_RESOURCE, WORD_NODE}, .program = "crm_resource", .program_option = "--why",
          .word_options = {"--resource", "--node"}),
@@ -89,4 +95,4 @@ const struct subcommand *const subcommands[] = {
     NULL,
 };
 
-void (*const record_written)(const struct written *written) = NULL;
+void (*const record_written)(const struct written *written) = undo_remember;

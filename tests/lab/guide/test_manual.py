@@ -218,8 +218,8 @@ class Manual:
         self.c.wait_rest()
 
     def after_undo_a_change(self):
-        plan = self.output("CIB_shadow=restore crm_simulate")
-        expect(re.search(r"Start +queue", plan) and self.places("queue"), plan + self.c.mon())
+        plan = self.output("quorate apply")
+        expect("target-role of primitive queue" in plan and self.places("queue"), plan + self.c.mon())
 
     def lose_all(self):
         for h in self.c.hosts:

@@ -32,6 +32,7 @@ PAGES = {
     "guide/failures.md": "test_manual.py",
     "guide/access-control.md": "test_manual.py",
     "guide/backup.md": "test_manual.py",
+    "guide/configuration-in-git.md": "tests/lab/tools/test_quorate.py",
     "guide/nodes.md": "test_manual.py",
     "guide/remote-nodes.md": "test_manual.py",
     "guide/migration.md": "test_round_trip.py",

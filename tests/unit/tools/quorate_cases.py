@@ -55,7 +55,8 @@ class Copy:
 
     def tool(self, program, *words, given=subprocess.DEVNULL):
         return subprocess.run([os.path.join(BUILD, program), *words], capture_output=True, text=True,
-                              env=dict(os.environ, CIB_file=self.path), stdin=given, check=False)
+                              env=dict(os.environ, CIB_file=self.path, XDG_STATE_HOME=self.folder.name),
+                              stdin=given, check=False)
 
     def must(self, program, *words):
         done = self.tool(program, *words)

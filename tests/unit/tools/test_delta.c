@@ -9,7 +9,6 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "cib/document/compare.h"
 #include "tools/configuration/delta.h"
 #include "tools/configuration/undo.h"
 
@@ -33,11 +32,34 @@ static xmlNode *parsed(const char *text)
     return xml;
 }
 
+static const char *const names[] = {"group", "primitive", "meta_attributes", "nvpair", "operations"};
+
+/* Below the resources, only the order among elements of one kind has a meaning. */
+static void sort_by_kind(xmlNode *parent)
+{
+    g_autoptr(GPtrArray) children = g_ptr_array_new();
+
+    xml_foreach(child, parent, NULL) {
+        sort_by_kind(child);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(names) && !xml_is(parent, "resources"); i++) {
+        xml_foreach(child, parent, names[i]) {
+            g_ptr_array_add(children, child);
+        }
+    }
+    for (guint i = 0; i < children->len; i++) {
+        xmlUnlinkNode(children->pdata[i]);
+        xmlAddChild(parent, children->pdata[i]);
+    }
+}
+
 static void assert_alike(const xmlNode *got, const xmlNode *wanted)
 {
     XML_AUTO xmlNode *one = xml_copy(got), *other = xml_copy(wanted);
 
     assert_non_null(got);
+    sort_by_kind(one);
+    sort_by_kind(other);
     xml_sort_attrs(one);
     xml_sort_attrs(other);
     g_autofree char *got_text = xml_text(one), *wanted_text = xml_text(other);
@@ -59,7 +81,6 @@ static xmlNode *reverted(const xmlNode *before, const xmlNode *after, const xmlN
 /* Few names and values, so that two trees have much in common, and siblings often have the same key. */
 static void grow(xmlNode *parent, GRand *random, int depth)
 {
-    static const char *const names[] = {"group", "primitive", "meta_attributes", "nvpair", "operations"};
     static const char *const values[] = {NULL, "x", "y", "a \"b\"\n\t<ü>&"};
 
     for (int n = g_rand_int_range(random, 0, 2 * depth + 1); n > 0; n--) {
@@ -94,8 +115,8 @@ static void any_change_is_made_and_taken_back(void **state)
         assert_int_equal(conflicts->len, 0);
         assert_alike(edited, after);
         with_new_order += reordered->len > 0;
-        if (!tree_equal(before, after)) {
-            XML_AUTO xmlNode *back = reverted(before, after, edited, &error);
+        if (xml_first(delta, NULL) != NULL) {
+            XML_AUTO xmlNode *back = reverted(before, edited, edited, &error);
 
             assert_alike(back, before);
         }

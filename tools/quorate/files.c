@@ -1,0 +1,143 @@
+/* The subcommands export, plan and apply (doc/guide/configuration-in-git.md). */
+#include "config.h"
+#include "tools/quorate/reconfigure.h"
+
+#include <stdio.h>
+
+#include "pacemaker/common/results.h"
+#include "tools/configuration/configuration.h"
+
+static gboolean with_nodes;
+
+static const GOptionEntry options[] = {
+    {"nodes", 0, 0, G_OPTION_ARG_NONE, &with_nodes, "Include the attributes and utilization of the nodes",
+     NULL},
+    {NULL, 0, 0, 0, NULL, NULL, NULL},
+};
+
+/* An export of a part would delete the rest when it is applied, and so would an apply to a part. */
+static xmlNode *read_whole_cib(const struct invocation *call, int *status)
+{
+    bool is_partial = false;
+    XML_AUTO xmlNode *cib = read_cib(call, &is_partial, status);
+
+    if (cib != NULL && is_partial) {
+        *status =
+            report_error(call, CRM_EX_NOPERM,
+                         "Access control hides a part of the CIB from you, and `quorate %s` needs all of it.",
+                         call->subcommand->name);
+        return NULL;
+    }
+    return g_steal_pointer(&cib);
+}
+
+static int run_export(const struct invocation *call)
+{
+    int status = QUORATE_DONE;
+    XML_AUTO xmlNode *cib = read_whole_cib(call, &status);
+
+    if (cib == NULL) {
+        return status;
+    }
+    g_autoptr(GHashTable) declared = private_parameters(cib);
+    g_autofree char *text = configuration_export(cib, with_nodes, declared);
+
+    if (call->json) {
+        print_json(json_pack("{s:o}", "xml", json_text(text)));
+    } else {
+        fputs(text, stdout);
+    }
+    return QUORATE_DONE;
+}
+
+static bool has_resources(const xmlNode *configuration)
+{
+    return xml_first(xml_first(configuration, "resources"), NULL) != NULL;
+}
+
+static xmlNode *wanted_by_file(plan_t *plan, const xmlNode *present, void *file)
+{
+    g_autofree char *error = NULL;
+    xmlNode *wanted = configuration_wanted(present, file, with_nodes, &error);
+
+    if (wanted == NULL) {
+        plan_refuse(plan, OBSTACLE_NOT_APPLICABLE, NULL, NULL, "%s", error);
+    } else if (has_resources(present) && !has_resources(wanted)) {
+        /* `pcs -f` makes such a file if its name is mistyped. */
+        plan_refuse(plan, OBSTACLE_SERVICE_DOWN, NULL, NULL,
+                    "The file has no resources, so all of the cluster's would be deleted.");
+    }
+    return wanted;
+}
+
+/* The file's <configuration> in the cluster's schema, and the notes on it. NULL after report_error(). */
+static xmlNode *read_file(const struct invocation *call, GPtrArray **notes, int *status)
+{
+    const char *path = call->words[0];
+    g_autofree char *error = NULL;
+    bool is_unreadable = false;
+    XML_AUTO xmlNode *root = configuration_read(path, &is_unreadable, &error);
+
+    if (root == NULL) {
+        *status = report_error(call, is_unreadable ? CRM_EX_NOINPUT : CRM_EX_DATAERR, "%s", error);
+        return NULL;
+    }
+    XML_AUTO xmlNode *cib = read_whole_cib(call, status);
+
+    if (cib == NULL) {
+        return NULL;
+    }
+    xmlNode *file = configuration_in_schema(root, path, xml_get(cib, "validate-with"), &error);
+
+    if (file == NULL) {
+        *status = report_error(call, CRM_EX_DATAERR, "%s", error);
+        return NULL;
+    }
+    *notes = configuration_left_alone(xml_first(cib, "configuration"), file);
+    return file;
+}
+
+static int run_with_file(const struct invocation *call)
+{
+    int status = QUORATE_DONE;
+    g_autoptr(GPtrArray) notes = NULL;
+    XML_AUTO xmlNode *file = read_file(call, &notes, &status);
+
+    if (file == NULL) {
+        return status;
+    }
+    return reconfigure(call,
+                       &(struct reconfiguration){.text = "apply the file",
+                                                 .wanted = wanted_by_file,
+                                                 .arg = file,
+                                                 .notes = notes,
+                                                 .refuses_errors = true,
+                                                 .only_compares = call->subcommand == &subcommand_plan});
+}
+
+const struct subcommand subcommand_export = {
+    .name = "export",
+    .usage = "",
+    .summary = "Print the configuration, without its secrets",
+    .run = run_export,
+    .options = options,
+};
+
+const struct subcommand subcommand_plan = {
+    .name = "plan",
+    .usage = "FILE",
+    .summary = "Show what the configuration in a file would change",
+    .run = run_with_file,
+    .words = {WORD_FILE},
+    .options = options,
+};
+
+const struct subcommand subcommand_apply = {
+    .name = "apply",
+    .usage = "FILE",
+    .summary = "Make a file the configuration",
+    .run = run_with_file,
+    .words = {WORD_FILE},
+    .changes = true,
+    .options = options,
+};

@@ -1,0 +1,231 @@
+/* The steps from the present configuration to another one, and what a plan shows of them (reconfigure.h). */
+#include "config.h"
+#include "tools/quorate/reconfigure.h"
+
+#include "cib/document/compare.h"
+#include "cib/schema/schema.h"
+#include "pacemaker/common/config/secrets.h"
+#include "pacemaker/common/daemon/local_time.h"
+#include "pacemaker/common/log.h"
+#include "pacemaker/common/text.h"
+#include "tools/cib/verify_host.h"
+#include "tools/configuration/configuration.h"
+#include "tools/configuration/delta.h"
+#include "tools/configuration/review.h"
+
+/* What was found for the latest plan. */
+struct findings {
+    const struct reconfiguration *how;
+    GPtrArray *differences;
+    GPtrArray *advice; /* struct advice; NULL without differences */
+};
+
+static void findings_clear(struct findings *found)
+{
+    if (found->differences != NULL) {
+        g_ptr_array_unref(found->differences);
+    }
+    if (found->advice != NULL) {
+        g_ptr_array_unref(found->advice);
+    }
+    *found = (struct findings){.how = found->how};
+}
+
+/* Of that configuration in the cluster of the CIB. The nodes keep their states, but have no histories. */
+static review_t *review_of(const xmlNode *cib, const xmlNode *configuration, struct iso_now now)
+{
+    XML_AUTO xmlNode *draft = configuration_document(configuration, NULL);
+    xmlNode *upgraded = NULL;
+
+    xml_copy_attrs(draft, cib);
+    xml_foreach(state, xml_first(cib, "status"), "node_state") {
+        xml_copy_attrs(xml_add(xml_first(draft, "status"), "node_state"), state);
+    }
+    schema_as_scheduled(draft, &upgraded);
+    return review_new(upgraded != NULL ? upgraded : g_steal_pointer(&draft), now);
+}
+
+/* What an agent or the fencer's code logs meanwhile is not for the user. */
+static void declare_quietly(const review_t *review, GHashTable *declared)
+{
+    const struct advice_host host = verify_host(review->model);
+    log_sink_fn sink = log_set_sink(NULL);
+
+    review_declare(review, &host, declared);
+    log_set_sink(sink);
+}
+
+static GHashTable *declared_in(const xmlNode *cib, const review_t *review)
+{
+    GHashTable *declared = secret_declared_new();
+
+    secret_declared_add(declared, xml_first(cib, "status"));
+    declare_quietly(review, declared);
+    return declared;
+}
+
+GHashTable *private_parameters(const xmlNode *cib)
+{
+    g_autoptr(review_t) review = review_of(cib, xml_first(cib, "configuration"), local_time_now());
+
+    return declared_in(cib, review);
+}
+
+static GPtrArray *new_advice(const review_t *before, const review_t *after)
+{
+    const struct advice_host host = verify_host(after->model);
+    log_sink_fn sink = log_set_sink(NULL);
+    GPtrArray *advice = review_new_advice(before, after, &host);
+
+    log_set_sink(sink);
+    return advice;
+}
+
+/* ---- the steps ---- */
+
+static void refuse_errors(plan_t *plan, const review_t *before, const review_t *after)
+{
+    g_autoptr(GPtrArray) errors = review_new_errors(before, after);
+
+    for (guint i = 0; i < errors->len; i++) {
+        plan_refuse(plan, OBSTACLE_AIM_MISSED, NULL, NULL, "The scheduler finds an error in the file: %s.",
+                    (const char *)errors->pdata[i]);
+    }
+}
+
+/* The end of a maintenance has its own guard and its own steps, which probe with the present configuration.
+ * So nothing else may change with it. Each end is one of the differences. */
+static void end_maintenances(plan_t *plan, const review_t *before, const review_t *after, guint differences)
+{
+    g_autoptr(GArray) ended = review_ended_maintenances(before, after);
+
+    for (guint i = 0; i < ended->len; i++) {
+        const struct maintenance *m = &g_array_index(ended, struct maintenance, i);
+        const char *resource = m->resource != NULL ? plan_text(plan, "%s", m->resource) : NULL;
+        const char *node = m->node != NULL ? plan_text(plan, "%s", m->node) : NULL;
+
+        if (differences == ended->len) {
+            intent_maintenance_off(plan, &(struct intent){.resource = resource, .node = node});
+            continue;
+        }
+        plan_refuse(plan, OBSTACLE_NOT_APPLICABLE, resource, node,
+                    "The maintenance of %s would end together with other changes. End it first with `quorate "
+                    "maintenance off`, or apply a file that keeps it.",
+                    text_or(resource, text_or(node, "the cluster")));
+    }
+}
+
+/* A resource that is deleted while it runs is stopped without its orders and its operations' timeouts. */
+static void stop_deleted(plan_t *plan, const xmlNode *present, const xmlNode *wanted)
+{
+    g_autoptr(GPtrArray) deleted = configuration_deleted(present, wanted);
+    bool is_active = false;
+
+    for (guint i = 0; i < deleted->len; i++) {
+        const pe_rsc *r = pe_rsc_by_id(plan->model, deleted->pdata[i]);
+
+        is_active = is_active || r == NULL || pe_outer(r)->running.n > 0;
+    }
+    if (is_active) {
+        g_ptr_array_add(deleted, NULL);
+        g_autofree char *names = g_strjoinv(", ", (char **)deleted->pdata);
+
+        plan_add_hold(plan, (const char *const *)deleted->pdata, plan_text(plan, "stop %s", names));
+    }
+}
+
+/* The plan has been judged with whatever has changed since the delta was made. */
+static void edit_with_delta(xmlNode *configuration, const struct step *step)
+{
+    g_ptr_array_unref(delta_apply(configuration, step->arg));
+}
+
+static void add_steps(plan_t *plan, const struct intent *intent)
+{
+    struct findings *found = intent->arg;
+    const struct reconfiguration *how = found->how;
+    const xmlNode *cib = plan->input.cib, *present = xml_first(cib, "configuration");
+    XML_AUTO xmlNode *wanted = how->wanted(plan, present, how->arg);
+    g_autofree char *error = NULL;
+
+    findings_clear(found);
+    if (wanted == NULL || tree_equal(present, wanted)) {
+        return;
+    }
+    if (!configuration_conforms(wanted, xml_get(cib, "validate-with"), &error)) {
+        plan_refuse(plan, OBSTACLE_NOT_APPLICABLE, NULL, NULL, "%s", error);
+        return;
+    }
+    g_autoptr(review_t) before = review_of(cib, present, plan->input.now);
+    g_autoptr(review_t) after = review_of(cib, wanted, plan->input.now);
+    g_autoptr(GHashTable) declared = declared_in(cib, before);
+
+    declare_quietly(after, declared);
+    found->differences = configuration_differences(present, wanted, declared);
+    if (found->differences->len == 0) {
+        return;
+    }
+    found->advice = new_advice(before, after);
+    if (how->refuses_errors) {
+        refuse_errors(plan, before, after);
+    }
+    end_maintenances(plan, before, after, found->differences->len);
+    stop_deleted(plan, present, wanted);
+    plan_add_step(plan, (struct step){.text = how->text,
+                                      .edit = edit_with_delta,
+                                      .arg = delta_between(present, wanted),
+                                      .free_arg = (GDestroyNotify)xml_free});
+}
+
+/* ---- what is shown ---- */
+
+static json_t *show_lines(GString *text, const GPtrArray *lines, const char *indent)
+{
+    json_t *array = json_array();
+
+    for (guint i = 0; lines != NULL && i < lines->len; i++) {
+        g_string_append_printf(text, "%s%s\n", indent, (const char *)lines->pdata[i]);
+        json_array_append_new(array, json_text(lines->pdata[i]));
+    }
+    return array;
+}
+
+static json_t *show_advice(GString *text, const GPtrArray *all)
+{
+    json_t *array = json_array();
+
+    for (guint i = 0; all != NULL && i < all->len; i++) {
+        const struct advice *a = all->pdata[i];
+
+        g_string_append_printf(text, "%s  [%s:%s] %s\n", i == 0 ? "New advice:\n" : "", a->id, a->subject,
+                               a->text);
+        json_array_append_new(array, json_pack("{s:s, s:o, s:o}", "id", a->id, "subject",
+                                               json_text(a->subject), "text", json_text(a->text)));
+    }
+    return array;
+}
+
+static void describe(const plan_t *plan, GString *text, json_t *object, void *arg)
+{
+    const struct findings *found = arg;
+
+    (void)plan;
+    if (found->differences != NULL && found->differences->len > 0) {
+        g_string_append(text, "Differences:\n");
+    }
+    json_object_set_new(object, "differences", show_lines(text, found->differences, "  "));
+    json_object_set_new(object, "notes", show_lines(text, found->how->notes, ""));
+    json_object_set_new(object, "advice", show_advice(text, found->advice));
+}
+
+int reconfigure(const struct invocation *call, const struct reconfiguration *how)
+{
+    struct findings found = {.how = how};
+    int status = change_run(call, &(struct change){.intent = {.add_steps = add_steps, .arg = &found},
+                                                   .describe = describe,
+                                                   .arg = &found,
+                                                   .only_compares = how->only_compares});
+
+    findings_clear(&found);
+    return status;
+}

@@ -1,0 +1,100 @@
+/* The subcommand undo, and the record that every other change leaves for it. */
+#include "config.h"
+#include "tools/quorate/reconfigure.h"
+
+#include <stdio.h>
+
+#include "cib/document/compare.h"
+#include "pacemaker/common/daemon/local_time.h"
+#include "pacemaker/common/printable.h"
+#include "pacemaker/common/results.h"
+#include "tools/configuration/delta.h"
+#include "tools/configuration/undo.h"
+
+/* Such as "move db alpha". */
+static char *command_of(const struct invocation *call)
+{
+    g_autofree char *words = g_strjoinv(" ", call->words);
+    g_autofree char *command = g_strjoin(" ", call->subcommand->name, words, NULL);
+
+    return printable(g_strchomp(command), "");
+}
+
+/* Others can write between two steps of a command. So its own writes are added up, on a copy of the
+ * configuration that it found. */
+void undo_remember(const struct written *written)
+{
+    static xmlNode *found, *made;
+
+    if (written->call->subcommand == &subcommand_undo) {
+        /* After a write that has only stopped resources, the undo can still be tried again. */
+        if (!tree_equal(written->before, written->after)) {
+            undo_forget();
+        }
+        return;
+    }
+    if (found == NULL) {
+        found = xml_copy(written->before);
+        made = xml_copy(written->before);
+    }
+    XML_AUTO xmlNode *delta = delta_between(written->before, written->after);
+
+    g_ptr_array_unref(delta_apply(made, delta));
+    g_autofree char *command = command_of(written->call), *error = NULL;
+    XML_AUTO xmlNode *record = undo_record_new(found, made, command, local_time_now().epoch);
+
+    if (!undo_save(record, &error)) {
+        fprintf(stderr, "quorate: %s\n", error);
+    }
+}
+
+static xmlNode *wanted_by_record(plan_t *plan, const xmlNode *present, void *record)
+{
+    g_autofree char *error = NULL;
+    xmlNode *wanted = record != NULL ? undo_record_revert(record, present, &error) : NULL;
+
+    if (error != NULL) {
+        plan_refuse(plan, undo_record_is_empty(record) ? OBSTACLE_NOT_APPLICABLE : OBSTACLE_CHANGED_SINCE,
+                    NULL, NULL, "%s", error);
+    }
+    return wanted;
+}
+
+static char *note_on(const xmlNode *record)
+{
+    long long at = 0;
+
+    if (record == NULL) {
+        return g_strdup("You have made no change on this node that is still to be taken back.");
+    }
+    xml_get_int(record, "at", &at);
+    g_autoptr(GDateTime) time = g_date_time_new_from_unix_local(at);
+    g_autofree char *when = time != NULL ? g_date_time_format(time, "%F %T") : g_strdup("an unknown time");
+
+    return g_strdup_printf("Your last change was `quorate %s`, at %s.", xml_get(record, "command"), when);
+}
+
+static int run_undo(const struct invocation *call)
+{
+    g_autofree char *error = NULL;
+    XML_AUTO xmlNode *record = undo_load(&error);
+
+    if (error != NULL) {
+        return report_error(call, CRM_EX_DATAERR, "%s", error);
+    }
+    g_autoptr(GPtrArray) notes = g_ptr_array_new_with_free_func(g_free);
+
+    g_ptr_array_add(notes, note_on(record));
+    return reconfigure(call, &(struct reconfiguration){.text = "take back your last change",
+                                                       .wanted = wanted_by_record,
+                                                       .arg = record,
+                                                       .notes = notes});
+}
+
+const struct subcommand subcommand_undo = {
+    .name = "undo",
+    .usage = "",
+    .summary = "Take back your last change on this node",
+    .run = run_undo,
+    .changes = true,
+};
