@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
 """Writes the RELAX NG schemas of the configuration into the folder given.
 
-A schema pacemaker-X.Y.rng refers to one version of each component (options, nodes, resources, ...); a
-component's version says what it adds to the one before. Only this file is edited by hand; the .rng files
-beside it are its output.
+A schema pacemaker-X.Y.rng contains one version of each component (options, nodes, resources, ...); a
+component's version says what it adds to the one before. Each component also gets a file of its own, as in
+upstream's packages. Only this file is edited by hand; the .rng files are its output.
 """
 import os
 import sys
@@ -90,22 +90,48 @@ def render(node, depth):
     return f'{text}>\n' + ''.join(render(c, depth + 1) for c in children) + '  ' * depth + f'</{tag}>\n'
 
 
-files = {}
+grammars = {}       # by the name of the file: {name of a definition, or None for the start: patterns}
 
 
 def grammar(name, start, **defines):
     """A file whose pattern is start; keyword names with _ become names with -; None: not in this version."""
-    body = render(pattern('start', start), 1)
-    for define, content in defines.items():
-        if content is None:
-            continue
-        content = content if isinstance(content, list) else [content]
-        body += render(pattern('define', *content, name=define.replace('_', '-')), 1)
-    files[name] = ('<?xml version="1.0" encoding="UTF-8"?>\n'
-                   '<!-- Written by make-schemas.py -->\n'
-                   '<grammar xmlns="http://relaxng.org/ns/structure/1.0"\n'
-                   '         datatypeLibrary="http://www.w3.org/2001/XMLSchema-datatypes">\n' + body +
-                   '</grammar>\n')
+    grammars[name] = {None: [start], **{define.replace('_', '-'): [content]
+                                        for define, content in defines.items() if content is not None}}
+
+
+def joined(name):
+    """The grammar with the definitions of all files that it refers to. libxml2 reads and compiles a file
+    again for each externalRef, which would be most of the time of a small command."""
+    defines = {}
+
+    def resolve(file, node):
+        tag, attrs, children = node
+        if tag == 'externalRef':
+            other = attrs['href'].removesuffix('.rng')
+            (start,) = grammars[other][None]
+            return resolve(other, start) if start[0] == 'ref' else refer(other, None)
+        if tag == 'ref':
+            return refer(file, attrs['name'])
+        return node if isinstance(children, str) else (tag, attrs, [resolve(file, c) for c in children])
+
+    def refer(file, define):
+        full = file if define is None else f'{file}.{define}'
+        if full not in defines:
+            defines[full] = []      # it may refer to itself
+            defines[full] += [resolve(file, node) for node in grammars[file][define]]
+        return ref(full)
+
+    return {None: [resolve(name, node) for node in grammars[name][None]], **defines}
+
+
+def text_of(defines):
+    parts = [pattern('start', *content) if define is None else pattern('define', *content, name=define)
+             for define, content in defines.items()]
+    return ('<?xml version="1.0" encoding="UTF-8"?>\n'
+            '<!-- Written by make-schemas.py -->\n'
+            '<grammar xmlns="http://relaxng.org/ns/structure/1.0"\n'
+            '         datatypeLibrary="http://www.w3.org/2001/XMLSchema-datatypes">\n' +
+            ''.join(render(part, 1) for part in parts) + '</grammar>\n')
 
 
 # ---- rules ----
@@ -519,6 +545,7 @@ for name, *versions in schemas:
             configuration=el('configuration', mix(*sections)))
 
 if __name__ == '__main__':
-    for name, text in files.items():
+    for name, defines in grammars.items():
+        text = text_of(joined(name) if name.startswith('pacemaker-') else defines)
         with open(os.path.join(sys.argv[1], name + '.rng'), 'w', encoding='utf-8') as out:
             out.write(text)

@@ -94,7 +94,7 @@ static void an_older_node_validates_with_what_it_fetched(void **state)
     put(fetched, "notes");
     use_schemas(work);
     assert_int_not_equal(validate(""), 0);
-    assert_true(schema_files_store(received) > 2);
+    assert_int_equal(schema_files_store(received), 2);
     assert_false(has(fetched, "pacemaker-9.0.rng"));
     assert_true(has(fetched, "notes"));
     use_schemas(work);

@@ -14,9 +14,9 @@ PAGES = Path(tree.source("doc/reference"))
 TICKET = '<attribute name="ticket">'
 # the file, a text in it, what takes its place, and the complaint
 MISTAKES = [
-    ("xml/constraints-4.0.rng", TICKET, '<attribute name="grace"><text/></attribute>' + TICKET,
+    ("xml/pacemaker-4.0.rng", TICKET, '<attribute name="grace"><text/></attribute>' + TICKET,
      "tickets.md: describe the attribute grace of rsc_ticket"),
-    ("xml/constraints-4.0.rng", TICKET, '<element name="grace"><empty/></element>' + TICKET,
+    ("xml/pacemaker-4.0.rng", TICKET, '<element name="grace"><empty/></element>' + TICKET,
      "no page names the element grace"),
     ("pages/tickets.md", "The ticket's name.", "", "tickets.md: describe the attribute ticket of rsc_ticket"),
     ("pages/tickets.md", "| `rsc-role` |", "| `role` |", "tickets.md: rsc_ticket has no attribute role"),
@@ -48,7 +48,7 @@ def main(folder):
         tap.report("no man page: " + complaint, done.returncode == 1 and complaint in done.stderr,
                    done.stderr)
 
-    done = with_change(folder, "xml/constraints-4.0.rng", "<value>freeze", "<value>thaw", "--man", "tickets")
+    done = with_change(folder, "xml/pacemaker-4.0.rng", "<value>freeze", "<value>thaw", "--man", "tickets")
     wanted = ("(stop, demote, fence, freeze, thaw)", "(text; required)", "\n\\&pcs constraint ticket add",
               r"pacemaker\-constraints(7)")
     tap.empty("a man page has the schemas' values, the examples and the pages that it links to",
