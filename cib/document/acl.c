@@ -133,10 +133,10 @@ static GPtrArray *entries_for(struct cib_env *env, const xmlNode *config, const 
 
 /* ---- marks ---- */
 
-static void mark_entry(xmlNode *tree, const struct acl_entry *entry)
+static void mark_entry(id_index_t *index, xmlNode *tree, const struct acl_entry *entry)
 {
     char *error = NULL;
-    g_autoptr(GPtrArray) matches = id_index_xpath(NULL, tree, entry->xpath, &error);
+    g_autoptr(GPtrArray) matches = id_index_xpath_unordered(index, tree, entry->xpath, &error);
 
     if (matches == NULL) {
         log_warn("Access permission has the invalid XPath '%s': %s", entry->xpath, error);
@@ -150,11 +150,16 @@ static void mark_entry(xmlNode *tree, const struct acl_entry *entry)
     }
 }
 
+/* Without an index, each permission for one resource would walk through the whole tree. */
 static void mark_entries(xmlNode *tree, const GPtrArray *entries)
 {
+    id_index_t *index = id_index_use(id_index_new(), tree);
+
     for (guint i = 0; i < entries->len; i++) {
-        mark_entry(tree, entries->pdata[i]);
+        mark_entry(index, tree, entries->pdata[i]);
     }
+    id_index_forget(tree);
+    id_index_free(index);
 }
 
 void acl_mark(struct cib_env *env, xmlNode *tree, const xmlNode *config, const char *user)
@@ -240,9 +245,9 @@ static bool is_within(const xmlNode *node, const xmlNode *around)
     return node != NULL;
 }
 
-static bool reaches(xmlNode *tree, const struct acl_entry *entry, const xmlNode *part)
+static bool reaches(id_index_t *index, xmlNode *tree, const struct acl_entry *entry, const xmlNode *part)
 {
-    g_autoptr(GPtrArray) matches = id_index_xpath(NULL, tree, entry->xpath, NULL);
+    g_autoptr(GPtrArray) matches = id_index_xpath_unordered(index, tree, entry->xpath, NULL);
     bool any = false;
 
     for (guint i = 0; matches != NULL && i < matches->len && !any; i++) {
@@ -257,15 +262,17 @@ bool acl_might_write(struct cib_env *env, xmlNode *view, const char *user, const
         return true;
     }
     g_autoptr(GPtrArray) entries = entries_for(env, view, user);
+    id_index_t *index = id_index_use(id_index_new(), view);
+    bool might = entries->len == 0;
 
-    for (guint i = 0; i < entries->len; i++) {
+    for (guint i = 0; i < entries->len && !might; i++) {
         const struct acl_entry *entry = entries->pdata[i];
 
-        if (entry->mark == MARK_ACL_WRITE && (part == NULL || reaches(view, entry, part))) {
-            return true;
-        }
+        might = entry->mark == MARK_ACL_WRITE && (part == NULL || reaches(index, view, entry, part));
     }
-    return entries->len == 0;
+    id_index_forget(view);
+    id_index_free(index);
+    return might;
 }
 
 /* ---- reading ---- */

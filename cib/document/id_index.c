@@ -148,10 +148,8 @@ void id_index_removing(id_index_t *index, xmlNode *node)
 
 /* ---- questions ---- */
 
-bool id_index_find(id_index_t *index, const char *id, id_index_fits_fn fits, const void *arg, xmlNode **found)
+bool id_index_all(id_index_t *index, const char *id, const GPtrArray **all)
 {
-    const GPtrArray *same;
-
     if (id == NULL || !is_valid(index)) {
         return false;
     }
@@ -161,7 +159,17 @@ bool id_index_find(id_index_t *index, const char *id, id_index_fits_fn fits, con
         }
         index->filled = true;
     }
-    same = g_hash_table_lookup(index->elements, id);
+    *all = g_hash_table_lookup(index->elements, id);
+    return true;
+}
+
+bool id_index_find(id_index_t *index, const char *id, id_index_fits_fn fits, const void *arg, xmlNode **found)
+{
+    const GPtrArray *same;
+
+    if (!id_index_all(index, id, &same)) {
+        return false;
+    }
     *found = NULL;
     for (guint i = 0; same != NULL && i < same->len; i++) {
         if (!fits(same->pdata[i], arg)) {

@@ -29,6 +29,9 @@ void id_index_named(id_index_t *index, xmlNode *node);
 void id_index_added(id_index_t *index, xmlNode *node);
 void id_index_removing(id_index_t *index, xmlNode *node);
 
+/* The elements with that id, the root excepted, in any order; NULL for none. False: there is no index or
+ * id. */
+bool id_index_all(id_index_t *index, const char *id, const GPtrArray **all);
 /* Looks among the elements with that id, the root excepted, for those that fit. True: *found is the only one,
  * or NULL when there is none. False: there are several, or no index or id; the caller has to search. */
 typedef bool (*id_index_fits_fn)(const xmlNode *node, const void *arg);
@@ -44,5 +47,7 @@ bool tree_is_below(const xmlNode *node, const xmlNode *ancestor);
 /* The elements that xpath_get() gives for the expression, NULLs included. NULL for an invalid expression,
  * with *error as from xpath_eval(). The index, which may be NULL, answers simple paths (id_path.c). */
 GPtrArray *id_index_xpath(id_index_t *index, xmlNode *root, const char *path, char **error);
+/* The same in any order. The index then also answers //NAME[@id=...] where several elements match. */
+GPtrArray *id_index_xpath_unordered(id_index_t *index, xmlNode *root, const char *path, char **error);
 
 #endif

@@ -18,10 +18,10 @@ struct text {
     size_t length;
 };
 
-/* /NAME or //NAME, perhaps with [@ATTRIBUTE='VALUE' and ...], or the same with "or". */
+/* /NAME or //NAME, perhaps with [@ATTRIBUTE='VALUE' and ...], or the same with "or". NAME may be a star. */
 struct step {
     const xmlNode *from;
-    bool descends;
+    bool descends, any_name;
     struct text name;
     struct {
         struct text name, value;
@@ -64,7 +64,11 @@ static bool read_value(const char **rest, struct text *value)
 static bool read_step(const char **rest, struct step *step)
 {
     step->descends = skip(rest, "//");
-    if (!(step->descends || skip(rest, "/")) || !read_name(rest, &step->name)) {
+    if (!step->descends && !skip(rest, "/")) {
+        return false;
+    }
+    step->any_name = skip(rest, "*");
+    if (!step->any_name && !read_name(rest, &step->name)) {
         return false;
     }
     if (!skip(rest, "[")) {
@@ -101,8 +105,9 @@ static bool fits(const xmlNode *node, const void *arg)
 {
     const struct step *step = arg;
     bool placed = step->descends ? tree_is_below(node, step->from) : node->parent == step->from;
+    bool named = step->any_name || (node->ns == NULL && is_text(&step->name, node->name));
 
-    if (!placed || node->ns != NULL || !is_text(&step->name, node->name)) {
+    if (!placed || !named) {
         return false;
     }
     for (unsigned i = 0; i < step->n_tests; i++) {
@@ -199,5 +204,26 @@ GPtrArray *id_index_xpath(id_index_t *index, xmlNode *root, const char *path, ch
         g_ptr_array_add(matches, xpath_get(result, i));
     }
     xpath_free(result);
+    return matches;
+}
+
+GPtrArray *id_index_xpath_unordered(id_index_t *index, xmlNode *root, const char *path, char **error)
+{
+    struct step step = {.from = (xmlNode *)root->doc};
+    const char *rest = path;
+    bool is_one_step = read_step(&rest, &step) && *rest == '\0';
+    g_autofree char *id = is_one_step && !fits(root, &step) ? id_of(&step) : NULL;
+    const GPtrArray *same;
+
+    if (id == NULL || !id_index_all(index, id, &same)) {
+        return id_index_xpath(index, root, path, error);
+    }
+    GPtrArray *matches = g_ptr_array_new();
+
+    for (guint i = 0; same != NULL && i < same->len; i++) {
+        if (fits(same->pdata[i], &step)) {
+            g_ptr_array_add(matches, same->pdata[i]);
+        }
+    }
     return matches;
 }

@@ -129,6 +129,8 @@ static const struct request patterns[] = {
     {CIB_OP_QUERY, "/cib/status/node_state[@uname='n#' or @id='1']/*/*/*[@id='r#']", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, "/cib/status/node_state[@uname='n#' or @id='#'][lrm][1]/@id", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, "/cib/status/node_state[@uname='n#' or @id='#' and @x='y']", CIB_OPT_XPATH, NULL},
+    {CIB_OP_QUERY, "/*/status/*[@id='#']//*[@id='o#']", CIB_OPT_XPATH, NULL},
+    {CIB_OP_QUERY, "/cib/configuration/resources/*", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, "/cib/nothing/*[", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, HISTORY "//lrm_resource[@id='r#'", CIB_OPT_XPATH, NULL},
     {CIB_OP_QUERY, "/cib[@epoch='#']", CIB_OPT_XPATH | CIB_OPT_NO_CHILDREN, NULL},
@@ -185,6 +187,41 @@ static void test_random_requests_give_the_same_results(void **state)
     for (guint32 seed = 0; seed < 4; seed++) {
         compare_on(seed % 2 == 0 ? "3.16.1" : "3.20.0", seed);
     }
+}
+
+/* Permissions are marked in this way. */
+static void test_unordered_matches_are_those_of_libxml2(void **state)
+{
+    static const struct {
+        const char *path;
+        unsigned count;
+    } cases[] = {
+        {"//*[@id='r1']", 3},
+        {"//lrm_resource[@id='r1']", 2},
+        {"//*[@id='1' and @uname='n1']", 1},
+        {"//*[@id='o1' or @id='o2']", 4},
+        {"//*[@id='r1']/lrm_rsc_op", 2},
+        {"//*[@id='r1'][1]", 3},
+        {"/primitive[@id='r1']", 0},
+        {"//*[@id='none']", 0},
+        {"//*[@id='r2']", 3}, /* the root is one */
+    };
+    XML_AUTO xmlNode *cib = document("3.16.1", 24);
+    id_index_t *index = id_index_use(id_index_new(), cib);
+
+    (void)state;
+    xml_set(cib, "id", "r2");
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autoptr(GPtrArray) expected = id_index_xpath(NULL, cib, cases[i].path, NULL);
+        g_autoptr(GPtrArray) got = id_index_xpath_unordered(index, cib, cases[i].path, NULL);
+
+        assert_int_equal(got->len, expected->len);
+        for (guint k = 0; k < expected->len; k++) {
+            assert_true(g_ptr_array_find(got, expected->pdata[k], NULL));
+        }
+        assert_int_equal(got->len, cases[i].count);
+    }
+    id_index_free(index);
 }
 
 /* The walk to touched children begins at any of them, so the order of the request must not matter. */
@@ -256,6 +293,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_random_requests_give_the_same_results),
+        cmocka_unit_test(test_unordered_matches_are_those_of_libxml2),
         cmocka_unit_test(test_a_patch_has_all_changed_siblings),
         cmocka_unit_test(test_one_entry_is_changed_without_a_walk),
     };
