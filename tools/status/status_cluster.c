@@ -615,25 +615,28 @@ bool status_attribute_hidden(const char *name)
     return false;
 }
 
+static void collect_pings(const struct pe_rsc_vec *list, GPtrArray *pings)
+{
+    for (uint32_t i = 0; i < list->n; i++) {
+        pe_rsc *r = list->v[i];
+
+        collect_pings(&r->children, pings);
+        if (r->variant == PE_PRIMITIVE && (strcmp(r->type, "ping") == 0 || strcmp(r->type, "pingd") == 0)) {
+            g_ptr_array_add(pings, r);
+        }
+    }
+}
+
 /* The value an attribute set by an active ping resource has when all of its
  * hosts answer; -1: not set by one. */
-static int expected_connectivity(const struct status_view *v, pe_rsc **list, uint32_t n, const char *name,
+static int expected_connectivity(const struct status_view *v, const GPtrArray *pings, const char *name,
                                  pe_node *node)
 {
-    for (uint32_t i = 0; i < n; i++) {
-        pe_rsc *r = list[i];
-        int inner = expected_connectivity(v, r->children.v, r->children.n, name, node);
-        const struct pe_table *params;
+    for (guint i = 0; i < pings->len; i++) {
+        const struct pe_table *params = pe_params(v->s, pings->pdata[i], node);
         const char *attribute, *hosts, *multiplier;
         int count = 0;
 
-        if (inner >= 0) {
-            return inner;
-        }
-        if (r->variant != PE_PRIMITIVE || (strcmp(r->type, "ping") != 0 && strcmp(r->type, "pingd") != 0)) {
-            continue;
-        }
-        params = pe_params(v->s, r, node);
         attribute = pe_table_get(params, "name");
         if (strcmp(attribute != NULL ? attribute : "pingd", name) != 0) {
             continue;
@@ -656,9 +659,10 @@ static int by_pair_name(const void *a, const void *b)
     return strcmp(((const struct pe_pair *)a)->name, ((const struct pe_pair *)b)->name);
 }
 
-static void attribute(const struct status_view *v, const struct pe_pair *p, pe_node *n)
+static void attribute(const struct status_view *v, const GPtrArray *pings, const struct pe_pair *p,
+                      pe_node *n)
 {
-    int expected = expected_connectivity(v, v->s->resources.v, v->s->resources.n, p->name, n);
+    int expected = expected_connectivity(v, pings, p->name, n);
     long long value = int_parse(p->value, 0);
 
     if (v->out->kind == OUTPUT_XML) {
@@ -683,8 +687,10 @@ static void attribute(const struct status_view *v, const struct pe_pair *p, pe_n
 
 bool status_attributes(const struct status_view *v, bool spacer)
 {
+    g_autoptr(GPtrArray) pings = g_ptr_array_new();
     bool open = false;
 
+    collect_pings(&v->s->resources, pings);
     for (uint32_t i = 0; i < v->s->nodes.n; i++) {
         pe_node *n = v->s->nodes.v[i];
         struct pe_pair *sorted = g_malloc0_n(n->attrs.n + 1, sizeof(*sorted));
@@ -713,7 +719,7 @@ bool status_attributes(const struct status_view *v, bool spacer)
                 free(name);
             }
             for (uint32_t k = 0; k < count; k++) {
-                attribute(v, &sorted[k], n);
+                attribute(v, pings, &sorted[k], n);
             }
             if (v->out->kind == OUTPUT_XML) {
                 out_xml_pop(v->out);
