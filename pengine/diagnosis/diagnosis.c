@@ -97,8 +97,9 @@ static void close_circle(struct inquiry *q, const pe_rsc *r)
     tell(q, (struct clause){q->clauses->len > 0 ? WHY_CIRCLE : WHY_UNKNOWN, .rsc = r});
 }
 
-static void keep_causes(const struct inquiry *q, struct diagnosis_finding *f)
+static void keep_causes(struct inquiry *q, struct diagnosis_finding *f)
 {
+    drop_middle_steps(q);
     struct diagnosis_cause *causes = pe_alloc(q->s, (q->clauses->len + 1) * sizeof(*causes));
     struct diagnosis_remedy *remedies = pe_alloc(q->s, (q->remedies->len + 1) * sizeof(*remedies));
 

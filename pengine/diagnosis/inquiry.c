@@ -3,6 +3,27 @@
 
 #define DEPTH_MAX 400u    /* questions in a row; a dependency takes two or three */
 #define CLAUSES_MAX 1000u /* of one finding */
+#define STEPS_KEPT 5u     /* at each end of a long row of dependencies; more than a text names */
+
+struct asked {
+    enum question what;
+    const void *about;
+    const pe_node *node;
+};
+
+static guint asked_hash(gconstpointer data)
+{
+    const struct asked *a = data;
+
+    return (g_direct_hash(a->about) * 31 + g_direct_hash(a->node)) * 31 + a->what;
+}
+
+static gboolean asked_equal(gconstpointer one, gconstpointer other)
+{
+    const struct asked *a = one, *b = other;
+
+    return a->what == b->what && a->about == b->about && a->node == b->node;
+}
 
 void inquiry_begin(struct inquiry *q, diagnosis_t *d)
 {
@@ -11,7 +32,8 @@ void inquiry_begin(struct inquiry *q, diagnosis_t *d)
         .s = d->s,
         .clauses = g_array_new(FALSE, FALSE, sizeof(struct clause)),
         .remedies = g_array_new(FALSE, FALSE, sizeof(struct offer)),
-        .asked = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL),
+        .asked = g_hash_table_new_full(asked_hash, asked_equal, g_free, NULL),
+        .said = g_hash_table_new(g_str_hash, g_str_equal),
     };
 }
 
@@ -20,6 +42,7 @@ void inquiry_end(struct inquiry *q)
     g_array_unref(q->clauses);
     g_array_unref(q->remedies);
     g_hash_table_unref(q->asked);
+    g_hash_table_unref(q->said);
 }
 
 const char *name_of(pe_sched *s, const pe_rsc *r)
@@ -55,8 +78,10 @@ static bool same_clause(pe_sched *s, const struct clause *a, const struct clause
 
 static void add_clause(struct inquiry *q, struct clause clause)
 {
+    bool may_repeat = !g_hash_table_add(q->said, (char *)clause.says);
+
     q->roots += !clause.step;
-    for (guint i = 0; i < q->clauses->len; i++) {
+    for (guint i = 0; may_repeat && i < q->clauses->len; i++) {
         if (same_clause(q->s, clause_at(q, i), &clause)) {
             q->latest = i;
             return;
@@ -81,6 +106,52 @@ void tell(struct inquiry *q, struct clause clause)
     clause = clause.says != NULL ? clause : in_present(q->s, clause);
     add_clause(q, clause);
     offer_of_row(q, &clause);
+}
+
+static bool is_far_from_both_ends(const struct inquiry *q, guint index)
+{
+    if (index < STEPS_KEPT || index + STEPS_KEPT >= q->clauses->len) {
+        return false;
+    }
+    for (guint i = index - STEPS_KEPT; i <= index + STEPS_KEPT; i++) {
+        if (!clause_at(q, i)->step) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Otherwise the findings of a chain would grow with the square of its length. A step stays if it tells more
+ * than that one resource needs the next: a node, a remedy, or a kind of dependency that is new. */
+void drop_middle_steps(struct inquiry *q)
+{
+    bool *has_remedy = g_new0(bool, q->clauses->len + 1);
+    guint *moved_to = g_new0(guint, q->clauses->len + 1);
+    GArray *kept = g_array_new(FALSE, FALSE, sizeof(struct clause));
+    bool is_known[WHY_COUNT] = {false};
+
+    for (guint i = 0; i < q->remedies->len; i++) {
+        has_remedy[g_array_index(q->remedies, struct offer, i).shown.cause] = true;
+    }
+    for (guint i = 0; i < q->clauses->len; i++) {
+        const struct clause *c = clause_at(q, i);
+        bool tells_more = c->node != NULL || c->failed != NULL || has_remedy[i] || !is_known[c->why];
+
+        is_known[c->why] = true;
+        moved_to[i] = kept->len;
+        if (tells_more || !is_far_from_both_ends(q, i)) {
+            g_array_append_vals(kept, c, 1);
+        }
+    }
+    for (guint i = 0; i < q->remedies->len; i++) {
+        size_t *cause = &g_array_index(q->remedies, struct offer, i).shown.cause;
+
+        *cause = moved_to[*cause];
+    }
+    g_array_unref(q->clauses);
+    q->clauses = kept;
+    g_free(moved_to);
+    g_free(has_remedy);
 }
 
 static bool is_offered(const struct inquiry *q, const char *command)
@@ -129,7 +200,9 @@ bool ask(struct inquiry *q, enum question what, const void *about, const pe_node
         tell(q, (struct clause){.why = WHY_LONG_CHAIN});
         return false;
     }
-    if (!g_hash_table_add(q->asked, g_strdup_printf("%d %p %p", (int)what, about, (const void *)node))) {
+    struct asked asked = {what, about, node};
+
+    if (!g_hash_table_add(q->asked, g_memdup2(&asked, sizeof(asked)))) {
         return false;
     }
     q->depth++;

@@ -58,6 +58,7 @@ struct inquiry {
     GArray *clauses;  /* struct clause */
     GArray *remedies; /* struct offer */
     GHashTable *asked;
+    GHashTable *said; /* the field "says" of each clause */
     unsigned depth;
     bool is_about_node; /* what keeps the subject from it matters, even if it runs elsewhere */
     unsigned roots;     /* found so far, repeated ones included */
@@ -84,6 +85,7 @@ static inline const struct clause *clause_at(const struct inquiry *q, guint i)
 {
     return &g_array_index(q->clauses, struct clause, i);
 }
+void drop_middle_steps(struct inquiry *q); /* of a long chain, when all has been told */
 bool has_cause(const struct inquiry *q, enum pe_why why);
 /* A node that the subject waits for cannot be fenced, or its fencing fails. */
 bool awaits_administrator(const struct inquiry *q);

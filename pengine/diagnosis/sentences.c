@@ -6,7 +6,7 @@
 
 #define NAMES_TOLD 6u     /* in one list */
 #define STEPS_TOLD 4u     /* dependencies in a row */
-#define SENTENCES_TOLD 8u /* of one finding; its causes are complete */
+#define SENTENCES_TOLD 8u /* of one finding; its causes have all roots */
 #define EVIDENCE_TOLD 300 /* characters */
 
 const char *list_text(pe_sched *s, const GPtrArray *names)

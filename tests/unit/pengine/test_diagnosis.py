@@ -172,6 +172,12 @@ def constraints():
     said = run(cluster(TWO, members, chain), "crm_resource", "--why", "-r", "r30")
     equal("a long chain is cut in the middle, not at its root",
           (len(said) < 500, "and so on. r0 has" in said), (True, True))
+    xml = ET.fromstring(run(cluster(TWO, members, chain), "crm_resource", "--why", "-r", "r30",
+                            "--output-as=xml"))
+    causes = [cause.get("resource") for cause in xml.iter("cause")]
+    equal("and so are its causes", causes, ["r%d" % k for k in (30, 29, 28, 27, 26, 5, 4, 3, 2, 1, 0)])
+    equal("and the remedy is still that of the root",
+          [causes[int(remedy.get("cause"))] for remedy in xml.iter("remedy")], ["r0"])
     equal("and is told in short sentences", [s for s in re.split(r"\. |\n", said) if len(s.split()) > 25
                                              and not s.startswith("Only if")], [])
     circle = cluster(TWO, dummy("ip") + dummy("www"), order("ip", "www") + order("www", "ip"))
