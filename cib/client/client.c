@@ -62,9 +62,16 @@ static cib_t *new_object(enum cib_kind kind)
     return cib;
 }
 
+/* A daemon's buffer has room for a burst of notifications. A command does with the default, since large
+ * messages come in parts: to set up three buffers of this size takes longer than to answer most requests. */
+#define DAEMON_IPC_BUFFER ((size_t)512 * 1024)
+
 cib_t *cib_new_daemon(void)
 {
-    return new_object(CIB_KIND_DAEMON);
+    cib_t *cib = new_object(CIB_KIND_DAEMON);
+
+    cib->least_buffer = DAEMON_IPC_BUFFER;
+    return cib;
 }
 
 cib_t *cib_new_file(const char *path)

@@ -9,9 +9,6 @@
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/xml/xml.h"
 
-/* Smallest IPC buffer: a notification may hold a whole configuration. */
-#define IPC_BUFFER (512u * 1024)
-
 void cib_handle_event(cib_t *cib, xmlNode *msg)
 {
     const char *type = xml_get(msg, "t");
@@ -85,7 +82,8 @@ int daemon_connect(cib_t *cib, enum cib_channel channel)
     static const char *const services[] = {"cib_ro", "cib_rw", "cib_shm"};
     int rc = 0;
 
-    cib->ipc = ipc_connect_within(cib->connect_limit_ms, services[channel], IPC_BUFFER, &ipc_ops, cib, &rc);
+    cib->ipc = ipc_connect_within(cib->connect_limit_ms, services[channel], cib->least_buffer, &ipc_ops, cib,
+                                  &rc);
     if (cib->ipc == NULL) {
         return rc == -ETIME ? rc : -ENOTCONN;
     }

@@ -56,6 +56,7 @@ struct cib {
 
     /* daemon */
     int connect_limit_ms;
+    size_t least_buffer;        /* of the connection to the local daemon; 0: the default */
     ipc_conn_t *ipc;
     bool attached;
     char *token;
