@@ -331,7 +331,7 @@ static int finish(struct cib_env *env, const struct cib_change *change, const xm
     tree_expand(cib);
     result->patch = patch_create(0, old_root, cib, change->count_versions, &result->config_changed);
     track_end(cib);
-    if (result->patch != NULL) {
+    if (result->patch != NULL && !change->in_file) {        /* a file has no subscribers */
         add_digest(env, old_root, result, cib, result->patch);
     }
     if (result->config_changed && (change->options & CIB_OPT_NO_MTIME) == 0) {
