@@ -147,9 +147,7 @@ static const char *effect_of(foresight_t *f, const struct remedy *remedy)
     }
     f->decisions_left--;
     if (f->anyway == NULL) {
-        XML_AUTO xmlNode *unchanged = xml_copy(f->s->cib);
-
-        decide(f, unchanged, &seen);
+        decide(f, f->s->cib, &seen);
         f->anyway = g_steal_pointer(&seen);
     }
     XML_AUTO xmlNode *cib = xml_copy(f->s->cib);
