@@ -1,130 +1,212 @@
 #!/usr/bin/env python3
-"""Processor time and memory of the commands on a CIB of seven nodes, for 1,000 and 10,000 resources, with
-upstream's where it has the command. Exit status 1: the diagnosis costs more than four times crm_mon -1, or a
-command of Quorate grows by more than 1.3 times the number of resources.
+"""What every mode of every command costs, on a file and on a live node, beside Pacemaker 2.1.5 and 3.0.0.
 
-With --agents, which needs root: the commands that agents call, in a running cluster. Exit status 1: with a
-CIB of 1 MB one costs more than 1.5 times as much as with a small one, or more than upstream's."""
+The lines come from twin/forms/forms.txt. One is taken if it has a tool or an option that no line before it
+has, and succeeds on Quorate and on an upstream version. crm_report with a large log is added. A cost is the
+processor time of the command, and on the live node also that of the daemons while they answer it. The ratio
+is the cost of the faster upstream by Quorate's. Needs root.
+
+Exit status 1: a line is slower than upstream, or with 100 resources fewer than nine in ten are twice as fast.
+
+--growth and --agents run other measurements instead: see command_growth.py and agent_commands.py."""
 import argparse
-import collections
-import glob
-import os
+import functools
+import itertools
 import re
-import resource
-import subprocess
 import sys
 import tempfile
+import time
 
-from lib import cibs, tree, upstream
-from lib.sched import large
+from lib import tree
+from lib.hosts import cluster
+from lib.hosts import lab as L
 
 import agent_commands
+import command_growth
+import command_table
+import stacks
+from command_stacks import WORK, Stack
 
-NODES = ["node%d" % n for n in range(1, 8)]
-DIAGNOSIS_MOST, GROWTH_MOST = 4, 1.3
-# Whether upstream has it, and its words
-COMMANDS = {
-    "crm_mon -1": (True, "crm_mon -1"),
-    "crm_simulate -S": (True, "crm_simulate -S -x {cib} -d node7"),
-    "crm_simulate --explain": (False, "crm_simulate -x {cib} --explain g0-0"),
-    "crm_simulate --what-if": (False, "crm_simulate -x {cib} --what-if"),
-    "metrics": (False, "crm_mon --output-as=prometheus"),
-    "crm_resource --why": (True, "crm_resource --why"),
-    "crm_resource --why -r": (True, "crm_resource --why -r p0-1"),
-    "crm_mon --include=diagnosis": (False, "crm_mon -1 --include=diagnosis"),
-    "crm_verify -V": (True, "crm_verify -V -x {cib}"),
-    "crm_diff": (True, "crm_diff -o {cib} -n {cib}.changed"),
-    "crm_incidents": (False, "crm_incidents --folder {folder}"),
+OURS, BEFORE = "Quorate", "before"
+JUDGED_SIZE, GOAL, GOAL_SHARE, WORST_SHOWN = 100, 2, 0.9, 10
+# Upstream is stopped when it has taken this many times Quorate's time, and a little more for small commands
+ENOUGH, ENOUGH_S, OWN_LIMIT_S = 3, 0.05, 60
+# A run that is short is repeated, and the least counts
+ROUNDS, REPEATED_BELOW_S = 3, 0.03
+LOG_LINES = 100000
+# Below this time, most of a command is the loading of libraries and the connection to a daemon
+SHORT_S = 0.02
+GROUPS = {
+    "all lines": lambda line, theirs: True,
+    "on a file": lambda line, theirs: line.place == "file",
+    "on the live node": lambda line, theirs: line.place == "live",
+    f"upstream needs {SHORT_S} s or more": lambda line, theirs: theirs.seconds >= SHORT_S,
+    "upstream needs less": lambda line, theirs: theirs.seconds < SHORT_S,
 }
-DIAGNOSES = ["crm_resource --why", "crm_mon --include=diagnosis", "crm_verify -V"]
-Cost = collections.namedtuple("Cost", "seconds megabytes")
 
 
-def cost(argv, env, limit):
-    """None: it was stopped at the limit of processor seconds."""
-    def limited():
-        resource.setrlimit(resource.RLIMIT_CPU, (limit, limit))
-        resource.setrlimit(resource.RLIMIT_CORE, (0, 0))
-
-    with subprocess.Popen(argv, env=env, stdin=subprocess.DEVNULL, stdout=subprocess.DEVNULL,
-                          stderr=subprocess.DEVNULL, preexec_fn=limited) as process:
-        _, status, used = os.wait4(process.pid, 0)
-        process.returncode = os.waitstatus_to_exitcode(status)
-    if process.returncode not in (0, 1) and used.ru_utime + used.ru_stime < limit - 1:
-        sys.exit("%s ended with %d" % (" ".join(argv), process.returncode))
-    return Cost(used.ru_utime + used.ru_stime, used.ru_maxrss / 1024) if process.returncode >= 0 else None
+def least(run, has_changed=lambda: False):
+    costs = [run()]
+    is_short = costs[0].status == 0 and costs[0].seconds < REPEATED_BELOW_S
+    if is_short and not has_changed():
+        costs += [cost for _ in range(ROUNDS - 1) if (cost := run()).status == 0]
+    return min(costs, key=lambda cost: cost.seconds)
 
 
-def record(count):
-    """Each resource fails once, and the recorder is restarted after most failures."""
-    for number in range(count):
-        at, where = cibs.NOW + 100 * number, f'node="node1" resource="r{number}"'
-        yield f'<failed at="{at}" {where} task="monitor" result="not running"/>\n<down at="{at}" {where}/>\n'
-        yield f'<done at="{at + 1}" {where} task="start" took="900"/>\n<up at="{at + 2}" {where}/>\n'
-        if number % 10 < 7:
-            yield f'<gap at="{at + 40}" end="{at + 50}"/>\n'
+def cost_of(line, stack, limit):
+    if line.place == "file":
+        return least(lambda: stack.on_file(line, limit))
+    cost = least(lambda: stack.on_node(line, limit), stack.has_changed)
+    if stack.has_changed():
+        stack.restore()
+    return cost
 
 
-def write_state(folder, count, env):
-    cib = folder + "/cib.xml"
-    with open(cib, "w") as f:
-        f.write(large.cluster(count, NODES))
-    for _ in range(2):      # the second promotes
-        subprocess.run(["crm_simulate", "-SQ", "-x", cib, "-O", cib], env=env, check=True,
-                       stdout=subprocess.DEVNULL)
-    with open(cib) as old, open(cib + ".changed", "w") as new:
-        new.write(re.sub(r'value="(p\d+-9)"', r'value="\1-changed"', old.read()))
-    with open(folder + "/events-v1", "w") as f:
-        f.writelines(record(count))
-    return cib
+def compare(run, hosts):
+    """{title: Cost} of the stacks on which run(stack, limit) succeeds; None if Quorate or all others fail."""
+    costs = {OURS: run(hosts[0], OWN_LIMIT_S)}
+    if costs[OURS].status != 0:
+        return None
+    for stack in hosts[1:]:
+        cost = run(stack, OWN_LIMIT_S if stack.title == BEFORE else enough(costs))
+        if cost.status in (0, None):
+            costs[stack.title] = cost
+    return costs if costs.keys() - {OURS, BEFORE} else None
 
 
-def measure(count, args, ours):
-    """{command: {stack: Cost}}. Quorate's is the least of three runs: in a virtual machine, the first use
-    of so much memory costs up to a third more."""
-    found = {}
+def enough(costs):
+    return ENOUGH_S + max(ENOUGH * costs[OURS].seconds, GOAL * costs.get(BEFORE, costs[OURS]).seconds)
+
+
+def faster_upstream(costs):
+    return min((cost for title, cost in costs.items() if title not in (OURS, BEFORE)),
+               key=lambda cost: cost.seconds)
+
+
+def ratio(costs, title=OURS):
+    return faster_upstream(costs).seconds / costs[title].seconds
+
+
+def row(name, costs):
+    times = (f"{title} {'>' * (c.status is None)}{1000 * c.seconds:.1f} ({1000 * c.wall:.0f})"
+             for title, c in costs.items())
+    at_least = ">" if faster_upstream(costs).status is None else " "
+    return f"{at_least}{ratio(costs):5.1f}  {str(name)[:100]}  | " + ", ".join(times)
+
+
+def report(size, results):
+    """Returns whether the goals are met."""
+    order = sorted(results, key=lambda line: ratio(results[line]))
+    print(f"\n{size} resources: ratio, line | processor (wall) milliseconds")
+    for line in order[:WORST_SHOWN]:
+        print(row(line, results[line]))
+    for title, (name, belongs) in itertools.product((BEFORE, OURS), GROUPS.items()):
+        ratios = sorted(ratio(costs, title) for line, costs in results.items()
+                        if title in costs and belongs(line, faster_upstream(costs)))
+        if ratios:
+            print(f"{title}, {name}: {sum(r >= GOAL for r in ratios)} of {len(ratios)} at {GOAL} or more, "
+                  f"{sum(r < 1 for r in ratios)} below 1, median {ratios[len(ratios) // 2]:.1f}", flush=True)
+    ratios = [ratio(costs) for costs in results.values()]
+    enough_are_fast = size != JUDGED_SIZE or sum(r >= GOAL for r in ratios) >= GOAL_SHARE * len(ratios)
+    return bool(ratios) and min(ratios) >= 1 and enough_are_fast
+
+
+def prepare(hosts, size, place, build):
     with tempfile.TemporaryDirectory() as folder:
-        cib = write_state(folder, count, ours)
-        for name, (is_shared, line) in COMMANDS.items():
-            if args.only and not re.search(args.only, name):
-                continue
-            words = line.format(cib=cib, folder=folder).split()
-            runs = [cost(words, dict(ours, CIB_file=cib), 10 * args.limit) for _ in range(3)]
-            found[name] = {"Quorate": min(runs)}
-            for release in args.upstream if is_shared else ():
-                found[name][release] = cost(upstream.command(words[0], release) + words[1:],
-                                            dict(os.environ, CIB_file=cib, CIB_shadow_dir=folder), args.limit)
-            print(f"{count:6} {name:28}", *(f"{stack} {c.seconds:.2f} s, {c.megabytes:.0f} MB;" if c else
-                                           f"{stack} > {args.limit} s;" for stack, c in found[name].items()),
-                  flush=True)
-    return {name: stacks["Quorate"] for name, stacks in found.items()}
+        files, (configuration, other_node) = command_table.clusters(size, folder,
+                                                                    command_growth.environment(build))
+    for stack in hosts:
+        stack.files = files
+        stack.stop()
+    if place == "live":
+        for stack in hosts:
+            stack.start(configuration)
+        for stack in hosts:
+            stack.fill(other_node)
+
+
+def measure_new_modes(lines, hosts, shows_all):
+    """{line: costs} of the lines that add a mode"""
+    help_of, known, results = functools.cache(hosts[0].help), set(), {}
+    for line in lines:
+        modes = command_table.modes(line, help_of)
+        if not modes <= known and (costs := compare(functools.partial(cost_of, line), hosts)):
+            known |= modes
+            results[line] = costs
+            if shows_all:
+                print(row(line, costs), flush=True)
+    return results
+
+
+def large_log():
+    stamp, words = time.strftime("%b %d %H:%M:%S.000"), (
+        "pacemaker-controld  [811] (log_executor_event) \tnotice: Result of monitor operation for r{0} on "
+        "node1: ok | CIB update {0}, graph action confirmed; call={0} key=r{0}_monitor_10000 rc=0",
+        "pacemaker-based     [806] (log_info) \tinfo: +  /cib/status/node_state[@id='1']/lrm[@id='1']/"
+        "lrm_resources/lrm_resource[@id='r{0}']:  @transition-key={0}:7:0, @call-id={0}, @exec-time=12",
+        "pacemaker-based     [806] (cib_process_request) \tinfo: Completed cib_modify operation for section "
+        "status: OK (rc=0, origin=node1/crmd/{0}, version=0.12.{0})")
+    return "".join(f"{stamp} node1 {words[n % len(words)].format(n)}\n" for n in range(LOG_LINES))
+
+
+def measure_report(hosts):
+    log, since = large_log(), time.strftime("%F %T", time.localtime(time.time() - 60))
+
+    def run(stack, limit):
+        stack.host.write("/var/log/pacemaker/pacemaker.log", log)
+        return stack.ask(f"crm_report -S -f '{since}' {WORK}/report", {}, limit)
+    costs = compare(run, hosts)
+    name = f"crm_report with a log of {len(log) >> 20} MB"
+    print("\n" + (row(name, costs) if costs else name + " fails"))
+    return bool(costs) and ratio(costs) >= GOAL
+
+
+def measure(args, hosts):
+    lines = [line for line in command_table.lines() if re.search(args.only, str(line))]
+    lines, holds = lines[::args.every], True
+    for size in args.sizes if lines else ():
+        results = {}
+        for place, some in itertools.groupby(lines, lambda line: line.place):
+            prepare(hosts, size, place, args.build)
+            results |= measure_new_modes(some, hosts, args.all)
+        lines = list(results)
+        holds &= report(size, results)
+    if re.search(args.only, "live: crm_report"):
+        prepare(hosts, JUDGED_SIZE, "live", args.build)
+        holds &= measure_report(hosts)
+    return holds
+
+
+def compare_lines(args):
+    others = [stack for stack, release in stacks.RELEASES.items() if release in args.upstream]
+    titles = [OURS, *[BEFORE] * bool(args.before), *(stacks.TITLES[stack] for stack in others)]
+    lab = L.new_lab("b-commands", ["ours"] * (len(titles) - len(others)) + others, args.build)
+    try:
+        cluster.Cluster(lab).boot()
+        if args.before:
+            lab.host(2).replace_stack(args.before)
+        hosts = [Stack(title, host) for title, host in zip(titles, lab.hosts())]
+        return measure(args, hosts)
+    finally:
+        lab.down()
 
 
 def main():
-    ap = argparse.ArgumentParser(description=__doc__)
+    ap = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     ap.add_argument("--build", default=tree.BUILD + "/installed", help="the DESTDIR of make install")
-    ap.add_argument("--sizes", type=int, nargs="+", default=[1000, 10000])
+    ap.add_argument("--before", metavar="DIR", help="an earlier build, which is measured in the same run")
+    ap.add_argument("--sizes", type=int, nargs="+", help="numbers of resources; the first chooses the lines")
     ap.add_argument("--upstream", nargs="*", default=["bookworm", "trixie"], metavar="RELEASE")
-    ap.add_argument("--limit", type=int, default=15, help="processor seconds for a command of upstream")
-    ap.add_argument("--only", metavar="REGEX", help="the commands with such a name")
+    ap.add_argument("--only", default="", metavar="REGEX", help='selects lines, as in "^file: crm_mon"')
+    ap.add_argument("--every", type=int, default=1, metavar="N", help="a sample: every Nth line of the table")
+    ap.add_argument("--all", action="store_true", help="print every line as it is measured")
+    ap.add_argument("--growth", action="store_true")
     ap.add_argument("--agents", action="store_true")
     args = ap.parse_args()
+    args.sizes = args.sizes or (command_growth.SIZES if args.growth else [100, 10, 1000])
     if args.agents:
         return 0 if agent_commands.compare(args.build, args.upstream) else 1
-    ours = dict(os.environ, PATH=args.build + "/usr/sbin:" + os.environ["PATH"],
-                LD_LIBRARY_PATH=":".join(glob.glob(args.build + "/usr/lib/*-linux-*")),
-                PCMK_schema_directory=args.build + "/usr/share/pacemaker")
-    costs = [measure(count, args, ours) for count in args.sizes]
-    first, last, holds = costs[0], costs[-1], True
-    for name in DIAGNOSES if args.only is None else ():
-        times = first[name].seconds / first["crm_mon -1"].seconds
-        print(f"{name}: {times:.1f} times crm_mon -1")
-        holds = holds and times <= DIAGNOSIS_MOST
-    for name in first if len(costs) > 1 else ():
-        growth = [after / before for before, after in zip(first[name], last[name])]
-        print(f"{name}: {growth[0]:.1f} times the processor time, {growth[1]:.1f} times the memory")
-        holds = holds and max(growth) <= GROWTH_MOST * args.sizes[-1] / args.sizes[0]
-    return 0 if holds else 1
+    return 0 if (command_growth.compare(args) if args.growth else compare_lines(args)) else 1
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import tempfile
 
 from lib import cibs, tree
 
-from command_cost import cost
+from command_runner import measure
 
 GROWTH_MOST, LIMIT_S = 14, 10
 COMMANDS = ["crm_simulate -S -x {0} -O {0}.after", "crm_mon -1 --include=all,diagnosis --xml-file {0}.after",
@@ -31,8 +31,10 @@ def clusters(count):
 def seconds(cib, command, path, rounds):
     with open(path, "w") as f:
         f.write(cib)
-    runs = [cost(command.format(path).split(), tree.environment(), LIMIT_S) for _ in range(rounds)]
-    return min(run.seconds if run else LIMIT_S for run in runs)
+    runs = [measure(command.format(path), tree.environment(), LIMIT_S) for _ in range(rounds)]
+    if runs[0].status not in (0, 1, None):
+        sys.exit(f"{command} ended with {runs[0].status}")
+    return min(run.seconds for run in runs)
 
 
 def main():
