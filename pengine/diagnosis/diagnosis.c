@@ -366,6 +366,8 @@ static void ask_promotion(struct inquiry *q, const pe_rsc *r, struct diagnosis_f
     f->lacks_promoted = promoted == 0 && wants_promoted(r);
     if (to_promote < clone->clone->promoted_max || to_promote == 0) {
         why_unpromoted(q, clone);
+    } else if (promoted > 0) {
+        why_replicas_are_unfit(q, r);
     }
     for (uint32_t i = 0; promoted < to_promote && i < clone->children.n; i++) {
         const pe_rsc *instance = clone->children.v[i];

@@ -288,6 +288,8 @@ void why_unit_in_transition(struct inquiry *q, const pe_rsc *r);
 
 /* Of a promotable clone, or one of its instances. */
 void why_unpromoted(struct inquiry *q, const pe_rsc *r);
+/* Of a promotable clone or bundle that has its promoted instances: the replicas that could not take over. */
+void why_replicas_are_unfit(struct inquiry *q, const pe_rsc *r);
 struct clause promotion_cause(pe_sched *s, const pe_rsc *instance, const pe_node *n); /* its score there */
 const char *promotion_attribute(pe_sched *s, const pe_rsc *instance);
 

@@ -3,6 +3,7 @@
 
 #include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/text.h"
+#include "pengine/fitness.h"
 
 const char *promotion_attribute(pe_sched *s, const pe_rsc *instance)
 {
@@ -39,6 +40,34 @@ static void why_score(struct inquiry *q, const pe_rsc *instance, const struct pe
     tell(q, clause);
     if (is_first && !q->d->is_simulated) {
         offer_log_of_instance(q, first_leaf(instance), note->node);
+    }
+}
+
+static bool stays_replica(const struct pe_rating *rating)
+{
+    return will_serve(rating->instance) && !will_be_promoted(rating->instance);
+}
+
+/* An agent that scores no replica at all, such as MariaDB's, chooses one only when it is needed. */
+void why_replicas_are_unfit(struct inquiry *q, const pe_rsc *r)
+{
+    g_autoptr(GArray) ratings = pe_ratings(q->s, r);
+    bool are_scored = false;
+
+    for (guint i = 0; i < ratings->len; i++) {
+        const struct pe_rating *rating = &g_array_index(ratings, struct pe_rating, i);
+
+        are_scored = are_scored || (stays_replica(rating) && rating->has_score);
+    }
+    for (guint i = 0; are_scored && i < ratings->len; i++) {
+        const struct pe_rating *rating = &g_array_index(ratings, struct pe_rating, i);
+
+        if (stays_replica(rating) && rating->fitness == PE_UNFIT) {
+            struct clause clause = promotion_cause(q->s, rating->instance, rating->node);
+
+            clause.why = rating->has_score ? WHY_UNFIT_REPLICA : WHY_NO_PROMOTION_SCORE;
+            tell(q, clause);
+        }
     }
 }
 

@@ -244,6 +244,17 @@ def promotion():
              cluster(TWO, DB + dummy("vip"), VIP_WITH_DB, scores, running=primary), "vip",
              "0 -> 1002: colocation constraint vip-with-db")
 
+    def scored(*values):
+        return cluster(THREE, DB, "", {node: {"master-db": value} for node, value in zip(THREE, values)},
+                       running=dict(primary, c=started("db", 1)))
+    why("an unfit replica beside a primary", scored(1001, 1000, -1000), "db-clone",
+        "db-clone is degraded: db cannot take over on c, where its promotion score is -1000 (attribute "
+        "master-db).")
+    equal("a replica needs a positive score, unless its agent scores no replica",
+          [state(scored(1001, *values), "db").split()[0]
+           for values in ((1000, 1), (1000, 0), (1000, None), (None, None))],
+          ["promoted", "degraded", "degraded", "promoted"])
+
 
 def idle_dc():
     def said(options):
