@@ -47,7 +47,7 @@ const char *access_problem(const char *user, const char *command)
         return "The history is for users who may read /cib. You may not, or the cluster is stopped here.";
     }
     /* the fencer believes every member of the group */
-    if (strcmp(command, "do-confirm-fencing") == 0 && !may_write_status()) {
+    if (g_strcmp0(command_change(command), "confirm-off") == 0 && !may_write_status()) {
         return "Fencing is confirmed by users who may write /cib/status. You may not, or the cluster is "
                "stopped here.";
     }

@@ -4,11 +4,9 @@
 
 #include <string.h>
 
-#define ACTION WEB_LIBEXEC_DIR "/quorate-web-action"
 #define MAX_LINE 12
 
-/* "%1" and "%2" in a word stand for the arguments. A command whose name begins with "do-" changes the
- * cluster; "preview-" instead shows what the cluster would do then. */
+/* These only read. "%1" in a word stands for the argument. */
 static const struct command {
     const char *name;
     unsigned arguments;
@@ -25,36 +23,17 @@ static const struct command {
     {"what-if-pairs", 0, {"crm_simulate", "--live-check", "--what-if=pairs", "--output-as=xml"}},
     {"masked-configuration", 0, {WEB_LIBEXEC_DIR "/quorate-web-feed", "--configuration"}},
     {"advice", 0, {"crm_verify", "--live-check", "--output-as=xml"}},
-
-    {"do-node-standby", 1, {ACTION, "node-standby", "%1"}},
-    {"do-node-active", 1, {ACTION, "node-active", "%1"}},
-    {"do-node-maintenance", 1, {ACTION, "node-maintenance", "%1"}},
-    {"do-node-managed", 1, {ACTION, "node-managed", "%1"}},
-    {"do-confirm-fencing", 1, {ACTION, "confirm-fencing", "%1"}},
-    {"do-cluster-maintenance", 0, {ACTION, "cluster-maintenance"}},
-    {"do-cluster-managed", 0, {ACTION, "cluster-managed"}},
-    {"do-stop", 1, {ACTION, "stop", "%1"}},
-    {"do-start", 1, {ACTION, "start", "%1"}},
-    {"do-restart", 1, {ACTION, "restart", "%1"}},
-    {"do-maintenance", 1, {ACTION, "maintenance", "%1"}},
-    {"do-managed", 1, {ACTION, "managed", "%1"}},
-    {"do-move", 2, {ACTION, "move", "%1", "%2"}},
-    {"do-move-away", 2, {ACTION, "move-away", "%1", "%2"}},
-    {"do-relocate", 2, {ACTION, "relocate", "%1", "%2"}},
-    {"do-switch", 2, {ACTION, "switch", "%1", "%2"}},
-    {"do-clear", 1, {ACTION, "clear", "%1"}},
-    {"do-cleanup", 1, {ACTION, "cleanup", "%1"}},
 };
 
-static const struct command *find(const char *name)
-{
-    for (size_t i = 0; i < G_N_ELEMENTS(commands); i++) {
-        if (strcmp(commands[i].name, name) == 0) {
-            return &commands[i];
-        }
-    }
-    return NULL;
-}
+/* The subcommands of quorate that the page offers, and how many words follow each. */
+static const struct change {
+    const char *name;
+    unsigned least, most;
+} changes[] = {
+    {"standby", 1, 1}, {"unstandby", 1, 1}, {"maintenance", 1, 2}, {"confirm-off", 1, 1},
+    {"stop", 1, 1},    {"start", 1, 1},     {"restart", 1, 1},     {"cleanup", 1, 1},
+    {"move", 2, 2},    {"pin", 2, 2},       {"switchover", 2, 2},  {"clear", 1, 1},
+};
 
 /* Ids and names as the configuration can have them: text without control characters. */
 static bool usable(const char *argument)
@@ -78,28 +57,79 @@ static char *fill(const char *word, const char *const *arguments)
                          : g_strdup_printf("%.*s%s", (int)(place - word), word, arguments[place[1] - '1']);
 }
 
+static void add_query(GPtrArray *line, const char *name, const char *const *arguments)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(commands); i++) {
+        const struct command *command = &commands[i];
+
+        if (strcmp(command->name, name) == 0 && g_strv_length((char **)arguments) == command->arguments) {
+            for (const char *const *word = command->line; *word != NULL; word++) {
+                g_ptr_array_add(line, fill(*word, arguments));
+            }
+        }
+    }
+}
+
+static bool is_offered(const char *subcommand, const char *const *words)
+{
+    unsigned count = g_strv_length((char **)words);
+
+    for (size_t i = 0; i < G_N_ELEMENTS(changes); i++) {
+        if (strcmp(changes[i].name, subcommand) == 0) {
+            return count >= changes[i].least && count <= changes[i].most;
+        }
+    }
+    return false;
+}
+
+/* plan: the id that the user has confirmed, or NULL to get one. */
+static void add_change(GPtrArray *line, const char *subcommand, const char *plan, bool is_forced,
+                       const char *const *words)
+{
+    if (!is_offered(subcommand, words)) {
+        return;
+    }
+    g_ptr_array_add(line, g_strdup("quorate"));
+    g_ptr_array_add(line, g_strdup(subcommand));
+    g_ptr_array_add(line, g_strdup("--json"));
+    g_ptr_array_add(line, g_strdup(plan != NULL ? "--yes" : "--dry-run"));
+    if (plan != NULL) {
+        g_ptr_array_add(line, g_strconcat("--expect=", plan, NULL));
+    }
+    if (is_forced) {
+        g_ptr_array_add(line, g_strdup("--force"));
+    }
+    g_ptr_array_add(line, g_strdup("--"));
+    for (; *words != NULL; words++) {
+        g_ptr_array_add(line, g_strdup(*words));
+    }
+}
+
+const char *command_change(const char *name)
+{
+    return g_str_has_prefix(name, "do-") || g_str_has_prefix(name, "force-") ? strchr(name, '-') + 1 : NULL;
+}
+
 char **command_line(const char *name, const char *const *arguments)
 {
-    bool preview = g_str_has_prefix(name, "preview-");
-    char *doing = preview ? g_strconcat("do-", name + strlen("preview-"), NULL) : g_strdup(name);
-    const struct command *command = find(doing);
-    GPtrArray *line;
-
-    g_free(doing);
-    if (command == NULL || g_strv_length((char **)arguments) != command->arguments) {
-        return NULL;
-    }
-    for (unsigned i = 0; i < command->arguments; i++) {
-        if (!usable(arguments[i])) {
+    for (const char *const *argument = arguments; *argument != NULL; argument++) {
+        if (!usable(*argument)) {
             return NULL;
         }
     }
-    line = g_ptr_array_new();
-    for (unsigned i = 0; i < MAX_LINE && command->line[i] != NULL; i++) {
-        g_ptr_array_add(line, fill(command->line[i], arguments));
+    GPtrArray *line = g_ptr_array_new();
+    const char *change = command_change(name);
+
+    if (change != NULL && arguments[0] != NULL) {
+        add_change(line, change, arguments[0], g_str_has_prefix(name, "force-"), arguments + 1);
+    } else if (g_str_has_prefix(name, "plan-")) {
+        add_change(line, name + strlen("plan-"), NULL, false, arguments);
+    } else {
+        add_query(line, name, arguments);
     }
-    if (preview) {
-        g_ptr_array_insert(line, 1, g_strdup("--preview"));
+    if (line->len == 0) {
+        g_ptr_array_unref(line);
+        return NULL;
     }
     g_ptr_array_add(line, NULL);
     return (char **)g_ptr_array_free(line, FALSE);

@@ -22,7 +22,7 @@
 #include "pacemaker/common/results.h"
 
 #define MAX_COMMANDS 64u             /* running at a time, of all users */
-#define COMMAND_SECONDS "120"        /* all but the feed */
+#define COMMAND_SECONDS "120"        /* all but the feed and the changes */
 #define MAX_ERRORS 4096              /* bytes of what a command prints on stderr */
 
 static unsigned running;
@@ -93,7 +93,8 @@ static int run_as(const char *user, const char *name, char **line, int answer)
     }
     pid = fork();
     if (pid == 0) {
-        run_program((char **)limited, answer, errors);
+        /* a move or a restart must not end halfway, and quorate has a timeout of its own */
+        run_program(command_change(name) != NULL ? line : (char **)limited, answer, errors);
     }
     if (pid < 0 || waitpid(pid, &status, 0) != pid) {
         status = 125 << 8;
@@ -126,7 +127,7 @@ static void run(const char *token, const char *name, const char *const *argument
     } else {
         running++;
         g_child_watch_add(pid, command_ended, NULL);
-        if (g_str_has_prefix(name, "do-")) {
+        if (command_change(name) != NULL) {
             char *text = g_strjoinv(" ", line);
 
             log_notice("%s: %s", user, text);

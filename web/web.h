@@ -53,8 +53,14 @@ const char *access_problem(const char *user, const char *command);
 /* ---- commands.c ---- */
 
 /* The program and its arguments for a command the page may ask for; NULL when there is no such command or the
- * arguments do not fit it. Free with g_strfreev(). */
+ * arguments do not fit it. Free with g_strfreev(). Besides the commands that only read, there are three for
+ * each subcommand of quorate that the page offers:
+ *   plan-SUBCOMMAND WORD...       prints its plan
+ *   do-SUBCOMMAND ID WORD...      carries it out, if the plan still has that id
+ *   force-SUBCOMMAND ID WORD...   the same with --force */
 char **command_line(const char *name, const char *const *arguments);
+/* The subcommand with which that command changes the cluster, or NULL. */
+const char *command_change(const char *name);
 
 /* ---- certificate.c ---- */
 

@@ -1,6 +1,4 @@
 # quorate-web: the cluster in a browser
-web_quorate_web_cib_SOURCES = web/cib.c
-web_quorate_web_cib_LDADD = $(libdiagnosis)
 if HAVE_WEB
 webexecdir = $(libexecdir)/quorate-web
 webpagedir = $(datadir)/quorate/web
@@ -11,14 +9,14 @@ web_quorate_web_SOURCES = web/access.c web/certificate.c web/commands.c web/keep
 web/%.o: AM_CPPFLAGS += -DWEB_LIBEXEC_DIR='"$(webexecdir)"' -DWEB_PAGE_DIR='"$(webpagedir)"'
 web_quorate_web_LDADD = $(libcibclient) $(libaccounts) $(MICROHTTPD_LIBS) $(GNUTLS_LIBS) $(SYSTEMD_LIBS)
 
-webexec_PROGRAMS = web/quorate-web-feed web/quorate-web-cib
+webexec_PROGRAMS = web/quorate-web-feed
 web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_ring.c \
 	web/feed_configuration.c web/feed_diagnosis.c \
 	tools/monitor/crm_mon.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
 web_quorate_web_feed_LDADD = $(liblivefacts) $(libstatus)
 
-webexec_SCRIPTS = web/quorate-web-action web/quorate-web-history
+webexec_SCRIPTS = web/quorate-web-history
 CLEANFILES += $(webexec_SCRIPTS)
 web/quorate-web-%: web/% Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && cp $< $@ && chmod u+w,+x $@ && $(call set_python,$@)
@@ -47,9 +45,6 @@ tests_unit_test_full_disk_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"disk"'
 tests_unit_test_full_disk_LDADD = $(libincidentrecord) $(libincidents) $(libmetrics) $(GNUTLS_LIBS) $(CMOCKA_LIBS) \
 	-lpthread
 endif
-else
-# The tests of the incidents run web/history in any build
-check_PROGRAMS += web/quorate-web-cib
 endif
-EXTRA_DIST += web/action web/history web/quorate-web.service.in web/quorate-web.conf.in
+EXTRA_DIST += web/history web/quorate-web.service.in web/quorate-web.conf.in
 EXTRA_DIST += web/default web/pam.debian web/pam.redhat web/pam.suse

@@ -1,7 +1,7 @@
 // A service or a node: how it is, why, and what can be done about it.
 import {h, sign, run, listed, lasting, plural, clock, timeText, update} from "/dom.js";
 import {cluster, findService, readFinding} from "/cluster.js";
-import {offer, mayAct, remedies} from "/do.js";
+import {offer, mayAct, quoted, remedies} from "/do.js";
 import {ifItFails} from "/whatif.js";
 
 const MOST_OUTPUTS = 3;
@@ -62,25 +62,22 @@ function serviceActions(service) {
     const others = cluster.nodes.filter(node => node.online && !node.standby && !node.maintenance && !node.unclean &&
         !places.some(place => place.node === node.name)).map(node => node.name);
     const replicas = places.filter(place => place.state === "started").map(place => place.node).sort();
-    const moves = runs && !service.cloned && others.length > 0, id = [service.id];
-    const cleanup = cluster.mayCleanUp && (failuresOf(service).length > 0 || failCountsOf(service).length > 0) && offer("Clean up", "cleanup", id);
+    const moves = runs && !service.cloned && others.length > 0, id = service.id;
+    const cleanup = cluster.mayCleanUp && (failuresOf(service).length > 0 || failCountsOf(service).length > 0) && offer("Clean up", id, ["cleanup", id]);
     if (service.implicit || service.orphan) return [cleanup];
     return [
         cleanup,
-        off ? (service.off || because("target-role")) && !because("stop-all-resources") && offer("Start", "start", id) : managed && offer("Stop", "stop", id),
-        runs && service.finding && offer("Restart", "restart", id),
+        off ? (service.off || because("target-role")) && !because("stop-all-resources") && offer("Start", id, ["start", id]) : managed && offer("Stop", id, ["stop", id]),
+        runs && service.finding && offer("Restart", id, ["restart", id]),
         runs && service.switches && replicas.length > 0 && places.some(place => place.state === "promoted") &&
-            offer("Switch the primary", "switch", id, {label: "To", values: replicas}),
-        moves && offer("Move", "relocate", id, {label: "To", values: others}),
-        moves && offer("Move and pin", "move", id, {label: "To", values: others}),
-        cluster.moves.some(move => move.resource === service.id) && offer("Let it go where it likes", "clear", id),
-        managed ? offer("Leave alone", "maintenance", id)
-            : !because("maintenance-mode", "node-maintenance", "no-fence-device") && offer("Manage again", "managed", id),
+            offer("Switch the primary", id, ["switchover", id], {label: "To", values: replicas}),
+        moves && offer("Move", id, ["move", id], {label: "To", values: others}),
+        moves && offer("Move and pin", id, ["pin", id], {label: "To", values: others}),
+        cluster.moves.some(move => move.resource === service.id) && offer("Let it go where it likes", id, ["clear", id]),
+        managed ? offer("Leave alone", id, ["maintenance", "on", "resource=" + id])
+            : !because("maintenance-mode", "node-maintenance", "no-fence-device") && offer("Manage again", id, ["maintenance", "off", "resource=" + id]),
     ];
 }
-
-/** One word for a shell. */
-const quoted = text => /^[\w.-]+$/.test(text) ? text : "'" + text.replaceAll("'", "'\\''") + "'";
 
 function nodeFacts(node) {
     const running = cluster.services.filter(service => service.places.some(place => place.node === node.name));
@@ -94,7 +91,7 @@ function nodeFacts(node) {
             h("p", "Its services start elsewhere only when it is certain that it is off. Look at its fence device, then let the cluster try again:"),
             h("pre", "stonith_admin --reboot " + quoted(node.name)),
             node.finding?.mayConfirm && h("p", "Or make sure yourself that it is off, and only then say so:"),
-            node.finding?.mayConfirm && h("pre", "stonith_admin --confirm " + quoted(node.name))),
+            node.finding?.mayConfirm && h("pre", "quorate confirm-off " + quoted(node.name))),
         node.links.length > 0 && node.id !== cluster.self && h("section", h("h3", "Links"), h("ul.links", node.links.map(link =>
             h("li", sign(link.up ? "started" : "failed"), "link " + link.number + (link.up ? " is up" : " is down"))))),
         h("section", h("h3", plural(running.length, "service")), h("ul.chips", running.map(service =>
@@ -105,10 +102,12 @@ function nodeFacts(node) {
 }
 
 function nodeActions(node) {
+    const name = node.name;
     return [
-        node.finding?.mayConfirm && cluster.mayWriteStatus && offer("Confirm that it is off", "confirm-fencing", [node.name]),
-        node.standby ? offer("Take services again", "node-active", [node.name]) : offer("Standby: move its services away", "node-standby", [node.name]),
-        node.maintenance ? offer("Manage its services again", "node-managed", [node.name]) : offer("Maintenance: leave its services alone", "node-maintenance", [node.name]),
+        node.finding?.mayConfirm && cluster.mayWriteStatus && offer("Confirm that it is off", name, ["confirm-off", name]),
+        node.standby ? offer("Take services again", name, ["unstandby", name]) : offer("Standby: move its services away", name, ["standby", name]),
+        node.maintenance ? offer("Manage its services again", name, ["maintenance", "off", "node=" + name])
+            : offer("Maintenance: leave its services alone", name, ["maintenance", "on", "node=" + name]),
     ];
 }
 

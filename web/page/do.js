@@ -1,5 +1,5 @@
-// Doing something: first what would follow, then the question, then the deed.
-import {h, sign, run, plural} from "/dom.js";
+// Doing something: first the plan of quorate, then the question, then the deed with that plan's id.
+import {h, sign, quorate} from "/dom.js";
 import {cluster, stale} from "/cluster.js";
 
 export const mayAct = () => cluster.mayChange && !stale();
@@ -12,123 +12,116 @@ export function remedies(list) {
     return list.length > 0 && h("ul.remedies", list.map(remedy => h("li", h("span.soft", (remedy.when ?? "To change that") + (remedy.effect ? ` (this ${remedy.effect}): ` : ": ")), commandCode(remedy.command))));
 }
 
-const explanations = {
-    restart: "This is the first half; then all of it starts again.",
-    relocate: "The constraint is removed when the move is complete.",
-    switch: "The constraint is removed when the switch is complete. The agent's promotion scores then decide whether it lasts.",
-    move: "A constraint keeps it there until you let it go.",
-};
+/** One word for a shell. */
+export const quoted = text => /^[\w.=-]+$/.test(text) ? text : "'" + text.replaceAll("'", "'\\''") + "'";
 
-/** A button for a command of the server; choice: {label, values} for one more argument. */
-export function offer(title, command, args, choice) {
-    const key = [command, ...args, ...(choice?.values ?? [])].join("/");
-    return h("button", {"data-key": key, click: () => ask(title, command, args, choice)}, title + (choice ? "…" : ""));
+/** A button for a change. words: a subcommand of quorate and its arguments; choice: {label, values} for one more. */
+export function offer(title, subject, words, choice) {
+    const key = [...words, ...(choice?.values ?? [])].join("/");
+    return h("button", {"data-key": key, click: () => ask(title, subject, words, choice)}, title + (choice ? "…" : ""));
 }
 
-const verbs = {start: "starts on", stop: "stops on", move: "moves to", migrate: "migrates live to", restart: "restarts on", recover: "is recovered on",
-               promote: "is promoted on", demote: "is demoted on", reload: "reloads on"};
+const signs = {starts: "started", stops: "stopped", reduced: "stopped"};
 
-/** One line for what happens to a service. */
-function actionItem(action) {
-    const get = name => action.getAttribute(name);
-    const task = get("action"), place = get("dest") ?? get("node") ?? get("source");
-    const state = ["stop", "demote"].includes(task) ? "stopped" : ["start", "promote"].includes(task) ? "started" : "working";
-    return h("li", sign(state), h("span", h("strong", get("resource")), " " + (verbs[task] ?? task + " on") + " " + (place ?? "no node"),
-        get("source") && get("dest") && get("source") !== get("dest") && h("span.soft", " from " + get("source")),
-        get("reason") && h("span.soft", " (" + get("reason") + ")")));
+function serviceItem(service) {
+    const state = service.down || service.blocked ? "warning" : service.changes === "may" ? "unknown" : signs[service.outcome] ?? "working";
+    return h("li", sign(state), h("span", h("strong", service.id), " " + service.text));
 }
 
-/** What crm_simulate says would be done. */
-export function decided(xml, nothing = "Nothing else changes.") {
-    const actions = [...xml.querySelectorAll("actions > rsc_action")].filter(action => action.getAttribute("action") !== "noop");
-    const fenced = [...xml.querySelectorAll("actions > node_action, actions > fencing_action")];
-    const items = [...fenced.map(action => h("li", sign("warning"), h("span", h("strong", action.getAttribute("node") ?? action.getAttribute("target")),
-        " is fenced" + (action.getAttribute("reason") ? ": " + action.getAttribute("reason") : "")))), ...actions.map(actionItem)];
-    return items.length ? h("ul.decided", items) : h("p", nothing);
+function fencingItem(fencing) {
+    return h("li", sign("warning"), h("span", h("strong", fencing.node), (fencing.certain ? " is" : " may be") + " fenced: " + fencing.reason));
 }
 
-/** Services that run now and would not afterwards. */
-function lostServices(xml) {
-    const active = part => new Set([...xml.querySelectorAll(part + " resource[active=true]")].map(r => r.id || r.getAttribute("id")));
-    const after = active("revised_cluster_status");
-    return [...active("cluster_status")].filter(id => !after.has(id));
+/** The plan, in the words of quorate. */
+function planParts({plan, message, result}) {
+    if (!plan || result === "nothing-to-do") return [h("p", message)];
+    const items = [...plan.fencings.map(fencingItem), ...plan.services.filter(service => service.text).map(serviceItem)];
+    return [...plan.obstacles.map(obstacle => h("p.lost", sign("warning"), obstacle.text)),
+        items.length > 0 ? h("ul.decided", items) : plan.obstacles.length === 0 && h("p", "No service is affected."),
+        plan.steps.length > 0 && h("p.soft", "Steps: " + plan.steps.join("; ") + ".")];
 }
 
-function ask(title, command, args, choice) {
+/** What the user has to affirm before a plan is carried out: undefined if it cannot be, else a text or nothing. */
+function condition({plan, result}, [subcommand, subject]) {
+    if (!plan || result === "nothing-to-do" || plan.obstacles.some(obstacle => !obstacle.forceable)) return undefined;
+    if (subcommand === "confirm-off") return "I have made sure that " + subject + " is switched off. If it still runs, its services will run twice and can destroy their data.";
+    return plan.obstacles.length > 0 ? "Do it all the same." : "";
+}
+
+function ask(title, subject, words, choice) {
     const preview = h("div.preview", {"aria-live": "polite"});
     const problem = h("p.problem", {role: "alert"});
-    const select = choice && h("select", choice.values.map(value => h("option", value)));
-    const all = () => select ? [...args, select.value] : args;
+    const select = choice && h("select", {change: choose}, choice.values.map(value => h("option", value)));
+    const all = () => select ? [...words, select.value] : words;
     const go = h("button.primary", {disabled: true, click: act}, title);
     const commands = h("section.commands", {hidden: true}), busy = h("p.soft", {role: "status"});
-    const sure = command === "confirm-fencing" && h("input", {type: "checkbox", change: enable});
+    const sure = h("input", {type: "checkbox", change: enable}), affirmed = h("span");
+    const question = h("label.lost", {hidden: true}, sure, " ", affirmed);
     const cancel = h("button", {click: () => dialog.close()}, "Cancel");
-    let ready = false;
     const dialog = h("dialog", {close: () => dialog.remove()},
-        h("h2", args[0] ?? "All services"), h("p", title), select && h("label", choice.label + " ", select),
-        h("h3", "What the cluster would do"), preview, commands,
-        sure && h("label.lost", sure, " I have made sure that " + args[0] + " is switched off. If it still runs, its services will run twice and can destroy their data."),
-        busy, problem,
-        h("div.buttons", cancel, go));
+        h("h2", subject), h("p", title), select && h("label", choice.label + " ", select),
+        h("h3", "What the cluster would do"), preview, commands, question, busy, problem, h("div.buttons", cancel, go));
+    let plan = null;      // the one that is shown, while it can be confirmed
+    let asked = 0;        // only the answer to the last question counts
 
     function enable() {
-        go.disabled = !ready || (sure && !sure.checked);
+        go.disabled = !plan || (!question.hidden && !sure.checked);
     }
 
-    function show(xml) {
-        const text = name => [...xml.querySelectorAll(":scope > " + name)].map(element => element.getAttribute("text")).join("\n");
-        const lost = command === "restart" ? [] : lostServices(xml);
-        const parts = text("refusal") ? [h("p.lost", sign("warning"), text("refusal"))]
-            : text("no-preview") ? [h("p.problem", "No preview: " + text("no-preview"))]
-            : [decided(xml), explanations[command] && h("p.soft", explanations[command]),
-                lost.length > 0 && h("p.lost", sign("warning"), plural(lost.length, "service") + " would run nowhere: " + lost.join(", "))];
-        preview.replaceChildren(...parts.filter(Boolean));
-        commands.replaceChildren(h("h3", "On the command line"), h("pre", text("command")));
-        commands.hidden = !text("command") || Boolean(text("refusal"));
-        ready = !text("refusal");
+    function show(answer) {
+        const needed = condition(answer, words);
+        plan = needed === undefined ? null : answer.plan;
+        preview.replaceChildren(...planParts(answer).filter(Boolean));
+        const line = ["quorate", ...all(), ...(plan?.obstacles.length ? ["--force"] : [])];
+        commands.replaceChildren(h("h3", "On the command line"), h("pre", line.map(quoted).join(" ")));
+        commands.hidden = !plan;
+        affirmed.textContent = needed ?? "";
+        question.hidden = !needed;
+        sure.checked = false;
+        enable();
     }
 
     async function look() {
-        const asked = all().join();
-        ready = false;
-        enable();
-        commands.hidden = true;
-        preview.replaceChildren(h("p.soft", "Simulating…"));
-        try {
-            const {xml} = await run("preview-" + command, ...all());
-            if (asked !== all().join()) return;
-            show(xml);
-        } catch (error) {
-            if (asked !== all().join()) return;
-            preview.replaceChildren(h("p.problem", "No preview: " + error.message));
-            ready = true;
-        }
-        enable();
+        const number = ++asked, [subcommand, ...rest] = all();
+        show({message: "Planning…"});
+        const answer = await quorate("plan-" + subcommand, ...rest);
+        if (number === asked) show(answer);
+    }
+
+    async function choose() {
+        problem.textContent = "";
+        await look();
         if (document.activeElement !== select) go.focus();
     }
 
+    function lock(isUnderWay) {
+        for (const field of dialog.querySelectorAll("select, input")) field.disabled = isUnderWay;
+        busy.textContent = isUnderWay ? "Under way. Closing this window does not stop it." : "";
+    }
+
+    /** After a refusal or a failure the cluster is in another state, which gets a new plan. */
     async function act() {
         problem.textContent = stale() ? "The page has lost its server. Nothing was done." : "";
         if (stale()) return;
-        ready = false;
+        const [subcommand, ...rest] = all(), confirmed = plan;
+        plan = null;
         enable();
-        busy.textContent = "Under way. Closing this window does not stop it.";
+        lock(true);
         cancel.textContent = "Close";
-        try {
-            await run("do-" + command, ...all());
+        const answer = await quorate((confirmed.obstacles.length > 0 ? "force-" : "do-") + subcommand, confirmed.id, ...rest);
+        if (["done", "nothing-to-do"].includes(answer.result)) {
             dialog.close();
-        } catch (error) {
-            problem.textContent = error.message;
-            busy.textContent = "";
-            ready = true;
-            enable();
-            if (!dialog.isConnected) document.body.append(dialog);
-            if (!dialog.open) dialog.showModal();
+            return;
         }
+        lock(false);
+        problem.textContent = answer.message;
+        if (!dialog.isConnected) document.body.append(dialog);
+        if (!dialog.open) dialog.showModal();
+        cancel.focus();
+        await look();
     }
 
-    select?.addEventListener("change", look);
     document.body.append(dialog);
     dialog.showModal();
-    look();
+    choose();
 }

@@ -62,12 +62,26 @@ export async function post(path, body) {
     return text;
 }
 
-/** Run one of the server's commands: {xml, status, errors}. Throws what a user can read. */
-export async function run(command, ...args) {
-    const text = await post("/run", [command, ...args].join("\n"));
+async function execute(words) {
+    const text = await post("/run", words.join("\n"));
     const end = text.lastIndexOf("\0");
     const [status, ...errors] = text.slice(end + 1).split("\n");
-    const printed = text.slice(0, Math.max(end, 0));
+    return {printed: text.slice(0, Math.max(end, 0)), status, errors};
+}
+
+/** The result of one of the server's commands for quorate. Without one, there is only a message that says why. */
+export async function quorate(...words) {
+    try {
+        const {printed, status, errors} = await execute(words);
+        return printed ? JSON.parse(printed) : {message: errors.join("\n").trim() || "The command ended with status " + status + "."};
+    } catch (error) {
+        return {message: "The server's answer is missing: " + error.message};
+    }
+}
+
+/** Run one of the server's other commands: {xml, text, errors}. Throws what a user can read. */
+export async function run(...words) {
+    const {printed, status, errors} = await execute(words);
     const xml = printed.trimStart().startsWith("<")
         ? new DOMParser().parseFromString(printed, "text/xml").documentElement : null;
     const said = [...(xml?.querySelectorAll("status errors error") ?? [])].map(e => e.textContent);

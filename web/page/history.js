@@ -1,6 +1,5 @@
 // What happened: incidents, other activity and changes of the configuration, as crm_incidents lists them.
 import {h, sign, run, lasting, plural, alike, few, timeText} from "/dom.js";
-import {decided} from "/do.js";
 import {chart} from "/chart.js";
 import {all, number, endOf, textOf, deedOf, kindOf, markKinds} from "/lanes.js";
 
@@ -13,13 +12,35 @@ const text = element => element.tagName !== "trouble" && element.getAttribute("b
 const dateOf = entry => new Date(number(entry, entry.tagName === "gap" ? "end" : "at") * 1000);
 const dayOf = date => date.toLocaleDateString(undefined, {weekday: "long", day: "numeric", month: "long"});
 
+const verbs = {start: "starts on", stop: "stops on", move: "moves to", migrate: "migrates live to", restart: "restarts on", recover: "is recovered on",
+               promote: "is promoted on", demote: "is demoted on", reload: "reloads on"};
+
+/** One line for what happens to a service. */
+function actionItem(action) {
+    const get = name => action.getAttribute(name);
+    const task = get("action"), place = get("dest") ?? get("node") ?? get("source");
+    const state = ["stop", "demote"].includes(task) ? "stopped" : ["start", "promote"].includes(task) ? "started" : "working";
+    return h("li", sign(state), h("span", h("strong", get("resource")), " " + (verbs[task] ?? task + " on") + " " + (place ?? "no node"),
+        get("source") && get("dest") && get("source") !== get("dest") && h("span.soft", " from " + get("source")),
+        get("reason") && h("span.soft", " (" + get("reason") + ")")));
+}
+
+/** What crm_simulate says was decided. */
+function decided(xml) {
+    const actions = [...xml.querySelectorAll("actions > rsc_action")].filter(action => action.getAttribute("action") !== "noop");
+    const fenced = [...xml.querySelectorAll("actions > node_action, actions > fencing_action")];
+    const items = [...fenced.map(action => h("li", sign("warning"), h("span", h("strong", action.getAttribute("node") ?? action.getAttribute("target")),
+        " is fenced" + (action.getAttribute("reason") ? ": " + action.getAttribute("reason") : "")))), ...actions.map(actionItem)];
+    return items.length ? h("ul.decided", items) : h("p", "There was nothing to do.");
+}
+
 async function showDecision(event, file) {
     const details = event.target;
     if (!details.open || details.dataset.asked) return;
     const place = details.querySelector("div");
     details.dataset.asked = "yes";
     try {
-        place.replaceChildren(decided((await run("transition", file)).xml, "There was nothing to do."));
+        place.replaceChildren(decided((await run("transition", file)).xml));
     } catch (error) {
         place.replaceChildren(h("p.problem", error.message));
     }

@@ -188,7 +188,8 @@ function redraw() {
     update(list.tBodies[0], [...rows(services, 0, nodes),
         ...(devices.length ? [h("tr.title", h("th", {colspan: nodes.length + 1}, "Fence devices"))] : []), ...rows(devices, 0, nodes)]);
     const mode = !mayAct() ? h("span.soft", {"data-key": String(cluster.mayChange)}, cluster.mayChange ? "" : "Read-only")
-        : inMaintenance(cluster) ? offer("End the maintenance", "cluster-managed", []) : offer("Maintenance", "cluster-maintenance", []);
+        : inMaintenance(cluster) ? offer("End the maintenance", "All services", ["maintenance", "off"])
+        : offer("Maintenance", "All services", ["maintenance", "on"]);
     const shown = main.querySelector(".mode");
     if (shown.firstChild?.dataset.key !== mode.dataset.key) shown.replaceChildren(mode);
     const noted = notes();

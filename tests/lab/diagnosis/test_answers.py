@@ -113,7 +113,7 @@ class Answers:
         answers += self.one.out("crm_mon", "-1", "--include=diagnosis")
         answers += self.one.out("crm_simulate", "-L", "--explain", "web")
         expect("--confirm" not in answers, "it is offered while a fencing is pending:\n" + answers)
-        refused = self.one.sh("/usr/lib/quorate-web/quorate-web-action confirm-fencing node2", check=False)
+        refused = self.one.sh("quorate confirm-off node2 --yes", check=False)
         expect("is under way" in refused.stdout, refused.stdout)
         self.one.run("rm", "/run/hold-fencing")
         self.type_remedy(self.says("web", failed))

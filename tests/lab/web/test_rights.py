@@ -122,8 +122,8 @@ class Rights:
         for line in CLEANUPS:
             self.is_refused("neighbour", line)
         self.is_refused("viewer", CLEANUPS[0], self.remote)
-        status, text = self.client("viewer").run("do-cleanup", "café")
-        expect(status == 4 and "Permission denied" in text, "on the page: %d %s" % (status, text))
+        status, text = self.client("viewer").change("cleanup", "café")
+        expect(status == 77 and "Permission denied" in text, "on the page: %d %s" % (status, text))
         self.one.run("attrd_updater", "-n", "after", "-U", "1", "--wait=cluster")
         expect('value="1"' in self.one.out("attrd_updater", "-Q", "-N", "node2", "-n", COUNT) and
                self.failure() == (True, True), "the failure is gone, or counted twice")
@@ -147,7 +147,7 @@ class Rights:
         self.is_refused("keeper", "crm_resource --refresh")
         self.is_refused("author", "attrd_updater -n after -U 3")
         self.fail()
-        status, text = self.client("keeper").run("do-cleanup", "café")
+        status, text = self.client("keeper").change("cleanup", "café")
         expect(status == 0, "on the page: %d %s" % (status, text))
         L.wait_until(lambda: self.failure() == (False, False), 60, "the cleanup on the page")
 
@@ -158,8 +158,9 @@ class Rights:
 
     def confirmation(self):
         for user, refused in (("viewer", True), ("author", True), ("operator", False)):
-            text = self.client(user).run("do-confirm-fencing", "node2")[1]    # which is not lost
-            expect(("may write /cib/status" in text) == refused, "%s: %s" % (user, text))
+            for command in ("do-confirm-off", "force-confirm-off"):
+                text = self.client(user).run(command, "0" * 12, "node2")[1]    # which is not lost
+                expect(("may write /cib/status" in text) == refused, "%s: %s" % (user, text))
         self.c.wait_complete()
 
     def rights_are_told(self):

@@ -54,6 +54,9 @@ class View(Web, Charts):
         expect(c.ask("POST", "/run", "x" * 100000)[0] == 413, "a request of 100,000 bytes")
         expect(c.run("cibadmin", "--erase")[0] == 64, "a command that is not the page's")
         expect(c.run("why")[0] == 64 and c.run("why", "web", "more")[0] == 64, "another number of arguments")
+        for words in (["plan-apply", "file"], ["do-stop", "web"], ["do-stop"], ["plan-stop", "a", "b"]):
+            expect(c.run(*words)[0] == 64, "%s is accepted" % words)
+        expect(c.run("plan-stop", "--force")[0] == 105, "a name is taken as an option")
         status, text = c.run("why", "--help")
         expect(status != 0 and "--help" in text, "an argument that looks like an option: %s" % text)
         other = self.client(source=L.NET[1] + ".254")
@@ -97,8 +100,8 @@ class View(Web, Charts):
         c.log_in("bob", "secret")
         status, text = c.run("why", "web")
         expect(status == 0 and "web" in text, "bob may read: %d %s" % (status, text))
-        status, text = c.run("do-stop", "web")
-        expect(status == 4 and "nsufficient privileges" in text, "bob may not stop: %d %s" % (status, text))
+        status, text = c.change("stop", "web")
+        expect(status == 77 and "ermission" in text, "bob may not stop: %d %s" % (status, text))
         expect("target-role" not in self.one.out("cibadmin", "--query"), "the configuration has changed")
 
     # ---- with one ----
@@ -140,33 +143,39 @@ class View(Web, Charts):
         b.click("thead a .name", "node1")
         b.click("#detail button", "Standby: move its services away")
         b.wait("document.querySelector('dialog .decided')", "the preview")
-        expect("web moves to" in b.text(".preview"), b.text(".preview"))
+        expect("web node1 -> " in b.text(".preview"), b.text(".preview"))
         expect("standby" not in self.one.out("cibadmin", "--query"), "the preview has changed the cluster")
         b.click("dialog button.primary")
-        b.wait("!document.querySelector('dialog')", "the dialog to close")
+        self.wait_done()
         L.wait_until(lambda: "Started" in (self.cell("web", "node2"), self.cell("web", "node3")), 60,
                      lambda: "the page to show web elsewhere: " + b.text())
+        L.wait_until(lambda: self.c.mon(self.one, "-A").count("* pingd") == 2, 60,
+                     "pingd to go, which changes the next plan")
         b.click("#detail button", "Take services again")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         b.click("dialog button.primary")
+        self.wait_done()
         L.wait_until(lambda: self.cell("web", "node1") == "Started", 60, lambda: "web to return: " + b.text())
+        self.c.wait_rest()
         b.press("Escape")
 
     def move_and_let_go(self):
         b = self.browser
         b.click("tbody a .name", "vip")
         b.click("#detail button", "Move…")
-        self.wait_in("dialog .preview", "Without a constraint it would leave")
+        self.wait_in("dialog .preview", "vip-prefers-node1")
         expect(b.script("document.querySelector('dialog button.primary').disabled"), "it is offered")
         b.click("dialog button", "Cancel")
         b.click("#detail button", "Move and pin…")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         b.click("dialog button.primary")
+        self.wait_done()
         self.wait_in(".notes", "vip was moved by hand and goes to node")
         L.wait_until(lambda: self.cell("vip", "node1") == "", 60, lambda: "vip to leave: " + b.text())
         b.click("#detail button", "Let it go where it likes")
         b.wait("document.querySelector('dialog .decided')", "the preview")
         b.click("dialog button.primary")
+        self.wait_done()
         b.wait("!document.querySelector('.notes').innerText.includes('by hand')", "the note to go")
         L.wait_until(lambda: self.cell("web", "node1") == "Started", 60, lambda: "web to return: " + b.text())
         b.press("Escape")
@@ -176,8 +185,9 @@ class View(Web, Charts):
         for button, state in (("Maintenance", "changes nothing"),
                               ("End the maintenance", "All 3 services run")):
             b.click(".tools button", button)
-            self.wait_in("dialog .preview", "Nothing else changes")
+            self.wait_in("dialog .preview", "No service is affected")
             b.click("dialog button.primary")
+            self.wait_done()
             self.wait_in(".status", state)
 
     def under_way(self):

@@ -21,7 +21,7 @@ class Actions(Web):
         self.wait_in("dialog .preview", foreseen)
         self.wait_in("dialog .commands", command)
         b.click("dialog button.primary")
-        b.wait("!document.querySelector('dialog')", "the dialog to close", 90)
+        self.wait_done()
 
     def stop_and_start(self):
         b = self.browser
@@ -29,19 +29,19 @@ class Actions(Web):
         self.wait_in(".status", "All 4 services run")
         b.click("tbody a .name", "café")
         self.wait_in("#detail .why", "café is placed on")
-        self.act("Stop", "café stops on", "target-role")
+        self.act("Stop", "café stops on", "quorate stop")
         self.wait_in(".status", "3 services run, 1 is disabled")
         self.wait_in("#detail .reason", "café is disabled")
         self.wait_in("#detail .why", "café runs nowhere")
-        self.act("Start", "café starts on", "target-role")
+        self.act("Start", "café starts on", "quorate start")
         self.wait_in(".status", "All 4 services run")
 
     def restart_and_move(self):
         def place():
             return self.one.out("crm_resource", "--locate", "--quiet", "--resource", "café").strip()
         before = place()
-        self.act("Restart", "café stops on", "--restart")
-        self.act("Move…", "café moves to", "--clear")
+        self.act("Restart", "café restarts", "quorate restart")
+        self.act("Move…", "café %s -> " % before, "quorate move")
         expect(place() != before, "it is still on " + before)
         expect("cli-" not in self.one.out("cibadmin", "--query", "--scope", "constraints"),
                "a constraint is left")
@@ -66,7 +66,7 @@ class Actions(Web):
         self.wait_in("#detail .reason", "promoted on")
         self.c.wait_rest()
         before = b.text("#detail .reason")
-        self.act("Switch the primary…", "is promoted on", "--promoted")
+        self.act("Switch the primary…", "db-clone promoted on", "quorate switchover db-clone")
         L.wait_until(lambda: b.text("#detail .reason").partition(", promoted on")[2]
                      not in ("", before.partition(", promoted on")[2]), 30, b.said)
         expect("cli-" not in self.one.out("cibadmin", "--query", "--scope", "constraints"),
@@ -80,10 +80,10 @@ class Actions(Web):
         b = self.browser
         b.click("thead a .name", self.home.name)
         b.click("#detail button", "Confirm that it is off")
-        self.wait_in("dialog .commands", "--confirm")
+        self.wait_in("dialog .commands", "quorate confirm-off")
         b.click("dialog input")
         b.click("dialog button.primary")
-        b.wait("!document.querySelector('dialog')", "the dialog to close")
+        self.wait_done()
         b.press("Escape")
         L.wait_until(lambda: self.cell("web", self.next.name) == "Started", 60, b.said)
 

@@ -2,6 +2,7 @@
 that several tests take."""
 import base64
 import http.client
+import json
 import ssl
 
 from lib.hosts import cluster
@@ -71,6 +72,11 @@ class Client:
         code, errors = (end + "\n").split("\n", 1)
         return int(code), printed + errors
 
+    def change(self, subcommand, *words):
+        """As run(), for a plan that is confirmed at once."""
+        plan = json.loads(self.run("plan-" + subcommand, *words)[1])["plan"]
+        return self.run("do-" + subcommand, plan["id"], *words)
+
 
 class Web:
     def __init__(self, build, name):
@@ -122,6 +128,12 @@ class Web:
     def wait_in(self, selector, text, timeout=30):
         self.browser.wait("document.querySelector('%s')?.innerText.includes('%s')" % (selector, text),
                           "%r in %s" % (text, selector), timeout)
+
+    def wait_done(self):
+        """For the end of the action that was confirmed."""
+        problem = "document.querySelector('dialog .problem')?.innerText"
+        self.browser.wait("!document.querySelector('dialog') || " + problem, "the action to end", 90)
+        expect(not self.browser.script(problem + " ?? ''"), self.browser.said())
 
     def cell(self, service, node):
         """The words of the sign where a service's row meets a node's column."""
@@ -182,7 +194,7 @@ class Web:
         b.click("thead a .name", lost)
         expect("stonith_admin --reboot " + lost in b.text("#detail"), b.text("#detail"))
         b.click("#detail button", "Confirm that it is off")
-        self.wait_in("dialog .commands", "stonith_admin --confirm=" + lost)
+        self.wait_in("dialog .commands", "quorate confirm-off " + lost)
         expect(b.script("document.querySelector('dialog button.primary').disabled"), "no question is asked")
         b.click("dialog button", "Cancel")
         b.press("Escape")

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""What the page gets from its server, on CIBs in files: the feed, the masked configuration, and the actions
-with their previews. TAP."""
+"""What the page gets from its server, on CIBs in files: the feed, the masked configuration, and the plans
+of its actions. TAP."""
+import json
 import os
 import subprocess
 import sys
@@ -12,10 +13,10 @@ from lib.cibs import DOWN, LOST, ban, clone, group, location, order, pairs, ran
 from lib.sched.small import TWO, cluster, dummy, failed, meta, promoted, started
 from lib.tap import equal
 
-FEED, ACTION = (tree.program("web/quorate-web-" + name) for name in ("feed", "action"))
+FEED = tree.program("web/quorate-web-feed")
 folder = tempfile.TemporaryDirectory()
 FILE = os.path.join(folder.name, "cib.xml")
-ENV = tree.environment(CIB_file=FILE, LC_ALL="C")
+ENV = tree.environment(CIB_file=FILE, LC_ALL="C", XDG_STATE_HOME=folder.name)
 
 
 def given(resources, constraints="", **more):
@@ -37,26 +38,31 @@ def states():
     return {part.get("id"): part.get("state") for part in feed() if part.tag == "finding"}
 
 
-def preview(*words):
-    """The refusal, else the commands"""
-    done = run(ACTION, "--preview", *words)
-    xml = ET.fromstring(done.stdout or "<none/>")
-    found = xml.findall("refusal") or xml.findall("no-preview") or xml.findall("command")
-    return [e.get("text") for e in found]
+def plan(subcommand, *words):
+    return json.loads(run("quorate", subcommand, "--json", "--dry-run", "--", *words).stdout)["plan"]
+
+
+def confirm(subcommand, *words):
+    return run("quorate", subcommand, "--json", "--yes", "--expect=" + plan(subcommand, *words)["id"], "--",
+               *words)
 
 
 def does(what, words, subject, state):
-    done = run(ACTION, *words)
-    equal(what, (done.returncode, done.stderr, states()[subject]), (0, "", state))
+    done = confirm(*words)
+    equal(what, (done.returncode, json.loads(done.stdout)["result"], states()[subject]), (0, "done", state))
 
 
-def refuses(what, words, beginning):
+def refuses(what, words, reason):
     with open(FILE, "rb") as file:
         before = file.read()
-    done = run(ACTION, *words)
+    done = confirm(*words)
     with open(FILE, "rb") as file:
-        equal(what, (done.returncode, done.stderr[:len(beginning)], file.read() == before),
-              (1, beginning, True))
+        tap.report(what, done.returncode == 3 and reason in json.loads(done.stdout)["message"] and
+                   file.read() == before, done.stdout)
+
+
+def line_of(service, *words):
+    return next(each["text"] for each in plan(*words)["services"] if each["id"] == service)
 
 
 def the_feed():
@@ -87,15 +93,18 @@ def secrets():
 def settings():
     on_a = {"a": started("café", 1)}
     given(meta("café", "is-managed", "false"), running=on_a)
-    does("Manage again undoes is-managed=false", ["managed", "café"], "café", "running")
+    does("Manage again undoes is-managed=false", ["maintenance", "off", "resource=café"], "café",
+         "running")
     given(dummy("café"), running=on_a, options={"maintenance-mode": "true"})
-    refuses("but says so where the whole cluster is in maintenance", ["managed", "café"], "That would not be")
-    for action, name in ("node-active", "standby"), ("node-managed", "maintenance"):
-        given("", transient={"a": {name: "on"}},
+    refuses("but says so where the whole cluster is in maintenance",
+            ["maintenance", "off", "resource=café"], "maintenance")
+    for words, name in (["unstandby", "a"], "standby"), (["maintenance", "off", "node=a"], "maintenance"):
+        given(dummy("web"), ban("web", "b"), transient={"a": {name: "on"}},
               node_inner={"a": pairs("instance_attributes", "n", {name: "on"})})
-        does("%s ends, whatever its lifetime" % name, [action, "a"], "a", "running")
-    given("", transient={"a": {"standby": "off"}})
-    does("standby begins in spite of a transient standby=off", ["node-standby", "a"], "a", "disabled")
+        equal("%s ends, whatever its lifetime" % name, line_of("web", *words), "starts on a")
+    given(dummy("web"), running={"a": started("web", 1)}, transient={"a": {"standby": "off"}})
+    equal("standby begins in spite of a transient standby=off", line_of("web", "standby", "a"),
+          "a -> b, interrupted")
     given(group("site", *(meta(m, "target-role", "Stopped") for m in "xy")))
     does("Start of a group starts its disabled members", ["start", "site"], "y", "down")
 
@@ -103,44 +112,27 @@ def settings():
 def moves():
     on_a = {"a": started("web", 1)}
     given(meta("web", "resource-stickiness", "10"), running=on_a)
-    equal("a move ends by removing its constraint", preview("relocate", "web", "b"),
-          ["crm_resource --resource=web --move --node=b --lifetime=PT15M",
-           "crm_resource --wait --timeout=10min",
-           "crm_resource --resource=web --clear --node=b"])
+    equal("a move has a line for its service", line_of("web", "move", "web", "b"), "a -> b, interrupted")
     given(dummy("web"), location("web", "a", 100), running=on_a)
-    refuses("one that would not last is refused", ["relocate", "web", "b"],
-            "Without a constraint it would leave b")
+    refuses("one that would not last is refused", ["move", "web", "b"], "web-on-a")
     given(dummy("web"), ban("web", "b"), running=on_a)
-    refuses("so is one to a forbidden node", ["move", "web", "b"], "It would not move to b.")
+    refuses("so is one to a forbidden node", ["pin", "web", "b"], "web-on-b")
     database = clone("pg", dummy("db"), promotable="true")
     running = {"a": promoted("db"), "b": started("db", 1)}
     given(database, running=running, transient={"a": {"master-db": "1001"}, "b": {"master-db": "1000"}})
-    equal("the primary can be switched", preview("switch", "pg", "b")[0],
-          "crm_resource --resource=pg --move --node=b --lifetime=PT15M --promoted")
+    equal("the primary can be switched", plan("switchover", "pg", "b")["obstacles"], [])
     given(database, running=running, transient={"a": {"master-db": "1001"}, "b": {"master-db": "-1"}})
-    refuses("but not to a replica that its agent holds unfit", ["switch", "pg", "b"],
-            "The agent does not offer b")
-
-
-def after_cleanup(resource):
-    """The histories that the preview counts on"""
-    with open(FILE, "rb") as file:
-        cib = subprocess.check_output([tree.program("web/quorate-web-cib"), "cleanup", resource], stdin=file,
-                                      env=ENV)
-    return {(node.get("uname"), history.get("id")) for node in ET.fromstring(cib).iter("node_state")
-            for history in node.iter("lrm_resource")}
+    refuses("but not to a replica that its agent holds unfit", ["switchover", "pg", "b"], "does not offer b")
 
 
 def cleanup():
-    given(group("site", dummy("ip"), dummy("www")) + dummy("other"),
-          running={"a": failed("ip", "start", 1) + failed("other", "start", 1)})
-    left = after_cleanup("www")
+    failures = failed("ip", "start", 1) + failed("other", "start", 1)
+    given(group("site", dummy("ip"), dummy("www")) + dummy("other"), ban("site", "b") + ban("other", "b"),
+          running={"a": failures}, transient={"a": {"fail-count-ip#start_0": "INFINITY",
+                                                    "fail-count-other#start_0": "INFINITY"}})
     equal("the cleanup of a member erases its group's failures, and no others",
-          (("a", "ip") in left, ("a", "other") in left), (False, True))
-    given(dummy("www"), running={"b": failed("www", "start", 1)}, states={"b": DOWN})
-    equal("it leaves the history of an offline node", after_cleanup("www"), {("b", "www")})
-    given(dummy("www"), running={"a": failed("www", "start", 1), "b": ran("www", "stop")})
-    equal("and a history without a failure", after_cleanup("www"), {("b", "www")})
+          [each["id"] for each in plan("cleanup", "www")["services"] if each["service"] and each["after"]],
+          ["site"])
 
 
 def claimed():
@@ -157,19 +149,12 @@ def fencing():
     a_is_lost = {"a": dict(LOST, join="member")}
     on_a = {"a": started("web", 1)}
     given(dummy("web"), running=on_a, states=a_is_lost)
-    xml = ET.fromstring(run(ACTION, "--preview", "confirm-fencing", "a").stdout)
-    equal("confirmed fencing lets services start elsewhere",
-          ([e.get("text") for e in xml.findall("command")],
-           [(e.get("action"), e.get("node")) for e in xml.iterfind("actions/rsc_action")
-            if e.get("resource") == "web"]),
-          (["stonith_admin --confirm=a"], [("start", "b")]))
-    equal("it is refused for a node that is not lost", preview("confirm-fencing", "b"),
-          ["The cluster does not wait for the fencing of b."])
+    equal("confirmed fencing lets services start elsewhere", "b" in line_of("web", "confirm-off", "a"), True)
+    refuses("it is refused for a node that is not lost", ["confirm-off", "b"], "does not wait")
     given(dummy("web"), running=on_a, states={"a": dict(LOST, join="member", in_ccm="true")})
-    equal("or that has only lost its Pacemaker", preview("confirm-fencing", "a"),
-          ["a is still a member of the cluster, so it is not switched off."])
+    refuses("or that has only lost its Pacemaker", ["confirm-off", "a"], "still a member")
     given(dummy("web"), running=on_a, states=a_is_lost, have_quorum=0)
-    equal("and without quorum", preview("confirm-fencing", "a")[0][:28], "This partition has no quorum")
+    refuses("and without quorum", ["confirm-off", "a"], "no quorum")
 
 
 with folder:
