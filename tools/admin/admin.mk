@@ -15,8 +15,9 @@ dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py tools/admin/quorate_
 	tools/admin/quorate_admin/roll_host.py tools/admin/quorate_admin/roll_job.py \
 	tools/admin/quorate_admin/roll_lock.py tools/admin/quorate_admin/roll_state.py \
 	tools/admin/quorate_admin/roll_monitor.py tools/admin/quorate_admin/roll_probe.py \
-	tools/admin/quorate_admin/roll_steps.py
-TESTS += tests/unit/tools/test_roll_parts.py
+	tools/admin/quorate_admin/roll_engine.py tools/admin/quorate_admin/roll_replicas.py \
+	tools/admin/quorate_admin/roll_steps.py tools/admin/quorate_admin/roll_takeover.py
+TESTS += tests/unit/tools/test_roll_parts.py tests/unit/tools/test_roll_rules.py
 dist_adminmodule_DATA += tools/admin/quorate_admin/cluster.py tools/admin/quorate_admin/collect.py \
 	tools/admin/quorate_admin/environment.py tools/admin/quorate_admin/local.py \
 	tools/admin/quorate_admin/mistakes.py tools/admin/quorate_admin/ports.py \

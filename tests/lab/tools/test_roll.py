@@ -92,7 +92,7 @@ class Rolls:
         self.c.wait_rest()
         said = self.roll(1, "--command", "touch /root/ran")
         self.one.run("crm", "configure", "delete", "pinned")
-        expect("without node2, service would stay down" in said and "Nothing was changed" in said, said)
+        expect("node2 is refused: service would stay down" in said and "Nothing was changed" in said, said)
         said = self.roll(0, "--command", "touch /root/ran", "--dry-run")
         expect(said.strip().endswith(self.c.dc()), "the DC is not last: " + said)
         said = self.roll(1, "--fence", keys="no\n")

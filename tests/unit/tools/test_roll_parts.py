@@ -17,7 +17,8 @@ from lib.tap import expect
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, tree.source("tools/admin"))
-from quorate_admin import cib, drill, proof, remote, roll_job, roll_monitor, roll_state, view  # noqa: E402
+from quorate_admin import cib, drill, proof, remote, roll_guard, roll_job, roll_monitor  # noqa: E402
+from quorate_admin import roll_state, view  # noqa: E402
 from quorate_admin.roll_host import Host  # noqa: E402
 from quorate_admin.roll_state import Step  # noqa: E402
 from quorate_admin.roll_steps import Steps  # noqa: E402
@@ -52,6 +53,15 @@ def noise_is_no_answer():
     expect(shell.call("b", "system.counted", 2, "node") == "2 nodes", "a function's result is lost")
     for login in ("date", 'echo "$1"', 'sh -c "$1" 2>&1 | head -n 5'):
         refusal(remote.Unreachable, shell_with(login).run, "b", "echo out")
+
+
+def any_login_shell_will_do():
+    """tcsh takes no line break and no "!" between quotes, and fish unescapes there."""
+    shell = shell_with(r"""case $1 in *'\\'* | *"\'"* | *!* | *"
+"*) exit 1;; esac; sh -c "$1" """)
+    text = "it's 100%s\n\\n \\\\ !x é\\c"
+    ran = shell.run("b", "cat; printf %s $# " + shlex.quote(text), "in")
+    expect(ran == (0, "in0" + text, ""), ran)
 
 
 def the_cluster_names_the_local_node():
@@ -323,14 +333,15 @@ def a_drill_claims_what_it_saw():
 
 def sbd_would_reset_the_other_node():
     text = cibs.cib(["a", "b"], cibs.primitive("web"), options={"have-watchdog": "true"})
-    said = small.run(text, "crm_simulate", "--what-if=standby:a", "--what-if=a", "--output-as=xml")
-    losses = view.forecast_in(ET.fromstring(said), "a").losses
-    expect(len(losses) == 1 and "sbd without a disk resets" in losses[0], losses)
+    said = small.run(text, "crm_simulate", "--what-if=a", "--output-as=xml")
+    problem = roll_guard.quorum_problem(ET.fromstring(said))
+    expect("sbd without a disk resets" in problem, problem)
 
 
 sys.exit(tap.run_steps([
     ("no node is taken down if sbd would then reset the other", sbd_would_reset_the_other_node),
     ("what a login prints is no answer, nor is half an answer", noise_is_no_answer),
+    ("a script reaches sh unchanged through any login shell", any_login_shell_will_do),
     ("the local node is the one that the cluster names", the_cluster_names_the_local_node),
     ("a state of release 0.4 opens whole, at the right step", state_of_0_4_opens),
     ("so does one of release 0.5, and of its units only the stack is started", state_of_0_5_opens),

@@ -92,6 +92,13 @@ def unframed(ran: system.Ran, mark: str) -> system.Ran:
     return system.Ran(int(out[2]), out[1], err[1] if err else "")
 
 
+def for_any_shell(script: str) -> str:
+    """A line that lets sh run the script. Root's login shell reads it first, and may be tcsh or fish: between
+    single quotes those give a meaning to a line break, "!" or a backslash."""
+    escaped = re.sub(r"[\n!\\']", lambda found: f"\\0{ord(found[0]):03o}", script)
+    return f"""sh -c 'eval "set --; $(printf %b "$1")"' sh '{escaped}'"""
+
+
 def python_command(program: str) -> str:
     """A node's python3 may be too old, so an interpreter with the name of this one goes first."""
     name = shlex.quote(os.path.basename(sys.executable))
@@ -128,7 +135,7 @@ class Remote:
         script = f"PATH=$PATH:{system.FOLDERS}; {script}"
         if self.is_local(node):
             return ["sh", "-c", script]
-        return [*self.rsh, node, "sh -c " + shlex.quote(script)]
+        return [*self.rsh, node, for_any_shell(script)]
 
     def python_argv(self, node: str, program: str) -> list[str]:
         return self.argv(node, python_command(program))

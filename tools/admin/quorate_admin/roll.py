@@ -10,7 +10,8 @@ import signal
 import sys
 from typing import Any, Optional
 
-from quorate_admin import drill, remote, roll_guard, roll_lock, roll_state, roll_steps, system, view
+from quorate_admin import drill, remote, roll_engine, roll_guard, roll_lock, roll_replicas, roll_state
+from quorate_admin import roll_steps, system, view
 from quorate_admin.roll_host import Host
 from quorate_admin.roll_lock import Lock
 from quorate_admin.roll_state import FILE, FOLDER, State, Step
@@ -20,7 +21,8 @@ DONE, STOPPED, HANDED_OVER = 0, 1, 3        # exit statuses
 WARNING = """Each node will really be fenced: {}.
 Its services move away first. But if a device has the wrong plug, it resets another node, which is in service.
 Type "yes" to go on: """
-LATER = "The roll does not see a service that dies after its last monitor: look at crm_mon again later."
+LATER = "The roll does not see a service that dies after its last monitor: look at the status again later."
+OTHER_CIB = ("CIB_shadow", "CIB_file", "CIB_port")      # with these, the tools do not ask this node's cluster
 FAULTS = (Surprise, remote.Unreachable, OSError, UnicodeError)
 
 
@@ -40,10 +42,11 @@ def plan(args: argparse.Namespace, shell: remote.Remote) -> State:
     nodes = list(dict.fromkeys(args.nodes or status.members))
     if absent := (set(nodes) - status.online) | status.unclean:
         raise Surprise(f"{view.listed(absent)} is no cluster node that is online")
-    state = State(command=args.command or "", reboot=args.reboot, timeout=args.timeout, rsh=args.rsh,
+    state = State(command=args.command or "", reboot=args.reboot,
+                  timeout=args.timeout or roll_state.TIMEOUT_S, rsh=args.rsh or remote.RSH,
                   left=nodes, total=len(nodes), services=sorted(status.services()),
                   online=sorted(status.online), job_timeout=args.job_timeout, healthy=args.healthy,
-                  trusts_agents=args.trust_agents)
+                  trusts_agents=args.trust_agents, ignores_scores=args.ignore_scores)
 
     def lateness(node: str) -> tuple[bool, bool, bool]:
         has_promoted = any(each.is_promoted for each in status.on(node))
@@ -55,8 +58,9 @@ def plan(args: argparse.Namespace, shell: remote.Remote) -> State:
     trusted = []
     for node in nodes:
         roll_guard.can_be_emptied(node, status)
+        roll_guard.replicas_are_fit(node, state)
         trusted += [f"Not predicted for a standby of {node}, and left to an agent: {service}"
-                    for service in roll_guard.can_be_spared(node, state.trusts_agents)]
+                    for service in roll_guard.can_be_spared(node, state).up_to_agents()]
         Host(shell, node).confirm_name()
         if state.command:
             Host(shell, node).refuse_running_job()
@@ -71,14 +75,18 @@ def run(state: State, shell: remote.Remote) -> int:
     lock = Lock(state.id or secrets.token_hex(8), home_of(shell), state.changes())
     if state.failures is None:
         state.failures = sorted(view.read_status().failures)
+    if state.scores is None:
+        state.scores = roll_replicas.fit_scores(roll_engine.replicas())
     if not state.id:
         lock.take()
         state.id = lock.id
-        state.save()
+    state.save()
     while state.left:
         if state.turn.step is Step.BEGIN and is_handed_over(state, shell, state.left[0]):
             break
         roll_steps.Steps(state, shell, lock).run()
+    if state.left and state.total > 1:      # the next roll would refuse what this one can wait for
+        roll_steps.Steps(state, shell, lock).takeover.await_others()
     lock.release()
     roll_state.forget()
     if not state.left:
@@ -97,7 +105,7 @@ def has_lost_its_lock(state: State) -> bool:
 
 
 def begin(args: argparse.Namespace) -> int:
-    shell = remote.Remote(args.rsh)
+    shell = remote.Remote(args.rsh or remote.RSH)
     home_of(shell)
     earlier = roll_state.load()
     if earlier is not None and not has_lost_its_lock(earlier):
@@ -122,6 +130,9 @@ def resume(args: argparse.Namespace) -> int:
     if state.left and has_lost_its_lock(state):
         raise Surprise("the cluster no longer has this roll's lock")
     state.job_timeout = args.job_timeout or state.job_timeout
+    state.timeout = args.timeout or state.timeout
+    state.rsh = args.rsh or state.rsh
+    state.ignores_scores = args.ignore_scores or state.ignores_scores
     state.trusts_agents = args.trust_agents or state.trusts_agents
     return run(state, remote.Remote(state.rsh))
 
@@ -159,7 +170,7 @@ def abandon(args: argparse.Namespace) -> int:
     if state is not None and not state.id:
         roll_steps.restore(state.changes())
     elif lock is not None:
-        rsh = state.rsh if state is not None and args.rsh == remote.RSH else args.rsh
+        rsh = args.rsh or (state.rsh if state is not None else remote.RSH)
         refuse_living_roll(lock, remote.Remote(rsh), args.yes)
         roll_steps.restore(lock.changes)
         lock.release()
@@ -228,22 +239,26 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument("--job-timeout", metavar="SECONDS", type=seconds,
                         help="end the command after that time, and stop [no limit]")
     parser.add_argument("--healthy", metavar="COMMAND",
-                        help="go on to the next node only when this line succeeds on the one that is done")
+                        help="wait until this line succeeds on the nodes that take over, and on one that is "
+                             "done")
     parser.add_argument("--trust-agents", action="store_true",
                         help="try a standby although its outcome depends on what an agent does then")
+    parser.add_argument("--ignore-scores", action="store_true",
+                        help="go on although a replica is unfit, or has a lower promotion score than before")
     parser.add_argument("--dry-run", action="store_true", help="check, and print the order of the nodes")
     parser.add_argument("--yes", action="store_true",
                         help="do not ask before the drill; abandon although a node cannot be asked")
-    parser.add_argument("--timeout", metavar="SECONDS", type=seconds, default=roll_state.TIMEOUT_S,
+    parser.add_argument("--timeout", metavar="SECONDS", type=seconds,
                         help=f"for each wait [{roll_state.TIMEOUT_S}]")
     remote.add_options(parser)
+    parser.set_defaults(rsh=None)       # a stopped roll has its own
     args = parser.parse_args(arguments)
-    if "" in (args.command, args.healthy, args.rsh.strip()):
+    if "" in (args.command, args.healthy, args.rsh and args.rsh.strip()):
         parser.error("--command, --healthy and --rsh must not be empty")
     if not args.command and (args.reboot or (args.job_timeout and not args.resume)):
         parser.error("--reboot and --job-timeout need --command")
-    if (args.resume or args.abandon) and (args.dry_run or args.healthy):
-        parser.error("--dry-run and --healthy are for a new roll")
+    if (args.resume or args.abandon) and (args.dry_run or args.healthy or args.nodes):
+        parser.error("--dry-run, --healthy and --nodes are for a new roll")
     return args
 
 
@@ -261,6 +276,10 @@ def act(args: argparse.Namespace) -> int:
 
 def main(arguments: list[str]) -> int:
     args = parse(arguments)
+    if not args.version and (names := [name for name in OTHER_CIB if os.environ.get(name)]):
+        complain(f"quorate-roll: {names[0]} is set, so the roll would not see the cluster in which it runs "
+                 "its job. Nothing was changed.")
+        return STOPPED
     for number in (signal.SIGTERM, signal.SIGHUP):
         if signal.getsignal(number) != signal.SIG_IGN:      # as under nohup
             signal.signal(number, interrupt)

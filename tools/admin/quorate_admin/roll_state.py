@@ -18,6 +18,7 @@ FILE = FOLDER + "/roll-v1.json"
 FILE_MAX = 16 << 20
 LIFETIMES = ("reboot", "forever")
 TIMEOUT_S = 900
+Scores = dict[str, dict[str, int]]      # promotion scores, by service and node
 
 
 class Damaged(Surprise):
@@ -84,6 +85,8 @@ class State:
     healthy: Optional[str] = None
     trusts_agents: bool = False
     failures: Optional[list[str]] = None    # that were there at the beginning, or have been reported
+    ignores_scores: bool = False
+    scores: Optional[Scores] = None         # of the instances that were fit at the beginning
     turn: Turn = field(default_factory=Turn)
 
     def changes(self) -> Changes:
@@ -99,6 +102,8 @@ class State:
             words.append("--reboot")
         if self.trusts_agents:
             words.append("--trust-agents")
+        if self.ignores_scores:
+            words.append("--ignore-scores")
         for option, value, default in (("--job-timeout", self.job_timeout, None),
                                        ("--healthy", self.healthy, None),
                                        ("--timeout", self.timeout, TIMEOUT_S),

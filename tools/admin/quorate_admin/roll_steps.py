@@ -6,11 +6,13 @@ import secrets
 import time
 from typing import Iterator, Optional
 
-from quorate_admin import drill, remote, roll_guard, roll_host, roll_monitor, system, view
+from quorate_admin import drill, remote, roll_engine, roll_guard, roll_host, roll_monitor, roll_replicas
+from quorate_admin import system, view
 from quorate_admin.roll_host import Host
 from quorate_admin.roll_lock import Lock
 from quorate_admin.roll_probe import Probe
 from quorate_admin.roll_state import LIFETIMES, Changes, State, Step, Turn
+from quorate_admin.roll_takeover import Takeover, wait_aloud
 from quorate_admin.view import Surprise
 
 AGENTS_S = 120      # so long a service may be down while the roll waits for an agent's score or attribute
@@ -36,6 +38,7 @@ class Steps:
         self.state, self.shell, self.lock = state, shell, lock
         self.turn, self.node = state.turn, state.left[0]
         self.host = Host(shell, self.node)
+        self.takeover = Takeover(state, shell, self.say)
 
     def run(self) -> None:
         if self.turn.step is Step.BEGIN:
@@ -102,7 +105,11 @@ class Steps:
         roll_guard.can_be_emptied(self.node, status)
         if must_be_empty:
             roll_guard.is_empty(self.node, status)
-        roll_guard.can_be_spared(self.node, self.state.trusts_agents)
+        roll_guard.can_be_spared(self.node, self.state)
+
+    def look_before_move(self) -> None:
+        self.look(must_be_empty=False)
+        roll_guard.replicas_are_fit(self.node, self.state)
 
     def note_what_is_there(self) -> None:
         """On the empty node, before the job."""
@@ -150,7 +157,8 @@ class Steps:
         """Also when it is in standby already, which may be one that a reboot ends."""
         assert self.turn.standby is not None
         if self.node not in view.read_status().standby:
-            self.look(must_be_empty=False)
+            self.takeover.prepare(self.look_before_move)
+            self.look_before_move()
             self.say("standby")
         view.set_standby(self.node, "forever", "on")
         if self.turn.standby["reboot"] is not None:
@@ -205,6 +213,15 @@ class Steps:
             self.say(f"active before and not now: {view.listed(gone)}. Start such a unit only if `systemctl "
                      "list-dependencies --all` shows no resource of the cluster below it")
         self.repeat_monitors(status)
+        self.await_replicas()
+
+    def await_replicas(self) -> None:
+        """After the monitors, which renew the scores: one from before the job may still be there."""
+        before = self.state.scores or {}
+        if not self.state.ignores_scores and any(self.node in scores for scores in before.values()):
+            wait_aloud(f"the replicas on {self.node} to catch up",
+                       lambda: roll_replicas.has_caught_up(self.node, roll_engine.replicas(), before),
+                       self.say, self.state.timeout)
 
     # ---- what really runs ----
 

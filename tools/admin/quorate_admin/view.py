@@ -1,5 +1,6 @@
 """The cluster as the roll sees and changes it, through the tools of this node."""
 import collections
+import re
 import time
 import xml.etree.ElementTree as ET
 from typing import Callable, NamedTuple, Optional
@@ -8,7 +9,8 @@ from quorate_admin import cib, remote, system
 
 POLL_S = 1
 NO_SUCH_OBJECT = 105                # an exit status of the tools
-COUNTED = ("live", "arbiter")       # the bases of a verdict on quorum that come from the present votes
+PROMOTED = " (promoted)"
+SWITCHED_OFF = ("target-role", "removed")       # causes of the diagnosis
 CONNECTION = "ocf:pacemaker:remote"
 
 
@@ -71,9 +73,11 @@ def wait_for_rest(seconds: int) -> None:
 
 class Instance(NamedTuple):
     """A resource that is or may be active on a node. Fence devices are none."""
-    resource: str
-    name: str               # the same, but with its number if it is an instance of a unique clone
+    resource: str           # of a replica's container, address and connection: their bundle
+    name: str               # as in its history: with its number if it is an instance of a unique clone
     node: str
+    host: str               # the same, or the node on which that guest node runs
+    is_unique: bool         # no other instance can take its place
     is_connection: bool     # to a remote node
     is_managed: bool
     is_working: bool
@@ -90,12 +94,14 @@ class Status(NamedTuple):
     instances: list[Instance]
     failures: set[str]
     being_fenced: set[str]
+    bundles: dict[str, str]     # of the containers, addresses and connections of replicas
 
     def services(self) -> set[str]:
         """Such as "web", "db (promoted)", and both "shard" and "shard:0"."""
         working = [each for each in self.instances if each.is_working]
-        promoted = {each.resource + " (promoted)" for each in working if each.is_promoted}
-        return {each.resource for each in working} | {each.name for each in working} | promoted
+        promoted = {each.resource + PROMOTED for each in working if each.is_promoted}
+        unique = {each.name for each in working if each.is_unique}
+        return {each.resource for each in working} | unique | promoted
 
     def counts(self, node: str) -> dict[str, int]:
         """Of each resource that works on the node: its working instances in the whole cluster."""
@@ -103,20 +109,41 @@ class Status(NamedTuple):
         return {each.resource: everywhere[each.resource] for each in self.on(node) if each.is_working}
 
     def on(self, node: str) -> list[Instance]:
-        return [each for each in self.instances if each.node == node]
+        return [each for each in self.instances if each.host == node]
+
+
+def bundles_in(root: ET.Element) -> dict[str, str]:
+    """The cluster names those parts after their bundle. The resource inside has a name of its own."""
+    parts: dict[str, str] = {}
+    for bundle in root.iterfind("resources/bundle"):
+        name = bundle.get("id", "")
+        form = re.compile(re.escape(name) + "(-(docker|podman|rkt))?-[0-9]+|" + re.escape(name) + "-ip-.+")
+        ids = [each.get("id", "") for each in bundle.iterfind("replica/resource")]
+        parts.update(dict.fromkeys(filter(form.fullmatch, ids), name))
+    return parts
+
+
+def hosts_in(root: ET.Element) -> dict[str, str]:
+    """Of the guest nodes that run."""
+    places = {resource.get("id"): node.get("name", "")
+              for resource in root.iterfind("resources//resource") for node in resource.iterfind("node")}
+    return {node.get("name", ""): places[node.get("id_as_resource")]
+            for node in root.iterfind("nodes/node[@id_as_resource]") if node.get("id_as_resource") in places}
 
 
 def instances_in(root: ET.Element) -> list[Instance]:
     found = []
     unique = set(root.iterfind("resources//clone[@unique='true']//resource"))
+    bundles, hosts = bundles_in(root), hosts_in(root)
     for resource in root.iterfind("resources//resource"):
         if resource.get("resource_agent", "").startswith("stonith"):
             continue
         full = resource.get("id", "")
-        base = full.split(":")[0]
-        for node in resource.iterfind("node"):
+        base = full if full in bundles else full.split(":")[0]
+        for node in (each.get("name", "") for each in resource.iterfind("node")):
             found.append(Instance(
-                resource=base, name=full if resource in unique else base, node=node.get("name", ""),
+                resource=bundles.get(full, base), name=full if resource in unique else base, node=node,
+                host=hosts.get(node, node), is_unique=resource in unique,
                 is_connection=resource.get("resource_agent", "").replace("::", ":") == CONNECTION,
                 is_managed=resource.get("managed") == "true",
                 is_working=resource.get("active") == "true" and resource.get("failed") != "true",
@@ -144,7 +171,17 @@ def read_status() -> Status:
         instances=instances_in(root),
         failures={f"{failure.get('op_key')} on {failure.get('node')} at {failure.get('last-rc-change')}"
                   for failure in root.iterfind("failures/failure")},
-        being_fenced={event.get("target", "") for event in fencings})
+        being_fenced={event.get("target", "") for event in fencings},
+        bundles=bundles_in(root))
+
+
+def is_switched_off(service: str) -> bool:
+    """Whether one of Status.services() is deleted, or down because it or what it needs is disabled."""
+    name = service.removesuffix(PROMOTED).split(":")[0]
+    if not any(each.get("id") == name for each in configuration().iterfind("resources//*")):
+        return True
+    answer = tool_xml("crm_resource", "--why", "--resource", name, "--output-as=xml")
+    return any(cause.get("code") in SWITCHED_OFF for cause in answer.iterfind(".//finding/cause"))
 
 
 def partition() -> set[str]:
@@ -157,41 +194,6 @@ def has_joined(node: str) -> bool:
     said = system.run("crmadmin", "--status", node, "--timeout", "5s", timeout=30)
     is_settled = any(state in said.out + said.err for state in ("S_NOT_DC", "S_IDLE"))
     return is_settled and node in read_status().online
-
-
-class Forecast(NamedTuple):
-    """What the what-if analysis says of a standby, in words."""
-    losses: list[str]           # and what it could not establish
-    up_to_agents: list[str]     # the services that are down unless an agent sets a score or an attribute
-
-
-def forecast(node: str) -> Forecast:
-    """The services after its standby, and quorum once it has left: any job may restart corosync."""
-    return forecast_in(tool_xml("crm_simulate", "--live-check", "--what-if=standby:" + node,
-                                "--what-if=" + node, "--output-as=xml"), node)
-
-
-def forecast_in(answer: ET.Element, node: str) -> Forecast:
-    standby, quorum = answer.find("rehearsal/failure[standby]"), answer.find("rehearsal/failure[lost]/quorum")
-    if standby is None or quorum is None:
-        raise Surprise(f"the what-if analysis has no answer for {node}")
-    if quorum.get("outcome") == "lost":
-        return Forecast([f"the cluster would lose quorum: {quorum.get('text')}"], [])
-    if (reset := answer.find("rehearsal/failure[lost]/risk[@code='sbd-reset']")) is not None:
-        return Forecast([f"the whole cluster would go down. {reset.get('text')}"], [])
-    if quorum.get("outcome") != "survives" or quorum.get("basis") not in COUNTED:
-        return Forecast([f"quorum is not checked: {quorum.get('text')}"], [])
-    if standby.get("settled") == "false":
-        return Forecast(["the cluster would not come to rest"], [])
-    found = Forecast([], [])
-    for service in standby.iterfind("service[@outcome='stops']"):
-        name, why = service.get("id"), service.get("text", "").rstrip(".")
-        if service.get("depends-on-agent") == "true":
-            found.up_to_agents.append(f"{name} ({why})")
-        else:
-            part = "part of " if service.find("place") is not None else ""
-            found.losses.append(f"{part}{name} would stay down: {why}")
-    return found
 
 
 def attribute(*which: str) -> Optional[str]:

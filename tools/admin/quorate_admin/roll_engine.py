@@ -1,0 +1,131 @@
+"""What the roll asks of `quorate`, which plans every change: the replicas as they are, the plan for a standby
+or a switchover, and the switchover itself. quorate(8) has the JSON."""
+import json
+from dataclasses import dataclass, field
+from typing import Optional, TypeVar
+
+from quorate_admin import roll_state, system
+from quorate_admin.view import Surprise
+
+T = TypeVar("T")
+PROMOTED = "Promoted"
+# An interruption of the roll kills its child. A switchover must go on, and remove its constraint.
+DETACHED = ("setsid", "--fork", "--wait")
+
+
+@dataclass(frozen=True)
+class Place:
+    host: str       # the node, or the one on which that guest node runs
+    role: str
+
+
+@dataclass
+class Replica:
+    """An instance of a promotable clone or bundle."""
+    host: str
+    role: str
+    score: Optional[int]
+    fit: Optional[bool]     # None: no node has a score
+
+    def is_promoted(self) -> bool:
+        return self.role == PROMOTED
+
+
+Replicas = dict[str, list[Replica]]     # by service
+
+
+@dataclass
+class Service:
+    id: str
+    replicas: list[Replica]
+
+
+@dataclass
+class Status:
+    services: list[Service]
+
+
+@dataclass
+class Forecast:
+    """For one service."""
+    id: str
+    service: bool       # False: a fence device or a connection
+    before: list[Place]
+    after: list[Place]
+    may_stay_down: bool
+    depends_on: Optional[str]
+
+    def gains(self) -> set[Place]:
+        return set(self.after) - set(self.before) if self.service else set()
+
+
+@dataclass
+class Obstacle:
+    text: str
+    resource: Optional[str]
+    depends_on: Optional[str] = None    # a score or attribute that an agent may yet set
+
+
+@dataclass
+class Plan:
+    id: str = ""
+    obstacles: list[Obstacle] = field(default_factory=list)
+    services: list[Forecast] = field(default_factory=list)
+
+    def refusals(self) -> list[str]:
+        return [each.text for each in self.obstacles if each.depends_on is None]
+
+    def up_to_agents(self) -> list[str]:
+        """The services that are down unless an agent sets a score or an attribute."""
+        needs = {each.id: each.depends_on for each in self.services if each.may_stay_down}
+        needs.update({each.resource or "": each.depends_on for each in self.obstacles if each.depends_on})
+        return [f"{name} (it needs {what})" for name, what in needs.items()]
+
+    def successors(self) -> set[str]:
+        """The nodes that get a service or a role."""
+        return {place.host for each in self.services for place in each.gains()}
+
+    def promoted_on(self, nodes: list[str]) -> list[str]:
+        """The services that get a primary on one of these nodes."""
+        return [each.id for each in self.services
+                if any(Place(node, PROMOTED) in each.gains() for node in nodes)]
+
+
+@dataclass
+class Result:
+    result: str
+    message: str
+    plan: Optional[Plan]
+
+
+def ask(kind: type[T], subcommand: str, *words: str, launcher: tuple[str, ...] = ()) -> T:
+    """A refusal has an exit status other than 0, so only the answer counts."""
+    ran = system.run(*launcher, "quorate", subcommand, "--json", *words, timeout=None)
+    try:
+        answer = json.loads(ran.out)
+        if isinstance(answer, dict) and answer.get("result") == "error":
+            raise Surprise(f"`quorate {subcommand}` failed: {str(answer.get('message')).rstrip('.')}")
+        return roll_state.record(kind, answer)
+    except ValueError as error:
+        why = system.Ran(ran.status, "", ran.err).last_line() or error
+        raise Surprise(f"`quorate {subcommand}` gave no answer: {why}") from None
+
+
+def replicas() -> Replicas:
+    return {each.id: each.replicas for each in ask(Status, "status").services if each.replicas}
+
+
+def plan(subcommand: str, *names: str) -> Plan:
+    answer = ask(Result, subcommand, "--dry-run", "--", *names)
+    if answer.plan is None:
+        raise Surprise(f"`quorate {subcommand}` has no plan: {answer.message.rstrip('.')}")
+    return answer.plan
+
+
+def switch_over(service: str, node: str, seconds: int) -> None:
+    """One that is refused after all has changed nothing, and the scheduler's own choice stands."""
+    answer = ask(Result, "switchover", "--yes", f"--timeout={seconds}s", "--", service, node,
+                 launcher=DETACHED)
+    if answer.result not in ("done", "nothing-to-do", "refused"):
+        raise Surprise(f"the switchover of {service} to {node} has not ended well: "
+                       f"{answer.message.rstrip('.')}")
