@@ -1,4 +1,4 @@
-"""The demonstration `./demo` runs: three hosts, one web service, one power failure."""
+"""The demonstration `./demo` runs: three hosts, one web service, a plan, a refusal and a power failure."""
 import argparse
 import os
 import sys
@@ -12,6 +12,7 @@ from lib.hosts import forward
 NAME = "demo"
 PAGE_PORT = 7630
 PASSWORD = "quorate"
+REFUSED = 3     # an exit status of quorate
 
 
 class Progress:
@@ -53,6 +54,21 @@ def wait_started(c):
                      lambda: "all resources started; crm_mon says:\n" + c.mon())
 
 
+def show(host, status, command):
+    print("   # " + command)
+    done = host.sh(command, check=False)
+    indent(done.stdout)
+    if done.returncode != status:
+        raise L.LabError("`%s` has ended with %d, and not with %d" % (command, done.returncode, status))
+
+
+def plan_and_refusal(host):
+    title("A plan: what would a standby of node1 do?")
+    show(host, 0, "quorate standby node1 --dry-run")
+    title("A refusal: a move that would not last")
+    show(host, REFUSED, "quorate move vip node2 --yes")
+
+
 def scenario(c):
     one, two, three = c.hosts
     title("Start: systemctl start corosync pacemaker")
@@ -69,6 +85,8 @@ def scenario(c):
     print("   crm_mon -1 on node2:")
     indent(c.mon(two))
     print("   curl http://%s/  ->  served by %s (it prefers node1)" % (cluster.VIP, c.page()))
+    if os.path.exists(two.path("/usr/sbin/quorate")):       # upstream's stack has no such command
+        plan_and_refusal(two)
 
     title("Power failure of node1")
     with Progress("waiting for the page from another host"):
@@ -107,7 +125,7 @@ def start_page(the_lab):
 def hints(keep):
     title("What to type next")
     if keep:
-        print("""   tests/lab/lab --name demo shell node1        a shell on a host; try crm_mon, cibadmin -Q
+        print("""   tests/lab/lab --name demo shell node1        a shell on a host; try quorate --help
    tests/lab/lab --name demo poweroff node2     another power failure; `boot node2` brings it back
    tests/lab/lab --name demo cut node3          pull its network cables; `heal node3`
    tests/lab/lab --name demo hub curl -s http://%s/

@@ -28,6 +28,7 @@ NOT_TYPED = {
     "passwd monitor": "it asks for the password; test_rights.py sets one",
     "export CIB_server": "test_logins.py does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
+    "quorate confirm-off NODE": "the same",
     "crm_attribute --promotion": "only an agent can; test_agent_mistakes.py runs the example that does",
 }
 # Sections that leave another address behind, or take long. test_guide_weekly.py types them.
@@ -54,9 +55,10 @@ class Guide:
             "crm configure load": lambda: self.c.wait_page(["node1", "node2", "node3"]),
             "systemctl start": self.c.wait_complete,
             "systemctl restart pacemaker": self.c.wait_complete,
-            "crm_resource --move": lambda: self.c.wait_page(["node2"]),
-            "crm_resource --ban": lambda: self.c.wait_page(["node1", "node3"]),
-            "crm_resource --clear": self.cleared,
+            "quorate move": self.cleared,
+            "quorate pin": lambda: self.c.wait_page(["node2"]),
+            "quorate ban": lambda: self.c.wait_page(["node1", "node3"]),
+            "quorate clear": self.cleared,
         }
 
     def cib(self):
@@ -83,7 +85,9 @@ class Guide:
             saved = at.sh("ls -t /var/lib/pacemaker/pengine/pe-input-*.bz2 | head -n 1").stdout.strip()
             command = re.sub(r"\S*pe-input\S+|FILE$", saved, command)
         for h in self.c.hosts if where == "every node" else [at]:
-            guide.type_at(h, command)
+            said = guide.type_at(h, command)
+        if typed.section == "Daily tasks" and command.startswith("quorate move"):
+            guide.expect_shown("guide/operation.md", 0, said)
         if begin:
             self.after[begin]()
         if self.c.dc():

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 400 s
-"""The guide's daily tasks, typed with the plain tools, crmsh and pcs on its first cluster, and its page on
-the status and the log. Each task has its effect, and stops nothing else (TAP)."""
+# check: rest long-lab, 520 s
+"""The guide's daily tasks, typed with quorate, the plain tools, crmsh and pcs on its first cluster, and its
+page on the status and the log. Each task has its effect, and stops nothing else (TAP)."""
 import contextlib
 import re
-import shlex
 import shutil
 from functools import partial
 
@@ -20,6 +19,7 @@ PACEMAKER_LOG, COROSYNC_LOG = "/var/log/pacemaker/pacemaker.log", "/var/log/coro
 EDITOR = '#!/bin/sh\ntext=$(sed s/90s/95s/ "$1") && echo "$text" >"$1"\n'
 WEBSITE, ALL_ON_ALPHA = ["vip", "web"], object()
 CONFIGURATION, MONITOR, ITS_OUTPUT = "cibadmin -Q -o configuration", "crm_mon -1rf", None
+BOTH = MONITOR + ";" + CONFIGURATION
 # The beginning of a row -> where its effect shows, a pattern, whether that is then found, and what stops.
 # Without a pattern, the stops are the whole effect.
 EFFECTS = {
@@ -33,10 +33,11 @@ EFFECTS = {
     "Add a last member": (MONITOR, r"( +\* )web\s.*\n\1cache\s.*Started node1", True, []),
     "Rename it": (MONITOR, r"( +\* )web\s.*\n\1store\s.*Started node1", True, ["cache"]),
     "Delete it": (CONFIGURATION, '<primitive[^>]* id="store"', False, ["store"]),
-    "Move a resource": (MONITOR + ";" + CONFIGURATION, r"apache\):\s+Started node2(?s:.*) end=", True,
-                        WEBSITE),
+    "Move a resource": (BOTH, r"apache\):\s+Started node3(?!(?s:.*)cli-)", True, WEBSITE),
+    "Pin it": (BOTH, r"apache\):\s+Started node2(?s:.*)cli-prefer", True, WEBSITE),
+    "Hold it": (BOTH, r"apache\):\s+Started node3(?s:.*) end=", True, WEBSITE),
     "Ban it": (MONITOR, r"apache\):\s+Started node1", True, WEBSITE),
-    "Clear its moves": (CONFIGURATION, "cli-", False, []),
+    "Clear its pins": (CONFIGURATION, "cli-", False, []),
     "Add a constraint": (CONFIGURATION, "near-node2", True, []),
     "List the constraints": (ITS_OUTPUT, "near-node2", True, []),
     "Delete a constraint": (CONFIGURATION, "near-node2", False, []),
@@ -46,7 +47,7 @@ EFFECTS = {
     "End the node's": (MONITOR, "maintenance", False, []),
     "Put a node in standby": (MONITOR, r"(?m)node1: standby$", True, ALL_ON_ALPHA),
     "End the standby": (MONITOR, "standby", False, []),
-    "Show the [status]": (ITS_OUTPUT, "Failed Resource Actions", True, []),
+    "Show the [status]": (ITS_OUTPUT, "Failed Resource Actions|web.* failed", True, []),
     "Clear a resource's": (MONITOR, "Failed Resource Actions|fail-count", False, []),
     "Clear a node's": ("stonith_admin --history node2 -V", "reboot", False, []),
 }
@@ -60,8 +61,8 @@ MISTAKES = {
 
 def type_in_terminal(host, command):
     """crmsh opens an editor, and asks its questions, only in a terminal."""
-    line = "EDITOR=/root/editor PAGER=cat script -qec %s /dev/null" % shlex.quote(command)
-    return guide.type_at(host, line)
+    return guide.type_at(host, "EDITOR=/root/editor PAGER=cat " + guide.in_terminal(command),
+                         "y\n" if guide.ASKS.match(command) else "")
 
 
 def expect_quoted(heading, output):
@@ -203,10 +204,10 @@ class Week:
 
     def steps(self):
         steps = [("the first cluster", self.set_up)]
-        for column, shell in enumerate(["plain tools", "crmsh", "pcs"], 2):
+        for shell, *otherwise in ["quorate", "plain tools"], ["plain tools"], ["crmsh"], ["pcs"]:
             steps.append((shell + ": the status and the log show a failover", self.failover))
             steps += [("%s: %s" % (shell, name), partial(self.task, name, commands))
-                      for name, commands in guide.rows(TASKS, column)]
+                      for name, commands in guide.rows(TASKS, shell, *otherwise)]
         return steps + [("corosync says why it does not start", self.corosync_does_not_start),
                         ("logrotate rotates both logs", self.rotate_logs),
                         ("pcs adds a node", self.add_node), ("pcs removes it", self.remove_node)]

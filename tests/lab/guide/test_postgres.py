@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 240 s
+# check: rest long-lab, 480 s
 """PostgreSQL with synchronous streaming replication under PAF, through failovers with power fencing (TAP).
 
 Three hosts run the database, set up by the commands of the guide's recipe. A fourth commits numbered rows
@@ -21,7 +21,10 @@ NAME = "t-postgres"
 ADDRESS = L.NET[0] + ".100"
 APPLICATION = "postgresql://app:secret@%s/app" % ADDRESS
 SETUP = ["Install", "Set up replication", "Hand it to the cluster"]
-FAILOVER, REBUILD = "Test a failover", "Rebuild a former primary"
+FAILOVER, REBUILD, SWITCH = "Test a failover", "Rebuild a former primary", "Switch the primary"
+STARTED = "select pg_postmaster_start_time()"
+NO_REPLICATION = ("add table inet cut; add chain inet cut out { type filter hook output priority 0; }; "
+                  "add rule inet cut out tcp dport 5432 reject with tcp reset")
 
 # psql ends at the first error, so it echoes a number only after that row's commit was acknowledged
 WRITER = """#!/bin/bash
@@ -98,17 +101,17 @@ class Database:
         self.wait(lambda: len(self.acknowledged()) > count + 10, "commits to be acknowledged")
         return self.primaries()[0]
 
-    def may_be_promoted(self, primary, host):
-        score = primary.run("crm_attribute", "-N", host.name, "-n", "master-db", "-l", "forever", "-Gq",
-                            check=False).stdout.strip()
-        return score.isdigit() and int(score) > 0
+    @staticmethod
+    def score(primary, host):
+        return int(primary.out("crm_attribute", "-N", host.name, "-n", "master-db", "-l", "forever", "-Gq",
+                               "--default", "0"))
 
     def verify(self):
         """The cluster is complete again, and has kept its two promises. Returns the primary."""
         self.c.wait_complete()
         primary = self.wait_commits()
         self.wait(lambda: self.sql(primary, "select state from pg_stat_replication") == ["streaming"] * 2
-                  and all(self.may_be_promoted(primary, h) for h in self.hosts), "two standbys with a score")
+                  and all(self.score(primary, h) > 1 for h in self.hosts), "two standbys with a score")
         self.c.wait_rest()
         rows = set(self.acknowledged())
         lost = sorted(rows - set(self.sql(primary, "select number from ledger")))
@@ -122,7 +125,7 @@ class Database:
 
     def start(self):
         headings = self.recipe.headings()
-        expect(headings == SETUP + [FAILOVER, REBUILD], "the recipe has the sections %s" % headings)
+        expect(headings == SETUP + [FAILOVER, REBUILD, SWITCH], "the recipe has the sections %s" % headings)
         self.c.boot()
         self.client.boot()
         self.c.start_stack(self.hosts)
@@ -187,7 +190,7 @@ class Database:
             behind.run("nft", "delete table inet lag")
         self.fail_over(fault)
 
-    def switchover(self):
+    def standby(self):
         old = self.wait_commits()
         fencings = len(self.f.a.requests)
         old.run("crm_standby", "-v", "on")
@@ -210,6 +213,66 @@ class Database:
             self.verify()
         expect("Failed Resource" not in self.report() and len(self.f.a.requests) == fencings, self.report())
 
+    # ---- planned changes ----
+
+    def switchover(self):
+        old = self.wait_commits()
+        fencings = len(self.f.a.requests)
+        self.recipe.follow(SWITCH)
+        expect([h is not old for h in self.primaries()] == [True], "it has ended before the promotion")
+        expect(self.verify() is not old, "the primary has returned")
+        expect("cli-" not in old.out("cibadmin", "-Q", "-o", "constraints"), "a constraint is left")
+        expect(len(self.f.a.requests) == fencings, "a host was fenced")
+
+    def roles(self):
+        primary = self.wait_commits()
+        return primary, *(h for h in self.hosts if h is not primary)
+
+    def is_spared(self, primary, good, bad):
+        """Nothing promotes the bad standby, or leaves the commits to it."""
+        self.wait(lambda: self.score(primary, bad) < 0, "PAF to give %s a negative score" % bad.name)
+        servers = [self.sql(h, STARTED) for h in (primary, good)]
+        switch = primary.run("quorate", "switchover", "db-clone", bad.name, "--yes", "--force", check=False)
+        expect(switch.returncode == 3 and good.name in switch.stdout, switch.stdout)
+        for host in primary, good:
+            roll = host.run("quorate-roll", "--nodes", host.name, "--command", "true", check=False)
+            expect(roll.returncode == 1 and "on %s, so that replica is unfit" % bad.name in roll.stdout,
+                   roll.stdout)
+        expect(servers == [self.sql(h, STARTED) for h in (primary, good)], "a server was restarted")
+        expect(self.wait_commits() is primary, "the primary has moved")
+
+    def standby_is_cut_off(self):
+        primary, good, bad = self.roles()
+        bad.run("nft", NO_REPLICATION)
+        self.is_spared(primary, good, bad)
+        bad.run("nft", "delete table inet cut")
+        self.verify()
+
+    def standby_lags(self):
+        """Its receiver stands still, but stays connected."""
+        self.hosts[0].run("crm_resource", "-r", "db", "-p", "maxlag", "-v", "1000000")
+        self.c.wait_rest()
+        self.verify()
+        primary, good, bad = self.roles()
+        receiver, = self.sql(bad, "select pid from pg_stat_wal_receiver")
+        bad.run("kill", "-STOP", receiver)
+        self.sql(primary, "create table bulk as select generate_series(1, 100000)")
+        self.is_spared(primary, good, bad)
+        bad.run("kill", "-CONT", receiver)
+        self.verify()
+
+    def standby_returns_late(self):
+        """The job keeps it from replicating."""
+        _, _, late = self.roles()
+        roll = late.run("quorate-roll", "--nodes", late.name, "--command", "nft '%s'" % NO_REPLICATION,
+                        "--timeout", "45", check=False, timeout=600)
+        expect(roll.returncode == 1 and "in vain for the replicas on %s" % late.name in roll.stdout,
+               roll.stdout)
+        late.run("nft", "delete table inet cut")
+        late.run("quorate-roll", "--continue", "--timeout", "200", timeout=600)
+        expect(self.sql(late, "select status from pg_stat_wal_receiver") == ["streaming"], "no stream")
+        self.verify()
+
     def steps(self):
         return [
             ("the recipe starts a primary and two standbys, and commits are acknowledged", self.start),
@@ -218,8 +281,13 @@ class Database:
             ("the primary's cable is pulled", self.cable_is_pulled),
             ("corosync hangs on the primary", self.corosync_hangs),
             ("the primary's power fails while a standby lags", self.one_standby_lags),
-            ("the primary's node goes into standby", self.switchover),
+            ("the primary's node goes into standby", self.standby),
             ("the probes and monitors of quorate-roll disturb nothing", self.roll),
+            ("planned: the recipe's switchover", self.switchover),
+            ("planned: beside a standby that does not replicate, a switchover to it and a roll are refused",
+             self.standby_is_cut_off),
+            ("planned: so they are beside one that lags", self.standby_lags),
+            ("planned: a roll waits until its standby replicates again", self.standby_returns_late),
         ]
 
 

@@ -9,6 +9,7 @@ import collections
 import contextlib
 import os
 import re
+import shlex
 
 from lib import tap, tree
 from lib.hosts import cluster, debian13
@@ -59,7 +60,9 @@ PAGES = {
 # of the guide -> of the lab
 NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
          r"192\.168\.1\.": L.NET[0] + "."}
-PROGRAM = re.compile(r"(crm\w*|pcs|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
+PROGRAM = re.compile(r"(quorate|crm\w*|pcs|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
+ASKS = re.compile(r"quorate (start|stop|restart|cleanup|move|switchover|pin|ban|clear|(un)?standby|"
+                  r"maintenance|confirm-off|apply|undo)\b(?!.* --(yes|dry-run))")
 FILE = re.compile(r".*\{\n| +(\w+:|PCMK_\w+=)")
 OUTPUT = re.compile(r"(?ms)^```text\n(.*?)^```\n")
 POWER_PORT = 7001
@@ -106,11 +109,17 @@ def quoted_commands(text):
     return [span for span in re.findall(r"`([^`]+)`", text) if PROGRAM.match(span)]
 
 
-def rows(page, column):
-    """For each row of the page's tables of four columns with commands in that column: its first cell, and the
-    commands."""
-    table = [line.split("|") for line in read(page).splitlines() if line.count("|") == 5]
-    return [(cells[1].strip(), found) for cells in table if (found := quoted_commands(cells[column]))]
+def rows(page, *columns):
+    """For each row of the page's tables with commands below one of these headings: its first cell, and the
+    commands below the first heading that has any."""
+    found = []
+    for table in re.findall(r"(?m)(?:^\|.*\n)+", read(page)):
+        headings, _, *lines = ([cell.strip() for cell in line.split("|")[1:-1]]
+                               for line in table.splitlines())
+        for cells in lines:
+            typed = [quoted_commands(cells[headings.index(name)]) for name in columns if name in headings]
+            found += [(cells[0], each) for each in typed if each][:1]
+    return found
 
 
 def commands(page):
@@ -145,8 +154,14 @@ def expect_shown(page, index, printed):
     expect(not missing, "%s shows %s, but this was printed:\n%s" % (page, missing, printed))
 
 
+def in_terminal(command):
+    return "script -qec %s /dev/null" % shlex.quote(command)
+
+
 def type_at(host, command, keys=""):
     """Its output; it must succeed. keys: what the user enters at its prompts."""
+    if ASKS.match(command):
+        command, keys = in_terminal(command), "y\n"
     p = host.run("env", "-C", "/root", "TERM=dumb", "timeout", "300", "bash", "-c", command, check=False,
                  input=keys)
     expect(p.returncode == 0,
