@@ -29,7 +29,7 @@ endif
 dist-hook: dist-spec-version
 dist-spec-version:
 	rm -f $(distdir)/packaging/rpm/quorate.spec
-	$(SED) 's/^\(Version: *\).*/\1$(VERSION)/' $(srcdir)/packaging/rpm/quorate.spec >$(distdir)/packaging/rpm/quorate.spec
+	$(SED) 's/^\(Version: *\)0$$/\1$(VERSION)/' $(srcdir)/packaging/rpm/quorate.spec >$(distdir)/packaging/rpm/quorate.spec
 .PHONY: dist-spec-version
 
 TESTS += tests/interop/packaging/test_files.sh

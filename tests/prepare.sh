@@ -10,7 +10,7 @@ test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-u
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 machine_packages="qemu-system-x86 socat e2fsprogs $package_packages"
 full_packages="clang libclang-rt-dev chromium chromium-driver groff-base man-db $package_packages"
-long_packages="rpm rpmlint"
+long_packages="rpm rpmlint dnf zypper createrepo-c"
 port_packages="gcovr qemu-user valgrind"
 
 need_root() {

@@ -67,6 +67,26 @@
 Provides:       %1 = %2
 Conflicts:      %1
 }
+%define replaces_by_name() %{expand:
+Provides:       %1 = %2
+Conflicts:      %1 < 1:0
+}
+
+# crmsh asks "rpm -q" for upstream's names, and dnf and zypper prefer a package that has a name to one that
+# provides it. So there are empty packages of these names. Their epoch makes them newer than any of upstream's,
+# and spares them the conflict.
+%define name_package() %{expand:
+%package -n %1
+Summary:        Empty package that installs Quorate in place of %1
+Epoch:          1
+Version:        %2+quorate%{quorate_version}
+BuildArch:      noarch
+Requires:       quorate >= %{quorate_version}
+
+%description -n %1
+This is not upstream's %1. It lets roles, modules and tools
+that ask for a package of that name find Quorate, instead of removing it.
+}
 
 Name:           quorate
 # "make dist" writes the version of configure.ac here.
@@ -132,12 +152,14 @@ Requires(preun): systemd
 Requires(posttrans): systemd
 Recommends:     libknet1-plugins-all
 Recommends:     logrotate
+Recommends:     corosync >= 1:0
+Recommends:     pacemaker >= 1:0
 Suggests:       fence-agents-all
 
-%replaces corosync %{corosync_version}
-%replaces pacemaker %{pacemaker_version}
-%replaces pacemaker-cli %{pacemaker_version}
-%replaces pacemaker-remote %{pacemaker_version}
+%replaces_by_name corosync %{corosync_version}
+%replaces_by_name pacemaker %{pacemaker_version}
+%replaces_by_name pacemaker-cli %{pacemaker_version}
+%replaces_by_name pacemaker-remote %{pacemaker_version}
 Provides:       pcmk-cluster-manager = %{pacemaker_version}
 %if 0%{?suse_version}
 Provides:       pacemaker-ticket-support = 2.0
@@ -195,8 +217,15 @@ It runs on any node, for members of the group haclient, once it has been
 enabled: systemctl enable --now quorate-web
 %endif
 
+# These come last, because each changes the macro "version".
+%global quorate_version %{version}
+%name_package corosync %{corosync_version}
+%name_package pacemaker %{pacemaker_version}
+%name_package pacemaker-cli %{pacemaker_version}
+%name_package pacemaker-remote %{pacemaker_version}
+
 %prep
-%setup -q
+%setup -q -n %{name}-%{quorate_version}
 
 %build
 # libtool would otherwise take lib64 for a private folder, and put it into each program as a run path
@@ -357,6 +386,11 @@ fi
 %{_mandir}/man8/quorate-roll.8*
 %{_mandir}/man8/quorate.8*
 %{_mandir}/man8/quorate-test-agent.8*
+
+%files -n corosync
+%files -n pacemaker
+%files -n pacemaker-cli
+%files -n pacemaker-remote
 
 %files devel
 %{_includedir}/corosync/
