@@ -342,6 +342,7 @@ void output_free(output_t *out)
         g_free(out->priv->file);
     }
     g_ptr_array_free(out->priv->errors, TRUE);
+    g_free(out->priv->lists);
     g_free(out->priv->request);
     g_free(out->priv);
     g_free(out);

@@ -13,7 +13,6 @@
 
 enum output_kind { OUTPUT_TEXT, OUTPUT_XML, OUTPUT_HTML, OUTPUT_NONE };
 
-#define OUTPUT_MAX_DEPTH 64u        /* nested lists */
 
 typedef struct output {
     enum output_kind kind;

@@ -89,8 +89,9 @@ void out_list_begin(output_t *out, const char *singular, const char *plural, con
     char *heading = NULL;
     va_list args;
 
-    if (p->depth == OUTPUT_MAX_DEPTH) {
-        abort();
+    if (p->depth == p->room) {
+        p->room = 2 * p->room + 8;
+        p->lists = g_renew(struct output_list, p->lists, p->room);
     }
     struct output_list *list = &p->lists[p->depth];
 

@@ -15,8 +15,8 @@ struct output_private {
     char *request, *file;       /* file: NULL when it goes to standard output */
     xmlNode *root, *current;    /* xml and html; NULL otherwise */
     GPtrArray *errors;          /* texts */
-    struct output_list lists[OUTPUT_MAX_DEPTH];
-    unsigned depth;
+    struct output_list *lists;  /* those that are open, the outermost first */
+    unsigned depth, room;       /* how many are open, and how many fit */
 };
 
 #endif
