@@ -201,10 +201,10 @@ static void assign_addresses(pe_sched *s, pe_rsc *r)
             break;
         }
         last = p->ipaddr;
-        if (strcmp(b->agent, "rkt") != 0 && b->add_host) {
-            g_string_append_printf(hosts, " --add-host=%s-%d:%s", r->id, p->offset, p->ipaddr);
-        } else {
+        if (strcmp(b->agent, "rkt") == 0) {
             g_string_append_printf(hosts, " --hosts-entry=%s=%s-%d", p->ipaddr, r->id, p->offset);
+        } else if (b->add_host) {
+            g_string_append_printf(hosts, " --add-host=%s-%d:%s", r->id, p->offset, p->ipaddr);
         }
     }
     b->host_entries = pe_strdup(s, hosts->str);

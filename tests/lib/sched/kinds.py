@@ -83,7 +83,8 @@ class Kinds:
                 if self.maybe(.4):
                     n.set("host-netmask", "24")
                 if self.maybe(.2):
-                    n.set("add-host", self.pick("true", "false"))
+                    adds = self.pick("true", "false")   # [bundle-without-hosts]: only rkt can be compared
+                    n.set("add-host", adds if agent == "rkt" else "true")
             if (inner and not addressed) or self.maybe(.3):
                 n.set("control-port", "3200")
             for k in range(self.r.randrange(3)):
