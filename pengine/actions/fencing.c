@@ -235,7 +235,7 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
     }
     if (n->unclean && managed && pe_can_fence(s, n)) {
         a = pe_fence_action(s, n, NULL, false, "node is unclean", false);
-        pe_warn(s, "schedule_fencing", "Scheduling node %s for fencing", n->name);
+        pe_graph_warn(s, "schedule_fencing", "Scheduling node %s for fencing", n->name);
         if (is_unseen_remote(n)) {
             pe_table_set(s, &a->meta, "unseen", "true");
         }
@@ -259,7 +259,8 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
         }
     }
     if (n->unclean) {
-        pe_warn(s, "schedule_fencing_and_shutdowns", "Node %s is unclean but cannot be fenced", n->name);
+        pe_graph_warn(s, "schedule_fencing_and_shutdowns", "Node %s is unclean but cannot be fenced",
+                      n->name);
     }
     if (pe_is_left_to_others(s, n)) {
         drop_actions_on(s, n);

@@ -195,6 +195,8 @@ static inline bool pe_listening(const pe_sched *s, enum pe_severity severity)
 #define pe_config_error(s, ...) pe_finding((s), PE_CONFIG_ERROR, PE_ERROR, __VA_ARGS__)
 #define pe_config_warn(s, ...) pe_finding((s), PE_CONFIG_WARNING, PE_WARNING, __VA_ARGS__)
 #define pe_graph_error(s, ...) pe_finding((s), PE_GRAPH_ERROR, PE_ERROR, __VA_ARGS__)
+/* Of the cluster's state, which says nothing against the configuration */
+#define pe_graph_warn(s, ...) pe_finding((s), PE_GRAPH_WARNING, PE_WARNING, __VA_ARGS__)
 #define pe_error(s, ...) pe_finding((s), PE_GRAPH_ERROR | PE_CONFIG_ERROR, PE_ERROR, __VA_ARGS__)
 #define pe_warn(s, ...) pe_finding((s), PE_GRAPH_WARNING | PE_CONFIG_WARNING, PE_WARNING, __VA_ARGS__)
 #define pe_warn_once(s, what, ...) (pe_once((s), (what)) ? pe_warn((s), __VA_ARGS__) : (void)0)

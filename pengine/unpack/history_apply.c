@@ -148,12 +148,13 @@ static void forget_stops(struct evaluation *e)
 static void report_orphan(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
     if (r->managed) {
-        pe_config_warn(s, "process_rsc_state", "Detected active orphan %s running on %s", r->id, n->name);
+        pe_message(s, PE_WARNING, "process_rsc_state", "Detected active orphan %s running on %s", r->id,
+                   n->name);
     } else {
-        pe_config_warn(s, "process_rsc_state",
-                       "Resource '%s' is no longer configured, but is left running on %s: stop it by hand, "
-                       "or see stop-orphan-resources",
-                       r->id, n->name);
+        pe_message(s, PE_WARNING, "process_rsc_state",
+                   "Resource '%s' is no longer configured, but is left running on %s: stop it by hand, "
+                   "or see stop-orphan-resources",
+                   r->id, n->name);
     }
 }
 

@@ -173,7 +173,7 @@ static void cluster_node_state(pe_sched *s, pe_node *n, xmlNode *state)
     if (n->type == PE_PING) {
         n->unclean = false;
     } else if (n->unclean) {
-        pe_warn(s, "determine_online_status", "%s is unclean", n->name);
+        pe_graph_warn(s, "determine_online_status", "%s is unclean", n->name);
     }
     if (!s->quorum && s->no_quorum_policy == QUORUM_SUICIDE && n->online) {
         pe_fence_request(s, n, "cluster does not have quorum", false);
@@ -211,8 +211,8 @@ static void report_unused_state(pe_sched *s, const xmlNode *state)
         pe_message(s, PE_WARNING, "unpack_node_state", "Ignoring malformed node_state entry without %s",
                        xml_id(state) == NULL ? "id" : "uname");
     } else {
-        pe_config_warn(s, "unpack_node_state",
-                       "Ignoring recorded node state for '%s': the nodes section has no such node", name);
+        pe_message(s, PE_WARNING, "unpack_node_state",
+                   "Ignoring recorded node state for '%s': the nodes section has no such node", name);
     }
 }
 

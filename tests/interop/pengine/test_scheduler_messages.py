@@ -92,6 +92,10 @@ OTHER_PLAN = {"group-anticolocation", "promoted-probed-score", "whitebox-migrate
 PLAN = re.compile(r"[-+] \((log_list_item|pcmk__execute_graph|pcmk__clone_apply_coloc_score)\)")
 # The words of 3.0, for those of 2.1.5 (doc/protocol/differences.md)
 NEWER_WORDS = {"fencing was requested": "termination was requested", "unmigrateable": "unrunnable"}
+# 2.1.5 counts these warnings against the configuration, although they are about the status
+OF_THE_STATUS = re.compile(r"\((schedule_fencing\w*|determine_online_status|process_rsc_state|"
+                           r"unpack_node_state)\) \twarning")
+WARNED = ["exit status 0, Debian's 78", "- crm_verify: Warnings found during check: config may not be valid"]
 VERIFY = ("crm_verify", ["-VV"])
 MESSAGE = re.compile(r"^\(\w+\) \t(crit|error|warning|notice): |^crm_verify: |^-V may|"
                      r"^Schema validation|^Resource ")
@@ -137,6 +141,11 @@ def without_status(cases, names):
     return [name + "-no-status" for name in names]
 
 
+def warns_of_status(path):
+    env = tree.environment(PCMK_schema_directory=os.environ.get("PCMK_schema_directory", tree.SCHEMAS))
+    return any(map(OF_THE_STATUS.match, run(["crm_verify", "-VV", "-x", path], env)[1]))
+
+
 def tools(cases, names, programs):
     env = dict(os.environ, LC_ALL="C", TZ="UTC", CIB_shadow_dir=cases)
     schemas = os.environ.get("PCMK_schema_directory", tree.SCHEMAS)
@@ -148,6 +157,8 @@ def tools(cases, names, programs):
             ours, theirs = run([program] + args, mine), run(upstream.command(program) + args, env)
             found, listed = compare(ours, theirs), CORRECTED.get((program, name), [])
             found = [x for x in found if not (name in OTHER_PLAN and PLAN.match(x))]
+            if program == "crm_verify" and any(map(OF_THE_STATUS.match, ours[1])):
+                found = [x for x in found if x not in WARNED]
             bad = [x for x in found if x not in listed] + ["missing: " + x for x in listed if x not in found]
             tap.empty("%s %s %s" % (program, " ".join(options), name), bad)
 
@@ -159,7 +170,10 @@ def daemons(cases, names):
     if ours is None or theirs is None:
         tap.skip("the daemons", "needs root and namespaces")
         return
-    for name, answer in zip(names, theirs):
+    for name, path, own, answer in zip(names, files, ours, theirs):
+        is_unclean = own[1] == "1"
+        if (own[3], answer[3]) == ("0", "1") and (is_unclean or warns_of_status(path)):
+            answer[3] = "0"
         answer[2] = "1" if name in STRICTER else answer[2]
     words = "graph errors, graph warnings, configuration errors, configuration warnings, input saved as"
     tap.empty("each input is answered", [] if len(ours) == len(theirs) == len(files) else

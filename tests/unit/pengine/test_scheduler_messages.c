@@ -104,12 +104,12 @@ static void a_bad_constraint_is_an_error_of_the_configuration_alone(void **state
                 "'x' is not a valid resource or tag\n");
 }
 
-static void an_orphan_is_a_warning_of_the_configuration_alone(void **state)
+static void an_orphan_is_logged_but_is_no_finding(void **state)
 {
     (void)state;
     assert_int_equal(decide(CIB(NO_FENCING, "", "", UP("1", "a", HISTORY("0", "0")) UP("2", "b", "")),
                             PE_WARNING, NULL),
-                     PE_CONFIG_WARNING);
+                     0);
     assert_said("process_rsc_state warning: Detected active orphan r running on a\n");
 }
 
@@ -124,13 +124,13 @@ static void two_active_copies_are_an_error_of_the_graph_alone(void **state)
                 "(attempting recovery)\n");
 }
 
-static void an_unclean_node_is_both_warnings(void **state)
+static void an_unclean_node_is_a_warning_of_the_graph_alone(void **state)
 {
     (void)state;
     assert_int_equal(decide(CIB(OPTION("have-watchdog", "true"), RSC(""), "", UP("1", "a", "")
                                 "<node_state id='2' uname='b' in_ccm='false' crmd='offline' join='down' "
                                 "expected='member'/>"),
-                            PE_WARNING, NULL), PE_GRAPH_WARNING | PE_CONFIG_WARNING);
+                            PE_WARNING, NULL), PE_GRAPH_WARNING);
     assert_said("pe_fence_node warning: Cluster node b will be fenced: "
                 "peer is no longer part of the cluster\n");
     assert_said("determine_online_status warning: b is unclean\n");
@@ -198,9 +198,9 @@ int main(void)
         cmocka_unit_test(a_sound_configuration_has_no_findings),
         cmocka_unit_test(a_failed_operation_is_no_finding),
         cmocka_unit_test(a_bad_constraint_is_an_error_of_the_configuration_alone),
-        cmocka_unit_test(an_orphan_is_a_warning_of_the_configuration_alone),
+        cmocka_unit_test(an_orphan_is_logged_but_is_no_finding),
         cmocka_unit_test(two_active_copies_are_an_error_of_the_graph_alone),
-        cmocka_unit_test(an_unclean_node_is_both_warnings),
+        cmocka_unit_test(an_unclean_node_is_a_warning_of_the_graph_alone),
         cmocka_unit_test(deprecations_are_told_once_by_a_process),
         cmocka_unit_test(findings_do_not_need_a_listener),
         cmocka_unit_test(levels_of_the_log),
