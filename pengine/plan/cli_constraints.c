@@ -1,6 +1,8 @@
 /* The location constraints of crm_resource --move and --ban (cli_constraints.h). */
 #include "pengine/plan/cli_constraints.h"
 
+#include <string.h>
+
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
@@ -81,15 +83,32 @@ static bool rule_names_node(const xmlNode *location, const char *node)
     return false;
 }
 
+static bool names_node(const xmlNode *location, const char *node)
+{
+    const char *at = xml_get(location, "node");
+
+    return at != NULL ? same_name(at, node) : rule_names_node(location, node);
+}
+
+/* When the shells group or clone a resource, its constraint keeps its id and names the group or clone. It
+ * then belongs to both. */
+static bool belongs_to(const xmlNode *location, const char *id, const char *resource)
+{
+    g_autofree char *preference = cli_prefer_id(resource), *ban_stem = cli_ban_id(resource, "");
+
+    return same_text(xml_get(location, "rsc"), resource) || same_text(id, preference) ||
+           (g_str_has_prefix(id, ban_stem) && names_node(location, id + strlen(ban_stem)));
+}
+
 bool cli_constraint_is_for(const xmlNode *location, const char *resource, const char *node)
 {
-    const char *id = text_or(xml_id(location), ""), *at = xml_get(location, "node");
+    const char *id = text_or(xml_id(location), "");
 
     if (!g_str_has_prefix(id, CLI_PREFER) && !g_str_has_prefix(id, CLI_BAN)) {
         return false;
     }
-    if (resource != NULL && !same_text(xml_get(location, "rsc"), resource)) {
+    if (resource != NULL && !belongs_to(location, id, resource)) {
         return false;
     }
-    return node == NULL || (at != NULL ? same_name(at, node) : rule_names_node(location, node));
+    return node == NULL || names_node(location, node);
 }

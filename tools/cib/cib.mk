@@ -5,7 +5,7 @@ tools_cibadmin_SOURCES = tools/cib/cibadmin.c tools/cib/access_view.c tools/cib/
 tools_cibadmin_LDADD = $(libcibclient)
 
 sbin_PROGRAMS += tools/crm_attribute
-tools_crm_attribute_SOURCES = tools/cib/crm_attribute.c
+tools_crm_attribute_SOURCES = tools/cib/crm_attribute.c tools/cib/pairs.c tools/cib/pairs.h
 tools_crm_attribute_LDADD = $(liboptionlist) $(libcontrollerclient) $(libcibclient) $(libattrdclient) \
 	$(libpcmkcluster)
 

@@ -19,6 +19,7 @@
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
+#include "tools/cib/pairs.h"
 #include "tools/cluster/controller_client.h"
 
 #define FORMATS "text,xml"
@@ -296,7 +297,7 @@ static const char *set_type(const struct target *target, GString *base)
 
 static bool wanted(const struct target *target, const xmlNode *nvpair, const regex_t *pattern)
 {
-    const char *name = xml_get(nvpair, "name");
+    const char *name = pair_name(nvpair);
 
     if (pattern != NULL) {
         return name != NULL && regexec(pattern, name, 0, NULL, 0) == 0;
@@ -326,29 +327,72 @@ static void collect(const struct target *target, xmlNode *set, const char *type,
     }
 }
 
-/* Attributes that match, in document order; they live in *tree. */
-static int find_attributes(const struct target *target, xmlNode **tree, GPtrArray *found)
-{
-    GString *base = g_string_new(NULL);
-    const char *type = set_type(target, base);
-    regex_t pattern;
-    int rc = 0;
+/* What a search has found. */
+typedef struct matches {
+    xmlNode *tree;    /* as queried */
+    xmlNode *owner;   /* the element in it that has the sets, or NULL */
+    const char *type; /* of the sets */
+    GPtrArray *pairs; /* in document order */
+} matches_t;
 
+static void matches_clear(struct matches *found)
+{
+    xml_free(found->tree);
+    g_ptr_array_unref(found->pairs);
+}
+G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(matches_t, matches_clear)
+
+static bool lacks_ids(const xmlNode *parent, const char *type)
+{
+    xml_foreach(child, parent, NULL) {
+        bool is_setting = xml_is(child, type) || xml_is(child, "nvpair");
+
+        if ((is_setting && xml_id(child) == NULL) || lacks_ids(child, type)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Only a reference needs the whole CIB: it may lead anywhere. */
+static int query_owner(const struct target *target, const char *path, struct matches *found)
+{
+    int rc = cib_query(target->cib, path, CIB_OPT_XPATH | CIB_OPT_SCOPE_LOCAL, &found->tree);
+
+    if (rc != 0 || !lacks_ids(found->tree, found->type)) {
+        found->owner = rc == 0 ? found->tree : NULL;
+        return rc;
+    }
+    g_clear_pointer(&found->tree, xml_free);
+    rc = cib_query(target->cib, NULL, CIB_OPT_SCOPE_LOCAL, &found->tree);
+    if (rc == 0) {
+        xpath_result_t *owners = xpath_eval(found->tree, path, NULL);
+
+        found->owner = owners != NULL && xpath_count(owners) > 0 ? xpath_get(owners, 0) : NULL;
+        xpath_free(owners);
+    }
+    return rc;
+}
+
+/* -ENXIO: nothing matches. */
+static int find_attributes(const struct target *target, struct matches *found)
+{
+    g_autoptr(GString) base = g_string_new(NULL);
+    regex_t pattern;
+
+    *found = (struct matches){.type = set_type(target, base), .pairs = g_ptr_array_new()};
     if (opt.pattern != NULL && regcomp(&pattern, opt.pattern, REG_EXTENDED | REG_NOSUB) != 0) {
-        g_string_free(base, TRUE);
         return -EINVAL;
     }
-    rc = cib_query(target->cib, base->str, CIB_OPT_XPATH | CIB_OPT_SCOPE_LOCAL, tree);
-    if (rc == 0) {
-        xml_foreach(child, *tree, NULL) {
-            collect(target, child, type, opt.pattern != NULL ? &pattern : NULL, found);
-        }
+    int rc = query_owner(target, base->str, found);
+
+    xml_foreach(child, found->owner, NULL) {
+        collect(target, child, found->type, opt.pattern != NULL ? &pattern : NULL, found->pairs);
     }
     if (opt.pattern != NULL) {
         regfree(&pattern);
     }
-    g_string_free(base, TRUE);
-    return rc == 0 && found->len == 0 ? -ENXIO : rc;
+    return rc == 0 && found->pairs->len == 0 ? -ENXIO : rc;
 }
 
 /* ---- output ---- */
@@ -374,14 +418,12 @@ static void print_attribute(const struct target *target, const char *name, const
 /* ---- commands ---- */
 
 /* Those that the pattern was tried on. */
-static unsigned count_attributes(const struct target *target, xmlNode *tree)
+static unsigned count_attributes(const struct target *target, const struct matches *found)
 {
     g_autoptr(GPtrArray) all = g_ptr_array_new();
-    g_autoptr(GString) base = g_string_new(NULL);
-    const char *type = set_type(target, base);
 
-    xml_foreach(child, tree, NULL) {
-        collect(target, child, type, NULL, all);
+    xml_foreach(child, found->owner, NULL) {
+        collect(target, child, found->type, NULL, all);
     }
     return all->len;
 }
@@ -390,10 +432,9 @@ static unsigned count_attributes(const struct target *target, xmlNode *tree)
  * none the default applies, with one the query succeeds without output, and with more it fails. */
 static int query(const struct target *target)
 {
-    XML_AUTO xmlNode *tree = NULL;
-    GPtrArray *found = g_ptr_array_new();
-    int rc = find_attributes(target, &tree, found);
-    unsigned unmatched = rc == -ENXIO && opt.pattern != NULL ? count_attributes(target, tree) : 0;
+    g_auto(matches_t) found = {0};
+    int rc = find_attributes(target, &found);
+    unsigned unmatched = rc == -ENXIO && opt.pattern != NULL ? count_attributes(target, &found) : 0;
 
     if (unmatched > 0) {
         rc = unmatched == 1 ? 0 : rc;
@@ -401,10 +442,9 @@ static int query(const struct target *target)
         print_attribute(target, target->name != NULL ? target->name : opt.pattern, opt.fallback);
         rc = 0;
     }
-    for (guint i = 0; i < found->len; i++) {
-        print_attribute(target, xml_get(found->pdata[i], "name"), xml_get(found->pdata[i], "value"));
+    for (guint i = 0; i < found.pairs->len; i++) {
+        print_attribute(target, pair_name(found.pairs->pdata[i]), pair_value(found.pairs->pdata[i]));
     }
-    g_ptr_array_free(found, TRUE);
     return rc;
 }
 
@@ -412,30 +452,10 @@ static void print_matches(const struct target *target, const GPtrArray *found)
 {
     printf("Multiple attributes match name=%s\n", target->name);
     for (guint i = 0; i < found->len; i++) {
-        const char *value = xml_get(found->pdata[i], "value");
+        const xmlNode *pair = found->pdata[i];
 
-        printf("  Value: %s \t(id=%s)\n", value != NULL ? value : "", xml_id(found->pdata[i]));
+        printf("  Value: %s \t(id=%s)\n", text_or(pair_value(pair), ""), text_or(xml_id(pair), ""));
     }
-}
-
-/* The one attribute to change: its id in *id, NULL when it does not exist yet. */
-static int find_one(const struct target *target, char **id)
-{
-    XML_AUTO xmlNode *tree = NULL;
-    GPtrArray *found = g_ptr_array_new();
-    int rc = find_attributes(target, &tree, found);
-
-    *id = NULL;
-    if (found->len > 1) {
-        print_matches(target, found);
-        rc = -ENOTUNIQ;
-    } else if (found->len == 1) {
-        *id = g_strdup(xml_id(found->pdata[0]));
-    } else if (rc == -ENXIO && target->name != NULL) {
-        rc = 0;
-    }
-    g_ptr_array_free(found, TRUE);
-    return rc;
 }
 
 static char *default_set_id(const struct target *target)
@@ -486,20 +506,22 @@ static xmlNode *new_structure(const struct target *target, const char *set_id, x
     return top;
 }
 
-static xmlNode *new_attribute(const struct target *target, const char *set_id)
+/* set: the one with the id set_id, or NULL if it does not exist yet */
+static char *new_pair_id(const xmlNode *set, const char *set_id, const char *name)
 {
-    xmlNode *inner = NULL, *top = new_structure(target, set_id, &inner), *nvpair = xml_add(inner, "nvpair");
-    char *id = g_strdup(opt.id);
-
-    if (id == NULL) {
-        id = g_strdup_printf("%s-%s", set_id, target->name);
-        g_strdelimit(id, ":#", '.');
+    if (opt.id != NULL) {
+        return g_strdup(opt.id);
     }
-    xml_set(nvpair, "id", id);
-    xml_set(nvpair, "name", target->name);
-    xml_set(nvpair, "value", opt.value);
-    g_free(id);
-    return top;
+    g_autofree char *usual = g_strdup_printf("%s-%s", set_id, name);
+
+    return pair_free_id(set, g_strdelimit(usual, ":#", '.'));
+}
+
+static void fill_pair(xmlNode *pair, const char *id, const char *name)
+{
+    xml_set(pair, "id", id);
+    xml_set(pair, "name", name);
+    xml_set(pair, "value", opt.value);
 }
 
 static const char *cib_section(const struct target *target)
@@ -507,84 +529,118 @@ static const char *cib_section(const struct target *target)
     return same_name(target->section, "tickets") ? "status" : target->section;
 }
 
-/* id: that of the attribute, NULL when it does not exist yet */
-static int write_one(const struct target *target, const char *id, const char *name)
+static int create_pair(const struct target *target, const struct matches *found, const char *set_id)
 {
-    char *set_id = opt.set != NULL ? g_strdup(opt.set) : default_set_id(target);
-    XML_AUTO xmlNode *update = id != NULL ? xml_new("nvpair") : new_attribute(target, set_id);
-    int rc;
+    xmlNode *set = NULL;
+    XML_AUTO xmlNode *update = new_structure(target, set_id, &set);
+    g_autofree char *id =
+        new_pair_id(xml_find(found->owner, found->type, "id", set_id), set_id, target->name);
 
-    if (id != NULL) {
-        xml_set(update, "id", id);
-        xml_set(update, "name", name);
-        xml_set(update, "value", opt.value);
+    fill_pair(xml_add(set, "nvpair"), id, target->name);
+    return cib_modify(target->cib, cib_section(target), update, CIB_OPT_QUORUM_OVERRIDE);
+}
+
+/* A reference gives way to a pair of its own, and what it refers to stays. */
+static int update_pair(const struct target *target, const xmlNode *old, const char *name, const char *set_id)
+{
+    XML_AUTO xmlNode *update = xml_new("nvpair");
+
+    if (xml_id(old) != NULL) {
+        fill_pair(update, xml_id(old), name);
+        return cib_modify(target->cib, cib_section(target), update, CIB_OPT_QUORUM_OVERRIDE);
     }
-    rc = cib_modify(target->cib, cib_section(target), update, CIB_OPT_QUORUM_OVERRIDE);
+    g_autofree char *id = new_pair_id(old->parent, text_or(xml_id(old->parent), set_id), name);
+
+    fill_pair(update, id, name);
+    return pair_replace(target->cib, old, update, CIB_OPT_QUORUM_OVERRIDE);
+}
+
+/* Whoever names a set or a pair means that one, whether it counts or not. */
+static bool is_outranked(const struct target *target, const struct matches *found, const char *name,
+                         const char *set_id)
+{
+    if (opt.set != NULL || opt.id != NULL) {
+        return false;
+    }
+    const xmlNode *winner = pair_outranking(found->owner, found->type, name, set_id, "cib-bootstrap-options");
+    bool is_shared = winner != NULL && winner->parent->parent != found->owner;
+
+    if (!is_shared || strcmp(pair_value(winner), opt.value) == 0) {
+        return false;
+    }
+    out_tool_err(target->out, "The new value would not count, because the shared set %s has %s too",
+                 xml_id(winner->parent), name);
+    return true;
+}
+
+/* old: NULL if the attribute does not exist yet */
+static int write_one(const struct target *target, const struct matches *found, const xmlNode *old)
+{
+    g_autofree char *set_id = opt.set != NULL ? g_strdup(opt.set) : default_set_id(target);
+    const char *name = opt.pattern != NULL ? pair_name(old) : target->name;
+
+    if (is_outranked(target, found, name, old != NULL ? text_or(xml_id(old->parent), set_id) : set_id)) {
+        return -EEXIST;
+    }
+    int rc = old != NULL ? update_pair(target, old, name, set_id) : create_pair(target, found, set_id);
+
     if (rc != 0) {
-        out_err(target->out, "Error setting %s=%s (section=%s, set=%s): %s", text_or(name, id), opt.value,
+        out_err(target->out, "Error setting %s=%s (section=%s, set=%s): %s", text_or(name, opt.id), opt.value,
                 cib_section(target), set_id, pcmk_strerror(rc));
     }
-    g_free(set_id);
     return rc;
 }
 
-static int delete_one(const struct target *target, const char *id, const char *name)
+/* What is not there needs no deletion. But what a shared set provides is there, and would stay. */
+static int delete_missing(const struct target *target, const struct matches *found)
 {
-    XML_AUTO xmlNode *nvpair = xml_new("nvpair");
-    int rc;
+    bool is_chosen = opt.set != NULL || opt.id != NULL;
+    const xmlNode *shared = is_chosen ? NULL : pair_in_sets(found->owner, found->type, target->name);
 
-    if (id == NULL) {
+    if (shared == NULL) {
         return 0;
     }
-    xml_set(nvpair, "id", id);
-    xml_set(nvpair, "name", name);
-    rc = cib_delete(target->cib, cib_section(target), nvpair, CIB_OPT_QUORUM_OVERRIDE);
+    out_tool_err(target->out, "%s comes from the shared set %s, and can be deleted only there", target->name,
+                 xml_id(shared->parent));
+    return -ENXIO;
+}
+
+static int delete_one(const struct target *target, const struct matches *found, const xmlNode *old)
+{
+    if (old == NULL) {
+        return delete_missing(target, found);
+    }
+    int rc = pair_delete(target->cib, cib_section(target), old, CIB_OPT_QUORUM_OVERRIDE);
+
     if (rc == 0) {
         out_info(target->out, "Deleted %s %s: id=%s%s%s name=%s", target->section,
-                 target->node_name != NULL ? "attribute" : "option", id, opt.set != NULL ? " set=" : "",
-                 opt.set != NULL ? opt.set : "", name);
+                 target->node_name != NULL ? "attribute" : "option", text_or(xml_id(old), ""),
+                 opt.set != NULL ? " set=" : "", text_or(opt.set, ""), pair_name(old));
     }
     return rc;
 }
 
 /* A pattern means every attribute that matches it, a name the only one that has it. */
 static int change(const struct target *target,
-                  int (*change_one)(const struct target *target, const char *id, const char *name))
+                  int (*change_one)(const struct target *, const struct matches *, const xmlNode *))
 {
-    XML_AUTO xmlNode *tree = NULL;
-    GPtrArray *found;
-    char *id = NULL;
-    int rc;
+    g_auto(matches_t) found = {0};
+    int rc = find_attributes(target, &found);
 
-    if (opt.pattern == NULL) {
-        rc = find_one(target, &id);
-        rc = rc != 0 ? rc : change_one(target, id, target->name);
-        g_free(id);
-        return rc;
+    if (rc == -ENXIO && opt.pattern != NULL) {
+        return 0;
     }
-    found = g_ptr_array_new();
-    rc = find_attributes(target, &tree, found);
-    if (rc == -ENXIO) {
-        rc = 0;
+    if (rc == -ENXIO && target->name != NULL) {
+        return change_one(target, &found, NULL);
     }
-    for (guint i = 0; i < found->len && rc == 0; i++) {
-        rc = change_one(target, xml_id(found->pdata[i]), xml_get(found->pdata[i], "name"));
+    if (found.pairs->len > 1 && opt.pattern == NULL) {
+        print_matches(target, found.pairs);
+        return -ENOTUNIQ;
     }
-    g_ptr_array_free(found, TRUE);
+    for (guint i = 0; i < found.pairs->len && rc == 0; i++) {
+        rc = change_one(target, &found, found.pairs->pdata[i]);
+    }
     return rc;
-}
-
-static int write_value(const struct target *target)
-{
-    return change(target, write_one);
-}
-
-/* What is not there needs no deletion. */
-static int delete_value(const struct target *target)
-{
-    int rc = change(target, delete_one);
-
-    return rc == -ENOTUNIQ || (rc == -ENXIO && opt.pattern != NULL) ? 0 : rc;
 }
 
 /* Attributes that last until reboot are the attribute manager's. */
@@ -633,9 +689,9 @@ static int run_command(struct target *target)
     }
     switch (opt.command) {
     case COMMAND_UPDATE:
-        return write_value(target);
+        return change(target, write_one);
     case COMMAND_DELETE:
-        return delete_value(target);
+        return change(target, delete_one);
     default:
         return query(target);
     }

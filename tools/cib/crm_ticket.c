@@ -248,7 +248,8 @@ static void add_constraints(GHashTable *ids, const xmlNode *parent)
 }
 
 /* Tickets that have a state or that constraints name: id -> <ticket_state>, NULL when it has none. The order
- * of iteration is the one users know. */
+ * of iteration is the one users know. Later entries of a ticket are merged into its first, as the scheduler
+ * reads them. */
 static GHashTable *all_tickets(const struct site *site)
 {
     GHashTable *ids = g_hash_table_new(table_order_hash, g_str_equal);
@@ -256,7 +257,14 @@ static GHashTable *all_tickets(const struct site *site)
     xml_foreach(state, site->tickets, "ticket_state") {
         const char *id = xml_id(state);
 
-        if (id != NULL && *id != '\0') {
+        if (id == NULL || *id == '\0') {
+            continue;
+        }
+        xmlNode *earlier = g_hash_table_lookup(ids, id);
+
+        if (earlier != NULL) {
+            xml_copy_attrs(earlier, state);
+        } else {
             g_hash_table_insert(ids, (gpointer)id, state);
         }
     }
@@ -264,9 +272,22 @@ static GHashTable *all_tickets(const struct site *site)
     return ids;
 }
 
-static xmlNode *ticket_state(const struct site *site)
+/* The entries of --ticket, as copies below an element of that name. Normally there is at most one. */
+static xmlNode *ticket_states(const struct site *site, const char *name)
 {
-    return xml_find(site->tickets, "ticket_state", "id", opt.ticket);
+    xmlNode *states = xml_new(name);
+
+    xml_foreach(state, site->tickets, "ticket_state") {
+        if (g_strcmp0(xml_id(state), opt.ticket) == 0) {
+            xml_add_copy(states, state);
+        }
+    }
+    return states;
+}
+
+static bool has_several(const xmlNode *states)
+{
+    return states->children != states->last;
 }
 
 /* ---- printing ---- */
@@ -377,7 +398,9 @@ static void print_xml(const struct site *site, const char *heading, const xmlNod
 
 static crm_exit_t show_state_xml(const struct site *site)
 {
-    const xmlNode *found = opt.ticket == NULL ? site->tickets : ticket_state(site);
+    XML_AUTO xmlNode *states = ticket_states(site, "xpath-query");
+    const xmlNode *of_ticket = has_several(states) ? states : xml_first(states, NULL);
+    const xmlNode *found = opt.ticket == NULL ? site->tickets : of_ticket;
 
     if (found == NULL) {
         return fail_rc(site, -ENXIO, "Could not query ticket XML");
@@ -415,7 +438,9 @@ static crm_exit_t show_attribute(const struct site *site)
     if (opt.ticket == NULL) {
         return fail(site, CRM_EX_NOSUCH, "Must supply ticket ID with -t");
     }
-    value = strcmp(opt.get, "id") == 0 ? NULL : xml_get(ticket_state(site), opt.get);
+    g_autoptr(GHashTable) ids = all_tickets(site);
+
+    value = strcmp(opt.get, "id") == 0 ? NULL : xml_get(g_hash_table_lookup(ids, opt.ticket), opt.get);
     if (value == NULL) {
         value = opt.fallback;
     }
@@ -457,25 +482,22 @@ static void warn_before_revoke(const struct site *site)
 
 static crm_exit_t clean_up(const struct site *site)
 {
-    xmlNode *state;
-    int rc;
-
     if (opt.ticket == NULL) {
         return fail(site, CRM_EX_USAGE, "Must supply ticket ID with -t");
     }
-    state = ticket_state(site);
-    if (state == NULL) {
-        GHashTable *ids = all_tickets(site);
-        bool known = g_hash_table_contains(ids, opt.ticket);
+    XML_AUTO xmlNode *states = ticket_states(site, "status");
+    g_autoptr(GHashTable) ids = all_tickets(site);
+    const xmlNode *state = g_hash_table_lookup(ids, opt.ticket);
 
-        g_hash_table_destroy(ids);
-        return known || opt.force ? CRM_EX_OK : no_such_ticket(site);
+    if (states->children == NULL) {
+        return g_hash_table_contains(ids, opt.ticket) || opt.force ? CRM_EX_OK : no_such_ticket(site);
     }
     if (!opt.force && xml_get_true(state, "granted")) {
         warn_before_revoke(site);
         return CRM_EX_INSUFFICIENT_PRIV;
     }
-    rc = cib_delete(site->cib, "status", state, call_options());
+    int rc = cib_delete(site->cib, "status", states, call_options());
+
     if (rc != 0) {
         return fail_rc(site, rc, "Could not clean up ticket");
     }
@@ -509,6 +531,11 @@ static crm_exit_t check_names(const struct site *site)
     GHashTableIter iter;
     gpointer name;
 
+    /* The request would meet another ticket. */
+    if (g_hash_table_contains(opt.sets, "id") ||
+        g_ptr_array_find_with_equal_func(opt.deletes, "id", g_str_equal, NULL)) {
+        return fail(site, CRM_EX_USAGE, "The id of a ticket cannot be changed");
+    }
     g_hash_table_iter_init(&iter, opt.sets);
     while (g_hash_table_iter_next(&iter, &name, NULL)) {
         if (xmlValidateNCName((const xmlChar *)name, 0) != 0) {
@@ -581,7 +608,14 @@ static crm_exit_t modify(const struct site *site)
     if (!change_allowed(site)) {
         return CRM_EX_INSUFFICIENT_PRIV;
     }
-    rc = write_state(site, ticket_state(site));
+    XML_AUTO xmlNode *states = ticket_states(site, "status");
+
+    if (has_several(states)) {
+        out_tool_err(site->out, "The status has several entries for '%s': remove them with --cleanup",
+                     opt.ticket);
+        return CRM_EX_NOSUCH;
+    }
+    rc = write_state(site, xml_first(states, NULL));
     if (rc == -PCMK_ERR_NO_QUORUM && !opt.force) {
         print_objection(site->out, "Use --force to ignore quorum");
     }

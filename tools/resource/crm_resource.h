@@ -33,6 +33,7 @@ struct res {
     pe_rsc *rsc;                   /* -r, when it exists */
     pe_node *node;                 /* -N, when it exists */
     xmlNode *settings;             /* resource-settings in an XML result, once a setting is written */
+    bool deletes;                  /* the command is --delete-parameter */
 };
 
 /* Each command returns an exit status; 0 printed its result, others may have printed why. */
@@ -87,12 +88,18 @@ int res_remove_location(struct res *r, const char *id);
 /* The resource's element as the configuration has it, without what templates add, which rsc->xml has. NULL:
  * it has none, as the parts of bundles. */
 xmlNode *res_configured(const struct res *r, const pe_rsc *rsc);
-/* The last of the resource's own nvpairs of that name, within --set-name and --nvpair; *count: how many. */
+/* The last nvpair of that name in the resource's own sets, within --set-name and --nvpair; *count: how many.
+ * It may be a reference. */
 xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
                          unsigned *count);
-/* Set (value not NULL) or remove an nvpair of a resource's attribute set. */
-int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
-                     const char *value);
+/* The id of a set that gives the resource that name, also through a reference or a template; g_free(). NULL:
+ * there is none, or --set-name or --nvpair choose. */
+char *res_providing_set(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name);
+/* Sets a meta-attribute (value not NULL) or removes it, for a while: a reference is left as it is, so that
+ * the change can be taken back. -ENOTUNIQ: the value would not count, or several sets have the name. */
+int res_write_passing(struct res *r, const pe_rsc *rsc, const char *name, const char *value);
+/* The value that res_write_passing() would change, or NULL. */
+const char *res_passing_value(const struct res *r, const pe_rsc *rsc, const char *name);
 
 /* ---- crm_resource_wait.c ---- */
 #define RES_POLL_MS 2000
@@ -106,7 +113,6 @@ pe_sched *res_decide(const struct res *r, xmlNode *cib);
 /* Adds rsc if it is a primitive, else its members, instances or the parts of its replicas. */
 void res_add_primitives(pe_rsc *rsc, GPtrArray *primitives);
 GPtrArray *res_all_primitives(const pe_sched *s);
-bool res_has_nvpair(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name);
 /* Adds all below rsc that have an nvpair of that name themselves, members before their group. */
 void res_add_members_with(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
                           GPtrArray *holders);

@@ -127,13 +127,28 @@ static bool rule_expired(struct res *r, const xmlNode *location)
     return false;
 }
 
-static bool is_ours(struct res *r, const xmlNode *location, const char *rsc, const char *node)
+static bool is_preference(const xmlNode *location)
 {
-    bool prefers = xml_id(location) != NULL && g_str_has_prefix(xml_id(location), CLI_PREFER);
-    bool of_any_node = prefers && r->o.force && !r->o.expired;
+    return xml_id(location) != NULL && g_str_has_prefix(xml_id(location), CLI_PREFER);
+}
 
-    return cli_constraint_is_for(location, rsc, of_any_node ? NULL : node) &&
+static bool is_to_clear(struct res *r, const xmlNode *location)
+{
+    bool of_any_node = r->node == NULL || (is_preference(location) && r->o.force && !r->o.expired);
+
+    return cli_constraint_is_for(location, r->o.resource, of_any_node ? NULL : r->node->name) &&
            (!r->o.expired || rule_expired(r, location));
+}
+
+/* A ban of the target, or a preference that a member has passed on and that the move would not replace. */
+static bool hinders_move(struct res *r, const xmlNode *location)
+{
+    if (!is_preference(location)) {
+        return cli_constraint_is_for(location, r->o.resource, r->node->name);
+    }
+    g_autofree char *own = cli_prefer_id(r->o.resource);
+
+    return cli_constraint_is_for(location, r->o.resource, NULL) && strcmp(xml_id(location), own) != 0;
 }
 
 int res_remove_location(struct res *r, const char *id)
@@ -144,36 +159,29 @@ int res_remove_location(struct res *r, const char *id)
     return cib_delete(r->cib, "constraints", gone, 0);
 }
 
-/* Removes constraints this tool made; returns how many, or a negative result. */
-static int clear(struct res *r, const char *rsc, const char *node, bool prefers_too, bool tell)
+/* Removes the location constraints that are chosen in one change, and lists them in gone. */
+static int remove_locations(struct res *r, bool (*is_chosen)(struct res *, const xmlNode *), xmlNode *gone)
 {
-    int removed = 0;
-
     xml_foreach(location, xml_first(xml_first(r->doc, "configuration"), "constraints"), "rsc_location") {
-        int rc;
-
-        if (!is_ours(r, location, rsc, node) ||
-            (!prefers_too && g_str_has_prefix(xml_id(location), CLI_PREFER))) {
-            continue;
-        }
-        rc = res_remove_location(r, xml_id(location));
-        if (rc != 0) {
-            return rc;
-        }
-        removed++;
-        if (tell) {
-            out_info(r->out, "Removing constraint: %s", xml_id(location));
+        if (is_chosen(r, location)) {
+            xml_set(xml_add(gone, "rsc_location"), "id", xml_id(location));
         }
     }
-    return removed;
+    return xml_first(gone, NULL) != NULL ? cib_delete(r->cib, "constraints", gone, 0) : 0;
 }
 
 crm_exit_t res_cmd_clear(struct res *r)
 {
-    int rc;
+    xmlNode *gone XML_AUTO = xml_new("constraints");
+    int rc = remove_locations(r, is_to_clear, gone);
 
-    rc = clear(r, r->o.resource, r->node != NULL ? r->node->name : NULL, true, true);
-    return rc < 0 ? pcmk_rc_to_exit(rc) : CRM_EX_OK;
+    if (rc != 0) {
+        return pcmk_rc_to_exit(rc);
+    }
+    xml_foreach(location, gone, NULL) {
+        out_info(r->out, "Removing constraint: %s", xml_id(location));
+    }
+    return CRM_EX_OK;
 }
 
 /* ---- move, ban ---- */
@@ -229,6 +237,51 @@ static pe_node *only_promoted_node(const struct res *r)
     return found;
 }
 
+static bool is_promotable_bundle(const pe_rsc *rsc)
+{
+    return rsc->variant == PE_BUNDLE && rsc->bundle->child != NULL && rsc->bundle->child->promotable;
+}
+
+static void suggest_switchover(struct res *r)
+{
+    const pe_rsc *outer = pe_outer(r->rsc);
+
+    if (is_promotable_bundle(outer)) {
+        out_err_more(r->out, "To move the promoted role to another host, type: quorate switchover %s",
+                     outer->id);
+    }
+}
+
+/* A bundle's primitive runs, and is promoted, on the node that its replica is. The scheduler ignores a
+ * constraint for it that names any other node, such as the replica's host. */
+static bool refuses_host(struct res *r, const pe_node *node)
+{
+    const pe_rsc *outer = pe_outer(r->rsc);
+    bool is_for_primitive = r->rsc == outer ? r->o.promoted && is_promotable_bundle(outer)
+                                            : pe_is_clone(pe_top(r->rsc));
+
+    if (outer->variant != PE_BUNDLE || !is_for_primitive) {
+        return false;
+    }
+    for (uint32_t i = 0; i < outer->bundle->n; i++) {
+        const pe_node *own = outer->bundle->replicas[i].node;
+
+        if (own != NULL && strcmp(own->name, node->name) == 0) {
+            return false;
+        }
+    }
+    out_tool_err(r->out,
+                 "A constraint that names %s would have no effect: a bundle's primitive %s only on a "
+                 "replica's own node, such as %s-0",
+                 node->name, r->o.promoted ? "is promoted" : "runs", outer->id);
+    if (r->o.promoted) {
+        suggest_switchover(r);
+    } else {
+        out_err_more(r->out, "To move or ban the containers, name the bundle %s", outer->id);
+    }
+    return true;
+}
+
 crm_exit_t res_cmd_ban(struct res *r)
 {
     unsigned count = 1;
@@ -243,7 +296,13 @@ crm_exit_t res_cmd_ban(struct res *r)
                      "To prevent '%s' from %s on a specific location, specify a node.",
                      r->o.resource, count, r->o.promoted ? " (promoted)" : "",
                      r->o.resource, r->o.promoted ? "being promoted" : "running");
+        if (r->o.promoted) {
+            suggest_switchover(r);
+        }
         return CRM_EX_USAGE;
+    }
+    if (refuses_host(r, node)) {
+        return CRM_EX_INVALID_PARAM;
     }
     return pcmk_rc_to_exit(ban(r, node->name));
 }
@@ -253,13 +312,24 @@ static crm_exit_t move_to(struct res *r, pe_node *target)
     unsigned count;
     bool has_promoted = pe_is_clone(r->rsc) && pe_state(r->rsc, true) == ROLE_PROMOTED;
     pe_node *now = only_node(r, r->o.promoted || has_promoted, &count);
-    int rc;
+    bool cluster_chooses = pe_is_clone(r->rsc) && !has_promoted;
 
+    if (count > 1 && !cluster_chooses) {
+        out_tool_err(r->out, "Resource '%s' not moved: %s on %u nodes. Use --ban to name the node to leave",
+                     r->o.resource, has_promoted ? "promoted" : "active", count);
+        suggest_switchover(r);
+        return CRM_EX_MULTIPLE;
+    }
+    if (refuses_host(r, target)) {
+        return CRM_EX_INVALID_PARAM;
+    }
     if (count == 1 && now == target && !r->o.force) {
         return CRM_EX_EXISTS;
     }
-    rc = clear(r, r->o.resource, target->name, false, false);
-    if (rc >= 0) {
+    xmlNode *gone XML_AUTO = xml_new("constraints");
+    int rc = remove_locations(r, hinders_move, gone);
+
+    if (rc == 0) {
         rc = prefer(r, target->name);
     }
     if (rc == 0 && r->o.force) {

@@ -8,7 +8,9 @@
 #include <string.h>
 #include <libxml/tree.h>
 
+#include "pacemaker/common/text.h"
 #include "pengine/inspect.h"
+#include "tools/cib/pairs.h"
 
 static const char *set_tag(const struct res *r)
 {
@@ -38,7 +40,7 @@ static const char *value_in_effect(struct res *r, pe_node *node, const char *nam
 
         return value != NULL || !pe_bundled(r->rsc)
                    ? value
-                   : xml_get(res_find_nvpair(r, r->rsc, "utilization", name, &count), "value");
+                   : pair_value(res_find_nvpair(r, r->rsc, "utilization", name, &count));
     }
     if (r->o.meta) {
         return pe_meta(r->rsc, name);
@@ -70,8 +72,11 @@ crm_exit_t res_cmd_get_parameter(struct res *r)
     return CRM_EX_OK;
 }
 
-xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
-                         unsigned *count)
+/* What a change does with a pair that is a reference */
+enum references { REFERENCES_CHANGE, REFERENCES_STAY };
+
+static xmlNode *find_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
+                            enum references references, unsigned *count)
 {
     xmlNode *found = NULL;
 
@@ -81,14 +86,71 @@ xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag
             continue;
         }
         xml_foreach(nv, s, "nvpair") {
-            if (g_strcmp0(xml_get(nv, "name"), name) == 0 &&
-                (r->o.prop_id == NULL || g_strcmp0(xml_id(nv), r->o.prop_id) == 0)) {
+            bool is_chosen = r->o.prop_id == NULL || g_strcmp0(xml_id(nv), r->o.prop_id) == 0;
+            bool stays = references == REFERENCES_STAY && xml_id(nv) == NULL;
+
+            if (is_chosen && !stays && g_strcmp0(pair_name(nv), name) == 0) {
                 found = nv;
                 (*count)++;
             }
         }
     }
     return found;
+}
+
+xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
+                         unsigned *count)
+{
+    return find_nvpair(r, rsc, tag, name, REFERENCES_CHANGE, count);
+}
+
+/* Whoever names a set or a pair means that one, whether it counts or not. */
+static bool is_pair_chosen(const struct res *r)
+{
+    return r->o.set != NULL || r->o.prop_id != NULL;
+}
+
+/* The resource's sets with those of its template, in a document in which references can be followed. */
+static xmlNode *copy_sets(const struct res *r, const pe_rsc *rsc, const char *tag)
+{
+    xmlNode *sets = xmlNewDocNode(r->doc->doc, NULL, BAD_CAST "sets", NULL);
+
+    xml_foreach(set, rsc->xml, tag) {
+        xml_add_copy(sets, set);
+    }
+    return sets;
+}
+
+char *res_providing_set(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name)
+{
+    xmlNode *sets = copy_sets(r, rsc, tag);
+    const xmlNode *pair = is_pair_chosen(r) ? NULL : pair_in_sets(sets, tag, name);
+    char *id = pair != NULL ? g_strdup(text_or(xml_id(pair->parent), "")) : NULL;
+
+    xmlFreeNode(sets);
+    return id;
+}
+
+/* old: the pair that would be changed, or NULL. A new pair stands last in its set, where a reference of that
+ * name wins. */
+static bool is_outranked(struct res *r, const pe_rsc *rsc, const char *tag, const xmlNode *old,
+                         const xmlNode *wanted)
+{
+    const char *name = xml_get(wanted, "name"), *set_id = xml_id(wanted->parent);
+    xmlNode *sets = copy_sets(r, rsc, tag);
+    const xmlNode *winner = pair_outranking(sets, tag, name, set_id, NULL);
+
+    if (winner == NULL && old == NULL) {
+        winner = pair_in_set(xml_find(sets, tag, "id", set_id), name);
+    }
+    bool loses = winner != NULL && g_strcmp0(pair_value(winner), xml_get(wanted, "value")) != 0;
+
+    if (loses) {
+        out_tool_err(r->out, "A new value would not count for %s, which shares its %s through the set %s",
+                     xml_id(rsc->xml), name, text_or(xml_id(winner->parent), ""));
+    }
+    xmlFreeNode(sets);
+    return loses;
 }
 
 /* In an XML result. As in Pacemaker 3.0, a set is named only if it was chosen now. */
@@ -111,28 +173,41 @@ static void report_setting(struct res *r, const xmlNode *change, bool names_set)
     }
 }
 
-static int set_nvpair(struct res *r, const xmlNode *rsc, const char *tag, const xmlNode *old,
-                      const char *name, const char *value)
+static char *pair_id(const struct res *r, const xmlNode *set, const char *set_id, const char *name)
 {
-    xmlNode *change XML_AUTO = xml_new(xml_name(rsc));
+    g_autofree char *usual = g_strdup_printf("%s-%s", set_id, name);
+
+    return r->o.prop_id != NULL ? g_strdup(r->o.prop_id) : pair_free_id(set, usual);
+}
+
+/* A reference gives way to a pair of the resource's own, and what it refers to stays. */
+static int set_nvpair(struct res *r, const pe_rsc *rsc, const char *tag, const xmlNode *old, const char *name,
+                      const char *value)
+{
+    const xmlNode *element = rsc->xml;
+    xmlNode *change XML_AUTO = xml_new(xml_name(element));
     xmlNode *set = xml_add(change, tag), *pair = xml_add(set, "nvpair");
     bool names_set = old == NULL || r->o.set != NULL;
-    int rc;
+    bool has_ids = old == NULL || (xml_id(old) != NULL && xml_id(old->parent) != NULL);
 
-    xml_set(change, "id", xml_id(rsc));
+    xml_set(change, "id", xml_id(element));
     xml_set(set, "id", old != NULL ? xml_id(old->parent) : r->o.set);
     if (xml_id(set) == NULL) {
-        xml_setf(set, "id", "%s-%s", xml_id(rsc), tag);
+        xml_setf(set, "id", "%s-%s", xml_id(element), tag);
     }
-    xml_set(pair, "id", old != NULL ? xml_id(old) : r->o.prop_id);
-    if (xml_id(pair) == NULL) {
-        xml_setf(pair, "id", "%s-%s", xml_id(set), name);
-    }
+    g_autofree char *new_id = pair_id(r, xml_find(element, tag, "id", xml_id(set)), xml_id(set), name);
+
+    xml_set(pair, "id", text_or(xml_id(old), new_id));
     xml_set(pair, "name", name);
     xml_set(pair, "value", value);
-    rc = cib_modify(r->cib, "resources", change, CIB_OPT_CAN_CREATE);
+    if (!is_pair_chosen(r) && is_outranked(r, rsc, tag, old, pair)) {
+        return -ENOTUNIQ;
+    }
+    int rc = has_ids ? cib_modify(r->cib, "resources", change, CIB_OPT_CAN_CREATE)
+                     : pair_replace(r->cib, old, pair, 0);
+
     if (rc == 0) {
-        out_info(r->out, "Set '%s' option: id=%s%s%s name=%s value=%s", xml_id(rsc), xml_id(pair),
+        out_info(r->out, "Set '%s' option: id=%s%s%s name=%s value=%s", xml_id(element), xml_id(pair),
                  names_set ? " set=" : "", names_set ? xml_id(set) : "", name, value);
         report_setting(r, change, names_set);
     }
@@ -141,22 +216,21 @@ static int set_nvpair(struct res *r, const xmlNode *rsc, const char *tag, const 
 
 static int delete_nvpair(struct res *r, const xmlNode *rsc, const xmlNode *old)
 {
-    xmlNode *gone XML_AUTO = xml_new("nvpair");
-    int rc;
+    int rc = pair_delete(r->cib, "resources", old, 0);
 
-    xml_set(gone, "id", xml_id(old));
-    rc = cib_delete(r->cib, "resources", gone, 0);
     if (rc == 0) {
-        out_info(r->out, "Deleted '%s' option: id=%s%s%s name=%s", xml_id(rsc), xml_id(old),
-                 r->o.set != NULL ? " set=" : "", r->o.set != NULL ? r->o.set : "", xml_get(old, "name"));
+        out_info(r->out, "Deleted '%s' option: id=%s%s%s name=%s", xml_id(rsc), text_or(xml_id(old), ""),
+                 r->o.set != NULL ? " set=" : "", r->o.set != NULL ? r->o.set : "", pair_name(old));
     }
     return rc;
 }
 
-int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *tag, const char *name, const char *value)
+/* Sets the pair (value not NULL) or removes it. */
+static int write_nvpair(struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
+                        const char *value, enum references references)
 {
     unsigned count;
-    const xmlNode *old = res_find_nvpair(r, rsc, tag, name, &count);
+    const xmlNode *old = find_nvpair(r, rsc, tag, name, references, &count);
 
     if (count > 1) {
         out_info(r->out, "Multiple attributes match name=%s", name);
@@ -165,9 +239,40 @@ int res_write_nvpair(struct res *r, const pe_rsc *rsc, const char *tag, const ch
         return -ENOTUNIQ;
     }
     if (value != NULL) {
-        return set_nvpair(r, rsc->xml, tag, old, name, value);
+        return set_nvpair(r, rsc, tag, old, name, value);
     }
     return old != NULL ? delete_nvpair(r, rsc->xml, old) : 0;
+}
+
+int res_write_passing(struct res *r, const pe_rsc *rsc, const char *name, const char *value)
+{
+    return write_nvpair(r, rsc, "meta_attributes", name, value, REFERENCES_STAY);
+}
+
+const char *res_passing_value(const struct res *r, const pe_rsc *rsc, const char *name)
+{
+    unsigned count;
+
+    return xml_get(find_nvpair(r, rsc, "meta_attributes", name, REFERENCES_STAY, &count), "value");
+}
+
+/* What is not there needs no deletion. But a value that the resource only shares is there, and would stay. */
+static bool is_only_shared(struct res *r, const pe_rsc *named, const GPtrArray *holders)
+{
+    unsigned count;
+
+    for (guint k = 0; k < holders->len; k++) {
+        if (res_find_nvpair(r, holders->pdata[k], set_tag(r), r->o.argument, &count) != NULL) {
+            return false;
+        }
+    }
+    g_autofree char *set = res_providing_set(r, named, set_tag(r), r->o.argument);
+
+    if (set != NULL) {
+        out_tool_err(r->out, "%s has its %s from the shared set %s, and it can be deleted only there",
+                     xml_id(named->xml), r->o.argument, set);
+    }
+    return set != NULL;
 }
 
 /* With --recursive, a value is also given to everything that must be where this is. */
@@ -180,13 +285,19 @@ static int write_recursive(struct res *r, const pe_rsc *rsc, const char *value, 
     }
     g_autoptr(GPtrArray) holders = res_holders(r, rsc, set_tag(r), value != NULL ? "update" : "delete");
 
+    if (value == NULL && is_only_shared(r, rsc, holders)) {
+        return -ENXIO;
+    }
     for (guint k = 0; rc == 0 && k < holders->len; k++) {
         const pe_rsc *holder = holders->pdata[k];
         bool is_member = k + 1 < holders->len;
 
-        rc = res_write_nvpair(r, holder, set_tag(r), r->o.argument, value);
+        rc = write_nvpair(r, holder, set_tag(r), r->o.argument, value, REFERENCES_CHANGE);
         if (rc == -EACCES && is_member) {
             out_tool_err(r->out, "%s keeps its own %s, which you may not change", holder->id, r->o.argument);
+            rc = 0;
+        } else if (rc == -ENOTUNIQ && is_member) {
+            out_tool_err(r->out, "%s keeps its own %s", xml_id(holder->xml), r->o.argument);
             rc = 0;
         }
     }
@@ -308,7 +419,7 @@ static bool refuses_as_meta(struct res *r)
 
     if (pair != NULL) {
         out_err(r->out, "WARNING: '%s' has a meta-attribute '%s' (id=%s)", top->id, r->o.argument,
-                xml_id(pair));
+                text_or(xml_id(pair), ""));
         out_err(r->out, "Add --meta to change it, or --force to set a parameter of the same name");
     }
     return pair != NULL;
@@ -325,6 +436,7 @@ crm_exit_t res_cmd_set_parameter(struct res *r)
 
 crm_exit_t res_cmd_delete_parameter(struct res *r)
 {
+    r->deletes = true;
     return write_parameter(r, NULL);
 }
 
@@ -378,6 +490,13 @@ crm_exit_t res_cmd_delete(struct res *r)
     }
     if (r->o.element == NULL) {
         out_tool_err(r->out, "You need to specify a resource type with -t");
+        return CRM_EX_NOSUCH;
+    }
+    const xmlNode *element = res_configured(r, r->rsc);
+
+    if (element == NULL || g_ascii_strcasecmp(xml_name(element), r->o.element) != 0 ||
+        strcmp(xml_id(element), r->o.resource) != 0) {
+        out_tool_err(r->out, "The configuration has no %s with the id '%s'", r->o.element, r->o.resource);
         return CRM_EX_NOSUCH;
     }
     gone = xml_new(r->o.element);

@@ -3,12 +3,17 @@
 #include "config.h"
 #include "tools/resource/crm_resource.h"
 
-bool res_has_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name)
+/* A value that it shares has to be overridden too, but is not its to delete. */
+static bool has_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name)
 {
     unsigned count;
 
-    res_find_nvpair(r, rsc, tag, name, &count);
-    return count > 0;
+    if (res_find_nvpair(r, rsc, tag, name, &count) != NULL) {
+        return true;
+    }
+    g_autofree char *shared = r->deletes ? NULL : res_providing_set(r, rsc, tag, name);
+
+    return shared != NULL;
 }
 
 /* The clone or bundle that has this resource as its content, or NULL. */
@@ -69,7 +74,7 @@ void res_add_members_with(const struct res *r, const pe_rsc *rsc, const char *ta
 
     for (uint32_t i = 0; (member = member_of(rsc, i)) != NULL; i++) {
         res_add_members_with(r, member, tag, name, holders);
-        if (res_has_nvpair(r, member, tag, name)) {
+        if (has_nvpair(r, member, tag, name)) {
             g_ptr_array_add(holders, (gpointer)member);
         }
     }
@@ -82,13 +87,13 @@ static const pe_rsc *holder_in_clone(struct res *r, const pe_rsc *rsc, const cha
     const pe_rsc *parent = cloned_by(rsc), *child = member_of(rsc, 0);
 
     /* a clone has no utilization */
-    if (parent != NULL && r->o.meta && !res_has_nvpair(r, rsc, tag, name)) {
+    if (parent != NULL && r->o.meta && !has_nvpair(r, rsc, tag, name)) {
         out_info(r->out, "Performing %s of '%s' on '%s', the parent of '%s'", change, name, parent->id,
                  rsc == r->rsc ? r->o.resource : xml_id(rsc->xml));
         return parent;
     }
     if (parent == NULL && child != NULL && child->variant == PE_PRIMITIVE &&
-        res_has_nvpair(r, child, tag, name)) {
+        has_nvpair(r, child, tag, name)) {
         out_info(r->out, "'%s' is set in the child '%s', so the %s applies to the child and not to '%s'",
                  name, xml_id(child->xml), change, rsc->id);
         return child;

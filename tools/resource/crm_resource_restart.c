@@ -76,13 +76,6 @@ static int next_look(struct restart *x, int64_t pause_ms)
 
 /* ---- the change ---- */
 
-static const char *own_role(const struct res *r, const pe_rsc *rsc)
-{
-    unsigned count;
-
-    return xml_get(res_find_nvpair(r, rsc, META, TARGET_ROLE, &count), "value");
-}
-
 /* A member with a target-role of its own would keep running if only its parent were stopped. A role that is
  * "stopped" already may be the work of another restart, so it is neither written nor restored. */
 static int set_roles(struct restart *x)
@@ -94,11 +87,11 @@ static int set_roles(struct restart *x)
     g_ptr_array_add(holders, x->r->rsc);
     for (guint i = 0; i < holders->len && rc == 0; i++) {
         const pe_rsc *rsc = holders->pdata[i];
-        const char *role = own_role(x->r, rsc);
+        const char *role = res_passing_value(x->r, rsc, TARGET_ROLE);
 
         if (role == NULL || g_ascii_strcasecmp(role, STOPPED) != 0) {
             g_hash_table_insert(x->roles, g_strdup(rsc->id), g_strdup(role));
-            rc = res_write_nvpair(x->r, rsc, META, TARGET_ROLE, STOPPED);
+            rc = res_write_passing(x->r, rsc, TARGET_ROLE, STOPPED);
         }
     }
     return rc;
@@ -107,9 +100,9 @@ static int set_roles(struct restart *x)
 static int restore_role(struct res *r, const char *id, const char *earlier)
 {
     const pe_rsc *rsc = pe_rsc_by_id(r->s, id);
-    bool is_unchanged = rsc != NULL && g_strcmp0(own_role(r, rsc), STOPPED) == 0;
+    bool is_unchanged = rsc != NULL && g_strcmp0(res_passing_value(r, rsc, TARGET_ROLE), STOPPED) == 0;
 
-    return is_unchanged ? res_write_nvpair(r, rsc, META, TARGET_ROLE, earlier) : 0;
+    return is_unchanged ? res_write_passing(r, rsc, TARGET_ROLE, earlier) : 0;
 }
 
 /* The CIB manager may have restarted since the last look. */
@@ -153,6 +146,23 @@ static int take_back(struct restart *x)
     return result;
 }
 
+/* Whether a target-role that was written does not count. */
+static bool keeps_a_role(const struct restart *x, const pe_sched *after)
+{
+    GHashTableIter iter;
+    gpointer id;
+
+    g_hash_table_iter_init(&iter, x->roles);
+    while (g_hash_table_iter_next(&iter, &id, NULL)) {
+        const pe_rsc *rsc = pe_rsc_by_id(after, id);
+
+        if (rsc != NULL && g_strcmp0(pe_meta(rsc, TARGET_ROLE), STOPPED) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The new configuration meets the old status, so that all that differs is due to the change. *stops:
  * whether it stops any of the subject. *look: all that it stops. */
 static int ask_scheduler(struct restart *x, bool *stops, struct watch_look *look)
@@ -170,10 +180,12 @@ static int ask_scheduler(struct restart *x, bool *stops, struct watch_look *look
 
     *stops = watch_plan(x->watch, after, left_alone);
     *look = watch_stopping(x->watch, after);
+    bool is_role_ignored = x->subject.node == NULL && keeps_a_role(x, after);
+
     pe_free(after);
     for (guint i = 0; i < left_alone->len; i++) {
-        out_err(x->r->out, "The cluster does not stop %s, which is unmanaged or blocked",
-                (const char *)left_alone->pdata[i]);
+        out_err(x->r->out, "The cluster does not stop %s, which %s", (const char *)left_alone->pdata[i],
+                is_role_ignored ? "has a rule that decides its target-role" : "is unmanaged or blocked");
     }
     return 0;
 }

@@ -7,6 +7,6 @@ crm_resource_SOURCES = tools/resource/crm_resource.c tools/resource/crm_resource
 	tools/resource/crm_resource_restart.c tools/resource/crm_resource_wait.c \
 	tools/resource/restart_watch.c tools/resource/restart_watch.h \
 	tools/resource/crm_resource_why.c tools/resource/controller_rsc.c tools/resource/controller_rsc.h \
-	tools/resource/unit_lines.c tools/resource/unit_lines.h
+	tools/resource/unit_lines.c tools/resource/unit_lines.h tools/cib/pairs.c tools/cib/pairs.h
 crm_resource_LDADD = pengine/libplan.a $(liblivefacts) $(libstatus) $(liboptionlist) $(libfencedoptions) $(liblrmdclient) \
 	$(libattrdclient) $(libincidentrecord) $(libincidents)

@@ -449,15 +449,26 @@ static crm_exit_t save_cib(output_t *out, const char *path, const xmlNode *cib)
     return CRM_EX_OK;
 }
 
-/* Where the results of --in-place go: back to where the input came from. A shadow CIB is there for trying
- * things; the cluster itself never gets what was simulated. */
+static bool reads_shadow(void)
+{
+    return opt.live && g_strcmp0(getenv("CIB_shadow"), "") > 0;
+}
+
+/* A shadow CIB is there for trying things, so it keeps what was supposed or simulated: Hawk's batch mode
+ * draws its pages from it. */
+static bool saves_in_place(void)
+{
+    return opt.in_place || (reads_shadow() && (opt.simulate || any_injection()));
+}
+
+/* Back to where the input came from. The cluster itself never gets what was simulated. */
 static crm_exit_t save_in_place(output_t *out, const xmlNode *cib)
 {
     const char *shadow = getenv("CIB_shadow");
     cib_t *target;
     int rc;
 
-    if (!opt.live || shadow == NULL || *shadow == '\0') {
+    if (!reads_shadow()) {
         return save_cib(out, opt.file, cib);
     }
     target = cib_new_shadow(shadow);
@@ -565,7 +576,7 @@ static crm_exit_t run(output_t *out)
     } else {
         pe_free(model);
     }
-    if (rc == CRM_EX_OK && opt.in_place) {
+    if (rc == CRM_EX_OK && saves_in_place()) {
         rc = save_in_place(out, cib);
     }
     if (rc == CRM_EX_OK) {

@@ -32,6 +32,7 @@ class Maker:
     def __init__(self, rng):
         self.rng, self.count = rng, 0
         self.sets = {}      # tag: ids of the sets that an id-ref can name
+        self.pairs = {}     # (tag of a set, name): the same for pairs
         self.templates = []
 
     def chance(self, p):
@@ -50,7 +51,7 @@ class Maker:
         """With that probability one set, and at times a second one."""
         while self.chance(p):
             p = 0.2
-            if self.sets.get(tag) and self.chance(0.1):
+            if self.sets.get(tag) and self.chance(0.15):
                 add(parent, tag, id_ref=self.rng.choice(self.sets[tag]))
                 continue
             block = add(parent, tag, id=self.name("set"))
@@ -58,7 +59,16 @@ class Maker:
             if self.chance(0.1):
                 self.rule(block)
             for name in self.rng.sample(sorted(choices), self.rng.randint(1, 2)):
-                add(block, "nvpair", id=self.name("pair"), name=name, value=self.rng.choice(choices[name]))
+                self.pair(block, name, choices[name])
+
+    def pair(self, block, name, values):
+        """At times it refers to an earlier one, as crmsh writes for @ID and for @ID:NAME."""
+        earlier = self.pairs.setdefault((block.tag, name), [])
+        if earlier and self.chance(0.4):
+            add(block, "nvpair", id_ref=self.rng.choice(earlier), **self.rng.choice(({}, {"name": name})))
+            return
+        earlier.append(self.name("pair"))
+        add(block, "nvpair", id=earlier[-1], name=name, value=self.rng.choice(values))
 
     def settings(self, element):
         self.sets_of(element, "meta_attributes", META, 0.6)
@@ -103,7 +113,7 @@ class Maker:
             self.primitive(bundle)
 
     def resources(self, section):
-        if self.chance(0.2):
+        if self.chance(0.3):
             self.templates.append(self.primitive(section, tag="template").get("id"))
         for _ in range(self.rng.randint(1, 4)):
             self.rng.choice([self.primitive, self.group, self.clone] * 3 + [self.bundle])(section)
@@ -123,6 +133,16 @@ class Maker:
             elif kind == 3:
                 add(section, "rsc_ticket", id=self.name("needs"), rsc=first, ticket=self.rng.choice(TICKETS))
 
+    def passed_on(self, section, resources, nodes):
+        """A resource was moved or banned, and the shells have then grouped or cloned it."""
+        for outer in resources.findall("group") + resources.findall("clone"):
+            inner, node = outer.find(".//primitive").get("id"), self.rng.choice(nodes)
+            name, score = self.rng.choice((("cli-prefer-" + inner, "INFINITY"),
+                                           ("cli-ban-%s-on-%s" % (inner, node), "-INFINITY")))
+            if self.chance(0.25):
+                add(section, "rsc_location", id=name, rsc=outer.get("id"), role="Started", node=node,
+                    score=score)
+
     def status(self, section, nodes, promotable):
         for number, node in enumerate(nodes, 1):
             up = number == 1 or self.chance(0.85)
@@ -138,7 +158,10 @@ class Maker:
                 for name, value in values.items():
                     add(block, "nvpair", id="status-%d-%s" % (number, name), name=name, value=value)
         if self.chance(0.3):
-            add(add(section, "tickets"), "ticket_state", id=TICKETS[0], granted="true")
+            tickets = add(section, "tickets")
+            if self.chance(0.2):
+                add(tickets, "ticket_state", id=TICKETS[0], granted="false")
+            add(tickets, "ticket_state", id=TICKETS[0], granted="true")
 
     def cib(self):
         """The CIB, and whether it has a status in which resources can be started."""
@@ -154,12 +177,14 @@ class Maker:
         nodes = NODES[:self.rng.choice((0, 2, 2, 2, 3, 3, 3, 3))]
         for number, name in enumerate(nodes, 1):
             node = add(listed, "node", id=number, uname=name)
-            if self.chance(0.3):
-                attribute = self.rng.choice(sorted(NODE_ATTRIBUTES))
-                add(add(node, "instance_attributes", id=self.name("set")), "nvpair", id=self.name("pair"),
-                    name=attribute, value=self.rng.choice(NODE_ATTRIBUTES[attribute]))
+            if self.chance(0.4):
+                attribute = self.rng.choice(sorted(NODE_ATTRIBUTES) + ["rack"] * 2)
+                self.pair(add(node, "instance_attributes", id=self.name("set")), attribute,
+                          NODE_ATTRIBUTES[attribute])
         tops = self.resources(add(configuration, "resources"))
         self.constraints(add(configuration, "constraints"), tops, nodes)
+        if nodes:
+            self.passed_on(configuration.find("constraints"), configuration.find("resources"), nodes)
         if self.chance(0.2):
             self.sets_of(add(configuration, "rsc_defaults"), "meta_attributes", META, 1)
         if self.chance(0.2):

@@ -6,6 +6,7 @@ import shlex
 import xml.etree.ElementTree as ET
 
 import cibs
+import sharing
 
 PATTERNS = os.path.join(os.path.dirname(os.path.abspath(__file__)), "commands.txt")
 # every tool has them, and tests/interop/tools/test_tool_options.py compares them
@@ -66,7 +67,9 @@ class Words:
         return [self.pick([e.get("id") for e in self.cib.iterfind(".//resources/*") if e.tag in RESOURCES])]
 
     def MOVED(self):
-        moved = [e.get("rsc") for e in self.elements("rsc_location") if e.get("id").startswith("cli-")]
+        """What a constraint of --move or --ban names, in its id or as its resource."""
+        moved = [name for e in self.elements("rsc_location") if e.get("id").startswith("cli-")
+                 for name in (e.get("rsc"), e.get("id").split("-")[2])]
         return [self.pick(moved * 4 + self.RSC())]
 
     def NODE(self):
@@ -86,6 +89,21 @@ class Words:
 
     def PARAMETER(self):
         return [self.rng.choice(sorted(cibs.PARAMETERS))]
+
+    def shared(self, choices):
+        """A resource, and a name that it has through a reference or a template."""
+        found = [(e.get("id"), name) for e in self.elements(*RESOURCES)
+                 for name in sorted(sharing.shared_names(self.cib, e) & set(choices))]
+        rsc, name = self.rng.choice(found) if found else (*self.RSC(), self.rng.choice(sorted(choices)))
+        change = self.rng.choice((["--delete-parameter", name], ["--set-parameter", name, "--parameter-value",
+                                                                 self.rng.choice(choices[name])]))
+        return ["--resource", rsc, *change]
+
+    def SHARED_META(self):
+        return self.shared(cibs.META)
+
+    def SHARED_PARAMETER(self):
+        return self.shared(cibs.PARAMETERS)
 
     def META_PAIR(self):
         (name,) = self.META()

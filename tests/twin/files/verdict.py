@@ -2,8 +2,10 @@
 has a name in doc/differences.md."""
 import collections
 import re
+import xml.etree.ElementTree as ET
 
 from lib.twin import compare
+import sharing
 
 # 3.0.0 has corrected a fault of 2.1.5, so only its outcome counts. Regular expressions for the command.
 CORRECTED = (
@@ -15,6 +17,7 @@ CORRECTED = (
 
 # What 3.0.0 has added: commands that 2.1.5 refuses with the status USAGE, and a part of a result
 NEW_COMMAND, USAGE = r"crm_resource .*--element|crm_attribute .*(--pattern|-P)", 64
+INVALID_PARAMETER = 2
 NEW_RESULT = "result +/pacemaker-result/resource-settings"
 
 # name: the row of doc/differences.md. It excuses the lines of a difference that match "lines", if the command
@@ -30,6 +33,8 @@ TYPED = {"<resource>": r" (?:--resource|-r)[ =](\S+)", "<name>": r" (?:--set-par
          "<value>": r" (?:--parameter-value|-v)[ =](\S+)", "<id>": r"""'<\w+ [^>]*?\bid="([^"]+)"""}
 # The constraints of the typed resource that a move writes or removes
 MOVED = STATUS + r"|^cib.xml ./cib/\w+/constraints/rsc_location\[cli-(prefer|ban)-<resource>(\]|-on-)"
+# A member's constraint that names the typed group or clone
+PASSED_ON = r'^cib.xml -\S*\[cli-(prefer|ban)-rsc\S*\] .* rsc="<resource>"'
 # The attributes of the typed element, and the version of the CIB
 MODIFIED = STATUS + r"|^cib.xml ./cib(/configuration/\S*\[<id>\])? "
 
@@ -48,10 +53,15 @@ NAMED = (
     Named(NEEDLESS, "crm_resource" + UTILIZATION + ".*" + SET, setting("bundle", "utilization"), (105, 0)),
     Named(NEEDLESS, "crm_resource" + UTILIZATION + ".*" + SET, setting("clone", "utilization"), (78, 0)),
     Named(NEEDLESS, MOVE, MOVED, (108, 0)),                                 # active there, and elsewhere
-    Named(NEEDLESS, MOVE, MOVED, (109, 0)),                                 # active on several nodes
+    Named(NEEDLESS, r"(?=.*[ =]bundle\d)" + MOVE, MOVED, (109, 0)),         # 2.1.5 counts its node too
     Named(NEEDLESS, BAN + ".* (--lifetime|-u)", MOVED, (78, 0)),            # in place of a ban without one
+    Named(NEEDLESS, MOVE + ".* (--lifetime|-u).* (--force|-f)",             # the same, which upstream hides
+          r"^cib.xml .\S*\[cli-ban-<resource>-on-", (0, 0)),
     Named(NEEDLESS, PATTERN, STATUS, (105, 0)),
     Named(NEEDLESS, "cibadmin .*--modify .*--xpath", MODIFIED, (105, 0)),   # not the first match
+    Named(AS_TYPED, MOVE + r"|crm_resource .*(--clear|-U)\b", PASSED_ON, (0, 0)),
+    Named(AS_TYPED, "crm_resource .*(--delete|-D) ", STATUS, (0, 105)),     # of another type
+    Named(AS_TYPED, "crm_(attribute|standby) .*(--delete|-D)", STATUS, (0, 109)),   # in two sets
     Named(AS_TYPED, "crm_resource" + UTILIZATION, r"/clone\[.*/utilization|resource-settings"),
     Named(AS_TYPED, "crm_resource" + META + ".*" + DELETE, r"^cib.xml -.*/bundle\[[^]]*\]/meta_attr", (0, 0)),
     Named(AS_TYPED, "crm_resource" + META + ".*(%s|%s)" % (SET, DELETE), STATUS, (105, 109)),  # in two sets
@@ -84,8 +94,17 @@ def knows_node_by_status(theirs, ours):
     return refused and re.search(r'<node_state [^>]*uname="%s"' % re.escape(refused[1]), cib)
 
 
+def names_bundled_primitive(command, ours):
+    """A constraint for it that names a host has no effect, and Quorate refuses to write it."""
+    rsc = sharing.typed(command, "--resource", "-r")
+    inside = ET.fromstring(ours.files["cib.xml"]).iterfind(".//bundle/primitive")
+    return re.search(MOVE + "|" + BAN, command) and any(e.get("id") == rsc for e in inside)
+
+
 def excuse(command, theirs, ours, differences):
     """The lines that no named difference explains, and the names that explain the others."""
+    if ours.status == INVALID_PARAMETER and theirs.status == 0 and names_bundled_primitive(command, ours):
+        return [], {AS_TYPED}
     if differences and knows_node_by_status(theirs, ours):
         return [], {NEEDLESS}
     names = set()
@@ -124,6 +143,15 @@ def judge(stacks, command, files):
     ours = stacks["Quorate"].run(command, files)
     if compare.crashed(ours):
         return Verdict({"any version": ["status +%d" % ours.status]}, set(), ours)
+    found = judge_by_upstream(stacks, command, files, ours)
+    if not sharing.concerns(command, files):
+        return found
+    wrong = sharing.faults(stacks["2.1.5"], command, files, ours)
+    names = {AS_TYPED} if found.differences else found.names
+    return Verdict({"the command": wrong}, set(), ours) if wrong else Verdict({}, names, ours)
+
+
+def judge_by_upstream(stacks, command, files, ours):
     if "3.0.0" not in stacks:
         return judge_by_2_1_5(stacks["2.1.5"], command, files, ours)
     new, found, lacking = stacks["3.0.0"].run(command, files), {}, []
