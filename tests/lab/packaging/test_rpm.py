@@ -101,7 +101,9 @@ class Packages:
               "_topdir " + self.work, *arguments, timeout=3600 * L.PATIENCE)
 
     def package(self, name):
-        found = glob.glob("%s/RPMS/*/%s-[0-9]*.rpm" % (self.work, name))
+        """Of the name pacemaker, the stand-in. test_rpm_names.py has the spec's empty packages."""
+        found = [path for path in glob.glob("%s/RPMS/*/%s-[0-9]*.rpm" % (self.work, name))
+                 if "+quorate" not in path]
         expect(len(found) == 1, "packages %s: %s" % (name, found))
         return found[0]
 
