@@ -263,18 +263,18 @@ static xmlNode *find_transient(const xmlNode *state, const char *name)
     return NULL;
 }
 
-static void take_effect(agents_t *agents, const struct effect *effect, xmlNode *status)
+static bool take_effect(agents_t *agents, const struct effect *effect, xmlNode *status)
 {
     xmlNode *state = xml_find(status, "node_state", "uname", effect->node);
     xmlNode *pair = find_transient(state, effect->name);
     bool deletes = effect->value == NULL;
 
     if (state == NULL || (deletes && pair == NULL)) {
-        return;
+        return false;
     }
     if (!deletes && pair != NULL &&
         (effect->only_if_unset || same_text(xml_get(pair, "value"), effect->value))) {
-        return;
+        return false;
     }
     add_once(agents->variables, effect->name);
     bool is_active = agents->conduct == AGENTS_AS_USUAL || agents->conduct == AGENTS_FAVOUR_NEW;
@@ -284,13 +284,16 @@ static void take_effect(agents_t *agents, const struct effect *effect, xmlNode *
     } else if (!deletes && is_active) {
         xml_set(pair != NULL ? pair : transient_attribute(state, effect->name), "value", effect->value);
     }
+    return true;
 }
 
-void agents_act(agents_t *agents, const struct deed *deed, xmlNode *status)
+bool agents_act(agents_t *agents, const struct deed *deed, xmlNode *status)
 {
     const GArray *effects = g_hash_table_lookup(agents->effects, deed);
+    bool has_acted = false;
 
     for (guint i = 0; effects != NULL && i < effects->len; i++) {
-        take_effect(agents, &g_array_index(effects, struct effect, i), status);
+        has_acted |= take_effect(agents, &g_array_index(effects, struct effect, i), status);
     }
+    return has_acted;
 }

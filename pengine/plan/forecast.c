@@ -174,8 +174,7 @@ static bool has_uncertain_action(const struct forecast_service *service)
     return false;
 }
 
-static void merge_service(struct forecast_service *service, const struct destiny *other,
-                          const char *variables)
+static void merge_service(struct forecast_service *service, const struct destiny *other, const char *cause)
 {
     merge_actions(service, other, false);
     service->changes = agreed(service->changes,
@@ -183,7 +182,7 @@ static void merge_service(struct forecast_service *service, const struct destiny
     service->interrupted = agreed(service->interrupted, is_interrupted(other, &service->before));
     service->may_stay_down |= other->is_down && !service->is_down && service->before.active > 0;
     if (!are_same_places(&service->after, &other->after) || has_uncertain_action(service)) {
-        service->depends_on = variables;
+        service->depends_on = text_or(service->depends_on, cause);
     }
 }
 
@@ -210,6 +209,23 @@ static void merge_fencings(GArray *known, const GArray *others)
     g_array_append_vals(known, left->data, left->len);
 }
 
+/* cause: on what a difference from that play depends. */
+static void merge_play(plan_t *plan, struct forecast *f, struct variant variant, const char *cause)
+{
+    struct play *other = play_new(plan, variant, true);
+
+    for (guint i = 0; i < other->destinies->len; i++) {
+        const struct destiny *destiny = other->destinies->pdata[i];
+        struct forecast_service *service = g_hash_table_lookup(f->by_id, destiny->id);
+
+        if (service != NULL) {
+            merge_service(service, destiny, cause);
+        }
+    }
+    merge_fencings(f->fencings, other->fencings);
+    play_free(other);
+}
+
 struct forecast *forecast_new(plan_t *plan, const struct play *usual)
 {
     struct forecast *f = g_new(struct forecast, 1);
@@ -224,24 +240,18 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
         g_ptr_array_add(f->services, service);
         g_hash_table_insert(f->by_id, (gpointer)service->id, service);
     }
-    if (usual->variables->len == 0) {
-        return f;
-    }
     const char *variables = plan_keep(plan, list_text(plan->model, usual->variables));
 
-    for (enum conduct conduct = AGENTS_AS_USUAL + 1; conduct < CONDUCTS; conduct++) {
-        struct play *other = play_new(plan, conduct, true);
-
-        for (guint i = 0; i < other->destinies->len; i++) {
-            const struct destiny *destiny = other->destinies->pdata[i];
-            struct forecast_service *service = g_hash_table_lookup(f->by_id, destiny->id);
-
-            if (service != NULL) {
-                merge_service(service, destiny, variables);
-            }
-        }
-        merge_fencings(f->fencings, other->fencings);
-        play_free(other);
+    for (enum conduct conduct = AGENTS_KEEP_ALL; usual->variables->len > 0 && conduct <= AGENTS_FAVOUR_NEW;
+         conduct++) {
+        merge_play(plan, f, (struct variant){conduct, DECIDES_UNTIL_REST}, variables);
+    }
+    if (usual->has_event) {
+        merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_AFTER_STOPS}, "the order of events");
+    }
+    if (usual->lacks_event) {
+        merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_ONLY_ON_EVENTS},
+                   "the cluster's next decision");
     }
     return f;
 }

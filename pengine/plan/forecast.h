@@ -25,12 +25,12 @@ struct forecast_service {
     enum outcome outcome;
     enum certainty changes;     /* whether anything is done to it */
     enum certainty interrupted; /* whether its users notice */
-    const char *depends_on;     /* the score or attribute on which `after` depends; NULL: it is certain */
-    GArray *actions;            /* struct forecast_action, each once */
-    bool is_down;               /* at the end it should run or be promoted, and is not */
-    bool is_blocked;            /* at the end it should stop or move, and cannot */
-    const char *diagnosis;      /* of either: a clause that says why; else NULL */
-    bool may_stay_down;         /* it runs now, and is down at the end if an agent sets nothing */
+    const char *depends_on; /* a score, an attribute or a timing that decides `after`; NULL: it is certain */
+    GArray *actions;        /* struct forecast_action, each once */
+    bool is_down;           /* at the end it should run or be promoted, and is not */
+    bool is_blocked;        /* at the end it should stop or move, and cannot */
+    const char *diagnosis;  /* of either: a clause that says why; else NULL */
+    bool may_stay_down;     /* it runs now, and is down at the end if an agent sets nothing */
 };
 
 struct forecast_fencing {

@@ -81,7 +81,17 @@ bool has_failures(pe_sched *s, const pe_rsc *r); /* that a cleanup would erase *
 /* ---- agents.c ---- */
 
 /* What agents do with scores and attributes. */
-enum conduct { AGENTS_AS_USUAL, AGENTS_KEEP_ALL, AGENTS_ONLY_DELETE, AGENTS_FAVOUR_NEW, CONDUCTS };
+enum conduct { AGENTS_AS_USUAL, AGENTS_KEEP_ALL, AGENTS_ONLY_DELETE, AGENTS_FAVOUR_NEW };
+
+/* When the DC decides. An event can make it decide again in the middle of a transition. Without any event, it
+ * does not decide again after a transition, until cluster-recheck-interval has passed. */
+enum timing { DECIDES_UNTIL_REST, DECIDES_AFTER_STOPS, DECIDES_ONLY_ON_EVENTS };
+
+struct variant {
+    enum conduct conduct;
+    enum timing timing;
+};
+#define AS_USUAL ((struct variant){AGENTS_AS_USUAL, DECIDES_UNTIL_REST})
 
 /* An operation that changes a primitive's role or place. */
 struct deed {
@@ -98,8 +108,8 @@ agents_t *agents_new(plan_t *plan, enum conduct conduct);
 void agents_free(agents_t *agents);
 /* Before the transition of s is simulated: notes what the agent will do in that action. */
 void agents_expect(agents_t *agents, pe_sched *s, const pe_action *action, const struct deed *deed);
-/* Afterwards, for each deed that was done. */
-void agents_act(agents_t *agents, const struct deed *deed, xmlNode *status);
+/* Afterwards, for each deed that was done. Returns whether a score or attribute was at stake. */
+bool agents_act(agents_t *agents, const struct deed *deed, xmlNode *status);
 /* The names of the scores and attributes that they have changed, or might have. */
 const GPtrArray *agents_variables(const agents_t *agents);
 
@@ -125,19 +135,21 @@ struct play {
     const char *missed;   /* why the first aim that is missed is; or NULL */
     guint missed_step;
     bool comes_to_rest;
-    pe_sched *end; /* the decision at the end */
+    bool has_event;   /* that can interrupt a transition with stops and starts */
+    bool lacks_event; /* that would make the DC plan a transition which has deeds */
+    pe_sched *end;    /* the decision at the end */
     xmlNode *cib;
 };
 
 /* Plays the steps, or without them what the cluster does anyway. */
-struct play *play_new(plan_t *plan, enum conduct conduct, bool with_steps);
+struct play *play_new(plan_t *plan, struct variant variant, bool with_steps);
 void play_free(struct play *play);
 /* places_of(), with names that live as long as the plan. */
 struct places lasting_places(plan_t *plan, const pe_sched *s, const pe_rsc *r);
 
 /* ---- forecast.c ---- */
 
-/* usual: the play with AGENTS_AS_USUAL. */
+/* usual: the play with AS_USUAL. */
 struct forecast *forecast_new(plan_t *plan, const struct play *usual);
 void forecast_free(struct forecast *f);
 

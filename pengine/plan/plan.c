@@ -180,7 +180,7 @@ static void finish(plan_t *plan)
         plan_refuse(plan, OBSTACLE_CANNOT_FORECAST, NULL, NULL, "No forecast can be made. %s",
                     plan->input.blind);
     } else if (plan->steps->len > 0) {
-        struct play *usual = play_new(plan, AGENTS_AS_USUAL, true);
+        struct play *usual = play_new(plan, AS_USUAL, true);
 
         plan->forecast = forecast_new(plan, usual);
         judge_play(plan, usual);

@@ -21,7 +21,9 @@ struct player {
     GPtrArray *done;         /* in this round: struct deed */
     GPtrArray *expired;      /* in this round: a node and a resource in turns, whose failures are cleared */
     bool has_fenced;         /* in this round */
+    bool has_event;          /* in this round: something happens after which the DC decides again */
     unsigned limit_s;        /* of this step */
+    struct variant variant;
 };
 
 struct places lasting_places(plan_t *plan, const pe_sched *s, const pe_rsc *r)
@@ -150,6 +152,10 @@ static bool note_plans(struct player *p, pe_sched *s)
         } else if (is_done(a) && a->task == TASK_STONITH) {
             note_fencing(p, s, survey, a);
         }
+        bool is_probe = a->task == TASK_MONITOR && a->interval == 0;
+        bool connects = a->task == TASK_START && a->rsc != NULL && a->rsc->is_conn;
+
+        p->has_event |= is_done(a) && (is_probe || connects || a->task == TASK_STONITH);
         has_work = has_work || (is_done(a) && a->interval == 0 && a->task != TASK_CANCEL);
     }
     fence_survey_free(survey);
@@ -238,7 +244,7 @@ static bool execute(struct player *p, pe_sched *s)
         struct deed *deed = p->done->pdata[i];
 
         append_to(p->deeds, deed->service, deed);
-        agents_act(p->agents, deed, status);
+        p->has_event |= agents_act(p->agents, deed, status);
         if (deed->guest != NULL) { /* what was left unmanaged there has ended with the container */
             xml_free(xml_first(xml_find(status, "node_state", "uname", deed->guest), "lrm"));
         }
@@ -250,26 +256,76 @@ static bool execute(struct player *p, pe_sched *s)
     return p->has_fenced || p->done->len > 0;
 }
 
+static bool is_beginning(const xmlNode *synapse)
+{
+    const char *task = xml_get(xml_first(xml_first(synapse, "action_set"), "rsc_op"), "operation");
+
+    return same_text(task, "start") || same_text(task, "promote");
+}
+
+static bool has_ending_and_beginning(const xmlNode *graph)
+{
+    bool ends = false, begins = false;
+
+    xml_foreach(synapse, graph, "synapse") {
+        const char *task = xml_get(xml_first(xml_first(synapse, "action_set"), "rsc_op"), "operation");
+
+        ends = ends || same_text(task, "stop") || same_text(task, "demote");
+        begins = begins || is_beginning(synapse);
+    }
+    return ends && begins;
+}
+
+static void drop_beginnings(xmlNode *graph)
+{
+    for (xmlNode *synapse = xml_first(graph, "synapse"), *next; synapse != NULL; synapse = next) {
+        next = xml_next(synapse, "synapse");
+        if (is_beginning(synapse)) {
+            xml_free(synapse);
+        }
+    }
+}
+
+static pe_sched *decide(struct player *p, bool *has_work)
+{
+    struct pe_input input = input_of(p);
+    pe_sched *s = pe_schedule(&input);
+
+    g_hash_table_remove_all(p->planned);
+    g_hash_table_remove_all(p->unfenceable);
+    g_ptr_array_set_size(p->done, 0);
+    g_ptr_array_set_size(p->expired, 0);
+    p->has_event = false;
+    mark_stuck_actions(s);
+    *has_work = note_plans(p, s);
+    return s;
+}
+
 /* Leaves the last decision in play->end. */
 static void come_to_rest(struct player *p)
 {
     unsigned quiet = 0;
+    bool was_cut = false;
 
+    p->has_event = true; /* the step itself */
     for (unsigned round = 0;; round++) {
-        struct pe_input input = input_of(p);
-        pe_sched *s = pe_schedule(&input);
+        bool is_due = p->has_event || was_cut, has_work = false;
+        pe_sched *s = decide(p, &has_work);
+        bool is_mixed = has_ending_and_beginning(s->graph);
 
-        g_hash_table_remove_all(p->planned);
-        g_hash_table_remove_all(p->unfenceable);
-        g_ptr_array_set_size(p->done, 0);
-        g_ptr_array_set_size(p->expired, 0);
-        mark_stuck_actions(s);
-        if (!note_plans(p, s) || quiet == QUIET_ENOUGH || round == STEP_ROUNDS_MAX) {
+        p->play->lacks_event |= !is_due && has_work && quiet == 0;
+        has_work = has_work && (is_due || p->variant.timing != DECIDES_ONLY_ON_EVENTS);
+        if (!has_work || quiet == QUIET_ENOUGH || round == STEP_ROUNDS_MAX) {
             p->play->comes_to_rest = p->play->comes_to_rest && round < STEP_ROUNDS_MAX;
             p->play->end = s;
             return;
         }
+        was_cut = !was_cut && is_mixed && p->variant.timing == DECIDES_AFTER_STOPS;
+        if (was_cut) {
+            drop_beginnings(s->graph);
+        }
         quiet = execute(p, s) ? 0 : quiet + 1;
+        p->play->has_event |= is_mixed && p->has_event;
     }
 }
 
@@ -329,7 +385,7 @@ static void grant_request(struct player *p, const struct step *step)
     }
 }
 
-static void play_step(struct player *p, guint number, enum conduct conduct)
+static void play_step(struct player *p, guint number)
 {
     struct step *step = plan_step(p->plan, number);
 
@@ -338,7 +394,7 @@ static void play_step(struct player *p, guint number, enum conduct conduct)
     grant_request(p, step);
     p->limit_s = 0;
     come_to_rest(p);
-    if (conduct != AGENTS_AS_USUAL) {
+    if (p->variant.conduct != AGENTS_AS_USUAL || p->variant.timing != DECIDES_UNTIL_REST) {
         return;
     }
     diagnosis_t *d = diagnosis_of_decision(p->play->end);
@@ -464,7 +520,7 @@ static GHashTable *new_lists(void)
     return g_hash_table_new_full(g_str_hash, g_str_equal, NULL, (GDestroyNotify)g_ptr_array_unref);
 }
 
-struct play *play_new(plan_t *plan, enum conduct conduct, bool with_steps)
+struct play *play_new(plan_t *plan, struct variant variant, bool with_steps)
 {
     struct play *play = g_new(struct play, 1);
     g_autoptr(GHashTable) deeds = new_lists();
@@ -472,8 +528,15 @@ struct play *play_new(plan_t *plan, enum conduct conduct, bool with_steps)
     g_autoptr(GHashTable) unfenceable = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) done = g_ptr_array_new();
     g_autoptr(GPtrArray) expired = g_ptr_array_new();
-    struct player p = {plan,        play, agents_new(plan, conduct), deeds, planned,
-                       unfenceable, done, .expired = expired};
+    struct player p = {plan,
+                       play,
+                       agents_new(plan, variant.conduct),
+                       deeds,
+                       planned,
+                       unfenceable,
+                       done,
+                       .expired = expired,
+                       .variant = variant};
 
     *play = (struct play){.destinies = g_ptr_array_new_with_free_func(free_destiny),
                           .by_id = g_hash_table_new(g_str_hash, g_str_equal),
@@ -484,7 +547,7 @@ struct play *play_new(plan_t *plan, enum conduct conduct, bool with_steps)
         xml_add(play->cib, "status");
     }
     for (guint i = 0; with_steps && i < plan->steps->len; i++) {
-        play_step(&p, i, conduct);
+        play_step(&p, i);
     }
     if (!with_steps) {
         come_to_rest(&p);

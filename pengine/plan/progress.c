@@ -316,7 +316,8 @@ static struct progress_look judge_services(progress_t *p, diagnosis_t *d)
         const struct diagnosis_finding *f = should_work ? diagnosis_of_resource(d, service->id) : NULL;
 
         if (f != NULL && finding_is_down(f)) {
-            return outcome(p, waits_for_agent(f) ? PROGRESS_WAITS : PROGRESS_FAILED, f->text);
+            return outcome(p, waits_for_agent(f) || f->recovering ? PROGRESS_WAITS : PROGRESS_FAILED,
+                           f->text);
         }
     }
     return outcome(p, PROGRESS_DONE, NULL);
@@ -334,13 +335,16 @@ static struct progress_look judge_missed_aim(progress_t *p, diagnosis_t *d)
     return outcome(p, may_come ? PROGRESS_WAITS : PROGRESS_FAILED, aim_obstacle(d, &step->aim, false));
 }
 
-static struct progress_look judge(progress_t *p, diagnosis_t *d, const xmlNode *cib)
+static struct progress_look judge(progress_t *p, diagnosis_t *d, const xmlNode *cib, bool dc_is_idle)
 {
     const struct step *step = plan_step(p->plan, p->step);
     const char *fatal = note_failures(p, d->s), *awaited = pending_operation(p, d->s);
 
     note_places(p, d->s);
-    awaited = awaited != NULL ? awaited : planned_operation(p, d->s, false);
+    /* An idle DC leaves the rest to its next decision, which may be a quarter of an hour away. */
+    if (awaited == NULL && !(dc_is_idle && aim_holds(d, &step->aim))) {
+        awaited = planned_operation(p, d->s, false);
+    }
     if (fatal != NULL) {
         return outcome(p, PROGRESS_FAILED, fatal);
     }
@@ -362,13 +366,13 @@ static struct progress_look judge(progress_t *p, diagnosis_t *d, const xmlNode *
     return p->step + 1 == p->plan->steps->len ? judge_services(p, d) : outcome(p, PROGRESS_DONE, NULL);
 }
 
-struct progress_look progress_look(progress_t *p, xmlNode *cib, struct iso_now now)
+struct progress_look progress_look(progress_t *p, xmlNode *cib, struct iso_now now, bool dc_is_idle)
 {
     XML_AUTO xmlNode *copy = NULL;
     diagnosis_t *d = diagnosis_new(&(struct pe_input){.cib = as_scheduled(p, cib, &copy), .now = now});
 
     g_ptr_array_set_size(p->news, 0);
-    struct progress_look look = judge(p, d, cib);
+    struct progress_look look = judge(p, d, cib, dc_is_idle);
 
     diagnosis_free(d);
     return look;

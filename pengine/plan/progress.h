@@ -25,7 +25,8 @@ progress_t *progress_new(plan_t *plan);
 void progress_free(progress_t *p);
 /* Before the step is written. cib: the one that it is written to. */
 void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now);
-struct progress_look progress_look(progress_t *p, xmlNode *cib, struct iso_now now);
+/* dc_is_idle: it has said so of this version of the CIB. */
+struct progress_look progress_look(progress_t *p, xmlNode *cib, struct iso_now now, bool dc_is_idle);
 const GArray *progress_failures(const progress_t *p); /* struct progress_failure */
 
 /* Such as "alpha", "promoted on alpha, running on beta" or "stopped". To g_free(). */

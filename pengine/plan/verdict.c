@@ -9,7 +9,7 @@ struct judge {
 static const struct play *anyway(struct judge *j)
 {
     if (j->anyway == NULL) {
-        j->anyway = play_new(j->plan, AGENTS_AS_USUAL, false);
+        j->anyway = play_new(j->plan, AS_USUAL, false);
     }
     return j->anyway;
 }

@@ -78,6 +78,15 @@ static bool dc_is_idle(void *arg)
     return facts->dc_idle;
 }
 
+bool live_dc_is_idle(const xmlNode *cib)
+{
+    live_facts_t facts = {.cib = cib};
+    bool is_idle = !tool_is_elsewhere() && dc_is_idle(&facts);
+
+    xml_free(facts.dc_answer);
+    return is_idle;
+}
+
 static GPtrArray *read_fencings(void)
 {
     stonith_client_t *fencer = stonith_client_new(NULL, NULL);

@@ -9,6 +9,7 @@
 #include "pacemaker/common/command/tool.h"
 
 #define POLL_US 20000
+#define STILL_US G_USEC_PER_SEC /* without a change of the CIB, before the DC is asked whether it is idle */
 /* Beside the timeouts of the operations: for the scheduler, probes, and the agents' scores. */
 #define MARGIN_S 60u
 /* A temporary step outlasts the wait for it, also by another node's clock. */
@@ -189,16 +190,27 @@ static bool begin_later_step(struct execution *e, guint number)
 
 /* ---- following ---- */
 
+static struct progress_look look_at(struct execution *e, const struct snapshot *snapshot, bool dc_is_idle)
+{
+    struct progress_look look = progress_look(e->progress, snapshot->cib, snapshot->now, dc_is_idle);
+
+    for (guint i = 0; i < look.news->len; i++) {
+        say(e->call, "  %s", (const char *)look.news->pdata[i]);
+    }
+    return look;
+}
+
 /* A look runs the scheduler, so at most half of the time is spent on looks. */
 static bool follow(struct execution *e, const struct step *step)
 {
-    gint64 deadline = deadline_of(e, step), pause_us = 0;
+    gint64 deadline = deadline_of(e, step), ask_dc_at = G_MAXINT64;
     g_autoptr(snapshot_t) snapshot = NULL;
     struct progress_look look = {.state = PROGRESS_WAITS};
 
     while (!is_interrupted) {
+        gint64 began = g_get_monotonic_time();
+
         if (snapshot == NULL || cluster_has_changed(e->cib, snapshot->cib)) {
-            gint64 began = g_get_monotonic_time();
             int rc = 0;
 
             snapshot_free(snapshot);
@@ -207,11 +219,13 @@ static bool follow(struct execution *e, const struct step *step)
                 return fail(e, QUORATE_FAILED, "The cluster cannot be followed any more: %s.",
                             pcmk_strerror(rc));
             }
-            look = progress_look(e->progress, snapshot->cib, snapshot->now);
-            for (guint i = 0; i < look.news->len; i++) {
-                say(e->call, "  %s", (const char *)look.news->pdata[i]);
-            }
-            pause_us = g_get_monotonic_time() - began;
+            look = look_at(e, snapshot, false);
+            ask_dc_at = g_get_monotonic_time() + STILL_US;
+        } else if (began >= ask_dc_at) {
+            bool is_idle = live_dc_is_idle(snapshot->cib);
+
+            look = is_idle ? look_at(e, snapshot, true) : look;
+            ask_dc_at = is_idle ? G_MAXINT64 : g_get_monotonic_time() + STILL_US;
         }
         if (look.state != PROGRESS_WAITS) {
             return look.state == PROGRESS_DONE || fail(e, QUORATE_FAILED, "Failed: %s", look.text);
@@ -219,8 +233,7 @@ static bool follow(struct execution *e, const struct step *step)
         if (g_get_monotonic_time() >= deadline) {
             return fail(e, QUORATE_TIMED_OUT, "Timed out after %u s. %s", limit_s(e, step), look.text);
         }
-        g_usleep((gulong)MAX(pause_us, POLL_US));
-        pause_us = 0;
+        g_usleep((gulong)MAX(g_get_monotonic_time() - began, POLL_US));
     }
     return fail(e, QUORATE_FAILED, "Interrupted. The cluster goes on with what has been written.");
 }

@@ -7,6 +7,7 @@
 #include "pengine/plan/progress.h"
 
 #define LOOK_US (200 * SIM_MS)
+#define IDLE_US SIM_SECOND
 #define MARGIN_S 60u
 #define ATTEMPTS_MAX 200u
 
@@ -140,7 +141,7 @@ static void send_request(struct host *dc, const plan_t *plan, const struct step 
 
 static struct progress_look follow(struct world *c, progress_t *progress, const struct step *step)
 {
-    uint64_t end = c->sim->now + (uint64_t)(step->limit_s + MARGIN_S) * SIM_SECOND;
+    uint64_t began = c->sim->now, end = began + (uint64_t)(step->limit_s + MARGIN_S) * SIM_SECOND;
     struct progress_look look = {.state = PROGRESS_WAITS, .text = "there is no DC"};
     g_autofree char *seen = NULL;
 
@@ -148,11 +149,13 @@ static struct progress_look follow(struct world *c, progress_t *progress, const 
         struct host *dc = forecasts_dc(c);
         const xmlNode *cib = dc != NULL ? based_cib(dc) : NULL;
 
-        g_autofree char *version = g_strjoin(".", xml_get(cib, "epoch"), xml_get(cib, "num_updates"), NULL);
+        bool is_idle = c->sim->now > began + IDLE_US && invariants_idle(c, IDLE_US);
+        g_autofree char *version =
+            g_strjoin(".", is_idle ? "idle" : "", xml_get(cib, "epoch"), xml_get(cib, "num_updates"), NULL);
 
         if (cib != NULL && !same_text(seen, version)) {
             replace_text(&seen, version);
-            look = progress_look(progress, (xmlNode *)cib, now_of(dc));
+            look = progress_look(progress, (xmlNode *)cib, now_of(dc), is_idle);
         }
         if (look.state != PROGRESS_WAITS) {
             break;
