@@ -1,6 +1,8 @@
 /* From the plays to one forecast: what they agree on is certain. */
 #include "pengine/plan/parts.h"
 
+#define ORDER_OF_EVENTS "the order of events"
+
 static bool is_same_place(const struct place *a, const struct place *b)
 {
     return a->node == b->node && a->host == b->host && a->role == b->role && a->active == b->active;
@@ -93,32 +95,64 @@ static bool is_action(const struct forecast_action *action, const struct deed *d
     return action->resource == deed->resource && action->task == deed->task && action->node == deed->node;
 }
 
+/* A start that is stopped again, or a promotion that is demoted again, is left out if the DC decides early
+ * enough. So is that stop or demotion. */
+static bool is_detour(const GPtrArray *deeds, guint at)
+{
+    const struct deed *deed = deeds->pdata[at];
+
+    for (guint i = 0; i < deeds->len; i++) {
+        const struct deed *other = deeds->pdata[i];
+        const char *first = i < at ? other->task : deed->task, *then = i < at ? deed->task : other->task;
+
+        if (other->resource == deed->resource && other->node == deed->node &&
+            ((same_text(first, "start") && same_text(then, "stop")) ||
+             (same_text(first, "promote") && same_text(then, "demote")))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Of the same deed twice, one is no detour. */
+static bool is_repeated(const GPtrArray *deeds, guint at)
+{
+    const struct deed *deed = deeds->pdata[at];
+
+    for (guint i = 0; i < at; i++) {
+        const struct deed *other = deeds->pdata[i];
+
+        if (other->resource == deed->resource && other->node == deed->node && other->task == deed->task) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* first: the play is the first one, so that what it does can still be certain. */
 static void merge_actions(struct forecast_service *service, const struct destiny *destiny, bool first)
 {
-    guint known = service->actions->len;
-    bool *is_seen = g_new0(bool, known + 1);
+    GArray *actions = service->actions;
+    bool *is_sure = g_new0(bool, actions->len + destiny->deeds->len + 1);
 
     for (guint i = 0; i < destiny->deeds->len; i++) {
         const struct deed *deed = destiny->deeds->pdata[i];
         guint k = 0;
 
-        while (k < service->actions->len &&
-               !is_action(&g_array_index(service->actions, struct forecast_action, k), deed)) {
+        while (k < actions->len && !is_action(&g_array_index(actions, struct forecast_action, k), deed)) {
             k++;
         }
-        if (k == service->actions->len) {
+        if (k == actions->len) {
             struct forecast_action action = {deed->resource, deed->task, deed->node, first};
 
-            g_array_append_val(service->actions, action);
-        } else if (k < known) {
-            is_seen[k] = true;
+            g_array_append_val(actions, action);
         }
+        is_sure[k] = is_sure[k] || !is_detour(destiny->deeds, i) || is_repeated(destiny->deeds, i);
     }
-    for (guint k = 0; k < known; k++) {
-        g_array_index(service->actions, struct forecast_action, k).is_certain &= is_seen[k];
+    for (guint k = 0; k < actions->len; k++) {
+        g_array_index(actions, struct forecast_action, k).is_certain &= is_sure[k];
     }
-    g_free(is_seen);
+    g_free(is_sure);
 }
 
 static enum certainty agreed(enum certainty so_far, bool happens)
@@ -226,6 +260,53 @@ static void merge_play(plan_t *plan, struct forecast *f, struct variant variant,
     play_free(other);
 }
 
+static bool has_open_promotion(const struct forecast_service *service)
+{
+    for (guint i = 0; i < service->actions->len; i++) {
+        const struct forecast_action *action = &g_array_index(service->actions, struct forecast_action, i);
+
+        if (same_text(action->task, "promote") && !action->is_certain) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The plays try only some of the nodes on which an agent may have an instance promoted. Whatever is colocated
+ * with that role, or with such a service in turn, may be moved by the others. */
+static void spread_doubt(struct forecast *f, const pe_rsc *r, bool only_of_role, const char *cause)
+{
+    for (uint32_t i = 0; i < r->with_this.n; i++) {
+        const pe_colocation *c = r->with_this.v[i];
+        const pe_rsc *dependent = pe_outer(c->dependent);
+        struct forecast_service *service = g_hash_table_lookup(f->by_id, dependent->id);
+        bool is_free = service != NULL && service->depends_on == NULL && service->after.active > 0;
+
+        if (is_free && c->is_explicit && dependent->managed &&
+            (!only_of_role || c->primary_role == ROLE_PROMOTED)) {
+            service->depends_on = cause;
+            service->changes = MAX(service->changes, POSSIBLY);
+            service->interrupted = MAX(service->interrupted, POSSIBLY);
+            spread_doubt(f, dependent, false, cause);
+        }
+    }
+}
+
+static void add_doubts(struct forecast *f, const pe_sched *end)
+{
+    for (guint i = 0; i < f->services->len; i++) {
+        struct forecast_service *service = f->services->pdata[i];
+        const pe_rsc *r = pe_rsc_by_id(end, service->id);
+
+        if (service->depends_on == NULL && has_uncertain_action(service)) {
+            service->depends_on = ORDER_OF_EVENTS;
+        }
+        if (r != NULL && has_open_promotion(service)) {
+            spread_doubt(f, r, true, service->depends_on);
+        }
+    }
+}
+
 struct forecast *forecast_new(plan_t *plan, const struct play *usual)
 {
     struct forecast *f = g_new(struct forecast, 1);
@@ -247,12 +328,13 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
         merge_play(plan, f, (struct variant){conduct, DECIDES_UNTIL_REST}, variables);
     }
     if (usual->has_event) {
-        merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_AFTER_STOPS}, "the order of events");
+        merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_AFTER_STOPS}, ORDER_OF_EVENTS);
     }
     if (usual->lacks_event) {
         merge_play(plan, f, (struct variant){AGENTS_AS_USUAL, DECIDES_ONLY_ON_EVENTS},
                    "the cluster's next decision");
     }
+    add_doubts(f, usual->end);
     return f;
 }
 

@@ -194,6 +194,9 @@ static int plan_again(struct run *run)
 
     g_clear_pointer(&run->plan, plan_free);
     snapshot_free(run->snapshot);
+    if (run->call->dry_run || run->change->only_compares) {
+        cib_read_once(run->cib);
+    }
     run->snapshot = snapshot_take(run->cib, true, &rc);
     if (run->snapshot != NULL) {
         struct plan_input input = snapshot_input(run->snapshot);

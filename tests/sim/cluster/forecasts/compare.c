@@ -9,7 +9,7 @@
 
 /* In memory that the runs share. */
 static struct figures {
-    unsigned pairs, with_may, refused, harmless;
+    unsigned pairs, with_may, refused, harmless, left_out;
 } * figures;
 
 void forecasts_begin_figures(void)
@@ -22,8 +22,8 @@ void forecasts_print_figures(void)
 {
     if (figures != NULL) {
         printf("# %u pairs of state and intent; %u forecasts have a \"may\"; %u refusals, of which %u were "
-               "harmless\n",
-               figures->pairs, figures->with_may, figures->refused, figures->harmless);
+               "harmless; %u more pairs had an operation that failed\n",
+               figures->pairs, figures->with_may, figures->refused, figures->harmless, figures->left_out);
     }
 }
 
@@ -195,6 +195,11 @@ void forecasts_compare(struct world *c, const struct forecast_trial *trial)
     const struct forecast *f = trial->plan->forecast;
     bool has_may = false, is_harmful = false, is_refused = plan_is_refused(trial->plan, false);
 
+    /* as the probe of a broken service does after a cleanup; a forecast assumes success */
+    if (g_hash_table_contains(forecasts_calls(), FORECASTS_FAILURE)) {
+        figures->left_out++;
+        return;
+    }
     compare_calls(c, trial);
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];

@@ -25,6 +25,7 @@ struct host *forecasts_dc(struct world *c); /* or NULL */
 bool forecasts_wait_for_rest(struct world *c);
 /* "RESOURCE TASK NODE" of the agents' calls since it was last emptied. */
 GHashTable *forecasts_calls(void);
+#define FORECASTS_FAILURE "failure" /* among them, if one has failed */
 /* Plans one intent, carries it out, and compares. */
 void forecasts_try_one(struct world *c);
 

@@ -72,6 +72,9 @@ void forecasts_call_ends(struct host *h, const char *rsc, const char *action, in
     if (state.calls == NULL || same_text(action, "notify")) {
         return;
     }
+    if (rc == OCF_UNKNOWN_ERROR) {
+        g_hash_table_add(state.calls, g_strdup(FORECASTS_FAILURE));
+    }
     if (!same_text(action, "monitor")) {
         g_hash_table_add(state.calls, g_strjoin(" ", rsc, action, h->name, NULL));
     }
