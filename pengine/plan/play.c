@@ -389,7 +389,7 @@ static void play_step(struct player *p, guint number)
 {
     struct step *step = plan_step(p->plan, number);
 
-    g_clear_pointer(&p->play->end, pe_free);
+    pe_free(p->play->end);
     configure(p, p->plan->private->configurations->pdata[number]);
     grant_request(p, step);
     p->limit_s = 0;
@@ -546,10 +546,12 @@ struct play *play_new(plan_t *plan, struct variant variant, bool with_steps)
     if (xml_first(play->cib, "status") == NULL) {
         xml_add(play->cib, "status");
     }
-    for (guint i = 0; with_steps && i < plan->steps->len; i++) {
-        play_step(&p, i);
-    }
-    if (!with_steps) {
+    if (with_steps && plan->steps->len > 0) {
+        play_step(&p, 0);
+        for (guint i = 1; i < plan->steps->len; i++) {
+            play_step(&p, i);
+        }
+    } else {
         come_to_rest(&p);
     }
     conclude(&p);
