@@ -47,7 +47,7 @@ EFFECTS = {
     "End the node's": (MONITOR, "maintenance", False, []),
     "Put a node in standby": (MONITOR, r"(?m)node1: standby$", True, ALL_ON_ALPHA),
     "End the standby": (MONITOR, "standby", False, []),
-    "Show the [status]": (ITS_OUTPUT, "Failed Resource Actions|web.* failed", True, []),
+    "Show the [status]": (ITS_OUTPUT, "Failed Resource Actions|website +running on node1", True, []),
     "Clear a resource's": (MONITOR, "Failed Resource Actions|fail-count", False, []),
     "Clear a node's": ("stonith_admin --history node2 -V", "reboot", False, []),
 }
