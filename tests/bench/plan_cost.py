@@ -5,17 +5,20 @@ Without an option: processor time and memory of each subcommand for 100 and 1,00
 scheduler's, on a CIB in a file. Exit status 1: one of them grows faster. It needs GNU time.
 
 With --pcs, which needs root: `quorate stop --dry-run` beside `pcs resource disable --simulate` on Pacemaker
-3.0.0, for 240 resources, on one cluster after the other. Exit status 1: quorate is not ten times as fast."""
+3.0.0, for 240 resources, in turns on two lab hosts that have the same CIB. Exit status 1:
+quorate is not ten times as fast."""
 import argparse
 import collections
 import glob
 import os
 import pathlib
+import re
 import statistics
 import subprocess
 import sys
 import tempfile
 import time
+import xml.etree.ElementTree as ET
 
 from lib import cibs, tree
 from lib.hosts import cluster, labtest
@@ -34,7 +37,7 @@ SUBCOMMANDS = {
     "restart g0-1 --dry-run": None,
     "cleanup p0-1 --dry-run": None,
     "move p0-7 node1 --dry-run": None,
-    "switchover db0-clone --dry-run": None,
+    "switchover db0-clone --dry-run --force": None,
     "pin g0-1 node9 --dry-run": None,
     "ban g0-1 node2 --dry-run": None,
     "clear g0-1 --dry-run": "quorate ban g0-1 node2 --yes",
@@ -104,7 +107,9 @@ class State:
 
 
 def growth(args):
-    lines = {SCHEDULER: None, **{"quorate " + words: before for words, before in SUBCOMMANDS.items()}}
+    chosen = {"quorate " + words: before for words, before in SUBCOMMANDS.items()
+              if re.search(args.only, words)}
+    lines = {SCHEDULER: None, **chosen}
     with tempfile.TemporaryDirectory() as one, tempfile.TemporaryDirectory() as other:
         states = [State(folder, count, args.build) for folder, count in zip((one, other), args.sizes)]
         for state in states:
@@ -113,7 +118,7 @@ def growth(args):
         for line, preparation in lines.items():
             small, big = (state.measure(line, preparation) for state in states)
             factors[line] = [after / before for before, after in zip(small, big)]
-            print(f"{line:42} {small[0]:.3f} s, {big[0]:.3f} s ({factors[line][0]:4.1f} times); "
+            print(f"{line:46} {small[0]:.3f} s, {big[0]:.3f} s ({factors[line][0]:4.1f} times); "
                   f"{small[1]:.0f} MB, {big[1]:.0f} MB ({factors[line][1]:.1f} times)", flush=True)
     faster = [line for line in lines
               if any(own > NOISE * its for own, its in zip(factors[line], factors[SCHEDULER]))]
@@ -121,26 +126,39 @@ def growth(args):
     return not faster
 
 
-def on_a_cluster(stack, line, build):
-    """The median Cost of a command on a cluster at rest. The daemons' processor time is not counted."""
-    resources, constraints = zip(*(large.block(b, NODES, ()) for b in range(240 // large.BLOCK)))
-    with labtest.teardown():
-        c = cluster.Cluster(L.new_lab("b-plan", [stack] * len(NODES), build))
-        L.configure_corosync(c.hosts, extra_totem="    token: 20000\n")
-        c.boot()
-        c.form()
-        one = c.hosts[0]
-        one.run("cibadmin", "-M", "-c", "-o", "configuration", "-p", input=cibs.configuration(
-            "".join(resources), "".join(constraints), {"stonith-enabled": "false"}))
-        L.wait_until(lambda: c.mon().count("* Promoted: [") == len(resources) and c.at_rest(), 300, c.mon, 10)
-        if "g0-1" not in one.out(*line.split()):
-            sys.exit(line + " forecasts nothing")
-        return Cost(*map(statistics.median, zip(*(cost(one.argv(*line.split())) for _ in range(ROUNDS)))))
+def serve(host, text):
+    """The host's stack gets the configuration and the status of all 16 nodes. It is cut off, and its
+    controller keeps waiting for a DC, so nothing corrects that status."""
+    patient = cibs.pairs("cluster_property_set", "patient", {"dc-deadtime": "1h"}) + "</crm_config>"
+    empty = cibs.document(cibs.configuration("", nodes=""))
+    host.cut()
+    cluster.store_cib(host, cibs.changed(empty, "</crm_config>", patient))
+    host.run("systemctl", "start", "corosync", "pacemaker")
+    L.wait_until(lambda: "S_PENDING" in host.out("crmadmin", "--status", host.name), 10, "the controller")
+    state = ET.fromstring(text)
+    state.set("epoch", "100")
+    state.find("configuration/crm_config").append(ET.fromstring("<crm_config>" + patient)[0])
+    host.run("cibadmin", "--replace", "--xml-pipe", input=ET.tostring(state, encoding="unicode"))
 
 
 def beside_pcs(args):
-    ours = on_a_cluster("ours", "quorate stop g0-1 --dry-run", args.build)
-    theirs = on_a_cluster("debian13", "pcs resource disable g0-1 --simulate", args.build)
+    """The daemons' processor time is not counted."""
+    lines = ["quorate stop g0-1 --dry-run", "pcs resource disable g0-1 --simulate"]
+    with tempfile.TemporaryDirectory() as folder:
+        text = State(folder, 240, args.build).at_rest
+    with labtest.teardown():
+        c = cluster.Cluster(L.new_lab("b-plan", ["ours", "debian13"], args.build))
+        L.configure_corosync(c.hosts)
+        c.boot()
+        for host, line in zip(c.hosts, lines):
+            serve(host, text)
+            said = host.out(*line.split())
+            is_whole = len(cluster.online_in(c.mon(host))) == len(NODES)
+            if not is_whole or not re.search(r"g0-1 +stops on|Stop +g0-1-0", said):
+                sys.exit(f"{line} does not forecast the stop on 16 nodes:\n{c.mon(host)[:1000]}{said[:1000]}")
+        rounds = [[cost(host.argv(*line.split())) for host, line in zip(c.hosts, lines)]
+                  for _ in range(2 * ROUNDS + 1)]
+    ours, theirs = (Cost(*map(statistics.median, zip(*costs))) for costs in zip(*rounds))
     for name, own, other in zip(Cost._fields, ours, theirs):
         print(f"{name} time: quorate {own:.3f} s, pcs {other:.3f} s, {other / own:.1f} times as fast")
     return all(other >= SPEED_LEAST * own for own, other in zip(ours, theirs))
@@ -151,6 +169,7 @@ def main():
     ap.add_argument("--build", type=os.path.abspath, default=tree.BUILD + "/installed",
                     help="the DESTDIR of make install")
     ap.add_argument("--sizes", type=int, nargs=2, default=[100, 1000])
+    ap.add_argument("--only", metavar="REGEX", default="", help="the subcommands with such words")
     ap.add_argument("--pcs", action="store_true")
     args = ap.parse_args()
     return 0 if (beside_pcs if args.pcs else growth)(args) else 1

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 600 s
+# check: rest long-lab, 300 s
 """Two quorate commands at once, and a command that ends in the middle of a move, a restart or an apply: by a
 signal, or because its node loses power. No constraint stays in effect, and no service stays down (TAP).
 
@@ -116,7 +116,7 @@ class Faults(planned.Planned):
     def steps(self):
         ends = {"a terminated %s takes its constraint back": self.interrupted,
                 "the constraint of a killed %s expires": self.killed,
-                "the constraint of a %s expires if the node loses power": self.loses_power}
+                "a power failure during %s leaves a constraint that expires": self.loses_power}
         return [("three nodes run the services", self.begin),
                 ("of two commands that are each safe alone, one passes", self.only_one_passes),
                 ("two commands that do not meet both pass", self.both_pass),
