@@ -15,6 +15,7 @@
 
 #define VALUE_MIN 6 /* a shorter secret would match too much else, and is masked only beside its name */
 #define NAME_MAX_BYTES 1000
+#define JUDGED_MAX 10000
 #define OPERATION "(?:start|stop|monitor|promote|demote|notify|reload|reload-agent|migrate_to|migrate_from)"
 
 enum form { WORD, NAME, STRUCTURE, RESOURCE, OF_RESOURCE, TOTEM, SETTING, PATCH, INCIDENT, FORMS };
@@ -50,8 +51,36 @@ struct mask {
     GHashTable *declared;
     GHashTable *structure; /* the IDs and other names in the CIBs, without which they could not be read */
     GHashTable *resources;
-    GPtrArray *values; /* masked wherever they stand, except in those names; the longest first */
+    GPtrArray *values;  /* masked wherever they stand, except in those names; the longest first */
+    GHashTable *judged; /* whether a name is that of a secret, for those that came lately */
 };
+
+/* A search in the present line has ended with an error, as at a limit of the library. */
+static bool search_failed;
+
+static bool noted(bool found, GError **error)
+{
+    search_failed = search_failed || *error != NULL;
+    g_clear_error(error);
+    return found;
+}
+
+static bool first_match(const GRegex *form, const char *text, GMatchInfo **match)
+{
+    GError *error = NULL;
+
+    return noted(g_regex_match_full(form, text, -1, 0, 0, match, &error), &error);
+}
+
+static bool next_match(GMatchInfo *match)
+{
+    GError *error = NULL;
+
+    return noted(g_match_info_next(match, &error), &error);
+}
+
+#define foreach_match(match, form, text)                                                                     \
+    for (bool matches = first_match((form), (text), &(match)); matches; matches = next_match(match))
 
 /* "master-valkey" and "passenger:0" only look like secrets. */
 static bool is_of_resource(const struct mask *m, const char *text)
@@ -65,8 +94,17 @@ static bool is_of_resource(const struct mask *m, const char *text)
 
 static bool is_secret_name(const struct mask *m, const char *name)
 {
-    return (secret_name(name, m->declared) && !is_of_resource(m, name)) ||
-           regexec(&m->more_names, name, 0, NULL, 0) == 0;
+    gpointer is_secret = NULL;
+
+    if (!g_hash_table_lookup_extended(m->judged, name, NULL, &is_secret)) {
+        is_secret = GINT_TO_POINTER((secret_name(name, m->declared) && !is_of_resource(m, name)) ||
+                                    regexec(&m->more_names, name, 0, NULL, 0) == 0);
+        if (g_hash_table_size(m->judged) >= JUDGED_MAX) {
+            g_hash_table_remove_all(m->judged);
+        }
+        g_hash_table_insert(m->judged, g_strdup(name), is_secret);
+    }
+    return is_secret != NULL;
 }
 
 /* Whether the tag around the value from begin to end is a recipient, or has the name of a secret. */
@@ -77,8 +115,7 @@ static bool tag_is_secret(const struct mask *m, const char *line, int begin, int
     g_autofree char *tag = g_strndup(first, (size_t)(strchrnul(line + end, '>') - first));
     g_autoptr(GMatchInfo) match = NULL;
 
-    for (g_regex_match(m->forms[NAME], tag, 0, &match); g_match_info_matches(match);
-         g_match_info_next(match, NULL)) {
+    foreach_match(match, m->forms[NAME], tag) {
         g_autofree char *name = g_match_info_fetch(match, 1);
 
         if (is_secret_name(m, name)) {
@@ -141,7 +178,7 @@ static GHashTable *set_of_matches(const GRegex *form, const char *text)
     GHashTable *found = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     g_autoptr(GMatchInfo) match = NULL;
 
-    for (g_regex_match(form, text, 0, &match); g_match_info_matches(match); g_match_info_next(match, NULL)) {
+    foreach_match(match, form, text) {
         g_hash_table_add(found, g_match_info_fetch(match, 1));
     }
     return found;
@@ -171,6 +208,7 @@ static void learn(struct mask *m, const char *known)
         add_inner_values(m, value);
     }
     g_ptr_array_sort(m->values, longer_first);
+    g_hash_table_remove_all(m->judged); /* more names are declared now */
 }
 
 /* ---- one line ---- */
@@ -180,8 +218,7 @@ static void mask_rest(const struct mask *m, GString *line, enum form form, const
     g_autoptr(GMatchInfo) match = NULL;
     int end = 0;
 
-    for (g_regex_match(m->forms[form], line->str, 0, &match); g_match_info_matches(match);
-         g_match_info_next(match, NULL)) {
+    foreach_match(match, m->forms[form], line->str) {
         g_autofree char *name = g_match_info_fetch(match, 1);
 
         if (is_secret_name(m, name) && g_match_info_fetch_pos(match, 0, NULL, &end)) {
@@ -194,9 +231,9 @@ static void mask_rest(const struct mask *m, GString *line, enum form form, const
 static void append_free_text(GString *shown, const char *text, size_t length)
 {
     g_autofree char *part = g_strndup(text, length);
-    g_autofree char *masked = secret_hide_inside(part);
+    g_autofree char *masked = secret_may_be_inside(part) ? secret_hide_inside(part) : NULL;
 
-    g_string_append(shown, masked);
+    g_string_append(shown, text_or(masked, part));
 }
 
 static bool attribute_is_secret(const struct mask *m, const GMatchInfo *match, int begin, int end)
@@ -237,7 +274,7 @@ static enum treatment treatment_of(const struct mask *m, const GMatchInfo *match
         return attribute_is_secret(m, match, begin, end) ? MASK_VALUE : KEEP;
     }
     /* secret_hide_inside() knows neither PATTERN nor what agents declare. */
-    return !secret_inside(word) && is_secret_name(m, name) ? MASK_VALUE : AS_FREE_TEXT;
+    return is_secret_name(m, name) && !secret_inside(word) ? MASK_VALUE : AS_FREE_TEXT;
 }
 
 /* An attribute keeps its quotes, so that crm_simulate can still read a masked CIB. */
@@ -248,8 +285,7 @@ static void mask_words(const struct mask *m, GString *line)
     int done = 0, first = 0, last = 0, begin = 0, end = 0;
 
     g_string_truncate(line, 0);
-    for (g_regex_match(m->forms[WORD], text, 0, &match); g_match_info_matches(match);
-         g_match_info_next(match, NULL)) {
+    foreach_match(match, m->forms[WORD], text) {
         enum treatment treatment = treatment_of(m, match);
 
         if (treatment == AS_FREE_TEXT) {
@@ -320,6 +356,7 @@ static void print_masked(const struct mask *m, const char *text)
 {
     g_autoptr(GString) line = g_string_new(text);
 
+    search_failed = false;
     mask_values(m, line, true);
     if (!g_regex_match(m->forms[TOTEM], text, 0, NULL)) {
         mask_rest(m, line, INCIDENT, ": ");
@@ -330,7 +367,7 @@ static void print_masked(const struct mask *m, const char *text)
         mask_words(m, line);
     }
     mask_values(m, line, false);
-    puts(line->str);
+    puts(search_failed ? SECRET_MASK : line->str);
 }
 
 static bool filter(const struct mask *m)
@@ -372,12 +409,19 @@ int main(int argc, char **argv)
         g_printerr("quorate-mask: %s\n", error->message);
         return CRM_EX_NOINPUT;
     }
+    secret_expect_much_text();
     for (int form = 0; form < FORMS; form++) {
-        m.forms[form] = g_regex_new(patterns[form], G_REGEX_CASELESS | G_REGEX_RAW, 0, NULL);
+        m.forms[form] =
+            g_regex_new(patterns[form], G_REGEX_CASELESS | G_REGEX_RAW | G_REGEX_OPTIMIZE, 0, NULL);
     }
     m.is_log = same_text(argv[1], "log");
     m.declared = secret_declared_new();
     m.values = g_ptr_array_new_with_free_func(g_free);
+    m.judged = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     learn(&m, known);
+    if (search_failed) {
+        g_printerr("quorate-mask: %s could not be searched for secrets\n", argv[2]);
+        return CRM_EX_DATAERR;
+    }
     return filter(&m) ? CRM_EX_OK : CRM_EX_IOERR;
 }

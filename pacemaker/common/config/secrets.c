@@ -6,28 +6,127 @@
 
 /* Whole names, in any case. */
 #define NAMES                                                                                                \
-    ".*(pass|pwd|secret|token|cred|community|cookie).*|.*key([-_0-9].*)?|(.*[-_])?auth([-_].*)?|.*_kg"
-#define WORD "(?:pass|pwd|secret|token|credential|community|cookie|key(?![a-z])|auth(?![a-z]))"
-#define QUOTED_OR_PLAIN "(?|'([^']*)|\"([^\"]*)|(\\S*))"
-/* Its only group is the secret. */
-#define INSIDE                                                                                               \
-    "(?|://[^/@\\s:]*:([^@\\s]*)@|://([^/@\\s]*)@|" WORD "[\\w-]{0,32}[\"']?\\s*[=:]\\s*" QUOTED_OR_PLAIN    \
-    "|(?:^|\\s)--?[\\w-]{0,32}" WORD "[\\w-]{0,32}\\s*" QUOTED_OR_PLAIN ")"
+    "^(.*(pass|pasw|pwd|secret|token|cred|community|cookie).*|.*(key|pw|psk)([-_0-9].*)?"                    \
+    "|(.*[-_])?auth([-_].*)?|.*_kg)$"
+#define WORD "(?:pass|pasw|pwd|secret|token|credential|community|cookie|(?:key|auth|pw|psk)(?![a-z]))"
+#define VALUE "(?|'([^']*)|\"([^\"]*)|(\\S*))"
+#define OPTION "(?<![^\\s'\"=])-"
+/* What follows an option of one letter, unless that is the next option or a path. */
+#define ARGUMENT "(?![-/\\s]|$)" VALUE
+#define NO_LONG_OPTION                                                                                       \
+    "(?!p(?:ath|erm|id|idfile|olicy|ort|refix|rint[0f]?|rofile|rotocol|rune)(?![^\\s='\"]))"
 #define PIECE_MIN 4 /* bytes of a secret that are hidden on their own */
+
+/* The forms in which a text gives a secret. The only group of each is the secret. */
+static const struct {
+    const char *sign; /* what the text must have in order to be searched */
+    const char *pattern;
+} inside[] = {
+    /* a URL */
+    {"://", "(?|://[^/@\\s:]*:([^@\\s]*)@|://([^/@\\s]*)@)"},
+    /* an assignment, or an option with such a name */
+    {WORD, "(?|" WORD "[\\w-]{0,32}[\"']?\\s*[=:]\\s*" VALUE "|(?:^|\\s)--?[\\w-]{0,32}" WORD
+           "[\\w-]{0,32}\\s*" VALUE ")"},
+    /* mysql, isql and ipmitool; an agent's parameter often has the options without the program */
+    {OPTION "p",
+     OPTION "(?![\\w-]{0,32}" WORD "[\\w-]{0,32}(?![^\\s=]))" NO_LONG_OPTION "(?-i:p|P\\s*)" ARGUMENT},
+    /* CIFS and Samba, and curl */
+    {"%", "(?:\\buser(?:name)?=|" OPTION "(?:U|-user)\\s*)[\"']?[^\\s%,]*%([^\\s,\"']*)"},
+    {OPTION "(?:u|-user|-proxy-user)",
+     OPTION "(?:u|-user|-proxy-user)[\\s=]*[\"']?[^\\s:=]*:(?!\\d{1,5}(?!\\S))([^\\s\"']*)"},
+    /* options that other programs use for something else */
+    {"sshpass|fence_|hdbsql|mongo|rabbitmqadmin", OPTION "(?-i:p)\\s+" ARGUMENT},
+    {"(?:redis|valkey)-cli", OPTION "(?-i:a)\\s+" ARGUMENT},
+    {"ldap(?:search|whoami|modify|add|delete)", OPTION "(?-i:w)\\s*" ARGUMENT},
+    {"snmp(?:get|set|walk|trap)", OPTION "(?-i:[cAX])\\s*" ARGUMENT},
+    {"ipmitool", OPTION "(?-i:[ky])\\s+" ARGUMENT},
+    /* Oracle, SQL, HTTP, Redis and SCST */
+    {"sqlplus|rman |connect ",
+     "(?:sqlplus(?: -\\w+)*|rman target|(?-i:connect)) +\"?\\w+\"?/\"?([^\\s\"@]*)"},
+    {"identified by|authorization:|requirepass|masterauth|inguser",
+     "(?:identified by|authorization: *(?:basic|bearer)|requirepass|masterauth"
+     "|(?:incom|outgo)inguser +\\S+) +" VALUE},
+};
+
+static GRegexCompileFlags flags = G_REGEX_CASELESS | G_REGEX_RAW;
+
+void secret_expect_much_text(void)
+{
+    flags |= G_REGEX_OPTIMIZE;
+}
 
 static const GRegex *compiled(GRegex **regex, const char *pattern)
 {
     if (*regex == NULL) {
-        *regex = g_regex_new(pattern, G_REGEX_CASELESS | G_REGEX_RAW, 0, NULL);
+        *regex = g_regex_new(pattern, flags, 0, NULL);
     }
     return *regex;
 }
 
-static const GRegex *inside(void)
+/* A search that ends with an error, as at a limit of the library, counts as a match. */
+static bool may_match(GRegex **regex, const char *pattern, const char *text)
+{
+    g_autoptr(GError) error = NULL;
+
+    return g_regex_match_full(compiled(regex, pattern), text, -1, 0, 0, NULL, &error) || error != NULL;
+}
+
+static const char *any_sign(void)
+{
+    static GString *pattern;
+
+    if (pattern == NULL) {
+        pattern = g_string_new(inside[0].sign);
+        for (size_t i = 1; i < G_N_ELEMENTS(inside); i++) {
+            g_string_append_printf(pattern, "|%s", inside[i].sign);
+        }
+    }
+    return pattern->str;
+}
+
+bool secret_may_be_inside(const char *text)
 {
     static GRegex *regex;
 
-    return compiled(&regex, INSIDE);
+    return may_match(&regex, any_sign(), text);
+}
+
+struct span {
+    int begin, end;
+};
+
+static void add_spans(GArray *spans, const GRegex *form, const char *text)
+{
+    g_autoptr(GMatchInfo) match = NULL;
+    g_autoptr(GError) error = NULL;
+    struct span span = {0, 0};
+
+    for (bool found = g_regex_match_full(form, text, -1, 0, 0, &match, &error); found;
+         found = g_match_info_next(match, &error)) {
+        g_match_info_fetch_pos(match, 1, &span.begin, &span.end);
+        g_array_append_val(spans, span);
+    }
+    if (error != NULL) { /* the rest has not been searched */
+        span = (struct span){span.end, (int)strlen(text)};
+        g_array_append_val(spans, span);
+    }
+}
+
+/* Where the text has secrets. They may overlap, or be empty. */
+static GArray *spans_inside(const char *text)
+{
+    static GRegex *signs[G_N_ELEMENTS(inside)], *patterns[G_N_ELEMENTS(inside)];
+    GArray *spans = g_array_new(FALSE, FALSE, sizeof(struct span));
+
+    if (!secret_may_be_inside(text)) {
+        return spans;
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(inside); i++) {
+        if (may_match(&signs[i], inside[i].sign, text)) {
+            add_spans(spans, compiled(&patterns[i], inside[i].pattern), text);
+        }
+    }
+    return spans;
 }
 
 GHashTable *secret_declared_new(void)
@@ -67,13 +166,14 @@ bool secret_name(const char *name, GHashTable *declared)
     if (name == NULL || same_text(name, "user")) {
         return false;
     }
-    return (declared != NULL && g_hash_table_contains(declared, name)) ||
-           g_regex_match(compiled(&regex, "^(" NAMES ")$"), name, 0, NULL);
+    return (declared != NULL && g_hash_table_contains(declared, name)) || may_match(&regex, NAMES, name);
 }
 
 bool secret_inside(const char *value)
 {
-    return value != NULL && g_regex_match(inside(), value, 0, NULL);
+    g_autoptr(GArray) spans = spans_inside(text_or(value, ""));
+
+    return spans->len > 0;
 }
 
 bool secret_attribute(const xmlNode *element, const char *attribute, GHashTable *declared)
@@ -103,11 +203,12 @@ static bool is_harmless(const char *name, const char *value)
 
 static void add_inner(GPtrArray *values, const char *value)
 {
-    g_autoptr(GMatchInfo) match = NULL;
+    g_autoptr(GArray) spans = spans_inside(value);
 
-    for (g_regex_match(inside(), value, 0, &match); g_match_info_matches(match);
-         g_match_info_next(match, NULL)) {
-        g_ptr_array_add(values, g_match_info_fetch(match, 1));
+    for (guint i = 0; i < spans->len; i++) {
+        const struct span *span = &g_array_index(spans, struct span, i);
+
+        g_ptr_array_add(values, g_strndup(value + span->begin, (size_t)(span->end - span->begin)));
     }
 }
 
@@ -184,6 +285,18 @@ GPtrArray *secret_forms(const GPtrArray *values)
     return forms;
 }
 
+/* hidden: a flag for each byte of the text, and one that is false for its end. */
+static void append_without(GString *shown, const char *text, const char *hidden)
+{
+    for (size_t i = 0; text[i] != '\0'; i++) {
+        if (!hidden[i]) {
+            g_string_append_c(shown, text[i]);
+        } else if (!hidden[i + 1]) {
+            g_string_append(shown, SECRET_MASK);
+        }
+    }
+}
+
 /* All are searched in the unchanged text, so that secrets that overlap are all found. */
 char *secret_hide(const char *text, const GPtrArray *values)
 {
@@ -194,13 +307,7 @@ char *secret_hide(const char *text, const GPtrArray *values)
     for (guint i = 0; i < forms->len; i++) {
         mark(hidden, text, g_ptr_array_index(forms, i));
     }
-    for (size_t i = 0; text[i] != '\0'; i++) {
-        if (!hidden[i]) {
-            g_string_append_c(shown, text[i]);
-        } else if (!hidden[i + 1]) {
-            g_string_append(shown, SECRET_MASK);
-        }
-    }
+    append_without(shown, text, hidden);
     g_free(hidden);
     return g_string_free(shown, FALSE);
 }
@@ -215,18 +322,18 @@ static bool follows_path(const char *line, int begin)
 
 static void append_hidden(GString *shown, const char *line)
 {
-    g_autoptr(GMatchInfo) match = NULL;
-    int done = 0, begin = 0, end = 0;
+    g_autoptr(GArray) spans = spans_inside(line);
+    char *hidden = g_malloc0(strlen(line) + 1);
 
-    for (g_regex_match(inside(), line, 0, &match); g_match_info_matches(match);
-         g_match_info_next(match, NULL)) {
-        if (g_match_info_fetch_pos(match, 1, &begin, &end) && begin < end && !follows_path(line, begin)) {
-            g_string_append_len(shown, line + done, begin - done);
-            g_string_append(shown, SECRET_MASK);
-            done = end;
+    for (guint i = 0; i < spans->len; i++) {
+        const struct span *span = &g_array_index(spans, struct span, i);
+
+        if (!follows_path(line, span->begin)) {
+            memset(hidden + span->begin, true, (size_t)(span->end - span->begin));
         }
     }
-    g_string_append(shown, line + done);
+    append_without(shown, line, hidden);
+    g_free(hidden);
 }
 
 char *secret_hide_inside(const char *text)

@@ -1,4 +1,4 @@
-/* What is a secret, and how it stays out of logs and records (SECURITY.md). Pure.
+/* What is known to be a secret, and how it stays out of logs and records (SECURITY.md). Pure.
  * crm_report applies it through tools/cluster/mask.c. */
 #ifndef PCMK_SECRETS_H
 #define PCMK_SECRETS_H
@@ -11,6 +11,10 @@
 #define SECRET_MASK "****"
 #define SECRET_MARK "lrm://" /* in the CIB, in the place of a value that cibsecret keeps */
 
+/* Before any other call: has the rules compiled to machine code. That needs executable memory, which a
+ * daemon may be denied. */
+void secret_expect_much_text(void);
+
 /* The names of parameters that agents declare as private, in a set of strings that it owns. */
 GHashTable *secret_declared_new(void);
 /* Adds those that the histories in this part of a CIB list. */
@@ -22,6 +26,8 @@ void secret_declared_by_agent(GHashTable *declared, const xmlNode *metadata);
 bool secret_name(const char *name, GHashTable *declared);
 /* Whether a text has one inside: a URL with a password, or an assignment or option that gives one. */
 bool secret_inside(const char *value);
+/* A quick test: if it is false, secret_inside() is false for the text and for each of its words. */
+bool secret_may_be_inside(const char *text);
 /* Whether the value of that attribute of an element of the configuration must not be shown. */
 bool secret_attribute(const xmlNode *element, const char *attribute, GHashTable *declared);
 

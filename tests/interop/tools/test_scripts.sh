@@ -103,12 +103,16 @@ cat >"$state/cib/cib.xml" <<'XML'
 <nvpair id="3" name="options" value="-v --password HUSH"/><nvpair id="4" name="pin" value="HUSH&amp;pin"/>
 <nvpair id="5" name="passwd" value="two HUSH"/><nvpair id="6" name="Mine" value="HUSH"/>
 <nvpair id="7" name="user" value="shown"/><nvpair id="8" name="pwd" value="secret"/>
+<nvpair id="9" name="cmd" value="mysqladmin -pHUSH-sql ping"/><nvpair id="10" name="pw" value="HUSH"/>
+<nvpair id="11" name="cmd" value="-P HUSH"/><nvpair id="12" name="options" value="user=svc%HUSH"/>
 <lrm_rsc_op id="auth:0" operation_key="p_start_0" transition-key="1:2:0:a" op-secure-params=" pin user "/>
 </cib>
 XML
 bzip2 -c "$state/cib/cib.xml" >"$state/pengine/pe-input-7.bz2"
 printf "$(date '+%b %e %H:%M:%S') n1 ERROR: %b\n" 'refused HUSH-url, HUSH&pin and HUSH%26pin' \
     'api_token=HUSH --community HUSH ftp://bob:HUSH@host' 'password: two HUSH' 'my_secret=HUSH' \
+    'mysql -pHUSH' 'ipmitool -P HUSH' 'mount -o user=a%HUSH,pw=HUSH' 'denied: HUSH-sql' \
+    "pin=\"HUSH$(printf '"a%.0s' $(seq 50000))\" pw=HUSH" \
     'ran="x passwd="HUSH HUSH""' '<nvpair name="passwd" value="HUSH' '\0\0377 passwd="HUSH HUSH" shown' \
     >"$CRM_REPORT_ROOT/var/log/pacemaker/pacemaker.log"
 sed -i 's|^exec|PATH=/usr/bin:/bin exec|' "$work/rsh"

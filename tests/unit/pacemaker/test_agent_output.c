@@ -91,6 +91,56 @@ static void quoted_names_hide_and_paths_do_not(void **state)
                         "Enter password:\nfailed");
 }
 
+static void the_forms_of_programs_are_masked(void **state)
+{
+    static const char *const forms[] = {
+        "mysqladmin -uroot -pHUSH ping",
+        "-p'HUSH'",
+        "sh -c \"-pHUSH",
+        "ipmitool -U a -P HUSH -y HUSH",
+        "isql -Usa -PHUSH",
+        "vers=3.0,user=svc%HUSH,ro",
+        "smbclient -U dom/svc%HUSH",
+        "curl --user admin:HUSH host",
+        "pw=HUSH bindpw=HUSH psk=HUSH",
+        "plink -pw HUSH",
+        "sshpass -p HUSH ssh",
+        "fence_apc -l admin -p HUSH -o status",
+        "redis-cli -s /run/redis -a HUSH info",
+        "ldapsearch -D cn=admin -w HUSH",
+        "snmpget -c HUSH -A HUSH -X HUSH",
+        "sqlplus -S scott/HUSH@db",
+        "connect \"mon\"/\"HUSH\"",
+        "CREATE USER a IDENTIFIED BY 'HUSH'",
+        "-H 'Authorization: Bearer HUSH",
+        "IncomingUser ada HUSH",
+    };
+
+    (void)state;
+    for (size_t i = 0; i < G_N_ELEMENTS(forms); i++) {
+        g_autofree char *shown = secret_hide_inside(forms[i]);
+        g_autoptr(GString) wanted = g_string_new(forms[i]);
+
+        g_string_replace(wanted, "HUSH", SECRET_MASK, 0);
+        assert_string_equal(shown, wanted->str);
+        assert_true(secret_inside(forms[i]));
+    }
+    assert_true(secret_name("pw", NULL) && secret_name("rootpw", NULL) && secret_name("pasword", NULL));
+}
+
+static void ordinary_options_are_no_secrets(void **state)
+{
+    static const char *const texts[] = {
+        "mkdir -p /srv/a",   "-p 8080:80 --user 1000:1000", "-P /run/a.pid",
+        "find . -print -P",  "--port=5432 -port 80",        "web-primary is 9%",
+        "ssh -p 22 -a -w 5", "cannot connect to a/b",       "upwards=1"};
+
+    (void)state;
+    for (size_t i = 0; i < G_N_ELEMENTS(texts); i++) {
+        assert_string_equal(secret_inside(texts[i]) ? "a secret" : texts[i], texts[i]);
+    }
+}
+
 static void the_death_of_a_talkative_unit_is_kept(void **state)
 {
     const char *journal = "a\nb\nc\nd\ne\nf\ng\nh\n"
@@ -111,6 +161,8 @@ int main(void)
         cmocka_unit_test(a_later_result_does_not_inherit_the_words),
         cmocka_unit_test(secrets_inside_a_line_are_masked_in_place),
         cmocka_unit_test(quoted_names_hide_and_paths_do_not),
+        cmocka_unit_test(the_forms_of_programs_are_masked),
+        cmocka_unit_test(ordinary_options_are_no_secrets),
         cmocka_unit_test(the_death_of_a_talkative_unit_is_kept),
     };
 
