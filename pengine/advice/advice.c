@@ -147,10 +147,12 @@ static void advise_on_model(struct adviser *a)
     }
     collect_primitives(a);
     advise_on_fencing(a);
+    advise_on_guarantees(a);
     advise_on_agents(a);
     advise_on_parameters(a);
     advise_on_locations(a);
     advise_on_dependencies(a);
+    advise_on_roles(a);
     advise_on_leftovers(a);
     advise_on_operations(a);
     a->s->hooks = hooks;

@@ -43,20 +43,30 @@ static bool has_several_nodes(const struct adviser *a, const pe_rsc *r)
 
 static void check_without_fencing(struct adviser *a)
 {
+    bool has_service = false, endangers_data = false;
+
     for (guint i = 0; i < a->primitives->len; i++) {
         pe_rsc *r = g_ptr_array_index(a->primitives, i);
         const pe_rsc *top = pe_top(r);
         bool promotable = pe_is_clone(top) && top->promotable;
 
+        has_service = has_service || (!r->fencedev && has_several_nodes(a, pe_outer(r)));
         if ((promotable || is_harmed_by_two(a, r)) && has_several_nodes(a, pe_outer(r))) {
             const char *id = configured_id(promotable ? pe_outer(r) : r);
 
+            endangers_data = true;
             advise(a, "no-fencing", id,
                    a->s->fence_device_exists ? set_option(a, "fencing-enabled", "true") : NULL,
                    "Fencing is off: when a node hangs or the network fails, %s can be %s, which can destroy "
                    "data. Configure and test a fence device for each node, and then switch it on.",
                    id, promotable ? "promoted on two nodes" : "written by two nodes that ignore each other");
         }
+    }
+    if (has_service && !endangers_data) {
+        advise(
+            a, "fencing-off", "stonith-enabled", NULL,
+            "Fencing is off: when a node hangs or the network fails, a service can run twice. Configure and "
+            "test a fence device for each node, and then switch it on.");
     }
 }
 

@@ -1,6 +1,7 @@
 /* The parameters of a resource against its agent's metadata. */
 #include "pengine/advice/parts.h"
 
+#include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/output/meta_options.h"
 
 /* The cluster or the agents' shell library reads it; or it is judged with the names of options. */
@@ -129,8 +130,29 @@ static void check_parameters(struct adviser *a, pe_rsc *r, const xmlNode *parame
     }
 }
 
+/* crmsh, the web view and crm_report show stars for a secret, and their text can be loaded again. */
+static void check_stars(struct adviser *a, const xmlNode *parent, const char *owner)
+{
+    xml_foreach(element, parent, NULL) {
+        if (xml_is(element, "nvpair") &&
+            strstr(text_or(xml_get(element, "value"), ""), SECRET_MASK) != NULL) {
+            advise(
+                a, "masked-value", owner, NULL,
+                "%s of %s has stars in its value, as crm configure show prints them for a password. If such "
+                "a text was loaded, the password is lost: set it again.",
+                text_or(xml_get(element, "name"), "A value"), owner);
+        }
+        bool is_set = xml_first(element, "nvpair") != NULL;
+
+        check_stars(a, element,
+                    is_set ? owner
+                           : text_or(xml_get(element, "uname"), text_or(xml_id(element), xml_name(element))));
+    }
+}
+
 void advise_on_parameters(struct adviser *a)
 {
+    check_stars(a, xml_first(a->cib, "configuration"), "configuration");
     for (guint i = 0; i < a->primitives->len; i++) {
         pe_rsc *r = g_ptr_array_index(a->primitives, i);
         const xmlNode *parameters = xml_first(metadata_of(a, r), "parameters");

@@ -88,6 +88,8 @@ void advise_on_agents(struct adviser *a);
 void advise_on_locations(struct adviser *a);
 void advise_on_dependencies(struct adviser *a);
 void advise_on_fencing(struct adviser *a);
+void advise_on_guarantees(struct adviser *a);
+void advise_on_roles(struct adviser *a);
 void advise_on_leftovers(struct adviser *a);
 
 #endif

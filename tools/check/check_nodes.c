@@ -135,12 +135,25 @@ static void add_alerts(json_t *parent, const pe_sched *s)
     }
 }
 
+static bool has_promotable(const pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->resources.n; i++) {
+        const pe_rsc *r = s->resources.v[i], *clone = r->variant == PE_BUNDLE ? r->bundle->child : r;
+
+        if (clone != NULL && clone->promotable) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void print_cluster(struct cluster *c, const char *schema)
 {
     json_auto_t *item = json_object();
     put_text(item, "schema", schema != NULL ? schema : "none");
     put(item, "fencing_is_on", json_boolean(c->s->stonith_enabled));
     put(item, "has_resources", json_boolean(c->s->resources.n > 0));
+    put(item, "has_promotable", json_boolean(has_promotable(c->s)));
     put(item, "self_fences", json_boolean(watchdog_timeout_of(c->s->cib, c->s->now) != 0));
     put(item, "panics_when_fenced", json_boolean(same_name(pe_option(c->s, "fencing-reaction"), "panic")));
     json_t *remote_keys_json = put(item, "remote_keys", json_array());

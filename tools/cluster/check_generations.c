@@ -191,6 +191,10 @@ static void check_spelling(const struct cluster *c)
         printf("ok\tspelling: every value has the same digest in all versions\n");
         return;
     }
+    if (quorate_leads(c) && same_text(c->oldest.feature_set, OWN_FEATURE_SET)) {
+        printf("ok\tspelling: all members have Quorate's feature set\n");
+        return;
+    }
     if (c->dc.feature_set != NULL && c->other_spelling.feature_set != NULL && !quorate_leads(c)) {
         printf("problem\tspelling: %s and the DC %s refuse each other's digests of these values; change "
                "them, or let Quorate lead\n",

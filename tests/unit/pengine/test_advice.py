@@ -318,8 +318,8 @@ def fencing():
     mistake("no-fencing:data", cluster(DATA, options=off), "written by two nodes")
     mistake("no-fencing:db-clone", cluster(DB, options=off), "promoted on two nodes")
     sound("a file system that only one node may mount", cluster(DATA, ban("data", "beta"), options=off))
-    sound("NFS without fencing", cluster(monitored("data", "ocf:heartbeat:Filesystem",
-                                                   {"directory": "/srv", "fstype": "nfs"}), options=off))
+    nfs = monitored("data", "ocf:heartbeat:Filesystem", {"directory": "/srv", "fstype": "nfs"})
+    mistake("fencing-off:stonith-enabled", cluster(nfs, options=off), "a service can run twice", remedy="")
     mistake("quorum-ignored:no-quorum-policy",
             cluster(WEB, nodes=THREE, options={"no-quorum-policy": "ignore"}),
             "with 3 nodes")
@@ -381,7 +381,7 @@ def examples():
     example = ET.parse(tree.source("doc/examples/web-cluster.xml")).getroot()
     resources, rules = ("".join(ET.tostring(e, encoding="unicode") for e in example.find(section))
                         for section in ("resources", "constraints"))
-    sound("web-cluster.xml", cib(["node1", "node2"], resources, rules, {"stonith-enabled": "false"}))
+    sound("web-cluster.xml, once it has fencing", cluster(resources, rules, ["node1", "node2"]))
 
     with open(tree.source("doc/guide.md")) as f:
         guide = f.read().replace("\\\n", "")
@@ -406,6 +406,48 @@ def examples():
              order("db-clone", "vip", id="down", first_action="demote", then_action="stop", **one_way))
     sound("PostgreSQL with PAF", defaults(cluster(paf, rules, THREE), "rsc_defaults",
                                           {"migration-threshold": "5", "resource-stickiness": "10"}))
+
+
+def guarantees():
+    def with_op(task, **more):
+        return op("db", task, on_fail="ignore", **more)
+
+    mistake("fencing-off:stonith-enabled", cluster(WEB, options={"stonith-enabled": "false"}),
+            "can run twice",
+            remedy="")
+    mistake("no-startup-fencing:startup-fencing", cluster(WEB, options={"startup-fencing": "false"}),
+            "run twice")
+    mistake("no-probes:enable-startup-probes", cluster(WEB, options={"enable-startup-probes": "no"}),
+            "run twice")
+    mistake("quorum-ignored-by-two:no-quorum-policy", cluster(WEB, options={"no-quorum-policy": "ignore"}),
+            "Set two_node", remedy="")
+    mistake("fencing-not-required:web", with_meta("requires", "nothing"), "requires=nothing", remedy="")
+    mistake("fencing-not-required:web", defaults(cluster(WEB), "rsc_defaults", {"requires": "quorum"}),
+            "requires=quorum", remedy="")
+    sound("a clone for all nodes that needs no fencing", cluster(clone("c", WEB, requires="quorum")))
+    mistake("failure-ignored:web", defaults(cluster(WEB), "op_defaults", {"on-fail": "ignore"}),
+            "The stop of web", remedy="")
+    mistake("failure-ignored:db",
+            cluster(clone("c", primitive("db", ops=DB_MONITORS + with_op("demote")), promotable="true")),
+            "The demote of db", remedy="")
+    sound("a monitor that is ignored", cluster(primitive("db", ops=with_op("monitor", interval="9s"))))
+
+
+def lost_meanings():
+    for value in "******", "user=a,password=****":
+        mistake("masked-value:web", cluster(monitored("web", params={"passwd": value})), "passwd of web",
+                remedy="")
+    sound("a schedule of stars", cluster(monitored("web", params={"when": "* * * * *"})), None)
+    both, members = WEB + monitored("ip"), element("resource_ref", id="web")
+    for constraint in (colocation("web", "ip", id="c", rsc_role="Promoted"),
+                       colocation("ip", "web", id="c", with_rsc_role="Unpromoted"),
+                       location("web", "alpha", 5, id="c", role="Promoted"),
+                       order("web", "ip", id="c", **AFTER_PROMOTION),
+                       element("rsc_order", element("resource_set", members, id="s", action="promote"),
+                               id="c")):
+        mistake("impossible-role:c", cluster(both, constraint), "for web, which is not promotable", remedy="")
+    mistake("impossible-role:c", cluster(DB + WEB, order("db-clone", "web", id="c", first_action="promote")),
+            "has no then-action")
 
 
 def the_command():
@@ -434,6 +476,6 @@ def the_command():
 
 
 for part in (names_and_values, agents_and_operations, constraints, fencing, leftovers, conditions, examples,
-             the_command):
+             guarantees, lost_meanings, the_command):
     part()
 sys.exit(tap.finish())

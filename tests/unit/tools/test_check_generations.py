@@ -66,6 +66,7 @@ def scenarios():
     yield cluster(V215, QUORATE, values=values), "", ["note spelling:", *places]
     yield cluster(V217, V218, values=values), "", ["problem spelling: node2 and the DC node1", *places]
     yield cluster(QUORATE, V215, V300, mark=V215, values=values), "", ["note spelling:"]
+    yield cluster(QUORATE, QUORATE, mark=V215, values=values), "", ["ok spelling:"]
     yield cluster(V215, V300, values=values[1:2]), "", ["ok spelling:"]
     yield cluster(V300, values=["'"] * 23), "", ["value of nvpair web-instance_attributes-19", "and 3 more"]
 

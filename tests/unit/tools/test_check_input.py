@@ -139,6 +139,19 @@ class Test:
         newer = {**FACTS, "node": "b", "conf": {**FACTS["conf"], "settings_digest": "s"}, "later": 1}
         tap.expect("conf-differs" not in self.compare(FACTS, newer)[1], "two kinds of digest are compared")
 
+    def stopped_nodes(self):
+        def said(a, b, **of_cib):
+            both = {**FACTS, "cib": {**FACTS["cib"], **of_cib}}
+            return self.compare({**both, **a}, {**both, "node": "b", **b})[1]
+
+        down, caution = {"is_running": False}, "repair its data first"
+        text = said({**down, "stored_version": [0, 9]}, {**down, "stored_version": [0, 10]})
+        tap.expect("the newest configuration is on b: " in text and caution not in text, text)
+        text = said({**down, "stored_version": [0, 9]}, down, has_promotable=True)
+        tap.expect("The version on b is not known" in text and caution in text, text)
+        text = said({}, down, has_promotable=True)
+        tap.expect(caution in text.partition("[node-stopped]")[2].splitlines()[0], text)
+
     def damaged_facts(self):
         other = {**FACTS, "node": "b"}
         for text in ("", "[]", "null", "[" * 100000, json.dumps(FACTS)[:-9]):
@@ -248,6 +261,7 @@ def main():
                 ("an environment is read as systemd reads it", test.environment_files),
                 ("corosync.conf is read as corosync reads it", test.corosync_conf),
                 ("the facts of release 0.4 open", test.old_facts),
+                ("the newest configuration is named, and a primary is started with care", test.stopped_nodes),
                 ("damaged facts get a message", test.damaged_facts),
                 ("what is not known is not checked", test.unknown_is_not_good),
                 ("a proof that has lapsed is none", test.lapsed_proof),

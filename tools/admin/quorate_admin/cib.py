@@ -137,6 +137,7 @@ class Cib:
     schema: str                 # validate-with, or "none"
     fencing_is_on: bool
     has_resources: bool
+    has_promotable: bool
     self_fences: bool           # stonith-watchdog-timeout is set
     panics_when_fenced: bool    # a node resets itself when it hears that it was fenced
     remote_keys: list[str]      # where the controller looks for its key after PCMK_authkey_location

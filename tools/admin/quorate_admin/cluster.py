@@ -38,17 +38,18 @@ class Inquiry:
     found: list[Finding] = dataclasses.field(default_factory=list)      # what is in no node's facts
 
     def choose_cib(self, surveys: dict[str, Survey]) -> Optional[str]:
-        """The file that was given, the running cluster's CIB, or else the first node's copy."""
+        """The file that was given, the running cluster's CIB, or else the newest copy."""
         if self.cib_path:
             return self.cib_path
         self.found += [not_checked(f"the running CIB of {name}", verify.SILENT_MANAGER)
                        for name, survey in surveys.items() if survey.is_manager_silent]
         live = [survey.live_cib for survey in surveys.values() if survey.live_cib]
         stored = {name: survey.stored_cib for name, survey in surveys.items() if survey.stored_cib}
+        newest_first = sorted(stored, key=lambda name: verify.version_of(stored[name]) or [], reverse=True)
         if not live and len(set(stored.values())) > 1:
-            self.found.append(not_checked(f"the stored CIBs that differ from that of {next(iter(stored))}",
+            self.found.append(not_checked(f"the stored CIBs that differ from that of {newest_first[0]}",
                                           "the cluster runs on no node"))
-        texts = live or list(stored.values())
+        texts = live or [stored[name] for name in newest_first]
         return verify.write(self.folder, "cib.xml", texts[0]) if texts else None
 
     def configuration(self, surveys: dict[str, Survey], names: list[str]) -> Optional[Configuration]:

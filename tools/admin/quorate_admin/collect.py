@@ -264,7 +264,8 @@ class Collector:
                         proofs=[remark for _, remark in proofs.values()],
                         unconfirmed={name: known.fencing.unconfirmed() for name, known in view.nodes.items()},
                         resources=self.resource_problems(with_cib_file(node, path)),
-                        fencing=agents.fencing_facts(node), remote_key=self.remote_key(view, node))
+                        fencing=agents.fencing_facts(node), remote_key=self.remote_key(view, node),
+                        has_promotable=view.has_promotable)
 
     def collect(self, view: Optional[cib.Cib]) -> Facts:
         with tempfile.TemporaryDirectory(prefix="quorate-check.") as folder:
@@ -287,7 +288,8 @@ class Collector:
             versions=versions(),
             synchronised=system.run("timedatectl", "show", "--value", "-p", "NTPSynchronized").out.strip(),
             sbd=self.sbd_facts() if units["sbd"] == "enabled" else None,
-            cib=of_cib, remarks=self.remarks)
+            cib=of_cib, remarks=self.remarks,
+            stored_version=verify.version_of(system.read_text(verify.STORED_CIB)))
 
 
 # ---- for Remote.call(): arguments and results are JSON ----

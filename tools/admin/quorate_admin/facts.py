@@ -81,6 +81,7 @@ class CibFacts:
     proofs: Optional[list[Finding]] = None      # whether those still hold
     remote_key: Optional[str] = None    # its digest; empty if it is missing, None if none is needed
     unconfirmed: Optional[dict[str, Optional[list[str]]]] = None    # each node -> Fencing.unconfirmed()
+    has_promotable: bool = False
 
 
 @dataclass
@@ -102,6 +103,7 @@ class Facts:
     runs_pacemaker: Optional[bool] = None
     remarks: Optional[list[Finding]] = None     # what the node has found by itself; they do not name it
     pcsd_closed: list[str] = field(default_factory=list)    # the nodes whose pcsd it cannot reach
+    stored_version: Optional[list[int]] = None  # admin_epoch and epoch of its cib.xml
 
 
 Nodes = dict[str, Facts]

@@ -188,6 +188,32 @@ def check_remote_key(nodes: Nodes) -> Iterator[Finding]:
                       "A remote node accepts only one. Copy /etc/pacemaker/authkey to all nodes.")
 
 
+def caution_before_start(nodes: Nodes, which: str) -> str:
+    """A primary that has crashed may have data that the others lack, and its agent may fail on those."""
+    if not any(cib.has_promotable for cib in cibs(nodes).values()):
+        return ""
+    return f" But if {which} had a promoted instance when it failed, and another node took over, repair " \
+        "its data first."
+
+
+def newest_configuration(nodes: Nodes) -> Iterator[Finding]:
+    """For a cluster that is down."""
+    versions = {name: facts.stored_version for name, facts in nodes.items() if facts.stored_version}
+    if not versions:
+        return
+    newest = [name for name, version in versions.items() if version == max(versions.values())]
+    words = {name: ".".join(map(str, version)) for name, version in versions.items()}
+    unknown = without_facts(nodes) | (set(nodes) - set(versions))
+    doubt = f" The version on {listed(unknown)} is not known, and may be higher." if unknown else ""
+    if camps := disagreement(words):
+        text = f"the newest configuration is on {listed(newest)}: the version is {with_values(camps)}." \
+            f"{doubt} Start the cluster first on {min(newest)}, and right afterwards on the others."
+    else:
+        text = f"the configuration has the version {words[newest[0]]} on {listed(newest)}.{doubt} " \
+            "Start the cluster on all nodes together."
+    yield note(text + caution_before_start(nodes, "a node"))
+
+
 def check_units(nodes: Nodes) -> Iterator[Finding]:
     for unit in dict.fromkeys(unit for facts in nodes.values() for unit in facts.units):
         states = {name: "enabled" if facts.units.get(unit) == "enabled" else "not enabled"
@@ -197,12 +223,13 @@ def check_units(nodes: Nodes) -> Iterator[Finding]:
                           "after a boot. Enable or disable it on all.")
     if not any(facts.is_running for facts in nodes.values()):
         yield note("the cluster runs on none of these nodes")
+        yield from newest_configuration(nodes)
         return
     for name, facts in nodes.items():
         if not facts.is_running or facts.runs_pacemaker is False:
             daemon = "Pacemaker" if facts.is_running else "Corosync"
             yield Finding("node-stopped", name, f"{daemon} does not run on {name}, so that node takes over "
-                          "no service. Start the cluster there.")
+                          "no service. Start the cluster there." + caution_before_start(nodes, "it"))
 
 
 def check_versions(nodes: Nodes) -> Iterator[Finding]:
@@ -325,7 +352,8 @@ def check_assumed_targets(nodes: Nodes) -> Iterator[Finding]:
     for target in sorted(set(nodes) - reported):
         if not any(is_confirmed(cib, target, knowing[target]) for cib in known):
             yield Finding("node-without-device", target, f"No other node has a device for {target}: once it "
-                          "is lost, nothing is recovered. Add a device for it.")
+                          "is lost, nothing is recovered. Add a device for it. If one lists the machine "
+                          "under another name, set its pcmk_host_map instead.")
 
 
 def check_sbd(nodes: Nodes) -> Iterator[Finding]:

@@ -76,6 +76,15 @@ def live_cib() -> Optional[str]:
     return ran.out if ran.status == 0 and ran.out.startswith("<cib") else None
 
 
+def version_of(text: Optional[str]) -> Optional[list[int]]:
+    """admin_epoch and epoch of a CIB; None if it cannot be read."""
+    try:
+        root = ET.fromstring(text or "")
+        return [int(root.get(name, "0")) for name in ("admin_epoch", "epoch")]
+    except (ET.ParseError, ValueError):
+        return None
+
+
 def write(folder: str, name: str, text: str) -> str:
     path = os.path.join(folder, name)
     with open(path, "w", encoding="utf-8") as file:
