@@ -1,60 +1,69 @@
 # Alert rules for Prometheus on the metrics of crm_mon --output-as=prometheus. Copy the file, change the times and
-# severities to yours, and name it under rule_files in prometheus.yml.
+# severities to yours, and name it under rule_files in prometheus.yml. Give each target the label cluster.
 groups:
   - name: ha-cluster
     rules:
+      # No node has the status of Pacemaker. With the textfile collector, nodes that are off count for a day.
+      - alert: ClusterRunsNowhere
+        expr: >
+          group by (cluster) (up{job="quorate"} or max_over_time(ha_cluster_scrape_success[1d]))
+          unless on (cluster) ha_cluster_pacemaker_stonith_enabled
+        for: 3m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.cluster }}: The cluster runs on no node, or none can be asked'
       - alert: ClusterWithoutQuorum
         expr: ha_cluster_corosync_quorate == 0
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.instance }} has no quorum: its services are stopped'
+          summary: '{{ $labels.cluster }}: {{ $labels.instance }} has no quorum: its services are stopped'
       - alert: ClusterNodeDown
-        expr: max by (node) (ha_cluster_pacemaker_nodes{type="member", status="online"}) == 0
+        expr: max by (cluster, node) (ha_cluster_pacemaker_nodes{type="member", status="online"}) == 0
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: 'Node {{ $labels.node }} is offline'
+          summary: '{{ $labels.cluster }}: Node {{ $labels.node }} is offline'
       - alert: ClusterNodeUnclean
-        expr: max by (node) (ha_cluster_pacemaker_nodes{status="unclean"}) == 1
+        expr: max by (cluster, node) (ha_cluster_pacemaker_nodes{status="unclean"}) == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: 'Node {{ $labels.node }} must be fenced and was not: its services wait'
+          summary: '{{ $labels.cluster }}: Node {{ $labels.node }} must be fenced and was not: its services wait'
       - alert: ClusterWouldNotSurvive
-        expr: max(ha_cluster_pacemaker_node_attributes{name="survives-node-loss", value!="true"}) == 1
+        expr: max by (cluster) (ha_cluster_pacemaker_node_attributes{name="survives-node-loss", value!="true"}) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: 'A service would or might stay down if a node failed now: see crm_simulate --what-if'
+          summary: '{{ $labels.cluster }}: A service would or might stay down if a node failed now: see crm_simulate --what-if'
       - alert: ClusterFencingDisabled
-        expr: max(ha_cluster_pacemaker_stonith_enabled) == 0
+        expr: max by (cluster) (ha_cluster_pacemaker_stonith_enabled) == 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: 'Fencing is off: a node that hangs can damage data'
+          summary: '{{ $labels.cluster }}: Fencing is off: a node that hangs can damage data'
       - alert: ClusterFencingFailed
         expr: >
-          max by (node) (ha_cluster_pacemaker_fencing_last_timestamp_seconds{status="failed"})
-          > (max by (node) (ha_cluster_pacemaker_fencing_last_timestamp_seconds{status="success"})
-             or max by (node) (ha_cluster_pacemaker_fencing_last_timestamp_seconds{status="failed"}) * 0)
+          max by (cluster, node) (ha_cluster_pacemaker_fencing_last_timestamp_seconds{status="failed"})
+          > (max by (cluster, node) (ha_cluster_pacemaker_fencing_last_timestamp_seconds{status="success"})
+             or max by (cluster, node) (ha_cluster_pacemaker_fencing_last_timestamp_seconds{status="failed"}) * 0)
         labels: {severity: critical}
         annotations:
-          summary: 'Node {{ $labels.node }} could not be fenced'
+          summary: '{{ $labels.cluster }}: Node {{ $labels.node }} could not be fenced'
       # For the next two, choose a time in which your slowest service starts and is promoted.
       - alert: ClusterServiceDown
-        expr: max by (resource) (ha_cluster_pacemaker_resource_down) == 1
+        expr: max by (cluster, resource) (ha_cluster_pacemaker_resource_down) == 1
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.resource }} should run and does not'
+          summary: '{{ $labels.cluster }}: {{ $labels.resource }} should run and does not'
           description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
       - alert: ClusterNoPromotedInstance
-        expr: max by (resource) (ha_cluster_pacemaker_resource_lacks_promoted) == 1
+        expr: max by (cluster, resource) (ha_cluster_pacemaker_resource_lacks_promoted) == 1
         for: 3m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.resource }} has no promoted instance'
+          summary: '{{ $labels.cluster }}: {{ $labels.resource }} has no promoted instance'
           description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
       - alert: ClusterServiceDegraded
         expr: max by (resource) (ha_cluster_pacemaker_resource_state{state="degraded"}) == 1
@@ -64,88 +73,88 @@ groups:
           summary: '{{ $labels.resource }} lacks an instance, or has a replica that cannot take over'
           description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
       - alert: ClusterResourceFailed
-        expr: max by (resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"}) == 1
+        expr: max by (cluster, resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"}) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: '{{ $labels.resource }} failed on {{ $labels.node }}'
+          summary: '{{ $labels.cluster }}: {{ $labels.resource }} failed on {{ $labels.node }}'
       - alert: ClusterResourceNearItsLimit
         expr: >
           ha_cluster_pacemaker_fail_count > 0
           and ha_cluster_pacemaker_fail_count >= ha_cluster_pacemaker_migration_threshold - 1
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.resource }} leaves {{ $labels.node }} with its next failure, or has left it'
+          summary: '{{ $labels.cluster }}: {{ $labels.resource }} leaves {{ $labels.node }} with its next failure, or has left it'
       - alert: ClusterSlowMove
-        expr: max by (resource, node) (ha_cluster_pacemaker_move_duration_seconds) > 60
+        expr: max by (cluster, resource, node) (ha_cluster_pacemaker_move_duration_seconds) > 60
         labels: {severity: info}
         annotations:
-          summary: '{{ $labels.resource }} was down for {{ $value }} s when it moved to {{ $labels.node }}'
+          summary: '{{ $labels.cluster }}: {{ $labels.resource }} was down for {{ $value }} s when it moved to {{ $labels.node }}'
       - alert: ClusterSlowRecovery
         expr: >
-          max by (node) (ha_cluster_pacemaker_recovery_duration_seconds) > 60
-          and max by (node) (ha_cluster_pacemaker_node_lost_timestamp_seconds) > time() - 86400
+          max by (cluster, node) (ha_cluster_pacemaker_recovery_duration_seconds) > 60
+          and max by (cluster, node) (ha_cluster_pacemaker_node_lost_timestamp_seconds) > time() - 86400
         labels: {severity: info}
         annotations:
-          summary: 'Services were down for {{ $value }} s after {{ $labels.node }} was lost'
+          summary: '{{ $labels.cluster }}: Services were down for {{ $value }} s after {{ $labels.node }} was lost'
       - alert: ClusterForgottenMove
-        expr: max by (constraint) (ha_cluster_pacemaker_location_constraints{constraint=~"cli-.*"}) != 0
+        expr: max by (cluster, constraint) (ha_cluster_pacemaker_location_constraints{constraint=~"cli-.*"}) != 0
         for: 1d
         labels: {severity: info}
         annotations:
-          summary: '{{ $labels.constraint }} is still there: crm_resource --clear takes it away'
+          summary: '{{ $labels.cluster }}: {{ $labels.constraint }} is still there: crm_resource --clear takes it away'
       - alert: ClusterMaintenance
         expr: >
-          max(ha_cluster_pacemaker_maintenance_mode) == 1
-          or max by (node) (ha_cluster_pacemaker_nodes{status="maintenance"}) == 1
+          max by (cluster) (ha_cluster_pacemaker_maintenance_mode) == 1
+          or max by (cluster, node) (ha_cluster_pacemaker_nodes{status="maintenance"}) == 1
         for: 4h
         labels: {severity: warning}
         annotations:
-          summary: 'Maintenance mode for four hours: nothing is restarted'
+          summary: '{{ $labels.cluster }}: Maintenance mode for four hours: nothing is restarted'
       - alert: ClusterConfigurationNotSaved
-        expr: max by (node) (ha_cluster_pacemaker_cib_unsaved) == 1
+        expr: max by (cluster, node) (ha_cluster_pacemaker_cib_unsaved) == 1
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: 'The disk of {{ $labels.node }} does not take the cluster configuration'
+          summary: '{{ $labels.cluster }}: The disk of {{ $labels.node }} does not take the cluster configuration'
       - alert: ClusterConfigurationNotDurable
-        expr: max by (node) (ha_cluster_pacemaker_cib_unreplicated) == 1
+        expr: max by (cluster, node) (ha_cluster_pacemaker_cib_unreplicated) == 1
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: 'Changes of the configuration are not on a majority of the disks: {{ $labels.node }} lacks them'
+          summary: '{{ $labels.cluster }}: Changes of the configuration are not on a majority of the disks: {{ $labels.node }} lacks them'
       - alert: ClusterLinkFaulty
         expr: ha_cluster_corosync_ring_errors > 0
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }}: {{ $value }} cluster link(s) without answer'
+          summary: '{{ $labels.cluster }}: {{ $labels.instance }} has {{ $value }} cluster link(s) without answer'
       - alert: ClusterRetransmits
         expr: rate(ha_cluster_corosync_retransmits_total[5m]) > 10
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: 'The network of {{ $labels.instance }} loses cluster messages'
+          summary: '{{ $labels.cluster }}: The network of {{ $labels.instance }} loses cluster messages'
       - alert: ClusterTokenLost
         expr: increase(ha_cluster_corosync_token_losses_total[15m]) > 0
         labels: {severity: info}
         annotations:
-          summary: '{{ $labels.instance }} lost the token: a node or the network was away'
+          summary: '{{ $labels.cluster }}: {{ $labels.instance }} lost the token: a node or the network was away'
       - alert: ClusterStorageDeviceUnhealthy
         expr: ha_cluster_sbd_devices{status="unhealthy"} == 1
         for: 2m
         labels: {severity: critical}
         annotations:
-          summary: 'SBD device {{ $labels.device }} of {{ $labels.instance }} cannot be read'
+          summary: '{{ $labels.cluster }}: SBD device {{ $labels.device }} of {{ $labels.instance }} cannot be read'
       - alert: ClusterMetricsMissing
         expr: up{job="quorate"} == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} gives no metrics: without them, no other rule fires'
+          summary: '{{ $labels.cluster }}: {{ $labels.instance }} gives no metrics: without them, no other rule fires'
       - alert: ClusterMetricsIncomplete
         expr: ha_cluster_scrape_success == 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} does not get the metrics of {{ $labels.collector }}'
+          summary: '{{ $labels.cluster }}: {{ $labels.instance }} does not get the metrics of {{ $labels.collector }}'

@@ -48,7 +48,8 @@ def queries():
 
 
 def unknown(expression, samples, everything=False):
-    """Metrics that are not printed, and selectors with labels or states that no line has."""
+    """Metrics that are not printed, and selectors with labels or states that no line has. Prometheus adds the
+    label cluster."""
     for name, selector in re.findall(r"(ha_cluster_\w+)(?:\{([^}]*)\})?", expression):
         if name.startswith(NEEDS_CLUSTER) and not everything:
             continue
@@ -56,6 +57,8 @@ def unknown(expression, samples, everything=False):
         if not lines:
             yield name
         for label, operator, text in re.findall(r'(\w+)(!=|=~|=)"([^"]*)"', selector):
+            if label == "cluster":
+                continue
             if not any(label in line and (operator == "!=" or re.fullmatch(text, line[label]))
                        for line in lines):
                 yield "%s{%s}" % (name, label)
