@@ -45,6 +45,8 @@ enum fact_kind {
     FACT_MACHINE_STOPPING,
     FACT_FENCING_ASKED,     /* text: the target */
     FACT_OWN_FENCING_ASKED, /* text: the reason, if the request has one */
+    /* from corosync */
+    FACT_QUORUM_BACK, /* after FACT_QUORUM_LOST */
     FACT_KINDS
 };
 

@@ -4,6 +4,7 @@
 #include "cib/client/client_private.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -240,6 +241,23 @@ int cib_next_call(cib_t *cib)
     return id;
 }
 
+/* The user who has logged in and then become root, or NULL. The kernel's record also outlasts "sudo su -". */
+static const char *login_behind_root(void)
+{
+    static char name[LOGIN_NAME_MAX];
+    static bool is_known;
+
+    if (!is_known && geteuid() == 0) {
+        if (variable("SUDO_USER") != NULL) {
+            g_strlcpy(name, variable("SUDO_USER"), sizeof(name));
+        } else if (getlogin_r(name, sizeof(name)) != 0) {
+            name[0] = '\0';
+        }
+    }
+    is_known = true;
+    return name[0] != '\0' && strcmp(name, "root") != 0 ? name : NULL;
+}
+
 xmlNode *cib_request_new(cib_t *cib, int call_id, const struct cib_call_args *args)
 {
     xmlNode *request = xml_new("cib_command");
@@ -258,6 +276,10 @@ xmlNode *cib_request_new(cib_t *cib, int call_id, const struct cib_call_args *ar
     }
     if (bool_true(variable("CIB_require_durable"))) {
         xml_set(request, "cib_durable", "required");
+    }
+    if (strcmp(args->op, CIB_OP_QUERY) != 0) { /* for the history of changes */
+        xml_set(request, "cib_login", login_behind_root());
+        xml_set(request, "cib_agent", variable("OCF_RESOURCE_INSTANCE"));
     }
     if (args->data != NULL) {
         xml_add_copy(xml_add(request, "cib_calldata"), args->data);

@@ -297,6 +297,8 @@ static void notify_diff(cib_core_t *core, const struct cib_change *change, const
     xml_set(message, "cib_object_type", change->input != NULL ? xml_name(change->input) : "diff");
     xml_set(message, "cib_clientid", xml_get(change->message, "cib_clientid"));
     xml_set(message, "cib_clientname", change->client);
+    xml_set(message, "cib_login", xml_get(change->message, "cib_login"));
+    xml_set(message, "cib_agent", xml_get(change->message, "cib_agent"));
     add_generation(core, message, "cib_generation");
     if (change->input != NULL) {
         xml_add_copy(xml_add(message, "cib_update"), change->input);

@@ -175,9 +175,14 @@ static void report_members(const struct totem_confchg *change)
     }
 }
 
-void engine_report_quorum_lost(void)
+void engine_report_quorum(bool quorate)
 {
-    fact_report(FACT_QUORUM_LOST, 0, 0, NULL);
+    static bool was_lost;
+
+    if (!quorate || was_lost) {
+        fact_report(quorate ? FACT_QUORUM_BACK : FACT_QUORUM_LOST, 0, 0, NULL);
+    }
+    was_lost = !quorate;
 }
 
 static void confchg(void *ctx, const struct totem_confchg *change)

@@ -250,7 +250,7 @@ void engine_shutdown(const char *why);
 /* Leave at once, without telling anybody (cfg kill: status 255). */
 void engine_exit(int status, const char *why) __attribute__((noreturn));
 /* For the record of incidents. */
-void engine_report_quorum_lost(void);
+void engine_report_quorum(bool quorate);
 
 /* Directory of persistent files, without trailing slash; also the working directory. */
 const char *engine_state_dir(void);

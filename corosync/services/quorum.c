@@ -162,7 +162,9 @@ void quorum_report(bool now_quorate, const uint32_t *members, size_t count, cons
     } else if (change) {
         log_msg(SUBSYS_QUORUM, LOG_NOTICE,
                 "This node is within the non-primary component: its partition has no quorum.");
-        engine_report_quorum_lost();
+    }
+    if (change) {
+        engine_report_quorum(quorate);
     }
     list_log("Members", view, view_count);
     engine_flow_control_update();

@@ -47,6 +47,7 @@ typedef void (*op_units_fn)(systemd_op_t *op, const GPtrArray *units);
 struct systemd_op {
     char *agent, *action, *unit;
     char own_job[UNIT_WORD_MAX];      /* path of the one that it has asked for */
+    char job_result[UNIT_WORD_MAX];   /* of that one, when it has ended */
     char job[UNIT_WORD_MAX];          /* path of the one to wait for */
     op_kind_t kind;
     op_step_t step;
@@ -281,7 +282,7 @@ static void await_unit(systemd_op_t *op, unsigned ms)
     }
 }
 
-static void on_news(const char *job)
+static void on_news(const char *job, const char *result)
 {
     if (job == NULL) {
         reload_slot = sd_bus_slot_unref(reload_slot);
@@ -290,6 +291,9 @@ static void on_news(const char *job)
         systemd_op_t *op = item->data;
         bool concerned = job == NULL || (op->step == STEP_WATCH && strcmp(op->job, job) == 0);
 
+        if (job != NULL && strcmp(op->own_job, job) == 0) {
+            g_strlcpy(op->job_result, result, sizeof(op->job_result));
+        }
         if (concerned && !op->finished) {
             drop_calls(op);
             step_after(op, 0);
@@ -671,7 +675,7 @@ static const survey_plan_t failure_plan = {.questions = {ASK_STATE, ASK_RESULT, 
 
 static void on_failure(systemd_op_t *op, const GPtrArray *units)
 {
-    g_autofree char *why = systemd_unit_failure(units->pdata[0]);
+    g_autofree char *why = systemd_unit_failure(units->pdata[0], op->job_result);
 
     if (systemd_dropin_remove(op->unit)) { /* nobody may stop it: it may have been removed meanwhile */
         (void)reload_units();

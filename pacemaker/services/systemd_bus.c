@@ -57,7 +57,7 @@ static gboolean bus_dispatch(GSource *source, GSourceFunc callback, gpointer dat
     if (rc < 0) {
         log_notice("Connection to the system bus lost, connecting again: %s", strerror(-rc));
         systemd_bus_close();
-        tell(NULL);
+        tell(NULL, NULL);
         return G_SOURCE_REMOVE;
     }
     return G_SOURCE_CONTINUE;
@@ -94,7 +94,7 @@ static int on_job_removed(sd_bus_message *signal, void *data, sd_bus_error *ret)
 
     if (sd_bus_message_read(signal, "uoss", &id, &job, &unit, &result) > 0) {
         log_debug("Job %u of %s ended: %s", id, unit, result);
-        tell(job);
+        tell(job, result);
     }
     return 0;
 }
@@ -106,7 +106,7 @@ static int on_owner_changed(sd_bus_message *signal, void *data, sd_bus_error *re
     if (sd_bus_message_read(signal, "sss", &name, &before, &now) > 0 && now[0] != '\0') {
         log_info("systemd is back on the system bus");
         subscribe();
-        tell(NULL);
+        tell(NULL, NULL);
     }
     return 0;
 }

@@ -12,9 +12,9 @@
 #define SYSTEMD_UNIT    "org.freedesktop.systemd1.Unit"
 #define SYSTEMD_SERVICE "org.freedesktop.systemd1.Service"
 
-/* job: path of one that has ended; NULL: systemd or the bus was away, and what was asked or awaited may be
- * lost. */
-typedef void (*systemd_news_fn)(const char *job);
+/* job: path of one that has ended with that result; NULL: systemd or the bus was away, and what was asked or
+ * awaited may be lost. */
+typedef void (*systemd_news_fn)(const char *job, const char *result);
 
 /* The shared connection, opened when there is none; NULL when that fails now. */
 sd_bus *systemd_bus(void);

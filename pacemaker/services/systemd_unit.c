@@ -190,9 +190,22 @@ bool systemd_unit_is_down(const unit_t *unit)
     return strcmp(unit->state, "inactive") == 0 || strcmp(unit->state, "failed") == 0;
 }
 
-char *systemd_unit_failure(const unit_t *unit)
+char *systemd_unit_failure(const unit_t *unit, const char *job_result)
 {
-    if (unit->result[0] == '\0' || strcmp(unit->result, "success") == 0) {
+    bool has_no_result = unit->result[0] == '\0' || strcmp(unit->result, "success") == 0;
+
+    /* The unit has not run in these two cases, so its own result is that of an earlier run. */
+    if (strcmp(job_result, "dependency") == 0) {
+        return g_strdup_printf("%s: a unit that it requires has failed or is not active", unit->state);
+    }
+    if (strcmp(job_result, "assert") == 0) {
+        return g_strdup_printf("%s: one of its assertions has failed", unit->state);
+    }
+    if (has_no_result && strcmp(job_result, "done") == 0) {
+        return g_strdup_printf("%s: one of its conditions is not met, or it has ended by itself",
+                               unit->state);
+    }
+    if (has_no_result) {
         return g_strdup_printf(
             "%s: it has ended by itself, or a condition or a unit that it requires has failed", unit->state);
     }

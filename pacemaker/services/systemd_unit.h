@@ -67,7 +67,8 @@ bool systemd_unit_has_job(const unit_t *unit);
 bool systemd_unit_has_process(const unit_t *unit, uint32_t pid);
 bool systemd_unit_is_down(const unit_t *unit);
 
-/* The state of a unit whose start has failed, with what systemd knows of the reason. To g_free(). */
-char *systemd_unit_failure(const unit_t *unit);
+/* The state of a unit whose start has failed, with what systemd knows of the reason. job_result: that of
+ * the start's job, or empty. To g_free(). */
+char *systemd_unit_failure(const unit_t *unit, const char *job_result);
 
 #endif

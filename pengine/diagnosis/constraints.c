@@ -340,7 +340,11 @@ struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *fi
     const pe_ordering *o = ordering_between(&q->d->reader, first, r);
     const char *id = o != NULL ? o->id : NULL, *name = name_of(q->s, first);
     const char *what = task == TASK_START ? name : pe_printf(q->s, "the %s of %s", task_noun(task), name);
+    const char *least = pe_is_clone(pe_outer(first)) ? pe_meta(pe_outer(first), "clone-min") : NULL;
 
+    if (task == TASK_START && int_parse(least, 0) > 1 && pe_outer(r) != pe_outer(first)) {
+        what = pe_printf(q->s, "%s instances (clone-min) of %s", least, name);
+    }
     return (struct clause){WHY_ORDER,
                            id,
                            .rsc = r,

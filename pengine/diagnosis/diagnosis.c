@@ -467,7 +467,12 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
         f->state = DIAGNOSIS_BLOCKED;
         f->lacks_promoted = wants_promoted(r) && c->promoted_on->len == 0;
         why_blocked(q, c->blocked);
-        return f->lacks_promoted ? "is blocked, and has no working promoted instance" : "is blocked";
+        if (f->lacks_promoted) {
+            return "is blocked, and has no working promoted instance";
+        }
+        return instances_of(r) > 1 && r->variant != PE_GROUP && f->active
+                   ? "is running, but has a blocked instance"
+                   : "is blocked";
     }
     if (c->enabled == 0 && (c->unmanaged == NULL || c->nodes->len == 0)) {
         return judge_disabled(q, r, c, f);

@@ -121,6 +121,7 @@ struct diagnosis_fencings {
     bool is_unknown;             /* there is a fencer, but its history could not be read */
     unsigned unfencings_failed;  /* since the last one that has succeeded */
     const char *unfencing_words; /* the latest reason for that, or NULL */
+    bool found_no_device;        /* in each failed attempt, so no device was asked to fence */
 };
 
 /* What the running cluster knows beyond its CIB. Each callback may be NULL, and is called only when its

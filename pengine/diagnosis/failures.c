@@ -58,7 +58,10 @@ struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed)
                             .value = same_text(task, "promote") ? "promotion" : task};
 
     if (words[0] != '\0') {
+        const char *meaning = unit_verdict_meaning(clause.rsc, words);
+
         clause.evidence = words;
+        clause.detail = meaning != NULL ? pe_printf(s, " (%s)", meaning) : NULL;
     } else {
         clause.detail = pe_printf(s, " (%s)", result_text(failed->xml));
     }

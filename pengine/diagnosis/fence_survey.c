@@ -205,6 +205,18 @@ GPtrArray *fence_devices_for(fence_survey_t *survey, const char *target, bool al
     return devices;
 }
 
+bool fence_devices_all_name(fence_survey_t *survey, const char *target)
+{
+    g_autoptr(GPtrArray) devices = fence_devices_for(survey, target, false);
+
+    for (guint i = 0; i < devices->len; i++) {
+        if (!device_names_target(((const shared_device_t *)devices->pdata[i])->device, target)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 GPtrArray *fence_device_names(fence_survey_t *survey, const char *target)
 {
     g_autoptr(GPtrArray) devices = fence_devices_for(survey, target, false);

@@ -42,5 +42,7 @@ const fence_answer_t *fence_ask_if_lost(fence_survey_t *survey, const char *targ
 GPtrArray *fence_devices_for(fence_survey_t *survey, const char *target, bool also_flawed);
 /* The ids of those without a flaw, each once. The array is the caller's. */
 GPtrArray *fence_device_names(fence_survey_t *survey, const char *target);
+/* Whether each of them has the target in its host list or map. */
+bool fence_devices_all_name(fence_survey_t *survey, const char *target);
 
 #endif

@@ -92,22 +92,45 @@ static void tell_way_on(struct inquiry *q, const pe_node *n)
 
 #define NOT_FENCED "is not fenced (see above)"
 
-/* "3 times through power". The fencer's history does not say which device has failed: these are the ones
- * that it has for the node. */
-static const char *failures_text(diagnosis_t *d, const pe_node *n, unsigned count)
+/* Those of which the rehearsal only assumes that they know the node. */
+static GPtrArray *assumed_devices(const fence_answer_t *answer)
 {
-    g_autoptr(GPtrArray) names = rehearsed(d, n)->is_fenced ? fence_device_names(d->fencing, n->name) : NULL;
-    const char *times = count == 1 ? "once" : pe_printf(d->s, "%u times", count);
+    GPtrArray *names = g_ptr_array_new();
 
+    for (guint i = 0; i < answer->unlisted->len; i++) {
+        g_ptr_array_add(names, ((const device_t *)answer->unlisted->pdata[i])->id);
+    }
+    return names;
+}
+
+/* "3 times through power". The fencer's history does not say which device has failed. So a device is named
+ * only if the fencer has used some, and has no other for the node. */
+static const char *failures_text(diagnosis_t *d, const pe_node *n, const struct diagnosis_fencings *fencings)
+{
+    const char *times = fencings->failed == 1 ? "once" : pe_printf(d->s, "%u times", fencings->failed);
+    g_autoptr(GPtrArray) assumed = assumed_devices(rehearsed(d, n));
+    g_autoptr(GPtrArray) names = rehearsed(d, n)->is_fenced ? fence_device_names(d->fencing, n->name) : NULL;
+
+    if (fencings->found_no_device && assumed->len > 0) {
+        return pe_printf(d->s,
+                         "%s, because the fencer found no device for it (if %s lists the machine under "
+                         "another name, set its pcmk_host_map)",
+                         times, list_text(d->s, assumed));
+    }
+    if (fencings->found_no_device) {
+        return pe_printf(d->s, "%s, because the fencer found no device for it", times);
+    }
     if (names == NULL || names->len == 0) {
         return times;
     }
-    return pe_printf(d->s, "%s through %s", times, list_text(d->s, names));
+    bool are_known = names->len == 1 || fence_devices_all_name(d->fencing, n->name);
+
+    return are_known ? pe_printf(d->s, "%s through %s", times, list_text(d->s, names)) : times;
 }
 
 static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct diagnosis_fencings *fencings)
 {
-    const char *failures = failures_text(q->d, n, fencings->failed);
+    const char *failures = failures_text(q->d, n, fencings);
     const char *way_on = confirmation_of(q->d, n) == CONFIRMATION_PENDING
                              ? ": repair the device, or make sure that the node is off and ask again when "
                                "the attempts have ended"
@@ -149,11 +172,8 @@ static const char *assumption_of(diagnosis_t *d, const pe_node *n)
         return NULL;
     }
     const fence_answer_t *answer = rehearsed(d, n);
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    g_autoptr(GPtrArray) names = assumed_devices(answer);
 
-    for (guint i = 0; i < answer->unlisted->len; i++) {
-        g_ptr_array_add(names, ((const device_t *)answer->unlisted->pdata[i])->id);
-    }
     if (names->len > 0) {
         return pe_printf(d->s, " (assuming that %s can do that)", list_text(d->s, names));
     }

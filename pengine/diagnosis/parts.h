@@ -280,6 +280,8 @@ void why_fencing_waits(struct inquiry *q, const pe_node *n);
 /* ---- units.c ---- */
 
 /* The primitive counts as started, but its monitor has found the unit activating or deactivating. */
+/* A clause on the exit reason of a unit, where that says little by itself; or NULL. */
+const char *unit_verdict_meaning(const pe_rsc *r, const char *verdict);
 bool is_unit_in_transition(const pe_rsc *r);
 /* Of all primitives of r. */
 void why_unit_in_transition(struct inquiry *q, const pe_rsc *r);

@@ -1,8 +1,37 @@
-/* systemd units that are between two states. The monitor of such a unit answers "pending" for as long as
- * that lasts. That is no failure, so the scheduler goes on counting the resource as started. */
+/* systemd units: what their verdicts mean, and those that are between two states. The monitor of such a unit
+ * answers "pending" for as long as that lasts. That is no failure, so the scheduler goes on counting the
+ * resource as started. */
 #include "pengine/diagnosis/parts.h"
 
 #include "pacemaker/common/config/history_entry.h"
+
+const char *unit_verdict_meaning(const pe_rsc *r, const char *verdict)
+{
+    /* by the verdict's end; the numbers are those of systemd.exec(5) */
+    static const char *const meanings[][2] = {
+        {"inactive", "it ended without an error, or was stopped outside the cluster"},
+        {"exit-code, status 200", "its WorkingDirectory= cannot be entered"},
+        {"exit-code, status 203", "its program cannot be executed"},
+        {"exit-code, status 209", "its StandardOutput= cannot be opened"},
+        {"exit-code, status 216", "its Group= is unknown, or cannot be set"},
+        {"exit-code, status 217", "its User= is unknown, or cannot be set"},
+        {"exit-code, status 226",
+         "its mounts cannot be set up, as when a path in ReadWritePaths= is missing"},
+        {"result is resources",
+         "systemd lacked something that it needs to run it, such as its EnvironmentFile="},
+        {"result is start-limit-hit", "it was started more often than StartLimitBurst= allows"},
+    };
+
+    if (r == NULL || !(same_text(r->class, "systemd") || same_text(r->class, "service"))) {
+        return NULL;
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(meanings); i++) {
+        if (g_str_has_suffix(verdict, meanings[i][0])) {
+            return meanings[i][1];
+        }
+    }
+    return NULL;
+}
 
 /* The entry of a monitor that has given that answer, or NULL. One that has only begun has no call id. */
 static const xmlNode *pending_answer(const pe_rsc *r)

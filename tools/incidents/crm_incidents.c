@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cib/cib_client.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/iso8601.h"
@@ -20,7 +21,7 @@
 static struct {
     struct tool_args args;
     gboolean record, all;
-    char *from, *to, *folder, *inputs;
+    char *from, *to, *folder, *inputs, *kinds, *resource;
     int limit;
 } opt = {.limit = DEFAULT_LIMIT};
 
@@ -29,6 +30,10 @@ static const GOptionEntry options[] = {
     {"to", 't', 0, G_OPTION_ARG_STRING, &opt.to, "Leave out what began after this time", "TIME"},
     {"limit", 'n', 0, G_OPTION_ARG_INT, &opt.limit,
      "List at most the latest N entries of each kind (default: " G_STRINGIFY(DEFAULT_LIMIT) ")", "N"},
+    {"kind", 'k', 0, G_OPTION_ARG_STRING, &opt.kinds,
+     "List only these kinds, with commas between them: incident, activity, change, routine, gap", "KINDS"},
+    {"resource", 'r', 0, G_OPTION_ARG_STRING, &opt.resource,
+     "List only what concerns this resource or its parts", "ID"},
     {"all", 'a', 0, G_OPTION_ARG_NONE, &opt.all, "Also list what this node recorded of earlier clusters",
      NULL},
     {"folder", 0, 0, G_OPTION_ARG_FILENAME, &opt.folder, "Use the record in this folder", "FOLDER"},
@@ -54,6 +59,67 @@ static bool take_time(output_t *out, const char *text, long long now, long long 
     }
     *epoch = iso_epoch(&given);
     return true;
+}
+
+/* Programs get the routine changes too, which the XML marks. */
+static bool take_kinds(output_t *out, bool hidden[ITEM_KINDS])
+{
+    static const char *const names[ITEM_KINDS] = {
+        [ITEM_INCIDENT] = "incident", [ITEM_ACTIVITY] = "activity", [ITEM_CHANGE] = "change",
+        [ITEM_ROUTINE] = "routine",   [ITEM_GAP] = "gap",
+    };
+
+    if (opt.kinds == NULL) {
+        hidden[ITEM_ROUTINE] = out->kind != OUTPUT_XML;
+        return true;
+    }
+    g_auto(GStrv) wanted = g_strsplit(opt.kinds, ",", -1);
+    unsigned known = 0;
+
+    for (int kind = 0; kind < ITEM_KINDS; kind++) {
+        hidden[kind] = !g_strv_contains((const char *const *)wanted, names[kind]);
+        known += !hidden[kind];
+    }
+    if (known == 0 || known < g_strv_length(wanted)) {
+        out_tool_err(out,
+                     "--kind takes incident, activity, change, routine and gap, each at most once, not '%s'",
+                     opt.kinds);
+        return false;
+    }
+    return true;
+}
+
+static void add_parts(GHashTable *ids, const xmlNode *parent, bool is_within)
+{
+    static const char *const tags[] = {"primitive", "group", "clone", "master", "bundle", NULL};
+
+    xml_foreach(element, parent, NULL) {
+        bool is_part = is_within || same_text(xml_id(element), opt.resource);
+
+        if (g_strv_contains(tags, xml_name(element)) && xml_id(element) != NULL) {
+            if (is_part) {
+                g_hash_table_insert(ids, (gpointer)xml_id(element), element);
+            }
+            add_parts(ids, element, is_part);
+        }
+    }
+}
+
+/* The record knows only primitives, so the parts of a group, clone or bundle come from the present CIB. Any
+ * other id stands for itself: its resource may have been deleted. */
+static GHashTable *wanted_resources(output_t *out, xmlNode **cib)
+{
+    GHashTable *ids = g_hash_table_new(g_str_hash, g_str_equal);
+    cib_t *connection = cib_new();
+
+    g_hash_table_insert(ids, opt.resource, NULL);
+    if (cib_connect(connection, "crm_incidents", CIB_CHANNEL_RO) != 0 ||
+        cib_query(connection, NULL, 0, cib) != 0) {
+        out_info(out, "The CIB cannot be read, so the parts of a group, clone or bundle are not included");
+    }
+    cib_free(connection);
+    add_parts(ids, xml_first(xml_first(*cib, "configuration"), "resources"), false);
+    return ids;
 }
 
 /* As record_read(). */
@@ -93,7 +159,8 @@ static crm_exit_t refuse(output_t *out, int rc)
 
 static crm_exit_t run(output_t *out)
 {
-    long long now = g_get_real_time() / G_USEC_PER_SEC, from = 0, to = G_MAXINT64;
+    long long now = g_get_real_time() / G_USEC_PER_SEC;
+    struct incident_filter filter = {.to = G_MAXINT64, .limit = (unsigned)opt.limit};
 
     if (tool_refuse_elsewhere(out)) {
         return CRM_EX_USAGE;
@@ -107,9 +174,12 @@ static crm_exit_t run(output_t *out)
         out_tool_err(out, "--limit must be 1 or more");
         return CRM_EX_USAGE;
     }
-    if (!take_time(out, opt.from, now, &from) || !take_time(out, opt.to, now, &to)) {
+    if (!take_time(out, opt.from, now, &filter.from) || !take_time(out, opt.to, now, &filter.to) ||
+        !take_kinds(out, filter.hidden)) {
         return CRM_EX_USAGE;
     }
+    XML_AUTO xmlNode *cib = NULL;
+    g_autoptr(GHashTable) resources = opt.resource != NULL ? wanted_resources(out, &cib) : NULL;
     incident_list_t *list = incident_list_new(tool_time_text);
     int rc = read_events(list, now);
     long long begin = opt.all ? 0 : incident_list_cluster_begin(list);
@@ -117,7 +187,8 @@ static crm_exit_t run(output_t *out)
     if (begin > 0) {
         incident_list_begin_at(list, begin);
     }
-    XML_AUTO xmlNode *report = incident_list_report(list, from, to, (unsigned)opt.limit);
+    filter.resources = resources;
+    XML_AUTO xmlNode *report = incident_list_report(list, &filter);
 
     incident_list_free(list);
     if (rc < 0) {
@@ -142,7 +213,8 @@ static const char notes[] =
     "Examples:\n"
     "\n"
     "  crm_incidents                             what has happened\n"
-    "  crm_incidents -f '2026-01-31 22:00:00'    since that evening\n";
+    "  crm_incidents -f '2026-01-31 22:00:00'    since that evening\n"
+    "  crm_incidents -k change -r db             who has changed db\n";
 
 int main(int argc, char **argv)
 {
@@ -152,7 +224,7 @@ int main(int argc, char **argv)
 
     g_option_context_set_description(context, notes);
     tool_add_group(context, "main", NULL, NULL, options);
-    status = tool_parse(context, &opt.args, argc, argv, "ftn", NULL);
+    status = tool_parse(context, &opt.args, argc, argv, "ftnkr", NULL);
     g_option_context_free(context);
     if (status != CRM_EX_OK) {
         return status;

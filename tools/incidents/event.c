@@ -91,6 +91,7 @@ static void read_service(struct reading *r, struct event *event)
     event->service.found = flag(r, "found");
     event->service.well = number(r, "well");
     event->service.seen_since = number(r, "seen-since");
+    event->service.unfenced = text(r, "unfenced");
 }
 
 static void read_reason(struct reading *r, struct event *event)
@@ -168,6 +169,8 @@ static void read_change(struct reading *r, struct event *event)
         .user = text(r, "user"),
         .client = text(r, "client"),
         .origin = text(r, "origin"),
+        .login = text(r, "login"),
+        .agent = text(r, "agent"),
         .parts = g_ptr_array_new(),
         .more = number(r, "more"),
         .several = flag(r, "several"),

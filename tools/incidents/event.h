@@ -43,6 +43,7 @@ struct service_event {
     bool found;           /* EVENT_DOWN: it had gone down at an unknown time before */
     long long well;       /* EVENT_DOWN: when the record last had a sign that it ran */
     long long seen_since; /* EVENT_UP: until then it may have run, or stopped, unseen */
+    const char *unfenced; /* EVENT_UP: a node that was lost with it, and was not known to be down */
 };
 
 /* doc/design/reasons.md has the values. */
@@ -78,8 +79,9 @@ struct fencing_event {
 
 struct change_event {
     const char *version, *user, *client, *origin;
-    GPtrArray *parts; /* a text for each difference */
-    long long more;   /* differences */
+    const char *login, *agent; /* behind root: the user who has logged in, and the resource of an agent */
+    GPtrArray *parts;          /* a text for each difference */
+    long long more;            /* differences */
     bool several;
 };
 

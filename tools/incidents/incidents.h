@@ -36,9 +36,9 @@ void observer_own_node(observer_t *o, const char *name);
 /* Looks at all of a CIB. The first one gives events only for what the cluster remembers. */
 void observer_see_all(observer_t *o, xmlNode *cib, long long now);
 /* Looks only at what the patch has changed; the CIB has it applied. A patch does not say who made it: the CIB
- * gets that from author, the notification's copy of the root element. ids: of patch_follow(), or NULL. */
+ * gets that from the notification that has brought it. ids: of patch_follow(), or NULL. */
 void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch,
-                        const xmlNode *author, long long now);
+                        const xmlNode *notification, long long now);
 /* The same for a CIB that names its author already. It is not modified. */
 void observer_see_changes(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch, long long now);
 /* The fencer's history, of stonith_history_t. cib may be NULL. */
@@ -124,9 +124,19 @@ unsigned incident_list_damaged(const incident_list_t *list);
 long long incident_list_cluster_begin(const incident_list_t *list);
 /* Leaves out what is older, and says so. */
 void incident_list_begin_at(incident_list_t *list, long long begin);
-/* <incidents>, the caller's: what ended between the two times or reaches into them, the latest first, and at
- * most `limit` of each kind. */
-xmlNode *incident_list_report(const incident_list_t *list, long long from, long long to, unsigned limit);
+
+/* A routine change has only promotion scores and the records of a roll. */
+enum item_kind { ITEM_INCIDENT, ITEM_ACTIVITY, ITEM_CHANGE, ITEM_ROUTINE, ITEM_GAP, ITEM_KINDS };
+
+struct incident_filter {
+    long long from, to; /* what ended between the two times, or reaches into them */
+    unsigned limit;     /* of each kind */
+    bool hidden[ITEM_KINDS];
+    GHashTable *resources; /* what concerns these ids, whose values are their elements or NULL; NULL: all */
+};
+
+/* <incidents>, the caller's, with the latest entry first. */
+xmlNode *incident_list_report(const incident_list_t *list, const struct incident_filter *filter);
 
 /* ---- subject.c ---- */
 

@@ -9,7 +9,8 @@ tools_libincidents_a_SOURCES += tools/incidents/list_nodes.c tools/incidents/obs
 	tools/incidents/node_facts.h tools/incidents/event.c tools/incidents/event.h \
 	tools/incidents/list_outages.c tools/incidents/reason_words.c tools/incidents/summary.c \
 	tools/incidents/summary.h tools/incidents/summary_words.c tools/incidents/outage_words.c tools/incidents/trouble.c \
-	tools/incidents/trouble.h tools/incidents/trouble_words.c tools/incidents/list_losses.c
+	tools/incidents/trouble.h tools/incidents/trouble_words.c tools/incidents/list_losses.c \
+	tools/incidents/list_copies.c
 tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h \
 	tools/incidents/report.c tools/incidents/report.h
 libincidentrecord = tools/libincidentrecord.a $(libcibstore)

@@ -66,6 +66,7 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->open = outage_set_new(NULL);
     list->running[false] = g_hash_table_new(g_str_hash, g_str_equal);
     list->running[true] = g_hash_table_new(g_str_hash, g_str_equal);
+    list->departed = g_hash_table_new(g_str_hash, g_str_equal);
     list->restarts = g_array_new(FALSE, FALSE, sizeof(struct restart));
     list->unfenced = g_hash_table_new(g_str_hash, g_str_equal);
     list->joins = g_hash_table_new(g_str_hash, g_str_equal);
@@ -91,6 +92,7 @@ void incident_list_free(incident_list_t *list)
     g_ptr_array_unref(list->found);
     g_hash_table_unref(list->running[false]);
     g_hash_table_unref(list->running[true]);
+    g_hash_table_unref(list->departed);
     g_array_unref(list->restarts);
     g_free(list);
 }
@@ -142,6 +144,15 @@ static bool is_failback(const incident_list_t *list, const struct entry *e, cons
     return joined != NULL && joined->at > e->faults_end;
 }
 
+/* This node was away during the faults, so it has missed their recovery. A service that leaves a node after
+ * that has been running there. */
+static bool is_move_after_return(const incident_list_t *list, const struct entry *e, const struct event *done)
+{
+    bool was_away = e->unobserved && e->at <= list->recording;
+
+    return was_away && is_departing_task(done->operation.task) && done->at + 1 >= list->recording;
+}
+
 /* An incident ends with its recovery. That may begin some time after the fault, and then goes on without a
  * pause; the start of a service that is still down is left to stuck_entry(). */
 static bool is_of_recovery(const incident_list_t *list, const struct entry *e, const struct event *done)
@@ -149,7 +160,7 @@ static bool is_of_recovery(const incident_list_t *list, const struct entry *e, c
     bool is_awaited = !e->restarted && done->at <= e->faults_end + QUIET_S;
 
     return (is_awaited || done->at <= e->end + FOLLOW_S) && !done->operation.is_apart &&
-           !is_failback(list, e, done);
+           !is_failback(list, e, done) && !is_move_after_return(list, e, done);
 }
 
 static struct entry *recent_entry(const incident_list_t *list, const struct event *event, bool incident)
@@ -238,6 +249,9 @@ static void add_action(incident_list_t *list, const struct event *event)
 
     list_note_departure(e, event);
     list->done = event;
+    if (is_departing_task(event->operation.task)) {
+        g_hash_table_insert(list->departed, (gpointer)event->resource, (gpointer)event);
+    }
     e->restarted = e->restarted || !is_departing_task(event->operation.task);
     if (e->actions->len < MAX_ACTIONS) {
         g_ptr_array_add(e->actions, (gpointer)event);

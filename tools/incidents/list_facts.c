@@ -347,11 +347,25 @@ static void take_stops(const struct join *j, int exited)
     }
 }
 
+/* Whether the node had quorum again after that loss, before its corosync or the machine was started anew. */
+static bool regains_quorum(const struct join *j, int lost)
+{
+    for (int i = lost + 1; i < j->count && j->facts[i].kind != FACT_HEARD && !is_boot(j, i); i++) {
+        if (j->facts[i].kind == FACT_QUORUM_BACK) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct trouble own_line(const struct join *j, const struct entry *e, int i)
 {
     struct trouble line = {.kind = OWN_FACT, .at = j->facts[i].at, .node = j->own, .fact = j->facts[i]};
 
     line.fact.peer = take_peers(j, i);
+    if (line.fact.kind == FACT_QUORUM_LOST && regains_quorum(j, i)) {
+        line.fact.sbd = false; /* it was not reset for that */
+    }
     if (is_boot(j, i)) {
         line.kind = is_sudden_boot(j, i) ? OWN_SUDDEN_BOOT : OWN_BOOT;
         line.at = line.fact.number;
@@ -404,7 +418,7 @@ static void add_own(const struct join *j, struct entry *e, int i, struct account
     account->ring_failed = account->ring_failed || f->kind == FACT_TOKEN_LOST || f->kind == FACT_PEER_SILENT;
     account->interface_failed = account->interface_failed || node_fact_blames_interface(f);
     if (line.kind == OWN_SUDDEN_BOOT) {
-        list_add_outages_of_boot(j->list, e, line.fact.alive, line.at);
+        list_add_outages_of_boot(j->list, e, j->own, line.fact.alive, line.at);
     }
     /* many pauses must not push out the end of corosync */
     if (!g_hash_table_contains(e->distinct, &line) && ++account->lines > MAX_LINES &&

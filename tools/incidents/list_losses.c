@@ -134,11 +134,12 @@ static bool may_be_fenced(incident_list_t *list, const struct entry *e, const st
            may_lack_request(list, loss) || (fencing != NULL && list_meets_gap(list, fencing->at, loss->at));
 }
 
-static void count_as_offline(struct entry *e, struct loss *loss, const struct loss *previous)
+static void count_as_offline(struct entry *e, struct loss *loss, const struct loss *previous, long long asked)
 {
     struct trouble *lost = loss->trouble;
-    bool had_returned = previous != NULL && loss->joined != NULL && loss->fencing != NULL &&
-                        begin_of(loss->fencing) <= loss->joined->at;
+    long long began = loss->fencing != NULL ? begin_of(loss->fencing) : asked;
+    bool is_of_return = previous != NULL || (loss->joined != NULL && loss->joined->at + 1 >= loss->at);
+    bool had_returned = is_of_return && loss->joined != NULL && began <= loss->joined->at;
 
     loss->trouble = entry_add(e, &(struct trouble){had_returned ? TROUBLE_RETURNED : TROUBLE_OFFLINE,
                                                    loss->at, lost->node, .event = loss->event});
@@ -197,7 +198,7 @@ void list_finish_losses(incident_list_t *list)
                 loss->since = spell_begin(&loss->connection);
             }
             if (!loss->event->remote && (f != NULL || asked > 0)) { /* a remote node may have been dead */
-                count_as_offline(e, loss, previous);
+                count_as_offline(e, loss, previous, asked);
                 loss->trouble->asked = earliest(loss->trouble->asked, f != NULL ? 0 : asked);
             } else if (f != NULL || may_be_fenced(list, e, loss)) {
                 loss->trouble->incomplete = true;

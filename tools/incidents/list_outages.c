@@ -112,8 +112,12 @@ static void note_running(incident_list_t *list, const struct event *up)
 {
     GHashTable *running = list->running[up->service.promoted];
     struct restart restart = {g_hash_table_lookup(running, up->resource), up, list->recording};
+    const struct event *departed = g_hash_table_lookup(list->departed, up->resource);
+    /* this node has missed a start on another node, and this is a later move */
+    bool ran_elsewhere = restart.before != NULL && departed != NULL && departed->at > restart.before->at &&
+                         !same_name(departed->node, restart.before->node);
 
-    if (restart.before != NULL && is_started(list, up, restart.before->at + 1) &&
+    if (restart.before != NULL && !ran_elsewhere && is_started(list, up, restart.before->at + 1) &&
         same_text(list->done->operation.task, up->service.promoted ? "promote" : "start")) {
         g_array_append_val(list->restarts, restart);
     }
@@ -131,6 +135,7 @@ static void end_outage(incident_list_t *list, struct outage *outage, const struc
         last_spell(outage)->resumed = !outage->deleted && is_back_without_start(list, outage, event);
         last_spell(outage)->end = event->at;
         last_spell(outage)->seen_since = outage->deleted ? 0 : event->service.seen_since;
+        last_spell(outage)->beside = !outage->deleted && event->service.unfenced != NULL ? event : NULL;
         bool ends_in_incident = !outage->deleted && lasts_into(outage, list->last);
 
         if (ends_in_incident && (follows_closely(list->last, outage) || is_to_return(outage))) {
@@ -260,19 +265,20 @@ static void measure_open(const incident_list_t *list, struct outage *outage)
     }
 }
 
-/* Whether this node has watched the cluster from the beginning of the spell to a start that has ended it. */
-static bool is_timed(const incident_list_t *list, const struct spell *spell)
+/* Whether this node has recorded from the beginning of the spell to a start that has ended it. */
+static bool is_bounded(const incident_list_t *list, const struct spell *spell)
 {
     long long begin = spell_begin(spell);
     bool is_in_order = spell->end + ROUNDING_S >= begin; /* an old history may come back after a merge */
     bool is_recorded = list->replayed || !list_meets_gap(list, begin, spell->end);
 
-    return is_in_order && is_recorded && spell->seen_since < begin && !spell->resumed && !spell->unseen;
+    return is_in_order && is_recorded && !spell->resumed && !spell->unseen &&
+           spell->first_copy != COPY_RAN_ON;
 }
 
 static void measure(const incident_list_t *list, struct outage *outage)
 {
-    const struct spell *spells = (const void *)outage->spells->data;
+    struct spell *spells = (void *)outage->spells->data;
 
     if (outage->open) {
         measure_open(list, outage);
@@ -281,16 +287,24 @@ static void measure(const incident_list_t *list, struct outage *outage)
     outage->first = spell_begin(&spells[0]);
     outage->seconds = 0;
     for (unsigned i = 0; i < outage->spells->len; i++) {
-        const struct spell *spell = &spells[i];
+        struct spell *spell = &spells[i];
         bool is_recovered = i + 1 < outage->spells->len || !(outage->open || outage->deleted);
         bool repeats = i > 0 && spell_begin(spell) + ROUNDING_S < spells[i - 1].end;
 
-        outage->recovery = UNTIMED;
-        if (is_recovered && !repeats && is_timed(list, spell)) {
-            outage->recovery = MAX(0, spell->end - spell_begin(spell));
+        spell->first_copy = spell->beside != NULL ? list_first_copy(list, spell->beside) : COPY_ENDED;
+        outage->recovery = outage->at_most = UNTIMED;
+        if (is_recovered && !repeats && is_bounded(list, spell)) {
+            outage->at_most = MAX(0, spell->end - spell_begin(spell));
+        }
+        if (outage->at_most != UNTIMED && spell->seen_since < spell_begin(spell)) {
+            outage->recovery = outage->at_most;
             outage->seconds += outage->recovery;
         }
-        bool may_run = !is_recovered && outage->open && outage->certain == 0;
+        if (spell->unseen && spell->noticed > 0) { /* the start that is remembered may not be the first */
+            outage->at_most = spell->end - spell->noticed;
+        }
+        bool may_run =
+            (!is_recovered && outage->open && outage->certain == 0) || spell->first_copy != COPY_ENDED;
         bool was_over = outage->prolonged && spell->end > 0 && spell->end < outage->entry->at;
 
         outage->downs += !repeats && !spell->resumed && !spell->down->service.found && !may_run && !was_over;
@@ -298,20 +312,29 @@ static void measure(const incident_list_t *list, struct outage *outage)
     outage->times = MAX(1, outage->downs);
 }
 
-/* If all nodes go down together, none is left to record that. Only the starts after the boot show it. */
-void list_add_outages_of_boot(incident_list_t *list, struct entry *e, long long alive, long long boot)
+/* If all nodes go down together, none is left to record that. Only the starts after the boot show it. And
+ * of the recovery of its own services, a node has only the starts that the cluster remembers. */
+void list_add_outages_of_boot(incident_list_t *list, struct entry *e, const char *node, long long alive,
+                              long long boot)
 {
     for (unsigned i = 0; i < list->restarts->len; i++) {
         const struct restart *r = &g_array_index(list->restarts, struct restart, i);
         bool is_across_boot = r->before->at <= boot && boot <= r->up->at;
+        bool is_of_boot = is_across_boot && r->up->at <= MAX(boot, r->recording) + STUCK_S;
+        bool is_failover = same_name(r->before->node, node) && !same_name(r->up->node, node) &&
+                           r->before->at <= alive && alive < r->up->at &&
+                           r->up->at <= e->faults_end + QUIET_S;
 
-        if (!is_across_boot || r->up->at > MAX(boot, r->recording) + STUCK_S) {
+        if (!is_of_boot && !is_failover) {
             continue;
         }
         struct outage *outage = outage_find(e->outages, r->up->resource, r->up->service.promoted);
         struct event *down = g_memdup2(r->before, sizeof(*down));
         struct spell spell = {down, .end = r->up->at, .unseen = true};
 
+        if (is_failover && e->note != NULL && same_name(e->note->node, node) && e->note->at <= spell.end) {
+            spell.noticed = e->note->at;
+        }
         down->kind = EVENT_DOWN;
         down->at = down->service.well = MAX(alive, r->before->at);
         g_ptr_array_add(list->events, down);

@@ -8,13 +8,23 @@
 #define STUCK_S 3600 /* as QUIET_S, for an event about what the incident has not recovered yet */
 #define UNTIMED (-1)
 
+/* What is known of a service's first copy, if it was started elsewhere while its lost node was not fenced. */
+enum first_copy {
+    COPY_ENDED,   /* or there was no such start */
+    COPY_MAY_RUN, /* the node has neither returned nor been fenced */
+    COPY_RAN_ON,  /* the node has returned with it */
+};
+
 /* One time that a service was down: from when the cluster noticed that until it ran again. */
 struct spell {
     const struct event *down;
-    const struct loss *loss;   /* of the node that took the service with it, or NULL */
-    long long end, seen_since; /* of the event that has ended it */
-    bool resumed;              /* it has ended without a start: the lost node came back with the service */
-    bool unseen;               /* nobody saw it begin, and `down` has the time of this node's last record */
+    const struct loss *loss;    /* of the node that took the service with it, or NULL */
+    long long end, seen_since;  /* of the event that has ended it */
+    bool resumed;               /* it has ended without a start: the lost node came back with the service */
+    bool unseen;                /* nobody saw it begin, and `down` has the time of this node's last record */
+    long long noticed;          /* if unseen: when the DC noted this node's loss; or 0 */
+    const struct event *beside; /* the EVENT_UP that has ended it, if that names an unfenced node */
+    enum first_copy first_copy; /* list_finish_outages() */
 };
 
 /* One time that a node went without a shutdown. A trouble may count several. */
@@ -58,6 +68,7 @@ struct outage {
     unsigned times, downs;  /* the first is at least 1; the second counts only what ran and has stopped */
     long long first;        /* when it was first noticed */
     long long recovery;     /* the seconds of the last spell; UNTIMED if this node has not seen all of it */
+    long long at_most;      /* the same, also if it may have run for a part of that time unseen */
     long long seconds;      /* of all spells that are timed */
     long long certain;      /* if open: no lost node has run it since then; 0: one may have */
     const char *may_run_on; /* if open: its node, while that is lost and not fenced; or NULL */
@@ -125,6 +136,7 @@ struct incident_list {
     struct loss *loss;            /* while the EVENT_DOWN of its services follow */
     GHashTable *open;             /* outages, a set as in an entry */
     GHashTable *running[2];       /* the EVENT_UP by resource; [1] of the promoted role */
+    GHashTable *departed;         /* the latest EVENT_DONE of a stop or demotion by resource */
     GArray *restarts;             /* struct restart */
     long long recording;          /* the end of the latest gap */
     GHashTable *unfenced;         /* entries by the node that was lost */
@@ -155,9 +167,15 @@ void list_end_outage(incident_list_t *list, const struct event *event, bool prom
 /* After list_finish_losses(). */
 void list_finish_outages(incident_list_t *list);
 /* e: the entry of a boot without a shutdown. alive: the last record before it. */
-void list_add_outages_of_boot(incident_list_t *list, struct entry *e, long long alive, long long boot);
+void list_add_outages_of_boot(incident_list_t *list, struct entry *e, const char *node, long long alive,
+                              long long boot);
 /* Forgets the open outages that rest only on a loss of that node, in that entry and before that time. */
 void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node, long long before);
+
+/* ---- list_copies.c ---- */
+
+/* up: an EVENT_UP that names an unfenced node. */
+enum first_copy list_first_copy(const incident_list_t *list, const struct event *up);
 
 /* ---- list_reasons.c ---- */
 

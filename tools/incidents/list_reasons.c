@@ -40,8 +40,9 @@ void list_note_departure(struct entry *e, const struct event *event)
 static bool is_apart_from_faults(const struct reason_event *reason)
 {
     static const char *const causes[] = {"rule", "ticket", "health", NULL};
+    bool follows_change = reason->version != NULL && same_text(reason->cause, "capacity");
 
-    return reason->planned || g_strv_contains(causes, text_or(reason->cause, ""));
+    return reason->planned || follows_change || g_strv_contains(causes, text_or(reason->cause, ""));
 }
 
 void list_mark_apart(incident_list_t *list)

@@ -41,6 +41,7 @@ static const char *const kinds[FACT_KINDS] = {
     [FACT_MACHINE_STOPPING] = "machine-stopping",
     [FACT_FENCING_ASKED] = "fencing-asked",
     [FACT_OWN_FENCING_ASKED] = "own-fencing-asked",
+    [FACT_QUORUM_BACK] = "quorum-back",
 };
 
 static const char *const states[INTERFACE_STATES] = {NULL, "up", "no-carrier", "down", "no-address"};
@@ -147,6 +148,7 @@ static char *ring_words(const struct node_fact *fact)
     case FACT_PEER_SILENT: return g_strdup_printf("it was still running, and had lost contact with %s", peer);
     case FACT_QUORUM_LOST:
         return g_strconcat("it lost quorum", fact->sbd ? ", for which its sbd may reset it" : "", NULL);
+    case FACT_QUORUM_BACK: return g_strdup("it had quorum again");
     case FACT_FENCING_ASKED: return g_strdup_printf("it requested the fencing of %s", or_unknown(fact->text));
     case FACT_OWN_FENCING_ASKED:
         return g_strconcat("it requested its own fencing", fact->text != NULL ? "; reason: " : NULL,

@@ -229,6 +229,23 @@ static void forget_left_running(observer_t *o, const char *resource, enum role r
     }
 }
 
+/* A node that had the resource in that role when it was lost, and is not known to be down; or NULL. */
+static const char *unfenced_node_with(observer_t *o, const char *resource, enum role role)
+{
+    GHashTableIter iter;
+    gpointer name, value;
+
+    for (g_hash_table_iter_init(&iter, o->nodes); g_hash_table_iter_next(&iter, &name, &value);) {
+        const struct node *n = value;
+        const struct place *place = n->unfenced ? g_hash_table_lookup(n->places, resource) : NULL;
+
+        if (place != NULL && place->when_lost >= role) {
+            return name;
+        }
+    }
+    return NULL;
+}
+
 static void tell_up(observer_t *o, const struct result *r, enum role role)
 {
     long long at = end_of(r);
@@ -240,6 +257,7 @@ static void tell_up(observer_t *o, const struct result *r, enum role role)
 
     /* a monitor does not show since when it runs */
     set_if_positive(event, "seen-since", is_task(r->op, "monitor") ? MAX(at, o->seen_since) : o->seen_since);
+    event_set_text(event, "unfenced", unfenced_node_with(o, r->resource, role));
     observer_emit(o, event);
 }
 
@@ -563,6 +581,8 @@ static void see_configuration(observer_t *o, const xmlNode *cib)
 
     if (change != NULL) {
         xml_set(change, "several", epoch != o->epoch + 1 ? "true" : NULL);
+        event_set_text(change, "login", o->caller.login);
+        event_set_text(change, "agent", o->caller.agent);
         observer_emit(o, change);
         see_deletions(o, configuration);
     }
@@ -707,15 +727,21 @@ static void see_status_change(observer_t *o, const xmlNode *status, id_index_t *
 }
 
 void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch,
-                        const xmlNode *author, long long now)
+                        const xmlNode *notification, long long now)
 {
     static const char *const stamps[] = {"update-user", "update-client", "update-origin"};
+    const xmlNode *author = xml_first(xml_first(notification, "cib_generation"), NULL);
 
     for (size_t i = 0; i < G_N_ELEMENTS(stamps); i++) {
         xml_unset(cib, stamps[i]);
         xml_set(cib, stamps[i], xml_get(author, stamps[i]));
     }
+    /* Only the client says who is behind it, and root alone is believed: it could act as anybody. */
+    if (same_text(xml_get(author, "update-user"), "root")) {
+        o->caller = (struct caller){xml_get(notification, "cib_login"), xml_get(notification, "cib_agent")};
+    }
     observer_see_changes(o, cib, ids, patch, now);
+    o->caller = (struct caller){0};
 }
 
 void observer_see_changes(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch, long long now)

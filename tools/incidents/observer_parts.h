@@ -23,6 +23,12 @@ struct node {
     GHashTable *places;   /* by resource */
 };
 
+/* Who is behind the client that has made a change. Either may be NULL. */
+struct caller {
+    const char *login; /* the user who has become root */
+    const char *agent; /* the resource whose agent it is */
+};
+
 struct observer {
     event_fn emit;
     void *arg;
@@ -38,6 +44,7 @@ struct observer {
     GHashTable *doubled;    /* resources that have become active on a further node */
     long long arrived_at;   /* when a node last became present */
     struct plans *plans;
+    struct caller caller; /* of the patch at hand */
     long long epoch;
     int quorum; /* -1: unknown */
     bool fencing_likely, cluster_told;

@@ -25,8 +25,11 @@ static char *recovery_text(const struct outage *outage, long long seconds, bool 
     const struct loss *loss = last_spell(outage)->loss;
     char room[48];
 
+    if (seconds == 0) {
+        return g_strdup("1 s or less");
+    }
     return g_strconcat(is_bound || (loss != NULL && loss->since > 0) ? "up to " : "",
-                       seconds > 0 ? length_text(seconds, room) : "1 s or less", NULL);
+                       length_text(seconds, room), NULL);
 }
 
 /* ---- the line of a service; each text is to g_free() ---- */
@@ -51,6 +54,34 @@ static char *not_back_text(const struct outage *outage)
     return g_strdup_printf(outage->promoted ? "%s had no promoted instance, and has had none since"
                                             : "%s was down, and has not run since",
                            id);
+}
+
+/* For a spell whose first copy has not ended. */
+static char *beside_text(const struct outage *outage, const struct spell *spell)
+{
+    const char *done = outage->promoted ? "promoted" : "started", *lost = spell->beside->service.unfenced;
+
+    if (spell->first_copy == COPY_MAY_RUN) {
+        return g_strdup_printf("%s was %s on %s, and may still %s on %s, which is lost and not fenced",
+                               outage->resource, done, spell->beside->node,
+                               outage->promoted ? "be promoted" : "run", lost);
+    }
+    return g_strdup_printf("%s was %s on %s while it %s on %s, which was lost and not fenced",
+                           outage->resource, done, spell->beside->node,
+                           outage->promoted ? "stayed promoted" : "kept running", lost);
+}
+
+/* The first such spell, or NULL. */
+static const struct spell *spell_beside(const struct outage *outage)
+{
+    for (unsigned i = 0; i < outage->spells->len; i++) {
+        const struct spell *spell = &g_array_index(outage->spells, struct spell, i);
+
+        if (spell->first_copy != COPY_ENDED) {
+            return spell;
+        }
+    }
+    return NULL;
 }
 
 /* length: " for TIME", or a comma. */
@@ -96,11 +127,12 @@ static char *recovered_text(const struct outage *outage, const char *well)
     const struct spell *spell = last_spell(outage);
     /* the cluster has stopped it, so that is all of the outage; after a failed stop it may have run on */
     bool is_whole = (!outage->entry->incident || outage_was_to_last(outage)) && !spell->down->service.found;
-    g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery,
-                                          is_whole && outage->entry->incident);
+    bool is_timed = outage->recovery != UNTIMED;
+    g_autofree char *took = recovery_text(outage, is_whole && is_timed ? outage->seconds : outage->at_most,
+                                          !is_timed || (is_whole && outage->entry->incident));
     g_autofree char *length = g_strconcat(" for ", took, NULL);
 
-    if (is_whole && outage->recovery != UNTIMED) {
+    if (is_whole && is_timed) {
         return service_text(outage, length);
     }
     g_autofree char *text = service_text(outage, ",");
@@ -108,9 +140,9 @@ static char *recovered_text(const struct outage *outage, const char *well)
         well != NULL ? g_strdup_printf("last recorded %s%s; ", spell->unseen ? "as running" : "success", well)
                      : g_strdup("");
 
-    return outage->recovery == UNTIMED ? g_strdup_printf("%s (%snot timed)", text, before)
-                                       : g_strdup_printf("%s (%sthe %srecovery took %s)", text, before,
-                                                         outage->times > 1 ? "last " : "", took);
+    return outage->at_most == UNTIMED ? g_strdup_printf("%s (%snot timed)", text, before)
+                                      : g_strdup_printf("%s (%sthe %srecovery took %s)", text, before,
+                                                        outage->times > 1 ? "last " : "", took);
 }
 
 static void add_words(xmlNode *service, const incident_list_t *list, const struct summary *s,
@@ -118,6 +150,14 @@ static void add_words(xmlNode *service, const incident_list_t *list, const struc
 {
     const struct spell *spell = last_spell(outage);
 
+    if (spell->first_copy != COPY_ENDED) {
+        g_autofree char *text = beside_text(outage, spell);
+
+        xml_set(service, "text", text);
+        xml_set(service, "brief", text);
+        xml_set_bool(service, "incomplete", true);
+        return;
+    }
     if (outage->open || outage->deleted || spell->resumed) {
         bool may_be_back = outage->open && s->partial && !list->replayed && outage->entry->incident;
         g_autofree char *text = service_text(outage, "");
@@ -140,7 +180,7 @@ static void add_words(xmlNode *service, const incident_list_t *list, const struc
 void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct summary *s,
                        const struct outage *outage)
 {
-    const struct spell *first = first_spell(outage);
+    const struct spell *first = first_spell(outage), *beside = spell_beside(outage);
     xmlNode *service = xml_add(entry, "service");
 
     xml_set(service, "id", outage->resource);
@@ -164,6 +204,13 @@ void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct
     if (outage->recovery != UNTIMED) {
         xml_set_int(service, "recovery", outage->recovery);
     }
+    if (outage->at_most != UNTIMED) {
+        xml_set_int(service, "recovery-at-most", outage->at_most);
+    }
+    if (beside != NULL) {
+        xml_set(service, beside->first_copy == COPY_MAY_RUN ? "may-run-on" : "ran-on",
+                beside->beside->service.unfenced);
+    }
     add_words(service, list, s, outage);
 }
 
@@ -173,7 +220,7 @@ void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct
 struct outcome {
     bool lacks_only_role, is_timed, may_have_run, was_to_last;
     bool repeats; /* then only those are named that went down again */
-    bool differ;  /* in the time of their recovery */
+    bool differ;  /* in the time of their recovery, or only a bound is known */
     const struct outage *longest;
 };
 
@@ -195,7 +242,7 @@ static struct outcome outcome_of(const struct summary *s, GPtrArray *names)
             continue;
         }
         o.may_have_run = o.may_have_run && last_spell(outage)->resumed;
-        o.is_timed = o.is_timed && outage->recovery != UNTIMED;
+        o.is_timed = o.is_timed && outage->at_most != UNTIMED;
         if (outage->times > 1 && !o.repeats && !outage->open && !outage->deleted) {
             o.repeats = true;
             g_ptr_array_set_size(names, 0);
@@ -203,13 +250,29 @@ static struct outcome outcome_of(const struct summary *s, GPtrArray *names)
         if (o.repeats && outage->times == 1) {
             continue;
         }
-        o.differ = o.differ || (o.longest != NULL && outage->recovery != o.longest->recovery);
-        o.longest = o.longest == NULL || outage->recovery > o.longest->recovery ? outage : o.longest;
+        o.differ = o.differ || outage->recovery == UNTIMED ||
+                   (o.longest != NULL && outage->at_most != o.longest->at_most);
+        o.longest = o.longest == NULL || outage->at_most > o.longest->at_most ? outage : o.longest;
         if (!g_ptr_array_find_with_equal_func(names, outage->resource, g_str_equal, NULL)) {
             g_ptr_array_add(names, (gpointer)outage->resource);
         }
     }
     return o;
+}
+
+/* A service that may run twice, or did, matters more than any outage. NULL: there is none. */
+static char *doubled_outcome(const struct summary *s)
+{
+    for (unsigned i = 0; i < s->outages->len; i++) {
+        const struct outage *outage = s->outages->pdata[i];
+        const struct spell *spell = spell_beside(outage);
+
+        /* the instances of a clone are meant to run side by side */
+        if (spell != NULL && (outage->promoted || !spell->beside->service.clone)) {
+            return beside_text(outage, spell);
+        }
+    }
+    return NULL;
 }
 
 static char *named_outcome(const struct summary *s)
@@ -220,7 +283,11 @@ static char *named_outcome(const struct summary *s)
     g_autofree char *who =
         names->len > 3 ? g_strconcat(names->pdata[0], " and other services", NULL) : names_text(names);
     const char *are = names->len > 1 ? "are" : "is", *were = names->len > 1 ? "were" : "was";
+    char *doubled = doubled_outcome(s);
 
+    if (doubled != NULL) {
+        return doubled;
+    }
     if (o.was_to_last) {
         return g_strdup_printf("the stop of %s had been planned", who);
     }
@@ -238,6 +305,9 @@ static char *named_outcome(const struct summary *s)
     if (o.repeats) {
         return g_strdup_printf("%s %s recovered repeatedly", who, were);
     }
+    if (last_spell(first)->first_copy != COPY_ENDED) {
+        return beside_text(first, last_spell(first));
+    }
     if (o.may_have_run) {
         return g_strdup_printf("%s came back without a recorded start", who);
     }
@@ -245,7 +315,7 @@ static char *named_outcome(const struct summary *s)
         return g_strdup_printf("%s %s %s for an unknown time", who, were,
                                o.lacks_only_role ? "not promoted" : "down");
     }
-    g_autofree char *took = recovery_text(o.longest, o.longest->recovery, o.differ);
+    g_autofree char *took = recovery_text(o.longest, o.longest->at_most, o.differ);
 
     return g_strdup_printf("the recovery of %s%s took %s", o.lacks_only_role ? "the promoted role of " : "",
                            who, took);

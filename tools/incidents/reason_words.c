@@ -24,7 +24,9 @@ static void append_changes(GString *text, const incident_list_t *list, const str
 
         g_string_append_printf(text, "; this followed configuration %s", change->version);
         if (change->user != NULL && !change->several) {
-            g_string_append_printf(text, " by %s", change->user);
+            g_autofree char *author = change_author(change);
+
+            g_string_append_printf(text, " by %s", author);
         }
     } else if (event->reason.planned) {
         g_string_append_printf(text, "; this followed configuration %s", event->reason.version);

@@ -105,9 +105,7 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *a
     rc = patch_follow(self.copy, patch, self.ids);
     self.copy_in_doubt = rc != 0;
     if (rc == 0) {
-        const xmlNode *author = xml_first(xml_first(message, "cib_generation"), NULL);
-
-        observer_see_patch(self.observer, self.copy, self.ids, patch, author, now());
+        observer_see_patch(self.observer, self.copy, self.ids, patch, message, now());
         if (event_number(self.copy, "epoch") != self.named_epoch) {
             see_names();
         }

@@ -230,6 +230,11 @@ void report_print(output_t *out, const xmlNode *report, bool verbose, const char
     if (event_number(report, "omitted") > 0) {
         out_info(out, "%lld older entries are left out: see --limit", event_number(report, "omitted"));
     }
+    if (event_number(report, "folded") > 0) {
+        out_info(out,
+                 "Changes of promotion scores and of a roll's records are folded (%lld): see --kind=routine",
+                 event_number(report, "folded"));
+    }
 }
 
 static void print_heading(output_t *out, const xmlNode *item)

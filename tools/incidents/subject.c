@@ -148,6 +148,10 @@ static void choose_actions(struct summary *s, const struct incident_subject *sub
 static void add_change_before(xmlNode *report, const incident_list_t *list, long long at, GHashTable *told)
 {
     unsigned end = list_changes_until(list, at + 1);
+
+    while (end > 0 && change_is_routine(list->changes->pdata[end - 1])) {
+        end--;
+    }
     struct event *change = end > 0 ? list->changes->pdata[end - 1] : NULL;
 
     if (change != NULL && change->at >= at - QUIET_S && g_hash_table_add(told, change)) {

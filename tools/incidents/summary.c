@@ -90,9 +90,86 @@ void summary_clear(struct summary *s)
     g_ptr_array_unref(s->outages);
 }
 
-/* ---- the report ---- */
+/* ---- which changes are routine, and what concerns a resource ---- */
 
-enum item_kind { ITEM_INCIDENT, ITEM_ACTIVITY, ITEM_CHANGE, ITEM_GAP, ITEM_KINDS };
+#define SCORE_PREFIX "master-"
+
+/* The record has a difference only as words: "changed NAME of node alpha from ...". */
+static bool is_routine_part(const char *text)
+{
+    g_auto(GStrv) words = g_strsplit(text, " ", 5);
+
+    if (g_strv_length(words) < 5 || !same_text(words[2], "of")) {
+        return false;
+    }
+    bool is_score = g_str_has_prefix(words[1], SCORE_PREFIX) && same_text(words[3], "node");
+    bool is_of_roll = same_text(words[1], "quorate-roll") && same_text(words[3], "the");
+
+    return is_score || is_of_roll;
+}
+
+bool change_is_routine(const struct event *change)
+{
+    const GPtrArray *parts = change->change.parts;
+
+    for (unsigned i = 0; i < parts->len; i++) {
+        if (!is_routine_part(parts->pdata[i])) {
+            return false;
+        }
+    }
+    return parts->len > 0 && change->change.more == 0;
+}
+
+static bool is_named(GHashTable *ids, const char *resource)
+{
+    return resource != NULL && is_configured(ids, resource);
+}
+
+static bool change_concerns(const struct event *change, GHashTable *ids)
+{
+    for (unsigned i = 0; i < change->change.parts->len; i++) {
+        g_auto(GStrv) words = g_strsplit_set(change->change.parts->pdata[i], " =,", -1);
+
+        for (char **word = words; *word != NULL; word++) {
+            bool is_score = g_str_has_prefix(*word, SCORE_PREFIX);
+
+            if (is_named(ids, *word) || (is_score && is_named(ids, *word + strlen(SCORE_PREFIX)))) {
+                return true;
+            }
+        }
+    }
+    return is_named(ids, change->change.agent);
+}
+
+static bool has_event_of(const GPtrArray *events, GHashTable *ids)
+{
+    for (unsigned i = 0; i < events->len; i++) {
+        if (is_named(ids, ((const struct event *)events->pdata[i])->resource)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool entry_concerns(const struct entry *e, GHashTable *ids)
+{
+    GHashTableIter iter;
+    gpointer outage;
+
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        if (is_named(ids, ((const struct trouble *)e->troubles->pdata[i])->resource)) {
+            return true;
+        }
+    }
+    for (g_hash_table_iter_init(&iter, e->outages); g_hash_table_iter_next(&iter, NULL, &outage);) {
+        if (is_named(ids, ((const struct outage *)outage)->resource)) {
+            return true;
+        }
+    }
+    return has_event_of(e->actions, ids) || has_event_of(e->reasons, ids);
+}
+
+/* ---- the report ---- */
 
 struct item {
     enum item_kind kind;
@@ -125,7 +202,8 @@ static GArray *items_of(const incident_list_t *list)
     }
     for (unsigned i = list->changes->len; i > 0; i--) {
         const struct event *event = list->changes->pdata[i - 1];
-        struct item item = {ITEM_CHANGE, event->at, event->at, .event = event};
+        struct item item = {change_is_routine(event) ? ITEM_ROUTINE : ITEM_CHANGE, event->at, event->at,
+                            .event = event};
 
         g_array_append_val(items, item);
     }
@@ -139,7 +217,24 @@ static GArray *items_of(const incident_list_t *list)
     return items;
 }
 
-xmlNode *incident_list_report(const incident_list_t *list, long long from, long long to, unsigned limit)
+/* A gap concerns every resource. */
+static bool is_wanted(const incident_list_t *list, const struct item *item,
+                      const struct incident_filter *filter)
+{
+    bool lasts = item->kind == ITEM_GAP && item->event->gap.open;
+
+    if (item->at > filter->to || MAX(item->at, item->end) < filter->from ||
+        (item->at < list->begin && !lasts)) {
+        return false;
+    }
+    if (filter->resources == NULL || item->kind == ITEM_GAP) {
+        return true;
+    }
+    return item->entry != NULL ? entry_concerns(item->entry, filter->resources)
+                               : change_concerns(item->event, filter->resources);
+}
+
+xmlNode *incident_list_report(const incident_list_t *list, const struct incident_filter *filter)
 {
     g_autoptr(GArray) items = items_of(list);
     xmlNode *report = xml_new("incidents");
@@ -147,16 +242,19 @@ xmlNode *incident_list_report(const incident_list_t *list, long long from, long 
 
     for (unsigned i = 0; i < items->len; i++) {
         const struct item *item = &g_array_index(items, struct item, i);
-        bool lasts = item->kind == ITEM_GAP && item->event->gap.open;
 
-        if (item->at > to || MAX(item->at, item->end) < from || (item->at < list->begin && !lasts)) {
+        if (!is_wanted(list, item, filter)) {
             continue;
         }
-        if (counts[item->kind]++ >= limit) {
+        counts[item->kind]++;
+        if (filter->hidden[item->kind]) {
+            continue;
+        }
+        if (counts[item->kind] > filter->limit) {
             omitted++;
         } else if (item->kind == ITEM_GAP) {
             report_add_gap(report, item->event);
-        } else if (item->kind == ITEM_CHANGE) {
+        } else if (item->entry == NULL) {
             report_add_change(report, item->event, G_MAXUINT);
         } else {
             struct summary s = summary_of(list, item->entry, NULL);
@@ -166,5 +264,7 @@ xmlNode *incident_list_report(const incident_list_t *list, long long from, long 
         }
     }
     xml_set_int(report, "omitted", omitted);
+    set_if_positive(report, "folded",
+                    filter->hidden[ITEM_ROUTINE] && !filter->hidden[ITEM_CHANGE] ? counts[ITEM_ROUTINE] : 0);
     return report;
 }

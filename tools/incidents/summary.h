@@ -55,6 +55,7 @@ static inline bool summary_has_replica(const struct summary *s, GHashTable *reso
 /* With the outages and reasons of those resources. */
 struct summary summary_of(const incident_list_t *list, const struct entry *e, GHashTable *resources);
 void summary_clear(struct summary *s);
+bool change_is_routine(const struct event *change);
 
 /* ---- list_reasons.c ---- */
 
@@ -67,6 +68,8 @@ GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reas
 /* ---- summary_words.c: each adds an element to the report ---- */
 
 void report_add_entry(xmlNode *report, const incident_list_t *list, const struct summary *s);
+/* "ada (as root)", or "the agent of db". To g_free(). */
+char *change_author(const struct change_event *change);
 void report_add_change(xmlNode *report, const struct event *event, unsigned most_parts);
 void report_add_gap(xmlNode *report, const struct event *event);
 void report_add_lately(xmlNode *report, const struct incident_subject *subject, const struct share *share);

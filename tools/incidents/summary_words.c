@@ -48,21 +48,37 @@ void report_add_entry(xmlNode *report, const incident_list_t *list, const struct
     }
 }
 
+char *change_author(const struct change_event *change)
+{
+    if (change->agent != NULL && change->login != NULL) { /* as with crm_resource --force-start */
+        return g_strdup_printf("the agent of %s (run by %s)", change->agent, change->login);
+    }
+    if (change->agent != NULL) {
+        return g_strdup_printf("the agent of %s", change->agent);
+    }
+    return change->login != NULL ? g_strdup_printf("%s (as %s)", change->login, or_unknown(change->user))
+                                 : g_strdup(or_unknown(change->user));
+}
+
 void report_add_change(xmlNode *report, const struct event *event, unsigned most_parts)
 {
     const struct change_event *c = &event->change;
     unsigned parts = MIN(c->parts->len, most_parts);
     xmlNode *change = xml_add(report, "change");
+    g_autofree char *author = change_author(c);
 
     set_if_positive(change, "more", c->more + (c->parts->len - parts));
     xml_set_int(change, "at", event->at);
     xml_set(change, "version", c->version);
     xml_set(change, "user", c->user);
+    xml_set(change, "login", c->login);
+    xml_set(change, "agent", c->agent);
+    set_if_true(change, "routine", change_is_routine(event));
     xml_set(change, "client", c->client);
     xml_set(change, "origin", c->origin);
     set_if_true(change, "several", c->several);
     xml_setf(change, "text", "Configuration %s, %schanged by %s with %s on %s", or_unknown(c->version),
-             c->several ? "last " : "", or_unknown(c->user), or_unknown(c->client), or_unknown(c->origin));
+             c->several ? "last " : "", author, or_unknown(c->client), or_unknown(c->origin));
     for (unsigned i = 0; i < parts; i++) {
         xml_set(xml_add(change, "part"), "text", c->parts->pdata[i]);
     }

@@ -36,7 +36,7 @@ static void append_requester(GString *text, const struct fencing_event *f)
                                g_str_has_prefix(f->client, "stonith-api.") ? " (the interface that DLM uses)"
                                                                            : "");
     } else if (f->why != NULL) {
-        g_string_append_printf(text, "; reason: %s", f->why);
+        g_string_append_printf(text, "; %s %s", f->failed ? "requested because" : "reason:", f->why);
     }
 }
 

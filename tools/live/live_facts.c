@@ -145,8 +145,12 @@ static struct diagnosis_fencings fencings(void *arg, const char *node)
             continue; /* it is older than the latest success */
         } else if (f->state == FENCING_DONE) {
             found.succeeded = f->completed;
-        } else if (found.failed++ == 0) {
-            found.words = f->result.exit_reason;
+        } else {
+            bool is_latest = found.failed++ == 0;
+
+            found.words = is_latest ? f->result.exit_reason : found.words;
+            found.found_no_device =
+                (is_latest || found.found_no_device) && f->result.op_status == EXEC_NO_FENCE_DEVICE;
         }
     }
     return found;

@@ -370,7 +370,8 @@ xmlNode *recorders_list(const struct host *h)
         incident_list_add(list, event);
     }
     incident_list_finish(list);
-    xmlNode *report = incident_list_report(list, 0, G_MAXINT64, G_MAXUINT);
+    xmlNode *report =
+        incident_list_report(list, &(struct incident_filter){.to = G_MAXINT64, .limit = G_MAXUINT});
 
     incident_list_free(list);
     return report;

@@ -463,7 +463,7 @@ cs_error_t engine_reopen_logs(void)
     return CS_OK;
 }
 
-void engine_report_quorum_lost(void)
+void engine_report_quorum(bool quorate)
 {
 }
 

@@ -48,7 +48,8 @@ static struct diagnosis_fencings fencings(void *live, const char *node)
                                        xml_get_true(live, "pending"),
                                        xml_get_true(live, "silent-fencer"),
                                        xml_get_unsigned(live, "unfencings"),
-                                       xml_get(live, "words")};
+                                       xml_get(live, "words"),
+                                       xml_get_true(live, "no-device")};
 }
 
 static const struct diagnosis_quorum *quorum(void *live)

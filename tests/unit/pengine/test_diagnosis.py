@@ -349,7 +349,11 @@ def second_lines():
                 running={**replicas, "a": failed("db", "stop", 1)})
     equal("a blocked clone lacks its primary", second(stuck, "db").partition(":")[0],
           "db-clone is blocked, and has no working promoted instance")
-    equal("so does one that is not managed",
+    partly = cib(TWO, DB, options={"stonith-enabled": "false"}, transient={"b": {"master-db": 5}},
+                 running={"a": failed("db", "stop", 1), "b": cibs.ran("db", "promote", cibs.STATEFUL)})
+    equal("one blocked replica does not block its clone", second(partly, "db").partition(":")[0],
+          "db-clone is running, but has a blocked instance")
+    equal("a clone that is not managed lacks its primary too",
           second(cluster(TWO, DB, options={"maintenance-mode": "true"}, running=replicas), "db"),
           "db-clone has no promoted instance, and is not managed: the cluster option maintenance-mode is on.")
     why("a start that runs is named with its own node, wherever the plan goes on",

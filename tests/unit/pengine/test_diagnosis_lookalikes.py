@@ -152,6 +152,17 @@ def waiting():
           "web is disabled, and about to be stopped: it has target-role=Stopped. " + waits)
 
 
+def verdicts_of_units():
+    def told(agent, verdict):
+        history = cibs.ran("web", "start", agent, rc=1, exit_reason=verdict)
+        return said(cluster(["a"], primitive("web", agent), running={"a": history}), "web")
+
+    user = "failed: systemd's result is exit-code, status 217"
+    equal("systemd's own exit status is explained, for a unit only",
+          ["its User= is unknown" in told(agent, user) for agent in ("systemd:web", cibs.DUMMY)],
+          [True, False])
+
+
 def unfenced_nodes():
     text = lost(cluster(TWO, DB + dummy("web"), "", {"a": {"master-db": 5}},
                         running={"a": started("db", 1), "b": promoted("db") + started("web", 1)}), "b")
@@ -160,6 +171,11 @@ def unfenced_nodes():
     node = finding(text, "b", **given_up)
     equal("an unfenced node may run its services", [node.get("text"), node.get("may-be-active")],
           ["b may still be running db and web: it " + fails, "true"])
+    equal("a device that the fencer has not used is not blamed",
+          said(cibs.changed(text, 'name="pcmk_host_list"', 'name="ip"'), "b", no_device="true", **given_up),
+          "b may still be running db and web: it has to be fenced, but that has failed 2 times, because the "
+          "fencer found no device for it (if Fencing lists the machine under another name, set its "
+          "pcmk_host_map).")
     equal("and others, of which no history is left", said(lost(cluster(TWO, DB), "b"), "b"),
           "b may still be running resources: it has to be fenced.")
     begin = "db-clone may still have its promoted instance on b: b "
@@ -236,6 +252,7 @@ def remote_nodes():
 
 if __name__ == "__main__":
     for part in (absent_nodes, failed_stops, units, rules, capacities, waiting, unfenced_nodes,
+                 verdicts_of_units,
                  behind_promotions, remote_nodes):
         part()
     sys.exit(tap.finish())

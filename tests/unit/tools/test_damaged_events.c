@@ -120,7 +120,8 @@ static char *reports_of(incident_list_t *list)
 
     g_hash_table_add(ids, (char *)"db");
     incident_list_finish(list);
-    xml_add_taken(all, incident_list_report(list, 0, G_MAXINT64, EVENTS));
+    xml_add_taken(all,
+                  incident_list_report(list, &(struct incident_filter){.to = G_MAXINT64, .limit = EVENTS}));
     incident_list_begin_at(list, incident_list_cluster_begin(list));
     xml_add_taken(all, incident_list_about(list, &(struct incident_subject){"a", NULL}, 2000));
     xml_add_taken(all, incident_list_about(list, &(struct incident_subject){"db", ids}, 2000));

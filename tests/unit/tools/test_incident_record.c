@@ -108,10 +108,11 @@ static void patch(const char *operation, const char *path, const char *inner)
         g_strdup_printf("<diff format='2'><change operation='%s' path=\"%s\" position='0'>%s</change></diff>",
                         operation, path, inner);
     XML_AUTO xmlNode *diff = xml_parse(text, NULL);
-    XML_AUTO xmlNode *author = xml_parse("<generation_tuple update-user='ada'/>", NULL);
+    XML_AUTO xmlNode *notification =
+        xml_parse("<notify><cib_generation><tuple update-user='ada'/></cib_generation></notify>", NULL);
 
     assert_int_equal(patch_apply(t.cib, diff, false), 0);
-    observer_see_patch(t.observer, t.cib, NULL, diff, author, 100);
+    observer_see_patch(t.observer, t.cib, NULL, diff, notification, 100);
 }
 
 static void fence_a(void)

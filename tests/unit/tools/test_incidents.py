@@ -361,10 +361,11 @@ def unseen_events():
 
     lost = ['<lost at="1000" node="a"/>', db("down", 1000, "a", 'unnoticed="8"')]
     fenced = [*lost, '<fencing at="1001" asked="1000" node="a" action="off"/>']
-    equal("an outage whose end this node has not watched has no figure",
+    equal("an outage whose end this node has not watched has no figure, or only a bound",
           [outages(*fenced, *end) for end in (['<gap at="1005" end="1020"/>', *runs(1010, "b")],
                                               [db("up", 1010, "b", 'seen-since="1010"')])],
-          [["db was down, and moved from a to b (not timed)"]] * 2)
+          [["db was down, and moved from a to b (not timed)"],
+           ["db was down, and moved from a to b (the recovery took up to 10 s)"]])
 
     crash = [db("failed", 1010, "b", 'task="monitor"'), db("down", 1010, "b"), *runs(1013, "b")]
     equal("of several outages, the last recovery is given", outages(*fenced, *runs(1002, "b"), *crash),
@@ -830,7 +831,98 @@ def known_faults():
           "b was lost" in told("incident", record=back), True)
 
 
-for part in (failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
+def without_fencing():
+    runs, second = ran("db", "start", -500), ran("db", "start", 12)
+    split = [RUNS, state(10, runs, a_is=LOST), state(14, runs, second, a_is=LOST)]
+    doubt = "db was started on b, and may still run on a, which is lost and not fenced"
+    equal("a service that is started beside its lost node may run twice", told("incident", *split),
+          ["Incident: " + doubt, "a was lost", doubt])
+    equal("not if the cluster had that node as down",
+          told("incident/service", *split[:2], state(14, "", second, a_is=DOWN)),
+          [recovered("moved from a to b", "3 s", -499)])
+
+    def after(*events, **role):
+        record = recorded(line("lost", 1000, "a"), line("down", 1000, "a", "db", **role),
+                          line("done", 1002, "b", "db", task="start"),
+                          line("up", 1002, "b", "db", unfenced="a", **role), *events)
+        return told("incident/service", record=record)[-1]
+
+    back = line("joined", 1100, "a")
+    equal("it is no outage if the node returns with it",
+          after(back, line("done", 1101, "a", "db", task="stop")),
+          "db was started on b while it kept running on a, which was lost and not fenced")
+    equal("nor if it returns with the promoted role",
+          after(back, line("done", 1101, "a", "db", task="demote"), role="promoted"),
+          "db was promoted on b while it stayed promoted on a, which was lost and not fenced")
+    equal("the doubt ends when the node returns without it, or is fenced",
+          [after(back, line("done", 1101, "a", "db", task="start"),
+                 line("done", 1200, "a", "db", task="stop")),
+           after(line("fencing", 1100, "a", action="off"))], [recovered("moved from a to b", "2 s")] * 2)
+    equal("the reason of a request is not given as that of its failure",
+          told("incident/trouble", record=recorded(line("fencing", 9, "a", failed="true", why="it hung"))),
+          ["a could not be fenced; requested because it hung"])
+
+
+def moves_back():
+    """As the node that was lost has recorded it."""
+    def lines(*remembered):
+        record = recorded(line("done", 900, "a", "db", task="start"), line("up", 900, "a", "db"),
+                          line("gap", 990, None, end=1010), line("recovery", 1000, "a", took=0), *remembered,
+                          line("fencing", 1001, "a", asked=1000, action="reboot", own="true"),
+                          line("done", 1013, "a", "db", task="start"), line("up", 1013, "a", "db"))
+        record["facts-v8"] = "".join(
+            cibs.element("fact", kind="recorder-started", at=at, node="a", text=at, number=at - 2,
+                         alive=alive)
+            + "\n" for at, alive in ((800, 0), (1008, 990)))
+        return [told(kind + "/service", record=record) for kind in ("incident", "activity")]
+
+    stop = [line("done", 1012, "b", "db", task="stop"), line("down", 1012, "b", "db")]
+    equal("the move back to a node that has returned is not its recovery",
+          lines(line("done", 1004, "b", "db", task="start"), line("up", 1004, "b", "db"), *stop),
+          [["db was down, and moved from a to b (last recorded as running at 00:16:30Z; the recovery took "
+            "up to 4 s)"], ["db was down for 1 s and moved from b to a"]])
+    equal("also if the cluster no longer remembers the recovery", lines(stop[0])[0], [])
+    capacity = recorded(line("failed", 100, "a", "www", task="monitor"),
+                        line("done", 105, "a", "db", task="stop"),
+                        line("down", 105, "a", "db"),
+                        line("reason", 105, "a", "db", plan="stop", cause="capacity", version="0.5",
+                             text="t"))
+    equal("a stop for a lowered capacity is no part of another service's incident",
+          told("incident/service", record=capacity), [])
+
+
+def authors_and_filters():
+    def change(at, text, **more):
+        return cibs.element("change", cibs.element("part", text=text), at=at, version="0.%d" % at,
+                            user="root",
+                            client="cibadmin", origin="a", **more) + "\n"
+
+    record = recorded(line("failed", 100, "a", "db:1", task="monitor"),
+                      line("failed", 900, "a", "www", task="stop"))
+    record["changes-v1"] = (change(1, "changed port of primitive db from 1 to 2", login="ada") +
+                            change(2, "added master-db of node a: 5", agent="db") +
+                            change(3, "added quorate-roll of the cluster: {}") +
+                            change(4, "added rsc_location l: rsc=db2 node=a score=1"))
+
+    def headings(*options):
+        said = tool(*options, record=record, states=[state(0, **CLONED)]).stdout.splitlines()
+        return [text.split("  ")[-1] for text in said if text[0] != " " and "This node" not in text]
+
+    ada = "Configuration 0.1, changed by ada (as root) with cibadmin on a"
+    equal("scores and a roll's records are folded, and the user behind root is named", headings()[2:],
+          ["Configuration 0.4, changed by root with cibadmin on a", ada,
+           "Changes of promotion scores and of a roll's records are folded (2): see --kind=routine"])
+    equal("an agent's resource is named", headings("--kind=routine", "-r", "db"),
+          ["Configuration 0.2, changed by the agent of db with cibadmin on a"])
+    equal("a clone stands for its primitive", headings("-k", "incident,change", "-r", "c")[:2],
+          ["Incident: monitor of db:1 on a failed; no outage was recorded", ada])
+    equal("the XML has all changes", len(told("change[@routine]", record=record)), 4)
+    equal("an unknown kind is refused", [tool("--kind=" + kind).returncode for kind in ("chnage", "")],
+          [64, 64])
+
+
+for part in (without_fencing, moves_back, authors_and_filters,
+             failures, nodes, outages, copies, fenced_partition, reasons, changes, records, evidence,
              clusters, lost_nodes, overlapping_faults, unseen_events, layout, settings, headings,
              found_by_a_probe, ends, boots, fencings_by_hand, guests, what_is_not_shown, known_faults):
     part()

@@ -44,6 +44,11 @@ def listed(events, facts, kinds=("seen", "own", "hint"), started=STARTED):
 
 
 def of_others():
+    lost = fact(3580, "quorum-lost", sbd="true")
+    equal("sbd is blamed on a loss of quorum only if that has lasted",
+          [[text.partition("Z: ")[2] for text in listed(OWN_LOSS, facts, kinds=("own",))]
+           for facts in ([lost], [lost, fact(3581, "quorum-back")])],
+          [["it lost quorum, for which its sbd may reset it"], ["it lost quorum", "it had quorum again"]])
     links = [fact(600, "link-down", peer="b", number=1), fact(700, "link-down", peer="b", number=2),
              fact(710, "link-up", peer="b", number=2), fact(3595, "link-down", peer="b")]
     equal("each link that was down is listed, and no cause is named",
