@@ -66,11 +66,11 @@ groups:
           summary: '{{ $labels.cluster }}: {{ $labels.resource }} has no promoted instance'
           description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
       - alert: ClusterServiceDegraded
-        expr: max by (resource) (ha_cluster_pacemaker_resource_state{state="degraded"}) == 1
+        expr: max by (cluster, resource) (ha_cluster_pacemaker_resource_state{state="degraded"}) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.resource }} lacks an instance, or has a replica that cannot take over'
+          summary: '{{ $labels.cluster }}: {{ $labels.resource }} lacks an instance, or has a replica that cannot take over'
           description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
       - alert: ClusterResourceFailed
         expr: max by (cluster, resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"}) == 1

@@ -18,6 +18,7 @@ FAULTS = [("ClusterFencingDisabled", "stonith_enabled{}", 1, 0),
           ("ClusterNodeUnclean", 'nodes{node="n",status="unclean"}', 0, 1),
           ("ClusterServiceDown", 'resource_down{resource="db"}', 0, 1),
           ("ClusterNoPromotedInstance", 'resource_lacks_promoted{resource="db"}', 0, 1),
+          ("ClusterServiceDegraded", 'resource_state{resource="db",state="degraded"}', 0, 1),
           ("ClusterMaintenance", "maintenance_mode{}", 0, 1),
           ("ClusterFencingFailed", 'fencing_last_timestamp_seconds{node="n",status="success"}', 9, 1)]
 FAILED_FENCING = 'fencing_last_timestamp_seconds{node="n",status="failed"}'

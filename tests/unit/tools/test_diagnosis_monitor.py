@@ -6,7 +6,7 @@ import xml.etree.ElementTree as ET
 from lib import tap
 from lib.cibs import ban, cib, clone, colocation, group
 from lib.metrics import parse, queries
-from lib.sched.small import DB, TWO, VIP_WITH_DB, dummy, failed, meta, promoted, run, started
+from lib.sched.small import DB, TWO, VIP_WITH_DB, cluster, dummy, failed, meta, promoted, run, started
 from lib.tap import equal
 
 RULES = ("ClusterServiceDown", "ClusterNoPromotedInstance")
@@ -25,7 +25,7 @@ def alerts(text):
     """(rule, resource) of what fires"""
     now, fired = samples(text), []
     for rule in RULES:
-        metric = re.fullmatch(r"max by \(resource\) \((\w+)\) == 1\n", dict(queries())[rule])[1]
+        metric = re.fullmatch(r"max by \(cluster, resource\) \((\w+)\) == 1\n", dict(queries())[rule])[1]
         fired += sorted((rule, dict(k)["resource"]) for k, v in now.get(metric, {}).items() if v == 1)
     return fired
 
@@ -77,6 +77,13 @@ def labels():
           [("café", "down"), ("off", "disabled"), ("web", "running")])
     equal("what is down has its cause", list(now["ha_cluster_pacemaker_resource_cause"]),
           [(("cause", "not-installed"), ("resource", "café"))])
+    unfit = cluster(TWO, DB, "", {"a": {"master-db": 1001}, "b": {"master-db": -1000}},
+                    running={"a": promoted("db"), "b": started("db", 1)})
+    equal("a clone with an unfit replica is degraded",
+          list(samples(unfit)["ha_cluster_pacemaker_resource_state"]),
+          [(("resource", "db-clone"), ("state", "degraded"))])
+    equal("also in the status",
+          "db-clone is degraded" in run(unfit, "crm_mon", "-1", "--include=diagnosis"), True)
 
 
 def section():
