@@ -37,16 +37,15 @@ static void check_on_fail(struct adviser *a, pe_rsc *r, const char *task, const 
 static void check_options(struct adviser *a)
 {
     if (a->s->stonith_enabled && !a->s->startup_fencing) {
-        advise(a, "no-startup-fencing", "startup-fencing",
-               cure(a, REMEDY_OPTION, .name = "startup-fencing", .value = "true"),
+        advise(a, "no-startup-fencing", "startup-fencing", NULL,
                "startup-fencing is false: a node that the cluster has not seen since its start counts as "
-               "switched off, although it may run services. These can then run twice.");
+               "switched off, although it may run services. These can then run twice. Delete that "
+               "option while all nodes are online.");
     }
     if (!a->s->startup_probes) {
-        advise(a, "no-probes", "enable-startup-probes",
-               cure(a, REMEDY_OPTION, .name = "enable-startup-probes", .value = "true"),
+        advise(a, "no-probes", "enable-startup-probes", NULL,
                "enable-startup-probes is false: the cluster starts a service without looking whether it runs "
-               "on some node already, so it can run twice.");
+               "on some node already, so it can run twice. Delete that option.");
     }
     if (a->s->no_quorum_policy == QUORUM_IGNORE && a->members->len == 2) { /* more have quorum-ignored */
         advise(a, "quorum-ignored-by-two", "no-quorum-policy", NULL,

@@ -416,9 +416,9 @@ def guarantees():
             "can run twice",
             remedy="")
     mistake("no-startup-fencing:startup-fencing", cluster(WEB, options={"startup-fencing": "false"}),
-            "run twice")
+            "run twice", remedy="")
     mistake("no-probes:enable-startup-probes", cluster(WEB, options={"enable-startup-probes": "no"}),
-            "run twice")
+            "run twice", remedy="")
     mistake("quorum-ignored-by-two:no-quorum-policy", cluster(WEB, options={"no-quorum-policy": "ignore"}),
             "Set two_node", remedy="")
     mistake("fencing-not-required:web", with_meta("requires", "nothing"), "requires=nothing", remedy="")

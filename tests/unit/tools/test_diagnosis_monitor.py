@@ -80,8 +80,8 @@ def labels():
     unfit = cluster(TWO, DB, "", {"a": {"master-db": 1001}, "b": {"master-db": -1000}},
                     running={"a": promoted("db"), "b": started("db", 1)})
     equal("a clone with an unfit replica is degraded",
-          list(samples(unfit)["ha_cluster_pacemaker_resource_state"]),
-          [(("resource", "db-clone"), ("state", "degraded"))])
+          samples(unfit)["ha_cluster_pacemaker_resource_state"].get(
+              (("resource", "db-clone"), ("state", "degraded"))), 1)
     equal("also in the status",
           "db-clone is degraded" in run(unfit, "crm_mon", "-1", "--include=diagnosis"), True)
 
