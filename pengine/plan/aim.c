@@ -225,7 +225,77 @@ static const char *why_elsewhere(diagnosis_t *d, const struct aim *aim)
     const struct diagnosis_finding *f = diagnosis_of_resource(d, aim->resource);
     const char *blocked = blocked_text(d, pe_rsc_by_id(d->s, f->subject));
 
-    return absence != NULL ? absence->reason : text_or(blocked, f->reason);
+    return absence != NULL && f->should_run ? absence->reason : text_or(blocked, f->reason);
+}
+
+/* r, and what is colocated with it or with such a resource in turn. */
+static void add_followers(const pe_rsc *r, GHashTable *followers)
+{
+    g_autoptr(GPtrArray) parts = g_ptr_array_new();
+
+    if (!g_hash_table_add(followers, (gpointer)r)) {
+        return;
+    }
+    add_primitives_of(r, parts);
+    g_ptr_array_add(parts, (gpointer)r);
+    for (guint i = 0; i < parts->len; i++) {
+        const pe_rsc *part = parts->pdata[i];
+
+        for (uint32_t k = 0; k < part->with_this.n; k++) {
+            const pe_colocation *c = part->with_this.v[k];
+
+            if (c->score > 0 && (promotable_of(r) == NULL || c->primary_role == ROLE_PROMOTED)) {
+                add_followers(pe_outer(c->dependent), followers);
+            }
+        }
+    }
+}
+
+/* The strongest location by which r or a follower prefers the one node to the other; or NULL. */
+static const char *holding_location(pe_sched *s, const pe_rsc *r, const pe_node *from, const pe_node *to)
+{
+    g_autoptr(GHashTable) followers = g_hash_table_new(NULL, NULL);
+    const char *text = NULL;
+    int strongest = 0;
+
+    add_followers(r, followers);
+    for (uint32_t i = 0; i < s->locations.n; i++) {
+        const pe_location *c = s->locations.v[i];
+        const pe_rsc *subject = pe_outer(c->rsc);
+        int lead = 0;
+
+        for (uint32_t k = 0; g_hash_table_contains(followers, subject) && k < c->n_nodes; k++) {
+            lead += c->nodes[k].node == from ? c->nodes[k].score : 0;
+            lead -= c->nodes[k].node == to ? c->nodes[k].score : 0;
+        }
+        if (lead > strongest && c->constraint != NULL) {
+            strongest = lead;
+            text = pe_printf(s, "%s%s prefers %s to %s (location %s)", subject != r ? "its follower " : "",
+                             subject->id, from->name, to->name, xml_id(c->constraint));
+        }
+    }
+    return text;
+}
+
+/* The diagnosis of a replica only says that another one has the role. NULL: no more is known. */
+static const char *why_primary_stays(diagnosis_t *d, const pe_rsc *r, const GArray *ratings,
+                                     const pe_node *to)
+{
+    for (guint i = 0; i < ratings->len; i++) {
+        const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
+
+        if (!is_promoted(one->instance)) {
+            continue;
+        }
+        const pe_rsc *leaf = first_leaf(one->instance);
+        const char *reason =
+            leaf->managed ? holding_location(d->s, r, one->host, to) : finding_of(d, leaf)->reason;
+
+        if (reason != NULL) {
+            return pe_printf(d->s, "it stays promoted on %s, because %s", one->host->name, reason);
+        }
+    }
+    return NULL;
 }
 
 static const char *why_not_promoted(diagnosis_t *d, const struct aim *aim)
@@ -238,7 +308,7 @@ static const char *why_not_promoted(diagnosis_t *d, const struct aim *aim)
         const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
 
         if (same_name(one->host->name, aim->node)) {
-            return finding_of(d, one->instance)->reason;
+            return text_or(why_primary_stays(d, r, ratings, one->host), finding_of(d, one->instance)->reason);
         }
     }
     return blocked != NULL ? blocked : why_elsewhere(d, aim);

@@ -2,8 +2,9 @@
  * start again if the command dies.
  *
  * It is a ban from all nodes, which `crm_resource --clear` removes like any other. A ban cannot name a member
- * of a cloned group, and some users may write only meta-attributes. Then it is a set with target-role. That
- * is the second choice, since other tools would take a leftover set for the resource's own setting. */
+ * of a cloned group, and some users may write only meta-attributes. It also wipes out the preferences by
+ * which the resource keeps others in place. In these cases the hold is a set with target-role. That is the
+ * second choice, since other tools would take a leftover set for the resource's own setting. */
 #include "pengine/plan/parts.h"
 
 #include "pengine/plan/cli_constraints.h"
@@ -42,13 +43,14 @@ static xmlNode *add_rule(xmlNode *parent, const char *score, const struct step *
     return rule;
 }
 
-static void ban(xmlNode *configuration, const char *id, const struct step *step)
+static xmlNode *ban(xmlNode *configuration, const char *id, const struct step *step)
 {
     xmlNode *location = xml_add(constraints_in(configuration), "rsc_location");
 
     xml_setf(location, "id", CLI_BAN "%s" HOLD, id);
     xml_set(location, "rsc", id);
     add_rule(location, "-INFINITY", step);
+    return location;
 }
 
 /* A member's own target-role goes before that of its group. */
@@ -130,6 +132,62 @@ static void hold(xmlNode *configuration, const struct step *step)
     }
 }
 
+static bool may_ban(const plan_t *plan, const char *id)
+{
+    if (plan->input.may_write == NULL) {
+        return true;
+    }
+    XML_AUTO xmlNode *cib = xml_new("cib");
+
+    xml_copy_attrs(cib, plan->input.cib);
+    xmlNode *configuration = xml_add_copy(cib, present_configuration(plan));
+
+    return plan->input.may_write(cib, ban(configuration, id, &(struct step){0}));
+}
+
+static bool has_deed(const struct destiny *destiny, const struct deed *wanted)
+{
+    for (guint i = 0; destiny != NULL && i < destiny->deeds->len; i++) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+
+        if (deed->resource == wanted->resource && deed->task == wanted->task && deed->node == wanted->node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool does_more(const struct play *play, const struct play *other)
+{
+    for (guint i = 0; i < play->destinies->len; i++) {
+        const struct destiny *destiny = play->destinies->pdata[i];
+
+        for (guint k = 0; k < destiny->deeds->len; k++) {
+            if (!has_deed(g_hash_table_lookup(other->by_id, destiny->id), destiny->deeds->pdata[k])) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* held: that of the plan's last step. all: its resources. */
+static void avoid_harmful_bans(plan_t *plan, struct hold *held, const char *const *all)
+{
+    static const char *const none[] = {NULL};
+    struct hold with_bans = *held;
+    struct play *banning = play_so_far(plan);
+
+    *held = (struct hold){none, all};
+    struct play *disabling = play_so_far(plan);
+
+    if (!does_more(banning, disabling)) {
+        *held = with_bans;
+    }
+    play_free(banning);
+    play_free(disabling);
+}
+
 void plan_add_hold(plan_t *plan, const char *const *ids, const char *text)
 {
     g_autoptr(GPtrArray) all = g_ptr_array_new();
@@ -142,7 +200,7 @@ void plan_add_hold(plan_t *plan, const char *const *ids, const char *text)
         bool is_cloned = named->len > 0 && placed_as(named->pdata[0]) != named->pdata[0];
 
         g_ptr_array_add(all, (gpointer)*ids);
-        g_ptr_array_add(is_cloned || plan->input.may_not_constrain ? disabled : banned, (gpointer)*ids);
+        g_ptr_array_add(is_cloned || !may_ban(plan, *ids) ? disabled : banned, (gpointer)*ids);
     }
     *held = (struct hold){plan_keep_list(plan, banned), plan_keep_list(plan, disabled)};
     plan_add_step(plan, (struct step){.text = text,
@@ -151,4 +209,7 @@ void plan_add_hold(plan_t *plan, const char *const *ids, const char *text)
                                       .arg = held,
                                       .free_arg = g_free,
                                       .aim = {AIM_STOPPED, .resources = plan_keep_list(plan, all)}});
+    if (banned->len > 0) {
+        avoid_harmful_bans(plan, held, plan_keep_list(plan, all));
+    }
 }

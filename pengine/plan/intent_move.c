@@ -23,6 +23,45 @@ static void remove_constraints(xmlNode *configuration, const char *prefix, const
     }
 }
 
+/* The pin of a member holds its whole group. So the pins within one top-level resource count as one. These
+ * are the ones beside the resource's own: xmlNode, to g_ptr_array_unref(). */
+static GPtrArray *other_pins(const xmlNode *configuration, const char *resource)
+{
+    const xmlNode *top = outermost_element(resource_element(configuration, resource));
+    g_autofree char *own = cli_prefer_id(resource);
+    GPtrArray *pins = g_ptr_array_new();
+
+    xml_foreach(location, xml_first(configuration, "constraints"), "rsc_location") {
+        const char *id = text_or(xml_id(location), ""), *pinned = xml_get(location, "rsc");
+
+        if (top != NULL && pinned != NULL && g_str_has_prefix(id, CLI_PREFER) && !same_text(id, own) &&
+            outermost_element(resource_element(configuration, pinned)) == top) {
+            g_ptr_array_add(pins, location);
+        }
+    }
+    return pins;
+}
+
+static void remove_other_pins(xmlNode *configuration, const char *resource)
+{
+    g_autoptr(GPtrArray) pins = other_pins(configuration, resource);
+
+    for (guint i = 0; i < pins->len; i++) {
+        xml_free(pins->pdata[i]);
+    }
+}
+
+/* For the end of a step's text. */
+static const char *other_pins_text(plan_t *plan, const char *resource)
+{
+    g_autoptr(GPtrArray) pins = other_pins(present_configuration(plan), resource);
+
+    for (guint i = 0; i < pins->len; i++) {
+        pins->pdata[i] = (gpointer)xml_id(pins->pdata[i]);
+    }
+    return pins->len > 0 ? plan_text(plan, ", and remove %s", list_text(plan->model, pins)) : "";
+}
+
 /* An earlier constraint of that id keeps its place, so that writing the same one again changes nothing. */
 static void replace_earlier(xmlNode *added)
 {
@@ -40,6 +79,7 @@ static void prefer(xmlNode *configuration, const struct step *step)
     struct cli_constraint c = {step->resource, step->node, step->value, step->take_back != NULL ? end : NULL};
 
     until_text(step, end);
+    remove_other_pins(configuration, step->resource);
     replace_earlier(cli_add_prefer(constraints_in(configuration), &c));
 }
 
@@ -67,8 +107,21 @@ static void ban(xmlNode *configuration, const struct step *step)
     replace_earlier(cli_add_ban(constraints_in(configuration), step->name, &c));
 }
 
+static void clear_members(xmlNode *configuration, const xmlNode *element)
+{
+    xml_foreach(member, element, NULL) {
+        if (is_resource_element(member)) {
+            remove_hold(configuration, xml_id(member));
+            remove_constraints(configuration, "", xml_id(member), NULL);
+            clear_members(configuration, member);
+        }
+    }
+}
+
 static void clear(xmlNode *configuration, const struct step *step)
 {
+    clear_members(configuration, resource_element(configuration, step->resource));
+    remove_other_pins(configuration, step->resource);
     remove_hold(configuration, step->resource);
     remove_constraints(configuration, "", step->resource, NULL);
     remove_constraints(configuration, "", step->name, NULL);
@@ -95,9 +148,10 @@ static void add_move(plan_t *plan, const pe_rsc *r, const pe_node *node, struct 
 
     plan->private->data_at_stake = true;
     plan_add_step(plan,
-                  (struct step){plan_text(plan, "%s %s %s %s with the constraint %s%s",
+                  (struct step){plan_text(plan, "%s %s %s %s with the constraint %s%s%s",
                                           promotes ? "promote" : "move", r->id, promotes ? "on" : "to",
-                                          aim.node, id, replaces ? ", in the place of the present one" : ""),
+                                          aim.node, id, replaces ? ", in the place of the present one" : "",
+                                          other_pins_text(plan, r->id)),
                                 pe_is_bundle_node(node) && promotes ? prefer_replica : prefer,
                                 .take_back = remove_constraint, .resource = r->id, .node = node->name,
                                 .name = id, .value = promotes ? promoted_role(plan) : "Started", .aim = aim});
@@ -256,11 +310,15 @@ void intent_pin(plan_t *plan, const struct intent *intent)
     const pe_node *n;
 
     if (look_up(plan, intent, &r, &n)) {
+        /* for a disabled resource, the pin says where it will start */
+        enum aim_kind kind = is_disabled(plan->model, r) ? AIM_REST : AIM_RUNS_ON;
+
         plan->private->data_at_stake = true;
-        plan_add_step(plan, (struct step){plan_text(plan, "keep %s on %s with the constraint %s", r->id,
-                                                    n->name, prefer_id(plan, r)),
-                                          pin, .resource = r->id, .node = n->name, .value = "Started",
-                                          .aim = {AIM_RUNS_ON, r->id, .node = n->name}});
+        plan_add_step(plan,
+                      (struct step){plan_text(plan, "keep %s on %s with the constraint %s%s", r->id, n->name,
+                                              prefer_id(plan, r), other_pins_text(plan, r->id)),
+                                    pin, .resource = r->id, .node = n->name, .value = "Started",
+                                    .aim = {kind, r->id, .node = n->name}});
     }
 }
 
@@ -285,7 +343,8 @@ void intent_clear(plan_t *plan, const struct intent *intent)
     const pe_rsc *r = known_resource(plan, id);
 
     if (r != NULL) {
-        plan_add_step(plan, (struct step){plan_text(plan, "remove the pins and bans of %s", id), clear,
-                                          .resource = id, .name = placed_as(r)->id});
+        plan_add_step(plan, (struct step){plan_text(plan, "remove the pins and bans of %s%s", id,
+                                                    other_pins_text(plan, id)),
+                                          clear, .resource = id, .name = placed_as(r)->id});
     }
 }

@@ -16,18 +16,23 @@ static bool is_not_stopped(const char *value)
     return !is_stopped(value);
 }
 
+static bool holds_back(const char *value)
+{
+    return is_stopped(value) || same_word(value, "Unpromoted") || same_word(value, "Slave");
+}
+
 static void undo_stop(xmlNode *element)
 {
-    if (setting_has(target_role(element), is_stopped)) {
+    if (setting_has(target_role(element), holds_back)) {
         setting_put(target_role(element), "Started");
     }
 }
 
-static bool is_stopped_by_default(xmlNode *configuration)
+static bool is_held_back_by_default(xmlNode *configuration)
 {
     xmlNode *defaults = xml_first(configuration, "rsc_defaults");
 
-    return defaults != NULL && setting_has(target_role(defaults), is_stopped);
+    return defaults != NULL && setting_has(target_role(defaults), holds_back);
 }
 
 /* A member runs only if its group does, so the setting is corrected above the resource too. */
@@ -43,8 +48,10 @@ static void enable(xmlNode *configuration, const struct step *step)
         undo_stop(around);
     }
     each_member(element, undo_stop);
-    if (is_stopped_by_default(configuration) && !setting_has(target_role(element), NULL)) {
-        setting_put(target_role(element), "Started");
+    struct setting inherited = target_role(outermost_element(element));
+
+    if (is_held_back_by_default(configuration) && !setting_has(inherited, NULL)) {
+        setting_put(inherited, "Started");
     }
 }
 

@@ -82,6 +82,14 @@ xmlNode *resource_element(const xmlNode *configuration, const char *id)
     return find_element(xml_first(configuration, "resources"), id);
 }
 
+xmlNode *outermost_element(xmlNode *element)
+{
+    while (element != NULL && is_resource_element(element->parent)) {
+        element = element->parent;
+    }
+    return element;
+}
+
 static void add_resource_ids(const xmlNode *parent, GPtrArray *ids)
 {
     xml_foreach(child, parent, NULL) {

@@ -23,6 +23,8 @@ const char *plan_keep(plan_t *plan, const char *text);
 /* A list that ends with NULL, and lives as long as the plan. */
 const char *const *plan_keep_list(plan_t *plan, const GPtrArray *texts);
 xmlNode *present_configuration(const plan_t *plan);
+/* For an intent that has a choice: the usual play of the steps that it has added. To play_free(). */
+struct play *play_so_far(plan_t *plan);
 
 /* ---- names.c ---- */
 
@@ -37,6 +39,7 @@ const pe_node *known_node(plan_t *plan, const char *name);
 const pe_rsc *placed_as(const pe_rsc *r);
 bool is_resource_element(const xmlNode *element);
 xmlNode *resource_element(const xmlNode *configuration, const char *id); /* or NULL */
+xmlNode *outermost_element(xmlNode *element); /* the top-level resource around it; NULL for NULL */
 
 /* ---- settings.c ---- */
 

@@ -134,6 +134,16 @@ static void make_configurations(plan_t *plan)
     }
 }
 
+struct play *play_so_far(plan_t *plan)
+{
+    make_configurations(plan);
+    struct play *play = play_new(plan, AS_USUAL, true);
+
+    plan->configuration = present_configuration(plan);
+    g_ptr_array_set_size(plan->private->configurations, 0);
+    return play;
+}
+
 static void clear_step(gpointer data)
 {
     const struct step *step = data;

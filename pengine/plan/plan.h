@@ -122,11 +122,12 @@ struct obstacle {
 struct plan_input {
     xmlNode *cib; /* with its status; not changed; must outlive the plan */
     struct iso_now now;
-    bool is_live;           /* false: if the CIB records nothing, its services are started first */
-    bool is_partial;        /* access control has hidden a part of it */
-    const char *blind;      /* a sentence on why no forecast can be made from this CIB; or NULL */
-    bool may_not_constrain; /* the user has no right to write constraints */
-    bool has_old_roles;     /* its schema knows only "Master" */
+    bool is_live;       /* false: if the CIB records nothing, its services are started first */
+    bool is_partial;    /* access control has hidden a part of it */
+    const char *blind;  /* a sentence on why no forecast can be made from this CIB; or NULL */
+    bool has_old_roles; /* its schema knows only "Master" */
+    /* whether the user may have added that element to that copy of the CIB; NULL: any */
+    bool (*may_write)(xmlNode *cib, const xmlNode *element);
     /* schema_as_scheduled(); NULL: the CIB needs no upgrade */
     xmlNode *(*as_scheduled)(xmlNode *cib, xmlNode **copy);
     /* lets a diagnosis of the present ask the daemons; or NULL */

@@ -57,6 +57,13 @@ static bool has_same_version(const xmlNode *a, const xmlNode *b)
     return cib_version_compare(&x, &y) == 0;
 }
 
+/* Only a user whom no permission binds can act as another one. */
+static const char *acting_user(void)
+{
+    return acl_binds(g_get_user_name()) ? g_get_user_name()
+                                        : text_or(g_getenv("CIB_user"), g_get_user_name());
+}
+
 static bool is_bound_by_acls(cib_t *cib)
 {
     return cib_is_daemon(cib) && (tool_is_elsewhere() || acl_binds(g_get_user_name()));
@@ -141,13 +148,12 @@ static void consult(diagnosis_t *d, void *arg)
     snapshot->facts = live_facts_for(d, snapshot->cib);
 }
 
-static bool may_constrain(const struct snapshot *snapshot)
+static bool may_write(xmlNode *cib, const xmlNode *element)
 {
-    const xmlNode *constraints = xml_first(xml_first(snapshot->cib, "configuration"), "constraints");
     struct cib_env env;
 
     cib_env_init(&env, false);
-    return !snapshot->is_live || acl_might_write(&env, snapshot->cib, g_get_user_name(), constraints);
+    return acl_might_write(&env, cib, acting_user(), element);
 }
 
 struct plan_input snapshot_input(struct snapshot *snapshot)
@@ -156,7 +162,7 @@ struct plan_input snapshot_input(struct snapshot *snapshot)
                                .now = snapshot->now,
                                .is_live = snapshot->is_live,
                                .is_partial = snapshot->is_partial,
-                               .may_not_constrain = !may_constrain(snapshot),
+                               .may_write = acl_binds(acting_user()) ? may_write : NULL,
                                .has_old_roles = schema_has_old_roles(snapshot->cib),
                                .as_scheduled = schema_as_scheduled,
                                .consult = consult,

@@ -121,6 +121,36 @@ static void add_roles(GString *text, const struct forecast_service *service)
     }
 }
 
+static bool has_action_on(const struct forecast_service *service, const char *task, const char *node)
+{
+    for (guint i = 0; i < service->actions->len; i++) {
+        const struct forecast_action *action = &g_array_index(service->actions, struct forecast_action, i);
+
+        if (same_text(action->task, task) && same_text(action->node, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The nodes where it runs, or is promoted, only between the beginning and the end. */
+static void add_detours(GString *text, const struct forecast_service *service, bool promoted)
+{
+    g_autoptr(GPtrArray) told = g_ptr_array_new();
+
+    for (guint i = 0; i < service->actions->len && !same_text(service->kind, "bundle"); i++) {
+        const char *node = g_array_index(service->actions, struct forecast_action, i).node;
+
+        if (!is_on(&service->before, node, promoted) && !is_on(&service->after, node, promoted) &&
+            has_action_on(service, promoted ? "promote" : "start", node) &&
+            has_action_on(service, promoted ? "demote" : "stop", node) &&
+            !g_ptr_array_find(told, node, NULL)) {
+            add_phrase(text, "may %s on %s in between", promoted ? "be promoted" : "run", node);
+            g_ptr_array_add(told, (gpointer)node);
+        }
+    }
+}
+
 static bool is_shown(const struct forecast_service *service)
 {
     return service->changes != CERTAINLY_NOT || service->is_blocked;
@@ -142,6 +172,8 @@ static char *service_text(const struct forecast_service *service)
                    : service->changes == CERTAINLY     ? "is stopped where it has failed"
                                                        : "may move or stop");
     }
+    add_detours(text, service, false);
+    add_detours(text, service, true);
     if (service->interrupted != CERTAINLY_NOT && service->after.active > 0) {
         add_phrase(text, "%sinterrupted", service->interrupted == POSSIBLY ? "may be " : "");
     }
@@ -160,10 +192,12 @@ static char *service_text(const struct forecast_service *service)
 
 void add_steps_text(const plan_t *plan, GString *text)
 {
+    const char *lead = "Plan:";
+
     for (guint i = 0; i < plan->steps->len; i++) {
         if (plan_step(plan, i)->changes) {
-            g_string_append_printf(text, "%s %s.\n",
-                                   text->len == 0 ? "Plan:" : "Then:", plan_step(plan, i)->text);
+            g_string_append_printf(text, "%s %s.\n", lead, plan_step(plan, i)->text);
+            lead = "Then:";
         }
     }
 }

@@ -13,6 +13,7 @@ struct view {
     pe_sched *s;
     GPtrArray *resources, *nodes; /* that are shown */
     GPtrArray *problems;          /* texts */
+    GPtrArray *recovered;         /* texts on failures that are over */
 };
 
 static bool is_problem(const struct diagnosis_finding *f)
@@ -42,6 +43,18 @@ static void add_temporary(struct view *v, const xmlNode *parent)
     }
 }
 
+/* It still counts towards the migration-threshold. */
+static char *recovered_text(const struct diagnosis_finding *f)
+{
+    const struct diagnosis_failure *latest = &f->failures[0];
+
+    for (size_t i = 1; i < f->n_failures; i++) {
+        latest = f->failures[i].at > latest->at ? &f->failures[i] : latest;
+    }
+    return g_strdup_printf("%s has failed earlier: %s. To erase that, run: quorate cleanup %s", f->subject,
+                           latest->text, f->subject);
+}
+
 static void collect(struct view *v)
 {
     g_autoptr(GPtrArray) findings = diagnosis_all(v->d);
@@ -62,8 +75,12 @@ static void collect(struct view *v)
         g_ptr_array_add(v->problems, g_strdup("This partition has no quorum."));
     }
     for (guint i = 0; i < findings->len; i++) {
-        if (is_problem(findings->pdata[i])) {
-            g_ptr_array_add(v->problems, diagnosis_text_short(findings->pdata[i], told));
+        const struct diagnosis_finding *f = findings->pdata[i];
+
+        if (is_problem(f)) {
+            g_ptr_array_add(v->problems, diagnosis_text_short(f, told));
+        } else if (!f->of_node && f->n_failures > 0) {
+            g_ptr_array_add(v->recovered, recovered_text(f));
         }
     }
     add_temporary(v, xml_first(v->s->cib, "configuration"));
@@ -74,7 +91,23 @@ static const char *node_state(const pe_node *n)
     return n->unclean ? "unclean" : n->pending ? "pending" : n->online ? "online" : "offline";
 }
 
+/* The scheduler also sets its flag for a pending node. */
+static bool is_in_standby(const pe_node *n)
+{
+    return n->pending ? bool_true(pe_attr(n, "standby")) : n->standby;
+}
+
 /* ---- JSON ---- */
+
+static json_t *texts_json(const GPtrArray *texts)
+{
+    json_t *list = json_array();
+
+    for (guint i = 0; i < texts->len; i++) {
+        json_array_append_new(list, json_text(texts->pdata[i]));
+    }
+    return list;
+}
 
 static json_t *diagnosis_json(const struct diagnosis_finding *f)
 {
@@ -87,7 +120,7 @@ static json_t *node_json(const struct view *v, const pe_node *n)
                      pe_is_guest(n)         ? "guest"
                      : n->type == PE_REMOTE ? "remote"
                                             : "cluster",
-                     "state", node_state(n), "standby", n->standby, "maintenance", n->maintenance,
+                     "state", node_state(n), "standby", is_in_standby(n), "maintenance", n->maintenance,
                      "diagnosis", diagnosis_json(diagnosis_of_node(v->d, n->name)));
 }
 
@@ -110,7 +143,7 @@ static json_t *resource_json(const struct view *v, pe_sched *unpacked, const pe_
 static void print_as_json(const struct view *v)
 {
     pe_sched *unpacked = pe_unpack(&(struct pe_input){.cib = v->s->cib, .now = v->s->now});
-    json_t *nodes = json_array(), *services = json_array(), *problems = json_array();
+    json_t *nodes = json_array(), *services = json_array();
 
     for (guint i = 0; i < v->nodes->len; i++) {
         json_array_append_new(nodes, node_json(v, v->nodes->pdata[i]));
@@ -118,13 +151,11 @@ static void print_as_json(const struct view *v)
     for (guint i = 0; i < v->resources->len; i++) {
         json_array_append_new(services, resource_json(v, unpacked, v->resources->pdata[i]));
     }
-    for (guint i = 0; i < v->problems->len; i++) {
-        json_array_append_new(problems, json_text(v->problems->pdata[i]));
-    }
-    print_json(json_pack("{so so sb sb sb sb so so so}", "cluster", json_text(v->s->cluster_name), "dc",
+    print_json(json_pack("{so so sb sb sb sb so so so so}", "cluster", json_text(v->s->cluster_name), "dc",
                          json_text(v->s->dc != NULL ? v->s->dc->name : NULL), "quorum", v->s->quorum,
                          "maintenance", v->s->maintenance_mode, "at_rest", pe_at_rest(v->s), "healthy",
-                         v->problems->len == 0, "nodes", nodes, "services", services, "problems", problems));
+                         v->problems->len == 0, "nodes", nodes, "services", services, "problems",
+                         texts_json(v->problems), "recovered", texts_json(v->recovered)));
     pe_free(unpacked);
 }
 
@@ -185,12 +216,17 @@ static void print_as_text(const struct view *v)
     for (guint i = 0; i < v->nodes->len; i++) {
         const pe_node *n = v->nodes->pdata[i];
 
-        printf("  %-*s  %s%s%s\n", width, n->name, node_state(n), n->standby ? ", in standby" : "",
+        printf("  %-*s  %s%s%s\n", width, n->name, node_state(n), is_in_standby(n) ? ", in standby" : "",
                n->maintenance ? ", in maintenance" : "");
     }
-    puts(v->problems->len == 0 ? "\nNothing is wrong." : "");
+    puts(v->problems->len > 0    ? ""
+         : v->recovered->len > 0 ? "\nNothing is wrong now."
+                                 : "\nNothing is wrong.");
     for (guint i = 0; i < v->problems->len; i++) {
         puts(v->problems->pdata[i]);
+    }
+    for (guint i = 0; i < v->recovered->len; i++) {
+        puts(v->recovered->pdata[i]);
     }
 }
 
@@ -210,7 +246,8 @@ int run_status(const struct invocation *call)
     g_autoptr(GPtrArray) resources = g_ptr_array_new();
     g_autoptr(GPtrArray) nodes = g_ptr_array_new();
     g_autoptr(GPtrArray) problems = g_ptr_array_new_with_free_func(g_free);
-    struct view view = {d, diagnosis_model(d), resources, nodes, problems};
+    g_autoptr(GPtrArray) recovered = g_ptr_array_new_with_free_func(g_free);
+    struct view view = {d, diagnosis_model(d), resources, nodes, problems, recovered};
 
     collect(&view);
     (call->json ? print_as_json : print_as_text)(&view);

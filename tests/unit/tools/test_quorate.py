@@ -2,8 +2,10 @@
 """The command quorate on files and shadow copies: forecasts, each refusal, and what it writes. TAP."""
 import os
 import pty
+import re
 import subprocess
 import sys
+from unittest import mock
 
 from lib import cibs, tap
 from lib.cibs import STATEFUL, ban, clone, colocation, element, group, location, order, pairs, primitive
@@ -214,6 +216,90 @@ def writes():
           {a["resource"] for a in service(c.plan("restart", "log"), "copies")["actions"]}, {"log"})
 
 
+def restarts():
+    c = Copy(primitive("fs") + primitive("app"),
+             location("fs", "alpha", 150) + colocation("app", "fs") + order("fs", "app"))
+    c.json("pin", "app", "beta", "--yes")
+    equal("a restart does not move what the resource depends on",
+          service(c.settle().plan("restart", "app"), "fs")["actions"], [])
+    c = database(constraints=location("billing", "beta", 50), stickiness=0)
+    equal("nor does it switch a primary over",
+          service(c.plan("restart", "billing"), "db-clone")["actions"], [])
+    apart = element("rsc_colocation", id="apart", rsc="log", with_rsc="web", score="-INFINITY")
+    c = Copy(WEB + primitive("log"), location("web", "alpha", 500) + location("log", "alpha", 50) + apart,
+             stickiness=0)
+    text = service(c.plan("restart", "web"), "log")["text"]
+    report("a way there and back names the other node", "may run on alpha in between" in text, text)
+
+
+def holds_under_acls():
+    """A file cannot be restarted, but the deletion of a resource has the same hold."""
+    common = [("read", "/cib"), ("write", "//primitive[@id='web']")]
+    for what, rights in (("no constraint", common),
+                         ("the first location, but no meta-attributes",
+                          common + [("write", "//constraints/rsc_location"), ("deny", "//primitive/*")])):
+        permissions = "".join(element("acl_permission", id=f"right-{number}", kind=kind, xpath=xpath)
+                              for number, (kind, xpath) in enumerate(rights))
+        c = Copy(element("primitive", id="web", **cibs.agent_attributes(cibs.DUMMY)),
+                 options={"enable-acl": "true"})
+        c.create("configuration", element("acls", element("acl_role", permissions, id="operator")
+                                          + element("acl_target", element("role", id="operator"), id="ops")))
+        wanted = os.path.join(c.folder.name, "wanted.xml")
+        with open(wanted, "w", encoding="utf-8") as file:
+            file.write(re.sub("<primitive [^>]*/>", "", c.run("export").stdout))
+        with mock.patch.dict(os.environ, CIB_user="ops"):
+            result = c.json("apply", wanted, "--yes", "--force")
+        equal(f"a hold for a user who may write {what}", (len(result["plan"]["steps"]), result["message"]),
+              (2, "The change is written."))
+
+
+def starts():
+    c = database().meta("db-clone", "target-role", "Unpromoted").settle()
+    equal("start lets a demoted clone be promoted",
+          where(service(c.plan("start", "db-clone"), "db-clone")["after"], "Promoted"), ["alpha"])
+    box = cibs.bundle("all", element("podman", image="web") + element("network", control_port=3121) + WEB)
+    for what, around in (("group", group("all", primitive("fs"), WEB)), ("bundle", box)):
+        c = Copy(around, defaults={"target-role": "Stopped"})
+        equal(f"start overrules the defaults for the {what} of a member",
+              (c.json("start", "web", "--yes")["result"], is_running(c, "all")), ("done", True))
+
+
+def pins():
+    for words in (["move", "both", "alpha"], ["pin", "both", "alpha"], ["pin", "web", "alpha"],
+                  ["clear", "both"]):
+        c = Copy(group("both", WEB, primitive("log")))
+        c.json("pin", "log", "gamma", "--yes")
+        result = c.settle().plan(*words)
+        report(f"{' '.join(words)} removes the pin of a member, and says so",
+               result["result"] == "planned" and "cli-prefer-log" in result["plan"]["steps"][0], result)
+    c.json("ban", "web", "beta", "--yes")
+    c.json("clear", "both", "--yes")
+    equal("to clear a group clears its members", c.find("rsc_location"), None)
+    c = Copy(primitive("web", meta={"target-role": "Stopped"}))
+    refused("a disabled resource is not moved", c.plan("move", "web", "beta"), "aim-missed", "target-role")
+    equal("but it can be pinned", c.json("pin", "web", "beta", "--yes")["result"], "done")
+    refused("a switchover names the pin of a follower",
+            database(constraints=location("billing", "alpha", "INFINITY")).plan("switchover", "db", "beta"),
+            "aim-missed", "billing prefers alpha", "billing-on-alpha")
+    refused("and the maintenance of the primary's node",
+            database().attribute("alpha", "maintenance", "true").plan("switchover", "db", "beta"),
+            "aim-missed", "alpha", "maintenance")
+
+
+def statuses():
+    c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
+    left = {**cibs.UP, "crmd": "offline", "join": "down", "expected": "down"}
+    c.write(cibs.changed(c.read(), state_of("gamma", cibs.UP), state_of("gamma", left)))
+    gamma = c.json("status")["nodes"][2]
+    equal("a pending node is not said to be in standby", (gamma["state"], gamma["standby"]),
+          ("pending", False))
+    c = Copy(WEB).simulate("-i", "web_monitor_10000@alpha=7").settle()
+    shown = c.run().stdout
+    report("the status tells of a failure that is over",
+           "quorate cleanup web" in shown and "Nothing is wrong." not in shown
+           and c.json("status")["healthy"], shown)
+
+
 def shadow_copies():
     c = Copy(WEB)
     with open(os.path.join(c.folder.name, "shadow.try"), "w", encoding="utf-8") as file:
@@ -258,6 +344,7 @@ def usage():
 
 
 for test in (forecasts, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away, ids,
-             inherited_settings, writes, shadow_copies, usage):
+             inherited_settings, writes, restarts, holds_under_acls, starts, pins, statuses,
+             shadow_copies, usage):
     test()
 sys.exit(tap.finish())
