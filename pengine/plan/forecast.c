@@ -170,10 +170,10 @@ static void free_service(gpointer data)
     g_free(service);
 }
 
-static struct forecast_service *new_service(plan_t *plan, const struct destiny *destiny)
+static struct forecast_service *new_service(plan_t *plan, const lineage_t *lineage,
+                                            const struct destiny *destiny)
 {
     struct forecast_service *service = g_new(struct forecast_service, 1);
-    const pe_rsc *present = pe_rsc_by_id(plan->model, destiny->id);
     bool has_trouble = destiny->is_down || destiny->is_blocked;
 
     *service = (struct forecast_service){
@@ -181,11 +181,11 @@ static struct forecast_service *new_service(plan_t *plan, const struct destiny *
         .kind = destiny->kind,
         .is_service = destiny->is_service,
         .is_deleted = destiny->is_deleted,
-        .before = present != NULL ? lasting_places(plan, plan->model, present)
-                                  : (struct places){.v = g_array_new(FALSE, FALSE, sizeof(struct place))},
+        .before = inherited_places(lineage, plan->model, destiny->id),
         .after = destiny->after,
         .actions = g_array_new(FALSE, FALSE, sizeof(struct forecast_action)),
         .is_down = destiny->is_down,
+        .lacks_new = destiny->unstarted != NULL,
         .is_blocked = destiny->is_blocked,
         .diagnosis = has_trouble ? destiny->reason : NULL,
     };
@@ -316,7 +316,7 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
     f->fencings = g_array_new(FALSE, FALSE, sizeof(struct forecast_fencing));
     g_array_append_vals(f->fencings, usual->fencings->data, usual->fencings->len);
     for (guint i = 0; i < usual->destinies->len; i++) {
-        struct forecast_service *service = new_service(plan, usual->destinies->pdata[i]);
+        struct forecast_service *service = new_service(plan, usual->lineage, usual->destinies->pdata[i]);
 
         g_ptr_array_add(f->services, service);
         g_hash_table_insert(f->by_id, (gpointer)service->id, service);

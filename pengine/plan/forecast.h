@@ -28,6 +28,7 @@ struct forecast_service {
     const char *depends_on; /* a score, an attribute or a timing that decides `after`; NULL: it is certain */
     GArray *actions;        /* struct forecast_action, each once */
     bool is_down;           /* at the end it should run or be promoted, and is not */
+    bool lacks_new;         /* it is down, and so is a primitive that the change adds to it */
     bool is_blocked;        /* at the end it should stop or move, and cannot */
     const char *diagnosis;  /* of either: a clause that says why; else NULL */
     bool may_stay_down;     /* it runs now, and is down at the end if an agent sets nothing */

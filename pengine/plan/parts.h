@@ -99,6 +99,7 @@ struct variant {
 /* An operation that changes a primitive's role or place. */
 struct deed {
     const char *service, *resource, *task, *node;
+    const char *primitive;  /* primitive_id() */
     const char *host;       /* for a part of a bundle: where its container is; otherwise the node */
     const char *guest;      /* the node that a start of this container brings up, empty; or NULL */
     bool interrupts;        /* the service, whatever its other instances do */
@@ -116,6 +117,24 @@ bool agents_act(agents_t *agents, const struct deed *deed, xmlNode *status);
 /* The names of the scores and attributes that they have changed, or might have. */
 const GPtrArray *agents_variables(const agents_t *agents);
 
+/* ---- lineage.c ---- */
+
+/* Which service each primitive belongs to now, and at the end of a play. That must outlive it. */
+typedef struct lineage lineage_t;
+lineage_t *lineage_new(plan_t *plan, const pe_sched *end);
+void lineage_free(lineage_t *l);
+const char *primitive_id(const pe_rsc *r); /* in the configuration, and so alike for all instances */
+bool is_regrouped(const lineage_t *l, const char *service); /* it gains or loses a primitive of another one */
+bool is_added(const lineage_t *l, const char *primitive);
+bool is_removed(const lineage_t *l, const char *primitive);
+/* The service under which a primitive of that one is forecast. */
+const char *heir_of(const lineage_t *l, const char *primitive, const char *service);
+/* Where the primitives of that service run in s, which has the present configuration. */
+struct places inherited_places(const lineage_t *l, const pe_sched *s, const char *service);
+bool runs_in(const pe_sched *s, const char *primitive); /* an instance of it */
+/* r: of a later configuration. Whether the present one has one of its primitives, and lets it run. */
+bool was_enabled(const plan_t *plan, const pe_rsc *r);
+
 /* ---- play.c ---- */
 
 /* What becomes of a top-level resource in one play. */
@@ -125,14 +144,16 @@ struct destiny {
     struct places after;
     GPtrArray *deeds; /* struct deed */
     bool is_down, is_blocked;
-    bool is_excused;    /* it is disabled, or depends on something that the change disables */
-    const char *awaits; /* the score or attribute by which an agent could end that it is down; or NULL */
-    const char *reason; /* why it is down or blocked: a clause; or NULL */
+    const char *unstarted; /* a primitive that the change adds, and that should run but does not; or NULL */
+    bool is_excused;       /* it is disabled, or depends on something that the change disables */
+    const char *awaits;    /* the score or attribute by which an agent could end that it is down; or NULL */
+    const char *reason;    /* why it is down or blocked: a clause; or NULL */
 };
 
 struct play {
     GPtrArray *destinies; /* struct destiny, in the order of the configuration */
     GHashTable *by_id;
+    GPtrArray *deeds;     /* struct deed: all that were done */
     GArray *fencings;     /* struct forecast_fencing */
     GPtrArray *variables; /* agents_variables() */
     const char *missed;   /* why the first aim that is missed is; or NULL */
@@ -142,13 +163,14 @@ struct play {
     bool lacks_event; /* that would make the DC plan a transition which has deeds */
     pe_sched *end;    /* the decision at the end */
     xmlNode *cib;
+    lineage_t *lineage;
 };
 
 /* Plays the steps, or without them what the cluster does anyway. */
 struct play *play_new(plan_t *plan, struct variant variant, bool with_steps);
 void play_free(struct play *play);
-/* places_of(), with names that live as long as the plan. */
-struct places lasting_places(plan_t *plan, const pe_sched *s, const pe_rsc *r);
+/* The same places, with names that live as long as the plan. */
+struct places lasting_places(plan_t *plan, struct places places);
 
 /* ---- forecast.c ---- */
 

@@ -140,7 +140,7 @@ static void hash_forecast(GChecksum *sum, const struct forecast *f)
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];
 
-        if (service->changes == CERTAINLY_NOT) {
+        if (service->changes == CERTAINLY_NOT && !service->lacks_new) {
             continue;
         }
         hash(sum, service->id);

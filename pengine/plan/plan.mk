@@ -6,5 +6,6 @@ pengine_libplan_a_SOURCES = pengine/plan/plan.h pengine/plan/forecast.h pengine/
 	pengine/plan/cli_constraints.h pengine/plan/cli_constraints.c pengine/plan/hold.c \
 	pengine/plan/intent_resource.c pengine/plan/intent_move.c pengine/plan/intent_node.c \
 	pengine/plan/intent_maintenance.c pengine/plan/aim.c pengine/plan/agents.c pengine/plan/play.c \
-	pengine/plan/forecast.c pengine/plan/verdict.c pengine/plan/progress.h pengine/plan/progress.c
+	pengine/plan/lineage.c pengine/plan/forecast.c pengine/plan/verdict.c \
+	pengine/plan/progress.h pengine/plan/progress.c
 libplan = pengine/libplan.a $(librehearsal) $(libcibcore) $(libnearestname)

@@ -15,7 +15,6 @@ struct player {
     plan_t *plan;
     struct play *play;
     agents_t *agents;
-    GHashTable *deeds;       /* id of a service -> GPtrArray of those that were done */
     GHashTable *planned;     /* in this round: deed_key() -> GPtrArray of the deeds that are not done yet */
     GHashTable *unfenceable; /* in this round: names of nodes */
     GPtrArray *done;         /* in this round: struct deed */
@@ -26,10 +25,8 @@ struct player {
     struct variant variant;
 };
 
-struct places lasting_places(plan_t *plan, const pe_sched *s, const pe_rsc *r)
+struct places lasting_places(plan_t *plan, struct places places)
 {
-    struct places places = places_of(r, s);
-
     for (guint i = 0; i < places.v->len; i++) {
         struct place *place = &g_array_index(places.v, struct place, i);
 
@@ -81,6 +78,7 @@ static struct deed *new_deed(plan_t *plan, pe_sched *s, const pe_action *a)
     g_ptr_array_add(plan->private->blocks, deed);
     deed->service = plan_keep(plan, outer->id);
     deed->resource = plan_keep(plan, name_of(s, r));
+    deed->primitive = plan_keep(plan, primitive_id(r));
     deed->task = plan_keep(plan, a->task == TASK_RELOAD ? "reload" : a->task_text);
     deed->node = plan_keep(plan, a->node->name);
     deed->host = plan_keep(plan, host_of(a)->name);
@@ -243,7 +241,7 @@ static bool execute(struct player *p, pe_sched *s)
     for (guint i = 0; i < p->done->len; i++) {
         struct deed *deed = p->done->pdata[i];
 
-        append_to(p->deeds, deed->service, deed);
+        g_ptr_array_add(p->play->deeds, deed);
         p->has_event |= agents_act(p->agents, deed, status);
         if (deed->guest != NULL) { /* what was left unmanaged there has ended with the container */
             xml_free(xml_first(xml_find(status, "node_state", "uname", deed->guest), "lrm"));
@@ -409,13 +407,19 @@ static void play_step(struct player *p, guint number)
 
 /* ---- the end ---- */
 
-static bool is_newly_disabled(const plan_t *plan, const struct diagnosis_cause *cause)
+/* To add a resource that is disabled is not to ask that anything stops. */
+static bool is_newly_disabled(const plan_t *plan, const pe_sched *end, const struct diagnosis_cause *cause)
 {
-    g_autoptr(GPtrArray) named =
-        cause->resource != NULL ? resources_named(plan->model, cause->resource) : NULL;
-    bool was_disabled = named != NULL && named->len > 0 && is_disabled(plan->model, named->pdata[0]);
+    if (!same_text(cause->code, "target-role") && !same_text(cause->code, "removed")) {
+        return false;
+    }
+    g_autoptr(GPtrArray) former = resources_named(plan->model, text_or(cause->resource, ""));
+    g_autoptr(GPtrArray) later = resources_named(end, text_or(cause->resource, ""));
 
-    return (same_text(cause->code, "target-role") || same_text(cause->code, "removed")) && !was_disabled;
+    if (former->len > 0) {
+        return !is_disabled(plan->model, former->pdata[0]);
+    }
+    return later->len == 0 || was_enabled(plan, later->pdata[0]);
 }
 
 /* The diagnosis speaks of the end as the present. A reader must not take the planned standby for a fact. */
@@ -439,7 +443,7 @@ static void diagnose(plan_t *plan, diagnosis_t *d, const pe_rsc *r, struct desti
     destiny->is_down = f->should_run && (!f->active || f->lacks_promoted);
     destiny->is_excused = lost_only_disabled(r, f);
     for (size_t i = 0; i < f->n_causes; i++) {
-        destiny->is_excused = destiny->is_excused || is_newly_disabled(plan, &f->causes[i]);
+        destiny->is_excused = destiny->is_excused || is_newly_disabled(plan, d->s, &f->causes[i]);
     }
     if (destiny->is_down) {
         const struct diagnosis_cause *cause = cause_up_to_agent(f);
@@ -449,16 +453,31 @@ static void diagnose(plan_t *plan, diagnosis_t *d, const pe_rsc *r, struct desti
     destiny->reason = as_supposed(plan, destiny->is_down || blocked == NULL ? f->reason : blocked);
 }
 
-static struct destiny *add_destiny(struct player *p, const pe_rsc *r)
+static const char *unstarted_in(const struct player *p, const pe_rsc *top)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+
+    add_primitives_of(top, primitives);
+    for (guint i = 0; i < primitives->len; i++) {
+        const char *id = primitive_id(primitives->pdata[i]);
+
+        if (is_added(p->play->lineage, id) && !is_disabled(p->play->end, primitives->pdata[i]) &&
+            !runs_in(p->play->end, id)) {
+            return plan_keep(p->plan, top->variant == PE_BUNDLE ? top->id : id);
+        }
+    }
+    return NULL;
+}
+
+static struct destiny *add_destiny(struct player *p, const char *id, const pe_rsc *r)
 {
     struct destiny *destiny = g_new0(struct destiny, 1);
 
-    destiny->id = plan_keep(p->plan, r->id);
+    destiny->id = plan_keep(p->plan, id);
     destiny->kind = service_kind(r);
     destiny->is_service = is_service(r);
     destiny->has_instances = r->variant == PE_CLONE || r->variant == PE_BUNDLE;
-    destiny->deeds = g_hash_table_lookup(p->deeds, destiny->id);
-    destiny->deeds = destiny->deeds != NULL ? g_ptr_array_ref(destiny->deeds) : g_ptr_array_new();
+    destiny->deeds = g_ptr_array_new();
     g_ptr_array_add(p->play->destinies, destiny);
     g_hash_table_insert(p->play->by_id, (gpointer)destiny->id, destiny);
     return destiny;
@@ -475,6 +494,43 @@ static GPtrArray *top_resources(const pe_sched *s)
     return tops;
 }
 
+static void add_deleted(struct player *p, const char *id, const pe_rsc *r)
+{
+    if (!g_hash_table_contains(p->play->by_id, id)) {
+        struct destiny *destiny = add_destiny(p, id, r);
+
+        destiny->is_deleted = destiny->is_excused = true;
+        destiny->after.v = g_array_new(FALSE, FALSE, sizeof(struct place));
+    }
+}
+
+/* Of a service that is regrouped, only the primitives that no other one takes are deleted. */
+static void add_remains(struct player *p, const pe_rsc *top)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+
+    add_primitives_of(top, primitives);
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+        const char *heir = heir_of(p->play->lineage, primitive_id(r), top->id);
+
+        add_deleted(p, heir, same_text(heir, top->id) ? top : r);
+    }
+}
+
+static void assign_deeds(struct player *p)
+{
+    for (guint i = 0; i < p->play->deeds->len; i++) {
+        struct deed *deed = p->play->deeds->pdata[i];
+        struct destiny *destiny =
+            g_hash_table_lookup(p->play->by_id, heir_of(p->play->lineage, deed->primitive, deed->service));
+
+        if (destiny != NULL) {
+            g_ptr_array_add(destiny->deeds, deed);
+        }
+    }
+}
+
 static void conclude(struct player *p)
 {
     pe_sched *s = p->play->end;
@@ -482,27 +538,29 @@ static void conclude(struct player *p)
     g_autoptr(GPtrArray) last = top_resources(s);
     g_autoptr(GPtrArray) first = top_resources(p->plan->model);
 
+    p->play->lineage = lineage_new(p->plan, s);
     for (guint i = 0; i < last->len; i++) {
         const pe_rsc *r = last->pdata[i];
 
         if (!r->orphan || r->running.n > 0) {
-            struct destiny *destiny = add_destiny(p, r);
+            struct destiny *destiny = add_destiny(p, r->id, r);
 
             destiny->is_deleted = r->orphan;
-            destiny->after = lasting_places(p->plan, s, r);
+            destiny->after = lasting_places(p->plan, places_of(r, s));
             diagnose(p->plan, d, r, destiny);
+            destiny->unstarted = destiny->is_down ? unstarted_in(p, r) : NULL;
         }
     }
     for (guint i = 0; i < first->len; i++) {
         const pe_rsc *r = first->pdata[i];
 
-        if (!g_hash_table_contains(p->play->by_id, r->id) && (!r->orphan || r->running.n > 0)) {
-            struct destiny *destiny = add_destiny(p, r);
-
-            destiny->is_deleted = destiny->is_excused = true;
-            destiny->after.v = g_array_new(FALSE, FALSE, sizeof(struct place));
+        if (is_regrouped(p->play->lineage, r->id)) {
+            add_remains(p, r);
+        } else if (!r->orphan || r->running.n > 0) {
+            add_deleted(p, r->id, r);
         }
     }
+    assign_deeds(p);
     diagnosis_free(d);
 }
 
@@ -523,7 +581,6 @@ static GHashTable *new_lists(void)
 struct play *play_new(plan_t *plan, struct variant variant, bool with_steps)
 {
     struct play *play = g_new(struct play, 1);
-    g_autoptr(GHashTable) deeds = new_lists();
     g_autoptr(GHashTable) planned = new_lists();
     g_autoptr(GHashTable) unfenceable = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GPtrArray) done = g_ptr_array_new();
@@ -531,7 +588,6 @@ struct play *play_new(plan_t *plan, struct variant variant, bool with_steps)
     struct player p = {plan,
                        play,
                        agents_new(plan, variant.conduct),
-                       deeds,
                        planned,
                        unfenceable,
                        done,
@@ -540,6 +596,7 @@ struct play *play_new(plan_t *plan, struct variant variant, bool with_steps)
 
     *play = (struct play){.destinies = g_ptr_array_new_with_free_func(free_destiny),
                           .by_id = g_hash_table_new(g_str_hash, g_str_equal),
+                          .deeds = g_ptr_array_new(),
                           .fencings = g_array_new(FALSE, FALSE, sizeof(struct forecast_fencing)),
                           .comes_to_rest = true,
                           .cib = xml_copy(plan->private->scheduled)};
@@ -567,8 +624,10 @@ void play_free(struct play *play)
     }
     g_ptr_array_unref(play->destinies);
     g_hash_table_unref(play->by_id);
+    g_ptr_array_unref(play->deeds);
     g_array_unref(play->fencings);
     g_ptr_array_unref(play->variables);
+    lineage_free(play->lineage);
     pe_free(play->end);
     xml_free(play->cib);
     g_free(play);

@@ -27,12 +27,13 @@ static void judge_fencing(struct judge *j, const struct forecast_fencing *fencin
                 fencing->is_certain ? "would" : "may", fencing->reason);
 }
 
-static bool promotes_on(const struct destiny *destiny, const char *node)
+static bool has_deed(const struct play *play, const struct deed *wanted)
 {
-    for (guint i = 0; destiny != NULL && i < destiny->deeds->len; i++) {
-        const struct deed *deed = destiny->deeds->pdata[i];
+    for (guint i = 0; i < play->deeds->len; i++) {
+        const struct deed *deed = play->deeds->pdata[i];
 
-        if (same_text(deed->task, "promote") && deed->node == node) {
+        if (deed->primitive == wanted->primitive && deed->task == wanted->task &&
+            deed->node == wanted->node) {
             return true;
         }
     }
@@ -44,8 +45,7 @@ static void judge_promotions(struct judge *j, const struct destiny *destiny)
     for (guint i = 0; i < destiny->deeds->len; i++) {
         const struct deed *deed = destiny->deeds->pdata[i];
 
-        if (deed->offer.fitness != PE_UNFIT ||
-            promotes_on(g_hash_table_lookup(anyway(j)->by_id, destiny->id), deed->node)) {
+        if (deed->offer.fitness != PE_UNFIT || has_deed(anyway(j), deed)) {
             continue;
         }
         const char *node = same_text(destiny->kind, "bundle") ? deed->host : deed->node;
@@ -58,33 +58,89 @@ static void judge_promotions(struct judge *j, const struct destiny *destiny)
     }
 }
 
-/* It is compared with what it would be without the change, and not with what it is now: a service that is on
- * its way to another node runs nowhere at the moment. */
-static void judge_service(struct judge *j, const struct play *usual, const struct destiny *destiny)
+static void refuse_down(struct judge *j, enum obstacle_code code, const struct destiny *destiny,
+                        const char *harm)
 {
-    const pe_rsc *r = pe_rsc_by_id(usual->end, destiny->id);
-
-    if (!destiny->is_service || destiny->is_excused || r == NULL) {
-        return;
-    }
-    if (!destiny->is_down && !(r->variant == PE_CLONE && r->unique && destiny->deeds->len > 0)) {
-        return;
-    }
-    const struct destiny *without = g_hash_table_lookup(anyway(j)->by_id, destiny->id);
-
-    if (without == NULL || outcome_of(r, &without->after, &destiny->after, true) != OUTCOME_STOPS) {
-        return;
-    }
-    bool lacks_only_role = destiny->after.active > 0 && without->after.promoted && !destiny->after.promoted;
-
-    plan_refuse(j->plan, lacks_only_role ? OBSTACLE_NO_PROMOTED : OBSTACLE_SERVICE_DOWN, destiny->id, NULL,
-                "%s would %s%s%s.", destiny->id,
-                lacks_only_role             ? "have no promoted instance"
-                : destiny->after.active > 0 ? "stay down in part"
-                                            : "stay down",
+    plan_refuse(j->plan, code, destiny->id, NULL, "%s%s%s.", harm,
                 destiny->reason != NULL ? ", because then " : "", text_or(destiny->reason, ""));
     g_array_index(j->plan->obstacles, struct obstacle, j->plan->obstacles->len - 1).depends_on =
         destiny->awaits;
+}
+
+/* Whether a member of a group stops that nobody has asked to. To count those that run is not enough, since a
+ * new one can make up for it. And a group seems disabled on purpose from its first disabled member on, also
+ * if the change has only put that one there. */
+static bool loses_member(struct judge *j, const struct play *usual, const struct destiny *destiny,
+                         const pe_rsc *top)
+{
+    const pe_rsc *group = top->variant == PE_CLONE && top->children.n > 0 ? top->children.v[0] : top;
+    bool is_harm = destiny->is_down && !destiny->is_excused;
+
+    for (uint32_t i = 0; group->variant == PE_GROUP && i < group->children.n; i++) {
+        const pe_rsc *member = group->children.v[i];
+        const char *id = primitive_id(member);
+
+        if (is_disabled(usual->end, member)) {
+            if (was_enabled(j->plan, member)) {
+                return false;
+            }
+            is_harm = is_harm || group->group->ordered || group->group->colocated;
+        } else if (is_harm && !runs_in(usual->end, id) && runs_in(j->plan->model, id) &&
+                   runs_in(anyway(j)->end, id)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* It is compared with what it would be without the change, and not with what it is now: a service that is on
+ * its way to another node runs nowhere at the moment. Returns whether it has refused. */
+static bool judge_service(struct judge *j, const struct play *usual, const struct destiny *destiny)
+{
+    const pe_rsc *r = pe_rsc_by_id(usual->end, destiny->id);
+
+    if (!destiny->is_service || destiny->is_deleted || r == NULL) {
+        return false;
+    }
+    bool may_lose = destiny->is_down || (r->variant == PE_CLONE && r->unique && destiny->deeds->len > 0);
+    bool stops = false, lacks_only_role = false;
+
+    if (may_lose && !destiny->is_excused) {
+        struct places without = inherited_places(usual->lineage, anyway(j)->end, destiny->id);
+
+        stops = outcome_of(r, &without, &destiny->after, true) == OUTCOME_STOPS;
+        lacks_only_role = destiny->after.active > 0 && without.promoted && !destiny->after.promoted;
+        places_free(&without);
+    }
+    if (!stops && !loses_member(j, usual, destiny, r)) {
+        return false;
+    }
+    refuse_down(j, lacks_only_role ? OBSTACLE_NO_PROMOTED : OBSTACLE_SERVICE_DOWN, destiny,
+                plan_text(j->plan, "%s would %s", destiny->id,
+                          lacks_only_role             ? "have no promoted instance"
+                          : destiny->after.active > 0 ? "stay down in part"
+                                                      : "stay down"));
+    return true;
+}
+
+/* A primitive that is renamed is deleted and added. Nothing tells which new one is to replace which. */
+static void judge_replacement(struct judge *j, const struct play *usual, const struct destiny *destiny)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < j->plan->model->resources.n; i++) {
+        add_primitives_of(j->plan->model->resources.v[i], primitives);
+    }
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+
+        if (is_removed(usual->lineage, primitive_id(r)) && serves(r)) {
+            refuse_down(j, OBSTACLE_SERVICE_DOWN, destiny,
+                        plan_text(j->plan, "%s runs and would be deleted, but the new %s would not start",
+                                  primitive_id(r), destiny->unstarted));
+            return;
+        }
+    }
 }
 
 /* The order constraint by which the dependent needs a primitive that is stopped or demoted; or NULL. */
@@ -126,7 +182,7 @@ static void judge_unmanaged(struct judge *j, const struct play *usual, const pe_
         const struct destiny *without =
             order != NULL ? g_hash_table_lookup(anyway(j)->by_id, destiny->id) : NULL;
 
-        if (without != NULL && broken_order(&reader, without, dependent) == NULL) {
+        if (order != NULL && (without == NULL || broken_order(&reader, without, dependent) == NULL)) {
             plan_refuse(j->plan, OBSTACLE_UNMANAGED_DEPENDENT, top->id, NULL,
                         "%s needs %s (order %s), but is not managed. It would go on running while %s stops.",
                         top->id, destiny->id, order->id, destiny->id);
@@ -165,8 +221,12 @@ void judge_play(plan_t *plan, const struct play *usual)
         judge_fencing(&j, &g_array_index(plan->forecast->fencings, struct forecast_fencing, i));
     }
     for (guint i = 0; i < usual->destinies->len; i++) {
-        judge_promotions(&j, usual->destinies->pdata[i]);
-        judge_service(&j, usual, usual->destinies->pdata[i]);
+        const struct destiny *destiny = usual->destinies->pdata[i];
+
+        judge_promotions(&j, destiny);
+        if (!judge_service(&j, usual, destiny) && destiny->unstarted != NULL) {
+            judge_replacement(&j, usual, destiny);
+        }
     }
     for (uint32_t i = 0; i < usual->end->resources.n; i++) {
         judge_unmanaged(&j, usual, usual->end->resources.v[i]);

@@ -84,16 +84,23 @@ static void add_place(struct places *p, guint first, const pe_node *n, enum pcmk
     g_array_append_val(p->v, place);
 }
 
+struct survey {
+    const pe_sched *lasting;
+    primitive_test test; /* NULL: all count */
+    const void *arg;
+};
+
 /* host: where all of it is, whatever the resources say (what is in a container runs on that "node"). */
 static void add_instance(struct places *p, guint first, const pe_rsc *r, const pe_node *host,
-                         const pe_sched *lasting)
+                         const struct survey *survey)
 {
-    const pe_node *n = r->variant == PE_PRIMITIVE ? runs_on(r) : NULL;
+    bool counts = r->variant == PE_PRIMITIVE && (survey->test == NULL || survey->test(r, survey->arg));
+    const pe_node *n = counts ? runs_on(r) : NULL;
 
     for (uint32_t i = 0; i < r->children.n; i++) {
-        add_instance(p, first, r->children.v[i], host, lasting);
+        add_instance(p, first, r->children.v[i], host, survey);
     }
-    n = n != NULL ? pe_node_by_name(lasting, host != NULL ? host->name : n->name) : NULL;
+    n = n != NULL ? pe_node_by_name(survey->lasting, host != NULL ? host->name : n->name) : NULL;
     if (n != NULL) {
         bool unpromoted = r->role == ROLE_STARTED && pe_top(r)->promotable;
 
@@ -101,7 +108,7 @@ static void add_instance(struct places *p, guint first, const pe_rsc *r, const p
     }
 }
 
-static void add_replica(struct places *p, const struct pe_replica *replica, const pe_sched *lasting)
+static void add_replica(struct places *p, const struct pe_replica *replica, const struct survey *survey)
 {
     const pe_rsc *const parts[] = {replica->container, replica->ip, replica->child};
     const pe_node *host = runs_on(replica->container);
@@ -109,7 +116,7 @@ static void add_replica(struct places *p, const struct pe_replica *replica, cons
 
     for (size_t i = 0; host != NULL && i < G_N_ELEMENTS(parts); i++) {
         if (parts[i] != NULL) {
-            add_instance(p, first, parts[i], host, lasting);
+            add_instance(p, first, parts[i], host, survey);
         }
     }
 }
@@ -122,21 +129,26 @@ static int compare_places(gconstpointer a, gconstpointer b)
     return order != 0 ? order : (int)x->role - (int)y->role;
 }
 
-struct places places_of(const pe_rsc *service, const pe_sched *lasting)
+/* An anonymous instance joins what other services have in the same place. */
+static void add_service(struct places *p, const pe_rsc *service, const struct survey *survey)
 {
-    struct places p = {.v = g_array_new(FALSE, FALSE, sizeof(struct place))};
+    bool joins = p->v->len > 0 && !service->unique;
 
     if (service->variant == PE_BUNDLE) {
         for (uint32_t i = 0; i < service->bundle->n; i++) {
-            add_replica(&p, &service->bundle->replicas[i], lasting);
+            add_replica(p, &service->bundle->replicas[i], survey);
         }
     } else if (service->variant == PE_CLONE) {
         for (uint32_t i = 0; i < service->children.n; i++) {
-            add_instance(&p, p.v->len, service->children.v[i], NULL, lasting);
+            add_instance(p, joins ? 0 : p->v->len, service->children.v[i], NULL, survey);
         }
     } else {
-        add_instance(&p, 0, service, NULL, lasting);
+        add_instance(p, 0, service, NULL, survey);
     }
+}
+
+static struct places summed_up(struct places p)
+{
     g_array_sort(p.v, compare_places);
     for (guint i = 0; i < p.v->len; i++) {
         const struct place *place = &g_array_index(p.v, struct place, i);
@@ -145,6 +157,24 @@ struct places places_of(const pe_rsc *service, const pe_sched *lasting)
         p.promoted = p.promoted || place->role == ROLE_PROMOTED;
     }
     return p;
+}
+
+struct places places_of(const pe_rsc *service, const pe_sched *lasting)
+{
+    struct places p = {.v = g_array_new(FALSE, FALSE, sizeof(struct place))};
+
+    add_service(&p, service, &(struct survey){.lasting = lasting});
+    return summed_up(p);
+}
+
+struct places places_of_primitives(const pe_sched *s, primitive_test test, const void *arg)
+{
+    struct places p = {.v = g_array_new(FALSE, FALSE, sizeof(struct place))};
+
+    for (uint32_t i = 0; i < s->resources.n; i++) {
+        add_service(&p, s->resources.v[i], &(struct survey){s, test, arg});
+    }
+    return summed_up(p);
 }
 
 void places_free(struct places *p)
@@ -209,8 +239,8 @@ enum outcome outcome_of(const pe_rsc *service, const struct places *before, cons
 const char *outcome_text(enum outcome outcome)
 {
     static const char *const texts[] = {
-        [OUTCOME_NONE] = "none",       [OUTCOME_MOVES] = "moves", [OUTCOME_RESTARTS] = "restarts",
-        [OUTCOME_REDUCED] = "reduced", [OUTCOME_STOPS] = "stops", [OUTCOME_STARTS] = "starts",
+        [OUTCOME_NONE] = "none",         [OUTCOME_MOVES] = "moves", [OUTCOME_RESTARTS] = "restarts",
+        [OUTCOME_REDUCED] = "reduced",   [OUTCOME_STOPS] = "stops", [OUTCOME_STARTS] = "starts",
         [OUTCOME_DISABLED] = "disabled",
     };
 

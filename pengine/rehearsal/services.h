@@ -20,6 +20,9 @@ struct places {
 };
 /* Names of nodes are those of lasting, which outlives the result; s: an unpacked cluster. */
 struct places places_of(const pe_rsc *service, const pe_sched *lasting);
+/* Of one service that would consist of the primitives of s for which the test holds. */
+typedef bool (*primitive_test)(const pe_rsc *r, const void *arg);
+struct places places_of_primitives(const pe_sched *s, primitive_test test, const void *arg);
 void places_free(struct places *p);
 bool places_equal(const struct places *a, const struct places *b);
 void places_add_xml(xmlNode *service, const struct places *p);

@@ -88,6 +88,9 @@ static void add_places(GString *text, const struct forecast_service *service)
 
     if (*left != '\0' && *reached != '\0') {
         add_phrase(text, "%s%s -> %s", may_start ? "may move " : "", left, reached);
+    } else if (*left != '\0' && service->after.active >= service->before.active &&
+               has_action(service, "start", false)) {
+        add_phrase(text, "%s%s -> %s in part", may_start ? "may move " : "", left, kept);
     } else if (*left != '\0') {
         add_verb(text, may_stop, "stop");
         g_string_append_printf(text, " on %s", left);
@@ -153,7 +156,7 @@ static void add_detours(GString *text, const struct forecast_service *service, b
 
 static bool is_shown(const struct forecast_service *service)
 {
-    return service->changes != CERTAINLY_NOT || service->is_blocked;
+    return service->changes != CERTAINLY_NOT || service->is_blocked || service->lacks_new;
 }
 
 /* To g_free(); NULL: there is nothing to say. */
@@ -184,7 +187,11 @@ static char *service_text(const struct forecast_service *service)
         add_phrase(text, "how it ends depends on %s", service->depends_on);
     }
     if (service->is_down || service->is_blocked) {
-        add_phrase(text, "%s: %s", service->is_down ? "then down" : "blocked",
+        const char *down = text->len > 0 || !service->lacks_new ? "then down"
+                           : service->after.active > 0          ? "stays down in part"
+                                                                : "stays down";
+
+        add_phrase(text, "%s: %s", service->is_down ? down : "blocked",
                    text_or(service->diagnosis, "unknown"));
     }
     return g_string_free(text, FALSE);
@@ -211,7 +218,7 @@ static void add_summary(const struct forecast *f, GString *text)
         bool stops = service->before.active > 0 &&
                      (service->after.active == 0 || (service->is_down && service->changes != CERTAINLY_NOT));
 
-        stopped += service->is_service && stops && !service->is_deleted;
+        stopped += service->is_service && (stops || service->lacks_new) && !service->is_deleted;
         interrupted += service->is_service && !stops && service->interrupted == CERTAINLY;
         maybe += service->is_service && !stops && service->interrupted == POSSIBLY;
     }

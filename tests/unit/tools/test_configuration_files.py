@@ -322,6 +322,106 @@ def a_maintenance_ends_only_alone_and_with_its_guard(site):
         site.tool("cibadmin", "--delete", "--xpath", "//nvpair[starts-with(@name, 'maintenance')]")
 
 
+# ---- resources that change their parent, and new ones ----
+
+def regrouped(site, *tops, constraints=""):
+    """An export in which each (tag, id, members...) takes its members, by their ids or as XML. Without a tag
+    they stand alone. A parent that is left without members goes."""
+    cib = ET.fromstring(site.run("export"))
+    resources = cib.find("configuration/resources")
+    for tag, name, *members in tops:
+        found = [ET.fromstring(m) if "<" in m else resources.find(f".//*[@id='{m}']") for m in members]
+        for parent in list(resources.iter()):
+            parent[:] = [child for child in parent if child not in found]
+        resources[:] = [r for r in resources if r.tag == "primitive" or r.find(".//primitive") is not None]
+        (ET.SubElement(resources, tag, id=name) if tag else resources).extend(found)
+    cib.find("configuration/constraints").extend(ET.fromstring(f"<all>{constraints}</all>"))
+    return site.file(ET.tostring(cib))
+
+
+def forecast(plan):
+    return {service["id"]: service["text"] for service in plan["services"] if service["text"]}
+
+
+def nowhere(name):
+    return cibs.ban(name, "a") + cibs.ban(name, "b")
+
+
+def node_of(site, name):
+    return site.tool("crm_resource", "--locate", "-Q", "-r", name).strip()
+
+
+def keep_in_place(site):
+    sticky = pairs("meta_attributes", "defaults", {"resource-stickiness": "100"})
+    site.replace("</configuration>", element("rsc_defaults", sticky) + "</configuration>")
+
+
+@test
+def a_regrouping_that_moves_nothing_forecasts_nothing(site):
+    keep_in_place(site)
+    site.run("pin", "kept", node_of(site, "web"), "--yes")
+    site.settle()
+    for top in (("group", "www", "vip", "site"), (None, None, "vip", "site"), ("group", "one", "kept"),
+                ("group", "web", "vip", "site", "kept"), (None, None, "site")):
+        plan = site.plan(regrouped(site, top))
+        expect(not forecast(plan) and all(s["before"] == s["after"] != [] for s in plan["services"]), plan)
+    plan = site.plan(site.edited('"db-clone"', '"pg-clone"'))
+    expect(not forecast(plan), forecast(plan))
+
+
+@test
+def a_regrouping_forecasts_what_it_starts_moves_and_deletes(site):
+    keep_in_place(site)
+    here = node_of(site, "web")
+    there = "b" if here == "a" else "a"
+    site.run("pin", "kept", there, "--yes")
+    site.settle()
+    site.run("clear", "kept", "--yes")
+    cib = ET.parse(regrouped(site, ("group", "www", "vip"))).getroot()
+    cib.find(".//resources").remove(cib.find(".//group[@id='web']"))
+    for path, wanted in (
+            (lambda: regrouped(site, ("clone", "all", "kept")), {"all": f"starts on {here}"}),
+            (lambda: regrouped(site, ("group", "web", "vip", "site", "kept")),
+             {"web": f"{there} -> {here} in part, interrupted"}),
+            (lambda: site.file(ET.tostring(cib)), {"site": f"stops on {here}, deleted"})):
+        said = forecast(site.plan(path()))
+        expect(said == wanted, said)
+
+
+@test
+def a_regrouping_that_leaves_a_service_down_is_refused(site):
+    for top in (("group", "www", "vip", "site"), ("group", "one", "kept"), ("clone", "all", "kept")):
+        site.refuses(["apply", regrouped(site, top, constraints=nowhere(top[1]))],
+                     f"{top[1]} would stay down", "and 1 stays down")
+    site.refuses(["apply", regrouped(site, (None, None, "vip", "site"), constraints=nowhere("site"))],
+                 "site would stay down")
+    path = regrouped(site, ("group", "web", "vip", monitored("new"), "site"), constraints=nowhere("site"))
+    site.refuses(["apply", path], "web would stay down")
+
+
+@test
+def a_new_resource_that_cannot_run_is_shown_and_replaces_none(site):
+    path = regrouped(site, (None, None, monitored("new")), constraints=nowhere("new"))
+    expect(forecast(site.plan(path)).get("new", "").startswith("stays down: "), site.plan(path))
+    expect("and 1 stays down" in site.plan(path)["text"], site.plan(path)["text"])
+    path = site.edited('"kept"', '"held"', "</constraints>", nowhere("held") + "</constraints>")
+    site.refuses(["apply", path], "held would not start", "kept")
+    site.apply(path, "--force")
+    expect(not forecast(site.plan(site.edited("</resources>", primitive(
+        "off", meta={"target-role": "Stopped"}) + "</resources>"))), "an old or a disabled one is shown")
+
+
+@test
+def a_disabled_member_may_not_be_put_before_running_ones(site):
+    off = monitored("off", meta={"target-role": "Stopped"})
+    site.run("stop", "kept", "--yes")
+    site.settle()
+    for members in ((off, "vip", "site"), ("vip", off, "site"), ("kept", "vip", "site")):
+        site.refuses(["apply", regrouped(site, ("group", "web", *members))], "web would stay down")
+    site.apply(regrouped(site, ("group", "web", "vip", "site", off)))
+    site.run("stop", "vip", "--yes")
+
+
 # ---- files ----
 
 @test
