@@ -202,17 +202,27 @@ static bool is_changing(const pe_rsc *r)
 
     add_primitives_of(r, primitives);
     for (guint i = 0; i < primitives->len; i++) {
-        const char *task = ((const pe_rsc *)primitives->pdata[i])->pending_task;
+        const pe_rsc *part = primitives->pdata[i];
 
-        found = found || same_text(task, "start") || same_text(task, "promote");
+        found = found || (part->pending_task != NULL && !same_text(part->pending_task, "monitor"));
+        for (uint32_t k = 0; k < part->actions.n; k++) {
+            const pe_action *a = part->actions.v[k];
+
+            found = found || (a->task == TASK_MONITOR && a->interval == 0 && pe_action_left(a));
+        }
     }
     return found;
 }
 
-/* The scheduler counts a start or promotion as done while it is pending. */
-static void note_places(progress_t *p, const pe_sched *s)
+/* A pending operation replaces the last result, so the role may be an earlier or a later one. And what has an
+ * erased history counts as stopped until it is probed. */
+static void note_places(progress_t *p, pe_sched *s)
 {
-    for (uint32_t i = 0; plan_step(p->plan, p->step)->request != REQUEST_PROBE && i < s->resources.n; i++) {
+    enum request request = plan_step(p->plan, p->step)->request;
+    bool is_unknown =
+        request == REQUEST_PROBE || (request == REQUEST_CLEANUP && pending_operation(p, s) != NULL);
+
+    for (uint32_t i = 0; !is_unknown && i < s->resources.n; i++) {
         const pe_rsc *r = s->resources.v[i];
 
         if (!is_concerned(p, r) || is_changing(r)) {

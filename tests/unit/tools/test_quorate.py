@@ -10,7 +10,8 @@ from unittest import mock
 from lib import cibs, tap
 from lib.cibs import STATEFUL, ban, clone, colocation, element, group, location, order, pairs, primitive
 from lib.tap import equal, report
-from quorate_cases import (BUILD, FENCER, NODES, PING, Copy, codes, database, needs, scores, service, where)
+from quorate_cases import (BUILD, DB, FENCER, NODES, PING, Copy, codes, database, needs, scores, service,
+                           where)
 
 REFUSED, NOT_CONFIRMED, USAGE, NO_SUCH = 3, 5, 64, 105
 WEB = primitive("web")
@@ -286,6 +287,30 @@ def pins():
             "aim-missed", "alpha", "maintenance")
 
 
+def progress_lines():
+    def told(verb, name, resources, *versions):
+        texts = [cibs.cib(NODES[:2], resources, options={"stonith-enabled": "false"},
+                          running=dict(zip(NODES, histories))) for histories in versions]
+        return subprocess.run([os.path.join(BUILD, "tests/unit/pengine/progress_probe"), verb, name, *texts],
+                              capture_output=True, text=True, check=True).stdout.splitlines()
+
+    def db(task, earlier="", **more):
+        return cibs.history("db", earlier + cibs.entry("db", task, **more), STATEFUL)
+
+    pending = {"call": -1, "status": -1, "rc": 193}
+    as_primary = cibs.entry("db", "monitor", call=3, rc=8, expected=8, interval=10000)
+    equal("a replica whose stop is pending is not said to be promoted",
+          told("stop", "db-clone", DB, (db("start"), db("promote")),
+               (db("stop", as_primary, **pending), db("stop", call=9)), (db("stop"), db("stop"))),
+          ["db-clone is stopped"])
+    absent = cibs.ran("web", "monitor", rc=7, expected=7)
+    failure = cibs.entry("web", "monitor", call=3, rc=7, interval=10000, id="web_last_failure_0")
+    equal("an erased history is not taken for a stop",
+          told("cleanup", "web", WEB, (cibs.history("web", failure + cibs.entry("web", "start")), absent),
+               ("", absent), (cibs.ran("web", "monitor", expected=7, **pending), absent),
+               (cibs.ran("web", "monitor", expected=7), absent)), [])
+
+
 def statuses():
     c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
     left = {**cibs.UP, "crmd": "offline", "join": "down", "expected": "down"}
@@ -345,6 +370,6 @@ def usage():
 
 for test in (forecasts, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away, ids,
              inherited_settings, writes, restarts, holds_under_acls, starts, pins, statuses,
-             shadow_copies, usage):
+             progress_lines, shadow_copies, usage):
     test()
 sys.exit(tap.finish())
