@@ -145,25 +145,13 @@ static bool may_ban(const plan_t *plan, const char *id)
     return plan->input.may_write(cib, ban(configuration, id, &(struct step){0}));
 }
 
-static bool has_deed(const struct destiny *destiny, const struct deed *wanted)
-{
-    for (guint i = 0; destiny != NULL && i < destiny->deeds->len; i++) {
-        const struct deed *deed = destiny->deeds->pdata[i];
-
-        if (deed->resource == wanted->resource && deed->task == wanted->task && deed->node == wanted->node) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static bool does_more(const struct play *play, const struct play *other)
 {
     for (guint i = 0; i < play->destinies->len; i++) {
         const struct destiny *destiny = play->destinies->pdata[i];
 
         for (guint k = 0; k < destiny->deeds->len; k++) {
-            if (!has_deed(g_hash_table_lookup(other->by_id, destiny->id), destiny->deeds->pdata[k])) {
+            if (!destiny_has_deed(g_hash_table_lookup(other->by_id, destiny->id), destiny->deeds->pdata[k])) {
                 return true;
             }
         }

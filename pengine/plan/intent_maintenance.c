@@ -85,97 +85,12 @@ void intent_maintenance_on(plan_t *plan, const struct intent *intent)
     plan_add_step(plan, step);
 }
 
-/* ---- off: what is probed ---- */
-
-/* A guest whose container is stopped can count as online, so that something is placed there. */
-static bool is_present(const pe_node *n)
-{
-    return pe_clean(n) && !n->pending && (n->conn == NULL || serves(n->conn));
-}
-
-/* The history also has the parameters with which the resource was started. If they have changed, the cluster
- * needs it to know that a restart is due. */
-static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node *n)
-{
-    if (!pe_runs_on(r, n)) {
-        return false;
-    }
-    xml_foreach(entry, pe_history_of(s, n->name, text_or(r->hname, r->id)), "lrm_rsc_op") {
-        bool has_digest = xml_get(entry, "op-digest") != NULL && pe_op_interval(entry) == 0;
-
-        if (has_digest && pe_digest_compare(s, (pe_rsc *)r, entry, (pe_node *)n)->rc != DIGEST_MATCH) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool has_open_failure(pe_sched *s, const pe_rsc *r, const pe_node *n)
-{
-    for (uint32_t i = 0; i < s->n_failed; i++) {
-        if (failure_concerns(s, &s->failed[i], r, n) && !failure_is_recovered(&s->failed[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* To erase the history of a connection, or of a running guest's container, would cut that node off. That of
- * a deleted resource is all that the cluster knows of it. A failure is left for a cleanup. */
-static bool may_be_probed(pe_sched *s, const pe_rsc *r, const pe_node *n)
-{
-    bool carries_node = r->is_conn || (r->is_container && pe_runs_on(r, n));
-
-    return !r->orphan && !r->fencedev && !has_open_failure(s, r, n) && !carries_node && pe_known_on(r, n) &&
-           !runs_with_old_parameters(s, r, n);
-}
-
-static GPtrArray *primitives_in(const pe_sched *s, const char *id)
-{
-    GPtrArray *primitives = g_ptr_array_new();
-    g_autoptr(GPtrArray) named = id != NULL ? resources_named(s, id) : g_ptr_array_new();
-
-    for (guint i = 0; i < named->len; i++) {
-        add_primitives_of(named->pdata[i], primitives);
-    }
-    for (uint32_t i = 0; id == NULL && i < s->resources.n; i++) {
-        add_primitives_of(s->resources.v[i], primitives);
-    }
-    return primitives;
-}
-
-/* A node's maintenance marks only the resources that run there. */
-static bool is_left_alone(const pe_rsc *r, const pe_node *n)
-{
-    return !r->managed || n->maintenance;
-}
-
-GArray *plan_probes(pe_sched *s, const struct step *step)
-{
-    GArray *probes = g_array_new(FALSE, FALSE, sizeof(struct probe));
-    g_autoptr(GPtrArray) primitives = primitives_in(s, step->resource);
-
-    for (uint32_t k = 0; k < s->nodes.n; k++) {
-        const pe_node *n = s->nodes.v[k];
-        bool is_meant = step->node == NULL || same_name(step->node, n->name);
-
-        for (guint i = 0; is_meant && is_present(n) && i < primitives->len; i++) {
-            struct probe probe = {primitives->pdata[i], n};
-
-            if (is_left_alone(probe.rsc, n) && may_be_probed(s, probe.rsc, n)) {
-                g_array_append_val(probes, probe);
-            }
-        }
-    }
-    return probes;
-}
-
 /* ---- off: nodes that are away ---- */
 
 /* Its connection does not start in maintenance-mode, and the last step waits for it. */
 static bool comes_with_connection(const pe_sched *s, const pe_node *n)
 {
-    return n->conn != NULL && !is_present(n) && !is_disabled(s, n->conn) &&
+    return n->conn != NULL && !node_is_present(n) && !is_disabled(s, n->conn) &&
            !is_disabled(s, pe_outer(n->conn));
 }
 
@@ -320,6 +235,58 @@ static bool ends_something(const plan_t *plan, const struct step *step)
     return patch != NULL || step->request != REQUEST_NONE;
 }
 
+static void note_resources(plan_t *plan, xmlNode *parent)
+{
+    xml_foreach(element, parent, NULL) {
+        if (!is_resource_element(element)) {
+            continue;
+        }
+        bool is_in_maintenance = setting_has(meta(element, "maintenance"), bool_true);
+
+        if (is_in_maintenance || setting_has(meta(element, "is-managed"), is_not_true)) {
+            plan_note(plan,
+                      plan_text(plan, "%s stays %s. `quorate maintenance off %s` ends that.", xml_id(element),
+                                is_in_maintenance ? "in maintenance" : "unmanaged", xml_id(element)));
+        } else {
+            note_resources(plan, element);
+        }
+    }
+}
+
+/* The maintenances that do not end with that of the cluster. */
+static void note_others(plan_t *plan, const struct step *last)
+{
+    XML_AUTO xmlNode *edited = plan_edit(present_configuration(plan), NULL, last);
+
+    for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
+        const pe_node *n = plan->model->nodes.v[i];
+
+        if (bool_true(pe_attr(n, "maintenance"))) {
+            plan_note(plan,
+                      plan_text(plan, "%s stays in maintenance. `quorate maintenance off %s` ends that.",
+                                n->name, n->name));
+        }
+    }
+    note_resources(plan, xml_first(edited, "resources"));
+}
+
+static void probe_first(plan_t *plan, const struct aim *aim)
+{
+    struct step step = {"probe where the services really run", .request = REQUEST_PROBE,
+                        .resource = aim->resource, .node = aim->node};
+
+    if (plan->input.may_write != NULL &&
+        !plan->input.may_write(plan->input.cib, xml_first(plan->input.cib, "status"))) {
+        plan_refuse(
+            plan, OBSTACLE_NOT_PROBED, aim->resource, aim->node,
+            "A maintenance ends with probes, and they need the right to write the status section, which "
+            "you lack. Ask an administrator to run this command. If nothing was started, stopped or "
+            "promoted by hand, you can instead remove the setting with %s.",
+            aim->resource != NULL ? "`crm_resource --meta --delete-parameter`" : "`crm_attribute --delete`");
+    }
+    plan_add_step(plan, step);
+}
+
 void intent_maintenance_off(plan_t *plan, const struct intent *intent)
 {
     struct scope scope;
@@ -335,6 +302,9 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
                              .resource = scope.id};
     }
     last.aim = aim_of(AIM_MANAGED, scope);
+    if (scope.rsc == NULL && scope.node == NULL) {
+        note_others(plan, &last);
+    }
     if (!ends_something(plan, &last)) {
         plan_add_step(plan, last);
         return;
@@ -343,13 +313,13 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
     for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
         const pe_node *n = plan->model->nodes.v[i];
 
-        if (!is_present(n) && (scope.node == NULL || scope.node == n)) {
+        if (!node_is_present(n) && (scope.node == NULL || scope.node == n)) {
             refuse_if_away(plan, n, scope);
         }
     }
+    note_unprobed(plan, &last.aim);
     if (plan->input.is_live) {
-        plan_add_step(plan, (struct step){"probe where the services really run", .request = REQUEST_PROBE,
-                                          .resource = scope.id, .node = last.aim.node});
+        probe_first(plan, &last.aim);
     }
     if (scope.rsc == NULL && scope.node == NULL && plan->input.is_live) {
         connect_first(plan);

@@ -22,6 +22,7 @@ struct plan_private {
 const char *plan_keep(plan_t *plan, const char *text);
 /* A list that ends with NULL, and lives as long as the plan. */
 const char *const *plan_keep_list(plan_t *plan, const GPtrArray *texts);
+void plan_note(plan_t *plan, const char *text); /* of plan_text() */
 xmlNode *present_configuration(const plan_t *plan);
 /* For an intent that has a choice: the usual play of the steps that it has added. To play_free(). */
 struct play *play_so_far(plan_t *plan);
@@ -71,6 +72,17 @@ void until_text(const struct step *step, char out[48]);
 
 /* The step, without an aim, that gives a node's attribute a true value, or with NULL removes it. */
 struct step node_switch(plan_t *plan, const pe_node *n, const char *name, const char *value);
+
+/* ---- probes.c ---- */
+
+struct play;
+
+bool node_is_present(const pe_node *n);
+/* Of that resource, or with NULL of all. To g_ptr_array_unref(). */
+GPtrArray *primitives_in(const pe_sched *s, const char *id);
+/* Both are about what the end of a maintenance with that aim cannot probe. */
+void note_unprobed(plan_t *plan, const struct aim *aim);
+void judge_unprobed(plan_t *plan, const struct play *usual, const struct aim *aim);
 
 /* ---- aim.c ---- */
 
@@ -169,6 +181,7 @@ struct play {
 /* Plays the steps, or without them what the cluster does anyway. */
 struct play *play_new(plan_t *plan, struct variant variant, bool with_steps);
 void play_free(struct play *play);
+bool destiny_has_deed(const struct destiny *destiny, const struct deed *wanted); /* false for NULL */
 /* The same places, with names that live as long as the plan. */
 struct places lasting_places(plan_t *plan, struct places places);
 

@@ -20,6 +20,7 @@ static const struct {
     [OBSTACLE_NO_PROMOTED] = {"no-promoted", true},
     [OBSTACLE_UNMANAGED_DEPENDENT] = {"unmanaged-dependent", true},
     [OBSTACLE_NODE_AWAY] = {"node-away", false},
+    [OBSTACLE_NOT_PROBED] = {"not-probed", false},
     [OBSTACLE_NOT_CONFIRMABLE] = {"not-confirmable", false},
     [OBSTACLE_STALE_PLAN] = {"stale-plan", false},
     [OBSTACLE_CHANGED_SINCE] = {"changed-since", false},
@@ -54,6 +55,11 @@ const char *plan_text(plan_t *plan, const char *format, ...)
     g_autofree char *text = g_strdup_vprintf(format, args);
     va_end(args);
     return plan_keep(plan, text);
+}
+
+void plan_note(plan_t *plan, const char *text)
+{
+    g_ptr_array_add(plan->notes, (gpointer)text);
 }
 
 void plan_refuse(plan_t *plan, enum obstacle_code code, const char *resource, const char *node,
@@ -168,6 +174,7 @@ static plan_t *begin(const struct plan_input *input)
     plan->steps = g_array_new(FALSE, FALSE, sizeof(struct step));
     g_array_set_clear_func(plan->steps, clear_step);
     plan->obstacles = g_array_new(FALSE, FALSE, sizeof(struct obstacle));
+    plan->notes = g_ptr_array_new();
     plan->configuration = present_configuration(plan);
     own->texts = g_string_chunk_new(4096);
     own->blocks = g_ptr_array_new_with_free_func(g_free);
@@ -232,6 +239,7 @@ void plan_free(plan_t *plan)
     forecast_free(plan->forecast);
     g_array_unref(plan->steps);
     g_array_unref(plan->obstacles);
+    g_ptr_array_unref(plan->notes);
     pe_free(plan->model);
     xml_free(plan->private->upgraded);
     g_ptr_array_unref(plan->private->configurations);

@@ -103,6 +103,7 @@ enum obstacle_code {
     OBSTACLE_NO_PROMOTED,
     OBSTACLE_UNMANAGED_DEPENDENT,
     OBSTACLE_NODE_AWAY,
+    OBSTACLE_NOT_PROBED,
     OBSTACLE_NOT_CONFIRMABLE,
     OBSTACLE_STALE_PLAN,
     OBSTACLE_CHANGED_SINCE,
@@ -126,7 +127,7 @@ struct plan_input {
     bool is_partial;    /* access control has hidden a part of it */
     const char *blind;  /* a sentence on why no forecast can be made from this CIB; or NULL */
     bool has_old_roles; /* its schema knows only "Master" */
-    /* whether the user may have added that element to that copy of the CIB; NULL: any */
+    /* whether the user may write that element of that CIB, or of a copy; NULL: any */
     bool (*may_write)(xmlNode *cib, const xmlNode *element);
     /* schema_as_scheduled(); NULL: the CIB needs no upgrade */
     xmlNode *(*as_scheduled)(xmlNode *cib, xmlNode **copy);
@@ -142,6 +143,7 @@ struct change_plan {
     xmlNode *configuration;    /* after the last step */
     struct forecast *forecast; /* NULL: none could be made */
     GArray *obstacles;         /* struct obstacle */
+    GPtrArray *notes;          /* sentences on what the plan leaves out */
     char id[13];               /* of the change and the forecast */
     struct plan_private *private;
 };

@@ -7,5 +7,8 @@ pengine_libplan_a_SOURCES = pengine/plan/plan.h pengine/plan/forecast.h pengine/
 	pengine/plan/intent_resource.c pengine/plan/intent_move.c pengine/plan/intent_node.c \
 	pengine/plan/intent_maintenance.c pengine/plan/aim.c pengine/plan/agents.c pengine/plan/play.c \
 	pengine/plan/lineage.c pengine/plan/forecast.c pengine/plan/verdict.c \
-	pengine/plan/progress.h pengine/plan/progress.c
+	pengine/plan/probes.c pengine/plan/progress.h pengine/plan/progress.c
 libplan = pengine/libplan.a $(librehearsal) $(libcibcore) $(libnearestname)
+check_PROGRAMS += tests/unit/pengine/step_probe
+tests_unit_pengine_step_probe_LDADD = $(libplan) $(libpcmkcommon)
+TESTS += tests/unit/tools/test_quorate_maintenance.py

@@ -617,6 +617,18 @@ struct play *play_new(plan_t *plan, struct variant variant, bool with_steps)
     return play;
 }
 
+bool destiny_has_deed(const struct destiny *destiny, const struct deed *wanted)
+{
+    for (guint i = 0; destiny != NULL && i < destiny->deeds->len; i++) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+
+        if (deed->resource == wanted->resource && deed->task == wanted->task && deed->node == wanted->node) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void play_free(struct play *play)
 {
     if (play == NULL) {

@@ -2,6 +2,7 @@
  * only the services that the plan concerns are awaited. */
 #include "pengine/plan/progress.h"
 
+#include "cib/document/compare.h"
 #include "pengine/plan/parts.h"
 #include "pengine/summary.h"
 
@@ -53,6 +54,65 @@ static const pe_rsc *outer_named(const pe_sched *s, const char *id)
     return named != NULL && named->len > 0 ? pe_outer(named->pdata[0]) : NULL;
 }
 
+/* Each is made when it is needed. */
+struct plays {
+    struct play *anyway, *usual;
+};
+
+/* The service changes without the plan too, which adds nothing to that, and leaves its definition alone. */
+static bool is_unrelated(plan_t *plan, const char *id, struct plays *plays)
+{
+    const xmlNode *before = resource_element(present_configuration(plan), id);
+    const xmlNode *after = resource_element(plan->configuration, id);
+
+    if (before != NULL && after != NULL ? !tree_equal(before, after) : before != after) {
+        return false;
+    }
+    plays->anyway = plays->anyway != NULL ? plays->anyway : play_new(plan, AS_USUAL, false);
+    const struct destiny *without = g_hash_table_lookup(plays->anyway->by_id, id);
+
+    if (without == NULL || without->deeds->len == 0) {
+        return false;
+    }
+    plays->usual = plays->usual != NULL ? plays->usual : play_new(plan, AS_USUAL, true);
+    const struct destiny *with = g_hash_table_lookup(plays->usual->by_id, id);
+    bool adds_nothing = with != NULL;
+
+    for (guint i = 0; adds_nothing && i < with->deeds->len; i++) {
+        adds_nothing = destiny_has_deed(without, with->deeds->pdata[i]);
+    }
+    return adds_nothing;
+}
+
+static void concern(progress_t *p, const pe_rsc *r)
+{
+    if (r != NULL) {
+        g_hash_table_add(p->concerned, (gpointer)plan_keep(p->plan, pe_outer(r)->id));
+    }
+}
+
+/* A command that is repeated changes nothing, and waits for what its first run has begun. */
+void progress_expect(progress_t *p, plan_t *plan)
+{
+    struct plays plays = {0};
+
+    for (guint i = 0; i < plan->steps->len; i++) {
+        concern(p, outer_named(plan->model, plan_step(plan, i)->aim.resource));
+    }
+    for (guint i = 0; plan->forecast != NULL && i < plan->forecast->services->len; i++) {
+        const struct forecast_service *service = plan->forecast->services->pdata[i];
+
+        if (service->changes == CERTAINLY_NOT || g_hash_table_contains(p->concerned, service->id)) {
+            continue;
+        }
+        if (!plan_changes(plan) || !is_unrelated(plan, service->id, &plays)) {
+            g_hash_table_add(p->concerned, (gpointer)plan_keep(p->plan, service->id));
+        }
+    }
+    play_free(plays.anyway);
+    play_free(plays.usual);
+}
+
 progress_t *progress_new(plan_t *plan)
 {
     progress_t *p = g_new0(progress_t, 1);
@@ -67,18 +127,9 @@ progress_t *progress_new(plan_t *plan)
     for (guint i = 0; plan->forecast != NULL && i < plan->forecast->services->len; i++) {
         const struct forecast_service *service = plan->forecast->services->pdata[i];
 
-        if (service->changes != CERTAINLY_NOT) {
-            g_hash_table_add(p->concerned, (gpointer)service->id);
-        }
         g_hash_table_insert(p->places, (gpointer)service->id, places_text(&service->before));
     }
-    for (guint i = 0; i < plan->steps->len; i++) {
-        const pe_rsc *subject = outer_named(plan->model, plan_step(plan, i)->aim.resource);
-
-        if (subject != NULL) {
-            g_hash_table_add(p->concerned, (gpointer)subject->id);
-        }
-    }
+    progress_expect(p, plan);
     for (uint32_t i = 0; i < plan->model->n_failed; i++) {
         g_hash_table_add(p->known, (gpointer)failure_key(plan, &plan->model->failed[i]));
     }
@@ -125,6 +176,7 @@ void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now)
         const char *name = text_or(probe->rsc->hname, probe->rsc->id);
         const xmlNode *history = pe_history_of(s, probe->node->name, name);
 
+        concern(p, probe->rsc);
         if (history != NULL) {
             g_hash_table_insert(p->histories, g_strjoin(" ", probe->node->name, name, NULL),
                                 xml_text(history));
@@ -135,12 +187,14 @@ void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now)
 
 /* ---- what goes on ---- */
 
-/* Before the end of a maintenance, a service that the forecast has not named may turn out to matter. */
+/* After the maintenance of the whole cluster, each service is. */
 static bool is_concerned(const progress_t *p, const pe_rsc *r)
 {
-    bool is_inquiry = plan_step(p->plan, 0)->request == REQUEST_PROBE || p->plan->forecast == NULL;
+    const struct step *first = plan_step(p->plan, 0);
+    bool is_each = (first->request == REQUEST_PROBE && first->resource == NULL && first->node == NULL) ||
+                   p->plan->forecast == NULL;
 
-    return r != NULL && (is_inquiry || g_hash_table_contains(p->concerned, pe_outer(r)->id));
+    return r != NULL && (is_each || g_hash_table_contains(p->concerned, pe_outer(r)->id));
 }
 
 /* The scheduler plans no second probe while one is pending, so only the status shows it. */
@@ -162,19 +216,65 @@ static const char *pending_operation(const progress_t *p, pe_sched *s)
     return NULL;
 }
 
-/* all: also for the services that the plan does not concern. */
-static const char *planned_operation(const progress_t *p, const pe_sched *s, bool all)
+/* The scheduler also makes actions for an unmanaged resource that is active twice, but leaves them out of the
+ * graph. */
+static bool is_due(const pe_action *a)
+{
+    return pe_action_left(a) && is_executed(a) && (a->flags & AF_IN_GRAPH) && a->interval == 0 &&
+           a->node != NULL;
+}
+
+static bool has_planned_probe(const progress_t *p, const pe_sched *s)
 {
     for (uint32_t i = 0; i < s->actions.n; i++) {
         const pe_action *a = s->actions.v[i];
 
-        if (pe_action_left(a) && is_executed(a) && a->interval == 0 && a->node != NULL &&
-            (all || is_concerned(p, a->rsc))) {
-            return plan_text(p->plan, "The %s of %s on %s has yet to be done.", a->task_text,
-                             a->rsc != NULL ? a->rsc->id : "the node", a->node->name);
+        if (is_due(a) && a->task == TASK_MONITOR && is_concerned(p, a->rsc)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* all: also for the services that the plan does not concern. */
+static const pe_action *planned_action(const progress_t *p, const pe_sched *s, bool all)
+{
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        const pe_action *a = s->actions.v[i];
+
+        if (is_due(a) && (all || is_concerned(p, a->rsc))) {
+            return a;
         }
     }
     return NULL;
+}
+
+static const char *action_text(const progress_t *p, const pe_action *a, const char *predicate)
+{
+    return plan_text(p->plan, "The %s of %s on %s %s.", a->task_text,
+                     a->rsc != NULL ? a->rsc->id : "the node", a->node->name, predicate);
+}
+
+static void note_active_twice(progress_t *p, pe_sched *s)
+{
+    g_autoptr(GPtrArray) primitives = primitives_in(s, NULL);
+
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+
+        if (r->running.n < 2 || !is_concerned(p, r)) {
+            continue;
+        }
+        g_autoptr(GPtrArray) nodes = g_ptr_array_new();
+
+        for (uint32_t k = 0; k < s->nodes.n; k++) {
+            if (pe_runs_on(r, s->nodes.v[k])) {
+                g_ptr_array_add(nodes, (gpointer)s->nodes.v[k]->name);
+            }
+        }
+        g_ptr_array_add(p->news, (gpointer)plan_text(p->plan, "%s counts as active on %s", name_of(s, r),
+                                                     list_text(s, nodes)));
+    }
 }
 
 static bool has_old_history(progress_t *p, pe_sched *s)
@@ -315,31 +415,32 @@ static bool would_fall_back(const progress_t *p, const xmlNode *cib, struct iso_
 }
 
 /* Of the services that were forecast to work at the end. */
-static struct progress_look judge_services(progress_t *p, diagnosis_t *d)
+static struct progress_look judge_services(progress_t *p, diagnosis_t *d, bool dc_is_idle)
 {
     const struct forecast *forecast = p->plan->forecast;
 
     for (guint i = 0; forecast != NULL && i < forecast->services->len; i++) {
         const struct forecast_service *service = forecast->services->pdata[i];
         bool should_work = service->is_service && service->changes != CERTAINLY_NOT && !service->is_down &&
-                           service->after.active > 0;
+                           service->after.active > 0 && is_concerned(p, pe_rsc_by_id(d->s, service->id));
         const struct diagnosis_finding *f = should_work ? diagnosis_of_resource(d, service->id) : NULL;
 
         if (f != NULL && finding_is_down(f)) {
-            return outcome(p, waits_for_agent(f) || f->recovering ? PROGRESS_WAITS : PROGRESS_FAILED,
-                           f->text);
+            bool may_come = waits_for_agent(f) || (f->recovering && !dc_is_idle);
+
+            return outcome(p, may_come ? PROGRESS_WAITS : PROGRESS_FAILED, f->text);
         }
     }
     return outcome(p, PROGRESS_DONE, NULL);
 }
 
-static struct progress_look judge_missed_aim(progress_t *p, diagnosis_t *d)
+static struct progress_look judge_missed_aim(progress_t *p, diagnosis_t *d, bool dc_is_idle)
 {
     const struct step *step = plan_step(p->plan, p->step);
     const struct diagnosis_finding *f =
         step->aim.resource != NULL ? diagnosis_of_resource(d, step->aim.resource) : NULL;
     /* the daemon's answer to a request comes before its change of the CIB */
-    bool may_come = step->request != REQUEST_NONE || planned_operation(p, d->s, true) != NULL ||
+    bool may_come = step->request != REQUEST_NONE || (!dc_is_idle && planned_action(p, d->s, true) != NULL) ||
                     (f != NULL && finding_is_down(f) && waits_for_agent(f));
 
     return outcome(p, may_come ? PROGRESS_WAITS : PROGRESS_FAILED, aim_obstacle(d, &step->aim, false));
@@ -351,9 +452,13 @@ static struct progress_look judge(progress_t *p, diagnosis_t *d, const xmlNode *
     const char *fatal = note_failures(p, d->s), *awaited = pending_operation(p, d->s);
 
     note_places(p, d->s);
-    /* An idle DC leaves the rest to its next decision, which may be a quarter of an hour away. */
-    if (awaited == NULL && !(dc_is_idle && aim_holds(d, &step->aim))) {
-        awaited = planned_operation(p, d->s, false);
+    const pe_action *planned = planned_action(p, d->s, false);
+    /* An idle DC leaves the rest to its next decision, which may be a quarter of an hour away. One of
+     * upstream's may not want it at all. But no maintenance ends without its probes. */
+    bool lacks_probe = step->request == REQUEST_PROBE && has_planned_probe(p, d->s);
+
+    if (awaited == NULL && planned != NULL && (!dc_is_idle || lacks_probe)) {
+        awaited = action_text(p, planned, "has yet to be done");
     }
     if (fatal != NULL) {
         return outcome(p, PROGRESS_FAILED, fatal);
@@ -364,8 +469,15 @@ static struct progress_look judge(progress_t *p, diagnosis_t *d, const xmlNode *
     if (awaited != NULL) {
         return outcome(p, PROGRESS_WAITS, awaited);
     }
+    if (planned != NULL) {
+        g_ptr_array_add(p->news,
+                        (gpointer)action_text(p, planned, "is left undone by the DC, which is idle"));
+    }
+    if (step->request == REQUEST_PROBE) {
+        note_active_twice(p, d->s);
+    }
     if (!aim_holds(d, &step->aim)) {
-        return judge_missed_aim(p, d);
+        return judge_missed_aim(p, d, dc_is_idle);
     }
     if (step->aim.kind == AIM_PROMOTED_ON && step->take_back != NULL && would_fall_back(p, cib, d->s->now)) {
         return outcome(p, PROGRESS_WAITS,
@@ -373,7 +485,8 @@ static struct progress_look judge(progress_t *p, diagnosis_t *d, const xmlNode *
                                  "%s is promoted on %s, but its score there is too low to keep it so.",
                                  step->aim.resource, step->aim.node));
     }
-    return p->step + 1 == p->plan->steps->len ? judge_services(p, d) : outcome(p, PROGRESS_DONE, NULL);
+    return p->step + 1 == p->plan->steps->len ? judge_services(p, d, dc_is_idle)
+                                              : outcome(p, PROGRESS_DONE, NULL);
 }
 
 struct progress_look progress_look(progress_t *p, xmlNode *cib, struct iso_now now, bool dc_is_idle)

@@ -23,6 +23,8 @@ struct progress_look {
 /* The plan must outlive it. Its texts live as long as the plan. */
 progress_t *progress_new(plan_t *plan);
 void progress_free(progress_t *p);
+/* Also awaits the services that this plan concerns: a remainder, which knows what the probes have found. */
+void progress_expect(progress_t *p, plan_t *plan);
 /* Before the step is written. cib: the one that it is written to. */
 void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now);
 /* dc_is_idle: it has said so of this version of the CIB. */

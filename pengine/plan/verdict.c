@@ -217,6 +217,11 @@ void judge_play(plan_t *plan, const struct play *usual)
     if (!plan_changes(plan)) {
         return;
     }
+    for (guint i = 0; i < plan->steps->len; i++) {
+        if (plan_step(plan, i)->aim.kind == AIM_MANAGED && plan_step(plan, i)->changes) {
+            judge_unprobed(plan, usual, &plan_step(plan, i)->aim);
+        }
+    }
     for (guint i = 0; i < plan->forecast->fencings->len; i++) {
         judge_fencing(&j, &g_array_index(plan->forecast->fencings, struct forecast_fencing, i));
     }

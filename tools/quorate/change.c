@@ -27,6 +27,9 @@ static void describe(const struct run *run, GString *text, json_t *object)
         run->change->describe(run->plan, text, object, run->change->arg);
     }
     add_forecast_text(run->plan, text);
+    for (guint i = 0; i < run->plan->notes->len; i++) {
+        g_string_append_printf(text, "%s\n", (const char *)run->plan->notes->pdata[i]);
+    }
 }
 
 static bool asks(const struct run *run)

@@ -150,6 +150,7 @@ static bool is_still_allowed(struct execution *e, struct snapshot *snapshot, gui
     }
     plan_step(e->plan, number)->limit_s = plan_step(rest, 0)->limit_s;
     if (plan_step(e->plan, number - 1)->request == REQUEST_PROBE) {
+        progress_expect(e->progress, rest);
         add_forecast_text(rest, forecast);
         say(e->call, "After the probes:\n%s", g_strchomp(forecast->str));
     }
