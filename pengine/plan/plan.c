@@ -125,6 +125,17 @@ xmlNode *plan_edit(const xmlNode *configuration, const struct step *earlier, con
     return edited;
 }
 
+static void refuse_conflicts(plan_t *plan, const struct step *earlier, const struct step *step)
+{
+    XML_AUTO xmlNode *found = plan_edit(plan->configuration, earlier, NULL);
+    g_autofree char *names = step->conflicts(found, step);
+
+    if (names != NULL) {
+        plan_refuse(plan, OBSTACLE_CHANGED_SINCE, NULL, NULL, "This has changed since the plan was made: %s.",
+                    names);
+    }
+}
+
 static void make_configurations(plan_t *plan)
 {
     const struct step *earlier = plan->private->earlier;
@@ -133,6 +144,9 @@ static void make_configurations(plan_t *plan)
         struct step *step = plan_step(plan, i);
         xmlNode *edited = plan_edit(plan->configuration, earlier, step);
 
+        if (step->conflicts != NULL && plan->private->earlier != NULL) {
+            refuse_conflicts(plan, earlier, step);
+        }
         step->changes = step->request != REQUEST_NONE || !tree_equal(plan->configuration, edited);
         g_ptr_array_add(plan->private->configurations, edited);
         plan->configuration = edited;

@@ -83,6 +83,9 @@ struct step {
     struct aim aim;
     /* Of a temporary step: it runs before the edit of the next step, or alone if the plan is given up. */
     edit_fn take_back;
+    /* What others have changed in that <configuration>, and the edit would
+     * overwrite. To g_free(); NULL: nothing. The function may be NULL. */
+    char *(*conflicts)(const xmlNode *configuration, const struct step *step);
 
     /* set by the engine */
     int64_t until;    /* epoch seconds: when what a temporary step writes expires */

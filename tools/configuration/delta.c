@@ -9,6 +9,8 @@
 #include "cib/document/compare.h"
 #include "pacemaker/common/text.h"
 
+#define MOST_NAMED 5 /* of the elements that have changed since */
+
 /* The child elements of one parent, each with a key that names it among its siblings. */
 struct children {
     GPtrArray *keys; /* in the order of the document */
@@ -352,4 +354,17 @@ GPtrArray *delta_apply(xmlNode *configuration, const xmlNode *delta)
 
     apply_children(configuration, delta, conflicts);
     return conflicts;
+}
+
+char *delta_conflicts_text(const GPtrArray *names)
+{
+    GString *list = g_string_new(NULL);
+
+    for (guint i = 0; i < MIN(names->len, MOST_NAMED); i++) {
+        g_string_append_printf(list, "%s%s", i > 0 ? ", " : "", (const char *)names->pdata[i]);
+    }
+    if (names->len > MOST_NAMED) {
+        g_string_append_printf(list, " and %u more", names->len - MOST_NAMED);
+    }
+    return g_string_free(list, FALSE);
 }

@@ -19,6 +19,8 @@ bool delta_is_valid(const xmlNode *delta);
 /* Edits the configuration. Returns the names of the elements that were no longer as the delta has found
  * them, in an array that owns them. They are edited nevertheless, as far as their parents exist. */
 GPtrArray *delta_apply(xmlNode *configuration, const xmlNode *delta);
+/* The first of those names, as a list. To g_free(). */
+char *delta_conflicts_text(const GPtrArray *names);
 
 /* The elements whose children the delta puts into another order, such as "group web". */
 GPtrArray *delta_reordered(const xmlNode *delta);

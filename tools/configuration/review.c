@@ -5,6 +5,7 @@
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/text.h"
+#include "pengine/diagnosis/diagnosis.h"
 
 static void keep_error(void *errors, enum pe_severity severity, const char *function, const char *text)
 {
@@ -89,6 +90,69 @@ GPtrArray *review_new_advice(const struct review *before, const struct review *a
     return new;
 }
 
+static const pe_rsc *primitive_named(const struct pe_rsc_vec *resources, const char *id, bool must_run)
+{
+    const pe_rsc *found = NULL;
+
+    for (uint32_t i = 0; found == NULL && i < resources->n; i++) {
+        const pe_rsc *r = resources->v[i];
+        bool fits = r->variant == PE_PRIMITIVE && same_text(xml_id(r->xml), id);
+
+        found = fits && (!must_run || r->running.n > 0) ? r : primitive_named(&r->children, id, must_run);
+    }
+    return found;
+}
+
+bool review_replaces_agent(const struct review *review, const pe_sched *cluster, const char *id)
+{
+    const pe_rsc *old = primitive_named(&cluster->resources, id, true);
+    const pe_rsc *new = primitive_named(&review->model->resources, id, false);
+
+    return old != NULL && new != NULL &&
+           (g_strcmp0(old->class, new->class) != 0 || g_strcmp0(old->provider, new->provider) != 0 ||
+            g_strcmp0(old->type, new->type) != 0);
+}
+
+/* A circle does nothing to what runs already. It shows when all is to start, as it is without histories.
+ * Returns the id of an order of each circle -> a clause on it. */
+static GHashTable *circles_in(const struct review *review)
+{
+    GHashTable *circles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    diagnosis_t *d = diagnosis_new(&(struct pe_input){.cib = review->cib, .now = review->model->now});
+    const pe_sched *s = diagnosis_model(d);
+
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        const pe_action *a = s->actions.v[i];
+        bool is_stuck = (a->flags & AF_STUCK) && a->rsc != NULL;
+        const struct diagnosis_finding *f = is_stuck ? diagnosis_of_resource(d, pe_outer(a->rsc)->id) : NULL;
+
+        for (size_t k = 0; f != NULL && k < f->n_causes; k++) {
+            const struct diagnosis_cause *c = &f->causes[k];
+
+            if (same_text(c->code, "circle") && c->source != NULL) {
+                g_hash_table_insert(circles, g_strdup(c->source), g_strdup(c->text));
+            }
+        }
+    }
+    diagnosis_free(d);
+    return circles;
+}
+
+/* One is enough, since each resource of a circle tells the same. */
+static void add_new_circle(GPtrArray *errors, const struct review *before, const struct review *after)
+{
+    g_autoptr(GHashTable) new = circles_in(after);
+    g_autoptr(GHashTable) old = g_hash_table_size(new) > 0 ? circles_in(before) : NULL;
+    g_autoptr(GList) orders = g_list_sort(g_hash_table_get_keys(new), (GCompareFunc)strcmp);
+
+    for (const GList *order = orders; order != NULL; order = order->next) {
+        if (!g_hash_table_contains(old, order->data)) {
+            g_ptr_array_add(errors, g_strdup(g_hash_table_lookup(new, order->data)));
+            return;
+        }
+    }
+}
+
 GPtrArray *review_new_errors(const struct review *before, const struct review *after)
 {
     g_autoptr(GHashTable) said = g_hash_table_new(g_str_hash, g_str_equal);
@@ -102,6 +166,7 @@ GPtrArray *review_new_errors(const struct review *before, const struct review *a
             g_ptr_array_add(new, g_strdup(after->errors->pdata[i]));
         }
     }
+    add_new_circle(new, before, after);
     return new;
 }
 

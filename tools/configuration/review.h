@@ -20,13 +20,16 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(review_t, review_free)
 /* Adds the names of the parameters that its agents declare as private (secrets.h). */
 void review_declare(const struct review *review, const struct advice_host *host, GHashTable *declared);
 
+/* Whether the primitive with that id runs in the cluster, and has another agent in the review. */
+bool review_replaces_agent(const struct review *review, const pe_sched *cluster, const char *id);
+
 /* The following return what only the later configuration has, in arrays that own their elements. */
 
 /* struct advice, without remedies. */
 GPtrArray *review_new_advice(const struct review *before, const struct review *after,
                              const struct advice_host *host);
 
-/* Texts. */
+/* Texts. A circle of orders is among them. */
 GPtrArray *review_new_errors(const struct review *before, const struct review *after);
 
 /* Of the cluster if both are NULL. */

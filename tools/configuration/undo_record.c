@@ -6,7 +6,6 @@
 #include "tools/configuration/delta.h"
 
 #define RECORD_VERSION 1
-#define MOST_NAMED 5 /* of the elements that have changed since */
 
 xmlNode *undo_record_new(const xmlNode *before, const xmlNode *after, const char *command, long long now)
 {
@@ -40,19 +39,6 @@ bool undo_record_is_empty(const xmlNode *record)
     return xml_first(xml_first(record, "delta"), "element") == NULL;
 }
 
-static char *list_of(const GPtrArray *names)
-{
-    GString *list = g_string_new(NULL);
-
-    for (guint i = 0; i < MIN(names->len, MOST_NAMED); i++) {
-        g_string_append_printf(list, "%s%s", i > 0 ? ", " : "", (const char *)names->pdata[i]);
-    }
-    if (names->len > MOST_NAMED) {
-        g_string_append_printf(list, " and %u more", names->len - MOST_NAMED);
-    }
-    return g_string_free(list, FALSE);
-}
-
 xmlNode *undo_record_revert(const xmlNode *record, const xmlNode *present, char **error)
 {
     const xmlNode *delta = xml_first(record, "delta");
@@ -68,7 +54,7 @@ xmlNode *undo_record_revert(const xmlNode *record, const xmlNode *present, char 
     g_autoptr(GPtrArray) conflicts = delta_apply(reverted, delta);
 
     if (conflicts->len > 0) {
-        g_autofree char *list = list_of(conflicts);
+        g_autofree char *list = delta_conflicts_text(conflicts);
 
         *error = g_strdup_printf("This has changed since your `quorate %s`: %s.", command, list);
         return NULL;

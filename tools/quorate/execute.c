@@ -161,8 +161,15 @@ static bool send_request(struct execution *e, const struct snapshot *snapshot, c
 {
     int status = QUORATE_FAILED;
     g_autofree char *complaint = request_send(step, snapshot, &status);
+    bool is_granted = step->request != REQUEST_NONE && complaint == NULL;
 
-    e->result->changed = e->result->changed || (step->request != REQUEST_NONE && complaint == NULL);
+    /* It is the user's last change now, although it leaves nothing to take back. */
+    if (is_granted && !e->result->changed && record_written != NULL) {
+        const xmlNode *configuration = xml_first(snapshot->cib, "configuration");
+
+        record(e, configuration, configuration, NULL);
+    }
+    e->result->changed = e->result->changed || is_granted;
     return complaint == NULL || fail(e, status, "%s", complaint);
 }
 

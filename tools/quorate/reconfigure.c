@@ -93,6 +93,20 @@ static void refuse_errors(plan_t *plan, const review_t *before, const review_t *
     }
 }
 
+/* The forecast takes every start to succeed. An agent that stays the same may be missing only where the
+ * resource does not run. */
+static void refuse_missing_agents(plan_t *plan, const review_t *after, const GPtrArray *advice)
+{
+    for (guint i = 0; i < advice->len; i++) {
+        const struct advice *a = advice->pdata[i];
+
+        if (same_text(a->id, "agent-missing") && review_replaces_agent(after, plan->model, a->subject)) {
+            plan_refuse(plan, OBSTACLE_SERVICE_DOWN, a->subject, NULL,
+                        "%s runs now, and would get an agent that is missing. %s", a->subject, a->text);
+        }
+    }
+}
+
 /* The end of a maintenance has its own guard and its own steps, which probe with the present configuration.
  * So nothing else may change with it. Each end is one of the differences. */
 static void end_maintenances(plan_t *plan, const review_t *before, const review_t *after, guint differences)
@@ -134,10 +148,32 @@ static void stop_deleted(plan_t *plan, const xmlNode *present, const xmlNode *wa
     }
 }
 
-/* The plan has been judged with whatever has changed since the delta was made. */
 static void edit_with_delta(xmlNode *configuration, const struct step *step)
 {
     g_ptr_array_unref(delta_apply(configuration, step->arg));
+}
+
+static char *conflicts_with_delta(const xmlNode *configuration, const struct step *step)
+{
+    XML_AUTO xmlNode *draft = xml_copy(configuration);
+    g_autoptr(GPtrArray) conflicts = delta_apply(draft, step->arg);
+
+    return conflicts->len > 0 ? delta_conflicts_text(conflicts) : NULL;
+}
+
+/* It begins with what the steps so far leave, so that only the changes of others conflict with it. */
+static xmlNode *last_delta(const plan_t *plan, const xmlNode *present, const xmlNode *wanted)
+{
+    XML_AUTO xmlNode *left = xml_copy(present);
+
+    for (guint i = 0; plan->steps->len > 0 && i <= plan->steps->len; i++) {
+        xmlNode *next = plan_edit(left, i > 0 ? plan_step(plan, i - 1) : NULL,
+                                  i < plan->steps->len ? plan_step(plan, i) : NULL);
+
+        xml_free(left);
+        left = next;
+    }
+    return delta_between(left, wanted);
 }
 
 static void add_steps(plan_t *plan, const struct intent *intent)
@@ -169,11 +205,13 @@ static void add_steps(plan_t *plan, const struct intent *intent)
     if (how->refuses_errors) {
         refuse_errors(plan, before, after);
     }
+    refuse_missing_agents(plan, after, found->advice);
     end_maintenances(plan, before, after, found->differences->len);
     stop_deleted(plan, present, wanted);
     plan_add_step(plan, (struct step){.text = how->text,
                                       .edit = edit_with_delta,
-                                      .arg = delta_between(present, wanted),
+                                      .conflicts = conflicts_with_delta,
+                                      .arg = last_delta(plan, present, wanted),
                                       .free_arg = (GDestroyNotify)xml_free});
 }
 

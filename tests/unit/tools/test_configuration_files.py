@@ -1,14 +1,17 @@
 #!/usr/bin/env python3
-"""quorate export, plan, apply and undo, on a CIB in a file (TAP). tests/lab/tools/test_quorate.py has them
-on a cluster."""
+"""quorate export, plan, apply and undo, on a CIB in a file or in a lone CIB manager (TAP).
+tests/lab/tools/test_quorate.py has them on a cluster."""
 import bz2
 import contextlib
 import json
 import os
 import pathlib
+import shutil
+import socket
 import subprocess
 import sys
 import tempfile
+import time
 import xml.etree.ElementTree as ET
 
 from lib import cibs, tap, tree
@@ -310,6 +313,25 @@ def a_file_without_resources_or_with_an_error_needs_force(site):
 
 
 @test
+def a_new_circle_of_orders_needs_force(site):
+    path = site.edited("</constraints>", cibs.order("mail", "queue") + "</constraints>")
+    site.refuses(["apply", path], "circle", "mail-queue", "queue-mail")
+    site.apply(path, "--force")
+    site.run("plan", site.edited("10.0.0.1", "10.0.0.2"), status=DIFFERS)
+
+
+@test
+def a_running_resource_gets_no_agent_that_is_missing(site):
+    site.cib.write_text(site.cib.read_text().replace('uname="a"', f'uname="{socket.gethostname()}"'))
+    site.settle()
+    typo = ('type="Stateful"', 'type="Statefull"')
+    site.refuses(["apply", site.edited(*typo)], "Refused: db runs now", "--force overrides")
+    site.run("stop", "db-clone", "--yes")
+    site.settle()
+    site.apply(site.edited(*typo))
+
+
+@test
 def a_maintenance_ends_only_alone_and_with_its_guard(site):
     plain, other = site.file(site.run("export"), "plain.xml"), site.edited("10.0.0.1", "10.0.0.2")
     for scope in (["web"], []):
@@ -522,10 +544,112 @@ def the_record_is_private_and_of_one_cib_and_one_person(site):
     site.refuses(["undo"], "damaged", status=BAD_FILE)
 
 
+# ---- beside a CIB manager without a cluster, in namespaces of their own ----
+
+def wait_until(condition, process):
+    while not condition():
+        expect(process.poll() is None, f"{process.args} has ended")
+        time.sleep(0.02)
+
+
+@contextlib.contextmanager
+def started(site, *words):
+    with subprocess.Popen(words, env=site.env, stdout=subprocess.PIPE, stderr=subprocess.STDOUT,
+                          text=True) as process:
+        try:
+            yield process
+        finally:
+            process.kill()
+
+
+@contextlib.contextmanager
+def served(site):
+    del site.env["CIB_file"]
+    os.mkdir("/run/cib")
+    site.tool("chown", "hacluster:haclient", "/run/cib")
+    cib = ET.parse(site.cib).getroot()
+    cib.attrib.update({"admin_epoch": "1", "dc-uuid": "1"})
+    with started(site, "pacemaker-based", "-s", "-r", "/run/cib") as manager:
+        query = ["cibadmin", "-Q"]
+        wait_until(lambda: subprocess.run(query, env=site.env, capture_output=True).returncode == 0, manager)
+        site.tool("cibadmin", "--replace", "-x", site.file(ET.tostring(cib)))
+        yield
+
+
+def come_to_rest(site):
+    """In the place of the DC."""
+    site.cib.write_text(site.tool("cibadmin", "-Q"))
+    site.settle()
+    cib = ET.parse(site.cib)
+    configured = {resource.get("id") for resource in cib.iter("primitive")}
+    for histories in cib.iter("lrm_resources"):
+        histories[:] = [h for h in histories if h.get("id") in configured]
+    status = site.file(ET.tostring(cib.find("status")), "status.xml")
+    site.tool("cibadmin", "--replace", "-o", "status", "-x", status)
+
+
+def with_colleague(site, words, resource, value):
+    """The exit status and the output, if a parameter is set between the two writes."""
+    with started(site, "quorate", *words, "--yes", "--force") as command:
+        wait_until(lambda: "held-by-quorate" in site.configuration(), command)
+        site.tool("crm_resource", "-r", resource, "-p", "fake", "-v", value)
+        while command.poll() is None:
+            come_to_rest(site)
+        expect("held-by-quorate" not in site.configuration(), site.configuration())
+        come_to_rest(site)
+        return command.returncode, command.stdout.read()
+
+
+def a_change_between_two_writes_is_not_overwritten(site):
+    with served(site):
+        for resource, value in (("vip", "10.0.0.3"), ("kept", "precious")):
+            path = site.edited('"kept"', '"held"', 'value="10.0.0.', 'value="10.0.1.')
+            status, said = with_colleague(site, ["apply", path], resource, value)
+            expect(status == REFUSED and f"primitive {resource}" in said, said)
+            expect(value in site.configuration(), site.configuration())
+        path = site.edited('"kept"', '"held"', 'value="10.0.0.', 'value="10.0.1.')
+        status, said = with_colleague(site, ["apply", path], "site", "unrelated")
+        expect(status == DONE, said)
+        expect(all(text in site.configuration() for text in ("unrelated", "10.0.1.")), site.configuration())
+        status, said = with_colleague(site, ["undo"], "vip", "10.0.0.4")
+        expect(status == REFUSED and "10.0.0.4" in site.configuration(), said)
+
+
+def undo_does_not_reach_behind_a_request(site):
+    site.tool("crm_simulate", "-SQ", "-x", site.cib, "-O", site.cib, "-i", "kept_monitor_10000@a=7")
+    site.settle()
+    with served(site):
+        site.run("pin", "web", node_of(site, "web"), "--yes")
+        expect("quorate pin" in site.run("undo", "--dry-run"), "the pin is not recorded")
+        # No controller is there to erase the failure.
+        (site.folder / "crm_resource").symlink_to("/bin/true")
+        beside_it = shutil.copy(tree.named("quorate"), site.folder)
+        with started(site, beside_it, "cleanup", "kept", "--yes", "--timeout", "1s") as command:
+            said = command.stdout.read()
+        expect("Timed out" in said, said)
+        site.refuses(["undo"], "quorate cleanup kept", "nothing")
+
+
+def run_in_private(function):
+    name = function.__name__
+    done = subprocess.run([tree.source("tests/interop/private.sh"), sys.executable, __file__, name],
+                          capture_output=True, text=True)
+    if done.returncode == 77:
+        tap.skip(name.replace("_", " "), "needs namespaces")
+    else:
+        tap.run_step(name.replace("_", " "), lambda: expect(done.returncode == 0, done.stdout + done.stderr))
+
+
 def run(function):
     with tempfile.TemporaryDirectory() as folder:
         function(Site(folder))
 
 
 if __name__ == "__main__":
-    sys.exit(tap.run_steps([(f.__name__.replace("_", " "), lambda f=f: run(f)) for f in TESTS]))
+    if len(sys.argv) > 1 and "PRIVATE_DIR" in os.environ:
+        sys.exit(run(globals()[sys.argv[1]]))
+    run_in_private(a_change_between_two_writes_is_not_overwritten)
+    run_in_private(undo_does_not_reach_behind_a_request)
+    for test_function in TESTS:
+        tap.run_step(test_function.__name__.replace("_", " "), lambda f=test_function: run(f))
+    sys.exit(tap.finish())
