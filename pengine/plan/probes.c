@@ -72,7 +72,14 @@ static bool needs_probe(const pe_rsc *r, const pe_node *n)
            pe_known_on(r, n);
 }
 
-/* Those that are needed, and are possible or not. The maintenance of a member ends with that of its group. */
+static bool runs_on_one_node(const pe_rsc *r)
+{
+    return pe_top(r)->variant != PE_CLONE || pe_top(r)->unique;
+}
+
+/* Those that are needed, and are possible or not. The maintenance of a member ends with that of its group.
+ * A node's services may have been moved by hand, so they are sought on the other nodes too. Those come first,
+ * because the cluster manages a service again as soon as it is not recorded on that node. */
 static GArray *needed_probes(pe_sched *s, const char *resource, const char *node, bool are_possible)
 {
     GArray *probes = g_array_new(FALSE, FALSE, sizeof(struct probe));
@@ -80,18 +87,23 @@ static GArray *needed_probes(pe_sched *s, const char *resource, const char *node
     g_autoptr(GPtrArray) primitives =
         primitives_in(s, named->len > 0 ? pe_outer(named->pdata[0])->id : resource);
 
+    const pe_node *meant = node != NULL ? pe_node_by_name(s, node) : NULL;
+    g_autoptr(GArray) last = g_array_new(FALSE, FALSE, sizeof(struct probe));
+
     for (uint32_t k = 0; k < s->nodes.n; k++) {
         const pe_node *n = s->nodes.v[k];
-        bool is_meant = node == NULL || same_name(node, n->name);
 
-        for (guint i = 0; is_meant && node_is_present(n) && i < primitives->len; i++) {
-            struct probe probe = {primitives->pdata[i], n};
+        for (guint i = 0; node_is_present(n) && i < primitives->len; i++) {
+            const pe_rsc *r = primitives->pdata[i];
+            bool may_have_come = meant != NULL && pe_runs_on(r, meant) && runs_on_one_node(r);
 
-            if (needs_probe(probe.rsc, n) && can_be_probed(s, probe.rsc, n) == are_possible) {
-                g_array_append_val(probes, probe);
+            if ((node == NULL || n == meant || may_have_come) && needs_probe(r, n) &&
+                can_be_probed(s, r, n) == are_possible) {
+                g_array_append_vals(n == meant ? last : probes, &(struct probe){r, n}, 1);
             }
         }
     }
+    g_array_append_vals(probes, last->data, last->len);
     return probes;
 }
 
@@ -121,10 +133,10 @@ void note_unprobed(plan_t *plan, const struct aim *aim)
 /* A promotion or start on another node, which is safe only if the record of this one is true; or NULL. */
 static const struct deed *rival_of(plan_t *plan, const struct play *usual, const struct probe *skipped)
 {
-    const pe_rsc *r = skipped->rsc, *top = pe_top(r);
+    const pe_rsc *r = skipped->rsc;
     const struct destiny *destiny = g_hash_table_lookup(usual->by_id, pe_outer(r)->id);
     /* where it is recorded as active, it is stopped first */
-    bool may_run_twice = !pe_runs_on(r, skipped->node) && (top->variant != PE_CLONE || top->unique);
+    bool may_run_twice = !pe_runs_on(r, skipped->node) && runs_on_one_node(r);
 
     for (guint i = 0; destiny != NULL && i < destiny->deeds->len; i++) {
         const struct deed *deed = destiny->deeds->pdata[i];

@@ -1,6 +1,6 @@
 /* Plans for a running cluster, and prints the obstacles, or what one look at a later CIB says of the first
  * step. usage: step_probe INTENT RESOURCE CIRCUMSTANCE CIB LATER, the last two as XML text. RESOURCE may
- * be empty. CIRCUMSTANCE is "busy" or "idle" for the DC, or "may-not-probe" for the user. */
+ * be empty, or node=NAME. CIRCUMSTANCE is "busy" or "idle" for the DC, or "may-not-probe" for the user. */
 #include <stdio.h>
 
 #include "pacemaker/common/text.h"
@@ -34,8 +34,10 @@ int main(int argc, char **argv)
     }
     XML_AUTO xmlNode *cib = xml_parse(argv[4], NULL);
     XML_AUTO xmlNode *later = xml_parse(argv[5], NULL);
+    bool is_node = g_str_has_prefix(argv[2], "node=");
     struct intent intent = {same_text(argv[1], "stop") ? intent_stop : intent_maintenance_off,
-                            .resource = *argv[2] != '\0' ? argv[2] : NULL};
+                            .resource = *argv[2] != '\0' && !is_node ? argv[2] : NULL,
+                            .node = is_node ? strchr(argv[2], '=') + 1 : NULL};
     struct plan_input input = {.cib = cib,
                                .now = {.epoch = g_get_real_time() / G_USEC_PER_SEC},
                                .is_live = true,

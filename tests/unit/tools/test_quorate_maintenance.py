@@ -99,6 +99,19 @@ def probes():
           "not-probed", "administrator", "crm_attribute")
 
 
+def probes_for_a_node():
+    def recorded(*calls):
+        """fs runs on alpha, which is in maintenance."""
+        return cibs.cib(NODES, primitive("fs"), options={"stonith-enabled": "false"},
+                        node_inner={"alpha": cibs.pairs("instance_attributes", "own", {"maintenance": "on"})},
+                        running={node: ran("fs", "monitor", call=call, rc=rc, expected=7)
+                                 for node, call, rc in zip(NODES, calls, (0, 7, 7))})
+
+    for what, calls, wanted in (("a node's service is sought on the other nodes too", (9, 5, 5), "waits"),
+                                ("and then the probes are over", (9, 9, 9), "done")):
+        state(what, look("off", "node=alpha", "busy", recorded(5, 5, 5), recorded(*calls)), wanted)
+
+
 def ends_of_steps():
     disabled = primitive("web", meta={"target-role": "Stopped"})
     before = cluster({"fs": [], "web": ["beta"]})
@@ -123,6 +136,6 @@ def ends_of_steps():
                cluster({"fs": [], "web": ["beta"]}, held, call=9)), "done")
 
 
-for test in (changed_parameters, open_failures, other_maintenances, probes, ends_of_steps):
+for test in (changed_parameters, open_failures, other_maintenances, probes, probes_for_a_node, ends_of_steps):
     test()
 sys.exit(tap.finish())
