@@ -231,11 +231,9 @@ static struct pe_digest *digest_of(pe_sched *s, pe_rsc *r, const char *task, uin
     return d;
 }
 
-static struct pe_digest *compare_as(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node, const char *task)
+static void judge(pe_sched *s, struct pe_digest *d, xmlNode *op)
 {
-    uint32_t interval = pe_op_interval(op);
     const char *restart = pe_op_restart_digest(s, op), *all = xml_get(op, "op-digest");
-    struct pe_digest *d = digest_of(s, r, task != NULL ? task : "", interval, node, op);
 
     if (d->restart != NULL && restart != NULL
         && !pe_digest_matches(s, restart, d->restart, &d->restart_params)) {
@@ -243,11 +241,27 @@ static struct pe_digest *compare_as(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
     } else if (all == NULL) {
         d->rc = DIGEST_UNKNOWN;
     } else if (!pe_digest_matches(s, all, d->all, &d->all_params)) {
-        if (!(interval == 0 && d->rc == DIGEST_RESTART)) {
+        if (!(d->interval == 0 && d->rc == DIGEST_RESTART)) {
             d->rc = DIGEST_ALL;
         }
     } else {
         d->rc = DIGEST_MATCH;
+    }
+}
+
+/* The cache holds what was calculated for the first entry of a task, as upstream's does. That entry may be a
+ * failure, which does not say which parameters need a restart. So a verdict that leads to a reload is always
+ * taken from the entry's own digests. */
+static struct pe_digest *compare_as(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node, const char *task)
+{
+    struct pe_digest *d = digest_of(s, r, task != NULL ? task : "", pe_op_interval(op), node, op);
+
+    judge(s, d, op);
+    bool allows_reload = d->interval == 0 && (d->rc == DIGEST_ALL || d->rc == DIGEST_UNKNOWN);
+
+    if (allows_reload && d->entry != op) {
+        d = calculate(s, r, d->task, d->interval, node, op, NULL);
+        judge(s, d, op);
     }
     if (s->sanitized && d->rc != DIGEST_MATCH) {
         add_secure(s, d, pe_params(s, r, node));
