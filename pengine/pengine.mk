@@ -25,7 +25,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/actions/actions.h pengine/actions/internal.c pengine/actions/changes.c \
 	pengine/actions/create_actions.c pengine/actions/recurring.c pengine/actions/probes.c \
 	pengine/actions/claims.c pengine/actions/remote.c pengine/actions/fencing.c pengine/actions/notify.c \
-	pengine/actions/unprobed.c pengine/actions/probe_waits.c \
+	pengine/actions/unprobed.c pengine/actions/unmet.c pengine/actions/probe_waits.c \
 	pengine/actions/links.c pengine/actions/propagate.c pengine/actions/probe_order.c \
 	pengine/actions/circles.c pengine/actions/eligible.c \
 	pengine/graph/graph.h pengine/graph/graph_xml.h pengine/graph/graph.c pengine/graph/graph_xml.c \

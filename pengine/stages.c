@@ -265,6 +265,7 @@ void pe_plan(pe_sched *s)
         pe_fence_and_shutdown,
         pe_apply_orderings,
         pe_probe_before_recovery,
+        pe_start_after_unmet_guests,
         pe_summary_log_pass,
         pe_make_graph,
         check_plan,

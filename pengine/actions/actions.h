@@ -43,12 +43,18 @@ void pe_probe_before_reconnections(pe_sched *s);            /* when it is known 
 bool pe_guest_is_connected(const pe_node *guest);
 /* A probe that precedes any stop of its node's connection, and so goes through the present host. */
 bool pe_probes_before_move(const pe_action *a);
+/* Adds that action to the set, and those that it waits for, directly or not. */
+void pe_add_with_inputs(pe_sched *s, GHashTable *actions, pe_action *last);
 enum pe_remote_state { REMOTE_UNKNOWN, REMOTE_ALIVE, REMOTE_RESTING, REMOTE_FAILED, REMOTE_STOPPED };
 enum pe_remote_state pe_remote_state(const pe_node *n);
 
 /* ---- unprobed.c ---- */
 void pe_connect_guests(pe_sched *s);        /* before the probes are created */
 void pe_probe_before_recovery(pe_sched *s); /* when it is known which actions are required */
+
+/* ---- unmet.c ---- */
+void pe_promote_after_pending_nodes(pe_sched *s); /* before the orders are propagated */
+void pe_start_after_unmet_guests(pe_sched *s);    /* when it is known which actions are required */
 
 /* ---- probe_waits.c ---- */
 /* The top-level resources whose plan may change if one of those is found running, as a new set. */

@@ -360,6 +360,9 @@ void pe_fence_for_claims(pe_sched *s)
         if (!doubt->waits_for_fencing || !doubt->rsc->managed || can_probe(s, doubt)) {
             continue;
         }
+        if (same_name(xml_get(doubt->claim, "node"), n->name) && open_source(s, doubt->claim) != NULL) {
+            continue; /* no fencing releases that claim before the migration has ended */
+        }
         if (pe_is_guest(n) && (n->maintenance || !n->conn->container->managed) && seems_switched_off(s, n)) {
             n->reset_needed = true;
         } else if (!n->maintenance) {

@@ -199,6 +199,7 @@ void pe_apply_orderings(pe_sched *s)
         pe_block_dependents(s, s->actions.v[i - 1]);
     }
     pe_order_probes(s);
+    pe_promote_after_pending_nodes(s);
     for (uint32_t i = s->actions.n; i > 0; i--) {
         pe_propagate(s, s->actions.v[i - 1]);
     }

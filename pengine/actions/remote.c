@@ -177,8 +177,8 @@ static bool is_reconnected(const pe_rsc *connection)
 
     return (connection->failed || connection->running.n == 0) && connection->assigned != NULL &&
            connection->next != ROLE_STOPPED && connection->container->running.n > 0 &&
-           (stop == NULL || (stop->flags & AF_OPTIONAL) || connection->container->partial_target != NULL ||
-            pe_moves_live(connection->container));
+           (stop == NULL || (stop->flags & (AF_OPTIONAL | AF_DANGLE)) ||
+            connection->container->partial_target != NULL || pe_moves_live(connection->container));
 }
 
 static void order_guest_action(pe_sched *s, pe_action *a)
@@ -321,8 +321,7 @@ void pe_order_remote_actions(pe_sched *s)
     }
 }
 
-/* Adds that action and those that it waits for, directly or not. */
-static void add_with_inputs(pe_sched *s, GHashTable *actions, pe_action *last)
+void pe_add_with_inputs(pe_sched *s, GHashTable *actions, pe_action *last)
 {
     g_autoptr(GPtrArray) open = g_ptr_array_new();
 
@@ -349,7 +348,7 @@ static void probe_before_reconnection(pe_sched *s, pe_node *n, pe_action *stop)
     g_autoptr(GHashTable) awaited = g_hash_table_new(NULL, NULL);
     pe_action *start = pe_find_first(n->conn, TASK_START, NULL);
 
-    add_with_inputs(s, awaited, start);
+    pe_add_with_inputs(s, awaited, start);
     for (uint32_t i = 0; start != NULL && i < start->after.n; i++) {
         pe_action *a = start->after.v[i].action;
 

@@ -52,6 +52,7 @@ void pe_add_promotion_scores(pe_sched *s, pe_rsc *r);
 void pe_assign_roles(pe_sched *s, pe_rsc *r);
 
 /* ---- discovery.c ---- */
+bool pe_lacks_probe(const pe_rsc *r, const pe_node *n); /* whether or not the node can be asked */
 bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n);
 bool pe_known_anywhere(const pe_rsc *r, const pe_node *n); /* r or one of its members */
 bool pe_is_discovered(const pe_rsc *r, const pe_node *n);  /* by resource-discovery */

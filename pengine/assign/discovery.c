@@ -49,17 +49,20 @@ bool pe_is_discovered(const pe_rsc *r, const pe_node *n)
     return (e != NULL ? (enum pe_discover)e->discover : n->discover) != DISCOVER_NEVER;
 }
 
-bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n)
+bool pe_lacks_probe(const pe_rsc *r, const pe_node *n)
 {
-    bool guest = pe_is_guest(n);
-
-    if (n->type == PE_REMOTE && (r->fencedev || r->is_conn || (guest && never_on_guest(r, n)))) {
+    if (n->type == PE_REMOTE && (r->fencedev || r->is_conn || (pe_is_guest(n) && never_on_guest(r, n)))) {
         return false;
     }
     if ((r->container != NULL && !r->is_conn) || r->orphan || pe_known_on(r, n)) {
         return false;
     }
-    return pe_is_discovered(r, n) && (!guest || pe_guest_allows_probe(s, r, n));
+    return pe_is_discovered(r, n);
+}
+
+bool pe_may_probe(pe_sched *s, pe_rsc *r, pe_node *n)
+{
+    return pe_lacks_probe(r, n) && (!pe_is_guest(n) || pe_guest_allows_probe(s, r, n));
 }
 
 bool pe_known_anywhere(const pe_rsc *r, const pe_node *n)

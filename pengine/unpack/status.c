@@ -242,36 +242,75 @@ bool pe_is_connected(const pe_rsc *connection)
            (connection->container == NULL || connection->container->role == ROLE_STARTED);
 }
 
-/* Its container runs well, and the cluster node that would hold its connection has no record of one that
- * failed or was stopped. That node was refreshed, or has a new controller: the guest may be well.
+/* Whether the connection has failed since its container's last operation, or the order is not known. */
+static bool has_failed_since(const xmlNode *connection, const struct history_entry *container)
+{
+    const char *since = xml_get(container->xml, "transition-key");
+
+    xml_foreach(op, connection, "lrm_rsc_op") {
+        int order;
+        bool is_earlier = transition_keys_in_order(xml_get(op, "transition-key"), since, &order) && order < 0;
+
+        if (entry_is_failure(op) && !is_earlier) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A DC has asked for the stop, or the connection has ended in maintenance. Any other stop is what a failed
+ * trial leaves, so that no second one follows. */
+static bool is_clean_stop(const struct history_entry *last)
+{
+    struct transition_key key;
+    bool is_requested =
+        transition_key_parse(xml_get(last->xml, "transition-key"), &key) && key.transition >= 0;
+
+    return entry_is(last, "stop") && !entry_is_failure(last->xml) &&
+           (is_requested || entry_ended_in_maintenance(last->xml));
+}
+
+/* Either that node has no record of the connection, because it was refreshed or has a new controller, or the
+ * connection has stopped cleanly there, as for a live migration.
  * A stop from before the container was found is of an earlier time, when that node was the host once before
- * (an_old_stop_of_its_connection_does_not_condemn_a_guest). A stop without a transition has no known age: the
- * host records one when the connection ends in maintenance, or when a trial of it fails. */
+ * (an_old_stop_of_its_connection_does_not_condemn_a_guest). */
+bool pe_may_try_connection(pe_sched *s, const pe_rsc *connection, const pe_node *router)
+{
+    const pe_rsc *container = connection->container;
+    const xmlNode *history = pe_history_of(s, router->name, connection->id);
+    const struct history_entry last = entry_latest(history);
+
+    if (last.xml == NULL || entry_is(&last, "monitor")) {
+        return true;
+    }
+    const pe_node *host =
+        container->partial_source != NULL ? container->partial_source : container->running.v[0];
+    const struct history_entry found = entry_latest(pe_history_of(s, host->name, container->id));
+    const int stopped = entry_is(&last, "stop") ? entry_transition(last.xml) : -1;
+
+    if (stopped >= 0 && entry_is(&found, "monitor") && stopped < entry_transition(found.xml)) {
+        return true;
+    }
+    return is_clean_stop(&last) && !has_failed_since(history, &found);
+}
+
+/* The guest may be well: its container runs, and nothing is wrong with its connection on the cluster node
+ * that would hold it. */
 bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n)
 {
     if (!pe_is_guest(n) || n->reset_needed || n->conn->failed || n->conn->running.n > 0) {
         return false;
     }
     const pe_rsc *container = n->conn->container;
+    bool is_arriving = container->partial_target != NULL;
 
-    if (container->failed || container->start_pending || container->running.n != 1) {
+    if (container->failed || container->start_pending || container->running.n != (is_arriving ? 2 : 1)) {
         return false;
     }
-    const pe_node *host = container->running.v[0];
+    const pe_node *host = is_arriving ? container->partial_target : container->running.v[0];
     const pe_node *router = host->conn != NULL ? pe_current(host->conn, NULL, NULL) : host;
 
-    if (router == NULL || !pe_clean(host) || !pe_clean(router)) {
-        return false;
-    }
-    const struct history_entry last = entry_latest(pe_history_of(s, router->name, n->conn->id));
-
-    if (last.xml == NULL || entry_is(&last, "monitor")) {
-        return true;
-    }
-    const struct history_entry found = entry_latest(pe_history_of(s, host->name, container->id));
-    const int stopped = entry_is(&last, "stop") ? entry_transition(last.xml) : -1;
-
-    return stopped >= 0 && entry_is(&found, "monitor") && stopped < entry_transition(found.xml);
+    return router != NULL && pe_clean(host) && pe_clean(router) && pe_may_try_connection(s, n->conn, router);
 }
 
 /* 1. Pacemaker is stopped on the connection's host in maintenance, so its history still has the connection.

@@ -49,6 +49,8 @@ void pe_unpack_status(pe_sched *s);
 bool pe_shutdown_requested(const pe_node *n);   /* its attribute "shutdown" says so */
 bool pe_is_connected(const pe_rsc *connection); /* and its machine, if it has one, runs */
 bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n);
+/* For the connection of such a guest: whether the history of that cluster node allows a trial there. */
+bool pe_may_try_connection(pe_sched *s, const pe_rsc *connection, const pe_node *router);
 void pe_remote_online(pe_node *n); /* whether a remote or guest node is up, by its connection */
 pe_ticket *pe_ticket_get(pe_sched *s, const char *id, bool create);
 

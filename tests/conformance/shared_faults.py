@@ -4,7 +4,8 @@
 
 A case has the facts of a state (tests/unit/pengine/decisions/README.md), and what the graph shows: ACTION can
 run, `no ACTION` cannot, and with `A !< B` both can and B does not wait for A; with `A < B` it does. A case
-fails when its fault is gone."""
+fails when its fault is gone. CLOSED has faults that only upstream still plans, each with the ordinary state
+in which all three must agree."""
 import subprocess
 import sys
 import tempfile
@@ -147,10 +148,6 @@ CASES = [
      PAIR + GUEST + WEB_IS_FOUND + "meta vm is-managed=false; vm@a probe=0; vm@b probe; guest@a@b probe; "
      "db@a@b probe; ban db a; ban db b",
      "stop web a; no monitor db guest"),
-    ("[disabled-machine-unprobed]",
-     GUEST + "primitive db; ban db a; meta vm target-role=Stopped; vm@a probe=0; vm@b probe; "
-     "guest@a@b probe; db@a@b probe",
-     "stop vm a !< start db b; no monitor db guest"),
     ("[slow-clock-revives-migration]",
      "primitive vm allow-migrate=true; prefer vm a; vm@a migrate_to to=b on_node=a last-rc-change=100; "
      "vm@b probe on_node=b last-rc-change=50; vm@a start on_node=a last-rc-change=200",
@@ -164,9 +161,6 @@ CASES = [
     ("[guest-migrated] the score is gone",
      PROMOTABLE + GUEST + "vm@b start; guest@b start; db@a@b start; attr a master-db=5; db@guest probe=8",
      "demote db guest"),
-    ("[guest-migration-interrupted]",
-     PROBED + PAIR + GUEST + "db@guest start; guest@a stop; vm@a migrate_to to=b; prefer vm b",
-     "start vm b; start db guest; no migrate_from vm b"),
     ("[new-dc-amid-actions] a refresh",
      "member c; node c lost; primitive db; prefer db a; db@a probe; web@a probe; web@b start; "
      "primitive web; rsc_colocation rsc=web with-rsc=db score=INFINITY",
@@ -186,6 +180,35 @@ CASES = [
      PROBED + REMOTE + "param far reconnect_interval=60s; "
      f"far@a {FOUND_CONNECTION} id=far_last_failure_0, {FOUND_CONNECTION} id=far_last_0",
      "clear_failcount far a; no stop far a"),
+]
+
+DISABLED = (GUEST + "primitive db; ban db a; meta vm target-role=Stopped; vm@a probe=0; vm@b probe; "
+            "guest@a@b probe; db@a@b probe")
+IN_GUEST = PROBED + PAIR + GUEST + "db@guest start; vm@a start; "
+PENDING = ("member c; node c crmd=offline join=down -expected; clone cl promotable=true; primitive db in cl; "
+           "db@a probe=0; attr a master-db=2; claim db a; ")
+RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer db a; "
+           "db@a start=1 id=db_last_failure_0 op-digest=old, start op-digest=old op-force-restart=none ")
+
+# The name, the facts, what upstream plans, and what Quorate plans if that differs.
+CLOSED = [
+    ("[reload-after-failure]", RETRIED + "op-restart-digest=old",
+     "reload-agent db a; no stop db a", "stop db a < start db a"),
+    ("a reloadable parameter", RETRIED + "op-restart-digest=f2317cad3d54cec5d7d7aa7d0bf35cf8",
+     "reload-agent db a; no stop db a"),
+    ("[promoted-on-pending-node]", PENDING + "db@b probe=0", "promote db a", "no promote db a"),
+    ("a later failover", PENDING + "was_promoted db b; node b left", "promote db a"),
+    ("[disabled-machine-unprobed]", DISABLED, "stop vm a !< start db b", "stop vm a < start db b"),
+    ("a guest that has been probed", DISABLED + "; db@guest stop", "stop vm a !< start db b"),
+    ("[guest-stopped-cleanly] a migration",
+     IN_GUEST + "vm@b probe; guest@a stop; vm@a migrate_to to=b; prefer vm b",
+     "start vm b; start db guest; no migrate_from vm b",
+     "migrate_from vm b < start guest b; no start vm b; no start db guest"),
+    ("[guest-stopped-cleanly] a maintenance",
+     IN_GUEST + "prefer vm a; guest@a stop t=-1 call-id=9 ended-in-maintenance=9",
+     "stop vm a", "start guest a; no stop vm a"),
+    ("a failed trial", IN_GUEST + "prefer vm a; guest@a stop t=-1", "stop vm a"),
+    ("a failed connection", IN_GUEST + "prefer vm a; guest@a monitor=1, stop", "stop vm a"),
 ]
 
 
@@ -216,12 +239,13 @@ def main():
     schedulers = {"Quorate": ([tree.named("crm_simulate")], tree.environment()),
                   "2.1.5": (upstream.command("crm_simulate"), {}),
                   "3.0.0": (upstream.command("crm_simulate", "trixie"), {})}
-    for name, facts, statements in CASES:
+    for name, facts, *plans in CASES + CLOSED:
         cib = subprocess.check_output([tree.program("tests/unit/pengine/decisions/test_decisions"), "--cib",
                                        facts])
         graphs = {version: graph_of(*scheduler, cib) for version, scheduler in schedulers.items()}
         tap.empty(name, [f"{version}: not so: {statement}; it plans: {', '.join(map(str, graph))}"
-                         for version, graph in graphs.items() for statement in statements.split("; ")
+                         for version, graph in graphs.items()
+                         for statement in plans[-1 if version == "Quorate" else 0].split("; ")
                          if not holds(statement, graph)])
     return tap.finish()
 

@@ -20,6 +20,11 @@
  * Evidence for that claim comes under the other name. Without one, it names nothing any more. */
 #define CLAIM_MISNAMED "misnamed_claim"
 
+/* What the release of a claim for a promotion leaves among the claims, for as long as the status lasts:
+ *
+ *   <was_promoted id=".." rsc="db" node="b"/> */
+#define CLAIM_WAS_PROMOTED "was_promoted"
+
 /* A boolean attribute of a synapse: its action is not to be claimed while it still waits for others. */
 #define CLAIM_WHEN_READY "claim-when-ready"
 

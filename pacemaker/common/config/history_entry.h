@@ -77,6 +77,17 @@ static inline bool entry_keeps_digests(const xmlNode *op)
            entry_status(op) == EXEC_DONE && xml_get(op, "op-digest") != NULL;
 }
 
+/* The stop that a host records when a connection ends in maintenance has its own call ID in this attribute. A
+ * later result that updates the entry in place has another. */
+#define ENTRY_ENDED_IN_MAINTENANCE "ended-in-maintenance"
+
+static inline bool entry_ended_in_maintenance(const xmlNode *op)
+{
+    const char *call = xml_get(op, ENTRY_ENDED_IN_MAINTENANCE);
+
+    return call != NULL && same_text(call, xml_get(op, "call-id"));
+}
+
 /* The transition that requested the operation, in the count that DCs of Quorate hand on; -1: it is of another
  * count. What crm_simulate has added comes after all. */
 static inline int entry_transition(const xmlNode *op)

@@ -311,6 +311,9 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     xml_set_int(op, "rc-code", rc);
     xml_set_int(op, "op-status", status);
     xml_set_int(op, "interval", event->interval_ms);
+    if (event->user_data == NULL && same_text(event->exit_reason, ENTRY_ENDED_IN_MAINTENANCE)) {
+        xml_set_int(op, ENTRY_ENDED_IN_MAINTENANCE, event->call_id);
+    }
     add_times(op, event);
     add_migration(op, event, task);
     if (event->params) {

@@ -2,6 +2,7 @@
  * the events of a connection (controller.md §5.13). */
 #include "pacemaker/crmd/executor/remote.h"
 #include "pacemaker/common/config/connection.h"
+#include "pacemaker/common/config/history_entry.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000
@@ -593,12 +594,13 @@ int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsign
 /* ---- events of the connection ---- */
 
 /* No transition has asked for this stop. */
-static void record_stop(struct crmd *c, struct exec_node *node)
+static void record_stop(struct crmd *c, struct exec_node *node, const char *reason)
 {
     struct remote_conn *conn = node->remote;
     lrmd_event_t event = {
         .rsc_id = node->name,
         .op_type = "stop",
+        .exit_reason = reason,
         .run_time = c->ops.wall(c->arg),
         .rcchange_time = c->ops.wall(c->arg),
         .call_id = ++c->lrm->remote_call_id,
@@ -622,7 +624,7 @@ static void give_up(struct crmd *c, struct exec_node *node, int rc, int status, 
 {
     remote_step(node, REMOTE_GAVE_UP);
     if (is_trial(node->remote->current)) {
-        record_stop(c, node);
+        record_stop(c, node, NULL);
         status = EXEC_CANCELLED;
     }
     finish(c, node->remote, rc, status, reason);
@@ -775,7 +777,7 @@ void remote_lost(struct crmd *c, const char *name)
     }
     hang_up(c, node, REMOTE_DROPPED);
     if (unexpected && node->in_maintenance) {
-        record_stop(c, node);
+        record_stop(c, node, remote_is_guest(c, name) ? ENTRY_ENDED_IN_MAINTENANCE : NULL);
     }
     wake(c, conn);
 }

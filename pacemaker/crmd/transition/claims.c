@@ -313,8 +313,9 @@ void claims_node_fenced(struct crmd *c, const char *node)
 
     for (guint i = 0; i < all->len; i++) {
         struct claim *claim = all->pdata[i];
+        bool may_yet_arrive = claim->from != NULL && !claim->unused; /* when the node has booted again */
 
-        if (same_name(claim->node, node)) {
+        if (same_name(claim->node, node) && !may_yet_arrive) {
             claim_release(c, claim, "the node is fenced");
         }
     }
@@ -510,6 +511,13 @@ static void review_all(struct review *review, const xmlNode *status)
     }
 }
 
+static void add_promotions(xmlNode *claims, const xmlNode *from)
+{
+    xml_foreach(record, from, CLAIM_WAS_PROMOTED) {
+        xml_add_copy(claims, record);
+    }
+}
+
 void claims_review(struct crmd *c, xmlNode *cib)
 {
     struct review review = {
@@ -528,9 +536,8 @@ void claims_review(struct crmd *c, xmlNode *cib)
         core_cib_call(c, "cib_delete", "/cib/status/claims/claim[@released]", NULL,
                       CIB_QUORUM_OVERRIDE | CIB_XPATH | CIB_MULTIPLE, NULL, NULL, NULL);
     }
-    claims_write(c);
+    xmlNode *stored = xml_first(status, "claims");
 
-    xml_free(xml_first(status, "claims"));
     all = claims_all(c);
     if (status != NULL) { /* even without a claim: the scheduler then orders probes for this DC's guarantee */
         claims = xml_add(status, "claims");
@@ -538,7 +545,11 @@ void claims_review(struct crmd *c, xmlNode *cib)
         for (guint i = 0; i < all->len; i++) {
             claim_add_xml(claims, all->pdata[i]);
         }
+        add_promotions(claims, claims_of(cib));
+        add_promotions(claims, xml_first(c->te->claims->update, "claims"));
     }
+    xml_free(stored);
+    claims_write(c);
     g_hash_table_destroy(review.states);
     g_hash_table_destroy(review.histories);
 }

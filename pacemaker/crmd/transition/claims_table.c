@@ -209,15 +209,19 @@ void claim_add_xml(xmlNode *parent, const struct claim *claim)
     xml_set(xml, "from", claim->from);
 }
 
-static xmlNode *add_to_update(struct crmd *c, const struct claim *claim)
+static xmlNode *next_update(struct crmd *c)
 {
-    xmlNode *claims;
-
     if (c->te->claims->update == NULL) {
         c->te->claims->update = xml_new("status");
         xml_add(c->te->claims->update, "claims");
     }
-    claims = xml_first(c->te->claims->update, "claims");
+    return xml_first(c->te->claims->update, "claims");
+}
+
+static xmlNode *add_to_update(struct crmd *c, const struct claim *claim)
+{
+    xmlNode *claims = next_update(c);
+
     claim_add_xml(claims, claim);
     return claims->last;
 }
@@ -236,10 +240,22 @@ struct claim *claim_make(struct crmd *c, const struct claim *like)
     return claim;
 }
 
+static void record_promotion(struct crmd *c, const struct claim *claim)
+{
+    xmlNode *xml = xml_add(next_update(c), CLAIM_WAS_PROMOTED);
+
+    xml_setf(xml, "id", "promoted-%s-on-%s", claim->rsc, claim->node);
+    xml_set(xml, "rsc", claim->rsc);
+    xml_set(xml, "node", claim->node);
+}
+
 void claim_release(struct crmd *c, struct claim *claim, const char *why)
 {
     log_debug("Releasing the claim for %s%s on %s: %s | transition=%d", claim->rsc,
               claim->promoted ? " as promoted" : "", claim->node, why, claim->transition);
+    if (claim->promoted && !claim->unused) {
+        record_promotion(c, claim);
+    }
     xml_set_bool(add_to_update(c, claim), "released", true);
     g_hash_table_add(c->te->claims->releasing, g_strdup(claim->id));
     forget(c, claim);
@@ -367,13 +383,13 @@ static void order_free(void *data)
     g_free(order);
 }
 
-/* A name without an instance number stands for every instance. */
+/* A name without an instance number stands for every instance, and no name for every resource. */
 static bool order_covers(const struct order *order, const struct claim *claim)
 {
     g_autofree char *base = g_strndup(claim->rsc, rsc_id_length(claim->rsc));
 
     return same_text(claim->node, order->node) &&
-           (same_text(claim->rsc, order->rsc) || same_text(base, order->rsc));
+           (order->rsc == NULL || same_text(claim->rsc, order->rsc) || same_text(base, order->rsc));
 }
 
 /* stored: the CIB's claims, if this controller has not read them before. */

@@ -564,6 +564,9 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
 
     if (crmd_has(c, F_THE_DC)) {
         fence_update_node(c, event->target, uuid);
+        if (same_text(event->executioner, "a human")) { /* no device could repeat it after a migration */
+            claims_release_by_order(c, NULL, event->target, event->executioner);
+        }
         if (!own_client(c, event)) {
             te_abort(c, SCORE_INF, DONE_RESTART, "External Fencing Operation", NULL);
         }

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 120 s: --mix 0
-# check: ports upstream, 120 s: --mix 1
+# check: rest long-lab, 150 s: --mix 0
+# check: ports upstream, 150 s: --mix 1
 """Shared faults that need three nodes and a power switch, on Quorate and then on upstream (TAP).
 
-A step fails when its fault is gone. Each has a new cluster."""
+A step fails when its fault is gone, or where Quorate has closed it, when it is back.
+Each has a new cluster."""
 import pathlib
 import time
 
@@ -42,6 +43,7 @@ class Site(Fenced):
 
     def __init__(self, stack, build):
         super().__init__([stack] * 3, build, "t-three", after_boot=lambda hosts: None)
+        self.is_upstream = stack != "ours"
         L.configure_corosync(self.c.hosts)
         for h in self.c.hosts:
             h.write(OCF_FOLDER + "Held", AGENT, 0o755)
@@ -99,7 +101,23 @@ def migration_arrives_late(s):
     s.dc.run("stonith_admin", "--reboot", s.member.name)
     s.wait(s.member.booted, "the target to boot")
     hold.unlink()
-    s.wait(lambda: len(s.places("vm")) == 2, "a second copy")
+    if s.is_upstream:
+        s.wait(lambda: len(s.places("vm")) == 2, "a second copy")
+        return
+    s.wait(lambda: s.a.count("reboot", s.member.name) == 2 or len(s.places("vm")) == 2, "a second fencing")
+    expect(s.a.count("reboot", s.member.name) == 2, "a second copy was started without another fencing")
+    s.wait(lambda: set(s.places("vm")) - {s.member}, "the recovery")
+
+
+def target_is_lost(s):
+    s.add(service("vm", {"allow-migrate": "true"}), cibs.location("vm", s.dc.name, 100))
+    hold = s.hold("migrate_to", s.dc, "crm_resource --move -r vm -N " + s.member.name)
+    s.a.cut_power(s.member)
+    s.wait(lambda: s.member.name not in s.dc.out("crm_node", "--partition"), "the loss of the target")
+    hold.unlink()
+    s.wait(lambda: s.a.count("reboot", s.member.name) and set(s.places("vm")) - {s.member}, "the recovery")
+    time.sleep(WATCH_S)
+    expect(s.a.count("reboot", s.member.name) == 1, "the switch was asked for %s" % s.a.requests)
 
 
 def promoted_on_pending_node(s):
@@ -112,14 +130,24 @@ def promoted_on_pending_node(s):
     for signal in "STOP", "KILL":
         for h in s.c.hosts:
             h.run("systemctl", "kill", "--signal", signal, "pacemaker")
-    s.wait(lambda: len(s.places("db", PROMOTED)) == 2, "a second promoted instance")
+    if s.is_upstream:
+        s.wait(lambda: len(s.places("db", PROMOTED)) == 2, "a second promoted instance")
+    else:
+        s.wait(lambda: "has yet to be probed on " + s.member.name in
+               s.witness.sh("crm_resource --why -r dbs", check=False).stdout, "the reason for the wait")
+        time.sleep(WATCH_S)
+        expect(s.places("db", PROMOTED) == [s.member], s.c.mon(s.witness))
+        s.member.run("systemctl", "start", "pacemaker")
+        s.wait(lambda: "Promoted: [ %s ]" % s.member.name in s.c.mon(s.witness), "the probe of that node")
+        expect(s.places("db", PROMOTED) == [s.member], s.c.mon(s.witness))
     expect(not s.a.requests, "the switch was asked for %s" % s.a.requests)
 
 
 FAULTS = {"[offline-attribute-lost] a standby until reboot is lost": attribute_of_offline_node,
           "[dc-escalation-blocks] the former DC is not fenced": dc_escalates,
-          "[migration-after-reboot] a virtual machine runs twice": migration_arrives_late,
-          "[promoted-on-pending-node] a second instance is promoted": promoted_on_pending_node}
+          "[migration-after-reboot] only upstream runs a virtual machine twice": migration_arrives_late,
+          "a target that is fenced after the migration is fenced once": target_is_lost,
+          "[promoted-on-pending-node] only upstream promotes a second instance": promoted_on_pending_node}
 
 
 if __name__ == "__main__":

@@ -28,7 +28,6 @@ struct agent {
     char action[16];
     const char *address, *setting;  /* its parameters, interned */
     struct host *migrate_target;    /* of a migrate_to */
-    uint32_t target_boot;           /* of the target when it began */
     bool runs;                      /* its file can be executed */
     int rc, status;
     const char *reason;
@@ -296,7 +295,7 @@ static enum service_state goal(const struct agent *a)
     return is(a, "stop") ? SERVICE_STOPPED : SERVICE_PROMOTED;
 }
 
-/* The service moves as it runs; when the target went down meanwhile it is lost. */
+/* The service moves as it runs; it is lost if the target is off, but reaches one that has rebooted. */
 static void migrate(struct agent *a)
 {
     struct host *to = a->migrate_target;
@@ -306,7 +305,7 @@ static void migrate(struct agent *a)
         return;
     }
     set_state(a->host, a->service, SERVICE_STOPPED);
-    if (to->power && to->boot == a->target_boot) {
+    if (to->power) {
         struct service *arrived = service_get(to, a->service->name);
 
         arrived->half_received = false;
@@ -504,7 +503,6 @@ static void launch(struct agent *a, const lrmd_op_t *op)
     a->address = g_intern_string(g_hash_table_lookup(op->params, "address"));
     a->setting = g_intern_string(g_hash_table_lookup(op->params, "setting"));
     a->migrate_target = host_find(h->cluster, g_hash_table_lookup(op->params, "CRM_meta_migrate_target"));
-    a->target_boot = a->migrate_target != NULL ? a->migrate_target->boot : 0;
     snprintf(a->action, sizeof a->action, "%s", action);
     if (h->cluster->healthy != NULL) {
         us = healthy_call_begins(h, op, &a->rc);

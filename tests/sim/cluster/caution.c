@@ -8,6 +8,7 @@
  * 4. What follows from those: a guest node is fenced by a restart of its container, and what depends on a
  *    delayed start is stopped and not started.
  * 5. A guest node does not count as fenced while its container has an open claim.
+ * 6. A DC that keeps claims lets the first promotion wait for a pending member that nobody has met.
  *
  * Every resource has the same role and the same nodes in both. */
 #include "tests/sim/cluster/caution.h"
@@ -216,6 +217,16 @@ static bool awaits_claimed_host(const struct comparison *c, const char *guest)
     return false;
 }
 
+static bool has_unmet_member(const struct comparison *c)
+{
+    for (uint32_t i = 0; i < c->with->nodes.n; i++) {
+        if (c->with->nodes.v[i]->pending && xml_get(c->with->nodes.v[i]->state, "expected") == NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool may_be_missing(const struct comparison *c, const xmlNode *action)
 {
     if (is_probe(action) && awaits_delayed_container(c, action)) {
@@ -230,7 +241,7 @@ static bool may_be_missing(const struct comparison *c, const xmlNode *action)
         return guest != NULL && host_is_guest(guest) &&
                (has_open_claim(c->cib, guest->container, NULL) || awaits_claimed_host(c, guest->name));
     }
-    return has_open_claim(c->cib, NULL, NULL);
+    return has_open_claim(c->cib, NULL, NULL) || has_unmet_member(c);
 }
 
 static void compare_steps(const struct comparison *c, GHashTable *steps, GHashTable *others,

@@ -52,15 +52,6 @@ static void check_exclusive(struct host *h, const struct service *service)
     }
 }
 
-/* The other host is in the same ring, and to the DC it looks like one whose Pacemaker has yet to start. */
-static const struct known_fault *hides_promotion(const struct host *h, const struct host *other)
-{
-    bool is_pending = other->is_unmet && other->node->alive &&
-                      (host_is_remote(h) || other->node->installed == h->node->installed);
-
-    return is_pending ? KNOWN("promoted-on-pending-node") : NULL;
-}
-
 static void check_promoted(struct host *h, const struct service *service)
 {
     struct world *c = h->cluster;
@@ -69,8 +60,7 @@ static void check_promoted(struct host *h, const struct service *service)
         const struct service *other = c->host[i].power ? service_find(&c->host[i], service->name) : NULL;
 
         if (&c->host[i] != h && other != NULL && other->state == SERVICE_PROMOTED) {
-            fail_unless_known(c, hides_promotion(h, &c->host[i]), h,
-                              "%s is promoted while it is promoted on %s", service->name, c->host[i].name);
+            cluster_fail(c, h, "%s is promoted while it is promoted on %s", service->name, c->host[i].name);
         }
     }
 }

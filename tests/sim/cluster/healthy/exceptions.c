@@ -222,18 +222,6 @@ static unit_set unmanaged_guest_refreshed(const struct decision *d, const struct
     return lacks_remote_state(d, copy);
 }
 
-/* The machine has arrived, and the transition has ended before the start of the connection. */
-static unit_set guest_migration_interrupted(const struct decision *d, const struct copy *copy)
-{
-    const struct unit *u = copy->member->unit;
-
-    if (u->kind != MACHINE || copy->last != MIGRATE_FROM ||
-        remote_router(host_find(d->m->c, GUEST_NAME)) != NULL) {
-        return 0;
-    }
-    return with_followers(d->m, u->bit | residents_of(d->m, u));
-}
-
 /* The former host drops all results, so a probe through it is recorded as failed. */
 static unit_set handover_interrupted(const struct decision *d, const struct copy *copy)
 {
@@ -321,7 +309,6 @@ static const struct {
     {KNOWN("remote-state-lost"), remote_state_lost, NEEDLESS, false},
     {KNOWN("guest-migrated"), guest_migrated, NEEDLESS, false},
     {KNOWN("unmanaged-guest-refreshed"), unmanaged_guest_refreshed, NEEDLESS, false},
-    {KNOWN("guest-migration-interrupted"), guest_migration_interrupted, NEEDLESS | 1U << EARLY_STOP, false},
     {KNOWN("handover-interrupted"), handover_interrupted, NEEDLESS, false},
     {KNOWN("score-delayed"), score_delayed, NEEDLESS, false},
     {KNOWN("unmanaged-in-between"), unmanaged_in_between, 1U << EARLY_STOP, true},

@@ -2,25 +2,22 @@
 #include "tests/sim/cluster/scenarios/common.h"
 
 static const struct plan connected = {.fencing = true,
-                                      .singles = 4,
+                                      .singles = 1,
                                       .no_quorum_policy = "stop",
                                       .stays_off = true,
-                                      .clone = true,
-                                      .migration = true,
-                                      .ticket = true,
+                                      .group = true,
+                                      .ordering = true,
                                       .remote = true,
-                                      .guest = true};
+                                      .bundle = true};
 
-/* The steps before the loss leave a placement in which the connection's new start changes the plan. */
+/* The lost host has a replica, and with it the connection to that replica. */
 static bool holder_of_a_connection_is_lost(struct world *c)
 {
-    admin_move(dc_of(c), "single2", "node1");
-    seconds(c, 30);
-    admin_tidy(dc_of(c));
+    admin_move(dc_of(c), "single1", "node2");
     seconds(c, 60);
-    bool is_right = rehearsal_foresees(c, remote_router(host_find(c, REMOTE_NAME)), "single3");
+    bool is_right = rehearsal_foresees(c, host_find(c, "node2"), "web");
 
-    return still_happens(c, KNOWN("what-if-wrong-node"), !is_right && host_of(c, "single3") != NULL);
+    return still_happens(c, KNOWN("what-if-wrong-node"), !is_right && host_of(c, "server") != NULL);
 }
 
 const struct scenario known_what_if_scenarios[] = {

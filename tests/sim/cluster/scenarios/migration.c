@@ -363,6 +363,22 @@ static bool arrives_with_the_highest_priority(struct world *c)
     return arrives_before_the_fencing(c);
 }
 
+/* The target boots without reaching the cluster, and the service reaches it only then. */
+static bool arrives_after_the_reboot(struct world *c)
+{
+    struct host *source = dc_of(c), *target = not_dc(c);
+
+    fetch(c, source);
+    c->plan.boot_ms = 2000;
+    admin_move(source, "single1", target->name);
+    seconds(c, 1);
+    isolate(target);
+    admin_fence(source, target->name);
+    seconds(c, 120);
+    return expect(c, target->fencings == 2, "the target was not fenced once more") &&
+           expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+}
+
 static const struct plan migrating_guest = {
     .singles = 1, .no_quorum_policy = "stop", .guest = true, .migration = true};
 
@@ -397,6 +413,8 @@ const struct scenario migration_scenarios[] = {
      "a service that arrives while its source is being fenced does not start elsewhere too"},
     {"migration/arrives-with-priority", 1, 3, &moving_slowly, arrives_with_the_highest_priority,
      "nor does such a service with priority=INFINITY"},
+    {"migration/arrives-after-reboot", 1, 3, &moving_slowly, arrives_after_the_reboot,
+     "a service that reaches its target after the reboot of that node does not start elsewhere too"},
     {"migration/source-controller-dies", 9, 4, &moving, source_forgets,
      "a service has migrated when its source's controller dies"},
     {"migration/source-fenced", 10, 4, &moving, source_is_fenced,

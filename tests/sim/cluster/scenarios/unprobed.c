@@ -1,5 +1,6 @@
 /* Scenarios in which a healthy cluster loses a part of its history. No service may be restarted for that. */
 #include "tests/sim/cluster/scenarios/common.h"
+#include "tests/sim/cluster/unattended/unattended.h"
 
 /* The group "web" is ordered after single1. */
 #define SERVICES .singles = 1, .group = true, .ordering = true, .no_quorum_policy = "stop"
@@ -133,6 +134,111 @@ static bool guest_is_dead_after_maintenance(struct world *c)
     return expect(c, node->boot != boot && host_of(c, "single1") == node, "the guest was not recovered");
 }
 
+/* The first maintenance is that of the cluster, and the second that of the guest's host. */
+static bool executor_restarts_in_maintenance(struct world *c)
+{
+    struct host *guest = settle(c), *host = remote_router(guest);
+    uint64_t starts = c->starts;
+
+    for (int of_host = 0; of_host <= 1; of_host++) {
+        for (int begins = 1; begins >= 0; begins--) {
+            if (of_host) {
+                admin_node_attribute(dc_of(c), host->name, "maintenance", begins ? "true" : "false");
+            } else {
+                admin_option(dc_of(c), "maintenance-mode", begins ? "true" : "false");
+            }
+            seconds(c, 20);
+            if (begins) {
+                remote_closed(guest);
+                seconds(c, 20);
+            }
+        }
+    }
+    return is_unharmed(guest, starts) &&
+           expect(c, remote_router(guest) != NULL, "the guest is not connected");
+}
+
+/* The host records the end of the connection and the failed trial alike as a stop. */
+static bool guest_dies_in_maintenance(struct world *c)
+{
+    struct host *guest = settle(c), *host = remote_router(guest);
+    uint32_t boot = guest->boot;
+
+    admin_option(dc_of(c), "maintenance-mode", "true");
+    seconds(c, 20);
+    remote_closed(guest);
+    service_die(host, "vm");
+    seconds(c, 20);
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    seconds(c, 120);
+    return expect(c, guest->boot != boot && host_of(c, "single1") == guest, "the guest was not recovered");
+}
+
+static const struct plan with_migrating_guest = {SERVICES, .fencing = true, .guest = true, .migration = true};
+
+/* A change aborts the transition at ever later points after the stop of the connection. */
+static bool guest_migration_is_interrupted(struct world *c)
+{
+    struct host *guest = settle(c);
+    uint32_t boot = guest->boot;
+
+    for (unsigned gap_ms = 0; gap_ms < 1500 && !c->sim->failed; gap_ms += 1 + gap_ms / 3) {
+        struct host *target = third(c, guest_carrier(guest), NULL);
+
+        admin_move(dc_of(c), "vm", target->name);
+        for (unsigned i = 0; i < 60000 && remote_router(guest) != NULL; i++) {
+            cluster_advance(c, SIM_MS);
+        }
+        cluster_advance(c, gap_ms * SIM_MS);
+        admin_change(c, dc_of(c));
+        seconds(c, 30);
+        expect(c, guest->boot == boot, "the guest was reset");
+        expect(c, remote_router(guest) == target && host_of(c, "single1") == guest,
+               "the guest has not moved");
+    }
+    return !c->sim->failed;
+}
+
+/* The status and the claims end with the last CIB manager. That host then looks like one that is starting. */
+static void crash_and_keep_pending(struct world *c, struct host *pending)
+{
+    for (unsigned i = 0; i < c->n; i++) {
+        daemon_kill(daemon_of(&c->host[i], BASED));
+    }
+    lasting_strike(pending, DAEMON_CANNOT_START, CONTROLD);
+    seconds(c, 60);
+}
+
+static bool promoted_on_a_pending_node(struct world *c)
+{
+    struct host *promoted = host_of_promoted(c);
+
+    crash_and_keep_pending(c, promoted);
+    expect(c, promoted->is_unmet && host_of_promoted(c) == promoted, "the node is not pending");
+    promoted->lasting = NO_LASTING_FAULT;
+    host_power_off(promoted, "is switched off");
+    seconds(c, 120);
+    return expect(c, host_of_promoted(c) != NULL, "no instance is promoted");
+}
+
+static bool fails_over_beside_a_pending_node(struct world *c)
+{
+    struct host *promoted = host_of_promoted(c), *pending = third(c, promoted, NULL);
+
+    crash_and_keep_pending(c, pending);
+    c->plan.stays_off = true;
+    c->plan.switch_holds = true;
+    host_power_off(promoted, "power fails");
+    seconds(c, 15);
+    admin_change(c, dc_of(c)); /* the next decision sees nothing of that instance */
+    c->plan.switch_holds = false;
+    seconds(c, 60);
+    expect(c, pending->is_unmet && pending->fencings == 0, "the node is no longer pending");
+    pending->lasting = NO_LASTING_FAULT;
+    host_power_off(pending, "is switched off");
+    return expect(c, host_of_promoted(c) != NULL, "no instance is promoted");
+}
+
 static uint32_t connections_to(const struct host *node)
 {
     uint32_t connections = 0;
@@ -245,6 +351,16 @@ const struct scenario unprobed_scenarios[] = {
      "the stack of a bundle's host is restarted while that host is in maintenance"},
     {"unprobed/guest-dead", 12, 3, &with_guest, guest_is_dead_after_maintenance,
      "a guest that has died without a connection is recovered"},
+    {"unprobed/guest-executor-restarted", 1, 3, &with_guest_unordered, executor_restarts_in_maintenance,
+     "a guest whose connection has ended in maintenance is connected again"},
+    {"unprobed/guest-dies-in-maintenance", 1, 3, &with_guest, guest_dies_in_maintenance,
+     "a guest that has died in maintenance is recovered after its trial"},
+    {"unprobed/guest-migration-interrupted", 1, 3, &with_migrating_guest, guest_migration_is_interrupted,
+     "the live migration of a guest is finished although a change interrupts it"},
+    {"unprobed/promoted-on-pending-node", 57, 3, &plain, promoted_on_a_pending_node,
+     "after a crash on all nodes, no instance is promoted beside that of a pending node"},
+    {"unprobed/failover-beside-pending-node", 57, 4, &plain, fails_over_beside_a_pending_node,
+     "a later failover does not wait for that node"},
     {"unprobed/connection-reloaded", 13, 3, &with_remote, connection_is_reloaded,
      "a change of reconnect_interval reloads the connection"},
     {"unprobed/what-if-lost-connection", 1, 3, &bundle_and_remote, host_of_a_connection_is_lost,

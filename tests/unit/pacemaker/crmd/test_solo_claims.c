@@ -449,6 +449,41 @@ static void a_lost_source_may_go_on_until_it_is_fenced(void **state)
     }
 }
 
+static void the_fencing_of_a_target_counts_only_after_the_migration(void **state)
+{
+    begin_migration();
+    node_vanishes(3);
+    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    assert_true(is_migrating());
+    record("migrate_to", "node2", .transition = 5, .uuid = OTHER_UUID);
+    decide();
+    assert_false(is_migrating());
+    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    assert_false(is_claimed("node3"));
+}
+
+static void an_administrators_confirmation_counts_during_a_migration(void **state)
+{
+    begin_migration();
+    node_vanishes(3);
+    hear_of_fencing((struct crmd_fence_event){.target = "node3", .executioner = "a human"});
+    assert_false(is_claimed("node3"));
+    assert_true(is_claimed("node2"));
+}
+
+static void a_promotion_stays_on_record_after_its_claim(void **state)
+{
+    begin_dc();
+    run("start", "node2");
+    run("promote", "node3");
+    run("stop", "node2");
+    assert_false(cib_has("//was_promoted"));
+    node_vanishes(3);
+    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    assert_false(cib_has(CLAIM));
+    assert_true(input_has("//claims[@dc]/was_promoted[@rsc='r'][@node='node3']"));
+}
+
 static void the_fencing_of_a_source_aborts_unless_the_target_is_stopped_afterwards(void **state)
 {
     static const struct {
@@ -550,6 +585,9 @@ int main(void)
         cmocka_unit_test(only_an_answer_of_the_source_ends_a_migration),
         cmocka_unit_test(a_probe_from_before_the_end_of_a_migration_releases_nothing),
         cmocka_unit_test(a_lost_source_may_go_on_until_it_is_fenced),
+        cmocka_unit_test(the_fencing_of_a_target_counts_only_after_the_migration),
+        cmocka_unit_test(an_administrators_confirmation_counts_during_a_migration),
+        cmocka_unit_test(a_promotion_stays_on_record_after_its_claim),
         cmocka_unit_test(the_fencing_of_a_source_aborts_unless_the_target_is_stopped_afterwards),
         cmocka_unit_test(the_claim_on_a_stopped_target_gets_another_decision),
         cmocka_unit_test(a_migration_that_was_not_sent_leaves_no_claim_when_its_source_is_fenced),

@@ -69,6 +69,7 @@ static void a_failed_trial_leaves_only_a_stop(void **state)
         plan("start", "node1", CONNECTION, TRIAL);
         carry_out("start", "node2", .after = 1);
         assert_true(input_has("//lrm_rsc_op[@id='far_last_0'][@operation='stop'][@rc-code=0]"));
+        assert_false(cib_has("//lrm_rsc_op[@ended-in-maintenance]")); /* or another trial would follow */
         pass(MINUTE);
         assert_int_equal(times("connect"), 1);
         assert_false(cib_has(FAILURE) || did("attribute[starts-with(@name,'fail-count-')]") || sent("start"));

@@ -324,6 +324,15 @@ static void claim(struct draft *d, char **words)
     set_attributes(xml, words + 3);
 }
 
+static void was_promoted(struct draft *d, char **words)
+{
+    xmlNode *xml = numbered(d, section(d->status, "claims"), "was_promoted");
+
+    xml_set(xml->parent, "dc", "a");
+    xml_set(xml, "rsc", words[1]);
+    xml_set(xml, "node", words[2]);
+}
+
 static xmlNode *history_of(struct draft *d, const char *rsc, const char *node_name)
 {
     xmlNode *xml =
@@ -436,6 +445,7 @@ static void add_fact(struct draft *d, const char *text)
         {"attr", attribute},
         {"ticket", ticket},
         {"claim", claim},
+        {"was_promoted", was_promoted},
         {"history", history},
     };
     g_auto(GStrv) words = parts_of(text, " ");
