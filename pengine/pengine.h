@@ -80,6 +80,7 @@ struct pe_node {
     bool in_use;                    /* remote: was connected, and not given up in order since */
     bool use_unknown;               /* ... or nobody knows: the cluster has started anew */
     bool asked;                     /* whether it can be fenced is being found out */
+    bool fenced_for_claims;         /* it is unclean for no other reason */
     bool discovery_enabled, reset_needed, unpacked;
     int was_fenced, remote_maintenance;
     pe_rsc *conn;                   /* connection resource of a remote or guest node */
@@ -461,6 +462,7 @@ struct pe_doubt {
     pe_node *node;                  /* that of the claim, or the source of its migration */
     pe_action *answer;              /* the probe or stop that is planned there, or NULL */
     bool waits_for_fencing;         /* fencing is enabled, and the resource requires it */
+    pe_node *left_on;               /* the absent machine on which it was left running, or NULL */
 };
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt);      /* nobody can probe there now */
 

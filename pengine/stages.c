@@ -214,6 +214,7 @@ void pe_score(pe_sched *s)
     pe_node_health_locations(s);
     pe_unpack_constraints(s);
     pe_node_criteria(s);
+    pe_ban_held_machines(s);
 }
 
 void pe_choose(pe_sched *s)

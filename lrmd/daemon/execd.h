@@ -33,7 +33,7 @@ void execd_quit(void);
 /* lrmd_check: compare the watchdog timeout of the cluster with this host's. */
 void execd_check_watchdog(const xmlNode *request);
 bool execd_lacks_sbd(void);                                /* that check failed, and this process ends */
-void execd_leave_unannounced(void);                        /* without a connection; may reset the node */
+bool execd_sbd_ends_with_machine(void);                    /* this node has sbd, and is being shut down */
 void execd_expect_sbd_to_stop(void);                       /* together with this process */
 bool execd_serves_sbd(bool connected);                     /* may it ping this process as pacemakerd? */
 void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,

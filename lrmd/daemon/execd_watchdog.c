@@ -9,6 +9,7 @@
 #include "pacemaker/common/xml/message.h"
 #include "pacemaker/common/daemon/watchdog.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/services/systemd.h"
 #include "stonithd/devices/self_fencing.h"
 
 #define CHECK_INTERVAL_MS 1000U
@@ -121,13 +122,10 @@ static void check_connection(void)
     }
 }
 
-/* systemd stops sbd together with this daemon, so nothing would reset the node later. A host that leaves
- * resources here on purpose has sent 0 before, or has refused the shutdown. */
-void execd_leave_unannounced(void)
+/* Only on a node with sbd does the cluster need to know, so no other node asks systemd. */
+bool execd_sbd_ends_with_machine(void)
 {
-    if (check_timer != 0 && has_resources()) {
-        node_reset("a stop without the cluster, which counts on this node's watchdog");
-    }
+    return reported && systemd_machine_is_stopping();
 }
 
 /* An sbd that is stopped disarms the watchdog. The cluster may already be waiting for this node to reset

@@ -87,7 +87,6 @@ static void peer_lost(remote_peer_t *peer)
     peer_free(peer);
     accept_while_room();
     if (shutting_down && was_host) {    /* a host that it had replaced will stop nothing */
-        execd_leave_unannounced();
         execd_quit();
     }
 }
@@ -457,15 +456,14 @@ bool execd_remote_shutdown(void)
         return true;
     }
     if (provider == NULL) {
-        execd_leave_unannounced();
         return false;
     }
     XML_AUTO xmlNode *msg = xml_new("lrmd_ipc_proxy");
     xml_set(msg, "lrmd_ipc_op", "shutdown_req");
     xml_set(msg, "lrmd_ipc_session", "0");
+    xml_set(msg, "machine_stops", execd_sbd_ends_with_machine() ? "true" : NULL);
     shutting_down = true;
     if (peer_send(provider, msg, 0, "notify") < 0) {
-        execd_leave_unannounced();
         return false;
     }
     log_notice("Asking the cluster to stop resources on this node");

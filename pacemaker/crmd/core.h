@@ -76,6 +76,7 @@ struct crmd_fence_event {       /* st_notify_fence */
     int legacy_rc;              /* 0 or -errno */
     bool target_joined;         /* it came back while the operation went on */
     bool by_watchdog;           /* the success is the end of a wait for its watchdog */
+    bool by_disk;               /* it is only an order on sbd's disk, which a stopped sbd does not read */
     int age_ms;                 /* it began at least so long ago; 0 = unknown */
 };
 
@@ -107,7 +108,7 @@ struct crmd_ops {
     void (*cluster_send)(void *arg, const char *node, enum cluster_msg_type type, const xmlNode *msg);
     bool (*cluster_has_dropped)(void *arg, uint32_t id); /* from its node list */
     char *(*cluster_name)(void *arg);                  /* malloc'ed or NULL */
-    bool (*have_watchdog)(void *arg);                  /* an sbd process exists */
+    bool (*have_watchdog)(void *arg);                  /* an sbd process exists, or did in this life */
 
     /* CIB manager */
     int (*cib_connect)(void *arg);                     /* includes the notifications */
@@ -170,6 +171,7 @@ struct crmd_ops {
     void (*write_pe_core)(void *arg, const xmlNode *cib);
     long long (*sbd_timeout_ms)(void *arg);            /* of its watchdog; 0: sbd does not run */
     bool (*sbd_has_disk)(void *arg);
+    bool (*machine_is_stopping)(void *arg);            /* it is being shut down or rebooted */
     void (*panic)(void *arg);
     void (*quit)(void *arg, int status);               /* the core does nothing after it */
 };

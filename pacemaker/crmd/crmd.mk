@@ -52,7 +52,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/watchdog.c \
 	pacemaker/crmd/executor/watchdog.h \
 	pacemaker/crmd/executor/watchdog_options.c \
-	pacemaker/crmd/executor/watchdog_release.c \
+	pacemaker/crmd/executor/watchdog_left.c \
 	pacemaker/crmd/transition/claims.c \
 	pacemaker/crmd/transition/claims.h \
 	pacemaker/crmd/transition/claims_table.c \

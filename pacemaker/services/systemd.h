@@ -11,6 +11,9 @@ bool systemd_unit_exists(const char *agent);
 char **systemd_list_units(void);                  /* sorted, g_strfreev(); never NULL */
 char *systemd_metadata(const char *agent);        /* XML text, g_free(); NULL without a bus */
 
+/* Is systemd shutting the machine down, or rebooting it? False if systemd does not answer. */
+bool systemd_machine_is_stopping(void);
+
 /* Full name of the agent's unit, g_free(). A template gets an instance when asked for, or when the suffix is
  * explicit. */
 char *systemd_unit_name(const char *agent, bool instance);

@@ -174,3 +174,18 @@ char *systemd_metadata(const char *agent)
     g_free(description);
     return text;
 }
+
+bool systemd_machine_is_stopping(void)
+{
+    sd_bus *bus = systemd_bus();
+    char *state = NULL;
+
+    if (bus == NULL || sd_bus_get_property_string(bus, SYSTEMD_NAME, SYSTEMD_PATH, SYSTEMD_MANAGER,
+                                                  "SystemState", NULL, &state) < 0) {
+        return false;
+    }
+    bool is_stopping = strcmp(state, "stopping") == 0;
+
+    free(state);
+    return is_stopping;
+}

@@ -30,9 +30,11 @@ pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n); /* whatever is k
 
 /* ---- claims.c ---- */
 void pe_unpack_claims(pe_sched *s);
+/* r or another instance of it, by the history or a claim */
+bool pe_may_be_on(pe_sched *s, const pe_rsc *r, const pe_node *n);
 void pe_fence_for_claims(pe_sched *s);
 void pe_probe_for_claims(pe_sched *s);
-void pe_block_for_claims(pe_sched *s);
+bool pe_block_for_claims(pe_sched *s);       /* whether any claim is unsettled */
 void pe_report_misnamed_claims(pe_sched *s); /* in the graph */
 
 /* ---- remote.c ---- */

@@ -4,6 +4,7 @@
  *
  * The scenarios that the comments name are in tests/unit/pengine/decisions/claims.txt. */
 #include "pacemaker/common/config/claim.h"
+#include "pacemaker/common/config/left_running.h"
 #include "pengine/actions/actions.h"
 #include "pengine/unpack/history.h"
 
@@ -286,11 +287,81 @@ static void unpack_claim(pe_sched *s, const xmlNode *claim)
     }
 }
 
+/* ---- what was left running on a node with sbd ---- */
+
+/* The node or guest that such an attribute of the machine is about. NULL: the guest's connection was here,
+ * but its virtual machine ran elsewhere. */
+static pe_node *place_of_left(pe_sched *s, pe_node *machine, const char *attribute)
+{
+    if (left_running_guest(attribute) == NULL) {
+        return machine;
+    }
+    pe_node *guest = pe_node_by_name(s, left_running_guest(attribute));
+
+    return guest != NULL && pe_is_guest(guest) && pe_was_left_on(guest->conn->container, machine) ? guest
+                                                                                                  : NULL;
+}
+
+/* The attribute has the meaning of a claim, and of a second one if the resource was promoted. */
+static void add_left_doubts(pe_sched *s, struct pe_doubt doubt, const char *rsc, const char *role)
+{
+    xmlNode *claim = xml_add(s->priv->scratch, "claim");
+
+    xml_set(claim, "rsc", rsc);
+    xml_set(claim, "node", doubt.node->name);
+    doubt.claim = claim;
+    add_doubt(s, doubt);
+    if (role_parse(role) == ROLE_PROMOTED) {
+        claim = xml_add_copy(s->priv->scratch, claim);
+        xml_set(claim, "role", "Promoted");
+        doubt.claim = claim;
+        add_doubt(s, doubt);
+    }
+}
+
+/* 1. Pacemaker is stopped on a node with sbd, and a resource runs on there.
+ * 2. The node's fencing may succeed without a reset, and it releases the claims.
+ * 3. So no fencing settles this doubt. The controllers delete the attribute if another device succeeds.
+ * When the node is back, the attribute only has the resource probed.
+ * Scenarios: what_was_left_running_*. */
+static void unpack_left(pe_sched *s, pe_node *machine, const struct pe_pair *attribute)
+{
+    g_autofree char *rsc = left_running_resource(attribute->name);
+    pe_node *n = place_of_left(s, machine, attribute->name);
+    pe_rsc *r = n != NULL ? claimed_resource(s, rsc, n) : NULL;
+    bool is_absent = !pe_clean(machine) || machine->pending;
+
+    if (r == NULL || !pe_waits_for_fencing(s, r)) {
+        return;
+    }
+    bool keeps_its_place = pe_runs_on(r, n) && !r->managed;
+
+    if (is_absent && !keeps_its_place) {
+        add_left_doubts(s, (struct pe_doubt){.rsc = r, .node = n, .left_on = machine}, rsc, attribute->value);
+    } else if (!is_absent && n == machine && !pe_known_on(r, n)) {
+        add_left_doubts(s, (struct pe_doubt){.rsc = r, .node = n}, rsc, attribute->value);
+    }
+}
+
 void pe_unpack_claims(pe_sched *s)
 {
-    xml_foreach(claim, claims_of(s->cib), "claim") {
+    const xmlNode *claims = claims_of(s->cib);
+
+    if (claims == NULL) {
+        return;
+    }
+    xml_foreach(claim, claims, "claim") {
         if (claim_counts(claim)) {
             unpack_claim(s, claim);
+        }
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        const struct pe_table *attributes = &s->nodes.v[i]->attrs;
+
+        for (uint32_t k = 0; k < attributes->n; k++) {
+            if (left_running_is(attributes->pairs[k].name)) {
+                unpack_left(s, s->nodes.v[i], &attributes->pairs[k]);
+            }
         }
     }
 }
@@ -299,14 +370,15 @@ void pe_unpack_claims(pe_sched *s)
 
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt)
 {
-    return !pe_clean(doubt->node) && doubt->waits_for_fencing && doubt->rsc->managed;
+    return doubt->left_on == NULL && !pe_clean(doubt->node) && doubt->waits_for_fencing &&
+           doubt->rsc->managed;
 }
 
 static bool can_probe(pe_sched *s, const struct pe_doubt *doubt)
 {
     const pe_node *n = doubt->node;
 
-    return pe_clean(n) &&
+    return doubt->left_on == NULL && pe_clean(n) &&
            (!pe_is_guest(n) || pe_guest_is_connected(n) || pe_guest_allows_probe(s, doubt->rsc, n));
 }
 
@@ -357,7 +429,8 @@ void pe_fence_for_claims(pe_sched *s)
         const struct pe_doubt *doubt = &s->doubts.v[i];
         pe_node *n = doubt->node;
 
-        if (!doubt->waits_for_fencing || !doubt->rsc->managed || can_probe(s, doubt)) {
+        if (doubt->left_on != NULL || !doubt->waits_for_fencing || !doubt->rsc->managed ||
+            can_probe(s, doubt)) {
             continue;
         }
         if (same_name(xml_get(doubt->claim, "node"), n->name) && open_source(s, doubt->claim) != NULL) {
@@ -366,10 +439,30 @@ void pe_fence_for_claims(pe_sched *s)
         if (pe_is_guest(n) && (n->maintenance || !n->conn->container->managed) && seems_switched_off(s, n)) {
             n->reset_needed = true;
         } else if (!n->maintenance) {
+            bool has_other_reason = n->unclean && !n->fenced_for_claims;
+
             pe_fence_request(s, n, pe_printf(s, "%s may be active there", xml_get(doubt->claim, "rsc")),
                              false);
+            n->fenced_for_claims = !has_other_reason && !pe_is_guest(n);
         }
     }
+}
+
+bool pe_may_be_on(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    const char *id = pe_config_id(s, r);
+
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        if (s->doubts.v[i].node == n && same_text(pe_config_id(s, s->doubts.v[i].rsc), id)) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < n->running.n; i++) {
+        if (same_text(pe_config_id(s, n->running.v[i]), id)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Starts wait for probes anyway. Promotions do not, so they get that order here
@@ -427,11 +520,14 @@ void pe_probe_for_claims(pe_sched *s)
 
 /* ---- what has to wait ---- */
 
-/* Whatever requires fencing is ordered after every fencing of the transition. */
+/* A resource that requires fencing is ordered after the fencing of a node where it is in doubt. */
 static bool is_settled(pe_sched *s, const struct pe_doubt *doubt)
 {
     pe_node *n = doubt->node;
 
+    if (doubt->left_on != NULL) {
+        return false;
+    }
     if (pe_is_guest(n) ? n->reset_needed : n->unclean) {
         return !doubt->waits_for_fencing || pe_can_fence(s, n);
     }
@@ -478,14 +574,27 @@ static int count_doubted_nodes(pe_sched *s, const struct pe_doubt *like)
     return (int)g_hash_table_size(nodes);
 }
 
+/* The history still has r there, but its place is counted as a doubt. */
+static bool runs_where_left(const pe_sched *s, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+
+        if (doubt->left_on != NULL && doubt->rsc == r && pe_runs_on(r, doubt->node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether r is active or promoted now, and this transition does not end that for good. */
-static bool keeps_place(pe_rsc *r, bool promoted)
+static bool keeps_place(const pe_sched *s, pe_rsc *r, bool promoted)
 {
     enum pcmk_role least = promoted ? ROLE_PROMOTED : ROLE_STARTED;
     const pe_action *end = pe_find_first(r, promoted ? TASK_DEMOTE : TASK_STOP, NULL);
     bool ends = r->next < least && end != NULL && !(end->flags & AF_OPTIONAL) && (end->flags & AF_RUNNABLE);
 
-    return r->running.n > 0 && r->role >= least && !ends;
+    return r->running.n > 0 && r->role >= least && !ends && !runs_where_left(s, r);
 }
 
 /* Each doubted instance counts against clone-max or promoted-max. Only what would exceed that limit waits
@@ -498,12 +607,12 @@ static void block_surplus(pe_sched *s, const struct pe_doubt *doubt)
     pe_rsc *r;
 
     for (uint32_t i = 0; (r = instance_of(s, doubt->rsc, i)) != NULL; i++) {
-        places -= keeps_place(r, promoted);
+        places -= keeps_place(s, r, promoted);
     }
     bool is_exceeded = places < 0;
 
     for (uint32_t i = 0; (r = instance_of(s, doubt->rsc, i)) != NULL; i++) {
-        bool is_new = r->next >= (promoted ? ROLE_PROMOTED : ROLE_STARTED) && !keeps_place(r, promoted);
+        bool is_new = r->next >= (promoted ? ROLE_PROMOTED : ROLE_STARTED) && !keeps_place(s, r, promoted);
 
         if (is_exceeded || r->assigned == doubt->node || (is_new && places == 0)) {
             block_activation(s, doubt, r);
@@ -516,14 +625,17 @@ static void block_surplus(pe_sched *s, const struct pe_doubt *doubt)
 /* A node that is joining or in maintenance may be neither probed nor fenced in this transition. Then
  * nothing can be ordered before the start, so it is blocked until a later decision
  * (a_recovery_waits_for_a_claimed_node_that_is_still_joining). */
-void pe_block_for_claims(pe_sched *s)
+bool pe_block_for_claims(pe_sched *s)
 {
+    bool any = false;
+
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         const struct pe_doubt *doubt = &s->doubts.v[i];
 
         if (is_settled(s, doubt)) {
             continue;
         }
+        any = true;
         if (pe_is_clone(pe_top(doubt->rsc)) &&
             (is_anonymous(doubt->rsc) || claim_is_for_promotion(doubt->claim))) {
             block_surplus(s, doubt);
@@ -531,4 +643,5 @@ void pe_block_for_claims(pe_sched *s)
             block_activation(s, doubt, doubt->rsc);
         }
     }
+    return any;
 }

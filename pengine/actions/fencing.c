@@ -102,7 +102,10 @@ static void order_resource(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *ta
     if (!r->managed) {
         return;
     }
-    order_starts(s, r, fence, target);
+    /* a_fencing_for_a_claim_holds_back_only_the_claimed_resource */
+    if (!target->fenced_for_claims || pe_may_be_on(s, r, target)) {
+        order_starts(s, r, fence, target);
+    }
     if (!r->req_fencing || target->conn != NULL) {
         order_arrival(s, r, fence, target);
     }
@@ -151,6 +154,7 @@ static void after_lost_hosts(pe_sched *s, pe_rsc *container, pe_action *fence)
         if (pe_may_hide(s, s->nodes.v[i], container)) {
             pe_link(s, pe_fence_action(s, s->nodes.v[i], NULL, false, "node is unclean", false), fence,
                     LF_SEQ);
+            fence->node->fenced_for_claims |= s->nodes.v[i]->fenced_for_claims;
         }
     }
 }
@@ -195,7 +199,7 @@ static pe_action *shut_down(pe_sched *s, pe_node *n)
 
 struct plan {
     pe_action *dc_down;
-    struct pe_action_vec fencing, shutdowns;
+    struct pe_action_vec fencing, for_claims, shutdowns;
 };
 
 /* A remote node that has no state yet is fenced when the first start of its connection fails. The stop of the
@@ -244,6 +248,10 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
             p->dc_down = a;
             return true;
         }
+        if (n->fenced_for_claims) {
+            PE_PUSH(s, &p->for_claims, a);
+            return true;
+        }
         if (!s->concurrent_fencing && p->fencing.n > 0) {
             pe_link(s, p->fencing.v[p->fencing.n - 1], a, LF_SEQ);
         }
@@ -280,6 +288,17 @@ static void warn_of_unclean(pe_sched *s)
     }
 }
 
+/* Neither another fencing nor the end of the DC waits for these. */
+static void fence_for_claims_last(pe_sched *s, const struct plan *p)
+{
+    pe_action *before = p->fencing.n > 0 ? p->fencing.v[p->fencing.n - 1] : NULL;
+
+    for (uint32_t i = 0; !s->concurrent_fencing && i < p->for_claims.n; i++) {
+        pe_link(s, before, p->for_claims.v[i], LF_SEQ);
+        before = p->for_claims.v[i];
+    }
+}
+
 void pe_fence_and_shutdown(pe_sched *s)
 {
     bool managed = managed_exists(&s->resources);
@@ -296,6 +315,7 @@ void pe_fence_and_shutdown(pe_sched *s)
     if (!clean) {
         warn_of_unclean(s);
     }
+    fence_for_claims_last(s, &p);
     if (p.dc_down == NULL) {
         return;
     }

@@ -190,6 +190,13 @@ static void order_large_clone(pe_sched *s, pe_rsc *r)
 
 /* ---- the stage ---- */
 
+static void propagate_all(pe_sched *s)
+{
+    for (uint32_t i = s->actions.n; i > 0; i--) {
+        pe_propagate(s, s->actions.v[i - 1]);
+    }
+}
+
 void pe_apply_orderings(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->n_orderings; i++) {
@@ -200,10 +207,10 @@ void pe_apply_orderings(pe_sched *s)
     }
     pe_order_probes(s);
     pe_promote_after_pending_nodes(s);
-    for (uint32_t i = s->actions.n; i > 0; i--) {
-        pe_propagate(s, s->actions.v[i - 1]);
+    propagate_all(s);
+    if (pe_block_for_claims(s)) {
+        propagate_all(s); /* to what follows the starts of colocated resources */
     }
-    pe_block_for_claims(s);
     pe_probe_before_reconnections(s);
     pe_drop_circular_migrations(s);
     for (uint32_t i = 0; i < s->resources.n; i++) {

@@ -227,7 +227,7 @@ static void follow_colocations(pe_sched *s, pe_rsc *r)
 bool pe_has_resources(const pe_sched *s, const pe_node *n)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {
-        if (s->doubts.v[i].node == n) {
+        if (s->doubts.v[i].node == n && s->doubts.v[i].left_on == NULL) {
             return true;
         }
     }

@@ -71,6 +71,8 @@ void why_banned(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
     case WHY_TICKET:
     case WHY_TICKET_STANDBY:
     case WHY_TICKET_PROMOTION: why_ticket(q, r); break;
+    case WHY_CLAIM:
+    case WHY_LEFT_RUNNING: why_claimed(q, r); break;
     case WHY_FREEZE: why_no_quorum(q); break;
     case WHY_CAPACITY: why_no_capacity(q, r, n); break;
     case WHY_LOCKED: tell(q, (struct clause){WHY_LOCKED, .rsc = r, .node = r->lock_node}); break;

@@ -202,6 +202,17 @@ void why_unclean(struct inquiry *q, const pe_node *n)
 
 /* ---- claims ---- */
 
+static void why_left(struct inquiry *q, const pe_rsc *r, const pe_node *machine)
+{
+    tell(q, (struct clause){WHY_LEFT_RUNNING, .rsc = r, .node = machine});
+    offer_outside(q, pe_printf(q->s, "To let the cluster find it, run this on %s", machine->name),
+                  "systemctl", "start", machine->type == PE_REMOTE ? "pacemaker_remote" : "pacemaker");
+    if (machine->conn != NULL && machine->conn->assigned == NULL) {
+        offer(q, "Then, if its connection has failed", REMEDY_CLEANUP, .resource = machine->conn->id);
+    }
+    offer_confirmation(q, machine);
+}
+
 void why_claimed(struct inquiry *q, const pe_rsc *r)
 {
     for (uint32_t i = 0; i < q->s->doubts.n; i++) {
@@ -209,7 +220,14 @@ void why_claimed(struct inquiry *q, const pe_rsc *r)
         const pe_node *n = doubt->node;
         bool lost = pe_doubt_needs_fencing(doubt);
 
-        if (!same_name_of(q->s, doubt->rsc, r) || !(lost || n->pending)) {
+        if (!same_name_of(q->s, doubt->rsc, r)) {
+            continue;
+        }
+        if (doubt->left_on != NULL) {
+            why_left(q, r, doubt->left_on);
+            continue;
+        }
+        if (!lost && !n->pending) {
             continue;
         }
         tell(q, (struct clause){WHY_CLAIM, xml_id(doubt->claim), .rsc = r, .node = n});

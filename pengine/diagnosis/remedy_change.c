@@ -1,6 +1,7 @@
 /* What a remedy does to a CIB (remedy.h). */
 #include "pengine/diagnosis/remedy.h"
 
+#include "pacemaker/common/config/left_running.h"
 #include "pacemaker/common/text.h"
 #include "pengine/diagnosis/parts.h"
 
@@ -249,6 +250,11 @@ static void forget(struct change *c)
     }
 }
 
+static bool is_left_running(const struct change *c, const xmlNode *xml)
+{
+    return xml_is(xml, "nvpair") && left_running_is(xml_get(xml, "name"));
+}
+
 static void confirm_fencing(const struct change *c)
 {
     static const char *const down[][2] = {{"in_ccm", "false"},
@@ -269,6 +275,7 @@ static void confirm_fencing(const struct change *c)
     }
     xml_free(xml_first(state, "lrm"));
     xml_free(xml_first(state, "transient_attributes"));
+    prune(xml_find(xml_first(c->configuration, "nodes"), "node", "id", n->id), is_left_running, c);
 }
 
 static void set_ticket(const struct change *c, const char *attribute, bool value)

@@ -49,21 +49,15 @@ static bool is_claimed_late(const pe_sched *s, const pe_action *a)
     return !(s->startup_probes && pe_is_discovered(a->rsc, a->node)) && claims_of(s->cib) != NULL;
 }
 
-/* 1. A slow notification runs on a node, and the DC is lost. No history shows a notification.
- * 2. The next DC probes that node for a claim. The executor queues the probe behind the notification.
- * 3. If the DC gave the probe up in the usual time, it would stop a healthy service. */
-static uint32_t longest_timeout_ms(pe_sched *s, pe_rsc *r)
+/* 1. A slow notification or reload runs on a node, and the DC is lost. No history shows either of them.
+ * 2. The next DC probes that node for a claim. The executor queues the probe behind that operation.
+ * 3. If the DC took the probe for failed after the usual time, it would stop a healthy service. */
+static uint32_t unseen_operation_ms(pe_sched *s, pe_rsc *r)
 {
-    static const char *const tasks[] = {"start",  "stop",         "promote",    "demote",      "monitor",
-                                        "notify", "reload-agent", "migrate_to", "migrate_from"};
-    uint32_t longest = 0;
+    uint32_t notify_ms = r->notify ? pe_timeout_ms(s, r, "notify") : 0;
+    uint32_t reload_ms = same_word(r->class, "ocf") ? pe_timeout_ms(s, r, "reload-agent") : 0;
 
-    for (size_t i = 0; i < G_N_ELEMENTS(tasks); i++) {
-        uint32_t timeout = pe_timeout_ms(s, r, tasks[i]);
-
-        longest = MAX(longest, timeout);
-    }
-    return longest;
+    return MAX(notify_ms, reload_ms);
 }
 
 static void add_action(pe_sched *s, pe_action *a, int *synapses)
@@ -87,8 +81,11 @@ static void add_action(pe_sched *s, pe_action *a, int *synapses)
     if (is_claimed_late(s, a)) {
         xml_set(synapse, CLAIM_WHEN_READY, "true");
     }
-    if (a->answers_claim) {
-        xml_set_int(synapse, CLAIM_PROBE_QUEUED, longest_timeout_ms(s, a->rsc));
+    if (a->answers_claim && unseen_operation_ms(s, a->rsc) > 0) {
+        xml_set_int(synapse, CLAIM_PROBE_QUEUED, unseen_operation_ms(s, a->rsc));
+    }
+    if (a->task == TASK_STONITH && a->node != NULL && a->node->fenced_for_claims) {
+        xml_set(synapse, CLAIM_ONLY_FENCING, "true");
     }
     set = xml_add(synapse, "action_set");
     pe_action_xml(s, set, a, true);

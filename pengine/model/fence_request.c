@@ -2,6 +2,15 @@
  * connection has failed. */
 #include "pengine/model/pe.h"
 
+#include "pacemaker/common/config/left_running.h"
+
+bool pe_was_left_on(const pe_rsc *r, const pe_node *n)
+{
+    g_autofree char *name = left_running_name(r->id, NULL);
+
+    return pe_table_get(&n->attrs, name) != NULL;
+}
+
 bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container)
 {
     return s->stonith_enabled && host->type != PE_REMOTE && host->unclean && !host->online &&
@@ -24,6 +33,28 @@ static bool can_settle(pe_sched *s, pe_node *host, const pe_rsc *container)
     return !is_spared && pe_can_fence(s, host);
 }
 
+/* 1. A virtual machine may still run on a node that is away, and will not start elsewhere.
+ * 2. If it were assigned all the same, its guest would count as a place for other services.
+ * 3. Those would wait for the guest. So the machine is banned.
+ * Scenario: nothing_is_placed_in_a_guest_whose_machine_is_held_back. */
+void pe_ban_held_machines(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+        pe_rsc *machine = doubt->rsc;
+
+        if (!machine->is_container || !machine->managed) {
+            continue;
+        }
+        if (doubt->left_on != NULL && machine->running.n == (pe_runs_on(machine, doubt->node) ? 1 : 0)) {
+            pe_ban(s, machine, NULL, WHY_LEFT_RUNNING);
+        } else if (machine->running.n == 0 && !pe_clean(doubt->node) && doubt->node->maintenance &&
+                   !can_settle(s, doubt->node, machine)) {
+            pe_ban(s, machine, NULL, WHY_CLAIM);
+        }
+    }
+}
+
 /* A guest is fenced by stopping its container, wherever that runs or may run. */
 static bool can_fence_guest(pe_sched *s, pe_node *guest)
 {
@@ -42,6 +73,10 @@ static bool can_fence_guest(pe_sched *s, pe_node *guest)
     }
     for (uint32_t i = 0; can && container->running.n == 0 && i < s->doubts.n; i++) {
         can = s->doubts.v[i].rsc != container || can_settle(s, s->doubts.v[i].node, container);
+    }
+    /* a_guest_is_not_down_while_its_machine_was_left_running */
+    for (uint32_t i = 0; can && i < s->doubts.n; i++) {
+        can = s->doubts.v[i].rsc != container || s->doubts.v[i].left_on == NULL;
     }
     guest->asked = false;
     return can;
@@ -105,6 +140,7 @@ static const char *fate(pe_sched *s, pe_node *n)
 
 void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority)
 {
+    n->fenced_for_claims = false;
     if (pe_is_guest(n)) {
         pe_rsc *container = n->conn->container;
 

@@ -352,6 +352,8 @@ pe_action *pe_shutdown_action(pe_sched *s, pe_node *n);
 enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
 
 /* ---- fence_request.c ---- */
+bool pe_was_left_on(const pe_rsc *r, const pe_node *n); /* by the record of a node with sbd */
+void pe_ban_held_machines(pe_sched *s);
 void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority);
 
 /* ---- op_config.c ---- */

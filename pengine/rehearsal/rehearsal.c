@@ -130,8 +130,11 @@ static void add_doubted_claims(rehearsal_t *r, const xmlNode *original)
 
     xml_copy_attrs(claims, original);
     for (uint32_t i = 0; i < r->present->doubts.n; i++) {
-        if (i == 0 || r->present->doubts.v[i].claim != r->present->doubts.v[i - 1].claim) {
-            xml_add_copy(claims, r->present->doubts.v[i].claim);
+        const xmlNode *claim = r->present->doubts.v[i].claim;
+
+        /* the others stand for node attributes */
+        if (claim->parent == original && (i == 0 || claim != r->present->doubts.v[i - 1].claim)) {
+            xml_add_copy(claims, claim);
         }
     }
 }

@@ -2,6 +2,7 @@
  * order in which histories are read. */
 #include "pengine/unpack/unpack.h"
 
+#include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/config/node_state.h"
 
@@ -356,6 +357,26 @@ void pe_remote_online(pe_node *n)
     }
 }
 
+/* Nothing in such a guest can be stopped, so no plan may count on moving it. Otherwise a promoted instance
+ * could be demoted for one that never arrives (what_runs_in_a_machine_that_was_left_keeps_its_place). */
+static bool is_in_left_machine(pe_sched *s, const pe_node *guest)
+{
+    const pe_rsc *machine = guest->conn->container;
+    bool runs_elsewhere = machine->running.n > 0 && pe_clean(machine->running.v[0]);
+
+    if (runs_elsewhere || claims_of(s->cib) == NULL || !pe_waits_for_fencing(s, machine)) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        const pe_node *host = s->nodes.v[i];
+
+        if ((!pe_clean(host) || host->pending) && pe_was_left_on(machine, host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void remote_attributes(pe_sched *s, pe_node *n, xmlNode *state)
 {
     const char *discovery;
@@ -377,6 +398,9 @@ static void remote_attributes(pe_sched *s, pe_node *n, xmlNode *state)
     }
     if (pe_guest_awaits_connection(s, n) && !n->conn->container->managed) {
         n->maintenance = true; /* as before the connection's history was lost */
+    }
+    if (pe_is_guest(n) && is_in_left_machine(s, n)) {
+        n->maintenance = true;
     }
     discovery = pe_attr(n, "resource-discovery-enabled");
     if (discovery != NULL && !bool_true(discovery)) {

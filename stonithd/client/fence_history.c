@@ -22,6 +22,7 @@ void fence_grounds_from_xml(const xmlNode *node, fence_grounds_t *grounds)
         (void)xml_get_int(node, "st_asked", &grounds->asked);
     }
     grounds->by_watchdog = grounds->by_watchdog || xml_get_true(node, "st_by_watchdog");
+    grounds->by_disk = grounds->by_disk || xml_get_true(node, "st_by_disk");
 }
 
 void fence_grounds_to_xml(xmlNode *node, const fence_grounds_t *grounds)
@@ -33,6 +34,7 @@ void fence_grounds_to_xml(xmlNode *node, const fence_grounds_t *grounds)
         xml_set_int(node, "st_asked", grounds->asked);
     }
     xml_set(node, "st_by_watchdog", grounds->by_watchdog ? "true" : NULL);
+    xml_set(node, "st_by_disk", grounds->by_disk ? "true" : NULL);
 }
 
 void fence_grounds_clear(fence_grounds_t *grounds)
@@ -50,4 +52,5 @@ void fence_grounds_complete(fence_grounds_t *grounds, const fence_grounds_t *mor
     take_text(&grounds->passed_over, more->passed_over);
     grounds->asked = grounds->asked != 0 ? grounds->asked : more->asked;
     grounds->by_watchdog = grounds->by_watchdog || more->by_watchdog;
+    grounds->by_disk = grounds->by_disk || more->by_disk;
 }

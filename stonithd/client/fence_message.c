@@ -532,6 +532,7 @@ static void read_offers(fence_message_t *msg, const xmlNode *xml)
     xml_foreach(element, holder_of(xml, "st-available-devices"), NULL) {
         const fence_device_info_t offer = {
             .id = xml_id(element),
+            .agent = xml_get(element, "agent"),
             .verified = get_truth(element, "st_monitor_verified"),
             .flags = read_flags(element),
             .asked = read_terms(element),
@@ -668,6 +669,7 @@ static void read_fencing(fence_message_t *msg, const xmlNode *data)
     msg->target_joined = xml_get_true(data, "st_target_joined");
     msg->origin = xml_get(data, "st_origin");
     msg->age_ms = xml_int_or(data, "st_age_ms", 0);
+    fence_grounds_from_xml(data, &msg->grounds);
 }
 
 static xmlNode *write_fencing(xmlNode *xml, const fence_message_t *msg)
@@ -682,6 +684,8 @@ static xmlNode *write_fencing(xmlNode *xml, const fence_message_t *msg)
     xml_set(data, "st_origin", msg->origin);
     write_client(data, msg);
     set_positive(data, "st_age_ms", msg->age_ms);
+    set_flag(data, "st_by_watchdog", msg->grounds.by_watchdog);
+    set_flag(data, "st_by_disk", msg->grounds.by_disk);
     return data;
 }
 
@@ -692,7 +696,6 @@ static void read_result(fence_message_t *msg, const xmlNode *xml)
     read_fencing(msg, data);
     msg->operation = need_operation(msg, xml);
     msg->has_result = fence_result_from_xml(xml, &msg->result);
-    fence_grounds_from_xml(data, &msg->grounds);
     msg->boot_id = xml_get(data, "st_target_boot");
     msg->merged = xml_get_true(xml, "st_op_merged");
     msg->count = xml_get_unsigned(xml, "count");

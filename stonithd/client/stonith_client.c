@@ -172,6 +172,7 @@ static void handle_notification(stonith_client_t *client, const fence_message_t 
         .state = (int)notice->state,
         .target_joined = notice->target_joined,
         .by_watchdog = notice->grounds.by_watchdog,
+        .by_disk = notice->grounds.by_disk,
         .age_ms = (int)notice->age_ms,
         .result = &notice->result,
         .xml = xml,

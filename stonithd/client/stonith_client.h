@@ -52,13 +52,14 @@ void fence_result_to_xml(xmlNode *node, const fence_result_t *result);    /* all
 bool fence_result_from_xml(const xmlNode *node, fence_result_t *result);
 int fence_result_legacy(const fence_result_t *result);      /* 0 or negative errno (st_rc) */
 
-/* What Quorate's fencers keep of an operation beyond upstream's. Nothing is decided by it. */
+/* What Quorate's fencers keep of an operation beyond upstream's. No fencer decides by it. */
 typedef struct {
     char *why;                    /* the scheduler's reason, or NULL */
     char *relayed_for;            /* the client on the target whose request was passed on, or NULL */
     char *passed_over;            /* the devices whose levels were given up: "kdump timed out", or NULL */
     long long asked;              /* epoch seconds; 0 = unknown */
     bool by_watchdog;             /* the success is the end of a wait for the target's watchdog */
+    bool by_disk;                 /* it is only an order on sbd's disk, for a target outside the ring */
 } fence_grounds_t;
 
 void fence_grounds_from_xml(const xmlNode *node, fence_grounds_t *grounds);    /* only what is not set yet */
@@ -77,7 +78,7 @@ typedef struct {
     const fence_result_t *result;
     const xmlNode *xml;           /* the notification, NULL for DISCONNECT */
     bool target_joined;           /* it came back while the operation went on */
-    bool by_watchdog;             /* as in fence_grounds_t */
+    bool by_watchdog, by_disk;    /* as in fence_grounds_t */
     int age_ms;                   /* of the operation; 0 = unknown */
 } stonith_event_t;
 

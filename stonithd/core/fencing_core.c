@@ -49,6 +49,7 @@ static void finish_merged(fencing_op_t *op, const fence_message_t *broadcast)
         replace_text(&other->delegate, op->delegate);
         fence_result_copy(&other->result, &op->result);
         other->grounds.by_watchdog = op->grounds.by_watchdog;
+        other->grounds.by_disk = op->grounds.by_disk;
         replace_text(&other->grounds.passed_over, op->grounds.passed_over);
         record_end(other, true);
         report_end(other, broadcast);
@@ -682,6 +683,15 @@ void fencing_member_left(fencing_t *f, const char *node)
     }
 }
 
+/* sbd ends with corosync, so a target that was outside the ring may never read an order on its disk. One
+ * other device in the level is enough to show that the target is fenced. */
+static void note_success_of(fencing_op_t *op, const char *device)
+{
+    bool is_only_kind = op->used == NULL || op->grounds.by_disk;
+
+    op->grounds.by_disk = is_only_kind && op_device_is_sbd(op, device) && !op->target_was_member;
+}
+
 /* The result of a device that we no longer wait for. A success counts all the same: the target was fenced.
  * Unless it is back: then it runs services again. */
 static void take_late_result(fencing_op_t *op, const fence_message_t *reply)
@@ -694,6 +704,7 @@ static void take_late_result(fencing_op_t *op, const fence_message_t *reply)
                    op->target, text_or(device, "any device"), from);
         replace_text(&op->delegate, text_or(reply->delegate, from));
         fence_result_copy(&op->result, &reply->result);
+        note_success_of(op, device);
         op->completed = 0;
         op_broadcast_result(op, false);
     } else {
@@ -752,6 +763,7 @@ void fencing_on_exec_reply(fencing_t *f, const fence_message_t *reply)
     bool ok = fence_result_ok(&op->result);
     if (ok) {
         replace_text(&op->delegate, text_or(reply->delegate, from));
+        note_success_of(op, device);
     }
     log_notice("Action '%s' targeting %s%s%s on behalf of %s@%s: %s%s%s", op->action, op->target,
                device != NULL ? " using " : "", text_or(device, ""), op_client(op), op->originator,

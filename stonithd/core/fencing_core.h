@@ -40,6 +40,7 @@ typedef struct {
     bool verified;                       /* answered to a monitor there */
     bool required;                       /* needs automatic unfencing, action on */
     bool supports_on;
+    bool is_sbd;                         /* it writes an order to sbd's disk */
     struct {
         bool executed, disallowed;
         int timeout_s, delay_max_s;      /* 0 = not configured */
@@ -76,6 +77,7 @@ struct fencing_op {
     bool followed;                       /* a peer's: its query came, and its owner has been here since */
     char *target_boot;                   /* the boot id in the target's answer to the query, or NULL */
     bool target_answered;
+    bool target_was_member;              /* of the ring, when the operation was created */
     bool has_new_fencer;                 /* the target's has joined the others since it was created */
     bool may_be_outlived;                /* there has been a new ring since then, or an unfencing */
     bool target_joined;                  /* both of these, or the target has joined the ring */
@@ -126,6 +128,7 @@ typedef struct {
     /* Seconds until the target's watchdog has surely fired, 0 = it is not fenced by watchdog. */
     unsigned (*watchdog_s)(void *arg, const char *target);
     bool (*sbd_is_known)(void *arg, const char *node);           /* by its record, sbd runs without a disk */
+    bool (*was_left)(void *arg, const char *node);               /* by its record, with resources running */
     bool (*is_remote)(void *arg, const char *node);              /* a remote or guest node */
 } fencing_ops_t;
 

@@ -155,6 +155,7 @@ fencing_op_t *op_create(fencing_t *f, const fence_message_t *msg, bool from_peer
     }
     fence_result_set(&op->result, CRM_EX_ERROR, EXEC_UNKNOWN, NULL);
     f->ops->now(f->arg, &op->created, &nsec);
+    op->target_was_member = f->ops->is_member(f->arg, op->target);
     bool begins_now = !from_peer || msg->kind == ST_QUERY;
     op->grounds.asked = begins_now ? op->created : 0;
     fence_grounds_complete(&op->grounds, &msg->grounds);

@@ -58,6 +58,7 @@ static fencing_device_t *take_offer(const fencing_op_t *op, const fence_device_i
     device->id = g_strdup(offer->id);
     device->verified = offer->verified;
     device->supports_on = (offer->flags & DEVICE_ON) != 0;
+    device->is_sbd = same_text(offer->agent, "fence_sbd") || same_text(offer->agent, "external/sbd");
     take_terms(op, device, PHASE_REQUESTED, &offer->asked);
     take_terms(op, device, PHASE_OFF, &offer->off);
     take_terms(op, device, PHASE_ON, &offer->on);
@@ -353,4 +354,20 @@ int op_total_timeout(const fencing_op_t *op, const fencing_peer_t *peer)
         total += required_timeout(op, entry, peer);
     }
     return total <= 0 ? op->base_timeout_s : total > TIMEOUT_MAX_S ? TIMEOUT_MAX_S : (int)total;
+}
+
+bool op_device_is_sbd(const fencing_op_t *op, const char *device)
+{
+    for (const GList *item = op->peers; item != NULL; item = item->next) {
+        const fencing_peer_t *peer = item->data;
+
+        for (guint i = 0; i < peer->devices->len; i++) {
+            const fencing_device_t *offered = g_ptr_array_index(peer->devices, i);
+
+            if (same_text(offered->id, device)) {
+                return offered->is_sbd;
+            }
+        }
+    }
+    return false;
 }

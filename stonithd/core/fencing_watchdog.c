@@ -105,13 +105,14 @@ void watchdog_end(fencing_op_t *op)
 
 /* This wait can end before a device that works has cut the power, so it needs a second node on this side.
  * One node of two may have lost nothing but its peer. And it must outlast the peer's delay, because nothing
- * withdraws a command: the agent would hit the node in its next life. */
+ * withdraws a command: the agent would hit the node in its next life. If resources were left running
+ * on the target, only the device can end them. */
 void watchdog_begin_beside(fencing_op_t *op, long long delay_s)
 {
     fencing_t *f = op->fencing;
     bool is_certain =
         is_lost_with_sbd(op) && f->ops->active_peers(f->arg) > 1 && !f->ops->is_remote(f->arg, op->target);
-    unsigned seconds = is_certain ? needed_s(op) : 0;
+    unsigned seconds = is_certain && !f->ops->was_left(f->arg, op->target) ? needed_s(op) : 0;
 
     if (seconds > delay_s) {
         log_notice(

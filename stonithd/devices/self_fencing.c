@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "pacemaker/common/config/cluster_options.h"
+#include "pacemaker/common/config/left_running.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
@@ -115,17 +116,18 @@ static void add_pair(xmlNode *update, const xmlNode *entry, const char *name, co
     if (old != NULL) {
         xml_set(pair, "id", xml_id(old));
     } else {
-        xml_setf(pair, "id", "%s-%s", set_id, name);
+        g_autofree char *id = g_strdup_printf("%s-%s", set_id, name);
+
+        xml_set(pair, "id", g_strdelimit(id, ":#", '.'));
     }
     xml_set(pair, "name", name);
     xml_set(pair, "value", value);
 }
 
-xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd, enum sbd_disk disk)
+/* The node's element in a new modification of the nodes section. */
+static xmlNode *new_update(const xmlNode *entry, const char *node, const char *id)
 {
-    const xmlNode *entry = cib_node_entry(cib, node);
-    xmlNode *nodes = xml_new("nodes"), *update = xml_add(nodes, "node");
-    g_autofree char *value = sbd_text(sbd);
+    xmlNode *update = xml_add(xml_new("nodes"), "node");
 
     if (entry != NULL) {
         xml_copy_attrs(update, entry);
@@ -134,11 +136,50 @@ xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long lon
         xml_set(update, "uname", node);
         xml_set(update, "type", id != NULL ? NULL : "remote");
     }
+    return update;
+}
+
+xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd, enum sbd_disk disk)
+{
+    const xmlNode *entry = cib_node_entry(cib, node);
+    xmlNode *update = new_update(entry, node, id);
+    g_autofree char *value = sbd_text(sbd);
+
     add_pair(update, entry, SBD_ATTRIBUTE, value);
     if (disk != SBD_DISK_UNKNOWN) {
         add_pair(update, entry, SBD_DISK_ATTRIBUTE, disk == SBD_DISK_YES ? "true" : "false");
     }
-    return nodes;
+    return update->parent;
+}
+
+static GPtrArray *left_on(const xmlNode *entry)
+{
+    GPtrArray *pairs = g_ptr_array_new();
+
+    xml_foreach(set, entry, "instance_attributes") {
+        xml_foreach(pair, set, "nvpair") {
+            if (left_running_is(xml_get(pair, "name"))) {
+                g_ptr_array_add(pairs, pair);
+            }
+        }
+    }
+    return pairs;
+}
+
+GPtrArray *left_running_pairs(xmlNode *cib, const char *node)
+{
+    return left_on(cib_node_entry(cib, node));
+}
+
+xmlNode *left_running_new(xmlNode *cib, const char *node, const char *id, GTree *left)
+{
+    const xmlNode *entry = cib_node_entry(cib, node);
+    xmlNode *update = new_update(entry, node, id);
+
+    for (GTreeNode *item = g_tree_node_first(left); item != NULL; item = g_tree_node_next(item)) {
+        add_pair(update, entry, g_tree_node_key(item), g_tree_node_value(item));
+    }
+    return update->parent;
 }
 
 bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, void *arg), void *arg)
@@ -331,8 +372,8 @@ static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool is_m
         if (!is_released(entry)) {
             g_ptr_array_add(problems, self_fencing_problem(node, sbd, timeout_ms));
         } else if (has_fencing) {
-            g_ptr_array_add(problems, g_strdup_printf("%s cannot be fenced by watchdog until it is back: it "
-                                                      "was stopped while resources stayed there",
+            g_ptr_array_add(problems, g_strdup_printf("%s cannot be fenced by watchdog until it is back: its "
+                                                      "sbd did not watch the cluster when it was last seen",
                                                       node));
         }
     }
@@ -344,9 +385,46 @@ GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
     return unsuitable_records(cib, now, true);
 }
 
+/* A virtual machine stands for the services of its guest. NULL: nothing was left on that node. */
+static char *left_sentence(const xmlNode *entry)
+{
+    g_autoptr(GPtrArray) pairs = left_on(entry);
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+
+    for (guint i = 0; i < pairs->len; i++) {
+        const char *attribute = xml_get(pairs->pdata[i], "name");
+
+        if (left_running_guest(attribute) == NULL) {
+            g_ptr_array_add(names, (char *)attribute + strlen(LEFT_RUNNING_PREFIX));
+        }
+    }
+    if (names->len == 0) {
+        return NULL;
+    }
+    const char *verb = names->len == 1 ? "was" : "were";
+
+    g_ptr_array_add(names, NULL);
+    g_autofree char *list = g_strjoinv(", ", (char **)names->pdata);
+
+    return g_strdup_printf("%s %s left running when the cluster was stopped on %s (see crm_resource --why)",
+                           list, verb, text_or(xml_get(entry, "uname"), xml_id(entry)));
+}
+
 GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now)
 {
-    return unsuitable_records(cib, now, false);
+    GPtrArray *delays = unsuitable_records(cib, now, false);
+
+    if (bool_parse(cluster_option_in(cib, now, "fencing-enabled")) == 0) {
+        return delays;
+    }
+    xml_foreach(entry, cib_section(cib, "nodes"), "node") {
+        char *sentence = left_sentence(entry);
+
+        if (sentence != NULL) {
+            g_ptr_array_add(delays, sentence);
+        }
+    }
+    return delays;
 }
 
 /* ---- the nodes that remain ---- */

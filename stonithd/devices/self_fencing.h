@@ -42,6 +42,11 @@ const xmlNode *sbd_disk_pair(xmlNode *cib, const char *node);
 /* The modification of the nodes section that records it. id NULL: a remote node. The caller frees it. */
 xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long long sbd, enum sbd_disk disk);
 
+/* The nvpairs that record what was left running on a node (left_running.h). The array is the caller's. */
+GPtrArray *left_running_pairs(xmlNode *cib, const char *node);
+/* The modification of the nodes section that adds such attributes. left: name -> value. */
+xmlNode *left_running_new(xmlNode *cib, const char *node, const char *id, GTree *left);
+
 /* Calls fn for each node of the nodes section that is not a remote node; is it true for one of them? */
 bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, void *arg), void *arg);
 

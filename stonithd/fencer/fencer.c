@@ -241,6 +241,14 @@ static bool sbd_is_known(void *arg, const char *node)
     return self_fencing_is_certain(f->cib, node);
 }
 
+static bool was_left(void *arg, const char *node)
+{
+    const fencer_t *f = arg;
+    g_autoptr(GPtrArray) pairs = left_running_pairs(f->cib, node);
+
+    return pairs->len > 0;
+}
+
 static unsigned watchdog_s(void *arg, const char *target)
 {
     fencer_t *f = arg;
@@ -298,6 +306,7 @@ fencer_t *fencer_new(const char *own_name, int pid, peers_t *peers, const fencer
         .node_has_attribute = fencer_stands_alone(f) ? NULL : node_has_attribute,
         .watchdog_s = watchdog_s,
         .sbd_is_known = sbd_is_known,
+        .was_left = was_left,
         .is_remote = fencer_is_remote,
     };
     f->core = fencing_new(own_name, client_name, &f->core_ops, f);

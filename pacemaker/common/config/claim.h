@@ -29,8 +29,13 @@
 #define CLAIM_WHEN_READY "claim-when-ready"
 
 /* An attribute of a synapse with the probe for a claim: for how many milliseconds it may be queued behind an
- * operation of its resource that the DC does not know of. The DC waits that much longer for its result. */
+ * operation of its resource that the DC does not know of. The DC waits that much longer for its result,
+ * unless it has something else to decide. */
 #define CLAIM_PROBE_QUEUED "may-be-queued"
+
+/* A boolean attribute of a synapse with a fencing that only claims call for. Only the claimed resources wait
+ * for that fencing, so its failure must not abort the transition. */
+#define CLAIM_ONLY_FENCING "for-claims-only"
 
 /* NULL: there are none, or a DC that does not keep them has taken over since they were written. */
 static inline xmlNode *claims_of(const xmlNode *cib)

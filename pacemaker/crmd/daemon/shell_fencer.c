@@ -19,7 +19,7 @@ static void on_fence(struct shell *shell, const stonith_event_t *event)
         .target = event->target, .action = event->action, .executioner = event->executioner,
         .client = event->client_origin, .origin = event->origin, .id = event->operation_id,
         .operation = event->type, .target_joined = event->target_joined, .age_ms = event->age_ms,
-        .by_watchdog = event->by_watchdog,
+        .by_watchdog = event->by_watchdog, .by_disk = event->by_disk,
         .exit_status = result ? result->exit_status : CRM_EX_ERROR,
         .status = result ? result->op_status : EXEC_UNKNOWN,
         .reason = result ? result->exit_reason : NULL,

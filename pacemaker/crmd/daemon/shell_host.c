@@ -20,6 +20,7 @@
 #include "pacemaker/common/daemon/watchdog.h"
 #include "pacemaker/common/places.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pacemaker/services/systemd.h"
 
 /* ---- clocks ---- */
 
@@ -155,10 +156,14 @@ static void do_timer_start(void *arg, unsigned id, unsigned ms)
 
 /* ---- watchdog ---- */
 
+/* A DC whose sbd has just been killed would otherwise decide that the cluster has no fencing. */
 static bool do_have_watchdog(void *arg)
 {
+    static bool has_seen_sbd;
+
     (void)arg;
-    return sbd_pid() > 0;
+    has_seen_sbd = has_seen_sbd || sbd_pid() > 0;
+    return has_seen_sbd;
 }
 
 static long long do_sbd_timeout(void *arg)
@@ -171,6 +176,12 @@ static bool do_sbd_has_disk(void *arg)
 {
     (void)arg;
     return sbd_has_disk();
+}
+
+static bool do_machine_is_stopping(void *arg)
+{
+    (void)arg;
+    return systemd_machine_is_stopping();
 }
 
 /* ---- load ---- */
@@ -285,6 +296,7 @@ void shell_host_ops(struct crmd_ops *ops)
     ops->have_watchdog = do_have_watchdog;
     ops->sbd_timeout_ms = do_sbd_timeout;
     ops->sbd_has_disk = do_sbd_has_disk;
+    ops->machine_is_stopping = do_machine_is_stopping;
     ops->write_pe_core = do_write_pe_core;
     ops->panic = do_panic;
     ops->quit = do_quit;

@@ -9,7 +9,10 @@
  * local transition engine is processed before the function returns. */
 typedef void (*lrm_answer_fn)(struct crmd *c, xmlNode *msg);
 
-void lrm_init(struct crmd *c, lrm_answer_fn answer);
+/* The claims, as a new table from each node to a table from each resource to "Started" or "Promoted". */
+typedef GHashTable *(*lrm_claimed_fn)(struct crmd *c);
+
+void lrm_init(struct crmd *c, lrm_answer_fn answer, lrm_claimed_fn claimed);
 void lrm_clear(struct crmd *c);
 
 /* ---- the local executor ---- */
@@ -101,10 +104,13 @@ void watchdog_introduce(xmlNode *msg);
 void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *msg);
 void watchdog_peer_left(struct crmd *c, const char *name);
 bool watchdog_made_us_leave(const struct crmd *c);
-/* This controller stops, and leaves remote nodes in maintenance, or resources of its own node. False: it
- * must wait, and the state machine is woken. */
-bool watchdog_release_unmanaged(struct crmd *c);
-bool watchdog_release_self(struct crmd *c);
+/* This controller stops, and leaves remote nodes in maintenance ... */
+void watchdog_leave_unmanaged(struct crmd *c);
+/* ... or resources of its own node. False: it must wait, and the state machine is woken. */
+bool watchdog_leave_self(struct crmd *c);
+/* What was left running on that node has ended, or one resource of it has. */
+void watchdog_forget_left(struct crmd *c, const char *node, const char *why);
+void watchdog_forget_left_resource(struct crmd *c, const char *node, const char *rsc);
 bool watchdog_is_recording(const struct crmd *c);
 
 #endif

@@ -56,6 +56,7 @@ struct exec_node {
 
 struct executor {
     lrm_answer_fn answer;
+    lrm_claimed_fn claimed;
     struct exec_node *local;
     GHashTable *metadata; /* class:provider:type -> struct agent_metadata */
     GHashTable *waiting;  /* cookie -> struct lrm_waiting */
@@ -253,15 +254,12 @@ int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const ch
                 unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params);
 int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsigned interval_ms);
 void remote_clear(struct crmd *c);
-void remote_resume_stop(struct crmd *c, const char *name);
-bool remote_is_known_empty(const struct exec_node *node); /* nothing runs on that connected node */
 void remote_lost(struct crmd *c, const char *node);
 void remote_answered(struct crmd *c, struct exec_node *node); /* it may owe no more replies */
 void remote_still_lost(struct crmd *c, const char *name);
 bool remote_is_guest(struct crmd *c, const char *name);
 bool remote_ignores_results(const struct exec_node *node);
 void proxy_clear(struct crmd *c);
-void proxy_refuse_shutdown(struct crmd *c, const char *node);
 void proxy_close_node(struct crmd *c, const char *node);
 
 /* ---- remote_hosts.c ---- */
@@ -280,11 +278,10 @@ struct watchdog *watchdog_new(void);
 void watchdog_free(struct watchdog *watchdog);
 /* Have a remote node compare stonith-watchdog-timeout with its sbd. */
 void watchdog_check_remote(struct crmd *c, const char *name);
-/* Its connection is about to be ended on purpose. False: not before the CIB has answered or the call has
- * timed out, when remote_resume_stop() is called. */
-bool watchdog_release_remote(struct crmd *c, const struct exec_node *node);
-/* That remote node in maintenance asks to be shut down. True: proxy_refuse_shutdown() is called for it. */
-bool watchdog_delays_refusal(struct crmd *c, const struct exec_node *node);
+/* Its connection is about to be ended on purpose. */
+void watchdog_leave_remote(struct crmd *c, const struct exec_node *node);
+/* That remote node asks to be shut down. goes_down: so does its machine. */
+void watchdog_remote_quits(struct crmd *c, const char *name, bool goes_down);
 /* May sbd on that remote node, which is connected here, watch the CIB? */
 bool watchdog_watches_cib(struct crmd *c, const char *name);
 bool watchdog_knows_sbd(struct crmd *c, const char *name); /* by its record, wherever it is connected */

@@ -23,10 +23,11 @@ void lrm_node_free(struct exec_node *node)
     g_free(node);
 }
 
-void lrm_init(struct crmd *c, lrm_answer_fn answer)
+void lrm_init(struct crmd *c, lrm_answer_fn answer, lrm_claimed_fn claimed)
 {
     c->lrm = g_new0(struct executor, 1);
     c->lrm->answer = answer;
+    c->lrm->claimed = claimed;
     c->lrm->watchdog = watchdog_new();
     c->lrm->local = lrm_node_new(NULL);
     c->lrm->remotes = name_table((GDestroyNotify)lrm_node_free);

@@ -292,12 +292,6 @@ static bool may_be_in_use(const struct exec_node *node)
     return false;
 }
 
-/* A host that took the connection over has no history of what ran there before. */
-bool remote_is_known_empty(const struct exec_node *node)
-{
-    return !node->remote->taken_over && !may_be_in_use(node);
-}
-
 /* The node's attributes then go with the stop, as upstream. A purge after the fencing would also erase those
  * that the fence agent sets, such as the mark by which OpenStack evacuates a compute node. */
 static bool calls_for_fencing(struct crmd *c, const struct remote_conn *conn)
@@ -317,8 +311,8 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     end->handed_over = conn->takeover == TAKEOVER_COMPLETE;
     bool is_left = node->connected && !end->handed_over && !conn->was_fenced && !calls_for_fencing(c, conn);
 
-    if (is_left && !watchdog_release_remote(c, node)) {
-        return;
+    if (is_left) {
+        watchdog_leave_remote(c, node);
     }
     if (end->handed_over) {
         forget_history(node);
@@ -335,17 +329,6 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     conn->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);
     finish(c, conn, OCF_OK, EXEC_DONE, NULL);
-}
-
-void remote_resume_stop(struct crmd *c, const char *name)
-{
-    struct exec_node *node = remote_find(c, name);
-    const struct remote_conn *conn = node ? node->remote : NULL;
-
-    if (conn && conn->current && strcmp(conn->current->action, "stop") == 0
-        && conn->takeover != TAKEOVER_EXPECTED) {
-        stop_now(c, node);
-    }
 }
 
 static void run_monitor(struct crmd *c, struct exec_node *node)

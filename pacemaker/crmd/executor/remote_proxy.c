@@ -204,24 +204,20 @@ static xmlNode *session_request(struct crmd *c, const char *node, const char *id
     return NULL;
 }
 
-static void shutdown_request(struct crmd *c, const char *name)
+static void shutdown_request(struct crmd *c, const char *name, bool goes_down)
 {
     const struct exec_node *node = lrm_node_find(c, name);
     bool refuse = node == NULL || node->in_maintenance;
 
     log_info("Pacemaker Remote node %s asks to be shut down%s", name, refuse ? " while in maintenance" : "");
+    watchdog_remote_quits(c, name, goes_down);
     if (!refuse) {
         peers_get_remote(c->peers, name);
         update_attr_shutdown(c, name);
-        send_payload(c, name, "0", "shutdown_ack", NULL, NULL);
-    } else if (node == NULL || !watchdog_delays_refusal(c, node)) {
-        proxy_refuse_shutdown(c, name);
+    } else if (node != NULL) {
+        watchdog_leave_remote(c, node); /* the executor ends as soon as it has the refusal */
     }
-}
-
-void proxy_refuse_shutdown(struct crmd *c, const char *node)
-{
-    send_payload(c, node, "0", "shutdown_nack", NULL, NULL);
+    send_payload(c, name, "0", refuse ? "shutdown_nack" : "shutdown_ack", NULL, NULL);
 }
 
 xmlNode *remote_proxy_message(struct crmd *c, const char *node, const xmlNode *msg)
@@ -233,7 +229,7 @@ xmlNode *remote_proxy_message(struct crmd *c, const char *node, const xmlNode *m
         return NULL;
     }
     if (same_text(op, "shutdown_req")) {
-        shutdown_request(c, node);
+        shutdown_request(c, node, xml_get_true(msg, "machine_stops"));
     } else if (same_text(op, "new")) {
         session_new(c, node, id, xml_get(msg, "lrmd_ipc_server"));
     } else if (same_text(op, "request")) {

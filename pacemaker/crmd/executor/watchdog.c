@@ -7,7 +7,7 @@
  *   2. A node without a suitable sbd leaves the cluster, because an upstream fencer counts on every node. It
  *      stays only if all fencers are known to follow rule 1, and no cluster node has a suitable sbd.
  * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Rule 2 allows for that.
- * watchdog_release.c has what happens to a record when its node is left in good order. */
+ * watchdog_left.c has what happens when a node is stopped in good order. */
 #include "pacemaker/crmd/executor/watchdog.h"
 
 #include "pacemaker/common/config/cluster_options.h"
@@ -43,6 +43,26 @@ static bool is_expected(struct crmd *c, const char *node)
     struct iso_now now = c->ops.rule_time(c->arg);
 
     return c->lrm->watchdog->cib != NULL && self_fencing_expected(c->lrm->watchdog->cib, node, now);
+}
+
+/* An sbd that was killed has left the watchdog armed, and one that was stopped has disarmed it. Only a node
+ * that outlives the watchdog's timeout knows which it was. Until then its record promises a reset.
+ * Scenario: watchdog/sbd-killed. */
+static void look_for_sbd(struct crmd *c)
+{
+    struct watchdog *w = c->lrm->watchdog;
+    long long sbd = c->ops.sbd_timeout_ms(c->arg);
+
+    if (sbd == SBD_NONE && w->sbd > 0) {
+        w->armed_until_ms = c->ops.mono_ms(c->arg) + 2 * w->sbd;
+    }
+    w->sbd = sbd;
+}
+
+bool watchdog_may_be_armed(struct crmd *c)
+{
+    look_for_sbd(c);
+    return c->lrm->watchdog->sbd == SBD_NONE && c->ops.mono_ms(c->arg) < c->lrm->watchdog->armed_until_ms;
 }
 
 /* ---- whether this node may take part ---- */
@@ -152,7 +172,7 @@ static void leave(struct crmd *c)
         return;
     }
     log_crit("Shutting down: this node must not run resources without a suitable sbd");
-    if (c->quorate) {
+    if (c->quorate && !watchdog_may_be_armed(c)) {
         record(c, c->name, c->uuid, c->lrm->watchdog->sbd, own_disk(c)); /* there may be no later chance */
     }
     c->lrm->watchdog->leaving = true;
@@ -187,6 +207,8 @@ static void enforce(struct crmd *c)
     } else if (runs_resources && is_exposed(c) && is_cut_off(c)) {
         log_crit("Quorum lost without a suitable sbd while peers count on the watchdog: panicking this host");
         c->ops.panic(c->arg);
+    } else if (watchdog_may_be_armed(c)) {
+        log_debug("sbd has ended: waiting to see whether the watchdog resets this node");
     } else if (w->exits_at_once && !is_exposed(c)) {
         if (sbd_recorded(w->cib, c->name) == w->sbd || !c->quorate) {
             log_crit("Shutting down: stonith-watchdog-timeout is configured but sbd does not run; resources "
@@ -222,7 +244,7 @@ void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output
     }
 }
 
-static void write_record(struct crmd *c, const char *node, const char *operation, xmlNode *data)
+void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data)
 {
     log_info("Updating the record of sbd on %s", node);
     c->lrm->watchdog->writes++;
@@ -238,12 +260,12 @@ static void record(struct crmd *c, const char *node, const char *id, long long s
     bool disk_differs = sbd_disk_recorded(cib, node) != disk;
 
     if (disk_differs && disk == SBD_DISK_UNKNOWN) {
-        write_record(c, node, "cib_delete", xml_copy(sbd_disk_pair(cib, node)));
+        watchdog_write(c, node, "cib_delete", xml_copy(sbd_disk_pair(cib, node)));
     }
     if (timeout_differs && sbd == SBD_UNKNOWN) {
-        write_record(c, node, "cib_delete", xml_copy(sbd_record_pair(cib, node)));
+        watchdog_write(c, node, "cib_delete", xml_copy(sbd_record_pair(cib, node)));
     } else if (timeout_differs || (disk_differs && disk != SBD_DISK_UNKNOWN)) {
-        write_record(c, node, "cib_modify", sbd_record_new(cib, node, id, sbd, disk));
+        watchdog_write(c, node, "cib_modify", sbd_record_new(cib, node, id, sbd, disk));
     }
 }
 
@@ -262,7 +284,11 @@ static void record_report(struct crmd *c, const char *node, const char *id, long
  * peer of release 0.3 needs it and would write it again. */
 static void record_survivor(struct crmd *c, const peer_t *peer, const struct contact *contact)
 {
-    if (contact->ticks >= SETTLE_TICKS && sbd_recorded(c->lrm->watchdog->cib, peer->name) != SBD_ASSUMED) {
+    if (contact->ticks < SETTLE_TICKS) {
+        return;
+    }
+    watchdog_forget_left(c, peer->name, "the node is back");
+    if (sbd_recorded(c->lrm->watchdog->cib, peer->name) != SBD_ASSUMED) {
         record(c, peer->name, peer->uuid, SBD_UNKNOWN, SBD_DISK_UNKNOWN);
     }
 }
@@ -272,9 +298,7 @@ static void record_survivor(struct crmd *c, const peer_t *peer, const struct con
  * it may be out of reach when the cluster begins to expect that. */
 static void record_remote(struct crmd *c, const char *name, const struct contact *remote)
 {
-    if (remote->leaving) {
-        return;
-    }
+    left_forget_if_probed(c, lrm_node_find(c, name));
     if (remote->sbd > 0) {
         bool is_armed = remote->expected && !remote->disarmed;
 
@@ -296,7 +320,12 @@ static void update_records(struct crmd *c)
     if (!member || !c->quorate || w->querying || w->writes > 0 || w->pause_ticks > 0) {
         return;
     }
-    record_report(c, c->name, c->uuid, w->sbd, own_disk(c));
+    if (!watchdog_may_be_armed(c)) {
+        record_report(c, c->name, c->uuid, w->sbd, own_disk(c));
+    }
+    if (!w->has_left) {
+        left_forget_if_probed(c, c->lrm->local);
+    }
     g_hash_table_iter_init(&iter, w->peers);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         const peer_t *peer = peers_find(c->peers, 0, name);
@@ -490,11 +519,10 @@ void watchdog_review(struct crmd *c)
     if (w->cib == NULL || c->stopped || c->name == NULL || !crmd_has(c, F_CIB_CONNECTED)) {
         return;
     }
-    w->sbd = c->ops.sbd_timeout_ms(c->arg);
+    look_for_sbd(c);
     g_hash_table_foreach_remove(w->remotes, has_lost_contact, c);
     update_records(c);
     check_remotes(c);
-    watchdog_resume_releases(c);
     enforce(c);
 }
 
@@ -535,7 +563,7 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
     w->timeout_ms = watchdog_timeout_of(w->cib, c->ops.rule_time(c->arg));
     w->former_timeout_ms = watchdog_timeout_formerly(w->cib, c->ops.rule_time(c->arg));
     w->expected = c->name != NULL && is_expected(c, c->name);
-    w->sbd = c->ops.sbd_timeout_ms(c->arg);
+    look_for_sbd(c);
     if (!was_asked && asks_for_sbd(c)) {
         w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c);
     }
@@ -600,5 +628,8 @@ void watchdog_tick(struct crmd *c)
     g_hash_table_foreach(w->remotes, count_tick, NULL);
     w->joined_ticks = c->dc != NULL && c->first_join_done ? MIN(w->joined_ticks + 1, SETTLE_TICKS) : 0;
     w->pause_ticks -= w->pause_ticks > 0;
+    if (crmd_has(c, F_SHUTDOWN)) {
+        c->ops.wake_fsa(c->arg); /* watchdog_leave_self() may be waiting for the time to pass */
+    }
     watchdog_review(c);
 }

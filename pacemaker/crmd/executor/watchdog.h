@@ -14,33 +14,34 @@ struct contact {
     bool told;      /* a remote node has been sent the option ... */
     bool current;   /* ... and it has checked the one that applies now */
     bool disarmed;  /* it was sent 0, and has not answered since it was sent another timeout */
-    bool leaving;   /* its release waits for the CIB */
-    bool quits;     /* it has asked to be shut down in maintenance, and waits for the refusal */
+    bool quits;     /* it has asked to be shut down ... */
+    bool goes_down; /* ... because its machine is shutting down */
     unsigned ticks; /* since it came, or since the timeout changed */
 };
-
-/* The release of this node, when its controller stops. */
-enum own_release { RELEASE_NOT_BEGUN, RELEASE_READS, RELEASE_WRITES, RELEASE_FAILED, RELEASE_DONE };
 
 struct watchdog {
     bool involved; /* sbd or the option has been seen; other clusters pay nothing */
     bool querying, query_again;
     xmlNode *cib; /* the configuration alone; NULL before the first answer */
     long long timeout_ms, sbd;
+    long long armed_until_ms;    /* monotonic: an sbd that has vanished may reset this node until then */
     long long former_timeout_ms; /* what older nodes take for the timeout */
     bool expected;               /* this node is expected to self-fence */
     GHashTable *peers, *remotes; /* name -> struct contact */
     unsigned writes, pause_ticks, joined_ticks;
     bool warned, leaving, exits_at_once;
-    enum own_release release;
+    bool has_left; /* this controller stops, and has recorded what stays on its node */
 };
 
 /* ---- watchdog.c ---- */
 /* Ends a CIB call that is counted in writes. */
 void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node);
+/* Changes the nodes section, and frees data. */
+void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data);
+bool watchdog_may_be_armed(struct crmd *c); /* although sbd no longer runs */
 
-/* ---- watchdog_release.c ---- */
-void watchdog_resume_releases(struct crmd *c); /* quorum may have changed, or a pause has ended */
+/* ---- watchdog_left.c ---- */
+void left_forget_if_probed(struct crmd *c, const struct exec_node *node);
 
 /* ---- watchdog_options.c ---- */
 void watchdog_translate_options(struct crmd *c); /* on the DC */

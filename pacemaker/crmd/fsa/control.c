@@ -19,7 +19,7 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->queue = g_queue_new();
     fsa_timers_init(c);
     c->members = membership_new();
-    lrm_init(c, relay_answer);
+    lrm_init(c, relay_answer, claims_by_node);
     te_init(c);
     c->join = join_new();
     c->machine = g_new0(struct machine, 1);
@@ -237,7 +237,8 @@ void act_shutdown(struct crmd *c, const struct fsa_entry *entry)
 {
     crmd_set_flag(c, F_SHUTDOWN);
     if (crmd_has(c, F_CIB_CONNECTED) && !crmd_has(c, F_IN_RECOVERY)) {
-        if (!watchdog_release_unmanaged(c) || watchdog_is_recording(c)) {
+        watchdog_leave_unmanaged(c);
+        if (watchdog_is_recording(c)) {
             fsa_stall(c, entry, A_SHUTDOWN);
             return;
         }
@@ -264,7 +265,7 @@ void act_lrm_disconnect(struct crmd *c, const struct fsa_entry *entry)
 void act_ha_disconnect(struct crmd *c, const struct fsa_entry *entry)
 {
     if (crmd_has(c, F_HA_CONNECTED)) {
-        if (!watchdog_release_self(c)) { /* all results are in, and the quorum is still known */
+        if (!watchdog_leave_self(c)) { /* all results are in, and the quorum is still known */
             fsa_stall(c, entry, A_HA_DISCONNECT);
             return;
         }

@@ -109,6 +109,24 @@ GPtrArray *claims_all(const struct crmd *c)
     return all;
 }
 
+GHashTable *claims_by_node(struct crmd *c)
+{
+    g_autoptr(GPtrArray) all = claims_all(c);
+    GHashTable *nodes = name_table((GDestroyNotify)g_hash_table_destroy);
+
+    for (guint i = 0; i < all->len; i++) {
+        const struct claim *claim = all->pdata[i];
+        bool is_promoted = crmd_has_claim(c, claim->rsc, claim->node, true);
+
+        if (!g_hash_table_contains(nodes, claim->node)) {
+            g_hash_table_insert(nodes, g_strdup(claim->node), g_hash_table_new(g_str_hash, g_str_equal));
+        }
+        g_hash_table_insert(g_hash_table_lookup(nodes, claim->node), claim->rsc,
+                            is_promoted ? "Promoted" : "Started");
+    }
+    return nodes;
+}
+
 static struct claim *remember(struct crmd *c, const char *id, const struct claim *like)
 {
     struct claim *claim = g_new(struct claim, 1);
@@ -414,6 +432,7 @@ void claims_release_by_order(struct crmd *c, const char *rsc, const char *node, 
     struct order *order = g_new(struct order, 1);
 
     *order = (struct order){g_strdup(rsc), g_strdup(node), g_strdup(who)};
+    watchdog_forget_left_resource(c, node, rsc);
     if (c->te->claims->kept) {
         obey(c, 0, 0, NULL, order);
         order_free(order);

@@ -1,6 +1,7 @@
 /* Fencing as the transition engine and the controllers see it (controller.md §4.9). */
 #include "pacemaker/crmd/transition/claims.h"
 #include "pacemaker/crmd/transition/transition_private.h"
+#include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/transition_key.h"
 
 void fence_connect(struct crmd *c)
@@ -398,6 +399,17 @@ static void fencing_succeeded(struct crmd *c, struct te_action *action, const ch
     fence_reset_count(c, target);
 }
 
+/* The rest of the transition goes on, because upstream would not have asked for this fencing.
+ * Scenarios: waits/unfenceable_claim-*. */
+static void claim_fencing_failed(struct crmd *c, const char *target, int status, const char *reason)
+{
+    log_warn("Fencing of %s failed: %s (only the resources that may be active there wait for it)", target,
+             text_or(reason, exec_status_str(status)));
+    if (status != EXEC_NO_FENCE_DEVICE && !too_many_failures(c, target)) {
+        te_schedule_again(c, "Stonith failed");
+    }
+}
+
 static void fencing_failed(struct crmd *c, struct te_action *action, const char *target, int status,
                            const char *reason)
 {
@@ -406,6 +418,8 @@ static void fencing_failed(struct crmd *c, struct te_action *action, const char 
     if (status == EXEC_NO_FENCE_DEVICE && te_meta(action, "CRM_meta_unseen")) {
         remote_assume_unused(c, target);
         abort_for_failure(c, DONE_RESTART, target);
+    } else if (xml_get_true(action->xml->parent->parent, CLAIM_ONLY_FENCING)) {
+        claim_fencing_failed(c, target, status, reason);
     } else if (status == EXEC_NO_FENCE_DEVICE) {
         log_warn("Fencing operation %d for %s failed: %s (aborting transition and giving up for now)",
                  action->id, target, text_or(reason, exec_status_str(status)));
@@ -562,6 +576,10 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
     peer_t *peer = peers_find_remote(c->peers, event->target);
     bool remote = peer != NULL;
 
+    /* Every controller does this, because the DC may be lost, or may be upstream's. */
+    if (!event->by_watchdog && !event->by_disk) {
+        watchdog_forget_left(c, event->target, "the node is fenced");
+    }
     if (crmd_has(c, F_THE_DC)) {
         fence_update_node(c, event->target, uuid);
         if (same_text(event->executioner, "a human")) { /* no device could repeat it after a migration */

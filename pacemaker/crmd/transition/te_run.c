@@ -364,6 +364,27 @@ void te_graph_complete(struct crmd *c)
     c->ops.wake_fsa(c->arg);
 }
 
+static gboolean is_overdue(gpointer timer, gpointer action, gpointer unused)
+{
+    return ((const struct te_action *)action)->is_overdue;
+}
+
+/* The longer wait for a claim's probe protects one resource, so the next decision must not wait for it. The
+ * probe is not recorded as failed. Its claim stays in doubt, and that decision asks again.
+ * Scenarios: waits/queued_probe-*. */
+static void give_up_overdue_probes(struct crmd *c, const struct te_graph *graph)
+{
+    struct te_action *probe;
+
+    while (graph->completion != DONE_DONE &&
+           (probe = g_hash_table_find(c->te->action_timers, is_overdue, NULL)) != NULL) {
+        log_notice("No longer waiting for %s on %s: there is something else to decide",
+                   text_or(te_key(probe), "?"), text_or(te_node(probe), "?"));
+        probe->failed = true;
+        te_confirm(c, probe);
+    }
+}
+
 void crmd_run_graph(crmd_t *c)
 {
     static const struct graph_fns fns = {te_allowed, te_initiate};
@@ -376,6 +397,7 @@ void crmd_run_graph(crmd_t *c)
         te_graph_complete(c);
         return;
     }
+    give_up_overdue_probes(c, c->te->graph);
     result = graph_pass(c, c->te->graph, throttle_batch_limit(c, c->te->graph->batch_limit), &fns);
     if (c->stopped || c->te->graph == NULL) {
         return;
@@ -478,15 +500,18 @@ void te_stop_timer(struct crmd *c, struct te_action *action)
     }
 }
 
+static void run_timer(struct crmd *c, struct te_action *action, unsigned long long ms)
+{
+    action->timer = dynamic_timer(c);
+    g_hash_table_insert(c->te->action_timers, GUINT_TO_POINTER(action->timer), action);
+    c->ops.timer_start(c->arg, action->timer, ms > INT32_MAX ? INT32_MAX : (unsigned)ms);
+}
+
 static void start_timer(struct crmd *c, const struct te_graph *graph, struct te_action *action)
 {
     unsigned long long ms = (action->timeout_ms ? action->timeout_ms : graph->network_delay_ms);
 
-    ms += graph->network_delay_ms;
-    ms += (unsigned)MAX(xml_int_or(action->xml->parent->parent, CLAIM_PROBE_QUEUED, 0), 0);
-    action->timer = dynamic_timer(c);
-    g_hash_table_insert(c->te->action_timers, GUINT_TO_POINTER(action->timer), action);
-    c->ops.timer_start(c->arg, action->timer, ms > INT32_MAX ? INT32_MAX : (unsigned)ms);
+    run_timer(c, action, ms + graph->network_delay_ms);
 }
 
 void te_confirm(struct crmd *c, struct te_action *action)
@@ -812,6 +837,11 @@ static void record_lost(struct crmd *c, const struct te_action *action)
     g_free(reason);
 }
 
+static unsigned may_be_queued_ms(const struct te_action *action)
+{
+    return (unsigned)MAX(xml_int_or(action->xml->parent->parent, CLAIM_PROBE_QUEUED, 0), 0);
+}
+
 void te_action_timeout(struct crmd *c, unsigned timer)
 {
     struct te_action *action = g_hash_table_lookup(c->te->action_timers, GUINT_TO_POINTER(timer));
@@ -827,9 +857,15 @@ void te_action_timeout(struct crmd *c, unsigned timer)
                    text_or(te_router(c, action), "?"), action->timeout_ms + c->te->graph->network_delay_ms);
         return;
     }
+    if (!action->is_overdue && may_be_queued_ms(action) > 0) {
+        action->is_overdue = true;
+        run_timer(c, action, may_be_queued_ms(action));
+        te_trigger(c);
+        return;
+    }
     log_err("Node %s did not send %s result (via %s) within %ums (action timeout plus cluster-delay)",
             text_or(te_node(action), "?"), text_or(te_task(action), "?"), text_or(te_router(c, action), "?"),
-            action->timeout_ms + c->te->graph->network_delay_ms);
+            action->timeout_ms + c->te->graph->network_delay_ms + may_be_queued_ms(action));
     action->failed = true;
     te_confirm(c, action);
     te_abort(c, SCORE_INF, DONE_RESTART, "Action lost", NULL);

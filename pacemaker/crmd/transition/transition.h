@@ -61,6 +61,7 @@ void recovery_loss_free(void *loss);
 void claims_cib_changed(struct crmd *c, const xmlNode *patchset);
 /* The DC writes its uuid with this change of the <cib> element. */
 void claims_take_over(struct crmd *c, xmlNode *cib);
+GHashTable *claims_by_node(struct crmd *c); /* an lrm_claimed_fn */
 /* who, a user and a node, has refreshed the resource on that offline node. rsc NULL: all resources. */
 void claims_release_by_order(struct crmd *c, const char *rsc, const char *node, const char *who);
 void claims_node_left(struct crmd *c,

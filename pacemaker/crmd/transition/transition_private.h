@@ -27,6 +27,7 @@ struct te_action {
     unsigned interval_ms;
     unsigned timer; /* running timer's id, 0 = none */
     bool executed, confirmed, failed, counted;
+    bool is_overdue; /* a claim's probe that may be queued, and whose usual time is over */
 };
 
 enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };

@@ -22,12 +22,13 @@ def form_watched(s, **settings):
         sbd.wait_logged(h, "Servant pcmk is healthy")
 
 
-def form_with_remote(s, monitor="3s"):
+def form_with_remote(s, monitor="3s", host=None):
     s.form()
     s.start_remote()
     name = s.target.name
     s.serve(cibs.primitive(name, "ocf:pacemaker:remote", ops=cibs.op(name, "start", timeout="60s") +
-                           cibs.op(name, "monitor", monitor, timeout="10s")))
+                           cibs.op(name, "monitor", monitor, timeout="10s")),
+            cibs.location(name, host.name, "INFINITY") if host is not None else "")
     if not s.upstream:
         sbd.wait_logged(s.target, "Servant pcmk is healthy")
 
@@ -64,15 +65,19 @@ def is_spared(host):
     expect(host.running(), host.name + " was reset")
 
 
+def left_running(s):
+    return "left-running-ledger" in s.first.out("cibadmin", "-Q", "-o", "nodes")
+
+
 def only_upstream_writes_twice(s):
     set_option(s, "maintenance-mode", "false")
     if s.upstream:
         L.wait_until(lambda: s.text("violations"), 120, "a second writer")
         return
-    L.wait_until(lambda: s.target.name + " failed" in s.history(s.first, s.target.name), 90, "the failure")
+    L.wait_until(lambda: " successful" in s.history(s.first, s.target.name), 150, "the fencing")
     time.sleep(WAIT)
     s.one_writer()
-    expect(record(s) == "none" and s.writer() == s.target.name, "the service has not stayed")
+    expect(left_running(s) and s.writer() == s.target.name, "the service has not stayed")
 
 
 # ---- before sbd watches ----
@@ -159,15 +164,15 @@ def node_returns(s):
     form_watched(s)
     begin_maintenance(s)
     s.target.run("systemctl", "stop", "pacemaker", "corosync")
-    expect(not s.target.pids("sbd") and record(s) == "none", "sbd runs, or the record says so")
-    expect("until it is back" in s.first.run("crm_verify", "-L").stdout, "crm_verify does not name the node")
+    expect(not s.target.pids("sbd") and left_running(s), "sbd runs, or the service is not recorded")
+    expect("ledger was left running" in s.first.run("crm_verify", "-L").stdout, "crm_verify is silent")
     s.c.start_stack([s.target])
     s.c.wait_complete()
     s.target.run("systemctl", "restart", "pacemaker")
     s.c.wait_complete()
     s.c.wait_rest()
     set_option(s, "maintenance-mode", "false")
-    L.wait_until(lambda: record(s) == "%ds" % sbd.WATCHDOG_TIMEOUT, 30, "the record")
+    L.wait_until(lambda: not left_running(s), 30, "the end of the record")
     s.c.wait_rest()
     s.target.cut()
     s.wait_writer([h.name for h in s.others(s.target)], 120)
@@ -185,14 +190,13 @@ def empty_node_stops(s):
 
 
 def disk_is_no_longer_read(s):
-    """[disk-unread-after-stop] With Pacemaker alone stopped, sbd still obeys the disk."""
+    """[left-with-resources] With Pacemaker alone stopped, sbd still obeys the disk."""
     boot_with_disk(s)
     s.c.form()
     s.serve(cibs.primitive("disk", "stonith:fence_sbd", {"devices": sbd.DISK}), wait=0)
     begin_maintenance(s)
     s.target.run("systemctl", "stop", "pacemaker", "corosync")
-    set_option(s, "maintenance-mode", "false")
-    L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+    only_upstream_writes_twice(s)
     s.members[1].run("systemctl", "stop", "pacemaker")
     s.first.run("sbd", "-d", sbd.DISK, "message", s.members[1].name, "reset")
     wait_reset(s.members[1])
@@ -304,12 +308,32 @@ def remote_executor_stops_in_maintenance(s):
 
 
 def remote_executor_stops_alone(s):
-    """[stop-unrecorded] Its host is gone, and the stop would be over before anything resets the node."""
+    """Its host is gone, so nobody hears of the stop."""
     form_with_remote(s)
     s.first.run("kill", "-STOP", str(s.first.pids("pacemakerd")[0]))
     s.first.run("kill", "-KILL", str(s.first.pids("pacemaker-controld")[0]))
     s.target.run("systemctl", "stop", "--no-block", "pacemaker_remote", check=False)
-    wait_reset(s.target)
+    is_spared(s.target)
+
+
+def last_host_stops(s):
+    """Without quorum it can record nothing, but the remote node is not reset."""
+    form_with_remote(s, host=s.first)
+    begin_maintenance(s)
+    for h in reversed(s.members):
+        h.run("systemctl", "stop", "pacemaker", "corosync")
+    is_spared(s.target)
+
+
+def node_stops_while_cut_off(s):
+    """[stop-unrecorded]"""
+    form_watched(s, SBD_WATCHDOG_TIMEOUT=WAIT)
+    begin_maintenance(s)
+    s.target.cut()
+    s.target.run("systemctl", "stop", "pacemaker", "corosync")
+    set_option(s, "maintenance-mode", "false")
+    L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+    expect(s.target.running(), "the node was reset")
 
 
 OURS, BOTH, WITH_AGENTS = ("ours",), ("ours", "debian"), ("ours+shells", "debian")
@@ -323,6 +347,7 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("only upstream counts on a node that was left", node_is_left, THREE, BOTH),
           ("a node that returns is watched again", node_returns, THREE, OURS),
           ("a stop without resources changes nothing", empty_node_stops, THREE, BOTH),
+          ("a node that stops while it is cut off is spared", node_stops_while_cut_off, THREE, BOTH),
           ("an sbd that has ended reads no disk", disk_is_no_longer_read, THREE, WITH_AGENTS),
           ("a refresh resets no remote node", remote_node_is_refreshed, REMOTE, BOTH),
           ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
@@ -335,7 +360,8 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
            OURS),
           ("only upstream counts on a remote node that was stopped", remote_executor_stops_in_maintenance,
            REMOTE, BOTH),
-          ("a remote node that stops without its host is reset", remote_executor_stops_alone, REMOTE, OURS)]
+          ("a remote node that stops without its host is spared", remote_executor_stops_alone, REMOTE, BOTH),
+          ("the stop of the last host resets no remote node", last_host_stops, {"outsider": True}, BOTH)]
 
 
 class States:

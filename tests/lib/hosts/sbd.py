@@ -1,10 +1,13 @@
 """Debian's sbd on lab hosts.
 
-Its watchdog is /dev/null. When sbd resets its machine, the lab host ends and nothing else does; a host whose
-sbd is killed is not reset, as it would be by a real watchdog.
+Its watchdog is /dev/null. When sbd resets its machine, the lab host ends and nothing else does. A host whose
+sbd is killed is reset only if the test uses a Watchdog.
 """
 import contextlib
 import os
+import select
+import threading
+import time
 
 from lib.hosts import lab as L
 from lib.hosts import unpacked
@@ -79,3 +82,38 @@ def shared_disk(lab):
         yield
     finally:
         L.run("losetup", "-d", loop)        # it goes when the last sbd has ended
+
+
+class Watchdog(threading.Thread):
+    """A watchdog device that cuts its host's power. It is a pipe on the shared disk. As with the kernel's
+    devices, each byte restarts the timer, and "V" before the close disarms it."""
+
+    def __init__(self, shared, host, timeout):
+        super().__init__(daemon=True)
+        self.host, self.timeout, self.resets = host, timeout, 0
+        self.device = "/shared/watchdog-" + host.name
+        path = os.path.join(shared, os.path.basename(self.device))
+        os.mkfifo(path)
+        self.pipe = os.open(path, os.O_RDWR)
+        self.ended = threading.Event()
+
+    def run(self):
+        due, boot = None, None
+        while not self.ended.is_set():
+            if select.select([self.pipe], [], [], 0.2)[0]:
+                is_disarmed = os.read(self.pipe, 4096).endswith(b"V")
+                due, boot = None if is_disarmed else time.monotonic() + self.timeout, self.host.nspawn_pid()
+            elif due is not None and time.monotonic() > due:
+                due = None
+                if self.host.running() and self.host.nspawn_pid() == boot:
+                    self.resets += 1
+                    self.host.power_off()
+
+    def __enter__(self):
+        self.start()
+        return self
+
+    def __exit__(self, *unused):
+        self.ended.set()
+        self.join()
+        os.close(self.pipe)

@@ -370,6 +370,18 @@ void admin_refresh_offline(struct host *h, const char *node)
     refresh(h, node, "", true);
 }
 
+void admin_vouch(struct host *h, const char *node, const char *rsc)
+{
+    XML_AUTO xmlNode *history = xml_new("lrm_resource");
+
+    xml_set(history, "id", rsc);
+    xml_set(history, "class", "ocf");
+    xml_set(history, "provider", "pacemaker");
+    xml_set(history, "type", "Dummy");
+    note(h, "administrator: refresh %s on %s", rsc, node);
+    forget_resource(h, node, history, true);
+}
+
 void admin_reprobe(struct host *h, struct host *node)
 {
     const struct host *router = node != NULL && host_is_remote(node) ? remote_router(node) : node;

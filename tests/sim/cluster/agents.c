@@ -493,6 +493,21 @@ static void fail_to_execute(struct agent *a)
     }
 }
 
+static uint64_t as_scenario_wants(struct agent *a, const lrmd_op_t *op, uint64_t us)
+{
+    struct next_call *next = &a->service->next_call;
+
+    if (next->task == NULL || !is(a, next->task) || op->interval_ms != 0) {
+        return us;
+    }
+    next->task = NULL;
+    if (next->stays_pending) {
+        a->rc = OCF_UNKNOWN;
+        a->status = EXEC_PENDING;
+    }
+    return next->seconds > 0 ? next->seconds * SIM_SECOND : us;
+}
+
 static void launch(struct agent *a, const lrmd_op_t *op)
 {
     const char *rsc = op->rsc->id, *action = op->action;
@@ -510,7 +525,7 @@ static void launch(struct agent *a, const lrmd_op_t *op)
         us = busy_call_begins(h, op);
     } else {
         us = h->cluster->trial != NULL ? pending_call_begins(h, a, op, &a->rc) : decide(h->cluster, a);
-        us = within_timeout(a, us, op->timeout_ms);
+        us = as_scenario_wants(a, op, within_timeout(a, us, op->timeout_ms));
     }
     if (!is(a, "monitor")) {
         note(h, "agent %s %s", rsc, action);

@@ -8,13 +8,16 @@
  * 4. What follows from those: a guest node is fenced by a restart of its container, and what depends on a
  *    delayed start is stopped and not started.
  * 5. A guest node does not count as fenced while its container has an open claim.
+ * 6. If that container is held back, other resources are placed without the guest.
  * 6. A DC that keeps claims lets the first promotion wait for a pending member that nobody has met.
  *
  * Every resource has the same role and the same nodes in both. */
 #include "tests/sim/cluster/caution.h"
 
 #include "pacemaker/common/config/claim.h"
+#include "pacemaker/common/config/left_running.h"
 #include "pacemaker/common/op_key.h"
+#include "stonithd/devices/self_fencing.h"
 #include "tests/sim/cluster/excuses.h"
 
 #define ONE_IN 16u /* of the decisions for which the scheduler itself doubts no claim */
@@ -74,9 +77,28 @@ static bool is_same_primitive(const char *a, const char *b)
     return rsc_id_length(a) == rsc_id_length(b) && strncmp(a, b, rsc_id_length(a)) == 0;
 }
 
-/* NULL stands for any resource, or any node. */
+static bool was_left_running(const xmlNode *cib, const char *rsc, const char *node)
+{
+    xml_foreach(entry, xml_first(xml_first(cib, "configuration"), "nodes"), "node") {
+        g_autoptr(GPtrArray) pairs = left_running_pairs((xmlNode *)cib, xml_get(entry, "uname"));
+
+        for (guint i = 0; i < pairs->len && (node == NULL || same_text(xml_get(entry, "uname"), node)); i++) {
+            g_autofree char *left = left_running_resource(xml_get(pairs->pdata[i], "name"));
+
+            if (rsc == NULL || is_same_primitive(left, rsc)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* NULL stands for any resource, or any node. The record of what was left running counts as open claims. */
 static bool has_open_claim(const xmlNode *cib, const char *rsc, const char *node)
 {
+    if (was_left_running(cib, rsc, node)) {
+        return true;
+    }
     xml_foreach(claim, claims_of(cib), "claim") {
         bool is_there = node == NULL || same_text(xml_get(claim, "node"), node) ||
                         same_text(xml_get(claim, "from"), node);
@@ -281,6 +303,19 @@ static void compare_states(const struct comparison *c, const struct pe_rsc_vec *
     }
 }
 
+static bool holds_a_machine_back(const struct comparison *c)
+{
+    for (uint32_t i = 0; i < c->with->nodes.n; i++) {
+        const pe_node *n = c->with->nodes.v[i], *bare = c->without->nodes.v[i];
+
+        if (pe_is_guest(n) && n->conn->container->assigned == NULL &&
+            bare->conn->container->assigned != NULL && has_open_claim(c->cib, n->conn->container->id, NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void caution_check(struct host *dc, const struct pe_input *input, const pe_sched *decision)
 {
     bool is_sampled = decision->doubts.n > 0 || dc->cluster->scheduler_runs % ONE_IN == 0;
@@ -297,8 +332,10 @@ void caution_check(struct host *dc, const struct pe_input *input, const pe_sched
         dc, input->cib, decision, without, steps_of(decision->graph), steps_of(without->graph)};
 
     compare_states(&c, &decision->resources, &without->resources);
-    compare_steps(&c, c.steps_with, c.steps_without, may_be_added, "add");
-    compare_steps(&c, c.steps_without, c.steps_with, may_be_missing, "remove");
+    if (!holds_a_machine_back(&c)) {
+        compare_steps(&c, c.steps_with, c.steps_without, may_be_added, "add");
+        compare_steps(&c, c.steps_without, c.steps_with, may_be_missing, "remove");
+    }
     g_hash_table_destroy(c.steps_with);
     g_hash_table_destroy(c.steps_without);
     pe_free(without);

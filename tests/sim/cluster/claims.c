@@ -103,6 +103,7 @@ static void check_host(struct host *dc, struct host *h)
         if (service_active(service) && !service->by_hand && !shape_is_forgotten(h, service->name) &&
             !crmd_has_claim(controld_core(dc), service->name, h->name, promoted) &&
             !cib_has_claim(based_cib(dc), service->name, h->name, promoted) &&
+            !sbd_records_left(based_cib(dc), h, service->name) &&
             !is_removed_and_forgotten(based_cib(dc), h, service->name) &&
             !is_unknown(based_cib(dc), h, service->name)) {
             cluster_fail(h->cluster, dc, "%s is %s on %s without a claim", service->name,

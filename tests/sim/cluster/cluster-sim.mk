@@ -113,6 +113,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/transitions.c \
 	tests/sim/cluster/scenarios/unprobed.c \
 	tests/sim/cluster/scenarios/known_watchdog.c \
+	tests/sim/cluster/scenarios/waits.c \
 	tests/sim/cluster/scenarios/watchdog_left.c \
 	tests/sim/cluster/scenarios/watchdog.c \
 	tests/sim/cluster/schedulerd.c \

@@ -87,6 +87,13 @@ enum service_state { SERVICE_STOPPED, SERVICE_STARTING, SERVICE_STARTED, SERVICE
 
 enum agent_file { AGENT_SOUND, AGENT_NOT_EXECUTABLE, AGENT_MISSING };
 
+/* How a scenario wants the next call of one task to go. "monitor" means a probe. */
+struct next_call {
+    const char *task;               /* NULL: as it comes */
+    unsigned seconds;               /* it takes so long, whatever its timeout is */
+    bool stays_pending;             /* it has no result, as for a systemd unit that is activating */
+};
+
 struct service {
     char *name;                     /* of the resource as the executor knows it */
     enum service_state state;
@@ -109,6 +116,7 @@ struct service {
     bool start_is_planned;          /* here, by the last decision */
     uint64_t seen_stopped_at;       /* by an agent, and no start has been planned since; or 0 */
     enum agent_file file;
+    struct next_call next_call;
     const char *address, *setting;  /* the parameters that it runs with, interned; NULL: it has none */
     struct agent *agent;            /* at work, or NULL */
 };
@@ -127,6 +135,7 @@ struct sbd {
     bool has_disk;
     uint64_t fed_at;                /* the watchdog */
     bool watched, had_quorum, killed;
+    bool vanished;                  /* it was killed, and the controller can see that */
     bool unused;                    /* a remote node's executor was sent 0, and does not answer sbd */
     bool passive;                   /* Pacemaker has stopped in good order, and has not started again ... */
     bool ended;                     /* ... and corosync was stopped too, and sbd with it */
@@ -175,6 +184,7 @@ struct host {
     bool leaving;                   /* an orderly stop is under way */
     bool stays_on;                  /* ... of the stack alone, or that is down: the services keep running */
     bool keeps_corosync;            /* ... or only of Pacemaker */
+    bool goes_down;                 /* ... or of the whole machine, with whatever still runs there */
     uint32_t boot;                  /* grows when the power comes or goes */
     pid_t last_pid;                 /* every boot gives the same process IDs again */
     uint64_t powered_at, lost_power_at;
@@ -389,6 +399,7 @@ void host_free(struct host *h);
 void host_power_on(struct host *h, uint64_t boot_us);
 void host_power_off(struct host *h, const char *why);
 void host_stop_pacemaker(struct host *h);   /* systemctl poweroff */
+void host_shut_down(struct host *h);        /* systemctl poweroff */
 void host_stop_stack(struct host *h);       /* systemctl stop pacemaker corosync */
 void host_start_stack(struct host *h);      /* after that */
 void host_kill_corosync(struct host *h);
@@ -494,6 +505,7 @@ unsigned remote_routers(struct host *remote);           /* how many; two while t
 void remote_start(struct host *remote);                 /* it has booted */
 void remote_executor_ended(struct host *remote);        /* it was killed */
 void remote_ask_to_leave(struct host *remote);          /* its executor is told to end */
+void remote_quit(struct host *remote);                  /* ... in maintenance, so it ends at once */
 void remote_closed(struct host *remote);                /* whoever is connected notices */
 void remote_notify(struct host *remote, const char *client, const xmlNode *msg);
 int remote_call(struct daemon *controld, const char *node, const char *op, const xmlNode *data,
@@ -568,9 +580,12 @@ void sbd_stack_stopped(struct host *h, bool fatal);
 void sbd_stack_starts(struct host *h);
 void sbd_reset(struct host *h);             /* at once */
 void sbd_panic(struct host *h);             /* by the watchdog if there is one, else at once */
+void sbd_kill(struct host *h);              /* its process ends, and the watchdog stays armed */
 void sbd_repair(struct world *c);
 void sbd_tick(struct world *c);             /* each second */
 bool sbd_spares(const struct host *h);
+/* Does that CIB record that a service, or any with NULL, was left running on the host or its carrier? */
+bool sbd_records_left(const xmlNode *cib, const struct host *h, const char *service);
 bool sbd_confirm_remote(struct world *c);
 bool sbd_is_record(const xmlNode *data);    /* of a call to the CIB manager */
 void sbd_check_remote(void *controld, const char *node, const char *timeout);
@@ -599,6 +614,7 @@ void admin_reprobe(struct host *h, struct host *node);  /* crm_resource --refres
 void admin_refresh(struct host *h, const char *node);   /* all that runs there is looked for anew */
 void admin_refresh_some(struct host *h, const char *node, const char *prefix);  /* of the resources' names */
 void admin_refresh_offline(struct host *h, const char *node);   /* all resources, one by one */
+void admin_vouch(struct host *h, const char *node, const char *rsc);    /* one, also without a history */
 bool admin_can_work(struct host *h);        /* it has quorum and has joined */
 void admin_modify(struct host *h, const char *section, const char *text);
 void admin_replace(struct host *h, const char *section, const xmlNode *xml);

@@ -197,12 +197,19 @@ static void on_write_pe_core(void *arg, const xmlNode *cib)
 
 static long long on_sbd_timeout(void *arg)
 {
-    return ((struct daemon *)arg)->host->sbd.timeout_s * 1000LL;
+    const struct sbd *sbd = &((struct daemon *)arg)->host->sbd;
+
+    return sbd->vanished ? 0 : sbd->timeout_s * 1000LL;
 }
 
 static bool on_sbd_has_disk(void *arg)
 {
     return ((struct daemon *)arg)->host->sbd.has_disk;
+}
+
+static bool on_machine_is_stopping(void *arg)
+{
+    return ((struct daemon *)arg)->host->goes_down;
 }
 
 static void on_panic(void *arg)
@@ -236,6 +243,7 @@ static struct crmd_ops ops = {
     .write_pe_core = on_write_pe_core,
     .sbd_timeout_ms = on_sbd_timeout,
     .sbd_has_disk = on_sbd_has_disk,
+    .machine_is_stopping = on_machine_is_stopping,
     .panic = on_panic,
     .quit = on_quit,
 };

@@ -435,6 +435,7 @@ static void fence_notice(struct daemon *d, const xmlNode *msg)
             .legacy_rc = fence_result_legacy(&result),
             .target_joined = xml_get_true(data, "st_target_joined"),
             .by_watchdog = xml_get_true(data, "st_by_watchdog"),
+            .by_disk = xml_get_true(data, "st_by_disk"),
             .age_ms = xml_int_or(data, "st_age_ms", 0),
         };
         reports_controller_hears(d->host, msg);

@@ -20,6 +20,7 @@ struct operation {
     bool ordered;          /* ... and then one of them to use a device */
     uint32_t target_boot;  /* in which the target answered the query; 0: it has not */
     bool command_merged;   /* a peer has answered with the result of another operation's command */
+    bool target_was_left;  /* when it was reported, the CIB recorded services that were left running there */
     bool required_offered; /* a peer has answered with a device that must unfence */
 };
 
@@ -176,6 +177,10 @@ static void check_success(void *owner, void *data)
         note(op->target, "counts as fenced, and all its resources have been stopped");
         return;
     }
+    if (op->target_was_left) {
+        note(op->target, "counts as fenced, except for what was left running there");
+        return;
+    }
     cluster_fail(c, op->target, "is reported as fenced, but has had power and its data since the request");
 }
 
@@ -286,6 +291,7 @@ void reports_check(struct host *reporter, const xmlNode *notification)
         return;
     }
     op->fenced_at = c->sim->now;
+    op->target_was_left = sbd_records_left(based_cib(reporter), op->target, NULL);
     op->target->successes_reported++;
     if (c->plan.power_lasts_ms > 0) {
         world_task(c, c->plan.power_lasts_ms * SIM_MS, check_success, op, NULL);

@@ -340,7 +340,7 @@ static void stopped(void *owner, void *data)
         drop_launcher(h);
         return;
     }
-    if (h->sbd.watched && host_has_services(h)) {
+    if (h->sbd.watched && host_has_services(h) && !h->goes_down) {
         note(h, "has left its services running");
         h->sbd.abandoned = true;
         drop_launcher(h);
@@ -428,7 +428,7 @@ void host_power_on(struct host *h, uint64_t boot_us)
     }
     note(h, "power on");
     h->power = true;
-    h->leaving = false;
+    h->leaving = h->goes_down = false;
     h->boot++;
     h->powered_at = h->cluster->sim->now;
     h->stop_failed_at = h->inquorate_since = 0;
@@ -475,6 +475,12 @@ void host_stop_pacemaker(struct host *h)
         h->leaving = true;
         launcher_shut_down(h->launcher);
     }
+}
+
+void host_shut_down(struct host *h)
+{
+    h->goes_down = true;
+    host_stop_pacemaker(h);
 }
 
 void host_stop_stack(struct host *h)

@@ -159,6 +159,7 @@ static void take_wish_to_leave(void *owner, void *data)
 
     xml_set(msg, "lrmd_ipc_op", "shutdown_req");
     xml_set(msg, "lrmd_ipc_session", "0");
+    xml_set(msg, "machine_stops", ((struct host *)data)->goes_down ? "true" : NULL);
     crmd_remote_proxy(controld_of(owner)->core, ((struct host *)data)->name, msg);
 }
 
@@ -450,4 +451,21 @@ void remote_ops(struct crmd_ops *ops)
     ops->remote_connect = on_connect;
     ops->remote_disconnect = on_disconnect;
     ops->remote_poke = on_poke;
+}
+
+static void end_after_refusal(void *owner, void *data)
+{
+    struct host *remote = owner;
+
+    remote_closed(remote);
+    if (remote->goes_down) {
+        host_power_off(remote, "has shut down");
+    }
+}
+
+void remote_quit(struct host *remote)
+{
+    remote->stays_on = !remote->goes_down;
+    remote_ask_to_leave(remote);
+    host_task(remote, SIM_SECOND, end_after_refusal, NULL, NULL);
 }

@@ -8,6 +8,7 @@
 #include "tests/sim/cluster/controld.h"
 
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/left_running.h"
 #include "pengine/pengine.h"
 #include "stonithd/client/stonith_client.h"
 #include "stonithd/devices/self_fencing.h"
@@ -242,6 +243,12 @@ void sbd_panic(struct host *h)
     }
 }
 
+void sbd_kill(struct host *h)
+{
+    note(h, "its sbd is killed");
+    h->sbd.killed = h->sbd.vanished = true;
+}
+
 /* The administrator enables sbd everywhere, and reboots the hosts on which Pacemaker has given up. */
 void sbd_repair(struct world *c)
 {
@@ -255,6 +262,21 @@ void sbd_repair(struct world *c)
             host_power_off(h, "is rebooted by the administrator");
         }
     }
+}
+
+bool sbd_records_left(const xmlNode *cib, const struct host *h, const char *service)
+{
+    const struct host *machine = host_is_guest(h) ? guest_carrier(h) : h;
+    g_autoptr(GPtrArray) pairs = left_running_pairs((xmlNode *)cib, machine != NULL ? machine->name : "");
+
+    for (guint i = 0; i < pairs->len; i++) {
+        g_autofree char *left = left_running_resource(xml_get(pairs->pdata[i], "name"));
+
+        if (service == NULL || strcmp(left, service) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 #define RECORD_S 30U /* the cluster has so long to record the sbd of a connected node */

@@ -18,7 +18,7 @@ static const struct scenario *const subjects[] = {
     known_resources_scenarios, known_what_if_scenarios,
     lists_scenarios,           known_forgotten_scenarios,
     known_watchdog_scenarios,  known_daemons_scenarios,
-    watchdog_left_scenarios,
+    watchdog_left_scenarios,   waits_scenarios,
 };
 
 GPtrArray *scenarios_select(const char *wanted)

@@ -350,7 +350,7 @@ static bool is_left_and_lost(struct world *c, struct host *far, void (*leave)(st
     leave(c, false);
     seconds(c, 400);
     return expect(c, far->sbd.resets == 0, "the node was reset") &&
-           expect(c, far->successes_reported == 0, "the node counts as fenced") &&
+           expect(c, far->successes_reported > 0, "the node does not count as fenced") &&
            expect(c, host_of(c, "single1") == far, "the service has left the node");
 }
 

@@ -2,19 +2,18 @@
  * That no service runs twice is checked throughout. */
 #include "tests/sim/cluster/scenarios/common.h"
 
-#include "stonithd/devices/self_fencing.h"
+#include "stonithd/client/stonith_client.h"
 
 #define WITH_SBD .fencing = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "freeze"
 
 static const struct plan sbd_alone = {WITH_SBD, .no_switch = true};
 static const struct plan with_remote = {WITH_SBD, .no_switch = true, .remote = true};
+static const struct plan with_guest = {WITH_SBD, .no_switch = true, .guest = true};
 static const struct plan slow_switch = {WITH_SBD, .switch_late_ms = 20000};
 
-static long long record_of(struct world *c, const struct host *h)
+static bool is_recorded(struct world *c, const struct host *h)
 {
-    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc_of(c)));
-
-    return sbd_recorded(cib, h->name);
+    return sbd_records_left(based_cib(dc_of(c)), h, "single1");
 }
 
 /* ---- a cluster node is stopped, and its service runs on ---- */
@@ -57,18 +56,24 @@ static void start_stack(struct host *h)
     seconds(h->cluster, 60);
 }
 
+static bool has_stayed(struct host *h)
+{
+    struct world *c = h->cluster;
+
+    return expect(c, h->sbd.resets == 0 && host_of(c, "single1") == h, "the service has not stayed");
+}
+
 /* [left-with-resources] */
 static bool is_not_counted_on(struct world *c, struct host *h, unmanage_fn how)
 {
     how(h, false);
     seconds(c, 120);
-    if (!expect(c, h->sbd.resets == 0 && host_of(c, "single1") == h, "the service has not stayed") ||
-        !expect(c, h->successes_reported == 0, "the node counts as fenced")) {
+    if (!has_stayed(h) || !expect(c, h->successes_reported > 0, "the node does not count as fenced")) {
         return false;
     }
     start_stack(h);
     seconds(c, 120);
-    return expect(c, record_of(c, h) > 0, "the node is not recorded again");
+    return has_stayed(h) && expect(c, !is_recorded(c, h), "the record has outlasted the node's return");
 }
 
 static bool is_left(struct host *h, unmanage_fn how)
@@ -107,10 +112,150 @@ static bool pacemaker_alone_stops(struct world *c)
     isolate(h);
     cluster_maintenance(h, false);
     seconds(c, 120);
-    bool has_stayed = h->successes_reported == 0 && host_of(c, "single1") == h;
+    bool is_right = has_stayed(h);
 
     host_power_off(h, "is switched off by the administrator");
-    return expect(c, has_stayed, "the node counts as fenced");
+    return is_right;
+}
+
+static bool is_recovered(struct host *h)
+{
+    struct world *c = h->cluster;
+
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != h, "the service stays down") &&
+           expect(c, !is_recorded(c, h), "the record is still there");
+}
+
+static void confirm(struct host *h)
+{
+    admin_fence_with(dc_of(h->cluster), h->name, ST_OPT_MANUAL_ACK, 0);
+}
+
+static void vouch_for_the_service(struct host *h)
+{
+    admin_vouch(dc_of(h->cluster), h->name, "single1");
+}
+
+/* Nobody can know that the machine was switched off after the stop. */
+static bool waits_for_the_word(struct world *c, void (*word)(struct host *h))
+{
+    struct host *h = not_dc(c);
+
+    if (!unmanage(h, cluster_maintenance)) {
+        return false;
+    }
+    stop_stack(h);
+    host_power_off(h, "is switched off by the administrator");
+    cluster_maintenance(h, false);
+    seconds(c, 120);
+    if (!expect(c, host_of(c, "single1") == NULL, "the service has started without the word")) {
+        return false;
+    }
+    word(h);
+    return is_recovered(h);
+}
+
+static bool left_and_confirmed(struct world *c)
+{
+    return waits_for_the_word(c, confirm);
+}
+
+static bool left_and_refreshed(struct world *c)
+{
+    return waits_for_the_word(c, vouch_for_the_service);
+}
+
+static void restart_others(struct host *h)
+{
+    struct world *c = h->cluster;
+
+    for (unsigned i = 0; i < c->n; i++) {
+        if (&c->host[i] != h) {
+            host_shut_down(&c->host[i]);
+        }
+    }
+    seconds(c, 60);
+    for (unsigned i = 0; i < c->n; i++) {
+        host_power_on(&c->host[i], SIM_SECOND);
+    }
+    seconds(c, 60);
+}
+
+static bool outlasts_a_restart(struct host *h, struct host *with_service)
+{
+    struct world *c = h->cluster;
+
+    cluster_maintenance(h, true);
+    seconds(c, 10);
+    stop_stack(h);
+    restart_others(h);
+    cluster_maintenance(h, false);
+    seconds(c, 120);
+    if (!has_stayed(with_service) || !expect(c, h->successes_reported > 0, "the node was not fenced")) {
+        return false;
+    }
+    start_stack(h);
+    return true;
+}
+
+static bool left_and_others_restart(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    return fetch(c, h) && outlasts_a_restart(h, h);
+}
+
+static bool guest_is_left_and_others_restart(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME);
+
+    admin_move(dc_of(c), "single1", GUEST_NAME);
+    seconds(c, 60);
+    return outlasts_a_restart(guest_carrier(guest), guest);
+}
+
+/* The second controller has never connected to the guest. */
+static bool guest_is_left_twice(struct world *c)
+{
+    struct host *guest = host_find(c, GUEST_NAME), *h = guest_carrier(guest);
+
+    admin_move(dc_of(c), "single1", GUEST_NAME);
+    seconds(c, 60);
+    cluster_maintenance(h, true);
+    seconds(c, 10);
+    stop_stack(h);
+    start_stack(h);
+    return outlasts_a_restart(h, guest);
+}
+
+static bool machine_shuts_down(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!unmanage(h, cluster_maintenance)) {
+        return false;
+    }
+    host_shut_down(h);
+    seconds(c, 30);
+    cluster_maintenance(h, false);
+    return is_recovered(h) && expect(c, h->sbd.resets == 0, "the node was reset");
+}
+
+/* In maintenance too, and although systemd then stops Pacemaker in good order. */
+static bool sbd_is_killed(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!unmanage(h, cluster_maintenance)) {
+        return false;
+    }
+    c->plan.boot_ms = 300 * 1000;
+    sbd_kill(h);
+    host_stop_stack(h);
+    seconds(c, 30);
+    cluster_maintenance(h, false);
+    return is_recovered(h) && expect(c, h->sbd.resets == 1, "the node was not reset once");
 }
 
 /* A node in maintenance is not probed, so its second controller knows of no service. */
@@ -142,7 +287,7 @@ static bool left_beside_a_slow_switch(struct world *c)
     return expect(c, h->fencings > 0 && host_of(c, "single1") != NULL, "the switch has not fenced the node");
 }
 
-/* [stop-unrecorded] The stop is over before sbd would have acted. */
+/* The node can tell nobody, and the others count it as fenced. */
 static bool stops_while_cut_off(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -151,11 +296,10 @@ static bool stops_while_cut_off(struct world *c)
         return false;
     }
     isolate(h);
-    host_stop_stack(h);
+    host_shut_down(h);
+    seconds(c, 60);
     unmanaged_service(h, false);
-    seconds(c, 120);
-    return expect(c, h->sbd.resets == 1, "the node was not reset once") &&
-           expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+    return is_recovered(h);
 }
 
 static bool empty_node_stops(struct world *c)
@@ -168,7 +312,7 @@ static bool empty_node_stops(struct world *c)
     long long epoch = xml_int_or(based_cib(dc_of(c)), "epoch", 0);
 
     stop_stack(h);
-    bool is_unchanged = xml_int_or(based_cib(dc_of(c)), "epoch", 0) == epoch && record_of(c, h) > 0;
+    bool is_unchanged = xml_int_or(based_cib(dc_of(c)), "epoch", 0) == epoch;
 
     start_stack(h);
     return expect(c, is_unchanged, "the stop has changed the configuration");
@@ -187,13 +331,29 @@ static bool outlasts_the_stop(struct world *c, void (*event)(struct host *far))
     seconds(c, 60);
     admin_role(dc_of(c), REMOTE_NAME, "Stopped");
     seconds(c, 60);
-    bool is_released = remote_router(far) == NULL && record_of(c, far) == SBD_NONE;
+    bool is_released = remote_router(far) == NULL && is_recorded(c, far);
 
     admin_role(dc_of(c), REMOTE_NAME, "Started");
     seconds(c, 60);
     unmanaged_service(far, false);
     return expect(c, far->sbd.resets == 0, "the node was reset") &&
-           expect(c, is_released, "the node was not released");
+           expect(c, is_released, "the service was not recorded") &&
+           expect(c, !is_recorded(c, far), "the record has outlasted the node's return");
+}
+
+static bool remote_machine_shuts_down(struct world *c)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    if (!unmanage(far, cluster_maintenance)) {
+        return false;
+    }
+    far->goes_down = true;
+    remote_quit(far);
+    seconds(c, 10);
+    cluster_maintenance(far, false);
+    seconds(c, 60);
+    return is_recovered(far);
 }
 
 static void fail_service(struct host *far)
@@ -280,7 +440,21 @@ const struct scenario watchdog_left_scenarios[] = {
     {"watchdog/left-slow-switch", 92, 3, &slow_switch, left_beside_a_slow_switch,
      "a node that was stopped in maintenance is fenced by a switch that is slower than the wait"},
     {"watchdog/left-cut-off", 92, 3, &sbd_alone, stops_while_cut_off,
-     "a node with an unmanaged service is stopped just after it was cut off"},
+     "a node with an unmanaged service is shut down just after it was cut off"},
+    {"watchdog/left-confirmed", 92, 3, &sbd_alone, left_and_confirmed,
+     "a node that was stopped in maintenance never returns, and is confirmed to be off"},
+    {"watchdog/left-refreshed", 92, 3, &sbd_alone, left_and_refreshed,
+     "the same, and its resources are refreshed there"},
+    {"watchdog/left-others-restart", 92, 3, &sbd_alone, left_and_others_restart,
+     "a node is stopped in maintenance, and the others reboot"},
+    {"watchdog/left-guest", 92, 3, &with_guest, guest_is_left_and_others_restart,
+     "the same with a service in a guest on that node"},
+    {"watchdog/left-guest-twice", 92, 3, &with_guest, guest_is_left_twice,
+     "the same after a restart of that node in the maintenance"},
+    {"watchdog/shut-down", 92, 3, &sbd_alone, machine_shuts_down, "a machine is shut down in maintenance"},
+    {"watchdog/remote-shut-down", 99, 3, &with_remote, remote_machine_shuts_down,
+     "a remote node's machine is shut down in maintenance"},
+    {"watchdog/sbd-killed", 92, 3, &sbd_alone, sbd_is_killed, "sbd is killed in maintenance"},
     {"watchdog/left-empty", 92, 3, &sbd_alone, empty_node_stops, "a node stops, and its service moves away"},
     {"watchdog/remote-left-failed", 99, 3, &with_remote, stop_after_a_failure,
      "a connection stops beside an unmanaged service that has failed"},

@@ -166,6 +166,11 @@ static long long op_sbd_timeout(void *arg)
     return solo.sbd_ms;
 }
 
+static bool op_machine_is_stopping(void *arg)
+{
+    return solo.machine_is_stopping;
+}
+
 static bool op_no_disk(void *arg)
 {
     return false;
@@ -338,6 +343,7 @@ static struct crmd_ops ops = {
     .attr_pending = op_attr_pending,
     .sbd_timeout_ms = op_sbd_timeout,
     .sbd_has_disk = op_no_disk,
+    .machine_is_stopping = op_machine_is_stopping,
     .panic = op_panic,
     .quit = op_quit,
 };

@@ -72,6 +72,7 @@ struct solo {
 
     /* for tests to set */
     long long now_ms, sbd_ms;
+    bool machine_is_stopping;
     bool busy; /* events are queued, and nothing runs */
     bool watchdog, attrd_is_slow, lacks_quorum;
     bool executors_are_gone; /* calls fail, and the controller is not told */

@@ -4,8 +4,10 @@
 /* ---- this node stops ---- */
 
 #define OWN_RECORD "//node[@uname='node1']//nvpair[@name='sbd-watchdog-timeout']"
-#define OWN_WRITE "cib_modify[." OWN_RECORD "[@value='none']]"
-#define CLAIM "<claims><claim id='c' rsc='r' node='%s' transition='1'/></claims>"
+#define LEFT_ON(node) "//node[@uname='" node "']//nvpair[@name='left-running-r']"
+#define OWN_LEFT LEFT_ON("node1")
+#define OWN_WRITE "cib_modify[." OWN_LEFT "]"
+#define CLAIM "<claims dc='2'><claim id='c' rsc='r' node='%s' transition='1' %s/></claims>"
 
 static void shut_down(void)
 {
@@ -31,7 +33,7 @@ static void start_service(void)
 
 static void start_and_stop_service(void)
 {
-    cib_modify("status", text(CLAIM, "node1"));
+    cib_modify("status", text(CLAIM, "node1", ""));
     start_service();
     dc_requests("stop", "node1", .rsc = "r");
 }
@@ -49,31 +51,43 @@ static void start_connection(void)
 
 static void claim_here(void)
 {
-    cib_modify("status", text(CLAIM, "node1"));
+    cib_modify("status", text(CLAIM, "node1", ""));
 }
 
 static void claim_elsewhere(void)
 {
-    cib_modify("status", text(CLAIM, "node2"));
+    cib_modify("status", text(CLAIM, "node2", ""));
 }
 
-static void the_record_is_withdrawn_only_if_something_stays(void **state)
+static void claim_promotion(void)
+{
+    cib_modify("status", text(CLAIM, "node1", "role='Promoted'"));
+    start_service();
+}
+
+static void shut_machine_down(void)
+{
+    start_service();
+    solo.machine_is_stopping = true;
+}
+
+static void what_stays_is_recorded(void **state)
 {
     static const struct {
         void (*before)(void);
-        bool stays;
-    } cases[] = {{settle, false},          {start_service, true}, {start_and_stop_service, false},
-                 {start_device, false},    {claim_here, true},    {claim_elsewhere, false},
-                 {start_connection, false}};
+        const char *role; /* NULL: nothing is recorded */
+    } cases[] = {{settle, NULL},           {start_service, "Started"},    {start_and_stop_service, NULL},
+                 {start_device, NULL},     {claim_here, "Started"},       {claim_elsewhere, NULL},
+                 {start_connection, NULL}, {claim_promotion, "Promoted"}, {shut_machine_down, NULL}};
 
     for_each(c, cases) {
         begin_with_own_sbd("true");
         c->before();
         forget();
         shut_down();
-        assert_int_equal(did(OWN_WRITE), c->stays);
-        assert_true(did("quit[@status=0]") && !did("panic"));
-        assert_true(cib_has("//node[@uname='node1']//nvpair[@name='sbd-has-disk']"));
+        assert_int_equal(matches(solo.cib, "//nvpair[starts-with(@name,'left-')]"), c->role != NULL);
+        assert_true(c->role == NULL || cib_has(OWN_LEFT "[@value='%s']", c->role));
+        assert_true(did("quit[@status=0]") && cib_has(OWN_RECORD "[@value='5s']"));
     }
 }
 
@@ -82,60 +96,86 @@ static void refuse_record(void)
     answer(-ETIME);
 }
 
-static void lose_quorum(void (*lose)(unsigned id))
-{
-    lose(2);
-    solo.lacks_quorum = true;
-    lose(3);
-    answer(0);
-}
-
 static void be_cut_off(void)
 {
-    lose_quorum(node_vanishes);
-}
-
-static void be_left_alone(void)
-{
-    lose_quorum(node_leaves);
-}
-
-static void be_left_after_a_fencing(void)
-{
-    node_vanishes(3);
-    hear_of_fencing((struct crmd_fence_event){.target = "node3"});
+    node_vanishes(2);
     solo.lacks_quorum = true;
-    node_leaves(2);
+    node_vanishes(3);
     answer(0);
 }
 
-/* [stop-unrecorded] */
-static void a_node_that_cannot_withdraw_its_record_is_reset(void **state)
+static void a_node_that_cannot_record_what_stays_is_not_reset(void **state)
 {
-    static const struct {
-        void (*event)(void);
-        const char *fencing;
-        bool panics;
-    } cases[] = {{refuse_record, "true", true},  {refuse_record, "false", false},
-                 {be_cut_off, "true", true},     {be_cut_off, "false", false},
-                 {be_left_alone, "true", false}, {be_left_after_a_fencing, "true", false}};
+    static void (*const events[])(void) = {refuse_record, be_cut_off};
 
-    for_each(c, cases) {
-        begin_with_own_sbd(c->fencing);
+    for_each(event, events) {
+        begin_with_own_sbd("true");
         start_service();
         hold(OWN_WRITE);
         shut_down();
-        assert_false(solo.has_quit || did("panic"));
-        c->event();
-        assert_int_equal(did("panic"), c->panics);
-        assert_int_equal(did("quit[@status=0]"), !c->panics);
+        assert_false(solo.has_quit);
+        (*event)();
+        assert_true(did("quit[@status=0]") && !did("panic"));
     }
+}
+
+/* ---- the end of a record ---- */
+
+static void record_left(const char *id, const char *node)
+{
+    cib_modify("nodes", text("<node id='%s' uname='%s'><instance_attributes id='nodes-%s'>"
+                             "<nvpair id='left-%s' name='left-running-r' value='Started'/>"
+                             "</instance_attributes></node>",
+                             id, node, id, id));
+    pass(2000);
+}
+
+static void the_own_record_ends_when_the_node_has_been_probed(void **state)
+{
+    begin_with_own_sbd("true");
+    record_left("1", "node1");
+    assert_true(cib_has(OWN_LEFT));
+    dc_requests("monitor", "node1", .rsc = "q");
+    hold("run");
+    dc_requests("monitor", "node1", .rsc = "r");
+    answer(OCF_NOT_RUNNING);
+    pass(2000);
+    assert_false(cib_has(OWN_LEFT));
+}
+
+static void only_a_fencing_without_sbd_ends_a_record(void **state)
+{
+    static const struct crmd_fence_event events[] = {
+        {.target = "node3", .by_watchdog = true}, {.target = "node3", .by_disk = true}, {.target = "node3"}};
+
+    for_each(event, events) {
+        begin_with_own_sbd("true");
+        node_leaves(3);
+        record_left("3", "node3");
+        hear_of_fencing(*event);
+        assert_int_equal(cib_has(LEFT_ON("node3")), event->by_watchdog || event->by_disk);
+    }
+}
+
+/* ---- sbd ends ---- */
+
+static void a_node_promises_its_reset_until_it_has_outlived_its_sbd(void **state)
+{
+    begin_with_own_sbd("true");
+    start_service();
+    forget();
+    solo.sbd_ms = 0;
+    pass(9000);
+    assert_true(cib_has(OWN_RECORD "[@value='5s']") && !sent("req_shutdown"));
+    pass(3000);
+    assert_true(cib_has(OWN_RECORD "[@value='none']"));
 }
 
 /* ---- a remote node with sbd that is left with its resources ---- */
 
 #define RELEASED "check_watchdog[@node='far'][@timeout='0']"
 #define NO_SBD "//nvpair[@name='sbd-watchdog-timeout'][@value='none']"
+#define FAR_LEFT LEFT_ON("far")
 #define STOPPED "//lrm_resource[@id='far']/*[@operation='stop'][@rc-code=0]"
 
 static void connect_with_sbd(const char *task)
@@ -166,31 +206,76 @@ static void shut_down_in_maintenance(void)
     shut_down();
 }
 
-/* [remote-release-unrecorded] */
-static void the_watchdog_is_released_only_after_its_record(void **state)
+static void ask_to_leave(const char *more)
+{
+    XML_AUTO xmlNode *request =
+        parsed(text("<lrmd_ipc_proxy lrmd_ipc_op='shutdown_req' lrmd_ipc_session='0' %s/>", more));
+
+    crmd_remote_proxy(solo.core, "far", request);
+    settle();
+}
+
+static void quit_in_maintenance(void)
+{
+    begin_maintenance();
+    ask_to_leave("");
+    assert_true(did("to_remote[@op='shutdown_nack']"));
+}
+
+static void go_down_in_maintenance(void)
+{
+    begin_maintenance();
+    ask_to_leave("machine_stops='true'");
+}
+
+static void go_down(void)
+{
+    ask_to_leave("machine_stops='true'");
+    stop_connection();
+}
+
+static void lose_quorum(void)
+{
+    node_leaves(3);
+    crmd_quorum(solo.core, false, 1000);
+    settle();
+}
+
+static void stop_connection_without_quorum(void)
+{
+    lose_quorum();
+    stop_connection();
+}
+
+static void shut_down_without_quorum(void)
+{
+    lose_quorum();
+    shut_down_in_maintenance();
+}
+
+static void a_remote_node_that_is_left_on_request_is_not_reset(void **state)
 {
     static const struct {
         void (*leave)(void);
-        int rc;
-    } cases[] = {{stop_connection, 0},
-                 {stop_connection, -ETIME},
-                 {shut_down_in_maintenance, 0},
-                 {shut_down_in_maintenance, -ETIME}};
+        bool is_released, is_recorded;
+    } cases[] = {{stop_connection, true, true},
+                 {shut_down_in_maintenance, true, true},
+                 {quit_in_maintenance, true, true},
+                 {go_down_in_maintenance, true, false},
+                 {go_down, true, false},
+                 {shut_down_without_quorum, true, false},
+                 {stop_connection_without_quorum, false, false}};
 
     for_each(c, cases) {
         begin_with_own_sbd("true");
         connect_with_sbd("start");
         dc_requests("start", "far", ROUTED);
         forget();
-        hold("cib_modify[.//node[@id='far']" NO_SBD "]");
         c->leave();
-        assert_false(did(RELEASED));
-        assert_false(cib_has(STOPPED) || solo.has_quit);
-        answer(c->rc);
-        pass(1000);
-        assert_int_equal(did(RELEASED), c->rc == 0);
-        assert_int_equal(cib_has("//node[@id='far']" NO_SBD), c->rc == 0);
-        assert_true(cib_has(STOPPED) || solo.has_quit);
+        pass(2000);
+        assert_int_equal(did(RELEASED), c->is_released);
+        assert_int_equal(cib_has(FAR_LEFT), c->is_recorded);
+        assert_false(cib_has("//node[@id='far']" NO_SBD));
     }
 }
 
@@ -203,49 +288,22 @@ static void a_failed_resource_stays_too(void **state)
     dc_requests("start", "far", ROUTED);
     answer(OCF_UNKNOWN_ERROR);
     stop_connection();
-    assert_true(did(RELEASED) && cib_has("//node[@id='far']" NO_SBD));
+    assert_true(did(RELEASED) && cib_has(FAR_LEFT));
 }
 
-static void a_new_host_asks_the_cib_what_stays(void **state)
+static void a_new_host_goes_by_the_claims(void **state)
 {
-    static const struct {
-        const char *last_task; /* NULL: there is no history */
-        bool is_claimed, stays;
-    } cases[] = {{"start", false, true}, {"stop", true, false}, {NULL, true, true}, {NULL, false, false}};
-
-    for_each(c, cases) {
+    for (int is_claimed = 0; is_claimed <= 1; is_claimed++) {
         begin_with_own_sbd("true");
         connect_with_sbd("migrate_from");
-        if (c->last_task != NULL) {
-            record(c->last_task, "far", .rsc = "r");
+        dc_requests("monitor", "far", ROUTED, .interval = MINUTE);
+        if (is_claimed) {
+            cib_modify("status", text(CLAIM, "far", ""));
         }
-        if (c->is_claimed) {
-            cib_modify("status", text(CLAIM, "far"));
-        }
-        forget();
         stop_connection();
-        assert_true(cib_has(STOPPED));
-        assert_int_equal(did(RELEASED), c->stays);
-        assert_int_equal(cib_has("//node[@id='far']" NO_SBD), c->stays);
+        assert_true(cib_has(STOPPED) && did(RELEASED));
+        assert_int_equal(cib_has(FAR_LEFT), is_claimed);
     }
-}
-
-static void an_executor_quits_in_maintenance_only_after_its_record(void **state)
-{
-    XML_AUTO xmlNode *request = parsed("<lrmd_ipc_proxy lrmd_ipc_op='shutdown_req' lrmd_ipc_session='0'/>");
-
-    begin_with_own_sbd("true");
-    connect_with_sbd("start");
-    dc_requests("start", "far", ROUTED);
-    begin_maintenance();
-    hold("cib_modify[.//node[@id='far']" NO_SBD "]");
-    crmd_remote_proxy(solo.core, "far", request);
-    settle();
-    answer(-ETIME);
-    assert_false(did("to_remote[@op='shutdown_nack']"));
-    pass(MINUTE);
-    assert_int_equal(times("to_remote[@op='shutdown_nack']"), 1);
-    assert_true(cib_has("//node[@id='far']" NO_SBD));
 }
 
 static void a_remote_node_promises_no_reset_unless_it_is_asked_for_one(void **state)
@@ -368,12 +426,14 @@ static void notices_on_disks_abort_nothing(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(the_record_is_withdrawn_only_if_something_stays),
-        cmocka_unit_test(a_node_that_cannot_withdraw_its_record_is_reset),
-        cmocka_unit_test(the_watchdog_is_released_only_after_its_record),
+        cmocka_unit_test(what_stays_is_recorded),
+        cmocka_unit_test(a_node_that_cannot_record_what_stays_is_not_reset),
+        cmocka_unit_test(the_own_record_ends_when_the_node_has_been_probed),
+        cmocka_unit_test(only_a_fencing_without_sbd_ends_a_record),
+        cmocka_unit_test(a_node_promises_its_reset_until_it_has_outlived_its_sbd),
+        cmocka_unit_test(a_remote_node_that_is_left_on_request_is_not_reset),
         cmocka_unit_test(a_failed_resource_stays_too),
-        cmocka_unit_test(a_new_host_asks_the_cib_what_stays),
-        cmocka_unit_test(an_executor_quits_in_maintenance_only_after_its_record),
+        cmocka_unit_test(a_new_host_goes_by_the_claims),
         cmocka_unit_test(a_remote_node_promises_no_reset_unless_it_is_asked_for_one),
         cmocka_unit_test(a_refresh_keeps_the_connection_that_sbd_reads),
         cmocka_unit_test(sbd_reads_what_the_new_name_says),

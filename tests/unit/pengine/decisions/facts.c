@@ -333,6 +333,17 @@ static void was_promoted(struct draft *d, char **words)
     xml_set(xml, "node", words[2]);
 }
 
+/* The record counts only under a DC that keeps claims. */
+static void left_running(struct draft *d, char **words)
+{
+    g_autofree char *pair =
+        g_strdup_printf("left-running-%s=%s", words[1], words[3] != NULL ? take_value(words[3]) : "Started");
+
+    xml_set(section(d->status, "claims"), "dc", "a");
+    set_pairs(d, element(section(d->config, "nodes"), "node", words[2]), "instance_attributes",
+              (char *[]){pair, NULL});
+}
+
 static xmlNode *history_of(struct draft *d, const char *rsc, const char *node_name)
 {
     xmlNode *xml =
@@ -446,6 +457,7 @@ static void add_fact(struct draft *d, const char *text)
         {"ticket", ticket},
         {"claim", claim},
         {"was_promoted", was_promoted},
+        {"left", left_running},
         {"history", history},
     };
     g_auto(GStrv) words = parts_of(text, " ");

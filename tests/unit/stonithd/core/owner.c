@@ -146,6 +146,11 @@ static bool w_is_member(void *arg, const char *node)
     return w_peer_active(arg, node) || world.lost_is_member;
 }
 
+static bool w_was_left(void *arg, const char *node)
+{
+    return world.was_left;
+}
+
 static bool w_sbd_is_known(void *arg, const char *node)
 {
     return world.sbd_is_known;
@@ -195,6 +200,7 @@ static const fencing_ops_t effects = {
     .peer_active = w_peer_active,
     .is_member = w_is_member,
     .sbd_is_known = w_sbd_is_known,
+    .was_left = w_was_left,
     .other_peer = w_other,
     .node_name = w_node_name,
     .may_turn_on = w_may_turn_on,

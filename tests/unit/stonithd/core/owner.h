@@ -50,7 +50,7 @@ extern struct world {
     bool behind;         /* the ring's messages wait until catch_up() */
     const char *lost;    /* the node without a fencer */
     bool lost_is_member; /* of the ring */
-    bool sbd_is_known;
+    bool sbd_is_known, was_left;
     const char *remote; /* the name of a remote node */
 
     /* The effects so far. */

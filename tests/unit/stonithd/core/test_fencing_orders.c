@@ -222,6 +222,11 @@ static bool fx_is_member(void *arg, const char *node)
     return w.in_ring;
 }
 
+static bool fx_was_left(void *arg, const char *node)
+{
+    return false;
+}
+
 static bool fx_sbd_is_known(void *arg, const char *node)
 {
     return w.sbd_s > 0;
@@ -241,6 +246,7 @@ static const fencing_ops_t effects = {
     .other_peer = fx_other_peer,
     .is_member = fx_is_member,
     .sbd_is_known = fx_sbd_is_known,
+    .was_left = fx_was_left,
     .watchdog_s = fx_watchdog_s,
     .is_remote = fx_is_remote,
 };

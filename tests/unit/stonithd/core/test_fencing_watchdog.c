@@ -475,11 +475,12 @@ static void the_wait_runs_beside_each_peer_until_that_answers(void **state)
 
 static void the_wait_beside_a_device_needs_every_condition(void **state)
 {
-    enum { ALL, NO_RECORD, NOT_COVERED, MEMBER, WAS_BACK, ALONE, REMOTE, LEVELS, UNFENCING, DELAYED, CASES };
+    enum { ALL, NO_RECORD, NOT_COVERED, MEMBER, WAS_BACK, ALONE, REMOTE, LEVELS, UNFENCING, DELAYED, LEFT };
 
-    for (int lacking = ALL; lacking < CASES; lacking++) {
+    for (int lacking = ALL; lacking <= LEFT; lacking++) {
         start_over();
         world.lost = "node3";
+        world.was_left = lacking == LEFT;
         world.sbd_is_known = lacking != NO_RECORD;
         world.watchdog_s = lacking == NOT_COVERED ? 0 : 5;
         world.lost_is_member = lacking == MEMBER;
@@ -513,6 +514,34 @@ static void a_device_goes_on_if_the_wait_beside_it_no_longer_counts(void **state
         succeeds("node2", "a");
         expect(SUCCEEDED("off"));
         assert_string_equal(sent("st_by_watchdog"), "-");
+    }
+}
+
+#define DISK DEVICE_WITH("disk", "agent='fence_sbd'")
+
+static void a_success_says_whether_it_is_only_an_order_on_the_disk(void **state)
+{
+    static const struct {
+        const char *level, *first, *second; /* level NULL: there are none */
+        bool is_member;
+        const char *said;
+    } cases[] = {{NULL, "disk", NULL, false, "true"}, {NULL, "disk", NULL, true, "-"},
+                 {NULL, "a", NULL, false, "-"},       {"disk", "disk", NULL, false, "true"},
+                 {"disk,a", "disk", "a", false, "-"}, {"a,disk", "a", "disk", false, "-"}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        start_over();
+        world.lost = "node3";
+        world.lost_is_member = cases[i].is_member;
+        if (cases[i].level != NULL) {
+            level("node3", 1, cases[i].level);
+        }
+        under_way("off", "", DISK VERIFIED("a"));
+        succeeds("node2", cases[i].first);
+        if (cases[i].second != NULL) {
+            succeeds("node2", cases[i].second);
+        }
+        assert_string_equal(sent("st_by_disk"), cases[i].said);
     }
 }
 
@@ -601,6 +630,7 @@ int main(void)
         TEST(the_wait_beside_a_device_needs_every_condition),
         TEST(a_device_goes_on_if_the_wait_beside_it_no_longer_counts),
         TEST(a_lost_node_is_left_to_its_watchdog_after_a_timeout),
+        TEST(a_success_says_whether_it_is_only_an_order_on_the_disk),
         TEST(a_timeout_stays_a_failure_unless_sbd_is_known_to_act),
         TEST(nothing_is_merged_after_a_restart_although_the_wait_goes_on),
     };
