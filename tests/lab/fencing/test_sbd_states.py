@@ -8,6 +8,7 @@ import time
 from lib import cibs
 from lib.hosts import lab as L
 from lib.hosts import labtest, sbd
+from lib.hosts.power import Hypervisor
 from lib.hosts.sbd_cluster import WAIT, SbdCluster
 from lib.tap import expect
 
@@ -307,6 +308,44 @@ def remote_executor_stops_in_maintenance(s):
     only_upstream_writes_twice(s)
 
 
+def executor_stops_after_a_move(s):
+    """[left-with-resources] The new host knows the service only by its monitor."""
+    form_with_remote(s, host=s.members[1])
+    s.configure(cibs.primitive("ledger", "ocf:lab:Ledger", ops=cibs.op("ledger", "monitor", "2s")),
+                cibs.location(s.target.name, s.members[1].name, 0))
+    s.first.run("crm_resource", "--move", "-r", s.target.name, "-N", s.first.name)
+    s.c.wait_rest()
+    begin_maintenance(s)
+    s.target.run("systemctl", "stop", "pacemaker_remote")
+    L.wait_until(lambda: left_running(s), 30, "the record")
+
+
+def guest_is_left(s):
+    """[left-with-resources] The ledger is written in a guest, whose host is stopped twice."""
+    host, guest = s.members[-1], s.target
+    s.a.after_boot = lambda hosts: guest.run("systemctl", "start", "--no-block", "pacemaker_remote")
+    s.form()
+    for h in s.hosts:
+        h.write("/etc/pacemaker/authkey", b"k" * 256, 0o644)
+    guest.power_off()
+    s.serve(cibs.primitive("vm", "ocf:lab:VirtualHost", {"machine": guest.name}, {"remote-node": guest.name},
+                           cibs.op("vm", "start", timeout="90s")), cibs.location("vm", host.name, 100))
+    begin_maintenance(s)
+    host.run("systemctl", "restart", "pacemaker")
+    s.c.wait_complete()
+    s.c.wait_rest()
+    host.run("systemctl", "stop", "pacemaker", "corosync")
+    for action in ("stop", "start"):
+        for h in s.members[:-1]:
+            h.run("systemctl", action, "pacemaker")
+    s.c.wait_complete([h.name for h in s.members[:-1]])
+    set_option(s, "maintenance-mode", "false")
+    L.wait_until(lambda: " successful" in s.history(s.first, host.name), 90, "the fencing")
+    s.c.wait_rest()
+    s.one_writer()
+    expect(s.writer() == guest.name, "the service has not stayed")
+
+
 def remote_executor_stops_alone(s):
     """Its host is gone, so nobody hears of the stop."""
     form_with_remote(s)
@@ -361,6 +400,10 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("only upstream counts on a remote node that was stopped", remote_executor_stops_in_maintenance,
            REMOTE, BOTH),
           ("a remote node that stops without its host is spared", remote_executor_stops_alone, REMOTE, BOTH),
+          ("a service is recorded after its connection has moved", executor_stops_after_a_move,
+           {"outsider": True}, OURS),
+          ("a guest that was left keeps its service", guest_is_left, {"outsider": True, "switch": Hypervisor},
+           OURS),
           ("the stop of the last host resets no remote node", last_host_stops, {"outsider": True}, BOTH)]
 
 
