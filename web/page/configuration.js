@@ -167,8 +167,8 @@ export function showConfiguration(main, fresh) {
     if (fresh) {
         const search = h("input", {type: "search", placeholder: "Find  ( / )", "aria-label": "Find",
                                    value: wanted, input});
-        main.replaceChildren(h("div.tools", search, h("span.soft", "Secrets are masked.")), h("p.problem"),
-                             h("div.configuration"));
+        main.replaceChildren(h("div.tools", search, h("span.soft", "Known secrets are masked.")),
+                             h("p.problem"), h("div.configuration"));
     }
     if (fresh || version !== cluster.version) load(main);
     redraw(main);

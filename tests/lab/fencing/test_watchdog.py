@@ -190,6 +190,9 @@ class Watched:
         self.outlasts_watchdog("was away")
         expect(self.holders() == [self.remote], "the service has moved")
 
+    def is_left_running(self):
+        return "left-running-" in self.one.out("cibadmin", "-Q", "-o", "nodes")
+
     def left_in_maintenance(self):
         """[watchdog-remote-reset]"""
         two = self.hosts[1]
@@ -200,13 +203,13 @@ class Watched:
         time.sleep(3 * sbd.WATCHDOG_TIMEOUT)
         expect(self.holders() == [self.remote], "the remote node was reset")
         if self.remote.stack == "ours":
-            self.wait_record(self.remote, "none")
+            L.wait_until(self.is_left_running, 30, "the record of what was left running")
         two.run("systemctl", "start", "pacemaker")
         self.c.wait_complete()
         self.c.wait_rest()
         self.one.run("crm_attribute", "-n", "maintenance-mode", "-D")
         if self.remote.stack == "ours":
-            self.wait_record(self.remote, "%ds" % sbd.WATCHDOG_TIMEOUT)
+            L.wait_until(lambda: not self.is_left_running(), 60, "the end of that record")
         self.c.wait_rest()
         expect(self.holders() == [self.remote], "the service has moved")
 

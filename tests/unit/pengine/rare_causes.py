@@ -24,6 +24,10 @@ STATES = {
     "circle": (cluster(TWO, dummy("x") + dummy("y"), orders("xy", "yx")), NOTHING),
     "claim": (lost(cluster(THREE, VIP, status="<claims dc='1'><claim id='c' rsc='vip' node='c' "
                            "transition='5'/></claims>"), "c"), NOTHING),
+    "left-running": (changed(cluster(TWO, VIP, status="<claims dc='1'/>"), "</nodes>",
+                             "<node id='9' uname='z'><instance_attributes id='z'><nvpair id='left' "
+                             "name='left-running-vip' value='Started'/></instance_attributes></node>"
+                             "</nodes>"), NOTHING),
     "cib-unreplicated": (changed(cluster(TWO, VIP), '<lrm id="1">',
                                  '<cib_unreplicated nodes="b"/><lrm id="1">'), NOTHING),
     "long-chain": (cluster(TWO, meta("r0", "target-role", "Stopped") + "".join(map(dummy, CHAIN[1:])),
