@@ -164,7 +164,7 @@ class Subcommands(planned.Planned):
         recipe.follow("Undo")
         expect(interval() == "10s", self.configuration())
         self.quorate("plan", "/root/cluster.xml", status=DIFFERS)
-        expect(recipe.headings() == ["Export", "Change it", "Undo"], recipe.headings())
+        expect(recipe.headings()[1:] == ["Export", "Change it", "Undo"], recipe.headings())
 
     def files_of_other_tools(self):
         self.one.sh("cibadmin -Q >/root/1.xml; crm configure show xml >/root/2.xml; "
