@@ -194,8 +194,8 @@ static void judge_unmanaged(struct judge *j, const struct play *usual, const pe_
 static void judge_aim(plan_t *plan, const struct play *usual)
 {
     const struct aim *aim = &plan_step(plan, usual->missed_step)->aim;
-    const struct step *earlier = usual->missed_step > 0 ? plan_step(plan, usual->missed_step - 1) : NULL;
-    bool falls_back = earlier != NULL && earlier->take_back != NULL && earlier->aim.kind == aim->kind;
+    bool falls_back = usual->missed_step > 0 && plan_step(plan, usual->missed_step - 1)->take_back != NULL &&
+                      plan_step(plan, usual->missed_step - 1)->aim.kind == aim->kind;
 
     plan_refuse(plan, OBSTACLE_AIM_MISSED, aim->resource, aim->node, "%s%s%s",
                 falls_back ? "It would leave again as soon as the constraint is removed. " : "",

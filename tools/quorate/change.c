@@ -220,14 +220,17 @@ int change_run(const struct invocation *call, const struct change *change)
         return status;
     }
     run.result.failures = json_array();
-    for (int plans = 0; !is_over && rc == 0; plans++) {
+    for (int plans = 0; !is_over; plans++) {
         rc = plan_again(&run);
-        is_over = rc == 0 && (plans < PLANS_MAX
-                                  ? decide(&run)
-                                  : conclude(&run, QUORATE_FAILED,
-                                             "Nothing was changed: others keep changing the configuration."));
+        if (run.plan == NULL) {
+            break;
+        }
+        is_over = plans < PLANS_MAX
+                      ? decide(&run)
+                      : conclude(&run, QUORATE_FAILED,
+                                 "Nothing was changed: others keep changing the configuration.");
     }
-    if (rc != 0) {
+    if (!is_over) {
         status = report_error(call, cluster_exit_status(rc), "The CIB cannot be read: %s", pcmk_strerror(rc));
     } else {
         print_result(&run);

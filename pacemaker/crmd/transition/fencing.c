@@ -400,7 +400,7 @@ static void fencing_succeeded(struct crmd *c, struct te_action *action, const ch
 }
 
 /* The rest of the transition goes on, because upstream would not have asked for this fencing.
- * Scenarios: waits/unfenceable_claim-*. */
+ * Scenarios: waits/unfenceable-claim-*. */
 static void claim_fencing_failed(struct crmd *c, const char *target, int status, const char *reason)
 {
     log_warn("Fencing of %s failed: %s (only the resources that may be active there wait for it)", target,

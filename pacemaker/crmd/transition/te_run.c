@@ -371,7 +371,7 @@ static gboolean is_overdue(gpointer timer, gpointer action, gpointer unused)
 
 /* The longer wait for a claim's probe protects one resource, so the next decision must not wait for it. The
  * probe is not recorded as failed. Its claim stays in doubt, and that decision asks again.
- * Scenarios: waits/queued_probe-*. */
+ * Scenarios: waits/queued-probe-*. */
 static void give_up_overdue_probes(struct crmd *c, const struct te_graph *graph)
 {
     struct te_action *probe;

@@ -264,6 +264,7 @@ bool forecasts_run(struct world *c)
             forecasts_try_one(c);
         }
     }
-    g_clear_pointer(&state.calls, g_hash_table_unref);
+    g_hash_table_unref(state.calls);
+    state.calls = NULL;
     return !c->sim->failed;
 }

@@ -405,38 +405,50 @@ static bool run(struct world *c, const struct wait *wait, bool loses_node)
 
 /* name, plan, the members of its struct wait, and the situation */
 #define WAITS(ROW)                                                                                           \
-    ROW(lost_probe, switched, (lose_probe, NULL, PROBE_LOST_S), "a claim's probe gets no result")            \
-    ROW(queued_probe, with_clone, (queue_probe, instance_is_spared, PROBE_LOST_S),                           \
+    ROW(lost_probe, "lost-probe", switched, (lose_probe, NULL, PROBE_LOST_S),                                \
+        "a claim's probe gets no result")                                                                    \
+    ROW(queued_probe, "queued-probe", with_clone, (queue_probe, instance_is_spared, PROBE_LOST_S),           \
         "a claim's probe is queued")                                                                         \
-    ROW(related_stops, switched, (probe_before_stops, stays, 18), "a stop waits for a claim's probe")        \
-    ROW(unfenceable_claim, switched, (lack_device, stays), "a claimed node cannot be fenced")                \
-    ROW(spared_claim, switched, (claim_in_maintenance, stays, 0, end_maintenance),                           \
+    ROW(related_stops, "related-stops", switched, (probe_before_stops, stays, 18),                           \
+        "a stop waits for a claim's probe")                                                                  \
+    ROW(unfenceable_claim, "unfenceable-claim", switched, (lack_device, stays),                              \
+        "a claimed node cannot be fenced")                                                                   \
+    ROW(spared_claim, "spared-claim", switched, (claim_in_maintenance, stays, 0, end_maintenance),           \
         "a claimed node is off in maintenance")                                                              \
-    ROW(pending_claim, switched, (claim_on_pending_node, stays), "a claimed node is pending")                \
-    ROW(earlier_start, switched, (start_of_earlier_dc, is_starting), "an earlier DC's start is under way")   \
-    ROW(earlier_migration, with_move, (migration_of_earlier_dc, stays),                                      \
+    ROW(pending_claim, "pending-claim", switched, (claim_on_pending_node, stays),                            \
+        "a claimed node is pending")                                                                         \
+    ROW(earlier_start, "earlier-start", switched, (start_of_earlier_dc, is_starting),                        \
+        "an earlier DC's start is under way")                                                                \
+    ROW(earlier_migration, "earlier-migration", with_move, (migration_of_earlier_dc, stays),                 \
         "an earlier DC's migration is under way")                                                            \
-    ROW(former_agent, switched, (agent_of_former_executor, NULL, 20),                                        \
+    ROW(former_agent, "former-agent", switched, (agent_of_former_executor, NULL, 20),                        \
         "a probe waits for a former executor's agent")                                                       \
-    ROW(lost_controller, switched, (lose_controller, stays), "a member's controller is missing")             \
-    ROW(fail_count, switched, (queue_fail_count, NULL, 13), "a fail count is queued")                        \
-    ROW(kept_promotion, with_db, (keep_promoted, stays_promoted, 0, end_maintenance),                        \
+    ROW(lost_controller, "lost-controller", switched, (lose_controller, stays),                              \
+        "a member's controller is missing")                                                                  \
+    ROW(fail_count, "fail-count", switched, (queue_fail_count, NULL, 13), "a fail count is queued")          \
+    ROW(kept_promotion, "kept-promotion", with_db, (keep_promoted, stays_promoted, 0, end_maintenance),      \
         "a promoted instance is in maintenance")                                                             \
-    ROW(first_probe, with_db, (probe_before_promotion, NULL, 18), "a shutdown waits for a probe")            \
-    ROW(machine_probe, with_guest, (probe_machine, stays_in_guest, 18), "a guest waits for a probe")         \
-    ROW(machine_claim, with_guest, (claim_machine, stays_in_guest, 0, end_maintenance),                      \
+    ROW(first_probe, "first-probe", with_db, (probe_before_promotion, NULL, 18),                             \
+        "a shutdown waits for a probe")                                                                      \
+    ROW(machine_probe, "machine-probe", with_guest, (probe_machine, stays_in_guest, 18),                     \
+        "a guest waits for a probe")                                                                         \
+    ROW(machine_claim, "machine-claim", with_guest, (claim_machine, stays_in_guest, 0, end_maintenance),     \
         "a guest's machine is claimed on a spared node")                                                     \
-    ROW(new_connection, with_remote, (connect_again, stays_on_remote), "a connection is made again")         \
-    ROW(left_service, sbd_clone, (leave_service, stays), "a service was left running")                       \
-    ROW(left_member, sbd, (leave_with_corosync, stays), "the same on a node that still runs corosync")       \
-    ROW(left_promoted, sbd_db, (leave_promoted, stays_promoted), "a promoted instance was left running")     \
-    ROW(left_guest, sbd_guest, (leave_guest, stays_in_guest), "a guest was left running")                    \
-    ROW(left_remote, sbd_remote, (leave_remote, stays_on_remote), "a service was left on a remote node")     \
-    ROW(switched_off, sbd_clone, (switch_off), "a machine was shut down in maintenance")                     \
-    ROW(sbd_killed, sbd, (kill_sbd), "sbd was killed")
+    ROW(new_connection, "new-connection", with_remote, (connect_again, stays_on_remote),                     \
+        "a connection is made again")                                                                        \
+    ROW(left_service, "left-service", sbd_clone, (leave_service, stays), "a service was left running")       \
+    ROW(left_member, "left-member", sbd, (leave_with_corosync, stays),                                       \
+        "the same on a node that still runs corosync")                                                       \
+    ROW(left_promoted, "left-promoted", sbd_db, (leave_promoted, stays_promoted),                            \
+        "a promoted instance was left running")                                                              \
+    ROW(left_guest, "left-guest", sbd_guest, (leave_guest, stays_in_guest), "a guest was left running")      \
+    ROW(left_remote, "left-remote", sbd_remote, (leave_remote, stays_on_remote),                             \
+        "a service was left on a remote node")                                                               \
+    ROW(switched_off, "switched-off", sbd_clone, (switch_off), "a machine was shut down in maintenance")     \
+    ROW(sbd_killed, "sbd-killed", sbd, (kill_sbd), "sbd was killed")
 
 #define MEMBERS(...) __VA_ARGS__
-#define FUNCTIONS(name, plan, members, situation)                                                            \
+#define FUNCTIONS(name, title, plan, members, situation)                                                     \
     static const struct wait name##_wait = {.enter = MEMBERS members};                                       \
     static bool name##_service(struct world *c)                                                              \
     {                                                                                                        \
@@ -446,9 +458,9 @@ static bool run(struct world *c, const struct wait *wait, bool loses_node)
     {                                                                                                        \
         return run(c, &name##_wait, true);                                                                   \
     }
-#define SCENARIOS(name, plan, members, situation)                                                            \
-    {"waits/" #name "-service", 1, 5, &(plan), name##_service, situation ", and a service dies"},            \
-        {"waits/" #name "-node", 1, 5, &(plan), name##_node, situation ", and a node is lost"},
+#define SCENARIOS(name, title, plan, members, situation)                                                     \
+    {"waits/" title "-service", 1, 5, &(plan), name##_service, situation ", and a service dies"},            \
+        {"waits/" title "-node", 1, 5, &(plan), name##_node, situation ", and a node is lost"},
 
 WAITS(FUNCTIONS)
 
