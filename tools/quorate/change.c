@@ -195,7 +195,8 @@ static int plan_again(struct run *run)
 {
     int rc = 0;
 
-    g_clear_pointer(&run->plan, plan_free);
+    plan_free(run->plan);
+    run->plan = NULL;
     snapshot_free(run->snapshot);
     if (run->call->dry_run || run->change->only_compares) {
         cib_read_once(run->cib);
