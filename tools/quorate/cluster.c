@@ -91,7 +91,8 @@ struct snapshot *snapshot_take(cib_t *cib, bool checks_view, int *rc)
     struct snapshot *snapshot = g_new0(struct snapshot, 1);
 
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        g_clear_pointer(&snapshot->cib, xml_free);
+        xml_free(snapshot->cib);
+        snapshot->cib = NULL;
         *rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &snapshot->cib);
         if (*rc != 0 || !checks_view || !is_bound_by_acls(cib) || check_view(cib, snapshot) == 0) {
             break;
