@@ -23,6 +23,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/membership/start_state.c \
 	pacemaker/crmd/membership/wishes.c \
 	pacemaker/crmd/executor/alerts.c \
+	pacemaker/crmd/executor/exec_node.h \
 	pacemaker/crmd/executor/executor.h \
 	pacemaker/crmd/executor/executor_private.h \
 	pacemaker/crmd/executor/former.c \
@@ -41,18 +42,20 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/pending_reports.c \
 	pacemaker/crmd/executor/lrm_resources.c \
 	pacemaker/crmd/executor/lrm_result.c \
-	pacemaker/crmd/executor/lrm_stale.c \
 	pacemaker/crmd/executor/lrm_waiting.c \
-	pacemaker/crmd/executor/remote.c \
-	pacemaker/crmd/executor/remote.h \
-	pacemaker/crmd/executor/remote_hosts.c \
-	pacemaker/crmd/executor/remote_node.c \
-	pacemaker/crmd/executor/remote_state.c \
-	pacemaker/crmd/executor/remote_proxy.c \
-	pacemaker/crmd/executor/watchdog.c \
-	pacemaker/crmd/executor/watchdog.h \
-	pacemaker/crmd/executor/watchdog_options.c \
-	pacemaker/crmd/executor/watchdog_left.c \
+	pacemaker/crmd/watchdog/watchdog.c \
+	pacemaker/crmd/watchdog/watchdog.h \
+	pacemaker/crmd/watchdog/watchdog_left.c \
+	pacemaker/crmd/watchdog/watchdog_options.c \
+	pacemaker/crmd/watchdog/watchdog_private.h \
+	pacemaker/crmd/remote/remote.c \
+	pacemaker/crmd/remote/remote.h \
+	pacemaker/crmd/remote/remote_hosts.c \
+	pacemaker/crmd/remote/remote_node.c \
+	pacemaker/crmd/remote/remote_private.h \
+	pacemaker/crmd/remote/remote_proxy.c \
+	pacemaker/crmd/remote/remote_stale.c \
+	pacemaker/crmd/remote/remote_state.c \
 	pacemaker/crmd/transition/claims.c \
 	pacemaker/crmd/transition/claims.h \
 	pacemaker/crmd/transition/claims_table.c \

@@ -9,6 +9,7 @@
  *
  * fuzz-sources: pacemaker/crmd/base/?*.c pacemaker/crmd/membership/?*.c
  * fuzz-sources: pacemaker/crmd/executor/?*.c pacemaker/crmd/transition/?*.c
+ * fuzz-sources: pacemaker/crmd/watchdog/?*.c pacemaker/crmd/remote/?*.c
  * fuzz-sources: pacemaker/crmd/join/?*.c pacemaker/crmd/fsa/?*.c
  * fuzz-sources: pacemaker/common/generation.c pacemaker/common/config/secrets.c
  * fuzz-sources: pacemaker/common/config/agent_output.c pacemaker/common/printable.c

@@ -86,6 +86,8 @@ struct crmd {
     /* each is defined in the private header of its sub-folder */
     struct membership *members;
     struct executor *lrm;
+    struct watchdog *watchdog;
+    struct connections *connections;
     struct transition *te;
     struct join *join;
     struct machine *machine;

@@ -83,7 +83,7 @@ void alert_resource(struct crmd *c, const char *node, const lrmd_event_t *event)
     if (event->interval_ms == 0 && event->rc == target_rc && same_text(event->op_type, "monitor")) {
         return;
     }
-    if (event->status == EXEC_CANCELLED && remote_is_connection(c, event->rsc_id)) {
+    if (event->status == EXEC_CANCELLED && lrm_is_connection(c, event->rsc_id)) {
         return;
     }
     details = details_new();

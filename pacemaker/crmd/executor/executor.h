@@ -1,5 +1,4 @@
-/* Executors, the local one and those of remote nodes: operations and their history, connections to remote
- * nodes, alert agents, and whether sbd allows a node to run resources. */
+/* Executors, the local one and those of remote nodes: operations and their history, and alert agents. */
 #ifndef PCMK_CRMD_EXECUTOR_H
 #define PCMK_CRMD_EXECUTOR_H
 
@@ -9,10 +8,7 @@
  * local transition engine is processed before the function returns. */
 typedef void (*lrm_answer_fn)(struct crmd *c, xmlNode *msg);
 
-/* The claims, as a new table from each node to a table from each resource to "Started" or "Promoted". */
-typedef GHashTable *(*lrm_claimed_fn)(struct crmd *c);
-
-void lrm_init(struct crmd *c, lrm_answer_fn answer, lrm_claimed_fn claimed);
+void lrm_init(struct crmd *c, lrm_answer_fn answer);
 void lrm_clear(struct crmd *c);
 
 /* ---- the local executor ---- */
@@ -51,9 +47,6 @@ void lrm_record_slow(struct crmd *c); /* monitors that still have no result */
 void lrm_late_begin(struct crmd *c, xmlNode *lrm);
 /* ... is recorded again when that patch has put it into the CIB. */
 void lrm_late_stored(struct crmd *c, const xmlNode *patchset);
-/* The CIB was replaced or edited, and may have lost the history of a remote node that is connected here. */
-void lrm_restore_remotes(struct crmd *c);
-void lrm_restore_remotes_at_join(struct crmd *c); /* those that had to wait for it */
 
 /* ---- operations that were pending when their node joined ---- */
 #define PENDING_REPORT "pending_op"
@@ -69,48 +62,9 @@ void former_keep(struct crmd *c, const xmlNode *history); /* the answer */
 /* The CIB knew nothing, and services were found: the DC may have given us leave before it heard of them. */
 bool former_overlooked(const struct crmd *c);
 
-/* ---- remote nodes ---- */
-bool remote_timer(struct crmd *c, unsigned id);
-void remote_report_results(struct crmd *c); /* those that have waited for the attribute manager */
-void remote_state_message(struct crmd *c, const xmlNode *msg);
-void remote_record_maintenance(struct crmd *c, const xmlNode *action);
-void remote_guest_down(struct crmd *c, const char *node);
-void remote_fenced(struct crmd *c, const char *node);
-/* The DC deletes the attributes of remote nodes that asked to be shut down, and have no connection now. */
-void remote_drop_ended_requests(struct crmd *c, const xmlNode *cib);
-/* Else a remote node without a fencing device that is off at the start would hold up everything. */
-void remote_assume_unused(struct crmd *c, const char *node);
-/* Any message of a controller: remote_state and a positive join_ack_nack name hosts. */
-void remote_hosts_learn(struct crmd *c, const xmlNode *msg);
-void remote_hosts_add_to_welcome(struct crmd *c, xmlNode *ack);
-/* A message of a remote node's proxy. Returns a client's request for this controller, which the caller
- * frees, or NULL. */
-xmlNode *remote_proxy_message(struct crmd *c, const char *node, const xmlNode *msg);
-bool remote_proxy_reply(struct crmd *c, const char *session, const xmlNode *msg);
-
 /* ---- alerts ---- */
 void alerts_read(struct crmd *c, const xmlNode *alerts);
 void alert_node(struct crmd *c, const peer_t *peer);
 void alert_fencing(struct crmd *c, const struct crmd_fence_event *event);
-
-/* ---- watchdog fencing (controller.md §9.4) ---- */
-/* The cluster options were read. recorded: the configuration has a record of some node's sbd. */
-void watchdog_options_read(struct crmd *c, bool recorded);
-void watchdog_cib_changed(struct crmd *c, const xmlNode *patchset);
-void watchdog_review(struct crmd *c); /* quorum or membership has changed */
-void watchdog_tick(struct crmd *c);
-/* The first message that a controller sends to a new peer says that this node keeps its own record. */
-void watchdog_introduce(xmlNode *msg);
-void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *msg);
-void watchdog_peer_left(struct crmd *c, const char *name);
-bool watchdog_made_us_leave(const struct crmd *c);
-/* This controller stops, and leaves remote nodes in maintenance ... */
-void watchdog_leave_unmanaged(struct crmd *c);
-/* ... or resources of its own node. False: it must wait, and the state machine is woken. */
-bool watchdog_leave_self(struct crmd *c);
-/* What was left running on that node has ended, or one resource of it has. */
-void watchdog_forget_left(struct crmd *c, const char *node, const char *why);
-void watchdog_forget_left_resource(struct crmd *c, const char *node, const char *rsc);
-bool watchdog_is_recording(const struct crmd *c);
 
 #endif

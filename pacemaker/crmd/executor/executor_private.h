@@ -2,62 +2,19 @@
 #ifndef PCMK_CRMD_EXECUTOR_PRIVATE_H
 #define PCMK_CRMD_EXECUTOR_PRIVATE_H
 
-#ifdef PCMK_CRMD_ONE_PART
+#ifdef PCMK_CRMD_ONE_EXECUTOR_PART
 #error "A file sees the private header of its own part only"
 #endif
-#define PCMK_CRMD_ONE_PART
+#define PCMK_CRMD_ONE_EXECUTOR_PART
 
-#include "pacemaker/crmd/executor/executor.h"
-#include "pacemaker/crmd/membership/membership.h"
-
-/* A resource's results on one executor. */
-struct rsc_history {
-    char *id;
-    struct lrmd_rsc_info info;
-    int last_callid;
-    lrmd_event_t *last, *failed;
-    lrmd_event_t *moved;           /* away, and nobody has said yet that it came to rest */
-    lrmd_event_t *before_demotion; /* see result_in_effect(); NULL: unknown */
-    GList *recurring;              /* of lrmd_event_t, newest first */
-    GHashTable *stop_params;
-};
-
-struct pending_op {
-    struct lrmd_rsc_info info; /* the executor may have been told to forget the resource meanwhile */
-    char *op_type, *op_key, *user_data;
-    unsigned interval_ms;
-    int call_id;
-    long long start_time, lock_time;
-    long long request_time; /* by the DC's clock; 0 = unknown */
-    bool remove, cancelled;
-    bool inherited;      /* from an earlier connection: only its op_key is known, and it is kept under that */
-    unsigned unrecorded; /* 0: recorded in the CIB, or needs not be; else how often lrm_record_slow() waits */
-    GHashTable *params;
-};
-
-/* Of a remote executor; see lrm_calls.c. */
-struct exec_calls {
-    GQueue sent;           /* of struct exec_call, not answered yet */
-    GQueue held;           /* requests and results that wait for those answers */
-    GHashTable *resources; /* id -> struct lrmd_rsc_info, or NULL if it lacks that one */
-    int unnumbered; /* counts down: stands for the call id of an operation until the executor tells it */
-};
-
-struct exec_node {
-    char *name; /* NULL = local */
-    bool connected;
-    GHashTable *history;   /* id -> struct rsc_history */
-    GHashTable *pending;   /* "RSC:CALLID" -> struct pending_op */
-    GHashTable *deletions; /* reference -> xmlNode request */
-    struct exec_calls calls;
-    struct remote_conn *remote; /* state of a remote node's connection, NULL for the local one */
-    bool in_maintenance;        /* remote: last recorded maintenance state */
-};
+#include "pacemaker/crmd/executor/exec_node.h"
 
 struct executor {
     lrm_answer_fn answer;
-    lrm_claimed_fn claimed;
+    const struct connection_agent *connections;
+    const struct sbd_rules *sbd;
     struct exec_node *local;
+    GHashTable *remotes;  /* node -> struct exec_node */
     GHashTable *metadata; /* class:provider:type -> struct agent_metadata */
     GHashTable *waiting;  /* cookie -> struct lrm_waiting */
     unsigned next_cookie;
@@ -68,26 +25,16 @@ struct executor {
     char *report_id;         /* of that history, see lrm_late.c; may be NULL */
     xmlNode *former_history; /* see former.c; may be NULL */
 
-    /* remote nodes */
-    GHashTable *remotes;         /* node -> struct exec_node */
-    GHashTable *remote_hosts;    /* remote node -> struct remote_host, which holds its connection */
-    GHashTable *remote_timers;   /* id -> struct remote_conn */
-    GHashTable *remote_sessions; /* proxy session -> struct proxy_session */
-    int remote_call_id;          /* last call id of a connection resource */
-
-    GPtrArray *alerts;         /* of struct alert, NULL = none */
-    struct watchdog *watchdog; /* watchdog.c */
+    GPtrArray *alerts; /* of struct alert, NULL = none */
 };
 
 /* ---- lrm_nodes.c ---- */
 struct exec_node *lrm_node_new(const char *name);
-struct exec_node *lrm_node_find(struct crmd *c, const char *node);
 void lrm_node_free(struct exec_node *node);
-struct exec_node *lrm_node_add(struct crmd *c, const char *name);
-/* The local node and all remote ones. */
-void lrm_foreach_node(struct crmd *c, void (*fn)(struct crmd *c, struct exec_node *node));
+bool lrm_is_connection(struct crmd *c, const char *rsc_id); /* a remote connection resource known here */
 
 /* ---- lrm_resources.c ---- */
+bool info_is_connection(const struct lrmd_rsc_info *info); /* ocf:pacemaker:remote */
 bool info_of_request(const xmlNode *data, struct lrmd_rsc_info *info);
 bool lrm_ends_with_executor(struct crmd *c, const struct exec_node *node, int rc);
 int rsc_of_request(struct crmd *c, struct exec_node *node, const xmlNode *data, bool may_register,
@@ -107,9 +54,6 @@ void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg,
                      const char *reason);
 
 /* ---- lrm_cancel.c ---- */
-struct exec_call;
-void lrm_inherit_recurring(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
-                           const xmlNode *list);
 bool lrm_cancel_recurring(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *key,
                           const xmlNode *request);
 void lrm_cancel_before_probe(struct crmd *c, struct exec_node *node, const char *rsc_id);
@@ -135,10 +79,6 @@ void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 
 /* ---- lrm_result.c ---- */
 bool lrm_may_run(const struct rsc_history *history);
-bool lrm_may_be_left(const struct rsc_history *history); /* also after a failure */
-void lrm_drop_pending(struct crmd *c, struct exec_node *node);
-void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
-                       struct pending_op *pending);
 /* Direct acknowledgement of event to (host, system); info may be NULL. */
 void lrm_direct_ack(struct crmd *c, const char *to_host, const char *to_sys, const struct lrmd_rsc_info *info,
                     const lrmd_event_t *event);
@@ -148,26 +88,13 @@ int event_target_rc(const char *key);
 /* ---- lrm_delete.c ---- */
 void lrm_delete(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info);
 void lrm_resource_deleted(struct crmd *c, struct exec_node *node, const char *rsc_id);
-void lrm_end_deletions(struct crmd *c, struct exec_node *node);     /* what they wait for is lost */
-void lrm_forget_recovered_loss(struct crmd *c, const char *remote); /* that node goes into maintenance */
+void lrm_end_deletions(struct crmd *c, struct exec_node *node); /* what they wait for is lost */
 void lrm_reprobe(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 void lrm_fail(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 
 /* ---- lrm_calls.c ---- */
-struct exec_call;
-/* rc: the executor's, or -ENOTCONN without a reply. */
-typedef void (*exec_reply_fn)(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
-                              const xmlNode *reply);
-/* What happens when a remote executor has replied; any member may be NULL. */
-struct exec_call {
-    exec_reply_fn then;
-    const char *rsc_id, *key;
-    const xmlNode *request;
-};
 void exec_calls_init(struct exec_calls *calls);
 void exec_calls_clear(struct exec_calls *calls);
-void exec_calls_end(struct crmd *c, struct exec_node *node); /* its connection has ended */
-bool exec_is_busy(const struct exec_node *node);             /* it owes a reply */
 /* True if the request or the result has to wait, and comes back by lrm_dispatch() or lrm_handle_result(). */
 bool exec_holds(struct crmd *c, struct exec_node *node, const xmlNode *request, const lrmd_event_t *result);
 void exec_foreach_held(struct exec_node *node, void (*fn)(xmlNode *request, void *arg), void *arg);
@@ -178,7 +105,6 @@ int exec_unregister(struct crmd *c, struct exec_node *node, const struct exec_ca
 int exec_run(struct crmd *c, struct exec_node *node, const lrmd_event_t *op, const struct exec_call *call);
 int exec_cancel(struct crmd *c, struct exec_node *node, const struct pending_op *op,
                 const struct exec_call *call);
-void exec_list_recurring(struct crmd *c, struct exec_node *node, exec_reply_fn then);
 
 /* ---- lrm_waiting.c ---- */
 struct lrm_waiting {
@@ -211,9 +137,7 @@ void lrm_late_forget(struct crmd *c, const char *node, const char *rsc_id);
 
 /* ---- lrm_history.c ---- */
 char *op_key_text(const char *rsc, const char *op, unsigned interval_ms);
-struct rsc_history *history_get(struct exec_node *node, const char *rsc_id, const struct lrmd_rsc_info *info);
 void history_update(struct exec_node *node, const struct lrmd_rsc_info *info, const lrmd_event_t *event);
-const lrmd_event_t *history_latest(const struct rsc_history *history);
 long long history_date(const lrmd_event_t *event); /* its last-rc-change */
 void history_free(void *history);
 void history_drop_failure(struct rsc_history *history);
@@ -223,19 +147,13 @@ void history_write(struct crmd *c, struct exec_node *node, const struct lrmd_rsc
 /* The operation with that cookie waits for it. */
 void history_write_first(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info,
                          const lrmd_event_t *event, unsigned cookie, unsigned timeout_s);
-void history_erase(struct crmd *c, const char *node, const char *rsc_id);
-/* Adds a node_state with all that is known of the node. Returns its lrm_resources. */
-xmlNode *history_add_remote(struct crmd *c, struct exec_node *node, xmlNode *status);
 
 /* ---- former.c ---- */
 void former_add(const struct crmd *c, xmlNode *resources); /* those that are not there yet */
 
 /* ---- lrm_metadata.c ---- */
-struct agent_metadata;
 struct agent_metadata *metadata_parse(const char *text, const char *class);
 void metadata_free(void *metadata);
-const struct agent_metadata *metadata_find(struct crmd *c, const struct lrmd_rsc_info *info);
-void metadata_store(struct crmd *c, const struct lrmd_rsc_info *info, const char *text);
 bool metadata_legacy_reload(const struct agent_metadata *metadata);
 void digests_add(struct crmd *c, xmlNode *op, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
                  const char *op_type, const char *feature_set);
@@ -245,49 +163,8 @@ bool metadata_wanted(const char *class, const char *op);
 /* The operation's own digest. */
 void digest_add(const struct crmd *c, xmlNode *op, GHashTable *params);
 
-/* ---- remote.c ---- */
-bool remote_is_connection(struct crmd *c, const char *rsc_id); /* a remote connection resource known here */
-bool remote_agent(const struct lrmd_rsc_info *info);           /* ocf:pacemaker:remote */
-int remote_register(struct crmd *c, const struct lrmd_rsc_info *info);
-void remote_unregister(struct crmd *c, const char *rsc_id);
-int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const char *user_data,
-                unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params);
-int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsigned interval_ms);
-void remote_clear(struct crmd *c);
-void remote_lost(struct crmd *c, const char *node);
-void remote_answered(struct crmd *c, struct exec_node *node); /* it may owe no more replies */
-void remote_still_lost(struct crmd *c, const char *name);
-bool remote_is_guest(struct crmd *c, const char *name);
-bool remote_ignores_results(const struct exec_node *node);
-void proxy_clear(struct crmd *c);
-void proxy_close_node(struct crmd *c, const char *node);
-
-/* ---- remote_hosts.c ---- */
-const char *remote_host_of(const struct crmd *c, const char *node); /* NULL: unknown */
-/* A controller that still runs has reported that it is connected to that node, and not the end of that. */
-bool remote_is_reported_up(const struct crmd *c, const char *node);
-/* Was the node's former host lost, and has its executor, of that uptime, run since well before? */
-bool remote_outlived_host(struct crmd *c, const char *node, long long uptime_s);
-
 /* ---- alerts.c ---- */
 void alerts_clear(struct crmd *c);
 void alert_resource(struct crmd *c, const char *node, const lrmd_event_t *event);
-
-/* ---- watchdog.c ---- */
-struct watchdog *watchdog_new(void);
-void watchdog_free(struct watchdog *watchdog);
-/* Have a remote node compare stonith-watchdog-timeout with its sbd. */
-void watchdog_check_remote(struct crmd *c, const char *name);
-/* Its connection is about to be ended on purpose. */
-void watchdog_leave_remote(struct crmd *c, const struct exec_node *node);
-/* That remote node asks to be shut down. goes_down: so does its machine. */
-void watchdog_remote_quits(struct crmd *c, const char *name, bool goes_down);
-/* May sbd on that remote node, which is connected here, watch the CIB? */
-bool watchdog_watches_cib(struct crmd *c, const char *name);
-bool watchdog_knows_sbd(struct crmd *c, const char *name); /* by its record, wherever it is connected */
-/* Nothing may start on that remote node, which is about to leave. NULL is the local node. */
-bool watchdog_bars_remote(struct crmd *c, const char *name);
-/* A resource is about to start here: a node that must not run any begins to leave instead. */
-void watchdog_before_start(struct crmd *c);
 
 #endif

@@ -237,7 +237,7 @@ void crmd_remote_reply(crmd_t *c, const char *name, const xmlNode *reply)
     }
     answer_oldest(c, node, xml_int_or(reply, "lrmd_rc", -ENOMSG), reply);
     release(c, node);
-    remote_answered(c, node);
+    c->lrm->connections->answered(c, node);
 }
 
 void exec_calls_end(struct crmd *c, struct exec_node *node)

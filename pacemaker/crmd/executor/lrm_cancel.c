@@ -65,8 +65,8 @@ static bool cancel_pending(struct crmd *c, struct exec_node *node, struct pendin
         return true;
     }
     pending->cancelled = true;
-    if (remote_is_connection(c, pending->info.id)) {
-        rc = remote_cancel(c, pending->info.id, pending->op_type, pending->interval_ms);
+    if (lrm_is_connection(c, pending->info.id)) {
+        rc = c->lrm->connections->cancel(c, pending);
     } else {
         rc = exec_cancel(c, node, pending,
                          &(struct exec_call){cancel_answered, .key = pending->op_key, .request = request});
@@ -192,7 +192,7 @@ void lrm_cancel(struct crmd *c, struct exec_node *node, const xmlNode *msg, cons
         }
         g_free(id);
     }
-    if (!in_progress || remote_is_connection(c, info->id) || wants_cancel_ack(attributes)) {
+    if (!in_progress || lrm_is_connection(c, info->id) || wants_cancel_ack(attributes)) {
         cancelled_at_once(c, node, msg, info, task, interval_ms, call_id);
     }
     g_free(key);

@@ -64,7 +64,7 @@ static bool is_needed_by_sbd(struct crmd *c, struct exec_node *node, const char 
     if (node != c->lrm->local || latest == NULL || latest->rc != OCF_OK) {
         return false;
     }
-    return watchdog_watches_cib(c, rsc_id);
+    return c->lrm->sbd->watches_cib(c, rsc_id);
 }
 
 static void erase_matches(struct crmd *c, const char *xpath)
@@ -97,7 +97,7 @@ void lrm_forget_recovered_loss(struct crmd *c, const char *remote)
     const lrmd_event_t *latest = history != NULL ? history_latest(history) : NULL;
     bool has_recovered = latest != NULL && latest->rc == OCF_OK && latest != history->failed;
 
-    if (has_recovered && history->failed != NULL && watchdog_knows_sbd(c, remote)) {
+    if (has_recovered && history->failed != NULL && c->lrm->sbd->knows_sbd(c, remote)) {
         forget_only_failures(c, history);
     }
 }
@@ -172,9 +172,9 @@ static void unregister(struct crmd *c, struct exec_node *node, const xmlNode *ms
         answer(c, node, msg, rsc_id, 0);
         return;
     }
-    if (remote_is_connection(c, rsc_id)) {
+    if (lrm_is_connection(c, rsc_id)) {
         if (from_engine(msg)) {
-            remote_unregister(c, rsc_id);
+            c->lrm->connections->remove(c, rsc_id);
         }
     } else if (node->connected) {
         rc = exec_unregister(c, node, &call);
@@ -338,7 +338,7 @@ static void reprobe_node(struct crmd *c, struct exec_node *node)
             g_string_append_printf(others, "[@id!='%s']", rsc_id);
             continue;
         }
-        if (node->connected && !remote_is_connection(c, rsc_id)) {
+        if (node->connected && !lrm_is_connection(c, rsc_id)) {
             exec_unregister(c, node, &(struct exec_call){.rsc_id = rsc_id});
         }
         forget_resource(c, node, rsc_id);
@@ -360,7 +360,7 @@ static void reprobe_remotes(struct crmd *c, struct exec_node *node)
     GList *names = g_hash_table_get_keys(node->history);
 
     for (GList *item = names; item; item = item->next) {
-        struct exec_node *remote = remote_is_connection(c, item->data) ? lrm_node_find(c, item->data) : NULL;
+        struct exec_node *remote = lrm_is_connection(c, item->data) ? lrm_node_find(c, item->data) : NULL;
 
         if (remote && remote != node) {
             reprobe_node(c, remote);
@@ -501,7 +501,7 @@ void lrm_clear_last_failure(struct crmd *c, const char *node, const char *rsc, c
         return;
     }
     /* A connection's monitor ends with its failure, and remote_still_lost() reports the loss again. */
-    if (!remote_is_connection(c, rsc) && still_fails(history)) {
+    if (!lrm_is_connection(c, rsc) && still_fails(history)) {
         log_info("Keeping the last failure of %s on %s: nothing has been done about it yet", rsc, node);
         return;
     }

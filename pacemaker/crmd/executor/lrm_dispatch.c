@@ -16,7 +16,7 @@ static void not_connected(struct crmd *c, struct exec_node *node, const xmlNode 
                         is_unknown ? NO_CONNECTION : "Not connected to remote executor");
     }
     lrmd_rsc_info_clear(&info);
-    remote_still_lost(c, node->name);
+    c->lrm->connections->still_lost(c, node->name);
 }
 
 static void operation_request(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *op)

@@ -34,11 +34,11 @@ static bool state_allows(const struct crmd *c, const char *op)
 /* Refused without asking the executor: NULL, or why. */
 static const char *refusal(struct crmd *c, const struct exec_node *node, const xmlNode *msg, const char *op)
 {
-    if (same_text(op, "start") && watchdog_bars_remote(c, node->name)) {
+    if (same_text(op, "start") && c->lrm->sbd->bars_remote(c, node->name)) {
         return "Not attempting start on a node without a suitable sbd";
     }
     if (same_text(op, "start")) {
-        watchdog_before_start(c);
+        c->lrm->sbd->before_start(c);
     }
     if (crmd_has(c, F_SHUTDOWN) && same_text(op, "start")) {
         FSA_INTERNAL(c, I_SHUTDOWN);
@@ -146,7 +146,7 @@ static void run_answered(struct crmd *c, struct exec_node *node, const struct ex
     }
     if (rc == -ENODEV && pending && !xml_get_true(call->request, "again")) {
         run_again(c, node, call->request, &pending->info);
-    } else if (rc <= 0 && !remote_ignores_results(node)) {
+    } else if (rc <= 0 && !lrm_ignores_results(node)) {
         not_begun(c, node, call->request, call->rsc_id, rc);
     }
     if (pending != NULL) {
@@ -158,9 +158,8 @@ static void run_answered(struct crmd *c, struct exec_node *node, const struct ex
 static int run(struct crmd *c, struct exec_node *node, const xmlNode *msg, const struct lrmd_rsc_info *info,
                const lrmd_event_t *event, int *call_id)
 {
-    if (remote_agent(info)) {
-        *call_id = remote_exec(c, info->id, event->op_type, event->user_data, event->interval_ms,
-                               event->timeout_ms, event->start_delay_ms, event->params);
+    if (info_is_connection(info)) {
+        *call_id = c->lrm->connections->run(c, event);
     } else if (node->name == NULL) {
         *call_id = exec_run(c, node, event, NULL);
     } else {
@@ -190,12 +189,12 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
         g_free(key);
     }
     rc = run(c, node, msg, info, event, &call_id);
-    if (!remote_agent(info) && lrm_ends_with_executor(c, node, rc)) {
+    if (!info_is_connection(info) && lrm_ends_with_executor(c, node, rc)) {
         return;
     }
     if (rc < 0) {
         not_begun(c, node, msg, info->id, rc);
-        if (node == c->lrm->local && !remote_agent(info)) {
+        if (node == c->lrm->local && !info_is_connection(info)) {
             FSA_INTERNAL(c, I_FAIL);
         }
         return;
@@ -264,9 +263,9 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
         lrm_record_first(c, node, later, info, &event);
     } else {
         if (event.interval_ms == 0 && !same_text(op, "monitor") && !same_text(op, "notify") &&
-            !(same_text(op, "migrate_to") && remote_agent(info))) {
+            !(same_text(op, "migrate_to") && info_is_connection(info))) {
             lrm_cancel_recurring(c, node, info->id, NULL, NULL);
-        } else if (event.interval_ms == 0 && same_text(op, "monitor") && !remote_agent(info)) {
+        } else if (event.interval_ms == 0 && same_text(op, "monitor") && !info_is_connection(info)) {
             lrm_cancel_before_probe(c, node, info->id);
         }
         log_notice("Requesting local execution of %s operation for %s on %s | transition_key=%s op_key=%s",
@@ -306,7 +305,7 @@ void lrm_execute_with_metadata(struct crmd *c, struct exec_node *node, const xml
     if (lrm_put_behind(c, node, msg, info)) {
         return;
     }
-    if (cached || remote_agent(info) || !metadata_wanted(info->class, op)) {
+    if (cached || info_is_connection(info) || !metadata_wanted(info->class, op)) {
         lrm_execute(c, node, msg, info, false);
         return;
     }

@@ -23,35 +23,47 @@ void lrm_node_free(struct exec_node *node)
     g_free(node);
 }
 
-void lrm_init(struct crmd *c, lrm_answer_fn answer, lrm_claimed_fn claimed)
+void lrm_init(struct crmd *c, lrm_answer_fn answer)
 {
     c->lrm = g_new0(struct executor, 1);
     c->lrm->answer = answer;
-    c->lrm->claimed = claimed;
-    c->lrm->watchdog = watchdog_new();
     c->lrm->local = lrm_node_new(NULL);
     c->lrm->remotes = name_table((GDestroyNotify)lrm_node_free);
-    c->lrm->remote_hosts = name_table(g_free);
-    c->lrm->remote_timers = g_hash_table_new(NULL, NULL);
     c->lrm->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
     c->lrm->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
 }
 
 void lrm_clear(struct crmd *c)
 {
-    remote_clear(c);
     lrm_late_end(c);
     alerts_clear(c);
-    watchdog_free(c->lrm->watchdog);
     xml_free(c->lrm->former_history);
     g_hash_table_destroy(c->lrm->waiting);
     g_hash_table_destroy(c->lrm->metadata);
     g_hash_table_destroy(c->lrm->remotes);
-    g_hash_table_destroy(c->lrm->remote_hosts);
-    g_hash_table_destroy(c->lrm->remote_timers);
     lrm_node_free(c->lrm->local);
     g_free(c->lrm);
     c->lrm = NULL;
+}
+
+void lrm_use_connection_agent(struct crmd *c, const struct connection_agent *agent)
+{
+    c->lrm->connections = agent;
+}
+
+void lrm_use_sbd_rules(struct crmd *c, const struct sbd_rules *rules)
+{
+    c->lrm->sbd = rules;
+}
+
+struct exec_node *lrm_local(const struct crmd *c)
+{
+    return c->lrm->local;
+}
+
+GHashTable *lrm_remotes(const struct crmd *c)
+{
+    return c->lrm->remotes;
 }
 
 struct exec_node *lrm_node_add(struct crmd *c, const char *name)
@@ -83,4 +95,21 @@ void lrm_foreach_node(struct crmd *c, void (*fn)(struct crmd *c, struct exec_nod
     while (g_hash_table_iter_next(&iter, NULL, &node)) {
         fn(c, node);
     }
+}
+
+bool lrm_is_connection(struct crmd *c, const char *rsc_id)
+{
+    return rsc_id != NULL && g_hash_table_contains(c->lrm->remotes, rsc_id);
+}
+
+bool lrm_is_guest(struct crmd *c, const char *name)
+{
+    const struct exec_node *node = name != NULL ? g_hash_table_lookup(c->lrm->remotes, name) : NULL;
+
+    return node != NULL && node->guest;
+}
+
+bool lrm_ignores_results(const struct exec_node *node)
+{
+    return node->takeover == TAKEOVER_COMPLETE;
 }

@@ -23,7 +23,7 @@ bool lrm_records_pending(const struct exec_node *node, const lrmd_event_t *event
 {
     const char *wanted = g_hash_table_lookup(event->params, "CRM_meta_record_pending");
 
-    return is_recorded_pending(event->op_type) && lrm_wants_pending(wanted) && !remote_ignores_results(node);
+    return is_recorded_pending(event->op_type) && lrm_wants_pending(wanted) && !lrm_ignores_results(node);
 }
 
 static bool changes_state(const char *op, unsigned interval_ms)

@@ -1,13 +1,19 @@
 /* Finding the resource of a request, and registering it with the executor or with the pseudo agent for
  * remote connections (controller.md §5.3). */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/config/connection.h"
+
+bool info_is_connection(const struct lrmd_rsc_info *info)
+{
+    return agent_is_connection(info->class, info->provider, info->type);
+}
 
 static int rsc_lookup(struct crmd *c, struct exec_node *node, const char *id, struct lrmd_rsc_info *info)
 {
     if (id == NULL) {
         return -ENODEV;
     }
-    if (node == c->lrm->local && remote_is_connection(c, id)) {
+    if (node == c->lrm->local && lrm_is_connection(c, id)) {
         *info = (struct lrmd_rsc_info){
             .id = g_strdup(id),
             .class = g_strdup("ocf"),
@@ -21,7 +27,7 @@ static int rsc_lookup(struct crmd *c, struct exec_node *node, const char *id, st
 
 int lrm_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_info *info)
 {
-    return remote_agent(info) ? remote_register(c, info) : exec_register(c, node, info);
+    return info_is_connection(info) ? c->lrm->connections->add(c, info) : exec_register(c, node, info);
 }
 
 /* What the request says about its resource. */

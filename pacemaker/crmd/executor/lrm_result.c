@@ -248,7 +248,7 @@ static bool find_info(struct crmd *c, struct exec_node *node, const char *rsc_id
 {
     const struct rsc_history *history;
 
-    if (remote_is_connection(c, rsc_id)) {
+    if (lrm_is_connection(c, rsc_id)) {
         *info = (struct lrmd_rsc_info){
             .id = g_strdup(rsc_id), .class = g_strdup("ocf"), .provider = g_strdup("pacemaker"),
             .type = g_strdup("remote"),
@@ -482,7 +482,7 @@ void crmd_exec_result(crmd_t *c, const lrmd_event_t *event)
                  event->rsc_id);
         return;
     }
-    if (!remote_ignores_results(node) && !exec_holds(c, node, NULL, event)) {
+    if (!lrm_ignores_results(node) && !exec_holds(c, node, NULL, event)) {
         lrm_handle_result(c, node, event, NULL);
     }
 }
@@ -668,5 +668,5 @@ void crmd_exec_lost(crmd_t *c, const char *node)
         fsa_error(c, C_FSA_INTERNAL, I_ERROR, NULL, "lrm_connection_destroy");
         return;
     }
-    remote_lost(c, node);
+    c->lrm->connections->lost(c, node);
 }

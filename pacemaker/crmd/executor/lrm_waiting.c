@@ -139,7 +139,7 @@ static void record_with_metadata(struct crmd *c, const struct lrm_waiting *waiti
 {
     struct exec_node *node = lrm_node_find(c, waiting->node);
 
-    if (c->stopped || node == NULL || !node->connected || remote_ignores_results(node)) {
+    if (c->stopped || node == NULL || !node->connected || lrm_ignores_results(node)) {
         return;
     }
     const struct rsc_history *history = history_get(node, waiting->info.id, NULL);

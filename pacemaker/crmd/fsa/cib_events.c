@@ -30,7 +30,7 @@ void crmd_cib_edited(crmd_t *c, const xmlNode *notification, const xmlNode *patc
         return;
     }
     note_retired_nodes(c); /* on every node, since any may win the election */
-    lrm_restore_remotes(c);
+    remote_restore_histories(c);
     if (crmd_has(c, F_THE_DC)) {
         log_notice("Restarting the join after %s changed the nodes or status section",
                    text_or(xml_get(notification, "cib_clientname"), "a client"));
@@ -43,7 +43,7 @@ void crmd_cib_replaced(crmd_t *c, int change_section)
     if (c->stopped) {
         return;
     }
-    lrm_restore_remotes(c);
+    remote_restore_histories(c);
     if (!crmd_has(c, F_THE_DC)) {
         return;
     }

@@ -19,7 +19,9 @@ crmd_t *crmd_new(const struct crmd_settings *settings, peers_t *peers, const str
     c->queue = g_queue_new();
     fsa_timers_init(c);
     c->members = membership_new();
-    lrm_init(c, relay_answer, claims_by_node);
+    lrm_init(c, relay_answer);
+    watchdog_init(c, claims_by_node, remote_host_of);
+    remote_init(c);
     te_init(c);
     c->join = join_new();
     c->machine = g_new0(struct machine, 1);
@@ -35,6 +37,8 @@ void crmd_free(crmd_t *c)
     c->stopped = true;
     peers_on_change(c->peers, NULL, NULL);
     cib_calls_clear(c);
+    remote_clear(c);
+    watchdog_clear(c);
     lrm_clear(c);
     g_free(c->machine);
     join_free(c->join);

@@ -10,7 +10,9 @@
 #include "pacemaker/crmd/executor/executor.h"
 #include "pacemaker/crmd/join/join.h"
 #include "pacemaker/crmd/membership/membership.h"
+#include "pacemaker/crmd/remote/remote.h"
 #include "pacemaker/crmd/transition/transition.h"
+#include "pacemaker/crmd/watchdog/watchdog.h"
 
 struct machine {
     bool in_fsa;

@@ -252,7 +252,7 @@ static void confirm(struct crmd *c, long long join_id, bool for_older_dc)
         }
     }
     c->ops.cluster_send(c->arg, c->dc, CMSG_CRMD, msg);
-    lrm_restore_remotes_at_join(c);
+    remote_restore_histories_at_join(c);
     if (!crmd_has(c, F_THE_DC)) {
         fsa_prepend(c, C_FSA_INTERNAL, I_NOT_DC, NULL, __func__);
     }

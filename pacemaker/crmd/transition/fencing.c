@@ -681,6 +681,6 @@ void crmd_fence_notify(crmd_t *c, const struct crmd_fence_event *event)
     }
     /* If the target was cut off and came back, it may have written its old history of a remote node. */
     if (ok && peers_find(c->peers, 0, event->target) != NULL) {
-        lrm_restore_remotes(c);
+        remote_restore_histories(c);
     }
 }

@@ -9,7 +9,9 @@
 
 #include "pacemaker/crmd/executor/executor.h"
 #include "pacemaker/crmd/membership/membership.h"
+#include "pacemaker/crmd/remote/remote.h"
 #include "pacemaker/crmd/transition/transition.h"
+#include "pacemaker/crmd/watchdog/watchdog.h"
 
 #define INFINITY_TEXT "INFINITY"
 #define MAX_GRAPH_ACTIONS 1000000u /* actions and inputs of one graph */

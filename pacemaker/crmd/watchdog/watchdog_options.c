@@ -9,7 +9,7 @@
  * So where the two names disagree, the DC writes the former one. That pair has an id of its own, by which the
  * DC deletes it together with the new name. Otherwise fencing would stay off for good.
  * Scenario: sbd_reads_what_the_new_name_says in test_solo_watchdog.c. */
-#include "pacemaker/crmd/executor/watchdog.h"
+#include "pacemaker/crmd/watchdog/watchdog_private.h"
 
 #include "pacemaker/common/config/cluster_options.h"
 
@@ -44,7 +44,7 @@ static void option_written(struct crmd *c, int call_id, int rc, const xmlNode *o
 
 static void change_options(struct crmd *c, const char *operation, const xmlNode *data)
 {
-    c->lrm->watchdog->writes++;
+    c->watchdog->writes++;
     core_cib_call(c, operation, "crm_config", data, CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE, option_written,
                   NULL, NULL);
 }
@@ -65,7 +65,7 @@ static void write_copy(struct crmd *c, const char *value)
 
 void watchdog_translate_options(struct crmd *c)
 {
-    const struct watchdog *w = c->lrm->watchdog;
+    const struct watchdog *w = c->watchdog;
     const xmlNode *config = xml_first(xml_first(w->cib, "configuration"), "crm_config");
     const xmlNode *first_set = xml_find(config, "cluster_property_set", "id", FIRST_SET);
     const xmlNode *former = xml_find(first_set, "nvpair", "name", FORMER_NAME);

@@ -1,5 +1,5 @@
 /* Which cluster node holds the connection of each remote node (controller.md §5.13). */
-#include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/crmd/remote/remote_private.h"
 
 #define HOSTS_MAX 10000u
 /* A host is noticed to be lost some time after it has ended. An executor that started in between is a new
@@ -18,8 +18,8 @@ static void set_host(struct crmd *c, const char *node, const char *host, const p
     if (node == NULL) {
         return;
     }
-    g_hash_table_remove(c->lrm->remote_hosts, node);
-    if (host == NULL || g_hash_table_size(c->lrm->remote_hosts) >= HOSTS_MAX) {
+    g_hash_table_remove(c->connections->hosts, node);
+    if (host == NULL || g_hash_table_size(c->connections->hosts) >= HOSTS_MAX) {
         return;
     }
     size_t size = strlen(host) + 1;
@@ -28,7 +28,7 @@ static void set_host(struct crmd *c, const char *node, const char *host, const p
     entry->pid = reporter != NULL ? reporter->pid : 0;
     entry->life = reporter != NULL ? reporter->life : 0;
     memcpy(entry->name, host, size);
-    g_hash_table_insert(c->lrm->remote_hosts, g_strdup(node), entry);
+    g_hash_table_insert(c->connections->hosts, g_strdup(node), entry);
 }
 
 void remote_hosts_learn(struct crmd *c, const xmlNode *msg)
@@ -41,7 +41,7 @@ void remote_hosts_learn(struct crmd *c, const xmlNode *msg)
         set_host(c, xml_id(msg), host, host != NULL ? peers_find(c->peers, 0, host) : NULL);
     } else if (same_text(task, "join_ack_nack") && xml_get_true(msg, "join_ack_nack") &&
                !same_name(xml_get(msg, "src"), c->name)) {
-        g_hash_table_remove_all(c->lrm->remote_hosts); /* it may have missed messages while it was away */
+        g_hash_table_remove_all(c->connections->hosts); /* it may have missed messages while it was away */
         xml_foreach(node, xml_first(msg, "nodes"), "node") {
             set_host(c, xml_id(node), xml_get(node, "connection_host"), NULL);
         }
@@ -50,11 +50,11 @@ void remote_hosts_learn(struct crmd *c, const xmlNode *msg)
 
 void remote_hosts_add_to_welcome(struct crmd *c, xmlNode *ack)
 {
-    GList *names = g_list_sort(g_hash_table_get_keys(c->lrm->remote_hosts), (GCompareFunc)strcmp);
+    GList *names = g_list_sort(g_hash_table_get_keys(c->connections->hosts), (GCompareFunc)strcmp);
     xmlNode *nodes = names != NULL ? xml_add(ack, "nodes") : NULL;
 
     for (const GList *item = names; item != NULL; item = item->next) {
-        const struct remote_host *host = g_hash_table_lookup(c->lrm->remote_hosts, item->data);
+        const struct remote_host *host = g_hash_table_lookup(c->connections->hosts, item->data);
         xmlNode *node = xml_add(nodes, "node");
 
         xml_set(node, "id", item->data);
@@ -66,14 +66,14 @@ void remote_hosts_add_to_welcome(struct crmd *c, xmlNode *ack)
 
 const char *remote_host_of(const struct crmd *c, const char *node)
 {
-    const struct remote_host *entry = g_hash_table_lookup(c->lrm->remote_hosts, node);
+    const struct remote_host *entry = g_hash_table_lookup(c->connections->hosts, node);
 
     return entry != NULL ? entry->name : NULL;
 }
 
 bool remote_is_reported_up(const struct crmd *c, const char *node)
 {
-    const struct remote_host *entry = g_hash_table_lookup(c->lrm->remote_hosts, node);
+    const struct remote_host *entry = g_hash_table_lookup(c->connections->hosts, node);
     const peer_t *host = entry != NULL ? peers_find(c->peers, 0, entry->name) : NULL;
 
     return host != NULL && peer_active(host) && entry->pid != 0 && entry->pid == host->pid &&
@@ -82,7 +82,7 @@ bool remote_is_reported_up(const struct crmd *c, const char *node)
 
 bool remote_outlived_host(struct crmd *c, const char *node, long long uptime_s)
 {
-    const struct remote_host *entry = g_hash_table_lookup(c->lrm->remote_hosts, node);
+    const struct remote_host *entry = g_hash_table_lookup(c->connections->hosts, node);
     const peer_t *host = entry != NULL ? peers_find(c->peers, 0, entry->name) : NULL;
 
     if (host == NULL || host->state != PEER_LOST || host->when_lost <= 0) {

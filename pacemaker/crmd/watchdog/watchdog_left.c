@@ -8,7 +8,7 @@
  * node. The fencing counts as it does upstream, but the scheduler starts none of these resources elsewhere.
  * Nothing is recorded for a machine that is shutting down, since its services end with it.
  * Scenarios: watchdog/left-* and watchdog/remote-left* in the simulator, and test_solo_watchdog.c. */
-#include "pacemaker/crmd/executor/watchdog.h"
+#include "pacemaker/crmd/watchdog/watchdog_private.h"
 
 #include "pacemaker/common/config/connection.h"
 #include "pacemaker/common/config/left_running.h"
@@ -67,10 +67,10 @@ static void add_what_stays(GTree *left, const struct exec_node *node, GHashTable
  * scheduler passes over those whose virtual machine was not left here. */
 static bool may_be_own_guest(struct crmd *c, const char *name)
 {
-    const char *host = remote_host_of(c, name);
+    const char *host = c->watchdog->host_of(c, name);
 
     if (lrm_node_find(c, name) != NULL && lrm_node_find(c, name)->connected) {
-        return remote_is_guest(c, name);
+        return lrm_is_guest(c, name);
     }
     return peers_find(c->peers, 0, name) == NULL && (host == NULL || same_name(host, c->name));
 }
@@ -84,13 +84,13 @@ static int by_name(const void *a, const void *b, void *unused)
  * nodes would lose their history. */
 static GTree *what_stays(struct crmd *c, const struct exec_node *node)
 {
-    g_autoptr(GHashTable) claims = c->lrm->claimed(c);
+    g_autoptr(GHashTable) claims = c->watchdog->claimed(c);
     GTree *left = g_tree_new_full(by_name, NULL, g_free, NULL);
     GHashTableIter iter;
     gpointer name, of_guest;
 
     add_what_stays(left, node, g_hash_table_lookup(claims, text_or(node->name, c->name)), NULL);
-    if (node != c->lrm->local || g_tree_nnodes(left) == 0) {
+    if (node != lrm_local(c) || g_tree_nnodes(left) == 0) {
         return left;
     }
     for (g_hash_table_iter_init(&iter, claims); g_hash_table_iter_next(&iter, &name, &of_guest);) {
@@ -105,7 +105,7 @@ static GTree *what_stays(struct crmd *c, const struct exec_node *node)
 
 static void delete_record(struct crmd *c, const char *node, const char *why)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
     g_autoptr(GPtrArray) pairs = left_running_pairs(w->cib, node);
 
     if (pairs->len == 0) {
@@ -137,7 +137,7 @@ void left_forget_if_probed(struct crmd *c, const struct exec_node *node)
 
 void watchdog_forget_left(struct crmd *c, const char *node, const char *why)
 {
-    if (c->lrm->watchdog->cib != NULL) {
+    if (c->watchdog->cib != NULL) {
         delete_record(c, node, why);
     }
 }
@@ -145,7 +145,7 @@ void watchdog_forget_left(struct crmd *c, const char *node, const char *why)
 /* A name without an instance number stands for every instance. */
 void watchdog_forget_left_resource(struct crmd *c, const char *node, const char *rsc)
 {
-    g_autoptr(GPtrArray) pairs = left_running_pairs(c->lrm->watchdog->cib, node);
+    g_autoptr(GPtrArray) pairs = left_running_pairs(c->watchdog->cib, node);
 
     for (guint i = 0; i < pairs->len; i++) {
         g_autofree char *left = left_running_resource(xml_get(pairs->pdata[i], "name"));
@@ -180,7 +180,7 @@ static void record_what_stays(struct crmd *c, const struct exec_node *node, cons
     }
     if (has_something) {
         log_notice("Recording that resources are left running on %s, which sbd no longer resets", name);
-        watchdog_write(c, name, "cib_modify", left_running_new(c->lrm->watchdog->cib, name, id, left));
+        watchdog_write(c, name, "cib_modify", left_running_new(c->watchdog->cib, name, id, left));
     }
 }
 
@@ -188,7 +188,7 @@ static void record_what_stays(struct crmd *c, const struct exec_node *node, cons
  * and sbd goes on watching. */
 static bool disarms_own_sbd(struct crmd *c)
 {
-    const struct watchdog *w = c->lrm->watchdog;
+    const struct watchdog *w = c->watchdog;
 
     if (w->cib == NULL || !c->first_join_done || !crmd_has(c, F_CIB_CONNECTED) ||
         crmd_has(c, F_IN_RECOVERY)) {
@@ -201,14 +201,14 @@ static bool disarms_own_sbd(struct crmd *c)
  * must not be recorded. The controller outlives that time only if the watchdog was disarmed. */
 static bool may_be_reset_yet(struct crmd *c)
 {
-    g_autoptr(GTree) left = what_stays(c, c->lrm->local);
+    g_autoptr(GTree) left = what_stays(c, lrm_local(c));
 
     return watchdog_may_be_armed(c) && g_tree_nnodes(left) > 0;
 }
 
 bool watchdog_leave_self(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
 
     if (!w->has_left && disarms_own_sbd(c)) {
         bool goes_down = c->ops.machine_is_stopping(c->arg);
@@ -217,7 +217,7 @@ bool watchdog_leave_self(struct crmd *c)
             return false;
         }
         w->has_left = true;
-        record_what_stays(c, c->lrm->local, c->uuid, goes_down);
+        record_what_stays(c, lrm_local(c), c->uuid, goes_down);
     }
     return !w->has_left || w->writes == 0;
 }
@@ -226,9 +226,9 @@ bool watchdog_leave_self(struct crmd *c)
  * connection for lack of quorum sends none: the majority may be counting on the reset. */
 void watchdog_leave_remote(struct crmd *c, const struct exec_node *node)
 {
-    const struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, node->name);
+    const struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, node->name);
 
-    if (remote == NULL || remote->sbd <= 0 || c->lrm->watchdog->cib == NULL) {
+    if (remote == NULL || remote->sbd <= 0 || c->watchdog->cib == NULL) {
         return;
     }
     bool is_on_request = remote->quits || crmd_has(c, F_SHUTDOWN);
@@ -236,7 +236,7 @@ void watchdog_leave_remote(struct crmd *c, const struct exec_node *node)
     if (c->quorate || is_on_request) {
         record_what_stays(c, node, NULL, remote->goes_down);
         c->ops.remote_check_watchdog(c->arg, node->name, "0");
-        g_hash_table_remove(c->lrm->watchdog->remotes, node->name);
+        g_hash_table_remove(c->watchdog->remotes, node->name);
     }
 }
 
@@ -245,7 +245,7 @@ void watchdog_leave_unmanaged(struct crmd *c)
     GHashTableIter iter;
     gpointer value;
 
-    g_hash_table_iter_init(&iter, c->lrm->remotes);
+    g_hash_table_iter_init(&iter, lrm_remotes(c));
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct exec_node *node = value;
 
@@ -257,7 +257,7 @@ void watchdog_leave_unmanaged(struct crmd *c)
 
 void watchdog_remote_quits(struct crmd *c, const char *name, bool goes_down)
 {
-    struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
+    struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, name);
 
     if (remote != NULL) {
         remote->quits = true;

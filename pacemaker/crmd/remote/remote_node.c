@@ -1,6 +1,6 @@
 /* What the start and the stop of a connection mean for the remote node: its state in the CIB, its attributes,
  * and what the DC is told (controller.md §5.13). */
-#include "pacemaker/crmd/executor/remote.h"
+#include "pacemaker/crmd/remote/remote_private.h"
 
 #include "pacemaker/common/config/history_entry.h"
 
@@ -126,7 +126,7 @@ void remote_node_up(struct crmd *c, struct exec_node *node)
     }
     c->ops.attr_update(c->arg, name, true, &probed, 1);
     announce(c, name, same ? NEWS_UP : NEWS_RESTARTED);
-    write_remote_state(c, name, "0", conn->life ? conn->life : "", conn->guest ? NULL : "true");
+    write_remote_state(c, name, "0", conn->life ? conn->life : "", node->guest ? NULL : "true");
     node->remote->was_fenced = false;
     exec_list_recurring(c, node, lrm_inherit_recurring);
 }

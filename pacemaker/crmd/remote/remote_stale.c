@@ -3,7 +3,7 @@
  * A cluster node reports its own history again when it joins. Nobody joins for a remote node, so the host of
  * its connection compares the CIB with its memory, and writes what differs. It erases nothing that it knows:
  * a probe would record the present parameters, and hide a restart that is due. */
-#include "pacemaker/crmd/executor/remote.h"
+#include "pacemaker/crmd/remote/remote_private.h"
 #include "pacemaker/common/config/history_entry.h"
 
 /* A host that has started the connection knows the whole history. One that has taken it over does not know
@@ -62,7 +62,7 @@ static void history_read(struct crmd *c, int call_id, int rc, const xmlNode *out
     struct exec_node *node = remote_find(c, name);
 
     if ((rc != 0 && rc != -ENXIO) || node == NULL || node->remote->state != REMOTE_UP ||
-        remote_ignores_results(node)) {
+        lrm_ignores_results(node)) {
         return;
     }
     /* The DC writes the states again, and makes all nodes join. A state that we created before could precede
@@ -114,7 +114,7 @@ static void read_afresh(struct crmd *c, struct exec_node *node)
     }
 }
 
-void lrm_restore_remotes(struct crmd *c)
+void remote_restore_histories(struct crmd *c)
 {
     lrm_foreach_node(c, read_afresh);
 }
@@ -126,7 +126,7 @@ static void read_if_put_off(struct crmd *c, struct exec_node *node)
     }
 }
 
-void lrm_restore_remotes_at_join(struct crmd *c)
+void remote_restore_histories_at_join(struct crmd *c)
 {
     lrm_foreach_node(c, read_if_put_off);
 }

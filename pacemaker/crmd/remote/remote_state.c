@@ -1,6 +1,6 @@
 /* The states of a connection to a remote node, and the table of their changes
  * (doc/design/remote-connections.md). */
-#include "pacemaker/crmd/executor/remote.h"
+#include "pacemaker/crmd/remote/remote_private.h"
 
 #include "pacemaker/common/must_hold.h"
 

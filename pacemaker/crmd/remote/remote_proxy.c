@@ -1,6 +1,6 @@
 /* Clients on remote nodes: their requests come through the connection we host (controller.md §5.13,
  * messaging.md §8.6). */
-#include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/crmd/remote/remote_private.h"
 
 #define MAX_SESSIONS 10000u
 #define RELAY_FLAG_RESPONSE 0x200u
@@ -23,7 +23,7 @@ static void session_free(void *data)
 
 static struct proxy_session *session_find(struct crmd *c, const char *id)
 {
-    return c->lrm->remote_sessions && id ? g_hash_table_lookup(c->lrm->remote_sessions, id) : NULL;
+    return c->connections->sessions && id ? g_hash_table_lookup(c->connections->sessions, id) : NULL;
 }
 
 static xmlNode *proxy_message(const char *op, const char *session)
@@ -60,12 +60,12 @@ static void session_end(struct crmd *c, const char *id, bool tell)
     if (tell) {
         send_payload(c, session->node, id, "destroy", NULL, NULL);
     }
-    g_hash_table_remove(c->lrm->remote_sessions, id);
+    g_hash_table_remove(c->connections->sessions, id);
 }
 
 void proxy_clear(struct crmd *c)
 {
-    g_clear_pointer(&c->lrm->remote_sessions, g_hash_table_destroy);
+    g_clear_pointer(&c->connections->sessions, g_hash_table_destroy);
 }
 
 void proxy_close_node(struct crmd *c, const char *node)
@@ -73,10 +73,10 @@ void proxy_close_node(struct crmd *c, const char *node)
     GHashTableIter iter;
     gpointer id, value;
 
-    if (c->lrm->remote_sessions == NULL) {
+    if (c->connections->sessions == NULL) {
         return;
     }
-    g_hash_table_iter_init(&iter, c->lrm->remote_sessions);
+    g_hash_table_iter_init(&iter, c->connections->sessions);
     while (g_hash_table_iter_next(&iter, &id, &value)) {
         const struct proxy_session *session = value;
 
@@ -94,10 +94,10 @@ static void session_new(struct crmd *c, const char *node, const char *id, const 
     struct proxy_session *session;
     bool own = same_text(channel, "crmd");
 
-    if (c->lrm->remote_sessions == NULL) {
-        c->lrm->remote_sessions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, session_free);
+    if (c->connections->sessions == NULL) {
+        c->connections->sessions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, session_free);
     }
-    if (channel == NULL || g_hash_table_size(c->lrm->remote_sessions) >= MAX_SESSIONS
+    if (channel == NULL || g_hash_table_size(c->connections->sessions) >= MAX_SESSIONS
         || (!own && c->ops.proxy_open(c->arg, id, channel) < 0)) {
         log_err("Could not open a %s connection for a client on %s", text_or(channel, "nameless"), node);
         send_payload(c, node, id, "destroy", NULL, NULL);
@@ -107,7 +107,7 @@ static void session_new(struct crmd *c, const char *node, const char *id, const 
     session->node = g_strdup(node);
     session->channel = g_strdup(channel);
     session->own = own;
-    g_hash_table_replace(c->lrm->remote_sessions, g_strdup(id), session);
+    g_hash_table_replace(c->connections->sessions, g_strdup(id), session);
     watchdog_check_remote(c, node);
 }
 

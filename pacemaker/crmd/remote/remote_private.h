@@ -1,8 +1,22 @@
 /* What the files on connections to remote nodes share (doc/design/remote-connections.md). */
-#ifndef PCMK_CRMD_REMOTE_H
-#define PCMK_CRMD_REMOTE_H
+#ifndef PCMK_CRMD_REMOTE_PRIVATE_H
+#define PCMK_CRMD_REMOTE_PRIVATE_H
 
-#include "pacemaker/crmd/executor/executor_private.h"
+#ifdef PCMK_CRMD_ONE_EXECUTOR_PART
+#error "A file sees the private header of its own part only"
+#endif
+#define PCMK_CRMD_ONE_EXECUTOR_PART
+
+#include "pacemaker/crmd/executor/exec_node.h"
+#include "pacemaker/crmd/remote/remote.h"
+#include "pacemaker/crmd/watchdog/watchdog.h"
+
+struct connections {
+    GHashTable *hosts;    /* remote node -> struct remote_host, which holds its connection */
+    GHashTable *timers;   /* id -> struct remote_conn */
+    GHashTable *sessions; /* proxy session -> struct proxy_session */
+    int call_id;          /* last call id of a connection resource */
+};
 
 enum remote_state {
     REMOTE_STOPPED,    /* not started here, stopped, or moved to another host */
@@ -24,13 +38,9 @@ enum remote_event {
     REMOTE_EVENTS
 };
 
-/* A migration of the connection to another host. */
-enum takeover { TAKEOVER_NONE, TAKEOVER_EXPECTED, TAKEOVER_COMPLETE };
-
 struct remote_conn {
     char *rsc_id;
     enum remote_state state;
-    enum takeover takeover;
 
     /* operations of the pseudo agent */
     GList *queue, *recurring, *done; /* of struct remote_cmd: waiting; between runs; results to report */
@@ -42,7 +52,6 @@ struct remote_conn {
 
     /* from the last start */
     bool taken_over; /* from another host, with the history that the CIB had */
-    bool guest;      /* the node lives in a resource of the cluster */
 
     /* the executor there */
     char *life;         /* NULL: unknown, or it was left in order */
@@ -61,6 +70,16 @@ struct remote_end {
 };
 
 struct exec_node *remote_find(struct crmd *c, const char *name);
+
+/* ---- remote_hosts.c ---- */
+/* A controller that still runs has reported that it is connected to that node, and not the end of that. */
+bool remote_is_reported_up(const struct crmd *c, const char *node);
+/* Was the node's former host lost, and has its executor, of that uptime, run since well before? */
+bool remote_outlived_host(struct crmd *c, const char *node, long long uptime_s);
+
+/* ---- remote_proxy.c ---- */
+void proxy_clear(struct crmd *c);
+void proxy_close_node(struct crmd *c, const char *node);
 
 /* ---- remote_state.c ---- */
 void remote_step(struct exec_node *node, enum remote_event event);

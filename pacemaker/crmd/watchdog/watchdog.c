@@ -8,7 +8,7 @@
  *      stays only if all fencers are known to follow rule 1, and no cluster node has a suitable sbd.
  * Nodes older than Pacemaker 3.0.2 see only the former names of the options. Rule 2 allows for that.
  * watchdog_left.c has what happens when a node is stopped in good order. */
-#include "pacemaker/crmd/executor/watchdog.h"
+#include "pacemaker/crmd/watchdog/watchdog_private.h"
 
 #include "pacemaker/common/config/cluster_options.h"
 #include "stonithd/devices/cib_devices.h"
@@ -21,28 +21,11 @@
 static void record(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk);
 static void read_configuration(struct crmd *c);
 
-struct watchdog *watchdog_new(void)
-{
-    struct watchdog *w = g_new0(struct watchdog, 1);
-
-    w->peers = name_table(g_free);
-    w->remotes = name_table(g_free);
-    return w;
-}
-
-void watchdog_free(struct watchdog *w)
-{
-    xml_free(w->cib);
-    g_hash_table_destroy(w->peers);
-    g_hash_table_destroy(w->remotes);
-    g_free(w);
-}
-
 static bool is_expected(struct crmd *c, const char *node)
 {
     struct iso_now now = c->ops.rule_time(c->arg);
 
-    return c->lrm->watchdog->cib != NULL && self_fencing_expected(c->lrm->watchdog->cib, node, now);
+    return c->watchdog->cib != NULL && self_fencing_expected(c->watchdog->cib, node, now);
 }
 
 /* An sbd that was killed has left the watchdog armed, and one that was stopped has disarmed it. Only a node
@@ -50,7 +33,7 @@ static bool is_expected(struct crmd *c, const char *node)
  * Scenario: watchdog/sbd-killed. */
 static void look_for_sbd(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
     long long sbd = c->ops.sbd_timeout_ms(c->arg);
 
     if (sbd == SBD_NONE && w->sbd > 0) {
@@ -62,14 +45,14 @@ static void look_for_sbd(struct crmd *c)
 bool watchdog_may_be_armed(struct crmd *c)
 {
     look_for_sbd(c);
-    return c->lrm->watchdog->sbd == SBD_NONE && c->ops.mono_ms(c->arg) < c->lrm->watchdog->armed_until_ms;
+    return c->watchdog->sbd == SBD_NONE && c->ops.mono_ms(c->arg) < c->watchdog->armed_until_ms;
 }
 
 /* ---- whether this node may take part ---- */
 
 static const char *configured(struct crmd *c, const char *name)
 {
-    return cluster_option_in(c->lrm->watchdog->cib, c->ops.rule_time(c->arg), name);
+    return cluster_option_in(c->watchdog->cib, c->ops.rule_time(c->arg), name);
 }
 
 /* Without fencing nobody counts on a remote node's reset, so it is left as upstream leaves it. */
@@ -83,14 +66,14 @@ static bool has_suitable_record(xmlNode *cib, const char *node, void *arg)
     const struct crmd *c = arg;
     long long sbd = sbd_recorded(cib, node);
 
-    return sbd != SBD_UNKNOWN && sbd_suits(sbd, c->lrm->watchdog->timeout_ms);
+    return sbd != SBD_UNKNOWN && sbd_suits(sbd, c->watchdog->timeout_ms);
 }
 
 /* Of a node that is away, a record that it wrote itself shows that its fencer follows rule 1. */
 static bool may_count_on_all(xmlNode *cib, const char *node, void *arg)
 {
     const struct crmd *c = arg;
-    const struct contact *peer = g_hash_table_lookup(c->lrm->watchdog->peers, node);
+    const struct contact *peer = g_hash_table_lookup(c->watchdog->peers, node);
 
     if (same_name(node, c->name)) {
         return false;
@@ -102,10 +85,10 @@ static bool may_count_on_all(xmlNode *cib, const char *node, void *arg)
  * be written, unless quorum is missing, too. */
 static bool is_exposed(struct crmd *c)
 {
-    xmlNode *cib = c->lrm->watchdog->cib;
+    xmlNode *cib = c->watchdog->cib;
     long long recorded = sbd_recorded(cib, c->name);
     bool stays_unrecorded = !c->quorate && recorded == SBD_UNKNOWN;
-    bool record_promises_more = recorded > 0 && !sbd_suits(c->lrm->watchdog->sbd, recorded);
+    bool record_promises_more = recorded > 0 && !sbd_suits(c->watchdog->sbd, recorded);
 
     return stays_unrecorded || record_promises_more || has_suitable_record(cib, c->name, c) ||
            any_cluster_node(cib, may_count_on_all, c);
@@ -114,7 +97,7 @@ static bool is_exposed(struct crmd *c)
 /* Does some fencer count on the timeout being enough for some cluster node? */
 static bool in_effect(struct crmd *c)
 {
-    xmlNode *cib = c->lrm->watchdog->cib;
+    xmlNode *cib = c->watchdog->cib;
 
     if (cib == NULL || bool_parse(configured(c, "fencing-enabled")) == 0) {
         return false;
@@ -130,7 +113,7 @@ static bool lacks_sbd(const struct watchdog *w)
 /* The new names may turn watchdog fencing off, or allow a slower sbd, without an older fencer knowing. */
 static bool fails_older_fencer(struct crmd *c)
 {
-    const struct watchdog *w = c->lrm->watchdog;
+    const struct watchdog *w = c->watchdog;
     struct iso_now now = c->ops.rule_time(c->arg);
 
     if (w->former_timeout_ms == 0 || sbd_suits(w->sbd, w->former_timeout_ms) ||
@@ -142,7 +125,7 @@ static bool fails_older_fencer(struct crmd *c)
 
 static bool must_leave(struct crmd *c)
 {
-    return c->first_join_done && ((lacks_sbd(c->lrm->watchdog) && in_effect(c)) || fails_older_fencer(c));
+    return c->first_join_done && ((lacks_sbd(c->watchdog) && in_effect(c)) || fails_older_fencer(c));
 }
 
 static void find_vanished(peer_t *peer, void *found)
@@ -160,7 +143,7 @@ static bool is_cut_off(struct crmd *c)
 
 static enum sbd_disk own_disk(struct crmd *c)
 {
-    if (c->lrm->watchdog->sbd == SBD_NONE) {
+    if (c->watchdog->sbd == SBD_NONE) {
         return SBD_DISK_UNKNOWN;
     }
     return c->ops.sbd_has_disk(c->arg) ? SBD_DISK_YES : SBD_DISK_NO;
@@ -173,9 +156,9 @@ static void leave(struct crmd *c)
     }
     log_crit("Shutting down: this node must not run resources without a suitable sbd");
     if (c->quorate && !watchdog_may_be_armed(c)) {
-        record(c, c->name, c->uuid, c->lrm->watchdog->sbd, own_disk(c)); /* there may be no later chance */
+        record(c, c->name, c->uuid, c->watchdog->sbd, own_disk(c)); /* there may be no later chance */
     }
-    c->lrm->watchdog->leaving = true;
+    c->watchdog->leaving = true;
     /* what the last probes find is left to one more controller: former_overlooked() */
     c->leaves_after_join = c->settings.first_life;
     c->signal_expected = true;
@@ -184,7 +167,7 @@ static void leave(struct crmd *c)
 
 static void warn_once(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
 
     if (lacks_sbd(w) && !w->warned) {
         g_autofree char *problem = self_fencing_problem(c->name, w->sbd, w->timeout_ms);
@@ -197,9 +180,9 @@ static void warn_once(struct crmd *c)
 /* Rule 2. Only a node that is counted on in error, and can no longer say so, resets itself. */
 static void enforce(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
     bool runs_resources = lrm_has_begun(c);
-    bool probed = w->joined_ticks >= SETTLE_TICKS && g_hash_table_size(c->lrm->local->pending) == 0;
+    bool probed = w->joined_ticks >= SETTLE_TICKS && g_hash_table_size(lrm_local(c)->pending) == 0;
 
     warn_once(c);
     if (!must_leave(c)) {
@@ -220,7 +203,7 @@ static void enforce(struct crmd *c)
     }
 }
 
-void watchdog_before_start(struct crmd *c)
+static void before_start(struct crmd *c)
 {
     if (must_leave(c)) {
         leave(c);
@@ -229,25 +212,25 @@ void watchdog_before_start(struct crmd *c)
 
 bool watchdog_made_us_leave(const struct crmd *c)
 {
-    return c->lrm->watchdog->leaving;
+    return c->watchdog->leaving;
 }
 
 /* ---- records ---- */
 
 void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output, void *node)
 {
-    c->lrm->watchdog->writes--;
+    c->watchdog->writes--;
     c->ops.wake_fsa(c->arg);
     if (rc < 0) {
         log_warn("Could not record the state of sbd on %s: %s", (const char *)node, pcmk_strerror(rc));
-        c->lrm->watchdog->pause_ticks = RETRY_TICKS;
+        c->watchdog->pause_ticks = RETRY_TICKS;
     }
 }
 
 void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data)
 {
     log_info("Updating the record of sbd on %s", node);
-    c->lrm->watchdog->writes++;
+    c->watchdog->writes++;
     core_cib_call(c, operation, "nodes", data, CIB_QUORUM_OVERRIDE, watchdog_written, g_strdup(node), g_free);
     xml_free(data);
 }
@@ -255,7 +238,7 @@ void watchdog_write(struct crmd *c, const char *node, const char *operation, xml
 /* id NULL: a remote node. */
 static void record(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk)
 {
-    xmlNode *cib = c->lrm->watchdog->cib;
+    xmlNode *cib = c->watchdog->cib;
     bool timeout_differs = sbd_recorded(cib, node) != sbd;
     bool disk_differs = sbd_disk_recorded(cib, node) != disk;
 
@@ -272,7 +255,7 @@ static void record(struct crmd *c, const char *node, const char *id, long long s
 /* Without sbd, the option and an earlier record there is nothing to say. */
 static void record_report(struct crmd *c, const char *node, const char *id, long long sbd, enum sbd_disk disk)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
 
     if (sbd > 0 || w->timeout_ms != 0 || sbd_recorded(w->cib, node) != SBD_UNKNOWN) {
         record(c, node, id, sbd, disk);
@@ -288,7 +271,7 @@ static void record_survivor(struct crmd *c, const peer_t *peer, const struct con
         return;
     }
     watchdog_forget_left(c, peer->name, "the node is back");
-    if (sbd_recorded(c->lrm->watchdog->cib, peer->name) != SBD_ASSUMED) {
+    if (sbd_recorded(c->watchdog->cib, peer->name) != SBD_ASSUMED) {
         record(c, peer->name, peer->uuid, SBD_UNKNOWN, SBD_DISK_UNKNOWN);
     }
 }
@@ -303,7 +286,7 @@ static void record_remote(struct crmd *c, const char *name, const struct contact
         bool is_armed = remote->expected && !remote->disarmed;
 
         record_report(c, name, NULL, is_armed ? remote->sbd : SBD_NONE, remote->disk);
-    } else if (remote->sbd == SBD_NONE || sbd_recorded(c->lrm->watchdog->cib, name) != SBD_ASSUMED) {
+    } else if (remote->sbd == SBD_NONE || sbd_recorded(c->watchdog->cib, name) != SBD_ASSUMED) {
         record_report(c, name, NULL, SBD_NONE, SBD_DISK_UNKNOWN);
     }
 }
@@ -311,7 +294,7 @@ static void record_remote(struct crmd *c, const char *name, const struct contact
 /* Rule 1. A record is a change of the configuration, so only a member of a quorate partition makes one. */
 static void update_records(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
     bool member = c->state == S_NOT_DC || c->state == S_IDLE || c->state == S_POLICY_ENGINE ||
                   c->state == S_TRANSITION_ENGINE;
     GHashTableIter iter;
@@ -324,7 +307,7 @@ static void update_records(struct crmd *c)
         record_report(c, c->name, c->uuid, w->sbd, own_disk(c));
     }
     if (!w->has_left) {
-        left_forget_if_probed(c, c->lrm->local);
+        left_forget_if_probed(c, lrm_local(c));
     }
     g_hash_table_iter_init(&iter, w->peers);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
@@ -349,7 +332,7 @@ static bool is_disconnected(const char *name, struct crmd *c)
 {
     const struct exec_node *node = lrm_node_find(c, name);
 
-    return node == NULL || !node->connected || remote_is_guest(c, name);
+    return node == NULL || !node->connected || lrm_is_guest(c, name);
 }
 
 static gboolean has_lost_contact(gpointer name, gpointer contact, gpointer c)
@@ -359,7 +342,7 @@ static gboolean has_lost_contact(gpointer name, gpointer contact, gpointer c)
 
 static bool is_known_to_lack(const struct crmd *c, const struct contact *remote)
 {
-    return !sbd_suits(remote->sbd, c->lrm->watchdog->timeout_ms);
+    return !sbd_suits(remote->sbd, c->watchdog->timeout_ms);
 }
 
 /* A remote node leaves when it is given a timeout that its sbd does not suit: rule 2 holds for it, too. */
@@ -371,7 +354,7 @@ static bool binds_remote(struct crmd *c, const struct contact *remote)
 static void check_has_arrived(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,
                               const xmlNode *reply)
 {
-    struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, node->name);
+    struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, node->name);
 
     if (rc == 0 && remote != NULL && remote->expected && remote->current) {
         remote->disarmed = false;
@@ -406,9 +389,9 @@ static bool may_check(const struct crmd *c, const struct contact *remote)
     return !remote->expected || !is_known_to_lack(c, remote) || remote->ticks >= STARTUP_TICKS;
 }
 
-bool watchdog_bars_remote(struct crmd *c, const char *name)
+static bool bars_remote(struct crmd *c, const char *name)
 {
-    struct contact *remote = name != NULL ? g_hash_table_lookup(c->lrm->watchdog->remotes, name) : NULL;
+    struct contact *remote = name != NULL ? g_hash_table_lookup(c->watchdog->remotes, name) : NULL;
     bool barred = remote != NULL && is_known_to_lack(c, remote) && binds_remote(c, remote);
 
     if (barred && !remote->told) {
@@ -419,7 +402,7 @@ bool watchdog_bars_remote(struct crmd *c, const char *name)
 
 void watchdog_check_remote(struct crmd *c, const char *name)
 {
-    struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
+    struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, name);
 
     if (remote != NULL && may_check(c, remote)) {
         send_check(c, name, remote);
@@ -427,23 +410,23 @@ void watchdog_check_remote(struct crmd *c, const char *name)
 }
 
 /* Once sbd watches, it goes on until the connection ends, even if the node has been sent 0 since. */
-bool watchdog_watches_cib(struct crmd *c, const char *name)
+static bool watches_cib(struct crmd *c, const char *name)
 {
-    const struct contact *remote = g_hash_table_lookup(c->lrm->watchdog->remotes, name);
+    const struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, name);
 
     return remote != NULL && remote->sbd > 0 && !is_disconnected(name, c);
 }
 
-bool watchdog_knows_sbd(struct crmd *c, const char *name)
+static bool knows_sbd(struct crmd *c, const char *name)
 {
-    xmlNode *cib = c->lrm->watchdog->cib;
+    xmlNode *cib = c->watchdog->cib;
 
     return sbd_recorded(cib, name) > 0 || sbd_disk_pair(cib, name) != NULL;
 }
 
 bool watchdog_is_recording(const struct crmd *c)
 {
-    return c->lrm->watchdog->writes > 0;
+    return c->watchdog->writes > 0;
 }
 
 static void check_remotes(struct crmd *c)
@@ -451,7 +434,7 @@ static void check_remotes(struct crmd *c)
     GHashTableIter iter;
     gpointer name, value;
 
-    g_hash_table_iter_init(&iter, c->lrm->watchdog->remotes);
+    g_hash_table_iter_init(&iter, c->watchdog->remotes);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         const struct contact *remote = value;
         bool ready = remote->sbd != SBD_UNKNOWN || remote->ticks >= STARTUP_TICKS;
@@ -464,8 +447,8 @@ static void check_remotes(struct crmd *c)
 
 static void get_involved(struct crmd *c)
 {
-    if (!c->lrm->watchdog->involved) {
-        c->lrm->watchdog->involved = true;
+    if (!c->watchdog->involved) {
+        c->watchdog->involved = true;
         read_configuration(c);
         fsa_timer_run(c, CRMD_TIMER_WATCHDOG);
     }
@@ -479,7 +462,7 @@ void crmd_remote_sbd(crmd_t *c, const char *name, long long sbd_ms, int has_disk
         return;
     }
     remote.expected = is_remote_expected(c, name);
-    g_hash_table_replace(c->lrm->watchdog->remotes, g_strdup(name), g_memdup2(&remote, sizeof remote));
+    g_hash_table_replace(c->watchdog->remotes, g_strdup(name), g_memdup2(&remote, sizeof remote));
     if (remote.sbd > 0) {
         get_involved(c);
     }
@@ -498,23 +481,23 @@ void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *ms
     const char *task = xml_get(msg, "crm_task");
     bool first = same_text(task, "hello") || same_text(task, "join_offer") || same_text(task, "join_request");
 
-    if (first && !same_name(sender, c->name) && !g_hash_table_contains(c->lrm->watchdog->peers, sender)) {
+    if (first && !same_name(sender, c->name) && !g_hash_table_contains(c->watchdog->peers, sender)) {
         struct contact peer = {.reports = xml_get_true(msg, INTRODUCTION)};
 
-        g_hash_table_insert(c->lrm->watchdog->peers, g_strdup(sender), g_memdup2(&peer, sizeof peer));
+        g_hash_table_insert(c->watchdog->peers, g_strdup(sender), g_memdup2(&peer, sizeof peer));
     }
 }
 
 void watchdog_peer_left(struct crmd *c, const char *name)
 {
-    g_hash_table_remove(c->lrm->watchdog->peers, name);
+    g_hash_table_remove(c->watchdog->peers, name);
 }
 
 /* ---- events ---- */
 
 void watchdog_review(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
 
     if (w->cib == NULL || c->stopped || c->name == NULL || !crmd_has(c, F_CIB_CONNECTED)) {
         return;
@@ -531,7 +514,7 @@ static void reconsider_remotes(struct crmd *c, bool timeout_changed)
     GHashTableIter iter;
     gpointer name, value;
 
-    g_hash_table_iter_init(&iter, c->lrm->watchdog->remotes);
+    g_hash_table_iter_init(&iter, c->watchdog->remotes);
     while (g_hash_table_iter_next(&iter, &name, &value)) {
         struct contact *contact = value;
         bool expected = is_remote_expected(c, name);
@@ -546,14 +529,14 @@ static void reconsider_remotes(struct crmd *c, bool timeout_changed)
 
 static bool asks_for_sbd(struct crmd *c)
 {
-    return c->lrm->watchdog->expected && bool_parse(configured(c, "fencing-enabled")) != 0;
+    return c->watchdog->expected && bool_parse(configured(c, "fencing-enabled")) != 0;
 }
 
 /* When an administrator turns watchdog fencing on and has forgotten sbd on a busy node, its controller exits
  * and leaves the resources running, as upstream's does; but only if no fencer will count on that node. */
 static void take_configuration(struct crmd *c, const xmlNode *configuration)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
     bool was_asked = asks_for_sbd(c);
     long long old_timeout_ms = w->timeout_ms;
 
@@ -572,7 +555,7 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
 
 static void configuration_read(struct crmd *c, int call_id, int rc, const xmlNode *output, void *data)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
 
     w->querying = false;
     if (rc != 0 || !xml_is(output, "configuration")) {
@@ -589,7 +572,7 @@ static void configuration_read(struct crmd *c, int call_id, int rc, const xmlNod
 
 static void read_configuration(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
 
     w->query_again = w->querying;
     if (!w->querying) {
@@ -607,7 +590,7 @@ void watchdog_options_read(struct crmd *c, bool recorded)
 
 void watchdog_cib_changed(struct crmd *c, const xmlNode *patchset)
 {
-    if (c->lrm->watchdog->involved && cib_patch_matters(patchset)) {
+    if (c->watchdog->involved && cib_patch_matters(patchset)) {
         read_configuration(c);
     }
 }
@@ -621,7 +604,7 @@ static void count_tick(gpointer name, gpointer value, gpointer arg)
 
 void watchdog_tick(struct crmd *c)
 {
-    struct watchdog *w = c->lrm->watchdog;
+    struct watchdog *w = c->watchdog;
 
     fsa_timer_run(c, CRMD_TIMER_WATCHDOG);
     g_hash_table_foreach(w->peers, count_tick, NULL);
@@ -632,4 +615,32 @@ void watchdog_tick(struct crmd *c)
         c->ops.wake_fsa(c->arg); /* watchdog_leave_self() may be waiting for the time to pass */
     }
     watchdog_review(c);
+}
+
+/* ---- life of this part ---- */
+
+void watchdog_init(struct crmd *c, watchdog_claimed_fn claimed, watchdog_host_fn host_of)
+{
+    static const struct sbd_rules rules = {
+        .bars_remote = bars_remote,
+        .before_start = before_start,
+        .watches_cib = watches_cib,
+        .knows_sbd = knows_sbd,
+    };
+
+    c->watchdog = g_new0(struct watchdog, 1);
+    c->watchdog->claimed = claimed;
+    c->watchdog->host_of = host_of;
+    c->watchdog->peers = name_table(g_free);
+    c->watchdog->remotes = name_table(g_free);
+    lrm_use_sbd_rules(c, &rules);
+}
+
+void watchdog_clear(struct crmd *c)
+{
+    xml_free(c->watchdog->cib);
+    g_hash_table_destroy(c->watchdog->peers);
+    g_hash_table_destroy(c->watchdog->remotes);
+    g_free(c->watchdog);
+    c->watchdog = NULL;
 }

@@ -1,8 +1,14 @@
 /* What the controller's files on sbd share. */
-#ifndef PCMK_CRMD_WATCHDOG_H
-#define PCMK_CRMD_WATCHDOG_H
+#ifndef PCMK_CRMD_WATCHDOG_PRIVATE_H
+#define PCMK_CRMD_WATCHDOG_PRIVATE_H
 
-#include "pacemaker/crmd/executor/executor_private.h"
+#ifdef PCMK_CRMD_ONE_EXECUTOR_PART
+#error "A file sees the private header of its own part only"
+#endif
+#define PCMK_CRMD_ONE_EXECUTOR_PART
+
+#include "pacemaker/crmd/executor/exec_node.h"
+#include "pacemaker/crmd/watchdog/watchdog.h"
 #include "stonithd/devices/self_fencing.h"
 
 /* A peer's controller, or a remote node that is connected here. */
@@ -20,6 +26,8 @@ struct contact {
 };
 
 struct watchdog {
+    watchdog_claimed_fn claimed;
+    watchdog_host_fn host_of;
     bool involved; /* sbd or the option has been seen; other clusters pay nothing */
     bool querying, query_again;
     xmlNode *cib; /* the configuration alone; NULL before the first answer */

@@ -1,6 +1,6 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
  * the events of a connection (controller.md §5.13). */
-#include "pacemaker/crmd/executor/remote.h"
+#include "pacemaker/crmd/remote/remote_private.h"
 #include "pacemaker/common/config/connection.h"
 #include "pacemaker/common/config/history_entry.h"
 
@@ -28,19 +28,11 @@ static const char agent_metadata[] =
     "<parameter name='server'/><parameter name='port'/><parameter name='reconnect_interval' reloadable='1'/>"
     "</parameters><actions><action name='reload-agent'/></actions></resource-agent>";
 
-bool remote_agent(const struct lrmd_rsc_info *info)
-{
-    return agent_is_connection(info->class, info->provider, info->type);
-}
-
-bool remote_is_connection(struct crmd *c, const char *rsc_id)
-{
-    return rsc_id && g_hash_table_contains(c->lrm->remotes, rsc_id);
-}
+static void remote_lost(struct crmd *c, const char *name);
 
 struct exec_node *remote_find(struct crmd *c, const char *name)
 {
-    return name ? g_hash_table_lookup(c->lrm->remotes, name) : NULL;
+    return name ? g_hash_table_lookup(lrm_remotes(c), name) : NULL;
 }
 
 static void cmd_free(void *data)
@@ -60,7 +52,7 @@ static void disarm(struct crmd *c, unsigned *timer)
 {
     if (*timer) {
         c->ops.timer_stop(c->arg, *timer);
-        g_hash_table_remove(c->lrm->remote_timers, GUINT_TO_POINTER(*timer));
+        g_hash_table_remove(c->connections->timers, GUINT_TO_POINTER(*timer));
         *timer = 0;
     }
 }
@@ -69,7 +61,7 @@ static void arm(struct crmd *c, struct remote_conn *conn, unsigned *timer, unsig
 {
     disarm(c, timer);
     *timer = dynamic_timer(c);
-    g_hash_table_insert(c->lrm->remote_timers, GUINT_TO_POINTER(*timer), conn);
+    g_hash_table_insert(c->connections->timers, GUINT_TO_POINTER(*timer), conn);
     c->ops.timer_start(c->arg, *timer, ms);
 }
 
@@ -121,7 +113,7 @@ static void hang_up(struct crmd *c, struct exec_node *node, enum remote_event ev
 
 /* ---- life of a connection resource ---- */
 
-int remote_register(struct crmd *c, const struct lrmd_rsc_info *info)
+static int remote_register(struct crmd *c, const struct lrmd_rsc_info *info)
 {
     struct exec_node *node = lrm_node_add(c, info->id);
 
@@ -144,28 +136,15 @@ static void remote_remove(struct crmd *c, struct exec_node *node)
     node->remote = NULL;
 }
 
-void remote_unregister(struct crmd *c, const char *rsc_id)
+static void remote_unregister(struct crmd *c, const char *rsc_id)
 {
     struct exec_node *node = remote_find(c, rsc_id);
 
     if (node) {
         hang_up(c, node, REMOTE_REMOVED);
         remote_remove(c, node);
-        g_hash_table_remove(c->lrm->remotes, rsc_id);
+        g_hash_table_remove(lrm_remotes(c), rsc_id);
     }
-}
-
-void remote_clear(struct crmd *c)
-{
-    GHashTableIter iter;
-    gpointer node;
-
-    g_hash_table_iter_init(&iter, c->lrm->remotes);
-    while (g_hash_table_iter_next(&iter, NULL, &node)) {
-        remote_remove(c, node);
-    }
-    g_hash_table_remove_all(c->lrm->remotes);
-    proxy_clear(c);
 }
 
 /* ---- results ---- */
@@ -208,7 +187,7 @@ static void report(struct crmd *c, struct exec_node *node, const struct remote_c
         .params = cmd->params,
     };
 
-    lrm_handle_result(c, c->lrm->local, &event, NULL);
+    lrm_handle_result(c, lrm_local(c), &event, NULL);
 }
 
 static void set_result(struct remote_cmd *cmd, int rc, int status, const char *reason)
@@ -294,9 +273,9 @@ static bool may_be_in_use(const struct exec_node *node)
 
 /* The node's attributes then go with the stop, as upstream. A purge after the fencing would also erase those
  * that the fence agent sets, such as the mark by which OpenStack evacuates a compute node. */
-static bool calls_for_fencing(struct crmd *c, const struct remote_conn *conn)
+static bool calls_for_fencing(struct crmd *c, const struct exec_node *node)
 {
-    return conn->failed_call != 0 && !conn->guest && option_true(c, "fencing-enabled");
+    return node->remote->failed_call != 0 && !node->guest && option_true(c, "fencing-enabled");
 }
 
 /* What was asked for after the stop is still answered: the controller could not leave before. */
@@ -308,8 +287,8 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     if (exec_is_busy(node)) {
         hang_up(c, node, REMOTE_DROPPED);
     }
-    end->handed_over = conn->takeover == TAKEOVER_COMPLETE;
-    bool is_left = node->connected && !end->handed_over && !conn->was_fenced && !calls_for_fencing(c, conn);
+    end->handed_over = node->takeover == TAKEOVER_COMPLETE;
+    bool is_left = node->connected && !end->handed_over && !conn->was_fenced && !calls_for_fencing(c, node);
 
     if (is_left) {
         watchdog_leave_remote(c, node);
@@ -319,14 +298,14 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     } else {
         lrm_drop_pending(c, node);
     }
-    if (node->connected || end->handed_over || conn->was_fenced || calls_for_fencing(c, conn)) {
+    if (node->connected || end->handed_over || conn->was_fenced || calls_for_fencing(c, node)) {
         replace_text(&conn->life, NULL);
     }
     /* a dropped connection may come back to the same executor: the next start finds out */
     end->keeps_attrs = conn->life != NULL;
-    end->empty = node->connected && !conn->guest && !may_be_in_use(node);
+    end->empty = node->connected && !node->guest && !may_be_in_use(node);
     hang_up(c, node, end->handed_over ? REMOTE_REMOVED : REMOTE_STOPS);
-    conn->takeover = TAKEOVER_NONE;
+    node->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);
     finish(c, conn, OCF_OK, EXEC_DONE, NULL);
 }
@@ -348,7 +327,7 @@ static void run_stop(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
 
-    if (conn->takeover == TAKEOVER_EXPECTED) {
+    if (node->takeover == TAKEOVER_EXPECTED) {
         arm(c, conn, &conn->timer, conn->current->timeout_ms / 2 + 1);
     } else {
         stop_now(c, node);
@@ -359,10 +338,10 @@ static void run_start(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
 
-    conn->takeover = TAKEOVER_NONE;
+    node->takeover = TAKEOVER_NONE;
     conn->taken_over = strcmp(conn->current->action, "migrate_from") == 0;
     hang_up(c, node, REMOTE_CONNECTS);
-    conn->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
+    node->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
     remote_read_last_life(c, node);
     connect_now(c, node);
 }
@@ -372,13 +351,13 @@ static void run_start(struct crmd *c, struct exec_node *node)
  * interrupted, and recovers the connection without end. So the history begins again. */
 static void forget_before_repeated_probe(struct crmd *c, const struct exec_node *node)
 {
-    const struct rsc_history *history = history_get(c->lrm->local, node->name, NULL);
+    const struct rsc_history *history = history_get(lrm_local(c), node->name, NULL);
     bool is_marked = bool_true(g_hash_table_lookup(node->remote->current->params, "CRM_meta_connect"));
 
     if (is_marked && !node->connected && history && history->last
         && strcmp(history->last->op_type, "monitor") != 0) {
         history_erase(c, c->name, node->name);
-        g_hash_table_remove(c->lrm->local->history, node->name);
+        g_hash_table_remove(lrm_local(c)->history, node->name);
     }
 }
 
@@ -396,7 +375,7 @@ static void run_command(struct crmd *c, struct exec_node *node)
         run_stop(c, node);
     } else {
         if (strcmp(action, "migrate_to") == 0) {
-            conn->takeover = TAKEOVER_EXPECTED;
+            node->takeover = TAKEOVER_EXPECTED;
         }
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
     }
@@ -408,7 +387,7 @@ static bool waits_for_executor(const struct exec_node *node, const struct remote
     return strcmp(cmd->action, "stop") == 0 && exec_is_busy(node);
 }
 
-void remote_answered(struct crmd *c, struct exec_node *node)
+static void remote_answered(struct crmd *c, struct exec_node *node)
 {
     if (node->remote && node->remote->queue && !exec_is_busy(node)) {
         wake(c, node->remote);
@@ -420,7 +399,7 @@ void remote_report_results(struct crmd *c)
     GHashTableIter iter;
     gpointer value;
 
-    g_hash_table_iter_init(&iter, c->lrm->remotes);
+    g_hash_table_iter_init(&iter, lrm_remotes(c));
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct exec_node *node = value;
 
@@ -448,7 +427,7 @@ static void work(struct crmd *c, struct exec_node *node)
         cmd_free(cmd);
     }
     /* after the monitor's failure, so that the DC's next decision knows why they have failed */
-    if (conn->state == REMOTE_LOST && !remote_ignores_results(node)) {
+    if (conn->state == REMOTE_LOST && !lrm_ignores_results(node)) {
         lrm_drop_pending(c, node);
     }
     if (conn->current == NULL && conn->queue && !waits_for_executor(node, conn->queue->data)) {
@@ -493,7 +472,7 @@ static int merge_monitor(struct crmd *c, struct remote_conn *conn, struct remote
     replace_text(&cmd->user_data, user_data);
     if (cmd->reported) {
         cmd->reported = false;
-        cmd->call_id = ++c->lrm->remote_call_id;
+        cmd->call_id = ++c->connections->call_id;
     }
     if (g_list_find(conn->recurring, cmd)) {
         disarm(c, &cmd->timer);
@@ -505,36 +484,35 @@ static int merge_monitor(struct crmd *c, struct remote_conn *conn, struct remote
     return cmd->call_id;
 }
 
-int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const char *user_data,
-                unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params)
+static int remote_exec(struct crmd *c, const lrmd_event_t *op)
 {
-    struct exec_node *node = remote_find(c, rsc_id);
+    struct exec_node *node = remote_find(c, op->rsc_id);
     struct remote_cmd *cmd;
 
     if (node == NULL || node->remote == NULL) {
         return -EINVAL;
     }
-    if (!supported(action)) {
+    if (!supported(op->op_type)) {
         return -EOPNOTSUPP;
     }
-    cmd = interval_ms ? find_monitor(node->remote->recurring, action, interval_ms) : NULL;
-    if (cmd == NULL && interval_ms) {
-        cmd = find_monitor(node->remote->queue, action, interval_ms);
+    cmd = op->interval_ms ? find_monitor(node->remote->recurring, op->op_type, op->interval_ms) : NULL;
+    if (cmd == NULL && op->interval_ms) {
+        cmd = find_monitor(node->remote->queue, op->op_type, op->interval_ms);
     }
     if (cmd) {
-        return merge_monitor(c, node->remote, cmd, user_data);
+        return merge_monitor(c, node->remote, cmd, op->user_data);
     }
     cmd = g_new0(struct remote_cmd, 1);
-    cmd->action = g_strdup(action);
-    cmd->user_data = g_strdup(user_data);
-    cmd->interval_ms = interval_ms;
-    cmd->timeout_ms = timeout_ms;
-    cmd->call_id = ++c->lrm->remote_call_id;
-    cmd->queued_ms = c->ops.mono_ms(c->arg) + start_delay_ms;
-    cmd->params = params ? g_hash_table_ref(params) : g_hash_table_new(g_str_hash, g_str_equal);
-    if (start_delay_ms) {
+    cmd->action = g_strdup(op->op_type);
+    cmd->user_data = g_strdup(op->user_data);
+    cmd->interval_ms = op->interval_ms;
+    cmd->timeout_ms = op->timeout_ms;
+    cmd->call_id = ++c->connections->call_id;
+    cmd->queued_ms = c->ops.mono_ms(c->arg) + op->start_delay_ms;
+    cmd->params = op->params ? g_hash_table_ref(op->params) : g_hash_table_new(g_str_hash, g_str_equal);
+    if (op->start_delay_ms) {
         node->remote->recurring = g_list_append(node->remote->recurring, cmd);
-        arm(c, node->remote, &cmd->timer, start_delay_ms);
+        arm(c, node->remote, &cmd->timer, op->start_delay_ms);
     } else {
         node->remote->queue = g_list_append(node->remote->queue, cmd);
         wake(c, node->remote);
@@ -542,9 +520,9 @@ int remote_exec(struct crmd *c, const char *rsc_id, const char *action, const ch
     return cmd->call_id;
 }
 
-int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsigned interval_ms)
+static int remote_cancel(struct crmd *c, const struct pending_op *op)
 {
-    struct exec_node *node = remote_find(c, rsc_id);
+    struct exec_node *node = remote_find(c, op->info.id);
     struct remote_conn *conn = node ? node->remote : NULL;
     GList **lists[] = {conn ? &conn->recurring : NULL, conn ? &conn->queue : NULL};
 
@@ -552,7 +530,7 @@ int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsign
         return -EINVAL;
     }
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
-        struct remote_cmd *cmd = find_monitor(*lists[i], action, interval_ms);
+        struct remote_cmd *cmd = find_monitor(*lists[i], op->op_type, op->interval_ms);
 
         if (cmd) {
             disarm(c, &cmd->timer);
@@ -563,8 +541,8 @@ int remote_cancel(struct crmd *c, const char *rsc_id, const char *action, unsign
             return 0;
         }
     }
-    if (conn->current && conn->current->interval_ms == interval_ms
-        && strcmp(conn->current->action, action) == 0) {
+    if (conn->current && conn->current->interval_ms == op->interval_ms
+        && strcmp(conn->current->action, op->op_type) == 0) {
         if (conn->state == REMOTE_CONNECTING) {
             remote_step(node, REMOTE_GAVE_UP);
         }
@@ -586,14 +564,14 @@ static void record_stop(struct crmd *c, struct exec_node *node, const char *reas
         .exit_reason = reason,
         .run_time = c->ops.wall(c->arg),
         .rcchange_time = c->ops.wall(c->arg),
-        .call_id = ++c->lrm->remote_call_id,
+        .call_id = ++c->connections->call_id,
     };
 
     lrm_drop_pending(c, node);
     remote_step(node, REMOTE_STOPS);
     drop_list(c, &conn->recurring);
-    remote_node_stopped(c, node, &(struct remote_end){.keeps_attrs = conn->life, .empty = !conn->guest});
-    lrm_handle_result(c, c->lrm->local, &event, NULL);
+    remote_node_stopped(c, node, &(struct remote_end){.keeps_attrs = conn->life, .empty = !node->guest});
+    lrm_handle_result(c, lrm_local(c), &event, NULL);
 }
 
 /* A start that only asks whether a guest without a connection is well (doc/design/remote-connections.md). */
@@ -683,13 +661,13 @@ void crmd_remote_new_client(crmd_t *c, const char *name)
     if (c->stopped || conn == NULL || !node->connected) {
         return;
     }
-    if (conn->takeover == TAKEOVER_NONE) {
+    if (node->takeover == TAKEOVER_NONE) {
         log_err("Disconnecting from Pacemaker Remote node %s due to unexpected client takeover", name);
         replace_text(&conn->life, NULL);
         remote_lost(c, name);
         return;
     }
-    conn->takeover = TAKEOVER_COMPLETE;
+    node->takeover = TAKEOVER_COMPLETE;
     if (conn->current && strcmp(conn->current->action, "stop") == 0) {
         stop_now(c, node);
     }
@@ -734,13 +712,13 @@ void remote_fenced(struct crmd *c, const char *name)
 /* Only the last failure is on record, and only that of a recurring monitor has the node fenced. */
 static bool failure_is_told(struct crmd *c, const struct remote_conn *conn)
 {
-    const struct rsc_history *history = history_get(c->lrm->local, conn->rsc_id, NULL);
+    const struct rsc_history *history = history_get(lrm_local(c), conn->rsc_id, NULL);
 
     return conn->failed_call != 0 && history && history->failed
         && history->failed->call_id == conn->failed_call;
 }
 
-void remote_lost(struct crmd *c, const char *name)
+static void remote_lost(struct crmd *c, const char *name)
 {
     struct exec_node *node = remote_find(c, name);
     struct remote_conn *conn = node ? node->remote : NULL;
@@ -760,7 +738,7 @@ void remote_lost(struct crmd *c, const char *name)
     }
     hang_up(c, node, REMOTE_DROPPED);
     if (unexpected && node->in_maintenance) {
-        record_stop(c, node, remote_is_guest(c, name) ? ENTRY_ENDED_IN_MAINTENANCE : NULL);
+        record_stop(c, node, lrm_is_guest(c, name) ? ENTRY_ENDED_IN_MAINTENANCE : NULL);
     }
     wake(c, conn);
 }
@@ -769,7 +747,7 @@ void remote_lost(struct crmd *c, const char *name)
  * before anybody could act on it. So a monitor is failed that never ran: the cluster would else go on using
  * the node as if it were connected. No DC has asked for that monitor, and none raises a fail count for the
  * status EXEC_INVALID. */
-void remote_still_lost(struct crmd *c, const char *name)
+static void remote_still_lost(struct crmd *c, const char *name)
 {
     const struct exec_node *node = remote_find(c, name);
     struct remote_conn *conn = node ? node->remote : NULL;
@@ -779,25 +757,12 @@ void remote_still_lost(struct crmd *c, const char *name)
         struct remote_cmd *cmd = g_new0(struct remote_cmd, 1);
 
         cmd->action = g_strdup("monitor");
-        cmd->call_id = ++c->lrm->remote_call_id;
+        cmd->call_id = ++c->connections->call_id;
         cmd->queued_ms = c->ops.mono_ms(c->arg);
         set_result(cmd, OCF_UNKNOWN_ERROR, EXEC_INVALID, "Lost connection to remote executor");
         report_soon(conn, cmd);
         wake(c, conn);
     }
-}
-
-bool remote_is_guest(struct crmd *c, const char *name)
-{
-    const struct exec_node *node = remote_find(c, name);
-
-    return node && node->remote && node->remote->guest;
-}
-
-/* Results that a former host's operations still produce after the connection moved. */
-bool remote_ignores_results(const struct exec_node *node)
-{
-    return node->remote && node->remote->takeover == TAKEOVER_COMPLETE;
 }
 
 /* ---- timers ---- */
@@ -814,7 +779,7 @@ static void command_timer(struct crmd *c, struct exec_node *node)
         connect_now(c, node);
     } else if (strcmp(conn->current->action, "stop") == 0) {
         log_warn("No other node took over the connection to %s", node->name);
-        conn->takeover = TAKEOVER_NONE;
+        node->takeover = TAKEOVER_NONE;
         stop_now(c, node);
     } else if (strcmp(conn->current->action, "monitor") == 0) {
         finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "Remote executor did not respond");
@@ -840,12 +805,12 @@ static void interval_timer(struct crmd *c, struct remote_conn *conn, unsigned id
 
 bool remote_timer(struct crmd *c, unsigned id)
 {
-    struct remote_conn *conn = g_hash_table_lookup(c->lrm->remote_timers, GUINT_TO_POINTER(id));
+    struct remote_conn *conn = g_hash_table_lookup(c->connections->timers, GUINT_TO_POINTER(id));
 
     if (conn == NULL) {
         return false;
     }
-    g_hash_table_remove(c->lrm->remote_timers, GUINT_TO_POINTER(id));
+    g_hash_table_remove(c->connections->timers, GUINT_TO_POINTER(id));
     if (conn->wakeup == id) {
         conn->wakeup = 0;
         work(c, remote_find(c, conn->rsc_id));
@@ -855,4 +820,41 @@ bool remote_timer(struct crmd *c, unsigned id)
         interval_timer(c, conn, id);
     }
     return true;
+}
+
+/* ---- life of this part ---- */
+
+void remote_init(struct crmd *c)
+{
+    static const struct connection_agent agent = {
+        .add = remote_register,
+        .remove = remote_unregister,
+        .run = remote_exec,
+        .cancel = remote_cancel,
+        .answered = remote_answered,
+        .lost = remote_lost,
+        .still_lost = remote_still_lost,
+    };
+
+    c->connections = g_new0(struct connections, 1);
+    c->connections->hosts = name_table(g_free);
+    c->connections->timers = g_hash_table_new(NULL, NULL);
+    lrm_use_connection_agent(c, &agent);
+}
+
+void remote_clear(struct crmd *c)
+{
+    GHashTableIter iter;
+    gpointer node;
+
+    g_hash_table_iter_init(&iter, lrm_remotes(c));
+    while (g_hash_table_iter_next(&iter, NULL, &node)) {
+        remote_remove(c, node);
+    }
+    g_hash_table_remove_all(lrm_remotes(c));
+    proxy_clear(c);
+    g_hash_table_destroy(c->connections->hosts);
+    g_hash_table_destroy(c->connections->timers);
+    g_free(c->connections);
+    c->connections = NULL;
 }
