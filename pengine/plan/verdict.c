@@ -197,9 +197,10 @@ static void judge_aim(plan_t *plan, const struct play *usual)
     bool falls_back = usual->missed_step > 0 && plan_step(plan, usual->missed_step - 1)->take_back != NULL &&
                       plan_step(plan, usual->missed_step - 1)->aim.kind == aim->kind;
 
-    plan_refuse(plan, OBSTACLE_AIM_MISSED, aim->resource, aim->node, "%s%s%s",
-                falls_back ? "It would leave again as soon as the constraint is removed. " : "",
-                usual->missed, falls_back ? " Pin it there, or give it a higher resource-stickiness." : "");
+    plan_refuse(plan, OBSTACLE_AIM_MISSED, aim->resource, aim->node, "%s%s", usual->missed,
+                falls_back ? " So it would leave again as soon as the constraint is removed. Pin it there, or"
+                             " give it a higher resource-stickiness."
+                           : "");
 }
 
 void judge_play(plan_t *plan, const struct play *usual)
