@@ -60,7 +60,6 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/transition/claims.h \
 	pacemaker/crmd/transition/claims_table.c \
 	pacemaker/crmd/transition/fencing.c \
-	pacemaker/crmd/transition/former_probes.c pacemaker/crmd/transition/former_probes.h \
 	pacemaker/crmd/transition/outage_time.c \
 	pacemaker/crmd/transition/pe.c pacemaker/crmd/transition/pe_input.c \
 	pacemaker/crmd/transition/te_awaited.c \

@@ -46,7 +46,7 @@ CORES = {
     "controller": Core(
         sources("pacemaker", "cluster/election crmd/membership/elect crmd/membership/join_phases")
         + sources("pacemaker/crmd/join", "join_client join_dc join_sync")
-        + sources("pacemaker/crmd/transition", "claims claims_table fencing former_probes te_results"),
+        + sources("pacemaker/crmd/transition", "claims claims_table fencing te_results"),
         tests=r"unit/pacemaker/crmd/|test_election|cluster-sim",
         left_out="watch_storm join_phase_text join_log_unfinished name_cause log_failure log_notification "
                  "log_result",

@@ -360,20 +360,18 @@ static GHashTable *private_names(struct crmd *c, const lrmd_event_t *event, cons
     return names;
 }
 
-/* A unit's journal must not reach the CIB, which more users may read. An executor of release 0.5 sends it as
- * the words of a unit, and does not say whether the class "service" meant a unit; the streams are empty then.
- * An init script may pass its status action on to systemctl, which prints the end of the journal. */
+/* A unit's journal must not reach the CIB, which more users may read. The executor sends no words of a
+ * unit. But an init script may pass its status action on to systemctl, which prints the journal's end. */
 static char *words_of_agent(const lrmd_event_t *event, const struct lrmd_rsc_info *info)
 {
     const char *class = info != NULL ? info->class : NULL;
-    bool may_be_unit = class == NULL || same_word(class, "systemd") || same_word(class, "service");
-    bool may_be_init_script = may_be_unit || same_word(class, "lsb");
+    bool may_be_init_script = class == NULL || same_word(class, "service") || same_word(class, "lsb");
     bool is_status = same_word(event->op_type, "monitor") || same_word(event->op_type, "status");
 
     if (may_be_init_script && is_status) {
         return NULL;
     }
-    if (may_be_unit || event->words == NULL) {
+    if (event->words == NULL) {
         return stream_of_failure(event);
     }
     return output_unescape(event->words, OUTPUT_LINE_SENT_MAX);

@@ -346,21 +346,6 @@ static void run_start(struct crmd *c, struct exec_node *node)
     connect_now(c, node);
 }
 
-/* A DC of release 0.5 marks the probes that it repeats while a remote node is shut down. Such a probe takes
- * the place of the stop, and without the stop that DC takes an older migration of the connection for
- * interrupted, and recovers the connection without end. So the history begins again. */
-static void forget_before_repeated_probe(struct crmd *c, const struct exec_node *node)
-{
-    const struct rsc_history *history = history_get(lrm_local(c), node->name, NULL);
-    bool is_marked = bool_true(g_hash_table_lookup(node->remote->current->params, "CRM_meta_connect"));
-
-    if (is_marked && !node->connected && history && history->last
-        && strcmp(history->last->op_type, "monitor") != 0) {
-        history_erase(c, c->name, node->name);
-        g_hash_table_remove(lrm_local(c)->history, node->name);
-    }
-}
-
 static void run_command(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
@@ -369,7 +354,6 @@ static void run_command(struct crmd *c, struct exec_node *node)
     if (strcmp(action, "start") == 0 || strcmp(action, "migrate_from") == 0) {
         run_start(c, node);
     } else if (strcmp(action, "monitor") == 0) {
-        forget_before_repeated_probe(c, node);
         run_monitor(c, node);
     } else if (strcmp(action, "stop") == 0) {
         run_stop(c, node);

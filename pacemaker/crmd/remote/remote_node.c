@@ -221,8 +221,8 @@ static bool may_be_connected(const struct crmd *c, const xmlNode *status, const 
 }
 
 /* The scheduler never starts the connection of a node that has the attribute "shutdown". The stop of the
- * connection deletes it, but there is no stop if the host's controller dies first, and a host of release 0.5
- * keeps the attribute. So the DC deletes it where no connection is left. That aborts the transition. */
+ * connection deletes it, but there is no stop if the host's controller dies first. So the DC deletes it where
+ * no connection is left. That aborts the transition. */
 void remote_drop_ended_requests(struct crmd *c, const xmlNode *cib)
 {
     const xmlNode *status = xml_first(cib, "status");

@@ -1,6 +1,5 @@
 /* The passes that turn a copy of the CIB into the scheduler's input (controller.md §4.1). */
 #include "pacemaker/crmd/transition/claims.h"
-#include "pacemaker/crmd/transition/former_probes.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 
 #include "pacemaker/common/config/dc_view.h"
@@ -92,9 +91,8 @@ void pe_input_prepare(struct crmd *c, xmlNode *cib)
         {.read = watch_pending_nodes},
         {.read = note_guest_machines},
         {.read = remote_drop_ended_requests},
-        /* 2. The histories. What is forgotten counts for nothing that follows. */
+        /* 2. The histories. */
         {.edit = unfold_pending_reports},
-        {.edit = former_probes_forget},
         {.edit = under_way_mark},
         {.read = note_migrations},
         {.read = te_number_read},

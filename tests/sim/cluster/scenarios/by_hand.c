@@ -134,24 +134,6 @@ static bool adopted_with_broken_agent(struct world *c)
     return ok;
 }
 
-/* Release 0.5 tolerated that result, so the agent may have been repaired without a cleanup. Read as upstream
- * reads it, the entry makes the service active on two nodes, and it is restarted. */
-static bool probe_of_release_0_5_is_left(struct world *c)
-{
-    struct host *other = third(c, host_of(c, "single1"), NULL);
-    uint64_t starts = c->starts;
-    g_autofree char *text = g_strdup_printf(
-        "<node_state id='%s'><lrm id='%s'><lrm_resources><lrm_resource id='single1'><lrm_rsc_op "
-        "id='single1_last_0' rc-code='4' transition-key='1:1:7:%s' transition-magic='0:4;key' "
-        "not-executed='0:4;key'/></lrm_resource></lrm_resources></lrm></node_state>",
-        other->uuid, other->uuid, "ffffffff-0000-8000-8000-000000000000");
-
-    admin_modify(other, "status", text);
-    seconds(c, 60);
-    return expect(c, c->starts == starts, "the service was restarted") &&
-           reached(c, "Probing %s on %s again");
-}
-
 const struct scenario by_hand_scenarios[] = {
     {"manual/restarted", 1, 3, &one_service, restarted,
      "an unmanaged service is restarted by hand, and stays when it is managed again"},
@@ -165,7 +147,5 @@ const struct scenario by_hand_scenarios[] = {
      "all stacks restart in maintenance, and an agent has lost its run bit"},
     {"manual/adoption-with-broken-agent", 6, 3, &one_service, adopted_with_broken_agent,
      "a resource is created for a running service whose agent lacks its run bit"},
-    {"manual/probe-of-release-0-5", 7, 3, &one_service, probe_of_release_0_5_is_left,
-     "a probe that could not be executed under a DC of release 0.5 is repeated"},
     {0},
 };

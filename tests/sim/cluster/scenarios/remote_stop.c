@@ -136,7 +136,7 @@ static bool refreshed_while_leaving(struct world *c)
     return expect(c, has_left, "the node was not allowed to leave");
 }
 
-/* A host of release 0.5 leaves the attribute when it stops the connection. */
+/* The attribute is there although the connection has ended. */
 static bool request_is_left_behind(struct world *c)
 {
     struct host *remote = remote_that_has_left(c);

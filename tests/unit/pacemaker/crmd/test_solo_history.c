@@ -35,13 +35,10 @@ static void words_are(const char *class, const char *task, const char *stream, c
                         wanted != NULL ? text("@agent-output='%s'", wanted) : "not(@agent-output)"));
 }
 
-/* The executor of a remote node may be of release 0.5, whose words of a unit are its journal. */
 static void no_journal_reaches_the_history(void **state)
 {
     words_are("lsb", "start", "stream", "words");
-    words_are("systemd", "start", NULL, NULL);
-    words_are("service", "start", NULL, NULL);
-    words_are("service", "start", "stream", "stream");
+    words_are("service", "start", "stream", "words");
     words_are("service", "monitor", "systemctl status", NULL);
     words_are("lsb", "monitor", "systemctl status", NULL);
 }

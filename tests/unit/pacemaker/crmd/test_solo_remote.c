@@ -212,21 +212,6 @@ static void a_refused_certificate_is_the_exit_reason(void **state)
     assert_true(cib_has(FAILURE "[@exit-reason='revoked (CN=far)']"));
 }
 
-/* A DC of release 0.5 asks for such probes of a node that has left. No older entry may stay beside them. */
-static void a_probe_that_is_to_connect_only_probes(void **state)
-{
-    begin_monitored();
-    carry_out("migrate_to", "node1", CONNECTION);
-    carry_out("stop", "node1", CONNECTION);
-    pass(MINUTE);
-    assert_true(cib_has("//lrm_rsc_op[@id='far_last_0'][@operation='stop']"));
-    carry_out("monitor", "node1", CONNECTION, .target_rc = OCF_NOT_RUNNING,
-              .meta = "CRM_meta_connect='true'");
-    assert_true(cib_has("//lrm_rsc_op[@id='far_last_0'][@rc-code=7]"));
-    assert_false(cib_has("//lrm_rsc_op[@id!='far_last_0']") || did("connect"));
-    assert_true(cib_has(FAR "[@in_ccm='false']"));
-}
-
 static void what_is_asked_for_after_a_stop_is_answered(void **state)
 {
     begin_connected();
@@ -508,7 +493,6 @@ int main(void)
         cmocka_unit_test(the_connection_to_a_fenced_node_fails_at_once),
         cmocka_unit_test(a_remote_node_is_fenced_that_only_the_configuration_names),
         cmocka_unit_test(a_refused_certificate_is_the_exit_reason),
-        cmocka_unit_test(a_probe_that_is_to_connect_only_probes),
         cmocka_unit_test(what_is_asked_for_after_a_stop_is_answered),
         cmocka_unit_test(a_remote_node_that_the_cib_lacks_is_forgotten),
         cmocka_unit_test(the_former_host_of_a_removed_node_does_not_bring_it_back),

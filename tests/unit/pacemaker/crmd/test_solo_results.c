@@ -411,39 +411,7 @@ static void a_damaged_result_is_not_counted(void **state)
 
 /* ---- what the DC corrects before it decides ---- */
 
-static void only_an_unexecuted_probe_of_an_earlier_dc_is_repeated(void **state)
-{
-    static const char marked[] = "transition-magic='m' not-executed='m'";
-    static const struct {
-        const char *uuid, *more;
-        bool started_since, repeated;
-    } cases[] = {
-        {OTHER_UUID, marked, false, true},
-        {OWN_UUID, marked, false, false}, /* it would be repeated for ever */
-        {OTHER_UUID, marked, true, false},
-        {OTHER_UUID, "transition-magic='later' not-executed='m'", false, false},
-        {OTHER_UUID, "", false, false},
-    };
-
-    for_each(c, cases) {
-        begin_dc();
-        record("stop", "node2", .rsc = "other");
-        if (c->started_since) {
-            record("start", "node2", .transition = 1);
-        }
-        hold("cib_delete");
-        record("monitor", "node2", .rc = OCF_NOT_INSTALLED, .uuid = c->uuid, .more = c->more);
-        assert_int_equal(input_has("//lrm_resource[@id='r']"), !c->repeated);
-        assert_int_equal(did("cib_delete"), c->repeated);
-        if (c->repeated) {
-            answer(0);
-            assert_false(cib_has("//lrm_resource[@id='r']"));
-        }
-        assert_true(cib_has("//lrm_resource[@id='other']"));
-    }
-}
-
-static void a_history_without_a_name_is_neither_erased_nor_claimed(void **state)
+static void a_history_without_a_name_is_not_claimed(void **state)
 {
     static const char *const states[] = {
         "<node_state id='9'><lrm id='9'><lrm_resources><lrm_resource id='r'>",
@@ -453,7 +421,7 @@ static void a_history_without_a_name_is_neither_erased_nor_claimed(void **state)
     for_each(beginning, states) {
         begin_dc();
         cib_modify("status", text("%s<lrm_rsc_op id='o' operation='monitor' op-status='0' rc-code='1' "
-                                  "transition-magic='m' not-executed='m'/>"
+                                  "transition-magic='m'/>"
                                   "</lrm_resource></lrm_resources></lrm></node_state>",
                                   *beginning));
         decide();
@@ -510,8 +478,7 @@ int main(void)
         cmocka_unit_test(a_failure_on_a_remote_node_is_not_charged_to_its_host),
         cmocka_unit_test(only_an_executor_confirms_directly),
         cmocka_unit_test(a_damaged_result_is_not_counted),
-        cmocka_unit_test(only_an_unexecuted_probe_of_an_earlier_dc_is_repeated),
-        cmocka_unit_test(a_history_without_a_name_is_neither_erased_nor_claimed),
+        cmocka_unit_test(a_history_without_a_name_is_not_claimed),
         cmocka_unit_test(the_shutdown_request_of_a_remote_node_ends_with_the_controller_of_its_host),
     };
 
