@@ -38,8 +38,8 @@ GHashTable *request_params(const xmlNode *data); /* parameters of a request; the
 bool op_recordable(const char *op);
 void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
                     const lrmd_event_t *event, const char *origin);
-/* This node's, for the join; NULL: not available. An older DC of Quorate reads no PENDING_REPORT. */
-xmlNode *history_node_state(struct crmd *c, bool for_older_dc);
+/* This node's, for the join; NULL: not available. */
+xmlNode *history_node_state(struct crmd *c);
 int history_unanswered_call(const struct crmd *c); /* the last update in the CIB; 0: it is answered */
 void history_respell_remotes(struct crmd *c);
 void lrm_record_slow(struct crmd *c); /* monitors that still have no result */

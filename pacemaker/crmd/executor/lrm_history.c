@@ -526,16 +526,6 @@ static void dump_pending(struct crmd *c, const struct lrmd_rsc_info *info, const
     history_add_op(c, resource_of(resources, info, event), info, event, "build_active_RAs");
 }
 
-/* Such a DC would take an instance whose demotion is pending for stopped. If it finds the promotion instead,
- * it asks for the demotion again, as upstream. */
-static void dump_pending_for_older_dc(struct crmd *c, const struct lrmd_rsc_info *info,
-                                      const lrmd_event_t *event, void *resources)
-{
-    if (!same_text(event->op_type, "demote")) {
-        dump_pending(c, info, event, resources);
-    }
-}
-
 static void dump_pending_beside(struct crmd *c, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
                                 void *resources)
 {
@@ -564,7 +554,7 @@ xmlNode *history_add_remote(struct crmd *c, struct exec_node *node, xmlNode *sta
     return resources;
 }
 
-xmlNode *history_node_state(struct crmd *c, bool for_older_dc)
+xmlNode *history_node_state(struct crmd *c)
 {
     xmlNode *parent XML_AUTO = xml_new("status");
     xmlNode *state = node_state_add(c, parent, local_peer(c), UPDATE_CLUSTER | UPDATE_PEER, __func__);
@@ -576,7 +566,7 @@ xmlNode *history_node_state(struct crmd *c, bool for_older_dc)
     lrm = xml_add(state, "lrm");
     xml_set(lrm, "id", c->uuid);
     resources = xml_add(lrm, "lrm_resources");
-    dump_node(c, c->lrm->local, resources, for_older_dc ? dump_pending_for_older_dc : dump_pending_beside);
+    dump_node(c, c->lrm->local, resources, dump_pending_beside);
     if (c->leaves_after_join) {
         former_add(c, resources);
     }

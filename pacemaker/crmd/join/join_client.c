@@ -215,9 +215,9 @@ void crmd_attrd_missing(crmd_t *c)
     }
 }
 
-static void confirm(struct crmd *c, long long join_id, bool for_older_dc)
+static void confirm(struct crmd *c, long long join_id)
 {
-    xmlNode *state XML_AUTO = history_node_state(c, for_older_dc);
+    xmlNode *state XML_AUTO = history_node_state(c);
 
     if (state == NULL) {
         log_err("Could not send our resource history: it is not available");
@@ -286,5 +286,5 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
     expect_leaving_dc(c, msg);
     claims_joined(c, msg);
     c->new_spelling = xml_get_true(msg, "new-spelling");
-    confirm(c, join_id, !election_is_foreign(msg) && !xml_get_true(msg, "reads-pending-ops"));
+    confirm(c, join_id);
 }

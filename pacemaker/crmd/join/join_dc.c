@@ -379,7 +379,7 @@ static void welcome_peer(peer_t *peer, void *arg)
     xml_set(ack, "new-spelling", generations_upstream_has(c, TRAIT_NEW_SPELLING) ? "true" : NULL);
     remote_hosts_add_to_welcome(c, ack);
     claims_announce(ack);
-    xml_set_bool(ack, "reads-pending-ops", true);
+    xml_set_bool(ack, "reads-pending-ops", true); /* without it, a node of 0.11 sends no PENDING_REPORT */
     log_debug("join-%d: ACK'ing join request from %s", join_round(c), peer->name);
     join_phase_set(c, peer, JOIN_FINALIZED, __func__);
     set_expected(c, peer, "member");
@@ -506,7 +506,7 @@ void act_join_process_ack(struct crmd *c, const struct fsa_entry *entry)
     dc_version_node_joined(c, name, entry->msg);
     claims_merge(c, entry->msg);
     if (same_name(name, c->name)) {
-        xmlNode *state XML_AUTO = history_node_state(c, false);
+        xmlNode *state XML_AUTO = history_node_state(c);
 
         store_history(c, name, state);
     } else if (xml_is(message_data(entry->msg), "node_state")) {

@@ -263,8 +263,8 @@ static void record_report(struct crmd *c, const char *node, const char *id, long
 }
 
 /* A node that does not report may have a record from its time with Quorate. That no longer holds once the
- * node has stayed: an upstream controller exits when its sbd does not suit. "assumed" is left alone, since a
- * peer of release 0.3 needs it and would write it again. */
+ * node has stayed: an upstream controller exits when its sbd does not suit. "assumed" is left alone, since
+ * it is the administrator's word. */
 static void record_survivor(struct crmd *c, const peer_t *peer, const struct contact *contact)
 {
     if (contact->ticks < SETTLE_TICKS) {

@@ -116,7 +116,6 @@ static void a_cleanup_is_answered_while_a_node_joins_amid_a_transition(void **st
 
 /* ---- a join ---- */
 
-#define READS_REPORTS AS_QUORATE "reads-pending-ops='true'"
 #define REPORT "join_confirm//pending_op"
 
 static const struct pending_case {
@@ -138,7 +137,7 @@ static void join_during(const struct pending_case *it, const char *dc)
 
 static void a_joining_node_reports_the_last_result_and_the_pending_operation_beside_it(void **state)
 {
-    static const char *const dcs[] = {"", READS_REPORTS};
+    static const char *const dcs[] = {"", AS_QUORATE};
 
     for_each(dc, dcs) {
         for_each(it, pending_cases) {
@@ -147,19 +146,6 @@ static void a_joining_node_reports_the_last_result_and_the_pending_operation_bes
             assert_true(did("join_confirm" LAST "[@operation='%s'][@op-status=0]", it->before));
             assert_true(did(REPORT "[@operation='%s'][@op-status=-1]", it->pending));
         }
-    }
-}
-
-static void an_older_dc_gets_the_form_that_it_waits_for(void **state)
-{
-    for_each(it, pending_cases) {
-        bool is_demotion = same_text(it->pending, "demote");
-
-        join_during(it, AS_QUORATE);
-        assert_false(did(REPORT));
-        assert_int_equal(did("join_confirm//lrm_rsc_op[@operation='%s'][@op-status=-1]", it->pending),
-                         !is_demotion);
-        assert_int_equal(did("join_confirm" LAST "[@operation='promote'][@op-status=0]"), is_demotion);
     }
 }
 
@@ -412,7 +398,6 @@ int main(void)
         cmocka_unit_test(a_cancelled_monitor_is_no_failure),
         cmocka_unit_test(a_cleanup_is_answered_while_a_node_joins_amid_a_transition),
         cmocka_unit_test(a_joining_node_reports_the_last_result_and_the_pending_operation_beside_it),
-        cmocka_unit_test(an_older_dc_gets_the_form_that_it_waits_for),
         cmocka_unit_test(the_dc_awaits_a_reported_operation_until_the_result_is_replaced),
         cmocka_unit_test(a_demotion_keeps_the_digests_of_the_running_service),
         cmocka_unit_test(a_demotion_without_a_stop_is_followed_by_a_decision),
