@@ -129,7 +129,6 @@ int cib_send(cib_t *cib, const char *op, const char *host, const char *section, 
              uint32_t options, unsigned timeout, cib_done_fn done, void *arg, void (*free_arg)(void *));
 /* Forget all callbacks. free_arg is called, done is not. */
 void cib_cancel_all(cib_t *cib);
-unsigned cib_pending(const cib_t *cib);             /* asynchronous calls waiting for a reply */
 
 /* For a command that only reads: its next query of the whole CIB is its last call. A file then hands over its
  * tree in the place of a copy, which ends the connection. */

@@ -438,11 +438,6 @@ void cib_cancel_all(cib_t *cib)
     g_hash_table_remove_all(cib->pending);
 }
 
-unsigned cib_pending(const cib_t *cib)
-{
-    return g_hash_table_size(cib->pending);
-}
-
 void cib_read_once(cib_t *cib)
 {
     cib->read_once = true;
