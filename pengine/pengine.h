@@ -17,6 +17,7 @@
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/config/rules.h"
 #include "pacemaker/common/score.h"
+#include "pacemaker/common/task.h"
 #include "pengine/notes.h"
 
 typedef struct pe_sched pe_sched;
@@ -129,34 +130,6 @@ enum pe_on_fail {                   /* in order of severity */
     ONFAIL_FENCE,
 };
 enum pe_multiple { MULTIPLE_STOP_START, MULTIPLE_STOP_ONLY, MULTIPLE_BLOCK, MULTIPLE_STOP_UNEXPECTED };
-
-enum pe_task {
-    TASK_OTHER,
-    TASK_MONITOR,
-    TASK_START,
-    TASK_STARTED,
-    TASK_STOP,
-    TASK_STOPPED,
-    TASK_PROMOTE,
-    TASK_PROMOTED,
-    TASK_DEMOTE,
-    TASK_DEMOTED,
-    TASK_NOTIFY,
-    TASK_NOTIFIED,
-    TASK_MIGRATE_TO,
-    TASK_MIGRATE_FROM,
-    TASK_RELOAD,
-    TASK_DELETE,
-    TASK_CANCEL,
-    TASK_META_DATA,
-    TASK_CLEAR_FAILCOUNT,
-    TASK_LRM_DELETE,
-    TASK_STONITH,
-    TASK_SHUTDOWN,
-    TASK_PROBE_AGAIN,
-    TASK_MAINTENANCE_NODES,
-    TASK_COUNT
-};
 
 /* One configured operation. */
 struct pe_op {
@@ -357,7 +330,7 @@ struct pe_action {
     uint32_t visited;               /* internal: walk that saw it last */
     bool worthwhile;                /* internal: a walk that comes here may find something */
     const char *key;
-    enum pe_task task;
+    enum pcmk_task task;
     const char *task_text;
     uint32_t interval;              /* ms, from meta "interval" */
     pe_rsc *rsc;
@@ -470,7 +443,7 @@ bool pe_doubt_needs_fencing(const struct pe_doubt *doubt);      /* nobody can pr
 struct pe_in_flight {
     pe_rsc *rsc;
     pe_node *node;
-    enum pe_task task;
+    enum pcmk_task task;
     pe_node *target;                /* of a migrate_to */
 };
 

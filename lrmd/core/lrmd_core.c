@@ -46,9 +46,9 @@ static bool is_recurring(const lrmd_op_t *op)
     return op->interval_ms > 0;
 }
 
-static bool is_probe(const lrmd_op_t *op)
+static bool op_is_probe(const lrmd_op_t *op)
 {
-    return op->interval_ms == 0 && same_word(op->action, "monitor");
+    return is_probe(task_named_in_any_case(op->action), op->interval_ms);
 }
 
 static void set_result(lrmd_op_t *op, int rc, int status, const char *reason)
@@ -91,9 +91,9 @@ static bool is_news(const lrmd_op_t *op, const svc_result_t *result)
 
 bool lrmd_op_reports_failure(const lrmd_op_t *op, const svc_result_t *result)
 {
-    int expected = transition_key_target_rc(op->user_data, is_probe(op) ? OCF_NOT_RUNNING : OCF_OK);
-    const struct op_result meant = {is_probe(op), result->status, result->rc, expected};
-    bool warns = rc_is_degraded(result->rc) && !is_probe(op); /* the status lists it among the failures */
+    int expected = transition_key_target_rc(op->user_data, op_is_probe(op) ? OCF_NOT_RUNNING : OCF_OK);
+    const struct op_result meant = {op_is_probe(op), result->status, result->rc, expected};
+    bool warns = rc_is_degraded(result->rc) && !op_is_probe(op); /* the status lists it among the failures */
 
     return is_news(op, result) && (result_is_unwanted(meant) || warns);
 }
@@ -229,7 +229,7 @@ static void note_activity(const lrmd_op_t *op, const svc_result_t *result)
     GHashTable *active = op->rsc->core->active;
     bool is_stop = g_str_equal(op->action, "stop");
     bool is_monitor = g_str_equal(op->action, "monitor");
-    bool is_probe = is_monitor && op->interval_ms == 0;
+    bool probes = is_probe(task_named(op->action), op->interval_ms);
     bool done = result != NULL && result->status == EXEC_DONE;
     bool absent = done && (result->rc == OCF_NOT_RUNNING || result->rc == OCF_NOT_INSTALLED);
     bool may_have_found = result != NULL && !absent && !result_says_cannot_run(result->status, result->rc);
@@ -237,7 +237,7 @@ static void note_activity(const lrmd_op_t *op, const svc_result_t *result)
     if (op->rsc->fencing || g_str_equal(op->action, "notify")) {
         return;
     }
-    if ((is_stop && done && result->rc == OCF_OK) || ((is_stop || is_probe) && absent)) {
+    if ((is_stop && done && result->rc == OCF_OK) || ((is_stop || probes) && absent)) {
         g_hash_table_remove(active, op->rsc->id);
     } else if (!is_monitor || may_have_found) {
         g_hash_table_add(active, g_strdup(op->rsc->id));
@@ -341,7 +341,7 @@ static void run_queue(lrmd_rsc_t *rsc)
     if (is_recurring(op) && g_list_find(rsc->recurring, op) == NULL) {
         rsc->recurring = g_list_append(rsc->recurring, op);
     }
-    if (rsc->fencing && is_probe(op)) {
+    if (rsc->fencing && op_is_probe(op)) {
         svc_result_t known = {0};
 
         svc_result_set(&known, rsc->probe.rc, rsc->probe.status, rsc->probe.reason);

@@ -19,6 +19,8 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/results.c pacemaker/common/results.h \
 	pacemaker/common/config/secrets.c pacemaker/common/config/secrets.h \
 	pacemaker/common/config/agent_output.c pacemaker/common/config/agent_output.h \
+	pacemaker/common/task.c pacemaker/common/task.h \
+	pacemaker/common/config/history_entry.c pacemaker/common/config/history_entry.h \
 	pacemaker/common/table_order.h \
 	pacemaker/common/places.h pacemaker/common/text.h pacemaker/common/command/keep.h \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \
@@ -107,6 +109,8 @@ tests_unit_pacemaker_test_generation_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 
 unit_tests += tests/unit/pacemaker/test_op_key tests/unit/pacemaker/test_xml \
 	tests/unit/pacemaker/test_pcmk_wire tests/unit/pacemaker/test_results
+unit_tests += tests/unit/pacemaker/test_history_entry
+tests_unit_pacemaker_test_history_entry_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_agent_output
 tests_unit_pacemaker_test_agent_output_LDADD = $(libpcmkpure) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_new_file
@@ -133,5 +137,5 @@ endif
 EXTRA_DIST += pacemaker/common/transition_key.h pacemaker/common/config/claim.h \
 	pacemaker/common/config/left_running.h \
 	pacemaker/common/config/cib_clients.h
-EXTRA_DIST += pacemaker/common/config/history_entry.h pacemaker/common/config/op_result.h \
+EXTRA_DIST += pacemaker/common/config/op_result.h \
 	pacemaker/common/config/connection.h

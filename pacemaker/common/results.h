@@ -110,6 +110,7 @@ typedef enum crm_exit {
 
 /* What an agent's exit status means (executor.md). */
 enum ocf_exit {
+    OCF_NONE = -1,                  /* no agent returns it: a history entry lacks the code */
     OCF_OK = 0,
     OCF_UNKNOWN_ERROR = 1,
     OCF_INVALID_PARAM = 2,

@@ -70,11 +70,11 @@ void pe_fence_and_shutdown(pe_sched *s);
 bool pe_is_left_to_others(pe_sched *s, pe_node *n);
 
 /* ---- notify.c ---- */
-struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *clone, enum pe_task task, pe_action *action,
+struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *clone, enum pcmk_task task, pe_action *action,
                                           pe_action *done);
 struct pe_notify_pseudo {
     pe_action *pre, *pre_done, *post, *post_done;
-    enum pe_task task;
+    enum pcmk_task task;
 };
 void pe_notifications(pe_sched *s, pe_rsc *clone, struct pe_notify_pseudo *n);
 void pe_fencing_notifications(pe_sched *s, pe_rsc *r, pe_action *fence, pe_action *stop);

@@ -66,8 +66,7 @@ static enum loss loss_without_link(const pe_action *then, const struct pe_link *
     if (first->task == TASK_START && first->rsc->is_conn) {
         return STOPS_EARLY;
     }
-    if (first->task == TASK_MONITOR && first->interval == 0 && first->node != NULL &&
-        first->node->conn != NULL) {
+    if (is_probe(first->task, first->interval) && first->node != NULL && first->node->conn != NULL) {
         return first->node->conn != then->rsc ? STOPS_UNASKED : ASKS_LATER;
     }
     if ((first->flags & AF_MIG) && then->task == TASK_MIGRATE_TO && first->node != NULL &&

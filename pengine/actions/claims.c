@@ -79,7 +79,7 @@ static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
         xml_foreach(op, history, "lrm_rsc_op") {
             const struct history_entry entry = entry_of(op);
 
-            if (entry_transition(op) >= 0 && (latest.xml == NULL || entry_is_later(&entry, &latest))) {
+            if (entry.transition >= 0 && (latest.xml == NULL || entry_is_later(&entry, &latest))) {
                 latest = entry;
                 name = id;
             }
@@ -169,18 +169,18 @@ void pe_report_misnamed_claims(pe_sched *s)
 static bool is_later_than(const xmlNode *op, const xmlNode *claim)
 {
     const struct history_entry entry = entry_of(op);
-    int requested = entry_transition(op), claimed = xml_int_or(claim, "transition", 0);
+    int requested = entry.transition, claimed = xml_int_or(claim, "transition", 0);
 
     if (entry.status == EXEC_PENDING) {
         return false;
     }
     /* A failed half of a migration does not replace the older entry. When the failure expires, the
      * scheduler believes that older entry again (a_failed_half_of_a_migration_answers_no_claim). */
-    if (g_str_has_prefix(entry.task, "migrate_") && entry.rc != OCF_OK) {
+    if (task_is_migration(entry.task) && entry.rc != OCF_OK) {
         return false;
     }
     /* Within the claim's own transition, the monitor for the claimed role begins after the claimed action. */
-    if (requested == claimed && entry.recurs) {
+    if (requested == claimed && entry.interval_ms > 0) {
         int expected = pe_op_target_rc(op);
 
         return expected == OCF_RUNNING_PROMOTED || (expected == OCF_OK && !claim_is_for_promotion(claim));
@@ -196,7 +196,7 @@ static bool is_hidden_by_reload(const xmlNode *op)
 {
     const struct history_entry entry = entry_of(op), latest = entry_latest(op->parent);
 
-    return entry_is(&latest, "start") && !entry_is_later(&entry, &latest);
+    return latest.task == TASK_START && !entry_is_later(&entry, &latest);
 }
 
 /* 1. A refresh erases the history of a promoted instance.
@@ -208,7 +208,8 @@ static bool hides_role(const xmlNode *op)
     const struct history_entry entry = entry_of(op);
     bool names_role = entry.status == EXEC_DONE && rc_names_role(entry.rc);
 
-    return is_hidden_by_reload(op) || (entry.recurs && !names_role && entry_latest(op->parent).xml == NULL);
+    return is_hidden_by_reload(op) ||
+           (entry.interval_ms > 0 && !names_role && entry_latest(op->parent).xml == NULL);
 }
 
 /* The history gives the resource a state there, and is later than the claim.
@@ -534,7 +535,7 @@ static bool is_settled(pe_sched *s, const struct pe_doubt *doubt)
     return doubt->answer != NULL ? (doubt->answer->flags & AF_RUNNABLE) != 0 : !doubt->waits_for_fencing;
 }
 
-static void block(pe_sched *s, const struct pe_doubt *doubt, pe_rsc *r, enum pe_task task)
+static void block(pe_sched *s, const struct pe_doubt *doubt, pe_rsc *r, enum pcmk_task task)
 {
     const struct pe_action_vec *actions = pe_actions_of(r, task);
 

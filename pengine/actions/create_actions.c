@@ -294,7 +294,7 @@ static void create_primitive(pe_sched *s, pe_rsc *r)
 
 /* ---- collective resources ---- */
 
-static pe_action *pseudo(pe_sched *s, pe_rsc *r, enum pe_task task, bool optional, bool runnable)
+static pe_action *pseudo(pe_sched *s, pe_rsc *r, enum pcmk_task task, bool optional, bool runnable)
 {
     pe_action *a = pe_act(s, r, task, NULL, optional, optional ? NULL : "its instances");
 
@@ -304,8 +304,8 @@ static pe_action *pseudo(pe_sched *s, pe_rsc *r, enum pe_task task, bool optiona
 
 static void create_group(pe_sched *s, pe_rsc *g)
 {
-    static const enum pe_task basic[] = {TASK_START, TASK_STARTED, TASK_STOP, TASK_STOPPED};
-    static const enum pe_task promotion[] = {TASK_DEMOTE, TASK_DEMOTED, TASK_PROMOTE, TASK_PROMOTED};
+    static const enum pcmk_task basic[] = {TASK_START, TASK_STARTED, TASK_STOP, TASK_STOPPED};
+    static const enum pcmk_task promotion[] = {TASK_DEMOTE, TASK_DEMOTED, TASK_PROMOTE, TASK_PROMOTED};
 
     for (uint32_t i = 0; i < g->children.n; i++) {
         pe_create_actions(s, g->children.v[i]);

@@ -153,7 +153,7 @@ static bool will_run(pe_sched *s, pe_action *a)
 }
 
 /* Each instance that starts, or stops, waits for the one before it that does. */
-static void chain_instances(pe_sched *s, const pe_rsc *clone, enum pe_task task)
+static void chain_instances(pe_sched *s, const pe_rsc *clone, enum pcmk_task task)
 {
     const struct pe_action_vec *previous = NULL;
     uint32_t n = clone->children.n;

@@ -32,10 +32,10 @@ static pe_action *pseudo(pe_sched *s, pe_rsc *r, pe_action *about, const char *t
     return a;
 }
 
-static void about(pe_sched *s, pe_action *a, const char *type, enum pe_task task)
+static void about(pe_sched *s, pe_action *a, const char *type, enum pcmk_task task)
 {
     pe_table_add(s, &a->meta, "notify_type", type);
-    pe_table_add(s, &a->meta, "notify_operation", pe_task_text(task));
+    pe_table_add(s, &a->meta, "notify_operation", task_name(task));
 }
 
 static void runnable_like(pe_action *a, const pe_action *done)
@@ -43,7 +43,7 @@ static void runnable_like(pe_action *a, const pe_action *done)
     a->flags = (a->flags & ~(uint32_t)AF_RUNNABLE) | (done->flags & AF_RUNNABLE);
 }
 
-struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *r, enum pe_task task, pe_action *action,
+struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *r, enum pcmk_task task, pe_action *action,
                                           pe_action *done)
 {
     struct pe_notify_pseudo *n;
@@ -312,7 +312,7 @@ static void replace_data(pe_sched *s, pe_action *a, const struct notification *n
 
 static void create_for(pe_sched *s, pe_rsc *r, const struct notification *n)
 {
-    enum pe_task task = n->pseudo->task;
+    enum pcmk_task task = n->pseudo->task;
 
     if (r->children.n > 0) {
         for (uint32_t i = 0; i < r->children.n; i++) {

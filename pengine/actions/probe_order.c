@@ -4,7 +4,7 @@
 /* What is undone before the action is done: the stops of what starts, the demotions of what is promoted. */
 static const struct pe_action_vec *undone_before(const pe_action *a)
 {
-    enum pe_task undone = TASK_OTHER;
+    enum pcmk_task undone = TASK_OTHER;
 
     if (a->task == TASK_START) {
         undone = TASK_STOP;

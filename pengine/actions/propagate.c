@@ -26,7 +26,7 @@ static void clear_both(pe_action *a, const pe_action *part, uint32_t *result, ui
 
 /* The task of a primitive that the action of what it is part of stands for:
  * nothing stands for the halves of migrations, which primitives have on their own. */
-static enum pe_task member_task(enum pe_task task)
+static enum pcmk_task member_task(enum pcmk_task task)
 {
     return task == TASK_MIGRATE_FROM || task == TASK_MIGRATE_TO ? TASK_OTHER : pe_task_uncompleted(task);
 }
@@ -38,7 +38,7 @@ static uint32_t group_flags(pe_sched *s, pe_action *a, const pe_node *node)
 
     (void)s;
     for (uint32_t i = 0; i < g->children.n; i++) {
-        enum pe_task task = member_task(a->task);
+        enum pcmk_task task = member_task(a->task);
         pe_action *member = pe_find_first(g->children.v[i], task, node);
 
         if (member != NULL) {
@@ -56,9 +56,9 @@ static uint32_t group_flags(pe_sched *s, pe_action *a, const pe_node *node)
 }
 
 /* The task of the instances that a clone's action stands for. */
-static enum pe_task instance_task(const pe_action *a, const pe_rsc *first_child)
+static enum pcmk_task instance_task(const pe_action *a, const pe_rsc *first_child)
 {
-    enum pe_task task = a->task;
+    enum pcmk_task task = a->task;
 
     if (task == TASK_NOTIFY || task == TASK_NOTIFIED) {
         const char *last = strrchr(a->key, '_'), *from = last;
@@ -70,14 +70,14 @@ static enum pe_task instance_task(const pe_action *a, const pe_rsc *first_child)
         if (last != NULL && (size_t)(last - from) < sizeof(name)) {
             memcpy(name, from, (size_t)(last - from));
             name[last - from] = '\0';
-            task = pe_task_of(name);
+            task = task_named(name);
         }
     }
     return first_child->variant == PE_PRIMITIVE ? member_task(task) : task;
 }
 
 static uint32_t instances_flags(pe_sched *s, pe_action *a, pe_rsc *const *children, uint32_t n,
-                                const pe_node *node, enum pe_task task)
+                                const pe_node *node, enum pcmk_task task)
 {
     uint32_t result = AF_OPTIONAL | AF_RUNNABLE | AF_PSEUDO;
     bool runnable = false;
@@ -363,7 +363,8 @@ static bool can_interleave(const pe_action *a, const pe_action *t)
 }
 
 /* The action of an instance; with "inside", of a bundle's container that of the resource it holds. */
-static pe_action *instance_action(const pe_rsc *whole, pe_rsc *instance, enum pe_task task, const pe_node *n,
+static pe_action *instance_action(const pe_rsc *whole, pe_rsc *instance, enum pcmk_task task,
+                                  const pe_node *n,
                                   bool inside)
 {
     const struct pe_replica *p =
@@ -375,7 +376,7 @@ static pe_action *instance_action(const pe_rsc *whole, pe_rsc *instance, enum pe
     return pe_find_first(instance, task, n);
 }
 
-static bool changes_role(enum pe_task task)
+static bool changes_role(enum pcmk_task task)
 {
     return task == TASK_PROMOTE || task == TASK_PROMOTED || task == TASK_DEMOTE || task == TASK_DEMOTED;
 }
@@ -580,7 +581,7 @@ static bool is_ancestor(const pe_rsc *ancestor, const pe_rsc *r)
 static pe_action *completed_form(pe_sched *s, pe_action *a)
 {
     pe_rsc *r = a->rsc;
-    enum pe_task done;
+    enum pcmk_task done;
     struct pe_action_vec *v;
     pe_action *found;
 
@@ -596,7 +597,7 @@ static pe_action *completed_form(pe_sched *s, pe_action *a)
             return a;
     }
     if (r->notify && (r->variant >= PE_CLONE || pe_bundled(r))) {
-        v = &pe_key_text(s, r, pe_printf(s, "%s_confirmed-post_notify_%s_0", r->id, pe_task_text(done)))
+        v = &pe_key_text(s, r, pe_printf(s, "%s_confirmed-post_notify_%s_0", r->id, task_name(done)))
                  ->actions;
     } else {
         v = pe_actions_of(r, done);
@@ -685,7 +686,7 @@ void pe_block_action(pe_sched *s, pe_action *a)
 
 /* ---- colocation dependents of what cannot run ---- */
 
-static void block_actions(pe_sched *s, pe_rsc *r, enum pe_task task, const pe_action *because)
+static void block_actions(pe_sched *s, pe_rsc *r, enum pcmk_task task, const pe_action *because)
 {
     for (uint32_t i = r->actions.n; i > 0; i--) {
         pe_action *a = r->actions.v[i - 1];
@@ -702,7 +703,7 @@ static void block_actions(pe_sched *s, pe_rsc *r, enum pe_task task, const pe_ac
     }
 }
 
-static bool no_child_can(const pe_rsc *r, enum pe_task task)
+static bool no_child_can(const pe_rsc *r, enum pcmk_task task)
 {
     for (uint32_t i = 0; i < r->children.n; i++) {
         const pe_action *child = pe_find_first(r->children.v[i], task, NULL);

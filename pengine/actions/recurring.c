@@ -73,7 +73,7 @@ static bool is_running(pe_sched *s, struct pe_keyset *key, pe_node *n, const pe_
 static void wrong_role(pe_sched *s, pe_rsc *r, const struct pe_op *op, pe_node *n)
 {
     pe_action *a = cancel(s, r, op, n);
-    enum pe_task then = TASK_OTHER;
+    enum pcmk_task then = TASK_OTHER;
 
     if (r->role == ROLE_STARTED || r->role == ROLE_UNPROMOTED) {
         then = r->next == ROLE_PROMOTED ? TASK_PROMOTE : r->next == ROLE_STOPPED ? TASK_STOP : TASK_OTHER;
@@ -85,7 +85,7 @@ static void wrong_role(pe_sched *s, pe_rsc *r, const struct pe_op *op, pe_node *
     }
 }
 
-static void order_after(pe_sched *s, pe_rsc *r, enum pe_task task, pe_action *op, uint32_t flags)
+static void order_after(pe_sched *s, pe_rsc *r, enum pcmk_task task, pe_action *op, uint32_t flags)
 {
     pe_order_full(s, NULL, r, pe_key(s, r, task), NULL, NULL, NULL, op, flags);
 }

@@ -118,12 +118,12 @@ static void before_stop(pe_sched *s, pe_action *a, pe_rsc *x, uint32_t extra)
     }
 }
 
-static enum pe_task effective_task(const pe_action *a)
+static enum pcmk_task effective_task(const pe_action *a)
 {
     return a->task == TASK_MIGRATE_TO || a->task == TASK_MIGRATE_FROM ? TASK_STOP : a->task;
 }
 
-static bool known_task(enum pe_task t)
+static bool known_task(enum pcmk_task t)
 {
     switch (t) {
         case TASK_OTHER:
@@ -132,6 +132,7 @@ static bool known_task(enum pe_task t)
         case TASK_MIGRATE_TO:
         case TASK_MIGRATE_FROM:
         case TASK_RELOAD:
+        case TASK_LEGACY_RELOAD:
         case TASK_CLEAR_FAILCOUNT:
         case TASK_LRM_DELETE:
             return false;
@@ -352,7 +353,7 @@ static void probe_before_reconnection(pe_sched *s, pe_node *n, pe_action *stop)
     for (uint32_t i = 0; start != NULL && i < start->after.n; i++) {
         pe_action *a = start->after.v[i].action;
 
-        if (a->node != n || !pe_is_probe(a->task_text, a->interval) || !g_hash_table_contains(awaited, a)) {
+        if (a->node != n || !is_probe(a->task, a->interval) || !g_hash_table_contains(awaited, a)) {
             continue;
         }
         for (uint32_t k = 0; k < a->before.n; k++) {

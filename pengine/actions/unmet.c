@@ -118,7 +118,7 @@ static bool was_found(pe_sched *s, const pe_rsc *machine, const pe_node *host)
 {
     const struct history_entry last = entry_latest(pe_history_of(s, host->name, machine->id));
 
-    return pe_runs_on(machine, host) && !entry_is(&last, "start");
+    return pe_runs_on(machine, host) && last.task != TASK_START;
 }
 
 /* What has been seen on another node is not in the guest, so its recovery does not wait. */

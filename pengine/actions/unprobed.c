@@ -8,7 +8,7 @@
 
 /* ---- a container that runs without a connection ---- */
 
-static bool must_do(pe_rsc *r, enum pe_task task)
+static bool must_do(pe_rsc *r, enum pcmk_task task)
 {
     const pe_action *a = pe_find_first(r, task, NULL);
 
@@ -109,7 +109,7 @@ static bool can_migrate_first(pe_sched *s, pe_action *connect)
 /* Any host can connect, wherever the machine is. The next decision then has an ordinary guest node. */
 static void connect_before_migration(pe_sched *s, pe_action *connect)
 {
-    static const enum pe_task steps[] = {TASK_MIGRATE_TO, TASK_MIGRATE_FROM, TASK_STOP};
+    static const enum pcmk_task steps[] = {TASK_MIGRATE_TO, TASK_MIGRATE_FROM, TASK_STOP};
     pe_rsc *container = connect->rsc->container;
 
     for (uint32_t i = 0; i < connect->before.n; i++) {
@@ -384,7 +384,7 @@ static void probe_before_shutdown(pe_sched *s, pe_node *n)
     for (uint32_t i = 0; i < s->actions.n; i++) {
         pe_action *a = s->actions.v[i];
 
-        if (a->task == TASK_MONITOR && a->interval == 0 && a->node == n && begins_at_once(s, a)) {
+        if (is_probe(a->task, a->interval) && a->node == n && begins_at_once(s, a)) {
             pe_link(s, a, pe_shutdown_action(s, n), LF_SEQ);
         }
     }
@@ -418,7 +418,7 @@ static bool is_unmet(pe_sched *s, const pe_node *n)
     const struct history_entry last =
         entry_latest(host != NULL ? pe_history_of(s, host->name, machine->id) : NULL);
 
-    return entry_is(&last, "monitor");
+    return last.task == TASK_MONITOR;
 }
 
 /* The probe itself, or the first start of the connection to its node. That start aborts the transition if it

@@ -14,7 +14,7 @@ static bool never_on_guest(const pe_rsc *r, const pe_node *guest)
     return false;
 }
 
-static void order_guest(pe_sched *s, pe_rsc *guest, enum pe_task task, pe_rsc *r)
+static void order_guest(pe_sched *s, pe_rsc *guest, enum pcmk_task task, pe_rsc *r)
 {
     pe_order(s, guest, task, pe_top(r), TASK_START, LF_SEQ);
 }

@@ -13,7 +13,7 @@ static bool is_another(const pe_rsc *r, const pe_rsc *other)
 
 static void why_earlier(struct inquiry *q, const pe_rsc *r, const pe_action *first)
 {
-    enum pe_task task = pe_task_uncompleted(first->task);
+    enum pcmk_task task = pe_task_uncompleted(first->task);
     /* it only stands between the action that the constraint names and the one that waits */
     bool is_notification = first->task == TASK_NOTIFY || first->task == TASK_NOTIFIED;
 
@@ -74,7 +74,7 @@ static void why_first_is_missing(struct inquiry *q, const pe_rsc *r, const pe_ac
             !pe_parse_op_key(q->s, o->first_key->key, &first, &task, &interval)) {
             continue;
         }
-        why_ordered_after(q, r, o->first_rsc, pe_task_uncompleted(pe_task_of(task)));
+        why_ordered_after(q, r, o->first_rsc, pe_task_uncompleted(task_named(task)));
         if (q->roots == roots) {
             tell(q, (struct clause){WHY_ORDER, o->id, .rsc = o->first_rsc,
                                     .says = pe_printf(q->s, "has no action %s to wait for", task)});

@@ -335,7 +335,7 @@ void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *no
 
 /* ---- orderings ---- */
 
-struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task)
+struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pcmk_task task)
 {
     const pe_ordering *o = ordering_between(&q->d->reader, first, r);
     const char *id = o != NULL ? o->id : NULL, *name = name_of(q->s, first);
@@ -354,7 +354,7 @@ struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *fi
                                               : pe_printf(q->s, "waits for %s", what)};
 }
 
-void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task)
+void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pcmk_task task)
 {
     tell(q, ordering_step(q, r, first, task));
     if (task == TASK_PROMOTE && will_serve(first)) {

@@ -133,8 +133,8 @@ bool failure_is_recovered(const struct pe_failed_op *failed)
 {
     const struct history_entry failure = entry_of(failed->xml), latest = entry_latest(failed->xml->parent);
 
-    return latest.xml != NULL && entry_is_later(&latest, &failure) && !entry_is(&latest, "stop") &&
-           !entry_is_failure(latest.xml);
+    return latest.xml != NULL && entry_is_later(&latest, &failure) && latest.task != TASK_STOP &&
+           !entry_is_failure(&latest);
 }
 
 static bool tell_failures(struct inquiry *q, const pe_rsc *r, const pe_node *n, bool also_recovered)
@@ -333,7 +333,7 @@ static bool last_stop_failed(diagnosis_t *d, const pe_rsc *r, const pe_node *n)
         if (same_text(xml_get(failed->xml, "operation"), "stop") && failure_concerns(d->s, failed, r, n)) {
             const struct history_entry latest = entry_latest(failed->xml->parent);
 
-            if (entry_is(&latest, "stop") && entry_shows(&latest) != SHOWS_STOPPED) {
+            if (latest.task == TASK_STOP && entry_shows(&latest) != SHOWS_STOPPED) {
                 return true;
             }
         }

@@ -39,7 +39,7 @@ void foresight_free(foresight_t *f)
     }
 }
 
-static bool is_done_to(const pe_rsc *r, const pe_node *n, enum pe_task task)
+static bool is_done_to(const pe_rsc *r, const pe_node *n, enum pcmk_task task)
 {
     for (uint32_t i = 0; i < r->actions.n; i++) {
         const pe_action *a = r->actions.v[i];

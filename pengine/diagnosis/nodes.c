@@ -47,7 +47,7 @@ GPtrArray *services_left_on(pe_sched *s, const pe_node *n)
     xml_foreach(history, histories_of(n), "lrm_resource") {
         const struct history_entry latest = entry_latest(history);
         enum entry_shows shows = entry_shows(&latest);
-        bool is_unfinished_stop = entry_is(&latest, "stop") && shows != SHOWS_STOPPED;
+        bool is_unfinished_stop = latest.task == TASK_STOP && shows != SHOWS_STOPPED;
 
         if (shows == SHOWS_ACTIVE || shows == SHOWS_PROMOTED || is_unfinished_stop) {
             add_service(s, names, pe_rsc_by_id(s, xml_id(history)));

@@ -132,7 +132,7 @@ bool is_executed(const pe_action *a)
 }
 
 /* The action is executed, or it is not needed because nothing undoes what it did. */
-static bool ends_with(const pe_rsc *r, enum pe_task task, enum pe_task undoing, bool is_so)
+static bool ends_with(const pe_rsc *r, enum pcmk_task task, enum pcmk_task undoing, bool is_so)
 {
     if (is_executed(pe_find_first((pe_rsc *)r, task, r->assigned))) {
         return true;

@@ -139,7 +139,7 @@ void why_stopped(struct inquiry *q, const pe_rsc *r);
 /* Of one that does not serve now, and that the transition starts. */
 void why_not_yet(struct inquiry *q, const pe_rsc *r);
 /* Tells that the plan has r "started" or "promoted" there, what comes first, and whether the DC is idle. */
-void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_task task);
+void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pcmk_task task);
 
 /* ---- bans.c ---- */
 
@@ -181,8 +181,8 @@ bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocat
 const pe_rsc *spare_instance(const pe_rsc *r);
 /* The colocation keeps r from the node, or from being promoted there. */
 void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
-struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task);
-void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pe_task task);
+struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pcmk_task task);
+void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pcmk_task task);
 
 /* ---- failures.c ---- */
 
@@ -274,7 +274,7 @@ void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a);
 /* ---- waiting.c ---- */
 
 /* The running actions for which the DC holds back that task of r, or of its parts. False: none is known. */
-bool why_action_waits(struct inquiry *q, const pe_rsc *r, enum pe_task task);
+bool why_action_waits(struct inquiry *q, const pe_rsc *r, enum pcmk_task task);
 void why_fencing_waits(struct inquiry *q, const pe_node *n);
 
 /* ---- units.c ---- */
@@ -300,7 +300,7 @@ const char *promotion_attribute(pe_sched *s, const pe_rsc *instance);
 /* "a", "a and b", "a, b and c"; long lists end with "and 7 more". */
 const char *list_text(pe_sched *s, const GPtrArray *names);
 const char *number_text(pe_sched *s, int score); /* INFINITY by that name */
-const char *task_noun(enum pe_task task);        /* as in "the promotion of db" */
+const char *task_noun(enum pcmk_task task);      /* as in "the promotion of db" */
 /* "where pingd is 0", with that verb; NULL if the location reads no attribute that is shown. */
 const char *attributes_text(pe_sched *s, const pe_location *c, const pe_node *n, const char *is);
 const char *clause_text(pe_sched *s, const struct clause *c);

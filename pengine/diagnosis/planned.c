@@ -27,7 +27,7 @@ static bool has_failed_before(diagnosis_t *d, const pe_action *a)
     for (guint i = 0; i < failures->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
 
-        if (same_text(xml_get(failed->xml, "operation"), pe_task_text(a->task)) &&
+        if (same_text(xml_get(failed->xml, "operation"), task_name(a->task)) &&
             failure_concerns(d->s, failed, a->rsc, a->node)) {
             return true;
         }
@@ -131,7 +131,7 @@ static const char *action_text(pe_sched *s, const pe_action *a)
                      name_of(s, a->rsc));
 }
 
-static const char *done_text(enum pe_task task)
+static const char *done_text(enum pcmk_task task)
 {
     return task == TASK_START ? "started" : "promoted";
 }
@@ -143,14 +143,14 @@ static void tell_retried(struct inquiry *q, const pe_rsc *r, const pe_action *re
     offer_cleanup(q, retried->rsc);
 }
 
-static void tell_idle(struct inquiry *q, struct clause clause, enum pe_task task, const pe_action *first)
+static void tell_idle(struct inquiry *q, struct clause clause, enum pcmk_task task, const pe_action *first)
 {
     bool has_failed = why_failed(q, clause.rsc, clause.node);
 
     clause.why = WHY_DC_IDLE;
     clause.after = pe_printf(q->s, ", but the DC is idle: it tries again %s", next_attempt(q->s));
     if (first == NULL) {
-        clause.ready = pe_task_text(task);
+        clause.ready = task_name(task);
         clause.says = pe_printf(q->s, "could be %s on", done_text(task));
     } else {
         clause.says = pe_printf(q->s, "is to be %s on", done_text(task));
@@ -210,7 +210,7 @@ static bool tell_unfencings(struct inquiry *q, const struct pe_node_vec *to_unfe
 }
 
 /* Of a group, that of the first member which needs it. */
-static const pe_action *planned_action(const pe_rsc *r, const pe_node *n, enum pe_task task)
+static const pe_action *planned_action(const pe_rsc *r, const pe_node *n, enum pcmk_task task)
 {
     const pe_action *a = r->variant == PE_PRIMITIVE ? pe_find_first((pe_rsc *)r, task, (pe_node *)n) : NULL;
 
@@ -220,7 +220,7 @@ static const pe_action *planned_action(const pe_rsc *r, const pe_node *n, enum p
     return a;
 }
 
-void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pe_task task)
+void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pcmk_task task)
 {
     const struct diagnosis_live *live = &q->d->live;
     const pe_action *a = planned_action(r, n, task);

@@ -31,9 +31,9 @@ const char *number_text(pe_sched *s, int score)
     return pe_strdup(s, score_text(score, room));
 }
 
-const char *task_noun(enum pe_task task)
+const char *task_noun(enum pcmk_task task)
 {
-    return task == TASK_PROMOTE ? "promotion" : task == TASK_DEMOTE ? "demotion" : pe_task_text(task);
+    return task == TASK_PROMOTE ? "promotion" : task == TASK_DEMOTE ? "demotion" : task_name(task);
 }
 
 const char *attributes_text(pe_sched *s, const pe_location *c, const pe_node *n, const char *is)

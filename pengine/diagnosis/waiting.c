@@ -108,11 +108,11 @@ static bool why_waiting(struct inquiry *q, const struct planned *planned)
     return q->roots > roots;
 }
 
-bool why_action_waits(struct inquiry *q, const pe_rsc *r, enum pe_task task)
+bool why_action_waits(struct inquiry *q, const pe_rsc *r, enum pcmk_task task)
 {
     const pe_node *n = task != TASK_STOP ? first_leaf(r)->assigned : NULL;
 
-    return why_waiting(q, &(struct planned){pe_task_text(task), r, n});
+    return why_waiting(q, &(struct planned){task_name(task), r, n});
 }
 
 void why_fencing_waits(struct inquiry *q, const pe_node *n)

@@ -11,10 +11,10 @@
 
 static bool leaves_first(const pe_action *a)
 {
-    enum pe_task task = a->task;
+    enum pcmk_task task = a->task;
 
     if (task == TASK_NOTIFY) {
-        task = pe_task_of(pe_table_get(&a->meta, "notify_operation"));
+        task = task_named(pe_table_get(&a->meta, "notify_operation"));
     }
     if (task == TASK_MIGRATE_FROM) {
         return a->rsc->partial_target != NULL; /* a new migration waits for the connection's move */
@@ -206,14 +206,14 @@ static void guest_meta(pe_sched *s, struct pe_table *t, const pe_action *a)
 {
     const pe_rsc *container;
     const pe_node *host = NULL;
-    enum pe_task task = a->task;
+    enum pcmk_task task = a->task;
 
     if (a->node == NULL || !pe_is_guest(a->node)) {
         return;
     }
     container = a->node->conn->container;
     if (task == TASK_NOTIFY || task == TASK_NOTIFIED) {
-        task = pe_task_of(pe_table_get(&a->meta, "notify_operation"));
+        task = task_named(pe_table_get(&a->meta, "notify_operation"));
     }
     switch (task) {
         case TASK_STOP: case TASK_STOPPED: case TASK_DEMOTE: case TASK_DEMOTED:

@@ -69,7 +69,7 @@ static void hold_own_actions(pe_sched *s, const struct pe_in_flight *op)
  * group or clone, or for clone-min. Any other has been done, and what follows it need not wait. */
 static bool marks_the_end(const pe_action *a, const struct pe_in_flight *op)
 {
-    enum pe_task end = op->task == TASK_START ? TASK_STARTED : TASK_PROMOTED;
+    enum pcmk_task end = op->task == TASK_START ? TASK_STARTED : TASK_PROMOTED;
 
     if (!(a->flags & AF_PSEUDO) || a->rsc == NULL) {
         return (a->flags & AF_PSEUDO) != 0;

@@ -85,7 +85,7 @@ static void report(const struct reporter *p, const char *change, const pe_rsc *r
     p->fn(p->arg, &line);
 }
 
-static pe_action *oldest(pe_sched *s, pe_rsc *r, enum pe_task task, pe_node *node)
+static pe_action *oldest(pe_sched *s, pe_rsc *r, enum pcmk_task task, pe_node *node)
 {
     pe_action **found;
 

@@ -96,8 +96,8 @@ static pe_action *new_action(pe_sched *s, const char *key, const char *task, pe_
     a->id = s->next_action_id++;
     a->serial = ++s->priv->action_serial;
     a->key = key;
-    a->task = pe_task_of(task);
-    a->task_text = a->task != TASK_OTHER ? pe_task_text(a->task) : pe_strdup(s, task);
+    a->task = task_named(task);
+    a->task_text = a->task != TASK_OTHER ? task_name(a->task) : pe_strdup(s, task);
     a->node = node;
     a->flags = AF_RUNNABLE | (optional ? AF_OPTIONAL : 0);
     a->needs = NEEDS_NOTHING;
@@ -114,7 +114,7 @@ static const char *key_task(pe_sched *s, const pe_rsc *r, const char *key, uint3
     return last == NULL ? rest : pe_strndup(s, rest, (size_t)(last - rest));
 }
 
-static void configure(pe_sched *s, pe_action *a, enum pe_task fixed)
+static void configure(pe_sched *s, pe_action *a, enum pcmk_task fixed)
 {
     pe_rsc *r = a->rsc;
     uint32_t interval = 0;
@@ -167,7 +167,7 @@ static pe_action *existing(struct pe_keyset *key, pe_node *node)
     return oldest;
 }
 
-static pe_action *get(pe_sched *s, pe_rsc *r, struct pe_keyset *key, enum pe_task fixed, const char *task,
+static pe_action *get(pe_sched *s, pe_rsc *r, struct pe_keyset *key, enum pcmk_task fixed, const char *task,
                       pe_node *node, bool optional, const char *why)
 {
     pe_action *a = existing(key, node);
@@ -205,9 +205,9 @@ pe_action *pe_action_get(pe_sched *s, pe_rsc *r, struct pe_keyset *key, const ch
     return get(s, r, key, TASK_OTHER, task, node, optional, why);
 }
 
-pe_action *pe_act(pe_sched *s, pe_rsc *r, enum pe_task task, pe_node *node, bool optional, const char *why)
+pe_action *pe_act(pe_sched *s, pe_rsc *r, enum pcmk_task task, pe_node *node, bool optional, const char *why)
 {
-    return get(s, r, pe_key(s, r, task), task, pe_task_text(task), node, optional, why);
+    return get(s, r, pe_key(s, r, task), task, task_name(task), node, optional, why);
 }
 
 static pe_action *singleton(pe_sched *s, const char *key, const char *task, pe_node *node, bool optional,
@@ -263,7 +263,7 @@ pe_action *pe_newest(const struct pe_action_vec *v, const pe_node *node)
     return NULL;
 }
 
-pe_action *pe_find_first(pe_rsc *r, enum pe_task task, const pe_node *node)
+pe_action *pe_find_first(pe_rsc *r, enum pcmk_task task, const pe_node *node)
 {
     /* only these tasks have all their actions under the key ID_TASK_0 */
     bool keyed = task != TASK_MONITOR && task != TASK_NOTIFY && task != TASK_NOTIFIED && task != TASK_OTHER &&
@@ -353,7 +353,7 @@ static void grow_links(struct pe_private *p)
 /* On a remote node that is yet to be connected. */
 static bool awaits_connection(const pe_action *probe)
 {
-    return probe->task == TASK_MONITOR && probe->interval == 0 && probe->node != NULL &&
+    return is_probe(probe->task, probe->interval) && probe->node != NULL &&
            probe->node->conn != NULL && probe->node->conn->role != ROLE_STARTED;
 }
 

@@ -1,4 +1,4 @@
-/* Task names, operation keys and ids. */
+/* Operation keys and ids. */
 #include "pengine/model/pe.h"
 
 #include <ctype.h>
@@ -6,49 +6,7 @@
 
 #include "pacemaker/common/op_key.h"
 
-static const char *const task_names[TASK_COUNT] = {
-    [TASK_OTHER] = "",
-    [TASK_MONITOR] = "monitor",
-    [TASK_START] = "start",
-    [TASK_STARTED] = "running",
-    [TASK_STOP] = "stop",
-    [TASK_STOPPED] = "stopped",
-    [TASK_PROMOTE] = "promote",
-    [TASK_PROMOTED] = "promoted",
-    [TASK_DEMOTE] = "demote",
-    [TASK_DEMOTED] = "demoted",
-    [TASK_NOTIFY] = "notify",
-    [TASK_NOTIFIED] = "notified",
-    [TASK_MIGRATE_TO] = "migrate_to",
-    [TASK_MIGRATE_FROM] = "migrate_from",
-    [TASK_RELOAD] = "reload-agent",
-    [TASK_DELETE] = "delete",
-    [TASK_CANCEL] = "cancel",
-    [TASK_META_DATA] = "meta-data",
-    [TASK_CLEAR_FAILCOUNT] = "clear_failcount",
-    [TASK_LRM_DELETE] = "lrm_delete",
-    [TASK_STONITH] = "stonith",
-    [TASK_SHUTDOWN] = "do_shutdown",
-    [TASK_PROBE_AGAIN] = "probe_again",
-    [TASK_MAINTENANCE_NODES] = "maintenance_nodes",
-};
-
-const char *pe_task_text(enum pe_task task)
-{
-    return task_names[task];
-}
-
-enum pe_task pe_task_of(const char *text)
-{
-    for (int i = 1; text != NULL && i < TASK_COUNT; i++) {
-        if (strcmp(text, task_names[i]) == 0) {
-            return (enum pe_task)i;
-        }
-    }
-    return TASK_OTHER;
-}
-
-enum pe_task pe_task_completed(enum pe_task task)
+enum pcmk_task pe_task_completed(enum pcmk_task task)
 {
     switch (task) {
         case TASK_STOP: return TASK_STOPPED;
@@ -60,7 +18,7 @@ enum pe_task pe_task_completed(enum pe_task task)
     }
 }
 
-enum pe_task pe_task_uncompleted(enum pe_task task)
+enum pcmk_task pe_task_uncompleted(enum pcmk_task task)
 {
     switch (task) {
         case TASK_STOPPED: return TASK_STOP;
@@ -109,11 +67,11 @@ static char *key_text(pe_sched *s, const char *id, const char *task, uint32_t in
     return key;
 }
 
-struct pe_keyset *pe_key(pe_sched *s, pe_rsc *r, enum pe_task task)
+struct pe_keyset *pe_key(pe_sched *s, pe_rsc *r, enum pcmk_task task)
 {
     if (r->fixed[task] == NULL) {
         r->fixed[task] = pe_alloc(s, sizeof(struct pe_keyset));
-        r->fixed[task]->key = key_text(s, r->id, task_names[task], 0);
+        r->fixed[task]->key = key_text(s, r->id, task_name(task), 0);
     }
     return r->fixed[task];
 }
@@ -137,9 +95,9 @@ struct pe_keyset *pe_key_text(pe_sched *s, pe_rsc *r, const char *key)
     if (strncmp(key, r->id, n) == 0 && key[n] == '_' && pe_ends_with(key, "_0")) {
         size_t length = strlen(key) - n - 3;
 
-        for (int i = 1; i < TASK_COUNT; i++) {
-            if (strlen(task_names[i]) == length && strncmp(key + n + 1, task_names[i], length) == 0) {
-                return pe_key(s, r, (enum pe_task)i);
+        for (enum pcmk_task i = TASK_OTHER + 1; i < TASK_COUNT; i++) {
+            if (strlen(task_name(i)) == length && strncmp(key + n + 1, task_name(i), length) == 0) {
+                return pe_key(s, r, i);
             }
         }
     }
@@ -153,7 +111,7 @@ struct pe_keyset *pe_key_text(pe_sched *s, pe_rsc *r, const char *key)
 
 struct pe_keyset *pe_key_op(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval)
 {
-    enum pe_task known = pe_task_of(task);
+    enum pcmk_task known = task_named(task);
 
     if (interval == 0 && known != TASK_OTHER) {
         return pe_key(s, r, known);

@@ -4,11 +4,6 @@
 
 #include <stdio.h>
 
-bool pe_is_probe(const char *task, uint32_t interval)
-{
-    return task != NULL && interval == 0 && strcmp(task, "monitor") == 0;
-}
-
 struct pe_op *pe_find_op(pe_rsc *r, const char *name, uint32_t interval, bool include_disabled)
 {
     for (uint32_t i = 0; i < r->ops->n; i++) {
@@ -97,7 +92,7 @@ static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
     ctx.op_name = c->key_task;
     ctx.op_interval = c->interval;
     pe_unpack_table(s, s->op_defaults, "meta_attributes", &ctx, false, &c->meta);
-    if (pe_is_probe(c->key_task, c->interval)) {
+    if (is_probe(task_named(c->key_task), c->interval)) {
         const struct pe_op *monitor = shortest_monitor(r);
 
         value = monitor == NULL ? NULL : xml_get(monitor->xml, "timeout");
@@ -152,7 +147,8 @@ struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint
 void pe_op_meta(pe_sched *s, pe_rsc *r, pe_node *node, const struct pe_opcfg *c, struct pe_table *meta)
 {
     pe_table_merge(s, meta, &c->meta);
-    if (r->fencedev && (strcmp(c->key_task, "start") == 0 || pe_is_probe(c->key_task, c->interval))) {
+    if (r->fencedev &&
+        (strcmp(c->key_task, "start") == 0 || is_probe(task_named(c->key_task), c->interval))) {
         const char *timeout = pe_table_get(pe_params(s, r, node), "pcmk_monitor_timeout");
 
         if (timeout != NULL) {
@@ -240,7 +236,7 @@ static const char *on_fail_text(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
 static enum pe_on_fail default_on_fail(pe_sched *s, pe_rsc *r, const struct pe_opcfg *c,
                                        enum pcmk_role *fail_role)
 {
-    bool start_or_probe = strcmp(c->key_task, "start") == 0 || pe_is_probe(c->key_task, c->interval);
+    bool start_or_probe = strcmp(c->key_task, "start") == 0 || is_probe(task_named(c->key_task), c->interval);
 
     if (pe_connects_remote_node(s, r) && !start_or_probe) {
         if (!r->managed) {
@@ -307,7 +303,7 @@ enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint
     if (!known && r->container != NULL) {
         result = ONFAIL_RESTART_CONTAINER;
     } else if (!known || (pe_connects_remote_node(s, r) && !r->managed && strcmp(key_task, "start") != 0 &&
-                          !pe_is_probe(key_task, interval))) {
+                          !is_probe(task_named(key_task), interval))) {
         result = default_on_fail(s, r, c, fail_role);
     }
     if (*fail_role == ROLE_UNKNOWN) {

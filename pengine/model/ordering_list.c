@@ -22,14 +22,14 @@ static bool is_ancestor(const pe_rsc *ancestor, const pe_rsc *r)
     return false;
 }
 
-static enum pe_task side_task(const pe_action *a, const struct pe_keyset *key, const pe_rsc *r)
+static enum pcmk_task side_task(const pe_action *a, const struct pe_keyset *key, const pe_rsc *r)
 {
     if (a != NULL) {
         return a->task;
     }
     for (int i = 1; key != NULL && i < TASK_COUNT; i++) {
         if (r->fixed[i] == key) {
-            return (enum pe_task)i;
+            return (enum pcmk_task)i;
         }
     }
     return TASK_OTHER;
@@ -39,7 +39,7 @@ static enum pe_task side_task(const pe_action *a, const struct pe_keyset *key, c
 static void add_migration_orderings(pe_sched *s, const pe_ordering *o)
 {
     pe_rsc *first = o->first_rsc, *then = o->then_rsc;
-    enum pe_task first_task, then_task;
+    enum pcmk_task first_task, then_task;
     uint32_t flags = LF_SEQ;
 
     if (first == NULL || then == NULL || first == then || (!first->migratable && !then->migratable) ||
@@ -113,7 +113,7 @@ void pe_order_full(pe_sched *s, const char *id, pe_rsc *first_rsc, struct pe_key
     add_migration_orderings(s, o);
 }
 
-void pe_order(pe_sched *s, pe_rsc *first, enum pe_task first_task, pe_rsc *then, enum pe_task then_task,
+void pe_order(pe_sched *s, pe_rsc *first, enum pcmk_task first_task, pe_rsc *then, enum pcmk_task then_task,
               uint32_t flags)
 {
     pe_order_full(s, NULL, first, pe_key(s, first, first_task), NULL, then, pe_key(s, then, then_task), NULL,

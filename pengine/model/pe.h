@@ -202,16 +202,14 @@ static inline bool pe_listening(const pe_sched *s, enum pe_severity severity)
 #define pe_warn_once(s, what, ...) (pe_once((s), (what)) ? pe_warn((s), __VA_ARGS__) : (void)0)
 
 /* ---- tasks and keys: keys.c ---- */
-const char *pe_task_text(enum pe_task task);
-enum pe_task pe_task_of(const char *text);
-enum pe_task pe_task_completed(enum pe_task task);       /* start -> running; itself when it has none */
-enum pe_task pe_task_uncompleted(enum pe_task task);
-struct pe_keyset *pe_key(pe_sched *s, pe_rsc *r, enum pe_task task);                    /* ID_TASK_0 */
+enum pcmk_task pe_task_completed(enum pcmk_task task);       /* start -> running; itself when it has none */
+enum pcmk_task pe_task_uncompleted(enum pcmk_task task);
+struct pe_keyset *pe_key(pe_sched *s, pe_rsc *r, enum pcmk_task task);                    /* ID_TASK_0 */
 struct pe_keyset *pe_key_op(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval);
 struct pe_keyset *pe_key_text(pe_sched *s, pe_rsc *r, const char *key);
 char *pe_write_number(char *at, uint64_t number);       /* at most 20 digits; returns their end */
 char *pe_safe_id(char *id);             /* fit for an XML id, in place; returns it */
-static inline struct pe_action_vec *pe_actions_of(pe_rsc *r, enum pe_task task)
+static inline struct pe_action_vec *pe_actions_of(pe_rsc *r, enum pcmk_task task)
 {
     static struct pe_action_vec none;
 
@@ -322,7 +320,7 @@ bool pe_wants_host_attributes(const pe_rsc *r);     /* container-attribute-targe
 const char *pe_colocation_value(const pe_colocation *c, const pe_node *n, const pe_rsc *r);
 
 /* ---- ordering_list.c ---- */
-void pe_order(pe_sched *s, pe_rsc *first, enum pe_task first_task, pe_rsc *then, enum pe_task then_task,
+void pe_order(pe_sched *s, pe_rsc *first, enum pcmk_task first_task, pe_rsc *then, enum pcmk_task then_task,
               uint32_t flags);
 void pe_order_full(pe_sched *s, const char *id, pe_rsc *first_rsc, struct pe_keyset *first_key,
                    pe_action *first, pe_rsc *then_rsc, struct pe_keyset *then_key, pe_action *then,
@@ -334,9 +332,9 @@ void pe_order_full(pe_sched *s, const char *id, pe_rsc *first_rsc, struct pe_key
 #define PE_FAILURE_EXPIRED "it expired"     /* what has created a clear_failcount */
 pe_action *pe_action_get(pe_sched *s, pe_rsc *r, struct pe_keyset *key, const char *task, pe_node *node,
                          bool optional, const char *why);
-pe_action *pe_act(pe_sched *s, pe_rsc *r, enum pe_task task, pe_node *node, bool optional, const char *why);
+pe_action *pe_act(pe_sched *s, pe_rsc *r, enum pcmk_task task, pe_node *node, bool optional, const char *why);
 pe_action *pe_pseudo(pe_sched *s, const char *name, const char *task);
-pe_action *pe_find_first(pe_rsc *r, enum pe_task task, const pe_node *node);   /* newest; node NULL: any */
+pe_action *pe_find_first(pe_rsc *r, enum pcmk_task task, const pe_node *node);   /* newest; node NULL: any */
 pe_action *pe_newest(const struct pe_action_vec *v, const pe_node *node);
 /* Actions of a key on a node, oldest first, adopting node-less ones;
  * fills out (arena), returns the number. */
@@ -363,7 +361,6 @@ struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint
 /* Adds the operation's meta-attributes, as they are on that node (NULL: none in particular). */
 void pe_op_meta(pe_sched *s, pe_rsc *r, pe_node *node, const struct pe_opcfg *c, struct pe_table *meta);
 struct pe_op *pe_find_op(pe_rsc *r, const char *name, uint32_t interval, bool include_disabled);
-bool pe_is_probe(const char *task, uint32_t interval);
 
 /* ---- digests.c ---- */
 const char *pe_op_restart_digest(pe_sched *s, xmlNode *op);

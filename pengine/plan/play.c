@@ -150,10 +150,9 @@ static bool note_plans(struct player *p, pe_sched *s)
         } else if (is_done(a) && a->task == TASK_STONITH) {
             note_fencing(p, s, survey, a);
         }
-        bool is_probe = a->task == TASK_MONITOR && a->interval == 0;
         bool connects = a->task == TASK_START && a->rsc != NULL && a->rsc->is_conn;
 
-        p->has_event |= is_done(a) && (is_probe || connects || a->task == TASK_STONITH);
+        p->has_event |= is_done(a) && (is_probe(a->task, a->interval) || connects || a->task == TASK_STONITH);
         has_work = has_work || (is_done(a) && a->interval == 0 && a->task != TASK_CANCEL);
     }
     fence_survey_free(survey);

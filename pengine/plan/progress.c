@@ -308,7 +308,7 @@ static bool is_changing(const pe_rsc *r)
         for (uint32_t k = 0; k < part->actions.n; k++) {
             const pe_action *a = part->actions.v[k];
 
-            found = found || (a->task == TASK_MONITOR && a->interval == 0 && pe_action_left(a));
+            found = found || (is_probe(a->task, a->interval) && pe_action_left(a));
         }
     }
     return found;

@@ -8,7 +8,7 @@
 
 static bool is_probe_entry(const xmlNode *op)
 {
-    return pe_is_probe(text_or(xml_get(op, "operation"), ""), pe_op_interval(op));
+    return is_probe(task_named(xml_get(op, "operation")), pe_op_interval(op));
 }
 
 /* r may be collective, and n NULL for any node. */
@@ -229,7 +229,7 @@ static void trace_found_copies(struct trace *t, const pe_rsc *r)
         const char *node = r->running.v[i]->name;
         struct history_entry latest = entry_latest(pe_history_of(t->s, node, text_or(r->hname, r->id)));
 
-        if (entry_is(&latest, "monitor")) {
+        if (latest.task == TASK_MONITOR) {
             g_ptr_array_add(nodes, (char *)node);
         }
     }

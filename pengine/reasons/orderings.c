@@ -18,21 +18,21 @@ static bool is_of_primitive(const pe_action *a)
 /* A collective resource's action is made required by the parts that need it for reasons of their own. */
 static bool leads(const pe_rsc *r, const void *task)
 {
-    const pe_action *a = trace_required(r, *(const enum pe_task *)task, NULL);
+    const pe_action *a = trace_required(r, *(const enum pcmk_task *)task, NULL);
 
     return a != NULL && a->required_by == NULL;
 }
 
 static bool is_blocked(const pe_rsc *r, const void *task)
 {
-    const pe_action *a = pe_find_first((pe_rsc *)r, *(const enum pe_task *)task, NULL);
+    const pe_action *a = pe_find_first((pe_rsc *)r, *(const enum pcmk_task *)task, NULL);
 
     return a != NULL && r->assigned != NULL && !can_run(a);
 }
 
 static const pe_action *cause_among_parts(struct trace *t, const pe_action *a, bool blocked)
 {
-    enum pe_task task = pe_task_uncompleted(a->task);
+    enum pcmk_task task = pe_task_uncompleted(a->task);
     const pe_rsc *part = trace_find(t, a->rsc, blocked ? is_blocked : leads, &task);
 
     if (part == NULL) {

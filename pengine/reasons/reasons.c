@@ -211,8 +211,8 @@ static bool has_been_executed(pe_sched *s, const struct reason *earlier, const p
     }
     struct history_entry latest = entry_latest(pe_history_of(s, a->node->name, history_name(s, a->rsc)));
 
-    return (entry_is(&latest, "start") || entry_is(&latest, "promote")) &&
-           entry_transition(latest.xml) >= earlier->transition;
+    return (latest.task == TASK_START || latest.task == TASK_PROMOTE) &&
+           latest.transition >= earlier->transition;
 }
 
 /* A plan that is made again keeps its first reason, which knew what was new. */

@@ -53,7 +53,7 @@ const pe_rsc *trace_find(struct trace *t, const pe_rsc *r, primitive_test test, 
     return found;
 }
 
-const pe_action *trace_required(const pe_rsc *r, enum pe_task task, const pe_node *n)
+const pe_action *trace_required(const pe_rsc *r, enum pcmk_task task, const pe_node *n)
 {
     for (uint32_t i = 0; r->fixed[task] != NULL && i < r->fixed[task]->actions.n; i++) {
         const pe_action *a = r->fixed[task]->actions.v[i];

@@ -52,7 +52,7 @@ void trace_group(struct trace *t, const pe_rsc *member);
 typedef bool (*primitive_test)(const pe_rsc *primitive, const void *arg);
 const pe_rsc *trace_find(struct trace *t, const pe_rsc *r, primitive_test test, const void *arg);
 /* The required action of r with that task; n NULL: on any node. Or NULL. */
-const pe_action *trace_required(const pe_rsc *r, enum pe_task task, const pe_node *n);
+const pe_action *trace_required(const pe_rsc *r, enum pcmk_task task, const pe_node *n);
 
 /* ---- news.c ---- */
 

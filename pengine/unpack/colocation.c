@@ -5,7 +5,7 @@
 static void anti_order(pe_sched *s, pe_rsc *first, enum pcmk_role first_role, pe_rsc *then,
                        enum pcmk_role then_role)
 {
-    enum pe_task lose[2] = {TASK_OTHER, TASK_OTHER}, gain[2] = {TASK_OTHER, TASK_OTHER};
+    enum pcmk_task lose[2] = {TASK_OTHER, TASK_OTHER}, gain[2] = {TASK_OTHER, TASK_OTHER};
 
     lose[0] = first_role == ROLE_PROMOTED ? TASK_DEMOTE : TASK_STOP;
     if (first_role == ROLE_UNPROMOTED) {

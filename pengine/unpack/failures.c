@@ -301,7 +301,8 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure
 
     xml_foreach(op, failure->parent, "lrm_rsc_op") {
         int64_t other = int_parse(xml_get(op, "call-id"), -1);
-        bool is_new_success = other > call && entry_status(op) == EXEC_DONE && !entry_is_failure(op) &&
+        const struct history_entry entry = entry_of(op);
+        bool is_new_success = other > call && entry.status == EXEC_DONE && !entry_is_failure(&entry) &&
                               pe_op_interval(op) == interval;
 
         if ((is_new_success && is_clearable) || (pe_op_interval(op) == 0 && (other < 0 || other > call)) ||

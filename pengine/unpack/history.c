@@ -300,7 +300,7 @@ static void remap(struct evaluation *e, xmlNode *op, int *rc, int *status, int t
  * not decided before it ended. */
 static void under_way(struct evaluation *e, const xmlNode *op)
 {
-    enum pe_task task = pe_task_of(xml_get(op, "operation"));
+    enum pcmk_task task = task_named(xml_get(op, "operation"));
     pe_node *target = task == TASK_MIGRATE_TO ? pe_node_by_name(e->s, xml_get(op, "migrate_target")) : NULL;
 
     if (task == TASK_MONITOR) { /* only inputs that earlier releases have saved mark one */

@@ -157,7 +157,7 @@ static bool has_looked_at_target(const struct migration *m, const xmlNode *on_so
     xml_foreach(op, history_on(m, m->target), "lrm_rsc_op") {
         const struct history_entry entry = entry_of(op);
         bool is_result = entry.status == EXEC_DONE && entry_shows(&entry) != SHOWS_NOTHING;
-        bool is_monitored = entry.recurs && has_returned(op, OCF_OK);
+        bool is_monitored = entry.interval_ms > 0 && has_returned(op, OCF_OK);
 
         if ((is_result && history_earlier_transition(on_source, op)) ||
             (is_monitored && history_earlier_transition(m->departure, op))) {
@@ -172,7 +172,7 @@ static bool is_superseded(const struct migration *m)
 {
     xml_foreach(op, m->departure->parent, "lrm_rsc_op") {
         const struct history_entry entry = entry_of(op);
-        bool sets_state = entry_shows(&entry) == SHOWS_STOPPED || entry_is(&entry, "start");
+        bool sets_state = entry_shows(&entry) == SHOWS_STOPPED || entry.task == TASK_START;
 
         if (sets_state && is_later(m, m->source, op) && has_looked_at_target(m, op)) {
             return true;
@@ -193,9 +193,9 @@ static bool was_completed(const struct migration *m)
 static bool was_source_found_empty(const struct migration *m)
 {
     const struct history_entry last = entry_latest(m->departure->parent);
-    int departed = entry_transition(m->departure);
+    int departed = entry_of(m->departure).transition;
 
-    return departed >= 0 && entry_transition(last.xml) > departed && entry_is(&last, "monitor") &&
+    return departed >= 0 && last.transition > departed && last.task == TASK_MONITOR &&
            entry_shows(&last) == SHOWS_STOPPED;
 }
 

@@ -79,7 +79,7 @@ struct history_result history_result(const xmlNode *op, struct history_layout *l
 
 bool history_is_probe(const xmlNode *op)
 {
-    return pe_is_probe(xml_get(op, "operation"), pe_op_interval(op));
+    return is_probe(task_named(xml_get(op, "operation")), pe_op_interval(op));
 }
 
 bool history_maskable_probe(const xmlNode *op, int rc, int status)

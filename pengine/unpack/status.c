@@ -249,10 +249,11 @@ static bool has_failed_since(const xmlNode *connection, const struct history_ent
     const char *since = xml_get(container->xml, "transition-key");
 
     xml_foreach(op, connection, "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
         int order;
         bool is_earlier = transition_keys_in_order(xml_get(op, "transition-key"), since, &order) && order < 0;
 
-        if (entry_is_failure(op) && !is_earlier) {
+        if (entry_is_failure(&entry) && !is_earlier) {
             return true;
         }
     }
@@ -267,7 +268,7 @@ static bool is_clean_stop(const struct history_entry *last)
     bool is_requested =
         transition_key_parse(xml_get(last->xml, "transition-key"), &key) && key.transition >= 0;
 
-    return entry_is(last, "stop") && !entry_is_failure(last->xml) &&
+    return last->task == TASK_STOP && !entry_is_failure(last) &&
            (is_requested || entry_ended_in_maintenance(last->xml));
 }
 
@@ -281,15 +282,15 @@ bool pe_may_try_connection(pe_sched *s, const pe_rsc *connection, const pe_node 
     const xmlNode *history = pe_history_of(s, router->name, connection->id);
     const struct history_entry last = entry_latest(history);
 
-    if (last.xml == NULL || entry_is(&last, "monitor")) {
+    if (last.xml == NULL || last.task == TASK_MONITOR) {
         return true;
     }
     const pe_node *host =
         container->partial_source != NULL ? container->partial_source : container->running.v[0];
     const struct history_entry found = entry_latest(pe_history_of(s, host->name, container->id));
-    const int stopped = entry_is(&last, "stop") ? entry_transition(last.xml) : -1;
+    const int stopped = last.task == TASK_STOP ? last.transition : -1;
 
-    if (stopped >= 0 && entry_is(&found, "monitor") && stopped < entry_transition(found.xml)) {
+    if (stopped >= 0 && found.task == TASK_MONITOR && stopped < found.transition) {
         return true;
     }
     return is_clean_stop(&last) && !has_failed_since(history, &found);

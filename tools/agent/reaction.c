@@ -57,16 +57,11 @@ static void record_success(xmlNode *state, const char *action, int rc)
     record(state, &(struct call){.action = action, .result = {.rc = rc, .status = EXEC_DONE}}, rc);
 }
 
-static bool is_probe(const struct call *c)
-{
-    return same_text(c->action, "monitor") && c->interval_ms == 0;
-}
-
 static void record_failure(xmlNode *state, const struct call *c)
 {
     int running = same_text(c->action, "monitor") && c->before == IS_PROMOTED ? OCF_RUNNING_PROMOTED : OCF_OK;
 
-    record(state, c, is_probe(c) ? OCF_NOT_RUNNING : running);
+    record(state, c, is_probe(task_named(c->action), c->interval_ms) ? OCF_NOT_RUNNING : running);
     if (same_text(c->action, "start")) { /* as start-failure-is-fatal has the DC do */
         xmlNode *pair =
             xml_add(xml_first(xml_first(state, "transient_attributes"), "instance_attributes"), "nvpair");
@@ -85,7 +80,7 @@ static xmlNode *cluster_after(const struct call *c)
     xmlNode *cib = xml_parse(text, NULL), *here = state_of(cib, "here");
 
     record_success(state_of(cib, "other"), "monitor", OCF_NOT_RUNNING);
-    if (!is_probe(first) && !same_text(first->action, "start")) {
+    if (!is_probe(task_named(first->action), first->interval_ms) && !same_text(first->action, "start")) {
         record_success(here, "start", OCF_OK);
     }
     if (first->before == IS_PROMOTED && !same_text(first->action, "promote")) {

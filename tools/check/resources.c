@@ -81,13 +81,13 @@ static bool shows_good_start(const xmlNode *history)
 {
     const struct history_entry latest = entry_latest(history);
 
-    if (!entry_is(&latest, "stop")) {
+    if (latest.task != TASK_STOP) {
         return found_it_working(&latest);
     }
     xml_foreach(op, history, "lrm_rsc_op") {
         const struct history_entry entry = entry_of(op);
-        bool begins = entry_is(&entry, "start") || entry_is(&entry, "migrate_from") ||
-                      (entry_is(&entry, "monitor") && !entry.recurs);
+        bool begins = entry.task == TASK_START || entry.task == TASK_MIGRATE_FROM ||
+                      (entry.task == TASK_MONITOR && entry.interval_ms == 0);
 
         if (begins && !found_it_working(&entry)) {
             return false;

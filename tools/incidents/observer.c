@@ -141,9 +141,18 @@ static bool is_task(const xmlNode *op, const char *task)
     return same_text(xml_get(op, "operation"), task);
 }
 
-static bool is_probe(const xmlNode *op)
+static bool records_probe(const xmlNode *op)
 {
-    return is_task(op, "monitor") && event_number(op, "interval") == 0;
+    const struct history_entry entry = entry_of(op);
+
+    return entry_is_probe(&entry);
+}
+
+static bool records_failure(const xmlNode *op)
+{
+    const struct history_entry entry = entry_of(op);
+
+    return entry_is_failure(&entry);
 }
 
 /* With the call ID 0, a new controller only repeats what the one before it may have left running. */
@@ -193,7 +202,7 @@ static void tell_down(observer_t *o, const struct result *r, enum role role, boo
     if (!r->place->is_service) {
         return;
     }
-    long long at = is_probe(r->op) ? end_of(r) : r->at;
+    long long at = records_probe(r->op) ? end_of(r) : r->at;
     xmlNode *event = service_event_new(o, "down", r, role, at);
 
     set_if_positive(event, "well", MIN(r->place->well_at, at));
@@ -277,7 +286,7 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
             g_hash_table_insert(o->instances[level - STARTED], g_strdup(r->resource), GINT_TO_POINTER(count));
         }
         if (tell && count == 0) {
-            tell_down(o, r, level, is_probe(r->op));
+            tell_down(o, r, level, records_probe(r->op));
         } else if (tell && count == 1 && step > 0) {
             forget_left_running(o, r->resource, level);
             tell_up(o, r, level);
@@ -298,7 +307,7 @@ static void set_role(observer_t *o, const struct result *r, enum role role, bool
 static enum role role_after(const xmlNode *op, enum role before)
 {
     if (is_task(op, "monitor")) {
-        if (entry_shown_status(op) != EXEC_DONE && !is_probe(op)) {
+        if (entry_shown_status(op) != EXEC_DONE && !records_probe(op)) {
             return STOPPED;
         }
         int rc = rc_undegraded(entry_of(op).rc);
@@ -308,7 +317,7 @@ static enum role role_after(const xmlNode *op, enum role before)
     if (is_task(op, "migrate_to")) {
         return before;
     }
-    if (entry_is_failure(op) || is_task(op, "stop")) {
+    if (records_failure(op) || is_task(op, "stop")) {
         return STOPPED;
     }
     if (is_task(op, "start") || is_task(op, "migrate_from")) {
@@ -322,10 +331,10 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
     xmlNode *event = event_new(failed ? "failed" : "done", r->at, r->node, r->resource);
     int status = entry_shown_status(r->op);
 
-    event_set_text(event, "task", is_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
+    event_set_text(event, "task", records_probe(r->op) ? "probe" : xml_get(r->op, "operation"));
     xml_set_int(event, "took", took_ms(r->op));
     xml_set_int(event, "call", r->call);
-    if (is_departing_task(xml_get(r->op, "operation")) && entry_transition(r->op) < 0) {
+    if (is_departing_task(xml_get(r->op, "operation")) && entry_of(r->op).transition < 0) {
         xml_set(event, "dc", "upstream");
     }
     if (failed) {
@@ -343,7 +352,8 @@ static void tell_result(observer_t *o, const struct result *r, bool failed)
 /* The other node's history may be out of date, so this alone does not prove two copies. */
 static void tell_if_second_copy(observer_t *o, const struct result *r)
 {
-    bool is_found = is_probe(r->op) && r->place->role == STOPPED && role_after(r->op, STOPPED) != STOPPED;
+    bool is_found =
+        records_probe(r->op) && r->place->role == STOPPED && role_after(r->op, STOPPED) != STOPPED;
 
     if (is_found && instances(o, r->resource, STARTED) > 0 &&
         observer_copies_of(o, r->resource) == COPIES_ONE) {
@@ -370,7 +380,7 @@ static bool may_have_on_fail(observer_t *o, const char *resource, const char *va
 
 static void take_result(observer_t *o, const struct result *r)
 {
-    bool failed = entry_is_failure(r->op), may_reload = is_task(r->op, "start") && r->place->role != STOPPED;
+    bool failed = records_failure(r->op), may_reload = is_task(r->op, "start") && r->place->role != STOPPED;
 
     r->place->last_call = r->call;
     r->place->last_at = r->at;
@@ -381,7 +391,7 @@ static void take_result(observer_t *o, const struct result *r)
     if (is_task(r->op, "notify")) {
         return;
     }
-    if (is_probe(r->op) && role_after(r->op, STOPPED) == STOPPED) {
+    if (records_probe(r->op) && role_after(r->op, STOPPED) == STOPPED) {
         end_left_running(o, r);
     }
     r->place->left_as = STOPPED;
@@ -392,7 +402,7 @@ static void take_result(observer_t *o, const struct result *r)
     } else if (!failed && !is_repetition(r->op)) {
         r->place->well_at = end_of(r);
     }
-    if (failed && !is_probe(r->op)) {
+    if (failed && !records_probe(r->op)) {
         /* it may have gone down before: by a planned stop, or unobserved */
         enum role wanted = is_task(r->op, "promote") ? PROMOTED : STARTED;
 
@@ -416,7 +426,7 @@ static int earlier_first(gconstpointer a, gconstpointer b)
 static bool is_superseded(const struct result *r)
 {
     return r->call > 0 && r->call < r->place->last_call && r->at <= r->place->last_at &&
-           !entry_is_failure(r->op);
+           !records_failure(r->op);
 }
 
 /* The history is written again whenever a node joins or a DC is elected, and has a failure twice: so a result

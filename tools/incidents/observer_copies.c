@@ -32,7 +32,7 @@ static long long active_at(const xmlNode *history)
     bool has_succeeded =
         latest.status == EXEC_DONE && (latest.rc == OCF_OK || latest.rc == OCF_RUNNING_PROMOTED);
 
-    if (!has_succeeded || entry_is(&latest, "migrate_to") || entry_shows(&latest) < SHOWS_ACTIVE) {
+    if (!has_succeeded || latest.task == TASK_MIGRATE_TO || entry_shows(&latest) < SHOWS_ACTIVE) {
         return 0;
     }
     return MAX(1, event_number(latest.xml, "last-rc-change"));

@@ -96,7 +96,7 @@ static bool is_changing(const pe_rsc *rsc)
 }
 
 /* Pseudo-actions count: one of them is the stop that a fencing brings about. */
-static bool is_scheduled(const pe_rsc *rsc, enum pe_task task)
+static bool is_scheduled(const pe_rsc *rsc, enum pcmk_task task)
 {
     for (uint32_t i = 0; i < rsc->actions.n; i++) {
         const pe_action *a = rsc->actions.v[i];

@@ -70,12 +70,12 @@ static inline bool claim_is_for_promotion(const xmlNode *claim)
 static inline bool claim_migration_ended(const xmlNode *op, int transition)
 {
     const struct history_entry entry = entry_of(op);
-    int requested = entry_transition(op);
+    int requested = entry.transition;
     bool from_executor = entry.status == EXEC_DONE ||
                          ((entry.status == EXEC_TIMEOUT || entry.status == EXEC_ERROR) && entry.call_id > 0);
 
-    return from_executor && !entry.recurs &&
-           (requested > transition || (requested == transition && entry_is(&entry, "migrate_to")));
+    return from_executor && entry.interval_ms == 0 &&
+           (requested > transition || (requested == transition && entry.task == TASK_MIGRATE_TO));
 }
 
 #endif

@@ -11,18 +11,67 @@
 #include <limits.h>
 
 #include "pacemaker/common/config/op_result.h"
+#include "pacemaker/common/task.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/xml/xml.h"
 
 struct history_entry {
-    const xmlNode *xml; /* NULL: there is no such entry */
-    const char *task;   /* never NULL */
-    int status;         /* enum exec_status */
-    int rc;             /* enum ocf_exit */
-    int call_id;        /* -1: pending */
-    bool recurs;
+    const xmlNode *xml; /* NULL: there is no such entry. The texts point into it, and may be NULL. */
+    const char *id;
+    const char *node;      /* the cluster node that ran it, or that had the connection to the remote node */
+    const char *task_text; /* for messages, and to tell an agent's own actions apart */
+    enum pcmk_task task;
+    uint32_t interval_ms; /* 0: it does not recur */
+    enum exec_status status;
+    enum ocf_exit rc;          /* any other number, too */
+    enum ocf_exit expected;    /* the rc that its request expected */
+    int transition;            /* that requested it, in the count that DCs of Quorate hand on; -1: of another
+                                * count. What crm_simulate has added comes after all. */
+    long long call_id;         /* ENTRY_NO_CALL: pending */
+    long long changed;         /* last-rc-change, in seconds since the epoch; -1: unknown */
+    struct transition_key key; /* its uuid is NULL if the entry has no valid key */
+    bool is_damaged;           /* the two readings may differ */
 };
+
+#define ENTRY_NO_CALL (-1)
+
+/* How a number is read that is missing or damaged. No controller writes such an entry.
+ *
+ *                              ENTRY_STRICT    ENTRY_AS_UPSTREAM
+ *   "7x", or beyond an int     is no number    is a number
+ *   op-status is missing       EXEC_UNKNOWN    EXEC_UNKNOWN
+ *   op-status is no number     EXEC_UNKNOWN    EXEC_PENDING
+ *   no rc-code                 OCF_UNKNOWN     OCF_NONE
+ *   no call-id                 0               ENTRY_NO_CALL
+ *   no transition-key          expects OCF_OK  expects OCF_NONE
+ *   a negative interval        recurs          does not recur
+ *
+ * The rules that the scheduler shares with upstream's must read it as that does. All others read it strictly,
+ * so that the scheduler and the controller agree on what releases a claim. */
+enum entry_reading { ENTRY_STRICT, ENTRY_AS_UPSTREAM };
+
+/* op may be NULL. */
+struct history_entry entry_read(const xmlNode *op, enum entry_reading reading);
+
+static inline struct history_entry entry_of(const xmlNode *op)
+{
+    return entry_read(op, ENTRY_STRICT);
+}
+
+static inline bool entry_is_probe(const struct history_entry *entry)
+{
+    return is_probe(entry->task, entry->interval_ms);
+}
+
+/* The resource has failed, and its on-fail applies. */
+bool entry_is_failure(const struct history_entry *entry);
+
+/* Of one node, and without its clock. */
+bool entry_is_later(const struct history_entry *entry, const struct history_entry *other);
+
+/* Of the operations of an <lrm_resource> that do not recur. */
+struct history_entry entry_latest(const xmlNode *history);
 
 /* An entry without a status is neither done nor pending. No controller writes one. */
 static inline int entry_status(const xmlNode *op)
@@ -36,44 +85,13 @@ static inline int entry_shown_status(const xmlNode *op)
     return entry_status(op) == EXEC_UNKNOWN ? EXEC_DONE : entry_status(op);
 }
 
-static inline struct history_entry entry_of(const xmlNode *op)
-{
-    const char *task = xml_get(op, "operation");
-
-    return (struct history_entry){
-        .xml = op,
-        .task = task != NULL ? task : "",
-        .status = entry_status(op),
-        .rc = xml_int_or(op, "rc-code", OCF_UNKNOWN),
-        .call_id = xml_int_or(op, "call-id", 0),
-        .recurs = xml_int_or(op, "interval", 0) != 0,
-    };
-}
-
-static inline bool entry_is(const struct history_entry *entry, const char *task)
-{
-    return same_text(entry->task, task);
-}
-
-static inline bool entry_is_failure(const xmlNode *op)
-{
-    const struct history_entry entry = entry_of(op);
-
-    return result_is_failure((struct op_result){
-        .is_probe = entry_is(&entry, "monitor") && !entry.recurs,
-        .status = entry_shown_status(op),
-        .rc = entry.rc,
-        .expected = transition_key_target_rc(xml_get(op, "transition-key"), OCF_OK),
-    });
-}
-
 /* A successful demotion that Quorate has recorded keeps the digests of the operation before it. */
 #define ENTRY_DIGESTS_KEPT "digests-kept"
 
 /* Entries are updated in place, so the attribute outlasts the demotion. */
 static inline bool entry_keeps_digests(const xmlNode *op)
 {
-    return xml_get_true(op, ENTRY_DIGESTS_KEPT) && same_text(xml_get(op, "operation"), "demote") &&
+    return xml_get_true(op, ENTRY_DIGESTS_KEPT) && task_named(xml_get(op, "operation")) == TASK_DEMOTE &&
            entry_status(op) == EXEC_DONE && xml_get(op, "op-digest") != NULL;
 }
 
@@ -86,47 +104,6 @@ static inline bool entry_ended_in_maintenance(const xmlNode *op)
     const char *call = xml_get(op, ENTRY_ENDED_IN_MAINTENANCE);
 
     return call != NULL && same_text(call, xml_get(op, "call-id"));
-}
-
-/* The transition that requested the operation, in the count that DCs of Quorate hand on; -1: it is of another
- * count. What crm_simulate has added comes after all. */
-static inline int entry_transition(const xmlNode *op)
-{
-    struct transition_key key;
-
-    if (same_text(xml_get(op, "crm-debug-origin"), "crm_simulate")) {
-        return INT_MAX;
-    }
-    if (!transition_key_parse(xml_get(op, "transition-key"), &key) || !transition_uuid_is_marked(key.uuid)) {
-        return -1;
-    }
-    return CLAMP(key.transition, -1, INT_MAX - 1);
-}
-
-/* Of one node, and without its clock. A new executor counts its calls anew, so transitions come first. */
-static inline bool entry_is_later(const struct history_entry *entry, const struct history_entry *other)
-{
-    int transition = entry_transition(entry->xml), others = entry_transition(other->xml);
-
-    if (transition >= 0 && others >= 0 && transition != others) {
-        return transition > others;
-    }
-    return (unsigned)entry->call_id > (unsigned)other->call_id; /* a pending one comes last */
-}
-
-/* Of the operations of an <lrm_resource> that do not recur. */
-static inline struct history_entry entry_latest(const xmlNode *history)
-{
-    struct history_entry latest = entry_of(NULL);
-
-    xml_foreach(op, history, "lrm_rsc_op") {
-        struct history_entry entry = entry_of(op);
-
-        if (!entry.recurs && (latest.xml == NULL || entry_is_later(&entry, &latest))) {
-            latest = entry;
-        }
-    }
-    return latest;
 }
 
 enum entry_shows {
@@ -163,18 +140,16 @@ static inline enum entry_shows monitor_shows(const struct history_entry *entry)
 
 static inline enum entry_shows entry_shows(const struct history_entry *entry)
 {
-    if (entry_is(entry, "monitor")) {
-        return monitor_shows(entry);
+    switch (entry->task) {
+    case TASK_MONITOR: return monitor_shows(entry);
+    case TASK_STOP: return entry->status == EXEC_DONE && entry->rc == OCF_OK ? SHOWS_STOPPED : SHOWS_NOTHING;
+    case TASK_PROMOTE: return SHOWS_PROMOTED;
+    case TASK_START:
+    case TASK_DEMOTE:
+    case TASK_MIGRATE_TO:
+    case TASK_MIGRATE_FROM: return SHOWS_ACTIVE;
+    default: return SHOWS_NOTHING;
     }
-    if (entry_is(entry, "stop")) {
-        return entry->status == EXEC_DONE && entry->rc == OCF_OK ? SHOWS_STOPPED : SHOWS_NOTHING;
-    }
-    if (entry_is(entry, "promote")) {
-        return SHOWS_PROMOTED;
-    }
-    return entry_is(entry, "start") || entry_is(entry, "demote") || g_str_has_prefix(entry->task, "migrate_")
-               ? SHOWS_ACTIVE
-               : SHOWS_NOTHING;
 }
 
 #endif

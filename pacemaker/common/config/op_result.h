@@ -4,9 +4,9 @@
 #define PCMK_OP_RESULT_H
 
 #include <stdbool.h>
-#include <string.h>
 
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/task.h"
 
 struct op_result {
     bool is_probe;
@@ -17,7 +17,7 @@ struct op_result {
 /* As messages name it. */
 static inline const char *task_word(const char *task, unsigned interval_ms)
 {
-    return interval_ms == 0 && task != NULL && strcmp(task, "monitor") == 0 ? "probe" : task;
+    return is_probe(task_named(task), interval_ms) ? "probe" : task;
 }
 
 /* A degraded service counts as a good one of its role. */

@@ -163,13 +163,13 @@ static bool shows_unpromoted(const xmlNode *op)
 {
     const struct history_entry entry = entry_of(op);
 
-    return (entry_is(&entry, "demote") || entry_is(&entry, "monitor")) && entry.status == EXEC_DONE &&
+    return (entry.task == TASK_DEMOTE || entry.task == TASK_MONITOR) && entry.status == EXEC_DONE &&
            entry.rc == OCF_OK;
 }
 
 static bool releases(const xmlNode *op, const struct claim *claim)
 {
-    bool later = claim->counted && entry_transition(op) > claim->transition;
+    bool later = claim->counted && entry_of(op).transition > claim->transition;
 
     return later && claim->from == NULL && xml_int_or(op, "interval", 0) == 0 &&
            (shows_stopped(op) || (claim->promoted && shows_unpromoted(op)));
@@ -227,7 +227,7 @@ static bool ends_earlier_migration(const struct crmd *c, const char *source, con
         const struct claim *claim = c->te->claims->migrating->pdata[i];
 
         if (same_name(claim->from, source) && same_text(claim->rsc, rsc) &&
-            claim->transition < entry_transition(op)) {
+            claim->transition < entry_of(op).transition) {
             return true;
         }
     }
@@ -470,7 +470,7 @@ static void claim_found(struct crmd *c, const xmlNode *history, const char *node
     if (!active || !needs_claims(history)) {
         return;
     }
-    requested = entry_transition(op);
+    requested = entry_of(op).transition;
     found.transition = requested >= 0 ? MIN(requested, last_transition(c)) : last_transition(c);
     if (!has_claim_as(c, &found)) {
         struct claim target = found;
@@ -478,7 +478,7 @@ static void claim_found(struct crmd *c, const xmlNode *history, const char *node
         claim_make(c, &found);
         target.node = (char *)xml_get(op, "migrate_target");
         target.from = found.node;
-        if (entry_is(&latest, "migrate_to") && target.node != NULL) {
+        if (latest.task == TASK_MIGRATE_TO && target.node != NULL) {
             claim_make(c, &target);
         }
     }

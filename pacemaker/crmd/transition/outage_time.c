@@ -114,7 +114,7 @@ static void drop_if_running(GHashTable *services, const xmlNode *history)
 {
     const char *id = text_or(xml_id(history), "");
     const struct history_entry latest = entry_latest(history);
-    bool has_succeeded = latest.status == EXEC_DONE && !entry_is_failure(latest.xml);
+    bool has_succeeded = latest.status == EXEC_DONE && !entry_is_failure(&latest);
 
     if (has_succeeded && (int)entry_shows(&latest) >= GPOINTER_TO_INT(g_hash_table_lookup(services, id))) {
         g_hash_table_remove(services, id);

@@ -13,6 +13,7 @@
 #include "pacemaker/common/config/connection.h"
 #include "pacemaker/common/config/left_running.h"
 #include "pacemaker/common/op_key.h"
+#include "pacemaker/common/task.h"
 #include "stonithd/devices/cib_devices.h"
 
 /* ---- what stays on a node ---- */
@@ -120,17 +121,17 @@ static void delete_record(struct crmd *c, const char *node, const char *why)
                   watchdog_written, g_strdup(node), g_free);
 }
 
-static gboolean is_probe(gpointer key, gpointer value, gpointer unused)
+static gboolean probes(gpointer key, gpointer value, gpointer unused)
 {
     const struct pending_op *op = value;
 
-    return op->interval_ms == 0 && same_text(op->op_type, "monitor");
+    return is_probe(task_named(op->op_type), op->interval_ms);
 }
 
 /* The record makes the DC probe the node, also in maintenance. What a probe finds gets a claim. */
 void left_forget_if_probed(struct crmd *c, const struct exec_node *node)
 {
-    if (g_hash_table_size(node->history) > 0 && g_hash_table_find(node->pending, is_probe, NULL) == NULL) {
+    if (g_hash_table_size(node->history) > 0 && g_hash_table_find(node->pending, probes, NULL) == NULL) {
         delete_record(c, text_or(node->name, c->name), "the node is back, and has been probed");
     }
 }

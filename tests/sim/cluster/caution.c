@@ -42,13 +42,13 @@ static const xmlNode *history_of(const xmlNode *cib, const char *rsc, const char
 static bool is_known_to_be_later(const xmlNode *op, const xmlNode *claim)
 {
     const struct history_entry entry = entry_of(op);
-    int ahead = entry_transition(op) - xml_int_or(claim, "transition", 0);
+    int ahead = entry.transition - xml_int_or(claim, "transition", 0);
     int expected = transition_key_target_rc(xml_get(op, "transition-key"), -1);
 
     if (entry.status != EXEC_DONE) {
         return false;
     }
-    if (entry.recurs) {
+    if (entry.interval_ms > 0) {
         return ahead > 0 ||
                (ahead == 0 && expected == (claim_is_for_promotion(claim) ? OCF_RUNNING_PROMOTED : OCF_OK));
     }
@@ -59,7 +59,7 @@ static bool is_open(const xmlNode *cib, const xmlNode *claim)
 {
     const xmlNode *history = history_of(cib, xml_get(claim, "rsc"), xml_get(claim, "node"));
     const struct history_entry latest = entry_latest(history);
-    bool was_reloaded = claim_is_for_promotion(claim) && entry_is(&latest, "start");
+    bool was_reloaded = claim_is_for_promotion(claim) && latest.task == TASK_START;
 
     if (xml_get(claim, "from") != NULL || (claim_is_for_promotion(claim) && latest.xml == NULL)) {
         return true;
@@ -136,7 +136,7 @@ static bool is(const xmlNode *action, const char *operation)
     return same_text(xml_get(action, "operation"), operation);
 }
 
-static bool is_probe(const xmlNode *action)
+static bool is_probe_action(const xmlNode *action)
 {
     return is(action, "monitor") && g_str_has_suffix(xml_get(action, "operation_key"), "_monitor_0");
 }
@@ -199,7 +199,7 @@ static bool may_be_added(const struct comparison *c, const xmlNode *action)
 {
     const char *node = xml_get(action, "on_node");
 
-    if (is_probe(action)) {
+    if (is_probe_action(action)) {
         return has_open_claim(c->cib, xml_id(xml_first(action, "primitive")), node);
     }
     if (is(action, "stonith")) {
@@ -251,10 +251,10 @@ static bool has_unmet_member(const struct comparison *c)
 
 static bool may_be_missing(const struct comparison *c, const xmlNode *action)
 {
-    if (is_probe(action) && awaits_delayed_container(c, action)) {
+    if (is_probe_action(action) && awaits_delayed_container(c, action)) {
         return true;
     }
-    if (is(action, "stop") || is(action, "demote") || is_probe(action)) {
+    if (is(action, "stop") || is(action, "demote") || is_probe_action(action)) {
         return is_fenced(c->with, xml_get(action, "on_node"));
     }
     if (is(action, "stonith")) {

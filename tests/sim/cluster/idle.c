@@ -173,7 +173,7 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
 
 /* ---- the exceptions ---- */
 
-static bool is_probe(const xmlNode *action)
+static bool is_probe_action(const xmlNode *action)
 {
     return g_str_has_suffix(text_or(xml_get(action, "operation_key"), ""), "_monitor_0");
 }
@@ -220,7 +220,7 @@ static bool are_of_one_primitive(const char *instance, const char *other)
 
 static bool probes_for_renamed_claim(const xmlNode *graph, const xmlNode *work)
 {
-    if (!is_probe(work)) {
+    if (!is_probe_action(work)) {
         return false;
     }
     xml_foreach(claim, graph, CLAIM_MISNAMED) {
@@ -235,7 +235,7 @@ static bool probes_for_renamed_claim(const xmlNode *graph, const xmlNode *work)
 /* The entry of the cancelled monitor was the only one that showed the resource's role. */
 static bool probes_after_cancellation(const xmlNode *graph, const xmlNode *work)
 {
-    if (!is_probe(work)) {
+    if (!is_probe_action(work)) {
         return false;
     }
     xml_foreach(synapse, graph, "synapse") {
@@ -291,7 +291,7 @@ static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNo
 static bool probes_restarted_guest(const struct host *dc, const struct host *target, const xmlNode *work)
 {
     return target != NULL && host_is_remote(target) &&
-           dc->idle.guest_restarts[target->index - dc->cluster->n] && is_probe(work);
+           dc->idle.guest_restarts[target->index - dc->cluster->n] && is_probe_action(work);
 }
 
 /* The demotion has replaced the entry of the start or promotion that showed the recovery. */
