@@ -491,7 +491,7 @@ static const char *upstream_features(const cib_core_t *core)
     for (guint i = 0; i < core->exchange.members->len; i++) {
         const struct member *member = core->exchange.members->pdata[i];
 
-        if (member->dialect == DIALECT_PLAIN && !member->is_quorate) {
+        if (member->dialect == DIALECT_PLAIN) {
             const char *theirs = cib_feature_set_of_node(core->cib, member->name);
 
             lowest = lowest == NULL || feature_set_compare(theirs, lowest) < 0 ? theirs : lowest;
@@ -683,10 +683,8 @@ static bool is_local(const cib_core_t *core, const struct cib_op *op, const char
 void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
     static const char *const managers_only[] = {
-        "cib_term_exchange", "cib_step", "cib_copy_stamp", "cib_copy_stamp_7", "cib_term_id",
-        "cib_keeps_comments",
-        /* of earlier releases */
-        "cib_stamps", "cib_exchange", "cib_confirm", "cib_confirmation", "cib_stamp", "cib_term",
+        "cib_term_exchange", "cib_step", "cib_copy_stamp_7", "cib_term_id", "cib_keeps_comments",
+        "cib_copy_stamp", /* a node of 0.11 would take it for a stamp */
     };
     const char *name = xml_get(request, "cib_op"), *host = xml_get(request, "cib_host");
     const struct cib_op *op = cib_op_find(name);

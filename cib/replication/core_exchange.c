@@ -502,7 +502,6 @@ bool exchange_take(cib_core_t *core, const xmlNode *message)
     }
     member->dialect =
         MAX(member->dialect, xml_get_true(message, "cib_terms") ? DIALECT_STAMPS : DIALECT_PLAIN);
-    member->is_quorate = xml_get_true(message, "cib_stamps");
     if (member->dialect == DIALECT_STAMPS && g_strcmp0(what, "offer") == 0) {
         take_offer(core, member, message);
     } else if (g_strcmp0(what, "close") == 0) {

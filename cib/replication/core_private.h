@@ -10,7 +10,7 @@
 /* What a CIB manager is known to speak. */
 enum dialect {
     DIALECT_UNKNOWN, /* it has sent nothing yet */
-    DIALECT_PLAIN,   /* upstream, or an earlier release */
+    DIALECT_PLAIN,   /* upstream */
     DIALECT_STAMPS,
 };
 
@@ -18,9 +18,8 @@ enum dialect {
 struct member {
     char *name;
     enum dialect dialect;
-    bool is_quorate; /* although of DIALECT_PLAIN: release 0.3, with the feature set of Pacemaker 3.0.2 */
     unsigned votes;
-    bool keeps_comments; /* in what is created, if the request says so; release 0.10 does not */
+    bool keeps_comments; /* in what is created, if the request says so; known from its offer */
 
     bool in_term;    /* it has made an offer in the last exchange */
     long long saved; /* the last step of the term that is on its disk, or -1 */

@@ -72,7 +72,7 @@ void core_stamp_init(cib_core_t *core)
 
 char *cib_core_stamp(const cib_core_t *core)
 {
-    return stamp_text(&core->stamp, STAMP_FORMAT_7);
+    return stamp_text(&core->stamp);
 }
 
 void cib_core_set_stamp(cib_core_t *core, const char *text)
@@ -85,22 +85,16 @@ void cib_core_set_stamp(cib_core_t *core, const char *text)
 
 /* ---- messages ---- */
 
-/* Release 0.4 drops an offer whose cib_copy_stamp has a later format than its own. */
 void core_stamp_attach(const cib_core_t *core, xmlNode *message)
 {
-    g_autofree char *for_0_4 = stamp_text(&core->stamp, STAMP_FORMAT_6);
-    g_autofree char *whole = stamp_text(&core->stamp, STAMP_FORMAT_7);
+    g_autofree char *text = stamp_text(&core->stamp);
 
-    xml_set(message, "cib_copy_stamp", for_0_4);
-    xml_set(message, "cib_copy_stamp_7", whole);
+    xml_set(message, "cib_copy_stamp_7", text);
 }
 
 bool core_stamp_read(const xmlNode *message, struct offer *offer)
 {
-    const char *whole = xml_get(message, "cib_copy_stamp_7");
-
-    offer->knows_no_other_cluster = whole == NULL;
-    return stamp_parse(whole != NULL ? whole : xml_get(message, "cib_copy_stamp"), &offer->stamp);
+    return stamp_parse(xml_get(message, "cib_copy_stamp_7"), &offer->stamp);
 }
 
 /* ---- changes ---- */

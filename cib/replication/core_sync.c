@@ -216,14 +216,10 @@ xmlNode *core_ping_response(cib_core_t *core, const xmlNode *request)
     xmlNode *response = xml_new("ping_response");
     enum spelling spelling = generation_spelling(xml_get(request, "crm_feature_set"));
     char *digest = cib_digest(core->cib, CRM_FEATURE_SET, spelling);
-    struct cib_version own = cib_version_of(core->cib, 0);
 
     xml_set(response, "crm_feature_set", CRM_FEATURE_SET);
     xml_set(response, "digest", digest);
     xml_set(response, "cib_ping_id", xml_get(request, "cib_ping_id"));
-    xml_set_bool(response, "cib_current", core->primary || !core->awaits_copy);
-    /* the primary of an earlier release overrules every epoch above this one */
-    xml_setf(response, "cib_parted_epoch", "%lld.%lld", own.admin_epoch, own.epoch);
     xml_copy_attrs(xml_add(xml_add(response, "cib_calldata"), "cib"), core->cib);
     remember_own(core, request, digest);
     free(digest);

@@ -23,8 +23,7 @@ struct meeting {
     unsigned total;
     struct nodelist nodelist;
     unsigned long long votes;
-    bool knows_no_other_cluster; /* as one of the offers says */
-    GArray *known;               /* struct term */
+    GArray *known; /* struct term */
 };
 
 bool stamp_is_majority(unsigned long long votes, unsigned total)
@@ -145,7 +144,6 @@ static void pool_knowledge(struct meeting *m)
         m->total = MAX(m->total, offer->total);
         m->nodelist.voters = MAX(m->nodelist.voters, offer->nodelist.voters);
         m->nodelist.hosts = MAX(m->nodelist.hosts, offer->nodelist.hosts);
-        m->knows_no_other_cluster = m->knows_no_other_cluster || offer->knows_no_other_cluster;
         for (unsigned i = 0; i < offer->stamp.terms.length; i++) {
             learn(m, &offer->stamp.terms.term[i]);
         }
@@ -279,8 +277,7 @@ static bool descend_from_common_term(const struct terms *a, const struct terms *
 static bool lacks_commit_of_this_cluster(const struct meeting *m, const struct offer *copy)
 {
     for (const struct offer *other = m->offers; other < m->offers + m->count; other++) {
-        bool same_cluster =
-            m->knows_no_other_cluster || descend_from_common_term(&copy->stamp.terms, &other->stamp.terms);
+        bool same_cluster = descend_from_common_term(&copy->stamp.terms, &other->stamp.terms);
 
         if (are_rivals(copy, other) &&
             lacks_commit(m, &copy->stamp, &other->stamp, same_cluster ? NULL : &copy->nodelist)) {

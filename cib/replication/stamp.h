@@ -67,9 +67,8 @@ struct offer {
     bool has_status, had_quorum;
     unsigned votes, total; /* its own, and those of all configured nodes */
     struct nodelist nodelist;
-    uint64_t nonce;              /* random: its share of the next term's id */
-    bool knows_no_other_cluster; /* its manager takes every commit for this cluster's, so all must */
-    char digest[33];             /* of the configuration; empty if its manager does not compare digests */
+    uint64_t nonce;  /* random: its share of the next term's id */
+    char digest[33]; /* of the configuration; empty if the copy has no such section */
 };
 
 struct verdict {
@@ -104,14 +103,9 @@ uint64_t stamp_hash(uint64_t hash, const char *text);
 
 /* ---- stamp_text.c (cib.md §7.6) ---- */
 
-enum stamp_format {
-    STAMP_FORMAT_6 = 6, /* all that release 0.4 reads: terms have no node list and no ancestry */
-    STAMP_FORMAT_7 = 7,
-};
-
 /* For g_free(). */
-char *stamp_text(const struct stamp *stamp, enum stamp_format format);
-/* Malformed text changes nothing. */
+char *stamp_text(const struct stamp *stamp);
+/* It also reads the formats that earlier releases have stored. Malformed text changes nothing. */
 bool stamp_parse(const char *text, struct stamp *stamp);
 
 #endif

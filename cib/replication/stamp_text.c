@@ -12,26 +12,28 @@
 /* A stamp of format 5 has so many words before its marks. */
 #define OLD_WORDS 8u
 
+enum stamp_format {
+    STAMP_FORMAT_6, /* only read: its terms have no node list and no ancestry */
+    STAMP_FORMAT_7,
+};
+
 static const char *const state_names[] = {"minority", "open", "closed"};
 
-char *stamp_text(const struct stamp *stamp, enum stamp_format format)
+char *stamp_text(const struct stamp *stamp)
 {
     GString *text = g_string_new(NULL);
 
     g_string_printf(
-        text, "v%d promise=%lld:%" PRIx64 ":%" PRIx32 " committed=%" PRIx64 " foreign=%" PRIx64 " terms=",
-        (int)format, stamp->promise.number, stamp->promise.id, stamp->promise.voters, stamp->committed,
-        stamp->foreign);
+        text, "v7 promise=%lld:%" PRIx64 ":%" PRIx32 " committed=%" PRIx64 " foreign=%" PRIx64 " terms=",
+        stamp->promise.number, stamp->promise.id, stamp->promise.voters, stamp->committed, stamp->foreign);
     for (unsigned i = 0; i < stamp->terms.length; i++) {
         const struct term *term = &stamp->terms.term[i];
 
         g_string_append_printf(text, "%s%lld:%" PRIx64 ":%s:%lld:%lld:%lld:%lld", i > 0 ? "," : "",
                                term->number, term->id, state_names[term->state], term->spare, term->committed,
                                term->acknowledged, term->limit);
-        if (format == STAMP_FORMAT_7) {
-            g_string_append_printf(text, ":%" PRIx32 ":%" PRIx32 ":%d", term->nodelist.voters,
-                                   term->nodelist.hosts, term->is_ancestor);
-        }
+        g_string_append_printf(text, ":%" PRIx32 ":%" PRIx32 ":%d", term->nodelist.voters,
+                               term->nodelist.hosts, term->is_ancestor);
     }
     g_string_append(text, " marks=");
     for (unsigned i = 0; i < STAMP_MARKS && stamp->marks[i] != 0; i++) {

@@ -235,7 +235,7 @@ xmlNode *stamped(xmlNode *message, unsigned changes)
     for (unsigned i = 0; i < changes; i++) {
         stamp_change(&stamp, stamp.marks[0] + 1);
     }
-    text = stamp_text(&stamp, STAMP_FORMAT_7);
+    text = stamp_text(&stamp);
     xml_set(message, "cib_copy_stamp_7", text);
     xml_set(message, "cib_terms", "true");
     return message;

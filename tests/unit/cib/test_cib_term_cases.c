@@ -365,7 +365,9 @@ static void weaken(struct offer *offer)
 {
     struct terms *terms = &offer->stamp.terms;
 
-    offer->knows_no_other_cluster = world.flaw == ANY_CLUSTER_OVERRULES;
+    if (world.flaw == ANY_CLUSTER_OVERRULES) { /* all copies descend from a term in which nothing happened */
+        terms->term[terms->length++] = (struct term){.id = UINT64_MAX, .is_ancestor = true};
+    }
     offer->nodelist.hosts = world.flaw == NO_NODE_LIST ? 0 : offer->nodelist.hosts;
     for (struct term *term = terms->term; term < terms->term + terms->length; term++) {
         if ((world.flaw == IGNORE_IS_NO_QUORUM && term->state == TERM_NO_MAJORITY) ||

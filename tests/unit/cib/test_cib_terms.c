@@ -237,28 +237,6 @@ static void what_the_cluster_records_in_the_root_waits_for_no_disk(void **state)
     assert_true(told("replies to c: cib_modify 0"));
 }
 
-/* Releases 0.4 to 0.6 give such a change no mark. Nor do n2 and n3 here, which take it for a daemon's. */
-static void a_setting_of_the_root_reaches_the_disks_of_earlier_releases(void **state)
-{
-    cluster_of("123", 2);
-    request(0, CIB_OP_MODIFY, NULL, "<cib remote-tls-port='5560'/>", NULL);
-
-    xmlNode *message = ((struct letter *)g_queue_peek_tail(&group))->message;
-    XML_AUTO xmlNode *for_n1 = xml_copy(message);
-
-    cib_core_peer_message(nodes[0].core, "n1", for_n1);
-    xml_set(message, "cib_clientname", "crmd");
-    xml_unset(message, "cib_durable");
-    cut[0] = true;
-    deliver_next();
-    cut[0] = false;
-    work("1");
-    assert_false(told("replies to c: cib_modify"));
-    work("123");
-    assert_true(told("replies to c: cib_modify 0") && !told("warns"));
-    expect_equal_copies();
-}
-
 /* The request is one trip around the ring, and the reports of the disks are the other. */
 static void a_change_in_a_settled_term_takes_one_write_and_two_messages(void **state)
 {
@@ -530,24 +508,6 @@ static void upstream_is_not_waited_for(void **state)
     beside(UPSTREAM);
     change("1", "a");
     assert_true(acknowledged());
-}
-
-/* They wait for a node that shows one of their marks. */
-static void an_earlier_release_and_this_one_take_each_other_for_upstream(void **state)
-{
-    static const char *const theirs[] = {"cib_stamps", "cib_exchange", "cib_confirm", "cib_confirmation"};
-
-    beside("cib_op='noop' cib_stamps='true' cib_exchange='offer' cib_confirmation='hello' "
-           "cib_stamp='4 4 majority 7 6 2 6 2 1f'");
-    change("1", "a");
-    assert_true(acknowledged());
-    announce("1", 2);
-    create(0, "resources", "b");
-    for (const GList *item = group.head; item != NULL; item = item->next) {
-        for (size_t i = 0; i < G_N_ELEMENTS(theirs); i++) {
-            assert_null(xml_get(((struct letter *)item->data)->message, theirs[i]));
-        }
-    }
 }
 
 static void a_copy_without_a_stamp_counts_by_its_version(void **state)
@@ -1020,7 +980,7 @@ static void a_partition_that_ignores_quorum_counts_as_having_it(void **state)
     assert_false(minority_wins_with(POLICY("a", "", "ignore") POLICY("cib-bootstrap-options", "", "stop")));
 }
 
-/* ---- release 0.4 ---- */
+/* ---- a stamp that release 0.4 has stored ---- */
 
 #define STAMP_OF_0_4 "v6 promise=2:b:7 committed=f foreign=0 terms=2:b:open:0:1:1:1 marks=f"
 
@@ -1045,26 +1005,6 @@ static void the_commits_of_format_6_belong_to_the_node_list_of_its_promise(void 
 {
     assert_true(format_6_overrules_under(7));
     assert_false(format_6_overrules_under(8));
-}
-
-static void release_0_4_gets_its_stamp_back_as_it_wrote_it(void **state)
-{
-    cib_core_set_stamp(nodes[0].core, STAMP_OF_0_4);
-    announce("1", 1);
-    assert_string_equal(attr(((struct letter *)g_queue_peek_head(&group))->message, "cib_copy_stamp"),
-                        STAMP_OF_0_4);
-}
-
-/* It lets every commit overrule, and would wait in vain for the copy that it has chosen. */
-static void beside_release_0_4_all_choose_as_it_does(void **state)
-{
-    n2_was_a_cluster_of_one(1);
-    changes("1", "real", 5);
-    announce("123", 3);
-    xml_unset(((struct letter *)g_queue_peek_tail(&group))->message, "cib_copy_stamp_7");
-    deliver();
-    assert_non_null(find(0, "resources", "trial0"));
-    expect_equal_copies();
 }
 
 /* ---- n1 and n2 have run apart, and meet ---- */
@@ -1234,7 +1174,6 @@ int main(void)
         terms_test(most_disks_have_it_first),
         terms_test(a_setting_of_the_root_is_kept_like_any_change),
         terms_test(what_the_cluster_records_in_the_root_waits_for_no_disk),
-        terms_test(a_setting_of_the_root_reaches_the_disks_of_earlier_releases),
         terms_test(a_change_in_a_settled_term_takes_one_write_and_two_messages),
         terms_test(a_term_is_promised_before_it_is_used),
         terms_test(what_is_not_written_does_not_wait),
@@ -1251,7 +1190,6 @@ int main(void)
         terms_test(nodes_without_a_cib_manager_are_not_waited_for),
         terms_test(a_silent_member_is_no_disk),
         terms_test(upstream_is_not_waited_for),
-        terms_test(an_earlier_release_and_this_one_take_each_other_for_upstream),
         terms_test(a_copy_without_a_stamp_counts_by_its_version),
         terms_test(a_loss_costs_two_small_messages_and_a_write_a_node),
         terms_test(a_newcomer_gets_the_copy_and_what_overtakes_it),
@@ -1278,8 +1216,6 @@ int main(void)
         terms_test(a_commit_under_an_earlier_list_overrules_a_copy_from_a_common_term),
         terms_test(a_partition_that_ignores_quorum_counts_as_having_it),
         terms_test(the_commits_of_format_6_belong_to_the_node_list_of_its_promise),
-        terms_test(release_0_4_gets_its_stamp_back_as_it_wrote_it),
-        terms_test(beside_release_0_4_all_choose_as_it_does),
         terms_test(who_changed_nothing_never_wins_against_changes_with_quorum),
         terms_test(changes_with_quorum_outweigh_those_without),
         terms_test(the_higher_epoch_wins_among_equals),

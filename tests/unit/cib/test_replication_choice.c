@@ -255,8 +255,6 @@ static void a_commit_under_another_node_list_does_not_overrule(void **state)
         a->nodelist = cases[i].of_a;
         assert_int_equal(winner_of(2), cases[i].winner);
     }
-    c->knows_no_other_cluster = true;
-    assert_int_equal(winner_of(3), 'b');
 }
 
 static void knowing_of_a_term_does_not_make_two_copies_one_cluster(void **state)

@@ -191,12 +191,6 @@ static void a_starting_manager_serves_nobody_before_it_has_upstreams_answer(void
         receive("n2", with(same_copy(cases[i].version), cases[i].addressee));
         expect_sent(cases[i].sent);
         assert_int_equal(cib_core_awaits_copy(n1.core), cases[i].still_waits);
-        submit(command(CIB_OP_PING, NULL, NULL));
-        assert_int_equal(xml_get_true(below(last("reply"), "ping_response"), "cib_current"),
-                         !cases[i].still_waits);
-        submit(command(CIB_OP_PRIMARY, NULL, NULL));
-        submit(command(CIB_OP_PING, NULL, NULL));
-        expect_attributes(below(last("reply"), "ping_response"), "cib_current='true'");
     }
     boot(3);
     receive("n2", with(same_copy("epoch='0'"), "cib_isreplyto='n1'"));
@@ -311,8 +305,7 @@ static void of_two_different_copies_the_higher_version_spreads(void **state)
 
     boot_as_primary();
     ping_all();
-    expect_attributes(below(last("ping"), "ping_response"),
-                      "cib_parted_epoch='0.1' crm_feature_set='" CRM_FEATURE_SET "'");
+    expect_attributes(below(last("ping"), "ping_response"), "crm_feature_set='" CRM_FEATURE_SET "'");
     expect_attributes(below(last("ping"), "cib"), "epoch='1'");
     for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
         receive(cases[i].from, answer(cases[i].response, cases[i].version));
@@ -428,7 +421,6 @@ static void changes_count_as_on_the_oldest_upstream_member(void **state)
     assert_false(idle_replacement_counts("3.19.5", "", "3.20.5"));
     assert_false(idle_replacement_counts("3.20.5", "", "3.16.1"));
     assert_true(idle_replacement_counts("3.16.1", "cib_terms='true'", "3.20.0"));
-    assert_true(idle_replacement_counts("3.16.1", "cib_stamps='true'", "3.20.0"));
 }
 
 /* The feature sets of 2.1.5, 2.1.6, 2.1.7, 2.1.8, 2.1.9 to 2.1.11, and 3.0.0. */
@@ -507,16 +499,14 @@ static void created_comments_stay_unless_a_member_makes_elements_of_them(void **
         run_tool(with(commented(), "cib_keeps_comments='true'")); /* no client has a say in it */
         assert_int_equal(has_the_comments(), k >= 3);
     }
-    for (int n3_is_of_0_10 = 0; n3_is_of_0_10 < 2; n3_is_of_0_10++) {
-        boot(3);
-        regroup("123");
-        echo();
-        expect_attributes(last("offer"), "cib_keeps_comments='true'");
-        receive("n2", with(offer(), "cib_keeps_comments='true'"));
-        receive("n3", with(offer(), n3_is_of_0_10 ? "" : "cib_keeps_comments='true'"));
-        run_tool(commented());
-        assert_int_equal(has_the_comments(), !n3_is_of_0_10);
-    }
+    boot(3);
+    regroup("123");
+    echo();
+    expect_attributes(last("offer"), "cib_keeps_comments='true'");
+    receive("n2", with(offer(), "cib_keeps_comments='true'"));
+    receive("n3", with(offer(), "cib_keeps_comments='true'"));
+    run_tool(commented());
+    assert_true(has_the_comments());
 }
 
 int main(void)

@@ -47,7 +47,6 @@ static void an_offer_has_all_that_the_peers_decide_by(void **state)
     expect_attributes(last("offer"),
                       "admin_epoch='3' epoch='4' num_updates='6' cib_votes='2' cib_total_votes='6' "
                       "cib_nodelist='7' cib_hosts='8' cib_has_status='false' have-quorum='false'");
-    assert_true(g_str_has_prefix(xml_get(last("offer"), "cib_copy_stamp"), "v6 "));
     assert_true(g_str_has_prefix(xml_get(last("offer"), "cib_copy_stamp_7"), "v7 "));
     record(NULL, "<cib have-quorum='1'/>");
     regroup("12");
@@ -71,11 +70,11 @@ static void equal_stamps_and_versions_do_not_hide_another_configuration(void **s
     forget();
     receive("n2", with(offer(), "cib_config_digest='0123456789abcdef0123456789abcdef'"));
     receive("n3", with(offer(), same));
-    receive("n4", offer()); /* of an earlier release, which would not wait for a copy */
+    receive("n4", offer()); /* without a digest, so it does not wait for a copy */
     expect_sent("copy>n2");
 }
 
-/* A winner of an earlier release sends no digest, and no copy because of one. */
+/* A winner without a digest sends no copy because of one. */
 static void a_loser_with_another_configuration_waits_for_the_copy(void **state)
 {
     for (int has_digest = 0; has_digest < 2; has_digest++) {
