@@ -2,7 +2,7 @@
  * The cfg service: a reload on all nodes, and what became of it on each (services.md 3.2.1).
  *
  * Each node multicasts a report when its reload ends, or has to wait for a host name. The reports go into
- * cmap, where corosync-cfgtool reads them. Upstream nodes and earlier releases send none, and ignore them.
+ * cmap, where corosync-cfgtool reads them. Upstream nodes send none, and ignore them.
  */
 #include "corosync/services/cfg.h"
 

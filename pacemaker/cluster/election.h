@@ -31,7 +31,7 @@ void election_free(election_t *e);
 void election_set_period(election_t *e, unsigned ms);
 enum election_state election_state(const election_t *e);
 /* Marks a vote or a join message as coming from a node that follows newer generations. A peer whose
- * messages lack the mark is foreign: upstream, or an earlier release of Quorate (generations.md §2). */
+ * messages lack the mark is foreign: it runs upstream (generations.md §2). */
 void election_introduce(xmlNode *msg);
 bool election_is_foreign(const xmlNode *msg);
 /* A message (attribute src set) that shows its sender's generation. election_count() calls it for votes. */

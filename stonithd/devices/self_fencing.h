@@ -23,7 +23,7 @@ enum {
     SBD_ASSUMED = -2, /* set by an administrator or by release 0.3 for a node that cannot report */
 };
 
-/* Whether that sbd has a disk, numbered as by bool_parse(). Upstream and releases before 0.10 do not say. */
+/* Whether that sbd has a disk, numbered as by bool_parse(). Upstream does not say. */
 enum sbd_disk { SBD_DISK_UNKNOWN = -1, SBD_DISK_NO = 0, SBD_DISK_YES = 1 };
 
 /* A value of stonith-watchdog-timeout in milliseconds; 0: off; negative: twice the node's own timeout.

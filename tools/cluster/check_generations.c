@@ -129,7 +129,7 @@ static void check_dc(const struct cluster *c)
         printf("ok\tDC: %s has feature set %s (Pacemaker %s), which Quorate follows\n", name, set,
                release_of(set));
         if (generation_has(set, TRAIT_SYNC_POINTS)) {
-            printf("\tPacemaker 2.1.5 and Quorate up to release 0.2 cannot join under this DC\n");
+            printf("\tPacemaker 2.1.5 cannot join under this DC\n");
         }
         if (generation_has(set, TRAIT_NODE_STATE_TIMES) &&
             bool_parse(option_value(c->options, "have-watchdog")) == 1) {

@@ -23,9 +23,6 @@ struct answer {
     uint8_t present[RECORD_FILES];
 };
 
-/* A recorder of release 0.5 has no files of facts. */
-#define SHORTEST_ANSWER ((ssize_t)offsetof(struct answer, present[RECORD_OLD_FACTS]))
-
 union descriptors {
     struct cmsghdr header;
     char room[CMSG_SPACE(sizeof(int) * RECORD_FILES)];
@@ -158,7 +155,7 @@ int access_ask(const char *folder, int files[RECORD_FILES])
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     if (connect(fd, (struct sockaddr *)&address, sizeof(address)) < 0) {
         answer.rc = errno == EACCES ? -EACCES : -ENOTCONN;
-    } else if (recvmsg(fd, &message, MSG_CMSG_CLOEXEC) < SHORTEST_ANSWER) {
+    } else if (recvmsg(fd, &message, MSG_CMSG_CLOEXEC) < (ssize_t)sizeof(answer)) {
         answer.rc = -ENOTCONN;
     } else if (CMSG_FIRSTHDR(&message) != NULL) {
         count = MIN(RECORD_FILES, (control.header.cmsg_len - CMSG_LEN(0)) / sizeof(int));

@@ -50,15 +50,16 @@ crm_exit_t res_cmd_standards(struct res *r)
 {
     char **list = rsc_list_standards();
 
-    if (r->out->kind == OUTPUT_XML && list[0] != NULL) {
-        /* the reference's form; that of our first releases follows */
-        out_list_begin(r->out, NULL, NULL, "standards");
-        for (char **item = list; *item != NULL; item++) {
-            out_list_item(r->out, NULL, "%s", *item);
-        }
-        out_list_end(r->out);
+    if (r->out->kind != OUTPUT_XML || list[0] == NULL) {
+        return list_or_error(r, list, NULL, NULL, NULL, NULL, "No standards found");
     }
-    return list_or_error(r, list, "standards", "standard", NULL, NULL, "No standards found");
+    out_list_begin(r->out, NULL, NULL, "standards");
+    for (char **item = list; *item != NULL; item++) {
+        out_list_item(r->out, NULL, "%s", *item);
+    }
+    out_list_end(r->out);
+    g_strfreev(list);
+    return CRM_EX_OK;
 }
 
 crm_exit_t res_cmd_providers(struct res *r)

@@ -583,9 +583,7 @@ static int post(ipc_conn_t *conn, const xmlNode *msg, int32_t id, uint32_t flags
     } else {
         for (unsigned i = 0, count = ipc_text_messages(length, conn->buffer_size); rc == 0 &&
              i < count; i++) {
-            /* a server of release 0.4 acknowledges each part, which must not pass for the response */
-            bytes = ipc_text_message(i + 1 < count ? next_id() : id, flags | OWN_FLAGS, text, length,
-                                     conn->buffer_size, i);
+            bytes = ipc_text_message(id, flags | OWN_FLAGS, text, length, conn->buffer_size, i);
             rc = bytes != NULL ? 0 : -ENOMEM;
             g_queue_push_tail(&messages, bytes);
         }

@@ -208,7 +208,7 @@ void node_leave(struct sim *s, struct sim_node *n)
     node_stop(s, n);
 }
 
-/* Upstream and older releases try every merge. */
+/* Upstream tries every merge. */
 static void forget_apart(struct sim_node *n)
 {
     if (n->old) {

@@ -42,7 +42,7 @@ def scenarios():
         yield cluster(number), "", ["ok DC: node1 has feature set %s (Pacemaker %s)" % (number, release)]
     yield cluster(V300, V300, schema="4.0"), "", [
         "ok DC: node1 has feature set 3.20.0 (Pacemaker 3.0.0)",
-        "Pacemaker 2.1.5 and Quorate up to release 0.2 cannot join",
+        "Pacemaker 2.1.5 cannot join",
         "ok schema: pacemaker-4.0",
         "upstream nodes that lack it cannot join",
         "ok spelling:",

@@ -216,7 +216,7 @@ class Collector:
         return has_two_node and settings.get("quorum.auto_tie_breaker") != "1" and not disks.strip()
 
     def resource_problems(self, node: cib.Node) -> list[agents.Problem]:
-        """Only of the kinds that release 0.4 knows, which may compare these facts. The others are remarks."""
+        """A missing agent and an enabled unit. The other problems become remarks."""
         problems = []
         for problem in agents.resource_facts(node, self.request.unconfined):
             if problem.kind == agents.NOT_CHECKED:

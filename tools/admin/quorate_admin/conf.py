@@ -59,7 +59,7 @@ def name_of(node: dict[str, str]) -> str:
 
 
 def text_digest(text: str) -> str:
-    """Without layout and comments. The facts of release 0.4 have only this one."""
+    """Without layout and comments. It is compared where a node's file could not be parsed."""
     lines = [" ".join(line.split()) for line in text.splitlines()]
     essence = "\n".join(line for line in lines if line and not line.startswith("#"))
     return hashlib.sha256(re.sub(r" ?([:{]) ?", r"\1", essence).encode()).hexdigest()
