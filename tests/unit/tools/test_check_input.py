@@ -14,7 +14,7 @@ import sys
 import tempfile
 from unittest import mock
 
-from lib import cibs, tap
+from lib import cibs, releases, tap
 from lib.unpacked_package import unpack, write
 
 # As release 0.4 has saved them
@@ -42,6 +42,14 @@ ENVIRONMENTS = [
     ("A=1\n;A=2\n#A=3\nA\n", "1"), ("A=1\nexport A=2\n", "1"), ('B="\nA=1\n"\n', None), ("A=1\nA=\n", ""),
     ("A='x' \"y\"z", "xyz"), ("\n\nA=x\\", "x"),
 ]
+# What pacemakerd --version and crm_simulate say, and whether that stack is too old
+IMPLEMENTED = "Pacemaker 2.1.5\nImplemented by Quorate %s (commit 0123456789ab), independently of"
+WRITTEN = "Pacemaker 2.1.5\nWritten by Andrew Beekhof and the Pacemaker project contributors"
+STACKS = [(IMPLEMENTED % version, "--explain", is_old) for version, is_old in (
+    ("0.1.0", True), ("0.9.0", True), ("0.10.0", True), ("0.11.0", False), ("0.12.0", False),
+    ("1.0.0", False))]
+STACKS += [(WRITTEN, "--explain", True), (WRITTEN, "--simulate", False),
+           (WRITTEN, "--explain Quorate 0.12.0", False)]      # upstream, and an unpacked Quorate in PATH
 CONF = """\ufefftotem {
     version: 2
     secauth: on
@@ -124,6 +132,21 @@ class Test:
         reordered = CONF.replace("    version: 2\n    secauth: on\n", "secauth:on\n# why\nversion: 2\n")
         tap.expect(conf.parse(own, reordered).digest() == parsed.digest(), "the order of keys counts")
         tap.expect("closing brace" in conf.parse(own, CONF + "quorum {\n").error, "an open section is read")
+
+    def old_release(self):
+        tap.expect(module("release").OLDEST_PEER == releases.previous().version, "NEWS names another one")
+        stack, step = self.tmp + "/stack", "Upgrade all nodes to 0.11 first, or stop the whole cluster"
+        for version, options, is_old in STACKS:
+            write(stack + "/pacemakerd", "#!/bin/sh\necho '%s\nSupporting v3.16.1'\n" % version, 0o755)
+            write(stack + "/crm_simulate", "#!/bin/sh\necho %s\n" % options, 0o755)
+            with mock.patch.dict(os.environ, PATH=stack + os.pathsep + os.environ["PATH"]):
+                said = self.run("--corosync-conf", self.tmp + "/none")[1]
+                versions = vars(module("collect").versions())
+            tap.expect(("problem  release: " in said and step in said) == is_old, version + "\n" + said)
+            said = self.compare({**FACTS, "versions": versions})[1]
+            tap.expect(("problem  [release-too-old] On a" in said and step in said) == is_old, said)
+            tap.expect("skipped  the release" not in said, said)
+        tap.expect("skipped  the release of Quorate on a" in self.compare(FACTS)[1], "old facts count as new")
 
     def old_facts(self):
         status, said = self.compare(FACTS)
@@ -260,6 +283,7 @@ def main():
                 ("a remote node of a stored CIB is not lost", test.stored_with_remote_node),
                 ("an environment is read as systemd reads it", test.environment_files),
                 ("corosync.conf is read as corosync reads it", test.corosync_conf),
+                ("a release before the previous one is a problem", test.old_release),
                 ("the facts of release 0.4 open", test.old_facts),
                 ("the newest configuration is named, and a primary is started with care", test.stopped_nodes),
                 ("damaged facts get a message", test.damaged_facts),

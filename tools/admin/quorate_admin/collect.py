@@ -11,7 +11,7 @@ import tempfile
 from dataclasses import dataclass
 from typing import Any, Optional
 
-from quorate_admin import agents, cib, conf, environment, facts, mistakes, proof, sbd, system, verify
+from quorate_admin import agents, cib, conf, environment, facts, mistakes, proof, release, sbd, system, verify
 from quorate_admin.facts import (NOTE, PROBLEM, SKIPPED, CibFacts, Conf, Facts, Finding, Interface, Sbd,
                                  Versions)
 from quorate_admin.facts import rejection
@@ -80,8 +80,9 @@ def versions() -> Versions:
     said = system.run("pacemakerd", "--features").out
     feature_set = re.search(r"Supporting v([\d.]+)", said)
     engine = re.search(r"version '?(\d[\d.]*)", system.run("corosync", "-v").out)
-    return Versions(feature_set[1] if feature_set else "", engine[1] if engine else "",
-                    "quorate" in (said + system.run("pacemakerd", "--version").out).lower())
+    installed = release.installed() if feature_set else ""
+    return Versions(feature_set[1] if feature_set else "", engine[1] if engine else "", bool(installed),
+                    installed)
 
 
 def proof_remark(node: cib.Node) -> tuple[str, Finding]:

@@ -58,6 +58,7 @@ class Versions:
     feature_set: str                    # empty if Pacemaker is not installed
     corosync: str
     is_quorate: bool
+    release: Optional[str] = None       # of Quorate; empty with upstream
 
 
 @dataclass

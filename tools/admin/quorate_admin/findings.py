@@ -5,7 +5,7 @@ import ipaddress
 import shlex
 from typing import Iterable, Iterator, Mapping
 
-from quorate_admin import proof
+from quorate_admin import proof, release
 from quorate_admin.agents import REJECTIONS, Answer
 from quorate_admin.collect import PCSD_PORT
 from quorate_admin.facts import ADVICE, NOTE, PROBLEM, SKIPPED, CibFacts, Facts, Finding, Interface, Nodes
@@ -255,6 +255,14 @@ def check_versions(nodes: Nodes) -> Iterator[Finding]:
                           "accept the CIB. Upgrade that node.")
 
 
+def check_releases(nodes: Nodes) -> Iterator[Finding]:
+    versions = {name: facts.versions for name, facts in nodes.items() if facts.versions.is_quorate}
+    if old := [name for name, version in versions.items() if release.is_too_old(version.release or "")]:
+        yield Finding("release-too-old", listed(old), f"On {listed(old)}, the stack is {release.TOO_OLD}")
+    if unknown := [name for name, version in versions.items() if version.release is None]:
+        yield not_checked(f"the release of Quorate on {listed(unknown)}", "the facts do not name it")
+
+
 def check_offset(name: str, least: float, most: float) -> Iterator[Finding]:
     """The node's clock is ahead of this machine's by something between the two, in seconds."""
     if least > OFFSET_MAX_S or most < -OFFSET_MAX_S:
@@ -416,8 +424,8 @@ def merge_remarks(nodes: Nodes) -> Iterator[Finding]:
 
 
 CHECKS = (check_names, check_interfaces, check_connections, check_conf, check_remote_key, check_units,
-          check_versions, check_clocks, check_resources, check_devices, check_assumed_targets, check_sbd,
-          show_proofs, check_coverage)
+          check_versions, check_releases, check_clocks, check_resources, check_devices,
+          check_assumed_targets, check_sbd, show_proofs, check_coverage)
 
 
 def compare(nodes: Nodes, others: list[Finding]) -> list[Finding]:

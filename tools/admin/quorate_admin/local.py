@@ -6,7 +6,7 @@ import shutil
 import xml.etree.ElementTree as ET
 from typing import Iterator, NamedTuple, Optional
 
-from quorate_admin import cib, conf, failovers, programs, sbd, system, verify
+from quorate_admin import cib, conf, failovers, programs, release, sbd, system, verify
 from quorate_admin.facts import NOTE, PROBLEM, SKIPPED
 from quorate_admin.programs import INSTALLED, Programs
 from quorate_admin.verify import Line
@@ -36,6 +36,11 @@ def check_packages(package: Optional[str]) -> Line:
     if removed:
         return Line(OK, "packages: takes the places of " + " ".join(sorted(removed)))
     return Line(OK, "packages: none has to go")
+
+
+def check_release() -> Iterator[Line]:
+    if release.is_too_old(release.installed()):
+        yield Line(PROBLEM, "release: the installed stack is " + release.TOO_OLD)
 
 
 def check_corosync(own: Programs, path: str) -> Iterator[Line]:
@@ -212,6 +217,7 @@ def check(own: Programs, package: Optional[str], conf_path: str, cib_path: Optio
     is_root = os.geteuid() == 0
     if not is_root:
         yield Line(NOTE, "user: you are not root, so files that are there may seem to be missing")
+    yield from check_release()
     yield check_packages(package)
     yield from check_defaults(own)
     yield from check_corosync(own, conf_path)
