@@ -11,6 +11,8 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
+#include "pacemaker/common/task.h"
+
 #define LRMD_PROTOCOL_VERSION "1.2"
 
 /* Call options (lrmd_callopt). */
@@ -39,6 +41,7 @@ typedef struct {
     const char *node;             /* as given to lrmd_client_new_remote(), NULL for the local executor */
     const char *rsc_id;
     const char *op_type;          /* action as requested */
+    enum pcmk_task task;          /* what op_type names */
     const char *user_data;        /* transition key given to lrmd_exec() */
     int call_id;                  /* of the (latest merged) lrmd_exec() */
     int connection_rc;            /* LRMD_EVENT_CONNECT: 0 or negative errno */

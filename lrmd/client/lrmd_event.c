@@ -23,6 +23,7 @@ void lrmd_event_read(lrmd_event_t *event, const xmlNode *msg)
     event->rc = xml_int_or(msg, "lrmd_exec_rc", OCF_UNKNOWN_ERROR);
     event->status = xml_int_or(msg, "lrmd_exec_op_status", EXEC_UNKNOWN);
     event->op_type = xml_get(msg, "lrmd_rsc_action");
+    event->task = task_named(event->op_type);
     event->user_data = xml_get(msg, "lrmd_rsc_userdata_str");
     event->timeout_ms = xml_get_unsigned(msg, "lrmd_timeout");
     event->interval_ms = xml_get_unsigned(msg, "lrmd_rsc_interval");

@@ -73,14 +73,14 @@ void alert_resource(struct crmd *c, const char *node, const lrmd_event_t *event)
 {
     GHashTable *details;
     int target_rc = event_target_rc(event->user_data);
-    bool is_notification = same_text(event->op_type, "notify"); /* the history has no failure of one either */
+    bool is_notification = event->task == TASK_NOTIFY; /* the history has no failure of one either */
     int rc = is_notification ? OCF_OK : event->rc;
     int status = is_notification ? EXEC_DONE : event->status;
 
-    if (c->lrm->alerts == NULL || same_text(event->op_type, "meta-data")) {
+    if (c->lrm->alerts == NULL || event->task == TASK_META_DATA) {
         return;
     }
-    if (event->interval_ms == 0 && event->rc == target_rc && same_text(event->op_type, "monitor")) {
+    if (is_probe(event->task, event->interval_ms) && event->rc == target_rc) {
         return;
     }
     if (event->status == EXEC_CANCELLED && lrm_is_connection(c, event->rsc_id)) {

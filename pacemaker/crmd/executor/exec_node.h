@@ -26,6 +26,7 @@ struct rsc_history {
 struct pending_op {
     struct lrmd_rsc_info info; /* the executor may have been told to forget the resource meanwhile */
     char *op_type, *op_key, *user_data;
+    enum pcmk_task task; /* what op_type names */
     unsigned interval_ms;
     int call_id;
     long long start_time, lock_time;

@@ -35,7 +35,7 @@ void lrm_count_witnesses(const struct crmd *c, xmlNode *msg);
 GHashTable *request_params(const xmlNode *data); /* parameters of a request; the caller's */
 
 /* ---- the history ---- */
-bool op_recordable(const char *op);
+bool task_is_recorded(enum pcmk_task task);
 void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
                     const lrmd_event_t *event, const char *origin);
 /* This node's, for the join; NULL: not available. */

@@ -45,6 +45,7 @@ int lrm_register(struct crmd *c, struct exec_node *node, const struct lrmd_rsc_i
 int lrm_find_resource(struct crmd *c, struct exec_node *node, const xmlNode *data);
 
 /* ---- lrm_params.c ---- */
+enum pcmk_task request_task(const xmlNode *msg);
 unsigned request_param_ms(GHashTable *params, const char *name);
 void event_of_request(struct exec_node *node, const xmlNode *data, const char *rsc_id, const char *class,
                       const char *op, lrmd_event_t *event);
@@ -156,10 +157,10 @@ struct agent_metadata *metadata_parse(const char *text, const char *class);
 void metadata_free(void *metadata);
 bool metadata_legacy_reload(const struct agent_metadata *metadata);
 void digests_add(struct crmd *c, xmlNode *op, const struct lrmd_rsc_info *info, const lrmd_event_t *event,
-                 const char *op_type, const char *feature_set);
+                 const char *feature_set);
 bool class_has_params(const char *class);
 /* Operation needs the agent's metadata for its digests. */
-bool metadata_wanted(const char *class, const char *op);
+bool metadata_wanted(const char *class, enum pcmk_task task);
 /* The operation's own digest. */
 void digest_add(const struct crmd *c, xmlNode *op, GHashTable *params);
 

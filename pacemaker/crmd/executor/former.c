@@ -41,19 +41,16 @@ void former_keep(struct crmd *c, const xmlNode *history)
  * 2. The operation may have failed, and the service may still run here.
  * 3. It is reported as running in its earlier role, so that the DC stops it.
  * Scenario: an_operation_with_an_unknown_end_counts_as_not_done. */
-static bool leaves_in_doubt(const xmlNode *op)
+static bool leaves_in_doubt(const struct history_entry *entry)
 {
-    int status = entry_status(op);
-    const char *task = text_or(xml_get(op, "operation"), "");
+    bool is_unanswered = entry->status == EXEC_PENDING || entry->status == EXEC_NOT_CONNECTED;
 
-    return ((status == EXEC_PENDING || status == EXEC_NOT_CONNECTED) && strcmp(task, "monitor") != 0) ||
-           g_str_has_prefix(task, "migrate_");
+    return (is_unanswered && entry->task != TASK_MONITOR) || task_is_migration(entry->task);
 }
 
-static void write_as_running(xmlNode *op, const char *rsc_id)
+static void write_as_running(xmlNode *op, const char *rsc_id, enum pcmk_task was)
 {
-    const char *was = text_or(xml_get(op, "operation"), "");
-    const char *task = strcmp(was, "promote") == 0 || strcmp(was, "demote") == 0 ? "promote" : "start";
+    const char *task = task_name(was == TASK_PROMOTE || was == TASK_DEMOTE ? TASK_PROMOTE : TASK_START);
     char *key = op_key_text(rsc_id, task, 0);
     g_autofree char *magic =
         transition_magic_text(EXEC_DONE, OCF_OK, text_or(xml_get(op, "transition-key"), ""));
@@ -67,7 +64,7 @@ static void write_as_running(xmlNode *op, const char *rsc_id)
     g_free(key);
 }
 
-static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *last)
+static void add_last(xmlNode *resources, const xmlNode *former, const struct history_entry *last)
 {
     const char *rsc_id = xml_id(former);
     char *id = op_key_text(rsc_id, "last", 0);
@@ -78,11 +75,11 @@ static void add_last(xmlNode *resources, const xmlNode *former, const xmlNode *l
             resource = xml_add(resources, "lrm_resource");
             xml_copy_attrs(resource, former);
         }
-        xmlNode *op = xml_add_copy(resource, last);
+        xmlNode *op = xml_add_copy(resource, last->xml);
 
         xml_set(op, "id", id);
-        if (leaves_in_doubt(op)) {
-            write_as_running(op, rsc_id);
+        if (leaves_in_doubt(last)) {
+            write_as_running(op, rsc_id, last->task);
         }
         if (entry_status(op) != EXEC_PENDING) {
             xml_set_int(op, "call-id", 0);
@@ -104,7 +101,7 @@ void former_add(const struct crmd *c, xmlNode *resources)
         const struct history_entry last = entry_latest(former);
 
         if (last.xml && entry_shows(&last) != SHOWS_STOPPED && !xml_is_connection(former)) {
-            add_last(resources, former, last.xml);
+            add_last(resources, former, &last);
         }
     }
 }
@@ -126,7 +123,7 @@ bool former_overlooked(const struct crmd *c)
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const lrmd_event_t *latest = history_latest(value);
 
-        if (latest && latest->rc == OCF_OK && strcmp(latest->op_type, "monitor") == 0) {
+        if (latest && latest->rc == OCF_OK && latest->task == TASK_MONITOR) {
             return true;
         }
     }

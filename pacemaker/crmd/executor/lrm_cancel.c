@@ -26,6 +26,7 @@ void lrm_inherit_recurring(struct crmd *c, struct exec_node *node, const struct 
 
             pending->info.id = g_strdup(id);
             pending->op_type = g_strdup(task);
+            pending->task = task_named(task);
             pending->op_key = op_key_text(id, task, interval_ms);
             pending->interval_ms = interval_ms;
             pending->inherited = true;

@@ -27,7 +27,8 @@ static void answer(struct crmd *c, struct exec_node *node, const xmlNode *msg, c
     bool engine = from_engine(msg);
     const char *key = text_or(xml_get(data, "transition-key"), xml_get(msg, "transition-key"));
     lrmd_event_t event = {
-        .node = node ? node->name : NULL, .rsc_id = rsc_id, .op_type = "delete", .user_data = key,
+        .node = node ? node->name : NULL, .rsc_id = rsc_id, .op_type = "delete", .task = TASK_DELETE,
+        .user_data = key,
         .run_time = c->ops.wall(c->arg), .rcchange_time = c->ops.wall(c->arg),
         .rc = rc == 0 ? OCF_OK : rc == -EACCES ? OCF_INSUFFICIENT_PRIV : OCF_UNKNOWN_ERROR,
         .status = rc == 0 ? EXEC_DONE : EXEC_ERROR,

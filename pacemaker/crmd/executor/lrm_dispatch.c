@@ -4,12 +4,12 @@
 #define NO_CONNECTION "Local node has no connection to remote"
 
 /* Nothing recurs without a connection, so a cancellation is done. Its failure could not be recorded. */
-static void not_connected(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *op)
+static void not_connected(struct crmd *c, struct exec_node *node, const xmlNode *msg, enum pcmk_task task)
 {
     struct lrmd_rsc_info info = {0};
     bool is_unknown = lrm_node_find(c, node->name) == NULL;
 
-    if (same_text(op, "cancel") && info_of_request(message_data(msg), &info)) {
+    if (task == TASK_CANCEL && info_of_request(message_data(msg), &info)) {
         lrm_cancel(c, node, msg, &info);
     } else {
         lrm_fake_result(c, node, msg, OCF_UNKNOWN_ERROR, EXEC_NOT_CONNECTED,
@@ -19,7 +19,7 @@ static void not_connected(struct crmd *c, struct exec_node *node, const xmlNode 
     c->lrm->connections->still_lost(c, node->name);
 }
 
-static void operation_request(struct crmd *c, struct exec_node *node, const xmlNode *msg, const char *op)
+static void operation_request(struct crmd *c, struct exec_node *node, const xmlNode *msg, enum pcmk_task task)
 {
     const xmlNode *data = message_data(msg);
     struct lrmd_rsc_info info = {0};
@@ -27,13 +27,13 @@ static void operation_request(struct crmd *c, struct exec_node *node, const xmlN
 
     switch (rc) {
     case 0:
-        if (same_text(op, "cancel")) {
+        if (task == TASK_CANCEL) {
             lrm_cancel(c, node, msg, &info);
         } else {
             lrm_execute_with_metadata(c, node, msg, &info);
         }
         break;
-    case -ENOTCONN: not_connected(c, node, msg, op); break;
+    case -ENOTCONN: not_connected(c, node, msg, task); break;
     case -ECANCELED: break;
     case -EINVAL:
         log_err("Invalid resource definition for %s",
@@ -82,27 +82,24 @@ void lrm_invoke(struct crmd *c, const xmlNode *msg)
 void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg)
 {
     const xmlNode *data = message_data(msg);
-    const char *task = xml_get(msg, "crm_task");
-    const char *op = xml_get(data, "operation");
+    const char *kind = xml_get(msg, "crm_task");
+    enum pcmk_task task = same_text(kind, "lrm_delete") ? TASK_DELETE : request_task(msg);
 
-    if (same_text(task, "lrm_delete")) {
-        op = "delete";
-    }
-    if (same_text(task, "lrm_refresh")) {
+    if (same_text(kind, "lrm_refresh")) {
         log_debug("Ignoring obsolete refresh request");
-    } else if (same_text(task, "lrm_fail")) {
+    } else if (same_text(kind, "lrm_fail")) {
         lrm_fail(c, node, msg);
-    } else if (same_text(task, "probe_again") || same_text(op, "probe_again")) {
+    } else if (same_text(kind, "probe_again") || task == TASK_PROBE_AGAIN) {
         lrm_reprobe(c, node, msg);
-    } else if (op == NULL) {
-        log_err("Ignoring executor request '%s' without operation", text_or(task, "none"));
-    } else if (same_text(op, "delete")) {
+    } else if (task == TASK_DELETE) {
         struct lrmd_rsc_info info = {0};
         int rc = rsc_of_request(c, node, data, false, &info);
 
         lrm_delete(c, node, msg, rc == 0 ? &info : NULL);
         lrmd_rsc_info_clear(&info);
+    } else if (xml_get(data, "operation") == NULL) {
+        log_err("Ignoring executor request '%s' without operation", text_or(kind, "none"));
     } else {
-        operation_request(c, node, msg, op);
+        operation_request(c, node, msg, task);
     }
 }

@@ -6,18 +6,21 @@
 
 #define MAX_START_DELAY_MS (5u * 60 * 1000)
 
-static const char *real_reload(struct crmd *c, const struct lrmd_rsc_info *info, const char *op)
+/* The name under which the agent knows the operation of that request. */
+static const char *agent_action(struct crmd *c, const struct lrmd_rsc_info *info, const xmlNode *data)
 {
-    if (!same_text(op, "reload") && !same_text(op, "reload-agent")) {
+    const char *op = xml_get(data, "operation");
+
+    if (!task_is_reload(task_named(op))) {
         return op;
     }
-    return metadata_legacy_reload(metadata_find(c, info)) ? "reload" : "reload-agent";
+    return task_name(metadata_legacy_reload(metadata_find(c, info)) ? TASK_LEGACY_RELOAD : TASK_RELOAD);
 }
 
 /* An aborted transition still notifies of what it has done, and no later one would make up for that. It
  * outlives an election and a join, so a notification is welcome then. The DC also runs its other actions
  * while it takes a node in. */
-static bool state_allows(const struct crmd *c, const char *op)
+static bool state_allows(const struct crmd *c, enum pcmk_task task)
 {
     switch (c->state) {
     case S_NOT_DC:
@@ -26,25 +29,26 @@ static bool state_allows(const struct crmd *c, const char *op)
     case S_INTEGRATION:
     case S_FINALIZE_JOIN: return true;
     case S_ELECTION:
-    case S_PENDING: return same_text(op, "stop") || same_text(op, "notify");
-    default: return same_text(op, "stop");
+    case S_PENDING: return task == TASK_STOP || task == TASK_NOTIFY;
+    default: return task == TASK_STOP;
     }
 }
 
 /* Refused without asking the executor: NULL, or why. */
-static const char *refusal(struct crmd *c, const struct exec_node *node, const xmlNode *msg, const char *op)
+static const char *refusal(struct crmd *c, const struct exec_node *node, const xmlNode *msg,
+                           enum pcmk_task task)
 {
-    if (same_text(op, "start") && c->lrm->sbd->bars_remote(c, node->name)) {
+    if (task == TASK_START && c->lrm->sbd->bars_remote(c, node->name)) {
         return "Not attempting start on a node without a suitable sbd";
     }
-    if (same_text(op, "start")) {
+    if (task == TASK_START) {
         c->lrm->sbd->before_start(c);
     }
-    if (crmd_has(c, F_SHUTDOWN) && same_text(op, "start")) {
+    if (crmd_has(c, F_SHUTDOWN) && task == TASK_START) {
         FSA_INTERNAL(c, I_SHUTDOWN);
         return "Not attempting start due to shutdown in progress";
     }
-    if (!state_allows(c, op)) {
+    if (!state_allows(c, task)) {
         return "Controller cannot attempt actions at this time";
     }
     return lrm_lacks_witnesses(c, msg) ? "Nodes have left that may not know of it" : NULL;
@@ -58,6 +62,7 @@ static struct pending_op *remember_pending(struct crmd *c, struct exec_node *nod
 
     pending->info = lrmd_rsc_info_copy(info);
     pending->op_type = g_strdup(event->op_type);
+    pending->task = event->task;
     pending->op_key = op_key_text(event->rsc_id, event->op_type, event->interval_ms);
     pending->user_data = g_strdup(event->user_data);
     pending->interval_ms = event->interval_ms;
@@ -73,7 +78,7 @@ static struct pending_op *remember_pending(struct crmd *c, struct exec_node *nod
  * end so soon that recording them would only double the changes of the CIB. */
 static bool may_record_later(const lrmd_event_t *event)
 {
-    return same_text(event->op_type, "monitor");
+    return event->task == TASK_MONITOR;
 }
 
 /* A node of the cluster is asked what it runs when it returns. A remote node keeps its history when the host
@@ -81,7 +86,7 @@ static bool may_record_later(const lrmd_event_t *event)
 static bool must_be_known(const struct exec_node *node, const lrmd_event_t *event)
 {
     return node->name && lrm_records_pending(node, event) &&
-           (same_text(event->op_type, "start") || same_text(event->op_type, "promote"));
+           (event->task == TASK_START || event->task == TASK_PROMOTE);
 }
 
 /* When the DC made a request, by its clock; 0: unknown. The reference is TASK-tengine-SECONDS-NUMBER. */
@@ -227,7 +232,7 @@ static void take_back(struct crmd *c, const struct exec_node *node, const lrmd_e
 static void refuse(struct crmd *c, struct exec_node *node, const xmlNode *data,
                    const struct lrmd_rsc_info *info, const char *why)
 {
-    const char *op = real_reload(c, info, xml_get(data, "operation"));
+    const char *op = agent_action(c, info, data);
     lrmd_event_t event;
 
     log_notice("Not initiating %s of %s: %s", op, info->id, why);
@@ -244,8 +249,9 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
                  bool known)
 {
     const xmlNode *data = message_data(msg);
-    const char *op = real_reload(c, info, xml_get(data, "operation"));
-    const char *why = refusal(c, node, msg, op);
+    const char *op = agent_action(c, info, data);
+    enum pcmk_task task = task_named(op);
+    const char *why = refusal(c, node, msg, task);
     lrmd_event_t event;
     char *key;
 
@@ -262,10 +268,10 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
         event.run_time = event.rcchange_time = c->ops.wall(c->arg);
         lrm_record_first(c, node, later, info, &event);
     } else {
-        if (event.interval_ms == 0 && !same_text(op, "monitor") && !same_text(op, "notify") &&
-            !(same_text(op, "migrate_to") && info_is_connection(info))) {
+        if (event.interval_ms == 0 && task != TASK_MONITOR && task != TASK_NOTIFY &&
+            !(task == TASK_MIGRATE_TO && info_is_connection(info))) {
             lrm_cancel_recurring(c, node, info->id, NULL, NULL);
-        } else if (event.interval_ms == 0 && same_text(op, "monitor") && !info_is_connection(info)) {
+        } else if (is_probe(task, event.interval_ms) && !info_is_connection(info)) {
             lrm_cancel_before_probe(c, node, info->id);
         }
         log_notice("Requesting local execution of %s operation for %s on %s | transition_key=%s op_key=%s",
@@ -280,13 +286,14 @@ void lrm_execute(struct crmd *c, struct exec_node *node, const xmlNode *msg, con
 /* What a DC asked for while it was out of reach arrives when the parts of the cluster meet. */
 static bool is_of_another_dc(const struct crmd *c, const xmlNode *msg)
 {
-    const char *sender = xml_get(msg, "src"), *op = xml_get(message_data(msg), "operation");
+    const char *sender = xml_get(msg, "src");
+    enum pcmk_task task = request_task(msg);
 
     if (sender == NULL || !same_text(xml_get(msg, "crm_sys_from"), SYS_TENGINE)) {
         return false;
     }
     if (c->dc == NULL) {
-        return !same_text(op, "stop") && !same_text(op, "notify");
+        return task != TASK_STOP && task != TASK_NOTIFY;
     }
     return !same_name(sender, c->dc);
 }
@@ -295,8 +302,8 @@ static bool is_of_another_dc(const struct crmd *c, const xmlNode *msg)
 void lrm_execute_with_metadata(struct crmd *c, struct exec_node *node, const xmlNode *msg,
                                const struct lrmd_rsc_info *info)
 {
-    const char *op = xml_get(message_data(msg), "operation");
-    bool cached = metadata_find(c, info) != NULL && !same_text(op, "start");
+    enum pcmk_task task = request_task(msg);
+    bool cached = metadata_find(c, info) != NULL && task != TASK_START;
 
     if (is_of_another_dc(c, msg)) {
         refuse(c, node, message_data(msg), info, "Asked for by a node that is not our DC");
@@ -305,7 +312,7 @@ void lrm_execute_with_metadata(struct crmd *c, struct exec_node *node, const xml
     if (lrm_put_behind(c, node, msg, info)) {
         return;
     }
-    if (cached || info_is_connection(info) || !metadata_wanted(info->class, op)) {
+    if (cached || info_is_connection(info) || !metadata_wanted(info->class, task)) {
         lrm_execute(c, node, msg, info, false);
         return;
     }

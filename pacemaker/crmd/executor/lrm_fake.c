@@ -4,11 +4,11 @@
 /* A failure that is only acknowledged leaves the scheduler's input as it was, so the DC would ask for the
  * same action again at once. To be recorded it needs the resource's agent, which an executor that is not
  * connected cannot name. The request does. */
-static void learn_resource(struct exec_node *node, const xmlNode *data)
+static void learn_resource(struct exec_node *node, const xmlNode *data, enum pcmk_task task)
 {
     struct lrmd_rsc_info info = {0};
 
-    if (op_recordable(xml_get(data, "operation")) && info_of_request(data, &info)) {
+    if (task_is_recorded(task) && info_of_request(data, &info)) {
         history_get(node, info.id, &info);
     }
     lrmd_rsc_info_clear(&info);
@@ -31,14 +31,14 @@ void lrm_fake_result(struct crmd *c, struct exec_node *node, const xmlNode *msg,
     event_of_request(target, data, rsc_id, NULL, op, &event);
     history = history_get(target, rsc_id, NULL);
     event.call_id = history ? history->last_callid + 1 : 999999999;
-    event.rc = same_text(op, "notify") ? OCF_OK : rc;
-    event.status = same_text(op, "notify") ? EXEC_DONE : status;
+    event.rc = event.task == TASK_NOTIFY ? OCF_OK : rc;
+    event.status = event.task == TASK_NOTIFY ? EXEC_DONE : status;
     event.exit_reason = reason;
     event.run_time = event.rcchange_time = c->ops.wall(c->arg);
     if (node == NULL) {
         lrm_direct_ack(c, NULL, NULL, NULL, &event);
     } else {
-        learn_resource(node, data);
+        learn_resource(node, data, event.task);
         lrm_handle_result(c, node, &event, NULL);
     }
     g_hash_table_unref(event.params);

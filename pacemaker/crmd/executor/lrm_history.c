@@ -81,16 +81,9 @@ static void recurring_drop(struct rsc_history *history, const char *op_type, uns
     }
 }
 
-static bool remembers_stop_params(const char *op)
+static bool remembers_stop_params(enum pcmk_task task)
 {
-    static const char *const ops[] = {"start", "reload", "reload-agent", "monitor"};
-
-    for (size_t i = 0; i < sizeof ops / sizeof ops[0]; i++) {
-        if (strcmp(op, ops[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return task == TASK_START || task == TASK_MONITOR || task_is_reload(task);
 }
 
 /* Instance parameters a stop will be run with: those of the last successful start, reload or probe. */
@@ -118,11 +111,11 @@ static void remember_stop_params(struct rsc_history *history, GHashTable *params
  * may have been out of reach, so that our history must go on telling where the service went. */
 static void remember_move(struct rsc_history *history, const lrmd_event_t *event)
 {
-    bool move = strcmp(event->op_type, "migrate_to") == 0;
+    bool move = event->task == TASK_MIGRATE_TO;
     int order;
 
-    if (move || strcmp(event->op_type, "start") == 0 || strcmp(event->op_type, "migrate_from") == 0
-        || (strcmp(event->op_type, "stop") == 0 && history->moved
+    if (move || event->task == TASK_START || event->task == TASK_MIGRATE_FROM
+        || (event->task == TASK_STOP && history->moved
             && transition_keys_in_order(history->moved->user_data, event->user_data, &order) && order == 0)) {
         lrmd_event_free(history->moved);
         history->moved = move && event->rc == OCF_OK ? lrmd_event_keep(event) : NULL;
@@ -135,10 +128,10 @@ static const lrmd_event_t *result_in_effect(const struct rsc_history *history)
 {
     const lrmd_event_t *latest = history_latest(history), *last = history->last;
 
-    if (latest != NULL && latest->interval_ms == 0 && same_text(latest->op_type, "monitor")) {
+    if (latest != NULL && is_probe(latest->task, latest->interval_ms)) {
         return latest;
     }
-    return last != NULL && same_text(last->op_type, "demote") ? history->before_demotion : last;
+    return last != NULL && last->task == TASK_DEMOTE ? history->before_demotion : last;
 }
 
 static void remember_before_demotion(struct rsc_history *history)
@@ -157,19 +150,19 @@ static void remember_result(struct rsc_history *history, const lrmd_event_t *eve
         lrmd_event_free(history->failed);
         history->failed = lrmd_event_keep(event);
     } else if (event->interval_ms == 0) {
-        if (same_text(event->op_type, "demote")) {
+        if (event->task == TASK_DEMOTE) {
             remember_before_demotion(history);
         }
         lrmd_event_free(history->last);
         history->last = lrmd_event_keep(event);
-        if (remembers_stop_params(event->op_type)) {
+        if (remembers_stop_params(event->task)) {
             remember_stop_params(history, event->params);
         }
     }
     if (event->interval_ms > 0) {
         recurring_drop(history, event->op_type, event->interval_ms);
         history->recurring = g_list_prepend(history->recurring, lrmd_event_keep(event));
-    } else if (strcmp(event->op_type, "monitor") != 0) {
+    } else if (event->task != TASK_MONITOR) {
         recurring_clear(history);
     }
 }
@@ -185,7 +178,7 @@ void history_update(struct exec_node *node, const struct lrmd_rsc_info *info, co
 {
     struct rsc_history *history;
 
-    if (same_text(event->op_type, "notify")) {
+    if (event->task == TASK_NOTIFY) {
         return;
     }
     history = history_get(node, event->rsc_id, info);
@@ -214,12 +207,15 @@ static char *notify_key(const lrmd_event_t *event)
 }
 
 /* A successful reload is remembered as a start, another as a probe. */
-static const char *recorded_task(const lrmd_event_t *event)
+static lrmd_event_t as_recorded(const lrmd_event_t *event)
 {
-    if (strcmp(event->op_type, "reload") == 0 || strcmp(event->op_type, "reload-agent") == 0) {
-        return event->status == EXEC_DONE ? "start" : "monitor";
+    lrmd_event_t recorded = *event;
+
+    if (task_is_reload(event->task)) {
+        recorded.task = event->status == EXEC_DONE ? TASK_START : TASK_MONITOR;
+        recorded.op_type = task_name(recorded.task);
     }
-    return event->op_type;
+    return recorded;
 }
 
 struct entry_ids {
@@ -227,13 +223,12 @@ struct entry_ids {
     char *key;
 };
 
-static void choose_ids(struct entry_ids *ids, const lrmd_event_t *event, const char *task,
-                       bool failed)
+static void choose_ids(struct entry_ids *ids, const lrmd_event_t *event, bool failed)
 {
-    ids->key = op_key_text(event->rsc_id, task, event->interval_ms);
-    if (strcmp(task, "notify") == 0) {
+    ids->key = op_key_text(event->rsc_id, event->op_type, event->interval_ms);
+    if (event->task == TASK_NOTIFY) {
         ids->id = notify_key(event);
-    } else if (strcmp(task, "migrate_to") == 0 || strcmp(task, "migrate_from") == 0) {
+    } else if (task_is_migration(event->task)) {
         ids->id = g_strdup(ids->key);
     } else if (failed) {
         ids->id = op_key_text(event->rsc_id, "last_failure", 0);
@@ -261,9 +256,9 @@ static void add_times(xmlNode *op, const lrmd_event_t *event)
     xml_set_int(op, "queue-time", event->queue_time_ms);
 }
 
-static void add_migration(xmlNode *op, const lrmd_event_t *event, const char *task)
+static void add_migration(xmlNode *op, const lrmd_event_t *event)
 {
-    if (event->params && (strcmp(task, "migrate_to") == 0 || strcmp(task, "migrate_from") == 0)) {
+    if (event->params && task_is_migration(event->task)) {
         xml_set(op, "migrate_source", g_hash_table_lookup(event->params, "CRM_meta_migrate_source"));
         xml_set(op, "migrate_target", g_hash_table_lookup(event->params, "CRM_meta_migrate_target"));
     }
@@ -277,11 +272,10 @@ static const char *event_feature_set(const struct crmd *c, const lrmd_event_t *e
 }
 
 static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, const char *key,
-                            const char *task, const lrmd_event_t *event, const char *origin,
-                            bool failed)
+                            const lrmd_event_t *event, const char *origin, bool failed)
 {
     xmlNode *op = xml_find(parent, "lrm_rsc_op", "id", id);
-    bool notify_done = strcmp(task, "notify") == 0 && event->status != EXEC_PENDING;
+    bool notify_done = event->task == TASK_NOTIFY && event->status != EXEC_PENDING;
     int rc = notify_done ? OCF_OK : event->rc;
     int status = notify_done ? EXEC_DONE : event->status;
     bool has_reason = failed || status == EXEC_PENDING; /* such as a unit's "deactivating" */
@@ -299,7 +293,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     }
     xml_set(op, "id", id);
     xml_set(op, "operation_key", key);
-    xml_set(op, "operation", task);
+    xml_set(op, "operation", event->op_type);
     xml_set(op, "crm-debug-origin", origin);
     xml_set(op, "crm_feature_set", event_feature_set(c, event));
     xml_set(op, "transition-key", transition);
@@ -315,7 +309,7 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
         xml_set_int(op, ENTRY_ENDED_IN_MAINTENANCE, event->call_id);
     }
     add_times(op, event);
-    add_migration(op, event, task);
+    add_migration(op, event);
     if (event->params) {
         digest_add(c, op, event->params);
     }
@@ -326,20 +320,20 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
 static xmlNode *add_entries(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
                             const lrmd_event_t *event, const char *origin)
 {
-    const char *task = recorded_task(event);
+    const lrmd_event_t recorded = as_recorded(event);
     bool failed = event->status != EXEC_PENDING
                   && op_failed(event->rc, event->status, event_target_rc(event->user_data));
     struct entry_ids ids = {NULL, NULL, NULL};
     xmlNode *op;
 
-    choose_ids(&ids, event, task, failed);
-    op = entry_write(c, parent, ids.id, ids.key, task, event, origin, failed);
+    choose_ids(&ids, &recorded, failed);
+    op = entry_write(c, parent, ids.id, ids.key, &recorded, origin, failed);
     output_to_history(op, failed ? event->words : NULL);
     if (ids.second) {
-        op = entry_write(c, parent, ids.second, ids.key, task, event, origin, failed);
+        op = entry_write(c, parent, ids.second, ids.key, &recorded, origin, failed);
     }
     if (info) {
-        digests_add(c, op, info, event, event->op_type, event_feature_set(c, event));
+        digests_add(c, op, info, event, event_feature_set(c, event));
     }
     g_free(ids.id);
     g_free(ids.second);
@@ -373,7 +367,7 @@ static void add_demotion(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_
 void history_add_op(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
                     const lrmd_event_t *event, const char *origin)
 {
-    if (same_text(event->op_type, "demote") &&
+    if (event->task == TASK_DEMOTE &&
         !op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
         add_demotion(c, parent, info, event, origin);
     } else {
@@ -436,8 +430,8 @@ static void write_done(struct crmd *c, int call_id, int rc, const xmlNode *outpu
 
 static void add_lock(xmlNode *resource, const lrmd_event_t *event, long long lock_time)
 {
-    bool stopped = (strcmp(event->op_type, "stop") == 0 && event->rc == OCF_OK)
-                   || (strcmp(event->op_type, "monitor") == 0 && event->rc == OCF_NOT_RUNNING);
+    bool stopped = (event->task == TASK_STOP && event->rc == OCF_OK)
+                   || (event->task == TASK_MONITOR && event->rc == OCF_NOT_RUNNING);
 
     if (lock_time > 0) {
         xml_set_int(resource, "shutdown-lock", stopped ? lock_time : 0);

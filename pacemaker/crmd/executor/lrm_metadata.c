@@ -1,5 +1,6 @@
 /* What agents say about their parameters, and the digests built from it (controller.md §5.8). */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/config/op_digest.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/printable.h"
@@ -49,9 +50,11 @@ static bool follows_ocf_1_1(const xmlNode *root, const char *class)
 static void parse_actions(struct agent_metadata *metadata, const xmlNode *root, bool ocf_1_1)
 {
     xml_foreach(action, xml_first(root, "actions"), "action") {
-        if (same_text(xml_get(action, "name"), "reload-agent")) {
+        enum pcmk_task task = task_named(xml_get(action, "name"));
+
+        if (task == TASK_RELOAD) {
             metadata->reload_agent = ocf_1_1;
-        } else if (same_text(xml_get(action, "name"), "reload")) {
+        } else if (task == TASK_LEGACY_RELOAD) {
             metadata->legacy_reload = !ocf_1_1;
         }
     }
@@ -302,11 +305,12 @@ static void log_parameters(const xmlNode *op, GHashTable *params, const char *pr
 {
     enum { MOST_CHARACTERS = 400 };
     const char *key = text_or(xml_get(op, "operation_key"), "");
+    const struct history_entry entry = entry_of(op);
     g_autoptr(GString) line = g_string_new(NULL);
     GHashTableIter iter;
     gpointer name, value;
 
-    if (params == NULL || !g_str_has_suffix(key, "_monitor_0") || same_text(xml_get(op, "op-status"), "-1")) {
+    if (params == NULL || !entry_is_probe(&entry) || entry.status == EXEC_PENDING) {
         return;
     }
     g_hash_table_iter_init(&iter, params);
@@ -343,27 +347,21 @@ static void add_secure(const struct crmd *c, xmlNode *op, const struct agent_met
     g_free(list);
 }
 
-bool metadata_wanted(const char *class, const char *op)
+bool metadata_wanted(const char *class, enum pcmk_task task)
 {
-    static const char *const ops[] = {
-        "start",        "monitor",    "promote",      "demote", "reload",
-        "reload-agent", "migrate_to", "migrate_from", "notify",
-    };
+    bool has_digests = task == TASK_START || task == TASK_MONITOR || task == TASK_PROMOTE ||
+                       task == TASK_DEMOTE || task == TASK_NOTIFY || task_is_reload(task) ||
+                       task_is_migration(task);
 
-    for (size_t i = 0; class_has_params(class) && i < sizeof ops / sizeof ops[0]; i++) {
-        if (same_text(op, ops[i])) {
-            return true;
-        }
-    }
-    return false;
+    return has_digests && class_has_params(class);
 }
 
 void digests_add(struct crmd *c, xmlNode *op, const struct lrmd_rsc_info *info,
-                 const lrmd_event_t *event, const char *op_type, const char *feature_set)
+                 const lrmd_event_t *event, const char *feature_set)
 {
     const struct agent_metadata *metadata;
 
-    if (event->params == NULL || !metadata_wanted(info->class, op_type)) {
+    if (event->params == NULL || !metadata_wanted(info->class, event->task)) {
         return;
     }
     metadata = metadata_find(c, info);

@@ -28,6 +28,11 @@ GHashTable *request_params(const xmlNode *data)
     return params;
 }
 
+enum pcmk_task request_task(const xmlNode *msg)
+{
+    return task_named(xml_get(message_data(msg), "operation"));
+}
+
 unsigned request_param_ms(GHashTable *params, const char *name)
 {
     long long ms = int_parse(g_hash_table_lookup(params, name), 0);
@@ -66,6 +71,7 @@ void event_of_request(struct exec_node *node, const xmlNode *data, const char *r
     event->node = node->name;
     event->rsc_id = rsc_id;
     event->op_type = op;
+    event->task = task_named(op);
     event->user_data = xml_get(data, "transition-key");
     event->params = params;
     event->timeout_ms = request_param_ms(params, "CRM_meta_timeout");
@@ -74,7 +80,7 @@ void event_of_request(struct exec_node *node, const xmlNode *data, const char *r
     event->status = EXEC_PENDING;
     event->rc = OCF_UNKNOWN;
     event->call_id = -1;
-    if (same_text(class, "stonith") && event->interval_ms > 0 && same_text(op, "monitor")) {
+    if (same_text(class, "stonith") && event->interval_ms > 0 && event->task == TASK_MONITOR) {
         const char *special = g_hash_table_lookup(params, "pcmk_monitor_timeout");
 
         event->timeout_ms = special ? interval_parse(special, NULL) : event->timeout_ms;
@@ -82,10 +88,10 @@ void event_of_request(struct exec_node *node, const xmlNode *data, const char *r
     if (event->timeout_ms == 0) {
         event->timeout_ms = event->interval_ms;
     }
-    if (same_text(op, "stop") || same_text(op, "start")) {
+    if (event->task == TASK_STOP || event->task == TASK_START) {
         event->interval_ms = 0;
     }
-    if (same_text(op, "stop")) {
+    if (event->task == TASK_STOP) {
         use_stop_params(params, history_get(node, rsc_id, NULL));
     }
 }

@@ -13,9 +13,9 @@ bool lrm_wants_pending(const char *setting)
 
 /* A pending reload would be recorded as a probe, in the place of the start. A new DC would then take its
  * resource for stopped. */
-static bool is_recorded_pending(const char *op)
+static bool is_recorded_pending(enum pcmk_task task)
 {
-    return op_recordable(op) && !same_text(op, "reload") && !same_text(op, "reload-agent");
+    return task_is_recorded(task) && !task_is_reload(task);
 }
 
 /* Where the connection has moved on, its new host gets the result, and may record that before. */
@@ -23,12 +23,12 @@ bool lrm_records_pending(const struct exec_node *node, const lrmd_event_t *event
 {
     const char *wanted = g_hash_table_lookup(event->params, "CRM_meta_record_pending");
 
-    return is_recorded_pending(event->op_type) && lrm_wants_pending(wanted) && !lrm_ignores_results(node);
+    return is_recorded_pending(event->task) && lrm_wants_pending(wanted) && !lrm_ignores_results(node);
 }
 
-static bool changes_state(const char *op, unsigned interval_ms)
+static bool changes_state(enum pcmk_task task, unsigned interval_ms)
 {
-    return interval_ms == 0 && is_recorded_pending(op) && !same_text(op, "monitor");
+    return interval_ms == 0 && is_recorded_pending(task) && task != TASK_MONITOR;
 }
 
 static void tell_started(struct crmd *c, struct exec_node *node, const struct pending_op *pending,
@@ -38,6 +38,7 @@ static void tell_started(struct crmd *c, struct exec_node *node, const struct pe
         .node = node->name,
         .rsc_id = pending->info.id,
         .op_type = pending->op_type,
+        .task = pending->task,
         .user_data = pending->user_data,
         .interval_ms = pending->interval_ms,
         .call_id = -1,
@@ -65,7 +66,7 @@ static void tell_waiting(const struct listener *to, const xmlNode *msg, const st
     lrmd_event_t event;
 
     event_of_request(to->node, data, info->id, info->class, op, &event);
-    if (changes_state(op, event.interval_ms)) {
+    if (op != NULL && changes_state(event.task, event.interval_ms)) {
         event.run_time = event.rcchange_time = to->c->ops.wall(to->c->arg);
         to->fn(to->c, info, &event, to->arg);
     }
@@ -92,7 +93,7 @@ void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn 
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct pending_op *pending = value;
 
-        if (changes_state(pending->op_type, pending->interval_ms)) {
+        if (changes_state(pending->task, pending->interval_ms)) {
             tell_started(c, node, pending, fn, arg);
         }
     }

@@ -8,10 +8,9 @@
 
 #define CLOCKS_AGREE_S 30 /* clocks that differ by less count as equal */
 
-bool op_recordable(const char *op)
+bool task_is_recorded(enum pcmk_task task)
 {
-    return op && strcmp(op, "cancel") != 0 && strcmp(op, "delete") != 0 && strcmp(op, "notify") != 0
-           && strcmp(op, "meta-data") != 0;
+    return task != TASK_CANCEL && task != TASK_DELETE && task != TASK_NOTIFY && task != TASK_META_DATA;
 }
 
 /* Whether the history keeps the result as the last failure. That is upstream's format, and not its meaning
@@ -184,11 +183,11 @@ static int record_result(struct crmd *c, struct exec_node *node, const struct lr
         record_cancelled(c, node, event, pending);
         return 0;
     }
-    if (op_recordable(event->op_type) && info) {
+    if (task_is_recorded(event->task) && info) {
         history_write(c, node, info, event, pending ? pending->lock_time : 0);
         return c->lrm->last_history_call;
     }
-    if (op_recordable(event->op_type)) {
+    if (task_is_recorded(event->task)) {
         if (event->rsc_deleted) {
             log_notice("Not recording %s result in the CIB because resource %s was deleted", event->op_type,
                        event->rsc_id);
@@ -268,7 +267,7 @@ static bool find_info(struct crmd *c, struct exec_node *node, const char *rsc_id
  * probe has none. Dated by a clock that is behind, it would expire at once and be repeated without end. */
 static void date_failed_probe(lrmd_event_t *event, const struct pending_op *pending)
 {
-    bool probe = event->interval_ms == 0 && same_text(event->op_type, "monitor");
+    bool probe = is_probe(event->task, event->interval_ms);
 
     if (probe && !rc_names_role(event->rc) && pending->request_time - CLOCKS_AGREE_S > event->run_time) {
         event->run_time = pending->request_time;
@@ -305,7 +304,7 @@ static bool is_moving_away(const struct exec_node *node, const char *rsc_id)
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct pending_op *op = value;
 
-        if (same_text(op->info.id, rsc_id) && same_text(op->op_type, "migrate_to")) {
+        if (same_text(op->info.id, rsc_id) && op->task == TASK_MIGRATE_TO) {
             return true;
         }
     }
@@ -366,7 +365,8 @@ static char *words_of_agent(const lrmd_event_t *event, const struct lrmd_rsc_inf
 {
     const char *class = info != NULL ? info->class : NULL;
     bool may_be_init_script = class == NULL || same_word(class, "service") || same_word(class, "lsb");
-    bool is_status = same_word(event->op_type, "monitor") || same_word(event->op_type, "status");
+    bool is_status = task_named_in_any_case(event->op_type) == TASK_MONITOR
+                     || same_word(event->op_type, "status");
 
     if (may_be_init_script && is_status) {
         return NULL;
@@ -410,8 +410,8 @@ static bool lacks_metadata(struct crmd *c, const struct lrmd_rsc_info *info, con
 {
     bool is_active = event->status == EXEC_DONE && event->rc == OCF_OK;
 
-    return is_active && event->interval_ms == 0 && op_recordable(event->op_type) && info != NULL &&
-           metadata_wanted(info->class, event->op_type) && metadata_find(c, info) == NULL;
+    return is_active && event->interval_ms == 0 && task_is_recorded(event->task) && info != NULL &&
+           metadata_wanted(info->class, event->task) && metadata_find(c, info) == NULL;
 }
 
 void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *given,
@@ -495,7 +495,7 @@ bool lrm_may_run(const struct rsc_history *history)
         return false;
     }
     if (last->rc == OCF_OK
-        && (strcmp(last->op_type, "stop") == 0 || strcmp(last->op_type, "migrate_to") == 0)) {
+        && (last->task == TASK_STOP || last->task == TASK_MIGRATE_TO)) {
         return false;
     }
     if (last->rc == OCF_NOT_RUNNING || (last->interval_ms == 0 && last->rc == OCF_NOT_CONFIGURED)) {
@@ -521,12 +521,12 @@ bool lrm_may_be_left(const struct rsc_history *history)
     if (failed == NULL || history_latest(history) != failed) {
         return false;
     }
-    return strcmp(failed->op_type, "monitor") != 0 || (history->last == NULL && may_have_found(failed));
+    return failed->task != TASK_MONITOR || (history->last == NULL && may_have_found(failed));
 }
 
 static gboolean is_no_monitor(gpointer id, gpointer pending, gpointer unused)
 {
-    return !same_text(((const struct pending_op *)pending)->op_type, "monitor");
+    return ((const struct pending_op *)pending)->task != TASK_MONITOR;
 }
 
 bool lrm_is_acting(const struct crmd *c)
@@ -611,7 +611,8 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         struct pending_op *op = value;
         lrmd_event_t event = {
-            .node = node->name, .rsc_id = op->info.id, .op_type = op->op_type, .user_data = op->user_data,
+            .node = node->name, .rsc_id = op->info.id, .op_type = op->op_type, .task = op->task,
+            .user_data = op->user_data,
             .exit_reason = "Action was pending when executor connection was dropped",
             .interval_ms = op->interval_ms, .call_id = op->call_id, .rc = OCF_UNKNOWN_ERROR,
             .status = EXEC_NOT_CONNECTED, .run_time = op->start_time, .rcchange_time = op->start_time,
@@ -620,7 +621,7 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
 
         /* A probe without a history is only acknowledged: as a failure, it would make its resource count as
          * active here too, and restart it where it runs. */
-        if (op_recordable(op->op_type) && !same_text(op->op_type, "monitor")) {
+        if (task_is_recorded(op->task) && op->task != TASK_MONITOR) {
             history_get(node, op->info.id, &op->info);
         }
         if (op->cancelled && op->remove) {

@@ -60,12 +60,11 @@ bool lrm_put_behind(struct crmd *c, const struct exec_node *node, const xmlNode 
                     const struct lrmd_rsc_info *info)
 {
     const xmlNode *data = message_data(msg);
-    const char *op = xml_get(data, "operation");
-    bool undoes = same_text(op, "stop") || same_text(op, "demote");
-    bool probe =
-        same_text(op, "monitor") && xml_int_or(xml_first(data, "attributes"), "CRM_meta_interval", 0) == 0;
+    enum pcmk_task task = request_task(msg);
+    int interval_ms = xml_int_or(xml_first(data, "attributes"), "CRM_meta_interval", 0);
+    bool undoes = task == TASK_STOP || task == TASK_DEMOTE;
 
-    if (!(probe || undoes) || oldest(c, node->name, info->id, false) == 0) {
+    if (!(is_probe(task, (uint32_t)interval_ms) || undoes) || oldest(c, node->name, info->id, false) == 0) {
         return false;
     }
     unsigned cookie = lrm_put_off(c, node, msg, info);

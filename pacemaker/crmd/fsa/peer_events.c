@@ -190,11 +190,11 @@ static void dc_peer_changed(struct crmd *c, peer_t *peer, bool appeared)
         fsa_prepend(c, C_FSA_INTERNAL, I_NODE_JOIN, NULL, "peer_update_callback");
     }
     if (down) {
-        const char *task = te_task(down);
+        enum pcmk_task task = te_task(down);
 
-        if (same_text(task, "stonith")) {
+        if (task == TASK_STONITH) {
             fencing_target_changed(c, peer);
-        } else if (!appeared && same_text(task, "do_shutdown")) {
+        } else if (!appeared && task == TASK_SHUTDOWN) {
             flags |= orderly_down(c, peer, down, alive);
         }
     } else if (!appeared) {

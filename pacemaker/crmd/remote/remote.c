@@ -11,7 +11,8 @@
 
 /* One operation of the pseudo agent. */
 struct remote_cmd {
-    char *action, *user_data, *reason;
+    enum pcmk_task task;
+    char *user_data, *reason;
     unsigned interval_ms, timeout_ms;
     int call_id, rc, status;
     long long queued_ms;        /* monotonic time it was asked for */
@@ -39,7 +40,6 @@ static void cmd_free(void *data)
 {
     struct remote_cmd *cmd = data;
 
-    g_free(cmd->action);
     g_free(cmd->user_data);
     g_free(cmd->reason);
     if (cmd->params) {
@@ -155,11 +155,11 @@ static bool node_effect(struct crmd *c, struct exec_node *node, const struct rem
     if (cmd->rc != OCF_OK || cmd->status != EXEC_DONE) {
         return false;
     }
-    if (strcmp(cmd->action, "start") == 0) {
+    if (cmd->task == TASK_START) {
         remote_node_up(c, node);
-    } else if (strcmp(cmd->action, "migrate_from") == 0) {
+    } else if (cmd->task == TASK_MIGRATE_FROM) {
         remote_node_taken_over(c, node, g_hash_table_lookup(cmd->params, "CRM_meta_migrate_source"));
-    } else if (strcmp(cmd->action, "stop") == 0) {
+    } else if (cmd->task == TASK_STOP) {
         remote_node_stopped(c, node, &cmd->end);
     } else {
         return false;
@@ -173,7 +173,8 @@ static void report(struct crmd *c, struct exec_node *node, const struct remote_c
     long long spent = c->ops.mono_ms(c->arg) - cmd->queued_ms;
     lrmd_event_t event = {
         .rsc_id = node->name,
-        .op_type = cmd->action,
+        .op_type = task_name(cmd->task),
+        .task = cmd->task,
         .user_data = cmd->user_data,
         .exit_reason = cmd->reason,
         .interval_ms = cmd->interval_ms,
@@ -220,7 +221,6 @@ static struct remote_cmd *cmd_copy(const struct remote_cmd *cmd)
     struct remote_cmd *copy = g_new0(struct remote_cmd, 1);
 
     *copy = *cmd;
-    copy->action = g_strdup(cmd->action);
     copy->user_data = g_strdup(cmd->user_data);
     copy->reason = g_strdup(cmd->reason);
     copy->params = cmd->params ? g_hash_table_ref(cmd->params) : NULL;
@@ -339,7 +339,7 @@ static void run_start(struct crmd *c, struct exec_node *node)
     struct remote_conn *conn = node->remote;
 
     node->takeover = TAKEOVER_NONE;
-    conn->taken_over = strcmp(conn->current->action, "migrate_from") == 0;
+    conn->taken_over = conn->current->task == TASK_MIGRATE_FROM;
     hang_up(c, node, REMOTE_CONNECTS);
     node->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
     remote_read_last_life(c, node);
@@ -349,16 +349,16 @@ static void run_start(struct crmd *c, struct exec_node *node)
 static void run_command(struct crmd *c, struct exec_node *node)
 {
     struct remote_conn *conn = node->remote;
-    const char *action = conn->current->action;
+    enum pcmk_task task = conn->current->task;
 
-    if (strcmp(action, "start") == 0 || strcmp(action, "migrate_from") == 0) {
+    if (task == TASK_START || task == TASK_MIGRATE_FROM) {
         run_start(c, node);
-    } else if (strcmp(action, "monitor") == 0) {
+    } else if (task == TASK_MONITOR) {
         run_monitor(c, node);
-    } else if (strcmp(action, "stop") == 0) {
+    } else if (task == TASK_STOP) {
         run_stop(c, node);
     } else {
-        if (strcmp(action, "migrate_to") == 0) {
+        if (task == TASK_MIGRATE_TO) {
             node->takeover = TAKEOVER_EXPECTED;
         }
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);
@@ -368,7 +368,7 @@ static void run_command(struct crmd *c, struct exec_node *node)
 /* Whether the executor is still there, and what runs there, is known when it has answered. */
 static bool waits_for_executor(const struct exec_node *node, const struct remote_cmd *cmd)
 {
-    return strcmp(cmd->action, "stop") == 0 && exec_is_busy(node);
+    return cmd->task == TASK_STOP && exec_is_busy(node);
 }
 
 static void remote_answered(struct crmd *c, struct exec_node *node)
@@ -423,26 +423,18 @@ static void work(struct crmd *c, struct exec_node *node)
 
 /* ---- requests ---- */
 
-static bool supported(const char *action)
+static bool supported(enum pcmk_task task)
 {
-    static const char *const actions[] = {
-        "start", "stop", "monitor", "migrate_to", "migrate_from", "reload", "reload-agent",
-    };
-
-    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
-        if (strcmp(action, actions[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return task == TASK_START || task == TASK_STOP || task == TASK_MONITOR || task_is_migration(task)
+        || task_is_reload(task);
 }
 
-static struct remote_cmd *find_monitor(GList *list, const char *action, unsigned interval_ms)
+static struct remote_cmd *find_monitor(GList *list, enum pcmk_task task, unsigned interval_ms)
 {
     for (GList *item = list; item; item = item->next) {
         struct remote_cmd *cmd = item->data;
 
-        if (cmd->interval_ms == interval_ms && strcmp(cmd->action, action) == 0) {
+        if (cmd->interval_ms == interval_ms && cmd->task == task) {
             return cmd;
         }
     }
@@ -476,18 +468,18 @@ static int remote_exec(struct crmd *c, const lrmd_event_t *op)
     if (node == NULL || node->remote == NULL) {
         return -EINVAL;
     }
-    if (!supported(op->op_type)) {
+    if (!supported(op->task)) {
         return -EOPNOTSUPP;
     }
-    cmd = op->interval_ms ? find_monitor(node->remote->recurring, op->op_type, op->interval_ms) : NULL;
+    cmd = op->interval_ms ? find_monitor(node->remote->recurring, op->task, op->interval_ms) : NULL;
     if (cmd == NULL && op->interval_ms) {
-        cmd = find_monitor(node->remote->queue, op->op_type, op->interval_ms);
+        cmd = find_monitor(node->remote->queue, op->task, op->interval_ms);
     }
     if (cmd) {
         return merge_monitor(c, node->remote, cmd, op->user_data);
     }
     cmd = g_new0(struct remote_cmd, 1);
-    cmd->action = g_strdup(op->op_type);
+    cmd->task = op->task;
     cmd->user_data = g_strdup(op->user_data);
     cmd->interval_ms = op->interval_ms;
     cmd->timeout_ms = op->timeout_ms;
@@ -514,7 +506,7 @@ static int remote_cancel(struct crmd *c, const struct pending_op *op)
         return -EINVAL;
     }
     for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
-        struct remote_cmd *cmd = find_monitor(*lists[i], op->op_type, op->interval_ms);
+        struct remote_cmd *cmd = find_monitor(*lists[i], op->task, op->interval_ms);
 
         if (cmd) {
             disarm(c, &cmd->timer);
@@ -525,8 +517,7 @@ static int remote_cancel(struct crmd *c, const struct pending_op *op)
             return 0;
         }
     }
-    if (conn->current && conn->current->interval_ms == op->interval_ms
-        && strcmp(conn->current->action, op->op_type) == 0) {
+    if (conn->current && conn->current->interval_ms == op->interval_ms && conn->current->task == op->task) {
         if (conn->state == REMOTE_CONNECTING) {
             remote_step(node, REMOTE_GAVE_UP);
         }
@@ -544,7 +535,8 @@ static void record_stop(struct crmd *c, struct exec_node *node, const char *reas
     struct remote_conn *conn = node->remote;
     lrmd_event_t event = {
         .rsc_id = node->name,
-        .op_type = "stop",
+        .op_type = task_name(TASK_STOP),
+        .task = TASK_STOP,
         .exit_reason = reason,
         .run_time = c->ops.wall(c->arg),
         .rcchange_time = c->ops.wall(c->arg),
@@ -616,7 +608,7 @@ void crmd_remote_poked(crmd_t *c, const char *name)
     struct remote_conn *conn = node ? node->remote : NULL;
     struct remote_cmd *cmd = conn ? conn->current : NULL;
 
-    if (c->stopped || cmd == NULL || strcmp(cmd->action, "monitor") != 0) {
+    if (c->stopped || cmd == NULL || cmd->task != TASK_MONITOR) {
         return;
     }
     disarm(c, &conn->timer);
@@ -652,7 +644,7 @@ void crmd_remote_new_client(crmd_t *c, const char *name)
         return;
     }
     node->takeover = TAKEOVER_COMPLETE;
-    if (conn->current && strcmp(conn->current->action, "stop") == 0) {
+    if (conn->current && conn->current->task == TASK_STOP) {
         stop_now(c, node);
     }
 }
@@ -673,7 +665,7 @@ static void fail_monitors(struct crmd *c, struct remote_conn *conn, const char *
 
 static bool is_in_monitor(const struct remote_conn *conn)
 {
-    return conn->current && strcmp(conn->current->action, "monitor") == 0;
+    return conn->current && conn->current->task == TASK_MONITOR;
 }
 
 void remote_fenced(struct crmd *c, const char *name)
@@ -740,7 +732,7 @@ static void remote_still_lost(struct crmd *c, const char *name)
         && conn->recurring == NULL && conn->done == NULL && !failure_is_told(c, conn)) {
         struct remote_cmd *cmd = g_new0(struct remote_cmd, 1);
 
-        cmd->action = g_strdup("monitor");
+        cmd->task = TASK_MONITOR;
         cmd->call_id = ++c->connections->call_id;
         cmd->queued_ms = c->ops.mono_ms(c->arg);
         set_result(cmd, OCF_UNKNOWN_ERROR, EXEC_INVALID, "Lost connection to remote executor");
@@ -761,11 +753,11 @@ static void command_timer(struct crmd *c, struct exec_node *node)
     }
     if (conn->state == REMOTE_CONNECTING) {
         connect_now(c, node);
-    } else if (strcmp(conn->current->action, "stop") == 0) {
+    } else if (conn->current->task == TASK_STOP) {
         log_warn("No other node took over the connection to %s", node->name);
         node->takeover = TAKEOVER_NONE;
         stop_now(c, node);
-    } else if (strcmp(conn->current->action, "monitor") == 0) {
+    } else if (conn->current->task == TASK_MONITOR) {
         finish(c, conn, OCF_UNKNOWN_ERROR, EXEC_TIMEOUT, "Remote executor did not respond");
         hang_up(c, node, REMOTE_DROPPED);
     }

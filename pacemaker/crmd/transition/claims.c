@@ -61,17 +61,16 @@ static void correct_names(struct crmd *c, const xmlNode *graph)
 static bool claim_for(const struct crmd *c, const struct te_action *action, struct claim *wanted)
 {
     const xmlNode *rsc = xml_first(action->xml, "primitive");
-    const char *task = te_task(action);
-    bool migrates = same_text(task, "migrate_to");
+    bool migrates = action->task == TASK_MIGRATE_TO;
 
     *wanted = (struct claim){
         .rsc = (char *)xml_id(rsc),
         .node = (char *)(migrates ? te_meta(action, "CRM_meta_migrate_target") : te_node(action)),
         .from = (char *)(migrates ? te_node(action) : NULL),
-        .promoted = same_text(task, "promote"),
+        .promoted = action->task == TASK_PROMOTE,
         .transition = c->te->graph->id,
     };
-    return action->type == TE_RSC && (migrates || wanted->promoted || same_text(task, "start")) &&
+    return action->type == TE_RSC && (migrates || wanted->promoted || action->task == TASK_START) &&
            wanted->node != NULL && needs_claims(rsc);
 }
 
@@ -109,7 +108,7 @@ static void claim_ahead(struct te_action *action, void *c)
     const xmlNode *synapse = action->xml->parent->parent;
 
     if (!action->executed && action->synapse->held_by == NULL && !xml_get_true(synapse, CLAIM_WHEN_READY) &&
-        xml_get(action->xml, "router_node") == NULL && !same_text(te_task(action), "migrate_to")) {
+        xml_get(action->xml, "router_node") == NULL && action->task != TASK_MIGRATE_TO) {
         claims_allow(c, action);
     }
 }
@@ -246,7 +245,7 @@ void claims_result(struct crmd *c, const xmlNode *op, const char *node)
     bool is_of_earlier = ends_earlier_migration(c, node, rsc, op);
     bool any_ended = end_migrations(c, node, rsc, op);
 
-    if (any_ended && !same_text(xml_get(op, "operation"), "migrate_to")) {
+    if (any_ended && entry_of(op).task != TASK_MIGRATE_TO) {
         decide_again(c);
     } else if (any_ended && is_of_earlier) {
         te_schedule_again(c, "An earlier live migration has ended");
@@ -274,7 +273,7 @@ void claims_node_left(struct crmd *c, const char *node)
 static bool is_unsent_stop_on(struct te_action *action, const void *node)
 {
     return action->type == TE_RSC && !action->executed && action->synapse->held_by == NULL &&
-           same_text(te_task(action), "stop") && same_name(te_node(action), node);
+           action->task == TASK_STOP && same_name(te_node(action), node);
 }
 
 /* Whether the transition has yet to stop each resource on the target to which it was migrating from there. */

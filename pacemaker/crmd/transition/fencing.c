@@ -43,7 +43,7 @@ static void count_failure(struct crmd *c, const char *target)
 /* Without a pause, a fault of a moment would use up stonith-max-attempts. */
 bool fence_must_pause(const struct crmd *c, const struct te_action *action)
 {
-    return fsa_timer_running(c, CRMD_TIMER_FENCE_PAUSE) && same_text(te_task(action), "stonith")
+    return fsa_timer_running(c, CRMD_TIMER_FENCE_PAUSE) && action->task == TASK_STONITH
            && failures(c, text_or(te_node(action), "")) > 0;
 }
 
@@ -337,7 +337,7 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
 
 static bool is_fencing_with_id(struct te_action *action, const void *id)
 {
-    return action->id == *(const int *)id && same_text(te_task(action), "stonith");
+    return action->id == *(const int *)id && action->task == TASK_STONITH;
 }
 
 static struct te_action *action_of_call(struct crmd *c, const char *text)
@@ -476,7 +476,7 @@ void crmd_fence_result(crmd_t *c, int call_id, int exit_status, int status, cons
 static bool is_pending_fencing(struct te_action *action, const void *arg)
 {
     (void)arg;
-    return action->executed && !action->confirmed && same_text(te_task(action), "stonith");
+    return action->executed && !action->confirmed && action->task == TASK_STONITH;
 }
 
 bool fence_is_awaited(struct crmd *c)

@@ -76,10 +76,10 @@ void recovery_node_fenced(struct crmd *c, const char *name)
 
 static bool is_start(const xmlNode *op)
 {
-    const char *task = xml_get(op, "operation");
+    const struct history_entry entry = entry_of(op);
 
-    return (same_text(task, "start") || same_text(task, "promote") || same_text(task, "migrate_from")) &&
-           int_parse(xml_get(op, "rc-code"), -1) == 0;
+    return (entry.task == TASK_START || entry.task == TASK_PROMOTE || entry.task == TASK_MIGRATE_FROM) &&
+           entry.rc == OCF_OK;
 }
 
 /* When the last service had started that began to start then or later; then: there is none. */

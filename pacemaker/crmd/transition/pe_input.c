@@ -13,7 +13,7 @@ static void note_migrations(struct crmd *c, const xmlNode *cib)
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
         xml_foreach(history, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             if (state_can_report(state) &&
-                xml_find(history, "lrm_rsc_op", "operation", "migrate_to") != NULL) {
+                xml_find(history, "lrm_rsc_op", "operation", task_name(TASK_MIGRATE_TO)) != NULL) {
                 c->te->moves_known = true;
             }
         }

@@ -12,7 +12,7 @@ struct listing {
 
 static bool is_listed(const struct te_action *action)
 {
-    return action->type == TE_RSC || (action->type == TE_CRM && same_text(te_task(action), "stonith"));
+    return action->type == TE_RSC || (action->type == TE_CRM && action->task == TASK_STONITH);
 }
 
 static xmlNode *add_action(xmlNode *parent, const char *name, const struct te_action *action)
@@ -20,7 +20,7 @@ static xmlNode *add_action(xmlNode *parent, const char *name, const struct te_ac
     const xmlNode *primitive = xml_first(action->xml, "primitive");
     xmlNode *xml = xml_add(parent, name);
 
-    xml_set(xml, "task", te_task(action));
+    xml_set(xml, "task", te_task_text(action));
     xml_set(xml, "resource", text_or(xml_get(primitive, "long-id"), xml_id(primitive)));
     xml_set(xml, "node", te_node(action));
     return xml;

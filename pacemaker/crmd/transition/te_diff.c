@@ -195,7 +195,7 @@ static bool expects_erased_history(struct crmd *c, const char *node)
     }
     bool reconnects = te_is_remote_connection(down) && !c->te->graph->complete;
 
-    return same_text(te_task(down), "stonith") || reconnects;
+    return down->task == TASK_STONITH || reconnects;
 }
 
 static void process_deletion(struct crmd *c, const char *path)
@@ -223,7 +223,7 @@ static void process_deletion(struct crmd *c, const char *path)
 
 static bool is_stop(struct te_action *action, const void *arg)
 {
-    return same_text(te_task(action), "stop");
+    return action->task == TASK_STOP;
 }
 
 /* The executor of a remote node or a virtual machine was stopped, and the cluster does not stop its machine.

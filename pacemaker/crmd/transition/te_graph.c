@@ -12,7 +12,12 @@ const char *te_meta(const struct te_action *action, const char *name)
     return xml_get(xml_first(action->xml, "attributes"), name);
 }
 
-const char *te_task(const struct te_action *action)
+enum pcmk_task te_task(const struct te_action *action)
+{
+    return action->task;
+}
+
+const char *te_task_text(const struct te_action *action)
 {
     return xml_get(action->xml, "operation");
 }
@@ -29,7 +34,7 @@ bool te_is_remote_connection(const struct te_action *action)
 
 const char *te_key(const struct te_action *action)
 {
-    return text_or(xml_get(action->xml, "operation_key"), te_task(action));
+    return text_or(xml_get(action->xml, "operation_key"), te_task_text(action));
 }
 
 const char *te_node(const struct te_action *action)
@@ -50,7 +55,7 @@ const char *te_router(struct crmd *c, const struct te_action *action)
         return router;
     }
     /* No host has a connection to that node, so only the monitor's entry is left to remove. */
-    if (same_text(te_task(action), "cancel") && peers_find_remote(c->peers, text_or(te_node(action), ""))) {
+    if (action->task == TASK_CANCEL && peers_find_remote(c->peers, text_or(te_node(action), ""))) {
         return c->name;
     }
     /* the node of a change that is made only in the CIB is offline */
@@ -96,6 +101,7 @@ static struct te_action *action_parse(xmlNode *xml, struct te_synapse *synapse)
 
     action->id = (int)id;
     action->type = type;
+    action->task = task_named(xml_get(xml, "operation"));
     action->xml = xml;
     action->synapse = synapse;
     action->timeout_ms = meta_ms(action, "CRM_meta_timeout") + meta_ms(action, "CRM_meta_start_delay");
@@ -148,9 +154,10 @@ static void list_action(struct te_graph *graph, struct te_action *action)
  * such as the stop on another node or a fencing. What activates a resource must never do that. */
 static int highest_priority_for(const struct te_action *action)
 {
-    static const char *const activating[] = {"start", "promote", "migrate_to", "migrate_from", NULL};
+    bool activates =
+        action->task == TASK_START || action->task == TASK_PROMOTE || task_is_migration(action->task);
 
-    return g_strv_contains(activating, text_or(te_task(action), "")) ? SCORE_INF - 1 : SCORE_INF;
+    return activates ? SCORE_INF - 1 : SCORE_INF;
 }
 
 static bool synapse_parse(struct te_graph *graph, xmlNode *xml, unsigned *count)

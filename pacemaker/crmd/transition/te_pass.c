@@ -111,7 +111,7 @@ static struct te_synapse *next_to_try(struct crmd *c, struct te_graph *graph, un
 static bool still_connects(struct crmd *c, const struct te_graph *graph, const struct te_action *action)
 {
     return graph->connects_until > 0 && action->synapse->priority >= 0 && te_is_remote_connection(action) &&
-           (same_text(te_task(action), "start") || same_text(te_task(action), "monitor")) &&
+           (action->task == TASK_START || action->task == TASK_MONITOR) &&
            c->ops.mono_ms(c->arg) < graph->connects_until;
 }
 

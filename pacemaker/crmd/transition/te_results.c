@@ -10,15 +10,15 @@
 
 /* ---- fail counts ---- */
 
-static const char *failure_value(struct crmd *c, const char *op, unsigned interval_ms, bool forced)
+static const char *failure_value(struct crmd *c, enum pcmk_task task, unsigned interval_ms, bool forced)
 {
     const char *value = NULL;
 
-    if (same_text(op, "start")) {
+    if (task == TASK_START) {
         value = c->te->failed_start_offset;
-    } else if (same_text(op, "stop")) {
+    } else if (task == TASK_STOP) {
         value = c->te->failed_stop_offset;
-    } else if (interval_ms > 0 || same_text(op, "promote") || same_text(op, "demote") || forced) {
+    } else if (interval_ms > 0 || task == TASK_PROMOTE || task == TASK_DEMOTE || forced) {
         return "value++";
     }
     if (value && strcasecmp(value, INFINITY_TEXT) != 0) {
@@ -43,7 +43,7 @@ static void update_failcount(struct crmd *c, const xmlNode *op, const char *node
 
     char *rsc = g_strndup(parts.rsc, parts.rsc_length);
     char *task = g_strndup(parts.task, parts.task_length);
-    const char *value = failure_value(c, task, parts.interval_ms, forced);
+    const char *value = failure_value(c, task_named(task), parts.interval_ms, forced);
 
     if (value) {
         char *fail_name = g_strdup_printf("fail-count-%s#%s_%u", rsc, task, parts.interval_ms);
@@ -75,7 +75,7 @@ static bool is_cancel_of(struct te_action *action, const void *arg)
 {
     const struct cancel_match *match = arg;
 
-    return action->executed && same_text(te_task(action), "cancel")
+    return action->executed && action->task == TASK_CANCEL
            && same_text(xml_get(action->xml, "operation_key"), match->key)
            && same_text(te_node_uuid(action), match->uuid);
 }
@@ -123,15 +123,9 @@ static bool failed_since(const struct te_action *action, const struct result *r)
            && r->rc != r->asked.target_rc;
 }
 
-struct task_on {
-    const char *task, *node;
-};
-
-static bool is_task_on(struct te_action *action, const void *arg)
+static bool is_stop_on(struct te_action *action, const void *node)
 {
-    const struct task_on *wanted = arg;
-
-    return same_text(te_task(action), wanted->task) && same_text(te_node(action), wanted->node);
+    return action->task == TASK_STOP && same_text(te_node(action), node);
 }
 
 /* A demotion takes the place of a reload that is due, and cancels the instance's monitors. A stop and a start
@@ -141,8 +135,7 @@ static bool demotes_without_stop(struct crmd *c, const struct te_action *action)
 {
     const char *rsc = xml_id(xml_first(action->xml, "primitive")), *node = te_node(action);
 
-    return same_text(te_task(action), "demote") &&
-           graph_find_of(c->te->graph, rsc, is_task_on, &(struct task_on){"stop", node}) == NULL;
+    return action->task == TASK_DEMOTE && graph_find_of(c->te->graph, rsc, is_stop_on, node) == NULL;
 }
 
 /* A cleanup cancels the operations that wait in the executor's queue, and they end with the code of a

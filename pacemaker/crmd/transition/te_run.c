@@ -309,8 +309,7 @@ void te_delayed_abort_fire(struct crmd *c)
 static bool has_probed(struct te_action *action, const void *arg)
 {
     (void)arg;
-    return action->type == TE_RSC && action->confirmed && action->interval_ms == 0
-           && same_text(te_task(action), "monitor");
+    return action->type == TE_RSC && action->confirmed && is_probe(action->task, action->interval_ms);
 }
 
 /* "Not running" was expected of the probes, and yet it is news: what was to arrive there by a live migration
@@ -584,7 +583,7 @@ static bool record_action(struct crmd *c, const struct te_action *action, int st
     const char *rsc = text_or(xml_id(primitive), "");
     const char *long_id = xml_get(primitive, "long-id");
 
-    if (node == NULL || uuid == NULL || primitive == NULL || !op_recordable(te_task(action))) {
+    if (node == NULL || uuid == NULL || primitive == NULL || !task_is_recorded(action->task)) {
         return false;
     }
 
@@ -596,7 +595,8 @@ static bool record_action(struct crmd *c, const struct te_action *action, int st
     };
     lrmd_event_t event = {
         .rsc_id = rsc,
-        .op_type = te_task(action),
+        .op_type = te_task_text(action),
+        .task = action->task,
         .user_data = key,
         .exit_reason = reason,
         .interval_ms = action->interval_ms,
@@ -667,12 +667,12 @@ static void initiate_pseudo(struct crmd *c, struct te_action *action)
 {
     const xmlNode *downed = xml_first(action->xml, "downed");
 
-    if (same_text(te_task(action), "maintenance_nodes")) {
+    if (action->task == TASK_MAINTENANCE_NODES) {
         void *args[] = {c, action->xml};
 
         peers_foreach(c->peers, send_maintenance, args);
         remote_record_maintenance(c, action->xml);
-    } else if (same_text(te_task(action), "stonith") && downed) {
+    } else if (action->task == TASK_STONITH && downed) {
         const xmlNode *node = xml_first(downed, "node");
 
         if (node && xml_next(node, "node") == NULL && xml_id(node)) {
@@ -686,7 +686,7 @@ static void initiate_pseudo(struct crmd *c, struct te_action *action)
 
 static bool fences(struct te_action *action, const void *node)
 {
-    return same_text(te_task(action), "stonith") && same_name(te_node(action), node);
+    return action->task == TASK_STONITH && same_name(te_node(action), node);
 }
 
 /* The scheduler routes some actions through the former host of a connection, also when that host is gone. No
@@ -705,7 +705,7 @@ static bool ends_without_route(struct crmd *c, struct te_graph *graph, struct te
     if (!is_relayed || host == NULL || peer_active(host)) {
         return false;
     }
-    bool has_entry = op_recordable(te_task(action));
+    bool has_entry = task_is_recorded(action->task);
 
     if (has_entry && graph->abort_priority == 0) {
         if (graph_find(graph, fences, router) == NULL) {
@@ -714,7 +714,7 @@ static bool ends_without_route(struct crmd *c, struct te_graph *graph, struct te
         te_schedule_again(c, "An action had no route");
     }
     log_notice("Not sending %s operation %s for %s: its route leads through %s, which is gone | action %d",
-               te_task(action), te_key(action), te_node(action), router, action->id);
+               te_task_text(action), te_key(action), te_node(action), router, action->id);
     action->failed = has_entry;
     jobs_add(c, action, 1);
     te_confirm(c, action);
@@ -726,7 +726,7 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
     const char *node = te_node(action);
     const char *router = te_router(c, action);
 
-    if (node == NULL || router == NULL || te_task(action) == NULL) {
+    if (node == NULL || router == NULL || te_task_text(action) == NULL) {
         log_err("Corrupted resource action %d: no %s", action->id, node ? "operation" : "node");
         return false;
     }
@@ -740,7 +740,7 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
     claims_action_sent(c, action);
     xml_set(action->xml, "transition-key", key);
     g_free(key);
-    log_notice("Initiating %s operation %s %son %s | action %d", te_task(action), te_key(action),
+    log_notice("Initiating %s operation %s %son %s | action %d", te_task_text(action), te_key(action),
                local ? "locally " : "", node, action->id);
 
     xmlNode *msg XML_AUTO = message_request("lrm_invoke", action->xml, router, SYS_LRMD, SYS_TENGINE, NULL);
@@ -757,8 +757,7 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
     } else {
         start_timer(c, graph, action);
     }
-    if (!(same_text(te_task(action), "migrate_to") ? ask_to_move(c, action, &request)
-                                                   : request_send(c, &request))) {
+    if (!(action->task == TASK_MIGRATE_TO ? ask_to_move(c, action, &request) : request_send(c, &request))) {
         log_err("Could not send action %d: node %s is not known", action->id, router);
         te_stop_timer(c, action);
         return false;
@@ -768,17 +767,17 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
 
 static bool initiate_cluster(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
-    const char *task = te_task(action);
+    const char *task = te_task_text(action);
     const char *router = te_router(c, action);
 
-    if (same_text(task, "stonith")) {
+    if (action->task == TASK_STONITH) {
         return fence_execute(c, graph, action);
     }
     if (task == NULL || router == NULL) {
         log_err("Corrupted cluster action %d: no %s", action->id, task ? "node" : "operation");
         return false;
     }
-    if (same_text(task, "do_shutdown") && same_name(router, c->name)) {
+    if (action->task == TASK_SHUTDOWN && same_name(router, c->name)) {
         log_info("Handling local do_shutdown of action %d: leaving when the transition is complete",
                  action->id);
         te_confirm(c, action);
@@ -786,7 +785,7 @@ static bool initiate_cluster(struct crmd *c, struct te_graph *graph, struct te_a
         replace_text(&graph->reason, "local shutdown");
         return true;
     }
-    if (same_text(task, "do_shutdown")) {
+    if (action->task == TASK_SHUTDOWN) {
         set_expected(c, peers_find(c->peers, 0, router), "down");
     }
     if (peers_find(c->peers, 0, router) == NULL) {
@@ -853,7 +852,7 @@ void te_action_timeout(struct crmd *c, unsigned timer)
     action->timer = 0;
     if (c->te->graph->complete) {
         log_notice("Node %s did not send %s result (via %s) within %ums after the transition was complete",
-                   text_or(te_node(action), "?"), text_or(te_task(action), "?"),
+                   text_or(te_node(action), "?"), text_or(te_task_text(action), "?"),
                    text_or(te_router(c, action), "?"), action->timeout_ms + c->te->graph->network_delay_ms);
         return;
     }
@@ -864,7 +863,8 @@ void te_action_timeout(struct crmd *c, unsigned timer)
         return;
     }
     log_err("Node %s did not send %s result (via %s) within %ums (action timeout plus cluster-delay)",
-            text_or(te_node(action), "?"), text_or(te_task(action), "?"), text_or(te_router(c, action), "?"),
+            text_or(te_node(action), "?"), text_or(te_task_text(action), "?"),
+            text_or(te_router(c, action), "?"),
             action->timeout_ms + c->te->graph->network_delay_ms + may_be_queued_ms(action));
     action->failed = true;
     te_confirm(c, action);
@@ -878,10 +878,10 @@ static bool lost_with(struct crmd *c, const struct te_action *action, const char
 {
     const char *router;
 
-    if (action->type == TE_PSEUDO || action->confirmed || same_text(te_task(action), "stonith")) {
+    if (action->type == TE_PSEUDO || action->confirmed || action->task == TASK_STONITH) {
         return false;
     }
-    if (action->executed && same_text(te_task(action), "do_shutdown")) {
+    if (action->executed && action->task == TASK_SHUTDOWN) {
         return false;           /* the node's departure confirms it */
     }
     if (same_text(te_node_uuid(action), uuid)) {

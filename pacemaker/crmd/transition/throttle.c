@@ -210,7 +210,7 @@ static struct node_jobs *jobs_of(struct crmd *c, const char *node)
 
 static bool is_migration(const struct te_action *action)
 {
-    return same_text(te_task(action), "migrate_to") || same_text(te_task(action), "migrate_from");
+    return task_is_migration(action->task);
 }
 
 /* The host of a remote node's connection only passes the action on. */

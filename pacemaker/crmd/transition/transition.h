@@ -49,7 +49,7 @@ void te_cib_changed(struct crmd *c, const xmlNode *patchset);
 void te_fail_incompletable(struct crmd *c, const char *uuid);
 struct te_action *te_find_downed(struct crmd *c, const char *uuid);
 int te_id(const struct te_action *action);
-const char *te_task(const struct te_action *action);
+enum pcmk_task te_task(const struct te_action *action);
 void te_confirm(struct crmd *c, struct te_action *action);   /* stop timer, confirm, update the graph */
 void recovery_node_lost(struct crmd *c, const peer_t *peer); /* or its process: only the former counts */
 void recovery_forget_returned(struct crmd *c);               /* while another node is the DC */

@@ -23,6 +23,7 @@ struct te_synapse;
 struct te_action {
     int id;
     enum te_type type;
+    enum pcmk_task task;
     xmlNode *xml; /* within graph->xml */
     struct te_synapse *synapse;
     unsigned timeout_ms; /* CRM_meta_timeout + CRM_meta_start_delay */
@@ -130,6 +131,7 @@ void graph_log_summary(const struct te_graph *graph, enum pass_result result);
 /* The closing line of a graph that is given up before it is complete. */
 void graph_log_given_up(struct te_graph *graph);
 const char *te_meta(const struct te_action *action, const char *name); /* attribute of <attributes> */
+const char *te_task_text(const struct te_action *action);              /* for messages; may be NULL */
 const char *te_key(const struct te_action *action);
 const char *te_node(const struct te_action *action);
 const char *te_node_uuid(const struct te_action *action);

@@ -12,16 +12,10 @@
 #define LIMIT_S 600
 #define MOVE_LIMIT_S 3600
 
-static bool changes_state(const char *op)
+static bool changes_state(enum pcmk_task task)
 {
-    static const char *const ops[] = {"start", "stop", "promote", "demote", "migrate_to", "migrate_from"};
-
-    for (size_t i = 0; i < G_N_ELEMENTS(ops); i++) {
-        if (same_text(op, ops[i])) {
-            return true;
-        }
-    }
-    return false;
+    return task == TASK_START || task == TASK_STOP || task == TASK_PROMOTE || task == TASK_DEMOTE ||
+           task_is_migration(task);
 }
 
 /* A history entry does not have its timeout. None can be longer than the longest that is configured. */
@@ -50,7 +44,7 @@ struct reading {
 static long long seconds_until_lost(struct crmd *c, struct reading *reading, const xmlNode *op)
 {
     long long now = c->ops.wall(c->arg), since = int_parse(xml_get(op, "last-rc-change"), now);
-    long long limit = same_text(xml_get(op, "operation"), "migrate_to") ? MOVE_LIMIT_S : LIMIT_S;
+    long long limit = entry_of(op).task == TASK_MIGRATE_TO ? MOVE_LIMIT_S : LIMIT_S;
 
     if (reading->longest_timeout_s < 0) {
         reading->longest_timeout_s = longest_timeout_ms(xml_first(reading->cib, "configuration")) / 1000;
@@ -63,7 +57,7 @@ static long long seconds_until_lost(struct crmd *c, struct reading *reading, con
 static void read_resource(struct crmd *c, struct reading *reading, const char *node, xmlNode *resource)
 {
     xml_foreach(op, resource, "lrm_rsc_op") {
-        if (entry_status(op) != EXEC_PENDING || !changes_state(xml_get(op, "operation"))) {
+        if (entry_status(op) != EXEC_PENDING || !changes_state(entry_of(op).task)) {
             continue;
         }
         long long left_s = seconds_until_lost(c, reading, op);

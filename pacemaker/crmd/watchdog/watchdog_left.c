@@ -125,7 +125,7 @@ static gboolean probes(gpointer key, gpointer value, gpointer unused)
 {
     const struct pending_op *op = value;
 
-    return is_probe(task_named(op->op_type), op->interval_ms);
+    return is_probe(op->task, op->interval_ms);
 }
 
 /* The record makes the DC probe the node, also in maintenance. What a probe finds gets a claim. */

@@ -188,7 +188,7 @@ static bool is_fencing_given_up(struct te_action *action, const void *host)
 {
     const struct host *dc = host;
 
-    if (!action->failed || !same_text(te_task(action), "stonith")) {
+    if (!action->failed || action->task != TASK_STONITH) {
         return false;
     }
     const struct host *target = host_find(dc->cluster, te_node(action));

@@ -113,6 +113,7 @@ static void deliver_result(xmlNode *op, int rc)
         .node = xml_get(op, "node"),
         .rsc_id = xml_get(op, "rsc"),
         .op_type = xml_get(op, "task"),
+        .task = task_named(xml_get(op, "task")),
         .user_data = xml_get(op, "key"),
         .interval_ms = xml_get_unsigned(op, "interval"),
         .call_id = xml_int_or(op, "call", 0),

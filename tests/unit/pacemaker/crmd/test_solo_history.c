@@ -24,8 +24,13 @@ static void only_a_slow_monitor_is_recorded_while_it_runs(void **state)
 /* What the CIB keeps when an executor reports a failure of that class with words and a stream. */
 static void words_are(const char *class, const char *task, const char *stream, const char *wanted)
 {
-    const lrmd_event_t failure = {
-        .rsc_id = "r", .op_type = task, .call_id = 99, .rc = 1, .words = "words", .output = stream};
+    const lrmd_event_t failure = {.rsc_id = "r",
+                                  .op_type = task,
+                                  .task = task_named(task),
+                                  .call_id = 99,
+                                  .rc = 1,
+                                  .words = "words",
+                                  .output = stream};
 
     begin_member();
     dc_requests("start", "node1", .agent = text("class='%s' type='shop'", class));

@@ -168,6 +168,7 @@ static void executor_forgets_r_during_its_migration(lrmd_event_t result)
     result.rsc_id = "r";
     result.call_id = 99;
     result.rsc_deleted = true;
+    result.task = task_named(result.op_type);
     crmd_exec_result(solo.core, &result);
     settle();
 }
