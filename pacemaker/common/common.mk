@@ -21,6 +21,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/config/agent_output.c pacemaker/common/config/agent_output.h \
 	pacemaker/common/task.c pacemaker/common/task.h \
 	pacemaker/common/config/history_entry.c pacemaker/common/config/history_entry.h \
+	pacemaker/common/config/may_run.c pacemaker/common/config/may_run.h \
 	pacemaker/common/table_order.h \
 	pacemaker/common/places.h pacemaker/common/text.h pacemaker/common/command/keep.h \
 	pacemaker/common/time_format.c pacemaker/common/time_format.h \

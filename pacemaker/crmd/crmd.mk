@@ -35,6 +35,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/lrm_fake.c \
 	pacemaker/crmd/executor/lrm_history.c \
 	pacemaker/crmd/executor/lrm_late.c \
+	pacemaker/crmd/executor/lrm_may_run.c \
 	pacemaker/crmd/executor/lrm_metadata.c \
 	pacemaker/crmd/executor/lrm_nodes.c \
 	pacemaker/crmd/executor/lrm_params.c \
@@ -114,6 +115,8 @@ libcrmdsolo = tests/unit/libcrmdsolo.a $(libcibcore) $(libcrmdcore) $(CMOCKA_LIB
 
 unit_tests += tests/unit/pacemaker/crmd/test_solo_claim_copies
 tests_unit_pacemaker_crmd_test_solo_claim_copies_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_may_run
+tests_unit_pacemaker_crmd_test_may_run_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/test_result_readers
 tests_unit_pacemaker_test_result_readers_LDADD = $(libincidents) $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_claims

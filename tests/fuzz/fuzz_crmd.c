@@ -14,6 +14,7 @@
  * fuzz-sources: pacemaker/common/generation.c pacemaker/common/config/secrets.c
  * fuzz-sources: pacemaker/common/config/agent_output.c pacemaker/common/printable.c
  * fuzz-sources: pacemaker/common/task.c pacemaker/common/config/history_entry.c
+ * fuzz-sources: pacemaker/common/config/may_run.c
  * fuzz-sources: tests/unit/pacemaker/crmd/solo*.c
  * fuzz-sources: pacemaker/cluster/election.c pacemaker/cluster/peers.c cib/document/acl.c
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c

@@ -113,43 +113,7 @@ enum entry_shows {
     SHOWS_PROMOTED, /* likewise */
 };
 
-/* Here the claims are stricter than the scheduler, on purpose. An agent that rejects its parameters has not
- * looked for the service, which may still run with earlier ones. Neither has one that did not answer. */
-static inline bool may_overlook_service(const struct history_entry *entry)
-{
-    return entry->status == EXEC_DONE ? entry->rc == OCF_INVALID_PARAM : entry->status != EXEC_NOT_INSTALLED;
-}
-
-static inline enum entry_shows monitor_shows(const struct history_entry *entry)
-{
-    if (may_overlook_service(entry)) {
-        return SHOWS_NOTHING;
-    }
-    if (result_says_cannot_run(entry->status, entry->rc)) {
-        return SHOWS_STOPPED;
-    }
-    switch (rc_undegraded(entry->rc)) {
-    case OCF_NOT_RUNNING: return SHOWS_STOPPED;
-    case OCF_OK:
-    case OCF_UNKNOWN_ERROR: return SHOWS_ACTIVE;
-    case OCF_RUNNING_PROMOTED:
-    case OCF_FAILED_PROMOTED: return SHOWS_PROMOTED;
-    default: return SHOWS_NOTHING;
-    }
-}
-
-static inline enum entry_shows entry_shows(const struct history_entry *entry)
-{
-    switch (entry->task) {
-    case TASK_MONITOR: return monitor_shows(entry);
-    case TASK_STOP: return entry->status == EXEC_DONE && entry->rc == OCF_OK ? SHOWS_STOPPED : SHOWS_NOTHING;
-    case TASK_PROMOTE: return SHOWS_PROMOTED;
-    case TASK_START:
-    case TASK_DEMOTE:
-    case TASK_MIGRATE_TO:
-    case TASK_MIGRATE_FROM: return SHOWS_ACTIVE;
-    default: return SHOWS_NOTHING;
-    }
-}
+/* SHOWS_STOPPED unless entry_may_run() by the strict rules. */
+enum entry_shows entry_shows(const struct history_entry *entry);
 
 #endif

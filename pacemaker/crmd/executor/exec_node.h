@@ -121,10 +121,19 @@ void lrm_inherit_recurring(struct crmd *c, struct exec_node *node, const struct 
                            const xmlNode *list);
 
 /* ---- lrm_result.c ---- */
-bool lrm_may_be_left(const struct rsc_history *history); /* also after a failure */
 void lrm_drop_pending(struct crmd *c, struct exec_node *node);
 void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_t *event,
                        struct pending_op *pending);
+
+/* ---- lrm_may_run.c ---- */
+/* Which of a resource's results count. */
+enum run_evidence {
+    BY_LAST_SUCCESS,   /* of the operations that do not recur */
+    BY_FAILURES_TOO,   /* also a later failure: what failed to start or to stop may run as well */
+    BY_LATEST_FINDING, /* only the latest result, and only if it is a monitor that has found the service */
+};
+bool lrm_may_run(const struct rsc_history *history, enum run_evidence evidence);
+bool lrm_any_may_run(const struct exec_node *node, enum run_evidence evidence);
 
 /* ---- lrm_delete.c ---- */
 void lrm_forget_recovered_loss(struct crmd *c, const char *remote); /* that node goes into maintenance */

@@ -79,7 +79,6 @@ void lrm_foreach_pending(struct crmd *c, struct exec_node *node, lrm_pending_fn 
 void lrm_dispatch(struct crmd *c, struct exec_node *node, const xmlNode *msg);
 
 /* ---- lrm_result.c ---- */
-bool lrm_may_run(const struct rsc_history *history);
 /* Direct acknowledgement of event to (host, system); info may be NULL. */
 void lrm_direct_ack(struct crmd *c, const char *to_host, const char *to_sys, const struct lrmd_rsc_info *info,
                     const lrmd_event_t *event);

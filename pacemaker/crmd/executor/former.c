@@ -12,7 +12,7 @@
  * test_solo_shutdown.c. */
 #include "pacemaker/crmd/executor/executor_private.h"
 #include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/may_run.h"
 #include "pacemaker/common/config/connection.h"
 
 int former_query(struct crmd *c, const char *host, core_cib_done_fn done)
@@ -100,7 +100,7 @@ void former_add(const struct crmd *c, xmlNode *resources)
     xml_foreach(former, xml_first(c->lrm->former_history, "lrm_resources"), "lrm_resource") {
         const struct history_entry last = entry_latest(former);
 
-        if (last.xml && entry_shows(&last) != SHOWS_STOPPED && !xml_is_connection(former)) {
+        if (last.xml && entry_may_run(&last, &may_run_strictly) && !xml_is_connection(former)) {
             add_last(resources, former, &last);
         }
     }
@@ -113,19 +113,6 @@ void former_add(const struct crmd *c, xmlNode *resources)
  * Scenario: shutdown/last-node in the simulator. */
 bool former_overlooked(const struct crmd *c)
 {
-    GHashTableIter iter;
-    gpointer value;
-
-    if (!c->leaves_after_join || c->lrm->former_history) {
-        return false;
-    }
-    g_hash_table_iter_init(&iter, c->lrm->local->history);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        const lrmd_event_t *latest = history_latest(value);
-
-        if (latest && latest->rc == OCF_OK && latest->task == TASK_MONITOR) {
-            return true;
-        }
-    }
-    return false;
+    return c->leaves_after_join && c->lrm->former_history == NULL &&
+           lrm_any_may_run(c->lrm->local, BY_LATEST_FINDING);
 }

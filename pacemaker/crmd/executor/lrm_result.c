@@ -487,43 +487,6 @@ void crmd_exec_result(crmd_t *c, const lrmd_event_t *event)
 
 /* ---- stopping ---- */
 
-bool lrm_may_run(const struct rsc_history *history)
-{
-    const lrmd_event_t *last = history->last;
-
-    if (last == NULL) {
-        return false;
-    }
-    if (last->rc == OCF_OK
-        && (last->task == TASK_STOP || last->task == TASK_MIGRATE_TO)) {
-        return false;
-    }
-    if (last->rc == OCF_NOT_RUNNING || (last->interval_ms == 0 && last->rc == OCF_NOT_CONFIGURED)) {
-        return false;
-    }
-    return true;
-}
-
-/* A probe that found what it did not expect counts as failed, as one that could not tell. */
-static bool may_have_found(const lrmd_event_t *probe)
-{
-    return probe->rc <= OCF_UNKNOWN_ERROR || probe->rc > OCF_NOT_RUNNING;
-}
-
-/* What failed to start or to stop may run as well. */
-bool lrm_may_be_left(const struct rsc_history *history)
-{
-    const lrmd_event_t *failed = history->failed;
-
-    if (lrm_may_run(history)) {
-        return true;
-    }
-    if (failed == NULL || history_latest(history) != failed) {
-        return false;
-    }
-    return failed->task != TASK_MONITOR || (history->last == NULL && may_have_found(failed));
-}
-
 static gboolean is_no_monitor(gpointer id, gpointer pending, gpointer unused)
 {
     return ((const struct pending_op *)pending)->task != TASK_MONITOR;
@@ -536,17 +499,7 @@ bool lrm_is_acting(const struct crmd *c)
 
 bool lrm_has_begun(const struct crmd *c)
 {
-    const struct exec_node *node = c->lrm->local;
-    GHashTableIter iter;
-    gpointer value;
-
-    g_hash_table_iter_init(&iter, node->history);
-    while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        if (lrm_may_run(value)) {
-            return true;
-        }
-    }
-    return lrm_is_acting(c);
+    return lrm_any_may_run(c->lrm->local, BY_LAST_SUCCESS) || lrm_is_acting(c);
 }
 
 static void cancel_all_recurring(struct crmd *c, struct exec_node *node)
@@ -585,7 +538,7 @@ bool lrm_verify_stopped(struct crmd *c)
     }
     g_hash_table_iter_init(&iter, node->history);
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
-        if (lrm_may_run(value)) {
+        if (lrm_may_run(value, BY_LAST_SUCCESS)) {
             log_notice("Recurring or active resource at shutdown: %s", ((struct rsc_history *)value)->id);
             active++;
         }

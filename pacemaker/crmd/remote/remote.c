@@ -256,21 +256,6 @@ static void forget_history(struct exec_node *node)
     g_hash_table_remove_all(node->deletions);
 }
 
-/* What was cleaned up there and has yet to be probed is not in the history, but it has a claim. */
-static bool may_be_in_use(const struct exec_node *node)
-{
-    GHashTableIter iter;
-    gpointer history;
-
-    g_hash_table_iter_init(&iter, node->history);
-    while (g_hash_table_iter_next(&iter, NULL, &history)) {
-        if (lrm_may_be_left(history)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The node's attributes then go with the stop, as upstream. A purge after the fencing would also erase those
  * that the fence agent sets, such as the mark by which OpenStack evacuates a compute node. */
 static bool calls_for_fencing(struct crmd *c, const struct exec_node *node)
@@ -303,7 +288,8 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     }
     /* a dropped connection may come back to the same executor: the next start finds out */
     end->keeps_attrs = conn->life != NULL;
-    end->empty = node->connected && !node->guest && !may_be_in_use(node);
+    /* what was cleaned up there and has yet to be probed is not in the history, but it has a claim */
+    end->empty = node->connected && !node->guest && !lrm_any_may_run(node, BY_FAILURES_TOO);
     hang_up(c, node, end->handed_over ? REMOTE_REMOVED : REMOTE_STOPS);
     node->takeover = TAKEOVER_NONE;
     drop_list(c, &conn->recurring);

@@ -2,7 +2,7 @@
  * and what the DC is told (controller.md §5.13). */
 #include "pacemaker/crmd/remote/remote_private.h"
 
-#include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/config/may_run.h"
 
 enum remote_news {
     NEWS_DOWN,
@@ -213,7 +213,7 @@ static bool may_be_connected(const struct crmd *c, const xmlNode *status, const 
         const xmlNode *histories = xml_first(xml_first(host, "lrm"), "lrm_resources");
         const struct history_entry last = entry_latest(xml_find(histories, "lrm_resource", "id", name));
 
-        if (last.xml != NULL && entry_shows(&last) != SHOWS_STOPPED) {
+        if (last.xml != NULL && entry_may_run(&last, &may_run_strictly)) {
             return true;
         }
     }

@@ -23,7 +23,7 @@ static bool stays(const struct rsc_history *history)
 {
     const struct lrmd_rsc_info *agent = &history->info;
 
-    return lrm_may_be_left(history) && !same_word(agent->class, "stonith") &&
+    return lrm_may_run(history, BY_FAILURES_TOO) && !same_word(agent->class, "stonith") &&
            !agent_is_connection(agent->class, agent->provider, agent->type);
 }
 

@@ -7,7 +7,7 @@ enum meaning {
     ACTIVE,
     STOPPED,
     FAILED,
-    PERHAPS_STOPPED, /* stopped, but the claim stays: may_overlook_service() */
+    PERHAPS_STOPPED, /* stopped, but the claim stays: may_run_strictly */
 };
 
 #define PROBE .task = "monitor", .target_rc = OCF_NOT_RUNNING
