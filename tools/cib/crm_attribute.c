@@ -591,24 +591,23 @@ static int write_one(const struct target *target, const struct matches *found, c
     return rc;
 }
 
-/* What is not there needs no deletion. But what a shared set provides is there, and would stay. */
-static int delete_missing(const struct target *target, const struct matches *found)
+/* What is not there needs no deletion. But what a shared set provides is there, and stays. */
+static void warn_if_shared(const struct target *target, const struct matches *found)
 {
     bool is_chosen = opt.set != NULL || opt.id != NULL;
     const xmlNode *shared = is_chosen ? NULL : pair_in_sets(found->owner, found->type, target->name);
 
-    if (shared == NULL) {
-        return 0;
+    if (shared != NULL) {
+        out_tool_err(target->out, "%s comes from the shared set %s, and can be deleted only there",
+                     target->name, xml_id(shared->parent));
     }
-    out_tool_err(target->out, "%s comes from the shared set %s, and can be deleted only there", target->name,
-                 xml_id(shared->parent));
-    return -ENXIO;
 }
 
 static int delete_one(const struct target *target, const struct matches *found, const xmlNode *old)
 {
     if (old == NULL) {
-        return delete_missing(target, found);
+        warn_if_shared(target, found);
+        return 0;
     }
     int rc = pair_delete(target->cib, cib_section(target), old, CIB_OPT_QUORUM_OVERRIDE);
 

@@ -113,9 +113,13 @@ pe_sched *res_decide(const struct res *r, xmlNode *cib);
 /* Adds rsc if it is a primitive, else its members, instances or the parts of its replicas. */
 void res_add_primitives(pe_rsc *rsc, GPtrArray *primitives);
 GPtrArray *res_all_primitives(const pe_sched *s);
-/* Adds all below rsc that have an nvpair of that name themselves, members before their group. */
+/* Whether the pairs count that a resource has from its template or from a set that it refers to */
+enum res_pairs { RES_OWN, RES_ALSO_SHARED };
+/* Adds all below rsc that have an nvpair of that name, members before their group. */
 void res_add_members_with(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name,
-                          GPtrArray *holders);
+                          enum res_pairs which, GPtrArray *holders);
+/* Names the members on which the command's meta-attribute has no effect, as they share another value. */
+void res_warn_of_sharing_members(struct res *r, const pe_rsc *rsc, const char *value);
 /* The resources on which the command's setting is changed when rsc is named. change: "update" or "delete". */
 GPtrArray *res_holders(struct res *r, const pe_rsc *rsc, const char *set_tag, const char *change);
 

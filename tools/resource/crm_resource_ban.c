@@ -312,7 +312,9 @@ static crm_exit_t move_to(struct res *r, pe_node *target)
     unsigned count;
     bool has_promoted = pe_is_clone(r->rsc) && pe_state(r->rsc, true) == ROLE_PROMOTED;
     pe_node *now = only_node(r, r->o.promoted || has_promoted, &count);
-    bool cluster_chooses = pe_is_clone(r->rsc) && !has_promoted;
+    /* Upstream refuses a clone with several promoted instances, but not if its primitive is named. */
+    bool names_clone = strcmp(r->o.resource, r->rsc->id) == 0;
+    bool cluster_chooses = pe_is_clone(r->rsc) && !(has_promoted && names_clone);
 
     if (count > 1 && !cluster_chooses) {
         out_tool_err(r->out, "Resource '%s' not moved: %s on %u nodes. Use --ban to name the node to leave",

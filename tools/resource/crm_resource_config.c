@@ -256,14 +256,14 @@ const char *res_passing_value(const struct res *r, const pe_rsc *rsc, const char
     return xml_get(find_nvpair(r, rsc, "meta_attributes", name, REFERENCES_STAY, &count), "value");
 }
 
-/* What is not there needs no deletion. But a value that the resource only shares is there, and would stay. */
-static bool is_only_shared(struct res *r, const pe_rsc *named, const GPtrArray *holders)
+/* What is not there needs no deletion. But a value that the resource only shares is there, and stays. */
+static void warn_if_only_shared(struct res *r, const pe_rsc *named, const GPtrArray *holders)
 {
     unsigned count;
 
     for (guint k = 0; k < holders->len; k++) {
         if (res_find_nvpair(r, holders->pdata[k], set_tag(r), r->o.argument, &count) != NULL) {
-            return false;
+            return;
         }
     }
     g_autofree char *set = res_providing_set(r, named, set_tag(r), r->o.argument);
@@ -272,7 +272,6 @@ static bool is_only_shared(struct res *r, const pe_rsc *named, const GPtrArray *
         out_tool_err(r->out, "%s has its %s from the shared set %s, and it can be deleted only there",
                      xml_id(named->xml), r->o.argument, set);
     }
-    return set != NULL;
 }
 
 /* With --recursive, a value is also given to everything that must be where this is. */
@@ -285,8 +284,10 @@ static int write_recursive(struct res *r, const pe_rsc *rsc, const char *value, 
     }
     g_autoptr(GPtrArray) holders = res_holders(r, rsc, set_tag(r), value != NULL ? "update" : "delete");
 
-    if (value == NULL && is_only_shared(r, rsc, holders)) {
-        return -ENXIO;
+    if (value == NULL) {
+        warn_if_only_shared(r, rsc, holders);
+    } else if (r->o.meta) {
+        res_warn_of_sharing_members(r, rsc, value);
     }
     for (guint k = 0; rc == 0 && k < holders->len; k++) {
         const pe_rsc *holder = holders->pdata[k];

@@ -3,15 +3,15 @@
 #include "config.h"
 #include "tools/resource/crm_resource.h"
 
-/* A value that it shares has to be overridden too, but is not its to delete. */
-static bool has_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name)
+static bool has_nvpair(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
+                       enum res_pairs which)
 {
     unsigned count;
 
     if (res_find_nvpair(r, rsc, tag, name, &count) != NULL) {
         return true;
     }
-    g_autofree char *shared = r->deletes ? NULL : res_providing_set(r, rsc, tag, name);
+    g_autofree char *shared = which == RES_ALSO_SHARED ? res_providing_set(r, rsc, tag, name) : NULL;
 
     return shared != NULL;
 }
@@ -68,13 +68,13 @@ GPtrArray *res_all_primitives(const pe_sched *s)
 }
 
 void res_add_members_with(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
-                          GPtrArray *holders)
+                          enum res_pairs which, GPtrArray *holders)
 {
     const pe_rsc *member;
 
     for (uint32_t i = 0; (member = member_of(rsc, i)) != NULL; i++) {
-        res_add_members_with(r, member, tag, name, holders);
-        if (has_nvpair(r, member, tag, name)) {
+        res_add_members_with(r, member, tag, name, which, holders);
+        if (has_nvpair(r, member, tag, name, which)) {
             g_ptr_array_add(holders, (gpointer)member);
         }
     }
@@ -85,15 +85,17 @@ static const pe_rsc *holder_in_clone(struct res *r, const pe_rsc *rsc, const cha
 {
     const char *name = r->o.argument;
     const pe_rsc *parent = cloned_by(rsc), *child = member_of(rsc, 0);
+    /* A value that the named resource shares has to be overridden there, but is not its to delete. */
+    enum res_pairs of_named = r->deletes ? RES_OWN : RES_ALSO_SHARED;
 
     /* a clone has no utilization */
-    if (parent != NULL && r->o.meta && !has_nvpair(r, rsc, tag, name)) {
+    if (parent != NULL && r->o.meta && !has_nvpair(r, rsc, tag, name, of_named)) {
         out_info(r->out, "Performing %s of '%s' on '%s', the parent of '%s'", change, name, parent->id,
                  rsc == r->rsc ? r->o.resource : xml_id(rsc->xml));
         return parent;
     }
     if (parent == NULL && child != NULL && child->variant == PE_PRIMITIVE &&
-        has_nvpair(r, child, tag, name)) {
+        has_nvpair(r, child, tag, name, RES_OWN)) {
         out_info(r->out, "'%s' is set in the child '%s', so the %s applies to the child and not to '%s'",
                  name, xml_id(child->xml), change, rsc->id);
         return child;
@@ -110,8 +112,27 @@ GPtrArray *res_holders(struct res *r, const pe_rsc *rsc, const char *tag, const 
     } else if (rsc->variant == PE_CLONE || cloned_by(rsc) != NULL) {
         g_ptr_array_add(holders, (gpointer)holder_in_clone(r, rsc, tag, change));
     } else {
-        res_add_members_with(r, rsc, tag, r->o.argument, holders);
+        res_add_members_with(r, rsc, tag, r->o.argument, RES_OWN, holders);
         g_ptr_array_add(holders, (gpointer)rsc);
     }
     return holders;
+}
+
+/* Such a member gets no value of its own: pcs and crmsh would not remove that when they undo the change. */
+void res_warn_of_sharing_members(struct res *r, const pe_rsc *rsc, const char *value)
+{
+    const char *name = r->o.argument;
+    g_autoptr(GPtrArray) members = g_ptr_array_new();
+
+    res_add_members_with(r, rsc, "meta_attributes", name, RES_ALSO_SHARED, members);
+    for (guint i = 0; i < members->len; i++) {
+        const pe_rsc *member = members->pdata[i];
+        const char *kept = pe_meta(member, name);
+
+        if (!has_nvpair(r, member, "meta_attributes", name, RES_OWN) && kept != NULL &&
+            g_ascii_strcasecmp(kept, value) != 0) {
+            out_tool_err(r->out, "%s keeps %s=%s from its template or a shared set. Set it on %s too",
+                         xml_id(member->xml), name, kept, xml_id(member->xml));
+        }
+    }
 }

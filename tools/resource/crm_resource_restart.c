@@ -83,7 +83,7 @@ static int set_roles(struct restart *x)
     g_autoptr(GPtrArray) holders = g_ptr_array_new();
     int rc = 0;
 
-    res_add_members_with(x->r, x->r->rsc, META, TARGET_ROLE, holders);
+    res_add_members_with(x->r, x->r->rsc, META, TARGET_ROLE, RES_ALSO_SHARED, holders);
     g_ptr_array_add(holders, x->r->rsc);
     for (guint i = 0; i < holders->len && rc == 0; i++) {
         const pe_rsc *rsc = holders->pdata[i];

@@ -39,6 +39,7 @@ def references():
         + primitive("pairs", inner=element("instance_attributes", pair, id="pairs-p"))
         + primitive("behind", inner=pairs("meta_attributes", "behind-m", {"priority": 5}) + shared)
         + cibs.group("group", primitive("member", inner=shared))
+        + cibs.clone("copies", primitive("cloned", inner=shared))
         + element("template", pairs("instance_attributes", "model-p", {"fake": "model"}), id="model",
                   **cibs.agent_attributes(cibs.DUMMY)) + element("primitive", id="copy", template="model")
         + primitive("renamed", inner=element("instance_attributes", element(
@@ -57,10 +58,15 @@ def references():
             ("crm_resource -r pairs -p state -v there", get("first state", "pairs state"), "0 here there"),
             ("crm_resource -r behind -m -p priority -v 9", get("behind priority", kind="-m"), "109 3",
              AS_TYPED),
-            ("crm_resource -r member -m -d priority", get("member priority", kind="-m"), "105 3"),
+            ("crm_resource -r member -m -d priority", get("member priority", kind="-m"), "0 3"),
             ("crm_resource -r group -m -p priority -v 9", get("first priority", "member priority", kind="-m"),
-             "0 3 9", AS_TYPED),
-            ("crm_resource -r copy -d fake", get("copy fake"), "105 model"),
+             "0 3 3"),
+            ("crm_resource -r group -m -p priority -v 9 2>&1 | grep -q 'member keeps priority=3'", "true",
+             "0", AS_TYPED),
+            ("crm_resource -r copies -m -p priority -v 9", get("copies priority", kind="-m"), "0 9"),
+            ("crm_resource -r copy -d fake", get("copy fake"), "0 model"),
+            ("crm_resource -r copy -d fake 2>&1 | grep -q 'shared set model-p'", "true", "0", AS_TYPED),
+            ("crm_attribute -N oak -n rack -D; crm_attribute -N oak -n rack -D", racks, "0 1 1 1"),
             ("crm_resource -r copy -p fake -v own", get("copy fake"), "0 own"),
             ("crm_resource -r renamed -p fake -v new", get("renamed state", "renamed fake"), "0 kept new",
              AS_TYPED),
@@ -123,6 +129,7 @@ def several_nodes(settled):
     left = ids("rsc_location")
     for options in ("box", "box --promoted", "pair", "pair --promoted", "twice", "twice --force"):
         yield Case(text, "crm_resource --move -N oak -r " + options, left, "109")
+    yield Case(text, "crm_resource --move -N oak -r half --promoted", left, "0 cli-prefer-half")
     yield Case(text, "crm_resource --move -N oak -r all", left, "0 cli-prefer-all")
     for options in ("--ban -r box --promoted", "--ban -r db", "--move -r db --promoted"):
         yield Case(text, "crm_resource -N ash " + options, left, "2", AS_TYPED)
