@@ -431,7 +431,9 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
         return "is running, but keeps failing";
     }
     if (many && (has_fault(q) || c->to_serve == 0)) {
-        f->recovering = stays;
+        bool is_unfit = has_cause(q, WHY_UNFIT_REPLICA) || has_cause(q, WHY_NO_PROMOTION_SCORE);
+
+        f->recovering = stays && (c->starting > 0 || !is_unfit);
         return "is degraded";
     }
     f->state = c->promoted_on->len > 0 ? DIAGNOSIS_PROMOTED : DIAGNOSIS_RUNNING;
