@@ -6,6 +6,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/causes.def pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
 	pengine/display.h pengine/display.c \
 	pengine/candidates.h pengine/candidates.c pengine/fitness.h pengine/fitness.c \
+	pengine/dependencies.h pengine/dependencies.c \
 	pengine/model/pe.h pengine/model/memory.c pengine/model/tables.c pengine/model/keys.c \
 	pengine/model/lookup.c pengine/model/messages.c pengine/model/options.c pengine/model/nodes.c \
 	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
