@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "cib/document/acl.h"
+#include "cib/document/env.h"
+#include "cib/document/store.h"
 #include "cib/cib_client.h"
 #include "pacemaker/common/xml/xml.h"
 
@@ -35,16 +37,33 @@ static bool may_write_status(void)
                       CIB_OPT_MULTIPLE | CIB_OPT_DRYRUN | CIB_OPT_QUORUM_OVERRIDE);
 }
 
+bool access_reads_record(const char *command)
+{
+    return strcmp(command, "history") == 0 || strcmp(command, "transition") == 0;
+}
+
+/* Permissions may name parts of the status, which a stored CIB lacks. So it cannot tell what they allow, but
+ * only that there are none. */
+bool access_is_free_while_stopped(const char *user)
+{
+    XML_AUTO xmlNode *stored = NULL;
+    cib_t *cib = cib_new_daemon();
+    bool is_stopped = cib_connect(cib, "quorate-web", CIB_CHANNEL_RO) != 0;
+    struct cib_env env;
+
+    cib_free(cib);
+    cib_env_init(&env, false);
+    return is_stopped && store_read(CIB_DIR "/cib.xml", &stored) == 0 && !acl_applies(&env, stored, user);
+}
+
 const char *access_problem(const char *user, const char *command)
 {
-    bool reads_files = g_str_has_prefix(command, "history") || g_str_has_prefix(command, "incident") ||
-                       strcmp(command, "transition") == 0;
-
     if (!acl_binds(user)) {
         return NULL;
     }
-    if (reads_files && !may_read_cib()) {
-        return "The history is for users who may read /cib. You may not, or the cluster is stopped here.";
+    if (access_reads_record(command) && !may_read_cib()) {
+        return "The history is for users who may read /cib. You may not, or the cluster is stopped here and "
+               "cannot tell. Then log in as " DAEMON_USER ", or look at the page of another node.";
     }
     /* the fencer believes every member of the group */
     if (g_strcmp0(command_change(command), "confirm-off") == 0 && !may_write_status()) {

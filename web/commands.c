@@ -6,7 +6,7 @@
 
 #define MAX_LINE 12
 
-/* These only read. "%1" in a word stands for the argument. */
+/* These only read. "%1" in a word stands for the first argument. */
 static const struct command {
     const char *name;
     unsigned arguments;
@@ -18,10 +18,13 @@ static const struct command {
     {"configuration", 1, {WEB_LIBEXEC_DIR "/quorate-web-feed", "--configuration", "%1"}},
     {"metrics", 0, {"crm_mon", "--output-as=prometheus"}},
     {"history", 0, {WEB_LIBEXEC_DIR "/quorate-web-history"}},
-    {"transition", 1, {WEB_LIBEXEC_DIR "/quorate-web-history", "%1"}},
+    {"history", 1, {WEB_LIBEXEC_DIR "/quorate-web-history", "--kind=%1"}},
+    {"history", 2, {WEB_LIBEXEC_DIR "/quorate-web-history", "--kind=%1", "--resource=%2"}},
+    {"transition", 1, {WEB_LIBEXEC_DIR "/quorate-web-history", "--", "%1"}},
     {"what-if", 0, {"crm_simulate", "--live-check", "--what-if", "--output-as=xml"}},
     {"what-if-pairs", 0, {"crm_simulate", "--live-check", "--what-if=pairs", "--output-as=xml"}},
     {"masked-configuration", 0, {WEB_LIBEXEC_DIR "/quorate-web-feed", "--configuration"}},
+    {"dependencies", 0, {WEB_LIBEXEC_DIR "/quorate-web-feed", "--dependencies"}},
     {"advice", 0, {"crm_verify", "--live-check", "--output-as=xml"}},
 };
 

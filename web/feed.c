@@ -6,10 +6,12 @@
  * long as that took, up to four seconds. Ends with its reader.
  *
  * While the CIB manager and corosync answer, the part "age" comes every two seconds: for how many
- * milliseconds a change has been waiting to be read. The page takes silence for a loss.
+ * milliseconds a change has been waiting to be read. The page takes silence for a loss. The part "record"
+ * comes with it whenever the record of incidents has changed.
  *
  * With --configuration it prints the configuration once instead, without secrets. With a resource after it,
- * it prints the XML result of `crm_resource --query-xml` in that way. */
+ * it prints the XML result of `crm_resource --query-xml` in that way. With --dependencies it prints what
+ * the scheduler makes of the orders and colocations. */
 #include "config.h"
 #include "web/feed.h"
 
@@ -44,6 +46,7 @@ static cib_t *cib;
 static stonith_client_t *fencer, *fencing_events;
 static GHashTable *told;             /* key: XML as last printed */
 static char *ring;                   /* votes and links as last seen */
+static int64_t record_size;          /* as the page last heard of it, or as it was at the start */
 static guint timer;
 static int64_t waiting_since;        /* monotonic µs: when the timer was set */
 static int64_t rest_until;           /* monotonic µs: no reading before */
@@ -194,6 +197,7 @@ static void print_state(output_t *out)
     out_xml(out, "connection", "state", rc == 0 ? "up" : "down", "error", rc == 0 ? NULL : pcmk_strerror(rc),
             "slow", rc == -ETIME ? "true" : NULL, NULL);
     feed_print_rights(out, data.cib, rc);
+    feed_print_zone(out);
     if (rc == 0) {
         if (data.live) {
             read_fencing();
@@ -246,6 +250,17 @@ static gboolean look_at_ring(gpointer unused)
     return G_SOURCE_CONTINUE;
 }
 
+/* The recorder writes a little after the change that it records, and also what changes no CIB. */
+static void tell_record(void)
+{
+    int64_t size = feed_record_size();
+
+    if (size != record_size) {
+        printf("record\t<record size=\"%" PRId64 "\"/>\n", size);
+    }
+    record_size = size;
+}
+
 /* A daemon that hangs sends no notifications. The call then blocks, and no age is printed. */
 static gboolean tell_age(gpointer unused)
 {
@@ -254,6 +269,7 @@ static gboolean tell_age(gpointer unused)
         cib_lost(cib, NULL);
         return G_SOURCE_CONTINUE;
     }
+    tell_record();
     printf("age\t<age ms=\"%" PRId64 "\"/>\n\n",
            timer != 0 ? (g_get_monotonic_time() - waiting_since) / 1000 : 0);
     fflush(stdout);
@@ -279,7 +295,7 @@ static int print_resource(const xmlNode *whole, const char *id)
 }
 
 /* resource: NULL for all of it. */
-static int print_configuration(const char *resource)
+static int print_configuration(const char *resource, bool only_dependencies)
 {
     g_autofree char *text = NULL;
     XML_AUTO xmlNode *whole = NULL, *shown = NULL;
@@ -296,7 +312,7 @@ static int print_configuration(const char *resource)
     if (resource != NULL) {
         return print_resource(whole, resource);
     }
-    shown = feed_configuration(whole);
+    shown = only_dependencies ? feed_dependencies(whole) : feed_configuration(whole);
     text = xml_text(shown);
     puts(text);
     return 0;
@@ -316,7 +332,10 @@ int main(int argc, char **argv)
     tool_log_init("quorate-web-feed", 0);
     cib = cib_new();
     if (argc >= 2 && strcmp(argv[1], "--configuration") == 0) {
-        return print_configuration(argv[2]);
+        return print_configuration(argv[2], false);
+    }
+    if (argc == 2 && strcmp(argv[1], "--dependencies") == 0) {
+        return print_configuration(NULL, true);
     }
     loop = g_main_loop_new(NULL, FALSE);
     told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, free);
@@ -328,6 +347,7 @@ int main(int argc, char **argv)
     stonith_connect_briefly(fencer);
     stonith_connect_briefly(fencing_events);
     g_unix_fd_add(STDOUT_FILENO, G_IO_HUP | G_IO_ERR, reader_gone, loop);
+    record_size = feed_record_size();
     refresh(NULL);
     if (data.live) {
         g_timeout_add_seconds(RING_SECONDS, look_at_ring, NULL);

@@ -14,11 +14,19 @@ void feed_print_ring(output_t *out);
 void feed_print_rights(output_t *out, xmlNode *cib, int rc);
 
 /* Add <diagnosis>, <members> with the findings of the members of groups, and <cluster>: its name, the
- * configuration's version, and whether this user sees all its sections. */
+ * CIB's version, and whether this user sees all its sections. */
 void feed_print_diagnosis(output_t *out, xmlNode *cib);
 
-/* The sections that the page shows, with secrets masked. The caller's. */
+/* Add <zone name offset>: this machine's time zone, and its present distance from UTC in seconds. */
+void feed_print_zone(output_t *out);
+/* The size of this node's record of incidents, which changes with each new entry. */
+int64_t feed_record_size(void);
+
+/* The configuration, with secrets masked. Its first child, <cib>, has the settings of the CIB's root. The
+ * caller's. */
 xmlNode *feed_configuration(const xmlNode *cib);
+/* The caller's pe_dependencies(). */
+xmlNode *feed_dependencies(xmlNode *cib);
 /* Masks the secrets in an XML result of crm_resource --query-xml. False: that must not be shown. */
 bool feed_mask_resource(xmlNode *result, const xmlNode *cib);
 

@@ -27,18 +27,17 @@ static void add_masked(xmlNode *parent, const xmlNode *element, GHashTable *decl
 
 xmlNode *feed_configuration(const xmlNode *cib)
 {
-    static const char *const sections[] = {"crm_config",   "nodes",       "resources",       "constraints",
-                                           "rsc_defaults", "op_defaults", "fencing-topology"};
-    xmlNode *shown = xml_new("configuration");
+    static const char *const settings[] = {"validate-with", "remote-tls-port", "remote-clear-port",
+                                           "no-quorum-panic"};
+    xmlNode *shown = xml_new("configuration"), *root = xml_add(shown, "cib");
     g_autoptr(GHashTable) declared = secret_declared_new();
 
+    for (size_t i = 0; i < G_N_ELEMENTS(settings); i++) {
+        xml_set(root, settings[i], xml_get(cib, settings[i]));
+    }
     secret_declared_add(declared, xml_first(cib, "status"));
-    for (size_t i = 0; i < G_N_ELEMENTS(sections); i++) {
-        const xmlNode *section = xml_first(xml_first(cib, "configuration"), sections[i]);
-
-        if (section != NULL) {
-            add_masked(shown, section, declared);
-        }
+    xml_foreach(section, xml_first(cib, "configuration"), NULL) {
+        add_masked(shown, section, declared);
     }
     return shown;
 }

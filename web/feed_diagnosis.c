@@ -7,6 +7,7 @@
 #include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/xml/xml.h"
+#include "pengine/dependencies.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "tools/live/live_facts.h"
 
@@ -35,6 +36,7 @@ static void add_cluster(xmlNode *parent, const xmlNode *cib, const pe_sched *s)
     xml_set(cluster, "name", s->cluster_name);
     xml_set(cluster, "admin_epoch", xml_get(cib, "admin_epoch"));
     xml_set(cluster, "epoch", xml_get(cib, "epoch"));
+    xml_set(cluster, "num_updates", xml_get(cib, "num_updates"));
     xml_set_bool(cluster, "sees-all-sections", whole);
 }
 
@@ -51,4 +53,17 @@ void feed_print_diagnosis(output_t *out, xmlNode *cib)
                 xml_first(xml_first(cib, "configuration"), "resources"));
     add_cluster(out_xml_parent(out), cib, diagnosis_model(d));
     diagnosis_free(d);
+}
+
+xmlNode *feed_dependencies(xmlNode *cib)
+{
+    XML_AUTO xmlNode *upgraded = NULL;
+    pe_sched *s =
+        pe_unpack(&(struct pe_input){.cib = schema_as_scheduled(cib, &upgraded), .now = local_time_now()});
+
+    pe_unpack_constraints(s);
+    xmlNode *dependencies = pe_dependencies(s);
+
+    pe_free(s);
+    return dependencies;
 }

@@ -68,6 +68,19 @@ static void print_end(int answer, int errors, int status)
     dprintf(answer, "%c%d\n%s", 0, WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status), text);
 }
 
+/* The recorder passes the record to those who may read it, but it ends with the cluster. Only the cluster's
+ * own user can open the files then. Root does not parse what that user can write, so a child decides. */
+static const char *reader_for(const char *user)
+{
+    int status = 1;
+    pid_t pid = account_is_member(user) ? fork() : -1;
+
+    if (pid == 0) {
+        _exit(become(DAEMON_USER) && access_is_free_while_stopped(user) ? 0 : 1);
+    }
+    return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0 ? DAEMON_USER : user;
+}
+
 /* In a process of its own, as root still. */
 static int run_as(const char *user, const char *name, char **line, int answer)
 {
@@ -76,6 +89,9 @@ static int run_as(const char *user, const char *name, char **line, int answer)
     const char *problem;
     pid_t pid;
 
+    if (access_reads_record(name)) {
+        user = reader_for(user);
+    }
     if (!become(user) || errors < 0) {
         dprintf(answer, "%c126\n%s may not use the cluster any more", 0, user);
         return 1;

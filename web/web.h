@@ -47,6 +47,10 @@ const char *login_user(const char *token);
 
 /* ---- access.c ---- */
 
+/* Whether the command only reads this node's record of incidents, or its saved states. */
+bool access_reads_record(const char *command);
+/* As the cluster's own user: whether the cluster is stopped here, and had no access control for that user. */
+bool access_is_free_while_stopped(const char *user);
 /* In a process that has become the user: why the command is refused, or NULL. */
 const char *access_problem(const char *user, const char *command);
 

@@ -11,7 +11,7 @@ web_quorate_web_LDADD = $(libcibclient) $(libaccounts) $(MICROHTTPD_LIBS) $(GNUT
 
 webexec_PROGRAMS = web/quorate-web-feed
 web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_ring.c \
-	web/feed_configuration.c web/feed_diagnosis.c \
+	web/feed_configuration.c web/feed_diagnosis.c web/feed_node.c \
 	tools/monitor/crm_mon.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
 web_quorate_web_feed_LDADD = $(liblivefacts) $(libstatus)
@@ -24,7 +24,8 @@ web/quorate-web-%: web/% Makefile
 dist_webpage_DATA = web/page/index.html web/page/style.css web/page/icon.svg web/page/configuration.js \
 	web/page/graph.js web/page/headline.js web/page/chart.js web/page/lanes.js \
 	web/page/page.js web/page/dom.js web/page/cluster.js web/page/now.js web/page/detail.js web/page/do.js \
-	web/page/history.js web/page/whatif.js
+	web/page/history.js web/page/whatif.js web/page/answers.js web/page/redraw.js web/page/settings.js \
+	web/page/time.js
 
 nodist_man_MANS += doc/man/quorate-web.8
 nodist_systemdsystemunit_DATA += web/quorate-web.service

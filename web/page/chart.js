@@ -1,6 +1,7 @@
 // Draws the lanes of an incident. Places are shares of the width, so the chart fits any screen.
-import {h, sign, alike, timeText} from "/dom.js";
+import {h, sign, alike} from "/dom.js";
 import {lanesOf, markKinds, number} from "/lanes.js";
+import {offsetAt, timeFormat, timeText} from "/time.js";
 
 const MOST_LANES = 8;       // of nodes, and of services, until all are asked for
 const MOST_MARKS = 14;      // fit into a lane on a phone; no fewer than there are kinds
@@ -27,17 +28,16 @@ function styled(element, style) {
 const stretched = (element, {from, to}, scale) =>
     styled(element, {left: scale.percent(from) + "%", width: scale.percent(to) - scale.percent(from) + "%"});
 
-/** At round times of the viewer's clock, and not so near an edge that the label would be cut. */
+/** At round times of the cluster's clock, and not so near an edge that the label would be cut. */
 function ticks(scale) {
     const least = scale.length / MOST_TICKS, edge = scale.length / 14;
     const step = STEPS_S.find(seconds => seconds >= least) || Math.ceil(least / DAY_S) * DAY_S;
-    const zone = new Date(scale.begin * 1000).getTimezoneOffset() * 60;
-    const format = step >= DAY_S ? {day: "numeric", month: "short"}
-        : {hourCycle: "h23", hour: "2-digit", minute: "2-digit", second: step < 60 ? "2-digit" : undefined};
-    const first = Math.ceil((scale.begin + edge - zone) / step) * step + zone, found = [];
+    const offset = offsetAt(scale.begin);
+    const label = timeFormat(step >= DAY_S ? {day: "numeric", month: "short"}
+        : {hour: "2-digit", minute: "2-digit", second: step < 60 ? "2-digit" : undefined});
+    const first = Math.ceil((scale.begin + edge + offset) / step) * step - offset, found = [];
     for (let at = first; at <= scale.begin + scale.length - edge; at += step) {
-        const label = new Date(at * 1000).toLocaleString(undefined, format);
-        found.push(styled(h("div.tick", h("span", label)), {left: scale.percent(at) + "%"}));
+        found.push(styled(h("div.tick", h("span", label(at))), {left: scale.percent(at) + "%"}));
     }
     return h("div.ticks", {"aria-hidden": "true"}, found);
 }

@@ -1,4 +1,6 @@
 // The cluster as the server tells it: parts of crm_mon's XML document, kept up to date, and a model of them.
+import {backToLogin} from "/dom.js";
+import {setZone} from "/time.js";
 
 const parts = new Map();      // "SECTION" or "SECTION/NUMBER": element
 const watchers = new Set();
@@ -10,34 +12,46 @@ export let cluster = null;    // null until the first answer
 const STALE_MS = 7e3;         // the feed speaks every two seconds
 let connected = false;
 let current = {wall: Date.now(), steady: performance.now()};     // when the data was last known to be true
+let state = 0;                // counts the changes that the feed has told
 let opened = 0, wasStale = false;
 
 /** In ms. One clock stands still while the computer sleeps, and the other can be set. */
 export const age = () => Math.max(Date.now() - current.wall, performance.now() - current.steady);
 export const stale = () => Boolean(cluster && !connected) || age() > STALE_MS;
 
+/** Returns what ends that. */
 export function onChange(watcher) {
     watchers.add(watcher);
+    return () => watchers.delete(watcher);
 }
 
 function take(text, all) {
-    let changed = all;
+    const keys = new Set();
     if (all) parts.clear();
     parts.delete("age");
     for (const line of text.split("\n")) {
         const tab = line.indexOf("\t");
         if (tab < 0) parts.delete(line);
         else parts.set(line.slice(0, tab), new DOMParser().parseFromString(line.slice(tab + 1), "text/xml").documentElement);
-        changed ||= !line.startsWith("age\t");
+        keys.add(line.split("\t", 1)[0]);
     }
     const behind = Number(get(parts.get("age"), "ms"));
     current = {wall: Date.now() - behind, steady: performance.now() - behind};
     connected = true;
-    if (changed) cluster = model();
-    if (changed || wasStale) tellAll();
+    const recorded = keys.delete("record");
+    keys.delete("age");
+    if (all || keys.size > 0) {
+        state++;
+        setZone(get(parts.get("zone"), "name"), Number(get(parts.get("zone"), "offset")));
+        cluster = model();
+    }
+    if (all || keys.size > 0 || recorded || wasStale) redraw();
 }
 
-function tellAll() {
+/** As cluster.state, for what also depends on the record of incidents. */
+export const stateWithRecord = () => state + " " + get(parts.get("record"), "size");
+
+export function redraw() {
     wasStale = stale();
     for (const watcher of watchers) watcher();
 }
@@ -71,7 +85,7 @@ export function readFinding(element) {
 function nodeState(node) {
     if (yes(node, "unclean")) return ["failed", !quorate ? "not seen from here" : (yes(node, "online") ? "" : "lost: ") + "waits for fencing"];
     if (yes(node, "pending")) return ["working", "joining"];
-    if (!yes(node, "online")) return ["stopped", "offline"];
+    if (!yes(node, "online")) return quorate ? ["stopped", "offline"] : ["unknown", "not seen from here"];
     if (yes(node, "shutdown")) return ["working", "shutting down"];
     if (yes(node, "maintenance")) return ["paused", "maintenance"];
     if (yes(node, "standby_onfail")) return ["failed", "standby after a failure"];
@@ -87,7 +101,8 @@ function readNodes(links) {
         return {
             id, state, words, name: get(node, "name"), dc: yes(node, "is_dc"), online: yes(node, "online"),
             unclean: yes(node, "unclean"), finding: findings.get("node/" + get(node, "name")),
-            type: get(node, "type"), standby: yes(node, "standby"), maintenance: yes(node, "maintenance"),
+            type: node.hasAttribute("id_as_resource") ? "guest" : get(node, "type"), host: get(node, "id_as_resource"),
+            standby: yes(node, "standby"), maintenance: yes(node, "maintenance"),
             running: Number(get(node, "resources_running")),
             links: links.filter(link => get(link, "node") === id)
                 .map(link => ({number: get(link, "number"), up: yes(link, "connected")})),
@@ -131,7 +146,7 @@ function readService(element, inherited = {}) {
         const children = inner.filter(child => ["resource", "group", "clone", "bundle"].includes(child.localName))
             .map(child => readService(child, down));
         service.places = children.flatMap(child => child.places);
-        service.children = kind === "group" || kind === "bundle" ? children : merge(children);
+        service.children = kind === "group" ? children : merge(children);
     }
     service.fencing = service.agent.startsWith("stonith:");
     service.switches = yes(element, "multi_state");
@@ -163,8 +178,28 @@ function merge(children) {
 const unpromotedWords = () => quorate && !section("nodes").some(node => yes(node, "unclean"))
     ? "none is promoted" : "none known as promoted";
 
-/** The diagnosis has the state. The places add what is under way, and stand in for it inside clones. */
+/** The members that run nowhere, of a group that runs or of a clone of such a group. */
+function stoppedMembers(service) {
+    const runs = ({places}) => places.some(place => place.node);
+    if (!runs(service) || service.kind === "bundle") return [];
+    return service.children.flatMap(child => runs(child) ? stoppedMembers(child) : service.kind === "group" ? [child] : []);
+}
+
+/** A node's maintenance concerns only the instances on that node. */
+function isManagedElsewhere(service) {
+    const causes = (service.finding ?? service.around)?.causes ?? [];
+    return service.cloned && causes.length > 0 && causes.every(cause => cause.code === "node-maintenance") &&
+        service.places.some(place => place.node && ["started", "promoted"].includes(place.state));
+}
+
 function judge(service) {
+    const verdict = judgeWhole(service), without = stoppedMembers(service);
+    const inPart = without.length > 0 && ["started", "promoted"].includes(verdict.state);
+    return {...verdict, without, ...(inPart && {state: "partial", words: "runs in part"})};
+}
+
+/** The diagnosis has the state. The places add what is under way, and stand in for it inside clones. */
+function judgeWhole(service) {
     const seen = judgePlaces(service), finding = service.finding;
     if (!finding || seen.waits) return seen;
     if (finding.state === "blocked") return {state: "down", words: "blocked"};
@@ -178,24 +213,25 @@ function judge(service) {
     case "disabled":
         return service.places.some(place => place.node) ? {state: "working", words: "Stopping"} : {state: "off", words: "disabled"};
     case "unmanaged":
+        if (isManagedElsewhere(service)) return seen;
         return {state: "paused", words: finding.mayBeActive || service.places.some(place => place.node) ? "not managed" : "stopped, not managed"};
     case "degraded":
         return {state: "degraded", words: finding.lacksPromoted ? unpromotedWords() : "degraded"};
     default:
-        return {state: "down", words: "down"};
+        return {state: "down", words: quorate ? "down" : "down on this side"};
     }
 }
 
 function judgePlaces(service) {
     const any = state => service.places.some(place => place.state === state);
     const here = service.places.filter(place => place.node && place.state !== "unknown");
-    const complete = service.kind === "clone" ? here.length > 0 : here.length === service.places.length;
+    const complete = here.length > 0 && (service.cloned || here.length === service.places.length);
     if (any("failed")) return {state: "failed", words: "failed"};
     if (any("working")) return {state: "working", words: service.places.find(place => place.state === "working").words};
     if (!complete && any("unknown")) return {state: "down", words: quorate ? "waits for fencing" : "not known here", waits: true};
     if (!complete && service.off) return {state: "off", words: "disabled"};
     if (!complete) return {state: "down", words: here.length ? "partly down" : "down"};
-    if (any("paused")) return {state: "paused", words: "not managed"};
+    if (any("paused") && !isManagedElsewhere(service)) return {state: "paused", words: "not managed"};
     if (service.promotable && !any("promoted")) return {state: "down", words: unpromotedWords()};
     return {state: any("promoted") ? "promoted" : "started", words: "running"};
 }
@@ -229,14 +265,16 @@ function model() {
     findings = new Map([...section("diagnosis"), ...section("members")].map(readFinding));
     const about = parts.get("cluster");
     return {
-        slow: get(connection, "slow") === "true",
+        state, slow: get(connection, "slow") === "true",
         name: get(about, "name"), version: get(about, "admin_epoch") + "." + get(about, "epoch"),
         whole: get(about, "sees-all-sections") === "true",
         mayChange: get(parts.get("rights"), "configure") === "true", mayCleanUp: get(parts.get("rights"), "cleanup") === "true",
         mayWriteStatus: get(parts.get("rights"), "status") === "true",
         failCounts: section("node_history").flatMap(readFailCounts),
         up: get(connection, "state") === "up", error: get(connection, "error"),
-        nodes: readNodes(section("ring")), services: section("resources").map(element => readService(element)),
+        nodes: readNodes(section("ring")),
+        services: section("resources").map(element => readService(element))
+            .filter(service => !service.orphan || service.places.some(place => place.node || place.state === "failed")),
         dc: get(summary.current_dc, "name"), quorate,
         votes: ring ? {total: get(ring, "votes"), expected: get(ring, "expected"), needed: get(ring, "quorum")} : null,
         self: get(ring, "self"),
@@ -253,10 +291,11 @@ function model() {
     };
 }
 
-/** The service of that id anywhere in the tree. */
+/** The service of that id anywhere in the tree. A clone of one primitive stands for that, too. */
 export function findService(id, among = cluster?.services ?? []) {
     for (const service of among) {
-        const found = service.id === id ? service : findService(id, service.children);
+        const standsFor = service.children.length === 0 && service.places.some(place => place.resource === id);
+        const found = service.id === id || standsFor ? service : findService(id, service.children);
         if (found) return found;
     }
     return null;
@@ -270,12 +309,12 @@ export function open() {
     source.addEventListener("message", event => take(event.data, false));
     source.addEventListener("error", async () => {
         connected = false;
-        tellAll();
+        redraw();
         // a session that has ended is not told as such to a stream
         if (source?.readyState === EventSource.CLOSED) {
             close();
             const answer = await fetch("/session").catch(() => null);
-            if (answer?.status === 401) location.reload();
+            if (answer?.status === 401) backToLogin();
             else setTimeout(open, 3000);
         }
     });
@@ -288,7 +327,7 @@ export function close() {
 
 // A server that has lost its power closes no connection: only its silence tells.
 setInterval(() => {
-    if (stale() !== wasStale) tellAll();
+    if (stale() !== wasStale) redraw();
     if (source && stale() && performance.now() - opened > 2 * STALE_MS) {
         close();
         open();

@@ -1,17 +1,29 @@
-// The configuration, to be read: advice, dependencies, constraints, fail counts, parameters and options.
-import {h, sign, run, clock, update, alike, few, folded, plural} from "/dom.js";
-import {cluster} from "/cluster.js";
-import {dependencies, pictures} from "/graph.js";
+// The configuration, to be read: advice, dependencies, fail counts, and then all that is configured.
+import {h, sign, alike, few, folded, plural} from "/dom.js";
+import {answerPlace, follow, showAnswer} from "/answers.js";
+import {cluster, redraw} from "/cluster.js";
+import {pictures} from "/graph.js";
+import {update} from "/redraw.js";
+import {attributes, children, contents, get, showEveryId, shown, untitled} from "/settings.js";
+import {clock} from "/time.js";
 
 const MOST_ROWS = 200;
 const MOST_UNFOLDED = 30, MOST_ALIKE = 2;
 const RESOURCES = "primitive, template, group, clone, master, bundle";
-const get = (element, name) => element.getAttribute(name) || "";
-const children = (parent, selector) => [...parent.children].filter(child => child.matches(selector));
+const OPTIONS = {cib: "CIB", crm_config: "Cluster", rsc_defaults: "Resource defaults",
+                 op_defaults: "Operation defaults"};
+// Sections with a row for each child: [title, one child, the attribute that names it]
+const LISTS = {
+    "constraints": ["Constraints", "constraint"], "nodes": ["Nodes", "node", "uname"],
+    "fencing-topology": ["Fencing levels", "level"], "tags": ["Tags", "tag"], "alerts": ["Alerts", "alert"],
+    "acls": ["Access control", "item"],
+};
 
-let configuration = null, edges = [], advice = null;
-let version = null;           // of the configuration that was asked for last
-let wanted = "";
+let wanted = "", everyId = false;
+let places = null;            // the parts of the page
+
+/** With secrets masked. */
+export const followConfiguration = () => follow(["masked-configuration"], cluster.version);
 
 function section(title, content, nothing) {
     return h("section", h("h2", title), content || h("p.soft", nothing));
@@ -25,88 +37,100 @@ function sectionOf(title, things, what, content) {
 
 /** rows: lists of cells. Those that contain what is searched for; null if there are none. */
 function table(titles, rows) {
-    const found = rows.map(cells => h("tr", cells.map((cell, i) => h(i ? "td" : "th", cell))))
+    const cell = (content, i) => h(i ? "td" : "th", {"data-title": titles.length > 3 && titles[i]}, content);
+    const found = rows.map(cells => h("tr", cells.map(cell)))
         .filter(row => row.textContent.toLowerCase().includes(wanted));
+    const more = found.length - MOST_ROWS;
     return found.length ? h("div.panel",
-                            h("table.listing", h("thead", h("tr", titles.map(text => h("th", text)))),
-        h("tbody", found.slice(0, MOST_ROWS))),
-    found.length > MOST_ROWS && h("p.soft", found.length - MOST_ROWS + " more: search for a name.")) : null;
+        h("table.listing", h("thead", h("tr", titles.map(text => h("th", text)))),
+          h("tbody", found.slice(0, MOST_ROWS))),
+        more > 0 && h("p.soft", more + " more: search for a name.")) : null;
 }
 
 const link = id => h("a", {href: "#configuration/service/" + encodeURIComponent(id)}, id);
-const setting = (name, value) => h("code", h("span.soft", name + "="), value);
 
-function attributes(element, ...omitted) {
-    return [...element.attributes].filter(({name}) => !omitted.includes(name))
-        .map(({name, value}) => setting(name, value));
-}
+// ---- what is configured ----
 
-function ruleText(rule) {
-    const parts = [...rule.children].map(part => part.localName === "rule" ? "(" + ruleText(part) + ")"
-        : part.localName === "expression"
-            ? [get(part, "attribute"), get(part, "operation"), get(part, "value")].join(" ").trim()
-            : [part, ...part.children].flatMap(element => [...element.attributes])
-                .filter(({name}) => name !== "id").map(({name, value}) => name + "=" + value).join(" "));
-    return get(rule, "id-ref") || parts.join(" " + (get(rule, "boolean-op") || "and") + " ");
-}
-
-/** The pairs of an element's sets of that kind. */
-function settings(element, kind) {
-    return children(element, kind).flatMap(set => [
-        set.hasAttribute("id-ref") && h("code", "as " + get(set, "id-ref")),
-        ...children(set, "rule").map(rule => h("code.soft", "if " + ruleText(rule) + ":")),
-        ...children(set, "nvpair").map(pair => pair.hasAttribute("id-ref")
-            ? h("code", "as " + get(pair, "id-ref")) : setting(get(pair, "name"), get(pair, "value")))]);
-}
-
+/** Its parts have rows of their own. What has no column stands among the parameters, under its name. */
 function resourceRow(resource) {
     const agent = ["class", "provider", "type"].map(name => get(resource, name)).filter(Boolean).join(":");
     const parent = resource.parentElement.closest(RESOURCES);
-    const operations = [...resource.querySelectorAll(":scope > operations > op")];
-    return [[link(get(resource, "id")),
-             h("div.soft", agent || get(resource, "template") || resource.localName,
-        parent && " in " + get(parent, "id"))],
-    [settings(resource, "instance_attributes"),
-        children(resource, "docker, podman, rkt, network").map(part => attributes(part))],
-    [settings(resource, "meta_attributes"), settings(resource, "utilization")],
-    operations.map(op => h("div", h("code", get(op, "name")), attributes(op, "id", "name")))];
+    const columns = ["instance_attributes", "meta_attributes", "operations"];
+    const [parameters, meta, operations] = columns.map(name => children(resource, name).map(untitled));
+    const others = children(resource, `:not(${columns}, ${RESOURCES})`).map(shown);
+    return [h("div", {"data-tag": resource.localName}, link(get(resource, "id")),
+              h("div.soft", resource.localName, agent && " " + agent, parent && " in " + get(parent, "id")),
+              attributes(resource, "id", "class", "provider", "type")),
+            [parameters, others], meta, operations];
 }
 
-function constraintRow(constraint) {
-    return [get(constraint, "id"), constraint.localName.replace("rsc_", ""), [attributes(constraint, "id"),
-        children(constraint, "rule").map(rule => h("div", attributes(rule, "id", "boolean-op"),
-            h("code", "if " + ruleText(rule)))),
-        children(constraint, "resource_set").map(set => h("div", h("code", "set: " +
-            [...set.children].map(ref => get(ref, "id")).join(" ")), attributes(set, "id")))]];
+function resourcesSection(configuration) {
+    const resources = [...configuration.querySelectorAll(`resources :is(${RESOURCES})`)];
+    return sectionOf("Resources", resources, ["resource"], () =>
+        table(["Resource", "Parameters", "Meta-attributes", "Operations"], resources.map(resourceRow)));
 }
 
-function optionRows() {
-    const all = selector => [...configuration.querySelectorAll(selector)];
-    return [...all("crm_config").map(e => ["Cluster", settings(e, "cluster_property_set")]),
-        ...all("rsc_defaults").map(e => ["Resource defaults", settings(e, "meta_attributes")]),
-        ...all("op_defaults").map(e => ["Operation defaults", settings(e, "meta_attributes")]),
-        ...all("nodes > node").map(e => [get(e, "uname"), settings(e, "instance_attributes, utilization")]),
-        ...all("fencing-level").map(e => ["Fencing level", attributes(e, "id")]),
-    ].filter(([, cells]) => cells.some(Boolean));
+function listSection(element) {
+    const [title, what, naming = "id"] = LISTS[element.localName] || [element.localName, "item"];
+    const items = [...element.children];
+    const row = item => [[get(item, naming), h("div.soft", item.localName)], contents(item, naming)];
+    return items.length > 0 &&
+        sectionOf(title, items, [what], () => table(["Name", "Settings"], items.map(row)));
 }
+
+function optionsSection(configuration) {
+    const rows = children(configuration, Object.keys(OPTIONS).join())
+        .filter(element => element.hasAttributes() || element.children.length > 0)
+        .map(element => [OPTIONS[element.localName],
+                         [attributes(element), [...element.children].map(untitled)]]);
+    return section("Options", table(["Of", "Settings"], rows), "None.");
+}
+
+function listings(configuration) {
+    const lists = children(configuration, `:not(resources, ${Object.keys(OPTIONS)})`)
+        .sort((a, b) => b.matches("constraints") - a.matches("constraints"));
+    return h("div.sections", resourcesSection(configuration), lists.map(listSection),
+             optionsSection(configuration));
+}
+
+// ---- what the cluster makes of it ----
 
 const adviceText = item => [get(item, "text"), get(item, "remedy") && h("pre", get(item, "remedy"))];
 
-/** Of one kind of advice, the first stands for all. */
+/** Of one kind of advice, the first subject stands for all. */
 function adviceItems(items) {
-    if (items.length <= MOST_ALIKE) return items.map(item => h("li", sign("warning"), h("div", adviceText(item))));
-    const [first, ...rest] = items;
-    return h("li", sign("warning"), h("div", adviceText(first),
-        folded(get(first, "id"), "The same for " + few(rest.map(item => get(item, "subject"))), () => [
-            rest.slice(0, MOST_ROWS).map(item => h("div.alike", adviceText(item))),
-            rest.length > MOST_ROWS && h("p.soft", "crm_verify -LV has the rest.")])));
+    const subjects = alike(items, item => get(item, "subject")), [first, ...others] = subjects;
+    const line = (item, more) => h("li", sign("warning"), h("div", adviceText(item), more));
+    if (subjects.length <= MOST_ALIKE) return items.map(item => line(item));
+    const rest = others.flat(), names = few(others.map(([item]) => get(item, "subject")));
+    const same = folded(get(first[0], "id"), "The same for " + names, () => [
+        rest.slice(0, MOST_ROWS).map(item => h("div.alike", adviceText(item))),
+        rest.length > MOST_ROWS && h("p.soft", "crm_verify -LV has the rest.")]);
+    return first.map((item, i) => line(item, i === first.length - 1 && same));
 }
 
-function adviceSection() {
-    if (!advice) return section("Advice", null, "Checking the configuration…");
-    const items = alike(advice.items, item => get(item, "id")).map(adviceItems);
-    return section("Advice", (items.length || advice.problem) && h("ul.advice.panel",
-        advice.problem && h("li", sign("failed"), h("div.problem", advice.problem)), items), "crm_verify has none.");
+/** problem: the errors of the configuration. */
+function adviceList(items, problem) {
+    return items.length === 0 && !problem ? h("p.soft", "crm_verify has none.")
+        : h("ul.advice.panel", problem && h("li", sign("failed"), h("div.problem", problem)),
+            alike(items, item => get(item, "id")).map(adviceItems));
+}
+
+/** A constraint is drawn whole or not at all. The scheduler calls it by its own id, or by that of a set. */
+function diagram(dependencies, configuration) {
+    const owners = new Map([...configuration.querySelectorAll("resource_set[id]")]
+        .map(set => [get(set, "id"), get(set.parentElement, "id")]));
+    const constraintOf = element => owners.get(get(element, "id")) || get(element, "id");
+    const omitted = new Set(children(dependencies, "omitted").map(constraintOf));
+    const links = children(dependencies, "order, colocation").filter(one => !omitted.has(constraintOf(one)));
+    const drawn = new Set(links.map(constraintOf));
+    const others = [...configuration.querySelectorAll("rsc_order, rsc_colocation")].map(one => get(one, "id"))
+        .filter(id => !drawn.has(id));
+    return sectionOf("Dependencies", links, ["dependency", "dependencies"], () => {
+        const parts = [...pictures(links, wanted), others.length > 0 &&
+            h("p.soft", "Not drawn, but listed below: " + few(others) + ".")].filter(Boolean);
+        return parts.length > 0 && h("div.graph.panel", parts);
+    });
 }
 
 function failCounts() {
@@ -117,59 +141,34 @@ function failCounts() {
                      () => table(["Resource", "Failures"], cluster.failCounts.map(row)));
 }
 
-function graph() {
-    const drawings = pictures(edges, wanted);
-    return drawings.length > 0 && h("div.graph.panel", drawings);
-}
-
-function redraw(main) {
-    const place = main.querySelector(".configuration");
-    if (!place || !configuration) return;
-    const all = selector => [...configuration.querySelectorAll(selector)];
-    const resources = all("resources :is(" + RESOURCES + ")"), constraints = all("constraints > *");
-    update(place, [adviceSection(), sectionOf("Dependencies", edges, ["dependency", "dependencies"], graph),
-        failCounts(),
-        sectionOf("Resources", resources, ["resource"],
-                  () => table(["Resource", "Parameters", "Meta-attributes", "Operations"], resources.map(resourceRow))),
-        sectionOf("Constraints", constraints, ["constraint"],
-                  () => table(["Constraint", "Kind", "Settings"], constraints.map(constraintRow))),
-        section("Options", table(["Of", "Settings"], optionRows()), "None.")]);
-}
-
-/** crm_verify fails if the configuration has errors, and gives its advice all the same. */
-async function askAdvice() {
-    const {xml, message} = await run("advice").catch(error => error);
-    return {items: xml ? [...xml.querySelectorAll("advice")] : [], problem: message};
-}
-
-async function load(main) {
-    const asked = version = cluster.version, problem = main.querySelector(".problem");
-    try {
-        const {xml} = await run("masked-configuration");
-        if (asked !== version) return;
-        configuration = xml;
-        edges = dependencies(xml);
-        problem.textContent = "";
-        redraw(main);
-        const answer = await askAdvice();
-        if (asked === version) advice = answer;
-        redraw(main);
-    } catch (error) {
-        problem.textContent = error.message;
-    }
+function tools() {
+    const input = event => {
+        wanted = event.target.value.trim().toLowerCase();
+        redraw();
+    };
+    const change = event => {
+        showEveryId(everyId = event.target.checked);
+        redraw();
+    };
+    return h("div.tools",
+        h("input", {type: "search", placeholder: "Find  ( / )", "aria-label": "Find", value: wanted, input}),
+        h("label.check", h("input", {type: "checkbox", checked: everyId, change}), "Show all ids"),
+        h("span.soft", "Known secrets are masked."));
 }
 
 export function showConfiguration(main, fresh) {
-    const input = event => {
-        wanted = event.target.value.trim().toLowerCase();
-        redraw(main);
-    };
     if (fresh) {
-        const search = h("input", {type: "search", placeholder: "Find  ( / )", "aria-label": "Find",
-                                   value: wanted, input});
-        main.replaceChildren(h("div.tools", search, h("span.soft", "Known secrets are masked.")),
-                             h("p.problem"), h("div.configuration"));
+        places = {advice: answerPlace(), diagram: answerPlace(), counts: h("div"), listings: answerPlace()};
+        main.replaceChildren(tools(), h("div.configuration.sections", section("Advice", places.advice),
+                                        places.diagram, places.counts, places.listings));
     }
-    if (fresh || version !== cluster.version) load(main);
-    redraw(main);
+    const configuration = followConfiguration(), {value} = configuration;
+    const advice = follow(["advice"], cluster.state, ({xml}) => [...xml.querySelectorAll("advice")]);
+    const dependencies = follow(["dependencies"], cluster.version);
+    showAnswer(places.advice, advice, "Checking the configuration…",
+               items => adviceList(items, advice.problem));
+    showAnswer(places.diagram, value ? dependencies : {old: false}, "", xml => diagram(xml, value),
+               value, wanted, cluster);
+    update(places.counts, [failCounts()]);
+    showAnswer(places.listings, configuration, "Reading the configuration…", listings, wanted, everyId);
 }

@@ -1,22 +1,24 @@
 // A service or a node: how it is, why, and what can be done about it.
-import {h, sign, run, listed, lasting, plural, clock, timeText, update} from "/dom.js";
-import {cluster, findService, readFinding} from "/cluster.js";
+import {h, sign, listed, lasting, plural} from "/dom.js";
+import {answerPlace, follow, showAnswer} from "/answers.js";
+import {cluster, findService, readFinding, stateWithRecord} from "/cluster.js";
+import {followConfiguration} from "/configuration.js";
 import {offer, mayAct, quoted, remedies} from "/do.js";
-import {ifItFails} from "/whatif.js";
+import {update} from "/redraw.js";
+import {get, shown as setting} from "/settings.js";
+import {clock, momentText} from "/time.js";
+import {followRehearsal, ifItFails} from "/whatif.js";
 
 const MOST_OUTPUTS = 3;
 
-let shown = "", facts = null;     // what was asked for last, and the part that live changes redraw
-
-let explainedState = "";          // the state that the explanation is of
-let opened = null;                // the remedies of the open service with their effects, which the feed does not compute
+let shown = "", places = null;    // what was asked for last, and the parts of its panel
 
 function outputItem(failure) {
     return h("div", h("span.soft", "Output of the " + failure.task + " of " + failure.resource + " on " + failure.node), h("pre.output", failure.output));
 }
 
-/** The finding's sentences, evidence and remedies. */
-function findingParts(finding) {
+/** The finding's sentences, evidence and remedies. opened: the same with the remedies' effects, which the feed does not compute. */
+function findingParts(finding, opened) {
     if (!finding) return [];
     const exact = remedy => (opened?.text === finding.text && opened.remedies.find(other => other.command === remedy.command)) || remedy;
     return [h("p.reason", finding.text), ...finding.failures.filter(failure => failure.output).slice(0, MOST_OUTPUTS).map(outputItem),
@@ -40,13 +42,14 @@ function failureItem(failure) {
         h("div.soft", "Result: " + failure.exitstatus + (failure.exec ? ", after " + lasting(Number(failure.exec)) : ""))));
 }
 
-function serviceFacts(service) {
+function serviceFacts(service, opened) {
     const failures = failuresOf(service), counts = failCountsOf(service);
     const bans = cluster.bans.filter(ban => ban.resource === service.id);
     return [
-        h("p.lead", sign({down: "failed", off: "stopped", degraded: "warning"}[service.state] ?? service.state), h("strong", service.words)),
+        h("p.lead", sign({down: "failed", off: "stopped", partial: "started", degraded: "warning"}[service.state] ?? service.state), h("strong", service.words)),
+        service.without.length > 0 && h("p", "Not running: " + listed(service.without.map(member => member.id)) + "."),
         service.waits && !cluster.quorate && h("p", lostText(service)),
-        ...findingParts(service.finding ?? service.around),
+        ...findingParts(service.finding ?? service.around, opened),
         counts.length > 0 && h("section", h("h3", "Fail counts"), h("ul", counts.map(item => h("li", item.resource + " on " + item.node + ": " + item.count,
             item.limit !== "INFINITY" && h("span.soft", " (moves away at " + item.limit + ")"))))),
         failures.length > 0 && h("section", h("h3", "What failed"), h("ul.failures", failures.map(failureItem))),
@@ -84,6 +87,7 @@ function nodeFacts(node) {
     const fencing = cluster.fencing.filter(event => event.target === node.name).slice(0, 5);
     return [
         h("p.lead", sign(node.state), h("strong", node.words), node.dc && " and leads the cluster (DC)"),
+        node.host && h("p", "It is a guest node in ", h("a", {href: "#now/service/" + encodeURIComponent(node.host)}, h("strong", node.host)), "."),
         ...(node.finding?.causes.length && !node.unclean ? findingParts(node.finding) : []),
         node.unclean && node.finding && h("p.reason", node.finding.text),
         node.unclean && !cluster.quorate && h("p", "This side has no quorum. The services may run on the other: look there before you do anything."),
@@ -136,77 +140,63 @@ function historyPart(xml) {
     const items = [...xml.querySelectorAll("history > *")];
     const brief = element => element.getAttribute("brief") ?? element.getAttribute("text");
     const line = element => h("li", brief(element), element.hasAttribute("output") && h("pre.output", element.getAttribute("output")));
-    const item = element => h("li", h("strong", timeText(Number(element.getAttribute("at")), Date.now() / 1000)), " " + brief(element),
+    const item = element => h("li", h("strong", momentText(Number(element.getAttribute("at")))), " " + brief(element),
         h("ul", [...element.querySelectorAll("[text]")].map(line)));
-    return items.length > 0 ? [h("section", h("h3", "What happened"), h("ul.scores", items.map(item)))] : [];
-}
-
-async function askEffects(place, id, redraw) {
-    const asked = explainedState;
-    await new Promise(resolve => setTimeout(resolve, 150));       // changes come in bursts
-    const xml = asked === explainedState && (await run("why", id).catch(() => null))?.xml;
-    if (!xml || asked !== explainedState || !xml.querySelector("finding")) return;
-    opened = readFinding(xml.querySelector("finding"))[1];
-    place.replaceChildren(...historyPart(xml));
-    redraw();
-}
-
-async function askWhy(place, id, finding) {
-    const asked = explainedState;
-    place.replaceChildren(h("p.soft", "Asking the scheduler…"));
-    await new Promise(resolve => setTimeout(resolve, 150));       // changes come in bursts
-    if (asked !== explainedState) return;
-    try {
-        const {xml, text} = await run("explain", id);
-        if (asked !== explainedState) return;
-        const part = xml && !xml.querySelector("parsererror") ? explained(xml, finding) : null;
-        place.replaceChildren(part ?? h("pre", text.trim()));
-    } catch (error) {
-        place.replaceChildren(h("p.problem", error.message));
-    }
+    return items.length > 0 && h("section", h("h3", "What happened"), h("ul.scores", items.map(item)));
 }
 
 // ---- the panel ----
 
+function showService(service) {
+    const why = follow(["why", service.id], stateWithRecord()), finding = why.value?.querySelector("finding");
+    const explanation = follow(["explain", service.id], cluster.state, result => result.problem ? null : result);
+    const scores = ({xml, text}) => (xml && !xml.querySelector("parsererror") && explained(xml, service.finding)) || h("pre", text.trim());
+    update(places.facts, serviceFacts(service, finding && readFinding(finding)[1]));
+    showAnswer(places.past, {...why, problem: ""}, "", historyPart);
+    showAnswer(places.why, explanation, "Asking the scheduler…", scores);
+}
+
+function showNode(node, view) {
+    update(places.facts, nodeFacts(node));
+    if (view === "what-if") showAnswer(places.ifLost, followRehearsal(), "", rehearsal => ifItFails(rehearsal, node.name));
+}
+
+/** A template or a tag has no state, but links lead to it. */
+function showOther(kind, id) {
+    const none = h("p", "There is no such " + (kind === "node" ? "node" : "service") + " now.");
+    const element = configuration => [...configuration.querySelectorAll("template, tag")].find(one => get(one, "id") === id);
+    if (kind === "node") update(places.facts, [none]);
+    else showAnswer(places.past, followConfiguration(), "", all => element(all) ? h("div.settings", setting(element(all))) : none);
+}
+
 export function showDetail(panel, kind, id, view) {
     const service = kind === "service" ? findService(id) : null;
     const node = kind === "node" ? cluster.nodes.find(n => n.name === id) : null;
-    const key = kind + "/" + encodeURIComponent(id), focused = panel.contains(document.activeElement);
+    const key = [view, service || node ? "" : "other", kind, encodeURIComponent(id)].join("/");
+    if (!kind && panel.contains(document.activeElement)) {
+        const opener = [...document.querySelectorAll("main a")].filter(link => link.getAttribute("href")?.endsWith(places.address));
+        (opener.find(link => link.closest("table")) ?? opener[0] ?? document.querySelector("main")).focus();
+    }
     panel.hidden = !kind;
     if (!kind) {
-        if (focused) [...document.querySelectorAll("main table a")].find(link => link.getAttribute("href")?.endsWith("/" + shown))?.focus();
-        shown = "";
-        return;
-    }
-    if (!service && !node) {
-        panel.replaceChildren(head(id, view), h("p", "There is no such " + (kind === "node" ? "node" : "service") + " now."));
         shown = "";
         return;
     }
     if (shown !== key) {
-        facts = [h("div.facts"), h("div.actions"), h("div.why"), h("div.past")];
-        explainedState = "";
-        panel.replaceChildren(head(id, view, service?.agent || service?.kind), facts[0], h("section", h("h3", "Do"), facts[1]), facts[3],
-            service ? h("section", h("h3", "How the scheduler decides"), facts[2]) : "");
+        places = {ifLost: answerPlace(), facts: h("div.facts"), actions: h("div.actions"), past: answerPlace(), why: answerPlace(),
+                  address: "/" + kind + "/" + encodeURIComponent(id)};
+        panel.replaceChildren(head(service?.id ?? id, view, service ? service.agent || service.kind : node && node.type !== "member" && node.type + " node"),
+            places.ifLost, places.facts, h("section", h("h3", "Do"), places.actions), places.past,
+            service ? h("section.why", h("h3", "How the scheduler decides"), places.why) : "");
         panel.scrollTop = 0;
         if (shown === "" || matchMedia("(max-width: 900px)").matches) panel.querySelector(".close").focus({preventScroll: false});
     }
     shown = key;
-    update(facts[0], (service ? serviceFacts(service) : [view === "what-if" && ifItFails(node.name), ...nodeFacts(node)]).filter(Boolean));
-    const state = service && JSON.stringify([key, cluster.version, (service.finding ?? service.around)?.text, service.places]);
-    if (service && state !== explainedState) {
-        explainedState = state;
-        opened = null;
-        askWhy(facts[2], id, service.finding);
-        askEffects(facts[3], id, () => update(facts[0], serviceFacts(findService(id) ?? service).filter(Boolean)));
-    }
-    const actions = !mayAct() ? [] : (service ? serviceActions(service) : nodeActions(node)).filter(Boolean);
-    facts[1].parentElement.hidden = actions.length === 0;
-    const now = actions.map(action => action.dataset.key).join();
-    if (facts[1].dataset.now !== now) {
-        facts[1].dataset.now = now;
-        facts[1].replaceChildren(...actions);
-    }
+    if (service) showService(service);
+    else if (node) showNode(node, view);
+    else showOther(kind, id);
+    update(places.actions, !mayAct() ? [] : service ? serviceActions(service) : node ? nodeActions(node) : []);
+    places.actions.parentElement.hidden = places.actions.children.length === 0;
 }
 
 function head(id, view, about) {

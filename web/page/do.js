@@ -1,6 +1,7 @@
 // Doing something: first the plan of quorate, then the question, then the deed with that plan's id.
 import {h, sign, quorate} from "/dom.js";
-import {cluster, stale} from "/cluster.js";
+import {cluster, onChange, stale} from "/cluster.js";
+import {bookmarkFocus} from "/redraw.js";
 
 export const mayAct = () => cluster.mayChange && !stale();
 
@@ -58,13 +59,17 @@ function ask(title, subject, words, choice) {
     const sure = h("input", {type: "checkbox", change: enable}), affirmed = h("span");
     const question = h("label.lost", {hidden: true}, sure, " ", affirmed);
     const cancel = h("button", {click: () => dialog.close()}, "Cancel");
-    const dialog = h("dialog", {close: () => dialog.remove()},
+    const old = h("span.soft.outdated-plan", {hidden: true}, "The cluster has changed since. If the plan has too, nothing will be done.");
+    const refocus = bookmarkFocus(), unwatch = onChange(() => { old.hidden = !plan || plannedFor === cluster.state; });
+    const dialog = h("dialog", {close: () => { dialog.remove(); unwatch(); refocus(); }},
         h("h2", subject), h("p", title), select && h("label", choice.label + " ", select),
-        h("h3", "What the cluster would do"), preview, commands, question, busy, problem, h("div.buttons", cancel, go));
+        h("h3", "What the cluster would do"), preview, commands, question, busy, problem, h("div.buttons", old, cancel, go));
     let plan = null;      // the one that is shown, while it can be confirmed
+    let plannedFor = 0;   // the state of the cluster. A plan is not renewed, lest the user confirm one unread
     let asked = 0;        // only the answer to the last question counts
 
     function enable() {
+        old.hidden ||= !plan;
         go.disabled = !plan || (!question.hidden && !sure.checked);
     }
 
@@ -83,6 +88,7 @@ function ask(title, subject, words, choice) {
 
     async function look() {
         const number = ++asked, [subcommand, ...rest] = all();
+        plannedFor = cluster.state;
         show({message: "Planning…"});
         const answer = await quorate("plan-" + subcommand, ...rest);
         if (number === asked) show(answer);
@@ -108,6 +114,7 @@ function ask(title, subject, words, choice) {
         enable();
         lock(true);
         cancel.textContent = "Close";
+        cancel.focus();
         const answer = await quorate((confirmed.obstacles.length > 0 ? "force-" : "do-") + subcommand, confirmed.id, ...rest);
         if (["done", "nothing-to-do"].includes(answer.result)) {
             dialog.close();

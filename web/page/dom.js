@@ -21,20 +21,6 @@ export function h(selector, ...rest) {
     return element;
 }
 
-/** Change only what looks different: a click on the rest is not lost, and a screen reader does not repeat it. */
-export function update(parent, elements) {
-    const key = (element, i) => element.dataset?.id ?? i;
-    const old = new Map([...parent.children].map((element, i) => [key(element, i), element]));
-    const next = elements.map((element, i) => old.get(key(element, i))?.isEqualNode(element) ? old.get(key(element, i)) : element);
-    const kept = new Set(next);
-    for (const element of [...parent.children]) if (!kept.has(element)) element.remove();
-    let place = parent.firstElementChild;
-    for (const element of next) {
-        if (element === place) place = place.nextElementSibling;
-        else parent.insertBefore(element, place);
-    }
-}
-
 /** One of the signs drawn in index.html; the words are for those who do not see it. */
 export function sign(name, words) {
     const svg = document.createElementNS("http://www.w3.org/2000/svg", "svg");
@@ -50,13 +36,19 @@ export function sign(name, words) {
 
 export const session = {secret: "login", user: "", host: "", version: ""};
 
+/** Loads the page again, which then shows the login form with these words. */
+export function backToLogin(why = "Your session has ended: its 12 hours are over, the server was restarted, or your account has changed.") {
+    history.replaceState({why}, "");
+    location.reload();
+}
+
 export async function post(path, body) {
     const answer = await fetch(path, {method: "POST", body, headers: {"X-Session": session.secret}});
     const text = await answer.text();
     if (!answer.ok) {
         const error = new Error(text || answer.statusText);
         error.status = answer.status;
-        if (answer.status === 401 && path !== "/login") location.reload();
+        if (answer.status === 401 && path !== "/login") backToLogin();
         throw error;
     }
     return text;
@@ -113,15 +105,19 @@ export function alike(items, key) {
 }
 
 const unfolded = new Set();
+const contents = new Map();   // by name, the latest: a closed element stays on the page while its content changes
 
 /** What content() gives, behind a summary. It is made when it is opened, and stays open by its name. */
 export function folded(name, summary, content) {
     const open = unfolded.has(name);
     const toggle = ({target}) => {
+        if (target.open === unfolded.has(name)) return;
         unfolded[target.open ? "add" : "delete"](name);
-        if (target.open && target.children.length === 1) target.append(h("div", content()));
+        if (target.open) target.append(h("div", contents.get(name)()));
+        else target.lastChild.remove();
     };
-    return h("details.folded", {open, toggle}, h("summary", summary), open && h("div", content()));
+    contents.set(name, content);
+    return h("details.folded", {open, toggle, "data-name": name}, h("summary", summary), open && h("div", content()));
 }
 
 const failures = {monitor: "failed its check", asyncmon: "was reported as failed", migrate_to: "failed to migrate",
@@ -133,23 +129,4 @@ export function lasting(ms) {
     if (ms < 1000) return Math.round(ms) + " ms";
     if (ms < 100e3) return (ms / 1000).toFixed(1) + " s";
     return Math.round(ms / 60e3) + " min";
-}
-
-const TIME = {hourCycle: "h23", hour: "2-digit", minute: "2-digit", second: "2-digit"};
-const timeOnly = new Intl.DateTimeFormat(undefined, TIME);
-const withDate = new Intl.DateTimeFormat(undefined, {...TIME, day: "numeric", month: "short"});
-
-/** Epoch seconds on the viewer's clock, with the date unless `known` is of the same day. */
-export function timeText(at, known = at) {
-    const date = new Date(at * 1000);
-    return (date.toDateString() === new Date(known * 1000).toDateString() ? timeOnly : withDate).format(date);
-}
-
-/** A time as the cluster writes it. */
-export const timeOf = text => new Date((text ?? "").replace(" ", "T").replace(" ", ""));
-
-/** The same, as the viewer's clock has it. */
-export function clock(text) {
-    const time = timeOf(text);
-    return isNaN(time) ? text ?? "" : timeText(time / 1000, Date.now() / 1000);
 }

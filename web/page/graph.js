@@ -1,67 +1,43 @@
-// Orders and colocations as a picture: an arrow leads from a resource to one that depends on it.
-import {h} from "/dom.js";
+// Orders and colocations as a picture: an arrow leads from a resource to one that depends on it. What a
+// constraint means is the scheduler's word (pengine/dependencies.h).
+import {h, alike} from "/dom.js";
 import {findService} from "/cluster.js";
+import {get} from "/settings.js";
 
-const WIDTH = 168, HEIGHT = 42, GAP_X = 150, GAP_Y = 16, LONGEST_NAME = 19;
-const MOST_EDGES = 5000, MOST_BOXES = 150;
+const WIDTH = 168, LINE = 15, PADDING = 12, GAP_Y = 14, BEND = 48, LETTER = 6.5, NAME_LETTERS = 20;
+const MOST_BOXES = 150, MOST_EDGES = 300;
 
-const get = (element, name) => element.getAttribute(name) || "";
-const isPromoted = role => /^(promoted|master)$/i.test(role);
-const membersOf = set => [...set.querySelectorAll("resource_ref")].map(ref => get(ref, "id"));
+// ---- words ----
 
-function orderWords(order, firstAction) {
-    const optional = get(order, "kind") === "Optional" || get(order, "score") === "0";
-    if (get(order, "kind") === "Serialize") return "one at a time";
-    return (optional ? "ideally after" : "after") +
-        (firstAction && firstAction !== "start" ? " " + firstAction : "");
+function orderWords(order) {
+    const [first, then] = ["first-action", "then-action"].map(name => get(order, name));
+    const plain = first === "start" && then === "start";
+    const kind = get(order, "kind"), own = then === "start" ? "" : then + " ";
+    if (kind === "serialize") return plain ? "one at a time" : own + "not during " + first;
+    return own + (kind === "optional" ? "ideally " : "") + "after" + (plain ? "" : " " + first) +
+        (kind === "asymmetric" ? " (one way)" : "");
 }
 
-function colocationWords(colocation, role) {
-    const score = get(colocation, "score");
-    return (/INFINITY/.test(score) ? "" : "rather ") + (score.startsWith("-") ? "not with" : "with") +
-        (isPromoted(role) ? " promoted" : "");
+function colocationWords(colocation) {
+    const [own, other] = ["then-role", "first-role"].map(name => get(colocation, name).toLowerCase());
+    const attribute = get(colocation, "attribute");
+    return [own, isWeak(colocation) && "rather", get(colocation, "apart") === "true" ? "not with" : "with",
+            other, attribute && "(by " + attribute + ")"].filter(Boolean).join(" ");
 }
 
-/** Calls add(from, to, words). A colocated set depends on the next one, an ordered set on the one before. */
-function eachPair(constraint, add) {
-    const order = constraint.localName === "rsc_order";
-    const words = (element, action, role) => order ? orderWords(constraint, get(element, action))
-        : colocationWords(constraint, get(element, role));
-    const sets = [...constraint.querySelectorAll("resource_set")];
-    if (!sets.length) {
-        add(get(constraint, order ? "first" : "with-rsc"), get(constraint, order ? "then" : "rsc"),
-            words(constraint, "first-action", "with-rsc-role"));
-    }
-    if (!order) sets.reverse();
-    sets.forEach((set, i) => {
-        const inLine = one => get(one, "sequential") !== "false";
-        const members = membersOf(set), text = words(set, "action", "role"), next = sets[i + 1];
-        if (inLine(set)) members.slice(1).forEach((id, k) => add(members[k], id, text));
-        if (!next) return;
-        for (const from of inLine(set) ? members.slice(-1) : members) {
-            membersOf(next).slice(0, inLine(next) ? 1 : undefined).forEach(to => add(from, to, text));
-        }
-    });
-}
+const isWeak = link => ["optional", "serialize"].includes(get(link, "kind"));
+const wordsOf = link => (link.localName === "order" ? orderWords : colocationWords)(link);
 
-/** [{from, to, words, ids}], one for each pair of resources. */
-export function dependencies(configuration) {
-    const edges = new Map();
-    for (const constraint of configuration.querySelectorAll("rsc_colocation, rsc_order")) {
-        eachPair(constraint, (from, to, words) => {
-            const key = from + " " + to;
-            if (!edges.has(key) && edges.size < MOST_EDGES) edges.set(key, {from, to, words: [], ids: []});
-            if (!edges.has(key)) return;
-            edges.get(key).words.push(words);
-            edges.get(key).ids.push(get(constraint, "id"));
-        });
-    }
-    return [...edges.values()];
+/** [{from, to, words, ids, weak}], one for each direction between two resources. */
+function edgesOf(links) {
+    return alike(links, link => get(link, "first") + " " + get(link, "then")).map(same => ({
+        from: get(same[0], "first"), to: get(same[0], "then"), weak: same.every(isWeak),
+        words: [...new Set(same.map(wordsOf))].sort().reverse(), ids: same.map(link => get(link, "id"))}));
 }
 
 /** The edges in groups that share no resource. */
 function connected(edges) {
-    const leaders = new Map(), groups = new Map();
+    const leaders = new Map();
     const leader = id => {
         while (leaders.has(id)) id = leaders.get(id);
         return id;
@@ -69,16 +45,20 @@ function connected(edges) {
     for (const {from, to} of edges) {
         if (leader(from) !== leader(to)) leaders.set(leader(to), leader(from));
     }
-    for (const edge of edges) {
-        if (!groups.has(leader(edge.from))) groups.set(leader(edge.from), []);
-        groups.get(leader(edge.from)).push(edge);
-    }
-    return [...groups.values()];
+    return alike(edges, edge => leader(edge.from));
 }
 
-/** id: {x, y}. A resource stands to the right of all that it depends on; a circle is cut where it closes. */
-function layOut(edges) {
-    const columns = new Map(), taken = new Set(), places = new Map();
+// ---- places ----
+
+/** The whole name, broken after a separator where that is possible. */
+function nameLines(id) {
+    const most = NAME_LETTERS;
+    return id.match(new RegExp(`.{1,${most}}$|.{${most / 2},${most - 1}}[-_.:]|.{${most}}`, "gu"));
+}
+
+/** id: its column. A resource stands to the right of all that it depends on, except where a cycle closes. */
+function columnsOf(edges) {
+    const columns = new Map();
     const column = id => {
         if (!columns.has(id)) {
             columns.set(id, -1);
@@ -88,19 +68,57 @@ function layOut(edges) {
         return columns.get(id);
     };
     edges.forEach(edge => [edge.to, edge.from].forEach(column));
-    for (const [id, x] of [...columns].sort((a, b) => a[1] - b[1])) {
-        // an arrow that skips a column keeps its row free up to its end
-        const passes = row => edges.some(edge => places.has(edge.from) && places.get(edge.from).row === row &&
-            edge.to !== id && columns.get(edge.from) < x && columns.get(edge.to) >= x &&
-            columns.get(edge.to) > columns.get(edge.from) + 1);
-        const before = edges.filter(edge => edge.to === id && places.has(edge.from));
-        let row = before.length ? Math.min(...before.map(edge => places.get(edge.from).row)) : 0;
-        while (taken.has(x + " " + row) || passes(row)) row++;
-        taken.add(x + " " + row);
-        places.set(id, {row, x: 1 + x * (WIDTH + GAP_X), y: 4 + row * (HEIGHT + GAP_Y)});
-    }
-    return places;
+    return columns;
 }
+
+/** A stop is a box, or the place at which an arrow passes a column: {id, column, ins, outs}.
+ * An edge gets its steps, from left to right: {left, right, height}. The last one has room for its words. */
+function stopsOf(edges) {
+    const stop = (column, id) => ({id, column, ins: [], outs: []});
+    const boxes = new Map([...columnsOf(edges)].map(([id, column]) => [id, stop(column, id)]));
+    const stops = [...boxes.values()];
+    for (const edge of edges) {
+        const [left, right] = [boxes.get(edge.from), boxes.get(edge.to)].sort((a, b) => a.column - b.column);
+        const passes = Array.from({length: right.column - left.column - 1},
+                                  (_, i) => stop(left.column + i + 1));
+        const way = [left, ...passes, right];
+        edge.steps = way.slice(1).map((end, i) => {
+            const step = {left: way[i], right: end, height: end === right ? edge.words.length * LINE + 4 : 0};
+            step.left.outs.push(step);
+            end.ins.push(step);
+            return step;
+        });
+        stops.push(...passes);
+    }
+    return stops;
+}
+
+const sum = numbers => numbers.reduce((a, b) => a + b, 0);
+const middle = stop => stop.y + stop.height / 2;
+
+/** Each stop gets y and height, level with those that lead to it if there is room. Each step gets the
+ * heights of its ends, y1 and y2: no two arrows share an end, and none runs behind a box. */
+function layOut(stops) {
+    const level = stop => sum(stop.ins.map(step => middle(step.left) / stop.ins.length));
+    for (const column of alike(stops, stop => stop.column).sort((a, b) => a[0].column - b[0].column)) {
+        let free = 4;
+        for (const stop of column.sort((a, b) => level(a) - level(b))) {
+            const words = sum(stop.ins.map(step => step.height));
+            stop.height = !stop.id ? 0
+                : Math.max((nameLines(stop.id).length + 1) * LINE, words, stop.outs.length * 9) + PADDING;
+            stop.y = Math.max(free, level(stop) - stop.height / 2);
+            free = stop.y + stop.height + GAP_Y;
+            let y = stop.ins.length === 1 && words < stop.height / 2 + 4 ? middle(stop) - words : stop.y;
+            stop.ins.sort((a, b) => a.left.y - b.left.y).forEach(step => { step.y2 = y += step.height; });
+        }
+    }
+    for (const {outs, y, height} of stops) {
+        outs.sort((a, b) => a.y2 - b.y2)
+            .forEach((step, i) => { step.y1 = y + height * (i + 1) / (outs.length + 1); });
+    }
+}
+
+// ---- drawing ----
 
 function svg(name, attributes, ...children) {
     const element = document.createElementNS("http://www.w3.org/2000/svg", name);
@@ -109,48 +127,50 @@ function svg(name, attributes, ...children) {
     return element;
 }
 
-function box(id, {x, y}) {
-    const service = findService(id), state = service ? service.state : "other";
-    return svg("a", {href: "#configuration/service/" + encodeURIComponent(id), class: "box " + state},
-        svg("title", {}, id), svg("rect", {x, y, width: WIDTH, height: HEIGHT, rx: 8}),
-        svg("text", {x: x + 11, y: y + 18},
-            id.length > LONGEST_NAME ? id.slice(0, LONGEST_NAME - 1) + "…" : id),
-        svg("text", {x: x + 11, y: y + 33, class: "small"}, service ? service.words : ""));
+function box({id, x, y, height}) {
+    const service = findService(id), lines = nameLines(id);
+    const top = y + (height - lines.length * LINE) / 2 + 4;
+    return svg("a", {href: "#configuration/service/" + encodeURIComponent(id),
+                     class: "box " + (service ? service.state : "other")},
+        svg("title", {}, id), svg("rect", {x, y, width: WIDTH, height, rx: 8}),
+        ...lines.map((line, i) => svg("text", {x: x + 11, y: top + i * LINE, class: "name"}, line)),
+        svg("text", {x: x + 11, y: top + lines.length * LINE, class: "small"}, service ? service.words : ""));
 }
 
-/** The words stand at the end that has fewer arrows. */
-function arrow(edge, edges, places) {
-    const from = places.get(edge.from), to = places.get(edge.to);
-    const [x1, y1, x2, y2] = [from.x + WIDTH, from.y + HEIGHT / 2, to.x - 1, to.y + HEIGHT / 2];
-    const atStart = edges.filter(other => other.to === edge.to).length > 1;
-    const bend = atStart ? x2 - 40 : x1;
-    const words = [...new Set(edge.words)].sort().reverse();
-    const lines = [words[0], words.slice(1).join(", ")].map((text, i) => svg("text", {
-        x: atStart ? x1 + 8 : x2 - 12, y: (atStart ? y1 : y2) + (i ? 14 : -5), class: "small",
-        "text-anchor": atStart ? "start" : "end"}, text));
-    return svg("g", {class: "arrow" + (words.every(text => /^(rather|ideally)/.test(text)) ? " weak" : "")},
-        svg("title", {}, `${edge.to}: ${words.join(", ")} ${edge.from} (${edge.ids.join(", ")})`),
-        svg("path", {d: `M${x1} ${y1}H${bend}c20 0 12 ${y2 - y1} 32 ${y2 - y1}H${x2}`}),
-        svg("path", {d: `M${x2} ${y2}l-8 -4v8z`, class: "head"}), ...lines);
+/** One that closes a cycle points to the left. */
+function arrow({from, to, words, ids, weak, steps}) {
+    const [first] = steps, last = steps[steps.length - 1], back = first.left.id === to;
+    const start = `M${first.left.x + WIDTH + 1} ${first.y1}`, end = `M${last.right.x - 1} ${last.y2}`;
+    const bends = steps.map(({left, y1, y2}) => `H${left.x + WIDTH + 10}` +
+        `c${BEND / 2} 0 ${BEND / 2} ${y2 - y1} ${BEND} ${y2 - y1}`);
+    return svg("g", {class: "arrow" + (weak ? " weak" : "") + (back ? " back" : "")},
+        svg("title", {}, `${to}: ${words.join(", ")} ${from} (${[...new Set(ids)].join(", ")})`),
+        svg("path", {d: start + bends.join("") + `H${last.right.x - 1}`}),
+        svg("path", {d: back ? start + "l8 -4v8z" : end + "l-8 -4v8z", class: "head"}),
+        ...words.map((text, i) => svg("text", {x: last.right.x - 12, class: "small", "text-anchor": "end",
+                                               y: last.y2 - 4 - (words.length - 1 - i) * LINE}, text)));
 }
 
 function drawing(edges) {
-    const places = layOut(edges), all = [...places.values()];
-    return svg("svg", {width: Math.max(...all.map(place => place.x)) + WIDTH + 2,
-                       height: Math.max(...all.map(place => place.y)) + HEIGHT + 4},
-        ...edges.map(edge => arrow(edge, edges, places)),
-        ...[...places].map(([id, place]) => box(id, place)));
+    const stops = stopsOf(edges);
+    const longest = Math.max(...edges.flatMap(edge => edge.words).map(text => text.length));
+    stops.forEach(stop => { stop.x = 1 + stop.column * (WIDTH + BEND + 26 + longest * LETTER); });
+    layOut(stops);
+    return svg("svg", {width: Math.max(...stops.map(stop => stop.x)) + WIDTH + 2,
+                       height: Math.max(...stops.map(stop => stop.y + stop.height)) + 4},
+        ...edges.map(arrow), ...stops.filter(stop => stop.id).map(box));
 }
 
-/** One drawing for each group of connected resources of which one's name contains wanted. */
-export function pictures(edges, wanted) {
-    const groups = connected(edges).filter(group =>
+/** One drawing for each group of connected resources of which one's name contains wanted.
+ * links: the elements <order> and <colocation> of the command "dependencies". */
+export function pictures(links, wanted) {
+    const groups = connected(edgesOf(links)).filter(group =>
         group.some(edge => (edge.from + " " + edge.to).toLowerCase().includes(wanted)));
     const drawings = [];
     let room = MOST_BOXES, omitted = 0;
     for (const group of groups) {
         const size = new Set(group.flatMap(edge => [edge.from, edge.to])).size;
-        if (size > room) {
+        if (size > room || group.length > MOST_EDGES) {
             omitted += size;
         } else {
             room -= size;

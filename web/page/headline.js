@@ -1,6 +1,7 @@
 // The state of the whole cluster in one line, and the counts behind it.
 import {plural, listed} from "/dom.js";
 
+const within = (services, state) => services.filter(service => service.state === state);
 const named = services => services.length > 3 ? plural(services.length, "service")
     : listed(services.map(service => service.id));
 const are = list => list.length === 1 ? " is " : " are ";
@@ -10,14 +11,15 @@ export const option = (c, name) => c.options ? c.options.getAttribute(name) : nu
 export const inMaintenance = c => option(c, "maintenance-mode") === "true";
 export const isDown = service => service.state === "down" || service.state === "failed";
 
-const ownServices = c =>
-    c.services.filter(service => !service.fencing && (!service.orphan || isDown(service)));
+/** Those that the list has above the fence devices. */
+export const ownServices = c => c.services.filter(service => !service.fencing);
 
 /** [[state, number, word]...], the worst first, without zeros. */
 export function counts(c) {
     const kinds = [["down", "down", "down", "failed"], ["degraded", "degraded", "degraded"],
                    ["working", "changing", "working"], ["paused", "not managed", "paused"],
-                   ["started", "running", "started", "promoted"], ["off", "disabled", "off"]];
+                   ["partial", "in part", "partial"], ["started", "running", "started", "promoted"],
+                   ["off", "disabled", "off"]];
     const services = ownServices(c);
     return kinds.map(([state, word, ...states]) =>
         [state, services.filter(service => states.includes(service.state)).length,
@@ -42,10 +44,9 @@ function ofTheCluster(c) {
 }
 
 function ofTroubles(c, services) {
-    const within = state => services.filter(service => service.state === state);
     const down = services.filter(service => isDown(service) && !service.waits);
     const waiting = services.filter(service => service.waits);
-    const unpromoted = within("degraded").filter(service => service.finding.lacksPromoted);
+    const unpromoted = within(services, "degraded").filter(service => service.finding.lacksPromoted);
     if (waiting.length) {
         const lost = c.nodes.filter(node => node.unclean), unclean = names(lost);
         return c.fencing.some(event => event.status === "pending") && !down.length
@@ -54,18 +55,25 @@ function ofTroubles(c, services) {
     }
     if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
     if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is known to be promoted"];
-    if (within("working").length) return ["working", underWay(within("working"))];
+    const working = within(services, "working");
+    if (working.length) return ["working", underWay(working)];
     for (const [state, words] of [["degraded", "degraded"], ["paused", "not managed"]]) {
-        if (within(state).length) return ["warning", named(within(state)) + are(within(state)) + words];
+        const some = within(services, state);
+        if (some.length) return ["warning", named(some) + are(some) + words];
     }
     return null;
 }
 
 function ofRunning(c, services) {
-    const off = services.filter(service => service.state === "off"), running = services.length - off.length;
-    const run = plural(running, "service") + (running === 1 ? " runs" : " run");
-    const all = !services.length ? "No services are configured" : !running ? "No service runs"
-        : off.length ? run + ", " + off.length + are(off) + "disabled" : "All " + run;
+    const off = within(services, "off"), partial = within(services, "partial");
+    const running = services.length - off.length - partial.length;
+    const shares = [[running, "runs", "run"], [partial.length, "runs in part", "run in part"],
+                    [off.length, "is disabled", "are disabled"]].filter(([n]) => n > 0)
+        .map(([n, one, many], i) => (i === 0 ? plural(n, "service") : n) + " " + (n === 1 ? one : many));
+    const all = !services.length ? "No services are configured"
+        : off.length === services.length ? "No service runs"
+        : (running === services.length && running > 1 ? "All " : "") + shares.join(", ");
+    const resting = c.nodes.filter(node => node.online && node.maintenance);
     const away = c.nodes.filter(node => node.finding && ["down", "blocked"].includes(node.finding.state));
     const ailing = c.nodes.filter(node => node.state === "failed" || node.state === "warning");
     const devices = c.services.filter(service =>
@@ -73,7 +81,8 @@ function ofRunning(c, services) {
     if (away.length) return ["warning", all + "; " + names(away) + are(away) + "away"];
     if (ailing.length) return ["warning", all + "; " + names(ailing) + are(ailing) + "in trouble"];
     if (devices.length) return ["warning", all + ", but fencing by " + named(devices) + " is not available"];
-    return [off.length && !running ? "warning" : "good", all];
+    if (resting.length) return ["warning", all + "; " + names(resting) + are(resting) + "in maintenance"];
+    return [off.length && off.length === services.length ? "warning" : "good", all];
 }
 
 /** [class, sentence, more] */
@@ -95,5 +104,6 @@ export function headline(c) {
     const standby = online.filter(n => n.standby);
     return [...ofTheCluster(c) || ofTroubles(c, services) || ofRunning(c, services),
             plural(online.length, "node") + " of " + c.nodes.length + " online" +
-            (standby.length ? ", " + standby.length + " in standby" : "") + (c.dc ? ", led by " + c.dc : "")];
+            (standby.length ? ", " + standby.length + " in standby" : "") + (c.dc ? ", led by " + c.dc : "") +
+            (c.quorate ? "" : ". The services may run on the other side.")];
 }

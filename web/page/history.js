@@ -1,16 +1,20 @@
 // What happened: incidents, other activity and changes of the configuration, as crm_incidents lists them.
-import {h, sign, run, lasting, plural, alike, few, timeText} from "/dom.js";
+import {h, sign, run, lasting, plural, alike, few} from "/dom.js";
+import {answerPlace, follow, showAnswer} from "/answers.js";
 import {chart} from "/chart.js";
+import {cluster, redraw, stateWithRecord} from "/cluster.js";
 import {all, number, endOf, textOf, deedOf, kindOf, markKinds} from "/lanes.js";
+import {update} from "/redraw.js";
+import {dayText, timeText, zoneText} from "/time.js";
 
-const views = {"Everything": () => true, "Incidents": name => name === "incident",
-               "Changes": name => name === "change"};
+// The kinds of crm_incidents --kind. Gaps are always listed.
+const views = {"Everything": "incident,activity,change", "Incidents": "incident", "Activity": "activity", "Changes": "change",
+               "Routine changes": "routine"};
 const SLACK_S = 2;      // between a decision and what it leads to, by two clocks
 const MOST_DECISIONS = 5, MOST_LINES = 4, MOST_ACTIONS = 8;
 
 const text = element => element.tagName !== "trouble" && element.getAttribute("brief") || element.getAttribute("text");
-const dateOf = entry => new Date(number(entry, entry.tagName === "gap" ? "end" : "at") * 1000);
-const dayOf = date => date.toLocaleDateString(undefined, {weekday: "long", day: "numeric", month: "long"});
+const timeOf = entry => number(entry, entry.tagName === "gap" ? "end" : "at");
 
 const verbs = {start: "starts on", stop: "stops on", move: "moves to", migrate: "migrates live to", restart: "restarts on", recover: "is recovered on",
                promote: "is promoted on", demote: "is demoted on", reload: "reloads on"};
@@ -117,8 +121,8 @@ function decisions(entry, saved) {
 
 function item(entry, saved) {
     const kind = entry.tagName;
-    return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""),
-        h("time", {datetime: dateOf(entry).toISOString()}, timeText(dateOf(entry) / 1000)),
+    return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""), {"data-id": kind + timeOf(entry)},
+        h("time", {datetime: new Date(timeOf(entry) * 1000).toISOString()}, timeText(timeOf(entry))),
         h("div", h(kind === "incident" ? "strong" : kind === "change" ? "p" : "p.soft", text(entry)),
             kind === "incident" && chart(entry), lines(entry),
             shortened("ul.effects", all(entry, "part").map(part => h("li", text(part))), "differences",
@@ -126,45 +130,48 @@ function item(entry, saved) {
             actions(entry), ["incident", "activity"].includes(kind) && decisions(entry, saved)));
 }
 
-function timeline(history, view) {
+let view = "Everything", resource = "";
+
+function choose(name) {
+    view = name;
+    redraw();
+}
+
+function timeline(history) {
     const list = history.querySelector("incidents");
-    if (list.hasAttribute("error")) return [h("p.problem", list.getAttribute("error"))];
-    const saved = all(history, "transition");
-    const entries = [...list.children].filter(entry => entry.tagName === "gap" || views[view](entry.tagName));
-    const days = new Map();
-    for (const entry of entries.filter(one => !one.hasAttribute("open"))) {
-        const day = dayOf(dateOf(entry));
-        days.set(day, [...(days.get(day) ?? []), item(entry, saved)]);
-    }
+    if (list.hasAttribute("error")) return h("p.problem", list.getAttribute("error"));
+    const saved = all(history, "transition"), entries = [...list.children], routine = number(list, "folded");
+    const days = alike(entries.filter(entry => !entry.hasAttribute("open")), entry => dayText(timeOf(entry)));
     const notes = entries.filter(entry => entry.hasAttribute("open")).map(text);
     if (number(list, "damaged") > 0) {
         notes.push("The record has " + plural(number(list, "damaged"), "damaged line") + ".");
     }
-    return [...notes.map(note => h("p.note", sign("warning"), note)),
-            ...[...days].flatMap(([day, items]) => [h("h2.day", day), h("ol.timeline", items)]),
-            number(list, "omitted") > 0 ? h("p.soft", "crm_incidents --limit lists older entries.") : ""];
+    return [notes.map(note => h("p.note", sign("warning"), note)),
+            routine > 0 && h("p.soft.routine", "Folded: ", h("button.more", {click: () => choose("Routine changes")}, plural(routine, "routine change")),
+                " with only promotion scores or the records of a roll."),
+            days.map(day => [h("h2.day", dayText(timeOf(day[0]))), h("ol.timeline", day.map(entry => item(entry, saved)))]),
+            days.length === 0 && h("p.soft", "Nothing of that is recorded."),
+            number(list, "omitted") > 0 && h("p.soft", "crm_incidents --limit lists older entries.")];
 }
 
-async function load(main, view) {
-    const place = h("div", h("p.soft", "Reading the record…"));
-    let history = null;
-    const buttons = Object.keys(views).map(name => h("button", {click: () => show(name)}, name));
-    function show(name) {
-        view = name;
-        buttons.forEach(button => button.setAttribute("aria-pressed", button.textContent === view));
-        if (history) place.replaceChildren(...timeline(history, view));
-    }
-    main.replaceChildren(h("div.tools", h("p.soft", "The latest is first. crm_incidents prints the same."),
-        buttons, h("button", {click: () => load(main, view)}, "Read again")), place);
-    show(view);
-    try {
-        history = (await run("history")).xml;
-        show(view);
-    } catch (error) {
-        place.replaceChildren(h("p.problem", error.message));
-    }
+const idsOf = services => services.flatMap(service => [service.id, ...idsOf(service.children)]);
+
+/** Any id can be typed: a resource may have been deleted. */
+function resourceField() {
+    const change = ({target}) => {
+        resource = target.value.trim();
+        redraw();
+    };
+    return [h("input", {type: "search", list: "resource-ids", placeholder: "Only this resource  ( / )", "aria-label": "Only this resource",
+                        value: resource, change, search: change}),
+            h("datalist", {id: "resource-ids"}, [...new Set(idsOf(cluster.services))].map(id => h("option", id)))];
 }
 
 export function showHistory(main, fresh) {
-    if (fresh) load(main, "Everything");
+    if (fresh) main.replaceChildren(h("div.tools", resourceField(), h("div.choices")), h("div.zone"), answerPlace());
+    update(main.querySelector(".choices"), Object.keys(views).map(name =>
+        h("button", {click: () => choose(name), "aria-pressed": String(name === view)}, name)));
+    update(main.querySelector(".zone"), [h("p.soft", "The latest is first, and times are in " + zoneText() + ". crm_incidents prints the same.")]);
+    const words = ["history", views[view] + ",gap", ...(resource ? [resource] : [])];
+    showAnswer(main.lastChild, follow(words, stateWithRecord()), "Reading the record…", timeline);
 }

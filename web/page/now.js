@@ -1,13 +1,15 @@
 // Now: services as rows, nodes as columns.
-import {h, sign, failureWords, plural, listed, clock, timeOf, update} from "/dom.js";
-import {cluster} from "/cluster.js";
-import {inMaintenance, isDown} from "/headline.js";
+import {h, sign, failureWords, plural, listed} from "/dom.js";
+import {cluster, redraw} from "/cluster.js";
+import {inMaintenance, isDown, ownServices} from "/headline.js";
+import {update} from "/redraw.js";
+import {clock, timeOf} from "/time.js";
 import {offer, mayAct, remedies} from "/do.js";
 
 const opened = new Set();     // ids of groups and clones that are unfolded
 let wanted = "", onlyTroubled = false;
 const MOST_PROBLEMS = 4, MOST_AFFECTED = 6, MOST_NOTES = 8;
-const DAY_MS = 86400e3;
+const DAY_S = 86400;
 
 const all = services => services.flatMap(service => [service, ...all(service.children)]);
 
@@ -29,7 +31,8 @@ function nodeHead(node) {
         title: [node.name + " is " + node.words, node.dc && "leads the cluster (DC)", linkWords(node)].filter(Boolean).join("\n")},
         h("span.name", node.name),
         h("span.about", sign(broken && node.state === "started" ? "warning" : node.state, node.words),
-            h("span.words", broken && node.state === "started" ? linkWords(node) : node.words), node.dc && h("abbr.dc", {title: "leads the cluster"}, "DC"))));
+            h("span.words", broken && node.state === "started" ? linkWords(node) : node.words), node.dc && h("abbr.dc", {title: "leads the cluster"}, "DC"),
+            node.type !== "member" && h("span.dc", node.type))));
 }
 
 /** A service that is down is marked where it has failed. */
@@ -45,12 +48,14 @@ function cell(service, node) {
     if (!here.length) return emptyCell(service, node);
     const place = here.find(p => p.state === "failed") ?? here.find(p => p.state === "working") ??
         here.find(p => p.state === "promoted") ?? here[0];
-    const isMissing = member => !member.places.some(p => p.node) && member.state !== "off";
-    const missing = service.kind === "group" ? service.children.filter(isMissing) : [];
+    const missing = service.without.filter(member => member.state !== "off");
     if (missing.length > 0 && place.state === "started") {
         const words = "runs in part, without " + listed(missing.map(member => member.id));
         return h("td.warning", {title: service.id + " on " + node.name + ": " + words}, sign("warning", words));
     }
+    const unfit = service.state === "degraded" && place.state === "started" &&
+        service.finding.causes.find(cause => cause.node === node.name && /promotion-score$/.test(cause.code));
+    if (unfit) return h("td.warning", {title: service.id + " on " + node.name + ": " + unfit.text}, sign("warning", unfit.text));
     return h("td." + place.state, {title: service.id + " on " + node.name + ": " + place.words}, sign(place.state, place.words),
         place.state === "working" && h("span.words", place.words));
 }
@@ -64,9 +69,9 @@ function whereWords(service) {
 
 function row(service, depth, nodes) {
     const folds = service.children.length > 0;
-    const open = opened.has(service.id) || (wanted && folds);
+    const open = opened.has(service.id) || wanted !== "";
     const fold = () => { opened.has(service.id) ? opened.delete(service.id) : opened.add(service.id); redraw(); };
-    const mark = isDown(service) ? "failed" : {off: "stopped", degraded: "warning", paused: "paused", working: "working"}[service.state];
+    const mark = isDown(service) ? "failed" : {off: "stopped", partial: "stopped", degraded: "warning", paused: "paused", working: "working"}[service.state];
     return h("tr." + service.state, {"data-id": service.id},
         h("th", {scope: "row"}, h("div.service", {"data-depth": Math.min(depth, 4)},
             folds ? h("button.fold", {click: fold, "aria-expanded": String(open), "aria-label": "Parts of " + service.id}, "›")
@@ -79,10 +84,11 @@ function row(service, depth, nodes) {
         nodes.map(node => cell(service, node)));
 }
 
+/** A member that does not run is never folded away. */
 function rows(services, depth, nodes) {
     return services.flatMap(service => {
         const open = opened.has(service.id) || wanted;
-        return [row(service, depth, nodes), ...(open ? rows(service.children, depth + 1, nodes) : [])];
+        return [row(service, depth, nodes), ...rows(open ? service.children : service.without, depth + 1, nodes)];
     });
 }
 
@@ -148,7 +154,7 @@ function notes() {
     }
     const targets = new Set();
     for (const event of cluster.fencing) {         // the latest is first; what came before it is history
-        const old = Date.now() - timeOf(event.completed) > DAY_MS && !cluster.nodes.some(node => node.name === event.target && node.unclean);
+        const old = Date.now() / 1000 - timeOf(event.completed) > DAY_S && !cluster.nodes.some(node => node.name === event.target && node.unclean);
         if (event.status !== "success" && !targets.has(event.target) && !old) {
             items.push(h("li", sign(event.status === "pending" ? "working" : "failed"), "Fencing ",
                 h("a", {href: "#now/node/" + encodeURIComponent(event.target)}, event.target), " (" + event.action + ") " + fencingWords(event)));
@@ -177,28 +183,22 @@ function notes() {
 }
 
 let main = null;
-function redraw() {
+function draw() {
     const list = main.querySelector(".services");
     const nodes = cluster.nodes;
-    const services = worstFirst(cluster.services.filter(service => !service.fencing && matches(service)));
+    const services = worstFirst(ownServices(cluster).filter(matches));
     const devices = worstFirst(cluster.services.filter(service => service.fencing && matches(service)));
-    const focused = document.activeElement, place = focused.closest(".services, .notes");
     list.classList.toggle("many", nodes.length > 6);
     update(list.tHead.rows[0], [h("th.corner", plural(services.length, "service")), ...nodes.map(nodeHead)]);
     update(list.tBodies[0], [...rows(services, 0, nodes),
         ...(devices.length ? [h("tr.title", h("th", {colspan: nodes.length + 1}, "Fence devices"))] : []), ...rows(devices, 0, nodes)]);
-    const mode = !mayAct() ? h("span.soft", {"data-key": String(cluster.mayChange)}, cluster.mayChange ? "" : "Read-only")
+    const mode = !mayAct() ? h("span.soft", cluster.mayChange ? "" : "Read-only")
         : inMaintenance(cluster) ? offer("End the maintenance", "All services", ["maintenance", "off"])
         : offer("Maintenance", "All services", ["maintenance", "on"]);
-    const shown = main.querySelector(".mode");
-    if (shown.firstChild?.dataset.key !== mode.dataset.key) shown.replaceChildren(mode);
+    update(main.querySelector(".mode"), [mode]);
     const noted = notes();
     update(main.querySelector(".notes"), [...noted.slice(0, MOST_NOTES),
         ...(noted.length > MOST_NOTES ? [h("li", "and " + (noted.length - MOST_NOTES) + " more")] : [])]);
-    if (place && !focused.isConnected) {
-        const same = name => element => element.getAttribute(name) === focused.getAttribute(name);
-        [...place.querySelectorAll(focused.localName)].filter(same("href")).find(same("aria-label"))?.focus();
-    }
 }
 
 function moveFocus(event) {
@@ -219,5 +219,5 @@ export function showNow(place, fresh) {
                     "Only what does not run normally"), h("span.mode")),
             h("div.scroll", {keydown: moveFocus}, h("table.services", h("thead", h("tr")), h("tbody"))));
     }
-    redraw();
+    draw();
 }

@@ -1,11 +1,14 @@
 // The frame: login, what is shown by the address, keyboard.
-import {h, session, post, sign, update} from "/dom.js";
+import {h, session, post, sign, backToLogin} from "/dom.js";
+import {answersAge, withAnswers} from "/answers.js";
 import {cluster, age, stale, onChange, open, close} from "/cluster.js";
 import {headline, counts} from "/headline.js";
 import {showNow} from "/now.js";
 import {showConfiguration} from "/configuration.js";
 import {showDetail} from "/detail.js";
 import {showHistory} from "/history.js";
+import {bookmarkFocus, update} from "/redraw.js";
+import {momentText, zoneText} from "/time.js";
 import {showWhatIf} from "/whatif.js";
 
 const views = {now: ["Now", showNow], "what-if": ["What if", showWhatIf], history: ["What happened", showHistory],
@@ -14,12 +17,15 @@ const page = document.getElementById("page");
 const main = h("main", {id: "main", tabindex: -1});
 const detail = h("aside", {id: "detail", hidden: true, "aria-label": "Details"});
 const status = h("div.status", {role: "status"});
+const leaving = h("p.note.leaving", {role: "alert", hidden: true});
 const clusterName = h("strong.cluster"), ageWords = h("span.age"), footer = h("footer.hint");
 let shown = null, peers = [];     // the other nodes, as last known
 
 // ---- login ----
 
-function showLogin(host) {
+function showLogin() {
+    const why = history.state?.why;
+    history.replaceState(null, "");
     const problem = h("p.problem", {role: "alert"});
     const button = h("button.primary", "Log in");
     const user = h("input", {name: "user", autocomplete: "username", required: true, autocapitalize: "none"});
@@ -39,7 +45,7 @@ function showLogin(host) {
     };
     page.replaceChildren(h("form.login", {submit},
         h("img", {src: "/icon.svg", alt: "", width: 40, height: 40}),
-        h("h1", location.hostname),
+        h("h1", location.hostname), why && h("p.note", {role: "status"}, why),
         h("label", "User", user), h("label", "Password", password), problem, button,
         h("p.hint", "For members of the group haclient on this machine.")));
     user.focus();
@@ -47,14 +53,27 @@ function showLogin(host) {
 
 // ---- the frame ----
 
+/** The events end first, or their end would be taken for that of the session. */
+async function logOut() {
+    const say = words => Object.assign(leaving, {hidden: false, textContent: words});
+    say("Logging out. Your session is open until " + session.host + " answers.");
+    close();
+    try {
+        await post("/logout", "");
+        backToLogin("You have logged out.");
+    } catch (error) {
+        say("You are not logged out: " + session.host + " has not answered, so your session is still open. Try again, or delete this site's cookie.");
+        open();
+    }
+}
+
 function frame() {
     const tabs = Object.entries(views).map(([key, [title]]) => h("a", {href: "#" + key}, title));
-    const leave = async () => { close(); await post("/logout", ""); location.reload(); };
     page.replaceChildren(
         h("header.top", h("a.skip", {href: "#main", click: event => { event.preventDefault(); main.focus(); }}, "To the content"),
             h("img", {src: "/icon.svg", alt: "", width: 24, height: 24}), clusterName, h("nav", tabs),
-            h("span.user", ageWords, h("span.who", session.user + " on " + session.host), h("button.plain", {click: leave}, "Log out"))),
-        status, h("div.columns", main, detail), footer);
+            h("span.user", ageWords, h("span.who", session.user + " on " + session.host), h("button.plain", {click: logOut}, "Log out"))),
+        leaving, status, h("div.columns", main, detail), footer);
     showStatus();
 }
 
@@ -69,14 +88,14 @@ function otherNodes() {
 }
 
 function showAge() {
-    const seconds = Math.floor(age() / 1000);
+    const seconds = Math.floor(Math.max(age(), answersAge()) / 1000);
     ageWords.textContent = cluster ? "Data " + (seconds < 120 ? seconds + " s" : Math.floor(seconds / 60) + " min") + " old" : "";
 }
 
 function showStatus() {
     const lost = stale() && Boolean(cluster), known = !lost && cluster?.up;
     const [state, words, more] = !lost ? headline(cluster) : ["stale", "No answer from " + session.host + ": the state of the cluster is unknown",
-        "What you see is from " + new Date(Date.now() - age()).toLocaleTimeString() + "."];
+        "What you see is from " + momentText((Date.now() - age()) / 1000) + "."];
     const signs = {good: "started", working: "working", bad: "failed", warning: "warning", stale: "unknown"};
     if (cluster?.up) {
         peers = cluster.nodes.filter(node => node.type === "member" && node.id !== cluster.self).map(node => node.name);
@@ -86,8 +105,8 @@ function showStatus() {
     status.className = "status " + state;
     update(status, [sign(signs[state]), h("strong", words), h("span", more),
         known && cluster.whole && cluster.quorate ? h("span.counts", counts(cluster).map(([kind, n, word]) => h("span.badge." + kind, n + " " + word)))
-            : h("span.others", !known && peers.length > 0 && ["Look at", otherNodes()])]);
-    update(footer, [h("span", session.version + " on " + session.host + "."),
+            : h("span.others", !(known && cluster.quorate) && peers.length > 0 && ["Look at", otherNodes()])]);
+    update(footer, [h("span", session.version + " on " + session.host + "." + (cluster ? " Times are in its zone, " + zoneText() + "." : "")),
         h("span.others", peers.length > 0 && [" This page on", otherNodes()])]);
     document.title = (state === "good" ? "" : state === "bad" ? "✕ " : "! ") + words + (clusterName.textContent && " – " + clusterName.textContent);
     showAge();
@@ -99,7 +118,7 @@ function address() {
     return {view: views[view] ? view : "now", kind, id: decodeURIComponent(id.join("/"))};
 }
 
-export function show() {
+function draw() {
     showStatus();
     if (!cluster) return;
     const {view, kind, id} = address();
@@ -108,6 +127,7 @@ export function show() {
     for (const tab of document.querySelectorAll("nav a")) {
         tab.toggleAttribute("aria-current", tab.getAttribute("href") === "#" + view);
     }
+    if (changed && main.contains(document.activeElement)) main.focus({preventScroll: true});
     if (changed) main.replaceChildren();
     if (!cluster.up && view !== "history") {     // nothing to show; what was saved here can still be read
         main.replaceChildren();
@@ -117,6 +137,12 @@ export function show() {
     }
     views[view][1](main, changed);
     showDetail(detail, kind, id, view);
+}
+
+function show() {
+    const refocus = bookmarkFocus();
+    withAnswers(draw);
+    refocus();
 }
 
 async function start() {
@@ -134,12 +160,13 @@ onChange(show);
 setInterval(showAge, 1000);
 addEventListener("hashchange", show);
 addEventListener("keydown", event => {
-    if (event.target.matches("input, select, textarea") || event.ctrlKey || event.metaKey || event.altKey) return;
+    const isTaken = event.target.matches("input:not([type=checkbox]), select, textarea") || document.querySelector("dialog[open]");
+    if (isTaken || event.ctrlKey || event.metaKey || event.altKey) return;
     const number = "1234".indexOf(event.key);
     if (event.key === "/") {
         document.querySelector("input[type=search]")?.focus();
         event.preventDefault();
-    } else if (event.key === "Escape" && address().kind && !document.querySelector("dialog[open]")) {
+    } else if (event.key === "Escape" && address().kind) {
         location.hash = "#" + address().view;
     } else if (number >= 0 && event.key) {
         location.hash = "#" + Object.keys(views)[number];

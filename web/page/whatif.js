@@ -1,17 +1,19 @@
 // What if: each node's failure, rehearsed by the scheduler.
-import {h, sign, run, listed, lasting, plural, alike, few, folded} from "/dom.js";
-import {cluster} from "/cluster.js";
+import {h, sign, listed, lasting, plural, alike, few, folded} from "/dom.js";
+import {answerPlace, follow, showAnswer} from "/answers.js";
+import {cluster, redraw} from "/cluster.js";
+import {update} from "/redraw.js";
 
 const signs = {moves: "working", restarts: "working", reduced: "paused", stops: "failed", starts: "started", disabled: "paused"};
 const verbs = {moves: "moves to", restarts: "restarts on", reduced: "goes on with fewer", stops: "stays down", starts: "starts on",
     disabled: "is disabled anyway"};
 const get = (element, name) => element.getAttribute(name) ?? "";
 const MOST_ROWS = 30, MOST_NOTES = 4;
-let last = null;              // the rehearsal that is shown
-let rehearsed = "";           // what ran where then
+const questions = {"what-if": "One node fails", "what-if-pairs": "Two nodes fail"};
+let command = "what-if";
 let present = new Map();      // id: the service as it is now
 const byId = parent => new Map([...parent.querySelectorAll(":scope > service")].map(service => [get(service, "id"), service]));
-const placesOf = service => [...service.querySelectorAll("place")].map(place => get(place, "node"));
+const placesOf = service => [...new Set([...service.querySelectorAll("place")].map(place => get(place, "node")))];
 
 const textsOf = (parent, name) => [...parent.querySelectorAll(":scope > " + name)].map(element => get(element, "text"));
 const downNow = () => [...present.values()].filter(service => get(service, "now") === "down").map(service => get(service, "id"));
@@ -20,7 +22,7 @@ const upToAgent = service => get(service, "depends-on-agent") === "true";
 const quorumNotes = failure => textsOf(failure, "quorum:not([outcome=survives])");
 const note = (name, ...words) => h("li", sign(name), h("span", words));
 
-const promotedOn = service => [...service.querySelectorAll("place[role=Promoted]")].map(place => get(place, "node"));
+const promotedOn = service => [...new Set([...service.querySelectorAll("place[role=Promoted]")].map(place => get(place, "node")))];
 
 /** The nodes on which a clone would have to be promoted then. */
 function newlyPromoted(service) {
@@ -37,9 +39,11 @@ function told(service) {
         get(service, "text") || (service.hasAttribute("duration") ? "after " + lasting(Number(get(service, "duration"))) : "")];
 }
 
-/** For the details of a node, as long as a rehearsal is shown. */
-export function ifItFails(node) {
-    const failure = [...last?.querySelectorAll(":scope > failure") ?? []].find(f => failureName(f) === node);
+export const followRehearsal = () => follow([command], cluster.state, ({xml, problem}) => problem ? null : xml.querySelector("rehearsal"));
+
+/** For the details of a node, beside the page that shows this rehearsal. */
+export function ifItFails(rehearsal, node) {
+    const failure = [...rehearsal.querySelectorAll(":scope > failure")].find(f => failureName(f) === node);
     const services = [...failure?.querySelectorAll(":scope > service") ?? []];
     const warnings = failure ? [...quorumNotes(failure), ...textsOf(failure, "risk")] : [];
     return failure && h("section", h("h3", "If it fails now"),
@@ -66,7 +70,7 @@ function failureName(failure) {
 }
 
 function where(service) {
-    const nodes = [...new Set(placesOf(service))], promoted = promotedOn(service), now = get(service, "now");
+    const nodes = placesOf(service), promoted = promotedOn(service), now = get(service, "now");
     if (!nodes.length) return now === "down" ? "down now" : now === "starting" ? "about to start" : "disabled";
     return "on " + (nodes.length > 4 ? plural(nodes.length, "node") : listed(nodes)) +
         (promoted.length ? ", promoted on " + listed(promoted) : now === "down" ? ", but does not serve" : "");
@@ -96,14 +100,16 @@ function table(rehearsal, services) {
 
 const idsOf = (parent, selector) => [...parent.querySelectorAll(selector)].map(service => get(service, "id"));
 
-/** What would stay down is first. In a large cluster, the rest is folded. */
+/** What is down or would stay down is first. In a large cluster, the rest is folded. */
 function tables(rehearsal) {
-    const stopping = new Set(idsOf(rehearsal, "failure > service[outcome=stops]"));
-    const services = [...present.values()].sort((a, b) => stopping.has(get(b, "id")) - stopping.has(get(a, "id")));
-    const shown = services.length > MOST_ROWS ? Math.min(stopping.size, MOST_ROWS) : services.length;
+    const troubled = new Set([...downNow(), ...idsOf(rehearsal, "failure > service[outcome=stops]")]);
+    const [bad, others] = [true, false].map(wanted => [...present.values()].filter(service => troubled.has(get(service, "id")) === wanted));
     const scrolled = rows => h("div.scroll", table(rehearsal, rows));
-    return [scrolled(services.slice(0, shown)), shown < services.length ? folded("what-if",
-        plural(services.length - shown, shown ? "other service" : "service"), () => scrolled(services.slice(shown))) : ""];
+    const fold = (name, rows, ...words) => rows.length > 0 && folded(name, plural(rows.length, ...words), () => scrolled(rows));
+    if (present.size <= MOST_ROWS) return scrolled([...bad, ...others]);
+    return [scrolled(bad.slice(0, MOST_ROWS)),
+        fold("what-if-down", bad.slice(MOST_ROWS), "more service is down or would stay down", "more services are down or would stay down"),
+        fold("what-if", others, bad.length ? "other service" : "service")];
 }
 
 /** Failures that cost the same services are named together. */
@@ -137,32 +143,23 @@ function findings(rehearsal) {
     return h("ul.notes", someOf("losses", "cases", losses(rehearsal)),
         someOf("risks", "risks", [...risks].map(text => note("warning", text + "."))),
         someOf("down", "are down already", textsOf(rehearsal, "finding").map(text => note("failed", text))),
-        textsOf(rehearsal, "assumption[code]").map(text => note("warning", text + ".")));
+        textsOf(rehearsal, "assumption[code]").map(text => note("noted", h("span.soft", "Assumed: " + text + "."))));
 }
 
-const running = () => JSON.stringify([cluster.nodes.map(node => node.state), cluster.services.map(service => service.places)]);
-
-async function load(main, command) {
-    rehearsed = running();
-    const place = h("div", h("p.soft", "Analysing…"));
-    const choose = (title, name) => h("button", {click: () => load(main, name), "aria-pressed": String(name === command)}, title);
-    main.replaceChildren(h("div.tools", choose("One node fails", "what-if"), choose("Two nodes fail", "what-if-pairs"),
-        h("button.again", {hidden: true, click: () => load(main, command)}, "The cluster has changed: analyse again")), place);
-    try {
-        const {xml} = await run(command);
-        const rehearsal = last = xml.querySelector("rehearsal");
-        present = byId(rehearsal);
-        const bad = [...rehearsal.querySelectorAll(":scope > failure[survives=false]")];
-        const assumptions = [...rehearsal.querySelectorAll("assumption:not([code])")].map(a => get(a, "text") + ".");
-        place.replaceChildren(h("p.verdict", sign(get(rehearsal, "survives") === "true" ? "started" : "warning"), h("strong", verdict(bad))),
-            findings(rehearsal), ...tables(rehearsal), assumptions.length ? h("p.soft", "Assumed: " + assumptions.join(" ")) : "");
-        dispatchEvent(new Event("hashchange"));       // details of a node may be open
-    } catch (error) {
-        place.replaceChildren(h("p.problem", error.message));
-    }
+function analysis(rehearsal) {
+    present = byId(rehearsal);
+    const bad = [...rehearsal.querySelectorAll(":scope > failure[survives=false]")];
+    const assumptions = [...rehearsal.querySelectorAll("assumption:not([code])")].map(a => get(a, "text") + ".");
+    return [h("p.verdict", sign(get(rehearsal, "survives") === "true" ? "started" : "warning"), h("strong", verdict(bad))),
+        findings(rehearsal), tables(rehearsal), assumptions.length > 0 && h("p.soft.assumed", "Assumed: " + assumptions.join(" "))];
 }
 
 export function showWhatIf(main, fresh) {
-    if (fresh) load(main, "what-if");
-    else main.querySelector(".again").hidden = rehearsed === running();
+    if (fresh) {
+        command = "what-if";
+        main.replaceChildren(h("div.tools"), answerPlace());
+    }
+    update(main.firstChild, Object.entries(questions).map(([name, title]) =>
+        h("button", {click: () => { command = name; redraw(); }, "aria-pressed": String(name === command)}, title)));
+    showAnswer(main.lastChild, followRehearsal(), "Analysing…", analysis);
 }

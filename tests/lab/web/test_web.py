@@ -7,7 +7,7 @@ import re
 from lib import cibs
 from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts.web import GRUMBLE, HOSTILE, PORT, Web, basic
+from lib.hosts.web import GRUMBLE, HOSTILE, PORT, Web, basic, parser
 from lib.hosts.web_charts import Charts
 from lib.tap import expect
 
@@ -109,7 +109,7 @@ class View(Web, Charts):
     def why(self):
         b = self.browser
         b.click("tbody a", "web")
-        b.wait("document.querySelector('.scores')", "the explanation")
+        b.wait("document.querySelector('.why .scores')", "the explanation")
         text = b.text("#detail")
         expect("node1" in text and "web-with-vip" in text, text)
         b.press("Escape")
@@ -252,7 +252,8 @@ class View(Web, Charts):
         b.wait("document.querySelector('.rehearsal')", "the rehearsal")
         self.switch.mode = "works"
         self.next.run("stonith_admin", "--fence", lost)
-        b.wait("!document.querySelector('.again').hidden", "the rehearsal to be outdated", 60)
+        b.wait("!document.querySelector('.rehearsal thead').innerText.includes('%s')" % lost,
+               "the rehearsal to follow", 60)
         b.press("1")
         b.wait("[...document.querySelectorAll('a.node')].some(e => /%s/.test(e.innerText) && "
                "/offline|lost/.test(e.innerText))" % lost, lost + " to be shown as lost", 60)
@@ -347,6 +348,4 @@ class View(Web, Charts):
 
 
 if __name__ == "__main__":
-    parser = labtest.parser()
-    parser.add_argument("--pictures", metavar="FOLDER", help="save pictures of some pages there")
-    labtest.main(View, parser)
+    labtest.main(View, parser())

@@ -52,6 +52,7 @@ class Actions(Web):
         b.press("4")
         self.wait_in(".configuration", "passwd=********")
         self.wait_in(".configuration", "ip=10.77.0.100")
+        b.wait("document.querySelector('.graph .arrow')", "the diagram")
         arrow = b.script("document.querySelector('.graph .arrow title').textContent")
         expect(arrow.startswith("web: with, after vip"), arrow)
         c.log_in("ada", "secret")

@@ -2,7 +2,6 @@
 # check: rest long-lab, 240 s
 """In a browser, each page of a cluster with 1,000 resources puts what matters first and folds the rest (TAP).
 It notes the processor time of the web view for the first page and for one change."""
-import os
 import time
 
 from lib import cibs, tap
@@ -67,8 +66,7 @@ class Large(web.Web):
 
     def page(self, name, selector):
         self.browser.wait("document.querySelector(%r)" % selector, name, 120)
-        if self.pictures:
-            self.browser.screenshot(os.path.join(self.pictures, name + ".png"))
+        self.picture(name)
         height = self.browser.script("document.documentElement.scrollHeight")
         expect(name == "now" or height <= MOST_PIXELS, "%s has %d pixels" % (name, height))
         return self.browser.text("main")
@@ -116,6 +114,4 @@ class Large(web.Web):
 
 
 if __name__ == "__main__":
-    parser = labtest.parser()
-    parser.add_argument("--pictures", metavar="FOLDER", help="save a picture of each page there")
-    labtest.main(Large, parser, set_up=2)
+    labtest.main(Large, web.parser(), set_up=2)

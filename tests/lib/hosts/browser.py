@@ -39,7 +39,9 @@ class Browser:
             L.wait_until(self.ready, 30, "chromedriver to answer; its log: %s/log" % self.folder)
             arguments = ["--headless=new", "--no-sandbox", "--disable-gpu", "--disable-dev-shm-usage",
                          "--disable-background-networking", "--disable-component-update", "--no-first-run",
-                         "--ignore-certificate-errors", "--hide-scrollbars"]
+                         "--ignore-certificate-errors", "--hide-scrollbars",
+                         "--host-resolver-rules=" + ",".join("MAP %s %s" % (host.name, host.addresses[0])
+                                                             for host in the_lab.hosts())]
             answer = self.call("POST", "/session", {"capabilities": {"alwaysMatch": {
                 "acceptInsecureCerts": True, "goog:chromeOptions": {"args": arguments}}}})
             self.session = "/session/" + answer["sessionId"]
@@ -122,6 +124,10 @@ class Browser:
             "width": width, "height": height, "deviceScaleFactor": 1, "mobile": width < 600}})
         self.call("POST", "/goog/cdp/execute", {"cmd": "Emulation.setEmulatedMedia", "params": {
             "features": [{"name": "prefers-color-scheme", "value": "dark" if dark else "light"}]}})
+
+    def set_zone(self, name):
+        self.call("POST", "/goog/cdp/execute", {"cmd": "Emulation.setTimezoneOverride",
+                                                "params": {"timezoneId": name}})
 
     def screenshot(self, path):
         with open(path, "wb") as f:

@@ -1,11 +1,12 @@
-"""quorate-web on lab hosts: a client without a browser, and a cluster of three with the steps in a browser
-that several tests take."""
+"""quorate-web on lab hosts: a client without a browser, a host that serves a CIB in a file, and a cluster of
+three with the steps in a browser that several tests take."""
 import base64
 import http.client
 import json
+import os
 import ssl
 
-from lib.hosts import cluster
+from lib.hosts import cluster, labtest
 from lib.hosts import browser as B
 from lib.hosts import lab as L
 from lib.hosts.power import PowerSwitch
@@ -78,12 +79,73 @@ class Client:
         return self.run("do-" + subcommand, plan["id"], *words)
 
 
-class Web:
+def parser():
+    options = labtest.parser()
+    options.add_argument("--pictures", metavar="FOLDER", help="save pictures of some pages there")
+    return options
+
+
+class Page:
+    """What a user does in self.browser."""
+    browser = pictures = None
+
+    def open_page(self, host, user="ada"):
+        b = self.browser
+        b.open("https://%s:%d/" % (host.addresses[0], PORT))
+        b.wait("document.querySelector('[name=password]')", "the login form")
+        b.type("[name=user]", user)
+        b.type("[name=password]", "secret")
+        b.press("Enter")
+
+    def wait_in(self, selector, text, timeout=30):
+        self.browser.wait("document.querySelector('%s')?.innerText.includes('%s')" % (selector, text),
+                          "%r in %s" % (text, selector), timeout)
+
+    def cell(self, service, node):
+        """The words of the sign where a service's row meets a node's column."""
+        return self.browser.script(
+            "[...document.querySelectorAll('td')].find(e => e.title.startsWith(a[0] + ' on ' + a[1] + ':'))"
+            "?.querySelector('svg').getAttribute('aria-label') ?? ''", service, node)
+
+    def texts(self, selector):
+        return self.browser.script("[...document.querySelectorAll(a[0])].map(e => e.textContent)", selector)
+
+    def go(self, address):
+        self.browser.script("location.hash = a[0]", address)
+
+    def picture(self, name):
+        if self.pictures:
+            self.browser.screenshot(os.path.join(self.pictures, name + ".png"))
+
+
+class OnFile(Page):
+    """One host without a cluster. Its page shows the CIB that a step gives it."""
+
+    def __init__(self, args, name):
+        self.lab = L.new_lab(name, ["ours"], args.build)
+        self.one, self.pictures = self.lab.host(1), args.pictures
+
+    def start(self):
+        self.one.boot()
+        self.one.sh("echo hacluster:secret | chpasswd")
+        self.browser = B.Browser(self.lab)
+
+    def given(self, cib, address="#now", settings=""):
+        self.browser.open("about:blank")
+        self.browser.look(1300, 950)
+        self.one.write("/srv/cib.xml", cib)
+        self.one.write("/etc/default/quorate-web", "CIB_file=/srv/cib.xml\n" + settings)
+        self.one.sh("systemctl reset-failed; systemctl restart quorate-web")
+        self.open_page(self.one, "hacluster")
+        self.browser.wait("document.querySelector('.services')", "the page")
+        self.go(address)
+
+
+class Web(Page):
     def __init__(self, build, name):
         self.lab = L.new_lab(name, ["ours"] * 3, build)
         self.c = cluster.Cluster(self.lab)
         self.one, self.two, self.three = self.c.hosts
-        self.browser = None
         self.switch = PowerSwitch(self.lab, SWITCH_PORT, self.c.start_stack)
 
     def client(self, source=None):
@@ -110,14 +172,6 @@ class Web:
         self.c.wait_page(["node1"])
         self.c.wait_rest()
 
-    def open_page(self, host, user="ada"):
-        b = self.browser
-        b.open("https://%s:%d/" % (host.addresses[0], PORT))
-        b.wait("document.querySelector('[name=password]')", "the login form")
-        b.type("[name=user]", user)
-        b.type("[name=password]", "secret")
-        b.press("Enter")
-
     def log_in(self):
         self.browser = b = B.Browser(self.lab)
         b.look(1300, 850)
@@ -125,21 +179,11 @@ class Web:
         b.wait("document.body.innerText.includes('All 3 services run')", "the state of the cluster")
         expect("node2" in b.text("thead") and "ping-clone" in b.text("tbody"), b.text())
 
-    def wait_in(self, selector, text, timeout=30):
-        self.browser.wait("document.querySelector('%s')?.innerText.includes('%s')" % (selector, text),
-                          "%r in %s" % (text, selector), timeout)
-
     def wait_done(self):
         """For the end of the action that was confirmed."""
         problem = "document.querySelector('dialog .problem')?.innerText"
         self.browser.wait("!document.querySelector('dialog') || " + problem, "the action to end", 90)
         expect(not self.browser.script(problem + " ?? ''"), self.browser.said())
-
-    def cell(self, service, node):
-        """The words of the sign where a service's row meets a node's column."""
-        return self.browser.script(
-            "[...document.querySelectorAll('td')].find(e => e.title.startsWith(a[0] + ' on ' + a[1] + ':'))"
-            "?.querySelector('svg').getAttribute('aria-label') ?? ''", service, node)
 
     def rehearsal(self):
         """The host that serves the page stays, so web has to run on another one."""

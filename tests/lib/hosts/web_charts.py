@@ -1,5 +1,4 @@
 """Steps in a browser for the charts of incidents. The test writes the record, so that it knows every time."""
-import os
 import xml.etree.ElementTree as ET
 
 from lib.hosts.web import HOSTILE
@@ -82,11 +81,6 @@ def same(found, wanted):
 
 class Charts:
     """For a Web whose browser shows the page of self.viewed."""
-    pictures = None
-
-    def picture(self, name):
-        if self.pictures:
-            self.browser.screenshot(os.path.join(self.pictures, name + ".png"))
 
     def lanes(self, chart, selector):
         """{lane: [(kind, left, right)]}, in pixels"""
@@ -130,7 +124,7 @@ class Charts:
 
     def chart_by_keyboard(self):
         b = self.browser
-        b.script("document.querySelector('.tools button:last-child').focus()")
+        b.script("document.querySelector('.choices button:last-child').focus()")
         for keys, words in ((["Tab"], "node2 was lost"), (["Right", "Right"], "node2 was fenced"),
                             (["Down"], "No space left"), (["Down", "Down", "End"], "shop ran on node1")):
             for key in keys:

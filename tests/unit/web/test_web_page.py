@@ -9,7 +9,7 @@ import tempfile
 import xml.etree.ElementTree as ET
 
 from lib import tap, tree
-from lib.cibs import DOWN, LOST, ban, clone, group, location, order, pairs, ran
+from lib.cibs import DOWN, LOST, ban, clone, colocation, group, location, order, pairs, ran
 from lib.sched.small import TWO, cluster, dummy, failed, meta, promoted, started
 from lib.tap import equal
 
@@ -90,6 +90,30 @@ def secrets():
           ("hidden" in text, text.count("********"), "10.0.0.1" in text), (False, 6, True))
 
 
+def unfit_replica():
+    running = {"a": promoted("db"), "b": started("db", 1)}
+    given(clone("pg", dummy("db"), promotable="true"), running=running,
+          transient={"a": {"master-db": "1001"}, "b": {"master-db": "-1"}})
+    finding = next(part for part in feed() if part.tag == "finding" and part.get("id") == "pg")
+    equal("an unfit replica is nothing that the cluster is about to cure",
+          (finding.get("state"), finding.get("recovering")), ("degraded", "false"))
+
+
+def dependencies():
+    def links(constraints):
+        given(dummy("x") + dummy("y") + clone("many", dummy("z"), clone_min="2"), constraints)
+        return [" ".join([link.tag, *link.attrib.values()])
+                for link in ET.fromstring(run(FEED, "--dependencies").stdout)]
+
+    equal("a symmetrical order is one link", links(order("x", "y")), ["order x-y x y mandatory start start"])
+    equal("an order that looks like another's inverse is a link of its own",
+          links(order("x", "y", kind="Optional") + order("y", "x", first_action="stop", symmetrical="false")),
+          ["order x-y x y optional start start", "order y-x y x asymmetric stop stop"])
+    equal("a score at the limit is mandatory", links(colocation("x", "y", "-1000000")),
+          ["colocation x-with-y y x mandatory true"])
+    equal("an order after some instances is no pair", links(order("many", "x"))[0], "omitted many-x")
+
+
 def settings():
     on_a = {"a": started("café", 1)}
     given(meta("café", "is-managed", "false"), running=on_a)
@@ -158,6 +182,6 @@ def fencing():
 
 
 with folder:
-    for test in the_feed, secrets, settings, moves, cleanup, claimed, fencing:
+    for test in the_feed, secrets, unfit_replica, dependencies, settings, moves, cleanup, claimed, fencing:
         test()
 sys.exit(tap.finish())
