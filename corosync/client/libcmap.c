@@ -12,6 +12,9 @@
 
 #define VALUE_MAX 16384 /* bytes; the daemon refuses longer values */
 
+_Static_assert(sizeof(struct proto_cmap_notify) + (size_t)2 * VALUE_MAX <= PROTO_LIST_MAX,
+               "the largest event has an old and a new value");
+
 /* A tracked key: its own handle travels to the daemon and comes back in events. */
 struct track {
     LIST_ENTRY(track) entry;
@@ -51,7 +54,7 @@ cs_error_t cmap_initialize(cmap_handle_t *handle)
     if (cmap == NULL) {
         return CS_ERR_NO_MEMORY;
     }
-    cs_error_t error = client_open(&cmap->client, "cmap", PROTO_MESSAGE_MAX);
+    cs_error_t error = client_open(&cmap->client, "cmap", PROTO_LIST_MAX);
 
     if (error != CS_OK) {
         free(cmap);
@@ -200,7 +203,7 @@ cs_error_t cmap_set(cmap_handle_t handle, const char *key_name, const void *valu
     struct proto_cmap_set request = {.value_len = value_len, .type = (uint8_t)type};
     proto_response response;
 
-    if (key_name == NULL || value == NULL || value_len > PROTO_MESSAGE_MAX - sizeof(request)) {
+    if (key_name == NULL || value == NULL || value_len > PROTO_LIST_MAX - sizeof(request)) {
         return CS_ERR_INVALID_PARAM;
     }
     if (!key_to_wire(&request.key, key_name)) {
@@ -328,8 +331,8 @@ cs_error_t cmap_get(cmap_handle_t handle, const char *key_name, void *value, siz
     }
     size_t room = value == NULL ? 0 : *value_len;
 
-    if (room > PROTO_MESSAGE_MAX - sizeof(*response)) {
-        room = PROTO_MESSAGE_MAX - sizeof(*response);
+    if (room > VALUE_MAX + 1) { /* upstream's response is as long as the room, and must fit the channel */
+        room = VALUE_MAX + 1;
     }
     cs_error_t error = value_request(handle, key_name, room, &response);
 

@@ -180,25 +180,14 @@ static void key_print(const char *key, cmap_value_types_t type, const void *valu
 
 static cs_error_t key_show(const char *key)
 {
+    static uint8_t value[BINARY_MAX + 1]; /* a string also has its NUL */
     cmap_value_types_t type;
-    size_t length = 0;
-    cs_error_t error = cmap_get(cmap, key, NULL, &length, &type);
+    size_t length = sizeof(value);
+    cs_error_t error = cmap_get(cmap, key, value, &length, &type);
 
-    if (error != CS_OK) {
-        return error;
-    }
-    size_t room = length + 1024; /* it may grow meanwhile */
-    void *value = malloc(room);
-
-    if (value == NULL) {
-        return CS_ERR_NO_MEMORY;
-    }
-    length = room;
-    error = cmap_get(cmap, key, value, &length, &type);
     if (error == CS_OK) {
         key_print(key, type, value, length);
     }
-    free(value);
     return error;
 }
 
