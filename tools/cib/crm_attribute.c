@@ -10,7 +10,6 @@
 #include <strings.h>
 #include <glib.h>
 #include "cib/cib_client.h"
-#include "cib/schema/schema.h"
 #include "pacemaker/attrd/attrd_client.h"
 #include "pacemaker/cluster/cluster.h"
 #include "pacemaker/common/daemon/daemon.h"
@@ -454,7 +453,8 @@ static void print_matches(const struct target *target, const GPtrArray *found)
     for (guint i = 0; i < found->len; i++) {
         const xmlNode *pair = found->pdata[i];
 
-        printf("  Value: %s \t(id=%s)\n", text_or(pair_value(pair), ""), text_or(xml_id(pair), ""));
+        printf("  Value: %s \t(%s=%s)\n", text_or(pair_value(pair), ""), pair_key(pair),
+               pair_key_value(pair));
     }
 }
 
@@ -612,8 +612,8 @@ static int delete_one(const struct target *target, const struct matches *found, 
     int rc = pair_delete(target->cib, cib_section(target), old, CIB_OPT_QUORUM_OVERRIDE);
 
     if (rc == 0) {
-        out_info(target->out, "Deleted %s %s: id=%s%s%s name=%s", target->section,
-                 target->node_name != NULL ? "attribute" : "option", text_or(xml_id(old), ""),
+        out_info(target->out, "Deleted %s %s: %s=%s%s%s name=%s", target->section,
+                 target->node_name != NULL ? "attribute" : "option", pair_key(old), pair_key_value(old),
                  opt.set != NULL ? " set=" : "", text_or(opt.set, ""), pair_name(old));
     }
     return rc;
@@ -851,6 +851,5 @@ int main(int argc, char **argv)
     g_free(target.node_name);
     g_free(target.node_id);
     tool_args_clear(&opt.args);
-    schema_cleanup();
     daemon_exit(status);
 }

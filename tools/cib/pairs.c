@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "pacemaker/common/config/nvsets.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
 static const xmlNode *referred(const xmlNode *element)
@@ -29,6 +30,16 @@ const char *pair_name(const xmlNode *pair)
 const char *pair_value(const xmlNode *pair)
 {
     return own_or_referred(pair, "value");
+}
+
+const char *pair_key(const xmlNode *pair)
+{
+    return xml_id(pair) == NULL && xml_get(pair, "id-ref") != NULL ? "id-ref" : "id";
+}
+
+const char *pair_key_value(const xmlNode *pair)
+{
+    return text_or(xml_get(pair, pair_key(pair)), "");
 }
 
 char *pair_free_id(const xmlNode *set, const char *wanted)

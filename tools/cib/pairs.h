@@ -15,6 +15,10 @@
 const char *pair_name(const xmlNode *pair);
 const char *pair_value(const xmlNode *pair);
 
+/* The attribute by which a message names the pair, and its value. A reference has only an "id-ref". */
+const char *pair_key(const xmlNode *pair);
+const char *pair_key_value(const xmlNode *pair);
+
 /* An id for a new pair in a set, which may be NULL: the wanted one, unless another pair has it. g_free(). */
 char *pair_free_id(const xmlNode *set, const char *wanted);
 

@@ -219,8 +219,8 @@ static int delete_nvpair(struct res *r, const xmlNode *rsc, const xmlNode *old)
     int rc = pair_delete(r->cib, "resources", old, 0);
 
     if (rc == 0) {
-        out_info(r->out, "Deleted '%s' option: id=%s%s%s name=%s", xml_id(rsc), text_or(xml_id(old), ""),
-                 r->o.set != NULL ? " set=" : "", r->o.set != NULL ? r->o.set : "", pair_name(old));
+        out_info(r->out, "Deleted '%s' option: %s=%s%s%s name=%s", xml_id(rsc), pair_key(old),
+                 pair_key_value(old), r->o.set != NULL ? " set=" : "", text_or(r->o.set, ""), pair_name(old));
     }
     return rc;
 }
@@ -419,8 +419,8 @@ static bool refuses_as_meta(struct res *r)
     const xmlNode *pair = res_find_nvpair(r, top, "meta_attributes", r->o.argument, &count);
 
     if (pair != NULL) {
-        out_err(r->out, "WARNING: '%s' has a meta-attribute '%s' (id=%s)", top->id, r->o.argument,
-                text_or(xml_id(pair), ""));
+        out_err(r->out, "WARNING: '%s' has a meta-attribute '%s' (%s=%s)", top->id, r->o.argument,
+                pair_key(pair), pair_key_value(pair));
         out_err(r->out, "Add --meta to change it, or --force to set a parameter of the same name");
     }
     return pair != NULL;

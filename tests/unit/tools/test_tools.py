@@ -223,6 +223,21 @@ def own_attributes(env, folder):
     tap.empty("crm_resource changes and restores a resource's own attributes alone", wrong)
 
 
+def references(env, folder):
+    """A reference has no id, so a message names it by what it refers to."""
+    path = folder + "/references.xml"
+    pairs = '<instance_attributes id="%s"><nvpair id-ref="o-s"/></instance_attributes>'
+    text = CIB.replace('uname="n1"/>', f'uname="n1">{pairs % "n"}</node>').replace(
+        'type="Dummy"/>', f'type="Dummy">{pairs % "w"}</primitive>')
+    with open(path, "w") as f:
+        f.write(text)
+    tap.equal("the deletion of a reference names its id-ref",
+              [run(command + " stonith-enabled", dict(env, CIB_file=path)).stdout
+               for command in ("crm_attribute -N n1 -D -n", "crm_resource -r web -d")],
+              ["Deleted nodes attribute: id-ref=o-s name=stonith-enabled\n",
+               "Deleted 'web' option: id-ref=o-s name=stonith-enabled\n"])
+
+
 def failcount(env):
     """The fail count of an operation is that of its interval, in whatever form it is given."""
     wrong = []
@@ -354,6 +369,7 @@ def main():
         files_keep_rights(env, folder)
         tickets(env, folder)
         own_attributes(env, folder)
+        references(env, folder)
         failcount(env)
         times(env)
         quiet(env)
