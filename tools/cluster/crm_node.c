@@ -413,6 +413,7 @@ static crm_exit_t remove_node(void)
     }
 
     int rc = forget_in_controller(id, name);
+    bool reached_any = false;
 
     if (rc < 0) {
         return pcmk_rc_to_exit(rc);
@@ -426,9 +427,12 @@ static crm_exit_t remove_node(void)
         if (rc < 0) {
             out_err(out, "Failed to contact %s: %s", services[i], pcmk_strerror(rc));
             status = CRM_EX_ERROR;
-        } else if (delete_from_cib(id, name) < 0) {
-            status = CRM_EX_ERROR;
+        } else {
+            reached_any = true;
         }
+    }
+    if (reached_any && delete_from_cib(id, name) < 0) {
+        status = CRM_EX_ERROR;
     }
     attrd_client_close();
     return status;
