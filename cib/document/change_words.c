@@ -2,6 +2,7 @@
 #include "config.h"
 #include "cib/document/change_words.h"
 
+#include "cib/document/compare.h"
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/output/meta_options.h"
@@ -291,6 +292,9 @@ static void compare_children(const struct change *change, const xmlNode *old, co
 
 static void compare(const struct change *change, const xmlNode *old, const xmlNode *new)
 {
+    if (tree_equal(old, new)) { /* as nearly all are, and that costs less than matching their children */
+        return;
+    }
     for (const xmlAttr *a = new->properties; a != NULL; a = a->next) {
         compare_attribute(change, old, new, (const char *)a->name);
     }
