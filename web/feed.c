@@ -18,7 +18,6 @@
 #include <errno.h>
 #include <glib-unix.h>
 #include <inttypes.h>
-#include <malloc.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -328,7 +327,7 @@ int main(int argc, char **argv)
 {
     GMainLoop *loop;
 
-    mallopt(M_MXFAST, 0); /* merging the nodes of a large tree long after it was freed costs more */
+    process_merge_freed_memory();
     tool_log_init("quorate-web-feed", 0);
     cib = cib_new();
     if (argc >= 2 && strcmp(argv[1], "--configuration") == 0) {

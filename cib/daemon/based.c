@@ -3,7 +3,6 @@
 #include "cib/daemon/based.h"
 
 #include <errno.h>
-#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -297,7 +296,7 @@ int main(int argc, char **argv)
         daemon_exit(CRM_EX_FATAL);
     }
     log_notice("Starting Pacemaker CIB manager");
-    mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */
+    process_merge_freed_memory();
     based.loop = g_main_loop_new(NULL, FALSE);
     mainloop_add_signal(SIGTERM, terminate);
     mainloop_add_signal(SIGINT, terminate);

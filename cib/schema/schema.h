@@ -68,7 +68,7 @@ xmlNode *schema_as_scheduled(xmlNode *cib, xmlNode **copy);
     "Schema validation of configuration is disabled, so mistakes can go unnoticed (set " \
     "validate-with to the name of a schema)"
 
-/* Free what was loaded (tests, end of program). */
+/* Free what was loaded. A command that exits next need not: it all stays reachable. */
 void schema_cleanup(void);
 
 #endif

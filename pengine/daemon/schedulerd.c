@@ -3,7 +3,6 @@
 
 #include <errno.h>
 #include <limits.h>
-#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -261,7 +260,7 @@ int main(int argc, char **argv)
     daemon_log_init("pacemaker-schedulerd", verbosity);
     log_notice("Starting Pacemaker scheduler");
     process_allow_deep_recursion();
-    mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */
+    process_merge_freed_memory();
     schedulerd.server = ipc_server_new("pengine", false, &ops, NULL, &rc);
     if (schedulerd.server == NULL) {
         log_crit("Could not serve the IPC name pengine: %s", pcmk_strerror(rc));

@@ -609,6 +609,7 @@ int main(int argc, char **argv)
     };
     crm_exit_t status;
 
+    process_merge_freed_memory();
     written_check_at_exit(CRM_EX_IOERR);
     parse_options(&settings, argc, argv);
     tool_log_init("cibadmin", settings.args.verbosity);
@@ -620,6 +621,5 @@ int main(int argc, char **argv)
     output_finish(settings.out, status, true);
     output_free(settings.out);
     g_ptr_array_free(settings.words, TRUE);
-    schema_cleanup();
     daemon_exit(status);
 }

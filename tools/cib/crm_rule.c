@@ -7,7 +7,6 @@
 #include <strings.h>
 #include <time.h>
 
-#include "cib/schema/schema.h"
 #include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
@@ -249,6 +248,5 @@ int main(int argc, char **argv)
     }
     status = tool_run(&opt.args, FORMATS, run);
     tool_args_clear(&opt.args);
-    schema_cleanup();
     daemon_exit(status);
 }

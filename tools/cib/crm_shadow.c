@@ -14,7 +14,6 @@
 #include "cib/cib_client.h"
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
-#include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/output/output.h"
@@ -508,6 +507,5 @@ int main(int argc, char **argv)
     output_finish(settings.out, status, true);
     output_free(settings.out);
     g_strfreev(settings.args.argv);
-    schema_cleanup();
     daemon_exit(status);
 }

@@ -9,7 +9,6 @@
 #include <libxml/parser.h>
 
 #include "cib/cib_client.h"
-#include "cib/schema/schema.h"
 #include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/score.h"
@@ -703,6 +702,5 @@ int main(int argc, char **argv)
     g_hash_table_destroy(opt.sets);
     g_ptr_array_free(opt.deletes, TRUE);
     tool_args_clear(&opt.args);
-    schema_cleanup();
     daemon_exit(status);
 }

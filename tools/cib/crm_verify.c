@@ -366,6 +366,5 @@ int main(int argc, char **argv)
     }
     process_allow_deep_recursion();
     status = tool_run(&opt.args, FORMATS, run);
-    schema_cleanup();
     return status;
 }

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/command/tool.h"
 
 /* Each conflict is another command that has succeeded, so this many at once all get their turn. */
@@ -237,8 +238,8 @@ int change_run(const struct invocation *call, const struct change *change)
         print_result(&run);
         status = run.result.status;
     }
-    plan_free(run.plan);
-    snapshot_free(run.snapshot);
+    keep_until_exit(run.plan);
+    keep_until_exit(run.snapshot);
     cib_free(run.cib);
     json_decref(run.result.failures);
     g_free(run.result.message);

@@ -127,6 +127,7 @@ xmlNode *read_cib(const struct invocation *call, bool *is_partial, int *status)
     if (cib == NULL) {
         return NULL;
     }
+    cib_read_once(cib);
     g_autoptr(snapshot_t) snapshot = snapshot_take(cib, is_partial != NULL, &rc);
 
     cib_free(cib);

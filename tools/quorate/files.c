@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/results.h"
 #include "tools/configuration/configuration.h"
 
@@ -34,7 +35,7 @@ static xmlNode *read_whole_cib(const struct invocation *call, int *status)
 static int run_export(const struct invocation *call)
 {
     int status = QUORATE_DONE;
-    XML_AUTO xmlNode *cib = read_whole_cib(call, &status);
+    const xmlNode *cib = keep_until_exit(read_whole_cib(call, &status));
 
     if (cib == NULL) {
         return status;

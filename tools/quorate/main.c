@@ -219,6 +219,7 @@ static int run(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
+    process_merge_freed_memory();
     tool_plain_help();
     int status = run(argc, argv);
 

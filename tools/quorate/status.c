@@ -5,6 +5,7 @@
 #include <stdio.h>
 
 #include "cib/schema/schema.h"
+#include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pengine/summary.h"
 
@@ -234,7 +235,7 @@ int run_status(const struct invocation *call)
 {
     int status = QUORATE_DONE;
     bool is_partial = false;
-    XML_AUTO xmlNode *cib = read_cib(call, &is_partial, &status);
+    xmlNode *cib = keep_until_exit(read_cib(call, &is_partial, &status));
     XML_AUTO xmlNode *copy = NULL;
 
     if (cib == NULL) {

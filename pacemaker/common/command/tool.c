@@ -97,6 +97,7 @@ GOptionContext *tool_context(struct tool_args *args, const char *formats, const 
         {NULL, 0, 0, 0, NULL, NULL, NULL},
     };
 
+    process_merge_freed_memory();
     tool_plain_help();
     written_check_at_exit(CRM_EX_IOERR);
     g_option_context_set_summary(context, summary);

@@ -180,6 +180,11 @@ crm_exit_t daemon_start_status(int rc)
 #define PAGE_MARGIN 120u                /* with glibc's header, two cache lines */
 #define USUAL_MMAP_MAX 65536            /* glibc's own */
 
+void process_merge_freed_memory(void)
+{
+    mallopt(M_MXFAST, 0);
+}
+
 void process_expect_memory(size_t bytes)
 {
     static void *volatile unused;       /* volatile: nothing reads it but who looks for leaks */
@@ -189,8 +194,8 @@ void process_expect_memory(size_t bytes)
     if (bytes < 2 * LARGE_PAGE) {
         return;
     }
+    process_merge_freed_memory();
     mallopt(M_TRIM_THRESHOLD, INT_MAX);                 /* what is freed at the heap's end stays */
-    mallopt(M_MXFAST, 0);                               /* merging freed nodes later costs more */
     mallopt(M_MMAP_MAX, 0);                             /* from the heap, however much it is */
     block = g_try_malloc(bytes);
     mallopt(M_MMAP_MAX, USUAL_MMAP_MAX);

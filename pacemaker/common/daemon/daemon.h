@@ -70,6 +70,10 @@ pid_t process_find(const char *name);
  * the launcher tries again, unless nothing can have changed by then (CRM_EX_FATAL). */
 crm_exit_t daemon_start_status(int rc);
 
+/* For a process that frees large XML trees and goes on. glibc would put off merging the freed nodes, and do
+ * it when they have left the processor's cache, which can take a quarter of all time. */
+void process_merge_freed_memory(void);
+
 /* About so many bytes will soon be allocated in small pieces: the heap grows by them in large pages,
  * which the kernel provides in less time. Memory that is not used is only an address range. */
 void process_expect_memory(size_t bytes);

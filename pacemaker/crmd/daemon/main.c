@@ -2,7 +2,6 @@
 #include "config.h"
 
 #include <errno.h>
-#include <malloc.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -121,7 +120,7 @@ int main(int argc, char **argv)
     message_set_clock(epoch_seconds);
     setenv("OCF_OUTPUT_FORMAT", "log", 1);          /* for agents that we ask for their metadata */
     signal(SIGPIPE, SIG_IGN);
-    mallopt(M_MXFAST, 0);       /* merging the nodes of a large tree long after it was freed costs more */
+    process_merge_freed_memory();
     shell.loop = g_main_loop_new(NULL, FALSE);
     create_core();
     mainloop_add_signal(SIGTERM, on_sigterm);
