@@ -2,9 +2,11 @@
 """What every mode of every command costs, on a file and on a live node, beside Pacemaker 2.1.5 and 3.0.0.
 
 The lines come from twin/forms/forms.txt. One is taken if it has a tool or an option that no line before it
-has, and succeeds on Quorate and on an upstream version. crm_report with a large log is added. A cost is the
-processor time of the command, and on the live node also that of the daemons while they answer it. The ratio
-is the cost of the faster upstream by Quorate's. Needs root.
+has, and succeeds on Quorate and on an upstream version. Added are crm_report with a large log, and quorate
+beside upstream's nearest commands. A cost is the processor time of the command, and on the live node also
+that of the daemons while they answer it. The ratio is the cost of the faster upstream by Quorate's. Quorate
+runs on this machine's system, and for a second set of figures on Debian 13, whose libraries load faster.
+Needs root.
 
 Exit status 1: a line is slower than upstream, or with 100 resources fewer than nine in ten are twice as fast.
 
@@ -27,7 +29,7 @@ import command_table
 import stacks
 from command_stacks import WORK, Stack
 
-OURS, BEFORE = "Quorate", "before"
+OURS, BEFORE, ON_13 = OWN = "Quorate", "before", "Quorate on Debian 13"
 JUDGED_SIZE, GOAL, GOAL_SHARE, WORST_SHOWN = 100, 2, 0.9, 10
 # Upstream is stopped when it has taken this many times Quorate's time, and a little more for small commands
 ENOUGH, ENOUGH_S, OWN_LIMIT_S = 3, 0.05, 60
@@ -42,6 +44,7 @@ GROUPS = {
     "on the live node": lambda line, theirs: line.place == "live",
     f"upstream needs {SHORT_S} s or more": lambda line, theirs: theirs.seconds >= SHORT_S,
     "upstream needs less": lambda line, theirs: theirs.seconds < SHORT_S,
+    "the command quorate": lambda line, theirs: line.counterpart is not None,
 }
 
 
@@ -54,6 +57,7 @@ def least(run, has_changed=lambda: False):
 
 
 def cost_of(line, stack, limit):
+    line = line.for_upstream() if stack.is_upstream else line
     if line.place == "file":
         return least(lambda: stack.on_file(line, limit))
     cost = least(lambda: stack.on_node(line, limit), stack.has_changed)
@@ -68,10 +72,10 @@ def compare(run, hosts):
     if costs[OURS].status != 0:
         return None
     for stack in hosts[1:]:
-        cost = run(stack, OWN_LIMIT_S if stack.title == BEFORE else enough(costs))
+        cost = run(stack, enough(costs) if stack.is_upstream else OWN_LIMIT_S)
         if cost.status in (0, None):
             costs[stack.title] = cost
-    return costs if costs.keys() - {OURS, BEFORE} else None
+    return costs if costs.keys() - set(OWN) else None
 
 
 def enough(costs):
@@ -79,8 +83,7 @@ def enough(costs):
 
 
 def faster_upstream(costs):
-    return min((cost for title, cost in costs.items() if title not in (OURS, BEFORE)),
-               key=lambda cost: cost.seconds)
+    return min((cost for title, cost in costs.items() if title not in OWN), key=lambda cost: cost.seconds)
 
 
 def ratio(costs, title=OURS):
@@ -100,7 +103,7 @@ def report(size, results):
     print(f"\n{size} resources: ratio, line | processor (wall) milliseconds")
     for line in order[:WORST_SHOWN]:
         print(row(line, results[line]))
-    for title, (name, belongs) in itertools.product((BEFORE, OURS), GROUPS.items()):
+    for title, (name, belongs) in itertools.product(OWN, GROUPS.items()):
         ratios = sorted(ratio(costs, title) for line, costs in results.items()
                         if title in costs and belongs(line, faster_upstream(costs)))
         if ratios:
@@ -179,13 +182,15 @@ def measure(args, hosts):
 
 def compare_lines(args):
     others = [stack for stack, release in stacks.RELEASES.items() if release in args.upstream]
-    titles = [OURS, *[BEFORE] * bool(args.before), *(stacks.TITLES[stack] for stack in others)]
-    lab = L.new_lab("b-commands", ["ours"] * (len(titles) - len(others)) + others, args.build)
+    stack_of = {OURS: "ours", **({BEFORE: "ours"} if args.before else {}),
+                **({ON_13: "ours13+shells"} if "debian13" in others else {}),
+                **{stacks.TITLES[stack]: stack for stack in others}}
+    lab = L.new_lab("b-commands", list(stack_of.values()), args.build)
     try:
         cluster.Cluster(lab).boot()
         if args.before:
             lab.host(2).replace_stack(args.before)
-        hosts = [Stack(title, host) for title, host in zip(titles, lab.hosts())]
+        hosts = [Stack(title, host) for title, host in zip(stack_of, lab.hosts())]
         return measure(args, hosts)
     finally:
         lab.down()

@@ -7,6 +7,7 @@ from lib.hosts import cluster
 from lib.hosts import lab as L
 
 import command_runner
+import stacks
 from command_table import TRANSIENT, setting
 
 WORK = "/run/bench"
@@ -22,7 +23,8 @@ cibadmin -Q -o configuration >was.xml"""
 
 class Stack:
     def __init__(self, title, host):
-        self.title, self.host, self.daemons, self.version, self.files = title, host, [], None, {}
+        self.title, self.host, self.version, self.files = title, host, None, {}
+        self.daemons, self.corosync, self.is_upstream = [], [], host.stack in stacks.RELEASES
         conf = L.corosync_conf([host], links=1, crypto=None)
         host.write("/etc/corosync/corosync.conf", re.sub(r"(name: node|nodeid: )\d", r"\g<1>1", conf))
         host.write("/var/log/corosync/.keep", "")
@@ -61,6 +63,7 @@ class Stack:
     def fill(self, other_node):
         self.wait_idle()
         self.daemons = [self.host.pids(name)[0] for name in ANSWERING]
+        self.corosync = self.host.pids("corosync")
         self.host.run("cibadmin", "-M", "-c", "-o", "status", "-p",
                       input=cibs.element("status", other_node + setting.TICKETS))
         self.host.sh(f"cibadmin -Q -o configuration >{WORK}/was.xml")
@@ -80,7 +83,7 @@ class Stack:
     def on_node(self, line, limit):
         """Each run gets new names, since the attribute manager remembers one."""
         command = re.sub(r"\bnew(?=\d)", f"new{time.monotonic_ns()}-", line.command).replace("$T", WORK)
-        return self.ask(command, {}, limit, self.daemons)
+        return self.ask(command, {}, limit, self.corosync if "corosync-" in command else self.daemons)
 
     def has_changed(self):
         return self.host.out(*VERSION.split()) != self.version

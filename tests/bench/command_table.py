@@ -1,4 +1,4 @@
-"""For command_cost.py: the command lines of twin/forms/forms.txt, and their clusters in any size."""
+"""For command_cost.py: the lines of twin/forms/forms.txt and of quorate, and their clusters in any size."""
 import collections
 import re
 import subprocess
@@ -23,9 +23,40 @@ FILTER = re.compile(r"( (\| (grep|head|cut|tr|sort|awk|wc|sed) [^;]*|\| sort|2>&
 FORMATS = ("--output-as=xml", "--output-as=html")
 TRANSIENT = setting.TRANSIENT["node1"]
 
+# Upstream has no quorate. It shows what a change would do as pcs has it do that: on a copy of the CIB.
+PREVIEW = "cibadmin -Q >$T/copy && CIB_file=$T/copy {} && crm_simulate -S -x $T/copy"
+PREVIEWS = {
+    "start off": "crm_resource -r off --meta -p target-role -v Started",
+    "stop web": "crm_resource -r web --meta -p target-role -v Stopped",
+    "move web node2": "crm_resource -r web --move -N node2",
+    "pin web node1": "cibadmin -C -o constraints -X "
+                     "'<rsc_location id=\"pin\" rsc=\"web\" node=\"node1\" score=\"INFINITY\"/>'",
+    "ban web node2": "crm_resource -r web --ban -N node2",
+    "clear grp": "crm_resource -r grp --clear",
+    "cleanup web": "crm_resource -r web --cleanup",
+    "standby node2": "crm_attribute -N node2 -n standby -v on",
+    "unstandby node2": "crm_attribute -N node2 -n standby -D",
+    "maintenance on": "crm_attribute -n maintenance-mode -v true",
+    "maintenance off": "crm_attribute -n maintenance-mode -D",
+}
+# The words after "quorate", and the line with which upstream comes nearest to that answer
+QUORATE = {
+    "--version": "crm_mon --version",
+    "status": "crm_mon --one-shot --inactive --failcounts",
+    "status --json": "crm_mon --output-as=xml --inactive",
+    "why web": "crm_resource --why -r web",
+    "export": "cibadmin -Q -o configuration",
+    "what-if node1": "crm_simulate -S -L --node-fail node1",
+    **{words + " --dry-run --force": PREVIEW.format(line) for words, line in PREVIEWS.items()},
+}
 
-class Line(collections.namedtuple("Line", "command part place")):
-    """part: of forms.txt, which says the cluster; place: "file" or "live"."""
+
+class Line(collections.namedtuple("Line", "command part place counterpart", defaults=[None])):
+    """part: of forms.txt, which says the cluster; place: "file" or "live"; counterpart: what upstream runs
+    in the place of a command that it lacks."""
+
+    def for_upstream(self):
+        return self._replace(command=self.counterpart or self.command)
 
     def __str__(self):
         return f"{self.place}: {self.command}"
@@ -49,11 +80,15 @@ def lines():
         commands = [unfiltered(form.command) for form in forms.of_part(part)
                     if place in form.places and fits(form.command, part)]
         found += [Line(command, part, place) for command in sorted(commands, key=needs_shell)]
+        if part == "calls":
+            found += [Line("quorate " + words, part, place, theirs) for words, theirs in QUORATE.items()]
     return found
 
 
 def modes(line, help_of):
     """The tools of a line, and the options that their help has. help_of(tool) gives that text."""
+    if line.counterpart is not None:
+        return {line}
     found = set()
     for tool, arguments in TOOL.findall(re.sub(r"'[^']*'|\"[^\"]*\"", "''", line.command)):
         letters = {letter: (name, has_value) for letter, name, has_value in OPTION.findall(help_of(tool))}

@@ -28,6 +28,7 @@ from lib.sched import large
 NODES = ["node%d" % n for n in range(1, 17)]
 SPEED_LEAST, ROUNDS = 10, 3
 NOISE = 1.1         # by which the growth of one program differs between two runs
+STARTS = r"starts on|\* Start "
 SCHEDULER = "crm_simulate --run --quiet --live-check"
 # The words after "quorate", and a command that first brings a copy of the CIB into the state that they need
 SUBCOMMANDS = {
@@ -128,7 +129,8 @@ def growth(args):
 
 def serve(host, text):
     """The host's stack gets the configuration and the status of all 16 nodes. It is cut off, and its
-    controller keeps waiting for a DC, so nothing corrects that status."""
+    controller keeps waiting for a DC, so nothing corrects that status. But Quorate's attribute manager
+    removes the host's attributes unless it knows them, and the cluster would then not be at rest."""
     patient = cibs.pairs("cluster_property_set", "patient", {"dc-deadtime": "1h"}) + "</crm_config>"
     empty = cibs.document(cibs.configuration("", nodes=""))
     host.cut()
@@ -138,6 +140,9 @@ def serve(host, text):
     state = ET.fromstring(text)
     state.set("epoch", "100")
     state.find("configuration/crm_config").append(ET.fromstring("<crm_config>" + patient)[0])
+    if host.stack == "ours":
+        for pair in state.iterfind(f"status/node_state[@uname='{host.name}']/transient_attributes//nvpair"):
+            host.run("attrd_updater", "--name", pair.get("name"), "--update", pair.get("value"))
     host.run("cibadmin", "--replace", "--xml-pipe", input=ET.tostring(state, encoding="unicode"))
 
 
@@ -154,8 +159,10 @@ def beside_pcs(args):
             serve(host, text)
             said = host.out(*line.split())
             is_whole = len(cluster.online_in(c.mon(host))) == len(NODES)
-            if not is_whole or not re.search(r"g0-1 +stops on|Stop +g0-1-0", said):
-                sys.exit(f"{line} does not forecast the stop on 16 nodes:\n{c.mon(host)[:1000]}{said[:1000]}")
+            only_stops = re.search(r"g0-1 +stops on|Stop +g0-1-0", said) and not re.search(STARTS, said)
+            if not is_whole or not only_stops:
+                sys.exit(f"{line} does not forecast the stop alone, on 16 nodes:\n"
+                         f"{c.mon(host)[:1000]}{said[:1000]}")
         rounds = [[cost(host.argv(*line.split())) for host, line in zip(c.hosts, lines)]
                   for _ in range(2 * ROUNDS + 1)]
     ours, theirs = (Cost(*map(statistics.median, zip(*costs))) for costs in zip(*rounds))
