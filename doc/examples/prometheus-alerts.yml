@@ -50,16 +50,21 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.cluster }}: Node {{ $labels.node }} could not be fenced'
-      # For the next two, choose a time in which your slowest service starts and is promoted.
+      # For the next two, choose a time in which your slowest service starts and is promoted. They leave out a node
+      # without quorum, which reports each service as down although the other nodes may run it.
       - alert: ClusterServiceDown
-        expr: max by (cluster, resource) (ha_cluster_pacemaker_resource_down) == 1
+        expr: >
+          max by (cluster, resource) (ha_cluster_pacemaker_resource_down
+            unless on (cluster, instance) ha_cluster_corosync_quorate == 0) == 1
         for: 3m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.resource }} should run and does not'
           description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
       - alert: ClusterNoPromotedInstance
-        expr: max by (cluster, resource) (ha_cluster_pacemaker_resource_lacks_promoted) == 1
+        expr: >
+          max by (cluster, resource) (ha_cluster_pacemaker_resource_lacks_promoted
+            unless on (cluster, instance) ha_cluster_corosync_quorate == 0) == 1
         for: 3m
         labels: {severity: critical}
         annotations:

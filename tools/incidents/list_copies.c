@@ -35,7 +35,8 @@ static bool has_returned_with(const incident_list_t *list, const struct event *u
             return true;
         }
         if (is_there && event->kind == EVENT_DONE) {
-            return same_text(event->operation.task, ending);
+            /* The node also brings the stop that it made by itself, when it lost quorum. */
+            return same_text(event->operation.task, ending) && event->at >= up->at;
         }
     }
     return false;

@@ -40,6 +40,10 @@ static const struct {
     {"ldap(?:search|whoami|modify|add|delete)", OPTION "(?-i:w)\\s*" ARGUMENT},
     {"snmp(?:get|set|walk|trap)", OPTION "(?-i:[cAX])\\s*" ARGUMENT},
     {"ipmitool", OPTION "(?-i:[ky])\\s+" ARGUMENT},
+    /* the key of nsupdate and dig, and the data sources of Go and of Oracle's JDBC driver */
+    {"hmac-", "hmac-\\w+:[^\\s:]+:([^\\s\"']*)"},
+    {"@(?:tcp|unix)\\(", "\\w:([^\\s@]*)@(?:tcp|unix)\\("},
+    {"jdbc:oracle:", "jdbc:oracle:\\w+:\\w+/([^\\s@]*)@"},
     /* Oracle, SQL, HTTP, Redis and SCST */
     {"sqlplus|rman |connect ",
      "(?:sqlplus(?: -\\w+)*|rman target|(?-i:connect)) +\"?\\w+\"?/\"?([^\\s\"@]*)"},

@@ -74,6 +74,17 @@ def dead_cluster():
                   [("b", "ClusterRunsNowhere")])
 
 
+def node_without_quorum():
+    series = [of("a", PREFIX + name + '{resource="db"}', 1)
+              for name in ("resource_down", "resource_lacks_promoted")]
+    for quorate, alerts in ((0, ["ClusterWithoutQuorum"]),
+                            (1, ["ClusterNoPromotedInstance", "ClusterServiceDown"])):
+        tap.equal("only a node with quorum says that a service is down (quorate %d)" % quorate,
+                  firing([*series, of("a", "ha_cluster_corosync_quorate{}", quorate)]),
+                  [("a", alert) for alert in alerts])
+
+
 two_clusters()
+node_without_quorum()
 dead_cluster()
 sys.exit(tap.finish())

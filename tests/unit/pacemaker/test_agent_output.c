@@ -114,6 +114,9 @@ static void the_forms_of_programs_are_masked(void **state)
         "CREATE USER a IDENTIFIED BY 'HUSH'",
         "-H 'Authorization: Bearer HUSH",
         "IncomingUser ada HUSH",
+        "-y hmac-sha256:name:HUSH",
+        "-e DSN=root:HUSH@tcp(127.0.0.1:3306)/db",
+        "-Durl=jdbc:oracle:thin:scott/HUSH@db:1521:x",
     };
 
     (void)state;

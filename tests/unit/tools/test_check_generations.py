@@ -54,6 +54,7 @@ def scenarios():
     yield cluster("3.21.0"), "", ["problem DC: node1 has feature set 3.21.0; Quorate knows those up to"]
     yield cluster("3.15.1"), "", ["problem DC: node1 has feature set 3.15.1; upgrade"]
     yield cluster(), "", ["skipped DC:"]
+    yield cluster(V300, V300, options={"enable-startup-probes": "false"}), "", ["advice [no-probes:"]
     yield cluster(V217, options={"have-watchdog": "true"}), "", ["note sbd:"]
 
     yield cluster(QUORATE, V219, mark=V215, schema="4.0"), "", ["note schema: pacemaker-4.0, which node2"]

@@ -854,6 +854,8 @@ def without_fencing():
     equal("nor if it returns with the promoted role",
           after(back, line("done", 1101, "a", "db", task="demote"), role="promoted"),
           "db was promoted on b while it stayed promoted on a, which was lost and not fenced")
+    equal("but it is one if the node had stopped it before the second start",
+          after(back, line("done", 1001, "a", "db", task="stop")), recovered("moved from a to b", "2 s"))
     equal("the doubt ends when the node returns without it, or is fenced",
           [after(back, line("done", 1101, "a", "db", task="start"),
                  line("done", 1200, "a", "db", task="stop")),

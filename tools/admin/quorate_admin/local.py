@@ -7,7 +7,7 @@ import xml.etree.ElementTree as ET
 from typing import Iterator, NamedTuple, Optional
 
 from quorate_admin import cib, conf, failovers, programs, release, sbd, system, verify
-from quorate_admin.facts import NOTE, PROBLEM, SKIPPED
+from quorate_admin.facts import ADVICE, NOTE, PROBLEM, SKIPPED
 from quorate_admin.programs import INSTALLED, Programs
 from quorate_admin.verify import Line
 
@@ -67,6 +67,13 @@ def check_validity(own: Programs, path: str) -> Line:
     if ran.status == 0:
         return Line(OK, "configuration: valid")
     return Line(PROBLEM, f"configuration: not valid (status {ran.status})", tuple(programs.lines(ran)))
+
+
+def check_advice(own: Programs, path: str) -> Iterator[Line]:
+    """A mistake in the configuration is no obstacle to the upgrade, so none is a problem here."""
+    for finding in verify.cib_findings(own, path):
+        if finding.id not in ("", "cib-invalid"):      # check_validity() has reported those
+            yield Line(ADVICE, f"[{finding.id}:{finding.subject}] {finding.text}")
 
 
 # ---- decisions ----
@@ -206,7 +213,9 @@ def check_cib(own: Programs, path: str, settings_path: Optional[str], folder: st
         yield Line(PROBLEM, f"configuration: {error}")
         return
     yield from verify.generations(own, copy, settings_path)
-    yield check_validity(own, verify.write(folder, "shut-down.xml", shut_down) if shut_down else path)
+    judged = verify.write(folder, "shut-down.xml", shut_down) if shut_down else path
+    yield check_validity(own, judged)
+    yield from check_advice(own, judged)
     yield check_decisions(own, copy, folder)
     yield check_agents(own, copy)
     yield from check_failovers(own, copy, folder)
