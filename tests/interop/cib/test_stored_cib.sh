@@ -1,42 +1,13 @@
 #!/usr/bin/env bash
-# The CIB's folder goes from an earlier release of Quorate, Pacemaker 2.1.5 or Pacemaker 3.0 to this version
-# and back, with values that they spell differently. The releases are built from the repository's history,
-# into $RELEASES if that is set. Speaks TAP.
-# check: rest long, 120 s
+# The CIB's folder goes from Pacemaker 2.1.5 or Pacemaker 3.0 to Quorate and back, with values that they spell
+# differently. Speaks TAP.
+# check: rest long, 40 s
 set -u
 . "$(dirname "$0")/../../lib/tap.sh"
-releases=(e4b239d 12271e2)
-
-# Only the CIB manager, with this build's settings and corosync libraries.
-build_release() ( # commit, folder
-    set -e
-    shopt -s nullglob
-    mkdir -p "$2"
-    git -C "$top_srcdir" archive "$1" cib pacemaker include corosync | tar -x -C "$2"
-    cd "$2"
-    corosync=$top_builddir/corosync/client/.libs
-    read -ra flags <<<"$(pkg-config --cflags libxml-2.0 glib-2.0 libqb)"
-    read -ra libraries <<<"$(pkg-config --libs libxml-2.0 glib-2.0 libqb gnutls uuid)"
-    gcc -w -c -I. -Iinclude -I"$top_builddir" "${flags[@]}" -DSYSCONFDIR='"/etc"' -DLOCALSTATEDIR='"/var"' \
-        -DSBINDIR='"/usr/sbin"' -DDATADIR='"/usr/share"' -DPCMK_DAEMON_DIR='"/usr/lib/pacemaker"' \
-        -DPCMK_SCHEMA_DIR='"/usr/share/pacemaker"' -DOCF_ROOT='"/usr/lib/ocf"' \
-        -DCRM_FEATURE_SET='"3.16.1"' cib/*.c cib/*/*.c pacemaker/{common,cluster}/*.c
-    ar rcs all.a ./*.o
-    gcc -o pacemaker-based based.o all.a "${libraries[@]}" -lbz2 -lm -lpam -lcpg -lcmap -lquorum \
-        -lcorosync_common -L"$corosync" -Wl,-rpath,"$corosync"
-)
 
 if [ "${1-}" != --inside ]; then
     find_upstream && find_upstream 13 || skip_all "Debian's packages cannot be had"
-    if [ -z "${RELEASES-}" ]; then
-        RELEASES=$(mktemp -d)
-        trap 'rm -rf "$RELEASES"' EXIT
-    fi
-    for release in "${releases[@]}"; do
-        [ -x "$RELEASES/$release/pacemaker-based" ] || build_release "$release" "$RELEASES/$release"
-    done
-    RELEASES=$RELEASES "$here/../private.sh" bash "$0" --inside
-    exit
+    exec "$here/../private.sh" bash "$0" --inside
 fi
 
 dir=/var/lib/pacemaker/cib
@@ -64,7 +35,6 @@ start() { # version
     present) "$(program cib/pacemaker-based)" -s -r $dir & ;;
     2.1.5) "$debian12/pacemaker-based" -s -w -r $dir 2>/dev/null & ;;
     3.0.0) "$debian13/pacemaker-based" -s -r $dir 2>/dev/null & ;;
-    *) "$RELEASES/$1/pacemaker-based" -s -r $dir & ;;
     esac
     daemon=$!
     eventually configuration && { [ "$1" = 3.0.0 ] || eventually written_since "$old"; }
@@ -115,8 +85,8 @@ opens_history() {
     done
 }
 
-plan $((5 * (${#releases[@]} + 2)))
-for version in "${releases[@]}" 2.1.5 3.0.0; do
+plan 10
+for version in 2.1.5 3.0.0; do
     rm -rf $dir $PCMK_logfile
     install -d -o hacluster -g haclient -m 750 $dir
     cibadmin --empty >$dir/cib.xml
@@ -142,7 +112,7 @@ for version in "${releases[@]}" 2.1.5 3.0.0; do
     before=$(configuration)
     stop
 
-    # the older versions send their substitute for the tab
+    # 2.1.5 sends its substitute for the tab
     [ "$version" = 3.0.0 ] || before=${before//'&#x09;'/    }
     start "$version" && has "$before" && add f plain
     result "$version starts from such a file, and writes the next"

@@ -1,29 +1,30 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 300 s
-"""Halfway through an upgrade from 0.10, the DC is lost while one operation of each kind is pending (TAP).
+"""Halfway through an upgrade, the DC is lost while one operation of each kind is pending (TAP).
 
-The node that has the operations reports them to the next DC, and 0.11 has changed that report. So one of the
-two nodes runs 0.10, and the other this version. Only the lost DC may be fenced, and no service may suffer."""
+The node that has the operations reports them to the next DC. One of these two nodes runs the previous
+release, and the other this version. Only the lost DC may be fenced, and no service may suffer."""
 import functools
 
+from lib import releases
 from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
-from lib.hosts.source import installed_release
+from lib.hosts.source import previous_build, with_earlier
 from lib.tap import expect
 
 from pending_cluster import ACTIONS, PendingCluster
 
-RELEASE = "dc4c6db0"
+RELEASE = releases.previous().version
 # Who still runs the release. node2 has the operations, or the connection to node4; node3 is the next DC.
 OLD = {"the next DC": ("node1", "node3"), "the reporting node": ("node1", "node2", "node4")}
 
 
-def lose_dc(build, place, old):
-    t = PendingCluster(["ours"] * 4, build, "t-pnd-old", place)
+def lose_dc(args, place, old):
+    t = PendingCluster(["ours"] * 4, args.build, "t-pnd-old", place)
     try:
-        t.create(dict.fromkeys(old, installed_release(RELEASE)))
-        versions = {h.name for h in t.c.hosts if "0.10.0" in h.out("crm_mon", "--version")}
-        expect(versions == set(old), f"these run 0.10: {versions}")
+        t.create(dict.fromkeys(old, previous_build(args)))
+        versions = {h.name for h in t.c.hosts if f"Quorate {RELEASE}." in h.out("crm_mon", "--version")}
+        expect(versions == set(old), f"these run {RELEASE}: {versions}")
         pending = t.begin_operations()
         expect(set(pending) == set(ACTIONS), f"only these have begun: {pending}")
         cluster.favour(t.refuge, [t.host])
@@ -42,12 +43,12 @@ def lose_dc(build, place, old):
 
 class Upgrades:
     def __init__(self, args):
-        self.build = args.build
+        self.args = args
 
     def steps(self):
-        return [(f"{place}: {who} runs 0.10", functools.partial(lose_dc, self.build, place, old))
+        return [(f"{place}: {who} runs {RELEASE}", functools.partial(lose_dc, self.args, place, old))
                 for place in ("other", "remote") for who, old in OLD.items()]
 
 
 if __name__ == "__main__":
-    labtest.main(Upgrades, set_up=0)
+    labtest.main(Upgrades, with_earlier(labtest.parser()), set_up=0)

@@ -1,8 +1,9 @@
 #!/usr/bin/env python3
 # check: rest long, 900 s
 """Three nodes with a web service and fencing move to Quorate's packages and back, one after the other, by the
-commands of doc/guide/migration.md (TAP). They come from Debian 13, from Debian 12 and from release 12271e2.
-Parameters and descriptions have characters that these versions spell differently in their digests."""
+commands of doc/guide/migration.md (TAP). They come from Debian 13, from Debian 12 and from the previous
+release. Parameters and descriptions have characters that these versions spell differently in their digests.
+"""
 import collections
 import glob
 import os
@@ -10,7 +11,7 @@ import re
 import shutil
 import xml.etree.ElementTree as ET
 
-from lib import tap, tree
+from lib import releases, tap, tree
 from lib.hosts import cluster, debian13, labtest, roots
 from lib.hosts import lab as L
 from lib.hosts.fenced import PORT_A, device
@@ -22,7 +23,7 @@ from lib.hosts.source import Source, packaged_release
 from lib.tap import expect
 
 NAME = "t-trip"
-RELEASE = "12271e2"
+RELEASE = releases.previous().version
 FOLDER = "/packages"            # on the hosts, which have no way out: all that apt will need
 ARCHIVES = ["-o", "Dir::Cache::archives=" + FOLDER]
 ASCII_FIRST = """the shop's "best" <tea & cake>, à la Zoë"""
@@ -101,7 +102,8 @@ class RoundTrip(Migration):
             package = FOLDER + "/quorate_1.deb"
             copy_package(self.packages, root + package)
             if self.origin.packages != DEBIANS:
-                copy_package(self.earlier or packaged_release(RELEASE), root + self.origin.packages[0])
+                earlier = self.earlier or packaged_release(releases.previous().commit)
+                copy_package(earlier, root + self.origin.packages[0])
             roots.apt(root, "update")
             roots.apt(root, "--no-install-recommends", "install", *self.origin.packages, *SERVICE)
             replaced = re.findall(r"(?m)^Remv (\S+)", roots.apt(root, "-s", "install", package).stdout)

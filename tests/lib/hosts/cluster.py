@@ -22,7 +22,7 @@ def online_in(status):
     for line in status.splitlines():
         if "* Online: [" in line:
             return line.split("[", 1)[1].split("]", 1)[0].split()
-    # The first release gives each node a line while versions are mixed
+    # crm_mon may give each node a line while versions are mixed
     return re.findall(r"(?m)\* Node (\S+): online, feature set ", status)
 
 

@@ -5,7 +5,7 @@ import os
 import shutil
 import tempfile
 
-from lib import tree
+from lib import releases, tree
 from lib.hosts import cache, cluster
 from lib.hosts import lab as L
 from lib.hosts import roots
@@ -36,6 +36,17 @@ def built_release(commit, kind, script):
 
 def installed_release(commit):
     return built_release(commit, "installed", INSTALL)
+
+
+def with_earlier(parser):
+    """A test's options, and the one for previous_build()."""
+    parser.add_argument("--earlier", type=os.path.abspath, metavar="FOLDER",
+                        help="the previous release as installed; else it is built once, into the lab's cache")
+    return parser
+
+
+def previous_build(args):
+    return args.earlier or installed_release(releases.previous().commit)
 
 
 def packaged_release(commit):
