@@ -21,7 +21,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/design/own-rules.md doc/design/plans.md \
 	doc/design/README.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
-	doc/design/configuration-files.md \
+	doc/design/configuration-files.md doc/design/departures.md \
 	doc/design/costs.md doc/design/fencing.md doc/design/scheduler.md doc/design/speed.md doc/design/transitions.md \
 	doc/examples/counter-agent doc/examples/leader-agent \
 	doc/examples/grafana-dashboard.json \

@@ -34,9 +34,11 @@ static void process_left(const struct group_view *view, const struct cpg_address
                  (unsigned)who->nodeid);
         return;
     }
-    peer->went_dark = who->reason == CPG_REASON_NODEDOWN;
-    peer->was_away = peer->was_away || peer->went_dark;
-    if (!peer->went_dark) {
+    if (who->reason == CPG_REASON_NODEDOWN) {
+        departure_step(peer, ON_PROCESS_VANISHED);
+        peer->node_was_lost = true;
+    } else {
+        departure_step(peer, ON_PROCESS_EXITED);
         peer->pid = 0; /* that process does not come back, whatever number the next one has */
     }
     peers_set_processes(view->peers, peer, peer->processes & ~PEER_PROC_CPG);
@@ -94,12 +96,12 @@ static void process_joined(const struct group_view *view, const struct cpg_addre
     if (peer == NULL) {
         return;
     }
-    peer->ran_apart = who->reason == CPG_REASON_NODEUP;
+    peer->joined_by_merge = who->reason == CPG_REASON_NODEUP;
     /* a ring that became whole brings the old process back; after a reboot its number may be the same */
-    if (peer->was_away && (who->reason == CPG_REASON_JOIN || peer->pid != who->pid)) {
+    if (peer->node_was_lost && (who->reason == CPG_REASON_JOIN || peer->pid != who->pid)) {
         peer->life++;
     }
-    peer->was_away = false;
+    peer->node_was_lost = false;
     if (peer->state == PEER_LOST) {
         peers_set_state(view->peers, peer, PEER_MEMBER, 0, view->now);
     }
@@ -157,9 +159,9 @@ static void mark_lost(peer_t *peer, void *arg)
         }
     }
     peer->last_seen = 0;
-    peer->was_away = true;
+    peer->node_was_lost = true;
     if (peer->state != PEER_UNKNOWN) {
-        peer->went_dark = peer->went_dark || (peer->processes & PEER_PROC_CPG) != 0;
+        departure_step(peer, ON_RING_LOST_NODE);
         peers_set_state(members->view->peers, peer, PEER_LOST, 0, members->view->now);
     }
 }

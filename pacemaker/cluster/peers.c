@@ -342,8 +342,7 @@ void peers_set_processes(peers_t *peers, peer_t *peer, uint32_t processes)
         return;
     }
     peer->processes = processes;
-    peer->met = peer->met || (processes & PEER_PROC_CPG) != 0;
-    peer->went_dark = peer->went_dark && (processes & PEER_PROC_CPG) == 0;
+    departure_step(peer, (processes & PEER_PROC_CPG) != 0 ? ON_PROCESS_JOINED : ON_PROCESS_DROPPED);
     log_info("Node %s is %s our process group | id=%u", shown(peer),
              (processes & PEER_PROC_CPG) != 0 ? "in" : "no longer in", (unsigned)peer->id);
     notify(peers, PEER_PROCESSES, peer, peer->state, old);

@@ -11,6 +11,28 @@
 
 enum peer_state { PEER_UNKNOWN, PEER_MEMBER, PEER_LOST };
 
+/* Whether and how the peer's process has left the group. departure.c has the table. */
+enum peer_departure {
+    DEPARTURE_NEVER_SEEN, /* no process of that node has been in the group with this one */
+    DEPARTURE_NONE,       /* it is in the group */
+    DEPARTURE_CUT_OFF,    /* the ring has lost its node, and the group has not reported that yet */
+    DEPARTURE_EXITED,     /* it left while its node was a member, or its loss is settled */
+    DEPARTURE_VANISHED,   /* it was lost together with its node, and may still run */
+    DEPARTURE_REPORTED,   /* it was never seen here, but is reported to have vanished */
+    DEPARTURE_STATES
+};
+
+enum departure_event {
+    ON_PROCESS_JOINED,
+    ON_PROCESS_EXITED,   /* the group reports that it has left, although its node is up */
+    ON_PROCESS_VANISHED, /* the group reports that its node is down */
+    ON_PROCESS_DROPPED,  /* PEER_PROC_CPG is cleared: after one of these two, or after a fencing */
+    ON_RING_LOST_NODE,
+    ON_LOSS_REPORTED, /* another member saw it vanish */
+    ON_LOSS_SETTLED,  /* another member saw it shut down, or its node is back after it was expected down */
+    DEPARTURE_EVENTS
+};
+
 typedef struct peer {
     uint32_t id;                 /* corosync node id, 0 for remote nodes or while unknown */
     char *name;                  /* node name or NULL while unknown */
@@ -21,17 +43,16 @@ typedef struct peer {
     bool retired;                /* it has been found missing there, and has not been a member since */
     uint32_t processes;          /* PEER_PROC_* */
     bool wants_down;             /* it has asked to shut down: its services may still run */
-    bool met;                    /* its process was in our group, now or earlier */
-    bool went_dark;              /* ... until its node was lost */
-    bool was_away;               /* its node was no member, since its process last joined */
-    bool ran_apart;              /* its last process came with another part of the cluster */
+    enum peer_departure departure; /* changed only by departure_step() */
+    bool node_was_lost;          /* its node has been out of the ring since its process last joined */
+    bool joined_by_merge;        /* its last process came from another partition */
     uint32_t pid;                /* of that process */
     unsigned life;               /* counts the losses after which its node came back with another process */
     uint64_t last_seen;          /* membership sequence */
     long long when_lost;         /* epoch seconds, 0 = not lost */
-    long long when_member;       /* controld: epoch seconds, 0 = no member (crmd/node_times.c) */
+    long long when_member;       /* controld: epoch seconds, 0 = no member (node_times.c) */
     long long when_online;       /* controld: the same for the process group */
-    int join_phase;              /* controld's own (crmd/join.h) */
+    int join_phase;              /* controld: enum join_phase (crmd/membership/membership.h) */
     char *expected;              /* controld: expected state text or NULL */
     void *data;                  /* owner's; freed through peers_new()'s free_data */
 } peer_t;
@@ -65,5 +86,10 @@ unsigned peers_active_count(const peers_t *peers);
 unsigned peers_count(const peers_t *peers, bool remote);
 void peers_foreach(peers_t *peers, void (*fn)(peer_t *peer, void *arg), void *arg);   /* cluster nodes */
 void peers_foreach_remote(peers_t *peers, void (*fn)(peer_t *peer, void *arg), void *arg);
+
+/* ---- departure.c ---- */
+void departure_step(peer_t *peer, enum departure_event event);
+bool peer_was_seen(const peer_t *peer);     /* its process is in the group, or was earlier */
+bool peer_has_vanished(const peer_t *peer); /* its process was lost together with its node */
 
 #endif

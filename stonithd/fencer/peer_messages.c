@@ -162,7 +162,7 @@ void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *pee
         fencing_fencer_joined(f->core, peer->name);
         commands_peer_joined(f, peer->name);
     }
-    if (what == PEER_PROCESSES && peer->went_dark) {
+    if (what == PEER_PROCESSES && peer_has_vanished(peer)) {
         g_hash_table_add(f->went_dark, GUINT_TO_POINTER(peer->id));
     }
     if (what == PEER_REMOVED) { /* a fencer's cache drops every peer that leaves */

@@ -11,6 +11,7 @@
  * fuzz-sources: pacemaker/attrd/attrd_peer.c pacemaker/attrd/attrd_request.c pacemaker/attrd/attrd_return.c
  * fuzz-sources: pacemaker/attrd/attrd_stale.c pacemaker/attrd/attrd_sync.c pacemaker/attrd/attrd_update.c
  * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c pacemaker/cluster/election.c
+ * fuzz-sources: pacemaker/cluster/departure.c
  * fuzz-sources: pacemaker/cluster/peers.c pacemaker/common/log.c pacemaker/common/xml/message.c
  * fuzz-sources: pacemaker/common/results.c pacemaker/common/score.c pacemaker/common/iso8601.c
  * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c

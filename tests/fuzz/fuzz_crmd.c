@@ -16,6 +16,7 @@
  * fuzz-sources: pacemaker/common/task.c pacemaker/common/config/history_entry.c
  * fuzz-sources: pacemaker/common/config/may_run.c
  * fuzz-sources: tests/unit/pacemaker/crmd/solo*.c
+ * fuzz-sources: pacemaker/cluster/departure.c
  * fuzz-sources: pacemaker/cluster/election.c pacemaker/cluster/peers.c cib/document/acl.c
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
  * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c

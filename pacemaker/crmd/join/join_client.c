@@ -39,7 +39,8 @@ struct absentees {
 static void list_absentee(peer_t *peer, void *arg)
 {
     const struct absentees *report = arg;
-    bool has_vanished = peer->state == PEER_LOST && peer->went_dark && same_text(peer->expected, "member");
+    bool has_vanished =
+        peer->state == PEER_LOST && peer_has_vanished(peer) && same_text(peer->expected, "member");
     const char *list = has_vanished ? "vanished" : "left-in-order";
 
     if (has_vanished || has_left_in_order(report->c, peer)) {

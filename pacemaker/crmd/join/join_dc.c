@@ -110,8 +110,8 @@ static void make_offer(peer_t *peer, void *arg)
         log_info("Not making join-%d offer to inactive node %s", join_round(c),
                  text_or(peer->name, "with unknown name"));
         /* Of a node whose controller we never met, the CIB knows more than we do. */
-        if (peer->expected == NULL && peer->state == PEER_LOST && peer->met) {
-            set_expected(c, peer, peer->went_dark ? "member" : "down");
+        if (peer->expected == NULL && peer->state == PEER_LOST && peer_was_seen(peer)) {
+            set_expected(c, peer, peer_has_vanished(peer) ? "member" : "down");
         }
         return;
     }
@@ -273,8 +273,8 @@ static void consider_generation(struct crmd *c, const char *node, const xmlNode 
 /* A member saw it vanish. What we did not see ourselves we took for an orderly leave. */
 static void expect_vanished(struct crmd *c, peer_t *peer)
 {
-    if (peer->state == PEER_LOST && !peer->went_dark && !has_left_in_order(c, peer)) {
-        peer->went_dark = true;
+    if (peer->state == PEER_LOST && !peer_has_vanished(peer) && !has_left_in_order(c, peer)) {
+        departure_step(peer, ON_LOSS_REPORTED);
         set_expected(c, peer, "member");
     }
 }
@@ -285,7 +285,7 @@ static void expect_vanished(struct crmd *c, peer_t *peer)
  * A DC that saw the controller end knows more than a member that may have been away since an earlier stop. */
 static void expect_left(struct crmd *c, peer_t *peer)
 {
-    bool has_seen_its_end = peer->met && !peer->went_dark;
+    bool has_seen_its_end = peer_was_seen(peer) && !peer_has_vanished(peer);
 
     if ((peer->processes & PEER_PROC_CPG) == 0 && (!has_seen_its_end || same_text(peer->expected, "down"))) {
         note_left_in_order(c, peer);

@@ -99,7 +99,7 @@ bool has_left_in_order(const struct crmd *c, const peer_t *peer)
 void note_left_in_order(struct crmd *c, peer_t *peer)
 {
     g_hash_table_add(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
-    peer->went_dark = false;
+    departure_step(peer, ON_LOSS_SETTLED);
     set_expected(c, peer, "down");
 }
 
@@ -175,7 +175,7 @@ void note_first_announcement(struct crmd *c)
  * Of two nodes both may keep quorum, each with a CIB in which the other is still down. They have to fence. */
 void note_glimpse(struct crmd *c, peer_t *peer)
 {
-    bool lost_unmet = peer->state == PEER_LOST && !peer->met && peer->expected == NULL;
+    bool lost_unmet = peer->state == PEER_LOST && !peer_was_seen(peer) && peer->expected == NULL;
 
     if (!lost_unmet || c->first_join_done || c->members->ring == RING_WORKS) {
         g_hash_table_remove(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
@@ -496,7 +496,7 @@ static void process_left(struct crmd *c, peer_t *peer)
 static void find_missing_controller(peer_t *peer, void *arg)
 {
     bool *found = arg;
-    bool has_left = peer->met && (peer->processes & PEER_PROC_CPG) == 0;
+    bool has_left = peer_was_seen(peer) && (peer->processes & PEER_PROC_CPG) == 0;
 
     *found = *found || (has_left && peer->state == PEER_MEMBER && !same_text(peer->expected, "down"));
 }
@@ -533,7 +533,7 @@ bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     }
     log_info("Node %s is %s a peer | DC=%s old=%#07x new=%#07x", peer->name, now ? "now" : "no longer",
              text_or(c->dc, "<none>"), old, peer->processes);
-    if (!now && !peer->went_dark && was_shutting_down(c, peer)) {
+    if (!now && !peer_has_vanished(peer) && was_shutting_down(c, peer)) {
         g_hash_table_add(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
     } else {
         g_hash_table_remove(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
@@ -575,15 +575,17 @@ void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
     peer->wants_down = peer->wants_down && !appeared;
     if (appeared && !crmd_has(c, F_THE_DC)) {
         /* A loss that fencing has settled does not count against the node a second time. */
-        peer->went_dark = peer->went_dark && !same_text(peer->expected, "down");
+        if (same_text(peer->expected, "down")) {
+            departure_step(peer, ON_LOSS_SETTLED);
+        }
         g_clear_pointer(&peer->expected, free);
     } else if (peer->wants_down && peer->state == PEER_LOST) {
         set_expected(c, peer, "down");
-    } else if (!appeared && unmet && (peer->went_dark || peer->ran_apart)) {
+    } else if (!appeared && unmet && (peer_has_vanished(peer) || peer->joined_by_merge)) {
         set_expected(c, peer, "member");
     }
     if (!appeared && !(peer->processes & PEER_PROC_CPG)) {
-        peer->ran_apart = false;
+        peer->joined_by_merge = false;
     }
 }
 

@@ -261,7 +261,7 @@ static bool has_lived_since(struct crmd *c, const char *target)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
     struct fence_request *request = g_hash_table_lookup(c->te->fence_lives, target);
-    bool lost = peer && (peer->went_dark || peer->state != PEER_MEMBER);
+    bool lost = peer && (peer_has_vanished(peer) || peer->state != PEER_MEMBER);
 
     if (peer == NULL || request == NULL || request->life == peer->life) {
         return false;
@@ -290,7 +290,7 @@ static bool would_unfence_lost_node(const struct crmd *c, const char *target, co
     if (!same_text(type, "on") || peer == NULL) {
         return false;
     }
-    bool controller_has_left = peer->met && !peer->was_away && !peer_active(peer);
+    bool controller_has_left = peer_was_seen(peer) && !peer->node_was_lost && !peer_active(peer);
 
     return peer->state == PEER_LOST || controller_has_left;
 }

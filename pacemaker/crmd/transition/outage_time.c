@@ -43,7 +43,7 @@ static GHashTable *services_of(const struct crmd *c, const char *node)
 
 void recovery_node_lost(struct crmd *c, const peer_t *peer)
 {
-    if (!peer->remote && peer->went_dark && !g_hash_table_contains(c->te->losses, peer->name)) {
+    if (!peer->remote && peer_has_vanished(peer) && !g_hash_table_contains(c->te->losses, peer->name)) {
         struct loss loss = {.since = c->ops.wall(c->arg), .services = services_of(c, peer->name)};
 
         g_hash_table_insert(c->te->losses, g_strdup(peer->name), g_memdup2(&loss, sizeof loss));

@@ -130,7 +130,7 @@ static bool must_leave(struct crmd *c)
 
 static void find_vanished(peer_t *peer, void *found)
 {
-    *(bool *)found = *(bool *)found || (peer->state == PEER_LOST && peer->went_dark);
+    *(bool *)found = *(bool *)found || (peer->state == PEER_LOST && peer_has_vanished(peer));
 }
 
 static bool is_cut_off(struct crmd *c)

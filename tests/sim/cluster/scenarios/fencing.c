@@ -192,7 +192,7 @@ static bool split_while_starting(struct world *c)
     seconds(c, 5);
     const peer_t *other = peers_find(daemon_of(&c->host[0], CONTROLD)->peers, 2, NULL);
 
-    expect(c, other != NULL && other->state == PEER_MEMBER && !other->met,
+    expect(c, other != NULL && other->state == PEER_MEMBER && !peer_was_seen(other),
            "the controller has not found a member without a controller");
     seconds(c, 120);
     memset(c->sim->link, 0, sizeof c->sim->link);

@@ -88,7 +88,7 @@ void node_leaves(unsigned id)
 
 void node_vanishes(unsigned id)
 {
-    peer(id)->went_dark = true;
+    departure_step(peer(id), ON_PROCESS_VANISHED);
     node_leaves(id);
 }
 

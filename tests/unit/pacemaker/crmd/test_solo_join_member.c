@@ -159,7 +159,7 @@ static void only_nodes_that_need_fencing_are_reported_as_vanished(void **state)
     node_vanishes(5);
     node_vanishes(6);
     hear_of_fencing((struct crmd_fence_event){.target = "node5"});
-    peer(7)->went_dark = true; /* and its corosync is back already */
+    departure_step(peer(7), ON_PROCESS_VANISHED); /* and its corosync is back already */
     peers_set_processes(solo.peers, peer(7), 0);
     hear_offer(2, "");
     assert_true(did("join_request[@vanished='4 6']"));

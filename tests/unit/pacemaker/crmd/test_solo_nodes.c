@@ -142,7 +142,7 @@ static void a_loss_counts_against_a_node_only_until_it_is_fenced(void **state)
 static void a_merge_counts_against_a_node_only_until_its_controller_has_left(void **state)
 {
     begin_member();
-    peer(3)->ran_apart = true;
+    peer(3)->joined_by_merge = true;
     hear(3, "req_shutdown", "", "");
     node_leaves(3);
     corosync_is(peer(3), PEER_MEMBER);
@@ -195,7 +195,7 @@ static void a_lost_node_is_down_at_once_but_expected(void **state)
 static void controller_of_node3_ends(bool by_reboot)
 {
     begin_dc();
-    peer(3)->went_dark = by_reboot;
+    departure_step(peer(3), by_reboot ? ON_PROCESS_VANISHED : ON_PROCESS_EXITED);
     peers_set_processes(solo.peers, peer(3), 0);
     new_ring();
 }

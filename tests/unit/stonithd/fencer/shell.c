@@ -438,7 +438,7 @@ void leaves(const char *node)
 
 void goes_dark(const char *node)
 {
-    peers_find(own.peers, 0, node)->went_dark = true;
+    departure_step(peers_find(own.peers, 0, node), ON_PROCESS_VANISHED);
     leaves(node);
 }
 
