@@ -77,7 +77,6 @@ static void drop(peers_t *peers, struct table *table, peer_t *peer)
     }
     free(peer->name);
     free(peer->uuid);
-    free(peer->expected);
     free(peer);
 }
 

@@ -42,7 +42,6 @@ typedef struct peer {
     bool configured;             /* in corosync's node list */
     bool retired;                /* it has been found missing there, and has not been a member since */
     uint32_t processes;          /* PEER_PROC_* */
-    bool wants_down;             /* it has asked to shut down: its services may still run */
     enum peer_departure departure; /* changed only by departure_step() */
     bool node_was_lost;          /* its node has been out of the ring since its process last joined */
     bool joined_by_merge;        /* its last process came from another partition */
@@ -53,7 +52,7 @@ typedef struct peer {
     long long when_member;       /* controld: epoch seconds, 0 = no member (node_times.c) */
     long long when_online;       /* controld: the same for the process group */
     int join_phase;              /* controld: enum join_phase (crmd/membership/membership.h) */
-    char *expected;              /* controld: expected state text or NULL */
+    int expectation;             /* controld: enum expectation (the same header) */
     void *data;                  /* owner's; freed through peers_new()'s free_data */
 } peer_t;
 

@@ -13,7 +13,9 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/base/send.c \
 	pacemaker/crmd/base/timers.c \
 	pacemaker/crmd/membership/dc_version.c \
+	pacemaker/crmd/membership/departures.c \
 	pacemaker/crmd/membership/elect.c \
+	pacemaker/crmd/membership/expectation.c \
 	pacemaker/crmd/membership/generations.c \
 	pacemaker/crmd/membership/join_phases.c \
 	pacemaker/crmd/membership/membership.c \
@@ -130,6 +132,8 @@ unit_tests += tests/unit/pacemaker/crmd/test_solo_damage
 tests_unit_pacemaker_crmd_test_solo_damage_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_election
 tests_unit_pacemaker_crmd_test_solo_election_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_expectation
+tests_unit_pacemaker_crmd_test_expectation_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_fencing
 tests_unit_pacemaker_crmd_test_solo_fencing_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_generations

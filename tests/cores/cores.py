@@ -45,6 +45,7 @@ CORES = {
     ),
     "controller": Core(
         sources("pacemaker", "cluster/election crmd/membership/elect crmd/membership/join_phases")
+        + sources("pacemaker/crmd/membership", "departures")
         + sources("pacemaker/crmd/join", "join_client join_dc join_sync")
         + sources("pacemaker/crmd/transition", "claims claims_table fencing te_results"),
         tests=r"unit/pacemaker/crmd/|test_election|cluster-sim",

@@ -31,7 +31,7 @@ void act_dc_released(struct crmd *c, const struct fsa_entry *entry)
         xmlNode *update XML_AUTO = xml_new("status");
         peer_t *self = local_peer(c);
 
-        set_expected(c, self, "down");
+        expectation_step(self, ON_SHUTDOWN);
         if (node_state_add(c, update, self, UPDATE_EXPECTED, __func__)) {
             core_cib_call(c, "cib_modify", "status", update, CIB_QUORUM_OVERRIDE, NULL, NULL, NULL);
         }

@@ -317,7 +317,7 @@ static void handle_req_shutdown(struct crmd *c, const xmlNode *msg)
     const char *node = xml_get(msg, "src");
     peer_t *peer = node ? peers_find(c->peers, 0, node) : NULL;
 
-    expect_to_leave(c, peer);
+    note_shutdown_request(c, peer);
     if (!crmd_has(c, F_THE_DC)) {
         return;
     }
@@ -462,7 +462,7 @@ static bool handle_cluster_request(struct crmd *c, xmlNode *msg, enum fsa_cause 
     } else if (is_system(task, "remote_state")) {
         remote_state_message(c, msg);
     } else if (is_system(task, "noop") && xml_get_true(msg, "leaves-busy")) {
-        set_expected(c, peers_find(c->peers, 0, xml_get(msg, "src")), "member");
+        expectation_step(peers_find(c->peers, 0, xml_get(msg, "src")), ON_UNCLEAN);
     } else if (!is_system(task, "noop")) {
         return false;
     }

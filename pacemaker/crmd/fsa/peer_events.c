@@ -122,7 +122,7 @@ static unsigned orderly_down(struct crmd *c, peer_t *peer, struct te_action *dow
     if (!peer->remote) {
         flags = UPDATE_JOIN | UPDATE_EXPECTED;
         join_phase_set(c, peer, JOIN_NONE, __func__);
-        set_expected(c, peer, "down");
+        expectation_step(peer, ON_SHUTDOWN);
         join_check(c, __func__);
     }
     if (alive < 0) {
@@ -245,7 +245,7 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
         if (what == PEER_PROCESSES) {
             greet_peer(c, peer, old_processes);
         } else if (what == PEER_STATE) {
-            note_glimpse(c, peer);
+            review_lost_at_start(c, peer);
         }
     }
     if (peer->name == NULL) {
@@ -269,8 +269,10 @@ void peer_changed(peers_t *peers, enum peer_change what, peer_t *peer, enum peer
     }
     if (appeared && !peer->remote) {
         fence_cleanup_remove(c, peer->name);
+        peer_arrived(c, peer);
+    } else if (!peer->remote) {
+        peer_departed(c, peer);
     }
-    expect_of_unmet(c, peer, appeared);
     if (!appeared) {
         recovery_node_lost(c, peer);
     } else if (c->state == S_NOT_DC) {

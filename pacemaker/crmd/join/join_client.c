@@ -39,8 +39,7 @@ struct absentees {
 static void list_absentee(peer_t *peer, void *arg)
 {
     const struct absentees *report = arg;
-    bool has_vanished =
-        peer->state == PEER_LOST && peer_has_vanished(peer) && same_text(peer->expected, "member");
+    bool has_vanished = has_vanished_unfenced(peer);
     const char *list = has_vanished ? "vanished" : "left-in-order";
 
     if (has_vanished || has_left_in_order(report->c, peer)) {
@@ -121,7 +120,7 @@ static void expect_leaving_dc(struct crmd *c, const xmlNode *msg)
     const char *dc = xml_get(msg, "src");
 
     if (xml_get_true(msg, "dc-leaving") && !same_name(dc, c->name)) {
-        expect_to_leave(c, peers_find(c->peers, 0, dc));
+        note_shutdown_request(c, peers_find(c->peers, 0, dc));
     }
 }
 

@@ -109,10 +109,7 @@ static void make_offer(peer_t *peer, void *arg)
     if (!peer_active(peer)) {
         log_info("Not making join-%d offer to inactive node %s", join_round(c),
                  text_or(peer->name, "with unknown name"));
-        /* Of a node whose controller we never met, the CIB knows more than we do. */
-        if (peer->expected == NULL && peer->state == PEER_LOST && peer_was_seen(peer)) {
-            set_expected(c, peer, peer_has_vanished(peer) ? "member" : "down");
-        }
+        note_absence_from_join(peer);
         return;
     }
     if (peer->name == NULL) {
@@ -248,7 +245,7 @@ static void reject(struct crmd *c, peer_t *peer, const char *fault)
 {
     log_err("Rejecting join-%d request from node %s because %s", join_round(c), peer->name, fault);
     join_phase_set(c, peer, JOIN_NACK, __func__);
-    set_expected(c, peer, "banned");
+    expectation_step(peer, ON_REJECTED);
     if (peer_active(peer)) {            /* else the request is only late, and the node may come back */
         xmlNode *nack XML_AUTO = dc_message(c, "join_ack_nack", peer->name);
 
@@ -268,28 +265,6 @@ static void consider_generation(struct crmd *c, const char *node, const xmlNode 
     replace_text(&c->join->best_node, node);
     xml_free(c->join->best_generation);
     c->join->best_generation = xml_copy(generation);
-}
-
-/* A member saw it vanish. What we did not see ourselves we took for an orderly leave. */
-static void expect_vanished(struct crmd *c, peer_t *peer)
-{
-    if (peer->state == PEER_LOST && !peer_has_vanished(peer) && !has_left_in_order(c, peer)) {
-        departure_step(peer, ON_LOSS_REPORTED);
-        set_expected(c, peer, "member");
-    }
-}
-
-/* 1. Four nodes split two and two, and the administrator stops the cluster on beta. alpha sees that.
- * 2. gamma and delta only saw beta vanish, and would have it fenced after the merge.
- * 3. alpha's word counts, whoever is the DC. If anything may run on beta, its claim still has it fenced.
- * A DC that saw the controller end knows more than a member that may have been away since an earlier stop. */
-static void expect_left(struct crmd *c, peer_t *peer)
-{
-    bool has_seen_its_end = peer_was_seen(peer) && !peer_has_vanished(peer);
-
-    if ((peer->processes & PEER_PROC_CPG) == 0 && (!has_seen_its_end || same_text(peer->expected, "down"))) {
-        note_left_in_order(c, peer);
-    }
 }
 
 static void foreach_listed(struct crmd *c, const char *ids, void (*expect)(struct crmd *c, peer_t *peer))
@@ -338,10 +313,10 @@ void act_join_process_req(struct crmd *c, const struct fsa_entry *entry)
     } else {
         generations_note_request(c, name, entry->msg);
         consider_generation(c, name, generation);
-        foreach_listed(c, xml_get(entry->msg, "vanished"), expect_vanished);
-        foreach_listed(c, xml_get(entry->msg, "left-in-order"), expect_left);
+        foreach_listed(c, xml_get(entry->msg, "vanished"), hear_of_vanished);
+        foreach_listed(c, xml_get(entry->msg, "left-in-order"), hear_of_shutdown);
         join_phase_set(c, peer, JOIN_INTEGRATED, __func__);
-        set_expected(c, peer, "member");
+        expectation_step(peer, ON_JOINED);
     }
     log_debug("%u nodes currently integrated in join-%d", join_count(c, JOIN_INTEGRATED), join_round(c));
     if (!join_check(c, __func__)) {
@@ -367,7 +342,7 @@ static void welcome_peer(peer_t *peer, void *arg)
     core_cib_call(c, "cib_modify", "nodes", node, CIB_SCOPE_LOCAL | CIB_QUORUM_OVERRIDE | CIB_CAN_CREATE,
                   NULL, NULL, NULL);
     if (!peer_active(peer)) {
-        set_expected(c, peer, "pending");
+        expectation_step(peer, ON_JOIN_BROKEN);
         join_phase_set(c, peer, JOIN_NONE, __func__); /* it will not confirm */
         return;
     }
@@ -382,7 +357,7 @@ static void welcome_peer(peer_t *peer, void *arg)
     xml_set_bool(ack, "reads-pending-ops", true); /* without it, a node of 0.11 sends no PENDING_REPORT */
     log_debug("join-%d: ACK'ing join request from %s", join_round(c), peer->name);
     join_phase_set(c, peer, JOIN_FINALIZED, __func__);
-    set_expected(c, peer, "member");
+    expectation_step(peer, ON_JOINED);
     c->ops.cluster_send(c->arg, peer->name, CMSG_CRMD, ack);
 }
 

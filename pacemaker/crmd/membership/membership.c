@@ -11,7 +11,7 @@ struct membership *membership_new(void)
 
     members->gone = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     members->quorate_with = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    members->glimpsed = g_hash_table_new(NULL, NULL);
+    members->lost_at_start = g_hash_table_new(NULL, NULL);
     members->left_in_order = g_hash_table_new(NULL, NULL);
     members->with_lineage = name_table(NULL);
     members->generations = name_table(g_free);
@@ -25,7 +25,7 @@ void membership_free(struct membership *members)
     election_free(members->election);
     g_hash_table_destroy(members->gone);
     g_hash_table_destroy(members->quorate_with);
-    g_hash_table_destroy(members->glimpsed);
+    g_hash_table_destroy(members->lost_at_start);
     g_hash_table_destroy(members->left_in_order);
     g_hash_table_destroy(members->with_lineage);
     g_hash_table_destroy(members->generations);
@@ -61,48 +61,6 @@ const char *node_uuid(struct crmd *c, const char *name)
     return name ? g_hash_table_lookup(c->members->known_nodes, name) : NULL;
 }
 
-void set_expected(struct crmd *c, peer_t *peer, const char *expected)
-{
-    (void)c;
-    if (peer == NULL || peer->remote) {
-        return;
-    }
-    peer->wants_down = false;
-    if (same_text(peer->expected, expected)) {
-        return;
-    }
-    log_info("%s: Node %s[%u] - expected state is now %s (was %s)", __func__, text_or(peer->name, "unknown"),
-             peer->id, expected, text_or(peer->expected, "unset"));
-    free(peer->expected);
-    peer->expected = g_strdup(expected);
-}
-
-void expect_to_leave(struct crmd *c, peer_t *peer)
-{
-    if (peer == NULL || peer->remote) {
-        return;
-    }
-    /* The DC waits until the node is gone: should the wish get lost, the scheduler would take a member that
-     * is expected down for one about to join, and start elsewhere what it still runs. */
-    if (!crmd_has(c, F_THE_DC)) {
-        set_expected(c, peer, "down");
-    }
-    peer->wants_down = true;
-}
-
-/* Its controller has asked to shut down, has then ended in sight of a member, and has not been seen since. */
-bool has_left_in_order(const struct crmd *c, const peer_t *peer)
-{
-    return g_hash_table_contains(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
-}
-
-void note_left_in_order(struct crmd *c, peer_t *peer)
-{
-    g_hash_table_add(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
-    departure_step(peer, ON_LOSS_SETTLED);
-    set_expected(c, peer, "down");
-}
-
 /* ---- the DC ---- */
 
 void set_dc(struct crmd *c, const char *name, const char *version)
@@ -121,7 +79,7 @@ void set_dc(struct crmd *c, const char *name, const char *version)
         peer_t *peer = peers_find(c->peers, 0, name);
 
         log_info("Set DC to %s (%s)", name, text_or(version, "unknown version"));
-        set_expected(c, peer, "member");
+        expectation_step(peer, ON_JOINED);
     }
     g_free(last);
 }
@@ -167,33 +125,10 @@ void note_first_announcement(struct crmd *c)
     }
 }
 
-/* A controller that starts just as the network splits finds nodes in the ring whose controllers it can no
- * longer meet. So a node that is lost before the ring is known to work counts as never seen: the CIB says
- * whether it has left in order, and startup fencing applies if the CIB says nothing. A node that is lost
- * later really had no controller, and one that starts there applies this rule to us.
- *
- * Of two nodes both may keep quorum, each with a CIB in which the other is still down. They have to fence. */
-void note_glimpse(struct crmd *c, peer_t *peer)
-{
-    bool lost_unmet = peer->state == PEER_LOST && !peer_was_seen(peer) && peer->expected == NULL;
-
-    if (!lost_unmet || c->first_join_done || c->members->ring == RING_WORKS) {
-        g_hash_table_remove(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
-    } else if (peers_count(c->peers, false) == 2) {
-        set_expected(c, peer, "member");
-    } else {
-        g_hash_table_add(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
-    }
-}
-
-static bool is_glimpsed(const struct crmd *c, const peer_t *peer)
-{
-    return !peer->remote && g_hash_table_contains(c->members->glimpsed, GUINT_TO_POINTER(peer->id));
-}
-
 static bool is_unseen(const struct crmd *c, const peer_t *peer)
 {
-    return peer == NULL || peer->state == PEER_UNKNOWN || (peer->expected == NULL && is_glimpsed(c, peer));
+    return peer == NULL || peer->state == PEER_UNKNOWN ||
+           (expected_text(peer) == NULL && was_lost_at_start(c, peer));
 }
 
 /* Without a name in corosync.conf, a peer has none until its controller speaks. The nodes section may have
@@ -231,7 +166,7 @@ xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, uns
     }
     xml_set(node, "id", peer->uuid);
     xml_set(node, "uname", name);
-    if (is_glimpsed(c, peer)) {
+    if (was_lost_at_start(c, peer)) {
         flags |= UPDATE_CLUSTER | UPDATE_PEER; /* this may be its first state, after its fencing */
     }
     node_times_write(c, node, peer, flags);
@@ -242,8 +177,8 @@ xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, uns
         } else if (flags & UPDATE_JOIN) {
             xml_set(node, "join", peer->join_phase > JOIN_NONE ? "member" : "down");
         }
-        if ((flags & UPDATE_EXPECTED) && peer->expected) {
-            xml_set(node, "expected", peer->expected);
+        if ((flags & UPDATE_EXPECTED) && expected_text(peer)) {
+            xml_set(node, "expected", expected_text(peer));
         }
     }
     xml_set(node, "crm-debug-origin", source);
@@ -498,7 +433,7 @@ static void find_missing_controller(peer_t *peer, void *arg)
     bool *found = arg;
     bool has_left = peer_was_seen(peer) && (peer->processes & PEER_PROC_CPG) == 0;
 
-    *found = *found || (has_left && peer->state == PEER_MEMBER && !same_text(peer->expected, "down"));
+    *found = *found || (has_left && peer->state == PEER_MEMBER && peer->expectation != EXPECT_DOWN);
 }
 
 /* A member of the ring whose controller is gone is fenced, unless a new one is there when the DC decides.
@@ -516,13 +451,6 @@ unsigned missing_controller_wait_ms(struct crmd *c)
     return found ? (unsigned)left : 0;
 }
 
-/* On the DC, a node that has returned is still expected down until it joins. */
-static bool was_shutting_down(const struct crmd *c, const peer_t *peer)
-{
-    return same_text(peer->expected, "down") &&
-           (!crmd_has(c, F_THE_DC) || peer->join_phase == JOIN_CONFIRMED);
-}
-
 /* The process bit changed. False: no further consequence. */
 bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
 {
@@ -533,11 +461,7 @@ bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
     }
     log_info("Node %s is %s a peer | DC=%s old=%#07x new=%#07x", peer->name, now ? "now" : "no longer",
              text_or(c->dc, "<none>"), old, peer->processes);
-    if (!now && !peer_has_vanished(peer) && was_shutting_down(c, peer)) {
-        g_hash_table_add(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
-    } else {
-        g_hash_table_remove(c->members->left_in_order, GUINT_TO_POINTER(peer->id));
-    }
+    review_left_in_order(c, peer);
     if (!now) {
         g_hash_table_remove(c->members->announced, peer->name);
         generations_peer_left(c, peer->name);
@@ -558,35 +482,6 @@ bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old)
         fsa_timer_run(c, CRMD_TIMER_FENCE_SYNC_SHORT);
     }
     return true;
-}
-
-/* What is expected of a peer is the DC's to know. Who was lost with its node before a DC had taken it in, or
- * while there was none, counts as a member that has to be fenced, and not as one that left in good order: it
- * may have been a DC itself. Nor has one whose controller came from another part of the cluster and ends
- * before it is taken in. One that has asked to leave is expected down, as upstream: the scheduler has it
- * fenced only for what may still run there. */
-void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared)
-{
-    bool unmet = peer->expected == NULL && (crmd_has(c, F_THE_DC) || c->dc == NULL);
-
-    if (peer->remote) {
-        return;
-    }
-    peer->wants_down = peer->wants_down && !appeared;
-    if (appeared && !crmd_has(c, F_THE_DC)) {
-        /* A loss that fencing has settled does not count against the node a second time. */
-        if (same_text(peer->expected, "down")) {
-            departure_step(peer, ON_LOSS_SETTLED);
-        }
-        g_clear_pointer(&peer->expected, free);
-    } else if (peer->wants_down && peer->state == PEER_LOST) {
-        set_expected(c, peer, "down");
-    } else if (!appeared && unmet && (peer_has_vanished(peer) || peer->joined_by_merge)) {
-        set_expected(c, peer, "member");
-    }
-    if (!appeared && !(peer->processes & PEER_PROC_CPG)) {
-        peer->joined_by_merge = false;
-    }
 }
 
 /* ---- nodes that came or went unseen ---- */

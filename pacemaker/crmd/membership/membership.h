@@ -14,6 +14,37 @@ enum join_phase {
     JOIN_CONFIRMED = 4,
 };
 
+/* What is expected of a peer (peer_t.expectation). expectation.c has the table. */
+enum expectation {
+    EXPECT_UNSET, /* what the CIB says stays */
+    EXPECT_MEMBER,
+    EXPECT_PENDING,
+    EXPECT_BANNED,
+    EXPECT_DOWN,
+    /* It has asked this DC to shut down, and its services may still run. */
+    EXPECT_UNSET_LEAVING,
+    EXPECT_MEMBER_LEAVING,
+    EXPECT_PENDING_LEAVING,
+    EXPECT_BANNED_LEAVING,
+    EXPECT_STATES
+};
+
+enum expectation_event {
+    ON_JOINED,      /* this DC has accepted it, or it has become the DC */
+    ON_JOIN_BROKEN, /* it has left between its request to join and the answer */
+    ON_REJECTED,
+    ON_ASKS_DC,  /* it asks to shut down, and this node is the DC */
+    ON_SHUTDOWN, /* it asks that and this node is not the DC, or it is told to stop, or it has stopped */
+    ON_FENCED,
+    ON_UNCLEAN,       /* it has to be fenced, whatever was expected */
+    ON_NODE_LOST,     /* its node is out of the ring */
+    ON_MAYBE_UNCLEAN, /* it has to be fenced, unless something is expected already */
+    ON_MAYBE_CLEAN,   /* it counts as shut down, unless something is expected already */
+    ON_BACK_AT_DC,    /* its node or its controller has appeared, and this node is the DC */
+    ON_BACK,          /* the same on any other node */
+    EXPECT_EVENTS
+};
+
 /* Parts of node_state to write (§2.5). */
 enum node_update {
     UPDATE_CLUSTER = 0x10,
@@ -33,10 +64,6 @@ peer_t *local_peer(struct crmd *c);
 const char *node_uuid(struct crmd *c, const char *name); /* NULL when unknown */
 bool node_known(const struct crmd *c, const char *name);
 const char *peer_state_text(const peer_t *peer);
-void set_expected(struct crmd *c, peer_t *peer, const char *expected);
-void expect_to_leave(struct crmd *c, peer_t *peer); /* it asked for that */
-bool has_left_in_order(const struct crmd *c, const peer_t *peer);
-void note_left_in_order(struct crmd *c, peer_t *peer); /* another member has seen that */
 void set_dc(struct crmd *c, const char *name, const char *version);
 bool accept_dc(struct crmd *c, const xmlNode *msg); /* false: refuse the message (§3.6) */
 /* How long the next decision is to wait for a controller that may return at once; 0: not at all. */
@@ -45,10 +72,23 @@ unsigned missing_controller_wait_ms(struct crmd *c);
 /* ---- changes of peers ---- */
 /* A peer's controller has come or gone. False: that has no further consequence. */
 bool processes_changed(struct crmd *c, peer_t *peer, uint32_t old);
-void expect_of_unmet(struct crmd *c, peer_t *peer, bool appeared);
 void note_quorate_peers(struct crmd *c); /* for was_quorate_with() */
 void forget_gone(struct crmd *c);        /* the peers that have left so far did not leave with the DC */
 void node_times_note(struct crmd *c, peer_t *peer);
+
+/* ---- how peers have left, and what is expected of them ---- */
+void expectation_step(peer_t *peer, enum expectation_event event); /* ignores NULL and remote nodes */
+const char *expected_text(const peer_t *peer);                     /* for node_state; NULL: unset */
+void note_shutdown_request(struct crmd *c, peer_t *peer);
+void peer_arrived(struct crmd *c, peer_t *peer);         /* of its node or its controller */
+void peer_departed(struct crmd *c, peer_t *peer);        /* of either */
+void note_absence_from_join(peer_t *peer);               /* DC: it is not active, and gets no offer */
+void review_lost_at_start(struct crmd *c, peer_t *peer); /* it has entered or left the ring */
+/* A member lists these two kinds of peers in its request to join, and the DC hears of each. */
+bool has_vanished_unfenced(const peer_t *peer);
+bool has_left_in_order(const struct crmd *c, const peer_t *peer);
+void hear_of_vanished(struct crmd *c, peer_t *peer);
+void hear_of_shutdown(struct crmd *c, peer_t *peer);
 
 /* ---- nodes in the CIB ---- */
 xmlNode *node_state_add(struct crmd *c, xmlNode *parent, const peer_t *peer, unsigned flags,
@@ -68,7 +108,6 @@ void refresh_node_caches(struct crmd *c, xmlNode *cib);
 void correct_unseen_states(struct crmd *c, xmlNode *cib);
 void note_own_message(struct crmd *c, const xmlNode *msg); /* it has come back from the ring */
 void note_first_announcement(struct crmd *c);
-void note_glimpse(struct crmd *c, peer_t *peer); /* it has entered or left the ring */
 /* Whether that node has been in this partition while it had quorum. */
 bool was_quorate_with(const struct crmd *c, const char *node);
 /* DC: brings in_ccm and crmd into its own form, in the scheduler's input and in the CIB. */

@@ -14,7 +14,7 @@ struct membership {
     GHashTable *gone;         /* names of peers whose process left since the last FSA run */
     GHashTable *quorate_with; /* nodes that have been here since there was quorum */
     enum { RING_UNTRIED, RING_HEARD, RING_ASKED, RING_WORKS } ring; /* see note_own_message() */
-    GHashTable *glimpsed;         /* ids of nodes that count as never seen, see note_glimpse() */
+    GHashTable *lost_at_start;    /* ids of nodes that count as never seen, see review_lost_at_start() */
     GHashTable *left_in_order;    /* ids, see has_left_in_order() */
     long long controller_left_at; /* mono_ms: when a peer's controller last left the group */
     long long pending_due;        /* epoch seconds at which CRMD_TIMER_NODE_PENDING runs out */
@@ -30,6 +30,8 @@ struct membership {
     GHashTable *with_lineage; /* names of nodes whose CIB manager keeps a lineage */
 };
 
+void review_left_in_order(struct crmd *c, const peer_t *peer); /* its controller has come or gone */
+bool was_lost_at_start(const struct crmd *c, const peer_t *peer);
 void dc_version_takeover(struct crmd *c);
 void generations_peer_left(struct crmd *c, const char *name);
 /* Sets in_ccm and crmd, as flags ask, in the form that the DC reads. */

@@ -126,7 +126,7 @@ void fence_update_node(struct crmd *c, const char *target, const char *uuid)
         flags |= UPDATE_CLUSTER;
     }
     join_phase_set(c, peer, JOIN_NONE, __func__);
-    set_expected(c, peer, "down");
+    expectation_step(peer, ON_FENCED);
     state = node_state_add(c, status, peer, flags, __func__);
     if (state == NULL) {
         return;
@@ -602,7 +602,7 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
     if (peer) {
         recovery_node_fenced(c, peer->name);
         join_phase_set(c, peer, JOIN_NONE, __func__);
-        set_expected(c, peer, "down");
+        expectation_step(peer, ON_FENCED);
         if (remote || peer->state != PEER_MEMBER) { /* only corosync ends a membership of the ring */
             peers_set_state(c->peers, peer, PEER_LOST, peer->last_seen, c->ops.wall(c->arg));
         }

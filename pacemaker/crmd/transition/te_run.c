@@ -786,7 +786,7 @@ static bool initiate_cluster(struct crmd *c, struct te_graph *graph, struct te_a
         return true;
     }
     if (action->task == TASK_SHUTDOWN) {
-        set_expected(c, peers_find(c->peers, 0, router), "down");
+        expectation_step(peers_find(c->peers, 0, router), ON_SHUTDOWN);
     }
     if (peers_find(c->peers, 0, router) == NULL) {
         log_err("Could not send action %d: node %s is not known", action->id, router);

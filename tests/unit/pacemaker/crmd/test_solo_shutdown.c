@@ -1,5 +1,6 @@
 /* Controllers that leave: members, the DC, and what may die meanwhile. */
 #include "tests/unit/pacemaker/crmd/solo.h"
+#include "pacemaker/crmd/membership/membership.h"
 
 #define SHUTDOWN .element = "crm_event", .meta = "CRM_meta_op_no_wait='true'"
 #define LAST "//lrm_rsc_op[@id='r_last_0']"
@@ -78,7 +79,7 @@ static void a_leaving_node_whose_controller_dies_is_still_expected(void **state)
     hear(3, "req_shutdown", "", "");
     peers_set_processes(solo.peers, peer(3), 0);
     settle();
-    assert_string_equal(peer(3)->expected, "member");
+    assert_string_equal(expected_text(peer(3)), "member");
 }
 
 static void a_node_leaves_only_when_its_probes_found_nothing(void **state)
