@@ -1,4 +1,4 @@
-/* What every part needs of the controller: its flags and identity, and how it begins to stop or quits. */
+/* What every part needs of the controller: its flags and identity, and the reason and phase of its end. */
 #include "pacemaker/crmd/base/base.h"
 
 static guint name_hash(gconstpointer key)
@@ -52,6 +52,58 @@ bool crmd_is_dc(const crmd_t *c)
     return crmd_has(c, F_THE_DC);
 }
 
+/* ---- the controller's end ---- */
+
+/* clang-format off */
+#define RUNNING   PHASE_RUNNING
+#define JOINING   PHASE_JOINING
+#define OVERDUE   PHASE_JOIN_OVERDUE
+#define SHUTDOWN  PHASE_SHUTDOWN
+#define ESCALATED PHASE_ESCALATED
+
+static const struct {
+    enum end_phase next[END_PHASES];
+    enum end_reason reason; /* if the event comes while the controller is running */
+} end_table[END_EVENTS] = {
+    /*                     RUNNING   JOINING   OVERDUE    SHUTDOWN   ESCALATED */
+    [ON_REQUEST]       = {{SHUTDOWN, SHUTDOWN, ESCALATED, SHUTDOWN,  ESCALATED}, END_REQUESTED},
+    [ON_EARLY_REQUEST] = {{JOINING,  JOINING,  OVERDUE,   SHUTDOWN,  ESCALATED}, END_REQUESTED_EARLY},
+    [ON_NO_SBD]        = {{SHUTDOWN, SHUTDOWN, ESCALATED, SHUTDOWN,  ESCALATED}, END_NO_SBD},
+    [ON_STOPPING]      = {{SHUTDOWN, SHUTDOWN, ESCALATED, SHUTDOWN,  ESCALATED}, END_FORCED},
+    [ON_ESCALATION]    = {{RUNNING,  OVERDUE,  OVERDUE,   ESCALATED, ESCALATED}, END_NO_REASON},
+};
+/* clang-format on */
+
+void end_step(struct crmd *c, enum end_event event)
+{
+    if (c->end.phase == RUNNING) {
+        c->end.reason = end_table[event].reason;
+    }
+    c->end.phase = end_table[event].next[c->end.phase];
+}
+
+bool is_shutting_down(const struct crmd *c)
+{
+    return c->end.phase == SHUTDOWN || c->end.phase == ESCALATED;
+}
+
+bool shutdown_is_escalated(const struct crmd *c)
+{
+    return c->end.phase == OVERDUE || c->end.phase == ESCALATED;
+}
+
+/* A node without sbd may be told to stop before its last probes have answered. What they find is left to one
+ * more controller, and to no third: see former_overlooked(). */
+bool end_minds_former(const struct crmd *c)
+{
+    return c->end.reason == END_REQUESTED_EARLY || (c->end.reason == END_NO_SBD && c->settings.first_life);
+}
+
+void stay_down(struct crmd *c)
+{
+    c->end.stays_down = true;
+}
+
 void crmd_quit(struct crmd *c, int status)
 {
     if (c->stopped) {
@@ -61,7 +113,7 @@ void crmd_quit(struct crmd *c, int status)
         log_err("Could not recover from internal error");
         status = CRM_EX_ERROR;
     }
-    if (crmd_has(c, F_STAYDOWN)) {
+    if (c->end.stays_down) {
         log_info("Inhibiting respawn by the launcher");
         status = CRM_EX_FATAL;
     }
@@ -69,37 +121,59 @@ void crmd_quit(struct crmd *c, int status)
     c->ops.quit(c->arg, status);
 }
 
-/* Services of an earlier controller may run here, and this one has not joined yet (see former.c). */
-static bool former_may_run(const struct crmd *c)
+static void request_end(struct crmd *c, enum end_event event)
 {
-    return (c->settings.leaving || !c->settings.first_life) && !c->first_join_done;
+    static const char origin[] = "start_shutdown";
+
+    if (is_shutting_down(c)) {
+        log_err("Escalating shutdown");
+        fsa_prepend(c, C_SHUTDOWN, I_ERROR, NULL, origin);
+        return;
+    }
+    end_step(c, event);
+    if (is_shutting_down(c)) {
+        log_notice("Initiating controller shutdown sequence | limit=%ums",
+                   fsa_timer_period(c, CRMD_TIMER_ESCALATION));
+        fsa_append(c, C_SHUTDOWN, I_SHUTDOWN, NULL, origin);
+    } else {
+        log_notice("Joining before leaving: services of an earlier controller may run here");
+    }
+    fsa_timer_run(c, CRMD_TIMER_ESCALATION);
 }
 
 void start_shutdown(struct crmd *c)
 {
-    unsigned limit = fsa_timer_period(c, CRMD_TIMER_ESCALATION);
+    bool former_may_run = !c->settings.first_life || c->end.reason == END_REQUESTED_EARLY;
 
-    if (crmd_has(c, F_SHUTDOWN)) {
-        log_err("Escalating shutdown");
-        fsa_prepend(c, C_SHUTDOWN, I_ERROR, NULL, __func__);
-        return;
-    }
-    if (former_may_run(c)) {
-        log_notice("Joining before leaving: services of an earlier controller may run here");
-        c->leaves_after_join = true;
-        fsa_timer_run(c, CRMD_TIMER_ESCALATION);
-        return;
-    }
-    crmd_set_flag(c, F_SHUTDOWN);
-    log_notice("Initiating controller shutdown sequence | limit=%ums", limit);
-    fsa_append(c, C_SHUTDOWN, I_SHUTDOWN, NULL, __func__);
-    fsa_timer_run(c, CRMD_TIMER_ESCALATION);
+    request_end(c, former_may_run && !c->first_join_done ? ON_EARLY_REQUEST : ON_REQUEST);
 }
+
+void shut_down_with_launcher(struct crmd *c)
+{
+    c->end.signal_is_due = true;
+    request_end(c, ON_EARLY_REQUEST);
+}
+
+void shut_down_without_sbd(struct crmd *c)
+{
+    c->end.signal_is_due = true;
+    request_end(c, ON_NO_SBD);
+}
+
+void crmd_shutdown_signal(crmd_t *c)
+{
+    if (!c->stopped && !c->end.signal_is_due) {
+        start_shutdown(c);
+    }
+    c->end.signal_is_due = false;
+}
+
+/* ---- the attribute manager ---- */
 
 /* Not during a shutdown: pacemakerd would no longer replace an attribute manager that hangs. */
 bool attrd_await(struct crmd *c)
 {
-    if (crmd_has(c, F_SHUTDOWN) || c->attrd_is_missing || !c->ops.attr_pending(c->arg)) {
+    if (is_shutting_down(c) || c->attrd_is_missing || !c->ops.attr_pending(c->arg)) {
         return false;
     }
     fsa_timer_run(c, CRMD_TIMER_ATTRD);

@@ -26,23 +26,56 @@
 /* The input register. */
 enum crmd_flag {
     F_THE_DC = 1u << 0,
-    F_SHUTDOWN = 1u << 1,
-    F_STAYDOWN = 1u << 2,
-    F_READ_CONFIG = 1u << 3,
-    F_CIB_CONNECTED = 1u << 4,
-    F_PE_CONNECTED = 1u << 5,
-    F_TE_CONNECTED = 1u << 6,
-    F_LRM_CONNECTED = 1u << 7,
-    F_PE_REQUIRED = 1u << 8,
-    F_ST_REQUIRED = 1u << 9,
-    F_HAVE_CIB = 1u << 10,
-    F_CIB_ASKED = 1u << 11,
-    F_MEMBERSHIP = 1u << 12,
-    F_PEER_DATA = 1u << 13,
-    F_HA_CONNECTED = 1u << 14,
-    F_ESCALATED = 1u << 15, /* shutdown-escalation is over */
-    F_IN_RECOVERY = 1u << 16,
-    F_IPC_OPEN = 1u << 17,
+    F_READ_CONFIG = 1u << 1,
+    F_CIB_CONNECTED = 1u << 2,
+    F_PE_CONNECTED = 1u << 3,
+    F_TE_CONNECTED = 1u << 4,
+    F_LRM_CONNECTED = 1u << 5,
+    F_PE_REQUIRED = 1u << 6,
+    F_ST_REQUIRED = 1u << 7,
+    F_HAVE_CIB = 1u << 8,
+    F_CIB_ASKED = 1u << 9,
+    F_MEMBERSHIP = 1u << 10,
+    F_PEER_DATA = 1u << 11,
+    F_HA_CONNECTED = 1u << 12,
+    F_IN_RECOVERY = 1u << 13,
+    F_IPC_OPEN = 1u << 14,
+};
+
+/* Why the controller ends. The first reason stays. */
+enum end_reason {
+    END_NO_REASON,
+    END_REQUESTED,       /* by SIGTERM or a client */
+    END_REQUESTED_EARLY, /* the same before the first join, while an earlier controller's services may run */
+    END_NO_SBD,          /* this node must not run resources without a suitable sbd */
+    END_FORCED,          /* by an error, or by an order that this node has not asked for */
+};
+
+/* How far its end has come. base.c has the table. */
+enum end_phase {
+    PHASE_RUNNING,
+    PHASE_JOINING,      /* it joins first, because only a DC stops services in order (former.c) */
+    PHASE_JOIN_OVERDUE, /* shutdown-escalation has run out during that */
+    PHASE_SHUTDOWN,     /* it asks the DC for its shutdown, or stops */
+    PHASE_ESCALATED,    /* shutdown-escalation has run out: it no longer waits for its operations */
+    END_PHASES
+};
+
+enum end_event {
+    ON_REQUEST, /* also when the first join completes an early one */
+    ON_EARLY_REQUEST,
+    ON_NO_SBD,
+    ON_STOPPING,   /* the state machine has begun to shut down */
+    ON_ESCALATION, /* shutdown-escalation has run out */
+    END_EVENTS
+};
+
+/* Changed only in base.c (doc/design/departures.md). */
+struct crmd_end {
+    enum end_reason reason;
+    enum end_phase phase;
+    bool stays_down;    /* pacemakerd must not start another controller, however this one exits */
+    bool signal_is_due; /* the next SIGTERM repeats what is known, and is no second request */
 };
 
 struct crmd {
@@ -74,8 +107,7 @@ struct crmd {
     bool first_join_done;
     bool attrd_is_missing; /* nothing waits for the attribute manager until it answers again */
     bool attrd_is_needed;  /* an update is queued without which a DC must not go on */
-    bool leaves_after_join;
-    bool signal_expected; /* SIGTERM will say what is known already */
+    struct crmd_end end;
 
     int next_call;
     GHashTable *calls; /* CIB calls on their way: id -> struct cib_pending */
@@ -107,7 +139,14 @@ bool quit_without_attrd(struct crmd *c);
 void crmd_set_flag(struct crmd *c, unsigned flag);
 void crmd_clear_flag(struct crmd *c, unsigned flag);
 void crmd_quit(struct crmd *c, int status);
-void start_shutdown(struct crmd *c);
+void end_step(struct crmd *c, enum end_event event);
+void start_shutdown(struct crmd *c);          /* during a shutdown, this is an error that ends it at once */
+void shut_down_with_launcher(struct crmd *c); /* pacemakerd was stopping when it started this controller */
+void shut_down_without_sbd(struct crmd *c);
+void stay_down(struct crmd *c);
+bool is_shutting_down(const struct crmd *c); /* false while it still joins first */
+bool shutdown_is_escalated(const struct crmd *c);
+bool end_minds_former(const struct crmd *c); /* it must not leave an earlier controller's services running */
 
 /* ---- timers.c ---- */
 void fsa_timers_init(struct crmd *c);

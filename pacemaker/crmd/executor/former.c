@@ -113,6 +113,6 @@ void former_add(const struct crmd *c, xmlNode *resources)
  * Scenario: shutdown/last-node in the simulator. */
 bool former_overlooked(const struct crmd *c)
 {
-    return c->leaves_after_join && c->lrm->former_history == NULL &&
+    return end_minds_former(c) && c->lrm->former_history == NULL &&
            lrm_any_may_run(c->lrm->local, BY_LATEST_FINDING);
 }

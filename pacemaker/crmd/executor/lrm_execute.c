@@ -44,7 +44,7 @@ static const char *refusal(struct crmd *c, const struct exec_node *node, const x
     if (task == TASK_START) {
         c->lrm->sbd->before_start(c);
     }
-    if (crmd_has(c, F_SHUTDOWN) && task == TASK_START) {
+    if (is_shutting_down(c) && task == TASK_START) {
         FSA_INTERNAL(c, I_SHUTDOWN);
         return "Not attempting start due to shutdown in progress";
     }

@@ -561,7 +561,7 @@ xmlNode *history_node_state(struct crmd *c)
     xml_set(lrm, "id", c->uuid);
     resources = xml_add(lrm, "lrm_resources");
     dump_node(c, c->lrm->local, resources, dump_pending_beside);
-    if (c->leaves_after_join) {
+    if (end_minds_former(c)) {
         former_add(c, resources);
     }
     return xml_copy(state);

@@ -532,7 +532,7 @@ bool lrm_verify_stopped(struct crmd *c)
 
     cancel_all_recurring(c, node);
     pending = g_hash_table_size(node->pending);
-    if (pending && c->state != S_TERMINATE && !crmd_has(c, F_ESCALATED)) {
+    if (pending && c->state != S_TERMINATE && !shutdown_is_escalated(c)) {
         log_notice("%u pending executor operations at shutdown, waiting", pending);
         return false;
     }

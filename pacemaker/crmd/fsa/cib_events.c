@@ -101,7 +101,7 @@ static void mind_our_attributes(struct crmd *c, const xmlNode *patchset)
     if (removes_ours(c, patchset, all)) {
         log_notice("Our attributes were erased: having them written again");
         c->ops.attr_refresh(c->arg);
-    } else if (crmd_has(c, F_SHUTDOWN) && c->dc && removes_ours(c, patchset, "-shutdown']")) {
+    } else if (is_shutting_down(c) && c->dc && removes_ours(c, patchset, "-shutdown']")) {
         log_notice("Repeating the shutdown request to the DC (%s): it was lost", c->dc);
         send_shutdown_req(c);
     }

@@ -58,7 +58,7 @@ static void config_read_done(struct crmd *c, int call_id, int rc, const xmlNode 
     FSA_ERROR(c, I_ERROR);
     if (rc == -EACCES || rc == -PCMK_ERR_SCHEMA_VALIDATION) {
         log_err("The cluster is mis-configured - shutting down and staying down");
-        crmd_set_flag(c, F_STAYDOWN);
+        stay_down(c);
     }
 }
 

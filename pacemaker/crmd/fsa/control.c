@@ -62,8 +62,7 @@ void crmd_start(crmd_t *c)
     fsa_append(c, C_STARTUP, I_STARTUP, NULL, __func__);
     wishes_renew(c);
     if (c->settings.leaving) {
-        c->signal_expected = true;
-        start_shutdown(c);
+        shut_down_with_launcher(c);
     }
 }
 
@@ -213,19 +212,11 @@ void crmd_cluster_lost(crmd_t *c)
 
 /* ---- shutdown ---- */
 
-void crmd_shutdown_signal(crmd_t *c)
-{
-    if (!c->stopped && !c->signal_expected) {
-        start_shutdown(c);
-    }
-    c->signal_expected = false;
-}
-
 void act_shutdown_req(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
     log_info("Sending a shutdown request to the DC (%s)", text_or(c->dc, "not set"));
-    crmd_set_flag(c, F_SHUTDOWN);
+    end_step(c, ON_STOPPING);
     send_shutdown_req(c);
 }
 
@@ -239,7 +230,7 @@ void act_recover(struct crmd *c, const struct fsa_entry *entry)
 
 void act_shutdown(struct crmd *c, const struct fsa_entry *entry)
 {
-    crmd_set_flag(c, F_SHUTDOWN);
+    end_step(c, ON_STOPPING);
     if (crmd_has(c, F_CIB_CONNECTED) && !crmd_has(c, F_IN_RECOVERY)) {
         watchdog_leave_unmanaged(c);
         if (watchdog_is_recording(c)) {
@@ -316,7 +307,7 @@ void act_exit_0(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     log_info("Performing A_EXIT_0 - gracefully exiting the controller");
-    crmd_quit(c, watchdog_made_us_leave(c) ? CRM_EX_FATAL : CRM_EX_OK);
+    crmd_quit(c, c->end.reason == END_NO_SBD ? CRM_EX_FATAL : CRM_EX_OK);
 }
 
 void act_exit_1(struct crmd *c, const struct fsa_entry *entry)

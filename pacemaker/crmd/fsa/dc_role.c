@@ -25,9 +25,9 @@ void act_dc_release(struct crmd *c, const struct fsa_entry *entry)
 void act_dc_released(struct crmd *c, const struct fsa_entry *entry)
 {
     (void)entry;
-    bool leaves_busy = crmd_has(c, F_ESCALATED) && lrm_is_acting(c);
+    bool leaves_busy = shutdown_is_escalated(c) && lrm_is_acting(c);
 
-    if (crmd_has(c, F_SHUTDOWN) && !leaves_busy) {
+    if (is_shutting_down(c) && !leaves_busy) {
         xmlNode *update XML_AUTO = xml_new("status");
         peer_t *self = local_peer(c);
 

@@ -126,7 +126,7 @@ static void enter_state(struct crmd *c, enum fsa_state to, const struct fsa_entr
             c->machine->election_pops = 0;
             fence_cleanup_purge(c);
             recovery_forget_returned(c);
-            c->actions |= crmd_has(c, F_SHUTDOWN) ? A_SHUTDOWN_REQ : 0;
+            c->actions |= is_shutting_down(c) ? A_SHUTDOWN_REQ : 0;
             break;
         case S_POLICY_ENGINE:
             c->machine->election_pops = 0;
@@ -140,10 +140,10 @@ static void enter_state(struct crmd *c, enum fsa_state to, const struct fsa_entr
             break;
         case S_STOPPING:
         case S_TERMINATE:
-            crmd_set_flag(c, F_SHUTDOWN);
+            end_step(c, ON_STOPPING);
             break;
         case S_IDLE:
-            c->actions |= crmd_has(c, F_SHUTDOWN) ? A_SHUTDOWN_REQ : 0;
+            c->actions |= is_shutting_down(c) ? A_SHUTDOWN_REQ : 0;
             recheck_timer_run(c);
             recovery_at_rest(c);
             break;
@@ -161,7 +161,7 @@ static void change_state(struct crmd *c, const struct fsa_entry *entry)
     enum fsa_state to = fsa_next_state(entry->input, from);
 
     c->state = to;
-    if (to == S_STOPPING || crmd_has(c, F_SHUTDOWN)) {
+    if (to == S_STOPPING || is_shutting_down(c)) {
         c->actions &= ~STARTUP_ACTIONS;
     }
     if (to == from) {

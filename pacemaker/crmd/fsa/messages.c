@@ -334,7 +334,7 @@ static void handle_do_shutdown(struct crmd *c, const xmlNode *msg)
     const char *from = xml_get(msg, "src");
 
     if (crmd_has(c, F_THE_DC)) {
-        if (crmd_has(c, F_SHUTDOWN)) {
+        if (is_shutting_down(c)) {
             FSA_INTERNAL(c, I_STOP);
         } else if (same_name(from, c->name)) {
             log_err("Got a request to shut down from ourselves without having asked for it");
@@ -350,16 +350,16 @@ static void handle_do_shutdown(struct crmd *c, const xmlNode *msg)
                  c->dc);
         return;
     }
-    if (!crmd_has(c, F_SHUTDOWN) && c->settings.first_life && !lrm_has_begun(c)) {
+    if (!is_shutting_down(c) && c->settings.first_life && !lrm_has_begun(c)) {
         /* the attribute manager wrote it once more when the node had left */
         log_notice("%s ordered a shutdown that this node requested before its restart: joining again",
                    text_or(from, "The DC"));
         crmd_quit(c, CRM_EX_TEMPFAIL);
         return;
     }
-    if (!crmd_has(c, F_SHUTDOWN)) {
+    if (!is_shutting_down(c)) {
         log_err("The DC asked us to shut down although we did not request it, staying down");
-        crmd_set_flag(c, F_STAYDOWN);
+        stay_down(c);
     }
     FSA_INTERNAL(c, I_STOP);
 }
@@ -371,7 +371,7 @@ static void handle_join_offer(struct crmd *c, const xmlNode *msg, enum fsa_cause
     if (!feature_set_ok(version, OWN_FEATURE_SET)) {
         log_err("Local feature set %s is incompatible with the DC's (%s), staying down", OWN_FEATURE_SET,
                 version);
-        crmd_set_flag(c, F_STAYDOWN);
+        stay_down(c);
         crmd_quit(c, CRM_EX_FATAL);
         return;
     }

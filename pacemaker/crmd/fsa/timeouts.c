@@ -51,7 +51,7 @@ static void raise_timer_input(struct crmd *c, unsigned id)
  * leave. */
 static void escalation_popped(struct crmd *c)
 {
-    crmd_set_flag(c, F_ESCALATED);
+    end_step(c, ON_ESCALATION);
     if (lrm_is_acting(c) && crmd_has(c, F_HA_CONNECTED)) {
         XML_AUTO xmlNode *msg = message_request("noop", NULL, NULL, SYS_CRMD, SYS_CRMD, NULL);
 

@@ -160,7 +160,7 @@ void act_join_request(struct crmd *c, const struct fsa_entry *entry)
     expect_leaving_dc(c, offer);
     c->join->query_id = (int)join_id;
     replace_text(&c->join->mark_limit, election_is_foreign(offer) ? xml_get(offer, "crm_feature_set") : NULL);
-    if (c->leaves_after_join && !c->first_join_done) {
+    if (c->end.reason == END_REQUESTED_EARLY && !c->first_join_done) {
         c->join->query = former_query(c, NULL, former_known);
     } else {
         query_generation(c);
@@ -236,11 +236,11 @@ static void confirm(struct crmd *c, long long join_id)
     claims_report(c, msg);
     dc_version_introduce(msg);
     election_introduce(msg);
-    if (!c->first_join_done && !crmd_has(c, F_SHUTDOWN)) {
+    if (!c->first_join_done && !is_shutting_down(c)) {
         struct crmd_attr leaving = {"shutdown", NULL};
 
         c->first_join_done = true;
-        if (c->leaves_after_join) {
+        if (c->end.reason == END_REQUESTED_EARLY) {
             start_shutdown(c);
         } else {
             /* what an earlier controller wanted, and others still remember, would make us leave again */
@@ -271,7 +271,7 @@ void act_join_result(struct crmd *c, const struct fsa_entry *entry)
         log_err("Shutting down because %s rejected our join request (join-%lld)",
                 text_or(xml_get(msg, "src"), "the DC"), join_id);
         if (!election_is_foreign(msg) || generation_has(xml_get(msg, "version"), TRAIT_SYNC_POINTS)) {
-            crmd_set_flag(c, F_STAYDOWN);       /* these DCs refuse only for reasons that last */
+            stay_down(c);       /* these DCs refuse only for reasons that last */
         }
         FSA_ERROR(c, I_ERROR);
         return;

@@ -97,7 +97,7 @@ static xmlNode *dc_message(struct crmd *c, const char *task, const char *node)
     xmlNode *msg = message_request(task, NULL, node, SYS_CRMD, SYS_DC, NULL);
 
     xml_set_int(msg, "join_id", join_round(c));
-    xml_set_bool(msg, "dc-leaving", crmd_has(c, F_SHUTDOWN));
+    xml_set_bool(msg, "dc-leaving", is_shutting_down(c));
     election_introduce(msg);
     return msg;
 }

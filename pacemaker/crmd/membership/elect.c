@@ -238,7 +238,7 @@ void elect_if_complete(struct crmd *c)
 {
     struct presence presence = {c, 0, true};
 
-    if (c->state != S_PENDING || c->dc || crmd_has(c, F_SHUTDOWN)
+    if (c->state != S_PENDING || c->dc || is_shutting_down(c)
         || g_hash_table_size(c->members->announced) == 0) {
         return;
     }

@@ -179,7 +179,7 @@ static bool may_invoke(struct crmd *c, const struct fsa_entry *entry)
         return false;
     }
     if (!crmd_has(c, F_PE_CONNECTED)) {
-        if (crmd_has(c, F_SHUTDOWN)) {
+        if (is_shutting_down(c)) {
             log_err("Cannot shut down gracefully without the scheduler");
             FSA_INTERNAL(c, I_TERMINATE);
         } else {

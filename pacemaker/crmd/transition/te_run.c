@@ -345,7 +345,7 @@ void te_graph_complete(struct crmd *c)
     enum completion completion = graph->completion;
 
     if (completion == DONE_SHUTDOWN) {
-        if (crmd_has(c, F_SHUTDOWN)) {
+        if (is_shutting_down(c)) {
             FSA_INTERNAL(c, I_STOP);
         } else {
             log_err("We didn't ask to be shut down, yet the transition says so");

@@ -151,18 +151,14 @@ static enum sbd_disk own_disk(struct crmd *c)
 
 static void leave(struct crmd *c)
 {
-    if (crmd_has(c, F_SHUTDOWN)) {
+    if (is_shutting_down(c)) {
         return;
     }
     log_crit("Shutting down: this node must not run resources without a suitable sbd");
     if (c->quorate && !watchdog_may_be_armed(c)) {
         record(c, c->name, c->uuid, c->watchdog->sbd, own_disk(c)); /* there may be no later chance */
     }
-    c->watchdog->leaving = true;
-    /* what the last probes find is left to one more controller: former_overlooked() */
-    c->leaves_after_join = c->settings.first_life;
-    c->signal_expected = true;
-    start_shutdown(c);
+    shut_down_without_sbd(c);
 }
 
 static void warn_once(struct crmd *c)
@@ -186,13 +182,13 @@ static void enforce(struct crmd *c)
 
     warn_once(c);
     if (!must_leave(c)) {
-        w->exits_at_once = false;
+        w->was_required_late = false;
     } else if (runs_resources && is_exposed(c) && is_cut_off(c)) {
         log_crit("Quorum lost without a suitable sbd while peers count on the watchdog: panicking this host");
         c->ops.panic(c->arg);
     } else if (watchdog_may_be_armed(c)) {
         log_debug("sbd has ended: waiting to see whether the watchdog resets this node");
-    } else if (w->exits_at_once && !is_exposed(c)) {
+    } else if (w->was_required_late && !is_exposed(c)) {
         if (sbd_recorded(w->cib, c->name) == w->sbd || !c->quorate) {
             log_crit("Shutting down: stonith-watchdog-timeout is configured but sbd does not run; resources "
                      "are left as they are");
@@ -208,11 +204,6 @@ static void before_start(struct crmd *c)
     if (must_leave(c)) {
         leave(c);
     }
-}
-
-bool watchdog_made_us_leave(const struct crmd *c)
-{
-    return c->watchdog->leaving;
 }
 
 /* ---- records ---- */
@@ -548,7 +539,7 @@ static void take_configuration(struct crmd *c, const xmlNode *configuration)
     w->expected = c->name != NULL && is_expected(c, c->name);
     look_for_sbd(c);
     if (!was_asked && asks_for_sbd(c)) {
-        w->exits_at_once = w->sbd == SBD_NONE && lrm_has_begun(c);
+        w->was_required_late = w->sbd == SBD_NONE && lrm_has_begun(c);
     }
     reconsider_remotes(c, w->timeout_ms != old_timeout_ms);
 }
@@ -611,7 +602,7 @@ void watchdog_tick(struct crmd *c)
     g_hash_table_foreach(w->remotes, count_tick, NULL);
     w->joined_ticks = c->dc != NULL && c->first_join_done ? MIN(w->joined_ticks + 1, SETTLE_TICKS) : 0;
     w->pause_ticks -= w->pause_ticks > 0;
-    if (crmd_has(c, F_SHUTDOWN)) {
+    if (is_shutting_down(c)) {
         c->ops.wake_fsa(c->arg); /* watchdog_leave_self() may be waiting for the time to pass */
     }
     watchdog_review(c);

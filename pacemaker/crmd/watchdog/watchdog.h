@@ -24,7 +24,6 @@ void watchdog_tick(struct crmd *c);
 void watchdog_introduce(xmlNode *msg);
 void watchdog_peer_message(struct crmd *c, const char *sender, const xmlNode *msg);
 void watchdog_peer_left(struct crmd *c, const char *name);
-bool watchdog_made_us_leave(const struct crmd *c);
 /* This controller stops, and leaves remote nodes in maintenance ... */
 void watchdog_leave_unmanaged(struct crmd *c);
 /* ... or resources of its own node. False: it must wait, and the state machine is woken. */

@@ -232,7 +232,7 @@ void watchdog_leave_remote(struct crmd *c, const struct exec_node *node)
     if (remote == NULL || remote->sbd <= 0 || c->watchdog->cib == NULL) {
         return;
     }
-    bool is_on_request = remote->quits || crmd_has(c, F_SHUTDOWN);
+    bool is_on_request = remote->quits || is_shutting_down(c);
 
     if (c->quorate || is_on_request) {
         record_what_stays(c, node, NULL, remote->goes_down);

@@ -37,8 +37,9 @@ struct watchdog {
     bool expected;               /* this node is expected to self-fence */
     GHashTable *peers, *remotes; /* name -> struct contact */
     unsigned writes, pause_ticks, joined_ticks;
-    bool warned, leaving, exits_at_once;
-    bool has_left; /* this controller stops, and has recorded what stays on its node */
+    bool warned;
+    bool was_required_late; /* the options began to ask for sbd when resources ran here without one */
+    bool has_left;          /* this controller stops, and has recorded what stays on its node */
 };
 
 /* ---- watchdog.c ---- */
