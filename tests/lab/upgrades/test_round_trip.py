@@ -186,7 +186,8 @@ class RoundTrip(Migration):
     def check(self):
         said = [self.type(self.c.hosts[0], command) for command in guide("dpkg -x", 2)][-1]
         tap.note(said)
-        for wanted in ("ok +DC: node", "ok +schema: pacemaker-", "note +spelling: ", "ok +options: "):
+        spelling = "note +spelling: " if self.origin.packages == DEBIANS else "ok +spelling: "
+        for wanted in ("ok +DC: node", "ok +schema: pacemaker-", spelling, "ok +options: "):
             expect(re.search("(?m)^" + wanted, said), "no line " + wanted)
 
     def move_next(self, left, installation):
