@@ -55,10 +55,21 @@ uint32_t pe_timeout_ms(pe_sched *s, pe_rsc *r, const char *task); /* of one that
 
 /* ---- history ---- */
 
-int pe_sorted_history(pe_sched *s, xmlNode *lrm_rsc, xmlNode ***out); /* oldest first; arena */
-void pe_history_limits(pe_sched *s, xmlNode **ops, int n, int *start, int *stop);
-uint32_t pe_op_interval(const xmlNode *op);
-bool pe_maskable_probe(const xmlNode *op);
+/* One <lrm_resource>. Its entries are read as upstream reads them (ENTRY_AS_UPSTREAM). */
+struct pe_history {
+    xmlNode *xml;
+    const char *rsc; /* its id, or NULL */
+    int n;
+    const struct history_entry *entries; /* in the order of the CIB */
+    /* pe_sort_history() sets the rest. */
+    const struct history_entry **by_age; /* oldest first */
+    int start; /* the place there of the last start, or else of what shows that there was one; or -1 */
+    int stop;  /* of the last stop that the agent has answered, or -1 */
+};
+struct pe_history pe_read_history(pe_sched *s, const xmlNode *lrm_rsc);
+void pe_sort_history(pe_sched *s, struct pe_history *history);
+/* It has found that the resource cannot run on the node, which counts as "stopped". */
+bool pe_maskable_probe(const struct history_entry *entry);
 
 /* ---- digests of operations ---- */
 

@@ -28,6 +28,7 @@ typedef struct pe_ordering pe_ordering;
 typedef struct pe_colocation pe_colocation;
 typedef struct pe_location pe_location;
 typedef struct pe_ticket pe_ticket;
+struct history_entry;
 
 /* ---- small containers ---- */
 
@@ -135,6 +136,7 @@ enum pe_multiple { MULTIPLE_STOP_START, MULTIPLE_STOP_ONLY, MULTIPLE_BLOCK, MULT
 struct pe_op {
     xmlNode *xml;
     const char *id, *name;
+    enum pcmk_task task;
     const char *role_text;
     uint32_t interval;              /* ms */
     bool enabled;
@@ -408,6 +410,7 @@ struct pe_input {
 
 struct pe_failed_op {
     xmlNode *xml;                   /* the history entry */
+    const struct history_entry *entry;
     const char *node, *rsc_id;
     const char *key_rsc;            /* the resource its operation key names, NULL: the key is invalid */
 };
@@ -517,7 +520,7 @@ struct pe_sched {
     struct pe_private *priv;
 };
 
-/* Unpack only: nodes, resources, status. Never NULL except out of memory. */
+/* Unpack only: nodes, resources, status. Never NULL. */
 pe_sched *pe_unpack(const struct pe_input *input);
 /* Reads the constraints, too, for those that only look at a cluster; pe_decide() does it by itself. */
 void pe_unpack_constraints(pe_sched *s);
@@ -579,7 +582,8 @@ const char *pe_attr(const pe_node *n, const char *name);
 /* Fail count of r on node; PE_FC_EFFECTIVE honours failure-timeout,
  * PE_FC_FILLERS adds those of contained resources. */
 enum { PE_FC_EFFECTIVE = 1, PE_FC_FILLERS = 2 };
-int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags, xmlNode *op);
+int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags,
+                  const struct history_entry *op);
 bool pe_is_banned_by_start(pe_sched *s, const pe_rsc *r, const pe_node *node); /* by one that has failed */
 /* The id without an instance number; valid until the working set is freed. */
 const char *pe_base_name(pe_sched *s, const char *id);

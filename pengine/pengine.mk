@@ -11,11 +11,12 @@ pengine_libpengine_a_SOURCES = \
 	pengine/model/lookup.c pengine/model/messages.c pengine/model/options.c pengine/model/nodes.c \
 	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
 	pengine/model/ordering_list.c pengine/model/actions.c pengine/model/fence_request.c \
-	pengine/model/op_config.c pengine/model/digests.c \
+	pengine/model/histories.c pengine/model/op_config.c pengine/model/digests.c \
 	pengine/unpack/history.h pengine/unpack/unpack.h pengine/unpack/node_config.c \
 	pengine/unpack/remote_nodes.c pengine/unpack/resources.c pengine/unpack/group.c \
 	pengine/unpack/clone.c pengine/unpack/bundle.c pengine/unpack/status.c pengine/unpack/history.c \
 	pengine/unpack/history_apply.c pengine/unpack/history_find.c pengine/unpack/history_migration.c \
+	pengine/unpack/history_step.c \
 	pengine/unpack/history_order.c pengine/unpack/failures.c pengine/unpack/constraint_check.c \
 	pengine/unpack/tags.c pengine/unpack/location.c pengine/unpack/colocation.c \
 	pengine/unpack/ordering.c pengine/unpack/tickets.c pengine/unpack/devices.c \

@@ -35,6 +35,7 @@ static void prepare(pe_sched *s, const struct pe_input *input)
     p->expanded = g_hash_table_new(g_direct_hash, g_direct_equal);
     p->ops = g_hash_table_new(g_direct_hash, g_direct_equal);
     p->tags = g_hash_table_new(g_str_hash, g_str_equal);
+    p->histories = g_hash_table_new(g_direct_hash, g_direct_equal);
     p->failed_keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     p->scratch = xml_new("scratch");
     p->config = xml_first(s->cib, "configuration");
@@ -291,35 +292,34 @@ pe_sched *pe_schedule(const struct pe_input *input)
     return s;
 }
 
+static void free_tables(struct pe_private *p)
+{
+    GHashTable *tables[] = {
+        p->rsc_ids, p->rsc_hnames, p->node_names, p->node_ids, p->singletons, p->ids, p->expanded, p->ops,
+        p->tags, p->histories, p->history_index, p->failed_keys, p->override,
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(tables); i++) {
+        if (tables[i] != NULL) {
+            g_hash_table_destroy(tables[i]);
+        }
+    }
+}
+
 void pe_free(pe_sched *s)
 {
-    struct pe_private *p;
-    GHashTable *tables[11];
-
     if (s == NULL) {
         return;
     }
-    p = s->priv;
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         if (s->nodes.v[i]->digests != NULL) {
             g_hash_table_destroy(s->nodes.v[i]->digests);
         }
     }
-    memcpy(tables,
-           ((GHashTable *[]){p->rsc_ids, p->rsc_hnames, p->node_names, p->node_ids, p->singletons, p->ids,
-                             p->expanded, p->ops, p->tags, p->history, p->failed_keys}),
-           sizeof(tables));
-    for (size_t i = 0; i < 11; i++) {
-        if (tables[i] != NULL) {
-            g_hash_table_destroy(tables[i]);
-        }
-    }
-    if (p->override != NULL) {
-        g_hash_table_destroy(p->override);
-    }
-    g_free(p->link_keys);
-    g_free(p->link_flags);
-    xml_free(p->scratch);
+    free_tables(s->priv);
+    g_free(s->priv->link_keys);
+    g_free(s->priv->link_flags);
+    xml_free(s->priv->scratch);
     xml_free(s->graph);
     pe_arena_free(s->arena);
 }

@@ -121,16 +121,21 @@ static inline bool transition_key_is_from(const struct transition_key *key, cons
 
 /* Which key's transition came first? *order is negative for a, and 0 when both are of the same one.
  * False: that is not known. */
+static inline bool transition_key_order(const struct transition_key *a, const struct transition_key *b,
+                                        int *order)
+{
+    *order = a->transition < b->transition ? -1 : a->transition > b->transition;
+    return transition_key_is_from(a, b->uuid) ||
+           (*order != 0 && transition_uuid_is_marked(a->uuid) && transition_uuid_is_marked(b->uuid));
+}
+
+/* The same for texts, which may be no keys. */
 static inline bool transition_keys_in_order(const char *text_a, const char *text_b, int *order)
 {
     struct transition_key a, b;
 
-    if (!transition_key_parse(text_a, &a) || !transition_key_parse(text_b, &b)) {
-        return false;
-    }
-    *order = a.transition < b.transition ? -1 : a.transition > b.transition;
-    return transition_key_is_from(&a, b.uuid) ||
-           (*order != 0 && transition_uuid_is_marked(a.uuid) && transition_uuid_is_marked(b.uuid));
+    return transition_key_parse(text_a, &a) && transition_key_parse(text_b, &b) &&
+           transition_key_order(&a, &b, order);
 }
 
 #endif

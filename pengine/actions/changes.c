@@ -1,9 +1,7 @@
 /* Differences between what ran and what is configured now. */
-#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/time_format.h"
 #include "pacemaker/common/text.h"
 #include "pengine/actions/actions.h"
-#include "pengine/unpack/history.h"
 
 struct named {
     pe_rsc *r;
@@ -52,12 +50,18 @@ static const char *interval_words(pe_sched *s, uint32_t ms)
     return s->priv->last_interval;
 }
 
-static void cancel_entry(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *n, xmlNode *op)
+/* A demotion that keeps earlier digests shows the running service's parameters, as a start does. */
+static const char *task_of_digests(const struct history_entry *op)
 {
-    pe_action *a = pe_schedule_cancel(s, r, task, interval, n, NULL);
+    return entry_keeps_digests(op) ? task_name(TASK_START) : op->task_text;
+}
 
-    (void)interval_words(s, interval);
-    pe_table_add(s, &a->meta, "call-id", xml_get(op, "call-id"));
+static void cancel_entry(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
+{
+    pe_action *a = pe_schedule_cancel(s, r, task_of_digests(op), op->interval_ms, n, NULL);
+
+    (void)interval_words(s, op->interval_ms);
+    pe_table_add(s, &a->meta, "call-id", xml_get(op->xml, "call-id"));
     pe_order_full(s, NULL, r, pe_key(s, r, TASK_STOP), NULL, NULL, NULL, a, LF_SEQ);
 }
 
@@ -86,21 +90,29 @@ void pe_schedule_reload(pe_sched *s, pe_rsc *r, pe_node *n)
     pe_order_full(s, NULL, NULL, NULL, a, r, pe_key(s, r, TASK_DEMOTE), NULL, LF_SEQ | LF_CANCELS);
 }
 
-/* The task that has to run anew when the parameters of this one changed. */
-static const char *task_to_repeat(const char *task, uint32_t interval)
+/* Whether the entry has the parameters with which the service runs. */
+static bool stands_for_start(const struct history_entry *op)
 {
-    return interval == 0 && (strcmp(task, "monitor") == 0 || strcmp(task, "migrate_from") == 0 ||
-                             strcmp(task, "promote") == 0) ? "start" : task;
+    return op->interval_ms == 0 && (op->task == TASK_START || op->task == TASK_MONITOR ||
+                                    op->task == TASK_MIGRATE_FROM || op->task == TASK_PROMOTE ||
+                                    entry_keeps_digests(op));
 }
 
-static void force_restart(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval)
+/* The task that has to run anew when the parameters of this one changed. */
+static const char *task_to_repeat(const struct history_entry *op)
 {
+    return stands_for_start(op) ? task_name(TASK_START) : task_of_digests(op);
+}
+
+static void force_restart(pe_sched *s, pe_rsc *r, const struct history_entry *op)
+{
+    const char *task = task_to_repeat(op);
+    uint32_t interval = op->interval_ms;
     pe_action *a;
 
     if (interval == 0 && r->upset == UPSET_NONE) {
         r->upset = UPSET_PARAMETERS;
     }
-    task = task_to_repeat(task, interval);
     a = pe_action_get(s, r, pe_key_op(s, r, task, interval), task, NULL, false, "its definition changed");
     pe_action_reason(s, a, "resource definition change", true);
 }
@@ -114,7 +126,7 @@ static void reschedule(pe_sched *s, pe_rsc *r, const char *task, uint32_t interv
     a->flags |= AF_RESCHEDULE;
 }
 
-static bool only_secret(pe_sched *s, const struct pe_digest *d, xmlNode *op)
+static bool only_secret(pe_sched *s, const struct pe_digest *d, const xmlNode *op)
 {
     const char *secure = xml_get(op, "op-secure-digest");
 
@@ -122,53 +134,47 @@ static bool only_secret(pe_sched *s, const struct pe_digest *d, xmlNode *op)
            pe_digest_matches(s, secure, d->secure, &d->secure_params);
 }
 
-/* A demotion that keeps earlier digests shows the running service's parameters, as a start does. */
-static const char *task_of_digests(const xmlNode *op)
-{
-    return entry_keeps_digests(op) ? "start" : xml_get(op, "operation");
-}
-
-static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
+static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
 {
     const char *task = task_of_digests(op);
-    uint32_t interval = pe_op_interval(op);
+    uint32_t interval = op->interval_ms;
     struct pe_digest *d;
 
     if (interval > 0 && pe_find_op(r, task, interval, false) == NULL) {
         if (s->stop_orphan_actions) {
-            cancel_entry(s, r, task, interval, n, op);
+            cancel_entry(s, r, n, op);
         }
         return true;
     }
     d = pe_digest_compare(s, r, op, n);
-    if (only_secret(s, d, op)) {
+    if (only_secret(s, d, op->xml)) {
         pe_message(s, PE_TOLD, __func__, "Only 'private' parameters to %s-interval %s for %s on %s changed: "
-                   "%s", interval_words(s, interval), task_to_repeat(task, interval), r->id, n->name,
-                   xml_get(op, "transition-magic"));
+                   "%s", interval_words(s, interval), task_to_repeat(op), r->id, n->name,
+                   xml_get(op->xml, "transition-magic"));
         return false;
     }
     switch (d->rc) {
         case DIGEST_MATCH:
             return false;
         case DIGEST_RESTART:
-            force_restart(s, r, task, interval);
+            force_restart(s, r, op);
             pe_trigger_unfencing(s, r, n, "Device parameters changed", NULL);
             return true;
         default:
             if (interval > 0) {
                 reschedule(s, r, task, interval, n);
-            } else if (pe_op_restart_digest(s, op) != NULL) {
+            } else if (pe_op_restart_digest(s, op->xml) != NULL) {
                 pe_trigger_unfencing(s, r, n, "Device parameters changed (reload)", NULL);
                 pe_schedule_reload(s, r, n);
             } else {
-                force_restart(s, r, task, interval);
+                force_restart(s, r, op);
                 pe_trigger_unfencing(s, r, n, "Device parameters changed", NULL);
             }
             return true;
     }
 }
 
-static void check_entry(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
+static void check_entry(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
 {
     if (entry_changed(s, r, n, op) && pe_fail_count(s, r, n, NULL, PE_FC_EFFECTIVE, NULL) != 0) {
         pe_clear_failcount(s, r, n, "action definition changed");
@@ -208,7 +214,7 @@ static bool agent_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc, 
     return changed;
 }
 
-static void defer(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
+static void defer(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
 {
     struct pe_private *p = s->priv;
 
@@ -218,10 +224,9 @@ static void defer(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
     p->deferred[p->n_deferred++] = (struct pe_deferred_check){r, n, op, true};
 }
 
-static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc)
+static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, struct pe_history *history)
 {
-    int count, start, stop;
-    xmlNode **ops;
+    xmlNode *lrm_rsc = history->xml;
 
     if (r->orphan) {
         if (!pe_is_anonymous_clone(pe_top(r)) && !pe_shadows_replica(s, r, n)) {
@@ -238,26 +243,23 @@ static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc)
     if (agent_changed(s, r, n, lrm_rsc, true)) {
         pe_schedule_cleanup(s, r, n, false);
     }
-    count = pe_sorted_history(s, lrm_rsc, &ops);
-    pe_history_limits(s, ops, count, &start, &stop);
-    if (start < stop) {
+    pe_sort_history(s, history);
+    if (history->start < history->stop) {
         return;
     }
-    for (int i = start < 0 ? 0 : start; i < count; i++) {
-        const char *task = task_of_digests(ops[i]);
-        uint32_t interval = pe_op_interval(ops[i]);
+    for (int i = MAX(history->start, 0); i < history->n; i++) {
+        const struct history_entry *op = history->by_age[i];
 
-        if (task == NULL) {
+        if (op->task_text == NULL) {
             continue;
         }
-        if (interval > 0 && (r->maint || n->maintenance)) {
-            cancel_entry(s, r, task, interval, n, ops[i]);
-        } else if (interval > 0 || strcmp(task, "monitor") == 0 || strcmp(task, "start") == 0 ||
-                   strcmp(task, "promote") == 0 || strcmp(task, "migrate_from") == 0) {
+        if (op->interval_ms > 0 && (r->maint || n->maintenance)) {
+            cancel_entry(s, r, n, op);
+        } else if (op->interval_ms > 0 || stands_for_start(op)) {
             if (pe_needs_uname_addr(r)) {
-                defer(s, r, n, ops[i]);
+                defer(s, r, n, op);
             } else {
-                check_entry(s, r, n, ops[i]);
+                check_entry(s, r, n, op);
             }
         }
     }
@@ -317,21 +319,20 @@ void pe_check_configuration(pe_sched *s)
     index_names(s, names, &s->resources);
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
-        xmlNode *list = xml_first(xml_first(n->state, "lrm"), "lrm_resources");
-        struct history_prefetch prefetched = {0};
 
         if (!n->maintenance && !pe_node_available(n, 0, false)) {
             continue;
         }
-        xml_foreach(lrm_rsc, list, "lrm_resource") {
-            const char *id = xml_id(lrm_rsc);
+        const struct pe_history_vec *histories = pe_histories(s, n->state);
 
-            history_prefetch(&prefetched, lrm_rsc);
-            if (id == NULL || xml_first(lrm_rsc, NULL) == NULL) {
+        for (uint32_t k = 0; k < histories->n; k++) {
+            struct pe_history *history = histories->v[k];
+
+            if (history->rsc == NULL || (history->n == 0 && xml_first(history->xml, NULL) == NULL)) {
                 continue;
             }
-            for (struct named *m = g_hash_table_lookup(names, id); m != NULL; m = m->next) {
-                check_history(s, m->r, n, lrm_rsc);
+            for (struct named *m = g_hash_table_lookup(names, history->rsc); m != NULL; m = m->next) {
+                check_history(s, m->r, n, history);
             }
         }
     }

@@ -6,7 +6,6 @@
 #include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/config/left_running.h"
 #include "pengine/actions/actions.h"
-#include "pengine/unpack/history.h"
 
 /* ---- what a claim names ---- */
 
@@ -68,16 +67,17 @@ static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
 static const char *latest_name(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
     const char *plain = pe_config_id(s, r), *name = plain;
+    const struct pe_history_vec *histories = pe_histories(s, n->state);
     struct history_entry latest = {0};
 
-    xml_foreach(history, xml_first(xml_first(n->state, "lrm"), "lrm_resources"), "lrm_resource") {
-        const char *id = xml_id(history) != NULL ? xml_id(history) : "";
+    for (uint32_t i = 0; i < histories->n; i++) {
+        const char *id = text_or(histories->v[i]->rsc, "");
 
         if (strcmp(pe_base_name(s, id), plain) != 0) {
             continue;
         }
-        xml_foreach(op, history, "lrm_rsc_op") {
-            const struct history_entry entry = entry_of(op);
+        pe_foreach_entry(op, histories->v[i]) {
+            const struct history_entry entry = entry_strictly(op);
 
             if (entry.transition >= 0 && (latest.xml == NULL || entry_is_later(&entry, &latest))) {
                 latest = entry;
@@ -100,7 +100,7 @@ static const char *present_name(pe_sched *s, const char *claimed, const pe_rsc *
     if (r == NULL || !is_anonymous(r)) {
         return claimed;
     }
-    const struct history_entry last = entry_latest(pe_history_of(s, n->name, claimed));
+    const struct history_entry last = pe_latest_entry(pe_history_on(s, n->name, claimed));
 
     runs_as_claimed = pe_runs_on(r, n) &&
                       (last.xml != NULL ? entry_shows(&last) != SHOWS_STOPPED : same_text(r->hname, claimed));
@@ -121,7 +121,7 @@ static const char *name_of_claim(pe_sched *s, const xmlNode *claim, const pe_nod
     if (r != NULL && !r->orphan) {
         return name;
     }
-    return xml_first(pe_history_of(s, n->name, name), "lrm_rsc_op") != NULL ? name : NULL;
+    return pe_history_on(s, n->name, name)->n > 0 ? name : NULL;
 }
 
 /* The history of an offline host can keep a connection, and so its node, as an orphan. */
@@ -166,9 +166,9 @@ void pe_report_misnamed_claims(pe_sched *s)
  * 2. The result of the start is lost, as with a controller that dies, so the probe is the latest entry.
  * 3. To believe that probe would start a second copy. Only a result of a later request counts.
  * Scenario: only_a_later_result_answers_a_claim. */
-static bool is_later_than(const xmlNode *op, const xmlNode *claim)
+static bool is_later_than(const struct history_entry *op, const xmlNode *claim)
 {
-    const struct history_entry entry = entry_of(op);
+    const struct history_entry entry = entry_strictly(op);
     int requested = entry.transition, claimed = xml_int_or(claim, "transition", 0);
 
     if (entry.status == EXEC_PENDING) {
@@ -181,9 +181,8 @@ static bool is_later_than(const xmlNode *op, const xmlNode *claim)
     }
     /* Within the claim's own transition, the monitor for the claimed role begins after the claimed action. */
     if (requested == claimed && entry.interval_ms > 0) {
-        int expected = pe_op_target_rc(op);
-
-        return expected == OCF_RUNNING_PROMOTED || (expected == OCF_OK && !claim_is_for_promotion(claim));
+        return op->expected == OCF_RUNNING_PROMOTED ||
+               (op->expected == OCF_OK && !claim_is_for_promotion(claim));
     }
     return requested > claimed;
 }
@@ -192,9 +191,9 @@ static bool is_later_than(const xmlNode *op, const xmlNode *claim)
  * 2. The transition is aborted before the monitor has shown the role again.
  * 3. The instance seems unpromoted, so another could be promoted. Only a call after the reload counts.
  * Scenario: a_reload_does_not_hide_a_promoted_instance. */
-static bool is_hidden_by_reload(const xmlNode *op)
+static bool is_hidden_by_reload(const struct pe_history *history, const struct history_entry *op)
 {
-    const struct history_entry entry = entry_of(op), latest = entry_latest(op->parent);
+    const struct history_entry entry = entry_strictly(op), latest = pe_latest_entry(history);
 
     return latest.task == TASK_START && !entry_is_later(&entry, &latest);
 }
@@ -203,13 +202,13 @@ static bool is_hidden_by_reload(const xmlNode *op)
  * 2. Its recurring monitor fails before the probe is sent, so no probe follows.
  * 3. A plain error names no role, and the instance seems unpromoted. That result does not count either.
  * Scenario: a_failed_monitor_does_not_hide_a_promoted_instance. */
-static bool hides_role(const xmlNode *op)
+static bool hides_role(const struct pe_history *history, const struct history_entry *op)
 {
-    const struct history_entry entry = entry_of(op);
+    const struct history_entry entry = entry_strictly(op);
     bool names_role = entry.status == EXEC_DONE && rc_names_role(entry.rc);
 
-    return is_hidden_by_reload(op) ||
-           (entry.interval_ms > 0 && !names_role && entry_latest(op->parent).xml == NULL);
+    return is_hidden_by_reload(history, op) ||
+           (entry.interval_ms > 0 && !names_role && pe_latest_entry(history).xml == NULL);
 }
 
 /* The history gives the resource a state there, and is later than the claim.
@@ -224,8 +223,10 @@ static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, cons
     if (!pe_known_on(r, n)) {
         return false;
     }
-    xml_foreach(op, pe_history_of(s, n->name, name), "lrm_rsc_op") {
-        if (is_later_than(op, claim) && !(claim_is_for_promotion(claim) && hides_role(op))) {
+    const struct pe_history *history = pe_history_on(s, n->name, name);
+
+    pe_foreach_entry(op, history) {
+        if (is_later_than(op, claim) && !(claim_is_for_promotion(claim) && hides_role(history, op))) {
             return true;
         }
     }
@@ -244,8 +245,10 @@ static pe_node *open_source(pe_sched *s, const xmlNode *claim)
     if (source == NULL) {
         return NULL;
     }
-    xml_foreach(op, pe_history_of(s, source->name, xml_get(claim, "rsc")), "lrm_rsc_op") {
-        if (claim_migration_ended(op, xml_int_or(claim, "transition", 0))) {
+    const struct pe_history *history = pe_history_on(s, source->name, xml_get(claim, "rsc"));
+
+    pe_foreach_entry(op, history) {
+        if (claim_migration_ended(entry_strictly(op), xml_int_or(claim, "transition", 0))) {
             return NULL;
         }
     }

@@ -116,7 +116,7 @@ static bool is_unmet_guest(const pe_node *n)
 /* The cluster has not booted the machine on that host, so services may have outlasted the status in it. */
 static bool was_found(pe_sched *s, const pe_rsc *machine, const pe_node *host)
 {
-    const struct history_entry last = entry_latest(pe_history_of(s, host->name, machine->id));
+    const struct history_entry last = pe_latest_entry(pe_history_on(s, host->name, machine->id));
 
     return pe_runs_on(machine, host) && last.task != TASK_START;
 }

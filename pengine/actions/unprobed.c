@@ -3,7 +3,6 @@
  * A refresh, a cleanup or a new controller erases what a host knew of a connection or a container, while the
  * node behind it goes on running resources. So the cluster looks before it recovers anything. */
 #include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/config/history_entry.h"
 #include "pengine/actions/actions.h"
 
 /* ---- a container that runs without a connection ---- */
@@ -415,10 +414,8 @@ static bool is_unmet(pe_sched *s, const pe_node *n)
         return true;
     }
     const pe_node *host = pe_current(machine, NULL, NULL);
-    const struct history_entry last =
-        entry_latest(host != NULL ? pe_history_of(s, host->name, machine->id) : NULL);
 
-    return last.task == TASK_MONITOR;
+    return host != NULL && pe_latest_entry(pe_history_on(s, host->name, machine->id)).task == TASK_MONITOR;
 }
 
 /* The probe itself, or the first start of the connection to its node. That start aborts the transition if it

@@ -3,8 +3,6 @@
 
 #include "pacemaker/common/config/agent_output.h"
 
-#define RC_NOT_INSTALLED 5
-
 static void check_here(struct adviser *a, const pe_rsc *r, const pe_node *n)
 {
     const struct advice_host *host = a->host;
@@ -44,21 +42,18 @@ static void check_here(struct adviser *a, const pe_rsc *r, const pe_node *n)
 
 static void check_history(struct adviser *a, const struct history *h)
 {
-    const xmlNode *last = NULL;
+    struct history_entry last = entry_of(NULL);
     const char *id = configured_id(h->rsc);
-    int newest = 0;
 
-    xml_foreach(entry, h->xml, "lrm_rsc_op") {
-        int call = xml_int_or(entry, "call-id", 0);
+    xml_foreach(op, h->xml, "lrm_rsc_op") {
+        const struct history_entry entry = entry_of(op);
 
-        if (call > newest && !same_text(xml_get(entry, "operation"), "stop")) {
+        if (entry.call_id > last.call_id && entry.task != TASK_STOP) {
             last = entry;
-            newest = call;
         }
     }
-    if (xml_int_or(last, "rc-code", 0) == RC_NOT_INSTALLED && !pe_bundled(h->rsc) &&
-        may_run_on(a, h->rsc, h->node)) {
-        g_autofree char *output = output_of_history(last);
+    if (last.rc == OCF_NOT_INSTALLED && !pe_bundled(h->rsc) && may_run_on(a, h->rsc, h->node)) {
+        g_autofree char *output = output_of_history(last.xml);
         const char *said = output != NULL ? words(a, ": \"%.*s\"", (int)strcspn(output, "\n"), output) : "";
 
         advise(a, "agent-missing", id, cure(a, REMEDY_REFRESH, .resource = id, .node = h->node->name),

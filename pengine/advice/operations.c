@@ -207,24 +207,32 @@ static void check_unit(struct adviser *a, pe_rsc *r)
     check_unit_time(a, r, "stop", unit.stop_ms);
 }
 
-static void check_duration(struct adviser *a, pe_rsc *r, const pe_node *n, const xmlNode *entry)
+static bool is_tunable(pe_rsc *r, const struct history_entry *entry)
 {
-    static const char *const names[] = {"start", "stop", "promote", "demote", "monitor", NULL};
-    const char *name = xml_get(entry, "operation");
-    uint64_t took = xml_get_unsigned(entry, "exec-time");
-    /* An operation that has failed or hung does not show that more time would help. */
-    bool has_succeeded =
-        entry_shown_status(entry) == EXEC_DONE &&
-        entry_of(entry).rc == transition_key_target_rc(xml_get(entry, "transition-key"), OCF_OK);
+    switch (entry->task) {
+    case TASK_MONITOR:
+        return entry->interval_ms > 0 && pe_find_op(r, entry->task_text, entry->interval_ms, false) != NULL;
+    case TASK_START:
+    case TASK_STOP:
+    case TASK_PROMOTE:
+    case TASK_DEMOTE: return entry->interval_ms == 0;
+    default: return false;
+    }
+}
 
-    if (took < 1000 || name == NULL || !g_strv_contains(names, name) || !has_succeeded) {
+static void check_duration(struct adviser *a, pe_rsc *r, const pe_node *n, const xmlNode *op)
+{
+    const struct history_entry entry = entry_of(op);
+    const char *name = entry.task_text;
+    uint32_t interval = entry.interval_ms;
+    uint64_t took = xml_get_unsigned(op, "exec-time");
+    /* An operation that has failed or hung does not show that more time would help. */
+    bool has_succeeded = entry_shown_status(op) == EXEC_DONE && entry.rc == entry.expected;
+
+    if (took < 1000 || !has_succeeded || !is_tunable(r, &entry)) {
         return;
     }
-    uint32_t interval = pe_op_interval(entry);
-    bool tunable = same_text(name, "monitor") ? interval > 0 && pe_find_op(r, name, interval, false) != NULL
-                                              : interval == 0;
-
-    if (tunable && took * 100 >= timeout_of(a, r, name, interval) * NEAR_TIMEOUT_PERCENT) {
+    if (took * 100 >= timeout_of(a, r, name, interval) * NEAR_TIMEOUT_PERCENT) {
         uint64_t rounded = (took + 500) / 1000 * 1000;
 
         report_timeout(a, "near-timeout", r, name, interval, 2 * rounded,

@@ -71,7 +71,7 @@ static bool is_unit(const pe_rsc *r, const char *output)
 /* What a monitor finds may have happened right after the monitor before. */
 static long long earliest_cause(const struct pe_failed_op *failed)
 {
-    return xml_int_or(failed->xml, "last-rc-change", 0) - (long long)(pe_op_interval(failed->xml) / 1000);
+    return xml_int_or(failed->xml, "last-rc-change", 0) - (long long)(failed->entry->interval_ms / 1000);
 }
 
 static const char *unit_log_command(pe_sched *s, const struct pe_failed_op *failed, const pe_rsc *r)
@@ -99,7 +99,7 @@ static const char *unit_lines(const diagnosis_t *d, const struct pe_failed_op *f
         .agent = r->type,
         .since = earliest_cause(failed) - DATE_SLACK_S,
         .until = began + took_ms / 1000 + 2, /* both were rounded down */
-        .has_ended = same_text(xml_get(failed->xml, "operation"), "monitor"),
+        .has_ended = failed->entry->task == TASK_MONITOR,
     };
 
     return d->unit_lines != NULL && run.since > 0 ? d->unit_lines(d->unit_lines_arg, &run) : NULL;
@@ -217,7 +217,7 @@ static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_fail
     struct diagnosis_failure failure = {
         .resource = name_of(s, clause.rsc),
         .node = failed->node,
-        .task = task_word(task, pe_op_interval(failed->xml)),
+        .task = task_word(task, failed->entry->interval_ms),
         .output = output != NULL ? pe_strdup(s, output) : NULL,
         .at = xml_int_or(failed->xml, "last-rc-change", 0),
         .is_cause = is_cause,
@@ -241,7 +241,7 @@ static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_fail
 /* A probe that only says "not installed" is usual on a node that is not meant for the resource. */
 static bool is_worth_telling(const struct pe_failed_op *failed)
 {
-    return !pe_maskable_probe(failed->xml);
+    return !pe_maskable_probe(failed->entry);
 }
 
 void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const pe_rsc *r, const pe_node *n)

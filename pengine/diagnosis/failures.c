@@ -24,38 +24,36 @@ bool failure_concerns(pe_sched *s, const struct pe_failed_op *failed, const pe_r
     return is_within(which, r) || which->container == r || (!r->unique && pe_top(which) == pe_top(r));
 }
 
-static const char *result_text(const xmlNode *op)
+static const char *result_text(const struct history_entry *op)
 {
-    int status = entry_shown_status(op);
+    enum exec_status status = entry_shown_status(op->xml);
 
-    return status != 0 ? exec_status_str(status) : ocf_exit_str(pe_history_rc(op));
+    return status != EXEC_DONE ? exec_status_str(status) : ocf_exit_str(op->rc);
 }
 
-static enum pe_why kind_of_failure(const xmlNode *op, const char *task)
+static enum pe_why kind_of_failure(const struct history_entry *op)
 {
-    if (pe_history_rc(op) == OCF_NOT_INSTALLED) {
-        g_autofree char *output = output_of_history(op);
+    if (op->rc == OCF_NOT_INSTALLED) {
+        g_autofree char *output = output_of_history(op->xml);
 
         /* some agents say that of a mistake in their service's settings */
-        return output != NULL && !same_text(task, "monitor") ? WHY_NOT_INSTALLED_WITH_OUTPUT
-                                                             : WHY_NOT_INSTALLED;
+        return output != NULL && op->task != TASK_MONITOR ? WHY_NOT_INSTALLED_WITH_OUTPUT : WHY_NOT_INSTALLED;
     }
-    if (same_text(task, "monitor")) {
-        return pe_op_interval(op) == 0 ? WHY_PROBE : WHY_MONITOR_FAILED;
+    switch (op->task) {
+    case TASK_MONITOR: return entry_is_probe(op) ? WHY_PROBE : WHY_MONITOR_FAILED;
+    case TASK_START: return WHY_START_FAILED;
+    case TASK_STOP: return WHY_STOP_FAILED;
+    default: return same_text(op->task_text, "asyncmon") ? WHY_REPORTED_FAILED : WHY_OPERATION_FAILED;
     }
-    return same_text(task, "start")      ? WHY_START_FAILED
-           : same_text(task, "stop")     ? WHY_STOP_FAILED
-           : same_text(task, "asyncmon") ? WHY_REPORTED_FAILED
-                                         : WHY_OPERATION_FAILED;
 }
 
 struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed)
 {
-    const char *task = text_or(xml_get(failed->xml, "operation"), "operation");
     const char *words = text_or(xml_get(failed->xml, "exit-reason"), "");
-    struct clause clause = {kind_of_failure(failed->xml, task), .rsc = pe_rsc_by_id(s, failed->rsc_id),
+    struct clause clause = {kind_of_failure(failed->entry), .rsc = pe_rsc_by_id(s, failed->rsc_id),
                             .node = pe_node_by_name(s, failed->node), .failed = failed,
-                            .value = same_text(task, "promote") ? "promotion" : task};
+                            .value =
+                                failed->entry->task == TASK_PROMOTE ? "promotion" : failed->entry->task_text};
 
     if (words[0] != '\0') {
         const char *meaning = unit_verdict_meaning(clause.rsc, words);
@@ -63,7 +61,7 @@ struct clause failure_clause(pe_sched *s, const struct pe_failed_op *failed)
         clause.evidence = words;
         clause.detail = meaning != NULL ? pe_printf(s, " (%s)", meaning) : NULL;
     } else {
-        clause.detail = pe_printf(s, " (%s)", result_text(failed->xml));
+        clause.detail = pe_printf(s, " (%s)", result_text(failed->entry));
     }
     return in_present(s, clause);
 }
@@ -103,7 +101,7 @@ static const char *when_to_forget(struct inquiry *q, const pe_rsc *r)
     for (guint i = 0; i < failures->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
 
-        if (same_text(xml_get(failed->xml, "operation"), "stop")) {
+        if (failed->entry->task == TASK_STOP) {
             return failures->len == 1 ? WHEN_FIXED ", and it is stopped there for certain"
                                       : WHEN_FIXED ", and what has failed to stop is stopped for certain";
         }
@@ -131,7 +129,8 @@ void offer_cleanup(struct inquiry *q, const pe_rsc *r)
 
 bool failure_is_recovered(const struct pe_failed_op *failed)
 {
-    const struct history_entry failure = entry_of(failed->xml), latest = entry_latest(failed->xml->parent);
+    const struct history_entry failure = entry_strictly(failed->entry),
+                               latest = entry_latest(failed->xml->parent);
 
     return latest.xml != NULL && entry_is_later(&latest, &failure) && latest.task != TASK_STOP &&
            !entry_is_failure(&latest);
@@ -162,7 +161,7 @@ static bool tell_failures(struct inquiry *q, const pe_rsc *r, const pe_node *n, 
             !is_out_of_reach(q->s, failed)) {
             /* a cleanup leaves the probes alone that count as "not running" */
             offer(q, when_to_forget(q, clause.rsc),
-                  pe_maskable_probe(failed->xml) ? REMEDY_REFRESH : REMEDY_CLEANUP,
+                  pe_maskable_probe(failed->entry) ? REMEDY_REFRESH : REMEDY_CLEANUP,
                   .resource = name_of(q->s, clause.rsc));
         }
     }
@@ -330,7 +329,7 @@ static bool last_stop_failed(diagnosis_t *d, const pe_rsc *r, const pe_node *n)
     for (guint i = 0; i < failures->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
 
-        if (same_text(xml_get(failed->xml, "operation"), "stop") && failure_concerns(d->s, failed, r, n)) {
+        if (failed->entry->task == TASK_STOP && failure_concerns(d->s, failed, r, n)) {
             const struct history_entry latest = entry_latest(failed->xml->parent);
 
             if (latest.task == TASK_STOP && entry_shows(&latest) != SHOWS_STOPPED) {

@@ -27,7 +27,7 @@ static bool has_failed_before(diagnosis_t *d, const pe_action *a)
     for (guint i = 0; i < failures->len; i++) {
         const struct pe_failed_op *failed = g_ptr_array_index(failures, i);
 
-        if (same_text(xml_get(failed->xml, "operation"), task_name(a->task)) &&
+        if (a->task != TASK_OTHER && failed->entry->task == a->task &&
             failure_concerns(d->s, failed, a->rsc, a->node)) {
             return true;
         }

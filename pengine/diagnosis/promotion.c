@@ -23,7 +23,7 @@ struct clause promotion_cause(pe_sched *s, const pe_rsc *instance, const pe_node
 /* Only the agent knows why it has set no score, or a negative one. The log of one node is enough. */
 static void offer_log_of_instance(struct inquiry *q, const pe_rsc *leaf, const pe_node *n)
 {
-    const xmlNode *op = entry_latest(pe_history_of(q->s, n->name, text_or(leaf->hname, leaf->id))).xml;
+    const xmlNode *op = pe_latest_entry(pe_history_on(q->s, n->name, text_or(leaf->hname, leaf->id))).xml;
 
     if (op != NULL && pe_runs_on(leaf, n)) {
         offer_agent_log(q, op, n);

@@ -49,15 +49,15 @@ const char *pe_fence_reason(pe_sched *s, const pe_action *a)
 
 const char *pe_chosen_on_fail(pe_sched *s, pe_rsc *r, const struct pe_failed_op *failed)
 {
-    const char *task = xml_get(failed->xml, "operation");
+    const struct history_entry *entry = failed->entry;
     enum pcmk_role role;
 
-    if (task == NULL || pe_maskable_probe(failed->xml)) {
+    if (pe_maskable_probe(entry)) {
         return NULL;
     }
-    enum pe_on_fail on_fail = pe_op_on_fail(s, r, task, pe_op_interval(failed->xml), task, &role);
+    enum pe_on_fail on_fail = pe_entry_on_fail(s, r, entry, &role);
 
-    if (same_text(task, "stop") && (on_fail == ONFAIL_FENCE || !s->stonith_enabled)) { /* the defaults */
+    if (entry->task == TASK_STOP && (on_fail == ONFAIL_FENCE || !s->stonith_enabled)) { /* the defaults */
         return NULL;
     }
     return on_fail == ONFAIL_FENCE ? "fence" : on_fail == ONFAIL_BLOCK ? "block" : NULL;

@@ -1,6 +1,5 @@
 /* Digests of operation parameters: has the configuration changed since an
  * operation ran? (scheduler input §13) */
-#include "pacemaker/common/config/history_entry.h"
 #include "pengine/model/pe.h"
 
 #include <ctype.h>
@@ -131,7 +130,7 @@ static const char *secure_digest(pe_sched *s, pe_rsc *r, const struct pe_table *
     return pe_params_digest(s, &t);
 }
 
-const char *pe_op_restart_digest(pe_sched *s, xmlNode *op)
+const char *pe_op_restart_digest(pe_sched *s, const xmlNode *op)
 {
     const char *forced = s->priv->override == NULL ? NULL : g_hash_table_lookup(s->priv->override, op);
 
@@ -139,7 +138,7 @@ const char *pe_op_restart_digest(pe_sched *s, xmlNode *op)
 }
 
 static struct pe_digest *calculate(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
-                                   xmlNode *entry, const struct pe_table *overrides)
+                                   const xmlNode *entry, const struct pe_table *overrides)
 {
     struct pe_digest *d = pe_alloc(s, sizeof(*d));
     struct pe_table params = {0}, extra = {0};
@@ -211,7 +210,7 @@ struct pe_digest *pe_digest_now(pe_sched *s, pe_rsc *r, const char *task, uint32
 }
 
 static struct pe_digest *digest_of(pe_sched *s, pe_rsc *r, const char *task, uint32_t interval, pe_node *node,
-                                   xmlNode *entry)
+                                   const xmlNode *entry)
 {
     GHashTable *cache = node->digests;
     struct pe_digest *first, *d;
@@ -231,7 +230,7 @@ static struct pe_digest *digest_of(pe_sched *s, pe_rsc *r, const char *task, uin
     return d;
 }
 
-static void judge(pe_sched *s, struct pe_digest *d, xmlNode *op)
+static void judge(pe_sched *s, struct pe_digest *d, const xmlNode *op)
 {
     const char *restart = pe_op_restart_digest(s, op), *all = xml_get(op, "op-digest");
 
@@ -252,9 +251,11 @@ static void judge(pe_sched *s, struct pe_digest *d, xmlNode *op)
 /* The cache holds what was calculated for the first entry of a task, as upstream's does. That entry may be a
  * failure, which does not say which parameters need a restart. So a verdict that leads to a reload is always
  * taken from the entry's own digests. */
-static struct pe_digest *compare_as(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node, const char *task)
+static struct pe_digest *compare_as(pe_sched *s, pe_rsc *r, const struct history_entry *entry, pe_node *node,
+                                    const char *task)
 {
-    struct pe_digest *d = digest_of(s, r, task != NULL ? task : "", pe_op_interval(op), node, op);
+    const xmlNode *op = entry->xml;
+    struct pe_digest *d = digest_of(s, r, task != NULL ? task : "", entry->interval_ms, node, op);
 
     judge(s, d, op);
     bool allows_reload = d->interval == 0 && (d->rc == DIGEST_ALL || d->rc == DIGEST_UNKNOWN);
@@ -271,13 +272,13 @@ static struct pe_digest *compare_as(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node
 
 /* The digests that a demotion keeps are those of a promotion, a probe or a reload, which is recorded as a
  * start. Each of these operations can have parameters of its own, so any of them may match. */
-struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node)
+struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, const struct history_entry *op, pe_node *node)
 {
     static const char *const earlier[] = {"promote", "monitor", "start"};
     struct pe_digest *best = NULL;
 
     if (!entry_keeps_digests(op)) {
-        return compare_as(s, r, op, node, xml_get(op, "operation"));
+        return compare_as(s, r, op, node, op->task_text);
     }
     for (size_t i = 0; i < G_N_ELEMENTS(earlier); i++) {
         struct pe_digest *d = compare_as(s, r, op, node, earlier[i]);

@@ -1,7 +1,5 @@
-/* Finding things: elements by id, history by node and resource, resources and nodes by name. */
+/* Finding things: elements by id, resources and nodes by name. */
 #include "pengine/model/pe.h"
-
-#include <ctype.h>
 
 static char ambiguous;
 
@@ -104,57 +102,6 @@ void pe_unpack_table(pe_sched *s, xmlNode *parent, const char *tag, struct rule_
     if (ctx->next_change != 0) {
         pe_note_recheck(s, ctx->next_change);
     }
-}
-
-/* Node names are compared in lower case in this index. */
-static void history_key(char *out, size_t size, const char *node, const char *rsc)
-{
-    size_t i = 0;
-
-    for (; node[i] != '\0' && i + 2 < size; i++) {
-        out[i] = (char)tolower((unsigned char)node[i]);
-    }
-    snprintf(out + i, size - i, "\n%s", rsc);
-}
-
-static void index_history(pe_sched *s)
-{
-    s->priv->history = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    xml_foreach(state, s->priv->status, "node_state") {
-        const char *name = xml_get(state, "uname");
-        xmlNode *list = xml_first(xml_first(state, "lrm"), "lrm_resources");
-
-        if (name == NULL) {
-            continue;
-        }
-        xml_foreach(rsc, list, "lrm_resource") {
-            struct pe_history *h, *other;
-            const char *id = xml_id(rsc);
-            char key[1024];
-
-            if (id == NULL) {
-                continue;
-            }
-            h = pe_alloc(s, sizeof(*h));
-            history_key(key, sizeof(key), name, id);
-            other = g_hash_table_lookup(s->priv->history, key);
-            *h = (struct pe_history){.next_same = other, .node = name, .rsc = id, .xml = rsc};
-            g_hash_table_replace(s->priv->history, g_strdup(key), h);
-        }
-    }
-}
-
-xmlNode *pe_history_of(pe_sched *s, const char *node, const char *rsc)
-{
-    struct pe_history *h;
-    char key[1024];
-
-    if (s->priv->history == NULL) {         /* few clusters have something to look up */
-        index_history(s);
-    }
-    history_key(key, sizeof(key), node, rsc);
-    h = g_hash_table_lookup(s->priv->history, key);
-    return h == NULL || h->next_same != NULL ? NULL : h->xml;
 }
 
 pe_node *pe_node_by_id(const pe_sched *s, const char *id)

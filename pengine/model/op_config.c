@@ -315,10 +315,8 @@ enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint
     return result;
 }
 
-/* The history records milliseconds. */
-uint32_t pe_op_interval(const xmlNode *op)
+enum pe_on_fail pe_entry_on_fail(pe_sched *s, pe_rsc *r, const struct history_entry *entry,
+                                 enum pcmk_role *fail_role)
 {
-    long long ms = int_parse(xml_get(op, "interval"), 0);
-
-    return ms < 0 ? 0 : ms > UINT32_MAX ? UINT32_MAX : (uint32_t)ms;
+    return pe_op_on_fail(s, r, entry->task_text, entry->interval_ms, entry->task_text, fail_role);
 }

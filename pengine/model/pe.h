@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/config/nvsets.h"
 #include "pacemaker/common/config/rules.h"
 #include "pacemaker/common/score.h"
@@ -123,15 +124,13 @@ struct pe_ordering {
 struct pe_deferred_check {
     pe_rsc *rsc;
     pe_node *node;
-    xmlNode *op;
+    const struct history_entry *op;
     bool active;                     /* type "active", else "last failure" */
 };
 
-struct pe_history {                  /* one lrm_resource */
-    struct pe_history *next_same;    /* another one for the same node and resource */
-    const char *node, *rsc;
-    xmlNode *xml;
-    struct pe_history *hash_next;
+struct pe_history_vec {
+    struct pe_history **v;
+    uint32_t n, cap;
 };
 
 struct pe_private {
@@ -142,7 +141,8 @@ struct pe_private {
     GHashTable *expanded;                    /* element -> element with its template */
     GHashTable *ops;                         /* element -> struct pe_ops */
     GHashTable *tags;                        /* id of a template or tag -> struct pe_tag */
-    GHashTable *history;                     /* "node\nrsc" -> struct pe_history */
+    GHashTable *histories;                   /* node_state -> struct pe_history_vec */
+    GHashTable *history_index;               /* "node\nrsc" -> struct pe_history */
     GHashTable *failed_keys;                 /* "key\nnode" -> itself */
     GHashTable *override;                    /* history entry -> op-restart-digest in force */
     uint64_t *link_keys;                     /* (first serial, then serial) -> flags, open addressing */
@@ -157,7 +157,7 @@ struct pe_private {
     struct {
         struct pe_late_history {
             pe_node *node;
-            xmlNode *lrm_rsc;
+            struct pe_history *history;
         } *v;
         uint32_t n, cap;
     } late;                                  /* histories read when more is known */
@@ -223,8 +223,15 @@ struct rule_context pe_rule_context(pe_sched *s);
 void pe_note_recheck(pe_sched *s, int64_t when);
 void pe_unpack_table(pe_sched *s, xmlNode *parent, const char *tag, struct rule_context *ctx, bool overwrite,
                      struct pe_table *table);
-/* The only lrm_resource of r on that node; NULL when there is none or several. */
-xmlNode *pe_history_of(pe_sched *s, const char *node, const char *rsc);
+
+/* ---- histories.c ---- */
+const struct pe_history_vec *pe_histories(pe_sched *s, const xmlNode *state);   /* state may be NULL */
+/* The only history of that resource on that node. If there is none or several: one without xml or entries. */
+const struct pe_history *pe_history_on(pe_sched *s, const char *node, const char *rsc);
+#define pe_foreach_entry(entry, history)                                                                     \
+    for (const struct history_entry *entry = (history)->entries; entry < (history)->entries + (history)->n;  \
+         entry++)
+struct history_entry pe_latest_entry(const struct pe_history *history);         /* as entry_latest() */
 
 /* ---- options.c ---- */
 void pe_unpack_options(pe_sched *s);
@@ -357,14 +364,17 @@ void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority
 /* ---- op_config.c ---- */
 enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval,
                               const char *op_task, enum pcmk_role *fail_role);
+/* What the configuration wants when the operation of that entry fails. */
+enum pe_on_fail pe_entry_on_fail(pe_sched *s, pe_rsc *r, const struct history_entry *entry,
+                                 enum pcmk_role *fail_role);
 struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval);
 /* Adds the operation's meta-attributes, as they are on that node (NULL: none in particular). */
 void pe_op_meta(pe_sched *s, pe_rsc *r, pe_node *node, const struct pe_opcfg *c, struct pe_table *meta);
 struct pe_op *pe_find_op(pe_rsc *r, const char *name, uint32_t interval, bool include_disabled);
 
 /* ---- digests.c ---- */
-const char *pe_op_restart_digest(pe_sched *s, xmlNode *op);
-struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, xmlNode *op, pe_node *node);
+const char *pe_op_restart_digest(pe_sched *s, const xmlNode *op);
+struct pe_digest *pe_digest_compare(pe_sched *s, pe_rsc *r, const struct history_entry *op, pe_node *node);
 struct pe_digest *pe_fence_digest(pe_sched *s, pe_rsc *r, const char *agent, pe_node *node);
 const char *pe_params_digest(pe_sched *s, const struct pe_table *params);
 bool pe_digest_matches(pe_sched *s, const char *recorded, const char *digest, const struct pe_table *params);

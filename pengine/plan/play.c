@@ -50,7 +50,7 @@ static bool is_done(const pe_action *a)
 
 static bool is_deed(const pe_action *a)
 {
-    return is_done(a) && a->rsc != NULL && (rehearsal_is_move(a->task_text) || a->task == TASK_RELOAD);
+    return is_done(a) && a->rsc != NULL && (rehearsal_is_move(a->task) || a->task == TASK_RELOAD);
 }
 
 static const pe_node *host_of(const pe_action *a)
@@ -351,7 +351,7 @@ static void forget_stopped(struct player *p, const struct step *step)
     for (guint i = 0; i < probes->len; i++) {
         const struct probe *probe = &g_array_index(probes, struct probe, i);
         const char *name = text_or(probe->rsc->hname, probe->rsc->id);
-        const xmlNode *known = pe_history_of(p->plan->model, probe->node->name, name);
+        const xmlNode *known = pe_history_on(p->plan->model, probe->node->name, name)->xml;
 
         if (!pe_runs_on(probe->rsc, probe->node) && known != NULL &&
             xmlChildElementCount((xmlNode *)known) > 1) {

@@ -26,19 +26,17 @@ GPtrArray *primitives_in(const pe_sched *s, const char *id)
  * needs it to know that a restart is due. What is older than that start does not count. */
 static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
-    xmlNode *history = (xmlNode *)pe_history_of(s, n->name, text_or(r->hname, r->id)), **entries = NULL;
-    int start = 0, stop = 0;
-
-    if (!pe_runs_on(r, n) || history == NULL) {
+    if (!pe_runs_on(r, n)) {
         return false;
     }
-    int count = pe_sorted_history(s, history, &entries);
+    struct pe_history history = *pe_history_on(s, n->name, text_or(r->hname, r->id));
 
-    pe_history_limits(s, entries, count, &start, &stop);
-    for (int i = MAX(start, 0); i < count; i++) {
-        bool has_digest = xml_get(entries[i], "op-digest") != NULL && pe_op_interval(entries[i]) == 0;
+    pe_sort_history(s, &history);
+    for (int i = MAX(history.start, 0); i < history.n; i++) {
+        const struct history_entry *entry = history.by_age[i];
+        bool has_digest = xml_get(entry->xml, "op-digest") != NULL && entry->interval_ms == 0;
 
-        if (has_digest && pe_digest_compare(s, (pe_rsc *)r, entries[i], (pe_node *)n)->rc != DIGEST_MATCH) {
+        if (has_digest && pe_digest_compare(s, (pe_rsc *)r, entry, (pe_node *)n)->rc != DIGEST_MATCH) {
             return true;
         }
     }

@@ -174,7 +174,7 @@ void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now)
     for (guint i = 0; i < probes->len; i++) {
         const struct probe *probe = &g_array_index(probes, struct probe, i);
         const char *name = text_or(probe->rsc->hname, probe->rsc->id);
-        const xmlNode *history = pe_history_of(s, probe->node->name, name);
+        const xmlNode *history = pe_history_on(s, probe->node->name, name)->xml;
 
         concern(p, probe->rsc);
         if (history != NULL) {
@@ -206,7 +206,7 @@ static const char *pending_operation(const progress_t *p, pe_sched *s)
         xml_foreach(history, pe_clean(n) ? histories_of(n) : NULL, "lrm_resource") {
             const xmlNode *entry = xml_find(history, "lrm_rsc_op", "op-status", "-1");
 
-            if (entry != NULL && pe_op_interval(entry) == 0 &&
+            if (entry != NULL && entry_read(entry, ENTRY_AS_UPSTREAM).interval_ms == 0 &&
                 is_concerned(p, pe_rsc_by_id(s, xml_id(history)))) {
                 return plan_text(p->plan, "The %s of %s on %s is under way.",
                                  text_or(xml_get(entry, "operation"), "operation"), xml_id(history), n->name);
@@ -285,7 +285,7 @@ static bool has_old_history(progress_t *p, pe_sched *s)
     g_hash_table_iter_init(&iter, p->histories);
     while (g_hash_table_iter_next(&iter, &key, &old)) {
         g_auto(GStrv) names = g_strsplit(key, " ", 2);
-        const xmlNode *history = pe_history_of(s, names[0], names[1]);
+        const xmlNode *history = pe_history_on(s, names[0], names[1])->xml;
         g_autofree char *text = history != NULL ? xml_text(history) : NULL;
 
         if (!same_text(text, old)) {

@@ -6,11 +6,6 @@
 
 /* ---- failures ---- */
 
-static bool is_probe_entry(const xmlNode *op)
-{
-    return is_probe(task_named(xml_get(op, "operation")), pe_op_interval(op));
-}
-
 /* r may be collective, and n NULL for any node. */
 bool trace_failure(struct trace *t, const pe_rsc *r, const pe_node *n)
 {
@@ -25,7 +20,7 @@ bool trace_failure(struct trace *t, const pe_rsc *r, const pe_node *n)
             task = same_text(task, "asyncmon") ? "external check" : task;
             trace_cause(t, (struct clause){WHY_OPERATION_FAILED, .rsc = failed,
                                            .node = pe_node_by_name(t->s, f->node),
-                                           .value = is_probe_entry(f->xml) ? "probe" : task});
+                                           .value = entry_is_probe(f->entry) ? "probe" : task});
             return true;
         }
     }
@@ -227,7 +222,7 @@ static void trace_found_copies(struct trace *t, const pe_rsc *r)
 
     for (uint32_t i = 0; i < r->running.n; i++) {
         const char *node = r->running.v[i]->name;
-        struct history_entry latest = entry_latest(pe_history_of(t->s, node, text_or(r->hname, r->id)));
+        struct history_entry latest = pe_latest_entry(pe_history_on(t->s, node, text_or(r->hname, r->id)));
 
         if (latest.task == TASK_MONITOR) {
             g_ptr_array_add(nodes, (char *)node);

@@ -209,7 +209,7 @@ static bool has_been_executed(pe_sched *s, const struct reason *earlier, const p
     if (same_text(earlier->plan, "move") || same_text(earlier->plan, "stop")) {
         return false; /* or it would not be there */
     }
-    struct history_entry latest = entry_latest(pe_history_of(s, a->node->name, history_name(s, a->rsc)));
+    struct history_entry latest = pe_latest_entry(pe_history_on(s, a->node->name, history_name(s, a->rsc)));
 
     return (latest.task == TASK_START || latest.task == TASK_PROMOTE) &&
            latest.transition >= earlier->transition;

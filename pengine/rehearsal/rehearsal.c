@@ -11,16 +11,10 @@
 
 /* ---- durations ---- */
 
-static const char *const moves[] = {"start", "stop", "promote", "demote", "migrate_to", "migrate_from"};
-
-bool rehearsal_is_move(const char *task)
+bool rehearsal_is_move(enum pcmk_task task)
 {
-    for (size_t i = 0; task != NULL && i < G_N_ELEMENTS(moves); i++) {
-        if (strcmp(task, moves[i]) == 0) {
-            return true;
-        }
-    }
-    return false;
+    return task == TASK_START || task == TASK_STOP || task == TASK_PROMOTE || task == TASK_DEMOTE ||
+           task_is_migration(task);
 }
 
 /* All instances of a clone share their durations. */
@@ -29,14 +23,14 @@ char *rehearsal_duration_key(const char *rsc, const char *task)
     return g_strdup_printf("%.*s %s", (int)rsc_id_length(rsc), rsc, task);
 }
 
-static void record_durations(rehearsal_t *r, const xmlNode *history)
+static void record_durations(rehearsal_t *r, const struct pe_history *history)
 {
-    xml_foreach(op, history, "lrm_rsc_op") {
-        const char *task = xml_get(op, "operation");
-        int64_t ms = int_parse(xml_get(op, "exec-time"), 0);
+    pe_foreach_entry(op, history) {
+        bool counts = rehearsal_is_move(op->task) && op->rc == OCF_OK && history->rsc != NULL;
+        int64_t ms = counts ? int_parse(xml_get(op->xml, "exec-time"), 0) : 0;
 
-        if (ms > 0 && rehearsal_is_move(task) && pe_history_rc(op) == 0 && xml_id(history) != NULL) {
-            char *key = rehearsal_duration_key(xml_id(history), task);
+        if (ms > 0) {
+            char *key = rehearsal_duration_key(history->rsc, op->task_text);
             gpointer known = g_hash_table_lookup(r->durations, key);
 
             g_hash_table_replace(
@@ -51,17 +45,16 @@ static void record_durations(rehearsal_t *r, const xmlNode *history)
 /* Most of a large status says that a resource was looked for on a node and is not there. Without it the same
  * is decided, in a fraction of the time, when nothing is probed. Promotion scores count only where an
  * instance was probed. */
-static bool says_little(const rehearsal_t *r, const xmlNode *history)
+static bool says_little(const rehearsal_t *r, const struct pe_history *history)
 {
-    const xmlNode *op = xml_first(history, "lrm_rsc_op");
-    bool only = op != NULL && xml_next(op, "lrm_rsc_op") == NULL && xml_id(history) != NULL;
+    const struct history_entry *op = history->entries;
     const pe_rsc *rsc;
 
-    if (!only || g_strcmp0(xml_get(op, "operation"), "monitor") != 0 || pe_history_rc(op) != 7 ||
-        entry_status(op) != EXEC_DONE) {
+    if (history->n != 1 || history->rsc == NULL || op->task != TASK_MONITOR || op->rc != OCF_NOT_RUNNING ||
+        entry_strictly(op).status != EXEC_DONE) {
         return false;
     }
-    rsc = pe_rsc_by_id(r->present, xml_id(history));
+    rsc = pe_rsc_by_id(r->present, history->rsc);
     return rsc != NULL && !rsc->is_conn && pe_outer(rsc)->variant <= PE_GROUP;
 }
 
@@ -81,19 +74,19 @@ static bool is_needless(const char *attribute)
     return false;
 }
 
-static void add_history(const rehearsal_t *r, xmlNode *list, const xmlNode *original)
+static void add_history(const rehearsal_t *r, xmlNode *list, const struct pe_history *original)
 {
     xmlNode *history = xml_add(list, "lrm_resource");
 
-    xml_copy_attrs(history, original);
-    xml_foreach(op, original, "lrm_rsc_op") {
-        bool all = !r->as_configured || pe_history_rc(op) != 0;
+    xml_copy_attrs(history, original->xml);
+    pe_foreach_entry(op, original) {
+        bool all = !r->as_configured || op->rc != OCF_OK;
         xmlNode *entry = xml_add(history, "lrm_rsc_op");
         xmlAttr *last = NULL;
 
-        for (const xmlAttr *a = op->properties; a != NULL; a = a->next) {
+        for (const xmlAttr *a = op->xml->properties; a != NULL; a = a->next) {
             if (all || !is_needless((const char *)a->name)) {
-                xml_append_attr(entry, &last, (const char *)a->name, xml_get(op, (const char *)a->name));
+                xml_append_attr(entry, &last, (const char *)a->name, xml_attr_value(a));
             }
         }
     }
@@ -101,6 +94,7 @@ static void add_history(const rehearsal_t *r, xmlNode *list, const xmlNode *orig
 
 static void add_state(rehearsal_t *r, const xmlNode *original)
 {
+    const struct pe_history_vec *histories = pe_histories(r->present, original);
     xmlNode *state = xml_add(r->states, "node_state");
 
     xml_copy_attrs(state, original);
@@ -114,7 +108,9 @@ static void add_state(rehearsal_t *r, const xmlNode *original)
         lrm = xml_add(state, "lrm");
         xml_copy_attrs(lrm, part);
         list = xml_add(lrm, "lrm_resources");
-        xml_foreach(history, xml_first(part, "lrm_resources"), "lrm_resource") {
+        for (uint32_t i = 0; i < histories->n; i++) {
+            const struct pe_history *history = histories->v[i];
+
             record_durations(r, history);
             if (!says_little(r, history)) {
                 add_history(r, list, history);

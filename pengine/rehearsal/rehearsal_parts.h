@@ -107,7 +107,7 @@ struct rehearsal {
 
 bool failure_loses(const struct rehearsal_failure *what, const char *node);
 /* Whether a task starts, stops, moves or changes the role of a resource. */
-bool rehearsal_is_move(const char *task);
+bool rehearsal_is_move(enum pcmk_task task);
 /* The key in durations; to g_free(). All instances of a clone share theirs. */
 char *rehearsal_duration_key(const char *rsc, const char *task);
 

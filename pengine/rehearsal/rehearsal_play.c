@@ -66,15 +66,15 @@ static void touch(const rehearsal_t *r, const char *node)
 static void on_event(void *arg, const struct pe_event *event)
 {
     struct attempt *a = arg;
+    enum pcmk_task task = task_named(event->task);
 
     touch(a->r, event->node);
     a->latest = MAX(a->latest, a->elapsed + event->done);
     if (event->kind == PE_EVENT_FENCING) {
         a->moved = g_hash_table_add(a->fenced, g_strdup(event->node)) || a->moved;
-    } else if (event->kind == PE_EVENT_RESOURCE && rehearsal_is_move(event->task)) {
+    } else if (event->kind == PE_EVENT_RESOURCE && rehearsal_is_move(task)) {
         struct step step = {g_strdup(event->rsc), a->elapsed + event->done,
-                            strcmp(event->task, "start") == 0 || strcmp(event->task, "promote") == 0 ||
-                                strcmp(event->task, "migrate_from") == 0};
+                            task == TASK_START || task == TASK_PROMOTE || task == TASK_MIGRATE_FROM};
 
         a->moved = true;
         g_array_append_val(a->steps, step);

@@ -124,7 +124,7 @@ static void note_move(void *arg, const struct pe_event *event)
 {
     bool *moved = arg;
 
-    *moved = *moved || (event->kind == PE_EVENT_RESOURCE && rehearsal_is_move(event->task));
+    *moved = *moved || (event->kind == PE_EVENT_RESOURCE && rehearsal_is_move(task_named(event->task)));
 }
 
 xmlNode *settled_copy(const struct rehearsal_input *input)

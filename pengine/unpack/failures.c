@@ -1,8 +1,6 @@
 /* Fail counts and the expiry of failures. */
 #include "config.h"
 #include "pengine/unpack/unpack.h"
-#include "pacemaker/common/config/op_result.h"
-#include "pacemaker/common/config/history_entry.h"
 
 #include <ctype.h>
 #include <regex.h>
@@ -122,32 +120,31 @@ static void collect_failures(pe_sched *s, pe_node *node)
     }
 }
 
-static bool entry_matches_block(pe_sched *s, pe_rsc *r, const struct pe_op *op, xmlNode *entry)
+static bool entry_matches_block(pe_sched *s, pe_rsc *r, const struct pe_op *op,
+                                const struct history_entry *entry)
 {
-    const char *id = xml_id(entry), *task = xml_get(entry, "operation");
     const char *base = pe_base_name(s, r->id);
     char *last, *key;
     bool match;
 
-    if (id == NULL || task == NULL || strcmp(task, op->name) != 0 ||
-        pe_op_interval(entry) != op->interval) {
+    if (entry->id == NULL || !entry_is_of(entry, op->task, op->name, op->interval)) {
         return false;
     }
     last = g_strdup_printf("%s_last_failure_0", base);
     key = g_strdup_printf("%s_%s_%u", base, op->name, op->interval);
-    match = strcmp(id, last) == 0 || (strcmp(id, key) == 0 && pe_op_target_rc(entry) != pe_history_rc(entry));
+    match = strcmp(entry->id, last) == 0 || (strcmp(entry->id, key) == 0 && entry->expected != entry->rc);
     g_free(last);
     g_free(key);
     return match;
 }
 
 /* on-fail=block of an operation that has failed switches off the failure timeout. */
-static bool blocks_failure(pe_sched *s, pe_rsc *r, pe_node *node, xmlNode *entry)
+static bool blocks_failure(pe_sched *s, pe_rsc *r, pe_node *node, const struct history_entry *entry)
 {
     for (uint32_t i = 0; r->ops != NULL && i < r->ops->n; i++) {
         const struct pe_op *op = &r->ops->v[i];
         const char *on_fail = xml_get(op->xml, "on-fail");
-        xmlNode *history;
+        const struct pe_history *history;
 
         if (on_fail == NULL || strcmp(on_fail, "block") != 0 || op->name == NULL) {
             continue;
@@ -158,11 +155,11 @@ static bool blocks_failure(pe_sched *s, pe_rsc *r, pe_node *node, xmlNode *entry
             }
             continue;
         }
-        history = pe_history_of(s, node->name, r->hname != NULL ? r->hname : r->id);
-        if (history == NULL) {
-            history = pe_history_of(s, node->name, pe_base_name(s, r->id));
+        history = pe_history_on(s, node->name, r->hname != NULL ? r->hname : r->id);
+        if (history->xml == NULL) {
+            history = pe_history_on(s, node->name, pe_base_name(s, r->id));
         }
-        xml_foreach(e, history, "lrm_rsc_op") {
+        pe_foreach_entry(e, history) {
             if (entry_matches_block(s, r, op, e)) {
                 return true;
             }
@@ -180,7 +177,8 @@ bool pe_is_banned_by_start(pe_sched *s, const pe_rsc *r, const pe_node *node)
     return score_parse(pe_attr(node, name), NULL) >= SCORE_INF;
 }
 
-int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags, xmlNode *op)
+int pe_fail_count(pe_sched *s, pe_rsc *r, pe_node *node, time_t *last_failure, int flags,
+                  const struct history_entry *op)
 {
     int count = 0;
     int64_t last = 0;
@@ -239,11 +237,9 @@ pe_action *pe_clear_failcount(pe_sched *s, pe_rsc *r, pe_node *n, const char *re
     return a;
 }
 
-static bool is_last_failure(const xmlNode *op)
+static bool is_last_failure(const struct history_entry *op)
 {
-    const char *id = xml_id(op);
-
-    return id != NULL && pe_ends_with(id, "_last_failure_0");
+    return op->id != NULL && pe_ends_with(op->id, "_last_failure_0");
 }
 
 static bool has_reconnect_limit(pe_sched *s, pe_rsc *r, uint32_t interval)
@@ -258,7 +254,7 @@ static bool has_reconnect_limit(pe_sched *s, pe_rsc *r, uint32_t interval)
 }
 
 /* A failure whose parameters have been changed since is worth forgetting. */
-static bool parameters_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
+static bool parameters_changed(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
 {
     enum pe_digest_result rc;
 
@@ -278,20 +274,18 @@ static bool parameters_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
  * has succeeded since. Such a failure does not expire, for the executor tells only changes: nobody would look
  * after the service again. But if the failure is all that is recorded of that monitor, the monitor is started
  * again once the failure is forgotten, and reports what it finds. */
-static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure)
+static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
+                            const struct history_entry *failure)
 {
-    int64_t call = int_parse(xml_get(failure, "call-id"), -1);
-    int64_t changed = int_parse(xml_get(failure, "last-rc-change"), -1);
-    const char *task = xml_get(failure, "operation");
-    uint32_t interval = pe_op_interval(failure);
-    int rc = pe_history_rc(failure);
+    long long call = failure->call_id;
     bool recorded = false;
     enum pcmk_role role;
 
-    if (interval == 0 || call < 0 || rc == pe_op_target_rc(failure) || rc_is_degraded(rc)) {
+    if (failure->interval_ms == 0 || call < 0 || failure->rc == failure->expected ||
+        rc_is_degraded(failure->rc)) {
         return false;
     }
-    enum pe_on_fail on_fail = pe_op_on_fail(s, r, task, interval, task, &role);
+    enum pe_on_fail on_fail = pe_entry_on_fail(s, r, failure, &role);
 
     if (on_fail == ONFAIL_IGNORE || on_fail == ONFAIL_BLOCK) { /* no recovery will come */
         return false;
@@ -299,52 +293,47 @@ static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *failure
     /* an expired failure that stays in the history has its monitor started again in each transition */
     bool is_clearable = r->managed && !n->maintenance && pe_fail_count(s, r, n, NULL, 0, failure) != 0;
 
-    xml_foreach(op, failure->parent, "lrm_rsc_op") {
-        int64_t other = int_parse(xml_get(op, "call-id"), -1);
-        const struct history_entry entry = entry_of(op);
-        bool is_new_success = other > call && entry.status == EXEC_DONE && !entry_is_failure(&entry) &&
-                              pe_op_interval(op) == interval;
+    pe_foreach_entry(op, history) {
+        const struct history_entry result = entry_strictly(op);
+        bool has_same_interval = op->interval_ms == failure->interval_ms;
+        bool is_new_success = op->call_id > call && has_same_interval && result.status == EXEC_DONE &&
+                              !entry_is_failure(&result);
+        bool is_new_action = op->interval_ms == 0 && (op->call_id < 0 || op->call_id > call);
 
-        if ((is_new_success && is_clearable) || (pe_op_interval(op) == 0 && (other < 0 || other > call)) ||
-            (other == call && int_parse(xml_get(op, "last-rc-change"), -1) > changed)) {
+        if ((is_new_success && is_clearable) || is_new_action ||
+            (op->call_id == call && op->changed > failure->changed)) {
             return false;
         }
-        recorded = recorded || (op != failure && pe_op_interval(op) == interval);
+        recorded = recorded || (op != failure && has_same_interval);
     }
     return recorded;
 }
 
-static bool has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const xmlNode *lrm_rsc)
+static bool has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history)
 {
-    xml_foreach(op, lrm_rsc, "lrm_rsc_op") {
+    pe_foreach_entry(op, history) {
         if (is_last_failure(op)) {
-            return awaits_recovery(s, r, n, op);
+            return awaits_recovery(s, r, n, history, op);
         }
     }
     return false;
 }
 
-bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
+bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
+                      const struct history_entry *op)
 {
     bool expired = false, last = is_last_failure(op);
-    const char *task, *clear = NULL;
-    uint32_t interval;
-    int64_t changed;
-    int rc;
+    const char *clear = NULL;
 
     if (r->failure_timeout <= 0 && !last) {     /* most entries */
         return false;
     }
-    interval = pe_op_interval(op);
-    changed = int_parse(xml_get(op, "last-rc-change"), -1);
-    task = xml_get(op, "operation");
-    rc = pe_history_rc(op);
-    if (r->failure_timeout > 0 && changed >= 0) {
+    if (r->failure_timeout > 0 && op->changed >= 0) {
         time_t when = 0;
         int effective;
 
-        if (s->now.epoch >= changed + r->failure_timeout && !has_reconnect_limit(s, r, interval) &&
-            !(last && awaits_recovery(s, r, n, op))) {
+        if (s->now.epoch >= op->changed + r->failure_timeout && !has_reconnect_limit(s, r, op->interval_ms) &&
+            !(last && awaits_recovery(s, r, n, history, op))) {
             expired = true;
         }
         effective = pe_fail_count(s, r, n, &when, PE_FC_EFFECTIVE, op);
@@ -363,7 +352,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
             clear = "reconnect interval is set";
         }
     }
-    if (!expired && last && task != NULL && (strcmp(task, "start") == 0 || strcmp(task, "monitor") == 0) &&
+    if (!expired && last && (op->task == TASK_START || op->task == TASK_MONITOR) &&
         parameters_changed(s, r, n, op)) {
         clear = "resource parameters have changed";
     }
@@ -371,12 +360,12 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op)
         pe_action *a = pe_clear_failcount(s, r, n, clear);
         pe_node *remote = pe_node_by_name(s, r->id);
 
-        a->needs_recovery = a->needs_recovery || has_open_failure(s, r, n, op->parent);
+        a->needs_recovery = a->needs_recovery || has_open_failure(s, r, n, history);
         if (s->stonith_enabled && r->reconnect_ms != 0 && remote != NULL) {
             pe_link(s, pe_fence_action(s, remote, NULL, true, NULL, false), a, LF_PULL_THEN);
         }
     }
-    if (expired && interval == 0 && task != NULL && strcmp(task, "monitor") == 0 && rc_names_role(rc)) {
+    if (expired && entry_is_probe(op) && rc_names_role(op->rc)) {
         expired = false;
     }
     return expired;

@@ -2,21 +2,18 @@
  * failure handling. */
 #include "pengine/unpack/history.h"
 
-void history_recurring_actions(struct evaluation *e, xmlNode **ops, int n, int start, int stop)
+void history_recurring_actions(struct evaluation *e)
 {
-    for (int i = 0; i < n && e->node->online; i++) {
-        uint32_t interval = (start < stop && i <= stop) || i < start ? 0 : pe_op_interval(ops[i]);
-        const char *task = interval == 0 ? NULL : xml_get(ops[i], "operation"), *status;
+    const struct pe_history *history = e->history;
+    int first = history->start < history->stop ? history->stop + 1 : MAX(history->start, 0);
 
-        if (task == NULL) {
-            continue;
+    for (int i = first; i < history->n && e->node->online; i++) {
+        const struct history_entry *op = history->by_age[i];
+
+        if (op->interval_ms > 0 && op->task_text != NULL && entry_strictly(op).status != EXEC_PENDING) {
+            pe_action_get(e->s, e->r, pe_key_op(e->s, e->r, op->task_text, op->interval_ms), op->task_text,
+                          e->node, true, "active operation");
         }
-        status = xml_get(ops[i], "op-status");
-        if (status != NULL && strcmp(status, "-1") == 0) {
-            continue;
-        }
-        pe_action_get(e->s, e->r, pe_key_op(e->s, e->r, task, interval), task, e->node, true,
-                      "active operation");
     }
 }
 

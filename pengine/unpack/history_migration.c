@@ -6,8 +6,6 @@
  * tests/unit/pengine/decisions/migration_states.txt has cases for each step. */
 #include "pengine/unpack/history.h"
 
-#include "pacemaker/common/config/history_entry.h"
-
 enum migration_state {
     MIGRATION_SETTLED,    /* later entries say where the resource is */
     MIGRATION_LOCAL,      /* it was active on this node, and the migration says nothing of the other */
@@ -23,26 +21,26 @@ struct migration {
     struct evaluation *e;
     enum migration_entry entry; /* the one that is being read, in the history of e->node */
     const char *source, *target;
-    const xmlNode *departure, *arrival; /* the half of the other node may be NULL */
+    const struct history_entry *departure, *arrival; /* the half of the other node may be NULL */
 };
 
 /* ---- finding entries ---- */
 
-static const xmlNode *history_on(const struct migration *m, const char *node)
+static const struct pe_history *history_on(const struct migration *m, const char *node)
 {
-    return pe_history_of(m->e->s, node, m->e->r->id);
+    return pe_history_on(m->e->s, node, m->e->r->id);
 }
 
 /* The one entry of that task there; two count as none. A half of a migration must name the partner. */
-static const xmlNode *only_entry(const struct migration *m, const char *task, const char *node,
-                                 const char *partner)
+static const struct history_entry *only_entry(const struct migration *m, enum pcmk_task task,
+                                              const char *node, const char *partner)
 {
-    const char *field = same_text(task, "migrate_to") ? "migrate_target" : "migrate_source";
-    const xmlNode *found = NULL;
+    const char *field = task == TASK_MIGRATE_TO ? "migrate_target" : "migrate_source";
+    const struct history_entry *found = NULL;
+    const struct pe_history *history = history_on(m, node);
 
-    xml_foreach(op, history_on(m, node), "lrm_rsc_op") {
-        if (!same_text(xml_get(op, "operation"), task) ||
-            (partner != NULL && !same_word(xml_get(op, field), partner))) {
+    pe_foreach_entry(op, history) {
+        if (op->task != task || (partner != NULL && !same_word(xml_get(op->xml, field), partner))) {
             continue;
         }
         if (found != NULL) {
@@ -53,12 +51,12 @@ static const xmlNode *only_entry(const struct migration *m, const char *task, co
     return found;
 }
 
-static bool has_returned(const xmlNode *op, int rc)
+static bool has_returned(const struct history_entry *op, enum ocf_exit rc)
 {
-    return op != NULL && pe_history_rc(op) == rc && history_status(op) == EXEC_DONE;
+    return op != NULL && op->rc == rc && op->status == EXEC_DONE;
 }
 
-static const xmlNode *if_successful(const xmlNode *op)
+static const struct history_entry *if_successful(const struct history_entry *op)
 {
     return has_returned(op, OCF_OK) ? op : NULL;
 }
@@ -66,15 +64,17 @@ static const xmlNode *if_successful(const xmlNode *op)
 /* Whether the arrival belongs to an earlier migration from the same source. Between DCs whose transitions
  * cannot be compared only the clocks say so, and they may differ. They are overruled if the DC that asked for
  * the arrival went on to ask the source for something that followed the departure. */
-static bool is_of_earlier_migration(const xmlNode *arrival, const xmlNode *departure)
+static bool is_of_earlier_migration(const struct migration *m)
 {
+    const struct history_entry *arrival = m->arrival, *departure = m->departure;
+
     if (!history_earlier_transition(arrival, departure)) {
         return false;
     }
     if (if_successful(arrival) == NULL || history_is_numbered_with(arrival, departure)) {
         return true;
     }
-    xml_foreach(op, departure->parent, "lrm_rsc_op") {
+    pe_foreach_entry(op, m->e->history) {
         if (history_compare(op, departure, true) > 0 && history_same_dc(op, arrival) &&
             !history_earlier_transition(op, arrival)) {
             return false;
@@ -84,24 +84,24 @@ static bool is_of_earlier_migration(const xmlNode *arrival, const xmlNode *depar
 }
 
 /* False: the entry lacks a node's name, or is in the history of another node than the one that ran it. */
-static bool find_halves(struct migration *m, const xmlNode *op)
+static bool find_halves(struct migration *m, const struct history_entry *op)
 {
-    m->source = xml_get(op, "migrate_source");
-    m->target = xml_get(op, "migrate_target");
+    m->source = xml_get(op->xml, "migrate_source");
+    m->target = xml_get(op->xml, "migrate_target");
     if (m->source == NULL || m->target == NULL ||
         !same_word(m->entry == ARRIVAL_FAILED ? m->target : m->source, m->e->node->name)) {
         return false;
     }
     if (m->entry == ARRIVAL_FAILED) {
-        m->departure = if_successful(only_entry(m, "migrate_to", m->source, m->target));
+        m->departure = if_successful(only_entry(m, TASK_MIGRATE_TO, m->source, m->target));
         m->arrival = op;
         return true;
     }
     m->departure = op;
-    m->arrival = only_entry(m, "migrate_from", m->target, m->source);
+    m->arrival = only_entry(m, TASK_MIGRATE_FROM, m->target, m->source);
     if (m->entry == DEPARTURE_FAILED) {
         m->arrival = if_successful(m->arrival);
-    } else if (m->arrival != NULL && is_of_earlier_migration(m->arrival, op)) {
+    } else if (m->arrival != NULL && is_of_earlier_migration(m)) {
         m->arrival = NULL;
     }
     return true;
@@ -110,21 +110,22 @@ static bool find_halves(struct migration *m, const xmlNode *op)
 /* ---- what has happened since ---- */
 
 /* An entry is compared with its own node's half of the migration, and with the other if that is missing. */
-static bool is_later(const struct migration *m, const char *node, const xmlNode *op)
+static bool is_later(const struct migration *m, const char *node, const struct history_entry *op)
 {
     bool is_target = same_word(node, m->target);
-    const xmlNode *own = is_target ? m->arrival : m->departure,
-                  *other = is_target ? m->departure : m->arrival;
+    const struct history_entry *own = is_target ? m->arrival : m->departure,
+                               *other = is_target ? m->departure : m->arrival;
 
     return own != NULL ? history_compare(op, own, true) > 0 : history_surely_later(op, other);
 }
 
 static bool has_acted_since(const struct migration *m, const char *node)
 {
-    static const char *const tasks[] = {"start", "stop", "migrate_to", "migrate_from", NULL};
+    const struct pe_history *history = history_on(m, node);
 
-    xml_foreach(op, history_on(m, node), "lrm_rsc_op") {
-        if (g_strv_contains(tasks, text_or(xml_get(op, "operation"), "")) && is_later(m, node, op)) {
+    pe_foreach_entry(op, history) {
+        if ((op->task == TASK_START || op->task == TASK_STOP || task_is_migration(op->task)) &&
+            is_later(m, node, op)) {
             return true;
         }
     }
@@ -134,7 +135,7 @@ static bool has_acted_since(const struct migration *m, const char *node)
 /* The node has acted since, or has found the resource stopped. */
 static bool has_gone_on(const struct migration *m, const char *node)
 {
-    const xmlNode *monitor = only_entry(m, "monitor", node, NULL);
+    const struct history_entry *monitor = only_entry(m, TASK_MONITOR, node, NULL);
 
     return has_acted_since(m, node) || (has_returned(monitor, OCF_NOT_RUNNING) && is_later(m, node, monitor));
 }
@@ -142,8 +143,10 @@ static bool has_gone_on(const struct migration *m, const char *node)
 /* Anything but pending operations is recorded there. */
 static bool is_known_on(const struct migration *m, const char *node)
 {
-    xml_foreach(op, history_on(m, node), "lrm_rsc_op") {
-        if (xml_get(op, "rc-code") != NULL && pe_history_rc(op) != OCF_UNKNOWN) {
+    const struct pe_history *history = history_on(m, node);
+
+    pe_foreach_entry(op, history) {
+        if (op->rc != OCF_UNKNOWN && xml_get(op->xml, "rc-code") != NULL) {
             return true;
         }
     }
@@ -152,10 +155,12 @@ static bool is_known_on(const struct migration *m, const char *node)
 
 /* A recurring monitor begins only where the cluster has accepted the resource as started. Any other result
  * must be later than the source's: a probe before that may have seen a resource that was half received. */
-static bool has_looked_at_target(const struct migration *m, const xmlNode *on_source)
+static bool has_looked_at_target(const struct migration *m, const struct history_entry *on_source)
 {
-    xml_foreach(op, history_on(m, m->target), "lrm_rsc_op") {
-        const struct history_entry entry = entry_of(op);
+    const struct pe_history *history = history_on(m, m->target);
+
+    pe_foreach_entry(op, history) {
+        const struct history_entry entry = entry_strictly(op);
         bool is_result = entry.status == EXEC_DONE && entry_shows(&entry) != SHOWS_NOTHING;
         bool is_monitored = entry.interval_ms > 0 && has_returned(op, OCF_OK);
 
@@ -170,8 +175,8 @@ static bool has_looked_at_target(const struct migration *m, const xmlNode *on_so
 /* The source has stopped or started the resource since, and the cluster has looked at the target too. */
 static bool is_superseded(const struct migration *m)
 {
-    xml_foreach(op, m->departure->parent, "lrm_rsc_op") {
-        const struct history_entry entry = entry_of(op);
+    pe_foreach_entry(op, m->e->history) {
+        const struct history_entry entry = entry_strictly(op);
         bool sets_state = entry_shows(&entry) == SHOWS_STOPPED || entry.task == TASK_START;
 
         if (sets_state && is_later(m, m->source, op) && has_looked_at_target(m, op)) {
@@ -184,7 +189,7 @@ static bool is_superseded(const struct migration *m)
 /* The migration's own transition went on to the stop on the source, which waits for the arrival. */
 static bool was_completed(const struct migration *m)
 {
-    const xmlNode *stop = if_successful(only_entry(m, "stop", m->source, NULL));
+    const struct history_entry *stop = if_successful(only_entry(m, TASK_STOP, m->source, NULL));
 
     return stop != NULL && history_same_transition(stop, m->departure);
 }
@@ -192,8 +197,8 @@ static bool was_completed(const struct migration *m)
 /* A probe for a claim takes the place of the stop that followed the departure. */
 static bool was_source_found_empty(const struct migration *m)
 {
-    const struct history_entry last = entry_latest(m->departure->parent);
-    int departed = entry_of(m->departure).transition;
+    const struct history_entry last = pe_latest_entry(m->e->history);
+    int departed = m->departure->transition;
 
     return departed >= 0 && last.transition > departed && last.task == TASK_MONITOR &&
            entry_shows(&last) == SHOWS_STOPPED;
@@ -244,7 +249,7 @@ static enum migration_state read_migration(const struct migration *m)
         return MIGRATION_SETTLED;
     }
     const pe_node *target = other_node(m);
-    bool arrival_has_ended = m->arrival != NULL && history_status(m->arrival) != EXEC_PENDING;
+    bool arrival_has_ended = m->arrival != NULL && m->arrival->status != EXEC_PENDING;
 
     /* 4. The arrival has succeeded. */
     if (has_returned(m->arrival, OCF_OK)) {
@@ -305,7 +310,7 @@ static void apply(const struct migration *m, enum migration_state state)
     }
 }
 
-void history_migration(struct evaluation *e, const xmlNode *op, enum migration_entry entry)
+void history_migration(struct evaluation *e, const struct history_entry *op, enum migration_entry entry)
 {
     static const char *const names[] = {
         [MIGRATION_LOCAL] = "local",

@@ -156,6 +156,7 @@ static struct pe_ops *unpack_ops(pe_sched *s, xmlNode *xml)
         }
         ops->v[ops->n++] = (struct pe_op){
             .xml = op, .id = xml_id(op), .name = xml_get(op, "name"), .role_text = xml_get(op, "role"),
+            .task = task_named(xml_get(op, "name")),
             .interval = interval_parse(xml_get(op, "interval"), NULL),
             .enabled = enabled == NULL || bool_true(enabled),
         };

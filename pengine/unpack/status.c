@@ -1,9 +1,8 @@
 /* The status section: tickets, state of nodes,
  * order in which histories are read. */
-#include "pengine/unpack/unpack.h"
+#include "pengine/unpack/history.h"
 
 #include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/config/history_entry.h"
 #include "pacemaker/common/config/node_state.h"
 
 /* ---- tickets ---- */
@@ -244,14 +243,12 @@ bool pe_is_connected(const pe_rsc *connection)
 }
 
 /* Whether the connection has failed since its container's last operation, or the order is not known. */
-static bool has_failed_since(const xmlNode *connection, const struct history_entry *container)
+static bool has_failed_since(const struct pe_history *connection, const struct history_entry *container)
 {
-    const char *since = xml_get(container->xml, "transition-key");
-
-    xml_foreach(op, connection, "lrm_rsc_op") {
-        const struct history_entry entry = entry_of(op);
-        int order;
-        bool is_earlier = transition_keys_in_order(xml_get(op, "transition-key"), since, &order) && order < 0;
+    pe_foreach_entry(op, connection) {
+        const struct history_entry entry = entry_strictly(op);
+        bool is_earlier =
+            history_is_numbered_with(op, container) && history_earlier_transition(op, container);
 
         if (entry_is_failure(&entry) && !is_earlier) {
             return true;
@@ -264,9 +261,7 @@ static bool has_failed_since(const xmlNode *connection, const struct history_ent
  * trial leaves, so that no second one follows. */
 static bool is_clean_stop(const struct history_entry *last)
 {
-    struct transition_key key;
-    bool is_requested =
-        transition_key_parse(xml_get(last->xml, "transition-key"), &key) && key.transition >= 0;
+    bool is_requested = last->key.uuid != NULL && last->key.transition >= 0;
 
     return last->task == TASK_STOP && !entry_is_failure(last) &&
            (is_requested || entry_ended_in_maintenance(last->xml));
@@ -279,15 +274,15 @@ static bool is_clean_stop(const struct history_entry *last)
 bool pe_may_try_connection(pe_sched *s, const pe_rsc *connection, const pe_node *router)
 {
     const pe_rsc *container = connection->container;
-    const xmlNode *history = pe_history_of(s, router->name, connection->id);
-    const struct history_entry last = entry_latest(history);
+    const struct pe_history *history = pe_history_on(s, router->name, connection->id);
+    const struct history_entry last = pe_latest_entry(history);
 
     if (last.xml == NULL || last.task == TASK_MONITOR) {
         return true;
     }
     const pe_node *host =
         container->partial_source != NULL ? container->partial_source : container->running.v[0];
-    const struct history_entry found = entry_latest(pe_history_of(s, host->name, container->id));
+    const struct history_entry found = pe_latest_entry(pe_history_on(s, host->name, container->id));
     const int stopped = last.task == TASK_STOP ? last.transition : -1;
 
     if (stopped >= 0 && found.task == TASK_MONITOR && stopped < found.transition) {
@@ -477,7 +472,7 @@ static void fence_guest_out_of_reach(pe_sched *s, pe_node *n)
     }
     for (uint32_t i = 0; i < n->running.n && !n->reset_needed; i++) {
         const pe_rsc *r = n->running.v[i];
-        const struct history_entry own = entry_latest(pe_history_of(s, n->name, text_or(r->hname, r->id)));
+        const struct history_entry own = pe_latest_entry(pe_history_on(s, n->name, text_or(r->hname, r->id)));
 
         if (r->managed && entry_shows(&own) < SHOWS_ACTIVE) {
             pe_fence_request(s, n, pe_printf(s, "%s is thought to be active there", r->id), false);

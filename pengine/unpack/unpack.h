@@ -61,14 +61,9 @@ void pe_unpack_late_history(pe_sched *s); /* what had to wait for the histories 
 /* ---- history_find.c ---- */
 pe_rsc *pe_find_member(pe_sched *s, pe_rsc *root, const char *base);
 
-/* ---- history_migration.c ---- */
-
-/* ---- history_order.c ---- */
-int pe_history_rc(const xmlNode *op);
-int pe_op_target_rc(const xmlNode *op);
-
 /* ---- failures.c ---- */
-bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *op);
+bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
+                      const struct history_entry *op);
 pe_action *pe_clear_failcount(pe_sched *s, pe_rsc *r, pe_node *n, const char *reason);
 
 /* ---- constraint_check.c ---- */

@@ -34,13 +34,14 @@ CORES = {
         left_out="log_verdict",
     ),
     "scheduler": Core(
-        sources("pengine/unpack", "history history_apply history_find history_migration history_order status")
+        sources("pengine/unpack", "history history_apply history_find history_migration history_order "
+                                  "history_step status")
         + sources("pengine/actions", "claims fencing probes remote")
         + sources("pengine", "assign/discovery model/fence_request"),
         tests=r"pengine/test_(scheduler(?!_hostile)|claims|remote_migration)|conformance/scheduler"
               r"|pengine/decisions/|cluster-sim",
         programs=["tools/crm_simulate", "crm_resource", "crm_mon", "xml/pacemaker-3.9.rng"],
-        left_out="decode_magic entry_key fate field_named history_result reason_of report_failure "
+        left_out="decode_magic fate reason_of report_failure "
                  "report_orphan report_unused_state warn_of_unclean when",
     ),
     "controller": Core(

@@ -40,15 +40,15 @@ static void collect_history(metrics_t *m, pe_sched *s, pe_node *node, xmlNode *l
     const char *name = r != NULL ? rsc_shown_name(r) : id;
     int failures = r != NULL ? pe_fail_count(s, r, node, NULL, 0, NULL) : 0;
     bool any = failures > 0;
-    xmlNode **ops;
-    int n = id != NULL ? pe_sorted_history(s, lrm_rsc, &ops) : 0;
+    struct pe_history history = pe_read_history(s, id != NULL ? lrm_rsc : NULL);
 
-    for (int i = 0; i < n; i++) {
+    pe_sort_history(s, &history);
+    for (int i = 0; i < history.n; i++) {
         const char *task;
         uint32_t interval;
 
-        if (status_history_shown(ops[i], &task, &interval)) {
-            collect_operation(m, ops[i], task, interval, name, node->name);
+        if (status_history_shown(history.by_age[i], &task, &interval)) {
+            collect_operation(m, history.by_age[i]->xml, task, interval, name, node->name);
             any = true;
         }
     }
@@ -123,7 +123,7 @@ static void collect_failures(metrics_t *m, pe_sched *s)
         uint32_t interval;
         long long when = 0, rc = 0;
 
-        if (!pe_maskable_probe(op) &&
+        if (!pe_maskable_probe(s->failed[i].entry) &&
             pe_parse_op_key(s, key != NULL ? key : xml_id(op), &rsc, &task, &interval)) {
             xml_get_int(op, "last-rc-change", &when);
             xml_get_int(op, "rc-code", &rc);

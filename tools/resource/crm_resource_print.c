@@ -165,24 +165,17 @@ static crm_exit_t operations(struct res *r, bool active_only)
         }
         xml_foreach(lrm, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             const char *id = xml_id(lrm);
-            xmlNode **ops;
-            int n, start = -1, stop = -1;
+            struct pe_history h;
 
             if (id == NULL || (r->o.resource != NULL && strcmp(id, r->o.resource) != 0)) {
                 continue;
             }
-            n = pe_sorted_history(r->s, lrm, &ops);
-            if (active_only) {
-                pe_history_limits(r->s, ops, n, &start, &stop);
-                if (start > stop ? false : stop == n - 1) {
-                    continue;      /* ends with a stop: nothing of it is active */
-                }
-            }
-            for (int i = 0; i < n; i++) {
-                const char *task = xml_get(ops[i], "operation");
-                struct op_entry e = {ops[i], uname, id};
+            h = pe_read_history(r->s, lrm);
+            pe_sort_history(r->s, &h);
+            for (int i = 0; i < h.n; i++) {
+                struct op_entry e = {h.by_age[i]->xml, uname, id};
 
-                if (active_only && (i < start || i <= stop || (task != NULL && strcmp(task, "stop") == 0))) {
+                if (active_only && (i < h.start || i <= h.stop || h.by_age[i]->task == TASK_STOP)) {
                     continue;
                 }
                 if (!open && xml) {

@@ -75,7 +75,7 @@ const char *status_time_text(int64_t epoch, char out[32]);
 bool status_attribute_hidden(const char *name);    /* a node's attribute that the cluster keeps for itself */
 /* What an entry of the history is about: the entry's own words, whatever its key says. False for probes that
  * found nothing and for notifications. */
-bool status_history_shown(const xmlNode *op, const char **task, uint32_t *interval);
+bool status_history_shown(const struct history_entry *op, const char **task, uint32_t *interval);
 bool status_node_wanted(const struct status_view *v, const char *name);
 bool status_rsc_wanted(const struct status_view *v, const pe_rsc *r);
 

@@ -140,7 +140,7 @@ static void failure_xml(const struct status_view *v, const struct failure *f)
 static bool failure_of(const struct status_view *v, const struct pe_failed_op *entry, struct failure *f)
 {
     *f = (struct failure){.op = entry->xml, .node = entry->node, .key = history_key(entry->xml)};
-    if (pe_maskable_probe(entry->xml) || !status_node_wanted(v, entry->node) ||
+    if (pe_maskable_probe(entry->entry) || !status_node_wanted(v, entry->node) ||
         !pe_parse_op_key(v->s, f->key, &f->rsc, &f->task, &f->interval)) {
         return false;
     }
@@ -302,18 +302,18 @@ static void resource_begin(const struct status_view *v, pe_rsc *r, const char *i
     free(t.s);
 }
 
-bool status_history_shown(const xmlNode *op, const char **task, uint32_t *interval)
+bool status_history_shown(const struct history_entry *op, const char **task, uint32_t *interval)
 {
-    *task = xml_get(op, "operation");
-    *interval = pe_op_interval(op);
+    *task = op->task_text;
+    *interval = op->interval_ms;
     if (*task == NULL) {
         return false;
     }
-    if (*interval == 0 && strcmp(*task, "monitor") == 0) {
+    if (entry_is_probe(op)) {
         *task = "probe";
-        return number(op, "rc-code") != OCF_NOT_RUNNING;
+        return number(op->xml, "rc-code") != OCF_NOT_RUNNING;
     }
-    return strcmp(*task, "notify") != 0;        /* notifications are not of interest */
+    return op->task != TASK_NOTIFY;        /* notifications are not of interest */
 }
 
 struct node_section {
@@ -343,9 +343,9 @@ static void resource_history(struct node_section *section, const xmlNode *lrm_rs
     const struct status_view *v = section->v;
     const char *id = xml_id(lrm_rsc);
     pe_rsc *r = id != NULL ? pe_rsc_by_id(v->s, id) : NULL;
-    xmlNode **ops;
+    struct pe_history history;
     time_t last = 0;
-    int n, failcount = 0;
+    int failcount = 0;
     bool open = false;
 
     if (id == NULL || (v->only.resources != NULL && (r == NULL || !rsc_history_wanted(v, r)))) {
@@ -364,12 +364,13 @@ static void resource_history(struct node_section *section, const xmlNode *lrm_rs
         }
         return;
     }
-    n = pe_sorted_history(v->s, (xmlNode *)lrm_rsc, &ops);
-    for (int i = 0; i < n; i++) {
+    history = pe_read_history(v->s, lrm_rsc);
+    pe_sort_history(v->s, &history);
+    for (int i = 0; i < history.n; i++) {
         const char *task;
         uint32_t interval;
 
-        if (!status_history_shown(ops[i], &task, &interval)) {
+        if (!status_history_shown(history.by_age[i], &task, &interval)) {
             continue;
         }
         if (!open) {
@@ -377,7 +378,7 @@ static void resource_history(struct node_section *section, const xmlNode *lrm_rs
             resource_begin(v, r, r != NULL ? rsc_shown_name(r) : id, true, failcount, last);
             open = true;
         }
-        history_op(v, ops[i], task, interval);
+        history_op(v, history.by_age[i]->xml, task, interval);
     }
     if (open) {
         if (v->out->kind == OUTPUT_XML) {

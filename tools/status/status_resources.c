@@ -191,7 +191,7 @@ static const xmlNode *failed_probe(const pe_sched *s, const pe_rsc *r, const cha
 
         const char *on_node = xml_get(f->xml, "on_node");
 
-        if (pe_maskable_probe(f->xml) && on_node != NULL &&
+        if (pe_maskable_probe(f->entry) && on_node != NULL &&
             (node == NULL || strcasecmp(on_node, node) == 0) && f->key_rsc != NULL &&
             strcmp(f->key_rsc, id) == 0) {
             return f->xml;

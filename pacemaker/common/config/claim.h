@@ -67,15 +67,14 @@ static inline bool claim_is_for_promotion(const xmlNode *claim)
 
 /* Whether an entry of a migration's source shows that the migration of that transition has ended. An executor
  * runs one operation of a resource at a time, so its answer to any later request does. */
-static inline bool claim_migration_ended(const xmlNode *op, int transition)
+static inline bool claim_migration_ended(struct history_entry entry, int transition)
 {
-    const struct history_entry entry = entry_of(op);
-    int requested = entry.transition;
     bool from_executor = entry.status == EXEC_DONE ||
                          ((entry.status == EXEC_TIMEOUT || entry.status == EXEC_ERROR) && entry.call_id > 0);
 
     return from_executor && entry.interval_ms == 0 &&
-           (requested > transition || (requested == transition && entry.task == TASK_MIGRATE_TO));
+           (entry.transition > transition ||
+            (entry.transition == transition && entry.task == TASK_MIGRATE_TO));
 }
 
 #endif

@@ -8,34 +8,36 @@
 
 enum field { ID, TASK, ORIGIN, KEY, NODE, CALL, RC, STATUS, INTERVAL, CHANGED, FIELDS };
 
-static const char *const field_names[FIELDS] = {
-    [ID] = "id",
-    [TASK] = "operation",
-    [ORIGIN] = "crm-debug-origin",
-    [KEY] = "transition-key",
-    [NODE] = "on_node",
-    [CALL] = "call-id",
-    [RC] = "rc-code",
-    [STATUS] = "op-status",
-    [INTERVAL] = "interval",
-    [CHANGED] = "last-rc-change",
-};
+/* FIELDS for any other attribute. */
+static enum field field_named(const char *name)
+{
+    switch (name[0]) {
+    case 'c':
+        return strcmp(name, "call-id") == 0 ? CALL : strcmp(name, "crm-debug-origin") == 0 ? ORIGIN : FIELDS;
+    case 'i': return strcmp(name, "id") == 0 ? ID : strcmp(name, "interval") == 0 ? INTERVAL : FIELDS;
+    case 'l': return strcmp(name, "last-rc-change") == 0 ? CHANGED : FIELDS;
+    case 'o':
+        return strcmp(name, "operation") == 0   ? TASK
+               : strcmp(name, "op-status") == 0 ? STATUS
+               : strcmp(name, "on_node") == 0   ? NODE
+                                                : FIELDS;
+    case 'r': return strcmp(name, "rc-code") == 0 ? RC : FIELDS;
+    case 't': return strcmp(name, "transition-key") == 0 ? KEY : FIELDS;
+    default: return FIELDS;
+    }
+}
 
 /* One walk along the attributes: a look-up of each would be most of the time in which a status is read. */
 static void find_fields(const xmlNode *op, const char *text[FIELDS])
 {
-    unsigned missing = (1U << FIELDS) - 1;
+    int missing = FIELDS;
 
-    for (const xmlAttr *attr = op->properties; attr != NULL && missing != 0; attr = attr->next) {
-        const char *name = (const char *)attr->name;
+    for (const xmlAttr *attr = op->properties; attr != NULL && missing > 0; attr = attr->next) {
+        enum field field = field_named((const char *)attr->name);
 
-        for (enum field field = ID; field < FIELDS; field++) {
-            if (name[0] == field_names[field][0] && text[field] == NULL &&
-                strcmp(name, field_names[field]) == 0) {
-                text[field] = xml_attr_value(attr);
-                missing &= ~(1U << field);
-                break;
-            }
+        if (field != FIELDS && text[field] == NULL) {
+            text[field] = xml_attr_value(attr);
+            missing--;
         }
     }
 }
@@ -125,6 +127,11 @@ bool entry_is_later(const struct history_entry *entry, const struct history_entr
     return (unsigned)entry->call_id > (unsigned)other->call_id; /* a pending one comes last */
 }
 
+bool entry_replaces_latest(const struct history_entry *entry, const struct history_entry *latest)
+{
+    return entry->interval_ms == 0 && (latest->xml == NULL || entry_is_later(entry, latest));
+}
+
 struct history_entry entry_latest(const xmlNode *history)
 {
     struct history_entry latest = entry_of(NULL);
@@ -132,7 +139,7 @@ struct history_entry entry_latest(const xmlNode *history)
     xml_foreach(op, history, "lrm_rsc_op") {
         struct history_entry entry = entry_of(op);
 
-        if (entry.interval_ms == 0 && (latest.xml == NULL || entry_is_later(&entry, &latest))) {
+        if (entry_replaces_latest(&entry, &latest)) {
             latest = entry;
         }
     }

@@ -59,6 +59,20 @@ static inline struct history_entry entry_of(const xmlNode *op)
     return entry_read(op, ENTRY_STRICT);
 }
 
+/* The strict reading of an entry that was read as upstream reads it. */
+static inline struct history_entry entry_strictly(const struct history_entry *entry)
+{
+    return entry->is_damaged ? entry_of(entry->xml) : *entry;
+}
+
+/* Whether it records that operation. The name tells an agent's own actions apart. */
+static inline bool entry_is_of(const struct history_entry *entry, enum pcmk_task task, const char *name,
+                               uint32_t interval_ms)
+{
+    return entry->task == task && entry->interval_ms == interval_ms &&
+           (task != TASK_OTHER || same_text(entry->task_text, name));
+}
+
 static inline bool entry_is_probe(const struct history_entry *entry)
 {
     return is_probe(entry->task, entry->interval_ms);
@@ -72,6 +86,8 @@ bool entry_is_later(const struct history_entry *entry, const struct history_entr
 
 /* Of the operations of an <lrm_resource> that do not recur. */
 struct history_entry entry_latest(const xmlNode *history);
+/* One step of that search, which begins with entry_of(NULL). */
+bool entry_replaces_latest(const struct history_entry *entry, const struct history_entry *latest);
 
 /* An entry without a status is neither done nor pending. No controller writes one. */
 static inline int entry_status(const xmlNode *op)
@@ -89,10 +105,10 @@ static inline int entry_shown_status(const xmlNode *op)
 #define ENTRY_DIGESTS_KEPT "digests-kept"
 
 /* Entries are updated in place, so the attribute outlasts the demotion. */
-static inline bool entry_keeps_digests(const xmlNode *op)
+static inline bool entry_keeps_digests(const struct history_entry *entry)
 {
-    return xml_get_true(op, ENTRY_DIGESTS_KEPT) && task_named(xml_get(op, "operation")) == TASK_DEMOTE &&
-           entry_status(op) == EXEC_DONE && xml_get(op, "op-digest") != NULL;
+    return entry->task == TASK_DEMOTE && entry_strictly(entry).status == EXEC_DONE &&
+           xml_get_true(entry->xml, ENTRY_DIGESTS_KEPT) && xml_get(entry->xml, "op-digest") != NULL;
 }
 
 /* The stop that a host records when a connection ends in maintenance has its own call ID in this attribute. A

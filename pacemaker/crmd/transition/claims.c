@@ -200,7 +200,7 @@ static bool end_migrations(struct crmd *c, const char *source, const char *rsc, 
             continue;
         }
         if (op == NULL || (claim->counted && strcmp(claim->rsc, rsc) == 0 &&
-                           claim_migration_ended(op, claim->transition))) {
+                           claim_migration_ended(entry_of(op), claim->transition))) {
             renew(c, claim, NULL, "the migration has ended");
             any = true;
         }
@@ -401,7 +401,7 @@ static bool has_ended(struct review *review, const struct claim *claim)
     const xmlNode *source = g_hash_table_lookup(review->states, claim->from);
 
     xml_foreach(op, history_of(review, claim->rsc, claim->from), "lrm_rsc_op") {
-        if (claim_migration_ended(op, claim->transition)) {
+        if (claim_migration_ended(entry_of(op), claim->transition)) {
             return true;
         }
     }
