@@ -145,6 +145,8 @@ struct pe_op {
 /* Actions of one key. */
 struct pe_keyset {
     const char *key;
+    /* What the key names last: stop for ID_stop_0 and for ID_pre_notify_stop_0. TASK_OTHER if it recurs. */
+    enum pcmk_task subject;
     struct pe_action_vec actions;   /* oldest first */
 };
 
@@ -333,6 +335,7 @@ struct pe_action {
     bool worthwhile;                /* internal: a walk that comes here may find something */
     const char *key;
     enum pcmk_task task;
+    enum pcmk_task subject;         /* that of its resource's pe_keyset */
     const char *task_text;
     uint32_t interval;              /* ms, from meta "interval" */
     pe_rsc *rsc;

@@ -82,7 +82,7 @@ bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l)
     if ((l->flags & LF_NOMIG_FIRST) && (a->flags & AF_MIG)) {
         return false;
     }
-    if (l->flags == LF_SEQ && (a->flags & AF_MIG) && pe_ends_with(a->key, "_stop_0")) {
+    if (l->flags == LF_SEQ && (a->flags & AF_MIG) && a->subject == TASK_STOP) {
         return false;
     }
     if (l->flags == LF_LOAD) {
@@ -92,7 +92,7 @@ bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l)
         return anti_accepted(then, l);
     }
     if (a->rsc != NULL && a->rsc != then->rsc && a->rsc->failed && !a->rsc->managed &&
-        pe_ends_with(a->key, "_stop_0") && then->rsc != NULL && then->rsc->variant == PE_CLONE) {
+        a->subject == TASK_STOP && then->rsc != NULL && then->rsc->variant == PE_CLONE) {
         return false;
     }
     return !(a->flags & AF_OPTIONAL) || (a->flags & (AF_PRINT | AF_IN_GRAPH)) || pe_eligible(s, a);

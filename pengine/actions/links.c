@@ -25,12 +25,11 @@ static void link_then(pe_sched *s, pe_rsc *then_rsc, pe_action *first, const pe_
     }
 }
 
-static const char *task_in_key(const pe_rsc *r, const char *key, size_t *length)
+static const char *task_in_key(pe_sched *s, const pe_rsc *r, const char *key)
 {
     const char *rest = key + strlen(r->id) + 1, *last = strrchr(rest, '_');
 
-    *length = last == NULL ? strlen(rest) : (size_t)(last - rest);
-    return rest;
+    return last == NULL ? rest : pe_strndup(s, rest, (size_t)(last - rest));
 }
 
 /* The first action does not exist: create it, unless the resource's state says it never will. */
@@ -38,19 +37,19 @@ static pe_action *missing_first(pe_sched *s, const pe_ordering *o)
 {
     pe_rsc *r = o->first_rsc;
     enum pcmk_role state;
-    const char *task;
-    size_t length;
+    const char *name;
+    enum pcmk_task task;
 
     if (r == o->then_rsc || o->first_key == NULL) {
         return NULL;
     }
-    task = task_in_key(r, o->first_key->key, &length);
+    name = task_in_key(s, r, o->first_key->key);
+    task = task_named(name);
     state = pe_state(r, true);
-    if ((state == ROLE_STOPPED && length == 4 && strncmp(task, "stop", 4) == 0) ||
-        (state == ROLE_UNPROMOTED && length == 6 && strncmp(task, "demote", 6) == 0)) {
+    if ((state == ROLE_STOPPED && task == TASK_STOP) || (state == ROLE_UNPROMOTED && task == TASK_DEMOTE)) {
         return NULL;
     }
-    return pe_action_get(s, r, o->first_key, pe_strndup(s, task, length), NULL, true, o->id);
+    return pe_action_get(s, r, o->first_key, name, NULL, true, o->id);
 }
 
 static void apply_ordering(pe_sched *s, const pe_ordering *o)

@@ -191,13 +191,13 @@ static void restarts(pe_sched *s, struct pe_rsc_vec *v)
 static bool is_stop(const pe_ordering *o)
 {
     return o->first != NULL ? o->first->task == TASK_STOP :
-        o->first_key != NULL && pe_ends_with(o->first_key->key, "_stop_0");
+        o->first_key != NULL && o->first_key->subject == TASK_STOP;
 }
 
 static bool then_is_stop(const pe_ordering *o)
 {
     return o->then != NULL ? o->then->task == TASK_STOP :
-        o->then_key != NULL && pe_ends_with(o->then_key->key, "_stop_0");
+        o->then_key != NULL && o->then_key->subject == TASK_STOP;
 }
 
 static void probe_then(pe_sched *s, pe_action *probe, pe_action *then, uint32_t flags)

@@ -11,9 +11,9 @@ pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n)
     probe->flags &= ~(uint32_t)AF_OPTIONAL;
     pe_order_unfence(s, r, n, probe, LF_SEQ);
     if (!pe_runs_on(r, n) || r->role == ROLE_STOPPED) {
-        pe_table_set(s, &probe->meta, "op_target_rc", "7");
+        pe_expect_result(s, probe, OCF_NOT_RUNNING);
     } else if (r->role == ROLE_PROMOTED) {
-        pe_table_set(s, &probe->meta, "op_target_rc", "8");
+        pe_expect_result(s, probe, OCF_RUNNING_PROMOTED);
     }
     if (!pe_is_clone(after)) {
         after = r;

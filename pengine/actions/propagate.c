@@ -58,21 +58,8 @@ static uint32_t group_flags(pe_sched *s, pe_action *a, const pe_node *node)
 /* The task of the instances that a clone's action stands for. */
 static enum pcmk_task instance_task(const pe_action *a, const pe_rsc *first_child)
 {
-    enum pcmk_task task = a->task;
+    enum pcmk_task task = a->task == TASK_NOTIFY || a->task == TASK_NOTIFIED ? a->subject : a->task;
 
-    if (task == TASK_NOTIFY || task == TASK_NOTIFIED) {
-        const char *last = strrchr(a->key, '_'), *from = last;
-        char name[64];
-
-        while (from > a->key && from[-1] != '_') {
-            from--;
-        }
-        if (last != NULL && (size_t)(last - from) < sizeof(name)) {
-            memcpy(name, from, (size_t)(last - from));
-            name[last - from] = '\0';
-            task = task_named(name);
-        }
-    }
     return first_child->variant == PE_PRIMITIVE ? member_task(task) : task;
 }
 
@@ -358,7 +345,7 @@ static bool can_interleave(const pe_action *a, const pe_action *t)
         t->rsc->variant < PE_CLONE) {
         return false;
     }
-    decides = pe_ends_with(t->key, "_stop_0") || pe_ends_with(t->key, "_demote_0") ? a->rsc : t->rsc;
+    decides = t->subject == TASK_STOP || t->subject == TASK_DEMOTE ? a->rsc : t->rsc;
     return pe_is_true_meta(decides, "interleave");
 }
 
@@ -384,7 +371,7 @@ static bool changes_role(enum pcmk_task task)
 static int interleave(pe_sched *s, pe_action *a, pe_action *t, const pe_node *n, uint32_t filter,
                       uint32_t type)
 {
-    bool current = pe_ends_with(a->key, "_stopped_0") || pe_ends_with(a->key, "_demoted_0");
+    bool current = a->subject == TASK_STOPPED || a->subject == TASK_DEMOTED;
     int changed = CHANGED_NONE;
 
     for (uint32_t i = 0; i < instance_count(t->rsc); i++) {

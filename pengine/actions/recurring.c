@@ -30,20 +30,21 @@ static bool is_duplicate(pe_sched *s, const pe_rsc *r, const struct pe_op *op)
     return false;
 }
 
+static bool may_recur(enum pcmk_task task)
+{
+    return task != TASK_START && task != TASK_STOP && task != TASK_PROMOTE && task != TASK_DEMOTE &&
+           task != TASK_RELOAD && !task_is_migration(task);
+}
+
 static bool usable(pe_sched *s, const pe_rsc *r, const struct pe_op *op)
 {
-    static const char *const never[] = {"stop", "start", "demote", "promote", "reload-agent", "migrate_to",
-                                        "migrate_from"};
-
     if (op->interval == 0 || op->id == NULL || op->name == NULL || !op->enabled) {
         return false;
     }
-    for (size_t i = 0; i < sizeof(never) / sizeof(never[0]); i++) {
-        if (strcmp(op->name, never[i]) == 0) {
-            pe_config_error(s, "is_recurring_history", "Ignoring %s because %s action cannot be recurring",
-                            op->id, op->name);
-            return false;
-        }
+    if (!may_recur(op->task)) {
+        pe_config_error(s, "is_recurring_history", "Ignoring %s because %s action cannot be recurring",
+                        op->id, op->name);
+        return false;
     }
     if (op->role_text != NULL && role_parse(op->role_text) == ROLE_UNKNOWN) {
         pe_config_error(s, "is_recurring_history", "Ignoring %s because '%s' is not a valid role", op->id,
@@ -112,7 +113,7 @@ static void active_part(pe_sched *s, pe_rsc *r, const struct pe_op *op, enum pcm
         a->flags &= ~(uint32_t)AF_RUNNABLE;
     }
     if (r->next == ROLE_PROMOTED) {
-        pe_table_set(s, &a->meta, "op_target_rc", "8");
+        pe_expect_result(s, a, OCF_RUNNING_PROMOTED);
     }
     if (n != NULL && !r->managed) {
         return;
@@ -161,7 +162,7 @@ static void stopped_on(pe_sched *s, pe_rsc *r, const struct pe_op *op, struct pe
         return;
     }
     a = pe_action_get(s, r, key, op->name, n, exists, "it is configured for the stopped role");
-    pe_table_set(s, &a->meta, "op_target_rc", "7");
+    pe_expect_result(s, a, OCF_NOT_RUNNING);
     count = r->managed ? pe_find_adopt(s, pe_actions_of(r, TASK_MONITOR), n, &probes) : 0;
     for (uint32_t i = 0; i < count; i++) {
         pe_link(s, probes[i], a, LF_RUN_LEFT);

@@ -61,19 +61,14 @@ static bool leads(graph_t *first, graph_t *graph, void *from, const void *to)
     return from == to;
 }
 
-static bool is_task(const struct pe_keyset *key, const char *ending)
-{
-    return key != NULL && g_str_has_suffix(key->key, ending);
-}
-
 static bool is_promotion(const struct pe_keyset *key)
 {
-    return is_task(key, "_promote_0") || is_task(key, "_promoted_0");
+    return key != NULL && (key->subject == TASK_PROMOTE || key->subject == TASK_PROMOTED);
 }
 
 static bool brings_up(const struct pe_keyset *key)
 {
-    return key == NULL || is_task(key, "_start_0") || is_task(key, "_running_0") || is_promotion(key);
+    return key == NULL || key->subject == TASK_START || key->subject == TASK_STARTED || is_promotion(key);
 }
 
 static bool is_start_order(const pe_ordering *o)

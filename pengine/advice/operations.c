@@ -12,7 +12,7 @@
 
 static bool is_monitor(const struct pe_op *op)
 {
-    return op->enabled && op->interval > 0 && same_text(op->name, "monitor") &&
+    return op->enabled && op->interval > 0 && op->task == TASK_MONITOR &&
            role_parse(op->role_text) != ROLE_STOPPED;
 }
 

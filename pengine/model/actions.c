@@ -125,7 +125,7 @@ static void configure(pe_sched *s, pe_action *a, enum pcmk_task fixed)
     a->interval = interval;
     a->on_fail = pe_op_on_fail(s, r, task, interval, task, &a->fail_role);
     pe_op_meta(s, r, a->node, c, &a->meta);
-    if (strcmp(task, "start") == 0 || strcmp(task, "promote") == 0) {
+    if (c->task == TASK_START || c->task == TASK_PROMOTE) {
         a->needs = r->req_fencing ? NEEDS_FENCING : r->req_quorum ? NEEDS_QUORUM : NEEDS_NOTHING;
     }
 }
@@ -175,6 +175,7 @@ static pe_action *get(pe_sched *s, pe_rsc *r, struct pe_keyset *key, enum pcmk_t
     if (a == NULL) {
         a = new_action(s, key->key, task, node, optional);
         a->rsc = r;
+        a->subject = key->subject;
         a->created_by = why;
         if (a->task == TASK_LRM_DELETE) {
             a->flags |= AF_ON_DC;
@@ -252,6 +253,14 @@ pe_action *pe_shutdown_action(pe_sched *s, pe_node *n)
 }
 
 /* ---- search ---- */
+
+void pe_expect_result(pe_sched *s, pe_action *a, enum ocf_exit rc)
+{
+    char *text = pe_alloc(s, sizeof("255"));
+
+    pe_write_number(text, (uint8_t)rc);
+    pe_table_set(s, &a->meta, "op_target_rc", text);
+}
 
 pe_action *pe_newest(const struct pe_action_vec *v, const pe_node *node)
 {

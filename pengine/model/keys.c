@@ -72,8 +72,19 @@ struct pe_keyset *pe_key(pe_sched *s, pe_rsc *r, enum pcmk_task task)
     if (r->fixed[task] == NULL) {
         r->fixed[task] = pe_alloc(s, sizeof(struct pe_keyset));
         r->fixed[task]->key = key_text(s, r->id, task_name(task), 0);
+        r->fixed[task]->subject = task;
     }
     return r->fixed[task];
+}
+
+static enum pcmk_task subject_of(pe_sched *s, const char *key)
+{
+    if (!pe_ends_with(key, "_0")) {
+        return TASK_OTHER;
+    }
+    const char *underscore = strrchr(pe_strndup(s, key, strlen(key) - strlen("_0")), '_');
+
+    return underscore != NULL ? task_named(underscore + 1) : TASK_OTHER;
 }
 
 static struct pe_keyset *add_key(pe_sched *s, pe_rsc *r, const char *key)
@@ -81,6 +92,7 @@ static struct pe_keyset *add_key(pe_sched *s, pe_rsc *r, const char *key)
     struct pe_keyset *k = pe_alloc(s, sizeof(*k));
 
     k->key = key;
+    k->subject = subject_of(s, key);
     if (r->n_keys == r->cap_keys) {
         r->keys = pe_grow(s, r->keys, &r->cap_keys, r->n_keys, sizeof(*r->keys));
     }

@@ -24,7 +24,7 @@ static const struct pe_op *shortest_monitor(const pe_rsc *r)
     for (uint32_t i = 0; i < r->ops->n; i++) {
         const struct pe_op *op = &r->ops->v[i];
 
-        if (op->enabled && op->interval > 0 && op->name != NULL && strcmp(op->name, "monitor") == 0 &&
+        if (op->enabled && op->interval > 0 && op->task == TASK_MONITOR &&
             (best == NULL || op->interval < best->interval)) {
             best = op;
         }
@@ -37,7 +37,7 @@ static struct pe_op *configured_op(pe_rsc *r, const char *task, uint32_t interva
     struct pe_op *op = pe_find_op(r, task, interval, true);
 
     if (op == NULL && interval == 0) {
-        if (strcmp(task, "migrate_to") == 0 || strcmp(task, "migrate_from") == 0) {
+        if (task_is_migration(task_named(task))) {
             op = pe_find_op(r, "migrate", 0, true);
         } else if (strstr(task, "notify_") != NULL) {
             op = pe_find_op(r, "notify", 0, true);
@@ -92,7 +92,7 @@ static void build(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
     ctx.op_name = c->key_task;
     ctx.op_interval = c->interval;
     pe_unpack_table(s, s->op_defaults, "meta_attributes", &ctx, false, &c->meta);
-    if (is_probe(task_named(c->key_task), c->interval)) {
+    if (is_probe(c->task, c->interval)) {
         const struct pe_op *monitor = shortest_monitor(r);
 
         value = monitor == NULL ? NULL : xml_get(monitor->xml, "timeout");
@@ -131,6 +131,7 @@ static struct pe_opcfg *config(pe_sched *s, pe_rsc *r, const char *key_task, uin
     op = op_task == NULL ? NULL : configured_op(r, op_task, interval);
     c->op_task = op_task == NULL ? NULL : pe_strdup(s, op_task);
     c->key_task = pe_strdup(s, key_task);
+    c->task = task_named(key_task);
     c->interval = interval;
     c->op = op != NULL ? op->xml : NULL;
     build(s, r, c);
@@ -147,8 +148,7 @@ struct pe_opcfg *pe_op_config(pe_sched *s, pe_rsc *r, const char *key_task, uint
 void pe_op_meta(pe_sched *s, pe_rsc *r, pe_node *node, const struct pe_opcfg *c, struct pe_table *meta)
 {
     pe_table_merge(s, meta, &c->meta);
-    if (r->fencedev &&
-        (strcmp(c->key_task, "start") == 0 || is_probe(task_named(c->key_task), c->interval))) {
+    if (r->fencedev && (c->task == TASK_START || is_probe(c->task, c->interval))) {
         const char *timeout = pe_table_get(pe_params(s, r, node), "pcmk_monitor_timeout");
 
         if (timeout != NULL) {
@@ -179,8 +179,7 @@ static const char *demote_on_fail(const pe_rsc *r)
         const struct pe_op *op = &r->ops->v[i];
         const char *value;
 
-        if (!op->enabled || op->interval == 0 || op->name == NULL || strcmp(op->name, "monitor") != 0 ||
-            !promoted_role(op->role_text)) {
+        if (!op->enabled || op->interval == 0 || op->task != TASK_MONITOR || !promoted_role(op->role_text)) {
             continue;
         }
         value = xml_get(op->xml, "on-fail");
@@ -202,7 +201,7 @@ static const char *on_fail_text(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
 {
     const char *value = c->refused_on_fail != NULL ? c->refused_on_fail : pe_table_get(&c->meta, "on-fail");
 
-    if (strcmp(c->key_task, "stop") == 0 && value != NULL &&
+    if (c->task == TASK_STOP && value != NULL &&
         (strcasecmp(value, "standby") == 0 || strcasecmp(value, "demote") == 0 ||
          strcasecmp(value, "stop") == 0)) {
         pe_config_error(s, "unpack_operation_on_fail",
@@ -211,18 +210,18 @@ static const char *on_fail_text(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
                         r->id, value);
         return refuse_on_fail(c, value);
     }
-    if (strcmp(c->key_task, "demote") == 0 && value == NULL) {
+    if (c->task == TASK_DEMOTE && value == NULL) {
         return demote_on_fail(r);
     }
-    if (strcmp(c->key_task, "lrm_delete") == 0) {
+    if (c->task == TASK_LRM_DELETE) {
         pe_table_set(s, &c->meta, "on-fail", "ignore");
         return "ignore";
     }
-    if (value != NULL && strcasecmp(value, "demote") == 0 && strcmp(c->key_task, "promote") != 0) {
+    if (value != NULL && strcasecmp(value, "demote") == 0 && c->task != TASK_PROMOTE) {
         /* meta attributes do not count */
         const char *role = c->op == NULL ? NULL : xml_get(c->op, "role");
 
-        if (strcmp(c->key_task, "monitor") != 0 || c->interval == 0 || !promoted_role(role)) {
+        if (c->task != TASK_MONITOR || c->interval == 0 || !promoted_role(role)) {
             pe_config_error(s, "unpack_operation_on_fail",
                             "Using the default on-fail for %s %s: demote is only for a promote, or a "
                             "recurring monitor of the promoted role",
@@ -236,7 +235,7 @@ static const char *on_fail_text(pe_sched *s, pe_rsc *r, struct pe_opcfg *c)
 static enum pe_on_fail default_on_fail(pe_sched *s, pe_rsc *r, const struct pe_opcfg *c,
                                        enum pcmk_role *fail_role)
 {
-    bool start_or_probe = strcmp(c->key_task, "start") == 0 || is_probe(task_named(c->key_task), c->interval);
+    bool start_or_probe = c->task == TASK_START || is_probe(c->task, c->interval);
 
     if (pe_connects_remote_node(s, r) && !start_or_probe) {
         if (!r->managed) {
@@ -248,7 +247,7 @@ static enum pe_on_fail default_on_fail(pe_sched *s, pe_rsc *r, const struct pe_o
         }
         return ONFAIL_RESET_REMOTE;
     }
-    if (strcmp(c->key_task, "stop") == 0) {
+    if (c->task == TASK_STOP) {
         return s->stonith_enabled ? ONFAIL_FENCE : ONFAIL_BLOCK;
     }
     return ONFAIL_RECOVER;
@@ -302,15 +301,15 @@ enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint
     }
     if (!known && r->container != NULL) {
         result = ONFAIL_RESTART_CONTAINER;
-    } else if (!known || (pe_connects_remote_node(s, r) && !r->managed && strcmp(key_task, "start") != 0 &&
-                          !is_probe(task_named(key_task), interval))) {
+    } else if (!known || (pe_connects_remote_node(s, r) && !r->managed && c->task != TASK_START &&
+                          !is_probe(c->task, interval))) {
         result = default_on_fail(s, r, c, fail_role);
     }
     if (*fail_role == ROLE_UNKNOWN) {
         *fail_role = role_parse(pe_table_get(&c->meta, "role_after_failure"));
     }
     if (*fail_role == ROLE_UNKNOWN) {
-        *fail_role = strcmp(key_task, "promote") == 0 ? ROLE_UNPROMOTED : ROLE_STARTED;
+        *fail_role = c->task == TASK_PROMOTE ? ROLE_UNPROMOTED : ROLE_STARTED;
     }
     return result;
 }

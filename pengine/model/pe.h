@@ -85,6 +85,7 @@ void pe_node_table_restore(const struct pe_saved_table *saved);
 struct pe_opcfg {
     struct pe_opcfg *next;
     const char *key_task;
+    enum pcmk_task task;                /* that key_task names */
     uint32_t interval;
     /* name of the op that applies: another than key_task where the history's key says so,
      * NULL for the key of another resource */
@@ -352,6 +353,7 @@ pe_action *pe_fence_action(pe_sched *s, pe_node *n, const char *op, bool optiona
 void pe_trigger_unfencing(pe_sched *s, pe_rsc *r, pe_node *n, const char *reason, pe_action *dependency);
 void pe_order_unfence(pe_sched *s, pe_rsc *r, pe_node *n, pe_action *a, uint32_t flags);
 void pe_action_reason(pe_sched *s, pe_action *a, const char *reason, bool overwrite);
+void pe_expect_result(pe_sched *s, pe_action *a, enum ocf_exit rc);     /* instead of OCF_OK */
 bool pe_link(pe_sched *s, pe_action *first, pe_action *then, uint32_t flags);
 pe_action *pe_shutdown_action(pe_sched *s, pe_node *n);
 enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);

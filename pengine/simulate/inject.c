@@ -83,10 +83,11 @@ static void set_attribute(const struct sim_entry *e, const char *name, const cha
 
 void sim_count_failure(const struct sim_entry *e, pe_attribute_fn attribute, void *arg)
 {
-    bool fatal = strcmp(e->task, "stop") == 0 || (e->start_failure_fatal && strcmp(e->task, "start") == 0);
+    enum pcmk_task task = task_named(e->task);
+    bool fatal = task == TASK_STOP || (e->start_failure_fatal && task == TASK_START);
     char *name, *when;
 
-    if (e->rc == 0 || (e->rc == 7 && e->interval == 0)) {
+    if (e->rc == OCF_OK || (e->rc == OCF_NOT_RUNNING && e->interval == 0)) {
         return;
     }
     name = g_strdup_printf("fail-count-%s#%s_%u", e->shown, e->task, e->interval);

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "pacemaker/common/config/op_digest.h"
+#include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/transition_key.h"
 #include "pengine/simulate.h"
@@ -184,7 +185,7 @@ static const char *attribute(const struct sim_entry *e, const char *name)
 
 static void write_entry(const struct sim_entry *e, xmlNode *history, const char *id, int call)
 {
-    const char *task = strcmp(e->task, "reload-agent") == 0 ? "start" : e->task;
+    const char *task = task_named(e->task) == TASK_RELOAD ? task_name(TASK_START) : e->task;
     xmlNode *op = xml_find(history, "lrm_rsc_op", "id", id);
     char *digest = operation_digest(e), *key;
 
@@ -207,12 +208,12 @@ static void write_entry(const struct sim_entry *e, xmlNode *history, const char 
     xml_set(op, "exit-reason", e->attributes == NULL ? "Simulated action result" : "");
     xml_set_int(op, "call-id", call);
     xml_set_int(op, "rc-code", e->rc);
-    xml_set_int(op, "op-status", 0);
+    xml_set_int(op, "op-status", EXEC_DONE);
     xml_set_int(op, "interval", e->interval);
     xml_set_int(op, "last-rc-change", e->now);
     xml_set(op, "exec-time", "0");
     xml_set(op, "queue-time", "0");
-    if (strcmp(task, "migrate_to") == 0 || strcmp(task, "migrate_from") == 0) {
+    if (task_is_migration(task_named(task))) {
         xml_set(op, "migrate_source", attribute(e, "CRM_meta_migrate_source"));
         xml_set(op, "migrate_target", attribute(e, "CRM_meta_migrate_target"));
     }
@@ -227,7 +228,8 @@ void sim_add_history(const struct sim_entry *e)
     bool duplicated;
     xmlNode *history = history_of(e, &duplicated);
     int call = duplicated ? 1 : next_call(history);
-    bool notify = strcmp(e->task, "notify") == 0 && e->attributes != NULL;
+    enum pcmk_task task = task_named(e->task);
+    bool notify = task == TASK_NOTIFY && e->attributes != NULL;
     bool failed = e->rc != e->target_rc;        /* also recorded as last failure */
     char *id;
 
@@ -236,8 +238,7 @@ void sim_add_history(const struct sim_entry *e)
                              attribute(e, "CRM_meta_notify_operation"));
     } else if (failed) {
         id = g_strdup_printf("%s_last_failure_0", e->configured);
-    } else if (strcmp(e->task, "migrate_to") == 0 || strcmp(e->task, "migrate_from") == 0 ||
-               e->interval > 0) {
+    } else if (task_is_migration(task) || e->interval > 0) {
         id = g_strdup_printf("%s_%s_%u", e->configured, e->task, e->interval);
     } else {
         id = g_strdup_printf("%s_last_0", e->configured);

@@ -170,18 +170,18 @@ static xmlNode *history_on(const struct run *run, const char *node, const char *
 }
 
 /* Whether the task changes a history by deleting from it. */
-static bool deletes(struct run *run, const xmlNode *action, const char *task, const char *node,
+static bool deletes(struct run *run, const xmlNode *action, enum pcmk_task kind, const char *node,
                     const char *rsc)
 {
     if (!run->sim->delete_histories) {
         return false;
     }
-    if (strcmp(task, "delete") == 0) {
+    if (kind == TASK_DELETE) {
         xml_free(history_on(run, node, rsc));
         sim_index_forget(run->index);
         return true;
     }
-    if (strcmp(task, "cancel") == 0) {
+    if (kind == TASK_CANCEL) {
         char *id = g_strdup_printf("%s_%s_%u", rsc, attribute(action, "CRM_meta_operation"),
                                    interval_of(action));
 
@@ -196,12 +196,13 @@ static bool resource_action(struct run *run, xmlNode *action)
 {
     const struct pe_simulation *sim = run->sim;
     const char *task = xml_get(action, "operation"), *node = xml_get(action, "on_node");
+    enum pcmk_task kind = task_named(task);
     xmlNode *rsc = resource_of(action);
     struct sim_entry entry;
     const char *shown, *failing;
     int rc;
 
-    if (task == NULL || node == NULL || strcmp(task, "probe_again") == 0) {
+    if (task == NULL || node == NULL || kind == TASK_PROBE_AGAIN) {
         return true;
     }
     if (rsc == NULL || xml_id(rsc) == NULL) {
@@ -213,8 +214,7 @@ static bool resource_action(struct run *run, xmlNode *action)
         run->done += sim->duration(sim->arg, xml_id(rsc), task);
     }
     tell(run, PE_EVENT_RESOURCE, task, node, shown, interval_of(action));
-    if (deletes(run, action, task, node, xml_id(rsc)) || strcmp(task, "delete") == 0 ||
-        strcmp(task, "meta-data") == 0) {
+    if (deletes(run, action, kind, node, xml_id(rsc)) || kind == TASK_DELETE || kind == TASK_META_DATA) {
         return true;
     }
     entry = (struct sim_entry){
@@ -246,7 +246,7 @@ static bool resource_action(struct run *run, xmlNode *action)
         pretend_failure(run, action, &entry, failing);
     }
     sim_add_history(&entry);
-    return rc < 0 && !(sim->ends_at_connections && strcmp(task, "start") == 0 && xml_is_connection(rsc));
+    return rc < 0 && !(sim->ends_at_connections && kind == TASK_START && xml_is_connection(rsc));
 }
 
 static void record_fencing(struct run *run, const xmlNode *action, const char *node)
@@ -278,10 +278,11 @@ static bool fence(struct run *run, xmlNode *action)
 static bool execute(struct run *run, xmlNode *action)
 {
     const char *task = xml_get(action, "operation"), *node = xml_get(action, "on_node");
+    enum pcmk_task kind = task_named(task);
 
     if (xml_is(action, "pseudo_event")) {
         tell(run, PE_EVENT_PSEUDO, xml_get(action, "operation_key"), node, NULL, 0);
-        if (run->sim->ends_at_connections && node != NULL && g_strcmp0(task, "stonith") == 0) {
+        if (run->sim->ends_at_connections && node != NULL && kind == TASK_STONITH) {
             record_fencing(run, action, node);      /* of a guest: the next decision must know it empty */
         }
         return true;
@@ -289,7 +290,7 @@ static bool execute(struct run *run, xmlNode *action)
     if (xml_is(action, "rsc_op")) {
         return resource_action(run, action);
     }
-    if (task != NULL && strcmp(task, "stonith") == 0) {
+    if (kind == TASK_STONITH) {
         return fence(run, action);
     }
     {

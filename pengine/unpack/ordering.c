@@ -50,6 +50,8 @@ static enum order_symmetry symmetry_of(pe_sched *s, xmlNode *xml, enum order_kin
 
 static uint32_t order_flags(enum order_kind kind, const char *action, enum order_symmetry symmetry)
 {
+    enum pcmk_task task = task_named(action);
+
     if (kind == KIND_OPTIONAL) {
         return LF_SEQ;
     }
@@ -60,8 +62,7 @@ static uint32_t order_flags(enum order_kind kind, const char *action, enum order
         case ASYMMETRIC:
             return LF_SEQ | LF_ASYM;
         case SYMMETRIC:
-            return LF_SEQ | LF_PULL_THEN |
-                   (strcmp(action, "start") == 0 || strcmp(action, "promote") == 0 ? LF_RUN_LEFT : 0);
+            return LF_SEQ | LF_PULL_THEN | (task == TASK_START || task == TASK_PROMOTE ? LF_RUN_LEFT : 0);
         default:
             return LF_SEQ | LF_PULL_FIRST;
     }
@@ -69,14 +70,16 @@ static uint32_t order_flags(enum order_kind kind, const char *action, enum order
 
 static const char *invert(pe_sched *s, const char *action, const char *id)
 {
-    static const char *const pairs[][2] = {
-        {"start", "stop"}, {"promote", "demote"}, {"running", "stopped"}, {"promoted", "demoted"},
+    static const enum pcmk_task pairs[][2] = {
+        {TASK_START, TASK_STOP},      {TASK_PROMOTE, TASK_DEMOTE},
+        {TASK_STARTED, TASK_STOPPED}, {TASK_PROMOTED, TASK_DEMOTED},
     };
+    enum pcmk_task task = task_named_in_any_case(action);
 
-    for (size_t i = 0; i < 4; i++) {
+    for (size_t i = 0; i < G_N_ELEMENTS(pairs); i++) {
         for (int k = 0; k < 2; k++) {
-            if (strcasecmp(action, pairs[i][k]) == 0) {
-                return pairs[i][1 - k];
+            if (task == pairs[i][k]) {
+                return task_name(pairs[i][1 - k]);
             }
         }
     }
@@ -319,7 +322,7 @@ static void between_sets(pe_sched *s, const char *id, const struct order_set *se
             return;
         }
     }
-    if (strcmp(action1, "stop") == 0 || strcmp(action1, "demote") == 0) {
+    if (task_named(action1) == TASK_STOP || task_named(action1) == TASK_DEMOTE) {
         require_all = true;
     }
     flags = order_flags(kind, action1, symmetry);
