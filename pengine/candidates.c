@@ -4,6 +4,7 @@
 #include "pacemaker/common/text.h"
 #include "pengine/graph/graph.h"
 #include "pengine/graph/graph_xml.h"
+#include "pengine/stages.h"
 #include "pengine/unpack/unpack.h"
 
 /* One calculation. No single one shows all: a resource may need a promoted partner or an unpromoted one, or
@@ -238,8 +239,8 @@ static void run_trial(xmlNode *cib, const struct pe_candidate_query *query, stru
             prefer(&s->resources, node);
         }
         pe_choose(s);
-        pe_create_all_actions(s);
-        pe_apply_orderings(s);
+        pe_action_stages(s);
+        pe_link_stages(s);
         report(s, node, query, trial.attributes_agree, seen);
     }
     pe_free(s);

@@ -3,7 +3,8 @@ noinst_LIBRARIES += pengine/libpengine.a
 PURE_LIBS += pengine/libpengine.a
 pengine_libpengine_a_SOURCES = \
 	pengine/pengine.h pengine/inspect.h pengine/notes.h pengine/simulate.h pengine/summary.h \
-	pengine/causes.def pengine/dot.h pengine/stages.c pengine/fence_devices.h pengine/fence_devices.c \
+	pengine/causes.def pengine/dot.h pengine/stages.h pengine/stages.c \
+	pengine/fence_devices.h pengine/fence_devices.c \
 	pengine/display.h pengine/display.c \
 	pengine/candidates.h pengine/candidates.c pengine/fitness.h pengine/fitness.c \
 	pengine/dependencies.h pengine/dependencies.c \
@@ -12,6 +13,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
 	pengine/model/ordering_list.c pengine/model/actions.c pengine/model/fence_request.c \
 	pengine/model/histories.c pengine/model/op_config.c pengine/model/digests.c \
+	pengine/model/own_fencing.c pengine/model/own_replicas.c \
 	pengine/unpack/history.h pengine/unpack/unpack.h pengine/unpack/node_config.c \
 	pengine/unpack/remote_nodes.c pengine/unpack/resources.c pengine/unpack/group.c \
 	pengine/unpack/clone.c pengine/unpack/bundle.c pengine/unpack/status.c pengine/unpack/history.c \
@@ -20,19 +22,23 @@ pengine_libpengine_a_SOURCES = \
 	pengine/unpack/history_order.c pengine/unpack/failures.c pengine/unpack/constraint_check.c \
 	pengine/unpack/tags.c pengine/unpack/location.c pengine/unpack/colocation.c \
 	pengine/unpack/ordering.c pengine/unpack/tickets.c pengine/unpack/devices.c \
+	pengine/unpack/own_failures.c pengine/unpack/own_remote.c \
 	pengine/assign/assign.h pengine/assign/criteria.c pengine/assign/assign.c \
 	pengine/assign/assign_instances.c pengine/assign/instance_order.c pengine/assign/colocated_scores.c \
 	pengine/assign/colocation_apply.c pengine/assign/promotable.c pengine/assign/discovery.c \
-	pengine/assign/utilization.c \
+	pengine/assign/utilization.c pengine/assign/own_placement.c \
 	pengine/actions/actions.h pengine/actions/internal.c pengine/actions/changes.c \
 	pengine/actions/create_actions.c pengine/actions/recurring.c pengine/actions/probes.c \
-	pengine/actions/claims.c pengine/actions/remote.c pengine/actions/fencing.c pengine/actions/notify.c \
-	pengine/actions/unprobed.c pengine/actions/unmet.c pengine/actions/probe_waits.c \
+	pengine/actions/remote.c pengine/actions/fencing.c pengine/actions/notify.c \
+	pengine/actions/own_fencing.c pengine/actions/own_remote.c \
 	pengine/actions/links.c pengine/actions/propagate.c pengine/actions/probe_order.c \
-	pengine/actions/circles.c pengine/actions/eligible.c \
+	pengine/actions/eligible.c \
 	pengine/graph/graph.h pengine/graph/graph_xml.h pengine/graph/graph.c pengine/graph/graph_xml.c \
 	pengine/fence_reasons.h pengine/graph/fence_reasons.c \
-	pengine/graph/dot.c pengine/graph/summary.c pengine/graph/in_flight.c \
+	pengine/graph/dot.c pengine/graph/summary.c \
+	pengine/own/own.h pengine/own/arrivals.c pengine/own/circles.c pengine/own/claims.c \
+	pengine/own/in_flight.c pengine/own/kept_failures.c pengine/own/probe_waits.c \
+	pengine/own/reconnections.c pengine/own/trials.c pengine/own/unmet.c pengine/own/unprobed.c \
 	pengine/simulate/sim_history.h pengine/simulate/sim_index.h pengine/simulate/simulate.c \
 	pengine/simulate/sim_history.c pengine/simulate/sim_index.c pengine/simulate/inject.c
 libpengine = pengine/libpengine.a $(libpcmkrules)

@@ -1,8 +1,12 @@
-/* One calculation from beginning to end: unpacking, then the stages in their order. */
-#include "pengine/graph/graph.h"
+/* One calculation from beginning to end: unpacking, then the stages in their order.
+ *
+ * A stage named own_*() is a rule of Quorate's own (doc/design/own-rules.md). The others do what upstream's
+ * scheduler does, apart from their calls of own_*() functions. */
+#include "pengine/stages.h"
 
 #include "pacemaker/common/must_hold.h"
 #include "pengine/fence_devices.h"
+#include "pengine/own/own.h"
 
 int64_t pe_cib_time(const xmlNode *cib)
 {
@@ -136,7 +140,8 @@ pe_sched *pe_unpack(const struct pe_input *input)
     pe_unpack_resources(s);
     unpack_tags(s);
     pe_unpack_status(s);
-    pe_unpack_claims(s);
+    own_stop_arrivals(s);
+    own_unpack_claims(s);
     for (uint32_t i = 0; i < s->resources.n; i++) {
         count(s, s->resources.v[i]);
     }
@@ -215,7 +220,7 @@ void pe_score(pe_sched *s)
     pe_node_health_locations(s);
     pe_unpack_constraints(s);
     pe_node_criteria(s);
-    pe_ban_held_machines(s);
+    own_ban_held_machines(s);
 }
 
 void pe_choose(pe_sched *s)
@@ -259,23 +264,60 @@ static void check_plan(pe_sched *s)
     }
 }
 
+/* The order of creation gives the actions their numbers, which break ties. */
+void pe_action_stages(pe_sched *s)
+{
+    pe_deferred_checks(s);
+    own_connect_guests(s);
+    pe_create_probes(s);
+    own_fence_for_claims(s);            /* before the resources of those nodes get their actions */
+    pe_create_all_actions(s);
+    own_probe_for_claims(s);            /* where no probe or stop is planned by now */
+}
+
+void pe_link_stages(pe_sched *s)
+{
+    pe_apply_orderings(s);
+    pe_order_probes(s);
+    own_promote_after_pending_nodes(s);
+    pe_propagate_all(s);
+    own_block_for_claims(s);
+    own_probe_before_reconnections(s);  /* now it is known which connections restart */
+    own_drop_circular_migrations(s);
+    pe_order_large_clones(s);
+    pe_disable_invalid_links(s);
+}
+
+/* These need to know which actions are required. */
+static void add_own_waits(pe_sched *s)
+{
+    own_probe_before_promotions(s);
+    own_probe_before_shutdowns(s);
+    own_mark_trials(s);
+    own_probe_missing_nodes_first(s);
+    own_probe_claimed_resources_first(s);
+    own_start_after_unmet_guests(s);
+}
+
+static void write_graph(pe_sched *s)
+{
+    pe_summary_log_pass(s);
+    pe_make_graph(s);
+    own_open_circles(s);
+    own_hold_for_in_flight(s);
+    own_keep_failures(s);
+    own_report_misnamed_claims(s);
+}
+
 void pe_plan(pe_sched *s)
 {
-    static void (*const stages[])(pe_sched *) = {
-        pe_create_all_actions,
-        pe_order_remote_actions,
-        pe_fence_and_shutdown,
-        pe_apply_orderings,
-        pe_probe_before_recovery,
-        pe_start_after_unmet_guests,
-        pe_summary_log_pass,
-        pe_make_graph,
-        check_plan,
-    };
-
-    for (size_t i = 0; i < sizeof(stages) / sizeof(stages[0]); i++) {
-        stages[i](s);
-    }
+    pe_action_stages(s);
+    pe_order_remote_actions(s);
+    pe_fence_and_shutdown(s);
+    pe_link_stages(s);
+    add_own_waits(s);
+    write_graph(s);
+    check_plan(s);
 }
 
 void pe_decide(pe_sched *s)

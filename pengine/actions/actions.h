@@ -28,46 +28,40 @@ void pe_recurring_actions(pe_sched *s, pe_rsc *r);
 void pe_create_probes(pe_sched *s);
 pe_action *pe_probe_action(pe_sched *s, pe_rsc *r, pe_node *n); /* whatever is known there */
 
-/* ---- claims.c ---- */
-void pe_unpack_claims(pe_sched *s);
-/* r or another instance of it, by the history or a claim */
-bool pe_may_be_on(pe_sched *s, const pe_rsc *r, const pe_node *n);
-void pe_fence_for_claims(pe_sched *s);
-void pe_probe_for_claims(pe_sched *s);
-bool pe_block_for_claims(pe_sched *s);       /* whether any claim is unsettled */
-void pe_report_misnamed_claims(pe_sched *s); /* in the graph */
-
 /* ---- remote.c ---- */
 void pe_order_remote_actions(pe_sched *s);
-bool pe_host_in_doubt(const pe_rsc *connection);
 void pe_fence_if_unreachable(pe_sched *s, pe_node *remote); /* one that is offline */
-void pe_probe_before_reconnections(pe_sched *s);            /* when it is known which connections restart */
-bool pe_guest_is_connected(const pe_node *guest);
-/* A probe that precedes any stop of its node's connection, and so goes through the present host. */
-bool pe_probes_before_move(const pe_action *a);
-/* Adds that action to the set, and those that it waits for, directly or not. */
-void pe_add_with_inputs(pe_sched *s, GHashTable *actions, pe_action *last);
+/* The action needs the start of that connection or container. extra: more flags of the link. */
+void pe_after_start(pe_sched *s, pe_rsc *x, pe_action *a, uint32_t extra);
 enum pe_remote_state { REMOTE_UNKNOWN, REMOTE_ALIVE, REMOTE_RESTING, REMOTE_FAILED, REMOTE_STOPPED };
 enum pe_remote_state pe_remote_state(const pe_node *n);
 
-/* ---- unprobed.c ---- */
-void pe_connect_guests(pe_sched *s);        /* before the probes are created */
-void pe_probe_before_recovery(pe_sched *s); /* when it is known which actions are required */
-
-/* ---- unmet.c ---- */
-void pe_promote_after_pending_nodes(pe_sched *s); /* before the orders are propagated */
-void pe_start_after_unmet_guests(pe_sched *s);    /* when it is known which actions are required */
-
-/* ---- probe_waits.c ---- */
-/* The top-level resources whose plan may change if one of those is found running, as a new set. */
-GHashTable *pe_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted);
-/* The stops and demotions of failed resources, and the actions that they wait for. Likewise. */
-GHashTable *pe_recovery_steps(const pe_sched *s);
+/* ---- own_remote.c ---- */
+bool own_host_in_doubt(const pe_rsc *connection);
+bool own_is_still_to_be_fenced(pe_sched *s, pe_node *n);
+bool own_can_do_without_fencing(pe_sched *s, pe_node *n);
+bool own_connection_works(const pe_rsc *connection);
+bool own_guest_is_connected(const pe_node *guest);
+/* A probe that precedes any stop of its node's connection, and so goes through the present host. */
+bool own_probes_before_move(const pe_action *a);
+bool own_is_reconnected(const pe_rsc *connection);
+void own_move_after_connection(pe_sched *s, pe_action *migrate_to);
 
 /* ---- fencing.c ---- */
 void pe_fence_and_shutdown(pe_sched *s);
+
+/* ---- own_fencing.c ---- */
+/* r or another instance of it, by the history or a claim */
+bool own_may_be_on(pe_sched *s, const pe_rsc *r, const pe_node *n);
+void own_order_arrival(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *target);
+void own_after_probes(pe_sched *s, pe_rsc *container, pe_action *fence);
+void own_after_lost_hosts(pe_sched *s, pe_rsc *container, pe_action *fence);
+bool own_is_unseen_remote(const pe_node *n);
 /* An unclean remote node that still counts as online, and that a partition without quorum may not fence. */
-bool pe_is_left_to_others(pe_sched *s, pe_node *n);
+bool own_is_left_to_others(pe_sched *s, pe_node *n);
+void own_drop_actions_on(pe_sched *s, const pe_node *n);
+void own_fence_for_claims_last(pe_sched *s, const struct pe_action_vec *fencing,
+                               const struct pe_action_vec *for_claims);
 
 /* ---- notify.c ---- */
 struct pe_notify_pseudo *pe_notify_pseudo(pe_sched *s, pe_rsc *clone, enum pcmk_task task, pe_action *action,
@@ -81,6 +75,9 @@ void pe_fencing_notifications(pe_sched *s, pe_rsc *r, pe_action *fence, pe_actio
 
 /* ---- links.c ---- */
 void pe_apply_orderings(pe_sched *s);
+void pe_propagate_all(pe_sched *s);
+void pe_order_large_clones(pe_sched *s);
+void pe_disable_invalid_links(pe_sched *s);
 
 /* ---- propagate.c ---- */
 void pe_propagate(pe_sched *s, pe_action *a);
@@ -90,10 +87,6 @@ void pe_block_dependents(pe_sched *s, pe_action *a);
 
 /* ---- probe_order.c ---- */
 void pe_order_probes(pe_sched *s);
-
-/* ---- circles.c ---- */
-void pe_open_circles(pe_sched *s);
-void pe_drop_circular_migrations(pe_sched *s);
 
 /* ---- eligible.c ---- */
 bool pe_input_accepted(pe_sched *s, pe_action *then, struct pe_link *l);

@@ -229,7 +229,7 @@ static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, struct pe_history 
     xmlNode *lrm_rsc = history->xml;
 
     if (r->orphan) {
-        if (!pe_is_anonymous_clone(pe_top(r)) && !pe_shadows_replica(s, r, n)) {
+        if (!pe_is_anonymous_clone(pe_top(r)) && !own_shadows_replica(s, r, n)) {
             pe_schedule_cleanup(s, r, n, false);
         }
         return;

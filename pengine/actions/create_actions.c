@@ -508,13 +508,8 @@ static void forget_orphan_failures(pe_sched *s)
 
 void pe_create_all_actions(pe_sched *s)
 {
-    pe_deferred_checks(s);
-    pe_connect_guests(s);
-    pe_create_probes(s);
-    pe_fence_for_claims(s);
     forget_orphan_failures(s);
     for (uint32_t i = 0; i < s->resources.n; i++) {
         pe_create_actions(s, s->resources.v[i]);
     }
-    pe_probe_for_claims(s);
 }

@@ -75,20 +75,6 @@ static void imply_demotes(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *tar
     }
 }
 
-/* A service that migrates live may arrive until its source is down: only then a stop finds it.
- * The stop need not wait if the start waits for the fencing of a cluster node, because that fencing aborts
- * the transition, and the target is probed for the migration's claim. */
-static void order_arrival(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *target)
-{
-    pe_action **stops;
-    uint32_t n = r->arrives_on != NULL && r->arrives_from == target
-                     ? pe_find_adopt(s, pe_actions_of(r, TASK_STOP), r->arrives_on, &stops) : 0;
-
-    for (uint32_t i = 0; i < n; i++) {
-        pe_link(s, fence, stops[i], LF_SEQ);
-    }
-}
-
 static void order_resource(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *target)
 {
     bool implicit = r->req_fencing || pe_is_guest(target);
@@ -103,11 +89,11 @@ static void order_resource(pe_sched *s, pe_rsc *r, pe_action *fence, pe_node *ta
         return;
     }
     /* a_fencing_for_a_claim_holds_back_only_the_claimed_resource */
-    if (!target->fenced_for_claims || pe_may_be_on(s, r, target)) {
+    if (!target->fenced_for_claims || own_may_be_on(s, r, target)) {
         order_starts(s, r, fence, target);
     }
     if (!r->req_fencing || target->conn != NULL) {
-        order_arrival(s, r, fence, target);
+        own_order_arrival(s, r, fence, target);
     }
     imply_stops(s, r, fence, target, implicit);
     imply_demotes(s, r, fence, target, implicit);
@@ -133,32 +119,6 @@ static void after_container(pe_sched *s, pe_action *stop, pe_action *fence)
     pe_link(s, down, fence, LF_RUN_LEFT | LF_PULL_THEN);
 }
 
-/* Nobody knows where it runs: perhaps where it is looked for now. A remote node may be asked only when others
- * have started, which wait for this. A probe that cannot run holds nothing back. */
-static void after_probes(pe_sched *s, pe_rsc *container, pe_action *fence)
-{
-    const struct pe_action_vec *monitors = pe_actions_of(container, TASK_MONITOR);
-
-    for (uint32_t i = 0; i < monitors->n; i++) {
-        pe_action *probe = monitors->v[i];
-
-        if (probe->interval == 0 && probe->node != NULL && probe->node->type != PE_REMOTE) {
-            pe_link(s, probe, fence, LF_SEQ);
-        }
-    }
-}
-
-static void after_lost_hosts(pe_sched *s, pe_rsc *container, pe_action *fence)
-{
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if (pe_may_hide(s, s->nodes.v[i], container)) {
-            pe_link(s, pe_fence_action(s, s->nodes.v[i], NULL, false, "node is unclean", false), fence,
-                    LF_SEQ);
-            fence->node->fenced_for_claims |= s->nodes.v[i]->fenced_for_claims;
-        }
-    }
-}
-
 static void fence_guest(pe_sched *s, pe_node *n)
 {
     pe_rsc *container = n->conn->container;
@@ -171,8 +131,8 @@ static void fence_guest(pe_sched *s, pe_node *n)
         after_container(s, stops->v[i], fence);
     }
     if (stops->n == 0) {
-        after_probes(s, container, fence);
-        after_lost_hosts(s, container, fence);
+        own_after_probes(s, container, fence);
+        own_after_lost_hosts(s, container, fence);
         pe_link(s, pe_find_first(n->conn, TASK_STOP, NULL), fence, LF_SEQ);
     }
     order_resources(s, fence, n);
@@ -202,30 +162,6 @@ struct plan {
     struct pe_action_vec fencing, for_claims, shutdowns;
 };
 
-/* A remote node that has no state yet is fenced when the first start of its connection fails. The stop of the
- * connection gives it a state, so the next decision can go on even if no device can fence it. */
-static bool is_unseen_remote(const pe_node *n)
-{
-    return n->state == NULL && n->conn != NULL && n->conn->failed && n->conn->running.n > 0;
-}
-
-bool pe_is_left_to_others(pe_sched *s, pe_node *n)
-{
-    return !s->quorum && pe_is_remote(n) && n->online && n->unclean && !pe_can_fence(s, n);
-}
-
-/* They are left out of the graph, so nothing may wait for them. */
-static void drop_actions_on(pe_sched *s, const pe_node *n)
-{
-    for (uint32_t i = 0; i < s->actions.n; i++) {
-        pe_action *a = s->actions.v[i];
-
-        if (a->node == n && a->rsc != NULL && !(a->flags & (AF_PSEUDO | AF_ON_DC))) {
-            a->flags &= ~(uint32_t)AF_RUNNABLE;
-        }
-    }
-}
-
 /* False: n is unclean and stays so. */
 static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
 {
@@ -240,7 +176,7 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
     if (n->unclean && managed && pe_can_fence(s, n)) {
         a = pe_fence_action(s, n, NULL, false, "node is unclean", false);
         pe_graph_warn(s, "schedule_fencing", "Scheduling node %s for fencing", n->name);
-        if (is_unseen_remote(n)) {
+        if (own_is_unseen_remote(n)) {
             pe_table_set(s, &a->meta, "unseen", "true");
         }
         order_resources(s, a, n);
@@ -270,8 +206,8 @@ static bool handle_node(pe_sched *s, pe_node *n, bool managed, struct plan *p)
         pe_graph_warn(s, "schedule_fencing_and_shutdowns", "Node %s is unclean but cannot be fenced",
                       n->name);
     }
-    if (pe_is_left_to_others(s, n)) {
-        drop_actions_on(s, n);
+    if (own_is_left_to_others(s, n)) {
+        own_drop_actions_on(s, n);
     }
     return !n->unclean;
 }
@@ -285,17 +221,6 @@ static void warn_of_unclean(pe_sched *s)
     } else if (!s->quorum) {
         pe_message(s, PE_NOTICE, "schedule_fencing_and_shutdowns",
                    "Fencing of the unclean nodes waits for quorum (see no-quorum-policy)");
-    }
-}
-
-/* Neither another fencing nor the end of the DC waits for these. */
-static void fence_for_claims_last(pe_sched *s, const struct plan *p)
-{
-    pe_action *before = p->fencing.n > 0 ? p->fencing.v[p->fencing.n - 1] : NULL;
-
-    for (uint32_t i = 0; !s->concurrent_fencing && i < p->for_claims.n; i++) {
-        pe_link(s, before, p->for_claims.v[i], LF_SEQ);
-        before = p->for_claims.v[i];
     }
 }
 
@@ -315,7 +240,7 @@ void pe_fence_and_shutdown(pe_sched *s)
     if (!clean) {
         warn_of_unclean(s);
     }
-    fence_for_claims_last(s, &p);
+    own_fence_for_claims_last(s, &p.fencing, &p.for_claims);
     if (p.dc_down == NULL) {
         return;
     }

@@ -112,8 +112,8 @@ static void primitive(pe_sched *s, pe_rsc *r)
         pe_order(s, r, TASK_DEMOTE, r, TASK_STOP, LF_PULL_FIRST_PROM);
         pe_order(s, r, TASK_START, r, TASK_PROMOTE, LF_RUN_LEFT);
     }
-    if (r->role == ROLE_PROMOTED && pe_former_clone(s, r) != NULL) { /* a removed replica makes room first */
-        pe_order(s, r, TASK_STOP, pe_former_clone(s, r), TASK_PROMOTE, LF_SEQ);
+    if (r->role == ROLE_PROMOTED && own_former_clone(s, r) != NULL) { /* a removed replica makes room first */
+        pe_order(s, r, TASK_STOP, own_former_clone(s, r), TASK_PROMOTE, LF_SEQ);
     }
     pe_order(s, r, TASK_LRM_DELETE, r, TASK_MONITOR, LF_SAME_NODE | LF_CANCELS);
     pe_order(s, r, TASK_DELETE, r, TASK_MONITOR, LF_SAME_NODE | LF_CANCELS);

@@ -1,4 +1,4 @@
-/* Orderings become links between actions, in the order the stage prescribes. */
+/* Orderings become links between actions. */
 #include "pengine/actions/actions.h"
 
 /* ---- orderings to links ---- */
@@ -187,9 +187,9 @@ static void order_large_clone(pe_sched *s, pe_rsc *r)
     }
 }
 
-/* ---- the stage ---- */
+/* ---- the stages ---- */
 
-static void propagate_all(pe_sched *s)
+void pe_propagate_all(pe_sched *s)
 {
     for (uint32_t i = s->actions.n; i > 0; i--) {
         pe_propagate(s, s->actions.v[i - 1]);
@@ -204,17 +204,17 @@ void pe_apply_orderings(pe_sched *s)
     for (uint32_t i = s->actions.n; i > 0; i--) {
         pe_block_dependents(s, s->actions.v[i - 1]);
     }
-    pe_order_probes(s);
-    pe_promote_after_pending_nodes(s);
-    propagate_all(s);
-    if (pe_block_for_claims(s)) {
-        propagate_all(s); /* to what follows the starts of colocated resources */
-    }
-    pe_probe_before_reconnections(s);
-    pe_drop_circular_migrations(s);
+}
+
+void pe_order_large_clones(pe_sched *s)
+{
     for (uint32_t i = 0; i < s->resources.n; i++) {
         order_large_clone(s, s->resources.v[i]);
     }
+}
+
+void pe_disable_invalid_links(pe_sched *s)
+{
     for (uint32_t i = s->actions.n; i > 0; i--) {
         disable_invalid(s, s->actions.v[i - 1]);
     }

@@ -234,7 +234,7 @@ static pe_action *notify_action(pe_sched *s, pe_rsc *r, pe_node *node, pe_action
     pe_action *a;
 
     if (base == NULL || done == NULL || !node->online || !(base->flags & AF_RUNNABLE) ||
-        pe_is_left_to_others(s, node)) {
+        own_is_left_to_others(s, node)) {
         return NULL;
     }
     key = pe_printf(s, "%s_%s_notify_%s_0", r->id, pe_table_get(&base->meta, "notify_type"),

@@ -251,23 +251,6 @@ static void connection_assigned(pe_rsc *r, pe_sched *s)
     }
 }
 
-/* The part that has quorum may not know that such a node is up: it fences only those that it has seen since,
- * and starts what ran on them. So nothing new starts there, nor on a remote node, which it takes over
- * unfenced. What runs on a remote node stays there, for each part may take it for its own. */
-static void freeze_out(pe_sched *s, pe_rsc *r)
-{
-    bool stays = false;
-
-    for (uint32_t i = 0; i < r->running.n; i++) {
-        stays = stays || (r->running.v[i]->never_quorate && pe_is_remote(r->running.v[i]));
-    }
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        if ((stays || s->nodes.v[i]->never_quorate) && !pe_runs_on(r, s->nodes.v[i])) {
-            pe_ban(s, r, s->nodes.v[i], WHY_FREEZE);
-        }
-    }
-}
-
 static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool final)
 {
     bool frozen = !s->quorum && s->no_quorum_policy == QUORUM_FREEZE;
@@ -284,7 +267,7 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
     r->assigning = true;
     follow_colocations(s, r);
     if (frozen && s->may_be_split && (pe_waits_for_fencing(s, r) || (s->stonith_enabled && r->is_conn))) {
-        freeze_out(s, r);
+        own_freeze_out(s, r);
     }
     if (r->next == ROLE_STOPPED) {
         pe_ban(s, r, NULL, WHY_TO_BE_STOPPED);

@@ -49,6 +49,7 @@ pe_rsc *pe_compatible(pe_sched *s, pe_rsc *d, pe_rsc *x, enum pcmk_role role, bo
 const char *pe_agent_score(pe_sched *s, pe_rsc *r, pe_node *n); /* of a primitive, as it is set; or NULL */
 int pe_promotion_score(pe_sched *s, pe_rsc *r, pe_node *n, bool *is_default);
 void pe_add_promotion_scores(pe_sched *s, pe_rsc *r);
+bool pe_is_switched_off(const pe_sched *s, const pe_node *n);
 void pe_assign_roles(pe_sched *s, pe_rsc *r);
 
 /* ---- discovery.c ---- */
@@ -62,5 +63,10 @@ bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n);
 /* ---- utilization.c ---- */
 pe_node *pe_capacity_limits(pe_sched *s, pe_rsc *r);
 void pe_take_utilization(pe_node *n, pe_rsc *r, int sign, pe_sched *s);
+
+/* ---- own_placement.c ---- */
+void own_freeze_out(pe_sched *s, pe_rsc *r);
+bool own_stays_promoted(pe_sched *s, const pe_rsc *r);
+bool own_never_on_guest(const pe_rsc *r, const pe_node *guest);
 
 #endif

@@ -1,19 +1,6 @@
 /* Where a resource may be probed. */
 #include "pengine/assign/assign.h"
 
-/* What holds a node is not probed on guest nodes, except a bundle's container where the bundle may run. */
-static bool never_on_guest(const pe_rsc *r, const pe_node *guest)
-{
-    for (uint32_t i = 0; i < r->fillers.n; i++) {
-        if (r->fillers.v[i]->is_conn) {
-            const struct pe_entry *e = pe_bundled(r) ? pe_entry_of(&r->parent->allowed, guest) : NULL;
-
-            return e == NULL || e->score < 0;
-        }
-    }
-    return false;
-}
-
 static void order_guest(pe_sched *s, pe_rsc *guest, enum pcmk_task task, pe_rsc *r)
 {
     pe_order(s, guest, task, pe_top(r), TASK_START, LF_SEQ);
@@ -51,7 +38,7 @@ bool pe_is_discovered(const pe_rsc *r, const pe_node *n)
 
 bool pe_lacks_probe(const pe_rsc *r, const pe_node *n)
 {
-    if (n->type == PE_REMOTE && (r->fencedev || r->is_conn || (pe_is_guest(n) && never_on_guest(r, n)))) {
+    if (n->type == PE_REMOTE && (r->fencedev || r->is_conn || (pe_is_guest(n) && own_never_on_guest(r, n)))) {
         return false;
     }
     if ((r->container != NULL && !r->is_conn) || r->orphan || pe_known_on(r, n)) {

@@ -313,7 +313,7 @@ static void sort_for_promotion(pe_sched *s, pe_rsc *r)
 
 /* A guest in maintenance keeps its history when its machine ends
  * (a_promoted_group_in_a_machine_that_is_off_keeps_no_place). */
-static bool is_switched_off(const pe_sched *s, const pe_node *n)
+bool pe_is_switched_off(const pe_sched *s, const pe_node *n)
 {
     const pe_rsc *machine = n != NULL && pe_is_guest(n) ? n->conn->container : NULL;
 
@@ -338,7 +338,7 @@ static bool is_unmanaged(const pe_sched *s, const pe_rsc *r)
     for (uint32_t i = 0; i < r->children.n; i++) {
         all_members = all_members && !r->children.v[i]->managed;
     }
-    return !r->managed || (all_members && !is_switched_off(s, pe_where_is(r, WHERE_CURRENT)));
+    return !r->managed || (all_members && !pe_is_switched_off(s, pe_where_is(r, WHERE_CURRENT)));
 }
 
 static struct pe_entry *promotion_candidate(pe_sched *s, pe_rsc *r)
@@ -410,29 +410,6 @@ static bool promote(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     return true;
 }
 
-/* Nobody can demote it, or one of its members: it is unmanaged, its node's controller is away, or its node is
- * a guest that cannot be fenced (a_promoted_instance_keeps_its_place_in_a_guest_that_cannot_be_fenced). */
-static bool stays_promoted(pe_sched *s, const pe_rsc *r)
-{
-    for (uint32_t i = 0; i < r->children.n; i++) {
-        if (stays_promoted(s, r->children.v[i])) {
-            return true;
-        }
-    }
-    pe_node *n = r->children.n == 0 ? pe_where_is(r, WHERE_CURRENT) : NULL;
-
-    if (n == NULL || r->role != ROLE_PROMOTED) {
-        return false;
-    }
-    if (!pe_waits_for_fencing(s, r)) {
-        return !r->managed && pe_clean(n) && !n->pending;
-    }
-    if (pe_is_guest(n) && !pe_can_fence(s, n)) {
-        return true;
-    }
-    return !n->unclean && (!r->managed || n->pending) && !is_switched_off(s, n);
-}
-
 /* An instance that stays promoted takes one place, whether or not it is chosen. */
 void pe_assign_roles(pe_sched *s, pe_rsc *r)
 {
@@ -443,12 +420,12 @@ void pe_assign_roles(pe_sched *s, pe_rsc *r)
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
         set_priority(s, r, r->children.v[i]);
-        reserved += stays_promoted(s, r->children.v[i]);
+        reserved += own_stays_promoted(s, r->children.v[i]);
     }
     sort_for_promotion(s, r);
     for (uint32_t i = 0; i < r->children.n; i++) {
         pe_rsc *instance = r->children.v[i];
-        bool stays = stays_promoted(s, instance);
+        bool stays = own_stays_promoted(s, instance);
         bool has_place = promoted + (stays ? 0 : reserved) < r->clone->promoted_max || !r->managed;
 
         if (s->hooks.promotion_score != NULL) {

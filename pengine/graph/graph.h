@@ -7,9 +7,6 @@
 /* ---- graph.c ---- */
 void pe_make_graph(pe_sched *s);
 
-/* ---- in_flight.c ---- */
-void pe_hold_for_in_flight(pe_sched *s);
-
 /* ---- summary.c ---- */
 void pe_summary_log_pass(pe_sched *s);
 

@@ -35,10 +35,10 @@ static const pe_node *router(const pe_action *a)
     if (begin == NULL || end == NULL || begin == end) {
         return begin != NULL ? begin : end;
     }
-    if (pe_probes_before_move(a)) {
+    if (own_probes_before_move(a)) {
         return begin;
     }
-    if (pe_host_in_doubt(c)) {
+    if (own_host_in_doubt(c)) {
         return end;
     }
     return leaves_first(a) && !(c->container == NULL && c->partial_target != NULL) ? begin : end;

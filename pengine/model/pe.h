@@ -262,8 +262,6 @@ void pe_sort_node_list(pe_sched *s, const struct pe_node_table *t, pe_node *acti
 GHashTable *pe_hashed_nodes(pe_sched *s, const struct pe_node_table *t);
 int pe_compare_capacity(const pe_node *a, const pe_node *b);
 bool pe_can_fence(pe_sched *s, pe_node *n);
-/* Nobody knows where the container runs, nor can ask that host any more. */
-bool pe_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container);
 /* No rule of Quorate's own waits for a fencing or a lost node unless this holds (doc/design/own-rules.md). */
 static inline bool pe_waits_for_fencing(const pe_sched *s, const pe_rsc *r)
 {
@@ -283,8 +281,6 @@ bool pe_is_true_meta(const pe_rsc *r, const char *name);
 pe_rsc *pe_bundle_of(const pe_rsc *r);      /* bundle r is part of, or NULL */
 struct pe_replica *pe_replica_of_container(const pe_rsc *bundle, const pe_rsc *container);
 struct pe_replica *pe_replica_on_node(const pe_rsc *bundle, const pe_node *node);
-pe_rsc *pe_former_clone(const pe_sched *s, const pe_rsc *r);
-bool pe_shadows_replica(const pe_sched *s, const pe_rsc *r, const pe_node *node);
 bool pe_is_inner_clone(const pe_rsc *r);    /* clone inside a bundle */
 const char *pe_remote_addr(pe_sched *s, pe_rsc *r, struct pe_table *params);
 bool pe_needs_uname_addr(const pe_rsc *r);
@@ -359,9 +355,20 @@ pe_action *pe_shutdown_action(pe_sched *s, pe_node *n);
 enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
 
 /* ---- fence_request.c ---- */
-bool pe_was_left_on(const pe_rsc *r, const pe_node *n); /* by the record of a node with sbd */
-void pe_ban_held_machines(pe_sched *s);
 void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority);
+
+/* ---- own_fencing.c ---- */
+bool own_was_left_on(const pe_rsc *r, const pe_node *n); /* by the record of a node with sbd */
+/* Nobody knows where the container runs, nor can ask that host any more. */
+bool own_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container);
+bool own_can_settle(pe_sched *s, pe_node *host, const pe_rsc *container);
+bool own_can_fence_guest(pe_sched *s, pe_node *guest);
+bool own_is_of_another_part(const pe_node *n);
+bool own_may_be_taken_over(const pe_sched *s, const pe_node *n);
+
+/* ---- own_replicas.c ---- */
+pe_rsc *own_former_clone(const pe_sched *s, const pe_rsc *r);
+bool own_shadows_replica(const pe_sched *s, const pe_rsc *r, const pe_node *node);
 
 /* ---- op_config.c ---- */
 enum pe_on_fail pe_op_on_fail(pe_sched *s, pe_rsc *r, const char *key_task, uint32_t interval,

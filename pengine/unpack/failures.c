@@ -237,7 +237,7 @@ pe_action *pe_clear_failcount(pe_sched *s, pe_rsc *r, pe_node *n, const char *re
     return a;
 }
 
-static bool is_last_failure(const struct history_entry *op)
+bool pe_is_last_failure(const struct history_entry *op)
 {
     return op->id != NULL && pe_ends_with(op->id, "_last_failure_0");
 }
@@ -270,59 +270,10 @@ static bool parameters_changed(pe_sched *s, pe_rsc *r, pe_node *n, const struct 
     return rc != DIGEST_MATCH && rc != DIGEST_UNKNOWN;
 }
 
-/* Whether the service may still be as a recurring monitor found it: nothing was done about it and no monitor
- * has succeeded since. Such a failure does not expire, for the executor tells only changes: nobody would look
- * after the service again. But if the failure is all that is recorded of that monitor, the monitor is started
- * again once the failure is forgotten, and reports what it finds. */
-static bool awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
-                            const struct history_entry *failure)
-{
-    long long call = failure->call_id;
-    bool recorded = false;
-    enum pcmk_role role;
-
-    if (failure->interval_ms == 0 || call < 0 || failure->rc == failure->expected ||
-        rc_is_degraded(failure->rc)) {
-        return false;
-    }
-    enum pe_on_fail on_fail = pe_entry_on_fail(s, r, failure, &role);
-
-    if (on_fail == ONFAIL_IGNORE || on_fail == ONFAIL_BLOCK) { /* no recovery will come */
-        return false;
-    }
-    /* an expired failure that stays in the history has its monitor started again in each transition */
-    bool is_clearable = r->managed && !n->maintenance && pe_fail_count(s, r, n, NULL, 0, failure) != 0;
-
-    pe_foreach_entry(op, history) {
-        const struct history_entry result = entry_strictly(op);
-        bool has_same_interval = op->interval_ms == failure->interval_ms;
-        bool is_new_success = op->call_id > call && has_same_interval && result.status == EXEC_DONE &&
-                              !entry_is_failure(&result);
-        bool is_new_action = op->interval_ms == 0 && (op->call_id < 0 || op->call_id > call);
-
-        if ((is_new_success && is_clearable) || is_new_action ||
-            (op->call_id == call && op->changed > failure->changed)) {
-            return false;
-        }
-        recorded = recorded || (op != failure && has_same_interval);
-    }
-    return recorded;
-}
-
-static bool has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history)
-{
-    pe_foreach_entry(op, history) {
-        if (is_last_failure(op)) {
-            return awaits_recovery(s, r, n, history, op);
-        }
-    }
-    return false;
-}
-
 bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
                       const struct history_entry *op)
 {
-    bool expired = false, last = is_last_failure(op);
+    bool expired = false, last = pe_is_last_failure(op);
     const char *clear = NULL;
 
     if (r->failure_timeout <= 0 && !last) {     /* most entries */
@@ -333,7 +284,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_histor
         int effective;
 
         if (s->now.epoch >= op->changed + r->failure_timeout && !has_reconnect_limit(s, r, op->interval_ms) &&
-            !(last && awaits_recovery(s, r, n, history, op))) {
+            !(last && own_awaits_recovery(s, r, n, history, op))) {
             expired = true;
         }
         effective = pe_fail_count(s, r, n, &when, PE_FC_EFFECTIVE, op);
@@ -360,7 +311,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_histor
         pe_action *a = pe_clear_failcount(s, r, n, clear);
         pe_node *remote = pe_node_by_name(s, r->id);
 
-        a->needs_recovery = a->needs_recovery || has_open_failure(s, r, n, history);
+        a->needs_recovery = a->needs_recovery || own_has_open_failure(s, r, n, history);
         if (s->stonith_enabled && r->reconnect_ms != 0 && remote != NULL) {
             pe_link(s, pe_fence_action(s, remote, NULL, true, NULL, false), a, LF_PULL_THEN);
         }

@@ -33,8 +33,8 @@ static void fence_for_activity(struct evaluation *e)
     pe_node *n = e->node;
     const char *reason;
 
-    if (pe_guest_awaits_connection(s, n)) {
-        return; /* pe_connect_guests() decides */
+    if (own_guest_awaits_connection(s, n)) {
+        return; /* own_connect_guests() decides */
     }
     if (pe_is_guest(n)) {
         e->r->failed = e->r->stop_wanted = true;

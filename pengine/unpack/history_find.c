@@ -81,7 +81,7 @@ pe_rsc *history_find_resource(pe_sched *s, pe_node *node, const char *id)
 {
     pe_rsc *r = pe_rsc_by_id(s, id), *top = NULL;
 
-    if (r == NULL || pe_shadows_replica(s, r, node)) {
+    if (r == NULL || own_shadows_replica(s, r, node)) {
         char *zero = g_strdup_printf("%s:0", pe_base_name(s, id));
 
         r = pe_rsc_by_id(s, zero);

@@ -48,10 +48,7 @@ bool pe_unpack_bundle(pe_sched *s, pe_rsc *r);
 void pe_unpack_status(pe_sched *s);
 bool pe_shutdown_requested(const pe_node *n);   /* its attribute "shutdown" says so */
 bool pe_is_connected(const pe_rsc *connection); /* and its machine, if it has one, runs */
-bool pe_guest_awaits_connection(pe_sched *s, const pe_node *n);
-/* For the connection of such a guest: whether the history of that cluster node allows a trial there. */
-bool pe_may_try_connection(pe_sched *s, const pe_rsc *connection, const pe_node *router);
-void pe_remote_online(pe_node *n); /* whether a remote or guest node is up, by its connection */
+void pe_remote_online(pe_node *n);              /* whether a remote or guest node is up, by its connection */
 pe_ticket *pe_ticket_get(pe_sched *s, const char *id, bool create);
 
 /* ---- history.c ---- */
@@ -64,7 +61,21 @@ pe_rsc *pe_find_member(pe_sched *s, pe_rsc *root, const char *base);
 /* ---- failures.c ---- */
 bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
                       const struct history_entry *op);
+bool pe_is_last_failure(const struct history_entry *op);
 pe_action *pe_clear_failcount(pe_sched *s, pe_rsc *r, pe_node *n, const char *reason);
+
+/* ---- own_failures.c ---- */
+bool own_awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
+                         const struct history_entry *failure);
+bool own_has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history);
+
+/* ---- own_remote.c ---- */
+bool own_guest_awaits_connection(pe_sched *s, const pe_node *n);
+/* For the connection of such a guest: whether the history of that cluster node allows a trial there. */
+bool own_may_try_connection(pe_sched *s, const pe_rsc *connection, const pe_node *router);
+bool own_was_fenced_without_host(const pe_node *n);
+bool own_counts_as_in_maintenance(pe_sched *s, const pe_node *n);
+void own_fence_guest_out_of_reach(pe_sched *s, pe_node *n);
 
 /* ---- constraint_check.c ---- */
 bool pe_constraint_is_valid(pe_sched *s, xmlNode *xml); /* its roles and scores; reports it if not */

@@ -35,9 +35,10 @@ CORES = {
     ),
     "scheduler": Core(
         sources("pengine/unpack", "history history_apply history_find history_migration history_order "
-                                  "history_step status")
-        + sources("pengine/actions", "claims fencing probes remote")
-        + sources("pengine", "assign/discovery model/fence_request"),
+                                  "history_step own_remote status")
+        + sources("pengine/actions", "fencing own_fencing own_remote probes remote")
+        + sources("pengine/own", "arrivals claims reconnections")
+        + sources("pengine", "assign/discovery model/fence_request model/own_fencing"),
         tests=r"pengine/test_(scheduler(?!_hostile)|claims|remote_migration)|conformance/scheduler"
               r"|pengine/decisions/|cluster-sim",
         programs=["tools/crm_simulate", "crm_resource", "crm_mon", "xml/pacemaker-3.9.rng"],

@@ -3,148 +3,7 @@
  * A refresh, a cleanup or a new controller erases what a host knew of a connection or a container, while the
  * node behind it goes on running resources. So the cluster looks before it recovers anything. */
 #include "pacemaker/common/config/claim.h"
-#include "pengine/actions/actions.h"
-
-/* ---- a container that runs without a connection ---- */
-
-static bool must_do(pe_rsc *r, enum pcmk_task task)
-{
-    const pe_action *a = pe_find_first(r, task, NULL);
-
-    return a != NULL && !(a->flags & AF_OPTIONAL);
-}
-
-/* Whether the connection can start, and will then find the same machine. */
-static bool can_connect(pe_sched *s, pe_rsc *connection)
-{
-    pe_rsc *container = connection->container;
-
-    if (connection->assigned == NULL || pe_effective_quorum_policy(s, connection) != QUORUM_IGNORE) {
-        return false;
-    }
-    if (!pe_may_try_connection(s, connection, connection->assigned)) {
-        return false;
-    }
-    if (container->assigned == NULL || must_do(container, TASK_STOP) || must_do(container, TASK_START)) {
-        return false;
-    }
-    if (container->partial_target != NULL) {
-        return container->assigned == container->partial_target &&
-               pe_can_migrate(container, container->partial_source);
-    }
-    return pe_runs_on(container, container->assigned) || pe_moves_live(container);
-}
-
-/* The connection's start does not wait for that of its container. */
-static void drop_ordering(pe_sched *s, pe_rsc *connection)
-{
-    const struct pe_keyset *first = pe_key(s, connection->container, TASK_START);
-    const struct pe_keyset *then = pe_key(s, connection, TASK_START);
-
-    for (uint32_t i = 0; i < s->n_orderings; i++) {
-        pe_ordering *o = s->orderings[i];
-
-        if (o->first_key == first && o->then_key == then) {
-            o->flags = LF_NONE;
-        }
-    }
-}
-
-static bool migrates(const pe_rsc *container)
-{
-    return container->partial_target != NULL || pe_moves_live(container);
-}
-
-/* An ordering may yet restart the container, and the guest's resources have to stop before that. So the
- * connection comes first. Its start ends the transition, and the next one has an ordinary guest node. */
-static void connect_or_fence(pe_sched *s, pe_node *guest)
-{
-    pe_rsc *connection = guest->conn;
-
-    if (!can_connect(s, connection)) {
-        pe_fence_request(s, guest, "resources are active there, and it cannot be connected", false);
-    } else if (!migrates(connection->container)) {
-        drop_ordering(s, connection);
-        pe_order(s, connection, TASK_START, connection->container, TASK_STOP, LF_SEQ);
-    }
-}
-
-static bool runs_managed(const pe_node *n)
-{
-    for (uint32_t i = 0; i < n->running.n; i++) {
-        if (n->running.v[i]->managed) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void pe_connect_guests(pe_sched *s)
-{
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        pe_node *n = s->nodes.v[i];
-
-        if (pe_guest_awaits_connection(s, n) && runs_managed(n)) {
-            connect_or_fence(s, n);
-        }
-    }
-}
-
-/* The orderings may have turned the migration into a restart, or may let it wait for a stop or a probe in the
- * guest, which needs the connection. */
-static bool can_migrate_first(pe_sched *s, pe_action *connect)
-{
-    const pe_action *arrival = pe_find_first(connect->rsc->container, TASK_MIGRATE_FROM, NULL);
-    g_autoptr(GHashTable) awaited = g_hash_table_new(NULL, NULL);
-
-    for (uint32_t i = 0; i < connect->before.n; i++) {
-        if (connect->before.v[i].flags != LF_NONE) {
-            pe_add_with_inputs(s, awaited, connect->before.v[i].action);
-        }
-    }
-    return arrival != NULL && pe_eligible(s, arrival) && !g_hash_table_contains(awaited, connect);
-}
-
-/* Any host can connect, wherever the machine is. The next decision then has an ordinary guest node. */
-static void connect_before_migration(pe_sched *s, pe_action *connect)
-{
-    static const enum pcmk_task steps[] = {TASK_MIGRATE_TO, TASK_MIGRATE_FROM, TASK_STOP};
-    pe_rsc *container = connect->rsc->container;
-
-    for (uint32_t i = 0; i < connect->before.n; i++) {
-        const pe_action *first = connect->before.v[i].action;
-
-        if (first->rsc == container && first->task != TASK_MONITOR) {
-            connect->before.v[i].flags = LF_NONE;
-        }
-    }
-    for (size_t i = 0; i < G_N_ELEMENTS(steps); i++) {
-        const struct pe_action_vec *actions = pe_actions_of(container, steps[i]);
-
-        for (uint32_t k = 0; k < actions->n; k++) {
-            pe_link(s, connect, actions->v[k], LF_SEQ);
-        }
-    }
-}
-
-/* Upstream would recover these guests at once, so the starts of their connections must cost no more than a
- * probe. The host makes one attempt, and records a stop if that fails. */
-static void mark_trials(pe_sched *s)
-{
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        pe_node *n = s->nodes.v[i];
-        bool is_tried = pe_guest_awaits_connection(s, n) && runs_managed(n);
-        pe_action *start = is_tried ? pe_find_first(n->conn, TASK_START, NULL) : NULL;
-
-        if (start == NULL) {
-            continue;
-        }
-        pe_table_set(s, &start->meta, "trial", "true");
-        if (migrates(n->conn->container) && !can_migrate_first(s, start)) {
-            connect_before_migration(s, start);
-        }
-    }
-}
+#include "pengine/own/own.h"
 
 /* ---- a recovery that a probe may make needless ---- */
 
@@ -261,7 +120,7 @@ static void await_probes(pe_sched *s, const struct pe_action_vec *probes, const 
 /* The actions that may be needless if those resources run after all. except: a set of actions, or NULL. */
 static struct pe_action_vec disturbances(pe_sched *s, const struct pe_rsc_vec *doubted, GHashTable *except)
 {
-    g_autoptr(GHashTable) related = pe_related_to(s, doubted);
+    g_autoptr(GHashTable) related = own_related_to(s, doubted);
     struct pe_action_vec found = {0};
 
     for (uint32_t i = 0; i < s->actions.n; i++) {
@@ -307,7 +166,7 @@ static void add_fencings_of_nested_guests(pe_sched *s, struct pe_action_vec *wai
 }
 
 /* A node without a claim runs nothing that is worth the wait. */
-static void probe_missing_nodes_first(pe_sched *s)
+void own_probe_missing_nodes_first(pe_sched *s)
 {
     struct pe_action_vec probes = {0};
     struct pe_rsc_vec doubted = {0};
@@ -344,11 +203,14 @@ static bool is_whole(const pe_sched *s)
 
 /* The plan starts or promotes that resource again, and restarts what is ordered after it. If a refresh has
  * also erased the history of the connection to its node, the probes of that connection answer first. */
-static void probe_claimed_resources_first(pe_sched *s)
+void own_probe_claimed_resources_first(pe_sched *s)
 {
     struct pe_action_vec probes = {0};
     struct pe_rsc_vec doubted = {0};
 
+    if (!is_whole(s)) {
+        return;
+    }
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         pe_action *answer = s->doubts.v[i].answer;
         pe_rsc *connection = s->doubts.v[i].node->conn;
@@ -367,7 +229,7 @@ static void probe_claimed_resources_first(pe_sched *s)
         }
     }
     if (probes.n > 0) {
-        g_autoptr(GHashTable) recovery = pe_recovery_steps(s);
+        g_autoptr(GHashTable) recovery = own_recovery_steps(s);
         const struct pe_action_vec waiting = disturbances(s, &doubted, recovery);
 
         await_probes(s, &probes, "claims_probed", &waiting);
@@ -389,8 +251,11 @@ static void probe_before_shutdown(pe_sched *s, pe_node *n)
     }
 }
 
-static void probe_before_shutdowns(pe_sched *s)
+void own_probe_before_shutdowns(pe_sched *s)
 {
+    if (claims_of(s->cib) == NULL) {
+        return;
+    }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
 
@@ -453,26 +318,16 @@ static void probe_before_promotion(pe_sched *s, pe_rsc *r, pe_action *promotion)
     }
 }
 
-static void probe_before_promotions(pe_sched *s)
+void own_probe_before_promotions(pe_sched *s)
 {
+    if (claims_of(s->cib) == NULL) {
+        return;
+    }
     for (uint32_t i = 0; i < s->actions.n; i++) {
         pe_action *a = s->actions.v[i];
 
         if (a->task == TASK_PROMOTE && !(a->flags & AF_PSEUDO) && pe_eligible(s, a)) {
             probe_before_promotion(s, pe_top(a->rsc), a);
         }
-    }
-}
-
-void pe_probe_before_recovery(pe_sched *s)
-{
-    if (claims_of(s->cib) != NULL) {
-        probe_before_promotions(s);
-        probe_before_shutdowns(s);
-    }
-    mark_trials(s);
-    probe_missing_nodes_first(s);
-    if (is_whole(s)) {
-        probe_claimed_resources_first(s);
     }
 }

@@ -4,7 +4,7 @@
  * that are right one by one can so close a circle, and nothing in or behind it would ever be done. Some
  * orders only spare a service some of its time down: in a circle, one of these gives way. None does
  * if a circle remains all the same: the cluster would stop services, and then stall before their starts. */
-#include "pengine/actions/actions.h"
+#include "pengine/own/own.h"
 
 /* What is lost without an order, the least first. */
 enum loss {
@@ -141,8 +141,11 @@ static void take_step(struct search *search)
     }
 }
 
-void pe_open_circles(pe_sched *s)
+void own_open_circles(pe_sched *s)
 {
+    if (!s->have_remotes) {
+        return;
+    }
     size_t n = (size_t)s->priv->action_serial + 1;
     g_autoptr(GArray) given_up = g_array_new(false, false, sizeof(struct step));
     struct search search = {
@@ -171,7 +174,7 @@ void pe_open_circles(pe_sched *s)
 
 /* ---- live migrations that wait for themselves ---- */
 
-/* Only the orders count that pe_open_circles() would keep. */
+/* Only the orders count that own_open_circles() would keep. */
 static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migrant)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
@@ -202,7 +205,7 @@ static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migr
  * 3. The resource is ordered after that clone, so the instance waits for the migration's end.
  * No order can give way, so the resource moves by a stop and a start. Upstream lacks the first wait: it
  * migrates the resource, and then stops the machine beneath it. */
-void pe_drop_circular_migrations(pe_sched *s)
+void own_drop_circular_migrations(pe_sched *s)
 {
     for (uint32_t i = 0; s->have_remotes && i < s->actions.n; i++) {
         pe_action *a = s->actions.v[i];

@@ -5,7 +5,7 @@
  * The scenarios that the comments name are in tests/unit/pengine/decisions/claims.txt. */
 #include "pacemaker/common/config/claim.h"
 #include "pacemaker/common/config/left_running.h"
-#include "pengine/actions/actions.h"
+#include "pengine/own/own.h"
 
 /* ---- what a claim names ---- */
 
@@ -43,8 +43,8 @@ static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
 {
     pe_rsc *r = named_resource(s, id), *instance, *known = NULL;
 
-    if (r != NULL && pe_shadows_replica(s, r, n)) {
-        r = pe_former_clone(s, r)->children.v[0];
+    if (r != NULL && own_shadows_replica(s, r, n)) {
+        r = own_former_clone(s, r)->children.v[0];
     }
     if (r == NULL || r->variant != PE_PRIMITIVE || !is_anonymous(r)) {
         return r != NULL && r->variant == PE_PRIMITIVE ? r : NULL;
@@ -138,7 +138,7 @@ static const char *name_without_node(pe_sched *s, const char *claimed)
     return r != NULL && !r->orphan ? claimed : NULL;
 }
 
-void pe_report_misnamed_claims(pe_sched *s)
+void own_report_misnamed_claims(pe_sched *s)
 {
     xml_foreach(claim, claims_of(s->cib), "claim") {
         if (!claim_counts(claim)) {
@@ -302,8 +302,8 @@ static pe_node *place_of_left(pe_sched *s, pe_node *machine, const char *attribu
     }
     pe_node *guest = pe_node_by_name(s, left_running_guest(attribute));
 
-    return guest != NULL && pe_is_guest(guest) && pe_was_left_on(guest->conn->container, machine) ? guest
-                                                                                                  : NULL;
+    return guest != NULL && pe_is_guest(guest) && own_was_left_on(guest->conn->container, machine) ? guest
+                                                                                                   : NULL;
 }
 
 /* The attribute has the meaning of a claim, and of a second one if the resource was promoted. */
@@ -347,7 +347,7 @@ static void unpack_left(pe_sched *s, pe_node *machine, const struct pe_pair *att
     }
 }
 
-void pe_unpack_claims(pe_sched *s)
+void own_unpack_claims(pe_sched *s)
 {
     const xmlNode *claims = claims_of(s->cib);
 
@@ -372,6 +372,28 @@ void pe_unpack_claims(pe_sched *s)
 
 /* ---- probing or fencing ---- */
 
+/* 1. A virtual machine may still run on a node that is away, and will not start elsewhere.
+ * 2. If it were assigned all the same, its guest would count as a place for other services.
+ * 3. Those would wait for the guest. So the machine is banned.
+ * Scenario: nothing_is_placed_in_a_guest_whose_machine_is_held_back. */
+void own_ban_held_machines(pe_sched *s)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+        pe_rsc *machine = doubt->rsc;
+
+        if (!machine->is_container || !machine->managed) {
+            continue;
+        }
+        if (doubt->left_on != NULL && machine->running.n == (pe_runs_on(machine, doubt->node) ? 1 : 0)) {
+            pe_ban(s, machine, NULL, WHY_LEFT_RUNNING);
+        } else if (machine->running.n == 0 && !pe_clean(doubt->node) && doubt->node->maintenance &&
+                   !own_can_settle(s, doubt->node, machine)) {
+            pe_ban(s, machine, NULL, WHY_CLAIM);
+        }
+    }
+}
+
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt)
 {
     return doubt->left_on == NULL && !pe_clean(doubt->node) && doubt->waits_for_fencing &&
@@ -383,7 +405,7 @@ static bool can_probe(pe_sched *s, const struct pe_doubt *doubt)
     const pe_node *n = doubt->node;
 
     return doubt->left_on == NULL && pe_clean(n) &&
-           (!pe_is_guest(n) || pe_guest_is_connected(n) || pe_guest_allows_probe(s, doubt->rsc, n));
+           (!pe_is_guest(n) || own_guest_is_connected(n) || pe_guest_allows_probe(s, doubt->rsc, n));
 }
 
 static bool is_required(const pe_action *a)
@@ -427,7 +449,7 @@ static bool seems_switched_off(pe_sched *s, const pe_node *guest)
  *
  * A node in maintenance is spared. But to fence a guest whose machine is off only records that it is down
  * (a_claim_in_a_machine_that_is_off_holds_nothing_back). */
-void pe_fence_for_claims(pe_sched *s)
+void own_fence_for_claims(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         const struct pe_doubt *doubt = &s->doubts.v[i];
@@ -450,23 +472,6 @@ void pe_fence_for_claims(pe_sched *s)
             n->fenced_for_claims = !has_other_reason && !pe_is_guest(n);
         }
     }
-}
-
-bool pe_may_be_on(pe_sched *s, const pe_rsc *r, const pe_node *n)
-{
-    const char *id = pe_config_id(s, r);
-
-    for (uint32_t i = 0; i < s->doubts.n; i++) {
-        if (s->doubts.v[i].node == n && same_text(pe_config_id(s, s->doubts.v[i].rsc), id)) {
-            return true;
-        }
-    }
-    for (uint32_t i = 0; i < n->running.n; i++) {
-        if (same_text(pe_config_id(s, n->running.v[i]), id)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* Starts wait for probes anyway. Promotions do not, so they get that order here
@@ -503,7 +508,7 @@ static bool is_in_administrators_hands(const struct pe_doubt *doubt)
     return !r->managed && !r->blocked && !doubt->node->maintenance && !doubt->node->shutdown;
 }
 
-void pe_probe_for_claims(pe_sched *s)
+void own_probe_for_claims(pe_sched *s)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         struct pe_doubt *doubt = &s->doubts.v[i];
@@ -629,7 +634,7 @@ static void block_surplus(pe_sched *s, const struct pe_doubt *doubt)
 /* A node that is joining or in maintenance may be neither probed nor fenced in this transition. Then
  * nothing can be ordered before the start, so it is blocked until a later decision
  * (a_recovery_waits_for_a_claimed_node_that_is_still_joining). */
-bool pe_block_for_claims(pe_sched *s)
+void own_block_for_claims(pe_sched *s)
 {
     bool any = false;
 
@@ -647,5 +652,7 @@ bool pe_block_for_claims(pe_sched *s)
             block_activation(s, doubt, doubt->rsc);
         }
     }
-    return any;
+    if (any) {
+        pe_propagate_all(s); /* to what follows the starts of colocated resources */
+    }
 }

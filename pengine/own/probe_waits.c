@@ -2,7 +2,7 @@
  *
  * The plan takes a resource for stopped, although it probably runs. It may therefore restart or move others,
  * and those stops have to wait for the probe. Any other stop is due whatever the probe finds. */
-#include "pengine/actions/actions.h"
+#include "pengine/own/own.h"
 
 /* A unit is a whole top-level resource, or an action that has no resource, such as that of a set. */
 static const void *unit_of(const pe_rsc *r, const pe_action *a)
@@ -97,7 +97,7 @@ static GHashTable *unchanged_units(const pe_sched *s, const struct pe_rsc_vec *d
     return units;
 }
 
-GHashTable *pe_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted)
+GHashTable *own_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted)
 {
     g_autoptr(GHashTable) neighbours =
         g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_ptr_array_unref);
@@ -123,7 +123,7 @@ GHashTable *pe_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted)
     return related;
 }
 
-GHashTable *pe_recovery_steps(const pe_sched *s)
+GHashTable *own_recovery_steps(const pe_sched *s)
 {
     GHashTable *steps = g_hash_table_new(NULL, NULL);
     GQueue open = G_QUEUE_INIT;
@@ -149,4 +149,22 @@ GHashTable *pe_recovery_steps(const pe_sched *s)
         }
     }
     return steps;
+}
+
+void own_add_with_inputs(pe_sched *s, GHashTable *actions, pe_action *last)
+{
+    g_autoptr(GPtrArray) open = g_ptr_array_new();
+
+    for (g_ptr_array_add(open, last); open->len > 0;) {
+        pe_action *a = g_ptr_array_steal_index(open, open->len - 1);
+
+        if (a == NULL || !pe_eligible(s, a) || !g_hash_table_add(actions, a)) {
+            continue;
+        }
+        for (uint32_t i = 0; i < a->before.n; i++) {
+            if (a->before.v[i].flags != LF_NONE) {
+                g_ptr_array_add(open, a->before.v[i].action);
+            }
+        }
+    }
 }

@@ -3,8 +3,7 @@
  * When Pacemaker has restarted on all nodes, no claim says what such a node runs. Each rule here holds back
  * only what would have been probed there. */
 #include "pacemaker/common/config/claim.h"
-#include "pengine/actions/actions.h"
-#include "pengine/unpack/history.h"
+#include "pengine/own/own.h"
 
 /* ---- a pending member ---- */
 
@@ -82,7 +81,7 @@ static void promote_after_probes(pe_sched *s, pe_action *promotion, const struct
 /* 1. Pacemaker crashes on all nodes, and does not return on the one where an instance is promoted.
  * 2. That node is pending, so it is neither probed nor fenced. A first start waits for it, as upstream.
  * 3. The other instances run already, so the first promotion needs that order too. */
-void pe_promote_after_pending_nodes(pe_sched *s)
+void own_promote_after_pending_nodes(pe_sched *s)
 {
     struct pe_node_vec unmet = {0};
 
@@ -135,7 +134,7 @@ static void start_after_stop(pe_sched *s, const pe_node *guest, pe_action *stop)
 {
     g_autoptr(GHashTable) earlier = g_hash_table_new(NULL, NULL); /* an order for these would close a cycle */
 
-    pe_add_with_inputs(s, earlier, stop);
+    own_add_with_inputs(s, earlier, stop);
     for (uint32_t i = 0; i < s->actions.n; i++) {
         pe_action *a = s->actions.v[i];
 
@@ -149,7 +148,7 @@ static void start_after_stop(pe_sched *s, const pe_node *guest, pe_action *stop)
 /* 1. Pacemaker restarts on all nodes, while a virtual machine runs although it is disabled or banned.
  * 2. Nobody connects to its guest, so nothing is probed there.
  * 3. Its services end only with the machine, so they start elsewhere after that stop. */
-void pe_start_after_unmet_guests(pe_sched *s)
+void own_start_after_unmet_guests(pe_sched *s)
 {
     for (uint32_t i = 0; s->startup_probes && i < s->nodes.n; i++) {
         const pe_node *n = s->nodes.v[i];

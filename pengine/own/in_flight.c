@@ -1,6 +1,6 @@
 /* Decides which actions wait for an operation of an earlier DC (doc/design/transitions.md), and marks them.
  * The DC does not run them. It decides again when that operation has ended. */
-#include "pengine/graph/graph.h"
+#include "pengine/own/own.h"
 
 #include "pacemaker/common/text.h"
 
@@ -104,7 +104,7 @@ static void hold_followers(pe_sched *s, const struct pe_in_flight *op, GHashTabl
     }
 }
 
-void pe_hold_for_in_flight(pe_sched *s)
+void own_hold_for_in_flight(pe_sched *s)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
 

@@ -1,0 +1,53 @@
+/* Stages that upstream's scheduler does not have (doc/design/own-rules.md). Only stages.c calls them. */
+#ifndef PE_OWN_H
+#define PE_OWN_H
+
+#include "pengine/graph/graph.h"
+
+/* ---- arrivals.c ---- */
+void own_stop_arrivals(pe_sched *s);
+
+/* ---- claims.c ---- */
+void own_unpack_claims(pe_sched *s);
+void own_ban_held_machines(pe_sched *s);
+void own_fence_for_claims(pe_sched *s);
+void own_probe_for_claims(pe_sched *s);
+void own_block_for_claims(pe_sched *s);
+void own_report_misnamed_claims(pe_sched *s); /* in the graph */
+
+/* ---- trials.c ---- */
+void own_connect_guests(pe_sched *s);
+void own_mark_trials(pe_sched *s);
+
+/* ---- unprobed.c ---- */
+void own_probe_before_promotions(pe_sched *s);
+void own_probe_before_shutdowns(pe_sched *s);
+void own_probe_missing_nodes_first(pe_sched *s);
+void own_probe_claimed_resources_first(pe_sched *s);
+
+/* ---- unmet.c ---- */
+void own_promote_after_pending_nodes(pe_sched *s);
+void own_start_after_unmet_guests(pe_sched *s);
+
+/* ---- reconnections.c ---- */
+void own_probe_before_reconnections(pe_sched *s);
+
+/* ---- circles.c ---- */
+void own_drop_circular_migrations(pe_sched *s);
+void own_open_circles(pe_sched *s);
+
+/* ---- in_flight.c ---- */
+void own_hold_for_in_flight(pe_sched *s);
+
+/* ---- kept_failures.c ---- */
+void own_keep_failures(pe_sched *s);
+
+/* ---- probe_waits.c: what these stages share ---- */
+/* The top-level resources whose plan may change if one of those is found running, as a new set. */
+GHashTable *own_related_to(const pe_sched *s, const struct pe_rsc_vec *doubted);
+/* The stops and demotions of failed resources, and the actions that they wait for. Likewise. */
+GHashTable *own_recovery_steps(const pe_sched *s);
+/* Adds that action to the set, and those that it waits for, directly or not. */
+void own_add_with_inputs(pe_sched *s, GHashTable *actions, pe_action *last);
+
+#endif

@@ -1,0 +1,51 @@
+/* Quorate's own rule that a failure does not expire before its recovery (doc/design/own-rules.md). */
+#include "pengine/unpack/unpack.h"
+
+/* Whether the service may still be as a recurring monitor found it: nothing was done about it and no monitor
+ * has succeeded since. Such a failure does not expire, for the executor tells only changes: nobody would look
+ * after the service again. But if the failure is all that is recorded of that monitor, the monitor is started
+ * again once the failure is forgotten, and reports what it finds. */
+bool own_awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
+                         const struct history_entry *failure)
+{
+    long long call = failure->call_id;
+    bool recorded = false;
+    enum pcmk_role role;
+
+    if (failure->interval_ms == 0 || call < 0 || failure->rc == failure->expected ||
+        rc_is_degraded(failure->rc)) {
+        return false;
+    }
+    enum pe_on_fail on_fail = pe_entry_on_fail(s, r, failure, &role);
+
+    if (on_fail == ONFAIL_IGNORE || on_fail == ONFAIL_BLOCK) { /* no recovery will come */
+        return false;
+    }
+    /* an expired failure that stays in the history has its monitor started again in each transition */
+    bool is_clearable = r->managed && !n->maintenance && pe_fail_count(s, r, n, NULL, 0, failure) != 0;
+
+    pe_foreach_entry(op, history) {
+        const struct history_entry result = entry_strictly(op);
+        bool has_same_interval = op->interval_ms == failure->interval_ms;
+        bool is_new_success = op->call_id > call && has_same_interval && result.status == EXEC_DONE &&
+                              !entry_is_failure(&result);
+        bool is_new_action = op->interval_ms == 0 && (op->call_id < 0 || op->call_id > call);
+
+        if ((is_new_success && is_clearable) || is_new_action ||
+            (op->call_id == call && op->changed > failure->changed)) {
+            return false;
+        }
+        recorded = recorded || (op != failure && has_same_interval);
+    }
+    return recorded;
+}
+
+bool own_has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history)
+{
+    pe_foreach_entry(op, history) {
+        if (pe_is_last_failure(op)) {
+            return own_awaits_recovery(s, r, n, history, op);
+        }
+    }
+    return false;
+}
