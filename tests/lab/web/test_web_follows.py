@@ -187,12 +187,19 @@ class Follows(web.Web):
         self.one.boot()
         L.wait_until(lambda: self.one.sh("systemctl is-active quorate-web", check=False).returncode == 0,
                      60, "the server to start")
+
+        def is_loaded():
+            """A boot adds network interfaces, and at such a change the browser drops its requests."""
+            b.open("https://%s:%d/" % (self.one.addresses[0], web.PORT))
+            return b.script("fetch('/session').then(() => new Promise(done => setTimeout(done, 1000)))"
+                            ".then(() => Boolean(document.querySelector('.login')), () => false)")
+        L.wait_until(is_loaded, 60, b.said)
         self.open_page(self.one)
         self.wait_in(".status", "The cluster does not run on this node")
 
     def record_while_stopped(self):
         self.go("#history")
-        self.wait_in("main", "priority of primitive vip", 15)
+        self.wait_in("main", "enable-acl", 15)
 
     def record_with_access_control(self):
         """The stored CIB is changed by hand, and put back."""
