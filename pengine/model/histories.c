@@ -16,15 +16,34 @@ struct pe_history pe_read_history(pe_sched *s, const xmlNode *lrm_rsc)
     return history;
 }
 
+/* A large CIB does not fit the processor's cache, and its histories lie in memory much as they follow one
+ * another in the text. So this asks early for the memory behind a place, unless that has been requested, and
+ * returns where the request ends. It is only a hint: the addresses are not read, and need not be valid.
+ * tests/bench/sched_speed.py shows what it saves. */
+static uintptr_t prefetch_after(const void *place, uintptr_t requested)
+{
+    enum { AHEAD = 8192, CACHE_LINE = 64 };
+    uintptr_t end = (uintptr_t)place + AHEAD, at = end - requested <= AHEAD ? requested : end - AHEAD / 2;
+
+    for (; at + CACHE_LINE <= end; at += CACHE_LINE) {
+        __builtin_prefetch((const void *)at);
+    }
+    return at;
+}
+
 const struct pe_history_vec *pe_histories(pe_sched *s, const xmlNode *state)
 {
     struct pe_history_vec *histories = g_hash_table_lookup(s->priv->histories, state);
 
     if (histories == NULL) {
+        uintptr_t elements = 0, attributes = 0;
+
         histories = pe_alloc(s, sizeof(*histories));
         xml_foreach(lrm_rsc, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             struct pe_history *history = pe_alloc(s, sizeof(*history));
 
+            elements = prefetch_after(lrm_rsc, elements);
+            attributes = prefetch_after(lrm_rsc->properties, attributes);
             *history = pe_read_history(s, lrm_rsc);
             PE_PUSH(s, histories, history);
         }
