@@ -67,7 +67,7 @@ class Actions(Web):
         self.wait_in("#detail .reason", "promoted on")
         self.c.wait_rest()
         before = b.text("#detail .reason")
-        self.act("Switch the primary…", "db-clone promoted on", "quorate switchover db-clone")
+        self.act("Switch the primary…", "promoted on node", "quorate switchover db-clone")
         L.wait_until(lambda: b.text("#detail .reason").partition(", promoted on")[2]
                      not in ("", before.partition(", promoted on")[2]), 30, b.said)
         expect("cli-" not in self.one.out("cibadmin", "--query", "--scope", "constraints"),
