@@ -127,10 +127,24 @@ static void account_steps(struct attempt *a, const pe_sched *s)
     g_array_set_size(a->steps, 0);
 }
 
+/* A guest ends with its host. Without fencing, the scheduler plans nothing for the guest's services until the
+ * machine is back and they are probed, so no step shows their interruption. */
+static bool ran_on_lost_host(const struct attempt *a, const struct places *before)
+{
+    for (guint i = 0; i < before->v->len; i++) {
+        for (size_t k = 0; k < a->n_lost; k++) {
+            if (strcmp(g_array_index(before->v, struct place, i).host, a->lost[k]) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 static enum outcome outcome_by_places(const struct attempt *a, guint i)
 {
     return outcome_of(g_ptr_array_index(a->r->services, i), &a->r->places[i], &a->fates[i].places,
-                      a->fates[i].interrupted);
+                      a->fates[i].interrupted || ran_on_lost_host(a, &a->r->places[i]));
 }
 
 static enum outcome outcome(const struct attempt *a, guint i)

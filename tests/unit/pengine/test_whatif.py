@@ -113,6 +113,10 @@ def small_clusters():
           {"vm": ("restarts", None, ["a"], "2000"), "job": ("restarts", None, ["g"], "2020")})
     equal("when its host fails it moves", fates(r, "a"),
           {"vm": ("moves", None, ["b"], "2000"), "job": ("restarts", None, ["g"], "2020")})
+    text = cib(["a", "b"], meta("vm", "remote-node", "g") + dummy("job"), location("job", "g", 100),
+               {"stonith-enabled": "false"}, running={"a": started("vm", 2000) + connected}, status=guest)
+    equal("without fencing too, what ran in it is interrupted",
+          fates(ask(text, "--what-if"), "a").get("job", [None])[0], "restarts")
     far = primitive("g", REMOTE)
     text = cib(THREE, fence_device(*THREE) + far + dummy("job") + dummy("mine"),
                location("mine", "g", 100), {"no-quorum-policy": "freeze"},
