@@ -25,7 +25,7 @@ def alerts(text):
     """(rule, resource) of what fires"""
     now, fired = samples(text), []
     for rule in RULES:
-        metric = re.fullmatch(r"max by \(cluster, resource\) \((\w+)\) == 1\n", dict(queries())[rule])[1]
+        metric = re.search(r"max by \(cluster, resource\) \((\w+).*\) == 1", dict(queries())[rule], re.S)[1]
         fired += sorted((rule, dict(k)["resource"]) for k, v in now.get(metric, {}).items() if v == 1)
     return fired
 

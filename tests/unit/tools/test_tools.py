@@ -350,7 +350,7 @@ def terminal(env):
 
 
 def main():
-    tap.plan(38)
+    tap.plan(39)
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/cib.xml"
         with open(path, "w") as f:
