@@ -118,13 +118,14 @@ function readPlaces(resource, inherited) {
     const managed = yes(resource, "managed") && !inherited.unmanaged;
     let state = role === "Promoted" || role === "Master" ? "promoted" : role === "Stopped" ? "stopped" : "started";
     let words = role;
+    const promoted = state === "promoted";
     if (!managed) { state = "paused"; words = role + ", not managed"; }
     if (yes(resource, "failed") && !yes(resource, "failure_ignored")) { state = "failed"; words = role + ", failed"; }
     if (yes(resource, "blocked")) { state = "failed"; words = role + ", blocked"; }
     if (underWay.includes(role)) { state = "working"; words = role; }
     const nodes = [...resource.querySelectorAll(":scope > node")];
     // "cached": the node is there to ask. What ran on a lost one may still run until that is fenced
-    return nodes.length ? nodes.map(node => ({node: get(node, "name"), ...(yes(node, "cached") ? {state, words}
+    return nodes.length ? nodes.map(node => ({node: get(node, "name"), ...(yes(node, "cached") ? {state, words, promoted}
         : {state: "unknown", words: "not known, the node is lost"})})) : [{node: null, state, words}];
 }
 
@@ -232,14 +233,17 @@ function judgePlaces(service) {
     if (!complete && service.off) return {state: "off", words: "disabled"};
     if (!complete) return {state: "down", words: here.length ? "partly down" : "down"};
     if (any("paused") && !isManagedElsewhere(service)) return {state: "paused", words: "not managed"};
-    if (service.promotable && !any("promoted")) return {state: "down", words: unpromotedWords()};
-    return {state: any("promoted") ? "promoted" : "started", words: "running"};
+    const promoted = service.places.some(place => place.promoted);
+    if (service.promotable && !promoted) return {state: "down", words: unpromotedWords()};
+    return {state: promoted ? "promoted" : "started", words: "running"};
 }
 
 /** A constraint that a user's command left; those that end by themselves have a rule. */
 function readMove(location) {
     const rule = location.querySelector("rule") ?? location;
     return {resource: get(location, "rsc"), away: get(rule, "score").startsWith("-"),
+            promoted: [location, rule].some(element => ["Promoted", "Master"].includes(get(element, "role"))),
+            end: get(location.querySelector("date_expression"), "end"),
             node: get(location, "node") || get(location.querySelector("expression[attribute='#uname']"), "value")};
 }
 
@@ -287,7 +291,7 @@ function model() {
             .flatMap(node => [...node.children]).find(pair => get(pair, "name") === "survives-node-loss")?.getAttribute("value"),
         moves: section("moves").map(readMove),
         bans: section("bans").map(element => ({id: get(element, "id"), resource: get(element, "resource"),
-                                               node: get(element, "node")})),
+                                               node: get(element, "node"), promoted: yes(element, "promoted-only")})),
     };
 }
 

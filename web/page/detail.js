@@ -4,9 +4,10 @@ import {answerPlace, follow, showAnswer} from "/answers.js";
 import {cluster, findService, readFinding, stateWithRecord} from "/cluster.js";
 import {followConfiguration} from "/configuration.js";
 import {offer, mayAct, quoted, remedies} from "/do.js";
+import {endOf, number} from "/lanes.js";
 import {update} from "/redraw.js";
 import {get, shown as setting} from "/settings.js";
-import {clock, momentText} from "/time.js";
+import {clock, momentText, timeText} from "/time.js";
 import {followRehearsal, ifItFails} from "/whatif.js";
 
 const MOST_OUTPUTS = 3;
@@ -53,7 +54,8 @@ function serviceFacts(service, opened) {
         counts.length > 0 && h("section", h("h3", "Fail counts"), h("ul", counts.map(item => h("li", item.resource + " on " + item.node + ": " + item.count,
             item.limit !== "INFINITY" && h("span.soft", " (moves away at " + item.limit + ")"))))),
         failures.length > 0 && h("section", h("h3", "What failed"), h("ul.failures", failures.map(failureItem))),
-        bans.length > 0 && h("section", h("h3", "Kept away"), h("ul", bans.map(ban => h("li", "from " + ban.node + ", by the constraint " + ban.id)))),
+        bans.length > 0 && h("section", h("h3", "Kept away"), h("ul", bans.map(ban => h("li",
+            (ban.promoted ? "Not promoted on " : "from ") + ban.node + ", by the constraint " + ban.id)))),
     ];
 }
 
@@ -139,9 +141,10 @@ function explained(xml, finding) {
 function historyPart(xml) {
     const items = [...xml.querySelectorAll("history > *")];
     const brief = element => element.getAttribute("brief") ?? element.getAttribute("text");
-    const line = element => h("li", brief(element), element.hasAttribute("output") && h("pre.output", element.getAttribute("output")));
+    const time = (element, entry) => element.hasAttribute("at") && h("time", timeText(endOf(element), number(entry, "at")) + " ");
+    const line = (element, entry) => h("li", time(element, entry), brief(element), element.hasAttribute("output") && h("pre.output", element.getAttribute("output")));
     const item = element => h("li", h("strong", momentText(Number(element.getAttribute("at")))), " " + brief(element),
-        h("ul", [...element.querySelectorAll("[text]")].map(line)));
+        h("ul", [...element.querySelectorAll("[text]")].map(part => line(part, element))));
     return items.length > 0 && h("section", h("h3", "What happened"), h("ul.scores", items.map(item)));
 }
 

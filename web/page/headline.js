@@ -53,6 +53,7 @@ function ofTroubles(c, services) {
             ? ["working", "Fencing " + unclean + "; then " + named(waiting) + " can start elsewhere"]
             : ["bad", named(waiting) + " cannot be recovered until " + unclean + are(lost) + "fenced"];
     }
+    if (down.length === 1 && down[0].words.startsWith("none ")) return ["bad", "Of " + down[0].id + ", " + down[0].words];
     if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
     if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is known to be promoted"];
     const working = within(services, "working");
@@ -78,6 +79,8 @@ function ofRunning(c, services) {
     const ailing = c.nodes.filter(node => node.state === "failed" || node.state === "warning");
     const devices = c.services.filter(service =>
         service.fencing && (isDown(service) || service.state === "off"));
+    const members = partial.flatMap(service => service.without).filter(isDown);
+    if (members.length) return ["warning", all + "; " + named(members) + are(members) + "down"];
     if (away.length) return ["warning", all + "; " + names(away) + are(away) + "away"];
     if (ailing.length) return ["warning", all + "; " + names(ailing) + are(ailing) + "in trouble"];
     if (devices.length) return ["warning", all + ", but fencing by " + named(devices) + " is not available"];

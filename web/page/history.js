@@ -12,9 +12,12 @@ const views = {"Everything": "incident,activity,change", "Incidents": "incident"
                "Routine changes": "routine"};
 const SLACK_S = 2;      // between a decision and what it leads to, by two clocks
 const MOST_DECISIONS = 5, MOST_LINES = 4, MOST_ACTIONS = 8;
+const unfolded = new Set();     // the ids of entries
+let view = "Everything", resource = "";
 
 const text = element => element.tagName !== "trouble" && element.getAttribute("brief") || element.getAttribute("text");
 const timeOf = entry => number(entry, entry.tagName === "gap" ? "end" : "at");
+const idOf = entry => entry.tagName + timeOf(entry);
 
 const verbs = {start: "starts on", stop: "stops on", move: "moves to", migrate: "migrates live to", restart: "restarts on", recover: "is recovered on",
                promote: "is promoted on", demote: "is demoted on", reload: "reloads on"};
@@ -57,7 +60,7 @@ function more(entry, name, what) {
 /** The first few items of a list, and the others behind a summary. omitted: those that the record only counts. */
 function shortened(selector, items, what, omitted = 0) {
     const note = omitted > 0 && h("li.soft", "and " + omitted + " more " + what);
-    if (items.length <= MOST_LINES + 1) return items.length > 0 && h(selector, items, note);
+    if (items.length <= MOST_LINES + 1 || resource !== "") return items.length > 0 && h(selector, items, note);
     return [h(selector, items.slice(0, MOST_LINES)),
             h("details", h("summary", items.length - MOST_LINES + omitted + " more " + what),
               h(selector, items.slice(MOST_LINES), note))];
@@ -78,18 +81,20 @@ function lineItem(line, entry) {
         h("div", textOf(line), line.hasAttribute("output") && h("pre.output", line.getAttribute("output"))));
 }
 
-/** In the order of crm_incidents' text. What happened to nodes is never folded. */
+/** In the order of crm_incidents' text. What happened to nodes is never folded, nor is anything while a resource is chosen. */
 function lines(entry) {
     const [troubles, reasons, services] = ["trouble", "reason", "service"].map(name => all(entry, name));
     const sorted = [...troubles, ...reasons, ...services].sort((a, b) =>
         isKind(a, "hint") - isKind(b, "hint") || endOf(a) - endOf(b) || isKind(b, "seen") - isKind(a, "seen"));
+    const folds = resource === "" && !unfolded.has(idOf(entry));
     const further = new Set([troubles.filter(trouble => isKind(trouble, "failed")), reasons, services]
-        .flatMap(some => some.length > 2 * MOST_LINES ? some.slice(MOST_LINES) : []));
+        .flatMap(some => folds && some.length > 2 * MOST_LINES ? some.slice(MOST_LINES) : []));
     const list = (some, button) => h("ol.lines", some.map(line => lineItem(line, entry)), button,
         more(entry, "more-troubles", "events"), more(entry, "more-reasons", "reasons"),
         more(entry, "more-services", "services"));
     const unfold = ({target}) => {
         const whole = list(sorted);
+        unfolded.add(idOf(entry));
         target.closest("ol").replaceWith(whole);
         whole.children[sorted.findIndex(line => further.has(line))].focus();
     };
@@ -121,7 +126,7 @@ function decisions(entry, saved) {
 
 function item(entry, saved) {
     const kind = entry.tagName;
-    return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""), {"data-id": kind + timeOf(entry)},
+    return h("li.event." + kind + (kind === "incident" ? ".troubled" : ""), {"data-id": idOf(entry)},
         h("time", {datetime: new Date(timeOf(entry) * 1000).toISOString()}, timeText(timeOf(entry))),
         h("div", h(kind === "incident" ? "strong" : kind === "change" ? "p" : "p.soft", text(entry)),
             kind === "incident" && chart(entry), lines(entry),
@@ -129,8 +134,6 @@ function item(entry, saved) {
                       number(entry, "more")),
             actions(entry), ["incident", "activity"].includes(kind) && decisions(entry, saved)));
 }
-
-let view = "Everything", resource = "";
 
 function choose(name) {
     view = name;

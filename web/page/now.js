@@ -136,6 +136,12 @@ function problemItem([first, ...others], told) {
         h("p", linked(first, text)), others.length > 0 && alsoAffected(others), remedies(fresh)));
 }
 
+function moveWords({away, promoted, node, end}) {
+    const effect = away ? (promoted ? "may not be promoted on " : "may not run on ") + node
+        : (promoted ? "is promoted on " : "goes to ") + node + " whenever it can,";
+    return effect + " until " + (end ? clock(end) : "that is cleared");
+}
+
 /** What a user should look at first, each with the way to its page. */
 function notes() {
     const troubled = worstFirst(cluster.services.filter(service => service.finding && rank(service) < 3));
@@ -174,10 +180,9 @@ function notes() {
         items.push(h("li", sign("warning"), "Not checked whether services survive the loss of a node: ",
             h("a", {href: "#what-if"}, "see why"), "."));
     }
-    for (const move of cluster.moves) {
+    for (const move of cluster.moves.filter(({end}) => !(timeOf(end) < Date.now() / 1000))) {
         items.push(h("li", sign("paused"), h("a", {href: "#now/service/" + encodeURIComponent(move.resource)}, move.resource),
-            " was moved by hand and " + (move.away ? "may not run on " : "goes to ") + move.node +
-            (move.away ? "" : " whenever it can,") + " until that is cleared."));
+            " was moved by hand and " + moveWords(move) + "."));
     }
     return items;
 }

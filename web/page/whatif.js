@@ -148,6 +148,7 @@ function findings(rehearsal) {
 
 function analysis(rehearsal) {
     present = byId(rehearsal);
+    if (!cluster.quorate) return h("p.verdict", sign("warning"), h("strong", "Not known from this side, which has no quorum"));
     const bad = [...rehearsal.querySelectorAll(":scope > failure[survives=false]")];
     const assumptions = [...rehearsal.querySelectorAll("assumption:not([code])")].map(a => get(a, "text") + ".");
     return [h("p.verdict", sign(get(rehearsal, "survives") === "true" ? "started" : "warning"), h("strong", verdict(bad))),

@@ -6,7 +6,7 @@
 
 /* Whole names, in any case. */
 #define NAMES                                                                                                \
-    "^(.*(pass|pasw|pwd|secret|token|cred|community|cookie).*|.*(key|pw|psk)([-_0-9].*)?"                    \
+    "^(.*(pass|pasw|pwd|secret|token|cred|community|cookie|webhook).*|.*(key|pw|psk)([-_0-9].*)?"            \
     "|(.*[-_])?auth([-_].*)?|.*_kg)$"
 #define WORD "(?:pass|pasw|pwd|secret|token|credential|community|cookie|(?:key|auth|pw|psk)(?![a-z]))"
 #define VALUE "(?|'([^']*)|\"([^\"]*)|(\\S*))"
@@ -39,6 +39,7 @@ static const struct {
     {"(?:redis|valkey)-cli", OPTION "(?-i:a)\\s+" ARGUMENT},
     {"ldap(?:search|whoami|modify|add|delete)", OPTION "(?-i:w)\\s*" ARGUMENT},
     {"snmp(?:get|set|walk|trap)", OPTION "(?-i:[cAX])\\s*" ARGUMENT},
+    {"auth(?:no)?priv", OPTION "(?-i:[AX])\\s*" ARGUMENT}, /* those of SNMPv3 without the program */
     {"ipmitool", OPTION "(?-i:[ky])\\s+" ARGUMENT},
     /* the key of nsupdate and dig, and the data sources of Go and of Oracle's JDBC driver */
     {"hmac-", "hmac-\\w+:[^\\s:]+:([^\\s\"']*)"},

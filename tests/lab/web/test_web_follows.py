@@ -163,7 +163,7 @@ class Follows(web.Web):
             self.go("#what-if")
             b.wait("document.querySelector('.verdict, main .problem')", "the analysis")
             self.picture("no-quorum-what-if")
-            expect("All services survive" not in b.text("main"), b.said())
+            self.wait_in(".verdict", "Not known from this side", 10)
             self.go("#configuration")
             self.wait_in(".configuration", "ip=10.77.0.100")
         finally:

@@ -55,6 +55,24 @@ class States(web.OnFile):
              ["Promoted", "Unpromoted", "Unpromoted, not managed"])
         same(self.texts("tbody .badge"), [])
         same(self.browser.text(".status strong"), "1 service runs; c is in maintenance")
+        self.given(database([10, 5, 5], a={"maintenance": "true"}))
+        same(self.browser.text(".status strong"), "1 service runs; a is in maintenance")
+
+    def member_is_down(self):
+        site = cibs.group("site", dummy("ip"), meta("fs", "target-role", "Stopped"), dummy("www"))
+        self.given(cluster(THREE, site, running={"a": FENCING + started("ip", 1)}))
+        same(self.browser.text(".status.warning strong"), "1 service runs in part; www is down")
+
+    def moves(self):
+        self.given(database([10, 5, 5]))
+        for node, options in ("b", "--promoted"), ("c", "--promoted --lifetime P1D"):
+            self.one.sh("CIB_file=/srv/cib.xml crm_resource --ban -r db-clone -N %s %s" % (node, options))
+        self.given(self.one.out("cat", "/srv/cib.xml"))
+        self.wait_in("main", "may not be promoted on b until that is cleared", 10)
+        expect(re.search(r"may not be promoted on c until [^.]*\d\d:\d\d", self.browser.text("main")),
+               self.browser.said())
+        self.go("#now/service/db-clone")
+        self.wait_in("#detail", "Not promoted on", 10)
 
     def degraded(self):
         self.given(database([10, 5, -1000]))
@@ -187,6 +205,8 @@ class States(web.OnFile):
             ("a host with quorate-web", self.start),
             ("a disabled member of a group is shown, and the headline counts it", self.disabled_member),
             ("a node's maintenance marks only the instance there", self.node_in_maintenance),
+            ("the headline names a member that is down behind a disabled one", self.member_is_down),
+            ("a note on a ban has its role and its end", self.moves),
             ("a clone with an unfit replica is degraded, in the words of the status", self.degraded),
             ("a link to the primitive of a clone opens the clone", self.link_into_clone),
             ("a link to a template opens its configuration", self.link_to_template),

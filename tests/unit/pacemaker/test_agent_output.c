@@ -109,6 +109,7 @@ static void the_forms_of_programs_are_masked(void **state)
         "redis-cli -s /run/redis -a HUSH info",
         "ldapsearch -D cn=admin -w HUSH",
         "snmpget -c HUSH -A HUSH -X HUSH",
+        "-u mon -l authPriv -a SHA -A HUSH -x AES -X HUSH",
         "sqlplus -S scott/HUSH@db",
         "connect \"mon\"/\"HUSH\"",
         "CREATE USER a IDENTIFIED BY 'HUSH'",
@@ -129,6 +130,7 @@ static void the_forms_of_programs_are_masked(void **state)
         assert_true(secret_inside(forms[i]));
     }
     assert_true(secret_name("pw", NULL) && secret_name("rootpw", NULL) && secret_name("pasword", NULL));
+    assert_true(secret_name("webhook_url", NULL));
 }
 
 static void ordinary_options_are_no_secrets(void **state)
