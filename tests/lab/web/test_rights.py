@@ -154,7 +154,7 @@ class Rights:
     def history(self):
         for user, wanted in (("stranger", 4), ("viewer", 0), ("hacluster", 0)):
             status, text = self.client(user).run("history")
-            expect(status == wanted and ("node1" in text) == (wanted == 0),
+            expect(status == wanted and ("<incidents" in text) == (wanted == 0),
                    "%s: %d %s" % (user, status, text))
 
     def confirmation(self):
