@@ -36,7 +36,9 @@ bool entry_may_run(const struct history_entry *entry, const struct may_run_rules
 
     /* 1. One reader wants evidence that the service runs. All others want evidence that it does not. */
     if (rules->needs_finding) {
-        return entry->task == TASK_MONITOR && entry->rc == OCF_OK;
+        int found = rc_undegraded(entry->rc);
+
+        return entry->task == TASK_MONITOR && (found == OCF_OK || found == OCF_RUNNING_PROMOTED);
     }
     /* 2. A stop has succeeded. */
     if (is_stop && entry->rc == OCF_OK && (is_answer || rules->ignores_stop_status)) {

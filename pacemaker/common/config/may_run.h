@@ -13,7 +13,7 @@ struct may_run_rules {
     bool ignores_report_status; /* such a code counts although the agent may not have given it */
     bool ignores_stop_status;   /* so does the OCF_OK of a stop */
     bool move_is_stop;          /* a successful migrate_to counts as a stop of its source */
-    bool needs_finding;         /* it runs only if a monitor has returned OCF_OK; no other rule applies */
+    bool needs_finding;         /* it runs only if a monitor has found it running; no other rule applies */
 };
 
 /* For the claims, and all others who read the CIB. They are stricter than the scheduler, on purpose. An agent

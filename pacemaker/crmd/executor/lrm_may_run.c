@@ -20,15 +20,11 @@ static bool may_run_after(const lrmd_event_t *result, const struct may_run_rules
     return entry_may_run(&entry, rules);
 }
 
-/* A failure counts until the next success. That of a monitor counts only if no success is known at all. */
+/* A failure counts until the next success. A probe or monitor that finds a stopped service running is
+ * remembered as a failure too. */
 static const lrmd_event_t *failure_in_effect(const struct rsc_history *history)
 {
-    const lrmd_event_t *failed = history->failed;
-
-    if (failed == NULL || history_latest(history) != failed) {
-        return NULL;
-    }
-    return failed->task != TASK_MONITOR || history->last == NULL ? failed : NULL;
+    return history_latest(history) == history->failed ? history->failed : NULL;
 }
 
 bool lrm_may_run(const struct rsc_history *history, enum run_evidence evidence)

@@ -182,6 +182,32 @@ static void a_new_controller_does_not_repeat_what_was_not_running(void **state)
     assert_true(did("join_confirm[not(.//lrm_rsc_op)]"));
 }
 
+/* The CIB has no earlier history, so only a probe shows the service, and it ends after the DC's word. */
+static void what_a_late_probe_finds_is_left_to_one_more_controller(void **state)
+{
+    static const struct {
+        int found, exit_status;
+    } cases[] = {
+        {OCF_NOT_RUNNING, CRM_EX_OK},
+        {OCF_NOT_INSTALLED, CRM_EX_OK},
+        {OCF_OK, CRM_EX_TEMPFAIL},
+        {OCF_RUNNING_PROMOTED, CRM_EX_TEMPFAIL},
+        {OCF_DEGRADED_PROMOTED, CRM_EX_TEMPFAIL},
+    };
+
+    for_each(c, cases) {
+        start_with((struct crmd_settings){.leaving = true});
+        hear_offer(2, AS_QUORATE);
+        hear_welcome(2, "");
+        terminate();
+        hold("run[@task='monitor']");
+        dc_requests("monitor", "node1", .rsc = "r", .target_rc = OCF_NOT_RUNNING);
+        hear(2, "do_shutdown", "crm_sys_from='tengine'", "");
+        answer(c->found);
+        assert_true(did("quit[@status=%d]", c->exit_status));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -198,6 +224,7 @@ int main(void)
         cmocka_unit_test(the_executor_dies_while_the_dc_leaves),
         cmocka_unit_test(an_operation_with_an_unknown_end_counts_as_not_done),
         cmocka_unit_test(a_new_controller_does_not_repeat_what_was_not_running),
+        cmocka_unit_test(what_a_late_probe_finds_is_left_to_one_more_controller),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);

@@ -38,6 +38,25 @@ static void start_and_stop_service(void)
     dc_requests("stop", "node1", .rsc = "r");
 }
 
+static void probe_after_stop(int rc)
+{
+    start_and_stop_service();
+    hold("run[@task='monitor']");
+    dc_requests("monitor", "node1", .rsc = "r", .target_rc = OCF_NOT_RUNNING);
+    answer(rc);
+}
+
+/* The administrator has started the service by hand. */
+static void find_service_again(void)
+{
+    probe_after_stop(OCF_OK);
+}
+
+static void find_service_stopped(void)
+{
+    probe_after_stop(OCF_NOT_RUNNING);
+}
+
 static void start_device(void)
 {
     dc_requests("start", "node1", .agent = "class='stonith' type='fence_dummy'");
@@ -76,9 +95,19 @@ static void what_stays_is_recorded(void **state)
     static const struct {
         void (*before)(void);
         const char *role; /* NULL: nothing is recorded */
-    } cases[] = {{settle, NULL},           {start_service, "Started"},    {start_and_stop_service, NULL},
-                 {start_device, NULL},     {claim_here, "Started"},       {claim_elsewhere, NULL},
-                 {start_connection, NULL}, {claim_promotion, "Promoted"}, {shut_machine_down, NULL}};
+    } cases[] = {
+        {settle, NULL},
+        {start_service, "Started"},
+        {start_and_stop_service, NULL},
+        {find_service_again, "Started"},
+        {find_service_stopped, NULL},
+        {start_device, NULL},
+        {claim_here, "Started"},
+        {claim_elsewhere, NULL},
+        {start_connection, NULL},
+        {claim_promotion, "Promoted"},
+        {shut_machine_down, NULL},
+    };
 
     for_each(c, cases) {
         begin_with_own_sbd("true");
