@@ -867,8 +867,8 @@ def without_fencing():
 
 def moves_back():
     """As the node that was lost has recorded it."""
-    def lines(*remembered):
-        record = recorded(line("done", 900, "a", "db", task="start"), line("up", 900, "a", "db"),
+    def lines(*remembered, started=900):
+        record = recorded(line("done", started, "a", "db", task="start"), line("up", started, "a", "db"),
                           line("gap", 990, None, end=1010), line("recovery", 1000, "a", took=0), *remembered,
                           line("fencing", 1001, "a", asked=1000, action="reboot", own="true"),
                           line("done", 1013, "a", "db", task="start"), line("up", 1013, "a", "db"))
@@ -879,11 +879,15 @@ def moves_back():
         return [told(kind + "/service", record=record) for kind in ("incident", "activity")]
 
     stop = [line("done", 1012, "b", "db", task="stop"), line("down", 1012, "b", "db")]
-    equal("the move back to a node that has returned is not its recovery",
-          lines(line("done", 1004, "b", "db", task="start"), line("up", 1004, "b", "db"), *stop),
+    recovery = [line("done", 1004, "b", "db", task="start"), line("up", 1004, "b", "db")]
+    equal("the move back to a node that has returned is not its recovery", lines(*recovery, *stop),
           [["db was down, and moved from a to b (last recorded as running at 00:16:30Z; the recovery took "
             "up to 4 s)"], ["db was down for 1 s and moved from b to a"]])
     equal("also if the cluster no longer remembers the recovery", lines(stop[0])[0], [])
+    equal("a service that started after the node's last sign of life has its recovery too",
+          lines(*recovery, *stop, started=993)[0],
+          ["db was down, and moved from a to b (last recorded as running at 00:16:33Z; the recovery took "
+           "up to 4 s)"])
     capacity = recorded(line("failed", 100, "a", "www", task="monitor"),
                         line("done", 105, "a", "db", task="stop"),
                         line("down", 105, "a", "db"),
