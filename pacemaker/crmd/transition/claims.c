@@ -177,14 +177,16 @@ static bool releases(const xmlNode *op, const struct claim *claim)
 /* ---- rule 3: a migration ends first ---- */
 
 /* The same claim, for which nothing counts that has been requested so far. */
-static void renew(struct crmd *c, struct claim *claim, const char *from, const char *why)
+static struct claim *renew(struct crmd *c, struct claim *claim, const char *from, const char *why)
 {
     struct claim like = *claim;
 
     like.from = (char *)from;
     like.transition = last_transition(c);
-    claim_make(c, &like);
+    struct claim *renewed = claim_make(c, &like);
+
     claim_release(c, claim, why);
+    return renewed;
 }
 
 /* op NULL: the source is fenced. Returns whether a migration has ended. */
@@ -201,7 +203,9 @@ static bool end_migrations(struct crmd *c, const char *source, const char *rsc, 
         }
         if (op == NULL || (claim->counted && strcmp(claim->rsc, rsc) == 0 &&
                            claim_migration_ended(entry_of(op), claim->transition))) {
-            renew(c, claim, NULL, "the migration has ended");
+            struct claim *renewed = renew(c, claim, NULL, "the migration has ended");
+
+            renewed->ended_ms = op != NULL ? c->ops.mono_ms(c->arg) : 0;
             any = true;
         }
     }
@@ -306,6 +310,24 @@ static void end_migrations_of_fenced(struct crmd *c, const char *source)
     }
 }
 
+/* 1. An administrator fences the target of a migration, and the fence agent is slow to answer.
+ * 2. The target boots, and the resource arrives. The DC asks for another fencing.
+ * 3. The fencer merges that request with the first, so both succeed without another power cut.
+ * So the claim stays until the next decision, whose request for a fencing is a new one.
+ * Scenario: migration/arrives-before-answer. */
+void claims_fencing_began(struct crmd *c, const char *node, long long began_ms)
+{
+    g_autoptr(GPtrArray) all = claims_all(c);
+
+    for (guint i = 0; i < all->len; i++) {
+        struct claim *claim = all->pdata[i];
+
+        if (same_name(claim->node, node) && claim->ended_ms > 0 && began_ms < claim->ended_ms) {
+            claim->outlasts = true;
+        }
+    }
+}
+
 void claims_node_fenced(struct crmd *c, const char *node)
 {
     g_autoptr(GPtrArray) all = claims_all(c);
@@ -314,7 +336,7 @@ void claims_node_fenced(struct crmd *c, const char *node)
         struct claim *claim = all->pdata[i];
         bool may_yet_arrive = claim->from != NULL && !claim->unused; /* when the node has booted again */
 
-        if (same_name(claim->node, node) && !may_yet_arrive) {
+        if (same_name(claim->node, node) && !may_yet_arrive && !claim->outlasts) {
             claim_release(c, claim, "the node is fenced");
         }
     }
@@ -425,6 +447,7 @@ static void review_claim(struct review *review, struct claim *claim)
     struct crmd *c = review->c;
     const xmlNode *history = history_of(review, claim->rsc, claim->node);
 
+    claim->outlasts = false;
     if (!node_known(c, claim->node)) {
         claim_release(c, claim, "the node was removed");
         return;

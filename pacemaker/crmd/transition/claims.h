@@ -14,6 +14,8 @@ struct claim {
     bool unused;        /* written ahead of an action that has not been sent */
     bool counted;       /* this DC numbers its transitions after it */
     bool in_cib;        /* set and used by claims_review() */
+    long long ended_ms; /* when the result that has ended its migration came; 0: it has not */
+    bool outlasts;      /* no fencing releases it until the next decision */
     struct claim *next; /* of the same resource and node */
 };
 
@@ -51,6 +53,7 @@ void claims_graph_ends(struct crmd *c);
 bool claims_allow(struct crmd *c, const struct te_action *action);
 void claims_action_sent(struct crmd *c, const struct te_action *action);
 void claims_result(struct crmd *c, const xmlNode *op, const char *node); /* of an action of this DC */
+void claims_fencing_began(struct crmd *c, const char *node, long long began_ms); /* and has succeeded */
 void claims_node_fenced(struct crmd *c, const char *node);
 
 #endif

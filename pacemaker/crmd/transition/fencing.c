@@ -581,6 +581,7 @@ static void target_down(struct crmd *c, const struct crmd_fence_event *event)
         watchdog_forget_left(c, event->target, "the node is fenced");
     }
     if (crmd_has(c, F_THE_DC)) {
+        claims_fencing_began(c, event->target, c->ops.mono_ms(c->arg) - event->age_ms);
         fence_update_node(c, event->target, uuid);
         if (same_text(event->executioner, "a human")) { /* no device could repeat it after a migration */
             claims_release_by_order(c, NULL, event->target, event->executioner);

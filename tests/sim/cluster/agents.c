@@ -179,6 +179,7 @@ static void begin_to_receive(struct host *h, struct host *source, const char *na
 {
     struct service *service = h->power ? service_get(h, name) : NULL;
 
+    h->awaits_migration = true;
     if (service != NULL && service->state == SERVICE_STOPPED) {
         service->half_received = true;
         service->stop_owed_by = NULL;
@@ -307,11 +308,16 @@ static void migrate(struct agent *a)
     set_state(a->host, a->service, SERVICE_STOPPED);
     if (to->power) {
         struct service *arrived = service_get(to, a->service->name);
+        bool is_after_reboot = !arrived->half_received;
+        uint64_t first_service_at = to->first_service_at;
 
         arrived->half_received = false;
         arrived->address = a->service->address;
         arrived->setting = a->service->setting;
         set_state(to, arrived, SERVICE_STARTED);
+        if (is_after_reboot) { /* no fencer can see that, so it is left to the claims */
+            to->first_service_at = first_service_at;
+        }
     }
 }
 
@@ -319,6 +325,9 @@ static void act(struct agent *a)
 {
     struct service *service = a->service;
 
+    if (is(a, "migrate_from") || (is(a, "stop") && service->source != NULL)) {
+        a->host->awaits_migration = false;
+    }
     if (a->host->cut_off && (is(a, "start") || is(a, "promote"))) {
         a->rc = OCF_UNKNOWN_ERROR;
     } else if (overlooks_service(a)) {

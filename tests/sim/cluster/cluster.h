@@ -197,6 +197,7 @@ struct host {
     uint64_t told_fenced_at;        /* when any stack here last did, also one that had started meanwhile */
     uint64_t timeout_reported_at;   /* by its fencer, of an operation that others may share */
     uint64_t first_service_at;      /* since it was last without power or cut off; 0 = none has started */
+    bool awaits_migration;          /* one has begun, and neither its second half nor a stop has run here */
     unsigned successes_reported, failures_reported;     /* of its fencing, by all fencers together */
     unsigned fencings;
     uint64_t fencing_asked_at;      /* of the last fencing that rebooted it ... */

@@ -49,6 +49,9 @@ static const struct known_fault *known_cause(const struct host *asker, const str
     if (last->agent_failed || last->timed_out) {
         return KNOWN("fenced-but-failed");
     }
+    if (last->met_migration) {
+        return KNOWN("migration-after-reboot");
+    }
     if (last->target_was_dc) {
         return KNOWN("returned-before-the-result");
     }
@@ -83,7 +86,9 @@ void fence_order_begins(struct host *asker, const struct host *target)
         .fencer = fencer,
         .fencer_life = fencer->life,
         .successes_before = target->successes_reported,
+        .met_migration = target->awaits_migration,
     };
+    target->cluster->host[target->index].awaits_migration = false;
 }
 
 void fence_order_ends(const struct host *target, uint64_t began_at, bool ok)

@@ -58,6 +58,7 @@ struct last_order {
     uint32_t fencer_life;
     unsigned successes_before; /* the host's count of reports */
     bool agent_ended, agent_failed;
+    bool met_migration; /* to the target */
     bool timed_out; /* a fencer has reported a timeout before the agent had ended */
 
     /* What the target has done before any fencer had reported a success. */

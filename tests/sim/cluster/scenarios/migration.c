@@ -364,12 +364,13 @@ static bool arrives_with_the_highest_priority(struct world *c)
 }
 
 /* The target boots without reaching the cluster, and the service reaches it only then. */
-static bool arrives_after_the_reboot(struct world *c)
+static bool is_fenced_during_migration(struct world *c, unsigned answer_s)
 {
     struct host *source = dc_of(c), *target = not_dc(c);
 
     fetch(c, source);
     c->plan.boot_ms = 2000;
+    c->plan.switch_waits_ms = answer_s * 1000;
     admin_move(source, "single1", target->name);
     seconds(c, 1);
     isolate(target);
@@ -377,6 +378,17 @@ static bool arrives_after_the_reboot(struct world *c)
     seconds(c, 120);
     return expect(c, target->fencings == 2, "the target was not fenced once more") &&
            expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+}
+
+static bool arrives_after_the_reboot(struct world *c)
+{
+    return is_fenced_during_migration(c, 0);
+}
+
+/* The DC asks for a fencing after the arrival, but the fencer merges that request with the first. */
+static bool arrives_before_the_answer(struct world *c)
+{
+    return is_fenced_during_migration(c, 20) && reached(c, "Merging fencing action");
 }
 
 static const struct plan migrating_guest = {
@@ -415,6 +427,8 @@ const struct scenario migration_scenarios[] = {
      "nor does such a service with priority=INFINITY"},
     {"migration/arrives-after-reboot", 1, 3, &moving_slowly, arrives_after_the_reboot,
      "a service that reaches its target after the reboot of that node does not start elsewhere too"},
+    {"migration/arrives-before-answer", 1, 3, &moving_slowly, arrives_before_the_answer,
+     "nor does one that arrives there before the fence agent has answered"},
     {"migration/source-controller-dies", 9, 4, &moving, source_forgets,
      "a service has migrated when its source's controller dies"},
     {"migration/source-fenced", 10, 4, &moving, source_is_fenced,
