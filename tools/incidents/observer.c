@@ -489,10 +489,21 @@ static const char *name_of(const xmlNode *state)
     return xml_get(state, "uname") != NULL ? xml_get(state, "uname") : xml_id(state);
 }
 
+/* This node was lost while it recorded nothing, and the CIB still has its history from before that. */
+static bool is_from_before_boot(observer_t *o, const char *node, const xmlNode *history)
+{
+    const struct node *n = observer_node(o, node);
+    bool was_lost_in_gap = n->own && o->since > 0 && o->since <= n->lost && n->lost < o->watching;
+
+    return was_lost_in_gap && event_number(entry_latest(history).xml, "last-rc-change") < n->lost;
+}
+
 static void see_resources(observer_t *o, const xmlNode *state, GArray *fresh)
 {
     xml_foreach(history, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
-        see_resource(o, name_of(state), history, fresh);
+        if (!is_from_before_boot(o, name_of(state), history)) {
+            see_resource(o, name_of(state), history, fresh);
+        }
     }
 }
 

@@ -446,6 +446,23 @@ static void test_facts_stay_within_their_size(void **state)
     expect_told("fact - 5;fact - 6;fact - 7;fact - 8;");
 }
 
+/* Without fencing, the CIB keeps the history of a lost node until that node has joined again. */
+static void test_own_history_from_before_a_boot_hides_no_recovery(void **state)
+{
+    XML_AUTO xmlNode *recovery =
+        xml_parse("<lrm id='2'><lrm_resources>" DB(OP("start", 1, 0, 55)) "</lrm_resources></lrm>", NULL);
+    xmlNode *own = xml_first(xml_first(t.cib, "status"), "node_state");
+
+    xml_set_int(own, "lost", 53);
+    xml_add_copy(xml_next(own, "node_state"), recovery);
+    observer_free(t.observer);
+    t.observer = observer_new(note, t.told);
+    observer_since(t.observer, 50, 60);
+    observer_own_node(t.observer, "a");
+    observer_see_all(t.observer, t.cib, 60);
+    expect_told("recovery a 53;cluster - 60;done b 55;up b 55;");
+}
+
 static void test_own_fencing_is_recorded_however_late(void **state)
 {
     XML_AUTO xmlNode *xml =
@@ -684,6 +701,7 @@ int main(void)
         TEST(test_changes_stay_within_their_size_and_push_no_incident_out),
         TEST(test_writer_writes_facts_and_drops_what_is_none),
         TEST(test_facts_stay_within_their_size),
+        TEST(test_own_history_from_before_a_boot_hides_no_recovery),
         TEST(test_own_fencing_is_recorded_however_late),
         TEST(test_short_answer_has_no_change_of_an_older_entry),
         TEST(test_shutdown_supersedes_a_fencing_until_the_node_is_back),
