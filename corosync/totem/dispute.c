@@ -17,14 +17,26 @@ static bool is_member(const struct totem *t, uint32_t nodeid)
     return node_list_has(&t->memb, nodeid) && !node_list_has(&t->estranged, nodeid);
 }
 
-/* The shorter list; then the one that spares the lower node. */
-static bool is_better(const struct node_list *a, const struct node_list *b)
+/*
+ * 1. The shorter list.
+ * 2. Of two members, that of the one which has joined no other ring since. Its rival may have restarted, and
+ *    only answers the accusation of a member that its links do not reach yet (scenario outages/late-link).
+ *    An outsider is not compared so, because the nodes of its ring would choose otherwise.
+ * 3. The one that spares the lower node.
+ */
+static bool is_better(const struct dispute *a, const struct dispute *b)
 {
     struct node_list spared_by_a, spared_by_b;
 
-    node_list_minus(&spared_by_a, b, a);
-    node_list_minus(&spared_by_b, a, b);
-    return a->n != b->n ? a->n < b->n : node_list_min(&spared_by_a) < node_list_min(&spared_by_b);
+    if (a->failed.n != b->failed.n) {
+        return a->failed.n < b->failed.n;
+    }
+    if (a->is_member && b->is_member && a->has_stayed != b->has_stayed) {
+        return a->has_stayed;
+    }
+    node_list_minus(&spared_by_a, &b->failed, &a->failed);
+    node_list_minus(&spared_by_b, &a->failed, &b->failed);
+    return node_list_min(&spared_by_a) < node_list_min(&spared_by_b);
 }
 
 static void collect(struct totem *t, const struct join *join)
@@ -32,13 +44,16 @@ static void collect(struct totem *t, const struct join *join)
     struct dispute *best = &t->dispute;
     bool withdrawn = best->from == join->from || node_list_has(&t->failed, best->from) ||
                      node_list_subset(&best->failed, &t->failed);
+    const struct dispute offered = {
+        .from = join->from,
+        .failed = join->failed,
+        .is_member = is_member(t, join->from),
+        .has_stayed = join->ring_seq == t->old_ring.seq,
+        .since = best->from == 0 ? totem_now(t) : best->since,
+    };
 
-    if (best->from == 0) {
-        best->since = totem_now(t);
-    }
-    if (best->from == 0 || withdrawn || is_better(&join->failed, &best->failed)) {
-        best->from = join->from;
-        best->failed = join->failed;
+    if (best->from == 0 || withdrawn || is_better(&offered, best)) {
+        *best = offered;
     }
     if (totem_now(t) - best->since >= (uint64_t)DISPUTE_JOINS * t->cfg.join) {
         for (unsigned i = 0; i < best->failed.n; i++) {

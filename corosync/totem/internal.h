@@ -159,6 +159,8 @@ struct apart {
 struct dispute {
     uint32_t from;                          /* its sender, 0 = there is none */
     struct node_list failed;
+    bool is_member;                         /* the sender, of the ring that I have installed */
+    bool has_stayed;                        /* that is still its latest ring */
     uint64_t since;                         /* ms; when the first of them came */
 };
 

@@ -47,7 +47,7 @@ class Guide:
         for h in self.c.hosts:
             h.write("/var/www/html/index.html", "<h1>served by %s</h1>\n" % h.name)
             h.write("/etc/apache2/conf-enabled/lab.conf", "ServerName %s\n" % h.name)
-        self.switch = PowerSwitch(self.lab, guide.POWER_PORT, lambda hosts: None)     # see fenced()
+        self.switch = PowerSwitch(self.lab, guide.POWER_PORT, self.c.start_stack)
         # what the guide says beside a command: done or seen after it
         self.after = {
             "systemctl enable --now corosync": self.c.wait_complete,
@@ -65,13 +65,8 @@ class Guide:
         return self.one.out("cibadmin", "-Q")
 
     def fenced(self):
-        """The node starts the cluster only now, as a machine would. A lab host boots within the consensus
-        timeout, and can then split the ring for a moment, which loses the fencing's result."""
         expect(self.switch.count("reboot", "node2") == 1,
                "the power switch was asked for %s" % self.switch.requests)
-        for boot in self.switch.booting:
-            boot.join()
-        self.c.start_stack([self.c.by_name("node2")])
         self.c.wait_complete()
 
     def cleared(self):

@@ -73,6 +73,51 @@ void rebooted_twice(struct sim *s)
     }
 }
 
+static void keep_others_together(struct sim *s, const struct sim_node *apart, uint64_t time)
+{
+    for (uint64_t end = s->now + time; s->now < end && !s->failed;) {
+        scenario_advance(s, s->now + SIM_MS, NULL);
+        for (unsigned i = 0; i < s->n_nodes * s->n_nodes && !s->failed; i++) {
+            const struct sim_node *n = &s->node[i / s->n_nodes], *other = &s->node[i % s->n_nodes];
+
+            if (n != apart && other != apart && !node_list_has(&n->totem->memb, other->id)) {
+                sim_fail(s, n, "has dropped the healthy node %u for node %u", other->id, apart->id);
+            }
+        }
+    }
+}
+
+/* The links of a node come up one by one. Here the last one does so only after the consensus timeout. */
+static void return_with_late_link(struct sim *s, unsigned nodes)
+{
+    start_cluster(s, nodes);
+    for (unsigned i = 0; i < nodes * nodes && !s->failed; i++) {
+        struct sim_node *n = &s->node[i / nodes], *late = &s->node[i % nodes];
+
+        if (n != late) {
+            network_cut_node(s, n, true, true);
+            reboot(s, n, s->config.token * SIM_MS);
+            scenario_advance(s, s->now + s->config.consensus * SIM_MS - SIM_SECOND, NULL);
+            network_cut_node(s, n, false, false);
+            s->link[n->index][late->index].cut = true;
+            keep_others_together(s, n, 2 * SIM_SECOND);
+            s->link[n->index][late->index].cut = false;
+            keep_others_together(s, n, detection_time(s));
+            wait_settled(s, 2 * detection_time(s), "after the return");
+        }
+    }
+}
+
+void late_link_of_three(struct sim *s)
+{
+    return_with_late_link(s, 3);
+}
+
+void late_link_of_five(struct sim *s)
+{
+    return_with_late_link(s, 5);
+}
+
 uint64_t rings_of(const struct sim_node *n)
 {
     return n->totem->stats.operational_entered;

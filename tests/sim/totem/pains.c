@@ -399,6 +399,8 @@ static const struct {
     {"outages/cannot-send", cannot_send, "a node that cannot send is left out, and returns"},
     {"outages/cannot-receive", cannot_receive, "a node that cannot receive is left out, and returns"},
     {"outages/rebooted-twice", rebooted_twice, "a node reboots within the token time and loses power again"},
+    {"outages/late-link", late_link_of_three, "a rebooted node with a late link ousts no healthy node"},
+    {"outages/late-link-of-five", late_link_of_five, "nor in a ring of five"},
     {"outages/short-multicast-loss", short_multicast_loss,
      "12 s without multicast: nobody is left out, and the token slows down"},
     {"outages/short-large-frame-loss", short_loss_of_large_frames,

@@ -39,6 +39,8 @@ uint64_t rings_of(const struct sim_node *n);
 void cannot_send(struct sim *s);
 void cannot_receive(struct sim *s);
 void rebooted_twice(struct sim *s);
+void late_link_of_three(struct sim *s);
+void late_link_of_five(struct sim *s);
 void short_multicast_loss(struct sim *s);
 void short_loss_of_large_frames(struct sim *s);
 void loss_in_quiet_ring(struct sim *s);
