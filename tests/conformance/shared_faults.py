@@ -16,6 +16,9 @@ from lib.sched.transition import Action, stuck
 
 PROBED = "option enable-startup-probes=false; "
 PROMOTABLE = PROBED + "clone cl promotable=true; primitive db in cl; "
+ON_PROMOTED = (PROMOTABLE + "db@a promote; attr a master-db=10; primitive web; web@a start; "
+               "rsc_order first=cl first-action=promote then=web then-action=start; "
+               "rsc_colocation rsc=web with-rsc=cl with-rsc-role=Promoted score=INFINITY; ")
 PAIR = "primitive db; primitive web; rsc_order first=db then=web; "
 REMOTE = "primitive far; node far remote_node=true; "
 GUEST = "primitive vm remote-node=guest allow-migrate=true; node guest remote_node=true; prefer db guest; "
@@ -39,6 +42,16 @@ CASES = [
      PROBED + "primitive ip; ip@a start; clone cl; primitive db in cl; db@a@b start; attr a standby=on; "
      "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=cl; rsc_order first=cl then=vm",
      "no stop db b; no migrate_to vm a; no stop vm a; no start ip b"),
+    ("[cycle-with-restart] a failed instance",
+     PROMOTABLE + "db@a promote, monitor=7; db@b start; attr b master-db=10; "
+     "primitive vm allow-migrate=true; vm@a start; prefer vm b; rsc_order first=cl then=vm",
+     "demote db a; no stop db a; no promote db b; no migrate_to vm a"),
+    ("[clearing-on-fenced-node]",
+     PROBED + REMOTE + "cib crm_feature_set=3.16.2; node far in_ccm=false node_fenced=9000; member c; "
+     "param far reconnect_interval=60s; far@c start, monitor=1 last-rc-change=100, stop; "
+     "attr c fail-count-far#monitor_10000=1 last-failure-far#monitor_10000=100; "
+     "primitive db; op db monitor on-fail=fence; db@c start, monitor=7; prefer db far",
+     "stonith c; no start far a; no start far b; no start db far; no start db a; no start db b"),
     ("[handover-interrupted]",
      PROBED + REMOTE + "primitive db; db@far start; far@a migrate_to to=b; far@b probe",
      "stonith far"),
@@ -108,6 +121,16 @@ CASES = [
      PROBED + "clone dbs; primitive db in dbs; db@a start; primitive web; web@b start; prefer web b; "
      "rsc_order first=dbs then=web",
      "start db b; stop web b"),
+    ("[restart-of-promoted] a further instance starts",
+     ON_PROMOTED + "clone ips; primitive ip in ips; ip@a start; rsc_order first=ips then=cl",
+     "demote db a; stop db a; no promote db a; no stop web a"),
+    ("[restart-of-promoted] a resource moves",
+     ON_PROMOTED + "db@b start; primitive ip; ip@a start; prefer ip b; rsc_order first=ip then=cl",
+     "demote db a; stop db a; no promote db a; no stop web a"),
+    ("[changed-cloned-group]",
+     PROBED + "primitive db; db@a start; prefer db b; clone cl; group g in cl; primitive web in g; "
+     "primitive ip in g; web@a@b start op-digest=old; rsc_order first=db then=cl",
+     "stop web a !< stop db a"),
     ("[guest-group-restarts-alone]",
      PROBED + "primitive vm remote-node=guest; node guest remote_node=true; vm@a start; guest@a start; "
      "prefer vm b; group g; primitive db in g; prefer g guest; db@guest start; primitive web; web@a start; "
@@ -127,6 +150,10 @@ CASES = [
     ("[unmanaged-not-notified]",
      PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; attr b maintenance=true; ban cl a",
      "notify db a; stop db a; no notify db b"),
+    ("[unmanaged-start-announced]",
+     PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; db@b monitor=1; "
+     "attr b maintenance=true",
+     "notify db a; no stop db b; no start db b"),
     ("[absent-in-maintenance]",
      PROBED + PAIR + "db@b start; web@a start; attr b maintenance=true; node b left",
      "stop web a"),
@@ -155,6 +182,9 @@ CASES = [
     ("[score-delayed]",
      PROMOTABLE + "db@a promote; db@b start; attr a master-db=5; attr b master-db=6",
      "demote db a; promote db b"),
+    ("[score-delayed] the score arrives during the demotion",
+     PROMOTABLE + "db@a demote; db@b start; attr a master-db=100000; attr b master-db=6",
+     "promote db a; no promote db b"),
     ("[guest-migrated] the connection restarts",
      PROBED + PAIR + GUEST + "vm@a start; guest@a start; db@guest start; prefer vm b",
      "migrate_to vm a; stop guest a; start guest b"),

@@ -348,10 +348,70 @@ static bool stops_after_fenced_unmanaged(const struct host *dc, const pe_sched *
     return false;
 }
 
+/* The last graph had the same stop of a numbered instance, which still runs. The node also knows the
+ * resource by its plain name, and that one got the stop. */
+static bool stops_former_instance(const xmlNode *graph, struct host *target, const xmlNode *work)
+{
+    const xmlNode *rsc = xml_first(work, "primitive");
+    const char *instance = xml_get(rsc, "long-id");
+
+    if (target == NULL || instance == NULL || !same_text(xml_get(work, "operation"), "stop") ||
+        !service_active(service_find(target, instance)) || service_find(target, xml_id(rsc)) == NULL) {
+        return false;
+    }
+    xml_foreach(synapse, graph, "synapse") {
+        const xmlNode *action = action_of(synapse);
+
+        if (same_text(xml_get(action, "operation_key"), xml_get(work, "operation_key")) &&
+            same_text(xml_get(action, "on_node"), target->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Each decision announces the restart of a failed instance that it may not touch. */
+static bool announces_unmanaged_start(const pe_sched *s, const xmlNode *work)
+{
+    if (!g_str_has_suffix(text_or(xml_get(work, "operation_key"), ""), "_pre_notify_start_0")) {
+        return false;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        const struct pe_rsc_vec *running = &s->nodes.v[i]->running;
+
+        for (uint32_t k = 0; k < running->n; k++) {
+            const pe_rsc *rsc = running->v[k];
+
+            if (rsc->failed && !rsc->managed &&
+                are_of_one_primitive(rsc->id, xml_id(xml_first(work, "primitive")))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* The last graph has fenced the node on which it was to clear the connection's failure before its start. */
+static bool awaited_clearing_on_fenced(xmlNode *graph, const xmlNode *work)
+{
+    if (!same_text(xml_get(work, "operation_key"), REMOTE_NAME "_start_0")) {
+        return false;
+    }
+    xpath_result_t *found =
+        xpath_eval(graph,
+                   "//synapse[action_set/*/@operation_key='" REMOTE_NAME "_start_0']/inputs/trigger/"
+                   "*[@operation='clear_failcount'][@on_node=//action_set/*[@operation='stonith']/@on_node]",
+                   NULL);
+    bool has_awaited = xpath_count(found) > 0;
+
+    xpath_free(found);
+    return has_awaited;
+}
+
 static const struct known_fault *exception_for(struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
-    const struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
+    struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
 
     if (graph_find(last_graph(dc), is_fencing_given_up, dc) != NULL) {
         return KNOWN("fencing-given-up");
@@ -395,6 +455,15 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (probes_for_renamed_claim(last_graph(dc)->xml, work) || probes_for_renamed_claim(s->graph, work)) {
         return KNOWN("claim-renamed");
+    }
+    if (stops_former_instance(last_graph(dc)->xml, target, work)) {
+        return KNOWN("former-instance-takes-stop");
+    }
+    if (announces_unmanaged_start(s, work)) {
+        return KNOWN("unmanaged-start-announced");
+    }
+    if (awaited_clearing_on_fenced(last_graph(dc)->xml, work)) {
+        return KNOWN("clearing-on-fenced-node");
     }
     if (only_rebalances(dc, s)) {
         return KNOWN("rebalance");

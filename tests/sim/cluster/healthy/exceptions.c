@@ -9,6 +9,9 @@
     (1U << NEEDLESS_STOP | 1U << NEEDLESS_DEMOTION | 1U << NEEDLESS_PROMOTION | 1U << NEEDLESS_MIGRATION)
 #define DISORDER (1U << EARLY_START | 1U << EARLY_STOP | 1U << OVERLAP | 1U << HALF_OF_THE_ANSWERS)
 
+#define TURN_US (60 * SIM_SECOND) /* a demotion and a promotion with their notifications */
+#define ENDLESS_TURNS 10U
+
 struct decision {
     struct healthy *m;
     const xmlNode *cib;
@@ -151,6 +154,73 @@ static unit_set restart_of_notifying_clone(const struct decision *d, const struc
 
     for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
         if (order->then == u && u->notifies && !order->first->is_disabled && !u->is_disabled) {
+            units |= order->first->bit | u->bit;
+        }
+    }
+    return units;
+}
+
+static bool is_about_to_start(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    bool meets_rule =
+        u->sensor == NULL || written_value(d, &u->sensor->members[0].on[copy->host->index]) != NULL;
+
+    return copy->role == DOWN && may_run_on(d->m, u, copy->host) && !u->is_disabled && meets_rule &&
+           !is_unmanaged(d, copy);
+}
+
+/* A clone without interleave restarts as a whole when an instance of the clone before it starts. */
+static unit_set new_instance_restarts(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    unit_set units = 0;
+
+    if (!is_cloned(u) || !is_about_to_start(d, copy)) {
+        return 0;
+    }
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (order->first == u && order->kind == MANDATORY && is_cloned(order->then) &&
+            !order->then->interleaved) {
+            units |= order->then->bit;
+        }
+    }
+    return with_followers(d->m, units);
+}
+
+/* The graph of a restart that an order causes has the demotion, but no promotion. */
+static unit_set restart_of_promoted(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+
+    if (true_role(copy) != PROMOTED || u->is_disabled) {
+        return 0;
+    }
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (order->then != u || order->kind != MANDATORY || !is_cloned(order->first) || u->interleaved) {
+            continue;
+        }
+        foreach_copy(first, d->m, order->first->members) {
+            if (is_about_to_start(d, first)) {
+                return u->bit;
+            }
+        }
+    }
+    return 0;
+}
+
+/* The graph lacks the link from the clone's stop to the stop that should follow. */
+static unit_set changed_cloned_group(const struct decision *d, const struct copy *copy)
+{
+    const struct unit *u = copy->member->unit;
+    const struct copy *last = &u->members[u->n_members - 1].on[copy->host->index];
+    unit_set units = 0;
+
+    if (u->kind != CLONE || (d->m->reloaded & u->bit) == 0 || copy->role == DOWN || last->role != DOWN) {
+        return 0;
+    }
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (order->then == u && (d->m->released & order->first->bit) != 0) {
             units |= order->first->bit | u->bit;
         }
     }
@@ -305,6 +375,9 @@ static const struct {
     {KNOWN("reload-after-probe"), reload_after_probe, NEEDLESS, true},
     {KNOWN("switchover-beneath"), switchover_beneath, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
+    {KNOWN("new-instance-restarts"), new_instance_restarts, NEEDLESS, false},
+    {KNOWN("restart-of-promoted"), restart_of_promoted, 1U << EARLY_STOP, false},
+    {KNOWN("changed-cloned-group"), changed_cloned_group, 1U << EARLY_STOP, false},
     {KNOWN("absent-in-maintenance"), absent_in_maintenance, NEEDLESS, false},
     {KNOWN("remote-state-lost"), remote_state_lost, NEEDLESS, false},
     {KNOWN("guest-migrated"), guest_migrated, NEEDLESS, false},
@@ -324,6 +397,8 @@ static const struct {
 struct excuses {
     const struct host *dc; /* of the last decision */
     unit_set units[G_N_ELEMENTS(exceptions)];
+    unsigned delayed_scores;   /* the decisions of this round that score_delayed() applies to ... */
+    uint64_t delayed_score_at; /* ... and the time of the last one */
 };
 
 void excuses_reset(struct healthy *m)
@@ -332,6 +407,7 @@ void excuses_reset(struct healthy *m)
         m->excuses = g_new0(struct excuses, 1);
     }
     memset(m->excuses->units, 0, sizeof m->excuses->units);
+    m->excuses->delayed_scores = 0;
 }
 
 static unit_set reach_of(const struct decision *d, size_t exception)
@@ -348,6 +424,20 @@ static unit_set reach_of(const struct decision *d, size_t exception)
     return units;
 }
 
+/* A graph sends the notifications of a stop through the host that has the connection when it is made. */
+static void note_routers(struct healthy *m)
+{
+    foreach_unit(u, m) {
+        foreach_member(p, u) {
+            foreach_copy(copy, m, p) {
+                if (host_is_remote(copy->host) && copy->owed == 0) {
+                    copy->router = remote_router(copy->host);
+                }
+            }
+        }
+    }
+}
+
 void healthy_see_decision(struct host *dc, const xmlNode *cib)
 {
     struct excuses *excuses = dc->cluster->healthy->excuses;
@@ -355,8 +445,35 @@ void healthy_see_decision(struct host *dc, const xmlNode *cib)
 
     excuses->dc = dc;
     for (size_t i = 0; i < G_N_ELEMENTS(exceptions); i++) {
-        excuses->units[i] = reach_of(&d, i) | (exceptions[i].lasts ? excuses->units[i] : 0);
+        unit_set reach = reach_of(&d, i);
+
+        excuses->units[i] = reach | (exceptions[i].lasts ? excuses->units[i] : 0);
+        if (exceptions[i].cause == score_delayed && reach != 0) {
+            excuses->delayed_scores++;
+            excuses->delayed_score_at = dc->cluster->sim->now;
+        }
     }
+    note_routers(d.m);
+}
+
+/* No decision need follow the transition in which a connection has moved. */
+void excuses_see_idle(struct healthy *m)
+{
+    const struct decision d = {.m = m};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(exceptions); i++) {
+        if (exceptions[i].cause == connection_moved) {
+            m->excuses->units[i] |= reach_of(&d, i);
+        }
+    }
+}
+
+const struct known_fault *cause_of_unrest(const struct healthy *m)
+{
+    bool has_repeated = m->excuses->delayed_scores >= ENDLESS_TURNS;
+    bool goes_on = m->c->sim->now < m->excuses->delayed_score_at + TURN_US;
+
+    return has_repeated && goes_on ? KNOWN("score-delayed") : NULL;
 }
 
 /* What follows from an excused harm is no new one. */

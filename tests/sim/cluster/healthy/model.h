@@ -13,6 +13,7 @@
 #define TESTS_SIM_CLUSTER_HEALTHY_MODEL_H
 
 #include "pacemaker/common/text.h"
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 
 #define UNITS_MAX 16u
@@ -53,8 +54,8 @@ struct copy {
     uint64_t changed_at;  /* since when it has that value */
     bool dips;            /* the attribute is 0 for a moment */
     action_set announced; /* by a notification before the action */
-    struct host *router;  /* of a remote node, at that time */
     action_set owed;      /* announced and begun, so that a notification has to follow */
+    struct host *router;  /* of a remote node, at the last decision before that */
 
     unsigned quiet_before[ACTIONS]; /* the round in which that call may make noise again */
 };
@@ -200,6 +201,8 @@ void notifications_check_idle(struct healthy *m);
 /* ---- exceptions.c ---- */
 
 void excuses_reset(struct healthy *m); /* a round begins */
+void excuses_see_idle(struct healthy *m);
 bool is_excused(struct healthy *m, enum harm harm, const struct copy *copy);
+const struct known_fault *cause_of_unrest(const struct healthy *m); /* or NULL */
 
 #endif

@@ -7,9 +7,6 @@ static void take_notification(struct copy *copy, GHashTable *params)
 
     if (same_text(g_hash_table_lookup(params, "CRM_meta_notify_type"), "pre")) {
         copy->announced |= action;
-        if (host_is_remote(copy->host) && copy->owed == 0) {
-            copy->router = remote_router(copy->host);
-        }
     } else {
         copy->announced &= ~action;
         copy->owed &= ~action;
@@ -40,6 +37,7 @@ static void check_copy(struct healthy *m, struct copy *copy)
 
 void notifications_check_idle(struct healthy *m)
 {
+    excuses_see_idle(m);
     foreach_unit(u, m) {
         foreach_member(p, u) {
             foreach_copy(copy, m, p) {

@@ -6,6 +6,8 @@
 #define IDLE_US (3 * SIM_SECOND)
 #define PATIENCE_US (900 * SIM_SECOND)
 
+static bool is_idle(struct healthy *m);
+
 static const struct known_fault *cause_of_fencing(struct world *c, const struct host *target)
 {
     if (target == c->healthy->left_failure) {
@@ -59,7 +61,8 @@ void await(struct healthy *m, bool (*is_over)(struct healthy *m), const char *co
 
     while (!s->failed && !is_over(m)) {
         if (s->now > end) {
-            cluster_fail(m->c, NULL, "[no-rest] %s", complaint);
+            fail_unless_known(m->c, is_over == is_idle ? cause_of_unrest(m) : NULL, NULL, "[no-rest] %s",
+                              complaint);
         }
         pass_a_moment(m->c);
     }
