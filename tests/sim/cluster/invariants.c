@@ -5,7 +5,9 @@
 #include "cib/document/version.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/claims.h"
+#include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/excuses.h"
+#include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/pauses.h"
 #include "tests/sim/cluster/pending/pending.h"
@@ -149,6 +151,26 @@ static const char *running_service(struct host *h)
     return NULL;
 }
 
+/* The DC of that partition decides nothing, and so stops nothing, while it waits for a fencing or an
+ * unfencing. With a long stonith-timeout, an agent that hangs takes longer than INQUORATE_LIMIT_US. */
+static bool awaits_slow_fence_agent(const struct host *h)
+{
+    struct world *c = h->cluster;
+
+    if (!c->fence->long_timeout || c->sim->now >= c->fence->busy_until) {
+        return false;
+    }
+    for (struct host *dc = c->host; dc < c->host + c->n; dc++) {
+        bool is_its_dc = controld_core(dc) != NULL && crmd_is_dc(controld_core(dc)) &&
+                         dc->node->installed == h->node->installed;
+
+        if (is_its_dc && g_hash_table_size(dc->controld->fence_calls) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_quorum(struct host *h)
 {
     struct world *c = h->cluster;
@@ -159,7 +181,7 @@ static void check_quorum(struct host *h)
         h->inquorate_since = 0;
         return;
     }
-    if (h->inquorate_since == 0) {
+    if (h->inquorate_since == 0 || awaits_slow_fence_agent(h)) {
         h->inquorate_since = c->sim->now;
     }
     service = running_service(h);

@@ -97,7 +97,8 @@ static void keep(const struct host *h, struct node_fact fact)
     record((struct host *)h, event);
 }
 
-/* A node that was cut off or paused was on its way out of the ring anyway. */
+/* A node that was cut off or paused was on its way out of the ring anyway. So was one that had formed a ring
+ * without a paused peer: that peer can only find it lost. */
 void recorders_before_fencing(const struct host *h)
 {
     const struct sim *s = h->cluster->sim;
@@ -107,7 +108,10 @@ void recorders_before_fencing(const struct host *h)
         return;
     }
     for (unsigned i = 0; i < h->cluster->n; i++) {
-        if (s->link[h->index][i].cut || s->link[i][h->index].cut) {
+        bool has_dropped_it = s->node[i].paused_until > s->now && h->node->installed != NULL &&
+                              !node_list_has(&h->node->installed->members, s->node[i].id);
+
+        if (s->link[h->index][i].cut || s->link[i][h->index].cut || has_dropped_it) {
             return;
         }
     }
