@@ -12,9 +12,13 @@ void blind_spots_stop(void);
 
 /* The service has started there, or has arrived by a live migration. */
 void blind_spots_see_start(struct host *h, const struct service *service);
+void blind_spots_see_first_cib(struct host *reader); /* after a gap in its record */
 void blind_spots_see_cib(struct host *reader);
 
 /* The known fault that hides this outage from the reader, or NULL. */
 const struct known_fault *blind_spot_over(const struct host *reader, const char *name, struct period outage);
+/* Whether an old probe hides from the reader the last start on h before that time. */
+bool blind_spots_hide_start(const struct host *reader, const struct host *h, const char *name,
+                            int64_t before);
 
 #endif

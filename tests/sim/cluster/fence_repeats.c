@@ -87,6 +87,7 @@ void fence_order_begins(struct host *asker, const struct host *target)
         .fencer_life = fencer->life,
         .successes_before = target->successes_reported,
         .met_migration = target->awaits_migration,
+        .target_returned = reports_returned_since_request(target), /* while the order waited for its turn */
     };
     target->cluster->host[target->index].awaits_migration = false;
 }
@@ -105,6 +106,7 @@ void fence_target_returns(const struct host *h)
 {
     struct last_order *last = last_order_for(h);
 
+    reports_target_returns(h);
     if (h->successes_reported == last->successes_before) {
         last->target_returned = true;
     }

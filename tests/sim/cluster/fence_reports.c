@@ -15,12 +15,13 @@ struct operation {
     uint64_t asked_at;
     uint64_t fenced_at;          /* when a fencer last reported its success; 0: none has */
     const struct host *to_fence; /* the target in its order to a peer, unless that was only to unfence */
-    struct host *target;
-    bool queried;          /* its owner has asked the peers: it was not merged into another operation */
-    bool ordered;          /* ... and then one of them to use a device */
-    uint32_t target_boot;  /* in which the target answered the query; 0: it has not */
-    bool command_merged;   /* a peer has answered with the result of another operation's command */
+    struct host *target;         /* NULL until a result is reported */
+    bool queried;                /* its owner has asked the peers: it was not merged into another operation */
+    bool ordered;                /* ... and then one of them to use a device */
+    uint32_t target_boot;        /* in which the target answered the query; 0: it has not */
+    bool command_merged;         /* a peer has answered with the result of another operation's command */
     bool target_was_left;  /* when it was reported, the CIB recorded services that were left running there */
+    bool target_returned;  /* to a ring, after the order to a peer and before any result */
     bool required_offered; /* a peer has answered with a device that must unfence */
 };
 
@@ -124,6 +125,54 @@ int64_t reports_first_request(const struct host *h, int64_t from, int64_t to)
         }
     }
     return first;
+}
+
+void reports_target_returns(const struct host *h)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, h->cluster->fence_operations);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        struct operation *op = value;
+
+        op->target_returned |= op->to_fence == h && op->target == NULL;
+    }
+}
+
+bool reports_returned_since_request(const struct host *h)
+{
+    const struct operation *last = NULL;
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, h->cluster->fence_operations);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct operation *op = value;
+
+        if (op->to_fence == h && (last == NULL || op->asked_at > last->asked_at)) {
+            last = op;
+        }
+    }
+    return last != NULL && last->target == NULL && last->target_returned;
+}
+
+bool reports_returned_before_success(const struct host *h, int64_t from, int64_t to)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, h->cluster->fence_operations);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct operation *op = value;
+        int64_t fenced_at = (int64_t)op->fenced_at;
+        bool succeeded_then = fenced_at > 0 && fenced_at >= from && fenced_at <= to;
+
+        if (op->to_fence == h && op->target_returned && succeeded_then) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool was_down_since(const struct host *h, uint64_t since)

@@ -59,7 +59,7 @@ struct last_order {
     unsigned successes_before; /* the host's count of reports */
     bool agent_ended, agent_failed;
     bool met_migration; /* to the target */
-    bool timed_out; /* a fencer has reported a timeout before the agent had ended */
+    bool timed_out;     /* a fencer has reported a timeout before the agent had ended */
 
     /* What the target has done before any fencer had reported a success. */
     bool target_returned; /* to a ring; the following only after that */
@@ -134,6 +134,11 @@ void reports_check(struct host *reporter, const xmlNode *notification);
 /* If a successful fencing of h was requested between these times, and was merged with an earlier one: when
  * that one was requested. Otherwise `from`. */
 int64_t reports_first_request(const struct host *h, int64_t from, int64_t to);
+void reports_target_returns(const struct host *h); /* to a ring */
+/* Whether the latest request to fence h has no result yet, and h has returned since. */
+bool reports_returned_since_request(const struct host *h);
+/* Whether a fencing has succeeded between these times, although h had returned since its request. */
+bool reports_returned_before_success(const struct host *h, int64_t from, int64_t to);
 void reports_controller_hears(struct host *h, const xmlNode *notification);
 void reports_check_not_barred(struct host *h, const char *deed);
 

@@ -132,6 +132,32 @@ static bool lacked_connection(const struct host *reader, const xmlNode *service,
     return false;
 }
 
+/* The service ran on that host before the outage, and the reader has read the history of that run afterwards:
+ * either the reader lost its ring or its power as the service went down, or the host was away then. */
+static bool is_ended_by_earlier_run(const struct host *reader, const xmlNode *service, const struct host *to)
+{
+    long long began = event_number(service, "began");
+    const struct period near = period_of(reader, began - NEAR_S, began + NEAR_S);
+    bool reader_was_away =
+        truth_has_mishap(reader, MISHAP_OUTVOTED, near) || truth_has_mishap(reader, MISHAP_POWER_OFF, near);
+    bool host_was_away = truth_has_mishap(to, MISHAP_LEFT, period_of(reader, began - LATE_S, began));
+
+    return event_number(service, "at") == began && (reader_was_away || host_was_away) &&
+           truth_has_run(to, xml_id(service), recorders_moment(reader, began));
+}
+
+/* Of a wrong time for the service's return; or NULL. */
+static const struct known_fault *cause_of_wrong_return(const struct host *reader, const xmlNode *service,
+                                                       const struct host *to)
+{
+    int64_t at = recorders_moment(reader, event_number(service, "at"));
+
+    if (is_ended_by_earlier_run(reader, service, to)) {
+        return KNOWN("old-start-ends-outage");
+    }
+    return blind_spots_hide_start(reader, to, xml_id(service), at) ? KNOWN("old-probe-hides-start") : NULL;
+}
+
 static void check_return(struct host *reader, const xmlNode *service, const struct host *to)
 {
     long long at = event_number(service, "at");
@@ -140,7 +166,13 @@ static void check_return(struct host *reader, const xmlNode *service, const stru
     /* if the history has lost the start, a monitor's first result has the time of its beginning */
     bool by_monitor = is_untimed && truth_has_call(to, id, "monitor", false, around(reader, at));
     bool happened = by_monitor || was_seen_running(to, id, around(reader, at));
+    const struct known_fault *fault =
+        !happened && is_untimed ? cause_of_wrong_return(reader, service, to) : NULL;
 
+    if (fault != NULL) {
+        excuse(reader->cluster, fault);
+        return;
+    }
     check_time(reader, service, at, happened, "agent ran it again");
 }
 
@@ -277,6 +309,34 @@ static void note_readers_apart(void *owner, void *data)
 
 /* ---- nodes ---- */
 
+static bool lists_fencing(const xmlNode *entry, const char *node, long long at)
+{
+    xml_foreach(trouble, entry, "trouble") {
+        if (same_text(xml_get(trouble, "kind"), "fenced") && same_text(xml_get(trouble, "node"), node) &&
+            llabs(event_number(trouble, "at") - at) <= ROUNDING_S) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The node had returned during the fencing that ended then, and the list has the result in another entry. */
+static bool is_parted_from_fencing(const struct host *reader, const xmlNode *loss, const struct host *h)
+{
+    long long at = event_number(loss, "at");
+    const struct period then = around(reader, at);
+
+    if (!reports_returned_before_success(h, then.from, then.to)) {
+        return false;
+    }
+    xml_foreach(entry, loss->parent->parent, "incident") {
+        if (entry != loss->parent && lists_fencing(entry, h->name, at)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_loss(struct host *reader, const xmlNode *loss)
 {
     const struct host *h = host_find(reader->cluster, xml_get(loss, "node"));
@@ -286,8 +346,13 @@ static void check_loss(struct host *reader, const xmlNode *loss)
         return;
     }
     statements_count(OF_LOSSES, xml_get_true(loss, "incomplete"));
-    if (!xml_get_true(loss, "incomplete") && !truth_has_mishap(h, h == reader ? MISHAP_OUTVOTED : MISHAP_LEFT,
-                                                               period_of(reader, at - LATE_S, at + NEAR_S))) {
+    if (xml_get_true(loss, "incomplete") || truth_has_mishap(h, h == reader ? MISHAP_OUTVOTED : MISHAP_LEFT,
+                                                             period_of(reader, at - LATE_S, at + NEAR_S))) {
+        return;
+    }
+    if (is_parted_from_fencing(reader, loss, h)) {
+        excuse(reader->cluster, KNOWN("returned-node-called-lost"));
+    } else {
         refute(reader, loss, "the node was a member until its fencing, if it had one");
     }
 }

@@ -264,7 +264,7 @@ static void connect_to_cib(struct host *h, struct recorder *r)
     observer_since(r->observer, r->complete, host_wall(h));
     observer_noticing(r->observer, (ring->token + ring->consensus + 999) / 1000);
     observer_own_node(r->observer, h->name);
-    blind_spots_see_cib(h);
+    blind_spots_see_first_cib(h);
     observer_see_all(r->observer, (xmlNode *)based_cib(h), host_wall(h));
     xml_set_int(gap, "at", r->complete);
     xml_set_int(gap, "end", host_wall(h));

@@ -829,6 +829,17 @@ def known_faults():
                     line("lost", 166, "b"), line("joined", 166, "b"))
     equal("[returned-node-called-lost] the end of its controller is a second loss",
           "b was lost" in told("incident", record=back), True)
+    cut = recorded(line("lost", 169, "b", asked=153), line("failed", 221, "a", "db", task="monitor"),
+                   line("joined", 231, "b"), line("failed", 240, "a", "db", task="monitor"),
+                   line("fencing", 245, "b", asked=228, action="reboot", why="w"), line("lost", 245, "b"))
+    equal("[returned-node-called-lost] so is the power cut by its fencing",
+          [text.split(" (")[0] for text in told("incident/trouble[@at='245']", record=cut)],
+          ["b was lost", "b was fenced"])
+    probe = cibs.ran("db", "monitor", id="db_last_0", call=5, rc=1, interval=0, last_rc_change=T + 10)
+    stop = ran("db", "stop", 20)
+    found = [state(0), state(11, probe), state(22, stop), state(102, stop, ran("db", "start", 100))]
+    equal("[failed-probe-hides-outage] the 90 s from the probe to the start are missing",
+          (told("*/trouble", *found), told("*/service", *found)), (["probe of db on a failed (error)"], []))
 
 
 def without_fencing():

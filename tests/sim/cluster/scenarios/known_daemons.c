@@ -5,6 +5,11 @@
 static const struct plan with_switch = {.fencing = true, .singles = 1, .no_quorum_policy = "stop"};
 static const struct plan with_sbd = {
     .fencing = true, .no_switch = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "stop"};
+static const struct plan slow_answers = {.fencing = true,
+                                         .singles = 1,
+                                         .no_quorum_policy = "stop",
+                                         .pending_timeout_s = 90,
+                                         .switch_waits_ms = 19000};
 static const struct plan forgiving = {
     .fencing = true, .singles = 1, .failure_timeout = true, .no_quorum_policy = "stop"};
 
@@ -87,6 +92,17 @@ static bool two_controllers_keep_ending(struct world *c)
     return stalls(c, KNOWN("crashing-nodes-take-turns"));
 }
 
+static bool crashing_node_beside_pending_one(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = busy_member(c);
+
+    c->plan.boot_ms = 22000;
+    lasting_strike(h, DAEMON_KEEPS_ENDING, CONTROLD);
+    lasting_strike(third(c, dc, h), DAEMON_CANNOT_START, CONTROLD);
+    service_die(h, "single1");
+    return stalls(c, KNOWN("crashing-nodes-take-turns"));
+}
+
 static bool controller_cannot_start(struct world *c)
 {
     admin_role(dc_of(c), "single1", "Stopped");
@@ -123,6 +139,8 @@ const struct scenario known_daemons_scenarios[] = {
      "a controller that comes and goes keeps the DC waiting for its hung scheduler"},
     {"known/crashing-nodes-take-turns", 1, 5, &with_switch, two_controllers_keep_ending,
      "nothing starts while two nodes are fenced in turns, because their controllers keep crashing"},
+    {"known/crashing-and-pending-nodes", 1, 5, &slow_answers, crashing_node_beside_pending_one,
+     "the same if the controller of one of them cannot start"},
     {"known/pending-node", 1, 3, &with_switch, controller_cannot_start,
      "a start waits for a member whose controller cannot start"},
     {"known/clearing-unread", 1, 3, &forgiving, failure_does_not_expire,

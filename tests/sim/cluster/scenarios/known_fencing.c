@@ -15,6 +15,8 @@ static const struct plan late_switch = {.fencing = true,
 static const struct fence_plan run_by_node2 = {.devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10}}};
 static const struct fence_plan two_at_once = {
     .devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10, .params = "pcmk_action_limit=2"}}};
+static const struct fence_plan delayed = {
+    .devices = {{.id = "Fencing", .waits_s = 10, .params = "pcmk_delay_base=12"}}};
 static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
 static const struct fence_plan storage_and_switch = {
     .devices = {{.id = "Storage", .kind = KIND_STORAGE, .naming = BY_AGENT_STATUS}, {.id = "Fencing"}},
@@ -93,6 +95,16 @@ static bool is_elected_before_the_cut(struct world *c)
     expect_second_fencing(c, KNOWN("returned-before-the-result"));
     return_before_the_cut(c, h, h);
     return reached(c, "it does not count as down") && was_fenced_twice(c, h);
+}
+
+/* The device has a delay, so the node is back before the agent begins. */
+static bool is_elected_before_the_order(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    expect_second_fencing(c, KNOWN("returned-before-the-result"));
+    return_before_the_cut(c, h, h);
+    return was_fenced_twice(c, h);
 }
 
 static bool agent_answers_too_late(struct world *c)
@@ -215,6 +227,8 @@ const struct scenario known_fencing_scenarios[] = {
      "a node that starts between the request and the power cut is fenced again"},
     {"known/elected-before-the-cut", 52, 3, &sluggish, is_elected_before_the_cut,
      "a node that returns and becomes the DC between the request and the power cut is fenced again"},
+    {"known/elected-before-the-order", 52, 3, FENCED_BY(&delayed), is_elected_before_the_order,
+     "the same if the node returns even before the fence agent has begun"},
     {"known/answer-after-the-timeout", 1, 3, &plain, agent_answers_too_late,
      "a node whose fence agent succeeds after the request's timeout is fenced again"},
     {"known/fencing-forgotten", 1, 3, &plain, others_restart_during_the_boot,

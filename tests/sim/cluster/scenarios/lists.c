@@ -289,6 +289,29 @@ static bool guest_stays_a_member(struct world *c)
     return lists_pass(c);
 }
 
+/* The history keeps a probe that has found the service running, also after its stop and its next start. */
+static bool old_probe_hides_start(struct world *c)
+{
+    struct host *reader = &c->host[0], *h = &c->host[2];
+
+    watch_with_service_on(c, h);
+    admin_reprobe(h, h);
+    seconds(c, SETTLE_S);
+    admin_role(h, "single1", "Stopped");
+    seconds(c, SETTLE_S);
+    host_stop_stack(reader);
+    seconds(c, 30);
+    admin_role(h, "single1", "Started");
+    seconds(c, 30);
+    host_start_stack(reader);
+    seconds(c, SETTLE_S);
+    XML_AUTO xmlNode *list = recorders_list(reader);
+    const xmlNode *service = xml_find_below(list, "service", 3);
+    bool is_missed = service != NULL && xml_get(service, "to") == NULL && host_of(c, "single1") == h;
+
+    return still_happens(c, KNOWN("old-probe-hides-start"), is_missed) && lists_pass(c);
+}
+
 const struct scenario lists_scenarios[] = {
     {"lists/fenced-during-shutdown", 1, 3, &with_storage, fenced_during_shutdown,
      "the outage is listed when a node is fenced from its storage during its shutdown"},
@@ -316,5 +339,7 @@ const struct scenario lists_scenarios[] = {
      "the incidents lack the outage of a service whose node is lost before it reports the start"},
     {"known/guest-stays-a-member", 1, 3, &unfenced_guest, guest_stays_a_member,
      "without fencing, the incidents lack the outage of a service whose guest node has lost its host"},
+    {"known/old-probe-hides-start", 1, 3, &switched, old_probe_hides_start,
+     "a node that was down misses the start of a service on a node where a probe had once found it"},
     {0},
 };

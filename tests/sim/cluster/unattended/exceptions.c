@@ -6,6 +6,7 @@
 #include "tests/sim/cluster/unattended/unattended.h"
 
 #define TURN_US (60 * SIM_SECOND)
+#define PENDING_TURN_US (3 * TURN_US)
 
 static bool hangs(struct host *h, enum part part)
 {
@@ -194,17 +195,21 @@ static bool is_joining(struct host *dc)
            strcmp(state, "S_FINALIZE_JOIN") == 0;
 }
 
-/* Each is fenced again and again, so that the DC always has one of them to fence. */
+/* Each is fenced again and again, so that the DC always has one of them to fence or to wait for. A node whose
+ * controller cannot start is fenced less often, because each time node-pending-timeout has to pass. */
 static bool crashing_nodes_take_turns(const struct world *c)
 {
-    unsigned nodes = 0;
+    unsigned crashing = 0, pending = 0;
 
     for (const struct host *h = c->host; h < c->host + c->n; h++) {
         bool was_just_fenced = c->sim->now < h->lost_power_at + TURN_US;
+        bool was_fenced_lately = c->sim->now < h->lost_power_at + PENDING_TURN_US;
 
-        nodes += h->lasting == DAEMON_KEEPS_ENDING && h->fencings > 10 && was_just_fenced;
+        crashing += h->lasting == DAEMON_KEEPS_ENDING && h->fencings > 10 && was_just_fenced;
+        pending += is_absent(h, CONTROLD) && h->lasting == DAEMON_CANNOT_START && h->fencings > 3 &&
+                   was_fenced_lately;
     }
-    return nodes > 1;
+    return crashing > 0 && crashing + pending > 1;
 }
 
 const struct known_fault *stall_exception(struct world *c, struct host *dc, unsigned comebacks)
