@@ -61,9 +61,12 @@ static bool restarts_a_member(const GPtrArray *circle)
             xml_get(rsc, "long-id") != NULL || g_str_has_prefix(text_or(xml_id(rsc), ""), "group");
 
         if (is_member && (stops || same_text(xml_get(action, "operation"), "demote"))) {
-            g_autofree char *up = g_strconcat(xml_id(rsc), stops ? "_start_0" : "_promote_0", NULL);
+            const char *task = stops ? "start" : "promote";
+            g_autofree char *up = g_strdup_printf("%s_%s_0", xml_id(rsc), task);
+            /* an instance that was found stopped starts under its number */
+            g_autofree char *numbered = g_strdup_printf("%s:?_%s_0", xml_id(rsc), task);
 
-            if (has_action(circle, "operation_key", up)) {
+            if (has_action(circle, "operation_key", up) || has_action(circle, "operation_key", numbered)) {
                 return true;
             }
         }
