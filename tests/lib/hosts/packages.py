@@ -67,6 +67,9 @@ class Packages:
         roots.apt(self.root, "--no-install-recommends", "install", "/packages/quorate.deb")
         expect(self.states("quorate") == ["quorate"], "it is not installed")
         self.chroot("crm_mon", "--version")
+        self.chroot("quorate", "--help")
+        self.chroot("ls", "/usr/share/man/man8/quorate.8.gz",
+                    "/usr/share/bash-completion/completions/quorate")
         self.chroot("python3", "-c", "import ctypes; ctypes.CDLL('libstonithd.so.26').stonith_api_kick")
         self.chroot("sh", "-c", "test $(id -gn hacluster) = haclient && ! getent group hacluster")
         self.chroot("sh", "-c", "command -v bzip2")     # crm_report packs with it
