@@ -184,7 +184,8 @@ struct crmd_settings {
     unsigned cores;
     int pid;
     bool lead_newer;                    /* PCMK_lead_newer */
-    bool first_life;                    /* no other controller ran since the launcher started */
+    bool first_life;                    /* no other controller ran since the launcher or corosync started */
+    bool follows_corosync;              /* the former controller ended with corosync, and left its services */
     bool leaving;                       /* the launcher stops this node; its SIGTERM follows */
 };
 

@@ -169,8 +169,8 @@ static gboolean reconnect(gpointer data)
     log_notice("Reconnected to corosync");
     self.reconnect_timer = 0;
     self.reconnect_failed = false;
-    /* the node was away: its daemons begin a new life */
-    env_option_set("respawned", NULL);
+    /* the node was away: its daemons begin a new life, but its services have run on */
+    env_option_set("respawned", "false");
     launcher_cluster_restored(self.launcher);
     env_option_set("respawned", "true");
     return G_SOURCE_REMOVE;

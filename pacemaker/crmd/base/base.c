@@ -143,7 +143,8 @@ static void request_end(struct crmd *c, enum end_event event)
 
 void start_shutdown(struct crmd *c)
 {
-    bool former_may_run = !c->settings.first_life || c->end.reason == END_REQUESTED_EARLY;
+    bool has_former = !c->settings.first_life || c->settings.follows_corosync;
+    bool former_may_run = has_former || c->end.reason == END_REQUESTED_EARLY;
 
     request_end(c, former_may_run && !c->first_join_done ? ON_EARLY_REQUEST : ON_REQUEST);
 }

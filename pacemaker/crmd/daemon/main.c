@@ -64,6 +64,7 @@ static void create_core(void)
         .pid = (int)getpid(),
         .lead_newer = bool_parse(env_option("lead_newer")) == 1,
         .first_life = bool_parse(env_option("respawned")) != 1,
+        .follows_corosync = bool_parse(env_option("respawned")) == 0,
         .leaving = bool_parse(env_option("leaving")) == 1,
     };
 

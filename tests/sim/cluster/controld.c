@@ -274,6 +274,7 @@ void controld_start(struct daemon *d)
     settings.dc_version = "2.1.5-simulated00";
     settings.first_life = d->host->controld_boot != d->host->boot
                           || d->host->controld_ring != d->host->node->life;
+    settings.follows_corosync = settings.first_life && d->host->controld_boot == d->host->boot;
     if (settings.first_life) {
         d->host->stack_started_at = d->host->cluster->sim->now;
         d->host->barred_at = 0;

@@ -204,6 +204,29 @@ static bool busy_member_loses_power(struct world *c)
     return loses_power_while_leaving(c, not_dc(c), 1);
 }
 
+static const struct plan sbd_alone = {
+    .fencing = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "freeze", .no_switch = true};
+
+/* The new controller left at once. sbd ended with it, and the node counted as fenced while its service ran. */
+static bool stops_after_corosync_has_crashed(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    fetch(c, h);
+    host_kill_corosync(h);
+    cluster_advance(c, 500 * SIM_MS);
+    while (!daemon_of(h, CONTROLD)->running && !c->sim->failed) {
+        cluster_advance(c, SIM_MS);
+    }
+    cluster_advance(c, 2 * SIM_MS);
+    host_stop_stack(h);
+    seconds(c, 120);
+    bool has_moved = host_of(c, "single1") != NULL && !host_has_services(h);
+
+    host_power_off(h, "is switched off by the administrator");
+    return expect(c, has_moved, "the service has not moved") && reached(c, "Joining before leaving");
+}
+
 const struct scenario shutdown_scenarios[] = {
     {"shutdown/stopping-node-becomes-dc", 3, 3, &plain, stopping_node_becomes_dc,
      "a stopping node becomes the DC"},
@@ -222,5 +245,7 @@ const struct scenario shutdown_scenarios[] = {
      "all nodes shut down cleanly though daemons die"},
     {"shutdown/last-node", 48, 3, &frozen, last_stops_though_daemons_die,
      "the last node shuts down cleanly though its daemons die"},
+    {"shutdown/after-corosync-crash", 92, 3, &sbd_alone, stops_after_corosync_has_crashed,
+     "a node stops its services although its controller has just been restarted with corosync"},
     {0},
 };
