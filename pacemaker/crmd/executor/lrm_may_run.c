@@ -20,11 +20,18 @@ static bool may_run_after(const lrmd_event_t *result, const struct may_run_rules
     return entry_may_run(&entry, rules);
 }
 
-/* A failure counts until the next success. A probe or monitor that finds a stopped service running is
- * remembered as a failure too. */
+/* A failure counts until the next success. After a success, that of a monitor counts only if it is a probe
+ * that has found the service: a recurring monitor may have recovered since, which replaces no failure. */
 static const lrmd_event_t *failure_in_effect(const struct rsc_history *history)
 {
-    return history_latest(history) == history->failed ? history->failed : NULL;
+    const lrmd_event_t *failed = history->failed;
+
+    if (failed == NULL || history_latest(history) != failed) {
+        return NULL;
+    }
+    bool is_finding = failed->interval_ms == 0 && may_run_after(failed, &may_run_if_found);
+
+    return failed->task != TASK_MONITOR || history->last == NULL || is_finding ? failed : NULL;
 }
 
 bool lrm_may_run(const struct rsc_history *history, enum run_evidence evidence)

@@ -189,6 +189,19 @@ static struct claim *renew(struct crmd *c, struct claim *claim, const char *from
     return renewed;
 }
 
+/* The target is alive although it has left the ring. So it is cut off, or has booted again. */
+static bool has_reached_lost_node(const struct crmd *c, const struct claim *claim, const xmlNode *op)
+{
+    const peer_t *target = peers_find(c->peers, 0, claim->node);
+
+    if (op == NULL || target == NULL || peer_active(target)) {
+        return false;
+    }
+    const struct history_entry entry = entry_of(op);
+
+    return entry.task == TASK_MIGRATE_TO && entry.status == EXEC_DONE && entry.rc == OCF_OK;
+}
+
 /* op NULL: the source is fenced. Returns whether a migration has ended. */
 static bool end_migrations(struct crmd *c, const char *source, const char *rsc, const xmlNode *op)
 {
@@ -205,7 +218,7 @@ static bool end_migrations(struct crmd *c, const char *source, const char *rsc, 
                            claim_migration_ended(entry_of(op), claim->transition))) {
             struct claim *renewed = renew(c, claim, NULL, "the migration has ended");
 
-            renewed->ended_ms = op != NULL ? c->ops.mono_ms(c->arg) : 0;
+            renewed->arrived_ms = has_reached_lost_node(c, renewed, op) ? c->ops.mono_ms(c->arg) : 0;
             any = true;
         }
     }
@@ -322,7 +335,7 @@ void claims_fencing_began(struct crmd *c, const char *node, long long began_ms)
     for (guint i = 0; i < all->len; i++) {
         struct claim *claim = all->pdata[i];
 
-        if (same_name(claim->node, node) && claim->ended_ms > 0 && began_ms < claim->ended_ms) {
+        if (same_name(claim->node, node) && claim->arrived_ms > 0 && began_ms < claim->arrived_ms) {
             claim->outlasts = true;
         }
     }

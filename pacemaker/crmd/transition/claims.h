@@ -14,8 +14,8 @@ struct claim {
     bool unused;        /* written ahead of an action that has not been sent */
     bool counted;       /* this DC numbers its transitions after it */
     bool in_cib;        /* set and used by claims_review() */
-    long long ended_ms; /* when the result that has ended its migration came; 0: it has not */
     bool outlasts;      /* no fencing releases it until the next decision */
+    int64_t arrived_ms; /* when this DC heard that the migration has reached a lost node; or 0 */
     struct claim *next; /* of the same resource and node */
 };
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 190 s: --mix 0
-# check: ports upstream, 190 s: --mix 1
+# check: rest long-lab, 240 s: --mix 0
+# check: ports upstream, 240 s: --mix 1
 """The faults of tests/faults/fencing.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step that names a fault fails when that is gone. The fence agents only note their calls, and the test cuts
@@ -148,6 +148,41 @@ def requesting_fencer_dies(s):
     s.add_switch("parallel", pcmk_action_limit=2)
     s.lose_target()
     kill_fencer(s.dc)
+    s.wait_call("reboot " + s.target.name, 2)
+    s.answer()
+
+
+def requesting_node_is_lost(s):
+    """[fencer-lost] The witness goes on alone."""
+    s.add_switch("alone")
+    s.add(cibs.primitive("service"), cibs.location("service", s.target.name, 100))
+    s.dc.run("crm_attribute", "--name", "no-quorum-policy", "--update", "ignore")
+    s.c.wait_rest()
+    s.lose_target()
+    s.dc.power_off()
+    s.flag("held", False)
+    s.wait_call("reboot " + s.target.name, 2)
+    L.wait_until(lambda: s.c.dc(s.witness) == s.witness.name and s.c.at_rest(), 60, "both fencings")
+    s.witness.run("crm_attribute", "--name", "no-quorum-policy", "--delete")
+
+
+def restarted_fencer_asks_again(s):
+    """[request-not-merged]"""
+    def connections():
+        return s.dc.read(LOG).count("Fencer successfully connected")
+
+    s.add(device("both", "fence_power", pcmk_host_list=NODES),
+          cibs.ban("both", s.target.name) + cibs.location("both", s.witness.name, 100))
+    s.c.wait_rest()
+    s.flag("held")
+    s.witness.run("systemd-run", "stonith_admin", "--reboot", s.target.name, "--timeout", "300")
+    s.wait_call("reboot " + s.target.name)
+    before = connections()
+    kill_fencer(s.dc)
+    L.wait_until(lambda: connections() > before, 30, "the new fencer")
+    s.dc.run("crm_resource", "--move", "--resource", "both", "--node", s.dc.name)
+    s.c.wait_rest()
+    s.target.power_off()
     s.wait_call("reboot " + s.target.name, 2)
     s.answer()
 
@@ -314,7 +349,9 @@ STEPS = {"a fencing times out behind another": fencing_waits,
          "a reboot through two devices that are banned from its owner leaves the node off": reboot_leaves_off,
          "a second agent runs beside the first when the DC's fencer dies": requesting_fencer_dies,
          "a node is fenced again when the fencer that runs the agent dies": acting_fencer_dies,
+         "and when the node that has asked is lost": requesting_node_is_lost,
          "a node's fencer restarts while the administrator fences it": target_fencer_restarts,
+         "a new fencer does not merge its request with an earlier one": restarted_fencer_asks_again,
          "a node that is back in the ring before the answer stays a member": returned_node_stays_a_member,
          "after a change, the recovery of its service waits for it": recovery_waits_for_returned_node,
          "the DC does not wait for its controller once that has ended": controller_ends_in_join,

@@ -391,6 +391,36 @@ static bool arrives_before_the_answer(struct world *c)
     return is_fenced_during_migration(c, 20) && reached(c, "Merging fencing action");
 }
 
+/* The migration ends during the fencing, but the service cannot have arrived after the power cut. */
+static bool is_fenced_once(struct world *c, unsigned cut_s, bool fails)
+{
+    struct host *source = dc_of(c), *target = not_dc(c);
+
+    fetch(c, source);
+    c->plan.boot_ms = 60000;
+    c->plan.switch_late_ms = cut_s * 1000;
+    c->plan.switch_waits_ms = (20 - cut_s) * 1000;
+    admin_move(source, "single1", target->name);
+    seconds(c, 1);
+    if (fails) {
+        service_find(source, "single1")->state = SERVICE_FAILED;
+    }
+    admin_fence(source, target->name);
+    seconds(c, 50);
+    return expect(c, target->fencings == 1, "the target was not fenced once") &&
+           expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+}
+
+static bool arrives_before_the_cut(struct world *c)
+{
+    return is_fenced_once(c, 18, false);
+}
+
+static bool fails_after_the_cut(struct world *c)
+{
+    return is_fenced_once(c, 0, true);
+}
+
 static const struct plan migrating_guest = {
     .singles = 1, .no_quorum_policy = "stop", .guest = true, .migration = true};
 
@@ -429,6 +459,10 @@ const struct scenario migration_scenarios[] = {
      "a service that reaches its target after the reboot of that node does not start elsewhere too"},
     {"migration/arrives-before-answer", 1, 3, &moving_slowly, arrives_before_the_answer,
      "nor does one that arrives there before the fence agent has answered"},
+    {"migration/arrives-before-cut", 1, 3, &moving_slowly, arrives_before_the_cut,
+     "one fencing is enough for a target that the service has reached as a member"},
+    {"migration/fails-before-answer", 1, 3, &moving_slowly, fails_after_the_cut,
+     "and for one whose migration fails before the fence agent has answered"},
     {"migration/source-controller-dies", 9, 4, &moving, source_forgets,
      "a service has migrated when its source's controller dies"},
     {"migration/source-fenced", 10, 4, &moving, source_is_fenced,

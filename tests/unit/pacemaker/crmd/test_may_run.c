@@ -65,6 +65,7 @@ static const struct row {
 
 /* A call id of 0: there is no such result. */
 #define RESULT(call, what, code) {.call_id = (call), .task = TASK_##what, .rc = OCF_##code}
+#define RECURRING(call, code) {.call_id = (call), .task = TASK_MONITOR, .interval_ms = 1, .rc = OCF_##code}
 
 static const struct memory {
     lrmd_event_t last, failed;
@@ -79,8 +80,8 @@ static const struct memory {
     {RESULT(2, STOP, OK),             RESULT(1, START, UNKNOWN_ERROR),      {N, N, N}},
     {RESULT(2, STOP, OK),             RESULT(1, MONITOR, OK),               {N, N, N}},
     {RESULT(1, STOP, OK),             RESULT(2, MONITOR, OK),               {N, Y, Y}},
-    {RESULT(1, STOP, OK),             RESULT(2, MONITOR, NOT_INSTALLED),    {N, N, N}},
-    {RESULT(1, STOP, OK),             RESULT(2, MONITOR, UNKNOWN_ERROR),    {N, Y, N}},
+    {RESULT(1, STOP, OK),             RESULT(2, MONITOR, UNKNOWN_ERROR),    {N, N, N}},
+    {RESULT(1, STOP, OK),             RECURRING(2, OK),                     {N, N, Y}},
     {{0},                             RESULT(1, MONITOR, OK),               {N, Y, Y}},
     {{0},                             RESULT(1, MONITOR, RUNNING_PROMOTED), {N, Y, Y}},
     {{0},                             RESULT(1, MONITOR, INVALID_PARAM),    {N, N, N}},
