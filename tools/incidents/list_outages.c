@@ -322,8 +322,7 @@ void list_add_outages_of_boot(incident_list_t *list, struct entry *e, const char
         bool is_across_boot = r->before->at <= boot && boot <= r->up->at;
         bool is_of_boot = is_across_boot && r->up->at <= MAX(boot, r->recording) + STUCK_S;
         bool is_failover = same_name(r->before->node, node) && !same_name(r->up->node, node) &&
-                           r->before->at <= boot && alive < r->up->at &&
-                           r->up->at <= e->faults_end + QUIET_S;
+                           r->before->at <= boot && alive < r->up->at && r->up->at <= e->faults_end + QUIET_S;
 
         if (!is_of_boot && !is_failover) {
             continue;

@@ -52,7 +52,7 @@ void claims_graph_ends(struct crmd *c);
 /* False: the action has to wait until its claim is in the CIB. */
 bool claims_allow(struct crmd *c, const struct te_action *action);
 void claims_action_sent(struct crmd *c, const struct te_action *action);
-void claims_result(struct crmd *c, const xmlNode *op, const char *node); /* of an action of this DC */
+void claims_result(struct crmd *c, const xmlNode *op, const char *node);         /* of an action of this DC */
 void claims_fencing_began(struct crmd *c, const char *node, long long began_ms); /* and has succeeded */
 void claims_node_fenced(struct crmd *c, const char *node);
 

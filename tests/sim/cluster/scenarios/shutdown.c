@@ -207,7 +207,7 @@ static bool busy_member_loses_power(struct world *c)
 static const struct plan sbd_alone = {
     .fencing = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "freeze", .no_switch = true};
 
-/* The new controller left at once. sbd ended with it, and the node counted as fenced while its service ran. */
+/* The new controller left at once. sbd ended too, and the node counted as fenced while its service ran. */
 static bool stops_after_corosync_has_crashed(struct world *c)
 {
     struct host *h = not_dc(c);
