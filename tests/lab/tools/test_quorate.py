@@ -33,7 +33,7 @@ def acls():
 
 class Subcommands(planned.Planned):
     def __init__(self, third, build):
-        super().__init__(["ours+shells", "ours", third, "ours"], build, "t-quorate")
+        super().__init__(["ours+shells", "ours", third, "ours"], build, "t-quorate-" + third[-1])
 
     def form(self):
         key = os.urandom(256)
