@@ -72,22 +72,6 @@ Provides:       %1 = %2
 Conflicts:      %1 < 1:0
 }
 
-# crmsh asks "rpm -q" for upstream's names, and dnf and zypper prefer a package that has a name to one that
-# provides it. So there are empty packages of these names. Their epoch makes them newer than any of upstream's,
-# and spares them the conflict.
-%define name_package() %{expand:
-%package -n %1
-Summary:        Empty package that installs Quorate in place of %1
-Epoch:          1
-Version:        %2+quorate%{quorate_version}
-BuildArch:      noarch
-Requires:       quorate >= %{quorate_version}
-
-%description -n %1
-This is not upstream's %1. It lets roles, modules and tools
-that ask for a package of that name find Quorate, instead of removing it.
-}
-
 Name:           quorate
 # "make dist" writes the version of configure.ac here.
 Version:        0
@@ -216,6 +200,22 @@ analyses what an action or a failure would lead to.
 It runs on any node, for members of the group haclient, once it has been
 enabled: systemctl enable --now quorate-web
 %endif
+
+# crmsh asks "rpm -q" for upstream's names, and dnf and zypper prefer a package that has a name to one that
+# provides it. So there are empty packages of these names. Their epoch makes them newer than any of upstream's,
+# and spares them the conflict.
+%define name_package() %{expand:
+%package -n %1
+Summary:        Empty package that installs Quorate in place of %1
+Epoch:          1
+Version:        %2+quorate%{quorate_version}
+BuildArch:      noarch
+Requires:       quorate >= %{quorate_version}
+
+%description -n %1
+This is not upstream's %1. It lets roles, modules and tools
+that ask for a package of that name find Quorate, instead of removing it.
+}
 
 # These come last, because each changes the macro "version".
 %global quorate_version %{version}
