@@ -129,6 +129,12 @@ LIMITS = {
 def main():
     with open(tree.source("doc/reference/limits.md")) as page:
         rows = re.findall(r"(?m)^\| (.*?) \| ([\d,]+) \|", page.read().split("## Sizes")[1])
+    with open(tree.source("pacemaker/attrd/attrd_core.h")) as header:
+        most_names = int(re.search(r"define ATTRD_ATTRIBUTES_MAX (\d+)", header.read())[1])
+    # This limit is a daemon's. test_attrd.c goes beyond it.
+    of_daemon = [row for row in rows if row[0].startswith("names of node attributes")]
+    tap.equal("the names of node attributes", [figure for _, figure in of_daemon], [f"{most_names:,}"])
+    rows = [row for row in rows if row not in of_daemon]
     tap.equal("each limit has its row", len(rows), len(LIMITS))
     for what, figure in rows:
         (attempt, refusal, message), = (case for name, case in LIMITS.items() if what.startswith(name))
