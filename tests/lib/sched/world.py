@@ -115,6 +115,7 @@ class World:
         self.nodes = {name: Node(name, number, state=dict(cibs.UP)) for number, name in enumerate(members, 1)}
         self.resources, self.constraints = {}, {}       # id: text
         self.claims = []
+        self.promotions = frozenset()                   # (resource, node) of the released claims for one
         self.transition = self.calls = 0
 
     def copy(self):
@@ -129,7 +130,9 @@ class World:
         status = "".join(node.status(is_for_quorate) for node in self.nodes.values())
         if is_for_quorate:
             status = status.replace(cibs.DC_UUID, MARKED_UUID)
-            status += '<claims dc="1">%s</claims>' % "".join(map(claim_text, self.claims))
+            promotions = (cibs.element("was_promoted", id=f"promoted-{rsc}-on-{node}", rsc=rsc, node=node)
+                          for rsc, node in sorted(self.promotions))
+            status += '<claims dc="1">%s</claims>' % "".join([*map(claim_text, self.claims), *promotions])
         config = configuration("".join(self.resources.values()), "".join(self.constraints.values()),
                                "".join(node.configuration() for node in self.nodes.values()))
         return cibs.document(config, status, have_quorum=1, dc_uuid=1, validate_with="pacemaker-4.0")
@@ -275,6 +278,8 @@ class World:
         self.claims.append(Claim(rsc, node, promoted, self.transition))
 
     def release(self, is_meant):
+        self.promotions |= {(claim.rsc, claim.node) for claim in self.claims
+                            if claim.promoted and is_meant(claim)}
         self.claims = [claim for claim in self.claims if not is_meant(claim)]
 
 
