@@ -3,6 +3,8 @@
 #ifndef WEB_FEED_H
 #define WEB_FEED_H
 
+#include <stdint.h>
+
 #include "pacemaker/common/output/output.h"
 
 /* Add <ring>: votes and links as corosync on this node has them,
