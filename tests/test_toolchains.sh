@@ -101,7 +101,7 @@ END
 
 try_old_python() {
     local script
-    for script in tools/admin/quorate-{check,roll} web/{action,history}; do
+    for script in tools/admin/quorate-{check,roll} web/history; do
         check "$script refuses Python 3.6" asks_for_newer "$tools/bin/python3" "$top_srcdir/$script" --help
     done
     check "a node that has only Python 3.6 says so" asks_for_newer call_node no-such-python

@@ -9,7 +9,7 @@ import time
 from lib.hosts import lab as L
 from lib.hosts import machine
 from lib.hosts import power
-from lib.tap import expect
+from lib.tap import Failure, expect
 
 HERE = os.path.dirname(os.path.realpath(__file__))
 ADDRESS = ("%s.%d" % (machine.CONTROL_NET, L.HUB_OCTET), 2202)
@@ -64,11 +64,16 @@ class Records:
         return max(b - a for a, b in zip(times, times[1:]))
 
     def expect_kept(self, host, files="/srv/data/*records"):
+        """A record need not begin its line: a writer that is reset can leave the first part of one that it
+        has not synced."""
         reported = [record for _, record in self.reported]
-        kept = set(host.sh("cat " + files).stdout.replace("\0", "").splitlines())
-        lost = [record for record in reported if record not in kept]
-        expect(reported and not lost,
-               "%d of %d synced records are lost: %s" % (len(lost), len(reported), lost[:5]))
+        expect(reported, "no record was reported")
+        kept = host.sh("cat " + files).stdout
+        lost = [record for record in reported if record + "\n" not in kept]
+        if lost:
+            offset = kept.find(reported[reported.index(lost[0]) - 1] + "\n")
+            raise Failure("%d of %d synced records are lost: %s\nThe files have at offset %d: %r" %
+                          (len(lost), len(reported), lost[:5], offset, kept[offset:offset + 200]))
 
     def expect_one_writer(self, file="records"):
         """Once a new writer has begun, the earlier one has written nothing."""
