@@ -175,7 +175,8 @@ def unprobed_guest_moves(s):
         s.wait(lambda: s.has("//nvpair[@name='terminate']") and not s.has(history), "both changes")
     s.wait(lambda: "vm start " + s.dc.name in s.text("calls"), "the machine to move")
     time.sleep(2 * WATCH_S)
-    expect("GuestOnline" in s.c.mon(s.dc) and not s.has(history), "the guest is offline, or was probed")
+    expect("GuestOnline" in s.c.mon(s.dc), "the guest is offline")
+    expect(not s.has(history), "the guest was probed")
 
 
 def lost_without_monitor(s):
