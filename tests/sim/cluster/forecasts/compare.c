@@ -7,10 +7,12 @@
 #include "pacemaker/common/text.h"
 #include "pengine/plan/plan.h"
 
-/* In memory that the runs share. */
-static struct figures {
+struct figures {
     unsigned pairs, with_may, refused, harmless, left_out;
-} * figures;
+};
+
+/* In memory that the runs share. */
+static struct figures *figures;
 
 void forecasts_begin_figures(void)
 {

@@ -46,10 +46,12 @@ static const char *const sampled_always[] = {
     NULL,
 };
 
-/* Shared by all processes, of which one runs at a time. */
-static struct tally {
+struct tally {
     unsigned trials, failures;
-} * tally;
+};
+
+/* Shared by all processes, of which one runs at a time. */
+static struct tally *tally;
 
 /* ---- cells ---- */
 
