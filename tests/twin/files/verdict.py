@@ -12,7 +12,7 @@ CORRECTED = (
     r"--update -INFINITY",                  # was read as -I -N FINITY
     r"crm_shadow .*(--reset|-r)\b",         # discarded a draft without --force
     r"(--promotion|-p)[ =]''",              # wrote an attribute named "master-"
-    r"cibadmin(?=.* (--create|-C) ).*_attributes id-ref=",      # merged it into the set before it
+    r"cibadmin(?=.* (--create|-C) ).*(_attributes|nvpair) id-ref=",     # merged it into the one before it
 )
 
 # What 3.0.0 has added: commands that 2.1.5 refuses with the status USAGE, and a part of a result
