@@ -165,6 +165,9 @@ def daemon_stops(s):
 
 
 def unprobed_guest_moves(s):
+    """The restart makes the DC the writer of attributes. A new writer would abort the transition."""
+    s.member.run("systemctl", "restart", "pacemaker")
+    s.wait(lambda: s.has("//node_state[@uname='%s'][@join='member']" % s.member.name), "the member's return")
     history = "//node_state[@uname='%s']//lrm_resource" % REMOTE
     s.add(cibs.primitive("vm", GATED, meta={"remote-node": REMOTE}) + service("app"),
           cibs.location("vm", s.member.name, 100) + cibs.location("app", s.dc.name, 100))
