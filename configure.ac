@@ -49,7 +49,7 @@ dnl QUORATE_NEED_FLAGS(FLAGS). A warning, which the user's own flags may cause, 
 AC_DEFUN([QUORATE_NEED_FLAGS],
   [QUORATE_TRY_FLAGS([-Wno-error $1], [], [AC_MSG_ERROR([a compiler that accepts $1 is required])])])
 
-QUORATE_NEED_FLAGS([-std=gnu11 -fPIC -fvisibility=hidden])
+QUORATE_NEED_FLAGS([-std=gnu2x -fPIC -fvisibility=hidden])
 QUORATE_TRY_FLAGS([-fmacro-prefix-map=a=b], [have_prefix_map=yes], [have_prefix_map=no])
 AM_CONDITIONAL([HAVE_PREFIX_MAP], [test $have_prefix_map = yes])
 

@@ -35,7 +35,7 @@ sed 's/@[a-z_]*@/0/' "$top_srcdir/packaging/config_defaults.h.in" > "$work/confi
 read -ra includes < <(pkg-config --cflags libxml-2.0 glib-2.0 libqb cmocka)
 read -ra libraries < <(pkg-config --libs libxml-2.0 glib-2.0 libqb cmocka)
 clang=(clang -gline-tables-only -O1 "-fsanitize=fuzzer,address,undefined" -fno-sanitize-recover=undefined)
-flags=(-std=gnu11 -D_GNU_SOURCE -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION '-DSYSCONFDIR="/etc"'
+flags=(-std=gnu2x -D_GNU_SOURCE -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION '-DSYSCONFDIR="/etc"'
     '-DLOCALSTATEDIR="/var"' -I"$work" -I"$top_srcdir" -I"$top_srcdir/include" "${includes[@]}")
 
 # build TARGET

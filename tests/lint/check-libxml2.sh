@@ -13,7 +13,7 @@ cd "$top_srcdir" || exit 99
 
 read -ra flags < <(sed -nE 's/^(GLIB|QB|GNUTLS|NCURSES|UUID)_CFLAGS =//p' "$build/Makefile" | xargs)
 mapfile -t paths < <(grep -oE -e "-D[A-Z_]+='\"" "$build/Makefile" | sort -u | sed "s/'\"/\"x\"/")
-flags+=("${paths[@]}" -fsyntax-only -std=gnu11 -D_GNU_SOURCE -I"$build" -I. -Iinclude
+flags+=("${paths[@]}" -fsyntax-only -std=gnu2x -D_GNU_SOURCE -I"$build" -I. -Iinclude
     "-Werror="{implicit-function-declaration,implicit-int,int-conversion,incompatible-pointer-types}
     "-Werror="{return-type,discarded-qualifiers,deprecated-declarations})
 sources=("$@")
