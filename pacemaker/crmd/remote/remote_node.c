@@ -203,17 +203,18 @@ static bool asks_to_leave(const xmlNode *state)
     return false;
 }
 
-/* A refresh erases the history of a connection that stays up, so the host's own report counts too. */
+/* A refresh erases the history of a connection that stays up. The host's own report counts until its probe
+ * has answered. */
 static bool may_be_connected(const struct crmd *c, const xmlNode *status, const char *name)
 {
-    if (remote_is_reported_up(c, name)) {
-        return true;
-    }
+    const char *reporter = remote_is_reported_up(c, name) ? remote_host_of(c, name) : NULL;
+
     xml_foreach(host, status, "node_state") {
         const xmlNode *histories = xml_first(xml_first(host, "lrm"), "lrm_resources");
         const struct history_entry last = entry_latest(xml_find(histories, "lrm_resource", "id", name));
+        bool has_reported = reporter != NULL && same_name(xml_get(host, "uname"), reporter);
 
-        if (last.xml != NULL && entry_may_run(&last, &may_run_strictly)) {
+        if (last.xml != NULL ? entry_may_run(&last, &may_run_strictly) : has_reported) {
             return true;
         }
     }

@@ -136,6 +136,30 @@ static bool refreshed_while_leaving(struct world *c)
     return expect(c, has_left, "the node was not allowed to leave");
 }
 
+/* The monitor fails before the probe, so the connection counts as stopped, and no stop deletes the attribute.
+ * The host's report of the connection was never taken back, and the node stayed offline for ever. */
+static bool is_gone_before_the_probe(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), "single1", dc_of(c)->name);
+    admin_move(dc_of(c), "single2", dc_of(c)->name);
+    seconds(c, 60);
+    struct host *router = remote_router(remote);
+
+    daemon_pause(daemon_of(dc_of(c), SCHEDULERD), c->sim->now + 10 * SIM_SECOND);
+    admin_refresh_some(router, router->name, REMOTE_NAME);
+    seconds(c, 1);
+    remote_ask_to_leave(remote);
+    seconds(c, 1);
+    host_power_off(remote, "is switched off");
+    seconds(c, 60);
+    host_power_on(remote, SIM_SECOND);
+    seconds(c, 1000);
+    return reached(c, "has ended with its connection") &&
+           expect(c, remote_router(remote) != NULL, "the node is not connected");
+}
+
 /* The attribute is there although the connection has ended. */
 static bool request_is_left_behind(struct world *c)
 {
@@ -204,6 +228,8 @@ const struct scenario remote_stop_scenarios[] = {
      "the controller with the connection dies after the node has asked to be shut down"},
     {"remoted/refreshed", 9, 3, &fenced, refreshed_while_leaving,
      "a remote node still leaves when its connection is refreshed meanwhile"},
+    {"remoted/gone-before-the-probe", 1, 3, &fenced, is_gone_before_the_probe,
+     "a remote node's request ends if the node is gone before its refreshed connection is probed"},
     {"remoted/request-left-behind", 7, 3, &fenced, request_is_left_behind,
      "a remote node returns although the CIB still has its request to be shut down"},
     {"remoted/guest", 39, 3, &with_guest, executor_of_a_guest_is_stopped,
