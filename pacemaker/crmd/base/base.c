@@ -141,9 +141,13 @@ static void request_end(struct crmd *c, enum end_event event)
     fsa_timer_run(c, CRMD_TIMER_ESCALATION);
 }
 
+/* A node that leaves at once after corosync's crash is fenced, as upstream. But sbd may end with the stop,
+ * and the fencing would then succeed without a reset. Only such a node joins first, because it may become
+ * the DC, and fence the nodes that it has not seen. */
 void start_shutdown(struct crmd *c)
 {
-    bool has_former = !c->settings.first_life || c->settings.follows_corosync;
+    bool sbd_may_miss_it = c->settings.follows_corosync && c->ops.have_watchdog(c->arg);
+    bool has_former = !c->settings.first_life || sbd_may_miss_it;
     bool former_may_run = has_former || c->end.reason == END_REQUESTED_EARLY;
 
     request_end(c, former_may_run && !c->first_join_done ? ON_EARLY_REQUEST : ON_REQUEST);

@@ -15,6 +15,11 @@ static void options_effects(struct crmd *c)
     fsa_timers_set(c, CRMD_TIMER_FINALIZATION, option_ms(c, "join-finalization-timeout"));
     fsa_timers_set(c, CRMD_TIMER_TRANSITION, option_ms(c, "transition-delay"));
     fsa_timers_set(c, CRMD_TIMER_ESCALATION, escalation_ms);
+    if (!crmd_has(c, F_READ_CONFIG) && fsa_timer_running(c, CRMD_TIMER_ESCALATION)) {
+        /* The request to stop came before the options, so the timer runs for the default. */
+        fsa_timer_halt(c, CRMD_TIMER_ESCALATION);
+        fsa_timer_run(c, CRMD_TIMER_ESCALATION);
+    }
     fsa_timers_set(c, CRMD_TIMER_RECHECK, option_ms(c, "cluster-recheck-interval"));
     elect_options(c);
     throttle_options(c);

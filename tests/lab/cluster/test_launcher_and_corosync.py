@@ -83,7 +83,7 @@ class Site:
         L.wait_until(lambda: "Stopping pacemaker-controld" in self.one.read(LOG), 40, "its stop")
         self.one.run("pkill", "-CONT", "-x", "pacemaker-execd")
         L.wait_until(lambda: self.unit("MainPID") == "0", 90, "pacemakerd to end")
-        expect(self.service_runs() == (self.stack == "debian"), "the service runs: %s" % self.service_runs())
+        expect(self.service_runs(), "the controller has joined, and has stopped the service")
         self.one.run("systemctl", "start", "pacemaker")
         self.wait_for_service()
 
@@ -98,7 +98,8 @@ class Site:
     def steps(self):
         steps = [("start", self.start),
                  ("pacemakerd waits with the ring for the quorum device", self.ring_waits),
-                 ("[stop-after-corosync-crash] only upstream leaves a service", self.corosync_returns),
+                 ("without sbd, a stop just after corosync's return leaves the service",
+                  self.corosync_returns),
                  ("it does not wait for a corosync that dies during its shutdown", self.corosync_dies),
                  ("end", self.down)]
         return [(self.stack + ": " + name, step) for name, step in steps]

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 350 s
+# check: rest long-lab, 500 s
 """Known faults of watchdog fencing, with the real sbd, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone. Where the fault is the price of a guarantee, upstream breaks that."""
@@ -12,6 +12,7 @@ from lib.hosts.sbd_cluster import WAIT, SbdCluster
 from lib.tap import expect
 
 VERBOSE = '"-R -v"'
+PATIENT_S = 25      # a timeout of sbd in which corosync and the controller can start again
 
 
 def form_watched(s):
@@ -90,13 +91,39 @@ def remote_node_lacks_sbd(s):
         s.one_writer()
 
 
+def stop_follows_corosync(s):
+    """[stop-after-corosync-crash] The stop comes while the new controller still waits for the executor."""
+    def connections():
+        return s.logged(h, "No quorum") + s.logged(h, "Quorum acquired")
+
+    s.form(SBD_OPTS=VERBOSE, SBD_WATCHDOG_TIMEOUT=PATIENT_S)
+    s.serve("", wait=2 * PATIENT_S)
+    h, former = s.target, s.target.pids("pacemaker-controld")
+    before = connections()
+    h.run("systemctl", "kill", "-s", "KILL", "corosync")
+    L.wait_until(lambda: h.pids("pacemaker-controld") != former, 40, "the controller to end")
+    h.run("pkill", "-STOP", "-x", "pacemaker-execd")
+    h.run("systemctl", "start", "corosync")
+    L.wait_until(lambda: connections() > before, 60, "a new controller")
+    h.run("systemctl", "stop", "--no-block", "pacemaker", "corosync")
+    L.wait_until(lambda: s.logged(h, "Stopping pacemaker-controld"), 40, "its stop")
+    h.run("pkill", "-CONT", "-x", "pacemaker-execd")
+    if s.upstream:
+        L.wait_until(lambda: s.text("violations"), 6 * PATIENT_S, "a second writer")
+    else:
+        s.wait_writer([other.name for other in s.others(h)], 6 * PATIENT_S)
+        s.one_writer()
+        expect(h.running() and s.logged(h, "Joining before leaving"), "the node has not joined and left")
+
+
 REMOTE = {"members": 1, "outsider": True}
 FAULTS = [("the loss of one node of two resets the other", one_of_two_is_lost, {"members": 2}),
           ("a pause of the CIB manager resets its node", cib_manager_pauses, {"members": 1}),
           ("a remote node counts as fenced for a ticket, and runs on", ticket_is_revoked, REMOTE),
           ("only upstream counts a member without Pacemaker as fenced", target_runs_only_corosync,
            {"members": 2}),
-          ("only upstream counts a remote node without sbd as fenced", remote_node_lacks_sbd, REMOTE)]
+          ("only upstream counts a remote node without sbd as fenced", remote_node_lacks_sbd, REMOTE),
+          ("only upstream leaves a service just after corosync's return", stop_follows_corosync, {})]
 
 
 class WatchdogFaults:

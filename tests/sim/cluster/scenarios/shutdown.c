@@ -207,6 +207,15 @@ static bool busy_member_loses_power(struct world *c)
 static const struct plan sbd_alone = {
     .fencing = true, .watchdog_s = 10, .singles = 1, .no_quorum_policy = "freeze", .no_switch = true};
 
+static void stop_with_the_next_controller(struct world *c, struct host *h)
+{
+    while (!daemon_of(h, CONTROLD)->running && !c->sim->failed) {
+        cluster_advance(c, SIM_MS);
+    }
+    cluster_advance(c, 2 * SIM_MS);
+    host_stop_stack(h);
+}
+
 /* The new controller left at once. sbd ended too, and the node counted as fenced while its service ran. */
 static bool stops_after_corosync_has_crashed(struct world *c)
 {
@@ -215,16 +224,52 @@ static bool stops_after_corosync_has_crashed(struct world *c)
     fetch(c, h);
     host_kill_corosync(h);
     cluster_advance(c, 500 * SIM_MS);
-    while (!daemon_of(h, CONTROLD)->running && !c->sim->failed) {
-        cluster_advance(c, SIM_MS);
-    }
-    cluster_advance(c, 2 * SIM_MS);
-    host_stop_stack(h);
+    stop_with_the_next_controller(c, h);
     seconds(c, 120);
     bool has_moved = host_of(c, "single1") != NULL && !host_has_services(h);
 
     host_power_off(h, "is switched off by the administrator");
     return expect(c, has_moved, "the service has not moved") && reached(c, "Joining before leaving");
+}
+
+static const struct plan lasting_alone = {.fencing = true, .singles = 1, .no_quorum_policy = "ignore"};
+
+/* A controller that joined first would become the DC, and fence the node that it has never seen. */
+static bool last_node_stops_after_corosync_has_crashed(struct world *c)
+{
+    struct host *h = dc_of(c), *off = not_dc(c);
+
+    host_stop_stack(off);
+    seconds(c, 60);
+    host_power_off(off, "is switched off by the administrator");
+    host_kill_corosync(h);
+    cluster_advance(c, 500 * SIM_MS);
+    stop_with_the_next_controller(c, h);
+    seconds(c, 120);
+    bool has_ended = !daemon_of(h, CONTROLD)->running;
+
+    host_power_off(h, "is switched off by the administrator");
+    return expect(c, c->fencings == 0, "a node was fenced") && expect(c, has_ended, "the controller waits");
+}
+
+/* The stop comes before the controller has read the options, and nobody offers it a join. */
+static bool join_before_the_stop_is_overdue(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_option(dc_of(c), "dc-deadtime", "200s");
+    admin_option(dc_of(c), "shutdown-escalation", "10s");
+    seconds(c, 10);
+    isolate(h);
+    daemon_pause(daemon_of(h, BASED), c->sim->now + 3 * SIM_SECOND);
+    daemon_kill(daemon_of(h, CONTROLD));
+    stop_with_the_next_controller(c, h);
+    seconds(c, 40);
+    bool has_ended = !daemon_of(h, CONTROLD)->running;
+
+    host_power_off(h, "is switched off by the administrator");
+    admin_option(dc_of(c), "dc-deadtime", "20s");
+    return reached(c, "Joining before leaving") && expect(c, has_ended, "the controller waits");
 }
 
 const struct scenario shutdown_scenarios[] = {
@@ -247,5 +292,9 @@ const struct scenario shutdown_scenarios[] = {
      "the last node shuts down cleanly though its daemons die"},
     {"shutdown/after-corosync-crash", 92, 3, &sbd_alone, stops_after_corosync_has_crashed,
      "a node stops its services although its controller has just been restarted with corosync"},
+    {"shutdown/last-node-after-corosync-crash", 1, 2, &lasting_alone,
+     last_node_stops_after_corosync_has_crashed, "without sbd, such a node leaves at once and fences nobody"},
+    {"shutdown/join-overdue", 1, 3, &frozen, join_before_the_stop_is_overdue,
+     "shutdown-escalation ends the wait of a new controller that cannot join"},
     {0},
 };
