@@ -30,7 +30,7 @@ metadata)
     echo '<resource-agent name="x"><parameters/><actions><action name="off"/>%s</actions></resource-agent>' ;;
 on | off | reboot)
     echo "$action $target" >>/shared/calls
-    while [ -e /shared/held ]; do sleep 1; done ;;
+    while [ -e /shared/held ] || [ -e /shared/held-$action ]; do sleep 1; done ;;
 esac
 """
 ACTIONS = {"fence_power": '<action name="on"/><action name="reboot"/>',
@@ -55,7 +55,7 @@ class Site(Fenced):
 
     def reset(self):
         """All nodes are online, and there are no resources."""
-        for name in ("held", "slow"):
+        for name in ("held", "held-on", "slow"):
             self.flag(name, False)
         for h in self.c.hosts:
             if not h.running():
@@ -107,10 +107,10 @@ class Site(Fenced):
         self.target.run("systemctl", "start", "corosync")
         L.wait_until(lambda: self.dc_lists_target("member"), 30, "the node's return")
 
-    def answer(self):
+    def answer(self, flag="held"):
         success = "Peer %s was terminated" % self.target.name
         before = self.dc.read(LOG).count(success)
-        self.flag("held", False)
+        self.flag(flag, False)
         L.wait_until(lambda: self.dc.read(LOG).count(success) > before, 30, "the fencing to succeed")
 
     def dc_lists_target(self, state):
@@ -299,6 +299,32 @@ def hears_of_its_fencing(s):
         s.target.power_off()
 
 
+def joins_before_the_last_on(s):
+    """[joined-before-the-last-on] Quorate sees this reboot, because the node's ring does not merge."""
+    def status():
+        return s.c.mon(s.dc)
+
+    s.add("", more=cibs.element("fencing-topology", cibs.fencing_levels(s.target.name, "one,two")))
+    for name in ("one", "two"):
+        s.add(device(name, "fence_power", pcmk_host_list=NODES, pcmk_on_timeout="300s"))
+    s.c.wait_rest()
+    s.flag("held-on")
+    s.target.power_off()
+    s.wait_call("on " + s.target.name)
+    s.target.boot()
+    s.target.run("systemctl", "start", "corosync")
+    L.wait_until(lambda: s.dc_lists_target("member"), 30, "the node's return")
+    s.c.start_stack([s.target])
+    L.wait_until(lambda: "Online: [ %s ]" % NODES in status(), 60, "the node to join")
+    s.answer("held-on")
+    try:
+        time.sleep(WATCH_S)
+        is_pending = s.target.name + ": pending" in status()
+        expect(is_pending == (s.stack != "ours"), "the node is pending: %s" % is_pending)
+    finally:
+        s.target.power_off()
+
+
 def metadata_is_slow(s):
     """[slow-metadata] No earlier step may use this agent, because fencers keep its metadata."""
     failures = s.dc.read(LOG).count("giving up")
@@ -356,6 +382,7 @@ STEPS = {"a fencing times out behind another": fencing_waits,
          "after a change, the recovery of its service waits for it": recovery_waits_for_returned_node,
          "the DC does not wait for its controller once that has ended": controller_ends_in_join,
          "a node that runs a service before the answer stops Pacemaker": hears_of_its_fencing,
+         "only upstream leaves a node pending that joins before the last on": joins_before_the_last_on,
          "the DC gives up an unfencing after slow metadata": metadata_is_slow,
          "a node that was fenced from its storage during a split joins again": rejoins_after_a_split,
          "only a power switch counts as unfencing a remote node": remote_is_not_unfenced}

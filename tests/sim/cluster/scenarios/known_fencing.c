@@ -17,6 +17,13 @@ static const struct fence_plan two_at_once = {
     .devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10, .params = "pcmk_action_limit=2"}}};
 static const struct fence_plan delayed = {
     .devices = {{.id = "Fencing", .waits_s = 10, .params = "pcmk_delay_base=12"}}};
+static const struct fence_plan slow_strip = {
+    .devices = {{.id = "A", .kind = KIND_STRIP_A},
+                {.id = "B",
+                 .kind = KIND_STRIP_B,
+                 .waits_s = 60,
+                 .params = "pcmk_off_timeout=90 pcmk_on_timeout=90"}},
+    .levels = {"A,B"}};
 static const struct fence_plan storage = {.devices = {{.id = "Storage", .kind = KIND_STORAGE}}};
 static const struct fence_plan storage_and_switch = {
     .devices = {{.id = "Storage", .kind = KIND_STORAGE, .naming = BY_AGENT_STATUS}, {.id = "Fencing"}},
@@ -187,6 +194,38 @@ static bool idle_node_leaves(struct world *c)
     return still_happens(c, KNOWN("idle-node-fenced"), idle->fencings > 0);
 }
 
+static bool is_listed_as_joined(struct host *dc, const struct host *h)
+{
+    const xmlNode *state = xml_find(xml_first(based_cib(dc), "status"), "node_state", "uname", h->name);
+
+    return g_strcmp0(xml_get(state, "join"), "member") == 0;
+}
+
+/* The node boots behind a broken network, so its ring merges with the others. In the simulator a controller
+ * has the same process ID after each boot. */
+static bool joins_before_the_last_on(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    c->plan.boot_ms = 5000;
+    isolate(h);
+    host_power_off(h, "power fails");
+    for (unsigned waited = 0; waited < 200 && !daemon_of(h, CONTROLD)->serving; waited++) {
+        seconds(c, 1);
+    }
+    seconds(c, 5);
+    memset(c->sim->link, 0, sizeof c->sim->link);
+    seconds(c, 300);
+    bool is_pending = has_joined(c, h) && !is_listed_as_joined(dc, h);
+
+    host_stop_stack(h);
+    seconds(c, 60);
+    host_start_stack(h);
+    seconds(c, 60);
+    return still_happens(c, KNOWN("joined-before-the-last-on"), is_pending) &&
+           expect(c, is_listed_as_joined(dc_of(c), h), "a restart does not help");
+}
+
 /* ---- storage ---- */
 
 static bool unfencing_is_missed(struct world *c)
@@ -239,6 +278,8 @@ const struct scenario known_fencing_scenarios[] = {
      "a second agent runs beside the first when the DC's fencer dies"},
     {"known/idle-node-fenced", 1, 2, &plain, idle_node_leaves,
      "a node without Pacemaker is fenced if it leaves the ring just as another node's controller starts"},
+    {"known/joined-before-the-last-on", 1, 3, FENCED_BY(&slow_strip), joins_before_the_last_on,
+     "a rebooted node stays pending if it joins before the last device of its level has answered"},
     {"known/unfencing-missed", 1, 3, FENCED_BY(&storage_and_switch), unfencing_is_missed,
      "a power switch unfences a node whose fencer does not offer the storage"},
     {"known/rejoins-without-storage", 1, 3, FENCED_BY(&storage), rejoins_after_a_split,
