@@ -22,6 +22,11 @@ AC_SUBST([chosen_python])
 AM_PYTHON_CHECK_VERSION([$PYTHON], [3.9], [],
   [AC_MSG_ERROR([$PYTHON is not Python 3.9 or later: choose one with PYTHON=PROGRAM])])
 
+# A distribution's gcc does this by default, but one that was built elsewhere may not. Debug symbols are found by
+# the build ID. libtool must see the last flag: only then do the programs of the build tree find our libraries
+# when they start each other.
+LDFLAGS="-Wl,--build-id -Wl,--as-needed -Wl,--enable-new-dtags $LDFLAGS"
+
 AM_PROG_AR
 LT_INIT([disable-static])
 AC_PROG_AWK
