@@ -25,6 +25,12 @@ quickcheck: all
 	@PYTHON='$(PYTHON)' $(srcdir)/tests/quickcheck.sh $(TESTS)
 .PHONY: quickcheck
 
+# What ./check runs under the sanitizers: the test programs, which read the schemas, and corosync with its tools
+for-sanitizers: $(BUILT_SOURCES)
+	@$(MAKE) $(AM_MAKEFLAGS) $(check_PROGRAMS) $(schema_files) \
+	    $(filter corosync/% tools/corosync%,$(sbin_PROGRAMS) $(nodist_bin_SCRIPTS))
+.PHONY: for-sanitizers
+
 coverage:
 	@$(srcdir)/tests/coverage.sh coverage $(filter tests/unit/% tests/conformance/% tests/sim/%,$(TESTS))
 .PHONY: coverage

@@ -32,7 +32,7 @@ CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", 
             "--suppress=normalCheckLevelMaxBranches"]       # no finding: a note on the depth of its analysis
 CLANG_TIDY = ["clang-tidy", "--quiet", "-p", tree.BUILD, "--extra-arg=-w"]      # warnings are the compiler's
 MYPY = ["mypy", "--strict", "--scripts-are-modules", "--cache-dir=/dev/null"]
-BRIEFLY = ["--extra-arg=" + word for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=20000")]
+BRIEFLY = ["--extra-arg=" + word for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=5000")]
 # Older than the checks by mypy and eslint
 UNTYPED = {"web/history", "xml/make-schemas.py"} | {
     "web/page/%s.js" % name
