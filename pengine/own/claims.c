@@ -198,6 +198,11 @@ static bool is_hidden_by_reload(const struct pe_history *history, const struct h
     return latest.task == TASK_START && !entry_is_later(&entry, &latest);
 }
 
+static bool names_role(const struct history_entry *entry)
+{
+    return entry->status == EXEC_DONE && rc_names_role(entry->rc);
+}
+
 /* 1. A refresh erases the history of a promoted instance.
  * 2. Its recurring monitor fails before the probe is sent, so no probe follows.
  * 3. A plain error names no role, and the instance seems unpromoted. That result does not count either.
@@ -205,10 +210,21 @@ static bool is_hidden_by_reload(const struct pe_history *history, const struct h
 static bool hides_role(const struct pe_history *history, const struct history_entry *op)
 {
     const struct history_entry entry = entry_strictly(op);
-    bool names_role = entry.status == EXEC_DONE && rc_names_role(entry.rc);
 
     return is_hidden_by_reload(history, op) ||
-           (entry.interval_ms > 0 && !names_role && pe_latest_entry(history).xml == NULL);
+           (entry.interval_ms > 0 && !names_role(&entry) && pe_latest_entry(history).xml == NULL);
+}
+
+/* 1. The probe of a promoted instance fails, and the stop that is due cannot run, as in maintenance.
+ * 2. That stop holds promotions back, but not while Pacemaker is stopped on the node.
+ * 3. The error names no role, so it does not count then. On a node that is online, a doubt would repeat the
+ *    probe without end. A node that has left the ring is fenced for the failure.
+ * Scenario: a_failed_probe_does_not_hide_a_promoted_instance. */
+static bool is_hidden_by_failed_probe(const pe_rsc *r, const pe_node *n, const struct history_entry *op)
+{
+    const struct history_entry entry = entry_strictly(op);
+
+    return n->pending && pe_runs_on(r, n) && entry_is_probe(&entry) && !names_role(&entry);
 }
 
 /* The history gives the resource a state there, and is later than the claim.
@@ -226,7 +242,10 @@ static bool is_answered(pe_sched *s, const xmlNode *claim, const pe_rsc *r, cons
     const struct pe_history *history = pe_history_on(s, n->name, name);
 
     pe_foreach_entry(op, history) {
-        if (is_later_than(op, claim) && !(claim_is_for_promotion(claim) && hides_role(history, op))) {
+        bool misses_promotion =
+            claim_is_for_promotion(claim) && (hides_role(history, op) || is_hidden_by_failed_probe(r, n, op));
+
+        if (is_later_than(op, claim) && !misses_promotion) {
             return true;
         }
     }
