@@ -46,6 +46,18 @@ CASES = [
      PROMOTABLE + "db@a promote, monitor=7; db@b start; attr b master-db=10; "
      "primitive vm allow-migrate=true; vm@a start; prefer vm b; rsc_order first=cl then=vm",
      "demote db a; no stop db a; no promote db b; no migrate_to vm a"),
+    ("[cycle-with-two-orders]",
+     PROBED + "member c; clone cl clone-min=2; primitive db in cl; db@a@b@c start; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; "
+     "rsc_order first=cl then=vm symmetrical=false; rsc_order id=both; set both cl,vm",
+     "no migrate_to vm a; no stop vm a; no stop db a"),
+    ("[promotion-not-repeated]",
+     PROMOTABLE + "db@a promote=1; attr a master-db=10; ban cl b",
+     "demote db a; stop db a; start db a; no promote db a"),
+    ("[bundle-order-while-pending]",
+     "member c; node c joining; bundle box; primitive db in box; ban box c resource-discovery=never; "
+     "primitive web; web@c probe; prefer web a; rsc_order first=box then=web",
+     "start web a; no start db box-0"),
     ("[clearing-on-fenced-node]",
      PROBED + REMOTE + "cib crm_feature_set=3.16.2; node far in_ccm=false node_fenced=9000; member c; "
      "param far reconnect_interval=60s; far@c start, monitor=1 last-rc-change=100, stop; "

@@ -13,6 +13,7 @@
 
 struct operation {
     uint64_t asked_at;
+    uint64_t timeout_us;         /* of the request; 0 until its owner has asked the peers */
     uint64_t fenced_at;          /* when a fencer last reported its success; 0: none has */
     const struct host *to_fence; /* the target in its order to a peer, unless that was only to unfence */
     struct host *target;         /* NULL until a result is reported */
@@ -74,7 +75,10 @@ void reports_see_message(struct host *sender, const xmlNode *msg)
             op->ordered = true;
             see_order(sender->cluster, op, msg);
         }
-        op->queried = op->queried || same_text(xml_get(msg, "st_op"), "st_query");
+        if (!op->queried && same_text(xml_get(msg, "st_op"), "st_query")) {
+            op->queried = true;
+            op->timeout_us = (uint64_t)xml_int_or(msg, "st_timeout", 0) * SIM_SECOND;
+        }
         op->command_merged = op->command_merged || xml_get_true(msg, "st_op_merged");
         op->required_offered = op->required_offered || xml_find_with(msg, "st_required", 4) != NULL;
     }
@@ -264,7 +268,10 @@ static void check_failure(struct host *reporter, const struct operation *op, con
     bool is_back = host_quorate(op->target) && daemon_of(op->target, FENCED)->serving;
 
     if (op->ordered && was_reset && is_back && strstr(reason, "may not have been reset") != NULL) {
-        cluster_fail(c, op->target, "has been reset as requested, but its fencing fails");
+        bool is_overdue = op->timeout_us > 0 && c->sim->now >= op->asked_at + op->timeout_us;
+
+        fail_unless_known(c, is_overdue ? KNOWN("reset-reported-as-failed") : NULL, op->target,
+                          "has been reset as requested, but its fencing fails");
     }
     if (xml_int_or(notification, "op-status", 0) != EXEC_TIMEOUT) {
         return;
