@@ -136,6 +136,35 @@ class Switchover:
         demotions = self.calls().count(f"db demote {self.a.name}")
         expect(demotions == (1 if self.stack == "ours" else 2), f"it was demoted {demotions} times")
 
+    def promoted(self):
+        return [host.name for host in self.s.c.hosts if self.state(host)[:1] == ["promoted"]]
+
+    def failed_probe_of_promoted(self):
+        """[claims] The probe of the promoted instance fails in maintenance, and Pacemaker is stopped there.
+
+        That stop begins no transition, but the end of the maintenance does."""
+        self.begin_database()
+        self.a.run("crm_attribute", "-N", self.a.name, "-n", "maintenance", "-v", "true")
+        self.rest()
+        self.a.write(OCF_FOLDER + "Scored", "#!/bin/sh\nexit 1\n", 0o755)
+        try:
+            self.a.run("crm_resource", "--refresh", "-r", "db", "-N", self.a.name)
+            L.wait_until(lambda: "db probe on " + self.a.name in self.s.c.mon(self.dc), 60, "the failure")
+            self.a.run("systemctl", "stop", "pacemaker")
+            L.wait_until(lambda: self.a.name + ": pending" in self.s.c.mon(self.dc), 60, "a pending node")
+            self.dc.run("crm_attribute", "-N", self.a.name, "-n", "maintenance", "-D")
+            self.rest()
+            wanted = [self.a.name] if self.stack == "ours" else [self.a.name, self.b.name]
+            expect(self.promoted() == wanted, f"db is promoted on {self.promoted()}")
+        finally:
+            self.a.write(OCF_FOLDER + "Scored", L.agent("Scored"), 0o755)
+            self.a.run("systemctl", "start", "pacemaker")
+        self.s.c.wait_complete()
+        self.rest()
+        if self.stack == "ours":
+            expect(self.promoted() == [self.a.name], f"in the end db is promoted on {self.promoted()}")
+            expect(f"Promoted: [ {self.a.name} ]" in self.s.c.mon() and not self.fenced(), self.s.c.mon())
+
     def mistyped_parameter(self):
         self.begin(service("web"), lambda a, b: cibs.location("web", a, 0))
         self.change(service("web", "bad"))
@@ -184,6 +213,7 @@ class Switchover:
             ("a promoted instance's parameter changes [demoted-with-old-parameters]",
              self.change_of_promoted),
             ("a new DC waits for a slow demotion [earlier-dc]", self.dc_lost_in_slow_demotion),
+            ("a failed probe hides no promoted instance [claims]", self.failed_probe_of_promoted),
             ("the stop after a failed start gets the old parameters [failed-start-parameters]",
              self.mistyped_parameter),
             ("a failure expires if on-fail=block is a default", self.blocked_failure_expires),
