@@ -300,9 +300,12 @@ def hears_of_its_fencing(s):
 
 
 def joins_before_the_last_on(s):
-    """[joined-before-the-last-on] Quorate sees this reboot, because the node's ring does not merge."""
-    def status():
-        return s.c.mon(s.dc)
+    """[joined-before-the-last-on] Quorate sees this reboot, because the node's ring does not merge.
+
+    Upstream's node stops if it hears of the fencing, and else stays pending."""
+    def has_joined():
+        """The status can call the node online earlier, by its join before the power failure."""
+        return "S_NOT_DC" in s.target.run("crmadmin", "-S", s.target.name, check=False).stdout
 
     s.add("", more=cibs.element("fencing-topology", cibs.fencing_levels(s.target.name, "one,two")))
     for name in ("one", "two"):
@@ -315,12 +318,12 @@ def joins_before_the_last_on(s):
     s.target.run("systemctl", "start", "corosync")
     L.wait_until(lambda: s.dc_lists_target("member"), 30, "the node's return")
     s.c.start_stack([s.target])
-    L.wait_until(lambda: "Online: [ %s ]" % NODES in status(), 60, "the node to join")
+    L.wait_until(has_joined, 60, "the node to join")
     s.answer("held-on")
     try:
         time.sleep(WATCH_S)
-        is_pending = s.target.name + ": pending" in status()
-        expect(is_pending == (s.stack != "ours"), "the node is pending: %s" % is_pending)
+        is_online = "Online: [ %s ]" % NODES in s.c.mon(s.dc)
+        expect(is_online == (s.stack == "ours"), "the node is online: %s" % is_online)
     finally:
         s.target.power_off()
 
@@ -382,7 +385,7 @@ STEPS = {"a fencing times out behind another": fencing_waits,
          "after a change, the recovery of its service waits for it": recovery_waits_for_returned_node,
          "the DC does not wait for its controller once that has ended": controller_ends_in_join,
          "a node that runs a service before the answer stops Pacemaker": hears_of_its_fencing,
-         "only upstream leaves a node pending that joins before the last on": joins_before_the_last_on,
+         "only upstream loses a node that joins before the last on": joins_before_the_last_on,
          "the DC gives up an unfencing after slow metadata": metadata_is_slow,
          "a node that was fenced from its storage during a split joins again": rejoins_after_a_split,
          "only a power switch counts as unfencing a remote node": remote_is_not_unfenced}
