@@ -1,14 +1,15 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 500 s
+# check: rest long-lab, 600 s
 """Known faults of watchdog fencing, with the real sbd, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone. Where the fault is the price of a guarantee, upstream breaks that."""
 import functools
+import time
 
 from lib import cibs
 from lib.hosts import lab as L
 from lib.hosts import labtest, sbd
-from lib.hosts.sbd_cluster import WAIT, SbdCluster
+from lib.hosts.sbd_cluster import LOG, WAIT, SbdCluster
 from lib.tap import expect
 
 VERBOSE = '"-R -v"'
@@ -116,6 +117,27 @@ def stop_follows_corosync(s):
         expect(h.running() and s.logged(h, "Joining before leaving"), "the node has not joined and left")
 
 
+def stop_precedes_first_ping(s):
+    """[stop-before-first-ping] The pause of sbd's watcher lets the stop come before its first ping."""
+    s.form(SBD_OPTS=VERBOSE, SBD_WATCHDOG_TIMEOUT=PATIENT_S, SBD_SYNC_RESOURCE_STARTUP="yes")
+    h, watcher = s.target, ("-f", "^sbd: watcher: Pacemaker")
+    h.run("systemctl", "stop", "pacemaker", "corosync", timeout=90)
+    h.run("rm", LOG)
+    h.run("systemctl", "start", "corosync")
+    h.run("pkill", "-STOP", *watcher)
+    h.run("systemctl", "start", "pacemaker")
+    L.wait_until(lambda: s.logged(h, "startup-trigger"), 30, "pacemakerd to wait for sbd")
+    h.run("systemctl", "stop", "--no-block", "pacemaker")
+    L.wait_until(lambda: s.logged(h, "Shutdown complete"), 30, "its shutdown")
+    h.run("pkill", "-CONT", *watcher)
+    time.sleep(PATIENT_S)
+    expect(h.running() and h.pids("pacemakerd"), "pacemakerd has ended")
+    h.run("systemctl", "kill", "-s", "KILL", "pacemaker")
+    h.run("systemctl", "stop", "corosync", timeout=90)
+    h.run("systemctl", "start", "pacemaker", timeout=90)
+    L.wait_until(lambda: h.pids("pacemaker-controld"), 60, "the daemons to start")
+
+
 REMOTE = {"members": 1, "outsider": True}
 FAULTS = [("the loss of one node of two resets the other", one_of_two_is_lost, {"members": 2}),
           ("a pause of the CIB manager resets its node", cib_manager_pauses, {"members": 1}),
@@ -123,7 +145,8 @@ FAULTS = [("the loss of one node of two resets the other", one_of_two_is_lost, {
           ("only upstream counts a member without Pacemaker as fenced", target_runs_only_corosync,
            {"members": 2}),
           ("only upstream counts a remote node without sbd as fenced", remote_node_lacks_sbd, REMOTE),
-          ("only upstream leaves a service just after corosync's return", stop_follows_corosync, {})]
+          ("only upstream leaves a service just after corosync's return", stop_follows_corosync, {}),
+          ("a stop before sbd's first ping does not end", stop_precedes_first_ping, {"members": 1})]
 
 
 class WatchdogFaults:
