@@ -1,6 +1,7 @@
 /* The running actions for which a planned one waits. The CIB does not show that, so the DC is asked. */
 #include "pengine/diagnosis/parts.h"
 
+#include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/time_format.h"
 
@@ -110,6 +111,7 @@ static bool why_waiting(struct inquiry *q, const struct planned *planned)
 
 bool why_action_waits(struct inquiry *q, const pe_rsc *r, enum pcmk_task task)
 {
+    must_hold(r != NULL, "only a fencing waits without a resource");
     const pe_node *n = task != TASK_STOP ? first_leaf(r)->assigned : NULL;
 
     return why_waiting(q, &(struct planned){task_name(task), r, n});
