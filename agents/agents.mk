@@ -25,4 +25,3 @@ dist_alerts_DATA += \
 
 TESTS += tests/unit/agents/test_agents.sh
 TESTS += tests/interop/tools/test_agent_parameters.py
-TESTS += tests/twin/agents/test_agents.py

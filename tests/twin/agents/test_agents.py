@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: default, 30 s
+# check: rest all-cases, 70 s
 """Runs the cases of cases.txt with the OCF agents and alert samples of Quorate and of upstream, on a
 pretended host. After each step the exit status, the calls of commands and the files must agree (TAP)."""
 import argparse
