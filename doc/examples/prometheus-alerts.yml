@@ -35,7 +35,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.cluster }}: A service would or might stay down if a node failed now: see crm_simulate --what-if'
+          summary: '{{ $labels.cluster }}: A service would or might stay down if a node failed now: see quorate what-if'
       - alert: ClusterFencingDisabled
         expr: max by (cluster) (ha_cluster_pacemaker_stonith_enabled) == 0
         for: 1h
@@ -60,7 +60,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.resource }} should run and does not'
-          description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
+          description: 'The cause: quorate why {{ $labels.resource }}'
       - alert: ClusterNoPromotedInstance
         expr: >
           max by (cluster, resource) (ha_cluster_pacemaker_resource_lacks_promoted
@@ -69,14 +69,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.resource }} has no promoted instance'
-          description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
+          description: 'The cause: quorate why {{ $labels.resource }}'
       - alert: ClusterServiceDegraded
         expr: max by (cluster, resource) (ha_cluster_pacemaker_resource_state{state="degraded"}) == 1
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.resource }} lacks an instance, or has a replica that cannot take over'
-          description: 'The cause: crm_resource --why -r {{ $labels.resource }}'
+          description: 'The cause: quorate why {{ $labels.resource }}'
       - alert: ClusterResourceFailed
         expr: max by (cluster, resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"}) == 1
         for: 1m

@@ -26,7 +26,7 @@ class Page:
         self.c.boot()
 
     def type(self, command):
-        if command.text.startswith("quorate-roll"):
+        if command.text.startswith("quorate roll"):
             host, = self.recipe.hosts_of(command)
             done = host.run("sh", "-c", guide.in_the_lab(command.text, guide.NAMES), check=False,
                             input="yes\n", timeout=1800)
@@ -41,7 +41,7 @@ class Page:
             self.c.wait_page([h.name for h in self.c.hosts])
             self.c.wait_rest()
             guide.expect_shown("guide.md", 1, self.c.hosts[0].out("crm_mon", "-1"))
-        elif command.text.startswith("quorate-check"):
+        elif command.text.startswith("quorate check"):
             guide.expect_shown("guide.md", 2, self.recipe.type(command))
         elif command.text.startswith("apt install"):
             self.recipe.type(command._replace(text=command.text.replace(" corosync pacemaker", "")))

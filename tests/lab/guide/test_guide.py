@@ -21,9 +21,9 @@ PACKAGES = "test_packages.py does it, on bare hosts"
 NOT_TYPED = {
     "apt ": PACKAGES,
     "echo 'deb ": PACKAGES,
-    "quorate-check --cluster": "test_first_page.py does it, with management controllers",
-    "quorate-roll --fence": "the same",
-    "quorate-roll --nodes": "the same",
+    "quorate check --cluster": "test_first_page.py does it, with management controllers",
+    "quorate roll --fence": "the same",
+    "quorate roll --nodes": "the same",
     "passwd hacluster": "it asks for the password; test_first_page.py sets one",
     "passwd monitor": "it asks for the password; test_rights.py sets one",
     "export CIB_server": "test_logins.py does it",

@@ -3,7 +3,8 @@
 A command is each line of an indented block, and each `program with arguments` in the text or in the second
 column of a table. A line "# on ..." names the hosts for the rest of its block. Lines that are indented below
 "$EDITOR FILE" are added to that file. A block that shows a whole file has no commands. A block
-between lines of three backticks is output.
+between lines of three backticks is output. Outside a table, the bare name of a tool such as `quorate roll`
+is no command.
 """
 import collections
 import contextlib
@@ -61,6 +62,7 @@ PAGES = {
 NAMES = {r"\balpha\b": "node1", r"\bbeta\b": "node2", r"\bgamma\b": "node3",
          r"192\.168\.1\.": L.NET[0] + "."}
 PROGRAM = re.compile(r"(quorate|crm\w*|pcs|cibadmin|stonith_admin|corosync\S*|systemctl|journalctl) \S")
+TOOL = re.compile(r"`quorate (why|history|what-if|check|roll)`")
 ASKS = re.compile(r"quorate (start|stop|restart|cleanup|move|switchover|pin|ban|clear|(un)?standby|"
                   r"maintenance|confirm-off|apply|undo)\b(?!.* --(yes|dry-run))")
 FILE = re.compile(r".*\{\n| +(\w+:|PCMK_\w+=)")
@@ -129,7 +131,7 @@ def commands(page):
         if line.startswith("#"):
             section = line.lstrip("# ")
         elif line:
-            text = line.split("|")[2] if line.startswith("|") else line
+            text = line.split("|")[2] if line.startswith("|") else TOOL.sub("", line)
             found += [Command(section, span, "", []) for span in quoted_commands(text)]
         elif not FILE.match(block):
             found += block_commands(section, block)
