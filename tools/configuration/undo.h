@@ -28,7 +28,7 @@ xmlNode *undo_record_revert(const xmlNode *record, const xmlNode *present, char 
  * record is gone too. */
 bool undo_save(xmlNode *record, char **error);
 
-/* This user's record. NULL without *error: there is none. */
+/* This user's record. NULL without *error: there is none. One that cannot be removed is an error. */
 xmlNode *undo_load(char **error);
 
 void undo_forget(void);

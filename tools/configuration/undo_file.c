@@ -91,6 +91,14 @@ bool undo_save(xmlNode *record, char **error)
     return rc == 0;
 }
 
+/* Otherwise a later change may have failed to replace the record, or to remove it. */
+static bool can_be_removed(const char *path)
+{
+    g_autofree char *folder = g_path_get_dirname(path);
+
+    return eaccess(folder, W_OK) == 0 && eaccess(path, W_OK) == 0;
+}
+
 xmlNode *undo_load(char **error)
 {
     g_autofree char *path = path_of_record(), *other = other_cib(), *reason = NULL;
@@ -104,6 +112,9 @@ xmlNode *undo_load(char **error)
         reason = g_strdup(g_strerror(errno));
     } else if (!is_own(path)) {
         reason = g_strdup("it belongs to another user");
+    } else if (!can_be_removed(path)) {
+        reason = g_strdup_printf("it cannot be removed (%s), so it may be that of an earlier change",
+                                 g_strerror(errno));
     } else {
         record = undo_record_parse(text, &reason);
     }
@@ -117,5 +128,8 @@ void undo_forget(void)
 {
     g_autofree char *path = path_of_record();
 
-    g_unlink(path);
+    /* An empty record is refused, also when its folder has become writable again. */
+    if (g_unlink(path) != 0 && is_own(path)) {
+        file_overwrite(path, "", 0);
+    }
 }

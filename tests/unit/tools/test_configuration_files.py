@@ -546,6 +546,25 @@ def the_record_is_private_and_of_one_cib_and_one_person(site):
 
 # ---- beside a CIB manager without a cluster, in namespaces of their own ----
 
+def undo_refuses_a_record_that_cannot_be_removed(site):
+    site.run("stop", "mail", "--yes")
+    site.settle()
+    [record] = site.records()
+    site.tool("mount", "--bind", "-o", "ro", record.parent, record.parent)
+    try:
+        site.run("stop", "kept", "--yes")
+        site.refuses(["undo"], "cannot be removed", status=BAD_FILE)
+    finally:
+        site.tool("umount", record.parent)
+    site.settle()
+    site.tool("mount", "--bind", record, record)    # it can be written, but neither replaced nor removed
+    try:
+        site.run("start", "kept", "--yes")
+    finally:
+        site.tool("umount", record)
+    site.refuses(["undo"], "cannot be used", status=BAD_FILE)
+
+
 def wait_until(condition, process):
     while not condition():
         expect(process.poll() is None, f"{process.args} has ended")
@@ -650,6 +669,7 @@ if __name__ == "__main__":
         sys.exit(run(globals()[sys.argv[1]]))
     run_in_private(a_change_between_two_writes_is_not_overwritten)
     run_in_private(undo_does_not_reach_behind_a_request)
+    run_in_private(undo_refuses_a_record_that_cannot_be_removed)
     for test_function in TESTS:
         tap.run_step(test_function.__name__.replace("_", " "), lambda f=test_function: run(f))
     sys.exit(tap.finish())
