@@ -124,9 +124,9 @@ static void command_ended(pid_t pid, gint status, gpointer unused)
     running--;
 }
 
-static void run(const char *token, const char *name, const char *const *arguments, int answer)
+/* user: NULL if nobody is logged in. */
+static void run(const char *user, const char *name, const char *const *arguments, int answer)
 {
-    const char *user = login_user(token);
     char **line = command_line(name, arguments);
     const char *problem = NULL;
     pid_t pid;
@@ -157,6 +157,17 @@ static void run(const char *token, const char *name, const char *const *argument
     g_strfreev(line);
 }
 
+/* The token stands for no user. The metrics are those of the whole cluster, whatever its ACLs are. */
+static void run_for_monitoring(const char *token, int answer)
+{
+    if (metrics_token_is(token)) {
+        run(DAEMON_USER, "metrics", (const char *[]){NULL}, answer);
+        return;
+    }
+    dprintf(answer, "%c%s", 0, WRONG_TOKEN);
+    close(answer);
+}
+
 /* ---- the server's requests ---- */
 
 /* Words and a descriptor; false: the server is gone. */
@@ -184,7 +195,9 @@ static void serve(char **words, unsigned n, int answer)
     if (n == 4 && strcmp(words[0], "login") == 0) {
         login_begin(words[1], words[2], words[3], answer);
     } else if (n >= 3 && strcmp(words[0], "run") == 0) {
-        run(words[1], words[2], (const char *const *)words + 3, answer);
+        run(login_user(words[1]), words[2], (const char *const *)words + 3, answer);
+    } else if (n == 2 && strcmp(words[0], "metrics") == 0) {
+        run_for_monitoring(words[1], answer);
     } else {
         if (n == 2 && strcmp(words[0], "logout") == 0) {
             login_end(words[1]);

@@ -3,7 +3,7 @@
  *   GET  /, /NAME        files of the page
  *   GET  /session        four lines: the secret that a POST must bring as X-Session, user, host, version
  *   GET  /events         the cluster's state and changes (streams.c)
- *   GET  /metrics        for monitoring systems, which log in with each request (Basic)
+ *   GET  /metrics        for monitoring systems, which bring their token (Bearer) or a password (Basic)
  *   POST /login          body: USER newline PASSWORD
  *   POST /logout
  *   POST /run            body: COMMAND, a newline before each argument (commands.c) */
@@ -39,7 +39,7 @@ struct request {
     GString *body, *answer;
     int fd;                          /* the keeper's answer; -1 none awaited */
     guint watch;
-    bool too_large, answered;
+    bool too_large, answered, wants_metrics;
     char *user;                      /* of a login */
     char *scraper;                   /* digest of the address, user and password of a request for /metrics */
 };
@@ -345,7 +345,8 @@ static enum MHD_Result ask(struct request *request, const char *const *words)
 
 static enum MHD_Result ask_for_password(struct MHD_Connection *connection)
 {
-    static char text[] = "Give a user of this machine who is a member of " DAEMON_GROUP ", and the password.";
+    static char text[] = "Give the token in metrics-token, or the user and password of a member of "
+                         DAEMON_GROUP ": see quorate-web(8).";
     struct MHD_Response *response =
         MHD_create_response_from_buffer(strlen(text), text, MHD_RESPMEM_PERSISTENT);
     enum MHD_Result done = MHD_queue_basic_auth_fail_response(connection, "quorate-web", response);
@@ -372,7 +373,6 @@ static enum MHD_Result scrape(struct request *request)
         result = answer(request->connection, MHD_HTTP_TOO_MANY_REQUESTS, "Too many wrong passwords.");
     } else if (token != NULL && g_hash_table_contains(sessions, token)) {
         g_clear_pointer(&request->user, g_free);
-        request->scraper = request->scraper != NULL ? request->scraper : g_strdup(digest);
         result = ask(request, (const char *[]){"run", token, "metrics", NULL});
     } else {
         request->user = g_strdup(user);
@@ -388,12 +388,28 @@ static enum MHD_Result scrape(struct request *request)
     return result;
 }
 
+static enum MHD_Result get_metrics(struct request *request)
+{
+    static const char scheme[] = "Bearer ";
+    const char *given = MHD_lookup_connection_value(request->connection, MHD_HEADER_KIND, "Authorization");
+
+    request->wants_metrics = true;
+    if (given == NULL || g_ascii_strncasecmp(given, scheme, strlen(scheme)) != 0 ||
+        strlen(given) > MAX_WORD) {
+        return scrape(request);
+    }
+    return ask(request, (const char *[]){"metrics", given + strlen(scheme), NULL});
+}
+
 static enum MHD_Result finish_scrape(const struct request *request)
 {
     const char *text = request->answer->str;
     const char *end = strlen(text) < request->answer->len ? text + strlen(text) + 1 : "no answer";
     bool good = g_str_has_prefix(end, "0\n");
 
+    if (strcmp(end, WRONG_TOKEN) == 0) {
+        return ask_for_password(request->connection);
+    }
     return answer(request->connection, good ? MHD_HTTP_OK : MHD_HTTP_SERVICE_UNAVAILABLE, good ? text : end);
 }
 
@@ -436,6 +452,17 @@ static void open_session(const char *user, const char *token)
     g_hash_table_replace(sessions, g_strdup(token), session);
 }
 
+static void end_session(const char *token)
+{
+    int fd = keeper_ask(keeper, (const char *[]){"logout", token, NULL});
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    streams_close(token);
+    g_hash_table_remove(sessions, token);
+}
+
 static enum MHD_Result welcome(struct request *request, const char *token)
 {
     char *cookie;
@@ -445,6 +472,10 @@ static enum MHD_Result welcome(struct request *request, const char *token)
     if (request->scraper != NULL) {
         g_hash_table_replace(scrapers, g_strdup(request->scraper), g_strdup(token));
         return scrape(request);
+    }
+    /* The tabs of a browser share one cookie. No logout could reach the session whose cookie is replaced. */
+    if (session_of(request->connection) != NULL) {
+        end_session(token_of(request->connection));
     }
     cookie = g_strdup_printf(COOKIE "=%s; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age=%d", token,
                              SESSION_SECONDS);
@@ -468,14 +499,7 @@ static enum MHD_Result finish_login(struct request *request)
 
 static enum MHD_Result log_out(struct request *request)
 {
-    const char *token = token_of(request->connection);
-    int fd = keeper_ask(keeper, (const char *[]){"logout", token, NULL});
-
-    if (fd >= 0) {
-        close(fd);
-    }
-    streams_close(token);
-    g_hash_table_remove(sessions, token);
+    end_session(token_of(request->connection));
     return answer_text(request->connection, MHD_HTTP_OK, "", 0,
                        COOKIE "=; Path=/; Secure; HttpOnly; SameSite=Strict; Max-Age=0");
 }
@@ -528,7 +552,7 @@ static enum MHD_Result get(struct request *request, const char *path)
         return answer_file(connection, file);
     }
     if (strcmp(path, "/metrics") == 0) {
-        return scrape(request);
+        return get_metrics(request);
     }
     if (strcmp(path, "/session") != 0 && strcmp(path, "/events") != 0) {
         return answer(connection, MHD_HTTP_NOT_FOUND, "There is no such page.");
@@ -587,7 +611,7 @@ static enum MHD_Result handle(void *unused, struct MHD_Connection *connection, c
         return finish_login(request);
     }
     if (request->answered) {
-        return request->scraper != NULL
+        return request->wants_metrics
                    ? finish_scrape(request)
                    : answer_text(connection, MHD_HTTP_OK, request->answer->str, request->answer->len, NULL);
     }

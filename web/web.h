@@ -11,6 +11,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#define WEB_STATE_DIR LOCALSTATEDIR "/lib/quorate-web"
 #define WEB_PORT 7630u
 #define TOKEN_LENGTH 64u             /* hexadecimal digits of a session's secret */
 #define SESSION_SECONDS (12 * 3600)
@@ -22,6 +23,8 @@
 /* What the keeper says of a login, first byte on the descriptor; after LOGIN_OK the token follows. */
 enum login_result { LOGIN_OK = '0', LOGIN_WRONG = '1', LOGIN_NOT_MEMBER = '2', LOGIN_BUSY = '3' };
 
+#define WRONG_TOKEN "126\nwrong token"
+
 /* ---- keeper.c ---- */
 
 /* Serve the socket until its other end is closed. */
@@ -31,6 +34,7 @@ void keeper_run(int socket);
  *   login USER PASSWORD ADDRESS      an enum login_result
  *   logout TOKEN                     nothing
  *   run TOKEN COMMAND ARGUMENT...    what it prints; a 0 byte, its exit status, a newline, its errors
+ *   metrics TOKEN                    as run, for the token of monitoring; else a 0 byte and WRONG_TOKEN
  * Returns the descriptor to read from, or a negative errno. The other way, the socket carries the tokens of
  * sessions that the keeper has ended. */
 int keeper_ask(int socket, const char *const *words);
@@ -44,6 +48,10 @@ void login_begin(const char *user, const char *password, const char *address, in
 void login_end(const char *token);
 /* NULL: there is no such session, or no longer. */
 const char *login_user(const char *token);
+
+/* ---- metrics_token.c: in the keeper ---- */
+
+bool metrics_token_is(const char *given);
 
 /* ---- access.c ---- */
 

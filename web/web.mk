@@ -5,7 +5,7 @@ webpagedir = $(datadir)/quorate/web
 
 sbin_PROGRAMS += web/quorate-web
 web_quorate_web_SOURCES = web/access.c web/certificate.c web/commands.c web/keeper.c web/logins.c web/main.c \
-	web/server.c web/streams.c web/web.h
+	web/metrics_token.c web/server.c web/streams.c web/web.h
 web/%.o: AM_CPPFLAGS += -DWEB_LIBEXEC_DIR='"$(webexecdir)"' -DWEB_PAGE_DIR='"$(webpagedir)"'
 web_quorate_web_LDADD = $(libcibclient) $(libaccounts) $(MICROHTTPD_LIBS) $(GNUTLS_LIBS) $(SYSTEMD_LIBS)
 

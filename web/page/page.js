@@ -23,6 +23,14 @@ let shown = null, peers = [];     // the other nodes, as last known
 
 // ---- login ----
 
+// The tabs of a browser share one session, so a login or a logout in one ends the session that the others show.
+const otherTabs = new BroadcastChannel("session");
+otherTabs.addEventListener("message", ({data}) => {
+    if (!session.user) return;
+    close();
+    backToLogin(data);
+});
+
 function showLogin() {
     const why = history.state?.why;
     history.replaceState(null, "");
@@ -36,6 +44,7 @@ function showLogin() {
         problem.textContent = "";
         try {
             await post("/login", user.value + "\n" + password.value);
+            otherTabs.postMessage("You have logged in again in another tab.");
             await start();
         } catch (error) {
             problem.textContent = error.message;
@@ -60,6 +69,7 @@ async function logOut() {
     close();
     try {
         await post("/logout", "");
+        otherTabs.postMessage("You have logged out in another tab.");
         backToLogin("You have logged out.");
     } catch (error) {
         say("You are not logged out: " + session.host + " has not answered, so your session is still open. Try again, or delete this site's cookie.");

@@ -25,7 +25,6 @@ NOT_TYPED = {
     "quorate roll --fence": "the same",
     "quorate roll --nodes": "the same",
     "passwd hacluster": "it asks for the password; test_first_page.py sets one",
-    "passwd monitor": "it asks for the password; test_rights.py sets one",
     "export CIB_server": "test_logins.py does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
     "quorate confirm-off NODE": "the same",

@@ -11,6 +11,7 @@ from lib.hosts.web import GRUMBLE, HOSTILE, PORT, Web, basic, parser
 from lib.hosts.web_charts import Charts
 from lib.tap import expect
 
+TOKEN_FILE = "/var/lib/quorate-web/metrics-token"
 SLOW = """<primitive id="slow" class="ocf" provider="pacemaker" type="Dummy">
 <instance_attributes id="slow-options"><nvpair id="slow-sleep" name="op_sleep" value="5"/>
 </instance_attributes></primitive>"""
@@ -76,6 +77,37 @@ class View(Web, Charts):
         expect(c.ask("POST", "/logout", "")[0] == 200, "the logout")
         expect(c.ask("POST", "/run", "why\nweb")[0] == 401, "the session goes on")
 
+    def log_out_after_second_login(self):
+        first, second = self.client(), self.client()
+        first.log_in("ada", "secret")
+        second.cookie = first.cookie
+        second.log_in("ada", "wrong")
+        expect(first.ask("GET", "/session")[0] == 200, "a wrong password has ended the session")
+        second.log_in("ada", "secret")
+        expect(second.ask("POST", "/logout", "")[0] == 200, "the logout")
+        expect(first.ask("POST", "/run", "why\nweb")[0] == 401, "the first session goes on")
+
+    def token(self):
+        c, token = self.client(), "0123456789abcdef" * 4
+
+        def status(given, path="/metrics"):
+            return c.ask("GET", path, Authorization="Bearer " + given)[0]
+
+        expect([status(token), status("")] == [401, 401], "there is a token before one is made")
+        self.one.write(TOKEN_FILE, token + "\n")
+        answer = c.ask("GET", "/metrics", Authorization="Bearer " + token)
+        expect(answer[0] == 200 and 'resource="web"' in answer[1], "with the token: %.500s" % (answer,))
+        wrong = [status(given) for given in ("", token[:-1], token + "0", token[::-1], "x" * 5000)]
+        expect(wrong == [401] * 5, "other tokens: %s" % wrong)
+        c.cookie, c.secret = "__Host-quorate=" + token, token
+        more = [status(token, "/session"), status(token, "/events"), c.log_in("hacluster", token)[0],
+                c.ask("POST", "/run", "why\nweb", Authorization="Bearer " + token)[0]]
+        expect(more == [401] * 4, "the token can do more: %s" % more)
+        for short in "", "secret":
+            self.one.write(TOKEN_FILE, short + "\n")
+            expect([status(short), status(token)] == [401, 401], "a short token, or the one before it")
+        self.one.run("rm", TOKEN_FILE)
+
     def metrics(self):
         c = self.client()
         expect(c.ask("GET", "/metrics")[0] == 401, "open to everyone")
@@ -105,6 +137,20 @@ class View(Web, Charts):
         expect("target-role" not in self.one.out("cibadmin", "--query"), "the configuration has changed")
 
     # ---- with one ----
+
+    def other_tab(self):
+        b = self.browser
+        first, address = b.call("GET", "/window"), b.script("location.href")
+        b.call("POST", "/window", {"handle": b.call("POST", "/window/new", {"type": "tab"})["handle"]})
+        b.open(address)
+        b.wait("document.querySelector('.user button')", "the page in the second tab")
+        b.script("document.querySelector('.user button').click()")      # click() cannot follow a reload
+        self.wait_in(".note", "You have logged out")
+        b.call("DELETE", "/window")
+        b.call("POST", "/window", {"handle": first})
+        b.wait("document.querySelector('[name=password]')", "the login form in the first tab")
+        self.open_page(self.one)
+        b.wait("document.querySelector('.services')", "the page")
 
     def why(self):
         b = self.browser
@@ -318,10 +364,13 @@ class View(Web, Charts):
             ("what other sites send is refused", self.other_sites),
             ("long requests, other commands and many wrong passwords are refused", self.limits),
             ("a logout ends the session", self.log_out),
+            ("also the one before a second login", self.log_out_after_second_login),
+            ("the token of monitoring reads the metrics, and nothing else", self.token),
             ("metrics are for monitoring systems that log in", self.metrics),
             ("a resource's configuration has no secret", self.resource_is_masked),
             ("access control lists hold", self.access_control),
             ("browser: login shows services and nodes", self.log_in),
+            ("browser: a logout in another tab ends this one", self.other_tab),
             ("browser: why a service is where it is", self.why),
             ("browser: a service is opened and closed without a mouse", self.keyboard),
             ("browser: changes elsewhere leave a row alone", self.change_elsewhere),
