@@ -11,6 +11,11 @@ PURE_LIBS += identity/libnearestname.a
 identity_libnearestname_a_SOURCES = identity/nearest_name.c identity/nearest_name.h
 libnearestname = identity/libnearestname.a
 
+# Whether a program's output was written
+noinst_LIBRARIES += identity/libwritten.a
+identity_libwritten_a_SOURCES = identity/written.c identity/written.h
+libwritten = identity/libwritten.a
+
 # Every run of make looks at the commit; the file changes only when the commit has.
 BUILT_SOURCES += identity/stamp.h
 CLEANFILES += identity/stamp.h

@@ -24,7 +24,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "identity/written.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/output/terminal.h"
 #include "pacemaker/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
 #include "tools/monitor/crm_mon.h"
@@ -327,6 +329,8 @@ int main(int argc, char **argv)
 {
     GMainLoop *loop;
 
+    written_require_at_exit(CRM_EX_IOERR);
+    terminal_guard();
     process_merge_freed_memory();
     tool_log_init("quorate-web-feed", 0);
     cib = cib_new();

@@ -17,11 +17,11 @@
 #include <unistd.h>
 
 #include "identity/identity.h"
+#include "identity/written.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/command/tool.h"
-
-#define STATE_DIR LOCALSTATEDIR "/lib/quorate-web"
+#include "pacemaker/common/text.h"
 
 static struct {
     char *address, *certificate, *key, *pages, *user;
@@ -35,9 +35,9 @@ static const GOptionEntry entries[] = {
     {"port", 'p', 0, G_OPTION_ARG_INT, &options.port, "Listen on this port (default: 7630)", "PORT"},
     {"certificate", 'c', 0, G_OPTION_ARG_FILENAME, &options.certificate,
      "Certificate and those that sign it, in PEM form\n"
-     "(default: " STATE_DIR "/certificate.pem, made at the first start)", "FILE"},
+     "(default: " WEB_STATE_DIR "/certificate.pem, made at the first start)", "FILE"},
     {"key", 'k', 0, G_OPTION_ARG_FILENAME, &options.key,
-     "Its private key (default: " STATE_DIR "/key.pem)", "FILE"},
+     "Its private key (default: " WEB_STATE_DIR "/key.pem)", "FILE"},
     {"pages", 0, 0, G_OPTION_ARG_FILENAME, &options.pages, "Where the page's files are", "FOLDER"},
     {"user", 'u', 0, G_OPTION_ARG_STRING, &options.user,
      "User as whom the process that speaks with browsers runs (default: quorate-web)", "NAME"},
@@ -127,6 +127,7 @@ int main(int argc, char **argv)
     int ends[2], status = 0;
     pid_t server;
 
+    written_require_at_exit(CRM_EX_IOERR);
     if (!parse(argc, argv)) {
         return CRM_EX_USAGE;
     }
@@ -143,8 +144,8 @@ int main(int argc, char **argv)
                                .pages = options.pages != NULL ? options.pages : WEB_PAGE_DIR};
     tool_log_init("quorate-web", 3);      /* notices on stderr, for the journal */
     log_notice("This is %s", quorate_identity);
-    if (!certificate_load(options.certificate != NULL ? options.certificate : STATE_DIR "/certificate.pem",
-                          options.key != NULL ? options.key : STATE_DIR "/key.pem",
+    if (!certificate_load(text_or(options.certificate, WEB_STATE_DIR "/certificate.pem"),
+                          text_or(options.key, WEB_STATE_DIR "/key.pem"),
                           options.certificate != NULL, &web.certificate, &web.key)) {
         return CRM_EX_CONFIG;
     }

@@ -17,6 +17,7 @@
 #include "corosync/engine/conf/conf_parse.h"
 #include "corosync/engine/conf/totem_conf.h"
 #include "corosync/net/net.h"
+#include "identity/written.h"
 
 #define EXIT_USAGE 2
 
@@ -65,6 +66,7 @@ int main(int argc, char **argv)
     bool finds_local = argc == 2 && strcmp(argv[1], "--local") == 0;
     char err[CONF_ERROR_MAX] = "out of memory";
 
+    written_require_at_exit(EXIT_FAILURE);
     if (argc > 1 && !finds_local) {
         (void)fprintf(stderr, "Usage: %s [--local] <FILE\nThis program is a part of quorate-check.\n",
                       argv[0]);

@@ -57,12 +57,12 @@ if HAVE_PREFIX_MAP
 corosync/engine/%.o: AM_CFLAGS += -fmacro-prefix-map=$(srcdir)/corosync/engine/=
 endif
 corosync_engine_corosync_LDADD = $(libidentity) $(libengineservices) $(libnet) $(libsynccore) $(SYSTEMD_LIBS) \
-	$(libfacts)
+	$(libfacts) $(libwritten)
 
 # corosync.conf as the daemon reads it, for quorate-check
 pcmkdaemon_PROGRAMS += corosync/engine/quorate-check-conf
 corosync_engine_quorate_check_conf_SOURCES = corosync/engine/conf_print.c
-corosync_engine_quorate_check_conf_LDADD = $(libnet)
+corosync_engine_quorate_check_conf_LDADD = $(libnet) $(libwritten)
 
 # unit, example configuration, defaults, log rotation; directories of state and configuration
 nodist_systemdsystemunit_DATA += corosync/engine/dist/corosync.service

@@ -19,6 +19,7 @@
 #include "corosync/net/net.h"
 #include "facts/facts.h"
 #include "identity/identity.h"
+#include "identity/written.h"
 
 #define DEFAULT_CONFIG SYSCONFDIR "/corosync/corosync.conf"
 #define DEFAULT_LOCK_FILE LOCALSTATEDIR "/run/corosync.pid"
@@ -156,6 +157,7 @@ static void parse_options(int argc, char **argv, bool *test)
             *test = true;
             break;
         case 'v':
+            written_check_at_exit(EXIT_FAILURE);
             version();
             exit(ENGINE_EXIT_OK);
         default:

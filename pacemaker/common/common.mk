@@ -16,6 +16,7 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/config/op_digest.c pacemaker/common/config/op_digest.h \
 	pacemaker/common/op_key.c pacemaker/common/op_key.h \
 	pacemaker/common/printable.c pacemaker/common/printable.h \
+	pacemaker/common/shell_words.c pacemaker/common/shell_words.h \
 	pacemaker/common/results.c pacemaker/common/results.h \
 	pacemaker/common/config/secrets.c pacemaker/common/config/secrets.h \
 	pacemaker/common/config/agent_output.c pacemaker/common/config/agent_output.h \
@@ -30,11 +31,6 @@ pacemaker_common_libpcmkpure_a_SOURCES = \
 	pacemaker/common/xml/xml_error.h \
 	pacemaker/common/xml/xml_text.c pacemaker/common/xml/xml_substitutes.h pacemaker/common/xml/xml_written.h
 libpcmkpure = pacemaker/common/libpcmkpure.a $(XML_LIBS) $(GLIB_LIBS) $(BZ2_LIBS)
-
-# For the tools of corosync, too
-noinst_LIBRARIES += pacemaker/common/libwritten.a
-pacemaker_common_libwritten_a_SOURCES = pacemaker/common/written.c pacemaker/common/written.h
-libwritten = pacemaker/common/libwritten.a
 
 noinst_LIBRARIES += pacemaker/common/libpcmkcommon.a
 pacemaker_common_libpcmkcommon_a_SOURCES = \
@@ -56,6 +52,7 @@ pacemaker_common_libpcmkcommon_a_SOURCES = \
 	pacemaker/common/output/output.c pacemaker/common/output/output.h \
 	pacemaker/common/output/output_private.h pacemaker/common/output/output_style.h \
 	pacemaker/common/output/output_list.c \
+	pacemaker/common/output/terminal.c pacemaker/common/output/terminal.h \
 	pacemaker/common/command/tool.c pacemaker/common/command/tool.h \
 	pacemaker/common/daemon/watchdog.c pacemaker/common/daemon/watchdog.h
 libpcmkcommon = pacemaker/common/libpcmkcommon.a $(libidentity) $(libwritten) $(libpcmkrules) $(QB_LIBS) \

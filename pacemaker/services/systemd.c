@@ -13,6 +13,7 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/shell_words.h"
 #include "pacemaker/services/systemd_bus.h"
 #include "pacemaker/services/systemd_dropin.h"
 #include "pacemaker/services/systemd_order.h"
@@ -540,13 +541,15 @@ static const survey_plan_t main_plan = {.questions = {ASK_KILL_MODE, ASK_MAIN_PI
 /* The drop-in may be unwritable, or overridden by one of the administrator's. The unit runs even so. */
 static void warn_of_settings(const unit_t *unit, bool lacks_order)
 {
+    g_autofree char *word = shell_word(unit->name);
+
     if (unit->restart[0] != '\0' && strcmp(unit->restart, "no") != 0) {
         log_warn("%s keeps Restart=%s, so the cluster may miss its failures: see 'systemctl cat %s'",
-                 unit->name, unit->restart, unit->name);
+                 unit->name, unit->restart, word);
     }
     if (lacks_order) {
         log_warn("%s lacks Before=pacemaker.service, so a shutdown of the host may stop it before the "
-                 "cluster does: see 'systemctl cat %s'", unit->name, unit->name);
+                 "cluster does: see 'systemctl cat %s'", unit->name, word);
     }
 }
 
@@ -704,8 +707,10 @@ static void warn_of_leftovers(const unit_t *unit)
     if (unit->processes_unknown) {
         log_warn("%s has stopped, but its processes could not be listed", unit->name);
     } else if (unit->processes->len > 0) {
+        g_autofree char *word = shell_word(unit->name);
+
         log_warn("%s has stopped, but %u of its processes remain, such as %u: see 'systemctl status %s'",
-                 unit->name, unit->processes->len, g_array_index(unit->processes, uint32_t, 0), unit->name);
+                 unit->name, unit->processes->len, g_array_index(unit->processes, uint32_t, 0), word);
     }
 }
 

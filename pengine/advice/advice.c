@@ -98,9 +98,9 @@ void advise(struct adviser *a, const char *id, const char *subject, const struct
     if (!g_hash_table_add(a->said, (gpointer)text)) {
         return;
     }
-    /* No tool opens a CIB that violates its schema, and a command that is shown changed would be another. */
+    /* No tool opens a CIB that violates its schema. */
     g_autofree char *command = remedy_command(remedy);
-    bool is_shown = a->foresight != NULL && remedy != NULL && is_printable(command, "");
+    bool is_shown = a->foresight != NULL && remedy != NULL;
     const char *effect = is_shown ? foresee(a->foresight, remedy) : NULL;
     g_autofree char *condition = is_shown ? remedy_condition(remedy) : NULL;
     struct advice *advice = g_new(struct advice, 1);

@@ -1,6 +1,7 @@
 /* Fencing that is off where data needs it, that cannot reach a node, or that both nodes win. */
 #include "pengine/advice/parts.h"
 
+#include "pacemaker/common/shell_words.h"
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/fence_devices.h"
 #include "stonithd/devices/self_fencing.h"
@@ -215,11 +216,13 @@ static void report_unreachable(struct adviser *a, fence_survey_t *survey, const 
                "No device can fence %s (%s): %s. Correct that, or add a device for it.", n->name,
                answer->why_not, outcome);
     } else if ((device = configured_device(a, n)) != NULL) {
+        g_autofree char *word = shell_word(device);
+
         advise(
             a, "node-without-device", n->name, NULL,
             "No device can fence %s: %s. %s is meant for it, but is disabled, banned from the other nodes, "
             "or in none of its complete fencing levels: see crm_resource --why -r %s.",
-            n->name, outcome, device, device);
+            n->name, outcome, device, word);
     } else {
         const struct remedy *remedy = NULL;
         const char *hint = misspelt_target(a, n->name, &remedy);

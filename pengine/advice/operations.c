@@ -2,6 +2,7 @@
 #include "pengine/advice/parts.h"
 
 #include "pacemaker/common/config/history_entry.h"
+#include "pacemaker/common/shell_words.h"
 
 /* An operation that took this part of its timeout is in danger. */
 #define NEAR_TIMEOUT_PERCENT 80

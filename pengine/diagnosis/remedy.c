@@ -4,32 +4,15 @@
 #include <glib.h>
 #include <string.h>
 
-#define PLAIN_IN_SHELL G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS "-_.:/@=,+%"
-
-static void add_word(GString *line, const char *word)
-{
-    bool plain = word[0] != '\0' && word[strspn(word, PLAIN_IN_SHELL)] == '\0';
-    g_autofree char *quoted = plain ? NULL : g_shell_quote(word);
-
-    g_string_append_printf(line, "%s%s", line->len > 0 ? " " : "", plain ? word : quoted);
-}
-
-char *shell_command(const char *const *words)
-{
-    GString *line = g_string_new(NULL);
-
-    for (; *words != NULL; words++) {
-        add_word(line, *words);
-    }
-    return g_string_free(line, FALSE);
-}
+#include "pacemaker/common/shell_words.h"
 
 /* before: words that need no quotes. Nothing is added without a value. */
 static void add(GString *line, const char *before, const char *value)
 {
     if (value != NULL) {
-        g_string_append_printf(line, " %s", before);
-        add_word(line, value);
+        g_autofree char *word = shell_word(value);
+
+        g_string_append_printf(line, " %s %s", before, word);
     }
 }
 

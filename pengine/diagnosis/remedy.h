@@ -42,8 +42,6 @@ char *remedy_command(const struct remedy *remedy);
 char *remedy_condition(const struct remedy *remedy);
 /* The cluster does not see what was started or stopped while it did not manage a resource. */
 #define AFTER_WORK_BY_HAND "all work by hand is over, and crm_resource --refresh has followed it"
-/* remedy_command() of a program and its arguments, which end with NULL. */
-char *shell_command(const char *const *words);
 /* Changes the CIB, a copy of the model's, as the command and the daemons would. */
 void remedy_apply(const struct remedy *remedy, xmlNode *cib, const pe_sched *model);
 

@@ -1,4 +1,5 @@
 /* The intents that begin and end a maintenance. The end takes the steps that doc/safety.md asks for. */
+#include "pacemaker/common/shell_words.h"
 #include "pengine/plan/parts.h"
 
 /* The id of a set that keeps a service in maintenance while the connections start. */
@@ -244,9 +245,11 @@ static void note_resources(plan_t *plan, xmlNode *parent)
         bool is_in_maintenance = setting_has(meta(element, "maintenance"), bool_true);
 
         if (is_in_maintenance || setting_has(meta(element, "is-managed"), is_not_true)) {
+            g_autofree char *word = shell_word(xml_id(element));
+
             plan_note(plan,
                       plan_text(plan, "%s stays %s. `quorate maintenance off %s` ends that.", xml_id(element),
-                                is_in_maintenance ? "in maintenance" : "unmanaged", xml_id(element)));
+                                is_in_maintenance ? "in maintenance" : "unmanaged", word));
         } else {
             note_resources(plan, element);
         }
@@ -262,9 +265,11 @@ static void note_others(plan_t *plan, const struct step *last)
         const pe_node *n = plan->model->nodes.v[i];
 
         if (bool_true(pe_attr(n, "maintenance"))) {
+            g_autofree char *word = shell_word(n->name);
+
             plan_note(plan,
                       plan_text(plan, "%s stays in maintenance. `quorate maintenance off %s` ends that.",
-                                n->name, n->name));
+                                n->name, word));
         }
     }
     note_resources(plan, xml_first(edited, "resources"));

@@ -1,5 +1,6 @@
 /* The probes before the end of a maintenance: which histories are erased, and what follows from those that
  * have to stay. */
+#include "pacemaker/common/shell_words.h"
 #include "pengine/plan/parts.h"
 
 /* A guest whose container is stopped can count as online, so that something is placed there. */
@@ -155,6 +156,7 @@ static bool judge_skipped(plan_t *plan, const struct play *usual, const struct p
     pe_sched *s = plan->model;
     const char *name = name_of(s, one->rsc), *service = pe_outer(one->rsc)->id, *node = one->node->name;
     const struct deed *rival = rival_of(plan, usual, one);
+    g_autofree char *word = shell_word(service);
 
     if (pe_top(one->rsc)->promotable && runs_with_old_parameters(s, one->rsc, one->node)) {
         plan_refuse(
@@ -163,7 +165,7 @@ static bool judge_skipped(plan_t *plan, const struct play *usual, const struct p
             "parameters have changed. Set them back, end the maintenance, and change them then. Or run "
             "`crm_resource --refresh --resource %s`, end the maintenance, and apply them with `quorate "
             "restart %s`.",
-            name, node, service, service);
+            name, node, word, word);
         return true;
     }
     if (rival != NULL) {
@@ -171,7 +173,7 @@ static bool judge_skipped(plan_t *plan, const struct play *usual, const struct p
             plan, OBSTACLE_NOT_PROBED, service, node,
             "The cluster would %s %s on %s without knowing its state on %s, where a probe would erase a "
             "failure. Run `quorate cleanup %s` first.",
-            rival->task, name, rival->node, node, service);
+            rival->task, name, rival->node, node, word);
     }
     return rival != NULL;
 }

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "pacemaker/common/shell_words.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pengine/model/pe.h"
 #include "stonithd/devices/device.h"
@@ -25,8 +26,9 @@ static xmlNode *add_risk(xmlNode *failure, const char *code, char *text, const c
 
 static void add_failed_device(const char *target, const char *id, xmlNode *failure)
 {
+    g_autofree char *word = shell_word(id);
     g_autofree char *remedy =
-        g_strdup_printf("When the device works again: crm_resource --cleanup -r %s", id);
+        g_strdup_printf("When the device works again: crm_resource --cleanup -r %s", word);
     char *text = g_strdup_printf("Fencing %s will probably fail: the device %s has failed, and %s has no "
                                  "other that works",
                                  target, id, target);

@@ -23,5 +23,5 @@ dist_adminmodule_DATA += tools/admin/quorate_admin/cluster.py tools/admin/quorat
 	tools/admin/quorate_admin/mistakes.py tools/admin/quorate_admin/ports.py \
 	tools/admin/quorate_admin/programs.py tools/admin/quorate_admin/verify.py
 dist_adminmodule_DATA += tools/admin/quorate_admin/failovers.py tools/admin/quorate_admin/release.py \
-	tools/admin/quorate_admin/sbd.py
+	tools/admin/quorate_admin/output.py tools/admin/quorate_admin/sbd.py
 TESTS += tests/unit/tools/test_check_input.py

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "identity/written.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/score.h"
@@ -216,6 +217,7 @@ static void remove_folder(const char *path)
 
 int main(int argc, char **argv)
 {
+    written_require_at_exit(CRM_EX_IOERR);
     opt.args.quiet_help = "Print only the errors";
     GOptionContext *context = tool_context(&opt.args, FORMATS, "AGENT", "Test an OCF resource agent", 'q');
     g_autoptr(GError) error = NULL;

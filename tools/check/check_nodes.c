@@ -10,10 +10,12 @@
 
 #include "cib/schema/schema.h"
 #include "pacemaker/common/config/alert_config.h"
+#include "identity/written.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/output/terminal.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/tls/tls_keys.h"
@@ -233,6 +235,8 @@ int main(int argc, char **argv)
     crm_exit_t status = CRM_EX_DATAERR;
     const char *path = NULL;
 
+    written_require_at_exit(CRM_EX_IOERR);
+    terminal_guard();
     if (argc < 1 || !parse_arguments(argv + 1, &path, nodes)) {
         return CRM_EX_USAGE;
     }
@@ -250,7 +254,7 @@ int main(int argc, char **argv)
                 path != NULL ? path : "the cluster's CIB", schema != NULL ? schema : "none");
     } else {
         describe(cib, schema, nodes);
-        status = fflush(stdout) == 0 && !ferror(stdout) ? CRM_EX_OK : CRM_EX_IOERR;
+        status = CRM_EX_OK;
     }
     schema_cleanup();
     return status;

@@ -6,6 +6,7 @@
 #include <glib.h>
 #include "cib/document/acl.h"
 #include "cib/document/env.h"
+#include "pacemaker/common/printable.h"
 
 #define NAMESPACE "http://clusterlabs.org/ns/pacemaker/access/"
 
@@ -50,12 +51,20 @@ static void indent(struct view *view, unsigned depth)
     }
 }
 
+/* With colors, the text bypasses the guard of the terminal. */
+static char *shown(const struct view *view, const char *text)
+{
+    return view->format == ACCESS_COLOR ? printable(text, "\t\n") : g_strdup(text);
+}
+
 /* Attributes as an XML serialiser for people writes them: only what must be escaped is. */
 static void add_attributes(struct view *view, const xmlNode *node)
 {
     for (const xmlAttr *attr = node->properties; attr != NULL; attr = attr->next) {
+        g_autofree char *value = shown(view, attr_value(attr));
+
         g_string_append_printf(view->text, " %s=\"", attr_name(attr));
-        for (const char *c = attr_value(attr); *c != '\0'; c++) {
+        for (const char *c = value; *c != '\0'; c++) {
             switch (*c) {
             case '&': g_string_append(view->text, "&amp;"); break;
             case '<': g_string_append(view->text, "&lt;"); break;
@@ -80,8 +89,10 @@ static void add_declarations(struct view *view)
 
 static void add_comment(struct view *view, const xmlNode *node, unsigned depth)
 {
+    g_autofree char *text = shown(view, (const char *)node->content);
+
     indent(view, depth);
-    g_string_append_printf(view->text, "<!--%s-->\n", (const char *)node->content);
+    g_string_append_printf(view->text, "<!--%s-->\n", text);
 }
 
 /* The line that tells where other rights begin. */

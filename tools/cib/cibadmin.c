@@ -13,13 +13,14 @@
 #include "cib/cib_client.h"
 #include "cib/schema/schema.h"
 #include "cib/document/version.h"
+#include "identity/written.h"
 #include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/output/terminal.h"
 #include "pacemaker/common/xml/input.h"
 #include "pacemaker/common/output/output.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/written.h"
 #include "pacemaker/common/xml/xml.h"
 #include "tools/cib/access_view.h"
 #include "tools/cib/print.h"
@@ -390,7 +391,11 @@ static void print_access(const struct settings *settings, xmlNode *output)
 {
     char *text = access_view(output, settings->user, settings->access);
 
-    out_xml_block(settings->out, "output", text);
+    if (settings->access == ACCESS_COLOR && settings->out->kind == OUTPUT_TEXT) {
+        terminal_steer(settings->out->dest, text);
+    } else {
+        out_xml_block(settings->out, "output", text);
+    }
     g_free(text);
 }
 
@@ -611,6 +616,7 @@ int main(int argc, char **argv)
 
     process_merge_freed_memory();
     written_check_at_exit(CRM_EX_IOERR);
+    terminal_guard();
     parse_options(&settings, argc, argv);
     tool_log_init("cibadmin", settings.args.verbosity);
     settings.out = tool_output(&settings.args, "text,xml");

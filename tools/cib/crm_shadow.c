@@ -14,12 +14,13 @@
 #include "cib/cib_client.h"
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
+#include "identity/written.h"
 #include "pacemaker/common/daemon/new_file.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/output/output.h"
+#include "pacemaker/common/output/terminal.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/written.h"
 #include "pacemaker/common/xml/xml.h"
 #include "tools/cib/patch_text.h"
 #include "tools/cib/print.h"
@@ -500,6 +501,7 @@ int main(int argc, char **argv)
     crm_exit_t status;
 
     written_check_at_exit(CRM_EX_IOERR);
+    terminal_guard();
     parse_options(&settings, argc, argv);
     tool_log_init("crm_shadow", settings.args.verbosity);
     settings.out = tool_output(&settings.args, "text,xml");

@@ -12,6 +12,7 @@
 #include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/score.h"
+#include "pacemaker/common/shell_words.h"
 #include "pacemaker/common/table_order.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/xml/xml.h"
@@ -468,6 +469,8 @@ static void warn_before_grant(const struct site *site)
 
 static void warn_before_revoke(const struct site *site)
 {
+    g_autofree char *word = shell_word(opt.ticket);
+
     print_objection(site->out,
                     "Without '%s', the resources that depend on it follow their loss-policy, which may fence "
                     "nodes.\n\n"
@@ -476,7 +479,7 @@ static void warn_before_revoke(const struct site *site)
                     "To stop or demote them first, without fencing:\n"
                     "crm_ticket --ticket %s --standby\n\n"
                     "To revoke the ticket now, add --force.",
-                    opt.ticket, opt.ticket, opt.ticket);
+                    opt.ticket, word, word);
 }
 
 static crm_exit_t clean_up(const struct site *site)

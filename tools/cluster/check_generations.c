@@ -10,8 +10,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
+#include "identity/written.h"
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/daemon/local_time.h"
+#include "pacemaker/common/output/terminal.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
@@ -318,6 +320,8 @@ int main(int argc, char **argv)
     XML_AUTO xmlNode *cib = NULL;
     struct cluster c = {0};
 
+    written_require_at_exit(CRM_EX_IOERR);
+    terminal_guard();
     if (argc > 2 || (argc == 2 && argv[1][0] == '-')) {
         fprintf(stderr, "Usage: %s [CIB-FILE]\nThis program is a part of quorate-check.\n", argv[0]);
         return CRM_EX_USAGE;

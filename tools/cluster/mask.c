@@ -9,6 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "identity/written.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
@@ -387,7 +388,7 @@ static bool filter(const struct mask *m)
         print_masked(m, line);
     }
     free(line);
-    return feof(stdin) && fflush(stdout) == 0 && !ferror(stdout);
+    return feof(stdin);
 }
 
 int main(int argc, char **argv)
@@ -397,6 +398,7 @@ int main(int argc, char **argv)
     g_autofree char *whole_name = g_strdup_printf("^(%s)$", argc == 4 ? argv[3] : "");
     g_autoptr(GError) error = NULL;
 
+    written_require_at_exit(CRM_EX_IOERR);
     if (argc != 4 || (!same_text(argv[1], "log") && !same_text(argv[1], "settings"))) {
         g_printerr("usage: quorate-mask log|settings KNOWN PATTERN <TEXT\n");
         return CRM_EX_USAGE;

@@ -16,7 +16,7 @@
 #include <corosync/cmap.h>
 
 #include "corosync/common/nodes.h"
-#include "pacemaker/common/written.h"
+#include "identity/written.h"
 #include "tools/corosync/cfgtool_reload.h"
 #include "tools/corosync/corosync_number.h"
 

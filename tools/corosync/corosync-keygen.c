@@ -13,6 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "identity/written.h"
 #include "tools/corosync/corosync_number.h"
 
 #define KEY_FILE SYSCONFDIR "/corosync/authkey"
@@ -114,6 +115,7 @@ int main(int argc, char **argv)
     uint8_t key[KEY_MAX];
     int option;
 
+    written_check_at_exit(EXIT_FAILURE);
     while ((option = getopt_long(argc, argv, "k:r:s:lh", options, NULL)) != -1) {
         switch (option) {
         case 'k':

@@ -21,7 +21,7 @@
 
 #include "corosync/common/nodes.h"
 #include "identity/identity.h"
-#include "pacemaker/common/written.h"
+#include "identity/written.h"
 #include "tools/corosync/corosync_number.h"
 
 #define NAME_MAX_LEN 1024

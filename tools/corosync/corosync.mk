@@ -15,6 +15,7 @@ tools_corosync_cpgtool_LDADD = $(libwritten) corosync/client/libcpg.la corosync/
 	corosync/client/libcorosync_common.la
 
 tools_corosync_keygen_SOURCES = tools/corosync/corosync-keygen.c tools/corosync/corosync_number.h
+tools_corosync_keygen_LDADD = $(libwritten)
 
 tools_corosync_quorumtool_SOURCES = tools/corosync/corosync-quorumtool.c tools/corosync/corosync_number.h
 tools_corosync_quorumtool_LDADD = $(libidentity) $(libwritten) corosync/client/libquorum.la \

@@ -7,6 +7,7 @@
 #include <time.h>
 
 #include "cib/cib_client.h"
+#include "identity/written.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/iso8601.h"
@@ -218,6 +219,7 @@ static const char notes[] =
 
 int main(int argc, char **argv)
 {
+    written_require_at_exit(CRM_EX_IOERR);
     GOptionContext *context =
         tool_context(&opt.args, FORMATS, NULL, "List incidents and changes of the configuration", 0);
     crm_exit_t status;

@@ -3,6 +3,7 @@
 #include "tools/incidents/trouble.h"
 
 #include "pacemaker/common/config/agent_output.h"
+#include "pacemaker/common/shell_words.h"
 #include "pacemaker/common/text.h"
 
 /* The attributes "kind", "fact" (or NULL) and "text" (to g_free()). */
@@ -78,12 +79,15 @@ static struct wording say_fact(const struct node_fact *fact, const char *node, c
 
 static struct wording say_hint(const struct trouble *t, const char *node)
 {
+    g_autofree char *unit = NULL;
+
     switch (t->kind) {
     case HINT_FOUND:
-        return t->event->unit != NULL
+        unit = t->event->unit != NULL ? shell_word(t->event->unit) : NULL;
+        return unit != NULL
                    ? say("hint", "found",
                          FOUND "run \"systemctl is-enabled %s\" there, to see whether it starts at boot",
-                         t->resource, node, t->event->unit)
+                         t->resource, node, unit)
                    : say("hint", "found", FOUND "check whether something outside the cluster starts it there",
                          t->resource, node);
     case HINT_ON_FAIL:

@@ -15,6 +15,7 @@
 
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/iso8601.h"
+#include "pacemaker/common/output/terminal.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
@@ -457,7 +458,8 @@ static void redraw(void)
         char *text = render();
 
         if (options.no_ncurses) {
-            printf("\033[H\033[2J%s", text);
+            terminal_steer(stdout, "\033[H\033[2J");
+            fputs(text, stdout);
             fflush(stdout);
         } else {
             mon_screen_draw(text);

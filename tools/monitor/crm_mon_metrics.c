@@ -10,7 +10,6 @@
 #include "cib/schema/schema.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/new_file.h"
-#include "pacemaker/common/written.h"
 #include "tools/metrics/metrics.h"
 
 /* A device or a pipe cannot be replaced, and a link stays one. */

@@ -3,11 +3,22 @@
 #include "tools/monitor/crm_mon.h"
 
 #include <curses.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
+
+#include "pacemaker/common/printable.h"
+#include "pacemaker/common/text.h"
 
 void mon_screen_open(void)
 {
-    initscr();
+    /* curses needs the descriptor, which terminal_guard() hides */
+    FILE *terminal = fdopen(STDOUT_FILENO, "w");
+
+    if (terminal == NULL || newterm(NULL, terminal, stdin) == NULL) {
+        fprintf(stderr, "Error opening terminal: %s.\n", text_or(getenv("TERM"), "unknown"));
+        exit(EXIT_FAILURE);
+    }
     cbreak();
     noecho();
     nodelay(stdscr, TRUE);
@@ -24,8 +35,10 @@ void mon_screen_close(void)
 
 void mon_screen_draw(const char *text)
 {
+    g_autofree char *shown = printable(text, "\t\n");
     int row = 0;
 
+    text = shown;
     erase();
     while (*text != '\0' && row < LINES) {
         size_t length = strcspn(text, "\n");

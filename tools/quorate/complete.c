@@ -5,10 +5,21 @@
 
 #include <stdio.h>
 
+#include "pacemaker/common/printable.h"
+#include "pacemaker/common/shell_words.h"
+
+/* The shell puts an offer on the command line as it is, after any quote that is open. So a quote is only
+ * continued if an offer has begun it. Within $'...' even that fails, so a word that needs it is left out. */
 static void offer(const char *typed, const char *word)
 {
-    if (word != NULL && g_str_has_prefix(word, typed)) {
-        puts(word);
+    if (word == NULL || !is_printable(word, "")) {
+        return;
+    }
+    g_autofree char *quoted = shell_word(word);
+    bool is_quoting = strpbrk(typed, "'\"\\") != NULL;
+
+    if (g_str_has_prefix(is_quoting ? quoted : word, typed)) {
+        puts(quoted);
     }
 }
 

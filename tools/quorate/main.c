@@ -8,8 +8,10 @@
 
 #include "identity/identity.h"
 #include "identity/nearest_name.h"
+#include "identity/written.h"
 #include "pacemaker/common/command/tool.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/output/terminal.h"
 
 static char *timeout_text;
 
@@ -219,13 +221,9 @@ static int run(int argc, char **argv)
 
 int main(int argc, char **argv)
 {
+    written_require_at_exit(CRM_EX_IOERR);
+    terminal_guard();
     process_merge_freed_memory();
     tool_plain_help();
-    int status = run(argc, argv);
-
-    if (fflush(stdout) != 0 && errno != EPIPE && status == QUORATE_DONE) {
-        fprintf(stderr, "quorate: The output cannot be written: %s\n", g_strerror(errno));
-        return CRM_EX_IOERR;
-    }
-    return status;
+    return run(argc, argv);
 }

@@ -7,6 +7,7 @@
 #include "cib/schema/schema.h"
 #include "pacemaker/common/command/keep.h"
 #include "pacemaker/common/daemon/local_time.h"
+#include "pacemaker/common/shell_words.h"
 #include "pengine/summary.h"
 
 struct view {
@@ -35,11 +36,13 @@ static void add_temporary(struct view *v, const xmlNode *parent)
         struct iso_time end;
 
         if (text != NULL && iso_parse(text, &v->s->now, &end) && iso_epoch(&end) > v->s->now.epoch) {
+            g_autofree char *word = shell_word(text_or(resource, ""));
+
             g_ptr_array_add(
                 v->problems,
                 g_strdup_printf("%s is held by %s, which expires at %s. If no command is at work on "
                                 "it, run: quorate clear %s",
-                                resource, xml_id(element), text, resource));
+                                resource, xml_id(element), text, word));
         }
     }
 }
@@ -48,12 +51,13 @@ static void add_temporary(struct view *v, const xmlNode *parent)
 static char *recovered_text(const struct diagnosis_finding *f)
 {
     const struct diagnosis_failure *latest = &f->failures[0];
+    g_autofree char *word = shell_word(f->subject);
 
     for (size_t i = 1; i < f->n_failures; i++) {
         latest = f->failures[i].at > latest->at ? &f->failures[i] : latest;
     }
     return g_strdup_printf("%s has failed earlier: %s. To erase that, run: quorate cleanup %s", f->subject,
-                           latest->text, f->subject);
+                           latest->text, word);
 }
 
 static void collect(struct view *v)

@@ -6,18 +6,17 @@
 
 #include "cib/document/compare.h"
 #include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/printable.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/shell_words.h"
 #include "tools/configuration/delta.h"
 #include "tools/configuration/undo.h"
 
 /* Such as "move db alpha". */
 static char *command_of(const struct invocation *call)
 {
-    g_autofree char *words = g_strjoinv(" ", call->words);
-    g_autofree char *command = g_strjoin(" ", call->subcommand->name, words, NULL);
+    g_autofree char *words = shell_command((const char *const *)call->words);
 
-    return printable(g_strchomp(command), "");
+    return g_strchomp(g_strjoin(" ", call->subcommand->name, words, NULL));
 }
 
 /* Others can write between two steps of a command. So its own writes are added up, on a copy of the

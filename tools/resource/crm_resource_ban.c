@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "cib/schema/schema.h"
+#include "pacemaker/common/shell_words.h"
 #include "pengine/plan/cli_constraints.h"
 
 /* --lifetime, which has been checked, as the time it ends. */
@@ -247,8 +248,9 @@ static void suggest_switchover(struct res *r)
     const pe_rsc *outer = pe_outer(r->rsc);
 
     if (is_promotable_bundle(outer)) {
-        out_err_more(r->out, "To move the promoted role to another host, type: quorate switchover %s",
-                     outer->id);
+        g_autofree char *word = shell_word(outer->id);
+
+        out_err_more(r->out, "To move the promoted role to another host, type: quorate switchover %s", word);
     }
 }
 

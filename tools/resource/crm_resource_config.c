@@ -67,7 +67,7 @@ crm_exit_t res_cmd_get_parameter(struct res *r)
         return CRM_EX_OK;
     }
     out_list_begin(r->out, NULL, NULL, "Attributes");
-    out_list_item(r->out, name, "%s", value);
+    out_list_value(r->out, name, value);
     out_list_end(r->out);
     return CRM_EX_OK;
 }
@@ -452,7 +452,7 @@ crm_exit_t res_cmd_get_property(struct res *r)
     }
     if (r->out->kind == OUTPUT_XML) {
         out_list_begin(r->out, NULL, NULL, "properties");
-        out_list_item(r->out, r->o.argument, "%s", value);
+        out_list_value(r->out, r->o.argument, value);
         out_list_end(r->out);
     } else {
         out_indented(r->out, "%s\n", value);

@@ -225,7 +225,7 @@ static void print_places(struct res *r, const GPtrArray *places, bool promoted, 
 
             xmlNodeSetContent(x, (const xmlChar *)node->name);
         } else if (r->out->quiet) {
-            out_list_item(r->out, NULL, "%s", node->name);
+            out_list_value(r->out, NULL, node->name);
         } else {
             out_list_item(r->out, NULL, "resource %s is running on: %s%s", name, node->name,
                           promoted ? " Promoted" : "");

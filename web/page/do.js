@@ -13,8 +13,13 @@ export function remedies(list) {
     return list.length > 0 && h("ul.remedies", list.map(remedy => h("li", h("span.soft", (remedy.when ?? "To change that") + (remedy.effect ? ` (this ${remedy.effect}): ` : ": ")), commandCode(remedy.command))));
 }
 
-/** One word for a shell. */
-export const quoted = text => /^[\w.=-]+$/.test(text) ? text : "'" + text.replaceAll("'", "'\\''") + "'";
+const inOctal = text => [...new TextEncoder().encode(text)].map(byte => "\\" + byte.toString(8).padStart(3, "0")).join("");
+
+/** One word for a shell, without a control character. */
+export function quoted(text) {
+    if (/\p{Cc}/u.test(text)) return "$'" + text.replace(/[\p{Cc}'\\]/gu, inOctal) + "'";
+    return /^[\w.=-]+$/.test(text) ? text : "'" + text.replaceAll("'", "'\\''") + "'";
+}
 
 /** A button for a change. words: a subcommand of quorate and its arguments; choice: {label, values} for one more. */
 export function offer(title, subject, words, choice) {

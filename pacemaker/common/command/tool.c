@@ -8,9 +8,10 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include "identity/written.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/log.h"
-#include "pacemaker/common/written.h"
+#include "pacemaker/common/output/terminal.h"
 
 static char *format_help;               /* GLib keeps pointers to the texts of entries */
 static struct tool_args *parsing;       /* GOption callbacks get no data from entries of the main group */
@@ -100,6 +101,7 @@ GOptionContext *tool_context(struct tool_args *args, const char *formats, const 
     process_merge_freed_memory();
     tool_plain_help();
     written_check_at_exit(CRM_EX_IOERR);
+    terminal_guard();
     g_option_context_set_summary(context, summary);
     g_option_context_add_main_entries(context, common, NULL);
     if (quiet_short != 0) {

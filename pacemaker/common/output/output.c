@@ -11,10 +11,11 @@
 #include <string.h>
 #include <unistd.h>
 #include "identity/identity.h"
+#include "identity/written.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/output/output_private.h"
 #include "pacemaker/common/output/output_style.h"
-#include "pacemaker/common/written.h"
+#include "pacemaker/common/output/terminal.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/xml/xml_substitutes.h"
 
@@ -111,6 +112,7 @@ output_t *output_new(const char *format, const char *allowed, const char *file, 
             *rc = -errno;
             return NULL;
         }
+        dest = terminal_guarded(dest);
     }
     output_t *out = g_new0(output_t, 1);
 

@@ -59,6 +59,8 @@ void out_list_begin(output_t *out, const char *singular, const char *plural, con
 /* name may be NULL. text: "name: text"; xml: <item name=>text</item>; html: <li>. */
 void out_list_item(output_t *out, const char *name, const char *fmt, ...)
     __attribute__((format(printf, 3, 4)));
+/* An item that a script asks for, such as the value of a parameter. Its control characters stay. */
+void out_list_value(output_t *out, const char *name, const char *text);
 void out_list_increment(output_t *out);     /* count an entry that was printed by other means */
 void out_list_end(output_t *out);
 

@@ -118,18 +118,11 @@ static void item_text(output_t *out, const char *name, const char *text)
     if (out->fancy && name != NULL) {       /* plain lists leave names out */
         fprintf(out->dest, "%s: ", name);
     }
-    g_autofree char *shown = printable(text, "\t\n");
-
-    fprintf(out->dest, "%s\n", shown);
+    fprintf(out->dest, "%s\n", text);
 }
 
-void out_list_item(output_t *out, const char *name, const char *fmt, ...)
+void out_list_value(output_t *out, const char *name, const char *text)
 {
-    va_list args;
-
-    va_start(args, fmt);
-    char *text = g_strdup_vprintf(fmt, args);
-    va_end(args);
     if (out->kind == OUTPUT_TEXT) {
         item_text(out, name, text);
     } else if (out->kind == OUTPUT_XML) {
@@ -143,8 +136,20 @@ void out_list_item(output_t *out, const char *name, const char *fmt, ...)
         out_html(out, "li", NULL, NULL, line);
         g_free(line);
     }
-    g_free(text);
     out_list_increment(out);
+}
+
+void out_list_item(output_t *out, const char *name, const char *fmt, ...)
+{
+    va_list args;
+
+    va_start(args, fmt);
+    g_autofree char *text = g_strdup_vprintf(fmt, args);
+    va_end(args);
+    /* also in a pipe, which may lead to a pager or to grep */
+    g_autofree char *shown = out->kind == OUTPUT_TEXT ? printable(text, "\t\n") : NULL;
+
+    out_list_value(out, name, shown != NULL ? shown : text);
 }
 
 xmlNode *out_html_item(output_t *out)

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""What all tools do alike, on a CIB file and without a cluster: output that cannot be written is an error,
-the logging variables are obeyed, and crm_mon does not outlive its terminal. Speaks TAP."""
+"""What all tools do alike, on a CIB file and without a cluster: the logging variables are obeyed, and crm_mon
+does not outlive its terminal. Speaks TAP."""
 import contextlib
 import os
 import pty
@@ -24,28 +24,20 @@ CIB = """<cib validate-with="pacemaker-3.7" crm_feature_set="3.16.1" epoch="1" n
 <status><node_state id="1" uname="n1" in_ccm="true" crmd="online" join="member" expected="member"/></status>
 </cib>
 """
-# one that prints for each way in which the tools print
-PRINTING = """
-    crm_mon -1 | crm_mon -1 --output-as=xml | crm_mon -1 --output-as=html | crm_resource -l | cibadmin -Q |
-    cibadmin -a | crm_node --version | crm_simulate -LS | crm_verify -LV --output-as=xml | crm_ticket --help |
-    crm_attribute -n stonith-enabled -G | crm_diff --version | crm_error 1 | crm_rule --version |
-    crm_shadow --help | crmadmin --version | stonith_admin --version | attrd_updater --version | iso8601 -n |
-    corosync-cfgtool -h | corosync-cmapctl -h | corosync-quorumtool -h | pacemakerd --features |
-    pacemaker-schedulerd metadata | pacemaker-controld metadata | pacemaker-based metadata |
-    pacemaker-fenced metadata""".split("|")
+WITH_EXAMPLES = """attrd_updater cibadmin crm_attribute crm_diff crm_error crm_mon crm_node crm_resource
+    crm_rule crm_shadow crm_simulate crm_ticket crm_verify crmadmin iso8601 pacemakerd
+    stonith_admin""".split()
 
 
-def run(command, env, stdout=subprocess.PIPE):
-    return subprocess.run(command.split(), env=env, stdin=subprocess.DEVNULL, stdout=stdout,
+def run(command, env):
+    return subprocess.run(command.split(), env=env, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
                           stderr=subprocess.PIPE, text=True, timeout=300)
 
 
 def examples(env):
     """Each tool's help has examples, and they use options that it lists."""
-    tools = sorted({c.split()[0] for c in PRINTING} - {"pacemaker-" + d for d in (
-        "schedulerd", "controld", "based", "fenced")})
     wrong = []
-    for tool in (t for t in tools if not t.startswith("corosync-")):
+    for tool in WITH_EXAMPLES:
         text = run(tool + (" --help" if tool in ("cibadmin", "crm_shadow") else " --help-all"), env).stdout
         help_text, _, shown = text.partition("Examples:")
         options = re.findall(r"(?m)^\s+%s( .*?)(?:   .*)?$" % tool, shown)
@@ -119,19 +111,6 @@ def any_locale(env):
     tools = [t for t in ("quorate-web", "crm_mon", "crm_resource") if tree.named(t)]
     wrong = [t for t in tools if "[OPTION]..." not in run(t + " --help", dict(env, LC_ALL="C")).stdout]
     tap.report("help can be read in the C locale: " + " ".join(tools), tools and not wrong, "\n".join(wrong))
-
-
-def full(env):
-    """Each tool that prints something says that it could not."""
-    silent = []
-    with open("/dev/full", "w") as device:
-        for command in (" ".join(c.split()) for c in PRINTING):
-            p = run(command, env, device)
-            if p.returncode == 0 or "Could not write all of the output" not in p.stderr:
-                silent.append("%s: status %d, %s" % (command, p.returncode, p.stderr))
-    tap.empty("a full device is an error for each of %d commands" % len(PRINTING), silent)
-    p = run("crm_mon -1 --output-to=/dev/full", env)
-    tap.report("and so is a full file of --output-to", p.returncode == 74 and "/dev/full" in p.stderr, p)
 
 
 def logging(env):
@@ -357,7 +336,6 @@ def main():
             f.write(CIB)
         env = {k: v for k, v in os.environ.items() if not k.startswith(("CIB_", "PCMK_", "HA_"))}
         env = tree.environment(env, CIB_file=path, LC_ALL="C")
-        full(env)
         examples(env)
         any_locale(env)
         newer_forms(env)

@@ -291,7 +291,7 @@ def check_resources(nodes: Nodes) -> Iterator[Finding]:
             if problem.kind == "unit-enabled":
                 yield Finding("unit-enabled", rsc, f"The unit {words} of {rsc} is enabled on {name}: systemd "
                               "starts it at boot, and it then runs twice.",
-                              shlex.join(["ssh", name, "systemctl", "disable", words]))
+                              shlex.join(["ssh", name, "systemctl", "disable", shlex.quote(words)]))
             elif problem.kind in REJECTIONS:        # in the facts of releases 0.4 and 0.5
                 yield rejection(problem, f" on {name}")
             else:

@@ -3,6 +3,7 @@
 Whatever cannot be undone follows look() at once: a standby, the command, a reboot and a fencing."""
 import contextlib
 import secrets
+import shlex
 import time
 from typing import Iterator, Optional
 
@@ -275,7 +276,8 @@ class Steps:
             self.say("left alone, since its unit ran here outside the cluster before the job: "
                      f"{view.listed(own)}")
         return [f"{name} is ACTIVE on {self.node} in its standby, so it may RUN TWICE. The cluster does not "
-                f"probe it there and will not stop it: run `systemctl stop {units[name]}` on {self.node}"
+                f"probe it there and will not stop it: run `systemctl stop {shlex.quote(units[name])}` on "
+                f"{self.node}"
                 for name in sorted(set(units) - own)]
 
     def newly_found(self) -> set[str]:

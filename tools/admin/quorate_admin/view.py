@@ -1,6 +1,7 @@
 """The cluster as the roll sees and changes it, through the tools of this node."""
 import collections
 import re
+import shlex
 import time
 import xml.etree.ElementTree as ET
 from typing import Callable, NamedTuple, Optional
@@ -30,7 +31,7 @@ def placed(pairs: set[tuple[str, str]]) -> str:
 def tool(*command: str, timeout: Optional[float] = 120) -> str:
     ran = system.run(*command, timeout=timeout)
     if ran.status != 0:
-        raise Surprise(f"`{' '.join(command)[:200]}` failed: {ran.last_line() or ran.status}")
+        raise Surprise(f"`{shlex.join(command)[:200]}` failed: {ran.last_line() or ran.status}")
     return ran.out
 
 
@@ -202,7 +203,7 @@ def attribute(*which: str) -> Optional[str]:
     if ran.status == NO_SUCH_OBJECT:
         return None
     if ran.status != 0:
-        raise Surprise(f"`crm_attribute {' '.join(which)} --query` failed: {ran.last_line() or ran.status}")
+        raise Surprise(f"`crm_attribute {shlex.join(which)} --query` failed: {ran.last_line() or ran.status}")
     return ran.out.strip()
 
 
