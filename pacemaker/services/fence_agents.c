@@ -214,15 +214,30 @@ static gint compare_names(gconstpointer a, gconstpointer b)
     return order != 0 ? order : strcmp(a, b);
 }
 
-static void append_lines(GString *text, GHashTable *lines)
+/* The lines have no quoting, so what follows a line break would be another parameter, such as the plug. The
+ * message leaves the value out, which may be a password. */
+static bool append_line(GString *text, const char *name, const char *value, char **refusal)
 {
-    GList *names = g_list_sort(g_hash_table_get_keys(lines), compare_names);
+    if (strpbrk(name, "\r\n") != NULL || strpbrk(value, "\r\n") != NULL) {
+        g_autofree char *shown = g_strescape(name, NULL);
 
-    for (GList *item = names; item != NULL; item = item->next) {
-        g_string_append_printf(text, "%s=%s\n", (char *)item->data,
-                               (char *)g_hash_table_lookup(lines, item->data));
+        *refusal = g_strdup_printf("The fence agent's parameter %s has a line break", shown);
+        return false;
     }
-    g_list_free(names);
+    g_string_append_printf(text, "%s=%s\n", name, value);
+    return true;
+}
+
+static bool append_lines(GString *text, GHashTable *lines, char **refusal)
+{
+    g_autoptr(GList) names = g_list_sort(g_hash_table_get_keys(lines), compare_names);
+
+    for (const GList *item = names; item != NULL; item = item->next) {
+        if (!append_line(text, item->data, g_hash_table_lookup(lines, item->data), refusal)) {
+            return false;
+        }
+    }
+    return true;
 }
 
 /* The parameters for the agent; the strings are those of params. */
@@ -247,7 +262,7 @@ static GHashTable *agent_params(GHashTable *params)
  * fencer's that followed the configured one would fence another machine. So the fencer supplies no option
  * that is configured under any name in the metadata. Its lines also come first, which protects the configured
  * value when the metadata is unknown or omits a name. */
-char *fence_agent_input(const fence_call_t *call)
+char *fence_agent_input(const fence_call_t *call, char **refusal)
 {
     g_autoptr(GHashTable) supplied = g_hash_table_new(g_str_hash, g_str_equal);
     g_autoptr(GHashTable) configured = agent_params(call->params);
@@ -270,10 +285,10 @@ char *fence_agent_input(const fence_call_t *call)
                    call->alias != NULL ? call->alias : call->target);
         }
     }
-    g_string_append_printf(text, "action=%s\n", own_action != NULL ? own_action : call->action);
-    append_lines(text, supplied);
-    append_lines(text, configured);
-    return g_string_free(text, FALSE);
+    bool is_whole = append_line(text, "action", own_action != NULL ? own_action : call->action, refusal) &&
+                    append_lines(text, supplied, refusal) && append_lines(text, configured, refusal);
+
+    return g_string_free(text, !is_whole);
 }
 
 /* ---- running one without a main loop ---- */
@@ -466,10 +481,13 @@ int fence_agent_validate(const char *rsc_id, const char *agent, GHashTable *para
     XML_AUTO xmlNode *metadata = read_metadata(agent, timeout_s);
     fence_call_t call = {
         .agent = agent, .metadata = metadata, .action = VALIDATE_ACTION, .target = "node1", .params = params};
-    char *input = fence_agent_input(&call);
-    int rc = run_agent(agent, input, timeout_s, &run);
+    g_autofree char *refusal = NULL;
+    g_autofree char *input = fence_agent_input(&call, &refusal);
+    int rc = input != NULL ? run_agent(agent, input, timeout_s, &run) : -EINVAL;
 
-    g_free(input);
+    if (input == NULL) {
+        run.err = g_strconcat(refusal, "\n", NULL);
+    }
     if (rc == 0 && (run.signo != 0 || run.exit_status != 0)) {
         rc = -PCMK_ERR_GENERIC;
     }

@@ -40,8 +40,9 @@ typedef struct {
 
 /* What a device's parameters give its agent in the place of that action, or NULL. */
 const char *fence_agent_own_action(GHashTable *params, const char *action);
-/* What the agent reads on stdin: "name=value" lines. g_free(). */
-char *fence_agent_input(const fence_call_t *call);
+/* What the agent reads on stdin: "name=value" lines. NULL: the agent must not run, and *refusal says why.
+ * g_free() either. */
+char *fence_agent_input(const fence_call_t *call, char **refusal);
 /* The name that the metadata (may be NULL) has for a parameter in the place of a deprecated one. */
 const char *fence_agent_current_name(const xmlNode *metadata, const char *name);
 

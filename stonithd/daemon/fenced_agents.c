@@ -97,7 +97,14 @@ static void set_not_started(fence_result_t *failure, const char *path, int error
 
 bool fenced_run_agent(void *arg, const fencer_run_t *run, fence_result_t *failure)
 {
-    g_autofree char *input = fence_agent_input(&run->call);
+    g_autofree char *refusal = NULL;
+    g_autofree char *input = fence_agent_input(&run->call, &refusal);
+
+    if (input == NULL) {
+        log_err("Not running '%s' of %s: %s", run->call.action, run->device->id, refusal);
+        fence_result_set(failure, CRM_EX_ERROR, EXEC_ERROR, refusal);
+        return false;
+    }
     g_autofree char *path = fence_agent_path(run->call.agent);
     const proc_spec_t spec = {
         .name = run->call.agent,

@@ -108,13 +108,15 @@ static void add_question(json_t *parent, struct cluster *c, const device_t *devi
                                .alias = device_alias(device, target),
                                .nodeid = device->wants_nodeid ? cib_node_id(c->s->cib, target) : 0,
                                .params = device->params};
-    g_autofree char *input = fence_agent_input(&call);
-    g_autofree char *machine = machine_of(device, input, call.metadata);
+    g_autofree char *refusal = NULL;
+    g_autofree char *input = fence_agent_input(&call, &refusal);
+    g_autofree char *machine = input != NULL ? machine_of(device, input, call.metadata) : NULL;
 
     json_t *item = put(parent, NULL, json_object());
     put_text(item, "target", name_as_given(c, target));
     put(item, "is_listed", json_boolean(is_listed(device)));
     put_text(item, "input", input);
+    put_text(item, "refusal", refusal);
     put_text(item, "machine", machine);
 }
 

@@ -31,7 +31,8 @@ static void expect_input(const char *declared, const char *action, const char *c
     }
     fence_call_t call = {
         .agent = "fence_x", .metadata = metadata, .action = action, .target = "n1", .params = params};
-    g_autofree char *input = fence_agent_input(&call);
+    g_autofree char *refusal = NULL;
+    g_autofree char *input = fence_agent_input(&call, &refusal);
 
     assert_string_equal(g_strchomp(g_strdelimit(input, "\n", ' ')), expected);
 }
@@ -87,6 +88,39 @@ static void dynamic_asks_for_the_target(void **state)
     expect_input(BOTH, "off", "plug=dynamic port=vm", "action=off nodename=n1 port=vm");
 }
 
+static void a_line_break_adds_no_parameter(void **state)
+{
+    static const struct {
+        const char *name, *value, *target, *alias;
+        const char *refused; /* NULL: the agent runs, since that parameter is not for it */
+    } cases[] = {
+        {"password", "abc\nplug=other", "n1", NULL, "password"},
+        {"password", "abc\r", "n1", NULL, "password"},
+        {"a\nplug", "other", "n1", NULL, "a\\nplug"},
+        {"pcmk_off_action", "off\nplug=other", "n1", NULL, "action"},
+        {"pcmk_host_argument", "a\nplug", "n1", NULL, "a\\nplug"},
+        {"ip", "a", "n1\nplug=other", NULL, "nodename"},
+        {"ip", "a", "n1", "1\nplug=other", "port"},
+        {"pcmk_host_list", "n1\nn2", "n1", NULL, NULL},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autoptr(GHashTable) params = g_hash_table_new(g_str_hash, g_str_equal);
+        const fence_call_t call = {.agent = "fence_x",
+                                   .action = "off",
+                                   .target = cases[i].target,
+                                   .alias = cases[i].alias,
+                                   .params = params};
+        g_autofree char *refusal = NULL;
+
+        g_hash_table_insert(params, (char *)cases[i].name, (char *)cases[i].value);
+        g_autofree char *input = fence_agent_input(&call, &refusal);
+
+        assert_int_equal(input == NULL, cases[i].refused != NULL);
+        assert_true(input != NULL || (strstr(refusal, cases[i].refused) && !strstr(refusal, "abc")));
+    }
+}
+
 static void expect_description(const char *declaration, const char *printed, const char *expected)
 {
     g_autofree char *text = NULL;
@@ -117,6 +151,7 @@ int main(void)
         cmocka_unit_test(every_notation_links_names),
         cmocka_unit_test(configured_lines_come_last),
         cmocka_unit_test(dynamic_asks_for_the_target),
+        cmocka_unit_test(a_line_break_adds_no_parameter),
         cmocka_unit_test(metadata_in_any_encoding_is_well_formed),
     };
 

@@ -149,6 +149,9 @@ def resource_facts(node: Node, unconfined: bool = False) -> list[Problem]:
 # ---- fence devices ----
 
 def ask(device: Device, question: Question) -> Answer:
+    if question.refusal:
+        return Answer(device.id, device.agent, question.target, 1, question.refusal, question.machine,
+                      question.is_listed, device.cuts_storage)
     lines = question.input.split("\n")
     for name, path in device.secrets.files.items():
         lines = [f"{name}={kept_value(path)}" if line.startswith(name + "=") else line for line in lines]

@@ -71,6 +71,7 @@ class Question:
     is_listed: bool             # the configuration names the target; otherwise only the agent can tell
     input: str                  # what the fencer would give the agent
     machine: str                # the address and plug in that input; empty if they are not known
+    refusal: str                # why the fencer would not run the agent; empty if it would
 
 
 @dataclass(frozen=True)
