@@ -89,6 +89,15 @@ void proxy_close_node(struct crmd *c, const char *node)
     }
 }
 
+/* The controller connects with its own privileges, so any other name would let a remote node use this host's
+ * executor or pacemakerd. */
+static bool is_relayed_server(const char *channel)
+{
+    static const char *const servers[] = {"cib_ro", "cib_rw", "cib_shm", "attrd", "stonith-ng", NULL};
+
+    return channel != NULL && g_strv_contains(servers, channel);
+}
+
 static void session_new(struct crmd *c, const char *node, const char *id, const char *channel)
 {
     struct proxy_session *session;
@@ -97,7 +106,7 @@ static void session_new(struct crmd *c, const char *node, const char *id, const 
     if (c->connections->sessions == NULL) {
         c->connections->sessions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, session_free);
     }
-    if (channel == NULL || g_hash_table_size(c->connections->sessions) >= MAX_SESSIONS
+    if ((!own && !is_relayed_server(channel)) || g_hash_table_size(c->connections->sessions) >= MAX_SESSIONS
         || (!own && c->ops.proxy_open(c->arg, id, channel) < 0)) {
         log_err("Could not open a %s connection for a client on %s", text_or(channel, "nameless"), node);
         send_payload(c, node, id, "destroy", NULL, NULL);

@@ -242,6 +242,7 @@ static void op_remote_send(void *arg, const char *node, const xmlNode *msg)
 
 static int op_proxy_open(void *arg, const char *session, const char *channel)
 {
+    xml_set(add_effect("open", NULL), "server", channel);
     return same_text(channel, "attrd") ? 0 : -ECONNREFUSED;
 }
 

@@ -443,6 +443,23 @@ static void the_controller_answers_its_own_clients(void **state)
     assert_true(did("to_remote[1][@op='response']") && did("to_remote[2][@op='event']"));
 }
 
+static void a_remote_node_reaches_only_the_proxied_servers(void **state)
+{
+    static const struct {
+        const char *server;
+        bool is_opened;
+    } cases[] = {{"cib_ro", true},     {"cib_rw", true}, {"cib_shm", true},     {"attrd", true},
+                 {"stonith-ng", true}, {"lrmd", false},  {"pacemakerd", false}, {"pengine", false},
+                 {"cmap", false},      {"", false}};
+
+    for_each(c, cases) {
+        begin_connected();
+        proxy_says("new", text("lrmd_ipc_server='%s'", c->server), "");
+        assert_int_equal(did("open"), c->is_opened);
+        assert_true(c->is_opened || did("to_remote[@op='destroy']"));
+    }
+}
+
 static void a_request_of_an_unknown_session_ends_it(void **state)
 {
     begin_connected();
@@ -507,6 +524,7 @@ int main(void)
         cmocka_unit_test(a_start_ends_when_the_former_attributes_are_purged),
         cmocka_unit_test(a_client_gets_the_events_and_one_response_of_the_daemon),
         cmocka_unit_test(the_controller_answers_its_own_clients),
+        cmocka_unit_test(a_remote_node_reaches_only_the_proxied_servers),
         cmocka_unit_test(a_request_of_an_unknown_session_ends_it),
         cmocka_unit_test(the_sessions_of_its_clients_end_with_the_connection),
         cmocka_unit_test(a_request_to_leave_ends_with_the_connection),
