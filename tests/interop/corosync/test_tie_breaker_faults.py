@@ -2,7 +2,8 @@
 # check: rest long, 45 s
 """Settings of auto_tie_breaker that give two partitions quorum, on both stacks' daemons (TAP).
 
-A test fails when its fault is gone. ONLY in the environment chooses the tests whose functions match it."""
+They show why doc/safety.md rules these settings out, under "Let only one partition act".
+ONLY in the environment chooses the tests whose functions match it."""
 import sys
 
 from lib.cibs import changed
@@ -33,13 +34,13 @@ def all_have_quorum_after(count, text, *partitions):
 
 
 def test_odd_votes():
-    """[tie-breaker-with-odd-votes] one vote of three keeps quorum beside the other two"""
+    """one vote of three keeps quorum beside the other two"""
     text = changed(with_tie_breaker(2, "wait_for_all: 1"), "2\nquorum_votes: 1", "2\nquorum_votes: 2")
     return all_have_quorum_after(2, text, ([1], [2]))
 
 
 def test_list():
-    """[tie-breaker-list] a half that forms again gains quorum by the list's second node"""
+    """a half that forms again gains quorum by the list's second node"""
     text = with_tie_breaker(4, "auto_tie_breaker_node: 1 3")
     return all_have_quorum_after(4, text, ([1, 2], [3], [4]), ([1, 2], [3, 4]))
 

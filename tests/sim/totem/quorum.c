@@ -144,7 +144,7 @@ void quorum_pick(struct sim *s)
     if (dice < 15) {
         s->votes.wait_for_all_set = s->votes.wait_for_all = true;
     } else if (dice < 30) {
-        /* without wait_for_all, so not [tie-breaker-with-odd-votes]; nor [tie-breaker-list] */
+        /* without wait_for_all or a list of nodes, which can give two partitions quorum (doc/safety.md) */
         s->votes.auto_tie_breaker = true;
     } else if (dice < 40) {
         s->votes.last_man_standing = true;
