@@ -11,12 +11,16 @@
 #include "pacemaker/crmd/executor/executor.h"
 #include "pacemaker/crmd/membership/membership.h"
 
+/* What the latest monitor has found since any other operation; see lrm_note_finding(). */
+enum finding { FOUND_NOTHING, FOUND_STOPPED, FOUND_FAILED, FOUND_STARTED, FOUND_PROMOTED };
+
 /* A resource's results on one executor. */
 struct rsc_history {
     char *id;
     struct lrmd_rsc_info info;
     int last_callid;
     lrmd_event_t *last, *failed;
+    enum finding found;
     lrmd_event_t *moved;           /* away, and nobody has said yet that it came to rest */
     lrmd_event_t *before_demotion; /* see result_in_effect(); NULL: unknown */
     GList *recurring;              /* of lrmd_event_t, newest first */
@@ -129,9 +133,10 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
 /* Which of a resource's results count. */
 enum run_evidence {
     BY_LAST_SUCCESS,   /* of the operations that do not recur */
-    BY_FAILURES_TOO,   /* also a later failure: what failed to start or to stop may run as well */
+    BY_FAILURES_TOO,   /* also a later failure or monitor, as the status does */
     BY_LATEST_FINDING, /* only the latest result, and only if it is a monitor that has found the service */
 };
+void lrm_note_finding(struct rsc_history *history, const lrmd_event_t *result);
 bool lrm_may_run(const struct rsc_history *history, enum run_evidence evidence);
 bool lrm_any_may_run(const struct exec_node *node, enum run_evidence evidence);
 

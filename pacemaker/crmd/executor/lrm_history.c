@@ -145,6 +145,7 @@ static void remember_before_demotion(struct rsc_history *history)
 
 static void remember_result(struct rsc_history *history, const lrmd_event_t *event)
 {
+    lrm_note_finding(history, event);
     remember_move(history, event);
     if (op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
         lrmd_event_free(history->failed);

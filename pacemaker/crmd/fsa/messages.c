@@ -230,6 +230,9 @@ static void handle_ping(struct crmd *c, xmlNode *msg)
     xmlNode *response XML_AUTO = xml_new("ping_response");
     const char *state = fsa_state_name(c->state);
 
+    if (is_system(xml_get(msg, "crm_sys_from"), SYS_TENGINE)) { /* a client's request has its id there */
+        remote_close_for_fencing(c, xml_get(msg, REMOTE_TO_CLOSE));
+    }
     xml_set(response, "crm_subsystem", text_or(xml_get(msg, "crm_sys_to"), SYS_CRMD));
     xml_set(response, "crmd_state", state);
     log_notice("Current ping state: %s", state);

@@ -85,7 +85,7 @@ void crmd_quorum(crmd_t *c, bool quorate, uint64_t ring_seq)
     if (!c->stopped) {
         note_quorate_peers(c);
         post_membership(c, ring_seq);
-        watchdog_review(c);
+        watchdog_quorum_reported(c);
     }
 }
 

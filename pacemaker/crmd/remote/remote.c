@@ -671,6 +671,16 @@ void remote_fenced(struct crmd *c, const char *name)
     remote_step(node, REMOTE_WAS_FENCED);
 }
 
+void remote_close_for_fencing(struct crmd *c, const char *name)
+{
+    const struct exec_node *node = remote_find(c, name);
+
+    if (node != NULL && node->connected) {
+        log_notice("Closing the connection to %s, so that its watchdog can fence it", name);
+        remote_lost(c, name);
+    }
+}
+
 /* Only the last failure is on record, and only that of a recurring monitor has the node fenced. */
 static bool failure_is_told(struct crmd *c, const struct remote_conn *conn)
 {

@@ -13,6 +13,9 @@ void remote_report_results(struct crmd *c); /* those that have waited for the at
 void remote_state_message(struct crmd *c, const xmlNode *msg);
 void remote_record_maintenance(struct crmd *c, const xmlNode *action);
 void remote_guest_down(struct crmd *c, const char *node);
+/* The attribute of the DC's ping that names a remote node which is about to be fenced. */
+#define REMOTE_TO_CLOSE "close-connection"
+void remote_close_for_fencing(struct crmd *c, const char *node); /* if it is connected here; NULL: none */
 void remote_fenced(struct crmd *c, const char *node);
 /* The DC deletes the attributes of remote nodes that asked to be shut down, and have no connection now. */
 void remote_drop_ended_requests(struct crmd *c, const xmlNode *cib);

@@ -295,25 +295,14 @@ static bool would_unfence_lost_node(const struct crmd *c, const char *target, co
     return peer->state == PEER_LOST || controller_has_left;
 }
 
-bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action)
+static bool ask_fencer(struct crmd *c, struct te_graph *graph, struct te_action *action)
 {
-    const char *target = te_node(action), *uuid = te_node_uuid(action);
-    const char *type = te_meta(action, "CRM_meta_stonith_action");
+    const char *target = te_node(action), *type = te_meta(action, "CRM_meta_stonith_action");
     const char *priority_delay = te_meta(action, "CRM_meta_priority_fencing_delay");
     unsigned delay_ms = priority_delay ? interval_parse(priority_delay, NULL) : 0;
     bool only_us = join_count(c, JOIN_CONFIRMED) <= 1;
     int call_id;
 
-    if (target == NULL || uuid == NULL || type == NULL) {
-        log_err("Corrupted fencing action %d: no %s", action->id,
-                target ? uuid ? "action" : "uuid" : "target");
-        return false;
-    }
-    if (would_unfence_lost_node(c, target, type)) {
-        log_notice("Not unfencing %s until it is back | action=%d", target, action->id);
-        te_confirm(c, action);
-        return true;
-    }
     if (priority_delay) {
         log_notice("Requesting fencing (%s) of node %s | action=%d timeout=%u priority_delay=%us", type,
                    target, action->id, graph->stonith_timeout_ms, delay_ms / 1000);
@@ -335,6 +324,57 @@ bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *act
     return true;
 }
 
+/* A remote node that stays connected is reset only if its sbd sees a failure in the CIB, and a lost ticket is
+ * none. But its executor resets it when the connection ends. So the connection's host closes that, and the
+ * fencer is asked when the host has answered: the wait for the watchdog must not begin earlier.
+ *
+ * The request is a ping, which a host that does not know the attribute answers too. All nodes get it, since
+ * a DC that was away may not know the host. The wait also ends when the host is lost, or with the action's
+ * timeout; the fencing is then planned again. Returns whether an answer is awaited.
+ * Scenarios: watchdog/remote-ticket*. */
+static bool have_connection_closed(struct crmd *c, struct te_graph *graph, struct te_action *action)
+{
+    const char *name = remote_host_of(c, te_node(action));
+    const peer_t *host = name != NULL ? peers_find(c->peers, 0, name) : NULL;
+    g_autofree char *key = transition_key_text(action->id, graph->id, 0, c->te->uuid);
+    XML_AUTO xmlNode *request = message_request("ping", NULL, NULL, SYS_CRMD, SYS_TENGINE, NULL);
+
+    xml_set(request, "reference", key);
+    xml_set(request, REMOTE_TO_CLOSE, te_node(action));
+    send_to_peer(c, NULL, request);
+    if (host == NULL || !peer_active(host)) {
+        return false;
+    }
+    log_notice("Asking %s to close the connection to %s before its fencing | action=%d", name,
+               te_node(action), action->id);
+    action->closer = host->id;
+    te_start_timer(c, graph, action);
+    return true;
+}
+
+bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action)
+{
+    const char *target = te_node(action), *uuid = te_node_uuid(action);
+    const char *type = te_meta(action, "CRM_meta_stonith_action");
+
+    if (target == NULL || uuid == NULL || type == NULL) {
+        log_err("Corrupted fencing action %d: no %s", action->id,
+                target ? uuid ? "action" : "uuid" : "target");
+        return false;
+    }
+    if (would_unfence_lost_node(c, target, type)) {
+        log_notice("Not unfencing %s until it is back | action=%d", target, action->id);
+        te_confirm(c, action);
+        return true;
+    }
+    bool may_rest_on_sbd = !same_text(type, "on") && watchdog_guards_remote(c, target);
+
+    if (may_rest_on_sbd && have_connection_closed(c, graph, action)) {
+        return true;
+    }
+    return ask_fencer(c, graph, action);
+}
+
 static bool is_fencing_with_id(struct te_action *action, const void *id)
 {
     return action->id == *(const int *)id && action->task == TASK_STONITH;
@@ -352,6 +392,23 @@ static struct te_action *action_of_call(struct crmd *c, const char *text)
         return NULL;
     }
     return graph_find(c->te->graph, is_fencing_with_id, &key.action);
+}
+
+void fence_connection_closed(struct crmd *c, const xmlNode *answer)
+{
+    struct te_action *action = action_of_call(c, text_or(xml_get(answer, "reference"), ""));
+    const peer_t *sender = peers_find(c->peers, 0, text_or(xml_get(answer, "src"), c->name));
+
+    if (action == NULL || action->failed || action->closer == 0 || sender == NULL ||
+        sender->id != action->closer) {
+        return;
+    }
+    action->closer = 0;
+    te_stop_timer(c, action);
+    if (!ask_fencer(c, c->te->graph, action)) {
+        action->failed = true;
+        te_confirm(c, action);
+    }
 }
 
 static void set_attr(struct crmd *c, const char *node, const char *name, const char *value)

@@ -288,6 +288,10 @@ void te_process_message(struct crmd *c, const xmlNode *msg)
 {
     const xmlNode *state = message_data(msg);
 
+    if (same_text(xml_get(msg, "crm_task"), "ping") && same_text(xml_get(msg, "crm_sys_from"), SYS_CRMD)) {
+        fence_connection_closed(c, msg);
+        return;
+    }
     if (!same_text(xml_get(msg, "crm_task"), "lrm_invoke")
         || !same_text(xml_get(msg, "crm_sys_from"), SYS_LRMD)) {
         log_err("Unexpected message to the transition engine: %s",

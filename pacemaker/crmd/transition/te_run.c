@@ -506,7 +506,7 @@ static void run_timer(struct crmd *c, struct te_action *action, unsigned long lo
     c->ops.timer_start(c->arg, action->timer, ms > INT32_MAX ? INT32_MAX : (unsigned)ms);
 }
 
-static void start_timer(struct crmd *c, const struct te_graph *graph, struct te_action *action)
+void te_start_timer(struct crmd *c, const struct te_graph *graph, struct te_action *action)
 {
     unsigned long long ms = (action->timeout_ms ? action->timeout_ms : graph->network_delay_ms);
 
@@ -755,7 +755,7 @@ static bool initiate_resource(struct crmd *c, struct te_graph *graph, struct te_
     if (bool_true(te_meta(action, "CRM_meta_op_no_wait"))) {
         te_confirm(c, action);
     } else {
-        start_timer(c, graph, action);
+        te_start_timer(c, graph, action);
     }
     if (!(action->task == TASK_MIGRATE_TO ? ask_to_move(c, action, &request) : request_send(c, &request))) {
         log_err("Could not send action %d: node %s is not known", action->id, router);
@@ -803,7 +803,7 @@ static bool initiate_cluster(struct crmd *c, struct te_graph *graph, struct te_a
     if (bool_true(te_meta(action, "CRM_meta_op_no_wait"))) {
         te_confirm(c, action);
     } else {
-        start_timer(c, graph, action);
+        te_start_timer(c, graph, action);
     }
     return true;
 }
@@ -878,8 +878,13 @@ static bool lost_with(struct crmd *c, const struct te_action *action, const char
 {
     const char *router;
 
-    if (action->type == TE_PSEUDO || action->confirmed || action->task == TASK_STONITH) {
+    if (action->type == TE_PSEUDO || action->confirmed) {
         return false;
+    }
+    if (action->task == TASK_STONITH) {
+        const peer_t *peer = peers_find_uuid(c->peers, uuid);
+
+        return action->closer != 0 && peer != NULL && peer->id == action->closer;
     }
     if (action->executed && action->task == TASK_SHUTDOWN) {
         return false;           /* the node's departure confirms it */

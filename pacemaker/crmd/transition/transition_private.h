@@ -31,6 +31,7 @@ struct te_action {
     unsigned timer; /* running timer's id, 0 = none */
     bool executed, confirmed, failed, counted;
     bool is_overdue; /* a claim's probe that may be queued, and whose usual time is over */
+    uint32_t closer; /* of a fencing: the node that has yet to close the target's connection; 0 = none */
 };
 
 enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };
@@ -150,6 +151,7 @@ void graph_foreach(struct te_graph *graph, void (*fn)(struct te_action *action, 
 bool te_is_awaited(const struct te_action *action); /* sent, and without a result */
 bool te_is_remote_connection(const struct te_action *action);
 char *te_transition_key(const struct crmd *c, const struct te_graph *graph, const struct te_action *action);
+void te_start_timer(struct crmd *c, const struct te_graph *graph, struct te_action *action);
 void te_stop_timer(struct crmd *c, struct te_action *action);
 bool te_initiate(struct crmd *c, struct te_graph *graph, struct te_action *action);
 bool te_allowed(struct crmd *c, struct te_graph *graph, struct te_action *action);
@@ -181,6 +183,7 @@ char *jobs_lane(const struct te_action *action);
 /* ---- fencing.c ---- */
 bool fence_must_pause(const struct crmd *c, const struct te_action *action);
 bool fence_execute(struct crmd *c, struct te_graph *graph, struct te_action *action);
+void fence_connection_closed(struct crmd *c, const xmlNode *answer); /* to a ping of fence_execute() */
 void fence_update_node(struct crmd *c, const char *target, const char *uuid);
 bool fence_is_awaited(struct crmd *c); /* the running transition has requested one that has no result yet */
 

@@ -149,6 +149,14 @@ static enum sbd_disk own_disk(struct crmd *c)
     return c->ops.sbd_has_disk(c->arg) ? SBD_DISK_YES : SBD_DISK_NO;
 }
 
+bool watchdog_is_counted_on(struct crmd *c)
+{
+    const struct watchdog *w = c->watchdog;
+    bool has_disk = sbd_disk_recorded(w->cib, c->name) == SBD_DISK_YES;
+
+    return (w->expected || has_disk) && bool_parse(configured(c, "fencing-enabled")) != 0;
+}
+
 static void leave(struct crmd *c)
 {
     if (is_shutting_down(c)) {
@@ -413,6 +421,13 @@ static bool knows_sbd(struct crmd *c, const char *name)
     xmlNode *cib = c->watchdog->cib;
 
     return sbd_recorded(cib, name) > 0 || sbd_disk_pair(cib, name) != NULL;
+}
+
+bool watchdog_guards_remote(const struct crmd *c, const char *node)
+{
+    xmlNode *cib = c->watchdog->cib;
+
+    return cib != NULL && peers_find(c->peers, 0, node) == NULL && sbd_recorded(cib, node) > 0;
 }
 
 bool watchdog_is_recording(const struct crmd *c)

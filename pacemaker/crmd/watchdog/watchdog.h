@@ -18,7 +18,8 @@ void watchdog_clear(struct crmd *c);
 /* The cluster options were read. recorded: the configuration has a record of some node's sbd. */
 void watchdog_options_read(struct crmd *c, bool recorded);
 void watchdog_cib_changed(struct crmd *c, const xmlNode *patchset);
-void watchdog_review(struct crmd *c); /* quorum or membership has changed */
+void watchdog_review(struct crmd *c);          /* a peer has changed */
+void watchdog_quorum_reported(struct crmd *c); /* for a new ring, or because it has changed */
 void watchdog_tick(struct crmd *c);
 /* The first message that a controller sends to a new peer says that this node keeps its own record. */
 void watchdog_introduce(xmlNode *msg);
@@ -32,6 +33,8 @@ bool watchdog_leave_self(struct crmd *c);
 void watchdog_forget_left(struct crmd *c, const char *node, const char *why);
 void watchdog_forget_left_resource(struct crmd *c, const char *node, const char *rsc);
 bool watchdog_is_recording(const struct crmd *c);
+/* Is that a remote node whose record promises that it resets itself when its connection ends? */
+bool watchdog_guards_remote(const struct crmd *c, const char *node);
 
 /* ---- remote nodes that are connected here ---- */
 struct exec_node;

@@ -6,7 +6,8 @@
  *
  * So a controller that stops records what stays on its node, and a connection's host does that for a remote
  * node. The fencing counts as it does upstream, but the scheduler starts none of these resources elsewhere.
- * Nothing is recorded for a machine that is shutting down, since its services end with it.
+ * Nothing is recorded for a machine that is shutting down, since its services end with it. A node that is cut
+ * off can record nothing, so it resets itself, as sbd would have done without the stop.
  * Scenarios: watchdog/left-* and watchdog/remote-left* in the simulator, and test_solo_watchdog.c. */
 #include "pacemaker/crmd/watchdog/watchdog_private.h"
 
@@ -27,10 +28,19 @@ static bool stays(const struct rsc_history *history)
            !agent_is_connection(agent->class, agent->provider, agent->type);
 }
 
-/* A host that has taken a connection over may know a resource only by its recurring monitor. */
 static bool knows_state(const struct rsc_history *history)
 {
-    return history->last != NULL || (history->failed != NULL && history_latest(history) == history->failed);
+    return history->found != FOUND_NOTHING || history_latest(history) != NULL;
+}
+
+/* history may be NULL. No claim follows a promotion or a demotion by hand at once, but a monitor finds it. */
+static const char *role_of(const struct rsc_history *history, const char *claimed_role)
+{
+    switch (history != NULL ? history->found : FOUND_NOTHING) {
+    case FOUND_STARTED: return "Started";
+    case FOUND_PROMOTED: return "Promoted";
+    default: return claimed_role;
+    }
 }
 
 static void add_item(GTree *left, const char *rsc, const char *guest, const char *role)
@@ -48,7 +58,7 @@ static void add_what_stays(GTree *left, const struct exec_node *node, GHashTable
     if (node != NULL) {
         for (g_hash_table_iter_init(&iter, node->history); g_hash_table_iter_next(&iter, &id, &value);) {
             if (stays(value)) {
-                add_item(left, id, guest, "Started");
+                add_item(left, id, guest, role_of(value, "Started"));
             }
         }
     }
@@ -59,7 +69,7 @@ static void add_what_stays(GTree *left, const struct exec_node *node, GHashTable
         const struct rsc_history *history = node != NULL ? g_hash_table_lookup(node->history, id) : NULL;
 
         if (history == NULL || !knows_state(history) || stays(history)) {
-            add_item(left, id, guest, value);
+            add_item(left, id, guest, role_of(history, value));
         }
     }
 }
@@ -158,10 +168,51 @@ void watchdog_forget_left_resource(struct crmd *c, const char *node, const char 
     }
 }
 
+/* ---- whether another partition may count on this node's reset ---- */
+
+static void count_absent(peer_t *peer, void *arg)
+{
+    struct absent_peers *absent = arg;
+
+    if (peer->state != PEER_LOST) {
+        return;
+    }
+    if (peer_has_vanished(peer) && peer->expectation != EXPECT_DOWN) {
+        absent->unfenced++;
+    } else {
+        absent->down++;
+    }
+}
+
+static struct absent_peers absent_now(struct crmd *c)
+{
+    struct absent_peers absent = {0};
+
+    peers_foreach(c->peers, count_absent, &absent);
+    return absent;
+}
+
+void watchdog_quorum_reported(struct crmd *c)
+{
+    if (c->quorate) {
+        c->watchdog->absent_with_quorum = absent_now(c);
+    }
+    watchdog_review(c);
+}
+
+/* Nobody is fenced during a maintenance, so a node that has failed then stays unfenced. It gains no quorum
+ * when the others are stopped one by one, and so the last of them is not cut off. */
+static bool is_cut_off_from_quorum(struct crmd *c)
+{
+    const struct absent_peers now = absent_now(c), before = c->watchdog->absent_with_quorum;
+    bool others_were_stopped = now.down > before.down && now.unfenced <= before.unfenced;
+
+    return c->ever_quorate && !c->quorate && now.unfenced > 0 && !others_were_stopped;
+}
+
 /* ---- leaving ---- */
 
-/* A record is a change of the configuration, so it needs quorum. If it cannot be written, the node still
- * leaves, and its services can run twice as they do upstream. id NULL: a remote node. */
+/* A record is a change of the configuration, so it needs quorum. id NULL: a remote node. */
 static void record_what_stays(struct crmd *c, const struct exec_node *node, const char *id, bool goes_down)
 {
     const char *name = text_or(node->name, c->name);
@@ -198,13 +249,27 @@ static bool disarms_own_sbd(struct crmd *c)
     return w->sbd > 0 || sbd_recorded(w->cib, c->name) > 0;
 }
 
+static bool something_stays(struct crmd *c)
+{
+    g_autoptr(GTree) left = what_stays(c, lrm_local(c));
+
+    return g_tree_nnodes(left) > 0;
+}
+
 /* systemd also stops Pacemaker when sbd has been killed. The watchdog then resets the node, so its services
  * must not be recorded. The controller outlives that time only if the watchdog was disarmed. */
 static bool may_be_reset_yet(struct crmd *c)
 {
-    g_autoptr(GTree) left = what_stays(c, lrm_local(c));
+    return watchdog_may_be_armed(c) && something_stays(c);
+}
 
-    return watchdog_may_be_armed(c) && g_tree_nnodes(left) > 0;
+/* The others have no record, count this node as fenced, and start its services. This is asked after the
+ * write, because a node learns that it is cut off only while it waits for that answer.
+ * Scenario: watchdog/left-cut-off. */
+static bool must_reset_itself(struct crmd *c)
+{
+    return is_cut_off_from_quorum(c) && watchdog_is_counted_on(c) && something_stays(c) &&
+           !c->ops.machine_is_stopping(c->arg);
 }
 
 bool watchdog_leave_self(struct crmd *c)
@@ -220,11 +285,23 @@ bool watchdog_leave_self(struct crmd *c)
         w->has_left = true;
         record_what_stays(c, lrm_local(c), c->uuid, goes_down);
     }
-    return !w->has_left || w->writes == 0;
+    if (!w->has_left) {
+        return true;
+    }
+    if (w->writes > 0) {
+        return false;
+    }
+    if (must_reset_itself(c)) {
+        log_crit("This node is cut off, and would count as fenced while resources stay on it: panicking");
+        c->ops.panic(c->arg);
+        return false;
+    }
+    return true;
 }
 
 /* The timeout 0 tells the executor that the end of its connection is no failure. A host that only closes the
- * connection for lack of quorum sends none: the majority may be counting on the reset. */
+ * connection for lack of quorum, or stops while it is cut off, sends none: the majority may be counting on
+ * the reset. */
 void watchdog_leave_remote(struct crmd *c, const struct exec_node *node)
 {
     const struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, node->name);
@@ -232,7 +309,7 @@ void watchdog_leave_remote(struct crmd *c, const struct exec_node *node)
     if (remote == NULL || remote->sbd <= 0 || c->watchdog->cib == NULL) {
         return;
     }
-    bool is_on_request = remote->quits || is_shutting_down(c);
+    bool is_on_request = remote->quits || (is_shutting_down(c) && !is_cut_off_from_quorum(c));
 
     if (c->quorate || is_on_request) {
         record_what_stays(c, node, NULL, remote->goes_down);

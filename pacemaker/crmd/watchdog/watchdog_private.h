@@ -25,6 +25,12 @@ struct contact {
     unsigned ticks; /* since it came, or since the timeout changed */
 };
 
+/* How many cluster nodes are outside the ring. */
+struct absent_peers {
+    unsigned unfenced; /* they have vanished, and may still run */
+    unsigned down;     /* they were stopped or fenced */
+};
+
 struct watchdog {
     watchdog_claimed_fn claimed;
     watchdog_host_fn host_of;
@@ -40,6 +46,7 @@ struct watchdog {
     bool warned;
     bool was_required_late; /* the options began to ask for sbd when resources ran here without one */
     bool has_left;          /* this controller stops, and has recorded what stays on its node */
+    struct absent_peers absent_with_quorum; /* when this node last had quorum */
 };
 
 /* ---- watchdog.c ---- */
@@ -48,6 +55,8 @@ void watchdog_written(struct crmd *c, int call_id, int rc, const xmlNode *output
 /* Changes the nodes section, and frees data. */
 void watchdog_write(struct crmd *c, const char *node, const char *operation, xmlNode *data);
 bool watchdog_may_be_armed(struct crmd *c); /* although sbd no longer runs */
+/* May a fencing of this node rest on its sbd, by the wait for the watchdog or by an order on the disk? */
+bool watchdog_is_counted_on(struct crmd *c);
 
 /* ---- watchdog_left.c ---- */
 void left_forget_if_probed(struct crmd *c, const struct exec_node *node);

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 900 s
+# check: rest long-lab, 1100 s
 """The states of the real sbd, as doc/design/fencing.md lists them, and what the cluster counts on in each.
 On Quorate, and where the stacks can differ also on Pacemaker 2.1.5 (TAP)."""
 import functools
@@ -59,6 +59,12 @@ def record(s):
 
 def wait_reset(host):
     L.wait_until(lambda: not host.running(), 60, "the reset of " + host.name)
+
+
+def wait_fenced(s):
+    L.wait_until(lambda: s.target.name + " successful" in s.history(s.first, s.target.name), 120,
+                 "the fencing")
+    expect(s.target.running() == s.upstream, "only upstream reports a success without a reset")
 
 
 def is_spared(host):
@@ -264,14 +270,29 @@ def watching_sbd_sees_the_failed_stop(s):
 
 
 def new_sbd_misses_the_failed_stop(s):
-    """[remote-unclean-before-watch]"""
+    """[fenced-remote-is-closed] sbd resets only a node that it has once seen as healthy."""
     form_with_remote(s)
     set_option(s, "stonith-enabled", "false")
     s.first.run("crm_resource", "--restart", "-r", s.target.name)
     s.wait_writer([s.target.name])
     s.c.wait_rest()
     fencing_follows_a_failed_stop(s)
-    L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+    if s.upstream:
+        L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+    else:
+        wait_fenced(s)
+        s.wait_writer([s.first.name])
+        s.one_writer()
+
+
+def ticket_is_revoked(s):
+    """[fenced-remote-is-closed] The node is healthy, so its sbd sees nothing."""
+    form_with_remote(s, host=s.members[-1])
+    s.first.run("crm_ticket", "--ticket", "site", "--grant", "--force")
+    s.configure("", cibs.element("rsc_ticket", id="needs-site", rsc="ledger", ticket="site",
+                                 loss_policy="fence"))
+    s.first.run("crm_ticket", "--ticket", "site", "--revoke", "--force")
+    wait_fenced(s)
 
 
 def fencing_is_turned_on_too_late(s):
@@ -365,14 +386,31 @@ def last_host_stops(s):
 
 
 def node_stops_while_cut_off(s):
-    """[stop-unrecorded]"""
-    form_watched(s, SBD_WATCHDOG_TIMEOUT=WAIT)
+    """[stop-while-cut-off] sbd is so slow that the stop ends before it acts."""
+    s.form(SBD_WATCHDOG_TIMEOUT=WAIT)
+    s.serve("", wait=2 * WAIT)
+    sbd.wait_logged(s.target, "Servant pcmk is healthy")
     begin_maintenance(s)
     s.target.cut()
-    s.target.run("systemctl", "stop", "pacemaker", "corosync")
+    s.target.run("systemctl", "stop", "pacemaker", "corosync", check=False)
     set_option(s, "maintenance-mode", "false")
-    L.wait_until(lambda: s.text("violations"), 120, "a second writer")
-    expect(s.target.running(), "the node was reset")
+    wait_fenced(s)
+    if s.upstream:
+        L.wait_until(lambda: s.text("violations"), 120, "a second writer")
+    else:
+        s.wait_writer([h.name for h in s.others(s.target)])
+        s.one_writer()
+
+
+def whole_cluster_stops(s):
+    """[stop-while-cut-off] The service's node stops last, and has no quorum then."""
+    s.form(SBD_WATCHDOG_TIMEOUT=2 * WAIT)
+    s.serve("", wait=3 * WAIT)
+    begin_maintenance(s)
+    for h in s.members:
+        h.run("systemctl", "stop", "pacemaker", "corosync")
+    time.sleep(2 * WAIT + sbd.WATCHDOG_TIMEOUT)
+    expect(all(h.running() for h in s.members) and s.writer() == s.target.name, "a node was reset")
 
 
 OURS, BOTH, WITH_AGENTS = ("ours",), ("ours", "debian"), ("ours+shells", "debian")
@@ -386,14 +424,16 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("only upstream counts on a node that was left", node_is_left, THREE, BOTH),
           ("a node that returns is watched again", node_returns, THREE, OURS),
           ("a stop without resources changes nothing", empty_node_stops, THREE, BOTH),
-          ("a node that stops while it is cut off is spared", node_stops_while_cut_off, THREE, BOTH),
+          ("only Quorate resets a node that stops while cut off", node_stops_while_cut_off, THREE, BOTH),
+          ("a stop of the whole cluster in maintenance resets nobody", whole_cluster_stops, THREE, BOTH),
           ("an sbd that has ended reads no disk", disk_is_no_longer_read, THREE, WITH_AGENTS),
           ("a refresh resets no remote node", remote_node_is_refreshed, REMOTE, BOTH),
           ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
           ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
           ("without fencing only Quorate's sbd still watches", remote_node_is_still_watched, REMOTE, BOTH),
           ("a watching sbd resets an unclean node", watching_sbd_sees_the_failed_stop, REMOTE, OURS),
-          ("a new watcher spares an unclean node", new_sbd_misses_the_failed_stop, REMOTE, BOTH),
+          ("only Quorate resets a node that was never healthy", new_sbd_misses_the_failed_stop, REMOTE, BOTH),
+          ("only Quorate resets a remote node for a ticket", ticket_is_revoked, {"outsider": True}, BOTH),
           ("a lost remote node is not counted on later", fencing_is_turned_on_too_late, REMOTE, OURS),
           ("maintenance resets no remote node that has recovered", maintenance_follows_a_recovery, REMOTE,
            OURS),

@@ -53,18 +53,6 @@ def cib_manager_pauses(s):
     expect(not s.logged(s.target, "Respawning"), "the reset has followed the daemon's replacement")
 
 
-def ticket_is_revoked(s):
-    """[ticket-fence-without-reset]"""
-    s.form()
-    s.start_remote()
-    s.first.run("crm_ticket", "--ticket", "site", "--grant", "--force")
-    s.serve(connection(s.target.name),
-            cibs.element("rsc_ticket", id="needs-site", rsc="ledger", ticket="site", loss_policy="fence"))
-    s.first.run("crm_ticket", "--ticket", "site", "--revoke", "--force")
-    wait_fencing(s, "successful")
-    expect(s.target.running(), "the node was reset")
-
-
 def target_runs_only_corosync(s):
     """[watchdog-target-without-fencer] The others cannot tell this node from one that has rebooted."""
     form_watched(s)
@@ -141,7 +129,6 @@ def stop_precedes_first_ping(s):
 REMOTE = {"members": 1, "outsider": True}
 FAULTS = [("the loss of one node of two resets the other", one_of_two_is_lost, {"members": 2}),
           ("a pause of the CIB manager resets its node", cib_manager_pauses, {"members": 1}),
-          ("a remote node counts as fenced for a ticket, and runs on", ticket_is_revoked, REMOTE),
           ("only upstream counts a member without Pacemaker as fenced", target_runs_only_corosync,
            {"members": 2}),
           ("only upstream counts a remote node without sbd as fenced", remote_node_lacks_sbd, REMOTE),

@@ -9,6 +9,7 @@
 static const struct plan sbd_alone = {WITH_SBD, .no_switch = true};
 static const struct plan with_remote = {WITH_SBD, .no_switch = true, .remote = true};
 static const struct plan with_guest = {WITH_SBD, .no_switch = true, .guest = true};
+static const struct plan with_disk = {WITH_SBD, .sbd_disk = true};
 static const struct plan slow_switch = {WITH_SBD, .switch_late_ms = 20000};
 
 static bool is_recorded(struct world *c, const struct host *h)
@@ -288,7 +289,7 @@ static bool left_beside_a_slow_switch(struct world *c)
 }
 
 /* The node can tell nobody, and the others count it as fenced. */
-static bool stops_while_cut_off(struct world *c)
+static bool shuts_down_while_cut_off(struct world *c)
 {
     struct host *h = not_dc(c);
 
@@ -300,6 +301,42 @@ static bool stops_while_cut_off(struct world *c)
     seconds(c, 60);
     unmanaged_service(h, false);
     return is_recovered(h);
+}
+
+/* [stop-while-cut-off] The machine stays on, and sbd would end with the stop. */
+static bool stops_while_cut_off(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    if (!unmanage(h, cluster_maintenance)) {
+        return false;
+    }
+    c->plan.boot_ms = 300 * 1000;
+    isolate(h);
+    stop_stack(h);
+    cluster_maintenance(third(c, h, NULL), false);
+    return is_recovered(h) && expect(c, h->sbd.resets == 1, "the node was not reset once");
+}
+
+/* With its disk, sbd spares the last node although that has no quorum. */
+static bool all_stop_in_maintenance(struct world *c)
+{
+    struct host *h = not_dc(c), *failed = third(c, h, dc_of(c)), *other = dc_of(c);
+
+    if (!unmanage(h, cluster_maintenance)) {
+        return false;
+    }
+    host_power_off(failed, "power fails");
+    seconds(c, 30);
+    stop_stack(other);
+    stop_stack(h);
+    bool is_right = has_stayed(h);
+
+    host_power_on(failed, SIM_SECOND);
+    host_start_stack(other);
+    start_stack(h);
+    cluster_maintenance(h, false);
+    return is_right;
 }
 
 static bool empty_node_stops(struct world *c)
@@ -320,7 +357,7 @@ static bool empty_node_stops(struct world *c)
 
 /* ---- a connection stops, and a service stays on its remote node ---- */
 
-static bool outlasts_the_stop(struct world *c, void (*event)(struct host *far))
+static bool outlasts_the_stop(struct world *c, void (*event)(struct host *far), bool stays)
 {
     struct host *far = host_find(c, REMOTE_NAME);
 
@@ -331,13 +368,13 @@ static bool outlasts_the_stop(struct world *c, void (*event)(struct host *far))
     seconds(c, 60);
     admin_role(dc_of(c), REMOTE_NAME, "Stopped");
     seconds(c, 60);
-    bool is_released = remote_router(far) == NULL && is_recorded(c, far);
+    bool is_released = remote_router(far) == NULL && is_recorded(c, far) == stays;
 
     admin_role(dc_of(c), REMOTE_NAME, "Started");
     seconds(c, 60);
     unmanaged_service(far, false);
     return expect(c, far->sbd.resets == 0, "the node was reset") &&
-           expect(c, is_released, "the service was not recorded") &&
+           expect(c, is_released, "the record disagrees with the status") &&
            expect(c, !is_recorded(c, far), "the record has outlasted the node's return");
 }
 
@@ -370,12 +407,45 @@ static void move_connection(struct host *far)
 
 static bool stop_after_a_failure(struct world *c)
 {
-    return outlasts_the_stop(c, fail_service);
+    return outlasts_the_stop(c, fail_service, false);
 }
 
 static bool stop_after_a_move(struct world *c)
 {
-    return outlasts_the_stop(c, move_connection);
+    return outlasts_the_stop(c, move_connection, true);
+}
+
+/* ---- a remote node is fenced although sbd sees nothing wrong ---- */
+
+/* [fenced-remote-is-closed] */
+static bool loses_its_ticket(struct world *c, struct host *router)
+{
+    struct host *far = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), REMOTE_NAME, router->name);
+    admin_ticket(dc_of(c), true);
+    admin_modify(dc_of(c), "constraints",
+                 "<rsc_ticket id='needs-site' rsc='single1' ticket='site' loss-policy='fence'/>");
+    seconds(c, 60);
+    if (!fetch(c, far) || !expect(c, remote_router(far) == router, "the connection has not moved")) {
+        return false;
+    }
+    admin_ticket(dc_of(c), false);
+    seconds(c, 120);
+    bool is_fenced = far->sbd.resets == 1 && far->successes_reported > 0 && host_of(c, "single1") == NULL;
+
+    admin_ticket(dc_of(c), true);
+    return expect(c, is_fenced, "the node was not reset once, or its fencing has failed");
+}
+
+static bool ticket_is_lost(struct world *c)
+{
+    return loses_its_ticket(c, not_dc(c));
+}
+
+static bool ticket_is_lost_through_the_dc(struct world *c)
+{
+    return loses_its_ticket(c, dc_of(c));
 }
 
 /* ---- what sbd reads in the CIB ---- */
@@ -440,6 +510,10 @@ const struct scenario watchdog_left_scenarios[] = {
     {"watchdog/left-slow-switch", 92, 3, &slow_switch, left_beside_a_slow_switch,
      "a node that was stopped in maintenance is fenced by a switch that is slower than the wait"},
     {"watchdog/left-cut-off", 92, 3, &sbd_alone, stops_while_cut_off,
+     "the cluster is stopped on a node in maintenance just after it was cut off"},
+    {"watchdog/left-all", 92, 3, &with_disk, all_stop_in_maintenance,
+     "a node fails in maintenance, and the cluster is stopped on the others in turn"},
+    {"watchdog/shut-down-cut-off", 92, 3, &sbd_alone, shuts_down_while_cut_off,
      "a node with an unmanaged service is shut down just after it was cut off"},
     {"watchdog/left-confirmed", 92, 3, &sbd_alone, left_and_confirmed,
      "a node that was stopped in maintenance never returns, and is confirmed to be off"},
@@ -460,6 +534,10 @@ const struct scenario watchdog_left_scenarios[] = {
      "a connection stops beside an unmanaged service that has failed"},
     {"watchdog/remote-left-moved", 99, 3, &with_remote, stop_after_a_move,
      "a connection moves and then stops beside an unmanaged service"},
+    {"watchdog/remote-ticket", 99, 3, &with_remote, ticket_is_lost,
+     "a remote node is fenced for a ticket while it is connected and healthy"},
+    {"watchdog/remote-ticket-dc", 99, 3, &with_remote, ticket_is_lost_through_the_dc,
+     "the same while the DC holds the connection"},
     {"watchdog/remote-refreshed", 99, 3, &with_remote, remote_node_is_refreshed,
      "everything is refreshed while the transitions are delayed"},
     {"watchdog/fencing-off-by-new-name", 92, 3, &sbd_alone, stop_fails_without_fencing,

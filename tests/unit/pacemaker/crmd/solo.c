@@ -171,9 +171,9 @@ static bool op_machine_is_stopping(void *arg)
     return solo.machine_is_stopping;
 }
 
-static bool op_no_disk(void *arg)
+static bool op_sbd_has_disk(void *arg)
 {
-    return false;
+    return solo.sbd_has_disk;
 }
 
 static int op_ok(void *arg)
@@ -342,7 +342,7 @@ static struct crmd_ops ops = {
     .attr_refresh = op_attr_refresh,
     .attr_pending = op_attr_pending,
     .sbd_timeout_ms = op_sbd_timeout,
-    .sbd_has_disk = op_no_disk,
+    .sbd_has_disk = op_sbd_has_disk,
     .machine_is_stopping = op_machine_is_stopping,
     .panic = op_panic,
     .quit = op_quit,

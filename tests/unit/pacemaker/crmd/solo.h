@@ -8,7 +8,7 @@
  *   <attribute node name value remote/> <refresh/> <purge node/>          for the attribute manager
  *   <fence target action timeout delay suicide/> <fencer_connect/>        for the fencer
  *   <run node rsc task interval/> <cancel node rsc task interval/>        for an executor
- *   <connect node/> <poke node/> <to_remote op/> <relay/>                 for a remote node and its clients
+ *   <connect node/> <poke node/> <to_remote op/> <open server/> <relay/>  for a remote node and its clients
  *   <clear_failure node rsc/> <to_client/> <fencer_sync/> <check_watchdog node timeout/>
  *   <pe_calc/> <alert kind/> <panic/> <quit status/>
  *
@@ -72,7 +72,7 @@ struct solo {
 
     /* for tests to set */
     long long now_ms, sbd_ms;
-    bool machine_is_stopping;
+    bool machine_is_stopping, sbd_has_disk;
     bool busy; /* events are queued, and nothing runs */
     bool watchdog, attrd_is_slow, lacks_quorum;
     bool executors_are_gone; /* calls fail, and the controller is not told */

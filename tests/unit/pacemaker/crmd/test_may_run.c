@@ -75,13 +75,15 @@ static const struct memory {
     {RESULT(1, START, OK),            {0},                                  {Y, Y, N}},
     {RESULT(1, MONITOR, OK),          {0},                                  {Y, Y, Y}},
     {RESULT(1, MIGRATE_TO, OK),       {0},                                  {N, N, N}},
-    {RESULT(1, START, OK),            RESULT(2, MONITOR, NOT_RUNNING),      {Y, Y, N}},
+    {RESULT(1, START, OK),            RESULT(2, MONITOR, NOT_RUNNING),      {Y, N, N}},
+    {RESULT(1, START, OK),            RECURRING(2, NOT_RUNNING),            {Y, N, N}},
+    {RESULT(1, START, OK),            RECURRING(2, NOT_INSTALLED),          {Y, Y, N}},
     {RESULT(1, MONITOR, NOT_RUNNING), RESULT(2, START, NOT_CONFIGURED),     {N, Y, N}},
     {RESULT(2, STOP, OK),             RESULT(1, START, UNKNOWN_ERROR),      {N, N, N}},
     {RESULT(2, STOP, OK),             RESULT(1, MONITOR, OK),               {N, N, N}},
     {RESULT(1, STOP, OK),             RESULT(2, MONITOR, OK),               {N, Y, Y}},
-    {RESULT(1, STOP, OK),             RESULT(2, MONITOR, UNKNOWN_ERROR),    {N, N, N}},
-    {RESULT(1, STOP, OK),             RECURRING(2, OK),                     {N, N, Y}},
+    {RESULT(1, STOP, OK),             RESULT(2, MONITOR, UNKNOWN_ERROR),    {N, Y, N}},
+    {RESULT(1, STOP, OK),             RECURRING(2, OK),                     {N, Y, Y}},
     {{0},                             RESULT(1, MONITOR, OK),               {N, Y, Y}},
     {{0},                             RESULT(1, MONITOR, RUNNING_PROMOTED), {N, Y, Y}},
     {{0},                             RESULT(1, MONITOR, INVALID_PARAM),    {N, N, N}},
@@ -135,6 +137,18 @@ static void each_rule_decides_a_row_by_itself(void **state)
     }
 }
 
+static void note_in_order(struct rsc_history *history)
+{
+    const lrmd_event_t *latest = history_latest(history);
+    const lrmd_event_t *results[] = {latest == history->last ? history->failed : history->last, latest};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(results); i++) {
+        if (results[i] != NULL) {
+            lrm_note_finding(history, results[i]);
+        }
+    }
+}
+
 static void the_evidence_chooses_the_results(void **state)
 {
     for (size_t i = 0; i < G_N_ELEMENTS(memories); i++) {
@@ -147,6 +161,7 @@ static void the_evidence_chooses_the_results(void **state)
         g_autoptr(GHashTable) histories = g_hash_table_new(g_str_hash, g_str_equal);
         const struct exec_node node = {.history = histories};
 
+        note_in_order(&history);
         g_hash_table_insert(histories, (gpointer) "web", &unknown);
         g_hash_table_insert(histories, (gpointer) "db", &history);
         for (enum run_evidence evidence = BY_LAST_SUCCESS; evidence <= BY_LATEST_FINDING; evidence++) {

@@ -1,6 +1,8 @@
 /* What one controller does for sbd: the records of nodes that are left, and what sbd reads in the CIB. */
 #include "tests/unit/pacemaker/crmd/solo.h"
 
+#include "pacemaker/common/xml/message.h"
+
 /* ---- this node stops ---- */
 
 #define OWN_RECORD "//node[@uname='node1']//nvpair[@name='sbd-watchdog-timeout']"
@@ -57,6 +59,64 @@ static void find_service_stopped(void)
     probe_after_stop(OCF_NOT_RUNNING);
 }
 
+static void monitor_reports(int expected, int rc)
+{
+    hold("run[@task='monitor']");
+    dc_requests("monitor", "node1", .rsc = "r", .interval = MINUTE, .target_rc = expected);
+    answer(expected);
+    monitor_finds("r", rc);
+}
+
+static void stop_by_hand(void)
+{
+    cib_modify("status", text(CLAIM, "node1", ""));
+    start_service();
+    monitor_reports(OCF_OK, OCF_NOT_RUNNING);
+}
+
+static void stop_by_hand_before_maintenance(void)
+{
+    stop_by_hand();
+    dc_requests("cancel", "node1", .rsc = "r", .interval = MINUTE, .meta = "CRM_meta_operation='monitor'");
+    assert_true(did("cancel"));
+}
+
+static void restart_by_hand(void)
+{
+    stop_by_hand();
+    monitor_finds("r", OCF_OK);
+}
+
+static void start_by_hand(void)
+{
+    start_and_stop_service();
+    monitor_reports(OCF_NOT_RUNNING, OCF_OK);
+}
+
+static void start_and_stop_by_hand(void)
+{
+    start_by_hand();
+    monitor_finds("r", OCF_NOT_RUNNING);
+}
+
+static void stop_after_start_by_hand(void)
+{
+    start_by_hand();
+    dc_requests("stop", "node1", .rsc = "r");
+}
+
+static void lose_the_program(void)
+{
+    start_by_hand();
+    monitor_finds("r", OCF_NOT_INSTALLED);
+}
+
+static void promote_by_hand(void)
+{
+    start_service();
+    monitor_reports(OCF_OK, OCF_RUNNING_PROMOTED);
+}
+
 static void start_device(void)
 {
     dc_requests("start", "node1", .agent = "class='stonith' type='fence_dummy'");
@@ -84,6 +144,18 @@ static void claim_promotion(void)
     start_service();
 }
 
+static void demote_by_hand(void)
+{
+    claim_promotion();
+    monitor_reports(OCF_RUNNING_PROMOTED, OCF_OK);
+}
+
+static void fail_while_promoted(void)
+{
+    claim_promotion();
+    monitor_reports(OCF_RUNNING_PROMOTED, OCF_UNKNOWN_ERROR);
+}
+
 static void shut_machine_down(void)
 {
     start_service();
@@ -101,6 +173,16 @@ static void what_stays_is_recorded(void **state)
         {start_and_stop_service, NULL},
         {find_service_again, "Started"},
         {find_service_stopped, NULL},
+        {stop_by_hand, NULL},
+        {stop_by_hand_before_maintenance, NULL},
+        {restart_by_hand, "Started"},
+        {start_by_hand, "Started"},
+        {start_and_stop_by_hand, NULL},
+        {stop_after_start_by_hand, NULL},
+        {lose_the_program, "Started"},
+        {promote_by_hand, "Promoted"},
+        {demote_by_hand, "Started"},
+        {fail_while_promoted, "Promoted"},
         {start_device, NULL},
         {claim_here, "Started"},
         {claim_elsewhere, NULL},
@@ -120,32 +202,114 @@ static void what_stays_is_recorded(void **state)
     }
 }
 
-static void refuse_record(void)
+static void lose_two_nodes(void (*first)(unsigned id), void (*second)(unsigned id))
 {
-    answer(-ETIME);
+    first(2);
+    solo.lacks_quorum = true;
+    second(3);
 }
 
 static void be_cut_off(void)
 {
-    node_vanishes(2);
-    solo.lacks_quorum = true;
-    node_vanishes(3);
-    answer(0);
+    lose_two_nodes(node_vanishes, node_vanishes);
 }
 
-static void a_node_that_cannot_record_what_stays_is_not_reset(void **state)
+static void be_cut_off_after_a_stop(void)
 {
-    static void (*const events[])(void) = {refuse_record, be_cut_off};
+    lose_two_nodes(node_leaves, node_vanishes);
+}
 
-    for_each(event, events) {
+static void be_stopped_last(void)
+{
+    lose_two_nodes(node_leaves, node_leaves);
+}
+
+static void be_stopped_last_after_a_failure(void)
+{
+    lose_two_nodes(node_vanishes, node_leaves);
+}
+
+static void be_cut_off_and_go_down(void)
+{
+    solo.machine_is_stopping = true;
+    be_cut_off();
+}
+
+static void lose_one_node(void)
+{
+    node_vanishes(3);
+}
+
+static void turn_fencing_off(void)
+{
+    start_service();
+    set_option("stonith-enabled", "false");
+}
+
+static void count_on_devices_only(void)
+{
+    start_service();
+    set_option("stonith-watchdog-timeout", "0");
+}
+
+static void count_on_a_disk(void)
+{
+    solo.sbd_has_disk = true;
+    count_on_devices_only();
+}
+
+static void a_refused_record_resets_no_node(void **state)
+{
+    begin_with_own_sbd("true");
+    start_service();
+    hold(OWN_WRITE);
+    shut_down();
+    assert_false(solo.has_quit);
+    answer(-ETIME);
+    assert_true(did("quit[@status=0]") && !did("panic"));
+}
+
+/* [stop-while-cut-off] The node learns of the event while it waits for its record. */
+static void only_a_node_that_is_cut_off_with_a_service_resets_itself(void **state)
+{
+    static const struct {
+        void (*before)(void), (*event)(void);
+        bool is_reset;
+    } cases[] = {
+        {start_service, be_cut_off, true},
+        {start_service, be_cut_off_after_a_stop, true},
+        {count_on_a_disk, be_cut_off, true},
+        {start_service, lose_one_node, false},
+        {start_service, be_stopped_last, false},
+        {start_service, be_stopped_last_after_a_failure, false},
+        {start_service, be_cut_off_and_go_down, false},
+        {turn_fencing_off, be_cut_off, false},
+        {count_on_devices_only, be_cut_off, false},
+    };
+
+    for_each(c, cases) {
         begin_with_own_sbd("true");
-        start_service();
+        c->before();
+        pass(2000);
         hold(OWN_WRITE);
         shut_down();
+        c->event();
         assert_false(solo.has_quit);
-        (*event)();
-        assert_true(did("quit[@status=0]") && !did("panic"));
+        answer(0);
+        assert_int_equal(did("panic"), c->is_reset);
+        assert_int_equal(did("quit[@status=0]"), !c->is_reset);
     }
+}
+
+static void a_node_that_is_cut_off_stops_if_nothing_stays(void **state)
+{
+    begin_with_own_sbd("true");
+    start_and_stop_service();
+    node_vanishes(3);
+    solo.lacks_quorum = true;
+    new_ring();
+    shut_down();
+    assert_true(did("quit[@status=0]") && !did("panic"));
 }
 
 /* ---- the end of a record ---- */
@@ -282,6 +446,13 @@ static void shut_down_without_quorum(void)
     shut_down_in_maintenance();
 }
 
+static void shut_down_while_cut_off(void)
+{
+    solo.lacks_quorum = true;
+    node_vanishes(3);
+    shut_down_in_maintenance();
+}
+
 static void a_remote_node_that_is_left_on_request_is_not_reset(void **state)
 {
     static const struct {
@@ -293,6 +464,7 @@ static void a_remote_node_that_is_left_on_request_is_not_reset(void **state)
                  {go_down_in_maintenance, true, false},
                  {go_down, true, false},
                  {shut_down_without_quorum, true, false},
+                 {shut_down_while_cut_off, false, false},
                  {stop_connection_without_quorum, false, false}};
 
     for_each(c, cases) {
@@ -325,7 +497,6 @@ static void a_new_host_goes_by_the_claims(void **state)
     for (int is_claimed = 0; is_claimed <= 1; is_claimed++) {
         begin_with_own_sbd("true");
         connect_with_sbd("migrate_from");
-        dc_requests("monitor", "far", ROUTED, .interval = MINUTE);
         if (is_claimed) {
             cib_modify("status", text(CLAIM, "far", ""));
         }
@@ -352,6 +523,108 @@ static void a_remote_node_promises_no_reset_unless_it_is_asked_for_one(void **st
         pass(2000);
         assert_true(did("check_watchdog[@timeout='10']") && !cib_has("//node[@id='far']" NO_SBD));
     }
+}
+
+/* ---- a remote node with sbd is fenced ---- */
+
+#define CLOSE "ping[@close-connection='far']"
+#define LOST "//lrm_resource[@id='far']/*[@id='far_last_failure_0']"
+
+static void record_sbd_of_far(const char *value)
+{
+    solo.sbd_ms = 5000;
+    set_option("stonith-watchdog-timeout", "10");
+    cib_modify("nodes", text("<node id='far' uname='far' type='remote'><instance_attributes id='far-a'>"
+                             "<nvpair id='far-sbd' name='sbd-watchdog-timeout' value='%s'/>"
+                             "</instance_attributes></node>",
+                             value));
+    pass(2000);
+}
+
+static void begin_fencing_of_far(const char *record, const char *action)
+{
+    begin_dc();
+    add_remote_node();
+    record_sbd_of_far(record);
+    carry_out("stonith", "far", .meta = text("CRM_meta_stonith_action='%s'", action));
+}
+
+static void node_answers(const char *node)
+{
+    XML_AUTO xmlNode *reply = message_reply(xml_first(solo.effects, "ping"), NULL);
+
+    crmd_cluster_message(solo.core, node, reply);
+    settle();
+}
+
+/* [fenced-remote-is-closed] */
+static void the_fencer_is_asked_when_the_host_has_closed_the_connection(void **state)
+{
+    begin_fencing_of_far("5s", "reboot");
+    node_answers("node3");
+    assert_true(did(CLOSE) && !did("fence"));
+    node_answers("node2");
+    node_answers("node2");
+    assert_int_equal(times("fence[@target='far']"), 1);
+    pass(10 * MINUTE);
+    assert_false(did("pe_calc"));
+}
+
+static void host_is_lost(void)
+{
+    node_vanishes(2);
+}
+
+static void host_stays_silent(void)
+{
+    pass(2 * MINUTE);
+}
+
+static void a_fencing_is_planned_again_if_the_host_does_not_answer(void **state)
+{
+    static void (*const events[])(void) = {host_is_lost, host_stays_silent};
+
+    for_each(event, events) {
+        begin_fencing_of_far("5s", "reboot");
+        (*event)();
+        pass(1000);
+        assert_true(did("pe_calc") && !did("fence"));
+    }
+}
+
+static void a_lost_host_is_not_awaited(void **state)
+{
+    begin_dc();
+    add_remote_node();
+    record_sbd_of_far("5s");
+    node_vanishes(2);
+    carry_out("stonith", "far");
+    assert_true(did(CLOSE) && did("fence"));
+}
+
+static void no_connection_is_closed_unless_a_reset_is_promised_and_wanted(void **state)
+{
+    static const char *const cases[][2] = {{"none", "reboot"}, {"assumed", "reboot"}, {"5s", "on"}};
+
+    for_each(c, cases) {
+        begin_fencing_of_far((*c)[0], (*c)[1]);
+        assert_true(did("fence") && !did("ping"));
+    }
+}
+
+static void only_a_dc_has_a_connection_closed(void **state)
+{
+    begin_with_own_sbd("true");
+    connect_with_sbd("start");
+    dc_requests("monitor", "node1", CONNECTION, .interval = MINUTE);
+    forget();
+    client_asks("ping", "crm_host_to='node1' crm_sys_from='tengine' close-connection='far'", "");
+    pass(1000);
+    assert_false(cib_has(LOST));
+    hear(2, "ping", "crm_sys_from='tengine' close-connection='far'", "");
+    pass(1000);
+    assert_true(cib_has(LOST) && did("ping[@subt='response'][@to='node2']"));
+    assert_true(!did(RELEASED) && cib_has("//node[@id='far']//nvpair[@value='5s']"));
 }
 
 /* ---- what sbd reads in the CIB ---- */
@@ -456,7 +729,9 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(what_stays_is_recorded),
-        cmocka_unit_test(a_node_that_cannot_record_what_stays_is_not_reset),
+        cmocka_unit_test(a_refused_record_resets_no_node),
+        cmocka_unit_test(only_a_node_that_is_cut_off_with_a_service_resets_itself),
+        cmocka_unit_test(a_node_that_is_cut_off_stops_if_nothing_stays),
         cmocka_unit_test(the_own_record_ends_when_the_node_has_been_probed),
         cmocka_unit_test(only_a_fencing_without_sbd_ends_a_record),
         cmocka_unit_test(a_node_promises_its_reset_until_it_has_outlived_its_sbd),
@@ -464,6 +739,11 @@ int main(void)
         cmocka_unit_test(a_failed_resource_stays_too),
         cmocka_unit_test(a_new_host_goes_by_the_claims),
         cmocka_unit_test(a_remote_node_promises_no_reset_unless_it_is_asked_for_one),
+        cmocka_unit_test(the_fencer_is_asked_when_the_host_has_closed_the_connection),
+        cmocka_unit_test(a_fencing_is_planned_again_if_the_host_does_not_answer),
+        cmocka_unit_test(a_lost_host_is_not_awaited),
+        cmocka_unit_test(no_connection_is_closed_unless_a_reset_is_promised_and_wanted),
+        cmocka_unit_test(only_a_dc_has_a_connection_closed),
         cmocka_unit_test(a_refresh_keeps_the_connection_that_sbd_reads),
         cmocka_unit_test(sbd_reads_what_the_new_name_says),
         cmocka_unit_test(notices_on_disks_abort_nothing),
