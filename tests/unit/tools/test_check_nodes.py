@@ -173,6 +173,9 @@ def check_plan():
     tap.equal("a device's own action", read(own).nodes["a"].fencing.steps[0].action, "off")
     tap.equal("the agent's input", [(q.target, q.input) for q in known.nodes["b"].devices[0].questions],
               [("a", "action=status\nnodename=a\nport=1\npassword=one\n")])
+    question = read(changed(text, '"one"', '"one&#10;port=2"')).nodes["b"].devices[0].questions[0]
+    tap.equal("a line break leaves it none", (question.input, question.refusal),
+              ("", "The fence agent's parameter password has a line break"))
     for old, new in [("a:1", "a:3"), ('"one"', '"two"'), ("san,typo", "san"), ("2min", "1min"),
                      ('value="off"', 'value="reboot"')]:
         tap.report(f"the digest changes with {old}",
