@@ -54,6 +54,7 @@ pacemaker_common_libpcmkcommon_a_SOURCES = \
 	pacemaker/common/output/output_list.c \
 	pacemaker/common/output/terminal.c pacemaker/common/output/terminal.h \
 	pacemaker/common/command/tool.c pacemaker/common/command/tool.h \
+	pacemaker/common/daemon/trusted_path.c pacemaker/common/daemon/trusted_path.h \
 	pacemaker/common/daemon/watchdog.c pacemaker/common/daemon/watchdog.h
 libpcmkcommon = pacemaker/common/libpcmkcommon.a $(libidentity) $(libwritten) $(libpcmkrules) $(QB_LIBS) \
 	$(UUID_LIBS)

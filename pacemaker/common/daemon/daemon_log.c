@@ -16,6 +16,7 @@
 #include <qb/qblog.h>
 #include "identity/identity.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/trusted_path.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/places.h"
 #include "pacemaker/common/printable.h"
@@ -28,7 +29,6 @@
 #define SYSLOG_LINE_MAX 256         /* bytes */
 #define PIECE_MAX 200               /* bytes of a message that fit into either, after the prefix */
 #define PIECES_MAX 200              /* lines of the log for one message */
-#define LINKS_MAX 8                 /* followed from the log file's name to the file */
 #define BLACKBOX_SIZE (5 * 1024 * 1024)
 #define TAGGED "%-s"                /* format of tagged messages, by which the targets know them */
 
@@ -294,53 +294,57 @@ static void set_format(int target)
     g_free(format);
 }
 
-/* The file that an administrator's links lead to, g_free(). A link of anybody else is not followed, for root
- * gives the file behind it to the daemon user. */
-static char *log_file_behind(const char *path)
+/* 0 if the administrator has chosen none. */
+static mode_t chosen_log_mode(void)
 {
-    char *file = g_strdup(path);
-    struct stat info;
+    const char *text = env_option("logfile_mode");
 
-    for (int i = 0; i < LINKS_MAX; i++) {
-        if (lstat(file, &info) < 0 || !S_ISLNK(info.st_mode) || info.st_uid != 0) {
-            break;
-        }
-        char *target = g_file_read_link(file, NULL);
-        char *dir = g_path_get_dirname(file);
-
-        g_free(file);
-        file = target == NULL ? g_strdup(path) : g_canonicalize_filename(target, dir);
-        g_free(dir);
-        g_free(target);
-    }
-    return file;
+    return text != NULL ? (mode_t)strtoul(text, NULL, 8) & ALLPERMS : 0;
 }
 
-/* Let every daemon, whoever it runs as, append to the common file. */
-static void share_log_file(const char *path)
+static mode_t log_mode(void)
 {
-    const char *mode_text = env_option("logfile_mode");
-    mode_t chosen = mode_text != NULL ? (mode_t)strtoul(mode_text, NULL, 8) & ALLPERMS : 0;
-    mode_t mode = chosen != 0 ? chosen : 0660;
+    return chosen_log_mode() != 0 ? chosen_log_mode() : 0660;
+}
+
+/* Let every daemon, whoever it runs as, append to the common file. A file that is not theirs yet and has a
+ * second name may be any of root's, which somebody has linked into the folder: that gives -EMLINK. */
+static int share_log_file(int fd, const char *path)
+{
     struct stat info;
     uid_t user = 0;
     gid_t group = 0;
-    char *file = log_file_behind(path);
-    int fd = open(file, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC | O_NOFOLLOW, mode);
 
-    g_free(file);
+    if (geteuid() != 0 || fstat(fd, &info) < 0 || daemon_user_ids(&user, &group) < 0) {
+        return 0;
+    }
+    bool shared = info.st_gid == group && (info.st_mode & (S_IRGRP | S_IWGRP)) == (S_IRGRP | S_IWGRP);
+    bool has_chosen_mode = chosen_log_mode() == 0 || (info.st_mode & ALLPERMS) == log_mode();
+
+    if (!shared && info.st_uid != user && info.st_nlink > 1) {
+        return -EMLINK;
+    }
+    if (!(shared && has_chosen_mode) && (fchown(fd, user, group) < 0 || fchmod(fd, log_mode()) < 0)) {
+        log_warn("Could not share log file %s with group " DAEMON_GROUP ": %s", path, strerror(errno));
+    }
+    return 0;
+}
+
+/* libqb takes only a name, and follows any link. So it gets the name of a descriptor that is open already.
+ * Returns the target or a negative errno. */
+static int open_target(const char *path)
+{
+    int fd = trusted_path_open(path, O_WRONLY | O_APPEND | O_CREAT | O_NONBLOCK, log_mode());
+
     if (fd < 0) {
-        return;
+        return fd;
     }
-    if (geteuid() == 0 && fstat(fd, &info) == 0 && daemon_user_ids(&user, &group) == 0) {
-        bool shared = info.st_gid == group && (info.st_mode & (S_IRGRP | S_IWGRP)) == (S_IRGRP | S_IWGRP);
-        bool has_chosen_mode = chosen == 0 || (info.st_mode & ALLPERMS) == mode;
+    g_autofree char *name = g_strdup_printf("/proc/self/fd/%d", fd);
+    int rc = share_log_file(fd, path);
 
-        if (!(shared && has_chosen_mode) && (fchown(fd, user, group) < 0 || fchmod(fd, mode) < 0)) {
-            log_warn("Could not share log file %s with group " DAEMON_GROUP ": %s", path, strerror(errno));
-        }
-    }
+    rc = rc == 0 ? qb_log_file_open(name) : rc;
     close(fd);
+    return rc;
 }
 
 static void open_file(const char *path)
@@ -348,8 +352,13 @@ static void open_file(const char *path)
     if (g_ascii_strcasecmp(path, "none") == 0 || strcmp(path, "/dev/null") == 0) {
         return;
     }
-    share_log_file(path);
-    file_target = qb_log_file_open(path);
+    file_target = open_target(path);
+    if (file_target == -ELOOP || file_target == -EMLINK) {
+        log_err("Refusing to log to %s: it leads through a link that root may not have made. Remove the link",
+                path);
+        env_option_set("logfile", "none"); /* agents would append to it */
+        return;
+    }
     if (file_target < 0) {
         log_err("Could not log to %s: %s", path, strerror(-file_target));
         return;

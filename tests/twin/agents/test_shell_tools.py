@@ -59,6 +59,15 @@ WITH_SSH = [
     ("sync repairs a missed change and a missed deletion", "quietly cibsecret set db passwd new; "
      "ssh -n node2 \"echo old >$secrets/db/passwd; touch $secrets/db/gone\"; status cibsecret sync; "
      f"{ALL}; status ssh -n node2 test -e $secrets/db/gone", "0 lrm:// new new new 1"),
+    # [secret-host-key]
+    ("set follows root's configuration of ssh", "cp ~/.ssh/config config; "
+     "sed -i 's/StrictHostKeyChecking no/StrictHostKeyChecking yes/' ~/.ssh/config; "
+     "status cibsecret set db passwd one; cp config ~/.ssh/config; state node2",
+     "1 unset none", "0 lrm:// one"),
+    # [log-link]
+    ("a member cannot replace the log", "useradd -G haclient member; "
+     "status runuser -u member -- ln -s /etc/passwd /var/log/pacemaker/link; rm -f /var/log/pacemaker/link",
+     "1", "0"),
     ("crm_report asks the other node", "report -M -d -n 'node1 node2' r; ls r/*/cib.xml",
      "0 r/node1/cib.xml r/node2/cib.xml"),
     ("crm_report finds the nodes, and takes a log", "date '+%b %d %T node1 x: planted' >/var/log/own.log; "

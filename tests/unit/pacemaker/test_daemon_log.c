@@ -1,5 +1,6 @@
-/* Where a daemon's log goes: syslog gets the first part of a message, and a log file behind a link is shared
- * by the daemons as any other. Runs in a mount namespace of its own with a syslog socket of the test. */
+/* Where a daemon's log goes: syslog gets the first part of a message, a log file behind root's link is shared
+ * by the daemons as any other, and anybody else's link is refused. Runs in a mount namespace of its own with
+ * a syslog socket of the test. [log-link] */
 #include "config.h"
 #include <fcntl.h>
 #include <sched.h>
@@ -121,7 +122,9 @@ static int log_behind_link(int syslog_fd)
     }
     setenv("PCMK_logfile", LOG_LINK, 1);
     daemon_log_init("pacemakerd", 0);
-    return stat(LOG_FILE, &info) == 0 && info.st_gid == CLUSTER_ID && (info.st_mode & 0660) == 0660 ? 0 : 1;
+    bool is_written = stat(LOG_FILE, &info) == 0 && info.st_size > 0;
+
+    return is_written && info.st_gid == CLUSTER_ID && (info.st_mode & 0660) == 0660 ? 0 : 1;
 }
 
 static void a_linked_log_file_is_shared(void **state)
@@ -129,24 +132,80 @@ static void a_linked_log_file_is_shared(void **state)
     run_apart(log_behind_link);
 }
 
-/* Root must not give away a file that somebody else's link names. */
-static int log_behind_foreign_link(int syslog_fd)
+/* Root must neither write to the file nor give it away, and its agents must not be sent there. */
+static int log_is_refused(int syslog_fd, const char *path)
 {
+    char text[1000] = "";
     struct stat info;
 
-    int fd = creat(LOG_FILE, 0600);
-    if (fd < 0 || symlink(LOG_FILE, LOG_LINK) < 0 || lchown(LOG_LINK, CLUSTER_ID, CLUSTER_ID) < 0) {
+    setenv("PCMK_logfile", path, 1);
+    daemon_log_init("pacemakerd", 0);
+    bool is_untouched = stat(LOG_FILE, &info) == 0 && info.st_uid == 0 && info.st_gid == 0 &&
+                        (info.st_mode & 0777) == 0600 && info.st_size == 0;
+    bool is_reported = recv(syslog_fd, text, sizeof(text) - 1, 0) > 0 && strstr(text, "Refusing") != NULL;
+
+    return is_untouched && is_reported && strcmp(env_option("logfile"), "none") == 0 ? 0 : 1;
+}
+
+static bool make_foreign_link(const char *target, const char *path)
+{
+    return creat(LOG_FILE, 0600) >= 0 && symlink(target, path) == 0 &&
+           lchown(path, CLUSTER_ID, CLUSTER_ID) == 0;
+}
+
+static int log_behind_foreign_link(int syslog_fd)
+{
+    return make_foreign_link(LOG_FILE, LOG_LINK) ? log_is_refused(syslog_fd, LOG_LINK) : 2;
+}
+
+static int log_in_foreign_linked_folder(int syslog_fd)
+{
+    return make_foreign_link("disk", LOG_LINK) ? log_is_refused(syslog_fd, LOG_LINK "/pacemaker.log") : 2;
+}
+
+static int log_behind_own_and_foreign_link(int syslog_fd)
+{
+    bool is_made = make_foreign_link(LOG_FILE, "/dev/next") && symlink("next", LOG_LINK) == 0;
+
+    return is_made ? log_is_refused(syslog_fd, LOG_LINK) : 2;
+}
+
+static int log_behind_hard_link(int syslog_fd)
+{
+    bool is_made = creat(LOG_FILE, 0600) >= 0 && link(LOG_FILE, LOG_LINK) == 0;
+
+    return is_made ? log_is_refused(syslog_fd, LOG_LINK) : 2;
+}
+
+static void a_link_of_others_is_refused(void **state)
+{
+    run_apart(log_behind_foreign_link);
+    run_apart(log_in_foreign_linked_folder);
+    run_apart(log_behind_own_and_foreign_link);
+    run_apart(log_behind_hard_link);
+}
+
+/* As /dev/stdout in a container. */
+static int log_to_pipe(int syslog_fd)
+{
+    char text[1000] = "", target[64];
+    int ends[2];
+
+    if (pipe2(ends, O_NONBLOCK) < 0) {
+        return 2;
+    }
+    snprintf(target, sizeof(target), "/proc/self/fd/%d", ends[1]);
+    if (symlink(target, LOG_LINK) < 0) {
         return 2;
     }
     setenv("PCMK_logfile", LOG_LINK, 1);
-    daemon_log_init("pacemakerd", 0);
-    bool ours = fstat(fd, &info) == 0 && info.st_uid == 0 && info.st_gid == 0;
-    return ours && (info.st_mode & 0777) == 0600 ? 0 : 1;
+    daemon_log_init("pacemaker-remoted", 0);
+    return read(ends[0], text, sizeof(text) - 1) > 0 && strstr(text, "This is") != NULL ? 0 : 1;
 }
 
-static void a_link_of_others_gives_nothing_away(void **state)
+static void the_log_can_be_a_pipe(void **state)
 {
-    run_apart(log_behind_foreign_link);
+    run_apart(log_to_pipe);
 }
 
 static int log_with_chosen_mode(int syslog_fd)
@@ -188,7 +247,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(syslog_gets_the_first_part),
         cmocka_unit_test(a_linked_log_file_is_shared),
-        cmocka_unit_test(a_link_of_others_gives_nothing_away),
+        cmocka_unit_test(a_link_of_others_is_refused),
+        cmocka_unit_test(the_log_can_be_a_pipe),
         cmocka_unit_test(an_existing_log_gets_the_chosen_mode),
         cmocka_unit_test(none_in_capitals_is_no_file),
     };
