@@ -139,6 +139,34 @@ static void check_link(const struct net_conf *net, unsigned number, struct conf_
     }
 }
 
+/* Without a nodelist, only the node's own address tells where the ring is. */
+static bool ring_leaves_machine(const struct net_conf *net)
+{
+    for (unsigned link = 0; link < NET_LINKS; link++) {
+        const struct net_addr *local = &net->links[link].local;
+
+        if (link_leaves_machine(net, link) || (net_addr_set(local) && !is_loopback(local))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* quorate-check knows this note by its first words. */
+static void check_encryption(const struct net_conf *net, struct conf_notes *notes)
+{
+    if (strcmp(net->crypto.cipher, "none") != 0 || !ring_leaves_machine(net)) {
+        return;
+    }
+    conf_note(
+        notes, LOG_WARNING,
+        "The ring is not encrypted: any host on its network can read the cluster's configuration with its "
+        "passwords%s. On all nodes, %sset 'crypto_cipher: aes256' and 'crypto_hash: sha256', with the same "
+        "key from corosync-keygen.",
+        net_crypto_enabled(&net->crypto) ? "" : ", and can join as a node",
+        net->transport == NET_KNET ? "" : "change to 'transport: knet', and ");
+}
+
 /* ---- times ---- */
 
 static void check_pings(const struct engine_conf *conf, unsigned number, struct conf_notes *notes)
@@ -242,6 +270,7 @@ void conf_check(const struct icmap *map, const struct engine_conf *conf, struct 
             check_link(net, number, notes);
         }
     }
+    check_encryption(net, notes);
     if (net->knet_mtu != 0 && net->knet_mtu < MTU_MIN) {
         conf_note(notes, LOG_WARNING,
                   "totem.knet_mtu (%u bytes) is less than the %u bytes that every network carries, and may "

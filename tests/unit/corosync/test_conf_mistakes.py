@@ -28,6 +28,7 @@ GOOD = ("totem {\nversion: 2\ncluster_name: shop\nip_version: ipv4\ntoken: 4000\
         "quorum {\nprovider: corosync_votequorum\ntwo_node: 1\n}\n"
         "logging {\nto_stderr: no\nto_syslog: no\nlogfile_priority: emerg\n}\n")
 TOKEN, PROVIDER, TWO = "token: 4000", "corosync_votequorum", "two_node: 1"
+KEY = "key: " + "k" * 128
 TIE = "auto_tie_breaker: 1\n"
 DEVICE = "device {\nmodel: net\nvotes: 1\nnet {\nhost: arbiter\nalgorithm: ffsplit\n}\n}"
 # status, what the output has, and pairs of a text in GOOD and its replacement
@@ -70,6 +71,10 @@ MISTAKES = [
     (0, r"node 1 \(localhost\) is the loopback address 127.*/etc/hosts", "127.0.0.1", "localhost",
      "127.0.0.2", "198.51.100.2"),
     (0, "is 198.51.100.77, but no interface of this machine", "127.0.0.1", "198.51.100.77"),
+    (0, "ring is not encrypted.*can join as a node. On all nodes, set", "127.0.0.2", "198.51.100.2"),
+    (0, "ring is not encrypted.*passwords. On all", "127.0.0.2", "198.51.100.2",
+     TOKEN, "crypto_hash: sha256\n" + KEY),
+    (0, "ring is not encrypted.*transport: knet", "127.0.0.2", "198.51.100.2", TOKEN, "transport: udpu"),
     (8, "token is in milliseconds.*write 30000", TOKEN, "token: 30"),
     (0, "token is in milliseconds", TOKEN, "token: 300"),
     (0, r"consensus \(3000 ms\) is shorter", TOKEN, TOKEN + "\nconsensus: 3000"),
@@ -85,6 +90,8 @@ MISTAKES = [
     (8, "only valid for the Knet", TOKEN, "transport: udpu\nsecauth: on\nkey: " + "k" * 128),
     (0, "(?s)mean 'token'.*84 more notes", TOKEN, "".join("own%d: 1\n" % i for i in range(100)) + "tokn: 1"),
 ]
+EXAMPLES = ["doc/guide/corosync-conf.md", "doc/man/corosync.conf.5",
+            "corosync/engine/dist/corosync.conf.example"]
 SOUND = [
     ("two nodes",),
     ("as pcs writes it", TOKEN, "transport: knet\ncluster_uuid: 5f0c\nlink_mode: passive\ninterface {\n"
@@ -132,9 +139,7 @@ def rows(folder):
         found, said = check(changed(pairs), folder)
         yield wanted, found == status and re.search(wanted, said), "status %d\n%s" % (found, said)
     sound = [(name, changed(pairs)) for name, *pairs in SOUND]
-    sound += [(path, documented(path, folder)) for path in (
-        "doc/guide/corosync-conf.md", "doc/man/corosync.conf.5",
-        "corosync/engine/dist/corosync.conf.example")]
+    sound += [(path, documented(path, folder)) for path in EXAMPLES]
     for name, text in sound:
         found, said = check(text, folder)
         yield "sound: " + name, (found, said) == (0, ""), "status %d\n%s" % (found, said)
@@ -146,6 +151,12 @@ def rows(folder):
                                   node(2), node(2) + node(3)]), folder)
     found = str(verify.corosync_findings(verify.system.Ran(status, "", said)))
     yield "quorate-check warns of both unsafe tie breakers", found.count("two partitions quorum") == 2, found
+    status, said = check(changed(["127.0.0.2", "198.51.100.2"]), folder)
+    found = [(one.id, one.verdict) for one in verify.corosync_findings(verify.system.Ran(status, "", said))]
+    yield "quorate-check advises to encrypt", ("ring-unencrypted", verify.ADVICE) in found, str(found)
+    for path in EXAMPLES:
+        said = check(documented(path, folder).replace("127.0.0.2", "198.51.100.2"), folder)[1]
+        yield "it encrypts if it leaves loopback: " + path, "not encrypted" not in said, said
 
 
 def main():

@@ -13,6 +13,7 @@ STORED_CIB = "/var/lib/pacemaker/cib/cib.xml"
 GENERATIONS = "quorate-check-generations"
 CERTIFICATES = ("PCMK_ca_file", "PCMK_cert_file", "PCMK_key_file", "PCMK_crl_file")
 LOG_LINE = re.compile(r"(?P<level>\w+) +\[(?P<part>\w+) *\] (?P<text>.*)")
+NOT_ENCRYPTED = "The ring is not encrypted"
 # Advice that a lost node cannot be fenced or is not waited for, or that an agent is broken. Other advice may
 # be about what is intended.
 GRAVE_ADVICE = ("no-fencing", "quorum-ignored", "node-without-device", "device-only-on-target",
@@ -53,6 +54,8 @@ def corosync_findings(ran: system.Ran) -> list[Finding]:
         logged = LOG_LINE.search(line)
         if logged is None or logged["level"] not in ("warning", "notice", "info", "debug"):
             errors.append(logged["text"] if logged else line)
+        elif logged["text"].startswith(NOT_ENCRYPTED):      # no problem: the cluster works
+            found.append(Finding("ring-unencrypted", "corosync.conf", logged["text"], verdict=ADVICE))
         elif logged["level"] == "warning":
             is_mistake = logged["part"] == "TOTEM"      # the others are about old spellings and quorum
             found.append(Finding("conf-mistake", "corosync.conf", logged["text"],
