@@ -20,11 +20,8 @@
 /* Hand an error text to the caller if it asked for one. */
 static void report(char **error, int line, const char *message)
 {
-    int length = (int)strcspn(message, "\n");
-
     if (error != NULL) {
-        *error = line > 0 ? g_strdup_printf("line %d: %.*s", line, length, message)
-            : g_strdup_printf("%.*s", length, message);
+        *error = line > 0 ? g_strdup_printf("line %d: %s", line, message) : g_strdup(message);
     }
 }
 
@@ -107,9 +104,50 @@ static void stop_at_type(void *ctxt, const xmlChar *name, const xmlChar *public_
     xmlStopParser(ctxt);
 }
 
+/* What the callbacks keep while one text is parsed. */
+struct progress {
+    unsigned depth;
+    int error_code, error_line; /* of the first error: the later ones follow from it */
+};
+
 static unsigned *depth_of(xmlParserCtxt *ctxt)
 {
-    return ctxt->_private;
+    return &((struct progress *)ctxt->_private)->depth;
+}
+
+static void note_error(void *ctxt, xml_error_t *error)
+{
+    struct progress *progress = ((xmlParserCtxt *)ctxt)->_private;
+
+    if (progress->error_code == XML_ERR_OK && error->level == XML_ERR_FATAL) {
+        progress->error_code = error->code;
+        progress->error_line = error->line;
+    }
+}
+
+/* libxml2's own messages quote the text at the error, which may be the middle of a password. */
+static const char *error_words(int code)
+{
+    switch (code) {
+    case XML_ERR_DOCUMENT_EMPTY: return "the text does not begin with an element";
+    case XML_ERR_DOCUMENT_END: return "there is more text after the last element";
+    case XML_ERR_TAG_NOT_FINISHED: return "the text ends inside an element";
+    case XML_ERR_TAG_NAME_MISMATCH: return "a closing tag does not match the open element";
+    case XML_ERR_GT_REQUIRED: return "a tag does not end with '>'";
+    case XML_ERR_LT_IN_ATTRIBUTE: return "a value lacks its closing quote, or has '<' in the place of '&lt;'";
+    case XML_ERR_ATTRIBUTE_NOT_STARTED:
+    case XML_ERR_ATTRIBUTE_NOT_FINISHED:
+    case XML_ERR_ATTRIBUTE_WITHOUT_VALUE: return "an attribute has no value in quotes";
+    case XML_ERR_ATTRIBUTE_REDEFINED: return "an element has the same attribute twice";
+    case XML_ERR_ENTITYREF_SEMICOL_MISSING:
+    case XML_ERR_UNDECLARED_ENTITY: return "'&' must be written as '&amp;'";
+    case XML_ERR_NAME_REQUIRED: return "a name is missing after '<' or '&', or inside a tag";
+    case XML_ERR_INVALID_CHAR:
+    case XML_ERR_INVALID_ENCODING: return "a character is not UTF-8, or not allowed in XML";
+    case XML_ERR_INTERNAL_ERROR:
+    case XML_ERR_NO_MEMORY: return "it exceeds a limit of the parser";
+    default: return "not well-formed";
+    }
 }
 
 static void leave_element(void *ctxt, const xmlChar *name, const xmlChar *prefix, const xmlChar *uri)
@@ -146,31 +184,32 @@ static bool is_about_encoding(const xmlError *last)
 static xmlNode *read_document(const char *text, size_t length, int options, bool *is_cut, char **error)
 {
     xmlParserCtxt *ctxt = xmlNewParserCtxt();
-    unsigned depth = 0;
+    struct progress progress = {0};
 
     if (ctxt == NULL) {
         abort();
     }
+    ctxt->_private = &progress;
+    ctxt->sax->serror = note_error;
     if (length >= HUGE_FROM) {
         options |= XML_PARSE_HUGE;
         ctxt->sax->internalSubset = stop_at_type;
         ctxt->sax->startElementNs = stop_at_depth;
         ctxt->sax->endElementNs = leave_element;
-        ctxt->_private = &depth;
     }
     xmlDoc *doc = xmlCtxtReadMemory(ctxt, text, (int)length, NULL, NULL,
                                     options | XML_PARSE_COMPACT | XML_PARSE_NOBLANKS | XML_PARSE_NONET |
-                                        XML_PARSE_NOERROR | XML_PARSE_NOWARNING);
+                                        XML_PARSE_NOWARNING);
     const xmlError *last = xmlCtxtGetLastError(ctxt);
     const char *problem = doc != NULL ? objection(doc, last) : "not well-formed";
 
     if (problem == NULL && gave_up(ctxt, last)) {
         problem = "it exceeds a limit of the parser";
     }
-    if (problem != NULL && last != NULL && last->message != NULL) {
-        report(error, last->line, last->message);
+    if (problem != NULL && progress.error_code != XML_ERR_OK) {
+        report(error, progress.error_line, error_words(progress.error_code));
     } else if (problem != NULL) {
-        report(error, 0, problem);
+        report(error, last != NULL ? last->line : 0, problem);
     } else if (last != NULL && last->level >= XML_ERR_ERROR) {
         /* libxml2's message may quote a secret */
         log_warn("Repaired XML text that is not well-formed (error %d of libxml2 at line %d): a part of it "

@@ -248,6 +248,21 @@ static void test_damaged_text(void **state)
     assert_string_equal(xml_get(node, "x"), "1");
 }
 
+static void test_error_quotes_nothing(void **state)
+{
+    static const char *const passwords[] = {"a<hidden", "a&hidden;b", "a&hidden b", "a\"hidden=\"",
+                                            "a\"><hidden>", "a\" hidden"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(passwords); i++) {
+        g_autofree char *text = g_strdup_printf("<a>\n<b value=\"%s\"/>\n</a>\n", passwords[i]);
+        g_autofree char *error = NULL;
+
+        assert_null(xml_parse_input(text, &error));
+        assert_null(strstr(error, "hidden"));
+        assert_true(g_str_has_prefix(error, strchr(passwords[i], '>') != NULL ? "line 3: " : "line 2: "));
+    }
+}
+
 static void test_input(void **state)
 {
     char *error = NULL;
@@ -256,7 +271,7 @@ static void test_input(void **state)
     assert_non_null(strstr(error, "line 3"));
     free(error);
     assert_null(xml_parse_input("<a x=\"1\" x=\"2\"/>", &error));
-    assert_non_null(strstr(error, "redefined"));
+    assert_non_null(strstr(error, "same attribute twice"));
     free(error);
 
     /* terminal colours in an agent's exit reason */
@@ -360,6 +375,7 @@ int main(void)
         cmocka_unit_test(test_children),         cmocka_unit_test(test_a_root_is_taken),
         cmocka_unit_test(test_damaged_text),
         cmocka_unit_test(test_input),
+        cmocka_unit_test(test_error_quotes_nothing),
         cmocka_unit_test(test_depth),            cmocka_unit_test(test_xpath),
         cmocka_unit_test(test_appended_attributes), cmocka_unit_test(test_sizes),
     };
