@@ -206,6 +206,7 @@ static void print_state(output_t *out)
             feed_print_ring(out);
         }
         mon_print(out, &view, &data);
+        feed_mask_node_attributes(out_xml_parent(out));
         print_moves(out);
         feed_print_diagnosis(out, data.cib);
     }

@@ -31,5 +31,7 @@ xmlNode *feed_configuration(const xmlNode *cib);
 xmlNode *feed_dependencies(xmlNode *cib);
 /* Masks the secrets in an XML result of crm_resource --query-xml. False: that must not be shown. */
 bool feed_mask_resource(xmlNode *result, const xmlNode *cib);
+/* Masks the secrets in an XML result of crm_mon. */
+void feed_mask_node_attributes(xmlNode *result);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "pacemaker/common/config/secrets.h"
+#include "pacemaker/services/agents.h"
 
 #define MASK "********"
 
@@ -25,17 +26,25 @@ static void add_masked(xmlNode *parent, const xmlNode *element, GHashTable *decl
     }
 }
 
+static GHashTable *declared_in(const xmlNode *cib)
+{
+    GHashTable *declared = secret_declared_new();
+
+    declare_private_parameters(declared, xml_first(cib, "configuration"), xml_first(cib, "status"));
+    secret_declared_by_references(declared, xml_first(cib, "configuration"));
+    return declared;
+}
+
 xmlNode *feed_configuration(const xmlNode *cib)
 {
     static const char *const settings[] = {"validate-with", "remote-tls-port", "remote-clear-port",
                                            "no-quorum-panic"};
     xmlNode *shown = xml_new("configuration"), *root = xml_add(shown, "cib");
-    g_autoptr(GHashTable) declared = secret_declared_new();
+    g_autoptr(GHashTable) declared = declared_in(cib);
 
     for (size_t i = 0; i < G_N_ELEMENTS(settings); i++) {
         xml_set(root, settings[i], xml_get(cib, settings[i]));
     }
-    secret_declared_add(declared, xml_first(cib, "status"));
     xml_foreach(section, xml_first(cib, "configuration"), NULL) {
         add_masked(shown, section, declared);
     }
@@ -51,17 +60,29 @@ bool feed_mask_resource(xmlNode *result, const xmlNode *cib)
     }
     xmlChar *clear = xmlNodeGetContent(block);
     XML_AUTO xmlNode *resource = xml_parse_input((const char *)clear, NULL), *holder = xml_new("holder");
-    g_autoptr(GHashTable) declared = secret_declared_new();
+    g_autoptr(GHashTable) declared = declared_in(cib);
 
     xmlFree(clear);
     if (resource == NULL) {
         return false;
     }
-    secret_declared_add(declared, xml_first(cib, "status"));
     add_masked(holder, resource, declared);
     g_autofree char *masked = xml_text_pretty(xml_first(holder, NULL));
 
     xmlNodeSetContent(block, NULL);
     xmlAddChild(block, xmlNewCDataBlock(block->doc, BAD_CAST masked, (int)strlen(masked)));
     return true;
+}
+
+void feed_mask_node_attributes(xmlNode *result)
+{
+    xml_foreach(node, xml_first(result, "node_attributes"), "node") {
+        xml_foreach(attribute, node, "attribute") {
+            const char *value = xml_get(attribute, "value");
+
+            if (secret_node_attribute_shown(xml_get(attribute, "name"), value) != value) {
+                xml_set(attribute, "value", MASK);
+            }
+        }
+    }
 }

@@ -329,5 +329,7 @@ void change_words(const xmlNode *before, const xmlNode *after, GHashTable *decla
     const struct change change = {declared, index_resources(old_ids, xml_first(before, "resources")),
                                   index_resources(new_ids, xml_first(after, "resources")), fn, arg};
 
+    secret_declared_by_references(declared, before);
+    secret_declared_by_references(declared, after);
     compare(&change, before, after);
 }

@@ -19,7 +19,7 @@ struct change_part {
 
 typedef void (*change_part_fn)(const struct change_part *part, void *arg);
 
-/* before and after: <configuration>. declared: as in secrets.h. */
+/* before and after: <configuration>. declared: as in secrets.h; their references are added to it. */
 void change_words(const xmlNode *before, const xmlNode *after, GHashTable *declared, change_part_fn fn,
                   void *arg);
 

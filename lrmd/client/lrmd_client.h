@@ -110,10 +110,11 @@ int lrmd_unregister_rsc(lrmd_client_t *client,
                         const char *rsc_id);
 /* -ENODEV unknown. */
 int lrmd_get_rsc_info(lrmd_client_t *client, const char *rsc_id, struct lrmd_rsc_info *info);
-/* Run action; params char * -> char * (may be NULL, stays the caller's). Returns the call id. */
+/* Run action; params char * -> char * (may be NULL, stays the caller's). private_names: as in
+ * svc_request_t. Returns the call id. */
 int lrmd_exec(lrmd_client_t *client, const char *rsc_id, const char *action, const char *user_data,
               unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, unsigned options,
-              GHashTable *params);
+              GHashTable *params, const char *private_names);
 /* -EOPNOTSUPP: none. */
 int lrmd_cancel(lrmd_client_t *client, const char *rsc_id, const char *action,
                 unsigned interval_ms);

@@ -69,6 +69,7 @@ static void op_free(lrmd_op_t *op)
     free(op->client_id);
     free(op->user_data);
     free(op->action);
+    free(op->private_names);
     svc_result_clear(&op->result);
     free(op);
 }
@@ -723,6 +724,7 @@ static lrmd_op_t *op_new(lrmd_rsc_t *rsc, const char *client_id, const xmlNode *
         .timeout_ms = get_ms(data, "lrmd_timeout"),
         .start_delay_ms = get_ms(data, "lrmd_rsc_start_delay"),
         .params = params,
+        .private_names = copy(xml_get(data, "lrmd_rsc_private")),
     };
     op->asked_timeout_ms = op->timeout_ms;
     get_option(request, &op->options);

@@ -33,6 +33,7 @@ typedef struct lrmd_op {
     unsigned asked_timeout_ms;
     unsigned start_delay_ms;
     GHashTable *params;
+    char *private_names;                 /* as in svc_request_t */
 
     svc_result_t result;                 /* the last one */
 

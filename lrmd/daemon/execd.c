@@ -112,6 +112,7 @@ static void start_agent(lrmd_op_t *op)
         .interval_ms = op->interval_ms,
         .timeout_ms = op->timeout_ms,
         .params = op->params,
+        .private_names = op->private_names,
         .follows_job = former_agents_left(op),
         .wants_words = wants_words,
     };

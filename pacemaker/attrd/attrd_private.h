@@ -173,4 +173,7 @@ void now_informed(attrd_t *a);
 void apply_message(attrd_t *a, const struct origin *origin, xmlNode *msg);
 void note_shutdown(attrd_t *a, const struct attribute *attribute, const struct value *value);
 
+/* A value of the attribute as the log may have it. */
+const char *value_shown(const char *attribute, const char *text);
+
 #endif

@@ -58,7 +58,7 @@ static bool complete_update(struct request *r, xmlNode *update)
         char *expanded = expand_value(a, name, xml_get(update, "attr_host"), text);
 
         if (strcmp(expanded, text) != 0) {
-            log_info("Expanded %s=%s to %s", name, text, expanded);
+            log_info("Expanded %s=%s to %s", name, text, value_shown(name, expanded));
             xml_set(update, "attr_value", expanded);
         }
         g_free(expanded);

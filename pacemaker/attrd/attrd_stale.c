@@ -66,7 +66,8 @@ static void adopt_value(attrd_t *a, const char *uuid, const xmlNode *pair)
     }
     XML_AUTO xmlNode *update = xml_new("update");
 
-    log_notice("Taking over %s[%s]=%s from an edit of the CIB", attribute->name, value->node, text);
+    log_notice("Taking over %s[%s]=%s from an edit of the CIB", attribute->name, value->node,
+               value_shown(attribute->name, text));
     replace_text(&value->current, text);
     note_shutdown(a, attribute, value);
     xml_set(update, "task", "update");
@@ -203,7 +204,7 @@ static void settle(attrd_t *a, const xmlNode *set, const xmlNode *pair, xmlNode 
     struct value *value = value_get(attribute, a->own_name, false);
 
     log_notice("%s %s[%s]: no node had its value '%s' from the CIB", a->orphan ? "Taking over" : "Unsetting",
-               attribute->name, a->own_name, xml_get(pair, "value"));
+               attribute->name, a->own_name, value_shown(attribute->name, xml_get(pair, "value")));
     value->current = a->orphan ? g_strdup(xml_get(pair, "value")) : NULL;
     value->recovered = a->orphan;
     value->node_id = a->own_id;

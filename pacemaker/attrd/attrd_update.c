@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
+#include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/xml/xml.h"
@@ -16,9 +17,9 @@ static bool is_one(const xmlNode *msg, const char *name)
     return xml_get_int(msg, name, &value) == 0 && value == 1;
 }
 
-static const char *shown(const char *text)
+const char *value_shown(const char *attribute, const char *text)
 {
-    return text != NULL ? text : "(unset)";
+    return text != NULL ? secret_node_attribute_shown(attribute, text) : "(unset)";
 }
 
 /* Our own value wins over what another node remembers of it. */
@@ -31,7 +32,7 @@ static void insist(attrd_t *a, const struct origin *origin, const struct attribu
     xml_set(sync, "attr_as_of", origin->mark);
     value_to_xml(sync, attribute, value, false);
     log_notice("%s[%s]: local value '%s' takes priority over that of the writer", attribute->name,
-               value->node, shown(value->current));
+               value->node, value_shown(attribute->name, value->current));
     send_message(a, NULL, sync);
 }
 
@@ -51,7 +52,8 @@ static void change_value(attrd_t *a, const peer_t *from, struct attribute *attri
         snprintf(delay, sizeof(delay), "%ums", attribute->dampening);
     }
     log_notice("Setting %s[%s]: %s -> %s | from %s with %s write delay", attribute->name, value->node,
-               shown(value->current), shown(text), from->name != NULL ? from->name : "unknown peer", delay);
+               value_shown(attribute->name, value->current), value_shown(attribute->name, text),
+               from->name != NULL ? from->name : "unknown peer", delay);
     g_free(value->current);
     value->current = g_strdup(text);
     attribute->changed = true;

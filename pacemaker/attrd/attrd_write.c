@@ -157,7 +157,7 @@ static gboolean collect(gpointer key, gpointer data, gpointer arg)
     if (peer == NULL || peer->uuid == NULL) {
         w->attribute->unknown_uuid = true;
         log_notice("Cannot update %s[%s]=%s because its node is not known yet", w->attribute->name,
-                   value->node, value->current != NULL ? value->current : "(unset)");
+                   value->node, value_shown(w->attribute->name, value->current));
         return FALSE;
     }
     add_update(w, peer->uuid, value->current);

@@ -36,4 +36,12 @@ int rsc_get_metadata(const char *standard, const char *provider, const char *typ
 int rsc_get_metadata_of(const char *rsc_id, const char *standard, const char *provider, const char *type,
                         const char *node, unsigned timeout_ms, char **output);
 
+/* A file from anywhere may be read: its provider or type must not name a program outside the folders of the
+ * agents. NULL is plain. */
+bool rsc_name_is_plain(const char *name);
+
+/* Adds to the set (secrets.h) what the agents of a configuration's primitives and templates declare as
+ * private. It runs the agents for which the histories in status do not tell that. */
+void declare_private_parameters(GHashTable *declared, const xmlNode *configuration, const xmlNode *status);
+
 #endif

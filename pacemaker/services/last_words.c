@@ -82,12 +82,12 @@ static char *masked(const last_words_t *w, const char *text)
 
 static void finish(last_words_t *w, const char *logged)
 {
-    g_autofree char *log = masked(w, logged), *out = masked(w, w->result->out), *fault = NULL;
+    g_autofree char *log = masked(w, logged), *fault = NULL;
 
     if (w->path != NULL && agent_file_fault(w->path, &fault) == FILE_MISSING) {
         g_clear_pointer(&fault, g_free); /* the exit reason says that */
     }
-    const char *texts[] = {fault, out, w->result->err, log};
+    const char *texts[] = {fault, w->result->out, w->result->err, log};
 
     w->result->words = output_choose(texts, G_N_ELEMENTS(texts), w->result->reason, OUTPUT_LINE_SENT_MAX);
     w->done(w->arg);

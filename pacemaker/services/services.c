@@ -355,11 +355,15 @@ static void log_streams(const svc_t *svc, const proc_result_t *run)
         log_info("%s stderr: %s", svc->name, run->err);
     }
     if (run->out[0] != '\0') {
-        g_autofree char *out =
-            svc->secrets != NULL ? secret_hide(run->out, svc->secrets) : g_strdup(run->out);
-
-        log_debug("%s stdout: %s", svc->name, out);
+        log_debug("%s stdout: %s", svc->name, run->out);
     }
+}
+
+static void mask_stream(char **stream, const GPtrArray *secrets)
+{
+    g_autofree char *written = *stream;
+
+    *stream = secret_hide(written, secrets);
 }
 
 /* The child has only the errno, which is ENOENT for DOS line ends and for a missing interpreter. */
@@ -379,9 +383,10 @@ static void set_run_result(svc_t *svc, proc_result_t *run)
     char text[64];
 
     if (svc->secrets != NULL) {
-        g_autofree char *err = run->err;
-
-        run->err = secret_hide(err, svc->secrets);
+        mask_stream(&run->err, svc->secrets);
+    }
+    if (svc->secrets != NULL && strcmp(svc->action, "meta-data") != 0) { /* a program reads that */
+        mask_stream(&run->out, svc->secrets);
     }
     log_streams(svc, run);
     if (run->timed_out) {
@@ -513,7 +518,10 @@ static void start_program(svc_t *svc, const svc_request_t *original)
     if (!resolve_secrets(svc, &req, &params)) {
         svc_defer(svc);
     } else {
-        svc->secrets = secret_values(params, original->params, NULL);
+        g_autoptr(GHashTable) declared = secret_declared_new();
+
+        secret_declared_by_list(declared, req.private_names);
+        svc->secrets = secret_values(params, original->params, declared);
         error = build_spec(svc, &req, &spec);
         if (error == 0) {
             svc->proc = proc_start(&spec, on_proc_done, svc, &error);
@@ -621,9 +629,27 @@ void svc_run(const svc_request_t *request, svc_result_t *result)
 struct svc_alert {
     char *id;
     unsigned timeout_ms;
+    GPtrArray *secrets;
     void (*done)(void *arg);
     void *arg;
 };
+
+/* Beside its parameters, an alert agent gets its recipient, and may get the value of a node attribute. */
+static GPtrArray *alert_secrets(GHashTable *env)
+{
+    const char *attribute = g_hash_table_lookup(env, "CRM_alert_attribute_name");
+    const char *value = g_hash_table_lookup(env, "CRM_alert_attribute_value");
+    const char *recipient = g_hash_table_lookup(env, "CRM_alert_recipient");
+    GPtrArray *secrets = secret_values(env, NULL, NULL);
+
+    if (recipient != NULL && !g_path_is_absolute(recipient)) {
+        g_ptr_array_add(secrets, g_strdup(recipient));
+    }
+    if (secret_node_attribute_shown(attribute, value) != value) {
+        g_ptr_array_add(secrets, g_strdup(value));
+    }
+    return secrets;
+}
 
 static void on_alert_done(proc_t *proc, proc_result_t *run, void *arg)
 {
@@ -637,8 +663,10 @@ static void on_alert_done(proc_t *proc, proc_result_t *run, void *arg)
         log_debug("Alert agent %s ended with status %d", alert->id, run->exit_status);
     }
     if (run->err[0] != '\0') {
+        mask_stream(&run->err, alert->secrets);
         log_info("%s stderr: %s", alert->id, run->err);
     }
+    g_ptr_array_unref(alert->secrets);
     if (alert->done != NULL) {
         alert->done(alert->arg);
     }
@@ -676,6 +704,7 @@ int svc_alert_start(const char *id, const char *path, unsigned timeout_ms, GHash
         g_free(alert);
         rc = -rc;
     } else {
+        alert->secrets = alert_secrets(env);
         rc = 0;
     }
     g_strfreev(variables);

@@ -56,6 +56,7 @@ typedef struct {
     unsigned interval_ms;
     unsigned timeout_ms;         /* 0 = no limit */
     GHashTable *params;          /* may be NULL */
+    const char *private_names;   /* parameters to mask in the agent's output, with spaces between; or NULL */
     bool follows_job;            /* a monitor of a systemd unit first waits until the unit has no job */
     /* Whether a result of svc_start() is to have the agent's words; arg is that call's. NULL: none is. */
     bool (*wants_words)(const svc_result_t *result, void *arg);

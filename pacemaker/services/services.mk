@@ -9,6 +9,7 @@ pacemaker_services_libservices_a_SOURCES = \
 	pacemaker/services/agent_flaws.c pacemaker/services/agent_flaws.h \
 	pacemaker/services/journal.c pacemaker/services/journal.h \
 	pacemaker/services/last_words.c pacemaker/services/last_words.h \
+	pacemaker/services/private_parameters.c \
 	pacemaker/services/proc.c pacemaker/services/proc.h \
 	pacemaker/services/services.c pacemaker/services/services.h \
 	pacemaker/services/services_class.c \

@@ -406,6 +406,11 @@ static int nagios_metadata(const char *type, char **output)
     return rc;
 }
 
+bool rsc_name_is_plain(const char *name)
+{
+    return name == NULL || (strchr(name, '/') == NULL && name[0] != '.');
+}
+
 int rsc_get_metadata(const char *standard, const char *provider, const char *type, const char *node,
                       unsigned timeout_ms, char **output)
 {

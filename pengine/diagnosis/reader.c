@@ -185,10 +185,9 @@ static void add_attribute(GArray *attributes, const pe_node *n, const char *name
         }
     }
     const char *value = pe_attr(n, name);
-    bool is_secret = value != NULL && (secret_name(name, NULL) || secret_inside(value));
     struct attribute_read attribute = {
         .name = name,
-        .value = is_secret ? SECRET_MASK : value,
+        .value = secret_node_attribute_shown(name, value),
         .is_built_in = g_strv_contains(built_in, name),
         .is_shown = !identifies_node(name) && strchr(name, '%') == NULL,
     };

@@ -44,10 +44,10 @@ char *agent_error_line(const char *errors, GHashTable *passed)
                            line);
 }
 
-char *agent_errors_shown(const char *errors, GHashTable *configured, GHashTable *passed,
+char *agent_output_shown(const char *output, GHashTable *configured, GHashTable *passed,
                          const xmlNode *metadata)
 {
-    if (errors[0] == '\0') {
+    if (output[0] == '\0') {
         return g_strdup(""); /* the search for secrets in a long host list is costly */
     }
     g_autoptr(GHashTable) declared = secret_declared_new();
@@ -55,5 +55,5 @@ char *agent_errors_shown(const char *errors, GHashTable *configured, GHashTable 
     secret_declared_by_agent(declared, metadata);
     g_autoptr(GPtrArray) secrets = secret_values(passed, configured, declared);
 
-    return secret_hide(errors, secrets);
+    return secret_hide(output, secrets);
 }

@@ -7,9 +7,9 @@
 
 #define AGENT_ERROR_MAX 200 /* bytes */
 
-/* The agent's standard error without secrets; g_free(). configured are the device's parameters, passed are
+/* A stream of the agent without secrets; g_free(). configured are the device's parameters, passed are
  * those that the agent got: they differ in the values that cibsecret keeps. metadata may be NULL. */
-char *agent_errors_shown(const char *errors, GHashTable *configured, GHashTable *passed,
+char *agent_output_shown(const char *output, GHashTable *configured, GHashTable *passed,
                          const xmlNode *metadata);
 /* The last error line of that: valid UTF-8 without control characters, or NULL if there is none; g_free(). */
 char *agent_error_line(const char *errors, GHashTable *passed);

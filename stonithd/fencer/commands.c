@@ -234,6 +234,14 @@ static void log_errors(const command_t *command, int pid, const char *errors, bo
     }
 }
 
+/* Such output must stay whole, also if a password resembles the name of a node. */
+static bool is_read_by_program(const command_t *command, const proc_result_t *end)
+{
+    bool succeeded = !end->timed_out && end->signo == 0 && end->exit_status == 0;
+
+    return succeeded && (same_text(command->action, "list") || same_text(command->action, "metadata"));
+}
+
 void fencer_on_agent_end(fencer_t *f, unsigned run_id, int pid, const proc_result_t *end)
 {
     command_t *command = find_run(f, run_id);
@@ -243,14 +251,18 @@ void fencer_on_agent_end(fencer_t *f, unsigned run_id, int pid, const proc_resul
         return;
     }
     const device_t *device = command->device;
-    g_autofree char *errors =
-        agent_errors_shown(end->err, device->params, command->params, metadata_known(f, device->agent));
+    const xmlNode *metadata = metadata_known(f, device->agent);
+    g_autofree char *errors = agent_output_shown(end->err, device->params, command->params, metadata);
+    g_autofree char *output = is_read_by_program(command, end)
+                                  ? g_strdup(end->out)
+                                  : agent_output_shown(end->out, device->params, command->params, metadata);
     proc_result_t shown = *end;
     fence_result_t result = {0};
 
     if (end->out_cut) {
         log_err("Output of %s for '%s' is too long: its middle is lost", device->id, command->action);
     }
+    shown.out = output;
     shown.err = errors;
     set_result(command, &shown, command->timeout_s, &result);
     log_errors(command, pid, errors, fence_result_ok(&result));

@@ -22,12 +22,6 @@ static bool installed(void *arg, const pe_rsc *r)
     return rsc_agent_exists(r->class, r->provider, r->type);
 }
 
-/* A file from anywhere may be checked: it must not name a program outside the folders of the agents. */
-static bool is_plain(const char *name)
-{
-    return name == NULL || (strchr(name, '/') == NULL && name[0] != '.');
-}
-
 /* What an agent has answered; each is asked once. */
 struct answer {
     char *metadata;
@@ -42,7 +36,7 @@ static void ask(const pe_rsc *r, struct answer *answer)
     bool has_file = class == CLASS_LSB || (class == CLASS_OCF && r->provider != NULL);
     g_autofree char *path = has_file ? svc_agent_path(class, r->provider, r->type) : NULL;
 
-    if (spent_us >= ALL_METADATA_US || !is_plain(r->provider) || !is_plain(r->type)) {
+    if (spent_us >= ALL_METADATA_US || !rsc_name_is_plain(r->provider) || !rsc_name_is_plain(r->type)) {
         return;
     }
     if (path != NULL && g_file_test(path, G_FILE_TEST_EXISTS)) {
@@ -100,7 +94,7 @@ static bool reads(void *arg, const pe_rsc *r, const char *parameter)
     g_autofree char *program = NULL;
 
     (void)arg;
-    return r->provider != NULL && is_plain(r->provider) && is_plain(r->type) &&
+    return r->provider != NULL && rsc_name_is_plain(r->provider) && rsc_name_is_plain(r->type) &&
            g_file_get_contents(path, &program, NULL, NULL) &&
            g_regex_match_simple(pattern, program, G_REGEX_RAW, 0);
 }

@@ -23,7 +23,7 @@ stonith_admin_LDADD = $(libfencedevice) $(libstonithclient) $(liblrmdclient)
 dist_sbin_SCRIPTS += tools/cluster/crm_report
 pcmkdaemon_PROGRAMS += tools/quorate-mask
 tools_quorate_mask_SOURCES = tools/cluster/mask.c
-tools_quorate_mask_LDADD = $(libpcmkcommon)
+tools_quorate_mask_LDADD = $(libservices)
 
 dist_man_MANS += doc/man/attrd_updater.8 doc/man/crm_error.8 doc/man/crm_node.8 doc/man/crmadmin.8 \
 	doc/man/stonith_admin.8

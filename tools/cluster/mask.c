@@ -2,7 +2,9 @@
  *
  * secrets.h decides what a secret is; this file finds the names and values in XML, settings and logs. It goes
  * by lines and parses no XML, because a report also has damaged CIBs, and logs with parts of one.
- * KNOWN has the parts of the CIBs that hold secrets or names, one a line. PATTERN matches further names. */
+ * KNOWN has the parts of the CIBs that hold secrets or names, one a line. PATTERN matches further names.
+ *
+ * quorate-mask private <KNOWN: prints one more line for KNOWN, with what its agents declare as private. */
 #include "config.h"
 
 #include <regex.h>
@@ -13,6 +15,8 @@
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/input.h"
+#include "pacemaker/services/agents.h"
 
 #define VALUE_MIN 6 /* a shorter secret would match too much else, and is masked only beside its name */
 #define NAME_MAX_BYTES 1000
@@ -50,6 +54,7 @@ struct mask {
     bool is_log; /* a value ends with its word, and not with its line */
     regex_t more_names;
     GHashTable *declared;
+    GHashTable *referred;  /* the IDs of the nvpairs from which a secret takes its value */
     GHashTable *structure; /* the IDs and other names in the CIBs, without which they could not be read */
     GHashTable *resources;
     GPtrArray *values;  /* masked wherever they stand, except in those names; the longest first */
@@ -108,7 +113,23 @@ static bool is_secret_name(const struct mask *m, const char *name)
     return is_secret != NULL;
 }
 
-/* Whether the tag around the value from begin to end is a recipient, or has the name of a secret. */
+/* What stands between opening and the next double quote, without XML's escapes. To g_free(). */
+static char *quoted_after(const char *line, const char *opening)
+{
+    const char *at = strstr(line, opening);
+    const char *first = at != NULL ? at + strlen(opening) : "";
+    GString *text = g_string_new_len(first, (gssize)strcspn(first, "\""));
+
+    g_string_replace(text, "&lt;", "<", 0);
+    g_string_replace(text, "&gt;", ">", 0);
+    g_string_replace(text, "&quot;", "\"", 0);
+    g_string_replace(text, "&apos;", "'", 0);
+    g_string_replace(text, "&amp;", "&", 0);
+    return g_string_free(text, FALSE);
+}
+
+/* Whether the tag around the value from begin to end is a recipient, has the name of a secret, or lends its
+ * value to one. */
 static bool tag_is_secret(const struct mask *m, const char *line, int begin, int end)
 {
     const char *before = memrchr(line, '>', (size_t)begin);
@@ -123,7 +144,9 @@ static bool tag_is_secret(const struct mask *m, const char *line, int begin, int
             return true;
         }
     }
-    return strstr(tag, "<recipient ") != NULL;
+    g_autofree char *id = quoted_after(tag, " id=\"");
+
+    return strstr(tag, "<recipient ") != NULL || g_hash_table_contains(m->referred, id);
 }
 
 /* ---- the secrets of the CIBs ---- */
@@ -152,21 +175,6 @@ static void add_inner_values(struct mask *m, char *value)
     }
 }
 
-/* What stands between opening and the next double quote, without XML's escapes. To g_free(). */
-static char *quoted_after(const char *line, const char *opening)
-{
-    const char *at = strstr(line, opening);
-    const char *first = at != NULL ? at + strlen(opening) : "";
-    GString *text = g_string_new_len(first, (gssize)strcspn(first, "\""));
-
-    g_string_replace(text, "&lt;", "<", 0);
-    g_string_replace(text, "&gt;", ">", 0);
-    g_string_replace(text, "&quot;", "\"", 0);
-    g_string_replace(text, "&apos;", "'", 0);
-    g_string_replace(text, "&amp;", "&", 0);
-    return g_string_free(text, FALSE);
-}
-
 static int longer_first(const void *a, const void *b)
 {
     size_t one = strlen(*(char *const *)a), other = strlen(*(char *const *)b);
@@ -193,10 +201,12 @@ static void learn(struct mask *m, const char *known)
     m->resources = set_of_matches(m->forms[RESOURCE], known);
     for (char **line = lines; *line != NULL; line++) {
         g_autofree char *list = quoted_after(*line, "op-secure-params=\"");
-        g_auto(GStrv) names = g_strsplit(g_strstrip(list), " ", -1);
 
-        for (char **name = names; *name != NULL; name++) {
-            g_hash_table_add(m->declared, g_strdup(*name));
+        secret_declared_by_list(m->declared, list);
+    }
+    for (char **line = lines; *line != NULL; line++) {
+        if (strstr(*line, " id-ref=\"") != NULL && tag_is_secret(m, *line, 0, 0)) {
+            g_hash_table_add(m->referred, quoted_after(*line, " id-ref=\""));
         }
     }
     for (char **line = lines; *line != NULL; line++) {
@@ -391,6 +401,31 @@ static bool filter(const struct mask *m)
     return feof(stdin);
 }
 
+/* The histories name no private parameters of a stopped resource or an unused template. */
+static int print_private_names(void)
+{
+    g_autofree char *known = input_read_file("-");
+    g_auto(GStrv) lines = g_strsplit(text_or(known, ""), "\n", -1);
+    XML_AUTO xmlNode *configuration = xml_new("configuration");
+    xmlNode *resources = xml_add(configuration, "resources");
+    g_autoptr(GHashTable) declared = secret_declared_new();
+
+    for (char **line = lines; *line != NULL; line++) {
+        if (g_str_has_prefix(*line, "<primitive ") || g_str_has_prefix(*line, "<template ")) {
+            XML_AUTO xmlNode *tag = xml_parse(*line, NULL);
+
+            if (tag != NULL) {
+                xml_copy_attrs(xml_add(resources, "primitive"), tag);
+            }
+        }
+    }
+    declare_private_parameters(declared, configuration, NULL);
+    g_autofree char *list = secret_declared_list(declared);
+
+    printf(" op-secure-params=\"%s\"\n", text_or(list, ""));
+    return known != NULL ? CRM_EX_OK : CRM_EX_IOERR;
+}
+
 int main(int argc, char **argv)
 {
     static struct mask m;
@@ -399,8 +434,12 @@ int main(int argc, char **argv)
     g_autoptr(GError) error = NULL;
 
     written_require_at_exit(CRM_EX_IOERR);
+    if (argc == 2 && same_text(argv[1], "private")) {
+        return print_private_names();
+    }
     if (argc != 4 || (!same_text(argv[1], "log") && !same_text(argv[1], "settings"))) {
-        g_printerr("usage: quorate-mask log|settings KNOWN PATTERN <TEXT\n");
+        g_printerr(
+            "usage: quorate-mask log|settings KNOWN PATTERN <TEXT\n       quorate-mask private <KNOWN\n");
         return CRM_EX_USAGE;
     }
     if (regcomp(&m.more_names, whole_name, REG_EXTENDED | REG_ICASE | REG_NOSUB) != 0) {
@@ -418,6 +457,7 @@ int main(int argc, char **argv)
     }
     m.is_log = same_text(argv[1], "log");
     m.declared = secret_declared_new();
+    m.referred = secret_declared_new();
     m.values = g_ptr_array_new_with_free_func(g_free);
     m.judged = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     learn(&m, known);

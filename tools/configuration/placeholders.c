@@ -24,6 +24,7 @@ char *configuration_export(const xmlNode *cib, bool with_nodes, GHashTable *decl
 {
     XML_AUTO xmlNode *owned = configuration_owned(xml_first(cib, "configuration"), with_nodes);
 
+    secret_declared_by_references(declared, xml_first(cib, "configuration"));
     mask(owned, declared);
     XML_AUTO xmlNode *document = configuration_document(owned, xml_get(cib, "validate-with"));
 

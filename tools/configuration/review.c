@@ -38,32 +38,6 @@ void review_free(struct review *review)
     g_free(review);
 }
 
-/* ---- secrets ---- */
-
-static void declare(const struct pe_rsc_vec *resources, const struct advice_host *host, GHashTable *asked,
-                    GHashTable *declared)
-{
-    for (uint32_t i = 0; i < resources->n; i++) {
-        const pe_rsc *r = resources->v[i];
-
-        if (r->variant != PE_PRIMITIVE) {
-            declare(&r->children, host, asked, declared);
-        } else if (g_hash_table_add(asked, g_strjoin(":", r->class, r->type, r->provider, NULL))) {
-            g_autofree char *text = host->metadata(host->arg, r);
-            XML_AUTO xmlNode *metadata = text != NULL ? xml_parse_input(text, NULL) : NULL;
-
-            secret_declared_by_agent(declared, metadata);
-        }
-    }
-}
-
-void review_declare(const struct review *review, const struct advice_host *host, GHashTable *declared)
-{
-    g_autoptr(GHashTable) asked = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-
-    declare(&review->model->resources, host, asked, declared);
-}
-
 /* ---- what is new ---- */
 
 static GPtrArray *advice_on(const struct review *review, const struct advice_host *host)

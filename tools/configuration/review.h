@@ -17,9 +17,6 @@ void review_free(struct review *review);
 typedef struct review review_t;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(review_t, review_free)
 
-/* Adds the names of the parameters that its agents declare as private (secrets.h). */
-void review_declare(const struct review *review, const struct advice_host *host, GHashTable *declared);
-
 /* Whether the primitive with that id runs in the cluster, and has another agent in the review. */
 bool review_replaces_agent(const struct review *review, const pe_sched *cluster, const char *id);
 

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "pacemaker/common/config/secrets.h"
 #include "pengine/display.h"
 #include "stonithd/client/stonith_client.h"
 #include "tools/metrics/metrics_internal.h"
@@ -90,7 +91,8 @@ static void collect_node(metrics_t *m, const pe_node *n)
         const struct pe_pair *p = &n->attrs.pairs[i];
 
         if (!status_attribute_hidden(p->name)) {
-            metric_set(m, &attributes, 1, "name", p->name, "node", n->name, "value", p->value, NULL);
+            metric_set(m, &attributes, 1, "name", p->name, "node", n->name, "value",
+                       secret_node_attribute_shown(p->name, p->value), NULL);
         }
     }
 }

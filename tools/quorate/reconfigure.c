@@ -5,9 +5,9 @@
 #include "cib/document/compare.h"
 #include "cib/schema/schema.h"
 #include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/text.h"
+#include "pacemaker/services/agents.h"
 #include "tools/cib/verify_host.h"
 #include "tools/configuration/configuration.h"
 #include "tools/configuration/delta.h"
@@ -45,32 +45,15 @@ static review_t *review_of(const xmlNode *cib, const xmlNode *configuration, str
     return review_new(upgraded != NULL ? upgraded : g_steal_pointer(&draft), now);
 }
 
-/* What an agent or the fencer's code logs meanwhile is not for the user. */
-static void declare_quietly(const review_t *review, GHashTable *declared)
-{
-    const struct advice_host host = verify_host(review->model);
-    log_sink_fn sink = log_set_sink(NULL);
-
-    review_declare(review, &host, declared);
-    log_set_sink(sink);
-}
-
-static GHashTable *declared_in(const xmlNode *cib, const review_t *review)
+GHashTable *private_parameters(const xmlNode *cib)
 {
     GHashTable *declared = secret_declared_new();
 
-    secret_declared_add(declared, xml_first(cib, "status"));
-    declare_quietly(review, declared);
+    declare_private_parameters(declared, xml_first(cib, "configuration"), xml_first(cib, "status"));
     return declared;
 }
 
-GHashTable *private_parameters(const xmlNode *cib)
-{
-    g_autoptr(review_t) review = review_of(cib, xml_first(cib, "configuration"), local_time_now());
-
-    return declared_in(cib, review);
-}
-
+/* What an agent or the fencer's code logs meanwhile is not for the user. */
 static GPtrArray *new_advice(const review_t *before, const review_t *after)
 {
     const struct advice_host host = verify_host(after->model);
@@ -194,9 +177,9 @@ static void add_steps(plan_t *plan, const struct intent *intent)
     }
     g_autoptr(review_t) before = review_of(cib, present, plan->input.now);
     g_autoptr(review_t) after = review_of(cib, wanted, plan->input.now);
-    g_autoptr(GHashTable) declared = declared_in(cib, before);
+    g_autoptr(GHashTable) declared = private_parameters(cib);
 
-    declare_quietly(after, declared);
+    declare_private_parameters(declared, wanted, xml_first(cib, "status"));
     found->differences = configuration_differences(present, wanted, declared);
     if (found->differences->len == 0) {
         return;

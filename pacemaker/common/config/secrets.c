@@ -139,9 +139,8 @@ GHashTable *secret_declared_new(void)
     return g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 }
 
-void secret_declared_add(GHashTable *declared, const xmlNode *element)
+void secret_declared_by_list(GHashTable *declared, const char *list)
 {
-    const char *list = xml_get(element, "op-secure-params");
     g_auto(GStrv) names = list != NULL ? g_strsplit(list, " ", -1) : NULL;
 
     for (size_t i = 0; names != NULL && names[i] != NULL; i++) {
@@ -149,9 +148,49 @@ void secret_declared_add(GHashTable *declared, const xmlNode *element)
             g_hash_table_add(declared, g_strdup(names[i]));
         }
     }
+}
+
+char *secret_declared_list(GHashTable *declared)
+{
+    g_autofree char **names = (char **)g_hash_table_get_keys_as_array(declared, NULL);
+
+    return names[0] != NULL ? g_strjoinv(" ", names) : NULL;
+}
+
+void secret_declared_add(GHashTable *declared, const xmlNode *element)
+{
+    secret_declared_by_list(declared, xml_get(element, "op-secure-params"));
     xml_foreach(child, element, NULL) {
         secret_declared_add(declared, child);
     }
+}
+
+/* How the set of names holds the id of an nvpair. No parameter's name has a space. */
+static char *reference_to(const char *id)
+{
+    return g_strconcat("id-ref ", id, NULL);
+}
+
+void secret_declared_by_references(GHashTable *declared, const xmlNode *configuration)
+{
+    xml_foreach(element, configuration, NULL) {
+        const char *id = xml_is(element, "nvpair") ? xml_get(element, "id-ref") : NULL;
+
+        if (id != NULL && secret_name(xml_get(element, "name"), declared)) {
+            g_hash_table_add(declared, reference_to(id));
+        }
+        secret_declared_by_references(declared, element);
+    }
+}
+
+static bool is_referred_to_as_secret(const xmlNode *element, GHashTable *declared)
+{
+    if (declared == NULL || xml_id(element) == NULL) {
+        return false;
+    }
+    g_autofree char *reference = reference_to(xml_id(element));
+
+    return g_hash_table_contains(declared, reference);
 }
 
 void secret_declared_by_agent(GHashTable *declared, const xmlNode *metadata)
@@ -187,10 +226,29 @@ bool secret_attribute(const xmlNode *element, const char *attribute, GHashTable 
         return false;
     }
     if (same_text(attribute, "value") &&
-        (xml_is(element, "recipient") || secret_name(xml_get(element, "name"), declared))) {
+        (xml_is(element, "recipient") || secret_name(xml_get(element, "name"), declared) ||
+         is_referred_to_as_secret(element, declared))) {
         return true;
     }
     return secret_inside(xml_get(element, attribute));
+}
+
+/* The names of these contain that of a resource, which may be "valkey" or "passenger". */
+static bool is_number_of_resource(const char *name, const char *value)
+{
+    bool is_of_resource = g_str_has_prefix(name, "master-") || g_str_has_prefix(name, "fail-count-") ||
+                          g_str_has_prefix(name, "last-failure-");
+    static GRegex *number;
+
+    return is_of_resource && g_regex_match(compiled(&number, "^[-+]?(\\d+|INFINITY)$"), value, 0, NULL);
+}
+
+const char *secret_node_attribute_shown(const char *name, const char *value)
+{
+    if (name == NULL || value == NULL || is_number_of_resource(name, value)) {
+        return value;
+    }
+    return secret_name(name, NULL) || secret_inside(value) ? SECRET_MASK : value;
 }
 
 /* ---- in what an agent writes ---- */

@@ -21,6 +21,13 @@ GHashTable *secret_declared_new(void);
 void secret_declared_add(GHashTable *declared, const xmlNode *element);
 /* Adds those of an agent's metadata, which may be NULL. */
 void secret_declared_by_agent(GHashTable *declared, const xmlNode *metadata);
+/* Adds those of a list, which may be NULL. Spaces separate them. */
+void secret_declared_by_list(GHashTable *declared, const char *list);
+/* All names as such a list, to g_free(); NULL if there are none. */
+char *secret_declared_list(GHashTable *declared);
+/* An nvpair can take its value from another through id-ref, under a name of its own. If that name is a
+ * secret's, secret_attribute() holds for the other nvpair after this call. Add the agents' names first. */
+void secret_declared_by_references(GHashTable *declared, const xmlNode *configuration);
 
 /* Whether the value of a parameter with that name is one. declared may be NULL. */
 bool secret_name(const char *name, GHashTable *declared);
@@ -30,6 +37,8 @@ bool secret_inside(const char *value);
 bool secret_may_be_inside(const char *text);
 /* Whether the value of that attribute of an element of the configuration must not be shown. */
 bool secret_attribute(const xmlNode *element, const char *attribute, GHashTable *declared);
+/* The value of a node attribute, or SECRET_MASK in its place. NULL stays. */
+const char *secret_node_attribute_shown(const char *name, const char *value);
 
 /* The secrets among an agent's parameters, in an array that owns them. configured (may be NULL) has the
  * parameters as the CIB has them: they differ from those passed in what cibsecret keeps. */

@@ -2,6 +2,7 @@
  * answers later or never, and the controller does not wait for it. While a remote executor owes a reply, the
  * requests and results of that node are held back, so each still finds the effects of those before it. */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "pacemaker/common/config/secrets.h"
 
 /* Beyond this the node sends results faster than it answers, and its connection is given up. */
 #define HELD_MAX 100000u
@@ -139,9 +140,12 @@ int exec_unregister(struct crmd *c, struct exec_node *node, const struct exec_ca
 
 int exec_run(struct crmd *c, struct exec_node *node, const lrmd_event_t *op, const struct exec_call *call)
 {
+    g_autoptr(GHashTable) declared = metadata_private_names(c);
+    g_autofree char *private_names = secret_declared_list(declared);
+
     return await(node,
                  c->ops.exec_run(c->arg, node->name, op->rsc_id, op->op_type, op->user_data, op->interval_ms,
-                                 op->timeout_ms, op->start_delay_ms, op->params),
+                                 op->timeout_ms, op->start_delay_ms, op->params, private_names),
                  call);
 }
 

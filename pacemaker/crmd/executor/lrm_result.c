@@ -311,13 +311,12 @@ static bool is_moving_away(const struct exec_node *node, const char *rsc_id)
     return false;
 }
 
-/* The executor goes by the names of parameters alone, and one of upstream hides nothing. */
-static char *without_secrets(struct crmd *c, const lrmd_event_t *event, const char *text)
+/* An executor of upstream hides nothing. */
+static char *without_secrets(const lrmd_event_t *event, const char *text, GHashTable *declared)
 {
     if (text == NULL || text[0] == '\0') {
         return g_strdup(text);
     }
-    g_autoptr(GHashTable) declared = metadata_private_names(c);
     g_autoptr(GPtrArray) secrets = secret_values(event->params, NULL, declared);
 
     return secret_hide(text, secrets);
@@ -424,12 +423,14 @@ void lrm_handle_result(struct crmd *c, struct exec_node *node, const lrmd_event_
     bool over = event.interval_ms == 0 || event.status == EXEC_CANCELLED;
     int update;
 
-    g_autofree char *output = without_secrets(c, &event, event.output);
-    g_autofree char *reason = without_secrets(c, &event, event.exit_reason);
+    info = find_info(c, node, event.rsc_id, &found) ? &found : NULL;
+    g_autoptr(GHashTable) declared = metadata_private_names(c);
+    g_autoptr(GHashTable) may_be_private = private_names(c, &event, info);
+    g_autofree char *output = without_secrets(&event, event.output, may_be_private);
+    g_autofree char *reason = without_secrets(&event, event.exit_reason, declared);
 
     event.output = output;
     event.exit_reason = reason;
-    info = find_info(c, node, event.rsc_id, &found) ? &found : NULL;
     g_autofree char *words = words_to_record(c, &event, info);
 
     event.words = words;

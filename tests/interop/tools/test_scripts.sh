@@ -42,6 +42,8 @@ cat >"$state/cib/cib.xml" <<'XML'
 <nvpair id="5" name="login_passwd" value="TOPSECRET"/><nvpair id="6" name="secret_key" value="TOPSECRET"/>
 <nvpair id="7" name="api-token" value="TOPSECRET"/><nvpair id="8" name="Community" value="TOPSECRET"/>
 <nvpair id="9" name="sasl_credentials" value="TOPSECRET"/><nvpair id="10" name="keymap" value="shown-too"/>
+<nvpair id="11" name="word" value="TOKEN-lent"/><nvpair id="12" name="w" value="TOKEN"/>
+<nvpair id-ref="11" name="password"/><nvpair name="password" id-ref="12"/>
 <nvpair id="4" name="token" value="TOKEN"/></instance_attributes></primitive></configuration></cib>
 XML
 bzip2 -c "$state/cib/cib.xml" >"$state/pengine/pe-input-7.bz2"

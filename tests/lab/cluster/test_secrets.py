@@ -26,7 +26,8 @@ AGENT = """#!/bin/bash
 case $1 in
 meta-data) echo '%s' ;;
 start)
-    env | grep ^OCF_RESKEY_[a-z] | grep -v ^OCF_RESKEY_pin= >&2
+    [ -z "$OCF_RESKEY_licence" ] || { echo "only on stdout: $OCF_RESKEY_licence"; exit 1; }
+    env | grep ^OCF_RESKEY_[a-z] >&2
     printf 'second line\\n\\033[31mthird\\033[0m \\xc2\\x9b31m Ger\\xe4t\\n' >&2
     printf 'ocf-exit-reason:refused %%s \\xc2\\x9b\\033[0m\\n' "$OCF_RESKEY_password" >&2
     echo "pin $OCF_RESKEY_pin"
@@ -38,8 +39,11 @@ FENCE_AGENT = """#!/bin/sh
 given=$(cat)
 case $given in *action=metadata*) echo '%s'; exit ;; esac
 echo $given >&2
+echo $given
 exit 1
 """ % (METADATA % "fence_loud")
+SPARE = "#!/bin/sh\necho '%s'\n" % (METADATA % "Spare").replace(PRIVATE, "code")
+ALERT = '#!/bin/sh\necho "alert of $CRM_alert_attribute_name: $CRM_alert_attribute_value" >&2\n'
 PAM = "".join("auth %s\n" % line for line in (
     "required pam_faillock.so preauth silent deny=3", "sufficient pam_unix.so",
     "required pam_faillock.so authfail deny=3", "required pam_deny.so"))
@@ -90,12 +94,45 @@ class Secrets:
         L.wait_until(lambda: "changed pin of primitive switch" in h.out("crm_incidents") or
                      "more differences" in h.out("crm_incidents"), 60, "the change to be recorded")
 
+    def plant_elsewhere(self):
+        h = self.host
+
+        def secret(place):
+            self.names.append(place)
+            return "hushnew%03d" % (len(self.names) - 1)
+
+        for name, agent in (("kept", "ocf:lab:Loud"), ("kept-switch", "stonith:fence_loud")):
+            h.run("cibadmin", "--create", "-o", "resources", "-X",
+                  cibs.primitive(name, agent, meta={"target-role": "Stopped"}))
+            h.run("cibsecret", "set", name, "licence", secret("cibsecret's value of " + name))
+            h.run("crm_resource", "-r", name, "--meta", "-d", "target-role")
+        self.c.wait_rest()
+        h.write("/usr/lib/ocf/resource.d/lab/Spare", SPARE, 0o755)
+        h.write("/usr/local/bin/alert", ALERT, 0o755)
+        h.run("cibadmin", "--modify", "-c", "-o", "configuration", "-X", cibs.element(
+            "configuration", cibs.element("alerts", cibs.element(
+                "alert", "<select><select_attributes/></select>", id="echo", path="/usr/local/bin/alert"))))
+        h.run("cibadmin", "--create", "-o", "resources", "-X", cibs.element(
+            "template", cibs.pairs("instance_attributes", "spare-p", {"code": secret("a template")}),
+            id="spare", provider="lab", type="Spare", **{"class": "ocf"}))
+
+        def is_alerted():
+            h.run("attrd_updater", "-n", "db_password", "-U", secret("a node attribute"))
+            return h.run("grep", "-q", "alert of db_password", "/var/log/pacemaker/pacemaker.log",
+                         check=False).returncode == 0
+
+        L.wait_until(is_alerted, 60, "the alert of a node attribute")
+
+    def feed(self):
+        return glob.glob(self.host.path("/usr/lib*/quorate-web/quorate-web-feed"))[0][len(self.host.root):]
+
     def nowhere(self):
-        feed = glob.glob(self.host.path("/usr/lib*/quorate-web/quorate-web-feed"))[0][len(self.host.root):]
         places = {"the log": "cat /var/log/pacemaker/*.log /var/log/corosync/*.log",
                   "the journal": "journalctl -a",
                   "the record": "cat /var/lib/pacemaker/incidents/*-v1 2>/dev/null; crm_incidents",
-                  "the page": feed + " --configuration", "the status": "cibadmin -Q -o status",
+                  "the page": self.feed() + " --configuration", "the export": "quorate export",
+                  "the metrics": "crm_mon --output-as=prometheus",
+                  "the status": "cibadmin -Q -A //lrm",
                   "the tools": "crm_mon -1rf --include=diagnosis; crm_resource --why; crm_verify -LV; true",
                   "crm_report": "crm_report -f '1 hour ago' -S -d /root/report; find /root/report -type f "
                   "-size +0 -exec "
@@ -134,6 +171,7 @@ class Secrets:
 
     def steps(self):
         return [("secrets are planted and changed, and the agents fail", self.plant),
+                ("and with cibsecret, in a node attribute and in an unused template", self.plant_elsewhere),
                 ("they are nowhere but in the CIB and its copies", self.nowhere),
                 ("what an agent prints is plain text in the log and on the terminal", self.plain_text),
                 ("the web view counts wrong passwords in /var/log/faillock", self.faillock)]

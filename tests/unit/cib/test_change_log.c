@@ -147,6 +147,17 @@ static void a_value_that_cibsecret_takes_or_returns_is_masked(void **state)
     assert_int_equal(count(detail_log, "changed licence of primitive web: ****\n"), 3);
 }
 
+static void a_value_that_a_password_refers_to_is_masked(void **state)
+{
+    static const char outer[] = "<resources><primitive id='web' class='ocf'>*<instance_attributes id='s'>"
+                                "<nvpair id-ref='pair' name='password'/></instance_attributes></primitive>"
+                                "</resources>";
+
+    replace_with("resources", outer, SET("instance_attributes", "word"), "hidden1");
+    replace_with("resources", outer, SET("instance_attributes", "word"), "hidden2");
+    assert_int_equal(count(detail_log, "changed word of primitive web: ****\n"), 3);
+}
+
 static void siblings_without_an_id_of_their_own_are_told_apart(void **state)
 {
     static const char outer[] = "<resources><primitive id='copy' class='ocf'><instance_attributes id='s'>*"
@@ -190,6 +201,7 @@ int main(void)
         story_test(secrets_are_masked),
         story_test(free_text_stays_out_of_the_system_log),
         story_test(the_system_log_has_the_clusters_own_settings),
+        story_test(a_value_that_a_password_refers_to_is_masked),
         story_test(a_value_that_cibsecret_takes_or_returns_is_masked),
         story_test(siblings_without_an_id_of_their_own_are_told_apart),
         story_test(a_value_cannot_begin_a_line),

@@ -146,6 +146,18 @@ static void ordinary_options_are_no_secrets(void **state)
     }
 }
 
+static void a_node_attribute_is_masked_unless_it_counts_for_a_resource(void **state)
+{
+    (void)state;
+    assert_string_equal(secret_node_attribute_shown("db_password", "1234"), SECRET_MASK);
+    assert_string_equal(secret_node_attribute_shown("source", "pg://me:word@host"), SECRET_MASK);
+    assert_string_equal(secret_node_attribute_shown("master-password", "1word"), SECRET_MASK);
+    assert_string_equal(secret_node_attribute_shown("master-valkey", "-INFINITY"), "-INFINITY");
+    assert_string_equal(secret_node_attribute_shown("fail-count-passenger#start_0", "2"), "2");
+    assert_string_equal(secret_node_attribute_shown("rack", "left"), "left");
+    assert_null(secret_node_attribute_shown("db_password", NULL));
+}
+
 static void the_death_of_a_talkative_unit_is_kept(void **state)
 {
     const char *journal = "a\nb\nc\nd\ne\nf\ng\nh\n"
@@ -168,6 +180,7 @@ int main(void)
         cmocka_unit_test(quoted_names_hide_and_paths_do_not),
         cmocka_unit_test(the_forms_of_programs_are_masked),
         cmocka_unit_test(ordinary_options_are_no_secrets),
+        cmocka_unit_test(a_node_attribute_is_masked_unless_it_counts_for_a_resource),
         cmocka_unit_test(the_death_of_a_talkative_unit_is_kept),
     };
 

@@ -19,7 +19,7 @@ static char *line_of(const char *errors, const char *name, const char *in_cib, c
 
     g_hash_table_insert(configured, g_strdup(name), g_strdup(in_cib));
     g_hash_table_insert(passed, g_strdup(name), g_strdup(value));
-    g_autofree char *shown = agent_errors_shown(errors, configured, passed, NULL);
+    g_autofree char *shown = agent_output_shown(errors, configured, passed, NULL);
 
     return agent_error_line(shown, passed);
 }

@@ -245,6 +245,25 @@ def a_new_secret_is_applied_and_not_shown(site):
     expect("4711-pin" in site.configuration(), site.configuration())
 
 
+@test
+def a_value_that_a_password_refers_to_is_not_shown(site):
+    reference = element("instance_attributes", '<nvpair id-ref="lender-p-fake" name="passwd"/>', id="lent")
+    both = primitive("lender", params={"fake": "4711-pin"}) + primitive("borrower", inner=reference)
+    site.apply(site.edited("</resources>", both + "</resources>"))
+    path = site.edited(f'id="lender-p-fake" name="fake" value="{STARS}"',
+                       'id="lender-p-fake" name="fake" value="hunter2"')
+    expect(site.plan(path)["differences"] == ["changed fake of primitive lender: ****"], site.plan(path))
+    site.run("plan", site.edited())
+
+
+@test
+def a_password_that_is_no_xml_is_not_shown(site):
+    for password in ("a<hunter2", "a&hunter2;"):
+        path = site.edited(f'id="mail-p-passwd" name="passwd" value="{STARS}"',
+                           f'id="mail-p-passwd" name="passwd" value="{password}"')
+        expect("(line " in site.run("plan", path, status=BAD_FILE), "the line is not named")
+
+
 # ---- the plan ----
 
 @test

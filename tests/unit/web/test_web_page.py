@@ -88,6 +88,15 @@ def secrets():
     text = run(FEED, "--configuration").stdout
     equal("secrets are masked: by name, by the agent's word, and inside values",
           ("hidden" in text, text.count("********"), "10.0.0.1" in text), (False, 6, True))
+    reference = '<instance_attributes id="r"><nvpair id-ref="p-word" name="passwd"/></instance_attributes>'
+    given(dummy("db", pairs("instance_attributes", "p", {"word": "hidden"})) + dummy("app", reference),
+          transient={"a": {"db_password": "hidden", "rack": "left"}})
+    text = run(FEED, "--configuration").stdout + run(FEED, "--configuration", "db").stdout
+    equal("and so is a value that a password refers to",
+          ("hidden" in text, text.count("********")), (False, 2))
+    equal("and a node attribute",
+          {each.get("name"): each.get("value") for part in feed() for each in part.iter("attribute")},
+          {"db_password": "********", "rack": "left"})
 
 
 def unfit_replica():
