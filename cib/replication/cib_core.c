@@ -684,7 +684,6 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
     static const char *const managers_only[] = {
         "cib_term_exchange", "cib_step", "cib_copy_stamp_7", "cib_term_id", "cib_keeps_comments",
-        "cib_copy_stamp", /* a node of 0.11 would take it for a stamp */
     };
     const char *name = xml_get(request, "cib_op"), *host = xml_get(request, "cib_host");
     const struct cib_op *op = cib_op_find(name);

@@ -354,7 +354,6 @@ static void welcome_peer(peer_t *peer, void *arg)
     xml_set(ack, "new-spelling", generations_upstream_has(c, TRAIT_NEW_SPELLING) ? "true" : NULL);
     remote_hosts_add_to_welcome(c, ack);
     claims_announce(ack);
-    xml_set_bool(ack, "reads-pending-ops", true); /* without it, a node of 0.11 sends no PENDING_REPORT */
     log_debug("join-%d: ACK'ing join request from %s", join_round(c), peer->name);
     join_phase_set(c, peer, JOIN_FINALIZED, __func__);
     expectation_step(peer, ON_JOINED);

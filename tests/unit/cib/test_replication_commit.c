@@ -116,12 +116,11 @@ static void a_client_cannot_declare_its_change_a_commit(void **state)
 {
     boot_into_term(3, "1");
     XML_AUTO xmlNode *forged = step("commit");
-    xmlNode *request =
-        with(change(), "cib_step='commit' cib_term_exchange='offer' cib_copy_stamp='x'" OTHER_CHANGES);
+    xmlNode *request = with(change(), "cib_step='commit' cib_term_exchange='offer'" OTHER_CHANGES);
 
     xml_set(request, "cib_term_id", xml_get(forged, "cib_term_id"));
     run_tool(request);
-    expect_attributes(last(CIB_OP_CREATE), "cib_copy_stamp='-' cib_copy_stamp_7='-'");
+    expect_attributes(last(CIB_OP_CREATE), "cib_copy_stamp_7='-'");
     assert_false(is_committed());
 }
 
