@@ -2,7 +2,6 @@
 # check: rest long-lab, 400 s
 """quorate-roll leaves services only to nodes that are ready for them: replicas and their promotion scores,
 --healthy, a late attribute, a bundle, and services that are disabled meanwhile (TAP)."""
-import json
 import os
 
 from lib import cibs
@@ -25,7 +24,6 @@ stop) rm -f $state; crm_attribute --promotion=$name --delete ;;
 monitor) [ -e $state ] || exit 7; score; exit "$(cat $state)" ;;
 esac
 """
-STATE = "/var/lib/pacemaker/roll-v1.json"
 BUNDLE = cibs.bundle("cache", '<podman image="lab" replicas="3" run-command="/usr/sbin/pacemaker-remoted"/>'
                      '<network control-port="3124"/>' + cibs.primitive("store"))
 PING = cibs.clone("pings", cibs.primitive(
@@ -159,17 +157,6 @@ class Takeovers:
         self.c.wait_rest()
         self.roll(0, "--nodes", "node2", "--command", "true")
 
-    def begun_by_release_0_11(self):
-        """That release has noted no scores, and each part of a replica as a service."""
-        self.roll(1, "--nodes", "node3", "--command", "test -e /shared/repaired")
-        state = json.loads(self.one.read(STATE))
-        del state["scores"], state["ignores_scores"]
-        parts = [form % number for form in ("cache-%d", "cache-podman-%d") for number in range(3)]
-        state.update(services=[*parts, "store"], instances={"cache-2": 1, "cache-podman-2": 1})
-        self.one.write(STATE, json.dumps(state), 0o600)
-        self.one.run("touch", "/shared/repaired")
-        self.roll(0, "--continue")
-
     def disabled_meanwhile(self):
         self.configure("".join(map(cibs.primitive, ("batch", "report", "old", "web"))),
                        cibs.order("batch", "report") + cibs.location("batch", "node2", 100))
@@ -191,7 +178,6 @@ class Takeovers:
                 ("it waits for an attribute that comes late on a returned node", self.late_attribute),
                 ("a refusal does not call the node's standby a fact", self.supposed_standby),
                 ("it passes a bundle with a replica on each node", self.bundle),
-                ("it continues a roll of release 0.11 beside that bundle", self.begun_by_release_0_11),
                 ("a service that was disabled or deleted stops it only once", self.disabled_meanwhile)]
 
 

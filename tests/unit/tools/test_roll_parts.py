@@ -20,16 +20,14 @@ sys.path.insert(0, tree.source("tools/admin"))
 from quorate_admin import cib, drill, proof, remote, roll_guard, roll_job, roll_monitor  # noqa: E402
 from quorate_admin import roll_state, view  # noqa: E402
 from quorate_admin.roll_host import Host  # noqa: E402
-from quorate_admin.roll_state import Step  # noqa: E402
 from quorate_admin.roll_steps import Steps  # noqa: E402
 
-OF_RELEASE_0_4 = {"command": "true", "reboot": True, "timeout": 900, "rsh": "ssh", "left": ["b", "a"],
-                  "total": 3, "services": ["web"], "standby": {"reboot": None, "forever": "off"},
-                  "levels": None, "boot_ids": None, "rounds_done": 0}
-OF_RELEASE_0_5 = {**OF_RELEASE_0_4, "online": ["a", "b", "c"], "id": "12ab", "job_timeout": 5,
-                  "healthy": "true", "failures": [], "step": "reboot",
-                  "units": ["cron.service", "corosync-qdevice.service"],
-                  "votes": 4, "instances": {"web": 1}, "job": None, "fenced": False, "digest": ""}
+STORED = {"command": "true", "reboot": True, "timeout": 900, "rsh": "ssh", "left": ["b", "a"], "total": 3,
+          "services": ["web"], "online": ["a", "b", "c"], "id": "12ab", "job_timeout": 5, "healthy": "true",
+          "trusts_agents": False, "failures": [], "ignores_scores": False, "scores": {}, "step": "reboot",
+          "standby": {"reboot": None, "forever": "off"}, "levels": None, "probes": None, "foreign": [],
+          "units": ["cron.service", "corosync-qdevice.service"], "votes": 4, "instances": {"web": 1},
+          "job": None, "boot_ids": None, "fenced": False, "rounds_done": 0, "digest": ""}
 
 
 def refusal(kind, function, *arguments):
@@ -80,19 +78,9 @@ def loaded(text):
         return state
 
 
-def state_of_0_4_opens():
-    for change, step in (({"standby": None}, Step.BEGIN), ({}, Step.WORK),
-                         ({"boot_ids": {"b": "1"}}, Step.REBOOT), ({"rounds_done": 1}, Step.RELEASE),
-                         ({"command": "", "rounds_done": 1, "levels": ["<fencing-level/>"]}, Step.WORK)):
-        stored = {**OF_RELEASE_0_4, **change}
-        state = loaded(json.dumps(stored))
-        found = {**vars(state), **vars(state.turn)}
-        expect(found["step"] is step and stored.items() <= found.items(), state)
-
-
-def state_of_0_5_opens():
-    state = loaded(json.dumps(OF_RELEASE_0_5))
-    expect(OF_RELEASE_0_5.items() <= {**vars(state), **vars(state.turn)}.items(), state)
+def stored_state_opens():
+    state = loaded(json.dumps(STORED))
+    expect(STORED.items() <= {**vars(state), **vars(state.turn)}.items(), state)
     shell = mock.Mock(**{"run.return_value.status": 0})
     Host(shell, "b").start_stack(state.turn.units, 1)
     expect(shell.run.call_args.args[1].split()[3:] ==
@@ -100,14 +88,15 @@ def state_of_0_5_opens():
 
 
 def damage_is_named():
-    changes = [{name: 1.5} for name in OF_RELEASE_0_4] + [
+    changes = [{name: 1.5} for name in STORED if name != "step"] + [
         {"left": [1]}, {"left": ["a\0"]}, {"standby": {}}, {"levels": ["<"]}, {"boot_ids": {}},
         {"timeout": 0}, {"rsh": ""}]
     for change in changes:
-        said = refusal(roll_state.Damaged, loaded, json.dumps({**OF_RELEASE_0_4, **change}))
+        said = refusal(roll_state.Damaged, loaded, json.dumps({**STORED, **change}))
         expect(next(iter(change)) in said, said)
-    for text in ("", "[]", "{}", "null", "[" * 100000, json.dumps(OF_RELEASE_0_4)[:50],
-                 json.dumps({**OF_RELEASE_0_4, "step": "other"})):
+    for text in ("", "[]", "{}", "null", "[" * 100000, json.dumps(STORED)[:50],
+                 json.dumps({**STORED, "step": "other"}),
+                 json.dumps({name: STORED[name] for name in STORED if name != "step"})):
         refusal(roll_state.Damaged, loaded, text)
 
 
@@ -184,7 +173,7 @@ def probed(constraints="", history=STOPPED, before=(), job=(), upstream=False, t
     before, job: the units that are active before the job, and those that it starts."""
     text = cibs.cib(["a", "b"], HYPER + cibs.primitive("guest"), constraints, running={"b": history},
                     transient={"b": transient})
-    said, tool, state = io.StringIO(), mock.Mock(return_value=text), loaded(json.dumps(OF_RELEASE_0_5))
+    said, tool, state = io.StringIO(), mock.Mock(return_value=text), loaded(json.dumps(STORED))
     with tempfile.TemporaryDirectory() as folder, contextlib.redirect_stdout(said):
         def run(_, script, timeout):
             return view.system.run("sh", "-c", NODE_B % (folder, 3 if upstream else 0) + script)
@@ -343,8 +332,7 @@ sys.exit(tap.run_steps([
     ("what a login prints is no answer, nor is half an answer", noise_is_no_answer),
     ("a script reaches sh unchanged through any login shell", any_login_shell_will_do),
     ("the local node is the one that the cluster names", the_cluster_names_the_local_node),
-    ("a state of release 0.4 opens whole, at the right step", state_of_0_4_opens),
-    ("so does one of release 0.5, and of its units only the stack is started", state_of_0_5_opens),
+    ("a stored state opens whole, and of its units only the stack is started", stored_state_opens),
     ("a monitor is repeated only if that is all that the cluster would do",
      only_harmless_monitors_are_repeated),
     ("only a new result counts, and none is awaited of a resource that was stopped", only_new_results_count),

@@ -136,13 +136,10 @@ def a_bundle_is_one_service():
     with given(with_replicas("a", "b")):
         whole = view.read_status()
     expect(whole.services() == {"cache", "store"} and whole.counts("b") == {"cache": 4, "store": 2}, whole)
-    of_release_0_11 = ["cache-0", "cache-1", "cache-podman-0", "cache-podman-1", "store"]
     with given(with_replicas("a")):
         half = view.read_status()
-        for services in whole.services(), of_release_0_11:
-            expect(not complaint(roll_guard.services_run, state_with(*services), half), services)
+        expect(not complaint(roll_guard.services_run, state_with(*whole.services()), half), half)
         expect(complaint(roll_guard.instances_are_back, Turn(instances=whole.counts("b")), half), half)
-        expect(not complaint(roll_guard.instances_are_back, Turn(instances={"cache-1": 1}), whole), whole)
 
 
 def disabled_services_stop_it_once():
@@ -184,7 +181,7 @@ sys.exit(tap.run_steps([
     ("a finished node gets the primary, unless it lags", finished_nodes_are_preferred),
     ("the plan of quorate says whether the services survive, and who takes over", the_plan_decides),
     ("--trust-agents overrides what depends on an agent", only_agents_are_trusted),
-    ("a bundle's replicas are its instances, also in a roll of release 0.11", a_bundle_is_one_service),
+    ("a bundle's replicas are its instances", a_bundle_is_one_service),
     ("a service that was disabled or deleted stops the roll once", disabled_services_stop_it_once),
     ("it does not run on a shadow copy, a file or another cluster's CIB", only_the_real_cluster),
     ("--continue takes --timeout and --rsh, and refuses --nodes", continue_obeys_or_refuses)]))

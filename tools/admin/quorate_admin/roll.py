@@ -157,7 +157,7 @@ def refuse_living_roll(lock: Lock, shell: remote.Remote, trusts_silence: bool) -
 
 
 def abandon(args: argparse.Namespace) -> int:
-    """The lock says what to undo. Only a roll of release 0.4 has none."""
+    """The lock says what to undo."""
     lock = roll_lock.read()
     try:
         state = roll_state.load()
@@ -167,9 +167,7 @@ def abandon(args: argparse.Namespace) -> int:
         state = None
     if lock is None and state is None:
         raise Surprise("no roll was interrupted in this cluster")
-    if state is not None and not state.id:
-        roll_steps.restore(state.changes())
-    elif lock is not None:
+    if lock is not None:
         rsh = args.rsh or (state.rsh if state is not None else remote.RSH)
         refuse_living_roll(lock, remote.Remote(rsh), args.yes)
         roll_steps.restore(lock.changes)

@@ -22,14 +22,12 @@ def nodes_are_there(state: State, status: Status) -> None:
 
 
 def services_run(state: State, status: Status) -> None:
-    """A failure stops the roll once: whoever continues has read of it. So does a service that was disabled.
-
-    Up to release 0.11, a roll has noted each part of a bundle as a service."""
+    """A failure stops the roll once: whoever continues has read of it. So does a disabled service."""
     if failed := status.failures - set(state.failures or ()):
         state.failures = sorted(status.failures)
         state.save()
         raise Surprise(f"an action has failed: {listed(failed)}")
-    expected = {status.bundles.get(name, name) for name in state.services}
+    expected = set(state.services)
     down = expected - status.services()
     if switched_off := set(filter(view.is_switched_off, down)):
         state.services = sorted(expected - switched_off)
@@ -43,7 +41,7 @@ def services_run(state: State, status: Status) -> None:
 def instances_are_back(turn: Turn, status: Status) -> None:
     """A clone whose program is gone from a node only shrinks, without a failure."""
     now = collections.Counter(each.resource for each in status.instances if each.is_working)
-    shrunk = {name for name, before in turn.instances.items() if now[name] < before} - set(status.bundles)
+    shrunk = {name for name, before in turn.instances.items() if now[name] < before}
     if fewer := {name for name in shrunk if not view.is_switched_off(name)}:
         raise Surprise(f"{listed(fewer)} has fewer instances than before; `quorate why` has the reason")
 

@@ -161,24 +161,13 @@ def record(kind: type[T], fields: Any) -> T:
     return kind(**known)
 
 
-def step_of_release_0_4(state: State) -> Step:
-    """That release stored no step."""
-    if state.turn.standby is None:
-        return Step.BEGIN
-    if state.command and state.turn.rounds_done > 0:
-        return Step.RELEASE
-    if state.command and state.turn.boot_ids is not None:
-        return Step.REBOOT
-    return Step.WORK
-
-
 def parse(text: bytes) -> State:
     """Raises ValueError."""
     fields = json.loads(text)
     state = record(State, fields)
     state.turn = record(Turn, fields)
     if "step" not in fields:
-        state.turn.step = step_of_release_0_4(state)
+        raise ValueError("step is missing")
     state.validate()
     return state
 

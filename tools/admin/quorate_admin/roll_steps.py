@@ -120,11 +120,6 @@ class Steps:
             self.turn.foreign = sorted(probe.undiscovered_units().values())
             self.turn.probes = sorted(roll_monitor.found_by_probes(self.node))
 
-    def refuse_own_reset(self) -> None:
-        """Only a roll of release 0.4, which knew its node by the host name, can have come so far."""
-        if self.shell.is_local(self.node):
-            raise Surprise(f"{self.node} cannot be reset, because this program runs on it")
-
     def boot_ids_of_all(self) -> dict[str, str]:
         found = roll_host.boot_ids(self.shell, view.read_status().online | {self.node})
         if silent := {name for name, boot_id in found.items() if boot_id is None}:
@@ -281,11 +276,11 @@ class Steps:
                 for name in sorted(set(units) - own)]
 
     def newly_found(self) -> set[str]:
-        """By the cluster's probes. Each stops the roll once. A roll of release 0.5 has noted none before."""
-        found, earlier = roll_monitor.found_by_probes(self.node), self.turn.probes
+        """By the cluster's probes. Each stops the roll once."""
+        found, earlier = roll_monitor.found_by_probes(self.node), self.turn.probes or []
         self.turn.probes = sorted(found)
         self.state.save()
-        return set() if earlier is None else {found[magic] for magic in found if magic not in earlier}
+        return {found[magic] for magic in found if magic not in earlier}
 
     # ---- a command ----
 
@@ -345,7 +340,6 @@ class Steps:
 
     def request_reboot(self) -> None:
         """The command may have added a part to the stack, such as the quorum device."""
-        self.refuse_own_reset()
         stack = set(roll_host.STACK).intersection(self.host.active_units())
         self.turn.units = sorted(stack.union(self.turn.units))
         self.empty()
@@ -382,7 +376,6 @@ class Steps:
             self.publish_changes()
 
     def run_round(self, plan: drill.Plan, devices: list[str]) -> None:
-        self.refuse_own_reset()
         self.host.confirm_name()
         self.empty()
         self.note_what_is_there()

@@ -95,7 +95,6 @@ class Status(NamedTuple):
     instances: list[Instance]
     failures: set[str]
     being_fenced: set[str]
-    bundles: dict[str, str]     # of the containers, addresses and connections of replicas
 
     def services(self) -> set[str]:
         """Such as "web", "db (promoted)", and both "shard" and "shard:0"."""
@@ -172,8 +171,7 @@ def read_status() -> Status:
         instances=instances_in(root),
         failures={f"{failure.get('op_key')} on {failure.get('node')} at {failure.get('last-rc-change')}"
                   for failure in root.iterfind("failures/failure")},
-        being_fenced={event.get("target", "") for event in fencings},
-        bundles=bundles_in(root))
+        being_fenced={event.get("target", "") for event in fencings})
 
 
 def is_switched_off(service: str) -> bool:
