@@ -46,7 +46,7 @@ ENVIRONMENTS = [
 IMPLEMENTED = "Pacemaker 2.1.5\nImplemented by Quorate %s (commit 0123456789ab), independently of"
 WRITTEN = "Pacemaker 2.1.5\nWritten by Andrew Beekhof and the Pacemaker project contributors"
 STACKS = [(IMPLEMENTED % version, "--explain", is_old) for version, is_old in (
-    ("0.1.0", True), ("0.9.0", True), ("0.10.0", True), ("0.11.0", False), ("0.12.0", False),
+    ("0.1.0", True), ("0.9.0", True), ("0.11.0", True), ("0.12.0", False), ("0.13.0", False),
     ("1.0.0", False))]
 STACKS += [(WRITTEN, "--explain", True), (WRITTEN, "--simulate", False),
            (WRITTEN, "--explain Quorate 0.12.0", False)]      # upstream, and an unpacked Quorate in PATH
@@ -135,7 +135,7 @@ class Test:
 
     def old_release(self):
         tap.expect(module("release").OLDEST_PEER == releases.previous().version, "NEWS names another one")
-        stack, step = self.tmp + "/stack", "Upgrade all nodes to 0.11 first, or stop the whole cluster"
+        stack, step = self.tmp + "/stack", "Upgrade all nodes to 0.12 first, or stop the whole cluster"
         for version, options, is_old in STACKS:
             write(stack + "/pacemakerd", "#!/bin/sh\necho '%s\nSupporting v3.16.1'\n" % version, 0o755)
             write(stack + "/crm_simulate", "#!/bin/sh\necho %s\n" % options, 0o755)

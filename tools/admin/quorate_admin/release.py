@@ -3,7 +3,7 @@ import re
 
 from quorate_admin import system
 
-OLDEST_PEER = "0.11"
+OLDEST_PEER = "0.12"
 TOO_OLD = (f"a release of Quorate before {OLDEST_PEER}, which is no peer of this one. Upgrade all nodes to "
            f"{OLDEST_PEER} first, or stop the whole cluster, upgrade each node, and start it again.")
 NAMED = re.compile(r"Quorate (\d+(?:\.\d+)+)")
