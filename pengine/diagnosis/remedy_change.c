@@ -4,6 +4,7 @@
 #include "pacemaker/common/config/left_running.h"
 #include "pacemaker/common/text.h"
 #include "pengine/diagnosis/parts.h"
+#include "pengine/primitives.h"
 
 struct change {
     const struct remedy *remedy;
@@ -140,11 +141,15 @@ static bool is_left_by_move(const struct change *c, const xmlNode *element)
 
 /* ---- the status ---- */
 
-static void add_primitives(GHashTable *ids, const pe_rsc *r)
+static void add_ids_of_primitives(GHashTable *ids, const pe_rsc *top)
 {
-    g_hash_table_add(ids, g_strndup(r->id, strcspn(r->id, ":")));
-    for (uint32_t i = 0; i < r->children.n; i++) {
-        add_primitives(ids, r->children.v[i]);
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+
+    pe_add_primitives(top, primitives);
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+
+        g_hash_table_add(ids, g_strndup(r->id, strcspn(r->id, ":")));
     }
 }
 
@@ -231,7 +236,7 @@ static void forget(struct change *c)
         c->meant = meant;
         g_hash_table_add(c->meant, g_strdup(resource));
         if (r != NULL) {
-            add_primitives(c->meant, pe_top(r)); /* as crm_resource does without --force */
+            add_ids_of_primitives(c->meant, pe_top(r)); /* as crm_resource does without --force */
         }
     }
     xml_foreach(state, c->status, "node_state") {

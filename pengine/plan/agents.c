@@ -2,6 +2,8 @@
  * values are learnt from the cluster as it is. */
 #include "pengine/plan/parts.h"
 
+#include "pengine/primitives.h"
+
 /* For a clone of which nothing runs, and no score is left. Any two positive numbers would do. */
 #define UNKNOWN_LOW 5
 #define UNKNOWN_HIGH 10
@@ -186,11 +188,8 @@ static bool has_named_setter(agents_t *agents, pe_sched *s, const char *attribut
     if (g_hash_table_lookup_extended(agents->setters, attribute, NULL, &known)) {
         return known != NULL;
     }
-    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(s);
 
-    for (uint32_t i = 0; i < s->resources.n; i++) {
-        add_primitives_of(s->resources.v[i], primitives);
-    }
     for (guint i = 0; i < primitives->len && known == NULL; i++) {
         known = is_named_setter(s, primitives->pdata[i], attribute) ? agents : NULL;
     }

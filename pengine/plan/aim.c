@@ -1,13 +1,15 @@
 /* Whether the aim of a step holds, and why not. The forecast and the running command both ask here. */
 #include "pengine/plan/parts.h"
 
+#include "pengine/primitives.h"
+
 static GPtrArray *primitives_named(const pe_sched *s, const char *id)
 {
     g_autoptr(GPtrArray) named = resources_named(s, id);
     GPtrArray *primitives = g_ptr_array_new();
 
     for (guint i = 0; i < named->len; i++) {
-        add_primitives_of(named->pdata[i], primitives);
+        pe_add_primitives(named->pdata[i], primitives);
     }
     return primitives;
 }
@@ -74,7 +76,7 @@ bool has_failures(pe_sched *s, const pe_rsc *r)
 {
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
 
-    add_primitives_of(r, primitives);
+    pe_add_primitives(r, primitives);
     for (uint32_t k = 0; k < s->nodes.n; k++) {
         for (guint i = 0; s->nodes.v[k]->online && i < primitives->len; i++) {
             if (pe_fail_count(s, primitives->pdata[i], s->nodes.v[k], NULL, 0, NULL) > 0) {
@@ -186,7 +188,7 @@ const char *blocked_text(diagnosis_t *d, const pe_rsc *r)
 {
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
 
-    add_primitives_of(r, primitives);
+    pe_add_primitives(r, primitives);
     for (guint i = 0; i < primitives->len; i++) {
         const pe_rsc *part = primitives->pdata[i];
         const pe_action *a = blocked_action(part);
@@ -236,7 +238,7 @@ static void add_followers(const pe_rsc *r, GHashTable *followers)
     if (!g_hash_table_add(followers, (gpointer)r)) {
         return;
     }
-    add_primitives_of(r, parts);
+    pe_add_primitives(r, parts);
     g_ptr_array_add(parts, (gpointer)r);
     for (guint i = 0; i < parts->len; i++) {
         const pe_rsc *part = parts->pdata[i];

@@ -2,6 +2,8 @@
 #include "pacemaker/common/shell_words.h"
 #include "pengine/plan/parts.h"
 
+#include "pengine/primitives.h"
+
 /* The id of a set that keeps a service in maintenance while the connections start. */
 #define AWAITS "-awaits-connections"
 
@@ -199,7 +201,7 @@ static bool carries_node(const pe_rsc *top)
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
     bool found = false;
 
-    add_primitives_of(top, primitives);
+    pe_add_primitives(top, primitives);
     for (guint i = 0; i < primitives->len; i++) {
         found = found || pe_carries_node(primitives->pdata[i]);
     }

@@ -3,6 +3,8 @@
  * stood. */
 #include "pengine/plan/parts.h"
 
+#include "pengine/primitives.h"
+
 struct lineage {
     plan_t *plan;
     GHashTable *former, *later; /* id of a configured primitive -> its top-level resource */
@@ -22,7 +24,7 @@ static GHashTable *tops_by_primitive(const pe_sched *s)
 
     for (uint32_t i = 0; i < s->resources.n; i++) {
         g_ptr_array_set_size(primitives, 0);
-        add_primitives_of(s->resources.v[i]->orphan ? NULL : s->resources.v[i], primitives);
+        pe_add_primitives(s->resources.v[i]->orphan ? NULL : s->resources.v[i], primitives);
         for (guint k = 0; k < primitives->len; k++) {
             g_hash_table_insert(tops, (gpointer)primitive_id(primitives->pdata[k]), s->resources.v[i]);
         }
@@ -133,7 +135,7 @@ bool was_enabled(const plan_t *plan, const pe_rsc *r)
 {
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
 
-    add_primitives_of(r, primitives);
+    pe_add_primitives(r, primitives);
     for (guint i = 0; i < primitives->len; i++) {
         g_autoptr(GPtrArray) named = resources_named(plan->model, primitive_id(primitives->pdata[i]));
 

@@ -26,29 +26,6 @@ GPtrArray *resources_named(const pe_sched *s, const char *id)
     return found;
 }
 
-void add_primitives_of(const pe_rsc *r, GPtrArray *primitives)
-{
-    if (r == NULL) {
-        return;
-    }
-    if (r->variant == PE_PRIMITIVE) {
-        g_ptr_array_add(primitives, (gpointer)r);
-    } else if (r->variant == PE_BUNDLE) {
-        for (uint32_t i = 0; i < r->bundle->n; i++) {
-            const struct pe_replica *replica = &r->bundle->replicas[i];
-
-            add_primitives_of(replica->ip, primitives);
-            add_primitives_of(replica->container, primitives);
-            add_primitives_of(replica->remote, primitives);
-            add_primitives_of(replica->child, primitives);
-        }
-    } else {
-        for (uint32_t i = 0; i < r->children.n; i++) {
-            add_primitives_of(r->children.v[i], primitives);
-        }
-    }
-}
-
 const pe_rsc *placed_as(const pe_rsc *r)
 {
     const pe_rsc *outer = pe_outer(r);

@@ -31,8 +31,6 @@ struct play *play_so_far(plan_t *plan);
 
 /* What has that id in the configuration: one resource, or all instances of it. To g_ptr_array_unref(). */
 GPtrArray *resources_named(const pe_sched *s, const char *id);
-/* r itself, or the primitives within it, with all parts of a bundle. */
-void add_primitives_of(const pe_rsc *r, GPtrArray *primitives);
 /* NULL after a refusal. Of a cloned resource it is the first instance. */
 const pe_rsc *known_resource(plan_t *plan, const char *id);
 const pe_node *known_node(plan_t *plan, const char *name);

@@ -3,6 +3,7 @@
 #include "pengine/plan/parts.h"
 
 #include "pengine/fence_reasons.h"
+#include "pengine/primitives.h"
 #include "pengine/simulate.h"
 #include "pengine/summary.h"
 
@@ -456,7 +457,7 @@ static const char *unstarted_in(const struct player *p, const pe_rsc *top)
 {
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
 
-    add_primitives_of(top, primitives);
+    pe_add_primitives(top, primitives);
     for (guint i = 0; i < primitives->len; i++) {
         const char *id = primitive_id(primitives->pdata[i]);
 
@@ -508,7 +509,7 @@ static void add_remains(struct player *p, const pe_rsc *top)
 {
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
 
-    add_primitives_of(top, primitives);
+    pe_add_primitives(top, primitives);
     for (guint i = 0; i < primitives->len; i++) {
         const pe_rsc *r = primitives->pdata[i];
         const char *heir = heir_of(p->play->lineage, primitive_id(r), top->id);

@@ -3,6 +3,8 @@
 #include "pacemaker/common/shell_words.h"
 #include "pengine/plan/parts.h"
 
+#include "pengine/primitives.h"
+
 /* A guest whose container is stopped can count as online, so that something is placed there. */
 bool node_is_present(const pe_node *n)
 {
@@ -15,10 +17,10 @@ GPtrArray *primitives_in(const pe_sched *s, const char *id)
     g_autoptr(GPtrArray) named = id != NULL ? resources_named(s, id) : g_ptr_array_new();
 
     for (guint i = 0; i < named->len; i++) {
-        add_primitives_of(named->pdata[i], primitives);
+        pe_add_primitives(named->pdata[i], primitives);
     }
     for (uint32_t i = 0; id == NULL && i < s->resources.n; i++) {
-        add_primitives_of(s->resources.v[i], primitives);
+        pe_add_primitives(s->resources.v[i], primitives);
     }
     return primitives;
 }

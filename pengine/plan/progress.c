@@ -4,6 +4,7 @@
 
 #include "cib/document/compare.h"
 #include "pengine/plan/parts.h"
+#include "pengine/primitives.h"
 #include "pengine/summary.h"
 
 struct progress {
@@ -300,7 +301,7 @@ static bool is_changing(const pe_rsc *r)
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
     bool found = false;
 
-    add_primitives_of(r, primitives);
+    pe_add_primitives(r, primitives);
     for (guint i = 0; i < primitives->len; i++) {
         const pe_rsc *part = primitives->pdata[i];
 

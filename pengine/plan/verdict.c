@@ -1,6 +1,8 @@
 /* The verdict: what stands against a plan. Harm counts only if it would not come without the change. */
 #include "pengine/plan/parts.h"
 
+#include "pengine/primitives.h"
+
 struct judge {
     plan_t *plan;
     struct play *anyway; /* made when needed */
@@ -126,11 +128,8 @@ static bool judge_service(struct judge *j, const struct play *usual, const struc
 /* A primitive that is renamed is deleted and added. Nothing tells which new one is to replace which. */
 static void judge_replacement(struct judge *j, const struct play *usual, const struct destiny *destiny)
 {
-    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(j->plan->model);
 
-    for (uint32_t i = 0; i < j->plan->model->resources.n; i++) {
-        add_primitives_of(j->plan->model->resources.v[i], primitives);
-    }
     for (guint i = 0; i < primitives->len; i++) {
         const pe_rsc *r = primitives->pdata[i];
 
@@ -170,7 +169,7 @@ static void judge_unmanaged(struct judge *j, const struct play *usual, const pe_
     struct reader reader = {.s = usual->end};
     const pe_rsc *dependent = NULL;
 
-    add_primitives_of(top, primitives);
+    pe_add_primitives(top, primitives);
     for (guint i = 0; dependent == NULL && i < primitives->len; i++) {
         const pe_rsc *r = primitives->pdata[i];
 

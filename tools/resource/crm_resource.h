@@ -110,9 +110,6 @@ int64_t res_deadline(const struct res *r);
 pe_sched *res_decide(const struct res *r, xmlNode *cib);
 
 /* ---- crm_resource_holders.c ---- */
-/* Adds rsc if it is a primitive, else its members, instances or the parts of its replicas. */
-void res_add_primitives(pe_rsc *rsc, GPtrArray *primitives);
-GPtrArray *res_all_primitives(const pe_sched *s);
 /* Whether the pairs count that a resource has from its template or from a set that it refers to */
 enum res_pairs { RES_OWN, RES_ALSO_SHARED };
 /* Adds all below rsc that have an nvpair of that name, members before their group. */

@@ -34,39 +34,6 @@ static const pe_rsc *member_of(const pe_rsc *rsc, uint32_t i)
     return i < rsc->children.n && (i == 0 || rsc->variant != PE_CLONE) ? rsc->children.v[i] : NULL;
 }
 
-void res_add_primitives(pe_rsc *rsc, GPtrArray *primitives)
-{
-    if (rsc->variant == PE_PRIMITIVE) {
-        g_ptr_array_add(primitives, rsc);
-    }
-    if (rsc->variant != PE_BUNDLE) {
-        for (uint32_t i = 0; i < rsc->children.n; i++) {
-            res_add_primitives(rsc->children.v[i], primitives);
-        }
-        return;
-    }
-    for (uint32_t i = 0; i < rsc->bundle->n; i++) {
-        const struct pe_replica *replica = &rsc->bundle->replicas[i];
-        pe_rsc *const parts[] = {replica->ip, replica->child, replica->container, replica->remote};
-
-        for (size_t k = 0; k < G_N_ELEMENTS(parts); k++) {
-            if (parts[k] != NULL) {
-                res_add_primitives(parts[k], primitives);
-            }
-        }
-    }
-}
-
-GPtrArray *res_all_primitives(const pe_sched *s)
-{
-    GPtrArray *primitives = g_ptr_array_new();
-
-    for (uint32_t i = 0; i < s->resources.n; i++) {
-        res_add_primitives(s->resources.v[i], primitives);
-    }
-    return primitives;
-}
-
 void res_add_members_with(const struct res *r, const pe_rsc *rsc, const char *tag, const char *name,
                           enum res_pairs which, GPtrArray *holders)
 {

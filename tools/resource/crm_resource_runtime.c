@@ -1,5 +1,6 @@
 /* crm_resource: requests to the controller: forgetting history, and injecting failures. */
 #include "config.h"
+#include "pengine/primitives.h"
 #include "tools/resource/crm_resource.h"
 
 #include <errno.h>
@@ -126,7 +127,7 @@ static int forget_resource(struct forget *f, pe_rsc *rsc)
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
     int rc = 0;
 
-    res_add_primitives(rsc, primitives);
+    pe_add_primitives(rsc, primitives);
     if (f->r->node != NULL) {
         for (guint i = 0; i < primitives->len && rc == 0; i++) {
             rc = forget_on(f, primitives->pdata[i], f->r->node);

@@ -1,5 +1,6 @@
 /* crm_resource --wait: its subject is the whole cluster, and the scheduler says whether that is at rest. */
 #include "config.h"
+#include "pengine/primitives.h"
 #include "tools/resource/crm_resource.h"
 
 #include <errno.h>
@@ -38,7 +39,7 @@ G_GNUC_PRINTF(3, 4) static void list_pending(output_t *out, unsigned *listed, co
 
 static void print_pending(output_t *out, const pe_sched *s)
 {
-    g_autoptr(GPtrArray) primitives = res_all_primitives(s);
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(s);
     unsigned listed = 0;
 
     for (uint32_t i = 0; i < s->actions.n; i++) {

@@ -4,6 +4,7 @@
  * apart by their nodes, since the numbers of anonymous instances change from one decision to the next. A
  * service is back when as many of its instances run as before, on whichever nodes. */
 #include "config.h"
+#include "pengine/primitives.h"
 #include "tools/resource/restart_watch.h"
 
 #include <string.h>
@@ -212,7 +213,7 @@ static void note_after(void *arg, const struct pe_summary_line *line)
 
 restart_watch_t *watch_new(pe_sched *before, const struct restart_subject *subject)
 {
-    g_autoptr(GPtrArray) primitives = res_all_primitives(before);
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(before);
     restart_watch_t *w = g_new(restart_watch_t, 1);
     bool is_active = false;
 
@@ -408,7 +409,7 @@ static void add_awaited(struct watch_look *look, const struct service *service, 
 
 static struct watch_look look_at(restart_watch_t *w, pe_sched *now, count_fn count)
 {
-    g_autoptr(GPtrArray) primitives = res_all_primitives(now);
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(now);
     g_autoptr(GPtrArray) present = g_ptr_array_new();
     struct watch_look look = {.names = g_ptr_array_new()};
 

@@ -5,6 +5,7 @@
 #include "pacemaker/common/text.h"
 #include "pengine/plan/parts.h"
 #include "pengine/plan/progress.h"
+#include "pengine/primitives.h"
 
 #define LOOK_US (200 * SIM_MS)
 #define IDLE_US SIM_SECOND
@@ -106,7 +107,7 @@ static void clean_up(struct host *dc, const plan_t *plan, const char *id)
     g_autoptr(GPtrArray) named = resources_named(plan->model, id);
     g_autoptr(GPtrArray) primitives = g_ptr_array_new();
 
-    add_primitives_of(pe_top(named->pdata[0]), primitives);
+    pe_add_primitives(pe_top(named->pdata[0]), primitives);
     for (guint i = 0; i < primitives->len; i++) {
         const pe_rsc *r = primitives->pdata[i];
         xmlNode *request = xml_new("attrd_request");
