@@ -42,9 +42,3 @@ TESTS += tests/interop/cib/test_sbd_libraries.py
 # pcs checks the tools' output against these
 apischemadir = $(pcmkschemadir)/api
 dist_apischema_DATA = xml/api/api-result.rng xml/api/api-result-2.25.rng xml/api/api-result-2.38.rng
-
-# For nodes of a Debian cluster: says beforehand what would not work
-pcmkdaemon_PROGRAMS += tools/quorate-check-generations
-tools_quorate_check_generations_SOURCES = tools/cluster/check_generations.c
-tools_quorate_check_generations_LDADD = $(libpcmkcommon)
-TESTS += tests/interop/tools/test_upgrade_preview.py tests/unit/tools/test_check_generations.py

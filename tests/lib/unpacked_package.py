@@ -23,7 +23,7 @@ def unpack(root):
     shutil.copy(tree.source("tools/admin/quorate-check"), programs)
     parts = root + "/usr/lib/pacemaker/"
     shutil.copytree(tree.source("tools/admin/quorate_admin"), parts + "quorate_admin")
-    for name in ("quorate-check-generations", "quorate-check-conf", "quorate-check-nodes"):
+    for name in ("quorate-check-conf", "quorate-check-nodes"):
         write(parts + name, SCRIPT % (tree.CLIENT_LIBRARIES, tree.named(name)), 0o755)
     compileall.compile_dir(parts, quiet=1)      # the tests start it many times
     os.makedirs(root + "/usr/share")

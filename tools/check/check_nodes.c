@@ -1,5 +1,6 @@
 /* The part of quorate-check and quorate-roll that asks the scheduler's and the fencer's code: what may run on
- * each node, and how each is fenced. The output is JSON for quorate_admin/cib.py, and contains passwords. */
+ * each node, and how each is fenced. The output is JSON for quorate_admin/cib.py, and contains passwords.
+ * With --generations it says instead which limits of a mixed cluster apply, for quorate_admin/verify.py. */
 #include "config.h"
 
 #include <errno.h>
@@ -29,6 +30,7 @@
 #define PROGRAM "quorate-check-nodes"
 #define FILE_OPTION "--xml-file="
 #define NODE_OPTION "--node="
+#define GENERATIONS_OPTION "--generations"
 #define NAMES_MAX 4096u
 
 /* ---- input ---- */
@@ -149,9 +151,9 @@ static bool has_promotable(const pe_sched *s)
     return false;
 }
 
-static void print_cluster(struct cluster *c, const char *schema)
+static json_t *cluster_as_json(struct cluster *c, const char *schema)
 {
-    json_auto_t *item = json_object();
+    json_t *item = json_object();
     put_text(item, "schema", schema != NULL ? schema : "none");
     put(item, "fencing_is_on", json_boolean(c->s->stonith_enabled));
     put(item, "has_resources", json_boolean(c->s->resources.n > 0));
@@ -168,11 +170,10 @@ static void print_cluster(struct cluster *c, const char *schema)
     }
     add_unplaced(item, c);
     add_services(item, c);
-    json_dumpf(item, stdout, JSON_COMPACT);
-    putchar('\n');
+    return item;
 }
 
-static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)
+static json_t *describe(xmlNode *cib, const char *schema, const GPtrArray *given)
 {
     XML_AUTO xmlNode *status = xml_first(cib, "status") != NULL ? xml_copy(xml_first(cib, "status")) : NULL;
     g_autoptr(GPtrArray) nodes = g_ptr_array_new();
@@ -194,23 +195,36 @@ static void describe(xmlNode *cib, const char *schema, const GPtrArray *given)
     }
     secret_declared_add(declared, status);
     begin_fence_survey(&c);
-    print_cluster(&c, schema);
+    json_t *result = cluster_as_json(&c, schema);
+
     fence_survey_free(c.survey);
     pe_free(s);
+    return result;
+}
+
+/* Frees the result. */
+static void print(json_t *result)
+{
+    json_dumpf(result, stdout, JSON_COMPACT);
+    json_decref(result);
+    putchar('\n');
 }
 
 /* ---- the command ---- */
 
 /* False after a message. */
-static bool parse_arguments(char **words, const char **path, GPtrArray *nodes)
+static bool parse_arguments(char **words, const char **path, GPtrArray *nodes, bool *asks_generations)
 {
     for (char **word = words; *word != NULL; word++) {
         char *node = g_str_has_prefix(*word, NODE_OPTION) ? *word + strlen(NODE_OPTION) : NULL;
 
         if (g_str_has_prefix(*word, FILE_OPTION)) {
             *path = *word + strlen(FILE_OPTION);
+        } else if (same_text(*word, GENERATIONS_OPTION)) {
+            *asks_generations = true;
         } else if (node == NULL) {
             fprintf(stderr, "Usage: " PROGRAM " [" FILE_OPTION "FILE] [" NODE_OPTION "NAME]...\n"
+                            "       " PROGRAM " [" FILE_OPTION "FILE] " GENERATIONS_OPTION "\n"
                             "This program is a part of quorate-check and quorate-roll.\n");
             return false;
         } else if (node[0] == '\0' || !g_utf8_validate(node, -1, NULL)) {
@@ -229,19 +243,35 @@ static bool parse_arguments(char **words, const char **path, GPtrArray *nodes)
     return true;
 }
 
+/* Without a file the cluster is not asked: a remote node may have no CIB, but has certificates. */
+static crm_exit_t print_generations(const char *path)
+{
+    XML_AUTO xmlNode *cib = path != NULL ? read_file(path) : NULL;
+
+    if (path != NULL && cib == NULL) {
+        return CRM_EX_DATAERR;
+    }
+    print(limits_of_generations(cib));
+    return CRM_EX_OK;
+}
+
 int main(int argc, char **argv)
 {
     g_autoptr(GPtrArray) nodes = g_ptr_array_new();
     crm_exit_t status = CRM_EX_DATAERR;
     const char *path = NULL;
+    bool asks_generations = false;
 
     written_require_at_exit(CRM_EX_IOERR);
     terminal_guard();
-    if (argc < 1 || !parse_arguments(argv + 1, &path, nodes)) {
+    if (argc < 1 || !parse_arguments(argv + 1, &path, nodes, &asks_generations)) {
         return CRM_EX_USAGE;
     }
     process_allow_deep_recursion();
     log_set_sink(NULL); /* crm_verify reports the mistakes of a configuration */
+    if (asks_generations) {
+        return print_generations(path);
+    }
     XML_AUTO xmlNode *cib = path != NULL ? read_file(path) : read_live(&status);
 
     if (cib == NULL) {
@@ -253,7 +283,7 @@ int main(int argc, char **argv)
         fprintf(stderr, "%s: the scheduler cannot use a CIB of the schema %s; crm_verify says why\n",
                 path != NULL ? path : "the cluster's CIB", schema != NULL ? schema : "none");
     } else {
-        describe(cib, schema, nodes);
+        print(describe(cib, schema, nodes));
         status = CRM_EX_OK;
     }
     schema_cleanup();

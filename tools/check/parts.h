@@ -1,5 +1,5 @@
 /* What the files of quorate-check-nodes share. The members of its output are the fields of the dataclasses in
- * tools/admin/quorate_admin/cib.py, which describes them. */
+ * tools/admin/quorate_admin/cib.py, which describes them; with --generations, those of Line in verify.py. */
 #ifndef TOOLS_CHECK_PARTS_H
 #define TOOLS_CHECK_PARTS_H
 
@@ -57,5 +57,10 @@ void add_services(json_t *parent, const struct cluster *c);
 void begin_fence_survey(struct cluster *c); /* before the others */
 void add_devices(json_t *parent, struct cluster *c, const pe_node *node);
 void add_fencing(json_t *parent, struct cluster *c, const pe_node *target);
+
+/* ---- generations.c ---- */
+
+/* An array of the Line of verify.py. cib: as it was read, of any schema. NULL: only the certificates. */
+json_t *limits_of_generations(const xmlNode *cib);
 
 #endif

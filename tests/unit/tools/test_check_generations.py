@@ -112,6 +112,10 @@ def main():
             good = any(all(map(str.startswith, run, wanted)) for run in runs)
             good = good and status == wanted[0].startswith("problem") and "secret" not in "".join(lines)
             tap.report(wanted[0], good, lines)
+        write(tmp + "/usr/lib/pacemaker/quorate-check-nodes", "#!/bin/sh\nexit 64\n", 0o755)
+        lines = [line for line in check(tmp, programs, cluster(V300), "")[1] if " versions: " in line]
+        tap.report("a release that lacks the option is no problem",
+                   [line.split()[0] for line in lines] == ["skipped"], lines)
     return tap.finish()
 
 

@@ -33,8 +33,7 @@ FORMS = {
     "quorate": ["--help", "status", "export", "export --json", "stop r0 --dry-run"],
     "quorate-check": ["--help", "--version"],
     "quorate-check-conf": [""],
-    "quorate-check-generations": ["CIB"],
-    "quorate-check-nodes": ["--xml-file=CIB"],
+    "quorate-check-nodes": ["--xml-file=CIB", "--xml-file=CIB --generations"],
     "quorate-mask": ["log CIB ^$"],
     "quorate-web-feed": ["--configuration"],
 }

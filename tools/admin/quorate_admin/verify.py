@@ -1,4 +1,5 @@
 """Lets the stack's own programs judge a node's files: corosync -t, crm_verify, and the limits of versions."""
+import json
 import os
 import re
 import shlex
@@ -10,7 +11,6 @@ from quorate_admin.facts import ADVICE, NOTE, PROBLEM, SKIPPED, Finding, not_che
 from quorate_admin.programs import Programs
 
 STORED_CIB = "/var/lib/pacemaker/cib/cib.xml"
-GENERATIONS = "quorate-check-generations"
 CERTIFICATES = ("PCMK_ca_file", "PCMK_cert_file", "PCMK_key_file", "PCMK_crl_file")
 LOG_LINE = re.compile(r"(?P<level>\w+) +\[(?P<part>\w+) *\] (?P<text>.*)")
 NOT_ENCRYPTED = "The ring is not encrypted"
@@ -154,24 +154,24 @@ def generations(stack: Programs, cib_path: Optional[str], settings_path: Optiona
     except environment.Unreadable as error:
         lines.append(Line(PROBLEM, f"certificates: {error}"))
         settings = {}
-    program = stack.part(GENERATIONS)
+    program = stack.part(cib.PROGRAM)
     certificates = {name: settings.get(name, "") for name in CERTIFICATES}
     if program is None and stack.folder:
-        return [*lines, Line(PROBLEM, f"versions: {GENERATIONS} is missing below {stack.prefix()}")]
+        return [*lines, Line(PROBLEM, f"versions: {cib.PROGRAM} is missing below {stack.prefix()}")]
     if program is None:
         unknown = Line(SKIPPED, "certificates: not checked, because Quorate is not installed")
         return [*lines, unknown] if any(certificates.values()) else lines
-    ran = stack.run(program, *([os.path.abspath(cib_path)] if cib_path else []), text="", **certificates)
+    file = ["--xml-file=" + os.path.abspath(cib_path)] if cib_path else []
+    ran = stack.run(program, "--generations", *file, text="", **certificates)
+    if ran.status == os.EX_USAGE:       # --cluster runs this code on each node, whatever is installed there
+        return [*lines, Line(SKIPPED, "versions: not checked, because another Quorate release is installed")]
     if ran.status != 0:
         return [*lines, Line(PROBLEM, f"versions: not checked (status {ran.status})",
                              tuple(programs.lines(ran)))]
     is_unread = bool(lines)
-    for line in ran.out.splitlines():
-        verdict, _, text = line.partition("\t")
-        if not verdict and lines:
-            lines[-1] = lines[-1]._replace(details=(*lines[-1].details, text))
-        elif not (is_unread and text.startswith("certificates:")):
-            lines.append(Line(verdict, text))
+    for line in json.loads(ran.out):
+        if not (is_unread and line["text"].startswith("certificates:")):
+            lines.append(Line(line["verdict"], line["text"], tuple(line["details"])))
     return lines
 
 
