@@ -10,6 +10,7 @@
 #include <glib.h>
 #include <limits.h>
 #include <linux/magic.h>
+#include <stdbool.h>
 #include <sys/stat.h>
 #include <sys/vfs.h>
 #include <unistd.h>
