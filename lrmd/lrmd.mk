@@ -16,7 +16,10 @@ liblrmdevent = lrmd/liblrmdevent.a $(libagentdata)
 # Queues of operations
 noinst_LIBRARIES += lrmd/libexecutorcore.a
 PURE_LIBS += lrmd/libexecutorcore.a
-lrmd_libexecutorcore_a_SOURCES = lrmd/core/lrmd_core.c lrmd/core/lrmd_core.h
+lrmd_libexecutorcore_a_SOURCES = \
+	lrmd/core/lrmd_core.c lrmd/core/lrmd_core.h \
+	lrmd/core/search.c lrmd/core/search.h \
+	lrmd/core/value_sets.c lrmd/core/value_sets.h
 libexecutorcore = lrmd/libexecutorcore.a $(libagentdata)
 
 pcmkdaemon_PROGRAMS += lrmd/pacemaker-execd
@@ -24,6 +27,7 @@ legacy_links += pacemaker-execd:lrmd
 lrmd_pacemaker_execd_SOURCES = \
 	lrmd/daemon/former_agents.c lrmd/daemon/former_agents.h \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
+	lrmd/daemon/value_files.c lrmd/daemon/value_files.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \
 	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \
 	lrmd/daemon/execd_local.c \
@@ -37,6 +41,8 @@ tests_interop_lrmd_lrmd_probe_LDADD = $(liblrmdclient)
 if HAVE_CMOCKA
 unit_tests += tests/unit/lrmd/test_lrmd_core
 tests_unit_lrmd_test_lrmd_core_LDADD = $(libexecutorcore) $(CMOCKA_LIBS)
+unit_tests += tests/unit/lrmd/test_values
+tests_unit_lrmd_test_values_LDADD = $(libexecutorcore) $(CMOCKA_LIBS)
 endif
 
 # Sends requests no client would make, for tests
@@ -47,6 +53,7 @@ sbin_PROGRAMS += pacemaker-remoted
 pacemaker_remoted_SOURCES = \
 	lrmd/daemon/former_agents.c lrmd/daemon/former_agents.h \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
+	lrmd/daemon/value_files.c lrmd/daemon/value_files.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \
 	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \
 	lrmd/daemon/execd_watchdog.c \

@@ -523,6 +523,14 @@ int lrmd_check_watchdog(lrmd_client_t *client, const char *watchdog_timeout)
     return send_only(client, "lrmd_check", data);
 }
 
+int lrmd_forgotten(lrmd_client_t *client, bool probes)
+{
+    XML_AUTO xmlNode *data = rsc_data(NULL);
+
+    xml_set_bool(data, "lrmd_probe", probes);
+    return call(client, "lrmd_forgotten", data, 0, LRMD_OPT_NONE, NULL);
+}
+
 static void free_recurring(gpointer data)
 {
     lrmd_recurring_t *op = data;

@@ -9,9 +9,11 @@
 #include <strings.h>
 
 #include "pacemaker/common/config/op_result.h"
+#include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/xml/xml_substitutes.h"
@@ -24,6 +26,7 @@
 #define OPT_DROP_RECURRING 3u
 #define OPT_CHANGES_ONLY   4u
 #define POLL_DELAY_MAX_MS  2000      /* between two looks at what is starting */
+#define FORGOTTEN_PROBE_MS 20000     /* its least timeout, which is the default of any operation */
 
 struct lrmd_core {
     const lrmd_core_ops_t *ops;
@@ -32,6 +35,7 @@ struct lrmd_core {
     GHashTable *waiting;             /* ids of the resources that may have something in their queue */
     GHashTable *active;              /* ids of the resources that are not known to be stopped */
     GList *deleted;                  /* lrmd_rsc_t of which something still executes */
+    value_store_t *values;
 };
 
 /* ---- small helpers ---- */
@@ -65,6 +69,7 @@ static const char *output_of(const svc_result_t *result)
 
 static void op_free(lrmd_op_t *op)
 {
+    search_free(op->search);
     g_hash_table_unref(op->params);
     free(op->client_id);
     free(op->user_data);
@@ -178,6 +183,7 @@ static void rsc_free(lrmd_rsc_t *rsc)
     free(rsc->standard);
     free(rsc->provider);
     free(rsc->type);
+    free(rsc->asker);
     svc_result_clear(&rsc->probe);
     free(rsc);
 }
@@ -250,6 +256,25 @@ bool lrmd_core_has_active(const lrmd_core_t *core)
     return g_hash_table_size(core->active) > 0;
 }
 
+static void plan_calls(lrmd_op_t *op)
+{
+    const lrmd_rsc_t *rsc = op->rsc;
+    lrmd_core_t *core = rsc->core;
+
+    op->call = (struct lrmd_call){
+        {rsc->standard, rsc->provider, rsc->type}, op->action, op->params, op->timeout_ms};
+    if (rsc->fencing) {
+        return;
+    }
+    search_free(op->search);
+    if (op->is_unasked) {
+        op->search = search_begin_unasked(core->values, rsc->id, op->call, now_ms(core));
+    } else {
+        op->search = search_begin(core->values, rsc->id, op->call, op->interval_ms, now_ms(core));
+    }
+    op->call = search_call(op->search);
+}
+
 static void execute(lrmd_op_t *op)
 {
     lrmd_core_t *core = op->rsc->core;
@@ -268,6 +293,7 @@ static void execute(lrmd_op_t *op)
         log_debug("Executing %s of %s (call %d)", op->action, op->rsc->id, op->call_id);
     }
     note_activity(op, NULL);
+    plan_calls(op);
     core->ops->execute(core->arg, op);
 }
 
@@ -451,11 +477,66 @@ static void op_finish(lrmd_op_t *op)
     }
 }
 
+/* A call has ended. False if it was the operation's last; the result is then that of the operation. */
+static bool make_next_call(lrmd_op_t *op, svc_result_t *result)
+{
+    lrmd_core_t *core = op->rsc->core;
+
+    if (search_step(op->search, result, now_ms(core))) {
+        op->call = search_call(op->search);
+        core->ops->execute(core->arg, op);
+        return true;
+    }
+    const struct value_set *found = search_found(op->search);
+
+    if (found != NULL) {
+        GHashTable *params = value_set_params(found, op->params);
+
+        g_hash_table_unref(op->params);
+        op->params = params;
+    }
+    if (lrmd_core_find(core, op->rsc->id) == NULL) { /* it was cleaned up meanwhile */
+        value_store_set_released(core->values, op->rsc->id, true);
+    }
+    op->call = (struct lrmd_call){0};
+    g_clear_pointer(&op->search, search_free);
+    return false;
+}
+
+static void rsc_delete(lrmd_rsc_t *rsc);
+
+/* The cluster need not hear of a forgotten resource that has stopped, nor of one that it has remembered
+ * meanwhile. A registration that only served this probe would tie a later resource of that name to its agent.
+ */
+static void drop_unasked(lrmd_op_t *op)
+{
+    lrmd_rsc_t *rsc = op->rsc;
+
+    op_remove(op);
+    execute_blocked(rsc);
+    if (rsc->asker == NULL && !rsc->deleted) {
+        g_hash_table_remove(rsc->core->resources, rsc->id);
+        rsc_delete(rsc);
+    } else {
+        rsc_release(rsc);
+    }
+}
+
+static bool is_worth_reporting(const lrmd_op_t *op)
+{
+    bool is_remembered_again = same_text(op->rsc->asker, op->client_id) || op->rsc->deleted;
+
+    return !op->is_unasked || (op->result.rc != OCF_NOT_RUNNING && !is_remembered_again);
+}
+
 void lrmd_core_ended(lrmd_op_t *op, svc_result_t *result)
 {
     lrmd_rsc_t *rsc = op->rsc;
     lrmd_core_t *core = rsc->core;
 
+    if (op->search != NULL && make_next_call(op, result)) {
+        return;
+    }
     note_activity(op, result);
     op->executing = false;
     op->ended_ms = now_ms(core) - result->collecting_ms;
@@ -470,6 +551,10 @@ void lrmd_core_ended(lrmd_op_t *op, svc_result_t *result)
     }
     if (!op->cancelled && needs_watching(op) && watch_completion(op)) {
         execute_blocked(rsc);
+        return;
+    }
+    if (!is_worth_reporting(op)) {
+        drop_unasked(op);
         return;
     }
     op_finish(op);
@@ -597,6 +682,23 @@ static int get_option(const xmlNode *request, unsigned *options)
     return rc == -EINVAL ? rc : 0;
 }
 
+static lrmd_rsc_t *rsc_add(lrmd_core_t *core, const char *id, struct lrmd_agent agent)
+{
+    lrmd_rsc_t *rsc = g_malloc0(sizeof(*rsc));
+
+    *rsc = (lrmd_rsc_t){
+        .core = core,
+        .id = g_strdup(id),
+        .standard = copy(agent.standard),
+        .provider = copy(agent.provider),
+        .type = copy(agent.type),
+        .fencing = same_word(agent.standard, "stonith"),
+    };
+    svc_result_set(&rsc->probe, OCF_NOT_RUNNING, EXEC_ERROR, NULL);
+    g_hash_table_replace(core->resources, rsc->id, rsc);
+    return rsc;
+}
+
 int lrmd_core_register(lrmd_core_t *core, const xmlNode *request)
 {
     const xmlNode *data = lrmd_request_rsc(request);
@@ -618,18 +720,9 @@ int lrmd_core_register(lrmd_core_t *core, const xmlNode *request)
         log_err("Cannot register resource %s: there are %u already", id, LRMD_RESOURCES_MAX);
         return -ENOSPC;
     }
-    lrmd_rsc_t *rsc = g_malloc0(sizeof(*rsc));
-    *rsc = (lrmd_rsc_t){
-        .core = core,
-        .id = g_strdup(id),
-        .standard = copy(standard),
-        .provider = copy(provider),
-        .type = copy(type),
-        .fencing = same_word(standard, "stonith"),
-    };
+    lrmd_rsc_t *rsc = rsc_add(core, id, (struct lrmd_agent){standard, provider, type});
+
     get_option(request, &rsc->options);
-    svc_result_set(&rsc->probe, OCF_NOT_RUNNING, EXEC_ERROR, NULL);
-    g_hash_table_replace(core->resources, rsc->id, rsc);
     if (old != NULL) {
         log_info("Resource %s gets another agent", id);
         rsc_delete(old);
@@ -645,6 +738,7 @@ int lrmd_core_unregister(lrmd_core_t *core, const xmlNode *request)
     if (id == NULL) {
         return -ENODEV;
     }
+    value_store_set_released(core->values, id, true);
     if (rsc == NULL) {
         return 0;
     }
@@ -813,12 +907,64 @@ int lrmd_core_exec(lrmd_core_t *core, const char *client_id, const xmlNode *requ
         return -E2BIG;
     }
     int call_id = op->call_id;
+    replace_text(&rsc->asker, client_id);
+    value_store_set_released(core->values, id, false);
     if (merge(op)) {
         op_free(op);
     } else {
         schedule(op);
     }
     return call_id;
+}
+
+/* As the start of its strongest set was requested, since no configuration has it any more. Nobody says which
+ * of its parameters are private, so all count as such. */
+static void probe_forgotten(lrmd_core_t *core, const char *rsc_id, const char *client_id, int call_id)
+{
+    const struct value_set *set = value_store_find(core->values, rsc_id)->sets->pdata[0];
+    lrmd_rsc_t *rsc = lrmd_core_find(core, rsc_id);
+    lrmd_op_t *op = g_malloc0(sizeof(*op));
+    long long timeout_ms = int_parse(g_hash_table_lookup(set->params, "CRM_meta_timeout"), 0);
+
+    if (rsc == NULL) {
+        rsc = rsc_add(core, rsc_id, set->agent);
+        rsc->options = OPT_DROP_RECURRING;
+    }
+    *op = (lrmd_op_t){
+        .rsc = rsc,
+        .call_id = call_id,
+        .client_id = copy(client_id),
+        .action = copy("monitor"),
+        .timeout_ms = (unsigned)CLAMP(timeout_ms, FORGOTTEN_PROBE_MS, INT32_MAX),
+        .params = rsc_params_copy(set->params),
+        .private_names = secret_declared_list(set->params),
+        .is_unasked = true,
+    };
+    op->asked_timeout_ms = op->timeout_ms;
+    g_hash_table_replace(op->params, copy("CRM_meta_name"), copy("monitor"));
+    g_hash_table_remove(op->params, "CRM_meta_interval");
+    log_info("Probing %s, which may be active although the cluster has not asked about it", rsc_id);
+    schedule(op);
+}
+
+int lrmd_core_forgotten(lrmd_core_t *core, const char *client_id, const xmlNode *request)
+{
+    g_autoptr(GPtrArray) ids = value_store_unreleased(core->values);
+    bool probes = xml_get_true(lrmd_request_rsc(request), "lrmd_probe");
+    int count = 0;
+
+    for (guint i = 0; i < ids->len; i++) {
+        const lrmd_rsc_t *rsc = lrmd_core_find(core, ids->pdata[i]);
+
+        if (rsc != NULL && (rsc->fencing || same_text(rsc->asker, client_id))) {
+            continue;
+        }
+        count++;
+        if (probes) {
+            probe_forgotten(core, ids->pdata[i], client_id, xml_int_or(request, "lrmd_callid", 0));
+        }
+    }
+    return count;
 }
 
 int lrmd_core_cancel(lrmd_core_t *core, const xmlNode *request)
@@ -981,7 +1127,13 @@ lrmd_core_t *lrmd_core_new(const lrmd_core_ops_t *ops, void *arg)
     core->resources = g_hash_table_new(g_str_hash, g_str_equal);
     core->waiting = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     core->active = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    core->values = value_store_new(ops->save_values, arg);
     return core;
+}
+
+int lrmd_core_load_values(lrmd_core_t *core, const xmlNode *record)
+{
+    return value_store_load(core->values, record);
 }
 
 static void drop_op(lrmd_op_t *op)
@@ -1016,5 +1168,6 @@ void lrmd_core_free(lrmd_core_t *core)
     g_hash_table_unref(core->resources);
     g_hash_table_unref(core->waiting);
     g_hash_table_unref(core->active);
+    value_store_free(core->values);
     free(core);
 }

@@ -10,6 +10,7 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
+#include "lrmd/core/search.h"
 #include "pacemaker/services/services.h"
 
 /* Bounds on what clients can make us keep. */
@@ -35,6 +36,10 @@ typedef struct lrmd_op {
     GHashTable *params;
     char *private_names;                 /* as in svc_request_t */
 
+    struct lrmd_call call;               /* while it executes: what the shell is to run now */
+    search_t *search;                    /* chooses those calls; NULL for a fence device */
+    bool is_unasked;                     /* the probe of a forgotten resource; only a finding is reported */
+
     svc_result_t result;                 /* the last one */
 
     bool executing;                      /* handed to execute() */
@@ -58,6 +63,7 @@ struct lrmd_rsc {
     char *id, *standard, *provider, *type;   /* provider NULL when it has none */
     bool fencing;                            /* class stonith */
     unsigned options;                        /* of the registration */
+    char *asker;                             /* the client that has last requested an operation, or NULL */
     bool deleted;                            /* unregistered; kept until its last execution has ended */
     lrmd_op_t *active;                       /* came through the queue and executes */
     GQueue pending;                          /* lrmd_op_t, first come first served */
@@ -68,7 +74,7 @@ struct lrmd_rsc {
 typedef struct {
     /* Send msg to that client, or to everybody with a name (client_id NULL). */
     void (*notify)(void *arg, const char *client_id, const xmlNode *msg);
-    /* Start executing; must end with lrmd_core_ended(), never from inside this call. */
+    /* Start the operation's call; must end with lrmd_core_ended(), never from inside this function. */
     void (*execute)(void *arg, lrmd_op_t *op);
     /* Stop executing now, without lrmd_core_ended(). */
     void (*abort)(void *arg, lrmd_op_t *op);
@@ -79,10 +85,13 @@ typedef struct {
     void (*wake)(void *arg);
     long long (*now_ms)(void *arg);      /* monotonic */
     long long (*epoch)(void *arg);       /* seconds */
+    value_store_save_fn save_values;
 } lrmd_core_ops_t;
 
 lrmd_core_t *lrmd_core_new(const lrmd_core_ops_t *ops, void *arg);
 void lrmd_core_free(lrmd_core_t *core);                      /* cancels everything, telling nobody */
+/* Takes a record that an earlier executor has saved. 0 or -EBADMSG. */
+int lrmd_core_load_values(lrmd_core_t *core, const xmlNode *record);
 
 /* ---- requests; client_id is the sender's. Each returns lrmd_rc ---- */
 
@@ -90,6 +99,9 @@ int lrmd_core_register(lrmd_core_t *core, const xmlNode *request);
 int lrmd_core_unregister(lrmd_core_t *core, const xmlNode *request);     /* 0, -EINPROGRESS, -ENODEV */
 int lrmd_core_exec(lrmd_core_t *core, const char *client_id, const xmlNode *request);   /* call id or error */
 int lrmd_core_cancel(lrmd_core_t *core, const xmlNode *request);
+/* The number of resources that may be active, and for which that client has requested nothing. If the request
+ * says so, each is probed. */
+int lrmd_core_forgotten(lrmd_core_t *core, const char *client_id, const xmlNode *request);
 /* Fill in reply. */
 int lrmd_core_info(lrmd_core_t *core, const xmlNode *request, xmlNode *reply);
 int lrmd_core_recurring(lrmd_core_t *core, const xmlNode *request, xmlNode *reply);

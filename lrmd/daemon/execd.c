@@ -18,6 +18,7 @@
 #include "lrmd/client/lrmd_client.h"
 #include "lrmd/core/lrmd_core.h"
 #include "lrmd/daemon/op_timers.h"
+#include "lrmd/daemon/value_files.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
@@ -102,16 +103,16 @@ static bool wants_words(const svc_result_t *result, void *op)
 
 static void start_agent(lrmd_op_t *op)
 {
-    const lrmd_rsc_t *rsc = op->rsc;
+    const struct lrmd_call *call = &op->call;
     svc_request_t request = {
-        .rsc_id = rsc->id,
-        .standard = rsc->standard,
-        .provider = rsc->provider,
-        .agent = rsc->type,
-        .action = op->action,
+        .rsc_id = op->rsc->id,
+        .standard = call->agent.standard,
+        .provider = call->agent.provider,
+        .agent = call->agent.type,
+        .action = call->action,
         .interval_ms = op->interval_ms,
-        .timeout_ms = op->timeout_ms,
-        .params = op->params,
+        .timeout_ms = call->timeout_ms,
+        .params = call->params,
         .private_names = op->private_names,
         .follows_job = former_agents_left(op),
         .wants_words = wants_words,
@@ -186,6 +187,7 @@ static const lrmd_core_ops_t effects = {
     .wake = fx_wake,
     .now_ms = fx_now_ms,
     .epoch = fx_epoch,
+    .save_values = value_files_save,
 };
 
 lrmd_core_t *execd_core(void)
@@ -354,6 +356,11 @@ static int do_get_recurring(call_t *c)
     return lrmd_core_recurring(core, c->request, c->reply);
 }
 
+static int do_forgotten(call_t *c)
+{
+    return lrmd_core_forgotten(core, c->client->id, c->request);
+}
+
 static int do_forward(call_t *c)
 {
     return execd_remote_forward(c->client, c->request);
@@ -369,7 +376,7 @@ static const struct {
     {"lrmd_rsc_exec", true, do_exec}, {"lrmd_rsc_cancel", true, do_cancel},
     {"lrmd_rsc_poke", false, do_poke}, {"lrmd_check", true, do_check},
     {"lrmd_alert_exec", true, do_alert}, {"lrmd_get_recurring", true, do_get_recurring},
-    {"ipc_fwd", true, do_forward},
+    {"ipc_fwd", true, do_forward}, {"lrmd_forgotten", true, do_forgotten},
 };
 
 /* Run the request; returns lrmd_rc. */
@@ -577,6 +584,7 @@ static void start_serving(void)
     started_at = g_get_monotonic_time();
     timers = op_timers_new(lrmd_core_timer);
     core = lrmd_core_new(&effects, NULL);
+    value_files_load(core);
     execd_fence_init(core);
     ipc = ipc_server_new("lrmd", false, &ipc_ops, NULL, &rc);
     if (ipc == NULL) {

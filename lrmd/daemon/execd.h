@@ -16,6 +16,9 @@
 #define EXECD_KIND "local"
 #endif
 
+/* What an executor leaves for the next one. It ends with the boot, as the services do. */
+#define EXECD_RUN_DIR "/run/pacemaker-execd"
+
 /* Who sent a request. */
 typedef struct {
     const char *id, *name;           /* name NULL: gets no notifications */

@@ -18,13 +18,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lrmd/daemon/execd.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
-#define RECORDS "/run/pacemaker-execd"
 #define LOOK_MS 100
 #define FIELD_OF_STATE 3 /* in /proc/PID/stat, the first after the program's name */
 #define FIELD_OF_START 22
@@ -82,7 +82,7 @@ static char *record_of(const lrmd_op_t *op)
 {
     g_autofree char *name = md5_hex(op->rsc->id, strlen(op->rsc->id));
 
-    return g_build_filename(RECORDS, name, NULL);
+    return g_build_filename(EXECD_RUN_DIR, name, NULL);
 }
 
 void former_agents_forget(const lrmd_op_t *op)
@@ -102,10 +102,10 @@ void former_agents_note(const lrmd_op_t *op, pid_t pid)
     g_autofree char *text =
         g_strdup_printf("%d %lld %lld %d", (int)pid, start_of(pid), due_ms_of(op), has_group);
 
-    (void)mkdir(RECORDS, 0700);
+    (void)mkdir(EXECD_RUN_DIR, 0700);
     (void)unlink(path);
     if (symlink(text, path) < 0) {
-        log_warn("Could not record the %s of %s in " RECORDS
+        log_warn("Could not record the %s of %s in " EXECD_RUN_DIR
                  ", so the next executor would not wait for it: %s",
                  op->action, op->rsc->id, strerror(errno));
     }

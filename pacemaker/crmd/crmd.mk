@@ -28,6 +28,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/exec_node.h \
 	pacemaker/crmd/executor/executor.h \
 	pacemaker/crmd/executor/executor_private.h \
+	pacemaker/crmd/executor/forgotten.c \
 	pacemaker/crmd/executor/former.c \
 	pacemaker/crmd/executor/lrm_calls.c \
 	pacemaker/crmd/executor/lrm_cancel.c \

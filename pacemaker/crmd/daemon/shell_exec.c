@@ -127,6 +127,13 @@ static int do_list_recurring(void *arg, const char *node)
     return client ? lrmd_get_recurring(client, NULL, &list) : -ENOTCONN;
 }
 
+static int do_forgotten(void *arg, const char *node, bool probes)
+{
+    lrmd_client_t *client = client_of(arg, node);
+
+    return client ? lrmd_forgotten(client, probes) : -ENOTCONN;
+}
+
 static int do_alert(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params)
 {
     lrmd_client_t *client = client_of(arg, NULL);
@@ -144,6 +151,7 @@ void shell_exec_ops(struct crmd_ops *ops)
     ops->exec_run = do_run;
     ops->exec_cancel = do_cancel;
     ops->exec_list_recurring = do_list_recurring;
+    ops->exec_forgotten = do_forgotten;
     ops->exec_alert = do_alert;
     ops->metadata = shell_metadata;
 }

@@ -59,6 +59,7 @@ struct exec_node {
     GHashTable *pending;   /* "RSC:CALLID" -> struct pending_op */
     GHashTable *deletions; /* reference -> xmlNode request */
     struct exec_calls calls;
+    bool has_forgotten; /* see forgotten.c */
 
     /* of a remote node; the sub-folder remote sets them */
     struct remote_conn *remote; /* the state of its connection; NULL for the local node */
@@ -119,6 +120,11 @@ struct exec_call {
 void exec_calls_end(struct crmd *c, struct exec_node *node); /* its connection has ended */
 bool exec_is_busy(const struct exec_node *node);             /* it owes a reply */
 void exec_list_recurring(struct crmd *c, struct exec_node *node, exec_reply_fn then);
+void exec_forgotten(struct crmd *c, struct exec_node *node, bool probes, exec_reply_fn then);
+
+/* ---- forgotten.c ---- */
+/* The history of that executor is empty, and the DC will probe what is configured. */
+void forgotten_count(struct crmd *c, struct exec_node *node);
 
 /* ---- lrm_cancel.c ---- */
 void lrm_inherit_recurring(struct crmd *c, struct exec_node *node, const struct exec_call *call, int rc,

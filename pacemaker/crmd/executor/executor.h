@@ -62,6 +62,10 @@ void former_keep(struct crmd *c, const xmlNode *history); /* the answer */
 /* The CIB knew nothing, and services were found: the DC may have given us leave before it heard of them. */
 bool former_overlooked(const struct crmd *c);
 
+/* ---- deleted resources whose history is lost ---- */
+void forgotten_tick(struct crmd *c);
+void forgotten_ping_answered(struct crmd *c, const xmlNode *msg);
+
 /* ---- alerts ---- */
 void alerts_read(struct crmd *c, const xmlNode *alerts);
 void alert_node(struct crmd *c, const peer_t *peer);

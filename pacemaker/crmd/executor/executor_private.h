@@ -25,6 +25,8 @@ struct executor {
     char *report_id;         /* of that history, see lrm_late.c; may be NULL */
     xmlNode *former_history; /* see former.c; may be NULL */
 
+    bool has_asked_dc; /* since the last tick of forgotten.c */
+
     GPtrArray *alerts; /* of struct alert, NULL = none */
 };
 

@@ -40,7 +40,8 @@ unsigned request_param_ms(GHashTable *params, const char *name)
     return ms < 0 ? 0 : ms > INT32_MAX ? INT32_MAX : (unsigned)ms;
 }
 
-/* A stop runs with the instance parameters the resource was started with. */
+/* A stop is requested with the instance parameters that the resource was started with. Quorate's executor
+ * remembers them itself, but upstream's on a remote node does not. */
 static void use_stop_params(GHashTable *params, const struct rsc_history *history)
 {
     GHashTableIter iter;

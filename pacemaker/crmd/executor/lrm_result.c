@@ -593,6 +593,7 @@ void lrm_drop_pending(struct crmd *c, struct exec_node *node)
 void lrm_connected(struct crmd *c)
 {
     c->lrm->local->connected = true;
+    forgotten_count(c, c->lrm->local);
 }
 
 /* The controller ends with its own executor, which tells the DC not to wait. A result would be a false

@@ -508,6 +508,8 @@ static void handle_message(struct crmd *c, xmlNode *msg, enum fsa_cause cause)
     if (is_system(kind, "response")) {
         if (is_system(task, "pe_calc")) {
             crmd_sched_reply(c, msg);
+        } else if (is_system(task, "ping")) {
+            forgotten_ping_answered(c, msg);
         } else if (!is_system(task, "vote") && !strstr(task, "shutdown")) {
             log_err("Unexpected response '%s' from %s", task, text_or(xml_get(msg, "src"), "a local client"));
         }

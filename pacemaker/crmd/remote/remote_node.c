@@ -129,6 +129,9 @@ void remote_node_up(struct crmd *c, struct exec_node *node)
     write_remote_state(c, name, "0", conn->life ? conn->life : "", node->guest ? NULL : "true");
     node->remote->was_fenced = false;
     exec_list_recurring(c, node, lrm_inherit_recurring);
+    if (conn->life != NULL) { /* the executor is Quorate's */
+        forgotten_count(c, node);
+    }
 }
 
 /* An executor ends all monitors with its last connection, and the former host's may have ended before ours
@@ -157,6 +160,7 @@ void remote_node_taken_over(struct crmd *c, struct exec_node *node, const char *
         remote_node_up(c, node);
         return;
     }
+    node->has_forgotten = false; /* the history stays, so nothing is probed */
     announce(c, node->name, NEWS_UP);
     write_remote_state(c, node->name, NULL, text_or(conn->life, ""), NULL);
     exec_list_recurring(c, node, take_over_monitors);

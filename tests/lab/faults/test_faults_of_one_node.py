@@ -109,15 +109,6 @@ class OneNode:
         self.node.run("rm", LOG)
         expect("pacemakerd" in self.node.read("/root/elsewhere"), "nothing was logged through the link")
 
-    def deleted_resource_is_forgotten(self):
-        self.start("deleted")
-        self.add("", maintenance_mode="true")
-        self.node.run("cibadmin", "-D", "--xpath", "//primitive[@id='deleted']")
-        self.restart()
-        self.add("", maintenance_mode="false")
-        self.start("later")
-        expect(self.calls("deleted") == ["start"], "the calls were %s" % self.calls("deleted"))
-
     def wrong_instance_is_stopped(self):
         def set_meta(name, value):
             self.node.run("crm_resource", "-r", "apps", "--meta", "-p", name, "-v", value, "--force")
@@ -165,7 +156,6 @@ class OneNode:
                  "[unit-found-activating] the probe fails": self.unit_is_activating,
                  "[notifications-ignore-acls] crm_mon reports a denied resource":
                  self.notifications_are_unfiltered,
-                 "[deleted-without-history] the service keeps running": self.deleted_resource_is_forgotten,
                  "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
                  "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
                  "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped,

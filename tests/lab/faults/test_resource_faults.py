@@ -192,22 +192,6 @@ def refresh(s):
     s.c.wait_rest()
 
 
-def deleted_and_forgotten(s):
-    s.prepare(service("db", value="old"), allow("db", s.member))
-    refresh(s)
-    s.dc.run("cibadmin", "--delete-all", "--force", "--xpath", "//rsc_location|//primitive")
-    s.wait_call("db stop", s.member)
-    s.member.run("test", "-e", "/run/gated.db.old")
-
-
-def changed_and_forgotten(s):
-    s.prepare(service("db", value="old"), allow("db", s.member))
-    s.prepare(service("db", value="new"), maintenance_mode="true")
-    refresh(s)
-    s.prepare(maintenance_mode="false")
-    s.member.run("ls", "/run/gated.db.old", "/run/gated.db.new")
-
-
 def reload_after_probe(s):
     s.prepare(service("db", level=1), allow("db", s.member))
     s.change(service("db", level=2))
@@ -405,8 +389,6 @@ def half_received_overlooked(s):
 
 FAULTS = {"[rebalance]": rebalance,
           "[orphan-history]": orphan_history,
-          "[deleted-and-forgotten]": deleted_and_forgotten,
-          "[changed-and-forgotten]": changed_and_forgotten,
           "[reload-after-probe]": reload_after_probe,
           "[second-order-ignored]": second_order_ignored,
           "[interrupted-group]": interrupted_group,

@@ -319,7 +319,7 @@ static void forget_resource(struct host *h, const char *node, const xmlNode *lrm
         return;
     }
     if (g_strcmp0(xml_id(lrm_resource), "extra") == 0) {
-        target->history_lost_at = h->cluster->sim->now;
+        target->history_lost_at = target->extra_released_at = h->cluster->sim->now;
     }
     data = xml_new("rsc_op");
     msg = message_request("lrm_delete", NULL, router->name, "crmd", "crm_resource", "1");
@@ -393,7 +393,7 @@ void admin_reprobe(struct host *h, struct host *node)
     }
     note(h, "administrator: reprobe %s", node != NULL ? node->name : "all nodes");
     for (unsigned i = 0; i < h->cluster->n + h->cluster->remotes; i++) {
-        h->cluster->host[i].history_lost_at = h->cluster->sim->now;
+        h->cluster->host[i].history_lost_at = h->cluster->host[i].extra_released_at = h->cluster->sim->now;
     }
     if (node != NULL) {
         xml_set(data, "on_node", node->name);
@@ -472,6 +472,21 @@ static struct host *some_host(struct world *c)
     return &c->host[draw_below(c, STREAM, c->n)];
 }
 
+static void change_address(struct host *h, const char *rsc)
+{
+    char address[16];
+
+    snprintf(address, sizeof address, "address%u", (unsigned)draw_below(h->cluster, STREAM, 3));
+    admin_parameter(h, rsc, "address", address);
+}
+
+static void refresh_everywhere(struct host *h, const char *rsc)
+{
+    for (unsigned i = 0; i < h->cluster->n + h->cluster->remotes; i++) {
+        admin_refresh_some(h, h->cluster->host[i].name, rsc);
+    }
+}
+
 void admin_act(struct world *c)
 {
     struct host *h = some_host(c);
@@ -496,7 +511,7 @@ void admin_act(struct world *c)
         admin_ticket(h, draw_chance(c, STREAM, 70));
         return;
     }
-    switch (draw_below(c, STREAM, 15)) {
+    switch (draw_below(c, STREAM, 18)) {
     case 0:
         admin_standby(h, some_host(c)->name, true);
         break;
@@ -529,6 +544,16 @@ void admin_act(struct world *c)
         break;
     case 10:
         admin_extra(h, false);
+        break;
+    case 11:
+        change_address(h, rsc);
+        break;
+    case 12:
+        refresh_everywhere(h, rsc);
+        break;
+    case 13:
+        change_address(h, rsc);
+        refresh_everywhere(h, rsc);
         break;
     default:
         admin_change(c, h);

@@ -10,6 +10,7 @@
 #include "tests/sim/cluster/fencing.h"
 
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
 #include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/excuses.h"
@@ -98,7 +99,7 @@ void services_power_off(struct host *h)
         struct service *service = value;
 
         service->state = SERVICE_STOPPED;
-        service->died = service->by_hand = service->half_received = service->half_started = false;
+        service->died = service->by_hand = service->half_received = false;
         service->agent = NULL;
         if (h->cluster->sim->now < service->seen_stopped_at + REPORT_US) {
             service->seen_stopped_at = 0;
@@ -107,6 +108,7 @@ void services_power_off(struct host *h)
     }
     truth_mishap(h, MISHAP_POWER_OFF);
     g_clear_pointer(&h->orphans, g_list_free);
+    g_hash_table_remove_all(h->saved_values);
     h->first_service_at = 0;
 }
 
@@ -148,6 +150,7 @@ void service_set_by_hand(struct host *h, const char *name, enum service_state st
     struct service *service = service_get(h, name);
 
     note(h, "administrator: %s is %s by hand", name, state_names[state]);
+    service->address = service_active(service) ? service->address : NULL; /* any agent finds it */
     service->by_hand = true;
     service->died = state == SERVICE_STOPPED;
     set_state(h, service, state);
@@ -352,7 +355,6 @@ static void act(struct agent *a)
         if (service->state != SERVICE_STOPPED) {
             bool down = is(a, "start") && draw_chance(a->host->cluster, STREAM, 50);
 
-            service->half_started = is(a, "start") && !down;
             set_state(a->host, service, down ? SERVICE_STOPPED : SERVICE_FAILED);
         }
         if (is(a, "stop")) {
@@ -363,7 +365,7 @@ static void act(struct agent *a)
     } else if (is(a, "start") && service->half_received) {
         return;
     } else {
-        service->died = service->by_hand = service->half_received = service->half_started = false;
+        service->died = service->by_hand = service->half_received = false;
         set_state(a->host, service, goal(a));
         if (service->promotable && !is(a, "demote")) {
             service_set_score(a->host, service->name, !is(a, "stop"));
@@ -465,11 +467,7 @@ static void begin(struct agent *a, uint64_t us)
     if (is(a, "start")) {
         reports_check_not_barred(a->host, "starts a service");
     }
-    if (overlooks_service(a) && is(a, "stop") && service->half_started) {
-        excuse(a->host->cluster, KNOWN("failed-start-parameters"));
-        service->half_started = false;
-        set_state(a->host, service, SERVICE_STOPPED); /* by the administrator, so that the run can go on */
-    } else if (overlooks_service(a)) {
+    if (overlooks_service(a)) {
         if (is(a, "start")) {
             cluster_fail(a->host->cluster, a->host, "%s starts at address %s while it runs at %s",
                          service->name, a->address, service->address);
@@ -519,13 +517,13 @@ static uint64_t as_scenario_wants(struct agent *a, const lrmd_op_t *op, uint64_t
 
 static void launch(struct agent *a, const lrmd_op_t *op)
 {
-    const char *rsc = op->rsc->id, *action = op->action;
+    const char *rsc = op->rsc->id, *action = op->call.action;
     struct host *h = a->host;
     uint64_t us;
 
-    a->service->promotable = strcmp(op->rsc->type, "Stateful") == 0;
-    a->address = g_intern_string(g_hash_table_lookup(op->params, "address"));
-    a->setting = g_intern_string(g_hash_table_lookup(op->params, "setting"));
+    a->service->promotable = strcmp(op->call.agent.type, "Stateful") == 0;
+    a->address = g_intern_string(text_or(g_hash_table_lookup(op->call.params, "address"), "none"));
+    a->setting = g_intern_string(g_hash_table_lookup(op->call.params, "setting"));
     a->migrate_target = host_find(h->cluster, g_hash_table_lookup(op->params, "CRM_meta_migrate_target"));
     snprintf(a->action, sizeof a->action, "%s", action);
     if (h->cluster->healthy != NULL) {
@@ -534,7 +532,7 @@ static void launch(struct agent *a, const lrmd_op_t *op)
         us = busy_call_begins(h, op);
     } else {
         us = h->cluster->trial != NULL ? pending_call_begins(h, a, op, &a->rc) : decide(h->cluster, a);
-        us = as_scenario_wants(a, op, within_timeout(a, us, op->timeout_ms));
+        us = as_scenario_wants(a, op, within_timeout(a, us, op->call.timeout_ms));
     }
     if (!is(a, "monitor")) {
         note(h, "agent %s %s", rsc, action);

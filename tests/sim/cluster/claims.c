@@ -81,8 +81,8 @@ static bool is_unknown(const xmlNode *cib, const struct host *h, const char *rsc
     return true;
 }
 
-/* The resource was removed, and no record of it is left: [deleted-without-history]. The check at rest counts
- * that fault. */
+/* The resource was removed, and only its executor remembers it. The check at rest sees whether it is stopped.
+ */
 static bool is_removed_and_forgotten(const xmlNode *cib, const struct host *h, const char *rsc)
 {
     const xmlNode *resources = xml_first(xml_first(cib, "configuration"), "resources");

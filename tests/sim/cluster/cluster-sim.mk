@@ -95,7 +95,6 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/known_fencing.c \
 	tests/sim/cluster/scenarios/known_remote.c \
 	tests/sim/cluster/scenarios/known_resources.c \
-	tests/sim/cluster/scenarios/known_forgotten.c \
 	tests/sim/cluster/scenarios/levels.c \
 	tests/sim/cluster/scenarios/known_what_if.c \
 	tests/sim/cluster/scenarios/lists.c \
@@ -113,6 +112,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/transitions.c \
 	tests/sim/cluster/scenarios/unprobed.c \
 	tests/sim/cluster/scenarios/known_watchdog.c \
+	tests/sim/cluster/scenarios/values.c \
 	tests/sim/cluster/scenarios/waits.c \
 	tests/sim/cluster/scenarios/watchdog_left.c \
 	tests/sim/cluster/scenarios/watchdog.c \

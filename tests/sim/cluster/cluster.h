@@ -100,7 +100,6 @@ struct service {
     bool promotable;
     bool died;                      /* nobody stopped it: it is down and the cluster may not know */
     bool was_found_dead;            /* ... but a monitor has seen it (busy/run.c) */
-    bool half_started;              /* its last start has failed, and left it so */
     bool by_hand;                   /* the administrator has brought it into its state */
     bool half_received;             /* a live migration has left a paused guest, which is not the service */
     struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */
@@ -217,6 +216,7 @@ struct host {
     struct fenced_shell *fenced;
     int scheduler_transition;
     GHashTable *services;           /* name -> struct service; what really runs here */
+    GHashTable *saved_values;       /* the executor's files in /run: resource -> text */
     GList *orphans;                 /* struct agent: those at work whose executor has ended */
     unsigned promotion_bonus;       /* what its agents add to their promotion scores */
     xmlNode *disk;                  /* cib.xml as it is synced ... */
@@ -242,6 +242,7 @@ struct host {
 
     /* invariants.c */
     uint64_t inquorate_since;       /* 0 = quorate, or no power */
+    uint64_t extra_released_at;     /* when the resource "extra" was last cleaned up here */
     uint64_t history_lost_at;       /* when its controller or executor last ended, or all who knew of it,
                                      * or "extra" was cleaned up there */
     bool is_unmet;                  /* it has not joined a DC since all CIB managers were down at once */

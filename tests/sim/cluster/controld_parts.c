@@ -219,6 +219,14 @@ static int on_list_recurring(void *arg, const char *node)
     return exec_call(arg, node, "lrmd_get_recurring", NULL, LRMD_OPT_NONE, NULL);
 }
 
+static int on_forgotten(void *arg, const char *node, bool probes)
+{
+    XML_AUTO xmlNode *data = rsc_data(NULL);
+
+    xml_set_bool(data, "lrmd_probe", probes);
+    return exec_call(arg, node, "lrmd_forgotten", data, LRMD_OPT_NONE, NULL);
+}
+
 static int on_exec_cancel(void *arg, const char *node, const char *rsc, const char *action,
                           unsigned interval_ms)
 {
@@ -647,6 +655,7 @@ void controld_ops_parts(struct crmd_ops *ops)
     ops->exec_run = on_run;
     ops->exec_cancel = on_exec_cancel;
     ops->exec_list_recurring = on_list_recurring;
+    ops->exec_forgotten = on_forgotten;
     ops->exec_alert = on_alert;
     ops->metadata = on_metadata;
     ops->sched_connect = on_sched_connect;

@@ -18,6 +18,7 @@ struct execd {
     task_id wake;
     GHashTable *fence_ops;          /* number of the call -> struct fence_op */
     int last_fence_call;
+    unsigned clients_gone;          /* makes the ID of each local connection unique */
 };
 
 /* ---- effects of the core ---- */
@@ -229,9 +230,27 @@ static long long on_epoch(void *arg)
     return host_wall(((struct daemon *)arg)->host);
 }
 
+static void on_save_values(void *arg, const char *rsc_id, const xmlNode *record)
+{
+    GHashTable *files = ((struct daemon *)arg)->host->saved_values;
+
+    if (record != NULL) {
+        g_hash_table_replace(files, g_strdup(rsc_id), xml_text(record));
+    } else {
+        g_hash_table_remove(files, rsc_id);
+    }
+}
+
+static void load_values(gpointer, gpointer text, gpointer core)
+{
+    XML_AUTO xmlNode *record = xml_parse(text, NULL);
+
+    lrmd_core_load_values(core, record);
+}
+
 static const lrmd_core_ops_t ops = {
     .notify = on_notify, .execute = on_execute, .abort = on_abort, .arm = on_arm, .disarm = on_disarm,
-    .wake = on_wake, .now_ms = on_now_ms, .epoch = on_epoch,
+    .wake = on_wake, .now_ms = on_now_ms, .epoch = on_epoch, .save_values = on_save_values,
 };
 
 void execd_start(struct daemon *d)
@@ -241,6 +260,7 @@ void execd_start(struct daemon *d)
     e->timers = g_hash_table_new(g_direct_hash, g_direct_equal);
     e->fence_ops = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, g_free);
     e->core = lrmd_core_new(&ops, d);
+    g_hash_table_foreach(d->host->saved_values, load_values, e->core);
     daemon_serves(d);
 }
 
@@ -255,9 +275,17 @@ void execd_stop(struct daemon *d)
     d->host->execd = NULL;
 }
 
+static char *connection_id(const struct execd *e, const char *client)
+{
+    return g_strdup_printf("%s#%u", client, e->clients_gone);
+}
+
 void execd_client_gone(struct host *h, const char *client)
 {
-    lrmd_core_client_gone(h->execd->core, client);
+    g_autofree char *id = connection_id(h->execd, client);
+
+    lrmd_core_client_gone(h->execd->core, id);
+    h->execd->clients_gone++;
 }
 
 void execd_last_client_gone(struct host *h)
@@ -318,6 +346,9 @@ static int perform(struct execd *e, const char *client, const char *op, const xm
     if (strcmp(op, "lrmd_get_recurring") == 0) {
         return lrmd_core_recurring(e->core, request, reply);
     }
+    if (strcmp(op, "lrmd_forgotten") == 0) {
+        return lrmd_core_forgotten(e->core, client, request);
+    }
     if (strcmp(op, "lrmd_rsc_exec") == 0) {
         return lrmd_core_exec(e->core, client, request);
     }
@@ -342,6 +373,8 @@ xmlNode *execd_call(struct host *h, const char *client, const char *op, const xm
     xml_set(request, "lrmd_clientname", client);
     xml_set_int(request, "lrmd_callid", ++e->last_call_id);
     message_add_child(request, "lrmd_calldata", data);
-    xml_set_int(reply, "lrmd_rc", perform(e, client, op, request, reply));
+    g_autofree char *id = connection_id(e, client);
+
+    xml_set_int(reply, "lrmd_rc", perform(e, id, op, request, reply));
     return reply;
 }

@@ -86,6 +86,7 @@ void host_init(struct world *c, unsigned index, struct sim_node *node)
         g_queue_init(&h->daemon[i].outbox);
     }
     h->services = g_hash_table_new(g_str_hash, g_str_equal);
+    h->saved_values = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 }
 
 /* ---- processes ---- */
@@ -529,6 +530,7 @@ void host_free(struct host *h)
         service_free(service);
     }
     g_hash_table_destroy(h->services);
+    g_hash_table_destroy(h->saved_values);
     xml_free(h->disk);
     xml_free(h->replaced);
 }

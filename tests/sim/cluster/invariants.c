@@ -428,18 +428,13 @@ static const char *places(struct world *c, const char *name)
     return used > 0 ? text : " no node";
 }
 
-/* A resource that was removed must be stopped. When a controller loses its memory just then nobody knows of
- * what runs there, in the reference as well. */
+/* A resource that was removed must be stopped, unless the administrator has released it by a cleanup. */
 static const struct host *left_over(struct world *c, const char *name)
 {
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
-        if (!service_active(service_find(&c->host[i], name))) {
-            continue;
-        }
-        if (c->host[i].history_lost_at == 0) {
+        if (service_active(service_find(&c->host[i], name)) && c->host[i].extra_released_at == 0) {
             return &c->host[i];
         }
-        excuse(c, KNOWN("deleted-without-history"));
     }
     return NULL;
 }

@@ -78,11 +78,12 @@ static bool works(struct host *remote, const struct daemon *controld)
            line->executor == remote->daemon[EXECD].life;
 }
 
-static const char *client_id(const struct daemon *controld)
+/* Each connection has its own. */
+static const char *client_id(struct host *remote, const struct daemon *controld)
 {
     static char id[32];
 
-    snprintf(id, sizeof id, "crmd.%u", controld->host->index);
+    snprintf(id, sizeof id, "crmd.%u.%u", controld->host->index, line_of(remote, controld)->connection);
     return id;
 }
 
@@ -211,7 +212,8 @@ void remote_notify(struct host *remote, const char *client, const xmlNode *msg)
         struct daemon *controld = &remote->cluster->host[i].daemon[CONTROLD];
 
         if (controld->running && works(remote, controld) &&
-            (client == NULL || strcmp(client, client_id(controld)) == 0) && passes(remote, controld)) {
+            (client == NULL || strcmp(client, client_id(remote, controld)) == 0) &&
+            passes(remote, controld)) {
             struct event_from *event = g_new(struct event_from, 1);
 
             *event = (struct event_from){remote, xml_copy(msg)};
@@ -419,7 +421,7 @@ static void call_arrives(void *owner, void *data)
     }
     bool alive = works(remote, d), answered = alive && passes(remote, d);
     xmlNode *reply = answered || (alive && sim_chance(remote->cluster->sim, 50))
-                         ? execd_call(remote, client_id(d), call->op, call->xml, call->options)
+                         ? execd_call(remote, client_id(remote, d), call->op, call->xml, call->options)
                          : NULL;
 
     if (answered) {

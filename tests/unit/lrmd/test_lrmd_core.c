@@ -113,6 +113,10 @@ static long long w_epoch(void *arg)
     return 1000000 + world.now / 1000;
 }
 
+static void w_save_values(void *arg, const char *rsc_id, const xmlNode *record)
+{
+}
+
 static const lrmd_core_ops_t effects = {
     .notify = w_notify,
     .execute = w_execute,
@@ -122,6 +126,7 @@ static const lrmd_core_ops_t effects = {
     .wake = w_wake,
     .now_ms = w_now,
     .epoch = w_epoch,
+    .save_values = w_save_values,
 };
 
 static void settle(void)

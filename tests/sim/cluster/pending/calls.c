@@ -55,6 +55,14 @@ static bool has_reason(const struct trial *t, const struct call *call, const str
     return t->is_released || service->address != t->address;
 }
 
+/* One probe or stop may call the agent with several addresses, and check a stop by a monitor. */
+static bool looks_further(const struct call *earlier, const struct call *call)
+{
+    bool is_same_operation = earlier->host == call->host && earlier->call_id == call->call_id;
+
+    return is_same_operation && (earlier->address != call->address || earlier->action != call->action);
+}
+
 static void check_call(struct trial *t, const struct call *call)
 {
     const struct service *service = service_find(call->host, call->rsc);
@@ -67,7 +75,7 @@ static void check_call(struct trial *t, const struct call *call)
     for (guint i = 0; call->interval_ms == 0 && i < t->calls->len; i++) {
         const struct call *earlier = t->calls->pdata[i];
 
-        if (earlier->key == call->key && earlier->rsc == call->rsc) {
+        if (earlier->key == call->key && earlier->rsc == call->rsc && !looks_further(earlier, call)) {
             cluster_fail(t->c, call->host, "[repeated] one request runs %s of %s twice", call->action,
                          call->rsc);
         }
@@ -110,12 +118,14 @@ uint64_t pending_call_begins(struct host *h, struct agent *agent, const lrmd_op_
             .boot = h->boot,
             .agent = agent,
             .rsc = g_intern_string(op->rsc->id),
-            .action = g_intern_string(op->action),
+            .action = g_intern_string(op->call.action),
             .key = g_intern_string(op->user_data),
+            .address = g_intern_string(g_hash_table_lookup(op->call.params, "address")),
+            .call_id = op->call_id,
             .interval_ms = op->interval_ms,
             .began_at = t->c->sim->now,
         };
-        excuse_parameters(t, call, op->params);
+        accept_setting(t, call, op->call.params);
         check_call(t, call);
         g_ptr_array_add(t->calls, call);
         if (t->held == NULL && is_wanted(t, call)) {

@@ -12,8 +12,8 @@ static void note_exception(struct trial *t, const struct known_fault *fault)
     t->is_excused = true;
 }
 
-/* Only the controller that has started a service knows with which parameters it did, until a refresh. */
-static bool are_parameters_forgotten(const struct trial *t, const struct call *call)
+/* Only the history shows the digest of the parameters with which a service has started. */
+static bool is_digest_forgotten(const struct trial *t, const struct call *call)
 {
     struct host *router = host_is_remote(call->host) ? remote_router(call->host) : call->host;
     bool is_other_controller = router != t->host || daemon_of(router, CONTROLD)->life != t->first_life;
@@ -22,21 +22,15 @@ static bool are_parameters_forgotten(const struct trial *t, const struct call *c
     return (call->host == t->place && is_other_controller) || is_refreshed;
 }
 
-void excuse_parameters(struct trial *t, const struct call *call, GHashTable *params)
+/* No fault: a probe that finds the service accepts its present configuration, as it does upstream. */
+void accept_setting(const struct trial *t, const struct call *call, GHashTable *params)
 {
     struct service *service = service_find(call->host, call->rsc);
-    const char *address = g_hash_table_lookup(params, "address");
-    const char *setting = g_hash_table_lookup(params, "setting");
+    bool is_found = service_active(service) && same_text(call->action, "monitor") &&
+                    same_text(service->address, g_hash_table_lookup(params, "address"));
 
-    if (!service_active(service) || service->address == NULL || !are_parameters_forgotten(t, call)) {
-        return;
-    }
-    if (!same_text(service->address, address)) {
-        note_exception(t, address != NULL ? KNOWN("changed-and-forgotten") : KNOWN("deleted-and-forgotten"));
-        service_set_by_hand(call->host, call->rsc, SERVICE_STOPPED);
-    } else if (same_text(call->action, "monitor") && !same_text(service->setting, setting)) {
-        note_exception(t, KNOWN("changed-and-forgotten"));
-        service->setting = g_intern_string(setting);
+    if (is_found && is_digest_forgotten(t, call)) {
+        service->setting = g_intern_string(g_hash_table_lookup(params, "setting"));
     }
 }
 

@@ -70,6 +70,8 @@ struct call {
     uint32_t boot;
     struct agent *agent;            /* NULL when it has ended */
     const char *rsc, *action, *key; /* interned; the last is the transition key */
+    const char *address;            /* interned */
+    int call_id;                    /* of its operation in the executor */
     unsigned interval_ms;
     uint64_t began_at, ended_at;
     int rc;
@@ -163,7 +165,7 @@ void trial_judge(struct trial *t);
 /* ---- exceptions.c ---- */
 
 /* Removes a service that the call is bound to overlook, so that the trial can go on. */
-void excuse_parameters(struct trial *t, const struct call *call, GHashTable *params);
+void accept_setting(const struct trial *t, const struct call *call, GHashTable *params);
 /* Whether a known fault explains that the failure of the held call is not counted. */
 bool excuse_fail_count(struct trial *t);
 bool excuse_stop(struct trial *t, const struct call *call);

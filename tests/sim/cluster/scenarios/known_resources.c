@@ -271,7 +271,7 @@ const struct scenario known_resources_scenarios[] = {
      "a DC that has given up a fencing waits for the next decision"},
     {"known/unmanaged-on-fenced-node", 1, 3, &ordered, node_of_unmanaged_is_fenced,
      "what is ordered after an unmanaged resource runs on when that resource's node is fenced"},
-    {"known/remote-lost-without-fencing", 1, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
+    {"known/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
      "without fencing, the service of a lost remote node waits for the next decision"},
     {"known/failed-stop-blocks", 1, 3, &ordered_unfenced, failed_stop_blocks_a_recovery,
      "without fencing, a failed stop in a group holds back the stop of what the group needs"},

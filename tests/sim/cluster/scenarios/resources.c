@@ -60,7 +60,7 @@ static bool removed_with_an_empty_history(struct world *c)
                 "there is no claim")) {
         return false;
     }
-    h->history_lost_at = c->sim->now;
+    h->history_lost_at = h->extra_released_at = c->sim->now;
     admin_delete_operations(dc, "extra");
     admin_option(dc, "maintenance-mode", "false");
     seconds(c, 60);
@@ -218,10 +218,9 @@ static bool promoted_instance_fails(struct world *c)
            expect(c, execd_monitors(h, "db"), "it is not monitored any more");
 }
 
-/* The stop gets the old address, so the half-started service stays. */
+/* The controller asks for the stop with the old address, which would miss the half-started service. */
 static bool start_with_new_address_fails(struct world *c)
 {
-    expect_fault(KNOWN("failed-start-parameters"));
     admin_role(dc_of(c), "single1", "Stopped");
     seconds(c, 10);
     admin_parameter(dc_of(c), "single1", "address", "old");

@@ -4,21 +4,14 @@
 #include "tests/sim/totem/names.h"
 
 static const struct scenario *const subjects[] = {
-    by_hand_scenarios,         cib_scenarios,
-    daemons_scenarios,         devices_scenarios,
-    disks_scenarios,           fencing_scenarios,
-    levels_scenarios,          losses_scenarios,
-    membership_scenarios,      migration_scenarios,
-    orders_scenarios,          reasons_scenarios,
-    remote_scenarios,          remote_stop_scenarios,
-    resources_scenarios,       restarts_scenarios,
-    shutdown_scenarios,        transitions_scenarios,
-    unprobed_scenarios,        watchdog_scenarios,
-    known_fencing_scenarios,   known_remote_scenarios,
-    known_resources_scenarios, known_what_if_scenarios,
-    lists_scenarios,           known_forgotten_scenarios,
-    known_watchdog_scenarios,  known_daemons_scenarios,
-    watchdog_left_scenarios,   waits_scenarios,
+    by_hand_scenarios,       cib_scenarios,          daemons_scenarios,         devices_scenarios,
+    disks_scenarios,         fencing_scenarios,      levels_scenarios,          losses_scenarios,
+    membership_scenarios,    migration_scenarios,    orders_scenarios,          reasons_scenarios,
+    remote_scenarios,        remote_stop_scenarios,  resources_scenarios,       restarts_scenarios,
+    shutdown_scenarios,      transitions_scenarios,  unprobed_scenarios,        watchdog_scenarios,
+    known_fencing_scenarios, known_remote_scenarios, known_resources_scenarios, known_what_if_scenarios,
+    lists_scenarios,         values_scenarios,       known_watchdog_scenarios,  known_daemons_scenarios,
+    watchdog_left_scenarios, waits_scenarios,
 };
 
 GPtrArray *scenarios_select(const char *wanted)

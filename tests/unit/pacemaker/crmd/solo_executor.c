@@ -191,6 +191,11 @@ static int op_list_recurring(void *arg, const char *node)
     return reply_with(node, 0, list);
 }
 
+static int op_forgotten(void *arg, const char *node, bool probes)
+{
+    return reply_with(node, 0, NULL);
+}
+
 void monitor_finds(const char *rsc, int rc)
 {
     xmlNode *recurring = find("run", NULL, rsc);
@@ -264,6 +269,7 @@ void executors_begin(struct crmd_ops *ops)
     ops->exec_run = op_run;
     ops->exec_cancel = op_cancel;
     ops->exec_list_recurring = op_list_recurring;
+    ops->exec_forgotten = op_forgotten;
     ops->metadata = op_metadata;
     ops->remote_connect = op_connect;
     ops->remote_disconnect = op_close;

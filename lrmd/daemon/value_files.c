@@ -1,0 +1,62 @@
+/* One file for each resource. Parameters can be passwords, so only root may read them. */
+#include "config.h"
+#include "lrmd/daemon/value_files.h"
+
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lrmd/daemon/execd.h"
+#include "pacemaker/common/daemon/new_file.h"
+#include "pacemaker/common/log.h"
+#include "pacemaker/common/text.h"
+#include "pacemaker/common/xml/xml.h"
+
+#define SUFFIX ".values"
+
+/* If /run is full, the operation goes on, and this executor still has the values in memory. The old file must
+ * go then, or the next executor would stop the service with outdated values. */
+void value_files_save(void *, const char *rsc_id, const xmlNode *record)
+{
+    g_autofree char *name = md5_hex(rsc_id, strlen(rsc_id));
+    g_autofree char *path = g_strconcat(EXECD_RUN_DIR "/", name, SUFFIX, NULL);
+    g_autofree char *text = record != NULL ? xml_text(record) : NULL;
+
+    (void)mkdir(EXECD_RUN_DIR, 0700);
+    int rc = text != NULL ? file_replace(path, text, strlen(text), 0600) : 0;
+
+    if (rc < 0) {
+        log_warn("Could not save the values of %s in " EXECD_RUN_DIR
+                 ", so the next executor would not know them: %s",
+                 rsc_id, strerror(-rc));
+    }
+    if (text == NULL || rc < 0) {
+        (void)unlink(path);
+    }
+}
+
+static void load_file(lrmd_core_t *core, const char *path)
+{
+    g_autofree char *text = NULL;
+    gsize length = 0;
+    bool is_read = g_file_get_contents(path, &text, &length, NULL);
+    XML_AUTO xmlNode *record = is_read ? xml_parse_strict(text, length, NULL) : NULL;
+
+    if (record == NULL || lrmd_core_load_values(core, record) < 0) {
+        log_warn("Ignoring %s, which is not a record of a resource's values", path);
+    }
+}
+
+void value_files_load(lrmd_core_t *core)
+{
+    g_autoptr(GDir) dir = g_dir_open(EXECD_RUN_DIR, 0, NULL);
+    const char *name;
+
+    while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
+        g_autofree char *path = g_build_filename(EXECD_RUN_DIR, name, NULL);
+
+        if (g_str_has_suffix(name, SUFFIX)) {
+            load_file(core, path);
+        }
+    }
+}
