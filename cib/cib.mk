@@ -3,6 +3,7 @@ noinst_LIBRARIES += cib/libcibcore.a
 PURE_LIBS += cib/libcibcore.a
 cib_libcibcore_a_SOURCES = \
 	cib/document/acl.c cib/document/acl.h cib/document/acl_cleanup.c \
+	cib/document/acl_admit.c cib/document/acl_status.c \
 	cib/replication/cib_core.c cib/replication/cib_core.h cib/replication/core_private.h cib/replication/core_commit.c \
 	cib/replication/core_exchange.c cib/replication/core_stamp.c cib/replication/core_size.c cib/replication/core_sync.c \
 	cib/document/compare.c cib/document/compare.h cib/replication/stamp.c cib/replication/stamp.h \
@@ -39,7 +40,7 @@ pcmkdaemon_PROGRAMS += cib/pacemaker-based
 legacy_links += pacemaker-based:cib
 cib_pacemaker_based_SOURCES = \
 	cib/daemon/based.c cib/daemon/based.h cib/daemon/based_disk.c cib/daemon/based_ipc.c \
-	cib/daemon/based_peers.c cib/daemon/based_remote.c \
+	cib/daemon/based_files.c cib/daemon/based_peers.c cib/daemon/based_remote.c \
 	cib/daemon/based_votes.c cib/daemon/login.c cib/daemon/login.h
 cib_pacemaker_based_LDADD = $(libremotestream) $(libaccounts) $(libcibstore) $(libpcmkcluster) $(GNUTLS_LIBS) \
 	corosync/client/libvotequorum.la

@@ -79,7 +79,7 @@ pengine_libadvice_a_SOURCES = pengine/advice/advice.h pengine/advice/parts.h pen
 	pengine/advice/nearest.c pengine/advice/resources.c pengine/advice/names.c pengine/advice/values.c \
 	pengine/advice/parameters.c pengine/advice/operations.c pengine/advice/agents.c \
 	pengine/advice/locations.c pengine/advice/dependencies.c pengine/advice/fencing.c \
-	pengine/advice/guarantees.c pengine/advice/roles.c \
+	pengine/advice/guarantees.c pengine/advice/permissions.c pengine/advice/roles.c \
 	pengine/advice/leftovers.c pengine/advice/readings.c
 libadvice = pengine/libadvice.a $(libcibstore) $(libnearestname) $(liboptionlist) $(libdiagnosis) \
 	$(libfencedoptions)

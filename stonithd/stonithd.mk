@@ -61,6 +61,7 @@ pcmkdaemon_PROGRAMS += stonithd/pacemaker-fenced
 legacy_links += pacemaker-fenced:stonithd
 stonithd_pacemaker_fenced_SOURCES = \
 	stonithd/daemon/fenced.c stonithd/daemon/fenced.h \
+	stonithd/daemon/fenced_access.c \
 	stonithd/daemon/fenced_agents.c \
 	stonithd/daemon/fenced_cib.c \
 	stonithd/daemon/fenced_clients.c

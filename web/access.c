@@ -1,4 +1,4 @@
-/* The commands that no daemon checks against the access control lists: the CIB manager is asked first. */
+/* The commands whose access control is checked before they run: the CIB manager is asked. */
 #include "config.h"
 #include "web/web.h"
 
@@ -65,7 +65,7 @@ const char *access_problem(const char *user, const char *command)
         return "The history is for users who may read /cib. You may not, or the cluster is stopped here and "
                "cannot tell. Then log in as " DAEMON_USER ", or look at the page of another node.";
     }
-    /* the fencer believes every member of the group */
+    /* the fencer checks too, but only when the user has read the plan and agreed */
     if (g_strcmp0(command_change(command), "confirm-off") == 0 && !may_write_status()) {
         return "Fencing is confirmed by users who may write /cib/status. You may not, or the cluster is "
                "stopped here.";

@@ -305,12 +305,14 @@ static uint32_t implied_options(const char *op)
     return g_strcmp0(op, CIB_OP_MODIFY) == 0 ? CIB_OPT_SCORE_UPDATE : 0;
 }
 
-/* The texts of these results say neither that the change may be in effect, nor why it is not durable. */
+/* The texts of these results say neither that the change may be in effect, nor why it is not durable, nor
+ * what is invalid. */
 static void explain_doubt(int rc, const xmlNode *result)
 {
     const char *reason = xml_get(xml_first(result, "failed_update"), "reason");
+    bool needs_reason = rc == -PCMK_ERR_NO_QUORUM || rc == -PCMK_ERR_CIB_SAVE || rc == -PCMK_ERR_BAD_NVPAIR;
 
-    if ((rc == -PCMK_ERR_NO_QUORUM || rc == -PCMK_ERR_CIB_SAVE) && reason != NULL) {
+    if (needs_reason && reason != NULL) {
         fprintf(stderr, "%s\n", reason);
     }
 }

@@ -175,6 +175,7 @@ static bool supported(const char *op)
     static const char *const ops[] = {
         CIB_OP_QUERY,  CIB_OP_MODIFY, CIB_OP_APPLY_DIFF, CIB_OP_BUMP,    CIB_OP_REPLACE,
         CIB_OP_CREATE, CIB_OP_DELETE, CIB_OP_ERASE,      CIB_OP_UPGRADE, CIB_OP_MAY_CLEAN_UP,
+        CIB_OP_MAY_ACCESS,
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(ops); i++) {
@@ -232,6 +233,7 @@ int file_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
         .input = cib_input_of(args->data, args->section), .client = cib->name,
     };
     struct cib_result result;
+    g_autofree char *refusal = NULL;
     int rc;
 
     if (!supported(args->op)) {
@@ -240,6 +242,11 @@ int file_call(cib_t *cib, const struct cib_call_args *args, xmlNode **output)
     if (cib->read_once && !cib->changed && reads_all(cib, args)) {
         *output = g_steal_pointer(&cib->tree);
         return cib_disconnect(cib);
+    }
+    rc = cib_op_find(args->op)->modifies ? acl_admit(&cib->env, &change, cib->tree, &refusal) : 0;
+    if (rc != 0) {
+        fprintf(stderr, "%s\n", refusal);
+        return rc;
     }
     cib_perform(&cib->env, &change, cib->tree, &result);
     if (result.rc == -PCMK_ERR_SCHEMA_VALIDATION && result.output != NULL) {

@@ -9,6 +9,7 @@
 #include <string.h>
 #include <sys/random.h>
 #include <unistd.h>
+#include "cib/document/acl.h"
 #include "cib/document/env.h"
 #include "cib/document/ops.h"
 #include "cib/schema/schema.h"
@@ -66,6 +67,9 @@ static void options_changed(void *arg)
     (void)arg;
     g_free(based.ipc_limit);
     based.ipc_limit = g_strdup(cib_env_option(&based.env, cib_core_cib(based.core), "cluster-ipc-limit"));
+    if (!based.alone) {
+        based_files_follow_acls(acl_is_enabled(&based.env, cib_core_cib(based.core)));
+    }
 }
 
 static void may_leave(void *arg)

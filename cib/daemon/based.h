@@ -40,6 +40,8 @@ void based_ipc_free(void);
 void based_reply(void *arg, const char *client_id, const xmlNode *reply, bool sync);
 void based_notify(void *arg, const char *type, const xmlNode *message);
 int based_notify_bit(const char *type);              /* for sets of types; -1: there is no such type */
+/* What that user gets in the place of a notification; NULL: the notification itself. */
+xmlNode *based_notice_for(const char *user, const xmlNode *message);
 /* True when the configuration would become too large for the cluster's own daemons; the client was told. */
 bool based_ipc_refuse_unreadable(const xmlNode *request);
 
@@ -55,6 +57,9 @@ xmlNode *based_disk_load(int *status);
 void based_disk_write(void *arg);           /* core operation: write soon */
 void based_disk_keep_replaced(void *arg, const xmlNode *cib, const char *by);    /* core operation */
 void based_disk_finish(void);               /* write what is outstanding now, waiting for it */
+
+/* based_files.c */
+void based_files_follow_acls(bool enabled);
 
 /* based_peers.c */
 int based_peers_start(void);

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "cib/cib_client.h"
+#include "cib/document/acl.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/config/cib_clients.h"
 #include "pacemaker/common/log.h"
@@ -27,6 +28,7 @@ struct sync_call {
 struct client {
     unsigned subscriptions;         /* bits by type */
     unsigned only_configuration;    /* those that need not tell of what daemons write into the status */
+    char *subscriber;               /* the user; on a remote node it is not the owner of the connection */
     GQueue sync_calls;              /* struct sync_call, oldest first */
 };
 
@@ -66,7 +68,7 @@ static void register_client(ipc_client_t *ipc, uint32_t id, uint32_t flags)
     ipc_respond(ipc, id, flags, reply);
 }
 
-static void set_subscription(ipc_client_t *ipc, uint32_t id, uint32_t flags, const xmlNode *request)
+static void set_subscription(ipc_client_t *ipc, uint32_t id, uint32_t flags, xmlNode *request)
 {
     const char *type = xml_get(request, "cib_notify_type");
     const char *only = xml_get(request, "cib_notify_only");
@@ -77,6 +79,8 @@ static void set_subscription(ipc_client_t *ipc, uint32_t id, uint32_t flags, con
     if (bit < 0) {
         log_warn("Client %s asks for unknown notifications %s", ipc->name, type != NULL ? type : "(none)");
     } else if (on) {
+        g_free(client->subscriber);
+        client->subscriber = g_strdup(ipc_stamp_user(ipc, request, "cib_user"));
         client->subscriptions |= 1u << bit;
         client->only_configuration &= ~(1u << bit);
         client->only_configuration |= g_strcmp0(only, "configuration") == 0 ? 1u << bit : 0;
@@ -325,6 +329,33 @@ static bool tells_of_configuration(const xmlNode *message)
     return !other;
 }
 
+/* To filter each change would cost a pass through the whole CIB. So the client learns only that there is a
+ * new version, and has to query. No document has that digest, so one that applies patches queries too. */
+xmlNode *based_notice_for(const char *user, const xmlNode *message)
+{
+    static const char *const kept[] = {"t", "subt", "cib_op", "cib_rc", "cib_change_section"};
+
+    if (acl_hides_nothing(&based.env, cib_core_cib(based.core), user)) {
+        return NULL;
+    }
+    const xmlNode *patch = xml_first(xml_first(message, "cib_update_result"), "diff");
+    xmlNode *bare = xml_new(xml_name(message));
+
+    for (size_t i = 0; i < G_N_ELEMENTS(kept); i++) {
+        xml_set(bare, kept[i], xml_get(message, kept[i]));
+    }
+    if (patch != NULL) {
+        xmlNode *empty = xml_add(xml_add(bare, "cib_update_result"), "diff");
+
+        xml_set(empty, "format", "2");
+        xml_set(empty, "digest", CIB_DIGEST_WITHHELD);
+        if (xml_first(patch, "version") != NULL) {
+            xml_add_copy(empty, xml_first(patch, "version"));
+        }
+    }
+    return bare;
+}
+
 static void notify_client(ipc_client_t *ipc, void *arg)
 {
     const struct notification *notification = arg;
@@ -333,7 +364,9 @@ static void notify_client(ipc_client_t *ipc, void *arg)
 
     if (client != NULL && (client->subscriptions & bit) != 0 &&
         (!notification->routine || (client->only_configuration & bit) == 0)) {
-        ipc_send_event(ipc, notification->message);
+        XML_AUTO xmlNode *bare = based_notice_for(client->subscriber, notification->message);
+
+        ipc_send_event(ipc, bare != NULL ? bare : notification->message);
     }
 }
 
@@ -369,6 +402,7 @@ static void client_closed(ipc_client_t *ipc)
 
     if (client != NULL) {
         g_queue_clear_full(&client->sync_calls, g_free);
+        g_free(client->subscriber);
         g_free(client);
         ipc->data = NULL;
     }

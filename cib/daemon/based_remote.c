@@ -447,7 +447,9 @@ void based_remote_notify(int bit, const xmlNode *message)
         struct remote *r = item->data;
 
         if (r->phase == PHASE_READY && (r->subscriptions & (1u << bit)) != 0) {
-            send_message(r, message);
+            XML_AUTO xmlNode *bare = based_notice_for(r->user, message);
+
+            send_message(r, bare != NULL ? bare : message);
         }
     }
 }

@@ -21,14 +21,14 @@ static void entry_free(void *data)
 
 /* ---- which permissions ---- */
 
-bool acl_binds(const char *user)
+bool acl_is_enabled(const struct cib_env *env, const xmlNode *cib)
 {
-    return user != NULL && *user != '\0' && strcmp(user, "root") != 0 && strcmp(user, "hacluster") != 0;
+    return bool_true(cib_env_option(env, cib, "enable-acl"));
 }
 
 bool acl_applies(const struct cib_env *env, const xmlNode *cib, const char *user)
 {
-    return acl_binds(user) && bool_true(cib_env_option(env, cib, "enable-acl"));
+    return acl_binds(user) && acl_is_enabled(env, cib);
 }
 
 /* The XPath of a permission given by type, reference and attribute; NULL when none of them is given. */
@@ -54,11 +54,43 @@ static const char *either(const xmlNode *node, const char *name, const char *old
     return value != NULL ? value : xml_get(node, old_name);
 }
 
+bool acl_is_permission(const xmlNode *element)
+{
+    return xml_is(element, "acl_permission") || xml_is(element, "read") || xml_is(element, "write")
+           || xml_is(element, "deny");
+}
+
+const char *acl_permission_kind(const xmlNode *permission)
+{
+    return xml_is(permission, "acl_permission") ? xml_get(permission, "kind") : xml_name(permission);
+}
+
+char *acl_permission_xpath(const xmlNode *permission)
+{
+    const char *xpath = xml_get(permission, "xpath");
+
+    return xpath != NULL ? g_strdup(xpath)
+        : built_xpath(either(permission, "object-type", "tag"), either(permission, "reference", "ref"),
+                      xml_get(permission, "attribute"));
+}
+
+GPtrArray *acl_permissions(const xmlNode *cib)
+{
+    GPtrArray *permissions = g_ptr_array_new();
+
+    xml_foreach(holder, xml_first(xml_first(cib, "configuration"), "acls"), NULL) {
+        xml_foreach(child, holder, NULL) {
+            if (acl_is_permission(child)) {
+                g_ptr_array_add(permissions, child);
+            }
+        }
+    }
+    return permissions;
+}
+
 static void add_permission(GPtrArray *entries, const xmlNode *permission)
 {
-    const char *kind =
-        xml_is(permission, "acl_permission") ? xml_get(permission, "kind") : xml_name(permission);
-    const char *xpath = xml_get(permission, "xpath");
+    const char *kind = acl_permission_kind(permission);
     struct acl_entry *entry;
     unsigned mark;
 
@@ -75,9 +107,7 @@ static void add_permission(GPtrArray *entries, const xmlNode *permission)
     }
     entry = g_new0(struct acl_entry, 1);
     entry->mark = mark;
-    entry->xpath = xpath != NULL ? g_strdup(xpath)
-        : built_xpath(either(permission, "object-type", "tag"), either(permission, "reference", "ref"),
-                      xml_get(permission, "attribute"));
+    entry->xpath = acl_permission_xpath(permission);
     if (entry->xpath == NULL) {
         entry_free(entry);
     } else {
@@ -96,8 +126,7 @@ static void add_permissions(GPtrArray *entries, const xmlNode *acls, const xmlNo
             if (role != NULL && g_hash_table_add(roles, (gpointer)role)) {
                 add_permissions(entries, acls, role, roles);
             }
-        } else if (xml_is(child, "acl_permission") || xml_is(child, "read") || xml_is(child, "write")
-                   || xml_is(child, "deny")) {
+        } else if (acl_is_permission(child)) {
             add_permission(entries, child);
         }
     }
@@ -131,49 +160,134 @@ static GPtrArray *entries_for(struct cib_env *env, const xmlNode *config, const 
     return entries;
 }
 
+/* ---- what a permission selects ---- */
+
+/* A comparison or a count is valid XPath, but selects nothing. The type does not depend on the document. */
+static bool gives_nodes(const char *xpath)
+{
+    XML_AUTO xmlNode *empty = xml_new("cib");
+    g_autofree char *counted = g_strdup_printf("count(%s)", xpath);
+    xpath_result_t *result = xpath_eval(empty, counted, NULL);
+    bool is_countable = result != NULL;
+
+    xpath_free(result);
+    return is_countable;
+}
+
+/* NULL: the XPath is invalid. Some errors, such as an unknown function, show only in its evaluation. */
+static GPtrArray *selected(id_index_t *index, xmlNode *tree, const char *xpath)
+{
+    g_autoptr(GPtrArray) matches = id_index_xpath_unordered(index, tree, xpath, NULL);
+
+    if (matches != NULL && matches->len == 0 && !gives_nodes(xpath)) {
+        return NULL;
+    }
+    return g_steal_pointer(&matches);
+}
+
+static bool is_invalid(xmlNode *cib, const char *xpath)
+{
+    g_autoptr(GPtrArray) matches = selected(NULL, cib, xpath);
+
+    return matches == NULL;
+}
+
+bool acl_permission_is_invalid(xmlNode *cib, const xmlNode *permission)
+{
+    g_autofree char *xpath = acl_permission_xpath(permission);
+
+    return xpath != NULL && is_invalid(cib, xpath);
+}
+
+bool acl_locks_out(struct cib_env *env, xmlNode *cib, const char *user)
+{
+    if (!acl_applies(env, cib, user)) {
+        return false;
+    }
+    g_autoptr(GPtrArray) entries = entries_for(env, cib, user);
+
+    for (guint i = 0; i < entries->len; i++) {
+        const struct acl_entry *entry = entries->pdata[i];
+
+        if (entry->mark == MARK_ACL_DENY && is_invalid(cib, entry->xpath)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool acl_hides_nothing(struct cib_env *env, const xmlNode *cib, const char *user)
+{
+    static const char *const roots[] = {"/cib", "//cib", "/*", "/", NULL};
+
+    if (!acl_applies(env, cib, user)) {
+        return true;
+    }
+    g_autoptr(GPtrArray) entries = entries_for(env, cib, user);
+    bool reads_root = false;
+
+    for (guint i = 0; i < entries->len; i++) {
+        const struct acl_entry *entry = entries->pdata[i];
+
+        if (entry->mark == MARK_ACL_DENY) {
+            return false;
+        }
+        reads_root = reads_root || g_strv_contains(roots, entry->xpath);
+    }
+    return reads_root;
+}
+
 /* ---- marks ---- */
 
-static void mark_entry(id_index_t *index, xmlNode *tree, const struct acl_entry *entry)
+/* False: its XPath is invalid. */
+static bool mark_entry(id_index_t *index, xmlNode *tree, const struct acl_entry *entry)
 {
-    char *error = NULL;
-    g_autoptr(GPtrArray) matches = id_index_xpath_unordered(index, tree, entry->xpath, &error);
+    g_autoptr(GPtrArray) matches = selected(index, tree, entry->xpath);
 
     if (matches == NULL) {
-        log_warn("Access permission has the invalid XPath '%s': %s", entry->xpath, error);
-        free(error);
-        return;
+        log_warn("Access permission has the invalid XPath '%s'", entry->xpath);
+        return false;
     }
     for (guint i = 0; i < matches->len; i++) {
         if (matches->pdata[i] != NULL) {
             mark_set(matches->pdata[i], entry->mark);
         }
     }
+    return true;
 }
 
-/* Without an index, each permission for one resource would walk through the whole tree. */
-static void mark_entries(xmlNode *tree, const GPtrArray *entries)
+/* False: one that denies is invalid. Without an index, each permission for one resource would walk through
+ * the whole tree. */
+static bool mark_entries(xmlNode *tree, const GPtrArray *entries)
 {
     id_index_t *index = id_index_use(id_index_new(), tree);
+    bool denials_hold = true;
 
     for (guint i = 0; i < entries->len; i++) {
-        mark_entry(index, tree, entries->pdata[i]);
+        const struct acl_entry *entry = entries->pdata[i];
+
+        if (!mark_entry(index, tree, entry) && entry->mark == MARK_ACL_DENY) {
+            denials_hold = false;
+        }
     }
     id_index_forget(tree);
     id_index_free(index);
+    return denials_hold;
 }
 
-void acl_mark(struct cib_env *env, xmlNode *tree, const xmlNode *config, const char *user)
+bool acl_mark(struct cib_env *env, xmlNode *tree, const xmlNode *config, const char *user)
 {
     GPtrArray *entries = entries_for(env, config, user);
     struct track *track = track_get(tree);
+    bool denials_hold = mark_entries(tree, entries);
 
-    mark_entries(tree, entries);
     if (track != NULL) {
         track->acl_marked = true;
         track->acl_enabled = true;
         track->acl_empty = (entries->len == 0);
     }
     g_ptr_array_free(entries, TRUE);
+    return denials_hold;
 }
 
 void acl_unmark(xmlNode *tree)
@@ -313,10 +427,8 @@ xmlNode *acl_filtered_copy(struct cib_env *env, const xmlNode *tree, const xmlNo
 {
     GPtrArray *entries = entries_for(env, config, user);
     xmlNode *copy = xml_copy(tree);
-    bool readable = entries->len > 0;
+    bool readable = entries->len > 0 && mark_entries(copy, entries) && purge(copy, false);
 
-    mark_entries(copy, entries);
-    readable = readable && purge(copy, false);
     acl_unmark(copy);
     g_ptr_array_free(entries, TRUE);
     if (!readable) {

@@ -183,6 +183,8 @@ int acl_check_cleanup(struct cib_env *env, const xmlNode *cib, const char *user,
     xmlNode *resources = xml_first(xml_add_copy(copy, configuration), "resources");
 
     add_target_roles(resources);
-    acl_mark(env, copy, cib, user);
-    return may_clean(resources, xml_first(cib, "status"), question) ? 0 : -EACCES;
+    bool is_allowed =
+        acl_mark(env, copy, cib, user) && may_clean(resources, xml_first(cib, "status"), question);
+
+    return is_allowed ? 0 : -EACCES;
 }

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <strings.h>
 #include "cib/cib_client.h"
+#include "cib/document/acl.h"
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
 #include "cib/document/perform.h"
@@ -625,6 +626,7 @@ static const struct cib_op operations[] = {
     {CIB_OP_ERASE, true, true, cib_op_erase},
     {CIB_OP_COMMIT, true, true, cib_op_commit},
     {CIB_OP_MAY_CLEAN_UP, false, false, cib_op_noop},  /* answered by cib_perform() */
+    {CIB_OP_MAY_ACCESS, false, false, cib_op_noop},    /* the same */
     {CIB_OP_NOOP, false, false, cib_op_noop},
     {CIB_OP_DELETE_ALT, true, true, cib_op_invalid},
     {CIB_OP_UPGRADE, true, true, NULL},

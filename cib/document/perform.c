@@ -482,6 +482,8 @@ void cib_perform(struct cib_env *env, const struct cib_change *change, xmlNode *
         result->rc = -EACCES;
     } else if (strcmp(op->name, CIB_OP_MAY_CLEAN_UP) == 0) {
         result->rc = acl_check_cleanup(env, current, change->user, change->input);
+    } else if (strcmp(op->name, CIB_OP_MAY_ACCESS) == 0) {
+        result->rc = acl_check_status(env, current, change->user, change->input);
     } else if (op->modifies) {
         perform_change(env, &judged, op, current, result);
     } else {

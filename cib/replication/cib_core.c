@@ -8,6 +8,7 @@
 #include <strings.h>
 #include "cib/document/acl.h"
 #include "cib/cib_client.h"
+#include "cib/document/acl.h"
 #include "cib/document/compare.h"
 #include "cib/replication/core_private.h"
 #include "cib/document/patch.h"
@@ -514,6 +515,12 @@ static void execute_on_document(cib_core_t *core, const struct cib_op *op, const
     }
 }
 
+static xmlNode *readable_copy(const cib_core_t *core, const char *user)
+{
+    return acl_applies(core->env, core->cib, user) ? acl_filtered_copy(core->env, core->cib, core->cib, user)
+                                                   : xml_copy(core->cib);
+}
+
 /* Execute request; the reply is the caller's. NULL when there is nothing to reply. */
 static xmlNode *execute(cib_core_t *core, const struct cib_op *op, const xmlNode *request, bool privileged)
 {
@@ -522,7 +529,7 @@ static xmlNode *execute(cib_core_t *core, const struct cib_op *op, const xmlNode
 
     if (core->status != 0) {
         result.rc = core->status;
-        result.output = xml_copy(core->cib);
+        result.output = readable_copy(core, xml_get(request, "cib_user"));
     } else if (op->privileged && !privileged) {
         result.rc = -EACCES;
     } else if (strcmp(op->name, CIB_OP_UPGRADE) == 0 && xml_get(request, "cib_schema_max") == NULL) {
@@ -680,6 +687,20 @@ static bool is_local(const cib_core_t *core, const struct cib_op *op, const char
     return !op->modifies && (host == NULL || *host == '\0' || core_is_me(core, host));
 }
 
+/* False: the client has got a refusal. */
+static bool admit(cib_core_t *core, const struct cib_op *op, const xmlNode *request, bool privileged)
+{
+    struct cib_change change = core_change_of(op, request, privileged);
+    g_autofree char *why = NULL;
+    int rc = acl_admit(core->env, &change, core->cib, &why);
+
+    if (rc != 0) {
+        log_warn("Refusing a change of client %s: %s", change.client, why);
+        cib_core_refuse(core, request, rc, why);
+    }
+    return rc == 0;
+}
+
 void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
 {
     static const char *const managers_only[] = {
@@ -717,6 +738,9 @@ void cib_core_request(cib_core_t *core, xmlNode *request, bool privileged)
     }
     if (core->alone && is_op(op, CIB_OP_UPGRADE) && xml_get(request, "cib_schema_max") == NULL) {
         xml_set(request, "cib_schema_max", cib_upgrade_goal(core->cib));
+    }
+    if (op->modifies && !admit(core, op, request, privileged)) {
+        return;
     }
     if (is_local(core, op, host)) {
         execute_for_client(core, op, request, privileged);

@@ -15,6 +15,7 @@
 #include "pacemaker/attrd/attrd_alerts.h"
 #include "pacemaker/attrd/attrd_core.h"
 #include "pacemaker/cluster/cluster.h"
+#include "pacemaker/common/config/acl_user.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/ipc/ipc.h"
 #include "pacemaker/common/log.h"
@@ -403,6 +404,10 @@ static void answer_request(ipc_client_t *client, uint32_t id, uint32_t flags, xm
 {
     struct attrd_answer answer = {.kind = ATTRD_ANSWER_NONE};
 
+    /* It is allowed. In its user's name, the attribute's later writes would have only that user's rights. */
+    if (acl_binds(xml_get(msg, "attr_user"))) {
+        xml_set(msg, "attr_user", DAEMON_USER);
+    }
     attrd_request(self.core, msg, &answer);
     if (client == NULL && answer.kind == ATTRD_ANSWER_LATER) {
         attrd_wait_expired(self.core, answer.call);

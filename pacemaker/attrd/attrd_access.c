@@ -1,5 +1,6 @@
-/* Access control for the attribute manager's clients: a dry run, as the user, of deleting from the CIB's
- * status what the request would change. Whoever may write a resource needs no such right for its failures. */
+/* Access control for the attribute manager's clients. The CIB manager is asked whether the user may write
+ * what the request would change, or read what it queries. Whoever may write a resource needs no such right
+ * for its failures. */
 #include "config.h"
 #include "pacemaker/attrd/attrd_access.h"
 
@@ -9,6 +10,7 @@
 #include "cib/document/acl.h"
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/log.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 
 #define TRIALS_MAX 10000u /* under way at a time */
@@ -17,8 +19,8 @@
 
 struct trial {
     xmlNode *request;
-    char *path;
-    char *other_way; /* a path that is tried when the first is denied, or NULL */
+    xmlNode *question; /* for acl_check_status(); NULL for a cleanup */
+    char *other_way;   /* of a cleanup: a path that is tried when the first is denied, or NULL */
     attrd_access_fn done;
     void *arg;
 };
@@ -61,13 +63,87 @@ static bool is_cleanup(const xmlNode *request)
 
 bool attrd_access_matters(const xmlNode *request)
 {
-    const char *task = xml_get(request, "task");
-
-    return !known_to_be_off && acl_binds(xml_get(request, "attr_user")) && task != NULL &&
-           (is_cleanup(request) || g_str_has_prefix(task, "update"));
+    return !known_to_be_off && acl_binds(xml_get(request, "attr_user")) && xml_get(request, "task") != NULL;
 }
 
-/* ---- what a request touches; a name that cannot stand in a path counts as "all" ---- */
+/* ---- what a request touches ---- */
+
+/* A part of a batch has what the whole has, unless it says otherwise. */
+static const char *field(const xmlNode *update, const char *name)
+{
+    const char *own = xml_get(update, name);
+
+    return own != NULL || !xml_is(update, "op") ? own : xml_get(update->parent, name);
+}
+
+/* These properties belong to the attribute, and not to one node's value. A private attribute, or one with a
+ * long delay, keeps the values of all nodes out of the CIB. */
+static bool shapes_attribute(const xmlNode *update)
+{
+    const char *private = field(update, "attr_is_private");
+
+    return (private != NULL && !same_text(private, "0")) || field(update, "attr_dampening") != NULL ||
+           field(update, "attr_set") != NULL || field(update, "attr_key") != NULL ||
+           same_text(field(update, "attr_set_type"), "utilization");
+}
+
+static bool is_update(const xmlNode *request)
+{
+    return g_str_has_prefix(text_or(field(request, "task"), ""), "update");
+}
+
+static void add_update(xmlNode *question, const xmlNode *update, const char *default_node)
+{
+    xmlNode *attribute = xml_add(question, "attribute");
+
+    if (!is_update(update)) {
+        return;
+    }
+    xml_set(attribute, "name", xml_get(update, "attr_name"));
+    xml_set(attribute, "value", field(update, "attr_value"));
+    xml_set(attribute, "set", field(update, "attr_set"));
+    xml_set_bool(attribute, "utilization", same_text(field(update, "attr_set_type"), "utilization"));
+    if (!shapes_attribute(update)) {
+        xml_set(attribute, "node", text_or(xml_get(update, "attr_host"), default_node));
+    }
+}
+
+static void add_updates(xmlNode *question, const xmlNode *request, const char *own_node)
+{
+    if (xml_first(request, "op") == NULL) {
+        add_update(question, request, own_node);
+    } else if (xmlChildElementCount((xmlNode *)request) > PARTS_MAX) {
+        xml_add(question, "attribute");
+    } else {
+        xml_foreach(part, request, "op") {
+            /* which node a part without one means depends on the peers' versions */
+            add_update(question, part, xml_get(request, "attr_host") == NULL ? own_node : NULL);
+        }
+    }
+}
+
+/* For acl_check_status(). A refresh, or an unknown request, needs the right to all attributes. */
+static xmlNode *status_question(const xmlNode *request, const char *own_node)
+{
+    const char *task = xml_get(request, "task"), *node = xml_get(request, "attr_host");
+    xmlNode *question = xml_new(same_text(task, "query") ? "read" : "write");
+
+    if (same_text(task, "query")) {
+        xmlNode *attribute = xml_add(question, "attribute");
+
+        xml_set(attribute, "name", xml_get(request, "attr_name"));
+        xml_set(attribute, "node", same_name(node, "localhost") ? own_node : node);
+    } else if (same_text(task, "peer-remove")) {
+        xml_set(xml_add(question, "state"), "node", node);
+    } else if (is_update(request)) {
+        add_updates(question, request, own_node);
+    } else {
+        xml_add(question, "attribute");
+    }
+    return question;
+}
+
+/* ---- what a cleanup touches; a name that cannot stand in a path counts as "all" ---- */
 
 static bool is_literal(const char *name)
 {
@@ -84,37 +160,6 @@ static char *state_path(const char *node)
 
     return g_strdup_printf(
         "/cib/status/node_state[translate(@uname, '" G_CSET_A_2_Z "', '" G_CSET_a_2_z "')='%s']", small);
-}
-
-/* What is not in the CIB matches nothing: private attributes, and new ones (written as this user). */
-static void add_update(GString *path, const xmlNode *update, const char *default_node)
-{
-    const char *node = xml_get(update, "attr_host"), *name = xml_get(update, "attr_name");
-    g_autofree char *state = state_path(node != NULL ? node : default_node);
-
-    g_string_append_printf(path, "%s%s" PAIRS, path->len > 0 ? "|" : "", state);
-    if (is_literal(name)) {
-        g_string_append_printf(path, "[@name='%s']", name);
-    }
-}
-
-static char *update_path(const xmlNode *request, const char *own_node)
-{
-    GString *path = g_string_new(NULL);
-    unsigned parts = 0;
-
-    xml_foreach(part, request, "op") {
-        /* which node a part without one means depends on the peers' versions */
-        add_update(path, part, xml_get(request, "attr_host") == NULL ? own_node : NULL);
-        if (++parts > PARTS_MAX) {
-            g_string_assign(path, "/cib/status/node_state" PAIRS);
-            break;
-        }
-    }
-    if (parts == 0) {
-        add_update(path, request, own_node);
-    }
-    return g_string_free(path, FALSE);
 }
 
 /* What a cleanup removes below a node's state, or that state itself where there is no such thing: a user who
@@ -151,6 +196,9 @@ static const char *resource_of_update(const xmlNode *request)
     const char *name = xml_get(request, "attr_name");
 
     if (name == NULL || xml_get(request, "attr_regex") != NULL || xml_first(request, "op") != NULL) {
+        return NULL;
+    }
+    if (!is_update(request) || shapes_attribute(request)) {
         return NULL;
     }
     for (size_t i = 0; i < G_N_ELEMENTS(prefixes); i++) {
@@ -205,7 +253,7 @@ static void finish(struct trial *trial, int rc)
                                 : CRM_EX_UNAVAILABLE,
                 trial->arg);
     xml_free(trial->request);
-    g_free(trial->path);
+    xml_free(trial->question);
     g_free(trial->other_way);
     g_free(trial);
 }
@@ -237,22 +285,11 @@ static void try_path(cib_t *cib, struct trial *trial, const char *path)
     }
 }
 
-static void resources_judged(cib_t *cib, int call_id, int rc, xmlNode *output, void *arg)
-{
-    struct trial *trial = arg;
-
-    if (rc == -EACCES) {
-        try_path(cib, trial, trial->path);
-    } else {
-        finish(trial, rc);
-    }
-}
-
-static void try_resources(cib_t *cib, struct trial *trial, const xmlNode *question)
+static void ask(cib_t *cib, struct trial *trial, const char *op, const xmlNode *question, cib_done_fn done)
 {
     cib_set_user(cib, xml_get(trial->request, "attr_user"));
-    int rc = cib_send(cib, CIB_OP_MAY_CLEAN_UP, NULL, NULL, question, CIB_OPT_SCOPE_LOCAL,
-                      CIB_DEFAULT_TIMEOUT, resources_judged, trial, NULL);
+    int rc =
+        cib_send(cib, op, NULL, NULL, question, CIB_OPT_SCOPE_LOCAL, CIB_DEFAULT_TIMEOUT, done, trial, NULL);
 
     cib_set_user(cib, NULL);
     if (rc < 0) {
@@ -260,15 +297,25 @@ static void try_resources(cib_t *cib, struct trial *trial, const xmlNode *questi
     }
 }
 
-/* A dry run costs every node a copy of the CIB; this query is local and small. */
-static void options_read(cib_t *cib, int call_id, int rc, xmlNode *options, void *arg)
+/* A cleanup is tried by a dry run of deleting what it would remove. */
+static void try_status(cib_t *cib, struct trial *trial)
 {
-    struct trial *trial = arg;
+    if (trial->question != NULL) {
+        ask(cib, trial, CIB_OP_MAY_ACCESS, trial->question, tried);
+        return;
+    }
+    g_autofree char *path = history_path(trial->request);
 
-    if (rc == 0 && options != NULL && may_enable_acls(options)) {
-        try_path(cib, trial, trial->path);
+    trial->other_way = fail_count_path(trial->request);
+    try_path(cib, trial, path);
+}
+
+static void resources_judged(cib_t *cib, int call_id, int rc, xmlNode *output, void *arg)
+{
+    if (rc == -EACCES) {
+        try_status(cib, arg);
     } else {
-        finish(trial, rc);
+        finish(arg, rc);
     }
 }
 
@@ -278,21 +325,19 @@ void attrd_access_check(cib_t *cib, const char *own_node, const xmlNode *request
                         void *arg)
 {
     struct trial *trial = g_new0(struct trial, 1);
-    XML_AUTO xmlNode *question = cleanup_question(request);
+    XML_AUTO xmlNode *of_resources = cleanup_question(request);
 
     *trial = (struct trial){
         .request = xml_copy(request),
-        .path = is_cleanup(request) ? history_path(request) : update_path(request, own_node),
-        .other_way = is_cleanup(request) ? fail_count_path(request) : NULL,
+        .question = is_cleanup(request) ? NULL : status_question(request, own_node),
         .done = done,
         .arg = arg,
     };
     if (++trials > TRIALS_MAX) {
         finish(trial, -EBUSY);
-    } else if (question != NULL) {
-        try_resources(cib, trial, question);
-    } else if (cib_send(cib, CIB_OP_QUERY, NULL, "crm_config", NULL, CIB_OPT_SCOPE_LOCAL, CIB_DEFAULT_TIMEOUT,
-                        options_read, trial, NULL) < 0) {
-        finish(trial, -ENOTCONN);
+    } else if (of_resources != NULL) {
+        ask(cib, trial, CIB_OP_MAY_CLEAN_UP, of_resources, resources_judged);
+    } else {
+        try_status(cib, trial);
     }
 }

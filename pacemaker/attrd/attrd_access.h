@@ -1,5 +1,5 @@
-/* Access control for the attribute manager's clients. An attribute is written to the CIB in the name of the
- * user who created it, so the CIB manager never sees who changes it later. It is asked beforehand. */
+/* Access control for the attribute manager's clients. One write to the CIB carries the values of all nodes,
+ * whoever has set them, so the CIB manager cannot judge the writes. It is asked before each request. */
 #ifndef ATTRD_ACCESS_H
 #define ATTRD_ACCESS_H
 
@@ -9,7 +9,7 @@
 /* Finds out whether enable-acl is off. Call it at the start, and when the options may have changed. */
 void attrd_access_read_option(cib_t *cib);
 
-/* Whether the request changes values, and comes from a user whom access control lists may limit. */
+/* Whether the request comes from a user whom access control lists may limit. */
 bool attrd_access_matters(const xmlNode *request);
 
 /* status: CRM_EX_OK, CRM_EX_INSUFFICIENT_PRIV, or CRM_EX_UNAVAILABLE when there was no answer. */

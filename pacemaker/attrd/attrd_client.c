@@ -201,7 +201,8 @@ int attrd_client_query(const char *name, const char *node,
         return rc;
     }
     if (xml_get(reply, "attr_name") == NULL) {
-        return attrd_ack_result(reply) == -ETIMEDOUT ? -ETIMEDOUT : -ENXIO;
+        rc = attrd_ack_result(reply);
+        return rc == -ETIMEDOUT || rc == -EACCES || rc == -EBUSY ? rc : -ENXIO;
     }
     xml_foreach(entry, reply, "node") {
         fn(xml_get(entry, "attr_host"), name, xml_get(entry, "attr_value"), arg);

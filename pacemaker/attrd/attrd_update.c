@@ -5,6 +5,7 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
+#include "pacemaker/common/config/acl_user.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/score.h"
@@ -195,6 +196,15 @@ static bool apply_dampening(attrd_t *a, struct attribute *attribute, const xmlNo
     return true;
 }
 
+/* Upstream's nodes pass on a user's update unchecked, and the attribute is then written with that user's
+ * rights. Those must not keep a later update of root out of the CIB. */
+static void lift_limits(struct attribute *attribute, const xmlNode *msg)
+{
+    if (acl_binds(attribute->user) && !acl_binds(xml_get(msg, "attr_user"))) {
+        g_clear_pointer(&attribute->user, g_free);
+    }
+}
+
 static void apply_one(attrd_t *a, const struct origin *origin, xmlNode *msg)
 {
     const char *name = xml_get(msg, "attr_name"), *task = xml_get(msg, "task");
@@ -217,6 +227,9 @@ static void apply_one(attrd_t *a, const struct origin *origin, xmlNode *msg)
     }
     if (attribute == NULL || (with_delay && !apply_dampening(a, attribute, msg)) || delay_only) {
         return;
+    }
+    if (!origin->sync && node != NULL) {
+        lift_limits(attribute, msg);
     }
     if (node != NULL) {
         apply_to_node(a, origin, attribute, msg, node);

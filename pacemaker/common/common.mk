@@ -36,7 +36,7 @@ noinst_LIBRARIES += pacemaker/common/libpcmkcommon.a
 pacemaker_common_libpcmkcommon_a_SOURCES = \
 	pacemaker/common/daemon/daemon.c pacemaker/common/daemon/daemon.h \
 	pacemaker/common/command/daemon_args.c pacemaker/common/command/daemon_args.h \
-	pacemaker/common/daemon/daemon_log.c \
+	pacemaker/common/daemon/daemon_log.c pacemaker/common/daemon/log_mode.h \
 	pacemaker/common/xml/input.c pacemaker/common/xml/input.h \
 	pacemaker/common/ipc/ipc_client.c pacemaker/common/ipc/ipc.h \
 	pacemaker/common/ipc/ipc_handshake.c pacemaker/common/ipc/ipc_handshake.h \
@@ -135,6 +135,6 @@ endif
 
 EXTRA_DIST += pacemaker/common/transition_key.h pacemaker/common/config/claim.h \
 	pacemaker/common/config/left_running.h \
-	pacemaker/common/config/cib_clients.h
+	pacemaker/common/config/acl_user.h pacemaker/common/config/cib_clients.h
 EXTRA_DIST += pacemaker/common/config/op_result.h \
 	pacemaker/common/config/connection.h

@@ -184,6 +184,7 @@ GPtrArray *advice_for(const struct advice_input *input)
     }
     advise_on_names(&a);
     advise_on_readings(&a);
+    advise_on_permissions(&a);
     if (a.s != NULL) {
         advise_on_model(&a);
     }

@@ -82,6 +82,7 @@ void advise_on_value(struct adviser *a, const xmlNode *pair, const struct cluste
                      const char *subject, const char *place, bool of_cluster);
 void advise_on_times_of_op(struct adviser *a, const xmlNode *op, const char *subject);
 void advise_on_readings(struct adviser *a);
+void advise_on_permissions(struct adviser *a);
 void advise_on_parameters(struct adviser *a);
 void advise_on_operations(struct adviser *a);
 void advise_on_agents(struct adviser *a);

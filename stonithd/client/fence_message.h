@@ -89,6 +89,7 @@ typedef struct fence_message {
     const char *bad_field; /* the field that is missing or unreadable; NULL: the message is well-formed */
     const char *from;      /* the peer that has sent it; NULL: a client */
     fence_caller_t caller;
+    bool hides_params; /* ACLs limit the caller, who gets no parameters of devices; never on the wire */
 
     const char *operation, *origin; /* the id of the fencing operation, and its owner */
     const char *relayed;            /* the id of the target's placeholder for it */

@@ -8,6 +8,8 @@
 #include <errno.h>
 
 #include "cib/cib_client.h"
+#include "cib/document/acl.h"
+#include "cib/document/env.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/daemon/local_time.h"
 #include "pacemaker/common/log.h"
@@ -110,6 +112,44 @@ bool fenced_await_cib(void *arg)
 
     return cib != NULL && cib_send(cib, CIB_OP_MODIFY, NULL, "status", nothing, CIB_OPT_QUORUM_OVERRIDE,
                                    QUERY_TIMEOUT_S, on_round_done, NULL, NULL) >= 0;
+}
+
+/* While the copy is missing or out of date, only the CIB manager knows whether ACLs are on. */
+bool fenced_cib_may_limit(const char *user)
+{
+    struct cib_env env;
+
+    if (cib == NULL || !acl_binds(user)) {
+        return false;
+    }
+    cib_env_init(&env, false);
+    return fenced.cib == NULL || querying || acl_is_enabled(&env, fenced.cib);
+}
+
+struct asker {
+    void (*done)(int rc, void *arg);
+    void *arg;
+};
+
+static void on_answer(cib_t *client, int call_id, int rc, xmlNode *output, void *arg)
+{
+    const struct asker *asker = arg;
+
+    asker->done(rc, asker->arg);
+}
+
+void fenced_cib_ask(const char *user, const xmlNode *question, void (*done)(int rc, void *arg), void *arg)
+{
+    struct asker asker = {done, arg};
+
+    cib_set_user(cib, user);
+    int rc = cib_send(cib, CIB_OP_MAY_ACCESS, NULL, NULL, question, CIB_OPT_SCOPE_LOCAL, QUERY_TIMEOUT_S,
+                      on_answer, g_memdup2(&asker, sizeof asker), g_free);
+
+    cib_set_user(cib, NULL);
+    if (rc < 0) {
+        done(rc, arg);
+    }
 }
 
 static void on_lost(cib_t *client, void *arg)

@@ -123,6 +123,7 @@ static void on_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNod
         ipc_ack(client, id, flags, "nack", CRM_EX_PROTOCOL);
         return;
     }
+    const char *user = ipc_stamp_user(client, msg, "st_user"); /* also one on a remote node */
     g_autoptr(fence_message_t) request = fence_message_read(msg, SENT_BY_CLIENT, NULL);
 
     set_client_name(client, request->caller.name);
@@ -140,7 +141,11 @@ static void on_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNod
     }
     request->caller.id = client->id;
     request->caller.name = client->name;
-    fencer_on_request(fenced.fencer, request, client->privileged);
+    if (fenced_cib_may_limit(user)) {
+        fenced_limited_request(request, user);
+    } else {
+        fencer_on_request(fenced.fencer, request, client->privileged);
+    }
 }
 
 static int on_accept(ipc_server_t *server, uid_t uid, gid_t gid)

@@ -85,6 +85,8 @@ void fencer_on_cib_current(fencer_t *f);
 /* A client's request (fencer.md §3) with its caller's id and name. The answer is a reply effect, now or
  * later. Only a privileged client may change devices and levels. */
 void fencer_on_request(fencer_t *f, fence_message_t *request, bool privileged);
+/* In the place of fencer_on_request(): the client gets that result, and nothing is done. */
+void fencer_refuse(fencer_t *f, const fence_message_t *request, const fence_result_t *result);
 void fencer_on_message(fencer_t *f, const peer_t *from, const xmlNode *xml);
 void fencer_on_peer_change(fencer_t *f, enum peer_change what, const peer_t *peer, uint32_t old_processes);
 /* The members of the ring, with or without a fencer. A name is NULL if corosync has none for that node. */

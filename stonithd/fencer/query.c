@@ -35,11 +35,12 @@ static fence_terms_t terms_of(const query_t *query, const device_t *device, cons
 static fence_device_info_t offer_of(const query_t *query, const device_t *device)
 {
     const char *action = query->request->action;
+    bool has_params = query->request->target == NULL && !query->request->hides_params;
     fence_device_info_t offer = {
         .id = device->id,
         .agent = device->agent,
         .name_space = device->name_space,
-        .params = query->request->target == NULL ? device->params : NULL,
+        .params = has_params ? device->params : NULL,
         .verified = device->verified,
         .flags = device->flags,
     };

@@ -188,6 +188,23 @@ static void dispatch(call_t *call)
     }
 }
 
+static void answer(fencer_t *f, const fence_message_t *request, const fence_result_t *result,
+                   GPtrArray *records)
+{
+    if ((request->caller.options & ST_OPT_DISCARD_REPLY) == 0) {
+        fence_message_t reply = fencer_new_reply(request, ST_REPLY);
+
+        reply.result = *result;
+        reply.records = records;
+        fencer_reply(f, &reply);
+    }
+}
+
+void fencer_refuse(fencer_t *f, const fence_message_t *request, const fence_result_t *result)
+{
+    answer(f, request, result, NULL);
+}
+
 void fencer_on_request(fencer_t *f, fence_message_t *request, bool privileged)
 {
     call_t call = {.fencer = f, .privileged = privileged, .request = request};
@@ -197,12 +214,8 @@ void fencer_on_request(fencer_t *f, fence_message_t *request, bool privileged)
     log_debug("Processing %s of client %s (call options 0x%x)", request->op, request->caller.name,
               request->caller.options);
     dispatch(&call);
-    if (!call.answered && (request->caller.options & ST_OPT_DISCARD_REPLY) == 0) {
-        fence_message_t reply = fencer_new_reply(request, ST_REPLY);
-
-        reply.result = call.result;
-        reply.records = call.records;
-        fencer_reply(f, &reply);
+    if (!call.answered) {
+        answer(f, request, &call.result, call.records);
     }
     if (call.records != NULL) {
         g_ptr_array_unref(call.records);

@@ -145,7 +145,9 @@ char *access_view(xmlNode *cib, const char *user, enum access_format format)
     struct cib_env env;
 
     cib_env_init(&env, true);
-    acl_mark(&env, cib, cib, user);
+    if (!acl_mark(&env, cib, cib, user)) {
+        acl_unmark(cib);
+    }
     find_used(&view, cib, DENIED, true);
     g_string_append_printf(view.text, "<!-- ACLs as evaluated for user %s -->\n", user);
     add_element(&view, cib, DENIED, 0);

@@ -338,6 +338,7 @@ static const char notes[] =
     "                fencing-off no-startup-fencing quorum-ignored-by-two\n"
     "  second copy   fencing-not-required failure-ignored no-probes\n"
     "  lost meaning  masked-value impossible-role\n"
+    "  access        invalid-permission\n"
     "  leftovers     maintenance unmanaged standby old-failure\n"
     "\n"
     "Examples:\n"

@@ -13,6 +13,7 @@
 #include <syslog.h>
 #include <unistd.h>
 
+#include "cib/document/acl.h"
 #include "pacemaker/common/daemon/daemon.h"
 #include "pacemaker/common/iso8601.h"
 #include "pacemaker/common/output/terminal.h"
@@ -47,6 +48,7 @@ static GMainLoop *loop;
 static cib_t *cib;
 static stonith_client_t *fencer, *watcher;
 static guint redraw_timer;
+static xmlNode *reported; /* the CIB whose results the external agent has had, while patches are withheld */
 
 /* ---- options ---- */
 
@@ -509,6 +511,38 @@ static gboolean redraw_due(gpointer unused)
     return G_SOURCE_REMOVE;
 }
 
+static gboolean report_by_query(gpointer source)
+{
+    xmlNode *present = NULL;
+
+    *(guint *)source = 0;
+    if (reported != NULL && cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &present) == 0) {
+        mon_agent_compare(reported, present);
+        xml_free(reported);
+        reported = g_steal_pointer(&present);
+    }
+    xml_free(present);
+    return G_SOURCE_REMOVE;
+}
+
+/* A user from whom ACLs hide something gets no patches. One query serves all notifications that wait. */
+static void report_results(const xmlNode *patch)
+{
+    static guint source;
+
+    if (!same_text(xml_get(patch, "digest"), CIB_DIGEST_WITHHELD)) {
+        g_clear_pointer(&reported, xml_free);
+        mon_agent_patch(patch, data.cib);
+        return;
+    }
+    if (reported == NULL && data.cib != NULL) {
+        reported = xml_copy(data.cib);
+    }
+    if (source == 0) {
+        source = g_idle_add(report_by_query, &source);
+    }
+}
+
 static void cib_changed(cib_t *c, const char *event, xmlNode *msg, void *arg)
 {
     int rc;
@@ -518,7 +552,7 @@ static void cib_changed(cib_t *c, const char *event, xmlNode *msg, void *arg)
     (void)event;
     (void)arg;
     if (options.agent != NULL && rc == 0 && patch != NULL) {
-        mon_agent_patch(patch, data.cib);
+        report_results(patch);
     }
     /* who reads metrics comes at his own times */
     if (redraw_timer == 0 && !metrics) {

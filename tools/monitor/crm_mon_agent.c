@@ -12,6 +12,7 @@
 
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/results.h"
+#include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
 #include "pacemaker/common/transition_key.h"
 #include "pacemaker/common/config/history_entry.h"
@@ -182,6 +183,44 @@ unsigned mon_agent_patch(const xmlNode *patch, const xmlNode *cib)
         } else if (g_strcmp0(operation, "modify") == 0) {
             walk_new(&walk, xml_first(xml_first(change, "change-result"), NULL));
         }
+    }
+    return walk.count;
+}
+
+/* Each result has its own transition-magic or call-id. */
+static bool has_result(const xmlNode *resource, const xmlNode *op)
+{
+    const xmlNode *known = xml_find(resource, "lrm_rsc_op", "id", xml_id(op));
+
+    return known != NULL && same_text(xml_get(known, "call-id"), xml_get(op, "call-id")) &&
+           same_text(xml_get(known, "transition-magic"), xml_get(op, "transition-magic"));
+}
+
+static const xmlNode *resources_of(const xmlNode *state)
+{
+    return xml_first(xml_first(state, "lrm"), "lrm_resources");
+}
+
+static void compare_node(struct patch_walk *walk, const xmlNode *before, const xmlNode *after)
+{
+    xml_foreach(resource, resources_of(after), "lrm_resource") {
+        const xmlNode *known = xml_find(resources_of(before), "lrm_resource", "id", xml_id(resource));
+
+        xml_foreach(op, resource, "lrm_rsc_op") {
+            if (!has_result(known, op)) {
+                report_operation(walk, op);
+            }
+        }
+    }
+}
+
+unsigned mon_agent_compare(const xmlNode *before, const xmlNode *after)
+{
+    struct patch_walk walk = {.cib = after};
+
+    xml_foreach(state, xml_first(after, "status"), "node_state") {
+        g_strlcpy(walk.node_id, text_or(xml_id(state), ""), sizeof(walk.node_id));
+        compare_node(&walk, xml_find(xml_first(before, "status"), "node_state", "id", walk.node_id), state);
     }
     return walk.count;
 }

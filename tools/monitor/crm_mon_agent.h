@@ -18,6 +18,8 @@ void mon_agent_init(const char *program, const char *recipient);
 /* Runs the program for all results in a patch;
  * cib tells the names of nodes (may be NULL: their ids are told). Returns how many. */
 unsigned mon_agent_patch(const xmlNode *patch, const xmlNode *cib);
+/* The same for the results in one CIB that an earlier one lacks. */
+unsigned mon_agent_compare(const xmlNode *before, const xmlNode *after);
 /* Runs it for a fencing operation that has ended. */
 void mon_agent_fencing(const stonith_event_t *event);
 

@@ -16,6 +16,7 @@
 #include <qb/qblog.h>
 #include "identity/identity.h"
 #include "pacemaker/common/daemon/daemon.h"
+#include "pacemaker/common/daemon/log_mode.h"
 #include "pacemaker/common/daemon/trusted_path.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/places.h"
@@ -302,7 +303,7 @@ static mode_t chosen_log_mode(void)
     return text != NULL ? (mode_t)strtoul(text, NULL, 8) & ALLPERMS : 0;
 }
 
-static mode_t log_mode(void)
+mode_t log_mode(void)
 {
     return chosen_log_mode() != 0 ? chosen_log_mode() : 0660;
 }
@@ -323,6 +324,9 @@ static int share_log_file(int fd, const char *path)
 
     if (!shared && info.st_uid != user && info.st_nlink > 1) {
         return -EMLINK;
+    }
+    if (info.st_uid == user && (info.st_mode & S_ISVTX) != 0) {
+        return 0; /* the CIB manager has closed it because ACLs are on */
     }
     if (!(shared && has_chosen_mode) && (fchown(fd, user, group) < 0 || fchmod(fd, log_mode()) < 0)) {
         log_warn("Could not share log file %s with group " DAEMON_GROUP ": %s", path, strerror(errno));

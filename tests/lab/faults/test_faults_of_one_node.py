@@ -11,15 +11,11 @@ from lib.hosts.fenced import OCF_FOLDER, configuration, device
 from lib.tap import expect
 
 LOG = "/var/log/pacemaker/pacemaker.log"
-NOTE_EVENT = '#!/bin/sh\necho "$CRM_notify_rsc $CRM_notify_task" >>/tmp/events\n'
 SLOW_UNIT = """[Service]
 ExecStartPre=/bin/sh -c 'until [ -e /run/ready ]; do sleep 0.5; done'
 ExecStart=/bin/sleep infinity
 TimeoutStartSec=infinity
 """
-ACLS = """<acls><acl_role id="limited"><acl_permission id="all" kind="read" xpath="/cib"/>
-<acl_permission id="but" kind="deny" xpath="//*[@id='hidden']"/></acl_role>
-<acl_target id="watcher"><role id="limited"/></acl_target></acls>"""
 FENCE_SCSI = """#!/bin/sh
 case ${2-$(sed -n 's/^action=//p')} in
 metadata) echo '<resource-agent name="fence_scsi"><parameters><parameter name="devices">
@@ -45,7 +41,6 @@ class OneNode:
         L.configure_corosync(self.c.hosts)
         self.node.write(OCF_FOLDER + "Gated", L.agent("Gated"), 0o755)
         self.node.write("/usr/sbin/fence_scsi", FENCE_SCSI, 0o755)
-        self.node.write("/usr/local/bin/note-event", NOTE_EVENT, 0o755)
         self.node.write("/etc/systemd/system/slow.service", SLOW_UNIT)
         self.c.boot()
         cluster.store_cib(self.node, cluster.FIRST_CIB)
@@ -85,22 +80,6 @@ class OneNode:
         self.node.run("touch", "/run/ready")
         self.add("", cluster_delay="60s")
         self.c.wait_rest()
-
-    def notifications_are_unfiltered(self):
-        def is_notified():
-            self.node.run("crm_resource", "--restart", "-r", "hidden")
-            return "hidden start" in self.node.out("cat", "/tmp/events")
-
-        self.node.run("useradd", "-G", "haclient", "watcher")
-        self.add("", more=ACLS, enable_acl="true")
-        self.start("hidden")
-        readable = self.node.out("runuser", "-u", "watcher", "--", "cibadmin", "-Q")
-        expect('id="hidden' not in readable, "the rule hides nothing from a query")
-        self.node.run("systemd-run", "--unit=watcher", "--uid=watcher", "--service-type=forking", "crm_mon",
-                      "--daemonize", "--output-as=xml", "--output-to=/tmp/status",
-                      "--external-agent=/usr/local/bin/note-event")
-        L.wait_until(is_notified, 15, "the user to learn of the hidden resource")
-        self.node.run("systemctl", "stop", "watcher")
 
     def log_follows_link(self):
         self.node.write("/root/elsewhere", "", 0o600)
@@ -154,8 +133,6 @@ class OneNode:
     def steps(self):
         steps = {"one node starts": self.set_up,
                  "[unit-found-activating] the probe fails": self.unit_is_activating,
-                 "[notifications-ignore-acls] crm_mon reports a denied resource":
-                 self.notifications_are_unfiltered,
                  "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
                  "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
                  "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped,

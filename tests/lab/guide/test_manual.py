@@ -195,7 +195,7 @@ class Manual:
         self.refused("watcher", "queue")
         self.refused("helper", "website")
 
-    def after_how_permissions_combine(self):
+    def after_hide_a_password(self):
         """Only a user who cannot see the passwords is told of restarts."""
         expect("Restart" not in self.output("crm_simulate"), self.output("crm_simulate"))
         self.one.run("cibadmin", "--modify", "--xml-text", '<acl_role id="look"><acl_permission id="hide" '
@@ -203,6 +203,14 @@ class Manual:
         plan = self.one.out("runuser", "-u", "watcher", "--", "crm_simulate", "-LS")
         expect(re.search(r"Restart +power-node1", plan), plan)
         self.one.run("cibadmin", "--delete", "--xml-text", '<acl_permission id="hide"/>')
+
+    def after_a_mistyped_xpath(self):
+        expect("invalid-permission" not in self.output("crm_verify"), self.output("crm_verify"))
+
+    def after_who_may_fence_a_node_or_set_its_attributes(self):
+        statuses = [self.one.run("runuser", "-u", user, "--", "stonith_admin", "--history", "node1",
+                                 "--cleanup", check=False).returncode for user in ("helper", "watcher")]
+        expect(statuses == [0, 4], str(statuses))
 
     def after_test_it(self):
         expect("WRITABLE" in self.output("cibadmin --query --user"), self.output("cibadmin"))

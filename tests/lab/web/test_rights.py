@@ -134,9 +134,13 @@ class Rights:
         self.cleans("operator", "crm_resource --refresh -N node2")
         self.cleans("root", host=self.remote)
         self.cleans("operator", host=self.remote)
-        for user, line in (("operator", "attrd_updater -n after -U 2 --wait=cluster"),
-                           ("viewer", "attrd_updater -p -n private -U 1")):
-            expect(self.as_user(user, line)[0] == 0, "%s, %s" % (user, line))
+        for line in "attrd_updater -n after -U 2 --wait=cluster", "attrd_updater -p -n private -U 1":
+            self.is_refused("viewer", line)
+            expect(self.as_user("operator", line)[0] == 0, line)
+        for line in "stonith_admin --confirm node9", "attrd_updater -n new -U 1":
+            expect(self.as_user("viewer", line, self.remote)[0] == 4, "on the remote node: " + line)
+        for user in "operator", "root":
+            expect(self.as_user(user, "stonith_admin --history node2 --cleanup", self.remote)[0] == 0, user)
 
     def writers(self):
         for line in CLEANUPS:

@@ -203,6 +203,79 @@ static void test_no_limit_skips_a_denial(void **state)
     assert_false(shows_r1(chain->str, 3));
 }
 
+static const char *const invalid_xpaths[] = {
+    "//nvpair[@name='password'",
+    "//primitive[start-with(@id, 'r')]",
+    "//nvpair/@name='password'",
+    "",
+};
+
+/* Gives the permission of the user "denied" for the resources that XPath. */
+static xmlNode *with_denial(const char *xpath)
+{
+    xmlNode *cib = parse(document);
+    const xmlNode *acls = xml_first(xml_first(cib, "configuration"), "acls");
+
+    xml_set(xml_first(xml_find(acls, "acl_role", "id", "denied"), "acl_permission"), "xpath", xpath);
+    return cib;
+}
+
+static int admission(xmlNode *cib, const char *user, const char *op, const xmlNode *input)
+{
+    struct cib_change change = {.op = op, .user = user, .privileged = true, .input = input};
+    g_autofree char *why = NULL;
+    int rc = acl_admit(&env, &change, cib, &why);
+
+    assert_int_equal(rc != 0, why != NULL);
+    return rc;
+}
+
+static void test_new_invalid_permission(void **state)
+{
+    XML_AUTO xmlNode *cib = parse(document), *rule = parse("<acl_permission id='p1'/>");
+    XML_AUTO xmlNode *valid = with_denial("//nvpair[@name='absent']");
+
+    for (size_t i = 0; i < G_N_ELEMENTS(invalid_xpaths); i++) {
+        XML_AUTO xmlNode *whole = with_denial(invalid_xpaths[i]);
+
+        xml_set(rule, "xpath", invalid_xpaths[i]);
+        assert_int_equal(admission(cib, "root", CIB_OP_MODIFY, rule), -PCMK_ERR_BAD_NVPAIR);
+        assert_int_equal(admission(cib, "root", CIB_OP_REPLACE, whole), -PCMK_ERR_BAD_NVPAIR);
+        assert_int_equal(admission(whole, "root", CIB_OP_MODIFY, rule), -PCMK_ERR_BAD_NVPAIR);
+    }
+    assert_int_equal(admission(cib, "root", CIB_OP_REPLACE, valid), 0);
+}
+
+static void test_stored_invalid_denial(void **state)
+{
+    XML_AUTO xmlNode *valid = parse(document), *other = parse("<acl_permission id='p1' xpath='/*'/>");
+    XML_AUTO xmlNode *fencing = parse("<write><state node='n1'/></write>"), *cleanup = parse("<cleanup/>");
+
+    assert_int_equal(acl_check_status(&env, valid, "denied", fencing), 0);
+    for (size_t i = 0; i < G_N_ELEMENTS(invalid_xpaths); i++) {
+        XML_AUTO xmlNode *cib = with_denial(invalid_xpaths[i]), *same = xml_copy(cib);
+
+        assert_null(acl_filtered_copy(&env, cib, cib, "denied"));
+        assert_int_equal(admission(cib, "denied", CIB_OP_MODIFY, other), -EACCES);
+        assert_int_equal(acl_check_status(&env, cib, "denied", fencing), -EACCES);
+        assert_int_equal(acl_check_cleanup(&env, cib, "denied", cleanup), -EACCES);
+        assert_int_equal(acl_check_status(&env, cib, "state1", fencing), 0);
+        assert_int_equal(admission(cib, "root", CIB_OP_MODIFY, other), 0);
+        assert_int_equal(admission(cib, "root", CIB_OP_REPLACE, same), 0);
+        assert_int_equal(admission(cib, "root", CIB_OP_REPLACE, valid), 0);
+    }
+}
+
+static void test_who_gets_whole_notifications(void **state)
+{
+    XML_AUTO xmlNode *cib = parse(document);
+
+    assert_true(acl_hides_nothing(&env, cib, "root"));
+    assert_true(acl_hides_nothing(&env, cib, "writer"));
+    assert_false(acl_hides_nothing(&env, cib, "denied"));
+    assert_false(acl_hides_nothing(&env, cib, "stranger"));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -210,6 +283,9 @@ int main(void)
         cmocka_unit_test(test_replaced_section),
         cmocka_unit_test(test_invalid_change),
         cmocka_unit_test(test_no_limit_skips_a_denial),
+        cmocka_unit_test(test_new_invalid_permission),
+        cmocka_unit_test(test_stored_invalid_denial),
+        cmocka_unit_test(test_who_gets_whole_notifications),
     };
 
     return cmocka_run_group_tests_name("access to the cib", tests, NULL, NULL);

@@ -1700,6 +1700,9 @@ static void test_users_and_sets(void **state)
         NULL);
     assert_non_null(strstr(nodes[1].last_update, "instance_attributes id=\"set.1\"><nvpair id=\"key.1\""));
     expect_story(&story, "n1 writes a: 1:key.1=1 as bob\n");
+    written(1, 0);
+    ask(1, "<x task='update' attr_name='a' attr_value='2' attr_user='root'/>", NULL);
+    expect_story(&story, "n1 writes a: 1:key.1=2\n");
 }
 
 static void test_queries(void **state)

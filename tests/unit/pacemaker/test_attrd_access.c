@@ -23,13 +23,14 @@
     "<configuration><crm_config><cluster_property_set id='o'><nvpair id='acl' name='enable-acl' "            \
     "value='%s'/></cluster_property_set></crm_config><nodes/>" RESOURCES "<constraints/><acls>"              \
     "<acl_role id='r'><acl_permission id='reads' kind='read' xpath='/cib'/>"                                 \
+    "<acl_permission id='hides' kind='deny' xpath=\"//nvpair[@name='pin']\"/>"                               \
     "<acl_permission id='writes' kind='write' xpath=\"%s\"/></acl_role>"                                     \
     "<acl_target id='user'><role id='r'/></acl_target></acls></configuration><status>"                       \
     "<node_state id='1' uname='Alpha'><transient_attributes id='1'><instance_attributes id='s'>"             \
     "<nvpair id='l' name='load' value='1'/>"                                                                 \
     "<nvpair id='f' name='fail-count-web#start_0' value='1'/></instance_attributes></transient_attributes>"  \
     "<lrm id='1'><lrm_resources><lrm_resource id='web'/><lrm_resource id='db'/></lrm_resources></lrm>"       \
-    "</node_state></status></cib>"
+    "</node_state><node_state id='2' uname='beta'/></status></cib>"
 #define NOTHING "/nothing"
 #define CLEAN(more) "<r task='clear-failure' " more "/>"
 #define UPDATE(more) "<r task='update' " more "/>"
@@ -137,15 +138,58 @@ static void who_may_write_a_resource_changes_no_other_attribute(void **state)
     assert_false(may("true", "//resources", CLEAN("attr_resource='web' attr_clear_operation='a)|(.*'")));
 }
 
-static void what_is_not_in_the_cib_needs_no_right(void **state)
+static void what_is_not_in_the_cib_needs_the_right_too(void **state)
 {
-    assert_true(may("true", NOTHING, UPDATE("attr_name='mine' attr_is_private='1'")));
+    static const char *const requests[] = {
+        UPDATE("attr_name='standby' attr_value='on'"),  UPDATE("attr_name='load' attr_host='beta'"),
+        UPDATE("attr_name='load' attr_host='unknown'"), UPDATE("attr_name='mine' attr_is_private='1'"),
+        UPDATE("attr_regex='^none' attr_host='beta'"),  "<r task='refresh'/>",
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(requests); i++) {
+        assert_false(may("true", NOTHING, requests[i]));
+        assert_true(may("true", "/cib/status", requests[i]));
+        assert_true(may("true", "//transient_attributes", requests[i]));
+        assert_true(may("false", NOTHING, requests[i]));
+    }
+    assert_true(may("true", "//nvpair[@name='standby']", requests[0]));
+    assert_false(may("true", "//nvpair[@name='standby']", requests[1]));
 }
 
-static void daemons_and_queries_wait_for_no_check(void **state)
+static void the_right_to_one_node_reaches_no_other(void **state)
+{
+    static const char *const alpha = "//node_state[@uname='Alpha']";
+    static const char *const wider[] = {
+        UPDATE("attr_name='a' attr_host='beta'"),
+        UPDATE("attr_name='a' attr_is_private='1'"),
+        UPDATE("attr_name='a' attr_set='other'"),
+        "<r task='update-delay' attr_name='load' attr_dampening='1h'/>",
+        "<r task='update' attr_dampening='1h'><op attr_name='a'/></r>",
+        "<r task='update'><op attr_name='a'/><op attr_name='a' attr_host='beta'/></r>",
+        "<r task='peer-remove' attr_host='beta'/>",
+        "<r task='peer-remove' attr_host_id='2'/>",
+    };
+
+    assert_true(may("true", alpha, UPDATE("attr_name='a' attr_is_private='0'")));
+    assert_true(may("true", alpha, "<r task='peer-remove' attr_host='alpha'/>"));
+    for (size_t i = 0; i < G_N_ELEMENTS(wider); i++) {
+        assert_false(may("true", alpha, wider[i]));
+        assert_true(may("true", "/cib/status", wider[i]));
+    }
+    assert_false(may("true", "//group", UPDATE("attr_name='fail-count-db#stop_0' attr_is_private='1'")));
+}
+
+static void a_query_needs_the_right_to_read(void **state)
+{
+    assert_true(may("true", NOTHING, "<r task='query' attr_name='load' attr_host='localhost'/>"));
+    assert_true(may("true", NOTHING, "<r task='query' attr_name='absent'/>"));
+    assert_false(may("true", NOTHING, "<r task='query' attr_name='pin'/>"));
+}
+
+static void daemons_wait_for_no_check(void **state)
 {
     static const char *const requests[] = {CLEAN("attr_user='root'"), UPDATE("attr_user='hacluster'"),
-                                           "<r task='query' attr_user='user'/>", "<r attr_user='user'/>"};
+                                           "<r attr_user='user'/>"};
 
     for (size_t i = 0; i < G_N_ELEMENTS(requests); i++) {
         XML_AUTO xmlNode *request = xml_parse(requests[i], NULL);
@@ -162,8 +206,10 @@ int main(void)
         cmocka_unit_test(who_may_write_a_resource_clears_its_failures),
         cmocka_unit_test(a_cleanup_of_all_needs_the_resources_that_have_failed),
         cmocka_unit_test(who_may_write_a_resource_changes_no_other_attribute),
-        cmocka_unit_test(what_is_not_in_the_cib_needs_no_right),
-        cmocka_unit_test(daemons_and_queries_wait_for_no_check),
+        cmocka_unit_test(what_is_not_in_the_cib_needs_the_right_too),
+        cmocka_unit_test(the_right_to_one_node_reaches_no_other),
+        cmocka_unit_test(a_query_needs_the_right_to_read),
+        cmocka_unit_test(daemons_wait_for_no_check),
     };
 
     cmocka_set_message_output(CM_OUTPUT_TAP);

@@ -340,6 +340,17 @@ def fencing():
     sound("a watchdog timeout without a disk", cluster(WEB, nodes=THREE, options=waits))
 
 
+def permissions():
+    def with_rule(kind, xpath):
+        rule = element("acl_permission", id="p", kind=kind, xpath=xpath)
+        return cluster(WEB, sections=element("acls", element("acl_role", rule, id="look")))
+
+    mistake("invalid-permission:p", with_rule("deny", "//nvpair[@name='a'"), "denies everything", remedy="")
+    mistake("invalid-permission:p", with_rule("read", "//nvpair[start-with(@name, 'a')]"), "grants nothing",
+            remedy="")
+    sound("a permission that matches nothing yet", with_rule("deny", "//nvpair[@name='a']"))
+
+
 def leftovers():
     mistake("maintenance:maintenance-mode", cluster(WEB, options={"maintenance-mode": "true"}), "recovered")
     mistake("bad-value:web", cluster(monitored("web", meta={"target-role": "stoped"}),
@@ -476,6 +487,6 @@ def the_command():
 
 
 for part in (names_and_values, agents_and_operations, constraints, fencing, leftovers, conditions, examples,
-             guarantees, lost_meanings, the_command):
+             guarantees, permissions, lost_meanings, the_command):
     part()
 sys.exit(tap.finish())

@@ -111,12 +111,31 @@ static void other_changes_are_not(void **state)
     expect("<change operation='modify'/><change operation='create'/><change/>", 0, "");
 }
 
+#define STATUS(call)                                                                                         \
+    "<cib><status><node_state id='1' uname='n1'><lrm><lrm_resources><lrm_resource id='web'>"                 \
+    "<lrm_rsc_op id='web_last_0' operation_key='web_start_0' operation='start' rc-code='0' op-status='0' "   \
+    "call-id='" call "'/></lrm_resource></lrm_resources></lrm></node_state></status></cib>"
+
+static void without_a_patch_only_new_results_are_told(void **state)
+{
+    xmlNode *first = xml_parse(STATUS("1"), NULL), *second = xml_parse(STATUS("2"), NULL);
+
+    assert_int_equal(mon_agent_compare(first, first), 0);
+    assert_int_equal(mon_agent_compare(first, second), 1);
+    assert_int_equal(mon_agent_compare(NULL, second), 1);
+    while (wait(NULL) > 0) {
+    }
+    xml_free(first);
+    xml_free(second);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_changed_result_is_told),
         cmocka_unit_test(a_new_history_is_told),
         cmocka_unit_test(other_changes_are_not),
+        cmocka_unit_test(without_a_patch_only_new_results_are_told),
     };
 
     return cmocka_run_group_tests(tests, prepare, clean);

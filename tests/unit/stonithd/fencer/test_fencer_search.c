@@ -215,6 +215,20 @@ static void an_offer_to_a_peer_has_on_in_both_places(void **state)
     assert_string_equal(field(shell.sent, "st_device_support_flags"), "0");
 }
 
+static void a_user_with_acls_gets_no_parameters(void **state)
+{
+    fence_message_t request = {.kind = ST_FIND, .op = "st_query", .action = "off", .caller.id = "c1"};
+
+    assert_true(add_device("power", "fence_plain", "password=sesame"));
+    fencer_on_request(shell.fencer, &request, false);
+    assert_string_equal(field(shell.sent, "password"), "sesame");
+    request.hides_params = true;
+    fencer_on_request(shell.fencer, &request, false);
+    assert_string_equal(field(shell.sent, "id"), "power");
+    assert_string_equal(field(shell.sent, "password"), "-");
+    forget();
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -233,6 +247,7 @@ int main(void)
         TEST(an_empty_list_is_not_kept),
         TEST(a_change_of_the_resources_gives_a_failed_list_another_chance),
         TEST(an_offer_to_a_peer_has_on_in_both_places),
+        TEST(a_user_with_acls_gets_no_parameters),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
