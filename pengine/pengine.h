@@ -154,6 +154,13 @@ struct pe_group_data {
     bool ordered, colocated;
 };
 
+/* The instances that may be promoted on nodes that are away (own/holds.c). */
+struct pe_doubted_roles {
+    const struct pe_doubt *first;   /* NULL: there are none */
+    int count;
+    bool are_too_many;              /* with the promoted instances, they exceed promoted-max */
+};
+
 struct pe_clone_data {
     int max, node_max, promoted_max, promoted_node_max;
     bool ordered;
@@ -162,6 +169,7 @@ struct pe_clone_data {
     bool scores_added;              /* promotion scores merged into placement */
     bool roles_sorted;
     int n_promoted;
+    struct pe_doubted_roles doubted;
     bool sorted_by_number;
     struct pe_notify_pseudo *notify_start, *notify_stop, *notify_promote, *notify_demote;
 };
@@ -244,6 +252,12 @@ struct pe_rsc {
     struct pe_keyset *fixed[TASK_COUNT];    /* keys ID_TASK_0 */
     struct pe_keyset **keys;        /* other keys */
     uint32_t n_keys, cap_keys;
+
+    const struct pe_doubt *waits_for;       /* it gets no other node than its own for that reason; or NULL */
+    pe_node *held_on;               /* where it stays meanwhile, and is not restarted; or NULL */
+    bool keeps_role;                /* of a promoted instance: no switchover takes its role meanwhile */
+    bool defers_restart;            /* it goes on running with an earlier definition meanwhile */
+    bool has_deferred_change;       /* a move, restart or switchover would be due without the wait */
 
     pe_node *assigned;
     int assigned_score;             /* of the chosen entry */
@@ -442,6 +456,7 @@ struct pe_doubt {
     pe_action *answer;              /* the probe or stop that is planned there, or NULL */
     bool waits_for_fencing;         /* fencing is enabled, and the resource requires it */
     pe_node *left_on;               /* the absent machine on which it was left running, or NULL */
+    const char *former_name;        /* under which it may have been left there, or NULL */
 };
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt);      /* nobody can probe there now */
 

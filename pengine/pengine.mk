@@ -22,11 +22,11 @@ pengine_libpengine_a_SOURCES = \
 	pengine/unpack/history_order.c pengine/unpack/failures.c pengine/unpack/constraint_check.c \
 	pengine/unpack/tags.c pengine/unpack/location.c pengine/unpack/colocation.c \
 	pengine/unpack/ordering.c pengine/unpack/tickets.c pengine/unpack/devices.c \
-	pengine/unpack/own_failures.c pengine/unpack/own_remote.c \
+	pengine/unpack/own_failures.c pengine/unpack/own_left.c pengine/unpack/own_remote.c \
 	pengine/assign/assign.h pengine/assign/criteria.c pengine/assign/assign.c \
 	pengine/assign/assign_instances.c pengine/assign/instance_order.c pengine/assign/colocated_scores.c \
 	pengine/assign/colocation_apply.c pengine/assign/promotable.c pengine/assign/discovery.c \
-	pengine/assign/utilization.c pengine/assign/own_placement.c \
+	pengine/assign/utilization.c pengine/assign/own_holds.c pengine/assign/own_placement.c \
 	pengine/actions/actions.h pengine/actions/internal.c pengine/actions/changes.c \
 	pengine/actions/create_actions.c pengine/actions/recurring.c pengine/actions/probes.c \
 	pengine/actions/remote.c pengine/actions/fencing.c pengine/actions/notify.c \
@@ -37,7 +37,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/fence_reasons.h pengine/graph/fence_reasons.c \
 	pengine/graph/dot.c pengine/graph/summary.c \
 	pengine/own/own.h pengine/own/arrivals.c pengine/own/circles.c pengine/own/claims.c \
-	pengine/own/in_flight.c pengine/own/kept_failures.c pengine/own/probe_waits.c \
+	pengine/own/holds.c pengine/own/in_flight.c pengine/own/kept_failures.c pengine/own/probe_waits.c \
 	pengine/own/reconnections.c pengine/own/trials.c pengine/own/unmet.c pengine/own/unprobed.c \
 	pengine/simulate/sim_history.h pengine/simulate/sim_index.h pengine/simulate/simulate.c \
 	pengine/simulate/sim_history.c pengine/simulate/sim_index.c pengine/simulate/inject.c

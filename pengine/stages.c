@@ -220,12 +220,12 @@ void pe_score(pe_sched *s)
     pe_node_health_locations(s);
     pe_unpack_constraints(s);
     pe_node_criteria(s);
-    own_ban_held_machines(s);
 }
 
 void pe_choose(pe_sched *s)
 {
     internal_constraints(s);
+    own_hold_for_claims(s);             /* now the members of groups are colocated */
     pe_check_configuration(s);
     pe_assign_all(s);
 }

@@ -134,7 +134,7 @@ tests_unit_pacemaker_test_daemon_log_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 endif
 
 EXTRA_DIST += pacemaker/common/transition_key.h pacemaker/common/config/claim.h \
-	pacemaker/common/config/left_running.h \
+	pacemaker/common/config/left_running.h pacemaker/common/config/node_records.h \
 	pacemaker/common/config/acl_user.h pacemaker/common/config/cib_clients.h
 EXTRA_DIST += pacemaker/common/config/op_result.h \
 	pacemaker/common/config/connection.h

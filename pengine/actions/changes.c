@@ -153,6 +153,14 @@ static bool entry_changed(pe_sched *s, pe_rsc *r, pe_node *n, const struct histo
                    xml_get(op->xml, "transition-magic"));
         return false;
     }
+    bool needs_restart = d->rc == DIGEST_RESTART ||
+                         (d->rc != DIGEST_MATCH && interval == 0 && pe_op_restart_digest(s, op->xml) == NULL);
+
+    /* A monitor with the new parameters would not find the service, and so have it stopped. */
+    if (r->held_on != NULL && d->rc != DIGEST_MATCH && (needs_restart || r->defers_restart)) {
+        r->defers_restart = r->has_deferred_change = true;
+        return false;
+    }
     switch (d->rc) {
         case DIGEST_MATCH:
             return false;
@@ -214,6 +222,13 @@ static bool agent_changed(pe_sched *s, pe_rsc *r, pe_node *n, xmlNode *lrm_rsc, 
     return changed;
 }
 
+static bool has_same_agent(const pe_rsc *r, const xmlNode *lrm_rsc)
+{
+    return same_text(r->class, xml_get(lrm_rsc, "class")) &&
+           same_text(r->provider, xml_get(lrm_rsc, "provider")) &&
+           same_text(r->type, xml_get(lrm_rsc, "type"));
+}
+
 static void defer(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
 {
     struct pe_private *p = s->priv;
@@ -240,7 +255,9 @@ static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, struct pe_history 
         }
         return;
     }
-    if (agent_changed(s, r, n, lrm_rsc, true)) {
+    if (r->held_on != NULL && !has_same_agent(r, lrm_rsc)) {
+        r->defers_restart = r->has_deferred_change = true;
+    } else if (agent_changed(s, r, n, lrm_rsc, true)) {
         pe_schedule_cleanup(s, r, n, false);
     }
     pe_sort_history(s, history);

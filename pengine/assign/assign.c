@@ -194,7 +194,13 @@ static void follow_primary(pe_sched *s, pe_rsc *r, const pe_colocation *c)
     if (c->primary->provisional) {
         pe_assign(s, c->primary, NULL, true);
     }
+    bool may_wait = s->doubts.n > 0 && c->score >= SCORE_INF && !revocable &&
+                    (own_stays_held(r) || pe_any_available(s, &r->allowed, true));
+
     pe_apply_colocation(s, r, c->primary, c);
+    if (may_wait) {
+        own_wait_with_primary(s, r, c);
+    }
     if (revocable && !pe_any_available(s, &r->allowed, true)) {
         pe_node_table_restore(&saved);
     }
@@ -265,6 +271,7 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
         return NULL;
     }
     r->assigning = true;
+    own_allow_held_node(s, r);
     follow_colocations(s, r);
     if (frozen && s->may_be_split && (pe_waits_for_fencing(s, r) || (s->stonith_enabled && r->is_conn))) {
         own_freeze_out(s, r);
@@ -283,6 +290,8 @@ static pe_node *assign_primitive(pe_sched *s, pe_rsc *r, pe_node *prefer, bool f
         finalise(s, r, pe_current(r, NULL, NULL), true, final);
     } else if (s->stop_all) {
         finalise(s, r, NULL, true, final);
+    } else if (r->provisional && own_stays_held(r)) {
+        finalise(s, r, r->held_on, true, final);
     } else if (r->provisional) {
         finalise(s, r, choose_node(s, r, prefer), false, final);
         if (r->assigned == NULL && final && !r->orphan) {

@@ -64,6 +64,17 @@ bool pe_guest_allows_probe(pe_sched *s, pe_rsc *r, const pe_node *n);
 pe_node *pe_capacity_limits(pe_sched *s, pe_rsc *r);
 void pe_take_utilization(pe_node *n, pe_rsc *r, int sign, pe_sched *s);
 
+/* ---- own_holds.c ---- */
+pe_node *own_node_to_keep(const pe_rsc *r); /* where a primitive runs, and need not be stopped; or NULL */
+void own_allow_held_node(pe_sched *s, pe_rsc *r);
+bool own_stays_held(const pe_rsc *r); /* after its colocations were applied */
+/* After a mandatory colocation was applied to r, which had a node before. */
+void own_wait_with_primary(pe_sched *s, pe_rsc *r, const pe_colocation *c);
+bool own_is_promoted_in_place(const pe_rsc *instance); /* and is assigned to that node */
+bool own_may_keep_role(pe_sched *s, pe_rsc *instance);
+/* Whether it may be promoted beside that many others, and those in doubt. */
+bool own_doubts_leave_place(const pe_rsc *instance, int taken);
+
 /* ---- own_placement.c ---- */
 void own_freeze_out(pe_sched *s, pe_rsc *r);
 bool own_stays_promoted(pe_sched *s, const pe_rsc *r);

@@ -220,6 +220,7 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
         struct pe_note note = {WHY_PRIMARY, instance->priority, .node = n, .colocation = primaries.v[i]};
 
         note.added = pe_apply_colocation(s, instance, primaries.v[i]->primary, primaries.v[i]);
+        instance->keeps_role = instance->keeps_role && note.added > -SCORE_INF;
         if (instance->priority != note.before) {
             note_priority(s, instance, note);
         }
@@ -410,6 +411,28 @@ static bool promote(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     return true;
 }
 
+static bool has_successor(pe_sched *s, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        pe_rsc *other = r->children.v[i];
+
+        if (pe_state(other, true) < ROLE_PROMOTED && other->sort_index >= 0 &&
+            promotion_candidate(s, other) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void keep_role(pe_sched *s, pe_rsc *instance, bool is_first_choice)
+{
+    struct pe_entry *e = pe_entry_add(s, &instance->parent->allowed, pe_where_is(instance, WHERE_NEXT));
+
+    e->count++;
+    instance->has_deferred_change = instance->has_deferred_change || !is_first_choice;
+    next_promoted(instance);
+}
+
 /* An instance that stays promoted takes one place, whether or not it is chosen. */
 void pe_assign_roles(pe_sched *s, pe_rsc *r)
 {
@@ -420,19 +443,31 @@ void pe_assign_roles(pe_sched *s, pe_rsc *r)
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
         set_priority(s, r, r->children.v[i]);
-        reserved += own_stays_promoted(s, r->children.v[i]);
     }
     sort_for_promotion(s, r);
     for (uint32_t i = 0; i < r->children.n; i++) {
         pe_rsc *instance = r->children.v[i];
-        bool stays = own_stays_promoted(s, instance);
-        bool has_place = promoted + (stays ? 0 : reserved) < r->clone->promoted_max || !r->managed;
+
+        /* A wait only prevents a switchover. Without a successor, the instance is judged as usual. */
+        instance->keeps_role = instance->keeps_role && own_may_keep_role(s, instance) && has_successor(s, r);
+        reserved += instance->keeps_role || own_stays_promoted(s, instance);
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        pe_rsc *instance = r->children.v[i];
+        bool stays = instance->keeps_role || own_stays_promoted(s, instance);
+        int taken = promoted + (stays ? 0 : reserved);
+        bool has_place =
+            (taken < r->clone->promoted_max && own_doubts_leave_place(instance, taken)) || !r->managed;
 
         if (s->hooks.promotion_score != NULL) {
             s->hooks.promotion_score(s->hooks.arg, instance, pe_where_is(instance, WHERE_NEXT),
                                      instance->sort_index);
         }
-        if (instance->sort_index >= 0 && has_place && promote(s, r, instance)) {
+        if (instance->keeps_role && has_place) {
+            keep_role(s, instance, i < (uint32_t)r->clone->promoted_max);
+            promoted++;
+            reserved--;
+        } else if (instance->sort_index >= 0 && has_place && promote(s, r, instance)) {
             promoted++;
             reserved -= stays;
         } else {

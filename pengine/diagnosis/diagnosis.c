@@ -546,6 +546,12 @@ const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
                     !has_cause(&q, WHY_UNIT_IN_TRANSITION) && !awaits_administrator(&q);
     f->unwatched = f->state <= DIAGNOSIS_PROMOTED ? unwatched_text(d->s, r) : NULL;
     conclude(&q, f, is, r, NULL);
+    const char *deferral = deferral_text(d, r);
+
+    if (deferral != NULL) {
+        f->deferral = pe_printf(d->s, "%s.", deferral);
+        f->text = pe_printf(d->s, "%s %s", f->text, f->deferral);
+    }
     g_ptr_array_unref(census.nodes);
     g_ptr_array_unref(census.promoted_on);
     g_ptr_array_unref(census.maybe_on);
@@ -603,6 +609,10 @@ static const char *preference_text(diagnosis_t *d, const pe_rsc *leaf, const pe_
 
     if (!leaf->managed) {
         return "it is not managed, so it stays where it is";
+    }
+    if (leaf->held_on != NULL && leaf->held_on == leaf->assigned) {
+        return pe_printf(d->s, "it stays on %s while %s waits for %s", leaf->held_on->name,
+                         name_of(d->s, leaf->waits_for->rsc), leaf->waits_for->node->name);
     }
     if (leaf->assigned == NULL || entry == NULL) {
         return "nothing keeps it from that node in particular";

@@ -82,6 +82,7 @@ struct diagnosis_finding {
     const char *cause_key; /* equal for problems with the same faults at their roots; NULL: there are none */
     const char *reason;    /* the part of the text after "NAME is STATE: "; NULL: there are no causes */
     const char *unwatched; /* a sentence on the parts that run without a recurring monitor, or NULL */
+    const char *deferral;  /* the last sentence of text, if a wait puts off a change of it; or NULL */
     bool may_be_active;    /* it is not active, but it, or resources on that node, may run all the same */
     bool lacks_replicas;   /* of a bundle: the text names those that do not run */
     enum diagnosis_confirmation confirmation;

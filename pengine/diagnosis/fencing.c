@@ -202,9 +202,15 @@ void why_unclean(struct inquiry *q, const pe_node *n)
 
 /* ---- claims ---- */
 
-static void why_left(struct inquiry *q, const pe_rsc *r, const pe_node *machine)
+static void why_left(struct inquiry *q, const pe_rsc *r, const struct pe_doubt *doubt)
 {
-    tell(q, (struct clause){WHY_LEFT_RUNNING, .rsc = r, .node = machine});
+    const pe_node *machine = doubt->left_on;
+    struct clause clause = in_present(q->s, (struct clause){WHY_LEFT_RUNNING, .rsc = r, .node = machine});
+
+    if (doubt->former_name != NULL) {
+        clause.says = pe_printf(q->s, "may be a new name for %s, which %s", doubt->former_name, clause.says);
+    }
+    tell(q, clause);
     offer_outside(q, pe_printf(q->s, "To let the cluster find it, run this on %s", machine->name),
                   "systemctl", "start", machine->type == PE_REMOTE ? "pacemaker_remote" : "pacemaker");
     if (machine->conn != NULL && machine->conn->assigned == NULL) {
@@ -213,8 +219,12 @@ static void why_left(struct inquiry *q, const pe_rsc *r, const pe_node *machine)
     offer_confirmation(q, machine);
 }
 
+/* A resource may wait for its own doubts, or together with one that it is colocated with. */
 void why_claimed(struct inquiry *q, const pe_rsc *r)
 {
+    if (r->waits_for != NULL && !same_name_of(q->s, r->waits_for->rsc, r)) {
+        r = r->waits_for->rsc;
+    }
     for (uint32_t i = 0; i < q->s->doubts.n; i++) {
         const struct pe_doubt *doubt = &q->s->doubts.v[i];
         const pe_node *n = doubt->node;
@@ -224,7 +234,7 @@ void why_claimed(struct inquiry *q, const pe_rsc *r)
             continue;
         }
         if (doubt->left_on != NULL) {
-            why_left(q, r, doubt->left_on);
+            why_left(q, r, doubt);
             continue;
         }
         if (!lost && !n->pending) {
@@ -239,4 +249,38 @@ void why_claimed(struct inquiry *q, const pe_rsc *r)
             tell_if_alive(q, n, ": start Pacemaker there");
         }
     }
+}
+
+/* A part of r that stays as it is only because it has to wait; or NULL. */
+static const pe_rsc *deferring_part(const pe_rsc *r, bool has_change)
+{
+    has_change = has_change || r->has_deferred_change;
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        const pe_rsc *part = deferring_part(r->children.v[i], has_change);
+
+        if (part != NULL) {
+            return part;
+        }
+    }
+    if (r->variant == PE_BUNDLE && r->bundle->child != NULL) {
+        return deferring_part(r->bundle->child, false);
+    }
+    return has_change && r->held_on != NULL && r->assigned == r->held_on ? r : NULL;
+}
+
+const char *deferral_text(diagnosis_t *d, const pe_rsc *r)
+{
+    const pe_rsc *part = deferring_part(r, false);
+    struct inquiry q;
+
+    if (part == NULL) {
+        return NULL;
+    }
+    inquiry_begin(&q, d);
+    why_claimed(&q, part);
+    const char *reason = reason_text(&q, NULL, NULL);
+
+    inquiry_end(&q);
+    return pe_printf(d->s, "%s is not moved, restarted or demoted for now%s%s", name_of(d->s, part),
+                     reason != NULL ? ", because " : "", text_or(reason, ""));
 }

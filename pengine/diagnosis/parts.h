@@ -266,6 +266,8 @@ enum diagnosis_confirmation confirmation_of(const diagnosis_t *d, const pe_node 
 void why_unclean(struct inquiry *q, const pe_node *n);
 /* The claims for r on nodes that nobody can probe. */
 void why_claimed(struct inquiry *q, const pe_rsc *r);
+/* That a change of r is put off by a wait, and why, as a clause; NULL: none is. */
+const char *deferral_text(diagnosis_t *d, const pe_rsc *r);
 
 /* ---- actions.c ---- */
 

@@ -131,8 +131,13 @@ static void why_not_chosen(struct inquiry *q, const pe_rsc *instance, const pe_n
 {
     const pe_rsc *clone = pe_top(instance);
     const struct pe_entry *entry = pe_entry_of(&clone->allowed, n);
+    const struct pe_doubted_roles *doubted = &clone->clone->doubted;
+    bool waits = doubted->first != NULL && instance->sort_index >= 0 &&
+                 clone->clone->n_promoted + doubted->count >= clone->clone->promoted_max;
 
-    if (clone->clone->n_promoted >= clone->clone->promoted_max) {
+    if (waits) {
+        why_claimed(q, doubted->first->rsc);
+    } else if (clone->clone->n_promoted >= clone->clone->promoted_max) {
         tell(q, (struct clause){WHY_ENOUGH_PROMOTED, .rsc = clone,
                                 .value = number_text(q->s, clone->clone->promoted_max)});
     } else if (unmanaged_part(instance) != NULL) {

@@ -1,13 +1,5 @@
 /* Quorate's own conditions for fencing a guest or a remote node (doc/design/own-rules.md). */
 #include "pengine/model/pe.h"
-#include "pacemaker/common/config/left_running.h"
-
-bool own_was_left_on(const pe_rsc *r, const pe_node *n)
-{
-    g_autofree char *name = left_running_name(r->id, NULL);
-
-    return pe_table_get(&n->attrs, name) != NULL;
-}
 
 bool own_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container)
 {
@@ -18,7 +10,7 @@ bool own_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *containe
 /* Whether a probe or a fencing can settle the container's claim on that host. This is asked also before
  * own_fence_for_claims() has chosen whom to fence and whom to spare.
  * Scenario: a_guest_is_not_down_while_its_machine_is_claimed_on_a_host_that_is_spared. */
-bool own_can_settle(pe_sched *s, pe_node *host, const pe_rsc *container)
+static bool can_settle(pe_sched *s, pe_node *host, const pe_rsc *container)
 {
     if (host->pending && !host->unclean) {
         return false;
@@ -48,7 +40,7 @@ bool own_can_fence_guest(pe_sched *s, pe_node *guest)
         can = !own_may_hide(s, s->nodes.v[i], container) || pe_can_fence(s, s->nodes.v[i]);
     }
     for (uint32_t i = 0; can && container->running.n == 0 && i < s->doubts.n; i++) {
-        can = s->doubts.v[i].rsc != container || own_can_settle(s, s->doubts.v[i].node, container);
+        can = s->doubts.v[i].rsc != container || can_settle(s, s->doubts.v[i].node, container);
     }
     /* a_guest_is_not_down_while_its_machine_was_left_running */
     for (uint32_t i = 0; can && i < s->doubts.n; i++) {

@@ -358,10 +358,8 @@ enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
 void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority);
 
 /* ---- own_fencing.c ---- */
-bool own_was_left_on(const pe_rsc *r, const pe_node *n); /* by the record of a node with sbd */
 /* Nobody knows where the container runs, nor can ask that host any more. */
 bool own_may_hide(const pe_sched *s, const pe_node *host, const pe_rsc *container);
-bool own_can_settle(pe_sched *s, pe_node *host, const pe_rsc *container);
 bool own_can_fence_guest(pe_sched *s, pe_node *guest);
 bool own_is_of_another_part(const pe_node *n);
 bool own_may_be_taken_over(const pe_sched *s, const pe_node *n);

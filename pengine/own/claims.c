@@ -14,9 +14,7 @@ static bool is_anonymous(const pe_rsc *r)
     return pe_is_anonymous_clone(pe_top((pe_rsc *)r));
 }
 
-/* The primitive that corresponds to r in instance i of its clone. A resource outside a clone is its own
- * only instance. NULL after the last instance. */
-static pe_rsc *instance_of(pe_sched *s, pe_rsc *r, uint32_t i)
+pe_rsc *own_instance_of(pe_sched *s, pe_rsc *r, uint32_t i)
 {
     pe_rsc *top = pe_top(r);
 
@@ -26,22 +24,11 @@ static pe_rsc *instance_of(pe_sched *s, pe_rsc *r, uint32_t i)
     return i < top->children.n ? pe_find_member(s, top->children.v[i], pe_config_id(s, r)) : NULL;
 }
 
-static pe_rsc *named_resource(pe_sched *s, const char *id)
-{
-    pe_rsc *r = pe_rsc_by_id(s, id);
-
-    if (r == NULL) {
-        r = pe_rsc_by_id(s, pe_printf(s, "%s:0", pe_base_name(s, id)));
-        r = r != NULL && !r->unique ? r : NULL;
-    }
-    return r;
-}
-
 /* The instances of an anonymous clone have one name. The claim is for the instance that runs on n, or else
  * for the one that has a history there (a_claim_is_probed_once_and_for_its_own_instance). */
 static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
 {
-    pe_rsc *r = named_resource(s, id), *instance, *known = NULL;
+    pe_rsc *r = own_named_resource(s, id), *instance, *known = NULL;
 
     if (r != NULL && own_shadows_replica(s, r, n)) {
         r = own_former_clone(s, r)->children.v[0];
@@ -54,7 +41,7 @@ static pe_rsc *claimed_resource(pe_sched *s, const char *id, const pe_node *n)
 
         return replica != NULL ? replica->child : NULL;
     }
-    for (uint32_t i = 0; (instance = instance_of(s, r, i)) != NULL; i++) {
+    for (uint32_t i = 0; (instance = own_instance_of(s, r, i)) != NULL; i++) {
         if (pe_runs_on(instance, n)) {
             return instance;
         }
@@ -133,7 +120,7 @@ static bool is_deleted(const pe_node *n)
 /* A deleted bundle takes its nodes and its resource with it, and nobody erases their histories. */
 static const char *name_without_node(pe_sched *s, const char *claimed)
 {
-    const pe_rsc *r = named_resource(s, claimed);
+    const pe_rsc *r = own_named_resource(s, claimed);
 
     return r != NULL && !r->orphan ? claimed : NULL;
 }
@@ -313,16 +300,16 @@ static void unpack_claim(pe_sched *s, const xmlNode *claim)
 /* ---- what was left running on a node with sbd ---- */
 
 /* The node or guest that such an attribute of the machine is about. NULL: the guest's connection was here,
- * but its virtual machine ran elsewhere. */
+ * but its virtual machine ran elsewhere. A guest that was renamed or deleted since still runs there. */
 static pe_node *place_of_left(pe_sched *s, pe_node *machine, const char *attribute)
 {
-    if (left_running_guest(attribute) == NULL) {
+    const char *name = left_running_guest(attribute);
+    pe_node *guest = name != NULL ? pe_node_by_name(s, name) : NULL;
+
+    if (guest == NULL) {
         return machine;
     }
-    pe_node *guest = pe_node_by_name(s, left_running_guest(attribute));
-
-    return guest != NULL && pe_is_guest(guest) && own_was_left_on(guest->conn->container, machine) ? guest
-                                                                                                   : NULL;
+    return pe_is_guest(guest) && own_was_left_on(s, guest->conn->container, machine) ? guest : NULL;
 }
 
 /* The attribute has the meaning of a claim, and of a second one if the resource was promoted. */
@@ -347,22 +334,73 @@ static void add_left_doubts(pe_sched *s, struct pe_doubt doubt, const char *rsc,
  * 3. So no fencing settles this doubt. The controllers delete the attribute if another device succeeds.
  * When the node is back, the attribute only has the resource probed.
  * Scenarios: what_was_left_running_*. */
-static void unpack_left(pe_sched *s, pe_node *machine, const struct pe_pair *attribute)
+static void doubt_left(pe_sched *s, pe_node *machine, struct pe_doubt doubt, const char *rsc,
+                       const char *role)
 {
-    g_autofree char *rsc = left_running_resource(attribute->name);
-    pe_node *n = place_of_left(s, machine, attribute->name);
-    pe_rsc *r = n != NULL ? claimed_resource(s, rsc, n) : NULL;
+    const pe_rsc *r = doubt.rsc;
     bool is_absent = !pe_clean(machine) || machine->pending;
 
     if (r == NULL || !pe_waits_for_fencing(s, r)) {
         return;
     }
-    bool keeps_its_place = pe_runs_on(r, n) && !r->managed;
+    bool keeps_its_place = pe_runs_on(r, doubt.node) && !r->managed;
 
     if (is_absent && !keeps_its_place) {
-        add_left_doubts(s, (struct pe_doubt){.rsc = r, .node = n, .left_on = machine}, rsc, attribute->value);
-    } else if (!is_absent && n == machine && !pe_known_on(r, n)) {
-        add_left_doubts(s, (struct pe_doubt){.rsc = r, .node = n}, rsc, attribute->value);
+        doubt.left_on = machine;
+        add_left_doubts(s, doubt, rsc, role);
+    } else if (!is_absent && doubt.node == machine && !pe_known_on(r, machine)) {
+        add_left_doubts(s, doubt, rsc, role);
+    }
+}
+
+/* One record of a name that is no longer configured. */
+struct former {
+    pe_node *machine, *place;
+    const struct pe_pair *attribute;
+    const char *name;
+    GHashTable *doubted; /* "RESOURCE PLACE ROLE", for all records of the machine */
+};
+
+static void doubt_renamed(pe_sched *s, const struct pe_rsc_vec *resources, const struct former *former)
+{
+    for (uint32_t i = 0; i < resources->n; i++) {
+        const pe_rsc *r = resources->v[i];
+
+        doubt_renamed(s, &r->children, former);
+        if (r->variant != PE_PRIMITIVE ||
+            !own_may_be_renamed(s, r, former->machine, former->attribute->name)) {
+            continue;
+        }
+        const char *name = is_anonymous(r) ? pe_config_id(s, r) : r->id, *role = former->attribute->value;
+        struct pe_doubt doubt = {.node = former->place, .former_name = former->name};
+
+        if (g_hash_table_add(former->doubted, g_strjoin(" ", name, former->place->name, role, NULL))) {
+            doubt.rsc = claimed_resource(s, name, former->place);
+            doubt_left(s, former->machine, doubt, name, role);
+        }
+    }
+}
+
+static void unpack_left(pe_sched *s, pe_node *machine)
+{
+    g_autoptr(GHashTable) doubted = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    for (uint32_t i = 0; i < machine->attrs.n; i++) {
+        const struct pe_pair *attribute = &machine->attrs.pairs[i];
+        pe_node *n = left_running_is(attribute->name) ? place_of_left(s, machine, attribute->name) : NULL;
+
+        if (n == NULL) {
+            continue;
+        }
+        g_autofree char *rsc = left_running_resource(attribute->name);
+
+        if (own_left_name_is_gone(s, attribute->name)) {
+            doubt_renamed(s, &s->resources,
+                          &(struct former){machine, n, attribute, pe_strdup(s, rsc), doubted});
+        } else {
+            doubt_left(s, machine, (struct pe_doubt){.rsc = claimed_resource(s, rsc, n), .node = n}, rsc,
+                       attribute->value);
+        }
     }
 }
 
@@ -379,39 +417,11 @@ void own_unpack_claims(pe_sched *s)
         }
     }
     for (uint32_t i = 0; i < s->nodes.n; i++) {
-        const struct pe_table *attributes = &s->nodes.v[i]->attrs;
-
-        for (uint32_t k = 0; k < attributes->n; k++) {
-            if (left_running_is(attributes->pairs[k].name)) {
-                unpack_left(s, s->nodes.v[i], &attributes->pairs[k]);
-            }
-        }
+        unpack_left(s, s->nodes.v[i]);
     }
 }
 
 /* ---- probing or fencing ---- */
-
-/* 1. A virtual machine may still run on a node that is away, and will not start elsewhere.
- * 2. If it were assigned all the same, its guest would count as a place for other services.
- * 3. Those would wait for the guest. So the machine is banned.
- * Scenario: nothing_is_placed_in_a_guest_whose_machine_is_held_back. */
-void own_ban_held_machines(pe_sched *s)
-{
-    for (uint32_t i = 0; i < s->doubts.n; i++) {
-        const struct pe_doubt *doubt = &s->doubts.v[i];
-        pe_rsc *machine = doubt->rsc;
-
-        if (!machine->is_container || !machine->managed) {
-            continue;
-        }
-        if (doubt->left_on != NULL && machine->running.n == (pe_runs_on(machine, doubt->node) ? 1 : 0)) {
-            pe_ban(s, machine, NULL, WHY_LEFT_RUNNING);
-        } else if (machine->running.n == 0 && !pe_clean(doubt->node) && doubt->node->maintenance &&
-                   !own_can_settle(s, doubt->node, machine)) {
-            pe_ban(s, machine, NULL, WHY_CLAIM);
-        }
-    }
-}
 
 bool pe_doubt_needs_fencing(const struct pe_doubt *doubt)
 {
@@ -437,7 +447,7 @@ static pe_action *planned_answer(pe_sched *s, const struct pe_doubt *doubt)
 {
     pe_rsc *r;
 
-    for (uint32_t i = 0; (r = instance_of(s, doubt->rsc, i)) != NULL; i++) {
+    for (uint32_t i = 0; (r = own_instance_of(s, doubt->rsc, i)) != NULL; i++) {
         pe_action *stop = pe_newest(pe_actions_of(r, TASK_STOP), doubt->node);
         pe_action *probe = pe_newest(pe_actions_of(r, TASK_MONITOR), doubt->node);
 
@@ -500,8 +510,8 @@ static void probe_before(pe_sched *s, const struct pe_doubt *doubt)
     pe_node *target = pe_node_by_name(s, xml_get(doubt->claim, "node"));
     pe_rsc *r;
 
-    for (uint32_t i = 0; claim_is_for_promotion(doubt->claim) && (r = instance_of(s, doubt->rsc, i)) != NULL;
-         i++) {
+    for (uint32_t i = 0;
+         claim_is_for_promotion(doubt->claim) && (r = own_instance_of(s, doubt->rsc, i)) != NULL; i++) {
         const struct pe_action_vec *promotions = pe_actions_of(r, TASK_PROMOTE);
 
         for (uint32_t k = 0; k < promotions->n; k++) {
@@ -586,15 +596,20 @@ static void block_activation(pe_sched *s, const struct pe_doubt *doubt, pe_rsc *
     }
 }
 
-/* The nodes with an unsettled claim like that one: for the same primitive of a clone, and the same role. */
-static int count_doubted_nodes(pe_sched *s, const struct pe_doubt *like)
+static bool is_unsettled(pe_sched *s, const struct pe_doubt *doubt)
+{
+    return !is_settled(s, doubt);
+}
+
+int own_count_doubted_nodes(pe_sched *s, const struct pe_doubt *like,
+                            bool (*is_open)(pe_sched *, const struct pe_doubt *))
 {
     g_autoptr(GHashTable) nodes = g_hash_table_new(NULL, NULL);
 
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         const struct pe_doubt *doubt = &s->doubts.v[i];
 
-        if (same_text(pe_config_id(s, doubt->rsc), pe_config_id(s, like->rsc)) && !is_settled(s, doubt) &&
+        if (same_text(pe_config_id(s, doubt->rsc), pe_config_id(s, like->rsc)) && is_open(s, doubt) &&
             claim_is_for_promotion(doubt->claim) == claim_is_for_promotion(like->claim)) {
             g_hash_table_add(nodes, doubt->node);
         }
@@ -602,8 +617,7 @@ static int count_doubted_nodes(pe_sched *s, const struct pe_doubt *like)
     return (int)g_hash_table_size(nodes);
 }
 
-/* The history still has r there, but its place is counted as a doubt. */
-static bool runs_where_left(const pe_sched *s, const pe_rsc *r)
+bool own_runs_where_left(const pe_sched *s, const pe_rsc *r)
 {
     for (uint32_t i = 0; i < s->doubts.n; i++) {
         const struct pe_doubt *doubt = &s->doubts.v[i];
@@ -622,7 +636,7 @@ static bool keeps_place(const pe_sched *s, pe_rsc *r, bool promoted)
     const pe_action *end = pe_find_first(r, promoted ? TASK_DEMOTE : TASK_STOP, NULL);
     bool ends = r->next < least && end != NULL && !(end->flags & AF_OPTIONAL) && (end->flags & AF_RUNNABLE);
 
-    return r->running.n > 0 && r->role >= least && !ends && !runs_where_left(s, r);
+    return r->running.n > 0 && r->role >= least && !ends && !own_runs_where_left(s, r);
 }
 
 /* Each doubted instance counts against clone-max or promoted-max. Only what would exceed that limit waits
@@ -631,15 +645,16 @@ static void block_surplus(pe_sched *s, const struct pe_doubt *doubt)
 {
     const struct pe_clone_data *clone = pe_top(doubt->rsc)->clone;
     bool promoted = claim_is_for_promotion(doubt->claim);
-    int places = (promoted ? clone->promoted_max : clone->max) - count_doubted_nodes(s, doubt);
+    int places =
+        (promoted ? clone->promoted_max : clone->max) - own_count_doubted_nodes(s, doubt, is_unsettled);
     pe_rsc *r;
 
-    for (uint32_t i = 0; (r = instance_of(s, doubt->rsc, i)) != NULL; i++) {
+    for (uint32_t i = 0; (r = own_instance_of(s, doubt->rsc, i)) != NULL; i++) {
         places -= keeps_place(s, r, promoted);
     }
     bool is_exceeded = places < 0;
 
-    for (uint32_t i = 0; (r = instance_of(s, doubt->rsc, i)) != NULL; i++) {
+    for (uint32_t i = 0; (r = own_instance_of(s, doubt->rsc, i)) != NULL; i++) {
         bool is_new = r->next >= (promoted ? ROLE_PROMOTED : ROLE_STARTED) && !keeps_place(s, r, promoted);
 
         if (is_exceeded || r->assigned == doubt->node || (is_new && places == 0)) {

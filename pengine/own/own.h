@@ -9,11 +9,21 @@ void own_stop_arrivals(pe_sched *s);
 
 /* ---- claims.c ---- */
 void own_unpack_claims(pe_sched *s);
-void own_ban_held_machines(pe_sched *s);
 void own_fence_for_claims(pe_sched *s);
 void own_probe_for_claims(pe_sched *s);
 void own_block_for_claims(pe_sched *s);
 void own_report_misnamed_claims(pe_sched *s); /* in the graph */
+/* The primitive that corresponds to r in instance i of its clone. A resource outside a clone is its own
+ * only instance. NULL after the last instance. */
+pe_rsc *own_instance_of(pe_sched *s, pe_rsc *r, uint32_t i);
+/* The nodes with an open doubt like that one: for the same primitive of a clone, and the same role. */
+int own_count_doubted_nodes(pe_sched *s, const struct pe_doubt *like,
+                            bool (*is_open)(pe_sched *, const struct pe_doubt *));
+/* The history still has r there, but its place is counted as a doubt. */
+bool own_runs_where_left(const pe_sched *s, const pe_rsc *r);
+
+/* ---- holds.c ---- */
+void own_hold_for_claims(pe_sched *s);
 
 /* ---- trials.c ---- */
 void own_connect_guests(pe_sched *s);

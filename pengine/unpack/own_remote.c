@@ -94,7 +94,7 @@ static bool is_in_left_machine(pe_sched *s, const pe_node *guest)
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         const pe_node *host = s->nodes.v[i];
 
-        if ((!pe_clean(host) || host->pending) && own_was_left_on(machine, host)) {
+        if ((!pe_clean(host) || host->pending) && own_was_left_on(s, machine, host)) {
             return true;
         }
     }

@@ -69,6 +69,13 @@ bool own_awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_his
                          const struct history_entry *failure);
 bool own_has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history);
 
+/* ---- own_left.c ---- */
+pe_rsc *own_named_resource(pe_sched *s, const char *id); /* by a claim or a record; or NULL */
+bool own_left_name_is_gone(pe_sched *s, const char *attribute);
+/* Whether the primitive may be the resource that such an attribute of the machine names. */
+bool own_may_be_renamed(pe_sched *s, const pe_rsc *r, const pe_node *machine, const char *attribute);
+bool own_was_left_on(pe_sched *s, const pe_rsc *r, const pe_node *n); /* under this name or another */
+
 /* ---- own_remote.c ---- */
 bool own_guest_awaits_connection(pe_sched *s, const pe_node *n);
 /* For the connection of such a guest: whether the history of that cluster node allows a trial there. */

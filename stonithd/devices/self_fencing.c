@@ -6,6 +6,7 @@
 
 #include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/left_running.h"
+#include "pacemaker/common/must_hold.h"
 #include "pacemaker/common/score.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/common/xml/xml.h"
@@ -102,6 +103,7 @@ static char *sbd_text(long long sbd)
 /* An attribute that the entry has already keeps its set and its id. */
 static void add_pair(xmlNode *update, const xmlNode *entry, const char *name, const char *value)
 {
+    must_hold(node_attribute_is_record(name), "the tools know every attribute that a daemon writes");
     const xmlNode *old = pair_of(entry, name);
     g_autofree char *set_id =
         old != NULL ? g_strdup(xml_id(old->parent)) : g_strdup_printf("nodes-%s", xml_id(update));
@@ -171,6 +173,16 @@ GPtrArray *left_running_pairs(xmlNode *cib, const char *node)
     return left_on(cib_node_entry(cib, node));
 }
 
+static void list_configured(const xmlNode *parent, GString *ids)
+{
+    xml_foreach(xml, parent, NULL) {
+        if ((xml_is(xml, "primitive") || xml_is(xml, "bundle")) && xml_id(xml) != NULL) {
+            g_string_append_printf(ids, "%s%s", ids->len > 0 ? " " : "", xml_id(xml));
+        }
+        list_configured(xml, ids);
+    }
+}
+
 xmlNode *left_running_new(xmlNode *cib, const char *node, const char *id, GTree *left)
 {
     const xmlNode *entry = cib_node_entry(cib, node);
@@ -179,6 +191,25 @@ xmlNode *left_running_new(xmlNode *cib, const char *node, const char *id, GTree 
     for (GTreeNode *item = g_tree_node_first(left); item != NULL; item = g_tree_node_next(item)) {
         add_pair(update, entry, g_tree_node_key(item), g_tree_node_value(item));
     }
+    g_autoptr(GString) ids = g_string_new(NULL);
+
+    list_configured(cib_section(cib, "resources"), ids);
+    add_pair(update, entry, LEFT_RUNNING_CONFIGURED, ids->str);
+    return update->parent;
+}
+
+xmlNode *left_running_without(xmlNode *cib, const char *node, const char *rsc)
+{
+    const xmlNode *entry = cib_node_entry(cib, node);
+    const char *configured = xml_get(pair_of(entry, LEFT_RUNNING_CONFIGURED), "value");
+
+    if (entry == NULL || left_running_lists(configured, rsc)) {
+        return NULL;
+    }
+    xmlNode *update = new_update(entry, node, NULL);
+    g_autofree char *ids = g_strjoin(" ", rsc, configured, NULL);
+
+    add_pair(update, entry, LEFT_RUNNING_CONFIGURED, ids);
     return update->parent;
 }
 
@@ -351,11 +382,15 @@ static bool is_released(const xmlNode *entry)
     return sbd_of(entry) == SBD_NONE && pair_of(entry, SBD_DISK_ATTRIBUTE) != NULL;
 }
 
+static bool has_fencing(xmlNode *cib, struct iso_now now)
+{
+    return bool_parse(cluster_option_in(cib, now, "fencing-enabled")) != 0;
+}
+
 static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool is_mistake)
 {
     GPtrArray *problems = g_ptr_array_new_with_free_func(g_free);
     long long timeout_ms = watchdog_timeout_of(cib, now);
-    bool has_fencing = bool_parse(cluster_option_in(cib, now, "fencing-enabled")) != 0;
 
     if (timeout_ms == 0) {
         return problems;
@@ -371,7 +406,7 @@ static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool is_m
         }
         if (!is_released(entry)) {
             g_ptr_array_add(problems, self_fencing_problem(node, sbd, timeout_ms));
-        } else if (has_fencing) {
+        } else if (has_fencing(cib, now)) {
             g_ptr_array_add(problems, g_strdup_printf("%s cannot be fenced by watchdog until it is back: its "
                                                       "sbd did not watch the cluster when it was last seen",
                                                       node));
@@ -383,6 +418,40 @@ static GPtrArray *unsuitable_records(xmlNode *cib, struct iso_now now, bool is_m
 GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now)
 {
     return unsuitable_records(cib, now, true);
+}
+
+/* One name of the option: what the nodes of some version read. */
+typedef long long (*timeout_fn)(xmlNode *cib, struct iso_now now);
+
+/* A node of upstream exits as soon as the option asks for an sbd that it lacks, and it keeps no record. So a
+ * missing record is good enough only for a node that has outlasted the option already. */
+static char *objection_by(timeout_fn timeout_of, xmlNode *before, xmlNode *after, const char *node,
+                          bool has_sbd, struct iso_now now)
+{
+    long long old_ms = timeout_of(before, now), new_ms = timeout_of(after, now),
+              sbd = sbd_recorded(after, node);
+
+    if (new_ms == 0 || !self_fencing_covers(after, node, now) || is_released(cib_node_entry(after, node))) {
+        return NULL;
+    }
+    bool was_expected = old_ms != 0 && self_fencing_covers(before, node, now);
+    bool turns_fencing_on = !has_fencing(before, now) && has_fencing(after, now);
+
+    if (sbd == SBD_UNKNOWN && !was_expected && !has_sbd) {
+        return g_strdup_printf("%s has not reported that sbd runs there", node);
+    }
+    bool is_new = !was_expected || sbd_suits(sbd, old_ms) || turns_fencing_on;
+
+    return is_new ? self_fencing_problem(node, sbd, new_ms) : NULL;
+}
+
+char *self_fencing_objection(xmlNode *before, xmlNode *after, const char *node, bool has_sbd,
+                             struct iso_now now)
+{
+    char *objection = objection_by(watchdog_timeout_of, before, after, node, has_sbd, now);
+
+    return objection != NULL ? objection
+                             : objection_by(watchdog_timeout_formerly, before, after, node, has_sbd, now);
 }
 
 /* A virtual machine stands for the services of its guest. NULL: nothing was left on that node. */
@@ -414,7 +483,7 @@ GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now)
 {
     GPtrArray *delays = unsuitable_records(cib, now, false);
 
-    if (bool_parse(cluster_option_in(cib, now, "fencing-enabled")) == 0) {
+    if (!has_fencing(cib, now)) {
         return delays;
     }
     xml_foreach(entry, cib_section(cib, "nodes"), "node") {

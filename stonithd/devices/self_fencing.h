@@ -10,11 +10,9 @@
 #include <stdbool.h>
 #include <glib.h>
 #include <libxml/tree.h>
+#include "pacemaker/common/config/node_records.h"
 #include "pacemaker/common/iso8601.h"
 #include "stonithd/devices/device.h"
-
-#define SBD_ATTRIBUTE "sbd-watchdog-timeout"
-#define SBD_DISK_ATTRIBUTE "sbd-has-disk"
 
 /* What is known of a node's sbd: its watchdog timeout in milliseconds, or one of these. */
 enum {
@@ -46,6 +44,8 @@ xmlNode *sbd_record_new(xmlNode *cib, const char *node, const char *id, long lon
 GPtrArray *left_running_pairs(xmlNode *cib, const char *node);
 /* The modification of the nodes section that adds such attributes. left: name -> value. */
 xmlNode *left_running_new(xmlNode *cib, const char *node, const char *id, GTree *left);
+/* The one that says that a resource is none of those under a new name; NULL: the record says so already. */
+xmlNode *left_running_without(xmlNode *cib, const char *node, const char *rsc);
 
 /* Calls fn for each node of the nodes section that is not a remote node; is it true for one of them? */
 bool any_cluster_node(xmlNode *cib, bool (*fn)(xmlNode *cib, const char *node, void *arg), void *arg);
@@ -75,6 +75,10 @@ char *self_fencing_problem(const char *node, long long sbd, long long timeout_ms
 GPtrArray *self_fencing_problems(xmlNode *cib, struct iso_now now);
 /* ... and for those that are given longer than the timeout, or were left with resources. */
 GPtrArray *self_fencing_delays(xmlNode *cib, struct iso_now now);
+/* Why the change from one CIB to the other would make the node leave the cluster, or be counted on in error,
+ * as a sentence; NULL: it would not. has_sbd: that is known although the node has no record. To g_free(). */
+char *self_fencing_objection(xmlNode *before, xmlNode *after, const char *node, bool has_sbd,
+                             struct iso_now now);
 
 /* ---- the nodes that remain ---- */
 

@@ -164,6 +164,10 @@ static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
     if (where == NULL || running || (f != NULL && f->state > DIAGNOSIS_PROMOTED)) {
         show_finding(a, f, NULL);
     }
+    if (running && f != NULL && f->deferral != NULL && strstr(a->shown->str, f->deferral) == NULL) {
+        out_list_item(r->out, "diagnosis", "%s", f->deferral);
+        g_string_append_printf(a->shown, "%s\n", f->deferral);
+    }
     if (running && f != NULL && f->unwatched != NULL && r->rsc != NULL) {
         out_list_item(r->out, "diagnosis", "%s", f->unwatched);
     }

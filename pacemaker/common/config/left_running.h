@@ -4,6 +4,8 @@
  *   left-running-db         = Promoted     db was promoted on this node
  *   left-running-web#inner  = Started      web ran in the guest node inner, which this node had connected
  *
+ * One more attribute, left-running-#configured, lists the primitives and bundles that existed then.
+ *
  * A fencing action has its target's attributes as XML attributes, but leaves out names with '#' or ':'. */
 #ifndef PCMK_LEFT_RUNNING_H
 #define PCMK_LEFT_RUNNING_H
@@ -12,14 +14,31 @@
 #include <stdbool.h>
 #include <string.h>
 
-#define LEFT_RUNNING_PREFIX "left-running-"
+#include "pacemaker/common/config/node_records.h"
+
+#define LEFT_RUNNING_CONFIGURED LEFT_RUNNING_PREFIX "#configured"
 
 /* The paths of these attributes below a node's entry. */
 #define LEFT_RUNNING_PAIRS "instance_attributes/nvpair[starts-with(@name,'" LEFT_RUNNING_PREFIX "')]"
 
+/* Whether the attribute names a resource. */
 static inline bool left_running_is(const char *attribute)
 {
-    return attribute != NULL && g_str_has_prefix(attribute, LEFT_RUNNING_PREFIX);
+    return attribute != NULL && g_str_has_prefix(attribute, LEFT_RUNNING_PREFIX) &&
+           strcmp(attribute, LEFT_RUNNING_CONFIGURED) != 0;
+}
+
+/* configured: the value of LEFT_RUNNING_CONFIGURED, or NULL. */
+static inline bool left_running_lists(const char *configured, const char *id)
+{
+    size_t length = strlen(id);
+
+    for (const char *at = configured; at != NULL && (at = strstr(at, id)) != NULL && *at != '\0'; at++) {
+        if ((at == configured || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0')) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* guest may be NULL. The caller frees the name. */

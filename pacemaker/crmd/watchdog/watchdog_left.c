@@ -153,10 +153,21 @@ void watchdog_forget_left(struct crmd *c, const char *node, const char *why)
     }
 }
 
+static void rule_out_renaming(struct crmd *c, const char *node, const char *rsc)
+{
+    g_autofree char *id = g_strndup(rsc, rsc_id_length(rsc));
+    xmlNode *update = left_running_without(c->watchdog->cib, node, id);
+
+    if (update != NULL) {
+        watchdog_write(c, node, "cib_modify", update);
+    }
+}
+
 /* A name without an instance number stands for every instance. */
 void watchdog_forget_left_resource(struct crmd *c, const char *node, const char *rsc)
 {
     g_autoptr(GPtrArray) pairs = left_running_pairs(c->watchdog->cib, node);
+    guint deleted = 0;
 
     for (guint i = 0; i < pairs->len; i++) {
         g_autofree char *left = left_running_resource(xml_get(pairs->pdata[i], "name"));
@@ -164,7 +175,13 @@ void watchdog_forget_left_resource(struct crmd *c, const char *node, const char 
 
         if (same_text(left, rsc) || same_text(base, rsc)) {
             watchdog_write(c, node, "cib_delete", xml_copy(pairs->pdata[i]));
+            deleted++;
         }
+    }
+    if (deleted == pairs->len) {
+        delete_record(c, node, "its last resource was released"); /* for LEFT_RUNNING_CONFIGURED */
+    } else if (rsc != NULL) {
+        rule_out_renaming(c, node, rsc);
     }
 }
 

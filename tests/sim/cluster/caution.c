@@ -8,10 +8,10 @@
  * 4. What follows from those: a guest node is fenced by a restart of its container, and what depends on a
  *    delayed start is stopped and not started.
  * 5. A guest node does not count as fenced while its container has an open claim.
- * 6. If that container is held back, other resources are placed without the guest.
- * 6. A DC that keeps claims lets the first promotion wait for a pending member that nobody has met.
+ * 6. A resource that has to wait for a node keeps its place, and the others are placed around it.
+ * 7. A DC that keeps claims lets the first promotion wait for a pending member that nobody has met.
  *
- * Every resource has the same role and the same nodes in both. */
+ * Every resource has the same role and the same nodes in both, apart from a node that it was left on. */
 #include "tests/sim/cluster/caution.h"
 
 #include "pacemaker/common/config/claim.h"
@@ -295,7 +295,9 @@ static void compare_states(const struct comparison *c, const struct pe_rsc_vec *
                            const struct pe_rsc_vec *without)
 {
     for (uint32_t i = 0; i < with->n; i++) {
-        if (i >= without->n || !has_same_state(with->v[i], without->v[i])) {
+        bool may_differ = with->v[i]->running.n == 1 && was_left_running(c->cib, with->v[i]->id, NULL);
+
+        if (i >= without->n || (!may_differ && !has_same_state(with->v[i], without->v[i]))) {
             cluster_fail(c->dc->cluster, c->dc, "claims change the state of %s", with->v[i]->id);
             return;
         }
@@ -303,17 +305,27 @@ static void compare_states(const struct comparison *c, const struct pe_rsc_vec *
     }
 }
 
-static bool holds_a_machine_back(const struct comparison *c)
+static bool holds_something(const struct comparison *c, const struct pe_rsc_vec *resources)
 {
-    for (uint32_t i = 0; i < c->with->nodes.n; i++) {
-        const pe_node *n = c->with->nodes.v[i], *bare = c->without->nodes.v[i];
+    for (uint32_t i = 0; i < resources->n; i++) {
+        const pe_rsc *r = resources->v[i];
+        const struct pe_doubt *doubt = r->variant == PE_CLONE ? r->clone->doubted.first : r->waits_for;
+        bool is_open = doubt != NULL && has_open_claim(c->cib, xml_get(doubt->claim, "rsc"), NULL);
 
-        if (pe_is_guest(n) && n->conn->container->assigned == NULL &&
-            bare->conn->container->assigned != NULL && has_open_claim(c->cib, n->conn->container->id, NULL)) {
+        if (is_open || holds_something(c, &r->children)) {
             return true;
         }
     }
     return false;
+}
+
+/* Whatever the placement, the fencing of a machine needs an open claim. */
+static bool may_be_added_around_holds(const struct comparison *c, const xmlNode *action)
+{
+    const struct host *target = host_find(c->dc->cluster, xml_get(action, "on_node"));
+    bool fences_machine = is(action, "stonith") && target != NULL && !host_is_guest(target);
+
+    return !fences_machine || may_be_added(c, action);
 }
 
 void caution_check(struct host *dc, const struct pe_input *input, const pe_sched *decision)
@@ -332,7 +344,9 @@ void caution_check(struct host *dc, const struct pe_input *input, const pe_sched
         dc, input->cib, decision, without, steps_of(decision->graph), steps_of(without->graph)};
 
     compare_states(&c, &decision->resources, &without->resources);
-    if (!holds_a_machine_back(&c)) {
+    if (holds_something(&c, &decision->resources)) {
+        compare_steps(&c, c.steps_with, c.steps_without, may_be_added_around_holds, "add");
+    } else {
         compare_steps(&c, c.steps_with, c.steps_without, may_be_added, "add");
         compare_steps(&c, c.steps_without, c.steps_with, may_be_missing, "remove");
     }

@@ -344,6 +344,14 @@ static void left_running(struct draft *d, char **words)
               (char *[]){pair, NULL});
 }
 
+static void left_beside(struct draft *d, char **words)
+{
+    g_autofree char *pair = g_strdelimit(g_strdup_printf("left-running-#configured=%s", words[2]), ",", ' ');
+
+    set_pairs(d, element(section(d->config, "nodes"), "node", words[1]), "instance_attributes",
+              (char *[]){pair, NULL});
+}
+
 static xmlNode *history_of(struct draft *d, const char *rsc, const char *node_name)
 {
     xmlNode *xml =
@@ -458,6 +466,7 @@ static void add_fact(struct draft *d, const char *text)
         {"claim", claim},
         {"was_promoted", was_promoted},
         {"left", left_running},
+        {"configured", left_beside},
         {"history", history},
     };
     g_auto(GStrv) words = parts_of(text, " ");
