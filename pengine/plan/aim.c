@@ -216,7 +216,7 @@ const char *blocked_text(diagnosis_t *d, const pe_rsc *r)
 
 static const char *why_active(diagnosis_t *d, const pe_rsc *part)
 {
-    const char *blocked = blocked_text(d, pe_outer(part));
+    const char *blocked = text_or(blocked_text(d, pe_outer(part)), deferral_text(d, pe_outer(part)));
 
     return blocked != NULL ? blocked : finding_of(d, part->managed ? pe_outer(part) : part)->reason;
 }

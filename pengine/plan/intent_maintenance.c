@@ -277,10 +277,27 @@ static void note_others(plan_t *plan, const struct step *last)
     note_resources(plan, xml_first(edited, "resources"));
 }
 
+/* The guard of one scope. */
+static void check_before_end(plan_t *plan, struct scope scope)
+{
+    struct aim aim = aim_of(AIM_MANAGED, scope);
+
+    plan->private->data_at_stake = true;
+    for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
+        const pe_node *n = plan->model->nodes.v[i];
+
+        if (!node_is_present(n) && (scope.node == NULL || scope.node == n)) {
+            refuse_if_away(plan, n, scope);
+        }
+    }
+    note_unprobed(plan, &aim);
+}
+
 static void probe_first(plan_t *plan, const struct aim *aim)
 {
     struct step step = {"probe where the services really run", .request = REQUEST_PROBE,
-                        .resource = aim->resource, .node = aim->node};
+                        .resource = aim->resource, .node = aim->node, .managed = aim->resources};
+    bool is_of_resources = aim->resource != NULL || aim->resources != NULL;
 
     if (plan->input.may_write != NULL &&
         !plan->input.may_write(plan->input.cib, xml_first(plan->input.cib, "status"))) {
@@ -289,7 +306,7 @@ static void probe_first(plan_t *plan, const struct aim *aim)
             "A maintenance ends with probes, and they need the right to write the status section, which "
             "you lack. Ask an administrator to run this command. If nothing was started, stopped or "
             "promoted by hand, you can instead remove the setting with %s.",
-            aim->resource != NULL ? "`crm_resource --meta --delete-parameter`" : "`crm_attribute --delete`");
+            is_of_resources ? "`crm_resource --meta --delete-parameter`" : "`crm_attribute --delete`");
     }
     plan_add_step(plan, step);
 }
@@ -316,15 +333,7 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
         plan_add_step(plan, last);
         return;
     }
-    plan->private->data_at_stake = true;
-    for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
-        const pe_node *n = plan->model->nodes.v[i];
-
-        if (!node_is_present(n) && (scope.node == NULL || scope.node == n)) {
-            refuse_if_away(plan, n, scope);
-        }
-    }
-    note_unprobed(plan, &last.aim);
+    check_before_end(plan, scope);
     if (plan->input.is_live) {
         probe_first(plan, &last.aim);
     }
@@ -332,4 +341,27 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
         connect_first(plan);
     }
     plan_add_step(plan, last);
+}
+
+const char *const *plan_add_probes(plan_t *plan, const char *const *ids)
+{
+    g_autoptr(GPtrArray) services = g_ptr_array_new();
+
+    for (; *ids != NULL; ids++) {
+        const pe_rsc *r = pe_rsc_by_id(plan->model, *ids);
+
+        if (r != NULL) {
+            check_before_end(plan, (struct scope){.rsc = r, .id = plan_keep(plan, *ids)});
+            g_ptr_array_add(services, (gpointer)*ids);
+        }
+    }
+    if (services->len == 0) {
+        return NULL;
+    }
+    const char *const *kept = plan_keep_list(plan, services);
+
+    if (plan->input.is_live) {
+        probe_first(plan, &(struct aim){AIM_MANAGED, .resources = kept});
+    }
+    return kept;
 }

@@ -22,6 +22,7 @@ static const struct {
     [OBSTACLE_NODE_AWAY] = {"node-away", false},
     [OBSTACLE_NOT_PROBED] = {"not-probed", false},
     [OBSTACLE_NOT_CONFIRMABLE] = {"not-confirmable", false},
+    [OBSTACLE_NO_SBD] = {"no-sbd", false},
     [OBSTACLE_STALE_PLAN] = {"stale-plan", false},
     [OBSTACLE_CHANGED_SINCE] = {"changed-since", false},
 };

@@ -81,6 +81,9 @@ struct step {
     void *arg;                                  /* for the edit */
     GDestroyNotify free_arg;                    /* or NULL */
     struct aim aim;
+    /* The services that the edit lets the cluster manage again, or that a REQUEST_PROBE is for in the place
+     * of one resource. It ends with NULL; or is NULL. */
+    const char *const *managed;
     /* Of a temporary step: it runs before the edit of the next step, or alone if the plan is given up. */
     edit_fn take_back;
     /* What others have changed in that <configuration>, and the edit would
@@ -108,6 +111,7 @@ enum obstacle_code {
     OBSTACLE_NODE_AWAY,
     OBSTACLE_NOT_PROBED,
     OBSTACLE_NOT_CONFIRMABLE,
+    OBSTACLE_NO_SBD,
     OBSTACLE_STALE_PLAN,
     OBSTACLE_CHANGED_SINCE,
 };
@@ -169,6 +173,9 @@ void plan_read_name(plan_t *plan, const char *name, struct intent *intent);
 GPtrArray *plan_known_names(const pe_sched *s, bool resources, bool nodes);
 /* A temporary step that keeps those resources stopped. ids ends with NULL, and is copied. */
 void plan_add_hold(plan_t *plan, const char *const *ids, const char *text);
+/* What the end of a maintenance does first, before a step that lets the cluster manage those services. ids
+ * ends with NULL. Returns a copy for that step's field managed. */
+const char *const *plan_add_probes(plan_t *plan, const char *const *ids);
 /* Whether an element of a configuration is what a temporary step of any command has written. */
 bool plan_is_temporary(const xmlNode *element);
 void plan_refuse(plan_t *plan, enum obstacle_code code, const char *resource, const char *node,

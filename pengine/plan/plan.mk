@@ -11,4 +11,5 @@ pengine_libplan_a_SOURCES = pengine/plan/plan.h pengine/plan/forecast.h pengine/
 libplan = pengine/libplan.a $(librehearsal) $(libcibcore) $(libnearestname)
 check_PROGRAMS += tests/unit/pengine/step_probe
 tests_unit_pengine_step_probe_LDADD = $(libplan) $(libpcmkcommon)
-TESTS += tests/unit/tools/test_quorate_maintenance.py tests/unit/tools/test_readme.py
+TESTS += tests/unit/tools/test_quorate_maintenance.py tests/unit/tools/test_readme.py \
+	tests/unit/tools/test_quorate_waits.py

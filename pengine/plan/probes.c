@@ -110,7 +110,17 @@ static GArray *needed_probes(pe_sched *s, const char *resource, const char *node
 
 GArray *plan_probes(pe_sched *s, const struct step *step)
 {
-    return needed_probes(s, step->resource, step->node, true);
+    if (step->managed == NULL) {
+        return needed_probes(s, step->resource, step->node, true);
+    }
+    GArray *probes = g_array_new(FALSE, FALSE, sizeof(struct probe));
+
+    for (const char *const *id = step->managed; *id != NULL; id++) {
+        g_autoptr(GArray) more = needed_probes(s, *id, NULL, true);
+
+        g_array_append_vals(probes, more->data, more->len);
+    }
+    return probes;
 }
 
 /* ---- what is not probed ---- */

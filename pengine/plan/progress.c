@@ -192,8 +192,8 @@ void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now)
 static bool is_concerned(const progress_t *p, const pe_rsc *r)
 {
     const struct step *first = plan_step(p->plan, 0);
-    bool is_each = (first->request == REQUEST_PROBE && first->resource == NULL && first->node == NULL) ||
-                   p->plan->forecast == NULL;
+    bool has_scope = first->resource != NULL || first->node != NULL || first->managed != NULL;
+    bool is_each = (first->request == REQUEST_PROBE && !has_scope) || p->plan->forecast == NULL;
 
     return r != NULL && (is_each || g_hash_table_contains(p->concerned, pe_outer(r)->id));
 }

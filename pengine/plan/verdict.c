@@ -202,6 +202,31 @@ static void judge_aim(plan_t *plan, const struct play *usual)
                            : "");
 }
 
+static void judge_management(plan_t *plan, const struct play *usual, const struct step *step)
+{
+    if (step->aim.kind == AIM_MANAGED && step->changes) {
+        judge_unprobed(plan, usual, &step->aim);
+    }
+    for (guint i = 0; step->edit != NULL && step->managed != NULL && step->managed[i] != NULL; i++) {
+        judge_unprobed(plan, usual, &(struct aim){AIM_MANAGED, .resource = step->managed[i]});
+    }
+}
+
+/* Without this, the forecast would only be silent about a change that has no effect yet. */
+static void note_deferrals(plan_t *plan, const struct play *usual)
+{
+    diagnosis_t *d = usual->end->doubts.n > 0 ? diagnosis_of_decision(usual->end) : NULL;
+
+    for (uint32_t i = 0; d != NULL && i < usual->end->resources.n; i++) {
+        const char *deferral = deferral_text(d, usual->end->resources.v[i]);
+
+        if (deferral != NULL) {
+            plan_note(plan, plan_text(plan, "%s.", deferral));
+        }
+    }
+    diagnosis_free(d);
+}
+
 void judge_play(plan_t *plan, const struct play *usual)
 {
     struct judge j = {plan, NULL};
@@ -213,14 +238,14 @@ void judge_play(plan_t *plan, const struct play *usual)
     }
     if (usual->missed != NULL) {
         judge_aim(plan, usual);
+    } else {
+        note_deferrals(plan, usual);
     }
     if (!plan_changes(plan)) {
         return;
     }
     for (guint i = 0; i < plan->steps->len; i++) {
-        if (plan_step(plan, i)->aim.kind == AIM_MANAGED && plan_step(plan, i)->changes) {
-            judge_unprobed(plan, usual, &plan_step(plan, i)->aim);
-        }
+        judge_management(plan, usual, plan_step(plan, i));
     }
     for (guint i = 0; i < plan->forecast->fencings->len; i++) {
         judge_fencing(&j, &g_array_index(plan->forecast->fencings, struct forecast_fencing, i));

@@ -7,6 +7,7 @@
 #include "tools/configuration/configuration.h"
 
 #include "pacemaker/common/config/cluster_options.h"
+#include "pacemaker/common/config/node_records.h"
 #include "pacemaker/common/printable.h"
 #include "pacemaker/common/text.h"
 #include "pengine/advice/advice.h"
@@ -74,7 +75,7 @@ static bool is_left_alone(const xmlNode *element)
     }
     /* Some agents, such as PAF, keep their promotion scores in permanent node attributes. */
     if (name != NULL && is_node_attributes(element->parent)) {
-        return g_str_has_prefix(name, "master-");
+        return g_str_has_prefix(name, "master-") || node_attribute_is_record(name);
     }
     if (xml_is(element, "cluster_property_set") || is_node_attributes(element)) {
         return is_foreign_set(element);

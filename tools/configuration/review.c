@@ -176,3 +176,33 @@ GArray *review_ended_maintenances(const struct review *before, const struct revi
     add_ended(ended, &before->model->resources, after->model);
     return ended;
 }
+
+/* Primitives are compared by their ids, since the change may give them other parents too. */
+static bool becomes_managed(const pe_rsc *r, const pe_sched *after)
+{
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        if (becomes_managed(r->children.v[i], after)) {
+            return true;
+        }
+    }
+    if (r->variant != PE_PRIMITIVE || r->managed) {
+        return false;
+    }
+    const pe_rsc *later = primitive_named(&after->resources, xml_id(r->xml), false);
+
+    return later != NULL && later->managed;
+}
+
+GPtrArray *review_managed_again(const struct review *before, const struct review *after)
+{
+    GPtrArray *ids = g_ptr_array_new();
+
+    for (uint32_t i = 0; i < before->model->resources.n; i++) {
+        const pe_rsc *r = before->model->resources.v[i];
+
+        if (becomes_managed(r, after->model)) {
+            g_ptr_array_add(ids, (gpointer)r->id);
+        }
+    }
+    return ids;
+}

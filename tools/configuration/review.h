@@ -36,4 +36,8 @@ struct maintenance {
 /* struct maintenance: those that end. The names belong to before. */
 GArray *review_ended_maintenances(const struct review *before, const struct review *after);
 
+/* The ids of the top-level resources with a part that the cluster manages only afterwards. They belong to
+ * before. */
+GPtrArray *review_managed_again(const struct review *before, const struct review *after);
+
 #endif

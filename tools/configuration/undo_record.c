@@ -2,10 +2,27 @@
 #include "config.h"
 #include "tools/configuration/undo.h"
 
+#include "pacemaker/common/config/node_records.h"
 #include "pacemaker/common/text.h"
 #include "tools/configuration/delta.h"
 
 #define RECORD_VERSION 1
+
+/* What the daemons record of a node is not the user's to take back. */
+static void drop_node_records(xmlNode *entries, bool is_in_nodes)
+{
+    for (xmlNode *entry = xml_first(entries, "element"), *next = NULL; entry != NULL; entry = next) {
+        const char *key = text_or(xml_get(entry, "key"), "");
+
+        next = xml_next(entry, "element");
+        if (is_in_nodes && g_str_has_prefix(key, "nvpair ") &&
+            node_attribute_is_record(strchr(key, ' ') + 1)) {
+            xml_free(entry);
+        } else if (is_in_nodes || same_text(key, "nodes")) {
+            drop_node_records(entry, true);
+        }
+    }
+}
 
 xmlNode *undo_record_new(const xmlNode *before, const xmlNode *after, const char *command, long long now)
 {
@@ -31,6 +48,7 @@ xmlNode *undo_record_parse(const char *text, char **error)
         *error = g_strdup("it is damaged");
         return NULL;
     }
+    drop_node_records(xml_first(record, "delta"), false);
     return g_steal_pointer(&record);
 }
 

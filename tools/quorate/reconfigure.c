@@ -4,10 +4,12 @@
 
 #include "cib/document/compare.h"
 #include "cib/schema/schema.h"
+#include "pacemaker/common/config/cluster_options.h"
 #include "pacemaker/common/config/secrets.h"
 #include "pacemaker/common/log.h"
 #include "pacemaker/common/text.h"
 #include "pacemaker/services/agents.h"
+#include "stonithd/devices/self_fencing.h"
 #include "tools/cib/verify_host.h"
 #include "tools/configuration/configuration.h"
 #include "tools/configuration/delta.h"
@@ -91,8 +93,8 @@ static void refuse_missing_agents(plan_t *plan, const review_t *after, const GPt
 }
 
 /* The end of a maintenance has its own guard and its own steps, which probe with the present configuration.
- * So nothing else may change with it. Each end is one of the differences. */
-static void end_maintenances(plan_t *plan, const review_t *before, const review_t *after, guint differences)
+ * So nothing else may change with it. Each end is one of the differences. Returns whether one ends. */
+static bool end_maintenances(plan_t *plan, const review_t *before, const review_t *after, guint differences)
 {
     g_autoptr(GArray) ended = review_ended_maintenances(before, after);
 
@@ -109,6 +111,53 @@ static void end_maintenances(plan_t *plan, const review_t *before, const review_
                     "The maintenance of %s would end together with other changes. End it first with `quorate "
                     "maintenance off`, or apply a file that keeps it.",
                     text_or(resource, text_or(node, "the cluster")));
+    }
+    return ended->len > 0;
+}
+
+/* An unmanaged service may have been moved by hand too. Returns the field managed of the last step. */
+static const char *const *probe_unmanaged(plan_t *plan, const review_t *before, const review_t *after)
+{
+    g_autoptr(GPtrArray) ids = review_managed_again(before, after);
+
+    g_ptr_array_add(ids, NULL);
+    return plan_add_probes(plan, (const char *const *)ids->pdata);
+}
+
+/* have-watchdog speaks for the DC. A guest is fenced without sbd. */
+static char *objection_of(const pe_sched *s, const pe_node *n, const review_t *before, const review_t *after)
+{
+    if ((n->type != PE_MEMBER && !pe_is_remote(n)) || pe_node_by_name(after->model, n->name) == NULL) {
+        return NULL;
+    }
+    return self_fencing_objection(before->cib, after->cib, n->name, n->is_dc && s->have_watchdog, s->now);
+}
+
+/* A node that is asked for an sbd that it lacks leaves the cluster, and beside a node of upstream all of them
+ * do. A CIB without have-watchdog has never been in a cluster, so it has no records. */
+static void refuse_without_sbd(plan_t *plan, const review_t *before, const review_t *after)
+{
+    static const char way_on[] =
+        " A remote node, or a node that runs upstream, may have sbd without reporting it. Then say so with "
+        "`crm_attribute --node NODE --name " SBD_ATTRIBUTE " --update assumed`.";
+    const pe_sched *s = plan->model;
+    bool has_run = plan->input.is_live || cluster_option_in(before->cib, s->now, "have-watchdog") != NULL;
+    bool lacks_record = false;
+    g_autoptr(GString) objections = g_string_new(NULL);
+
+    for (uint32_t i = 0; has_run && i < s->nodes.n; i++) {
+        g_autofree char *objection = objection_of(s, s->nodes.v[i], before, after);
+
+        if (objection != NULL) {
+            g_string_append_printf(objections, " %s.", objection);
+            lacks_record = lacks_record || sbd_recorded(after->cib, s->nodes.v[i]->name) == SBD_UNKNOWN;
+        }
+    }
+    if (objections->len > 0) {
+        plan_refuse(plan, OBSTACLE_NO_SBD, NULL, NULL,
+                    "With watchdog fencing, a node without a suitable sbd stops its services and leaves the "
+                    "cluster.%s Set up sbd first.%s",
+                    objections->str, lacks_record ? way_on : "");
     }
 }
 
@@ -189,10 +238,14 @@ static void add_steps(plan_t *plan, const struct intent *intent)
         refuse_errors(plan, before, after);
     }
     refuse_missing_agents(plan, after, found->advice);
-    end_maintenances(plan, before, after, found->differences->len);
+    refuse_without_sbd(plan, before, after);
+    bool ends_maintenance = end_maintenances(plan, before, after, found->differences->len);
+    const char *const *managed = ends_maintenance ? NULL : probe_unmanaged(plan, before, after);
+
     stop_deleted(plan, present, wanted);
     plan_add_step(plan, (struct step){.text = how->text,
                                       .edit = edit_with_delta,
+                                      .managed = managed,
                                       .conflicts = conflicts_with_delta,
                                       .arg = last_delta(plan, present, wanted),
                                       .free_arg = (GDestroyNotify)xml_free});

@@ -133,6 +133,11 @@ class Subcommands(planned.Planned):
             self.by_name(self.host_of("site")).run("rm", "/run/scored.site")
             self.change("maintenance", "off", *scope)
             self.host_of("site")
+        self.one.sh("quorate export >/root/managed.xml")
+        self.one.run("crm_resource", "-r", "web", "--meta", "-p", "is-managed", "-v", "false")
+        self.by_name(self.host_of("site")).run("rm", "/run/scored.site")
+        self.change("apply", "/root/managed.xml")
+        self.by_name(self.host_of("site")).run("test", "-e", "/run/scored.site")
 
     def stale_plan(self):
         node = self.host_of("site")

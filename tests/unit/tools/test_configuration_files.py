@@ -210,6 +210,80 @@ def nodes_are_applied_only_on_request(site):
     site.refuses(["apply", "--nodes", site.edited('uname="b"', 'uname="c"', options=["--nodes"])], "node c")
 
 
+RECORDS = {"sbd-watchdog-timeout": "5s", "sbd-has-disk": "false", "left-running-mail": "Started"}
+
+
+def record(site, node, name, value):
+    site.tool("crm_attribute", "-N", node, "-n", name, "-v", value)
+
+
+@test
+def what_the_daemons_record_of_a_node_is_left_alone(site):
+    before = site.file(site.run("export", "--nodes"), "before.xml")
+    for name, value in RECORDS.items():
+        record(site, "a", name, value)
+    expect(site.run("export", "--nodes") == before.read_text(), "a record is exported")
+    site.run("plan", "--nodes", before)
+    stale = "".join(element("nvpair", id=name, name=name, value="1") for name in [*RECORDS, "left-running-x"])
+    site.apply(site.edited('name="rack" value="1"/>', 'name="rack" value="2"/>' + stale, options=["--nodes"]),
+               "--nodes")
+    undo = site.records()[0]
+    undo.write_text(changed(undo.read_text(), '<element key="nvpair rack"', (
+        '<element key="nvpair left-running-x"><to id="x" name="left-running-x" value="Started"/></element>'
+        '<element key="nvpair rack"')))
+    site.run("undo", "--yes")
+    found = {pair.get("name"): pair.get("value")
+             for pair in ET.fromstring(site.configuration()).findall("nodes/node[@uname='a']//nvpair")}
+    expect(found == {"master-db": "1001", "rack": "1", **RECORDS}, found)
+
+
+def with_option(site, name, value):
+    return site.edited("</cluster_property_set>",
+                       element("nvpair", id=name, name=name, value=value) + "</cluster_property_set>")
+
+
+@test
+def watchdog_fencing_is_refused_while_a_node_lacks_sbd(site):
+    record(site, "a", "sbd-watchdog-timeout", "5s")
+    for name in ("stonith-watchdog-timeout", "fencing-watchdog-timeout"):
+        site.refuses(["apply", "--force", with_option(site, name, "10s")], "b has not reported", "assumed")
+    site.plan(with_option(site, "stonith-watchdog-timeout", "0"))
+    path = with_option(site, "stonith-watchdog-timeout", "10s")
+    for value, text in (("none", "sbd does not run there"), ("20s", "SBD_WATCHDOG_TIMEOUT (20s)")):
+        record(site, "b", "sbd-watchdog-timeout", value)
+        site.refuses(["apply", "--force", path], text)
+    record(site, "b", "sbd-watchdog-timeout", "assumed")
+    site.apply(path)
+    record(site, "b", "sbd-watchdog-timeout", "none")
+    site.plan(site.edited("10.0.0.1", "10.0.0.2"))
+    site.apply(site.without("stonith-watchdog-timeout"))
+    site.refuses(["undo", "--force"], "sbd does not run there")
+
+
+@test
+def a_node_that_the_watchdog_does_not_cover_needs_no_sbd(site):
+    record(site, "a", "sbd-watchdog-timeout", "5s")
+    device = primitive("watchdog", "stonith:fence_watchdog", {"pcmk_host_list": "a"})
+    site.tool("cibadmin", "--create", "--scope", "resources", "--xml-text", device)
+    site.apply(with_option(site, "stonith-watchdog-timeout", "10s"))
+    site.refuses(["apply", "--force", site.without("watchdog")], "b has not reported")
+
+
+@test
+def a_file_that_manages_a_service_again_has_the_guard_of_a_maintenance(site):
+    plain = site.file(site.run("export"), "plain.xml")
+    defaults = element("rsc_defaults", pairs("meta_attributes", "defaults", {"is-managed": "false"}))
+    for words in (["crm_resource", "-r", "db-clone", "--meta", "-p", "is-managed", "-v", "false"],
+                  ["cibadmin", "--create", "--scope", "configuration", "--xml-text", defaults]):
+        site.tool(*words)
+        site.tool("crm_resource", "-r", "db", "-p", "fake", "-v", "new")
+        changes_too = site.file(changed(site.run("export"), 'name="is-managed" value="false"',
+                                        'name="is-managed" value="true"'))
+        site.refuses(["apply", "--force", changes_too], "The role of db")
+        site.tool("crm_resource", "-r", "db", "-d", "fake")
+        site.apply(plain)
+
+
 # ---- placeholders ----
 
 @test
