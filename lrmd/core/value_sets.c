@@ -285,8 +285,15 @@ static struct value_set *put(struct remembered *rsc, struct value_set *set, enum
 void value_store_note(value_store_t *store, const char *rsc_id, struct value_set *set, enum evidence evidence)
 {
     struct remembered *rsc = find_or_add(store, rsc_id);
+    const struct value_set *kept = put(rsc, set, evidence);
 
-    put(rsc, set, evidence);
+    for (guint i = 0; evidence == SET_PROVEN && i < rsc->sets->len; i++) {
+        struct value_set *other = rsc->sets->pdata[i];
+
+        if (other != kept) {
+            other->evidence = MIN(other->evidence, SET_TRIED);
+        }
+    }
     changed(store, rsc);
 }
 

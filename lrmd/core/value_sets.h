@@ -60,7 +60,7 @@ const struct remembered *value_store_find(const value_store_t *store, const char
 struct value_set *value_store_equal(const value_store_t *store, const char *rsc_id,
                                     const struct value_set *set);
 
-/* Adds the set, or gives its equal that evidence. */
+/* Adds the set, or gives its equal that evidence. Beside a proven set, the others count only as tried. */
 void value_store_note(value_store_t *store, const char *rsc_id, struct value_set *set,
                       enum evidence evidence);
 /* The service runs with that set, and so with no other of its agent. */

@@ -319,6 +319,14 @@ static void a_proven_service_must_be_seen_to_be_gone(void **)
     expect_calls("stop", "b", "1 0 7", "stop a, stop b, monitor a, =0");
 }
 
+/* No stop lies between two starts if the failure of a monitor is ignored. */
+static void only_the_last_start_is_proven(void **)
+{
+    start("a");
+    start("b");
+    expect_calls("stop", "b", "0 5 5", "stop b, stop a, monitor a, =0");
+}
+
 /* ---- time ---- */
 
 static void the_added_calls_share_the_timeout(void **)
@@ -419,6 +427,7 @@ int main(void)
         TEST(a_stop_in_which_no_call_succeeds_fails),
         TEST(a_mistake_that_a_probe_has_accepted_fails_no_stop),
         TEST(a_proven_service_must_be_seen_to_be_gone),
+        TEST(only_the_last_start_is_proven),
         TEST(the_added_calls_share_the_timeout),
         TEST(only_a_service_that_was_seen_fails_a_stop_by_hanging),
         TEST(a_resource_that_nobody_asks_about_is_reported_if_it_runs),
