@@ -8,12 +8,13 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects tar-pax no-dist-gzip dist-xz -Wall
 AC_REQUIRE_AUX_FILE([tap-driver.sh])
 AM_SILENT_RULES([yes])
 
+# A distribution's gcc may be too old, while it has a newer compiler under another name.
+AS_IF([test -z "$CC$host_alias"], [CC=$($SHELL "$srcdir/packaging/find-compiler.sh")])
 AC_PROG_CC
+AS_IF([$SHELL "$srcdir/packaging/find-compiler.sh" "$CC" >/dev/null], [],
+  [AC_MSG_ERROR([GCC 16 or Clang 22, or a later one, is required, but $CC is older.
+Install one (Debian 12 and 13: apt install clang-22), or name it with CC=PROGRAM.])])
 AC_USE_SYSTEM_EXTENSIONS
-AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#if !defined(__clang__) && __GNUC__ < 11
-                                     #error too old
-                                     #endif]])],
-  [], [AC_MSG_ERROR([gcc 11 or later, or clang, is required: choose one with CC=PROGRAM])])
 
 # The installed tools start with the system's python3, unless PYTHON names another interpreter.
 AC_ARG_VAR([PYTHON], [the interpreter for the build and for the installed Python tools @<:@python3@:>@])
@@ -41,22 +42,17 @@ AC_MSG_CHECKING([whether file offsets have 64 bits by default])
 AC_COMPILE_IFELSE([AC_LANG_PROGRAM([[#include <sys/types.h>]], [[_Static_assert(sizeof(off_t) == 8, "");]])],
   [AC_MSG_RESULT([yes])], [AC_MSG_RESULT([no]); CPPFLAGS="$CPPFLAGS -D_FILE_OFFSET_BITS=64"])
 
-dnl QUORATE_TRY_FLAGS(FLAGS, IF-ACCEPTED, IF-NOT). Without -Werror, clang accepts warnings that it does not know.
-AC_DEFUN([QUORATE_TRY_FLAGS],
+dnl QUORATE_NEED_FLAGS(FLAGS)
+AC_DEFUN([QUORATE_NEED_FLAGS],
   [AC_MSG_CHECKING([whether the compiler accepts $1])
    flags_before=$CFLAGS
-   CFLAGS="$CFLAGS -Werror $1"
-   AC_LINK_IFELSE([AC_LANG_SOURCE([[int main(void) { return 0; }]])], [accepted=yes], [accepted=no])
-   CFLAGS=$flags_before
-   AC_MSG_RESULT([$accepted])
-   AS_IF([test $accepted = yes], [$2], [$3])])
-dnl QUORATE_NEED_FLAGS(FLAGS). A warning, which the user's own flags may cause, is no reason to give up.
-AC_DEFUN([QUORATE_NEED_FLAGS],
-  [QUORATE_TRY_FLAGS([-Wno-error $1], [], [AC_MSG_ERROR([a compiler that accepts $1 is required])])])
+   CFLAGS="$CFLAGS $1"
+   AC_LINK_IFELSE([AC_LANG_SOURCE([[int main(void) { return 0; }]])], [AC_MSG_RESULT([yes])],
+     [AC_MSG_RESULT([no])
+      AC_MSG_ERROR([a compiler that accepts $1 is required])])
+   CFLAGS=$flags_before])
 
-QUORATE_NEED_FLAGS([-std=gnu2x -fPIC -fvisibility=hidden])
-QUORATE_TRY_FLAGS([-fmacro-prefix-map=a=b], [have_prefix_map=yes], [have_prefix_map=no])
-AM_CONDITIONAL([HAVE_PREFIX_MAP], [test $have_prefix_map = yes])
+QUORATE_NEED_FLAGS([-std=gnu23 -fPIC -fvisibility=hidden])
 
 # Before 2.34, glibc has no close_range(), and has threads and dlopen() in libraries of their own.
 AC_CHECK_FUNCS([close_range])
@@ -221,12 +217,8 @@ QUORATE_ENABLE_EXTRA([crm-mon-service], [CRM_MON_SERVICE], [install crm_mon.serv
 QUORATE_ENABLE_EXTRA([node-utilization-link], [NODE_UTILIZATION_LINK],
   [install ocf:pacemaker:NodeUtilization, a link to the agent of the provider heartbeat])
 
-WARN_CFLAGS=
-for flag in -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wno-unused-parameter; do
-  QUORATE_TRY_FLAGS([$flag], [WARN_CFLAGS="$WARN_CFLAGS $flag"])
-done
-AS_IF([test "$enable_werror" = yes], [QUORATE_NEED_FLAGS([-Werror])
-                                      WARN_CFLAGS="$WARN_CFLAGS -Werror"])
+WARN_CFLAGS="-Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wformat=2 -Wno-unused-parameter"
+AS_IF([test "$enable_werror" = yes], [WARN_CFLAGS="$WARN_CFLAGS -Werror"])
 AC_SUBST([WARN_CFLAGS])
 AS_IF([test "$enable_sanitizers" = yes],
   [SAN_FLAGS="-fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer"
@@ -295,6 +287,7 @@ AC_MSG_NOTICE([$PACKAGE_STRING will be built with:
   nozzle devices              $(part $have_nozzle $enable_nozzle libnozzle and libltdl)
   quorate-web                 $(part $have_web $enable_web libmicrohttpd 0.9.75)
   C unit tests                $(part $have_cmocka auto cmocka and libxslt)
+  compiler                    $CC
   added for hardening         ${hardening:-nothing}
   sanitizers                  $enable_sanitizers
   warnings as errors          $enable_werror

@@ -9,7 +9,7 @@ test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-u
  debootstrap python3-clang"
 lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
 machine_packages="qemu-system-x86 socat e2fsprogs $package_packages"
-full_packages="clang libclang-rt-dev chromium chromium-driver groff-base man-db $package_packages"
+full_packages="clang-22 libclang-rt-22-dev chromium chromium-driver groff-base man-db $package_packages"
 long_packages="rpm rpmlint dnf zypper createrepo-c"
 port_packages="gcovr qemu-user valgrind"
 
@@ -40,6 +40,11 @@ install_packages() {
         { apt-get -q update &&
             apt-get -q -y --no-install-recommends install $missing; } >>"$build_log" 2>&1 ||
         give_up "could not install:$missing"
+}
+
+# install_compiler: Debian's Clang 22, unless the machine has a compiler that configure accepts
+install_compiler() {
+    "$top/packaging/find-compiler.sh" >/dev/null || install_packages clang-22
 }
 
 # configure_build DIR [CONFIGURE-OPTION...]: create or refresh the build directory. configure runs again when

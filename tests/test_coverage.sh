@@ -3,6 +3,7 @@
 # check: ports ports, 900 s
 set -u
 . "$(dirname "$0")/lib/tap.sh"
+"$top_srcdir/packaging/find-compiler.sh" gcc >/dev/null || skip_all "gcc is not GCC 16"
 said=$(env -u MAKEFLAGS -u LD_LIBRARY_PATH make -s -C "$top_builddir" coverage 2>&1)
 status=$?
 note "$said"

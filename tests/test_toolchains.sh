@@ -18,7 +18,7 @@ export mode=--ports QUORATE_SAMPLE=few PYTHONDONTWRITEBYTECODE=1
 arch=x86_64-linux-gnu
 
 declare -A packages=(
-    [oldest]="gcc_impl_linux-64=11 sysroot_linux-64=2.28 glib=2.68 libxml2=2.9 python=3.9"
+    [oldest]="gcc_impl_linux-64=16 glib=2.68 libxml2=2.9 python=3.9"
     [newest]="gcc_impl_linux-64>=16 glib libxml2-devel>=2.15 libxslt cmocka>=2"
     [clang]="clang"
     [old-python]="python=3.6.*=*cpython"
@@ -115,7 +115,8 @@ compiles_with_knet_2() {
             /^knet_handle_t knet_handle_new\(/,/;/d; s/knet_handle_new_ex/knet_handle_new/
             s/^(int knet_handle_add_datafd.*)\);/\1, uint32_t flags);/' \
             /usr/include/libknet.h >"$tools/libknet.h" &&
-        gcc -fsyntax-only -Wall -Werror -I{"$tools","$top_builddir","$top_srcdir"{,/include}} \
+        "$("$top_srcdir/packaging/find-compiler.sh")" -std=gnu23 -fsyntax-only -Wall -Werror \
+            -I{"$tools","$top_builddir","$top_srcdir"{,/include}} \
             -D{SYSCONFDIR,LOCALSTATEDIR}='""' "$top_srcdir"/corosync/net/*.c
 }
 

@@ -53,9 +53,7 @@ corosync_engine_corosync_SOURCES = \
 	corosync/engine/ring_id.c \
 	corosync/engine/stats.c \
 	corosync/engine/timer.c
-if HAVE_PREFIX_MAP
 corosync/engine/%.o: AM_CFLAGS += -fmacro-prefix-map=$(srcdir)/corosync/engine/=
-endif
 corosync_engine_corosync_LDADD = $(libidentity) $(libengineservices) $(libnet) $(libsynccore) $(SYSTEMD_LIBS) \
 	$(libfacts) $(libwritten)
 

@@ -108,17 +108,11 @@ enum wire_sign { SIGN_ANSWERS = 0, SIGN_ASKS = 1 };
 #define PG_COUNT                6
 #define PG_SIZE                 8
 
-#if __has_attribute(nonstring)
-#define WITHOUT_NUL __attribute__((nonstring))
-#else
-#define WITHOUT_NUL
-#endif
-
 /* Defines the header of a message to one group, 12.2 */
 #define GROUP_HEADER(variable, group) \
     static const struct __attribute__((packed)) { \
         uint16_t count, length; \
-        char name[sizeof(group) - 1] WITHOUT_NUL; \
+        char name[sizeof(group) - 1] __attribute__((nonstring)); \
     } variable = {1, sizeof(group) - 1, group}
 
 #define WIRE_RING_SIZE          12

@@ -9,11 +9,20 @@
 %endif
 %bcond_without nozzle
 
-# SLES 15's gcc and python3 are too old, and it ships newer ones under other names.
-# --define "sles15_gcc NUMBER" chooses the compiler of another service pack.
+# The build needs GCC 16, or with "--with clang" Clang 22. The gcc of Enterprise Linux and SUSE is older.
+%if 0%{?rhel} || 0%{?suse_version}
+%bcond_without clang
+%else
+%bcond_with clang
+%endif
+%if %{with clang}
+# Red Hat's macros then choose flags that Clang knows.
+%global toolchain clang
+%endif
+
+# SLES 15's python3 is too old, and it ships a newer one under another name.
 %if 0%{?suse_version} && 0%{?suse_version} < 1600
 %global sles15 1
-%{!?sles15_gcc:%global sles15_gcc 13}
 %else
 %global sles15 0
 %endif
@@ -82,11 +91,14 @@ Summary:        High-availability cluster: membership, quorum and resource manag
 License:        none-yet
 Source0:        %{name}-%{version}.tar.xz
 
+%if %{with clang}
+BuildRequires:  clang >= 22
+%else
+BuildRequires:  gcc >= 16
+%endif
 %if %{sles15}
-BuildRequires:  gcc%{sles15_gcc}
 BuildRequires:  python311
 %else
-BuildRequires:  gcc >= 11
 BuildRequires:  python3 >= 3.9
 %endif
 BuildRequires:  make
@@ -231,8 +243,11 @@ that ask for a package of that name find Quorate, instead of removing it.
 # libtool would otherwise take lib64 for a private folder, and put it into each program as a run path
 export LT_SYS_LIBRARY_PATH=%{_libdir}:
 %configure \
+%if %{with clang}
+    CC=clang \
+%endif
 %if %{sles15}
-    CC=gcc-%{sles15_gcc} PYTHON=%{_bindir}/python3.11 \
+    PYTHON=%{_bindir}/python3.11 \
     --enable-node-utilization-link \
 %endif
     --with-concurrent-fencing-default=%{concurrent_fencing} \

@@ -4,7 +4,6 @@ false, in the cores' tests of ./check --quick. The others are written to build-c
 import argparse
 import json
 import os
-import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -19,14 +18,11 @@ def output(*command: str, **more) -> str:
     return subprocess.run(command, stdout=subprocess.PIPE, text=True, check=True, **more).stdout.strip()
 
 
-def counting_options(gcc: str) -> list[str]:
-    """Only the cores need that compiler. It gets this system's headers, also if it has brought its own."""
-    if not shutil.which(gcc) or int(output(gcc, "-dumpversion").split(".")[0]) < 14:
-        sys.exit(f"Counting conditions needs gcc 14 or later, which {gcc} is not: name one with --gcc.")
-    headers = f"--sysroot=/ -idirafter /usr/include/{output('gcc', '-print-multiarch')}"
-    return [for_objects(list(FILES), f"CC = {gcc} {headers}"),
-            for_objects(list(FILES), "CFLAGS = -w -O0 -ftest-coverage -fprofile-arcs -fcondition-coverage"),
-            "--eval=%: LIBS += " + output(gcc, "-print-file-name=libgcov.a")]
+def counting_options() -> list[str]:
+    if subprocess.run([tree.source("packaging/find-compiler.sh"), "gcc"], capture_output=True).returncode:
+        sys.exit("Counting conditions needs GCC 16 as gcc.")
+    return [for_objects(list(FILES), "CFLAGS = -w -O0 -ftest-coverage -fprofile-arcs -fcondition-coverage"),
+            "--eval=%: LIBS += -lgcov"]
 
 
 def passes(shop: Workshop, test: str) -> bool:
@@ -37,12 +33,12 @@ def passes(shop: Workshop, test: str) -> bool:
     return done.returncode == 0
 
 
-def count(shop: Workshop, gcov: str, file: str) -> tuple[int, int, list[str]]:
+def count(shop: Workshop, file: str) -> tuple[int, int, list[str]]:
     """The outcomes, those that have decided, and a line for the others. Only lines in which a bug can be
     planted count, which leaves out logging and assertions."""
     deciding = {line for bug in shop.planted(file)[0] for line in range(bug.line, bug.last_line + 1)}
     text = Path(tree.source(file)).read_text().split("\n")
-    report = json.loads(output(gcov, "--conditions", "--json-format", "--stdout", file[:-1] + "o",
+    report = json.loads(output("gcov", "--conditions", "--json-format", "--stdout", file[:-1] + "o",
                                cwd=shop.folder))
     found = [(line["line_number"], decision) for source in report["files"] if source["file"].endswith(file)
              for line in source["lines"] if line["line_number"] in deciding
@@ -57,9 +53,8 @@ def count(shop: Workshop, gcov: str, file: str) -> tuple[int, int, list[str]]:
 def main() -> int:
     parser = argparse.ArgumentParser(prog="coverage.sh --conditions", description=__doc__)
     parser.add_argument("--core", action="append", choices=CORES, help="default: all")
-    parser.add_argument("--gcc", default="gcc", help="a gcc 14 or later, with its gcov beside it")
     args = parser.parse_args()
-    options, gcov = counting_options(args.gcc), "gcov".join(args.gcc.rsplit("gcc", 1))
+    options = counting_options()
     shop = Workshop(tree.source("build-conditions"))
     chosen = {name: CORES[name] for name in args.core or CORES}
     for core in chosen.values():
@@ -71,7 +66,7 @@ def main() -> int:
                                 {test for core in chosen.values() for test in shop.tests_of(core, "")}))
     print(f"{'core':12} outcomes  decided")
     for name, core in chosen.items():
-        outcomes, decided, missing = zip(*(count(shop, gcov, file) for file in core.files))
+        outcomes, decided, missing = zip(*(count(shop, file) for file in core.files))
         (shop.folder / f"{name}.txt").write_text("".join(line for lines in missing for line in lines))
         print(f"{name:12} {sum(outcomes):8} {sum(decided) / sum(outcomes):8.1%}")
     return int(not all(results))

@@ -7,7 +7,7 @@
 #
 # A target names its sources in comment lines "fuzz-sources: ..."; each is compiled once for all targets.
 # Inputs worth keeping are in corpus/TARGET; new ones go to a temporary folder, a crashing input to the
-# current one. Speaks TAP. Without clang every target is skipped.
+# current one. Speaks TAP. Without Clang 22 every target is skipped.
 # check: full, 200 s: --seconds 2
 set -u
 . "$(dirname "$0")/../lib/tap.sh"
@@ -34,8 +34,8 @@ printf '#define _GNU_SOURCE 1\n' > "$work/config.h"
 sed 's/@[a-z_]*@/0/' "$top_srcdir/packaging/config_defaults.h.in" > "$work/config_defaults.h"
 read -ra includes < <(pkg-config --cflags libxml-2.0 glib-2.0 libqb cmocka)
 read -ra libraries < <(pkg-config --libs libxml-2.0 glib-2.0 libqb cmocka)
-clang=(clang -gline-tables-only -O1 "-fsanitize=fuzzer,address,undefined" -fno-sanitize-recover=undefined)
-flags=(-std=gnu2x -D_GNU_SOURCE -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION '-DSYSCONFDIR="/etc"'
+clang=(clang-22 -gline-tables-only -O1 "-fsanitize=fuzzer,address,undefined" -fno-sanitize-recover=undefined)
+flags=(-std=gnu23 -D_GNU_SOURCE -DFUZZING_BUILD_MODE_UNSAFE_FOR_PRODUCTION '-DSYSCONFDIR="/etc"'
     '-DLOCALSTATEDIR="/var"' -I"$work" -I"$top_srcdir" -I"$top_srcdir/include" "${includes[@]}")
 
 # build TARGET
@@ -52,8 +52,8 @@ build() {
 
 plan ${#targets[@]}
 for target in "${targets[@]}"; do
-    if ! command -v clang > /dev/null; then
-        skip "$target" "no clang"
+    if ! command -v clang-22 > /dev/null; then
+        skip "$target" "no clang-22"
         continue
     fi
     mkdir -p "$work/$target"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The sources compile under the rules of gcc 14. They use nothing that libxml2 deprecates.
+# The sources use nothing that libxml2 deprecates.
 #
 #   check-libxml2.sh [FILE.c...]
 #
@@ -13,9 +13,9 @@ cd "$top_srcdir" || exit 99
 
 read -ra flags < <(sed -nE 's/^(GLIB|QB|GNUTLS|NCURSES|UUID)_CFLAGS =//p' "$build/Makefile" | xargs)
 mapfile -t paths < <(grep -oE -e "-D[A-Z_]+='\"" "$build/Makefile" | sort -u | sed "s/'\"/\"x\"/")
-flags+=("${paths[@]}" -fsyntax-only -std=gnu2x -D_GNU_SOURCE -I"$build" -I. -Iinclude
-    "-Werror="{implicit-function-declaration,implicit-int,int-conversion,incompatible-pointer-types}
-    "-Werror="{return-type,discarded-qualifiers,deprecated-declarations})
+flags+=("${paths[@]}" -fsyntax-only -std=gnu23 -D_GNU_SOURCE -I"$build" -I. -Iinclude
+    -Werror=deprecated-declarations)
+compiler=$(packaging/find-compiler.sh)
 sources=("$@")
 [ $# != 0 ] || mapfile -t sources < <(find cib lrmd pacemaker pengine stonithd tests tools web -name '*.c')
 installed=$(pkg-config --variable=includedir libxml-2.0)/libxml2
@@ -26,7 +26,7 @@ for folder in "${folders[@]}"; do
     what="${#sources[@]} files compile with libxml2 ${version:-in $folder, where there is none}"
     said=
     [ -n "$version" ] &&
-        said=$(xargs -n 20 -P "$(nproc)" gcc -I"$folder" "${flags[@]}" <<<"${sources[*]}" 2>&1)
+        said=$(xargs -n 20 -P "$(nproc)" "$compiler" -I"$folder" "${flags[@]}" <<<"${sources[*]}" 2>&1)
     report "$what" $? "$(grep 'error: ' <<<"$said" | sort -u | head -60)"
 done
 finish

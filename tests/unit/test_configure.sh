@@ -133,6 +133,7 @@ check "a distribution's own choice of hardening stays" hardened_by -Wl,-z,relro 
     CFLAGS="-O2 -fno-stack-protector -Wp,-D_FORTIFY_SOURCE=3" LDFLAGS="-no-pie -Wl,-z,lazy"
 mkdir old && printf 'Name: libqb\nDescription: old\nVersion: 1.0\n' >old/libqb.pc
 check "an old library is refused" too_old "error: libqb >= 2.0.5 is required" "PKG_CONFIG_PATH=$work/old"
-check "an old gcc is refused" too_old "gcc 11 or later" "CC=gcc -U__GNUC__ -D__GNUC__=7"
+check "an old gcc is refused" too_old "GCC 16 or Clang 22" "CC=gcc -U__GNUC__ -D__GNUC__=15"
+check "an old clang is refused" too_old "GCC 16 or Clang 22" "CC=gcc -D__clang__ -D__clang_major__=21"
 check "an unusable Python is refused" too_old "false is not Python 3.9" PYTHON=false
 finish

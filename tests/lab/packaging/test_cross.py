@@ -2,7 +2,7 @@
 # check: ports ports, 3000 s
 """Other processors: 32-bit ARM, big-endian s390x and 64-bit ARM (TAP).
 
-Everything is built with Debian's cross compilers; the unit tests, the scheduler's recorded states and some
+Everything is built with Clang 22; the unit tests, the scheduler's recorded states and some
 seeds of the simulators then run under qemu-user. The builds stay in the folder cross of the build tree, so
 that a second run compiles only what has changed."""
 import os

@@ -14,8 +14,9 @@ from lib.hosts.source import BUILD_TIME, Source
 from lib.tap import expect
 
 NAME = "t-clone"
+# A bare host has no GCC 16, so ./demo must install Clang 22.
 # ./check does not compile again what ./demo has compiled, so it would not see the warnings of those files.
-NO_WARNINGS = r"MAKEFLAGS=CC=gcc\ -Werror"
+NO_WARNINGS = r"MAKEFLAGS=CC=clang-22\ -Werror"
 
 
 def in_the_clone(host, *command):

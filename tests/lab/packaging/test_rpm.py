@@ -115,8 +115,10 @@ class Packages:
             expect(nss in parsed("-q", "--requires").split(), macro + ": NSS is not required")
             expect(library in parsed("-q", "--conflicts").split(), macro + ": no conflict with " + library)
             expect("--with-pam-style=" + pam in parsed("-P"), macro + ": the PAM style is not " + pam)
-            chooses = "CC=gcc-13 PYTHON=/usr/bin/python3.11" in parsed("-P")
-            expect(chooses == (macro == "suse_version 1500"), macro + ": the wrong compiler or Python")
+            chooses = "PYTHON=/usr/bin/python3.11" in parsed("-P")
+            expect(chooses == (macro == "suse_version 1500"), macro + ": the wrong Python")
+            compiler = "gcc >= 16" if macro.startswith("fedora") else "clang >= 22"
+            expect(compiler in parsed("-q", "--buildrequires"), macro + ": it does not ask for " + compiler)
 
     def defaults_for_each(self):
         for macros, wanted in DEFAULTS.items():

@@ -1,4 +1,4 @@
-"""Debian's cross compilers and the libraries of other processors, unpacked below the lab's cache.
+"""Debian's linkers and libraries for other processors, unpacked below the lab's cache, for Clang 22.
 
 Nothing is installed on the machine, and no binfmt handler is needed: programs are given to qemu by name."""
 import glob
@@ -26,7 +26,7 @@ def apt(scratch, options, *arguments):
 
 
 def download(architecture, scratch):
-    """The compiler with what this machine lacks for it, and the libraries with all that they need."""
+    """Debian's cross gcc, for its linker and libgcc, and the libraries with all that they need."""
     apt(scratch, [], "install", "--download-only", "gcc-" + ARCHITECTURES[architecture][0])
     os.makedirs(scratch + "/lists/partial")
     with open(scratch + "/sources.list", "w") as f:
@@ -84,4 +84,5 @@ class Sysroot:
 
     def configure_options(self):
         return ["--host=" + self.triplet, "--with-sysroot=" + self.target,
-                "CC=%s-gcc --sysroot=%s" % (self.triplet, self.target)]
+                "CC=clang-22 --target=%s --sysroot=%s --gcc-toolchain=%s/usr"
+                % (self.triplet, self.target, self.tools)]
