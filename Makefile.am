@@ -8,7 +8,7 @@ export LIBRARY_PATH := $(DESTDIR)$(libdir):$(LIBRARY_PATH)
 
 # All sources have the same flags: Automake would compile one again for each target that has flags of its own.
 # -fPIC is for libstonithd, which is linked from the internal libraries, and for PIE, which only programs get.
-AM_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(SAN_FLAGS) $(THREAD_FLAGS) -std=gnu23 -fPIC
+AM_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(SAN_FLAGS) -std=gnu23 -fPIC
 AM_LDFLAGS = $(HARDEN_LDFLAGS) $(if $(filter %.la,$@)$(findstring .so,$@),,$(PIE_LDFLAGS)) $(SAN_FLAGS)
 AM_CPPFLAGS = -I$(top_srcdir) -I$(top_srcdir)/include \
 	$(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS) $(GNUTLS_CFLAGS) \

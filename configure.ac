@@ -54,17 +54,8 @@ AC_DEFUN([QUORATE_NEED_FLAGS],
 
 QUORATE_NEED_FLAGS([-std=gnu23 -fPIC -fvisibility=hidden])
 
-# Before 2.34, glibc has no close_range(), and has threads and dlopen() in libraries of their own.
-AC_CHECK_FUNCS([close_range])
-AC_CHECK_FUNC([pthread_create], [], [QUORATE_NEED_FLAGS([-pthread])
-                                     THREAD_FLAGS=-pthread])
-AC_SUBST([THREAD_FLAGS])
-AC_SEARCH_LIBS([dlopen], [dl], [], [AC_MSG_ERROR([a C library with dlopen() is required])])
-for needed in explicit_bzero getrandom memfd_create reallocarray; do
-  AC_CHECK_FUNC([$needed], [], [AC_MSG_ERROR([the C library is too old: it has no $needed()])])
-done
-AC_CHECK_DECL([SYS_pidfd_open], [],
-  [AC_MSG_ERROR([the headers of glibc 2.31 and Linux 5.3, or later ones, are required])],
+AC_CHECK_FUNC([posix_spawn_file_actions_addclosefrom_np], [], [AC_MSG_ERROR([glibc 2.34 or later is required])])
+AC_CHECK_DECL([SYS_close_range], [], [AC_MSG_ERROR([the headers of Linux 5.9 or later are required])],
   [[#include <sys/syscall.h>]])
 
 # Versions we are interchangeable with; they appear in what clients and peers see.

@@ -26,7 +26,7 @@ cib_libcibstore_a_SOURCES = \
 	cib/schema/schema_to_4_0.c cib/schema/schema_to_4_0.h cib/schema/schema_to_4_0_constraints.c cib/schema/schema_references.c \
 	cib/schema/schema_files.c cib/schema/schema_files.h \
 	cib/document/store.c cib/document/store.h
-libcibstore = cib/libcibstore.a $(libcibcore) $(libpcmkcommon) -lpthread
+libcibstore = cib/libcibstore.a $(libcibcore) $(libpcmkcommon)
 
 # What daemons and tools use to talk to the CIB
 noinst_LIBRARIES += cib/libcibclient.a

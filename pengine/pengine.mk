@@ -124,7 +124,7 @@ tests_unit_pengine_test_saved_inputs_SOURCES = tests/unit/pengine/test_saved_inp
 	pengine/daemon/saved_inputs.c
 tests_unit_pengine_test_saved_inputs_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"."' -DSAVED_INPUTS_WAITING_BYTES=10 \
 	-DSPLICED_INPUT='"$(abs_srcdir)/tests/unit/pengine/spliced-input.bz2"'
-tests_unit_pengine_test_saved_inputs_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
+tests_unit_pengine_test_saved_inputs_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pengine/decisions/test_decisions
 tests_unit_pengine_decisions_test_decisions_SOURCES = tests/unit/pengine/decisions/test_decisions.c \
 	tests/unit/pengine/decisions/scenario.h tests/unit/pengine/decisions/facts.c \

@@ -43,8 +43,7 @@ unit_tests += tests/unit/test_full_disk
 tests_unit_test_full_disk_SOURCES = tests/unit/test_full_disk.c web/certificate.c pengine/daemon/saved_inputs.c \
 	tools/monitor/crm_mon_metrics.c
 tests_unit_test_full_disk_CPPFLAGS = $(AM_CPPFLAGS) -DSAVED_INPUTS_DIR='"disk"'
-tests_unit_test_full_disk_LDADD = $(libincidentrecord) $(libincidents) $(libmetrics) $(GNUTLS_LIBS) $(CMOCKA_LIBS) \
-	-lpthread
+tests_unit_test_full_disk_LDADD = $(libincidentrecord) $(libincidents) $(libmetrics) $(GNUTLS_LIBS) $(CMOCKA_LIBS)
 endif
 endif
 EXTRA_DIST += web/history web/quorate-web.service.in web/quorate-web.conf.in

@@ -68,7 +68,7 @@ liboptionlist = pacemaker/common/liboptionlist.a $(libpcmkcommon)
 noinst_LIBRARIES += pacemaker/common/libtlspolicy.a
 pacemaker_common_libtlspolicy_a_SOURCES = pacemaker/common/tls/tls_policy.c pacemaker/common/tls/tls_policy.h \
 	pacemaker/common/tls/tls_library.c pacemaker/common/tls/tls_library.h
-libtlspolicy = pacemaker/common/libtlspolicy.a -ldl -lpthread
+libtlspolicy = pacemaker/common/libtlspolicy.a
 if HAVE_CMOCKA
 unit_tests += tests/unit/pacemaker/test_tls_policy
 tests_unit_pacemaker_test_tls_policy_LDADD = $(libremotestream) $(GNUTLS_LIBS) $(CMOCKA_LIBS)
@@ -127,7 +127,7 @@ unit_tests += tests/unit/pacemaker/test_ipc tests/unit/pacemaker/test_output tes
 tests_unit_pacemaker_test_mainloop_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_panic
 tests_unit_pacemaker_test_panic_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_ipc_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS) -lpthread
+tests_unit_pacemaker_test_ipc_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 tests_unit_pacemaker_test_output_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pacemaker/test_daemon_log
 tests_unit_pacemaker_test_daemon_log_LDADD = $(libpcmkcommon) $(CMOCKA_LIBS)

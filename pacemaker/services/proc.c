@@ -225,8 +225,6 @@ _Noreturn static void run_child(const proc_spec_t *spec, char *const *env, int i
     _exit(status);
 }
 
-#if defined(__GLIBC__) && __GLIBC_PREREQ(2, 34)
-
 static int spawn_files(posix_spawn_file_actions_t *files, int in, int out, int err)
 {
     int rc = in < 0 ? 0 : posix_spawn_file_actions_adddup2(files, in, STDIN_FILENO);
@@ -285,15 +283,6 @@ static pid_t spawn_child(const proc_spec_t *spec, char *const *env, int in, int 
     posix_spawn_file_actions_destroy(&files);
     return pid;
 }
-
-#else
-
-static pid_t spawn_child(const proc_spec_t *spec, char *const *env, int in, int out, int err)
-{
-    return 0;
-}
-
-#endif
 
 /* ---- starting ---- */
 

@@ -27,16 +27,10 @@
 %global sles15 0
 %endif
 
-# What each system builds into its own Pacemaker, so that a cluster keeps it. SLES 15 changed with SP4.
-%if %{sles15} && 0%{?sle_version} && 0%{?sle_version} < 150400
-%global concurrent_fencing false
-%global sbd_sync false
-%global stickiness 0
-%else
+# What each system builds into its own Pacemaker, so that a cluster keeps it.
 %global concurrent_fencing true
 %global sbd_sync true
 %global stickiness 1
-%endif
 %if %{sles15}
 %global daemon_id 90
 %else

@@ -47,7 +47,7 @@ build() {
         [ -e "${objects[-1]}" ] || printf '%s\n' "$top_srcdir/$source" -o "${objects[-1]}"
     done >"$work/to-compile"
     xargs -r -d '\n' -n 3 -P "$(nproc)" "${clang[@]}" "${flags[@]}" -c <"$work/to-compile" &&
-        "${clang[@]}" "${objects[@]}" -Wl,--as-needed "${libraries[@]}" -lbz2 -ldl -o "$work/$1.bin"
+        "${clang[@]}" "${objects[@]}" -Wl,--as-needed "${libraries[@]}" -lbz2 -o "$work/$1.bin"
 }
 
 plan ${#targets[@]}

@@ -160,11 +160,9 @@ static void foreach_descriptor(int first, int skipped, int (*fn)(int fd))
 
 void process_close_from(int first)
 {
-#ifdef HAVE_CLOSE_RANGE
     if (close_range((unsigned)first, ~0U, 0) == 0) {
         return;
     }
-#endif
     foreach_descriptor(first, -1, close);
 }
 

@@ -31,8 +31,6 @@ DEFAULT_OPTIONS = ("concurrent-fencing-default", "sbd-sync-default", "resource-s
 DEFAULTS = {("rhel 9",): ("true true 1 189 189", False),
             ("rhel 10",): ("true true 1 189 189", False),
             ("fedora 42",): ("true true 1 189 189", False),
-            ("suse_version 1500", "sle_version 150300"): ("false false 0 90 90", True),
-            ("suse_version 1500", "sle_version 150400"): ("true true 1 90 90", True),
             ("suse_version 1500", "sle_version 150700"): ("true true 1 90 90", True),
             ("suse_version 1600",): ("true true 1 189 189", False)}
 STICKINESS = '<nvpair id="build-resource-stickiness" name="resource-stickiness" value="1"/>'

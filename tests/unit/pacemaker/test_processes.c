@@ -254,10 +254,6 @@ static void an_id_that_is_used_again_is_another_process(void **state)
 
 /* ---- descriptors ---- */
 
-#ifndef SYS_close_range
-#define SYS_close_range 436 /* since Linux 5.9 */
-#endif
-
 static void refuse_close_range(int error)
 {
     struct sock_filter code[] = {
