@@ -156,7 +156,7 @@ AC_ARG_ENABLE([sanitizers],
   [AS_HELP_STRING([--enable-sanitizers], [build with the address and undefined behaviour sanitizers])],
   [], [enable_sanitizers=no])
 AC_ARG_ENABLE([hardening],
-  [AS_HELP_STRING([--disable-hardening], [add no flags for the stack protector, _FORTIFY_SOURCE, PIE and RELRO])],
+  [AS_HELP_STRING([--disable-hardening], [add none of the flags that make up GCC's -fhardened])],
   [], [enable_hardening=yes])
 AC_ARG_WITH([daemon-user],
   [AS_HELP_STRING([--with-daemon-user=USER], [user the unprivileged cluster daemons run as @<:@hacluster@:>@])],
@@ -217,6 +217,7 @@ AS_IF([test "$enable_sanitizers" = yes],
 AC_SUBST([SAN_FLAGS])
 
 dnl QUORATE_HARDEN(VARIABLE, FLAGS, PATTERN, CONDITION): adds the flags if a program with a buffer links with them.
+dnl Of a flag that the processor has no use for, Clang only warns: that counts as a refusal.
 dnl It adds nothing if the builder has chosen already: by flags that match the shell pattern, or by a default of
 dnl the compiler, which the preprocessor's condition detects.
 AC_DEFUN([QUORATE_HARDEN],
@@ -235,18 +236,25 @@ AC_DEFUN([QUORATE_HARDEN],
                                               snprintf(text, sizeof(text), "%s", words[count - 1]);
                                               return puts(text);
                                           }]])],
-           [added=yes
-            $1="$$1 $2"])
+           [AS_IF([grep -qF -e "$2" conftest.err], [], [added=yes
+                                                        $1="$$1 $2"])])
          CFLAGS=$flags_before])])
    AC_MSG_RESULT([$added])])
 
+# These are the parts of GCC's -fhardened. The option itself will not do: Clang lacks it, it drops all of its
+# linker's options if the builder gives any of them, and it takes the level of _FORTIFY_SOURCE from the C library
+# that the compiler was built with.
 HARDEN_CFLAGS= HARDEN_LDFLAGS= PIE_LDFLAGS=
+AS_CASE([" $CC $CFLAGS "], [*" -fhardened "*], [enable_hardening=no])
 AS_IF([test "$enable_hardening" = yes],
   [QUORATE_HARDEN([HARDEN_CFLAGS], [-fstack-protector-strong], [*-fstack-protector*|*-fno-stack-protector*],
                   [defined(__SSP_STRONG__) || defined(__SSP_ALL__)])
+   QUORATE_HARDEN([HARDEN_CFLAGS], [-fstack-clash-protection], [*stack-clash-protection*|*-fstack-check*], [0])
+   QUORATE_HARDEN([HARDEN_CFLAGS], [-fcf-protection=full], [*cf-protection*], [defined(__CET__)])
+   QUORATE_HARDEN([HARDEN_CFLAGS], [-ftrivial-auto-var-init=zero], [*-ftrivial-auto-var-init*], [0])
    # The fortified calls need the optimizer, and would bypass the address sanitizer's own checks.
    AS_IF([test "$enable_sanitizers" != yes],
-     [QUORATE_HARDEN([HARDEN_CFLAGS], [-D_FORTIFY_SOURCE=2], [*_FORTIFY_SOURCE*|*-fsanitize=*address*],
+     [QUORATE_HARDEN([HARDEN_CFLAGS], [-D_FORTIFY_SOURCE=3], [*_FORTIFY_SOURCE*|*-fsanitize=*address*],
                      [defined(_FORTIFY_SOURCE) || !defined(__OPTIMIZE__)])])
    QUORATE_HARDEN([PIE_LDFLAGS], [-pie], [*no-pie*|*no-PIE*|*" -static "*], [0])
    QUORATE_HARDEN([HARDEN_LDFLAGS], [-Wl,-z,relro], [*norelro*], [0])

@@ -121,6 +121,8 @@ if [ "$(id -u)" = 0 ] && command -v systemd-sysusers >/dev/null; then
 else
     skip "the ids of user and group" "needs root and systemd-sysusers"
 fi
+check "without a choice, variables begin as zero" \
+    compiled_with cib/document/store.o -ftrivial-auto-var-init=zero
 check "a function of GLib 2.70 does not compile" too_new 'g_spawn_check_wait_status(0, NULL)'
 check "a macro of GLib 2.70 does not compile" too_new '(GOptionEntry[]){G_OPTION_ENTRY_NULL}'
 check "an unknown PAM style is refused" refused "debian, redhat or suse, not 'bsd'" --with-pam-style=bsd
@@ -130,7 +132,8 @@ check "a stickiness that C would misread is refused" \
     refused "from 0 to 1000000, not '010'" --with-resource-stickiness-default=010
 check "the id of root is refused" refused "from 1 to 65533, not '0'" --with-daemon-user-id=0
 check "a distribution's own choice of hardening stays" hardened_by -Wl,-z,relro \
-    CFLAGS="-O2 -fno-stack-protector -Wp,-D_FORTIFY_SOURCE=3" LDFLAGS="-no-pie -Wl,-z,lazy"
+    CFLAGS="-O2 -fno-stack-protector -fno-stack-clash-protection -fcf-protection=none" \
+    CPPFLAGS="-Wp,-D_FORTIFY_SOURCE=2 -ftrivial-auto-var-init=pattern" LDFLAGS="-no-pie -Wl,-z,lazy"
 mkdir old && printf 'Name: libqb\nDescription: old\nVersion: 1.0\n' >old/libqb.pc
 check "an old library is refused" too_old "error: libqb >= 2.0.5 is required" "PKG_CONFIG_PATH=$work/old"
 check "an old gcc is refused" too_old "GCC 16 or Clang 22" "CC=gcc -U__GNUC__ -D__GNUC__=15"
