@@ -21,7 +21,7 @@ struct assembly {
     uint32_t pid;
     size_t length;   /* of the whole message, bytes */
     size_t received; /* bytes so far */
-    uint8_t data[];
+    uint8_t data[] __attribute__((counted_by(length)));
 };
 
 LIST_HEAD(assembly_list, assembly);

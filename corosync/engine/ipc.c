@@ -29,7 +29,7 @@
 struct queued_event {
     struct queued_event *next;
     size_t size;
-    unsigned char bytes[];
+    unsigned char bytes[] __attribute__((counted_by(size)));
 };
 
 struct ipc_conn {

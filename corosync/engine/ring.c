@@ -34,7 +34,7 @@ struct ring_timer {
 struct delayed_frame {
     struct clock_timer clock;
     size_t len;
-    unsigned char bytes[];
+    unsigned char bytes[] __attribute__((counted_by(len)));
 };
 
 static struct {

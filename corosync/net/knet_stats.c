@@ -25,7 +25,7 @@ struct knet_sample {
     unsigned data_mtu;
     struct knet_handle_stats handle;
     size_t count;
-    struct host_sample hosts[];                 /* ascending */
+    struct host_sample hosts[] __attribute__((counted_by(count))); /* ascending */
 };
 
 /* ---- the worker's thread ---- */

@@ -39,7 +39,7 @@ struct vq_client {
 struct unsent {
     STAILQ_ENTRY(unsent) entry;
     size_t size;
-    uint8_t message[];
+    uint8_t message[] __attribute__((counted_by(size)));
 };
 
 static struct vq *vq;

@@ -119,7 +119,7 @@ struct held {
     struct held *next;
     enum totem_guarantee guarantee;
     size_t len;
-    uint8_t data[];
+    uint8_t data[] __attribute__((counted_by(len)));
 };
 
 /* silence.c */

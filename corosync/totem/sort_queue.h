@@ -13,7 +13,7 @@ struct frame {
     struct frame *next;                     /* link in a frame_fifo */
     uint32_t refs;
     uint32_t len;                           /* bytes in data */
-    uint8_t data[];
+    uint8_t data[] __attribute__((counted_by(len)));
 };
 
 /* Both NULL when out of memory. */

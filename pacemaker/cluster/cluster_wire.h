@@ -35,7 +35,7 @@ _Static_assert(sizeof(struct cluster_header) == 592, "layout is fixed by the pro
 
 struct cluster_bytes {
     size_t size;
-    char data[];
+    char data[] __attribute__((counted_by(size)));
 };
 
 /* Build a message. id: number of it in this process. to_id 0 / to_name NULL = anybody. malloc'ed; NULL

@@ -28,7 +28,7 @@ _Static_assert(sizeof(struct ipc_header) == 40, "layout is fixed by the protocol
 
 struct ipc_bytes {
     size_t size;
-    char data[];                /* a struct ipc_header and the payload */
+    char data[] __attribute__((counted_by(size))); /* a struct ipc_header and the payload */
 };
 
 /* Make a message no larger than limit bytes; *out is the caller's to free(). -EMSGSIZE when it cannot be made
