@@ -7,6 +7,7 @@
 
 #include <pthread.h>
 #include <stdbool.h>
+#include <stdckdint.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <sys/uio.h>
@@ -62,7 +63,9 @@ cs_error_t client_dispatch(struct handle_table *table, uint64_t handle, cs_dispa
 /* Whether an event of `size` bytes has room for `count` elements of `each` bytes from offset `at`. */
 static inline bool event_has(size_t size, size_t at, uint64_t count, size_t each)
 {
-    return size >= at && count <= (size - at) / each;
+    size_t end;
+
+    return !ckd_mul(&end, count, each) && !ckd_add(&end, end, at) && end <= size;
 }
 
 #endif

@@ -4,6 +4,7 @@
  */
 #include "corosync/client/libcpg.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -94,13 +95,12 @@ static cs_error_t mcast_fragments(struct cpg_client *cpg, cpg_guarantee_t guaran
 cs_error_t cpg_mcast_joined(cpg_handle_t handle, cpg_guarantee_t guarantee, const struct iovec *iovec,
                             unsigned int iov_len)
 {
-    size_t length = 0;
+    uint32_t length = 0;
 
     for (unsigned int i = 0; i < iov_len; i++) {
-        if (iovec[i].iov_len > UINT32_MAX - length) {
+        if (ckd_add(&length, length, iovec[i].iov_len)) {
             return CS_ERR_TOO_BIG;
         }
-        length += iovec[i].iov_len;
     }
     if (length <= PROTO_CPG_ATOMIC_MAX && iov_len > MCAST_IOV_MAX) {
         return CS_ERR_INVALID_PARAM;

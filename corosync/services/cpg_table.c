@@ -1,6 +1,7 @@
 /*
  * The table of groups and processes, and the events about its changes.
  */
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,8 +14,8 @@ bool cpg_array_grow(void *array, size_t *size, size_t used, size_t element)
     if (used < *size) {
         return true;
     }
-    size_t more = *size == 0 ? 8 : *size * 2;
-    void *grown = realloc(*pointer, more * element);
+    size_t more = *size == 0 ? 8 : *size * 2, bytes;
+    void *grown = ckd_mul(&bytes, more, element) ? nullptr : realloc(*pointer, bytes);
 
     if (grown == NULL) {
         return false;

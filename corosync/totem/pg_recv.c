@@ -4,6 +4,7 @@
  */
 #include "internal.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #define ASSEMBLY_MAX    (TOTEM_MAX_MESSAGE + 65536u)    /* bytes of one message with its group header */
@@ -87,10 +88,10 @@ void pg_recv_free(struct totem *t)
 
 bool assembly_append(struct assembly *a, const uint8_t *data, uint32_t len)
 {
-    uint32_t need = a->len + len, capacity = a->capacity == 0 ? 4096 : a->capacity;
+    uint32_t need, capacity = a->capacity == 0 ? 4096 : a->capacity;
     uint8_t *grown;
 
-    if (need > ASSEMBLY_MAX) {
+    if (ckd_add(&need, a->len, len) || need > ASSEMBLY_MAX) {
         return false;
     }
     while (capacity < need) {

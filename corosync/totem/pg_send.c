@@ -5,6 +5,7 @@
 #include "internal.h"
 
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #define PIECE_MIN       64u         /* bytes; a shorter beginning of a message is not worth a fragment */
@@ -267,8 +268,7 @@ static ssize_t add_group(enum totem_group group, struct iovec *parts, const stru
     }
     for (unsigned i = 0; i < n_iov; i++) {
         parts[i + 1] = iov[i];
-        total += iov[i].iov_len;
-        if (iov[i].iov_len > TOTEM_MAX_MESSAGE || total > TOTEM_MAX_MESSAGE) {
+        if (ckd_add(&total, total, iov[i].iov_len) || total > TOTEM_MAX_MESSAGE) {
             return -EMSGSIZE;
         }
     }

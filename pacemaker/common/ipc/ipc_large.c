@@ -3,6 +3,7 @@
 
 #include "pacemaker/common/ipc/ipc_large.h"
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include "pacemaker/common/xml/xml.h"
@@ -103,8 +104,9 @@ void ipc_texts_clear(struct ipc_texts *texts)
 uint32_t ipc_texts_hold(struct ipc_texts *texts, char *text, size_t size)
 {
     struct held_text *held;
+    size_t total;
 
-    if (size > IPC_TEXT_MAX || texts->held_size + size > IPC_TEXT_MAX) {
+    if (ckd_add(&total, texts->held_size, size) || total > IPC_TEXT_MAX) {
         free(text);
         return 0;
     }
@@ -113,7 +115,7 @@ uint32_t ipc_texts_hold(struct ipc_texts *texts, char *text, size_t size)
     held->number = texts->last;
     held->text = text;
     held->size = size;
-    texts->held_size += size;
+    texts->held_size = total;
     g_queue_push_tail(&texts->held, held);
     return held->number;
 }
@@ -144,6 +146,8 @@ struct ipc_bytes *ipc_texts_answer(struct ipc_texts *texts, int32_t id, uint32_t
 
 int ipc_texts_receive(struct ipc_texts *texts, struct ipc_part part, const char *data, size_t size)
 {
+    size_t total;
+
     if (texts->received == NULL) {
         texts->received = g_byte_array_new();
     }
@@ -153,7 +157,7 @@ int ipc_texts_receive(struct ipc_texts *texts, struct ipc_part part, const char 
     if (part.text != 0 || part.at != texts->received->len) {
         return -EBADMSG;
     }
-    if (texts->received->len + size > IPC_TEXT_MAX) {
+    if (ckd_add(&total, texts->received->len, size) || total > IPC_TEXT_MAX) {
         g_clear_pointer(&texts->received, g_byte_array_unref);
         return -EMSGSIZE;
     }

@@ -4,6 +4,7 @@
 #include "pacemaker/common/ipc/ipc_parts.h"
 #include <errno.h>
 #include <glib.h>
+#include <stdckdint.h>
 #include <string.h>
 #include "pacemaker/common/xml/xml.h"
 
@@ -30,6 +31,7 @@ static int append(struct ipc_assembly *assembly, const struct ipc_parts_header *
                   size_t size, size_t limit)
 {
     bool sizes_agree = (size_t)header->size == HEADER_SIZE + size && header->text_size == size && size > 0;
+    size_t total;
 
     if (header->version > IPC_PROTOCOL_VERSION) {
         return -EPROTO;
@@ -38,10 +40,10 @@ static int append(struct ipc_assembly *assembly, const struct ipc_parts_header *
         header->part != assembly->parts) {
         return -EBADMSG;
     }
-    if (assembly->length + size > limit) {
+    if (ckd_add(&total, assembly->length, size) || total > limit) {
         return -EMSGSIZE;
     }
-    char *text = g_try_realloc(assembly->text, assembly->length + size);
+    char *text = g_try_realloc(assembly->text, total);
 
     if (text == NULL) {
         return -ENOMEM;
