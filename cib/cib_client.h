@@ -115,6 +115,7 @@ void cib_set_user(cib_t *cib, const char *user);
  * timeout in seconds, 0 = CIB_DEFAULT_TIMEOUT. *output (may be NULL) receives the reply's data or NULL, on
  * errors too. -ETIME no reply in time, -ENOTCONN, -ENOMSG. Do not use in a main loop callback of a daemon
  * that the CIB daemon may wait for. */
+[[nodiscard]]
 int cib_call(cib_t *cib, const char *op, const char *host, const char *section, const xmlNode *data,
              uint32_t options, unsigned timeout, xmlNode **output);
 
@@ -136,10 +137,10 @@ void cib_read_once(cib_t *cib);
 
 /* Frequent calls; blocking. */
 int cib_query(cib_t *cib, const char *section, uint32_t options, xmlNode **output);
-int cib_modify(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
-int cib_create(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
-int cib_replace(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
-int cib_delete(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
+[[nodiscard]] int cib_modify(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
+[[nodiscard]] int cib_create(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
+[[nodiscard]] int cib_replace(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
+[[nodiscard]] int cib_delete(cib_t *cib, const char *section, const xmlNode *data, uint32_t options);
 
 /* ---- notifications ---- */
 

@@ -24,16 +24,16 @@ int store_read(const char *file, xmlNode **cib);
 /* Write cib as dir/cib.xml, keeping the present version as a backup if that is possible, or as cib.auto.* if
  * it cannot be read. 0; -PCMK_ERR_CIB_MODIFIED: the present file was changed by somebody else, nothing was
  * written; -PCMK_ERR_CIB_SAVE. */
-int store_write(const char *dir, const xmlNode *cib);
+[[nodiscard]] int store_write(const char *dir, const xmlNode *cib);
 
 /* The same, with its stamp in a comment after the document, unless that is NULL. */
-int store_write_stamped(const char *dir, const xmlNode *cib, const char *stamp);
+[[nodiscard]] int store_write_stamped(const char *dir, const xmlNode *cib, const char *stamp);
 /* The stamp of dir/cib.xml, for g_free(); NULL when it has none, or the document was edited since. */
 char *store_stamp(const char *dir);
 
 /* Keep a configuration that another one replaces as dir/cib.replaced.N.xml; *path, for g_free(), names the
  * file. 0 or negative errno. */
-int store_keep_replaced(const char *dir, const xmlNode *cib, char **path);
+[[nodiscard]] int store_keep_replaced(const char *dir, const xmlNode *cib, char **path);
 
 /* What to start with: the file, or after damage (which is set aside as cib.auto.*) the newest good backup;
  * *cib is NULL when there is none. 0, or -EACCES when this process may not read the file or the

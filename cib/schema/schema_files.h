@@ -16,6 +16,6 @@ xmlNode *schema_files_after(const char *name, const char *in_use);
 
 /* Makes the files of such an answer the only schemas in schema_remote_directory(). Returns their number; or
  * a negative errno, which it has logged. An answer that is refused changes nothing. */
-int schema_files_store(const xmlNode *schemas);
+[[nodiscard]] int schema_files_store(const xmlNode *schemas);
 
 #endif

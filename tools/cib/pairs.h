@@ -33,7 +33,7 @@ const xmlNode *pair_outranking(const xmlNode *owner, const char *tag, const char
                                const char *first_id);
 
 /* Each is one change, which meets this pair and no other. section: the pair's. */
-int pair_delete(cib_t *cib, const char *section, const xmlNode *pair, uint32_t options);
-int pair_replace(cib_t *cib, const xmlNode *pair, const xmlNode *replacement, uint32_t options);
+[[nodiscard]] int pair_delete(cib_t *cib, const char *section, const xmlNode *pair, uint32_t options);
+[[nodiscard]] int pair_replace(cib_t *cib, const xmlNode *pair, const xmlNode *replacement, uint32_t options);
 
 #endif

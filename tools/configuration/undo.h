@@ -26,7 +26,7 @@ xmlNode *undo_record_revert(const xmlNode *record, const xmlNode *present, char 
 
 /* Notes in it which CIB is meant, and replaces this user's record. If that fails, the earlier
  * record is gone too. */
-bool undo_save(xmlNode *record, char **error);
+[[nodiscard]] bool undo_save(xmlNode *record, char **error);
 
 /* This user's record. NULL without *error: there is none. One that cannot be removed is an error. */
 xmlNode *undo_load(char **error);

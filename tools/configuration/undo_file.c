@@ -130,6 +130,6 @@ void undo_forget(void)
 
     /* An empty record is refused, also when its folder has become writable again. */
     if (g_unlink(path) != 0 && is_own(path)) {
-        file_overwrite(path, "", 0);
+        (void)file_overwrite(path, "", 0);
     }
 }

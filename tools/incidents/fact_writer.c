@@ -186,7 +186,7 @@ static gpointer run(gpointer writer)
 {
     fact_writer_t *w = writer;
 
-    record_set_unwritten(w->record, w->unwritten); /* while there is room for the mark */
+    (void)record_set_unwritten(w->record, w->unwritten); /* while there is room for the mark */
     do {
         write_lines(w);
     } while (serve(w));

@@ -31,11 +31,11 @@ void record_free(record_t *r);
 /* An event_fn. What cannot be written becomes part of a gap. */
 void record_add(void *record, const xmlNode *event);
 /* Lines of node_fact_line(). Returns when they are on the disk, or with false. */
-bool record_add_facts(record_t *r, const char *lines);
+[[nodiscard]] bool record_add_facts(record_t *r, const char *lines);
 /* When facts last could not be written; 0: the record says so already, or none is missing. Once it has been
  * set, setting it needs no room on the disk. */
 long long record_unwritten(const char *folder);
-bool record_set_unwritten(record_t *r, long long at);
+[[nodiscard]] bool record_set_unwritten(record_t *r, long long at);
 /* Until when the record is complete; 0: there is none. */
 long long record_complete_until(const char *folder);
 /* Nothing has been observed since the last tick. */

@@ -21,7 +21,7 @@ typedef struct metrics metrics_t;
 metrics_t *metrics_new(void);
 void metrics_free(metrics_t *m);                       /* NULL allowed */
 /* 0, or a negative errno of a write that failed. */
-int metrics_write(const metrics_t *m, FILE *to);
+[[nodiscard]] int metrics_write(const metrics_t *m, FILE *to);
 
 /* ---- collectors ---- */
 

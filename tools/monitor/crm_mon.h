@@ -73,7 +73,7 @@ void mon_print_simple(output_t *out, const struct mon_data *data);
 
 /* Everything as metrics for Prometheus, to standard output (path NULL or "-") or a file, which is replaced in
  * one step. Says what went wrong. */
-crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path);
+[[nodiscard]] crm_exit_t mon_write_metrics(const struct mon_data *data, const char *path);
 
 /* The screen: redraw text, wait for a key. */
 void mon_screen_open(void);

@@ -43,7 +43,7 @@ bool cluster_has_changed(cib_t *cib, const xmlNode *known);
 
 /* Writes the configuration if the present one is still that of the snapshot. -EAGAIN: it is not.
  * -EINPROGRESS: the change is in effect, but not known to be durable. */
-int cluster_write(cib_t *cib, const struct snapshot *snapshot, const xmlNode *configuration);
+[[nodiscard]] int cluster_write(cib_t *cib, const struct snapshot *snapshot, const xmlNode *configuration);
 /* Waits some seconds for the disks. */
 bool cluster_is_durable(cib_t *cib);
 

@@ -84,7 +84,7 @@ xmlNode *res_excerpt(const struct res *r);
 /* Keep -r off -N without a word, as --ban does, but leave a ban alone that is there already. *id: of the
  * constraint, also after a failure; g_free(). */
 int res_keep_off(struct res *r, char **id);
-int res_remove_location(struct res *r, const char *id);
+[[nodiscard]] int res_remove_location(struct res *r, const char *id);
 /* The resource's element as the configuration has it, without what templates add, which rsc->xml has. NULL:
  * it has none, as the parts of bundles. */
 xmlNode *res_configured(const struct res *r, const pe_rsc *rsc);
@@ -97,7 +97,7 @@ xmlNode *res_find_nvpair(const struct res *r, const pe_rsc *rsc, const char *set
 char *res_providing_set(const struct res *r, const pe_rsc *rsc, const char *set_tag, const char *name);
 /* Sets a meta-attribute (value not NULL) or removes it, for a while: a reference is left as it is, so that
  * the change can be taken back. -ENOTUNIQ: the value would not count, or several sets have the name. */
-int res_write_passing(struct res *r, const pe_rsc *rsc, const char *name, const char *value);
+[[nodiscard]] int res_write_passing(struct res *r, const pe_rsc *rsc, const char *name, const char *value);
 /* The value that res_write_passing() would change, or NULL. */
 const char *res_passing_value(const struct res *r, const pe_rsc *rsc, const char *name);
 

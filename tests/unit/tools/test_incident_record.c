@@ -439,7 +439,7 @@ static void test_facts_stay_within_their_size(void **state)
     for (int at = 1; at <= 8; at++) {
         g_autofree char *line = g_strdup_printf("<fact at='%d'%*s/>\n", at, (int)RECORD_FACTS_BYTES / 3, "");
 
-        record_add_facts(record, line);
+        assert_true(record_add_facts(record, line));
     }
     record_free(record);
     assert_int_equal(read_back(0), 0);
