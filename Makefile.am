@@ -145,7 +145,7 @@ install-settings:
 whole_folders = .ci debian doc packaging tests
 whole_files = $(shell cd $(srcdir) && find $(whole_folders) \
 	'(' -name corpus -o -name .deps -o -name .libs -o -name .dirstamp ')' -prune -o -type f -print)
-EXTRA_DIST += .clang-format .clang-tidy .eslintrc.json .gitattributes .gitignore CONTRIBUTING.md autogen.sh demo \
+EXTRA_DIST += .clang-format .clang-tidy .gitattributes .gitignore CONTRIBUTING.md autogen.sh demo \
 	package tests/fuzz/corpus $(wildcard $(srcdir)/*/README* $(srcdir)/*/*/README*) \
 	$(filter-out $(CLEANFILES) $(check_PROGRAMS) %.a %.o %.pyc %.log %.trs,$(whole_files))
 AM_DISTCHECK_CONFIGURE_FLAGS = --with-systemdsystemunitdir='$${prefix}/lib/systemd/system'

@@ -6,8 +6,9 @@ build_packages="autoconf automake libtool pkg-config gcc libc6-dev make libqb-de
 package_packages="build-essential debhelper libcmocka-dev libxslt1-dev"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
 test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-utils xsltproc openssl
- debootstrap python3-clang"
-lint_packages="clang-format clang-tidy cppcheck shellcheck pyflakes3 mypy eslint"
+ debootstrap"
+# tests/lint/linters.py fetches the other linters.
+lint_packages="clang-format-22 clang-tidy-22 python3-clang-22 shellcheck pyflakes3"
 machine_packages="qemu-system-x86 socat e2fsprogs $package_packages"
 full_packages="clang-22 libclang-rt-22-dev chromium chromium-driver groff-base man-db $package_packages"
 long_packages="rpm rpmlint dnf zypper createrepo-c"
@@ -40,6 +41,14 @@ install_packages() {
         { apt-get -q update &&
             apt-get -q -y --no-install-recommends install $missing; } >>"$build_log" 2>&1 ||
         give_up "could not install:$missing"
+}
+
+# try_packages NAME...: as install_packages, but it goes on without those that it cannot get
+try_packages() {
+    (install_packages "$@") 2>/dev/null && return
+    for p in "$@"; do
+        (install_packages "$p") >/dev/null 2>&1 || echo "could not install $p: what needs it is skipped"
+    done
 }
 
 # install_compiler: Debian's Clang 22, unless the machine has a compiler that configure accepts

@@ -4,14 +4,11 @@
  */
 #include "corosync/services/votequorum_forecast.h"
 
-#include <assert.h>
 #include <errno.h>
 
 #include <corosync/votequorum.h>
 
 #include "corosync/services/votequorum_internal.h"
-
-static_assert(RING_NODES_MAX == RING_NODES_MAX, "a census holds one ring");
 
 /* ---- effects: only the timer of last_man_standing matters ---- */
 

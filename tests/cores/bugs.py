@@ -37,7 +37,7 @@ class Planter:
     """Walks a source from the outside in. What it puts around a piece of code nests in that order."""
 
     def __init__(self, path: str, name: str, flags: list[str], first_number: int, left_out: str = ""):
-        unit = cindex.Index.create().parse(path, flags + ["-w"],
+        unit = cindex.Index.create().parse(path, flags + ["-w", "-std=gnu23"],
                                            options=cindex.TranslationUnit.PARSE_DETAILED_PROCESSING_RECORD)
         for problem in unit.diagnostics:
             raise SystemExit(f"{name} cannot be read: {problem}")

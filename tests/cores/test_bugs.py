@@ -73,7 +73,7 @@ def main():
     try:
         from bugs import Planter
     except ModuleNotFoundError:
-        tap.skip_all("python3-clang is not installed")
+        tap.skip_all("python3-clang-22 is not installed")
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
         Path("config.h").touch()

@@ -6,6 +6,8 @@ object to. mypy is for Python outside tests/.
 Files in tests/lint/check-lint.exempt are older than these checks; they leave the list when their work
 rewrites them. With names of files it looks at those alone, listed or not.
 
+A tool that this machine cannot get is skipped (linters.py).
+
 A tool does not read a file again that has passed in this build folder, until the file, one that it includes
 or the tool has changed. clang-tidy takes minutes over all sources. With --analyse-changed it reads only those
 that differ from the branch's upstream; with --analyse-briefly it follows fewer paths in each function."""
@@ -14,31 +16,29 @@ import functools
 import hashlib
 import os
 import re
-import shutil
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
 
+import linters
 from lib import tap, tree
 from tracked import changed, tracked
 
 PASSED = os.path.join(tree.BUILD, "lint-passed")
-SETTINGS = [".clang-format", ".clang-tidy", ".eslintrc.json", "tests/lint/check-lint.py"]
+SETTINGS = [".clang-format", ".clang-tidy", "tests/lint/check-lint.py"]
 INCLUDE = re.compile(rb'(?m)^#include ["<](\S+)[">]')
 SHELL_LIBRARIES = ["tests/lib/tap.sh", "tests/prepare.sh", "tests/lists.sh"]
 EXEMPT = "tests/lint/check-lint.exempt"
-CPPCHECK = ["cppcheck", "--quiet", "--std=c11", "--enable=warning,portability", "--inline-suppr",
+CPPCHECK = ["--quiet", "--std=c23", "--enable=warning,portability", "--inline-suppr",
             "--suppress=missingInclude", "--suppress=unknownMacro", "--error-exitcode=1",
             "--suppress=normalCheckLevelMaxBranches"]       # no finding: a note on the depth of its analysis
-CLANG_TIDY = ["clang-tidy", "--quiet", "-p", tree.BUILD, "--extra-arg=-w"]      # warnings are the compiler's
-MYPY = ["mypy", "--strict", "--scripts-are-modules", "--cache-dir=/dev/null"]
+CLANG_TIDY = ["--quiet", "-p", tree.BUILD, "--extra-arg=-w"]      # warnings are the compiler's
+MYPY = ["--strict", "--scripts-are-modules", "--cache-dir=/dev/null"]
 BRIEFLY = ["--extra-arg=" + word for word in ("-Xclang", "-analyzer-config", "-Xclang", "max-nodes=5000")]
 # Older than the checks by mypy and eslint
 UNTYPED = {"web/history", "xml/make-schemas.py"} | {
     "web/page/%s.js" % name
     for name in ("cluster", "detail", "do", "dom", "history", "now", "page", "whatif")}
-# Debian's modules are found whichever node runs it
-ESLINT = ["env", "NODE_PATH=/usr/share/nodejs", "eslint", "--format=unix", "--config", ".eslintrc.json"]
 
 
 def exempt():
@@ -90,9 +90,9 @@ def with_headers(name):
     return found
 
 
-def mark(tool, command, names):
+def mark(command, names):
     """The file whose presence says that this tool has passed these files, as they are now."""
-    program = os.stat(shutil.which(tool))
+    program = os.stat(command[0])
     digest = hashlib.sha256(repr((command, program.st_size, program.st_mtime, names)).encode())
     for name in SETTINGS + names:
         digest.update(hashlib.sha256(content(name)).digest())
@@ -110,11 +110,14 @@ def complaints(command, marks):
     return []
 
 
-def runs_of(tool, command, names, inputs):
+def runs_of(tool, options, names, inputs):
     """The commands and marks for what has not passed yet. inputs(name): all that the verdict depends on."""
-    marks = {name: mark(tool, command, inputs(name)) for name in names}
+    if not names:
+        return []
+    command = linters.command(tool) + options
+    marks = {name: mark(command, inputs(name)) for name in names}
     marks = {name: path for name, path in marks.items() if not os.path.exists(path)}
-    if marks and tool == "clang-tidy":
+    if marks and tool == "clang-tidy-22":
         update_database()
         return [(command, {name: path}) for name, path in marks.items()]
     return [(command, marks)] if marks else []
@@ -139,24 +142,28 @@ def main(options):
     shipped = [name for name in files["python"] if not name.startswith("tests/") and name not in UNTYPED]
     scripts = [name for name in files["javascript"] if name not in UNTYPED]
     checks = (
-        ("clang-format", ["clang-format", "--dry-run", "-Werror"], files["c"], lambda name: [name]),
-        ("clang-tidy", CLANG_TIDY + BRIEFLY * options.analyse_briefly, analysed, with_headers),
+        ("clang-format-22", ["--dry-run", "-Werror"], files["c"], lambda name: [name]),
+        ("clang-tidy-22", CLANG_TIDY + BRIEFLY * options.analyse_briefly, analysed, with_headers),
         ("cppcheck", CPPCHECK, sources, with_headers),
-        ("shellcheck", ["shellcheck", "-x", "-S", "warning"], files["shell"],
+        ("shellcheck", ["-x", "-S", "warning"], files["shell"],
          lambda name: [name] + SHELL_LIBRARIES),
-        ("pyflakes3", ["pyflakes3"], files["python"], lambda name: [name]),
+        ("pyflakes3", [], files["python"], lambda name: [name]),
         ("mypy", MYPY, shipped, lambda name: shipped),
-        ("eslint", ESLINT, scripts, lambda name: [name]),
+        ("eslint", [], scripts, lambda name: [name]),
     )
     pool = ThreadPoolExecutor(os.cpu_count())
-    runs = {check[0]: [pool.submit(complaints, *run) for run in runs_of(*check)]
-            for check in reversed(checks) if shutil.which(check[0])}    # the long runs before the many short
+    runs, missing = {}, {}
+    for check in reversed(checks):      # the long runs before the many short
+        try:
+            runs[check[0]] = [pool.submit(complaints, *run) for run in runs_of(*check)]
+        except tap.Explained as error:
+            missing[check[0]] = str(error)
     for tool, _, wanted, _ in checks:
         if tool in runs:
             lines = [line for run in runs[tool] for line in run.result()]
             tap.report("%s finds nothing in %d files" % (tool, len(wanted)), not lines, lines[:60])
         else:
-            tap.skip(tool, "not installed")
+            tap.skip(tool, " ".join(missing[tool].split())[:300])
     return tap.finish()
 
 

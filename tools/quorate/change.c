@@ -122,8 +122,9 @@ static bool answer_is_yes(const struct run *run)
     fputs("Go on? [y/N] ", run->call->json ? stderr : stdout);
     fflush(stdout);
     if (getline(&line, &size, stdin) < 0) {
-        return false;
+        return false; /* NOLINT(clang-analyzer-unix.Malloc): it does not see g_autofree */
     }
+    /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc) */
     return same_word(g_strstrip(line), "y") || same_word(line, "yes");
 }
 

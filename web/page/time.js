@@ -12,7 +12,7 @@ function offsetBy(rules, at) {
 function rulesOf(name) {
     try {
         return new Intl.DateTimeFormat("en", {timeZone: name, timeZoneName: "longOffset"});
-    } catch (error) {
+    } catch {
         return null;
     }
 }

@@ -286,7 +286,8 @@ static void run_seed(unsigned seed)
 
 static void every_change_is_marked_written_and_awaited(void **state)
 {
-    unsigned seeds = getenv("SEEDS") != NULL ? strtoul(getenv("SEEDS"), NULL, 10) : DEFAULT_SEEDS;
+    const char *chosen = getenv("SEEDS");
+    unsigned seeds = chosen != NULL ? strtoul(chosen, NULL, 10) : DEFAULT_SEEDS;
 
     dice = g_rand_new();
     for (unsigned seed = 1; seed <= seeds; seed++) {

@@ -162,7 +162,7 @@ class Simulation:
 
 # ---- events ----
 
-def state_of(cib: ET.ElementTree, node: Node) -> ET.Element:
+def state_of(cib: "ET.ElementTree[ET.Element]", node: Node) -> ET.Element:
     return next((state for state in cib.iterfind("status/node_state") if state.get("id") == node.id),
                 ET.Element("node_state"))
 
@@ -207,7 +207,7 @@ def online_nodes(status: ET.Element) -> list[Node]:
             for node in status.iterfind("nodes/node[@online='true']") if node.get("id_as_resource") is None]
 
 
-def without_standby(cib: ET.ElementTree) -> ET.ElementTree:
+def without_standby(cib: "ET.ElementTree[ET.Element]") -> "ET.ElementTree[ET.Element]":
     """A node is in standby just before its upgrade, and would hide what happens when it returns."""
     for parent in ("configuration/nodes/node", "status/node_state/transient_attributes"):
         for pair in cib.iterfind(parent + "/instance_attributes/nvpair[@name='standby']"):
