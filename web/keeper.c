@@ -176,7 +176,7 @@ static ssize_t receive(int socket, char *text, size_t size, int *descriptor)
     union {
         struct cmsghdr header;
         char space[CMSG_SPACE(sizeof(int))];
-    } control = {0};
+    } control = {};
     struct iovec part = {text, size};
     struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1, .msg_control = &control,
                              .msg_controllen = sizeof(control)};

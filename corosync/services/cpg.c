@@ -97,7 +97,7 @@ static void on_change(void *ctx, struct cpg_conn *conn, const struct cpg_change 
     union {
         struct proto_cpg_confchg event;
         uint8_t room[sizeof(struct proto_cpg_confchg) + 2 * CPG_LIST_MAX * sizeof(struct proto_cpg_address)];
-    } message = {0};
+    } message = {};
     struct proto_cpg_address *end = message.event.entries;
 
     message.event.member_entries = (uint32_t)change->n_members;
@@ -122,7 +122,7 @@ static void on_totem_conf(void *ctx, struct cpg_conn *conn, const struct totem_r
     union {
         struct proto_cpg_totem_confchg event;
         uint8_t room[sizeof(struct proto_cpg_totem_confchg) + RING_NODES_MAX * sizeof(uint32_t)];
-    } message = {0};
+    } message = {};
     size_t size = sizeof(message.event) + count * sizeof(members[0]);
 
     message.event.header.id = CPG_EV_TOTEM_CONFCHG;

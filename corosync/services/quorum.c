@@ -85,7 +85,7 @@ static void send_v0_notification(struct quorum_client *client)
     union {
         struct proto_quorum_notification event;
         uint8_t room[sizeof(struct proto_quorum_notification) + LIST_ROOM];
-    } message = {0};
+    } message = {};
     size_t size = sizeof(message.event) + view_count * sizeof(view[0]);
 
     header_fill(&message.event.header, QUORUM_EV_NOTIFICATION, size);
@@ -101,7 +101,7 @@ static void send_v1_quorum(struct quorum_client *client)
     union {
         struct proto_quorum_v1_quorum event;
         uint8_t room[sizeof(struct proto_quorum_v1_quorum) + LIST_ROOM];
-    } message = {0};
+    } message = {};
     size_t size = sizeof(message.event) + view_count * sizeof(view[0]);
 
     header_fill(&message.event.header, QUORUM_EV_V1_QUORUM, size);
@@ -119,7 +119,7 @@ static void send_v1_nodelist(struct quorum_client *client, const struct node_lis
     union {
         struct proto_quorum_v1_nodelist event;
         uint8_t room[sizeof(struct proto_quorum_v1_nodelist) + LIST_ROOM];
-    } message = {0};
+    } message = {};
     size_t count = old_members.count + joined->count + left->count;
     size_t size = sizeof(message.event) + count * sizeof(uint32_t);
     uint32_t *list = message.event.list;

@@ -211,7 +211,7 @@ static void send_quorum(struct vq_client *client)
     union {
         struct proto_vq_quorum event;
         uint8_t room[sizeof(struct proto_vq_quorum) + (VQ_NODES_MAX + 1) * sizeof(votequorum_node_t)];
-    } message = {0};
+    } message = {};
     struct vq_node_state nodes[VQ_NODES_MAX + 1];
     size_t count = vq_nodes(vq, nodes, VQ_NODES_MAX + 1);
     size_t size = sizeof(message.event) + count * sizeof(message.event.list[0]);
@@ -231,7 +231,7 @@ static void send_nodelist(struct vq_client *client)
     union {
         struct proto_vq_nodelist event;
         uint8_t room[sizeof(struct proto_vq_nodelist) + RING_NODES_MAX * sizeof(uint32_t)];
-    } message = {0};
+    } message = {};
     struct totem_ring ring = vq_ring(vq);
     const uint32_t *members;
     size_t count = vq_members(vq, &members);

@@ -116,7 +116,7 @@ static void number_print(cmap_value_types_t type, const void *value, size_t leng
         uint64_t u64;
         float flt;
         double dbl;
-    } number = {0};
+    } number = {};
 
     memcpy(&number, value, length < sizeof(number) ? length : sizeof(number));
     switch (type) {

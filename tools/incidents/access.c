@@ -105,7 +105,7 @@ void access_answer(int listener, const char *folder, const xmlNode *cib)
     int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
     int files[RECORD_FILES], passed[RECORD_FILES];
     struct answer answer = {0};
-    union descriptors control = {0};
+    union descriptors control = {};
     struct msghdr message = {.msg_iov = &(struct iovec){&answer, sizeof(answer)}, .msg_iovlen = 1};
     size_t count = 0;
 
@@ -140,7 +140,7 @@ int access_ask(const char *folder, int files[RECORD_FILES])
     struct sockaddr_un address;
     struct timeval patience = {.tv_sec = PATIENCE_S};
     struct answer answer = {0};
-    union descriptors control = {0};
+    union descriptors control = {};
     struct msghdr message = {.msg_iov = &(struct iovec){&answer, sizeof(answer)},
                              .msg_iovlen = 1,
                              .msg_control = &control,

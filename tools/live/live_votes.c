@@ -72,7 +72,7 @@ static bool is_loopback(const corosync_cfg_node_address_t *address)
     union {
         struct sockaddr_in v4;
         struct sockaddr_in6 v6;
-    } is = {0};
+    } is = {};
 
     memcpy(&is, address->address, MIN(sizeof(is), sizeof(address->address)));
     return is.v4.sin_family == AF_INET
