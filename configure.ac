@@ -1,5 +1,5 @@
 AC_PREREQ([2.69])
-AC_INIT([quorate], [0.12.0])
+AC_INIT([quorate], [0.13.0])
 AC_CONFIG_AUX_DIR([build-aux])
 AC_CONFIG_MACRO_DIRS([m4])
 AC_CONFIG_SRCDIR([corosync/totem])
