@@ -86,15 +86,15 @@ SH_LOG_COMPILER = bash
 PY_LOG_DRIVER = $(LOG_DRIVER)
 PY_LOG_COMPILER = $(PYTHON)
 
-include identity/identity.mk
-include facts/facts.mk
+include lib/identity/identity.mk
+include lib/facts/facts.mk
 include corosync/totem/totem.mk
 include corosync/engine/engine.mk
 include corosync/services/services.mk
 include corosync/client/client.mk
-include pacemaker/common/common.mk
-include pacemaker/services/services.mk
-include pacemaker/cluster/cluster.mk
+include lib/common/common.mk
+include lib/services/services.mk
+include lib/cluster/cluster.mk
 include pacemaker/pacemakerd/pacemakerd.mk
 include pacemaker/attrd/attrd.mk
 include pacemaker/crmd/crmd.mk

@@ -6,7 +6,7 @@
  * standalone (blocking calls) and, after cib_attach(), in the default GLib main loop (asynchronous calls and
  * notifications).
  *
- * Results are 0 or negative (errno, or -PCMK_ERR_*; pacemaker/common/results.h). Every XML result belongs to
+ * Results are 0 or negative (errno, or -PCMK_ERR_*; lib/common/results.h). Every XML result belongs to
  * the caller unless said otherwise; every XML argument stays the caller's and is copied. Not thread-safe. */
 #ifndef CIB_CLIENT_H
 #define CIB_CLIENT_H

@@ -1,7 +1,7 @@
 /* Lets the scheduler place all that it can on one node (candidates.h). */
 #include "pengine/candidates.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/graph/graph.h"
 #include "pengine/graph/graph_xml.h"
 #include "pengine/stages.h"

@@ -1,8 +1,8 @@
 /* The constraints as links between two resources (dependencies.h). */
 #include "pengine/dependencies.h"
 
-#include "pacemaker/common/op_key.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/op_key.h"
+#include "lib/common/text.h"
 #include "pengine/model/pe.h"
 
 #define MAX_LINKS 5000 /* two large sets have a link for each pair of their members */

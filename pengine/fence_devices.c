@@ -1,7 +1,7 @@
 /* Reads from the scheduler's scores which node may use which fence device (fence_devices.h). */
 #include "pengine/fence_devices.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/model/pe.h"
 
 struct visit {

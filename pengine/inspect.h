@@ -3,7 +3,7 @@
 #ifndef PE_INSPECT_H
 #define PE_INSPECT_H
 
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 #include "pengine/pengine.h"
 
 /* ---- constraints ---- */

@@ -14,10 +14,10 @@
 #include <time.h>
 #include <libxml/tree.h>
 
-#include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/config/rules.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/task.h"
+#include "lib/common/iso8601.h"
+#include "lib/common/config/rules.h"
+#include "lib/common/score.h"
+#include "lib/common/task.h"
 #include "pengine/notes.h"
 
 typedef struct pe_sched pe_sched;

@@ -116,7 +116,7 @@ check_PROGRAMS += tests/interop/pengine/sched_probe
 tests_interop_pengine_sched_probe_LDADD = $(libpcmkcommon)
 
 if HAVE_CMOCKA
-unit_tests += tests/unit/pacemaker/test_rules tests/unit/pengine/test_scheduler \
+unit_tests += tests/unit/libraries/test_rules tests/unit/pengine/test_scheduler \
 	tests/unit/pengine/test_scheduler_cases tests/unit/pengine/test_scheduler_hostile \
 	tests/unit/pengine/test_scheduler_messages tests/unit/pengine/test_scheduler_under_way
 unit_tests += tests/unit/pengine/test_saved_inputs
@@ -132,7 +132,7 @@ tests_unit_pengine_decisions_test_decisions_SOURCES = tests/unit/pengine/decisio
 tests_unit_pengine_decisions_test_decisions_LDADD = $(libreasons) $(libpengine) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pengine/test_scheduler_config
 tests_unit_pengine_test_scheduler_config_LDADD = $(libpengine) $(CMOCKA_LIBS)
-tests_unit_pacemaker_test_rules_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)
+tests_unit_libraries_test_rules_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)
 tests_unit_pengine_test_scheduler_LDADD = $(libpengine) $(CMOCKA_LIBS)
 tests_unit_pengine_test_scheduler_under_way_LDADD = $(libpengine) $(CMOCKA_LIBS)
 tests_unit_pengine_test_scheduler_messages_LDADD = $(libpengine) $(CMOCKA_LIBS)

@@ -4,7 +4,7 @@
  * scheduler does, apart from their calls of own_*() functions. */
 #include "pengine/stages.h"
 
-#include "pacemaker/common/must_hold.h"
+#include "lib/common/must_hold.h"
 #include "pengine/fence_devices.h"
 #include "pengine/own/own.h"
 

@@ -6,8 +6,8 @@
 set -u
 . "$(dirname "$0")/lib/tap.sh"
 top=$top_srcdir
-programs=(tests/unit/pacemaker/test_{election,xml,tls_policy} tests/unit/cib/test_cib_schema)
-scripts=(tests/unit/tools/test_metrics.py tests/unit/identity/test_version_texts.py
+programs=(tests/unit/libraries/test_{election,xml,tls_policy} tests/unit/cib/test_cib_schema)
+scripts=(tests/unit/tools/test_metrics.py tests/unit/libraries/test_version_texts.py
     tests/conformance/scheduler.py tests/lint/check-pure.sh
     tests/lint/check-citations.py)
 work=$(mktemp -d)

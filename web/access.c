@@ -8,7 +8,7 @@
 #include "cib/document/env.h"
 #include "cib/document/store.h"
 #include "cib/cib_client.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 #define ANSWER_SECONDS 30u
 

@@ -11,8 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/new_file.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/daemon/new_file.h"
+#include "lib/common/log.h"
 
 #define DAYS 3650
 

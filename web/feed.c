@@ -24,10 +24,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "identity/written.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/output/terminal.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/identity/written.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/output/terminal.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
 #include "tools/monitor/crm_mon.h"
 

@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-#include "pacemaker/common/output/output.h"
+#include "lib/common/output/output.h"
 
 /* Add <ring>: votes and links as corosync on this node has them,
  * or an attribute error when it cannot be asked. */

@@ -5,8 +5,8 @@
 #include <glib.h>
 #include <string.h>
 
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/config/secrets.h"
+#include "lib/services/agents.h"
 
 #define MASK "********"
 

@@ -5,8 +5,8 @@
 #include <time.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/dependencies.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "tools/live/live_facts.h"

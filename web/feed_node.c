@@ -5,8 +5,8 @@
 #include <glib.h>
 #include <sys/stat.h>
 
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/xml/xml.h"
 #include "tools/incidents/report.h"
 
 void feed_print_zone(output_t *out)

@@ -6,7 +6,7 @@
 
 #include "cib/document/acl.h"
 #include "cib/document/env.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 static const char *truth(bool value)
 {

@@ -7,7 +7,7 @@
 
 #include "corosync/cmap.h"
 #include "corosync/votequorum.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 static void print_links(output_t *out)
 {

@@ -16,10 +16,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/accounts.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/daemon/accounts.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 #define MAX_COMMANDS 64u             /* running at a time, of all users */
 #define COMMAND_SECONDS "120"        /* all but the feed and the changes */

@@ -12,9 +12,9 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/accounts.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/daemon/accounts.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
 
 #define PAM_SERVICE_NAME "quorate-web"
 #define MAX_LOGINS 4u    /* passwords checked at a time: PAM waits after a wrong one */

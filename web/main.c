@@ -16,12 +16,12 @@
 #include <systemd/sd-daemon.h>
 #include <unistd.h>
 
-#include "identity/identity.h"
-#include "identity/written.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/text.h"
+#include "lib/identity/identity.h"
+#include "lib/identity/written.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/text.h"
 
 static struct {
     char *address, *certificate, *key, *pages, *user;

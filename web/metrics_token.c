@@ -6,7 +6,7 @@
 #include <gnutls/gnutls.h>
 #include <string.h>
 
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
 
 #define TOKEN_FILE WEB_STATE_DIR "/metrics-token"
 #define LEAST_LENGTH 32U /* wrong tokens are not counted, so it must be too long to guess */

@@ -21,9 +21,9 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "identity/identity.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/tls/tls_policy.h"
+#include "lib/identity/identity.h"
+#include "lib/common/log.h"
+#include "lib/common/tls/tls_policy.h"
 
 #define COOKIE "__Host-quorate"
 #define MAX_CONNECTIONS 1000u

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
 
 #define MAX_BEHIND (8u * 1024 * 1024) /* bytes a browser has not taken: it must start over */
 #define MAX_FEED (64u * 1024 * 1024)  /* a feed's longest line */

@@ -12,12 +12,12 @@
 #include <unistd.h>
 #include "cib/document/ops.h"
 #include "cib/document/store.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/xml/xml.h"
 
 /* ---- objects ---- */
 

@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 void cib_handle_event(cib_t *cib, xmlNode *msg)
 {

@@ -15,13 +15,13 @@
 #include "cib/schema/schema.h"
 #include "cib/document/acl.h"
 #include "cib/document/store.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/new_file.h"
-#include "pacemaker/common/ipc/bz.h"
-#include "pacemaker/common/xml/input.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/new_file.h"
+#include "lib/common/ipc/bz.h"
+#include "lib/common/xml/input.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 /* ---- bzip2 ---- */
 

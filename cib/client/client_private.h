@@ -5,7 +5,7 @@
 #include <glib.h>
 #include "cib/cib_client.h"
 #include "cib/document/env.h"
-#include "pacemaker/common/ipc/ipc.h"
+#include "lib/common/ipc/ipc.h"
 
 /* Calls a client may have under way. */
 #define CIB_MAX_PENDING 100000u

@@ -14,13 +14,13 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/tls/remote_stream.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/tls/tls_library.h"
-#include "pacemaker/common/tls/tls_session.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/tls/remote_stream.h"
+#include "lib/common/results.h"
+#include "lib/common/tls/tls_library.h"
+#include "lib/common/tls/tls_session.h"
+#include "lib/common/xml/xml.h"
 
 #define LOGIN_TIMEOUT_MS 60000u /* also for the handshake: either may have to wait for its turn */
 

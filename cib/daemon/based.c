@@ -14,11 +14,11 @@
 #include "cib/document/ops.h"
 #include "cib/schema/schema.h"
 #include "cib/document/store.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/results.h"
 
 /* Seconds to wait for leave when the daemon stops. */
 #define LEAVE_TIMEOUT 10u

@@ -6,9 +6,9 @@
 #include <stdbool.h>
 #include <glib.h>
 #include "cib/replication/cib_core.h"
-#include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/results.h"
+#include "lib/cluster/cluster.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/results.h"
 
 struct based {
     cib_core_t *core;

@@ -13,9 +13,9 @@
 #include "cib/schema/schema.h"
 #include "cib/document/store.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 /* Seconds until a failed write is tried again: doubled each time. */
 #define RETRY_MIN 1u

@@ -10,10 +10,10 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/log_mode.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/places.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/log_mode.h"
+#include "lib/common/log.h"
+#include "lib/common/places.h"
 
 #define LOG_DIR LOCALSTATEDIR "/log/pacemaker"
 

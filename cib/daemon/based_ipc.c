@@ -7,10 +7,10 @@
 #include <string.h>
 #include "cib/cib_client.h"
 #include "cib/document/acl.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/config/cib_clients.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/config/cib_clients.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 /* Synchronous calls of one client that may be unanswered: it can only wait for one, older ones have timed
  * out. */

@@ -4,9 +4,9 @@
 
 #include <errno.h>
 #include <string.h>
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 static void on_message(cluster_t *cluster, peer_t *from, xmlNode *message, void *arg)
 {

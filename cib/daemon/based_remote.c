@@ -13,11 +13,11 @@
 
 #include "cib/cib_client.h"
 #include "cib/daemon/login.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/tls/remote_stream.h"
-#include "pacemaker/common/tls/tls_session.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/tls/remote_stream.h"
+#include "lib/common/tls/tls_session.h"
+#include "lib/common/xml/xml.h"
 
 #define DESCRIPTORS_WANTED 65536u
 #define STRANGERS_MAX 16u /* connections that have not logged in; more wait to be accepted */

@@ -6,8 +6,8 @@
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 #include "cib/replication/stamp.h"
-#include "corosync/common/nodes.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
+#include "lib/ring/nodes.h"
 
 /* Entries looked at in the nodelist. */
 /* So long the nodelist is not read again: exchanges come in bursts. */

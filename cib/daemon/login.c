@@ -8,9 +8,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/accounts.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/daemon/accounts.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
 
 #define CHECKS_MAX 8u /* at the same time */
 /* A check keeps its place so long after its client has left, so that leaving does not evade PAM's delay. */

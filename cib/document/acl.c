@@ -3,8 +3,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
+#include "lib/common/log.h"
+#include "lib/common/score.h"
 
 struct acl_entry {
     unsigned mark;              /* MARK_ACL_* */

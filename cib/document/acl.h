@@ -3,7 +3,7 @@
 #define CIB_ACL_H
 
 #include "cib/document/perform.h"
-#include "pacemaker/common/config/acl_user.h"
+#include "lib/common/config/acl_user.h"
 
 /* The request to the CIB manager for acl_check_status(). */
 #define CIB_OP_MAY_ACCESS "cib_may_access"

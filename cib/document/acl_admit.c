@@ -8,9 +8,9 @@
 #include <errno.h>
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/printable.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 #define SHOWN_MAX 200U
 

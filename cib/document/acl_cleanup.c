@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define FAIL_COUNT "fail-count-"
 

@@ -8,7 +8,7 @@
 
 #include <errno.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 static xmlNode *child_with_id(xmlNode *parent, const char *name, const char *id)
 {

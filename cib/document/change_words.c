@@ -3,10 +3,10 @@
 #include "cib/document/change_words.h"
 
 #include "cib/document/compare.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/output/meta_options.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/output/meta_options.h"
+#include "lib/common/text.h"
 
 /* The comparison of two configurations. */
 struct change {

@@ -4,7 +4,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 struct change_part {
     /* For everybody who reads the system log. It has only those values that cannot hold a secret. */

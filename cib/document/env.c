@@ -8,8 +8,8 @@
 #include <time.h>
 #include "cib/schema/schema.h"
 #include "cib/schema/schema_files.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/results.h"
 
 static schema_report_fn reporter(void *arg)
 {

@@ -8,7 +8,7 @@
 #define CIB_ID_INDEX_H
 
 #include <glib.h>
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 typedef struct id_index id_index_t;
 

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/score.h"
+#include "lib/common/score.h"
 
 /* More children than this on the update's side are looked up through an index. */
 #define WIDE_UPDATE 16u

@@ -13,9 +13,9 @@
 #include "cib/document/perform.h"
 #include "cib/schema/schema_files.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml_written.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml_written.h"
 
 static bool has_option(const struct cib_op_args *args, uint32_t option)
 {

@@ -3,7 +3,7 @@
 #include "cib/document/patch.h"
 
 #include <string.h>
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 static const char *const version_names[] = {"admin_epoch", "epoch", "num_updates"};
 

@@ -3,7 +3,7 @@
 #include "cib/document/patch.h"
 
 #include <string.h>
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 #define MARKER "__crm_diff_marker__"
 

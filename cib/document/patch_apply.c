@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 /* Parents with more children than this get an index while a patch is applied. */
 #define WIDE_PARENT 32u

@@ -9,9 +9,9 @@
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 /* Seconds between patches that carry a digest. */
 #define DIGEST_INTERVAL 60

@@ -4,7 +4,7 @@
 #define CIB_PERFORM_H
 
 #include "cib/document/ops.h"
-#include "pacemaker/common/iso8601.h"
+#include "lib/common/iso8601.h"
 
 /* The world as operations see it. All hooks but arg may be NULL. */
 struct cib_env {

@@ -16,10 +16,10 @@
 #include <unistd.h>
 #include <glib.h>
 #include "cib/document/version.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/new_file.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/new_file.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 #define DIGEST_LENGTH 32
 #define STAMP_COMMENT "<!-- stamp of %s: "

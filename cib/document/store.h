@@ -7,8 +7,8 @@
 
 #include <stdbool.h>
 #include <stdint.h>
-#include "pacemaker/common/places.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/places.h"
+#include "lib/common/xml/xml.h"
 
 #define CIB_DIR PCMK_STATE_DIR "/cib"
 /* Earlier versions kept: numbers 0 .. STORE_BACKUPS - 1 are used in turn. */

@@ -11,7 +11,7 @@
 #include <stddef.h>
 #include <glib.h>
 #include "cib/document/id_index.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 enum mark {
     MARK_CREATED    = 0x01,     /* node or attribute is new */

@@ -4,8 +4,8 @@
 
 #include <errno.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 void transaction_adopt(xmlNode *request)
 {

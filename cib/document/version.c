@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <strings.h>
 #include <glib.h>
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 
 static long long version_field(const xmlNode *node, const char *name, long long missing)
 {

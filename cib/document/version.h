@@ -3,7 +3,7 @@
 #define CIB_VERSION_H
 
 #include <stdbool.h>
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 struct cib_version {
     long long admin_epoch, epoch, num_updates;

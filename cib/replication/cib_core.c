@@ -15,10 +15,10 @@
 #include "cib/schema/schema_files.h"
 #include "cib/document/transaction.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml_substitutes.h"
+#include "lib/common/log.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml_substitutes.h"
 
 cib_core_t *cib_core_new(const char *own_name, const struct cib_core_ops *ops, void *arg, struct cib_env *env,
                          xmlNode *cib, int status)

@@ -10,8 +10,8 @@
 #include <string.h>
 #include "cib/cib_client.h"
 #include "cib/document/ops.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 #define MAX_WAITING 10000u
 #define TICK_MS 250u

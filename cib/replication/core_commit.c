@@ -10,7 +10,7 @@
 #include <inttypes.h>
 #include <string.h>
 #include "cib/document/ops.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
 
 /* ---- disks ---- */
 

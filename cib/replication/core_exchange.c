@@ -11,8 +11,8 @@
 #include <string.h>
 #include <strings.h>
 #include "cib/document/ops.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 /* So long a member may be silent before a ping finds out whether it knows of exchanges. */
 #define PROBE_MS 200u

@@ -5,11 +5,11 @@
 #include <errno.h>
 
 #include "cib/document/change_words.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/log.h"
+#include "lib/common/printable.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 #define MAX_LINES 40U       /* of a change, and as many of its details */
 #define MAX_CHARACTERS 300U /* of a line */

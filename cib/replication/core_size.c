@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/ipc/bz.h"
+#include "lib/common/ipc/bz.h"
 
 static size_t text_size(const xmlNode *tree)
 {

@@ -6,8 +6,8 @@
 
 #include <string.h>
 #include "cib/document/ops.h"
-#include "pacemaker/common/config/cib_clients.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/config/cib_clients.h"
+#include "lib/common/log.h"
 
 static uint64_t configuration_hash(const xmlNode *cib)
 {

@@ -9,8 +9,8 @@
 #include <strings.h>
 #include "cib/cib_client.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 static void copy_routing(xmlNode *to, const xmlNode *request)
 {

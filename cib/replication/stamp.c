@@ -10,7 +10,7 @@
 #include <limits.h>
 #include <string.h>
 #include <glib.h>
-#include "pacemaker/common/must_hold.h"
+#include "lib/common/must_hold.h"
 
 #define FNV_OFFSET 0xcbf29ce484222325ULL
 #define FNV_PRIME 0x100000001b3ULL

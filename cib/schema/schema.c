@@ -13,11 +13,11 @@
 #include <libxml/relaxng.h>
 #include "cib/schema/schema_fault.h"
 #include "cib/schema/schema_transform.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/places.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml_error.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/places.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml_error.h"
 
 #define DEPRECATED "pacemaker-next"
 /* The newest that nodes of all generations know: an upgrade goes further only when it is asked to. */

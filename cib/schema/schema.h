@@ -5,7 +5,7 @@
 #define CIB_SCHEMA_H
 
 #include <stdbool.h>
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 /* One message of the validator. place: "" or where and what it is, e.g.
  * "file.xml:14: element rsc_order: validity error : ". */

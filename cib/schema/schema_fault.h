@@ -5,7 +5,7 @@
 #include <glib.h>
 #include <stdbool.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 /* A reference to a missing id must not count as a violation. */
 typedef bool (*schema_violates_fn)(const xmlNode *cib, void *arg);

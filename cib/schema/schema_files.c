@@ -11,8 +11,8 @@
 #include <unistd.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/generation.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/generation.h"
+#include "lib/common/log.h"
 
 #define NAME_PREFIX "pacemaker-"
 #define FILES_MAX 500u

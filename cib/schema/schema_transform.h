@@ -3,7 +3,7 @@
 #define CIB_SCHEMA_TRANSFORM_H
 
 #include <stdbool.h>
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 /* Is there a transform that leads away from this schema? */
 bool schema_has_transform(const char *schema);

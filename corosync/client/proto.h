@@ -14,7 +14,7 @@
 
 #include <corosync/corotypes.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 
 typedef uint8_t mar_u8 __attribute__((aligned(8)));
 typedef uint16_t mar_u16 __attribute__((aligned(8)));

@@ -17,7 +17,7 @@
 #include "corosync/engine/conf/conf_parse.h"
 #include "corosync/engine/conf/totem_conf.h"
 #include "corosync/net/net.h"
-#include "identity/written.h"
+#include "lib/identity/written.h"
 
 #define EXIT_USAGE 2
 

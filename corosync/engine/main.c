@@ -17,9 +17,9 @@
 #include "corosync/engine/engine.h"
 #include "corosync/engine/conf/names.h"
 #include "corosync/net/net.h"
-#include "facts/facts.h"
-#include "identity/identity.h"
-#include "identity/written.h"
+#include "lib/facts/facts.h"
+#include "lib/identity/identity.h"
+#include "lib/identity/written.h"
 
 #define DEFAULT_CONFIG SYSCONFDIR "/corosync/corosync.conf"
 #define DEFAULT_LOCK_FILE LOCALSTATEDIR "/run/corosync.pid"

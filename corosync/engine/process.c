@@ -16,7 +16,7 @@
 
 #include "corosync/engine/clock.h"
 #include "corosync/engine/engine.h"
-#include "facts/facts.h"
+#include "lib/facts/facts.h"
 
 #define STACK_TOUCHED (128u * 1024)     /* bytes */
 #define STACK_STEP 4096u                /* not more than a page */

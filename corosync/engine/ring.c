@@ -15,7 +15,7 @@
 #include "corosync/engine/engine.h"
 #include "corosync/engine/sync_core.h"
 #include "corosync/net/net.h"
-#include "facts/facts.h"
+#include "lib/facts/facts.h"
 
 #define FRAME_OFF_TYPE 3
 #define FRAME_TYPE_TOKEN 0

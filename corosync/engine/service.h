@@ -19,7 +19,7 @@
 
 #include <corosync/corotypes.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 #include "corosync/engine/conf/icmap.h"
 #include "corosync/engine/log.h"
 #include "corosync/totem/totem.h"

@@ -10,7 +10,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 
 #define NET_LINKS 8                     /* links 0..7 */
 #define NET_KEY_MAX 4096                /* bytes of key material */

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 #include "corosync/services/cpg_internal.h"
 
 struct cpg_core *cpg_core_new(uint32_t nodeid, const struct cpg_ops *ops)

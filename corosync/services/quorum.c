@@ -10,7 +10,7 @@
 #include <corosync/quorum.h>
 
 #include "corosync/client/proto_quorum.h"
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 #include "corosync/services/services.h"
 
 #define PROVIDER_KEY "quorum.provider"

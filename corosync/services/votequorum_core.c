@@ -9,7 +9,7 @@
 
 #include <corosync/votequorum.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 #include "corosync/services/votequorum_internal.h"
 
 struct vq *vq_new(uint32_t nodeid, const struct vq_ops *ops)

@@ -9,7 +9,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 
 #define VQ_TIE_BREAKER_LEN (RING_NODES_MAX * 11) /* with NUL: each member's ID and a space */
 

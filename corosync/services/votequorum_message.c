@@ -4,7 +4,7 @@
 #include <stddef.h>
 #include <string.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 #include "corosync/services/votequorum_internal.h"
 
 /* ---- sending ---- */

@@ -30,7 +30,7 @@
 #include <stdint.h>
 #include <sys/uio.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 
 #define TOTEM_MAX_FRAME         65536       /* bytes; larger frames are dropped */
 #define TOTEM_MAX_MESSAGE       1048576     /* bytes of one application message; totem_send refuses more */

@@ -2,7 +2,7 @@
 noinst_LIBRARIES += corosync/totem/libtotemcore.a
 PURE_LIBS += corosync/totem/libtotemcore.a
 corosync_totem_libtotemcore_a_SOURCES = \
-	corosync/common/nodes.h corosync/totem/totem.h \
+	lib/ring/nodes.h corosync/totem/totem.h \
 	corosync/totem/internal.h \
 	corosync/totem/wire.h \
 	corosync/totem/node_list.h corosync/totem/node_list.c \

@@ -8,15 +8,15 @@
 #include <strings.h>
 
 #include "lrmd/client/lrmd_remote.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/places.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/places.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
 
 #define CALL_TIMEOUT_MS 30000 /* or the operation's timeout, if that is longer */
 #define REMOTE_CONNECT_MS 10000u

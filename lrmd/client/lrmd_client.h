@@ -11,7 +11,7 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
-#include "pacemaker/common/task.h"
+#include "lib/common/task.h"
 
 #define LRMD_PROTOCOL_VERSION "1.2"
 

@@ -4,9 +4,9 @@
 
 #include <errno.h>
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
 
 static long long get_time(const xmlNode *msg, const char *name)
 {

@@ -7,7 +7,7 @@
 #include <gnutls/gnutls.h>
 #include <libxml/tree.h>
 
-#include "pacemaker/common/tls/remote_stream.h"
+#include "lib/common/tls/remote_stream.h"
 
 typedef struct remote_client remote_client_t;
 

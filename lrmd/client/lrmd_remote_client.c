@@ -14,9 +14,9 @@
 #include <glib-unix.h>
 
 #include "lrmd/client/name_lookup.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/tls/tls_session.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/tls/tls_session.h"
+#include "lib/common/xml/xml.h"
 
 #define REPLY_TIMEOUT_MS 10000u
 #define UNSENT_MAX ((size_t)2 * REMOTE_MSG_MAX) /* bytes that wait for a slow reader */

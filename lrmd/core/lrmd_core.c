@@ -8,19 +8,19 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/config/op_result.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/xml/xml_substitutes.h"
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/common/config/op_result.h"
+#include "lib/common/config/op_result.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/log.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/common/xml/xml_substitutes.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/transition_key.h"
+#include "lib/services/agents.h"
+#include "lib/common/config/op_result.h"
 
 #define OPT_ORIG_ONLY      2u
 #define OPT_DROP_RECURRING 3u

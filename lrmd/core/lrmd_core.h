@@ -11,7 +11,7 @@
 #include <libxml/tree.h>
 
 #include "lrmd/core/search.h"
-#include "pacemaker/services/services.h"
+#include "lib/services/services.h"
 
 /* Bounds on what clients can make us keep. */
 #define LRMD_RESOURCES_MAX 100000u

@@ -3,10 +3,10 @@
 #include "config.h"
 #include "lrmd/core/search.h"
 
-#include "pacemaker/common/config/op_result.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/config/op_result.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/services/agents.h"
 
 enum phase {
     AS_ASKED,    /* the requested call of an operation that is no stop */

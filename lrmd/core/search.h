@@ -3,8 +3,8 @@
 #ifndef LRMD_SEARCH_H
 #define LRMD_SEARCH_H
 
+#include "lib/services/services.h"
 #include "lrmd/core/value_sets.h"
-#include "pacemaker/services/services.h"
 
 /* The added calls share what is left of the operation's timeout, but at least this much. Otherwise a slow
  * first call, which would have been the whole operation, would make them fail. */

@@ -5,10 +5,10 @@
 #include <errno.h>
 #include <string.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
 
 struct value_store {
     GHashTable *resources; /* id -> struct remembered */

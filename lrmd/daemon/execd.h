@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <libxml/tree.h>
 #include "lrmd/core/lrmd_core.h"
-#include "pacemaker/common/ipc/ipc.h"
+#include "lib/common/ipc/ipc.h"
 
 #ifdef EXECD_REMOTE
 #define EXECD_NAME "pacemaker-remoted"

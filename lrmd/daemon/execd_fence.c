@@ -7,9 +7,9 @@
 #include <strings.h>
 
 #include "lrmd/client/lrmd_client.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 #include "stonithd/client/stonith_client.h"
 
 #define CONNECT_ATTEMPTS 10u

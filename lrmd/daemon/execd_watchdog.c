@@ -4,12 +4,12 @@
 
 #include <time.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/systemd.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/daemon/watchdog.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/systemd.h"
 #include "stonithd/devices/self_fencing.h"
 
 #define CHECK_INTERVAL_MS 1000U

@@ -18,12 +18,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "lrmd/daemon/execd.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define LOOK_MS 100
 #define FIELD_OF_STATE 3 /* in /proc/PID/stat, the first after the program's name */

@@ -20,12 +20,12 @@
 #include "lrmd/client/lrmd_client.h"
 #include "lrmd/client/lrmd_remote.h"
 #include "lrmd/daemon/remoted.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/tls/tls_session.h"
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/tls/tls_session.h"
+#include "lib/common/daemon/watchdog.h"
+#include "lib/common/xml/xml.h"
 
 #define PROTOCOL_WITH_SCHEMAS "1.2"
 #define HANDSHAKE_TIMEOUT_MS 10000u

@@ -12,8 +12,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/results.h"
 
 #define INIT_ENV_FILE SYSCONFDIR "/pacemaker/pcmk-init.env"
 #define INIT_LOG_FILE LOCALSTATEDIR "/log/pcmk-init.log"

@@ -10,10 +10,10 @@
 #include <glib.h>
 
 #include "lrmd/daemon/execd.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 /* A program of this host that talks to a daemon of the cluster. */
 typedef struct {

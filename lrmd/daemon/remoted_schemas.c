@@ -6,12 +6,12 @@
 
 #include "cib/cib_client.h"
 #include "cib/schema/schema_files.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "lrmd/daemon/remoted.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define PATIENCE_S 300u
 

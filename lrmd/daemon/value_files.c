@@ -6,11 +6,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "lib/common/daemon/new_file.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "lrmd/daemon/execd.h"
-#include "pacemaker/common/daemon/new_file.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define SUFFIX ".values"
 

@@ -8,10 +8,10 @@
 #include <string.h>
 
 #include "cib/document/acl.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 
 #define TRIALS_MAX 10000u /* under way at a time */
 #define PARTS_MAX 100u    /* of a batch; a larger one needs the right to change all attributes */

@@ -4,7 +4,7 @@
 #define ATTRD_ACCESS_H
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 /* Finds out whether enable-acl is off. Call it at the start, and when the options may have changed. */
 void attrd_access_read_option(cib_t *cib);

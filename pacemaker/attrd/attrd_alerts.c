@@ -8,14 +8,14 @@
 #include <sys/time.h>
 #include <time.h>
 #include <glib.h>
-#include "pacemaker/common/config/alert_config.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/time_format.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/alert_config.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/time_format.h"
+#include "lib/common/xml/xml.h"
 
 #define OPTION_NOTIFY_ORIGINATOR "2"    /* the executor tells the outcome to nobody else */
 

@@ -10,8 +10,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <libxml/tree.h>
-#include "pacemaker/cluster/peers.h"
-#include "pacemaker/common/results.h"
+#include "lib/cluster/peers.h"
+#include "lib/common/results.h"
 
 #define ATTRD_PROTOCOL_VERSION "7"
 #define ATTRD_ATTRIBUTES_MAX 100000u    /* names; then deleted ones make room, or new ones are refused */

@@ -6,9 +6,9 @@
  * copy. So the writer reads the status section once instead, and writes those that it finds there. */
 #include "config.h"
 
+#include "lib/common/log.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
 
 static gboolean find_set_value(gpointer key, gpointer data, gpointer found)
 {

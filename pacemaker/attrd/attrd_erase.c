@@ -8,10 +8,10 @@
 #include "config.h"
 
 #include <string.h>
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
 
 #define GONE_MAX 1024u
 #define TRIES 5u

@@ -4,11 +4,11 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/log.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
+#include "lib/common/text.h"
 
 #define ELECTION_PERIOD_MS 120000
 #define AWAIT_WRITER_MS 2000

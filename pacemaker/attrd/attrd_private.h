@@ -4,7 +4,7 @@
 
 #include <glib.h>
 #include "pacemaker/attrd/attrd_core.h"
-#include "pacemaker/cluster/election.h"
+#include "lib/cluster/election.h"
 
 struct value {
     char *node;                 /* name */

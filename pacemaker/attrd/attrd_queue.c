@@ -6,11 +6,11 @@
 #include <glib.h>
 #include <poll.h>
 
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define RECONNECT_MS 500u
 /* pacemakerd replaces a daemon at once, or within 6 s if it has adopted it or could not fork. */

@@ -4,8 +4,8 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/xml.h"
 
 #define PROTOCOL_CLEAR_FAILURE 2
 #define PROTOCOL_BATCH 4

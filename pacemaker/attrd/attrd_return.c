@@ -6,8 +6,8 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/xml.h"
 
 struct node {
     attrd_t *a;

@@ -10,11 +10,11 @@
 #include "config.h"
 
 #include <string.h>
+#include "lib/common/config/cib_clients.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/config/cib_clients.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define DIRECT_MAX 10000u
 

@@ -4,9 +4,9 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 
 bool is_us(const attrd_t *a, const peer_t *from)
 {

@@ -5,11 +5,11 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/config/acl_user.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/acl_user.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 
 static bool is_one(const xmlNode *msg, const char *name)
 {

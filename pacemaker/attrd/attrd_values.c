@@ -7,9 +7,9 @@
 #include <string.h>
 #include <strings.h>
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 
 static gint compare_exact(gconstpointer a, gconstpointer b, gpointer data)
 {

@@ -4,10 +4,10 @@
  * back are those that get it, and only they are waited for. */
 #include "config.h"
 
+#include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define PROTOCOL_CONFIRM 5
 #define CALLS_PER_SECOND 1000

@@ -4,10 +4,10 @@
 #include <errno.h>
 #include <string.h>
 #include "pacemaker/attrd/attrd_private.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 #define RETRY_MS 2000
 

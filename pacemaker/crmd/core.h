@@ -12,9 +12,9 @@
 #include <glib.h>
 #include <libxml/tree.h>
 #include "lrmd/client/lrmd_client.h"
-#include "pacemaker/cluster/cluster.h"
-#include "pacemaker/cluster/peers.h"
-#include "pacemaker/common/iso8601.h"
+#include "lib/cluster/cluster.h"
+#include "lib/cluster/peers.h"
+#include "lib/common/iso8601.h"
 
 typedef struct crmd crmd_t;
 

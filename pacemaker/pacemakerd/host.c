@@ -15,10 +15,10 @@
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>
 #include <corosync/cpg.h>
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/places.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/places.h"
 #include "pacemaker/pacemakerd/process.h"
 
 #define COROSYNC_LOCK "/run/corosync.pid"

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 #include <sys/types.h>
-#include "facts/facts.h"
+#include "lib/facts/facts.h"
 
 #define CHILDREN 6u
 #define CHECK_FAILURES_MAX 5u           /* at this many in a row a hanging daemon is killed */

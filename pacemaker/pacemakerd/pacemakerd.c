@@ -10,18 +10,18 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/daemon/watchdog.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/pacemakerd/host.h"
 #include "pacemaker/pacemakerd/launcher.h"
 #include "pacemaker/pacemakerd/service.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/daemon/local_time.h"
 
 #define DAEMON_NAME "pacemakerd"
 #define MAP_TRIES 5

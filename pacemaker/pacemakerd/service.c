@@ -8,13 +8,13 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/score.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/common/daemon/watchdog.h"
+#include "lib/common/xml/xml.h"
+#include "lib/common/score.h"
 
 static ipc_server_t *server;
 static launcher_t *launcher;

@@ -1,6 +1,6 @@
 /* Differences between what ran and what is configured now. */
-#include "pacemaker/common/time_format.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/time_format.h"
+#include "lib/common/text.h"
 #include "pengine/actions/actions.h"
 
 struct named {

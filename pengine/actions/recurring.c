@@ -1,5 +1,5 @@
 /* Recurring operations. */
-#include "pacemaker/common/time_format.h"
+#include "lib/common/time_format.h"
 #include "pengine/actions/actions.h"
 
 static pe_action *cancel(pe_sched *s, pe_rsc *r, const struct pe_op *op, pe_node *n)

@@ -1,7 +1,7 @@
 /* Collects the advice of all subjects, and leaves out what is silenced. */
 #include "pengine/advice/parts.h"
 
-#include "pacemaker/common/printable.h"
+#include "lib/common/printable.h"
 
 static const char *keep(struct adviser *a, char *text)
 {

@@ -1,7 +1,7 @@
 /* Agents and units that a node lacks. */
 #include "pengine/advice/parts.h"
 
-#include "pacemaker/common/config/agent_output.h"
+#include "lib/common/config/agent_output.h"
 
 static void check_here(struct adviser *a, const pe_rsc *r, const pe_node *n)
 {

@@ -1,7 +1,7 @@
 /* Fencing that is off where data needs it, that cannot reach a node, or that both nodes win. */
 #include "pengine/advice/parts.h"
 
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/shell_words.h"
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/fence_devices.h"
 #include "stonithd/devices/self_fencing.h"

@@ -3,7 +3,7 @@
 #include "pengine/advice/parts.h"
 
 #include "cib/schema/removed_options.h"
-#include "pacemaker/common/output/meta_options.h"
+#include "lib/common/output/meta_options.h"
 #include "stonithd/daemon/fenced_options.h"
 
 enum kind { OF_CLUSTER, OF_RESOURCE, OF_OPERATION, OF_DEVICE, KINDS };

@@ -1,7 +1,7 @@
 /* Which known name a misspelt one was meant to be. */
 #include "pengine/advice/parts.h"
 
-#include "identity/nearest_name.h"
+#include "lib/identity/nearest_name.h"
 
 static void offer(struct nearest *n, const char *known, unsigned distance)
 {

@@ -1,8 +1,8 @@
 /* Monitors that are missing, and timeouts that are too short. */
 #include "pengine/advice/parts.h"
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/shell_words.h"
 
 /* An operation that took this part of its timeout is in danger. */
 #define NEAR_TIMEOUT_PERCENT 80

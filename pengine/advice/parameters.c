@@ -1,8 +1,8 @@
 /* The parameters of a resource against its agent's metadata. */
 #include "pengine/advice/parts.h"
 
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/output/meta_options.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/output/meta_options.h"
 
 /* The cluster or the agents' shell library reads it; or it is judged with the names of options. */
 static bool is_for_others(const pe_rsc *r, const char *name)

@@ -2,9 +2,9 @@
 #ifndef PE_ADVICE_PARTS_H
 #define PE_ADVICE_PARTS_H
 
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/advice/advice.h"
 #include "pengine/diagnosis/foresight.h"
 #include "pengine/model/pe.h"

@@ -1,6 +1,6 @@
 /* Scores that colocations carry from one resource's table to another's. */
 #include "pengine/assign/assign.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define MARKER (-100000000)      /* a node preferred by nobody, but not forbidden (nonneg) */
 #define FEW_NODES 64u            /* whose entries are kept on the stack */

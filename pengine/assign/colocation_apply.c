@@ -1,6 +1,6 @@
 /* What one colocation does to its dependent once the primary is assigned. */
 #include "pengine/assign/assign.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 /* ---- with a primitive ---- */
 

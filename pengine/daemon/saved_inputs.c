@@ -17,10 +17,10 @@
 #include <sys/queue.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/new_file.h"
-#include "pacemaker/common/ipc/bz.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/new_file.h"
+#include "lib/common/ipc/bz.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/xml.h"
 
 #define INPUT_PATH SAVED_INPUTS_DIR "/%s-%u.bz2" /* series, number */
 

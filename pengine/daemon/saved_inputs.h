@@ -5,7 +5,7 @@
 #include <libxml/tree.h>
 #include <stdbool.h>
 
-#include "pacemaker/common/places.h"
+#include "lib/common/places.h"
 
 #ifndef SAVED_INPUTS_DIR
 #define SAVED_INPUTS_DIR PCMK_STATE_DIR "/pengine"

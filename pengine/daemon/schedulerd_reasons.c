@@ -4,7 +4,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/reasons/reasons.h"
 
 #define MAX_UNSENT 8u /* the recorder may connect only after the first decisions */

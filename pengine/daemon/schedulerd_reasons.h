@@ -2,7 +2,7 @@
 #ifndef PE_SCHEDULERD_REASONS_H
 #define PE_SCHEDULERD_REASONS_H
 
-#include "pacemaker/common/ipc/ipc.h"
+#include "lib/common/ipc/ipc.h"
 #include "pengine/pengine.h"
 
 void reasons_subscribe(ipc_client_t *client);

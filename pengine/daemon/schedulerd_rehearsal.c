@@ -19,13 +19,13 @@
 #include "cib/cib_client.h"
 #include "cib/schema/schema.h"
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/rehearsal/live_quorum.h"
 #include "pengine/rehearsal/rehearsal.h"
 #include "pengine/summary.h"
-#include "pacemaker/common/score.h"
+#include "lib/common/score.h"
 
 #define ATTRIBUTE "survives-node-loss"
 #define PAUSE_FACTOR 3   /* it rests so much longer than it works: a quarter of a processor */

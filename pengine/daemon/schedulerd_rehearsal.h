@@ -3,7 +3,7 @@
 #ifndef PE_SCHEDULERD_REHEARSAL_H
 #define PE_SCHEDULERD_REHEARSAL_H
 
-#include "pacemaker/common/iso8601.h"
+#include "lib/common/iso8601.h"
 #include "pengine/pengine.h"
 
 #define REHEARSAL_OPTION "rehearse-node-loss"

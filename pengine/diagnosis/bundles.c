@@ -3,7 +3,7 @@
  * fault. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 bool is_bundle_plumbing(const pe_rsc *r)
 {

@@ -1,8 +1,8 @@
 /* The table of causes, and how a row's words and remedy are applied to a clause. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/text.h"
 
 const struct cause *cause_row(enum pe_why why)
 {

@@ -1,7 +1,7 @@
 /* Causes that are constraints: locations and their rules, tickets, colocations and orderings. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/fence_reasons.h"
 
 #define RULES_MAX 4u /* that are named as not applying to a node */

@@ -1,7 +1,7 @@
 /* Findings: the state of a resource or node, and which questions are asked about it. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 diagnosis_t *diagnosis_of_decision(pe_sched *s)
 {

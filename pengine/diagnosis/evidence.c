@@ -2,10 +2,10 @@
 #include "config.h"
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/op_result.h"
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/op_result.h"
+#include "lib/common/shell_words.h"
 
 #define DETAIL_LOG (LOCALSTATEDIR "/log/pacemaker/pacemaker.log")
 #define LOG_LEAD_S 60  /* of the log before a failure */

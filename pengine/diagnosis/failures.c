@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/config/history_entry.h"
 #include "pengine/fence_reasons.h"
 
 /* A resource keeps failing if it has failed so often on a node, and the last time so recently. */

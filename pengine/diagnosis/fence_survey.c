@@ -1,8 +1,8 @@
 /* Puts questions about the scheduler's model to the fencer's rehearsal (fence_survey.h). */
 #include "pengine/diagnosis/fence_survey.h"
 
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/text.h"
 #include "pengine/model/pe.h"
 
 struct fence_survey {

@@ -1,7 +1,7 @@
 /* Why a node is not fenced yet, and whether an administrator may confirm that it is off. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/config/node_state.h"
+#include "lib/common/config/node_state.h"
 
 static const fence_answer_t *rehearsed(diagnosis_t *d, const pe_node *n)
 {

@@ -1,5 +1,5 @@
 /* The clauses and remedies of one finding, while they are collected. */
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/shell_words.h"
 #include "pengine/diagnosis/parts.h"
 
 #define DEPTH_MAX 400u    /* questions in a row; a dependency takes two or three */

@@ -1,8 +1,8 @@
 /* Why a node takes no resources, and what may still run there. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/node_state.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/node_state.h"
 
 bool is_transient(const pe_node *n, const char *attribute)
 {

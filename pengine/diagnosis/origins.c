@@ -1,7 +1,7 @@
 /* Where a part of a score comes from, in words: the constraint or the failure, also behind dependents. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 static const char *location_text(diagnosis_t *d, const pe_rsc *r, const struct pe_note *note)
 {

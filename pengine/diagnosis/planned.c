@@ -1,8 +1,8 @@
 /* A start or promotion that the transition has. What is said of it follows from the actions before it. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/time_format.h"
+#include "lib/common/text.h"
+#include "lib/common/time_format.h"
 
 /* What an action waits for, through however many others. */
 struct prerequisites {

@@ -1,8 +1,8 @@
 /* Why an instance that runs is not promoted. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/text.h"
 #include "pengine/fitness.h"
 
 const char *promotion_attribute(pe_sched *s, const pe_rsc *instance)

@@ -1,9 +1,9 @@
 /* The constraints behind notes and links, and the node attributes that they read. */
 #include "pengine/diagnosis/reader.h"
 
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/text.h"
 
 /* ---- orderings ---- */
 

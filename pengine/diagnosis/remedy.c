@@ -4,7 +4,7 @@
 #include <glib.h>
 #include <string.h>
 
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/shell_words.h"
 
 /* before: words that need no quotes. Nothing is added without a value. */
 static void add(GString *line, const char *before, const char *value)

@@ -1,8 +1,8 @@
 /* What a remedy does to a CIB (remedy.h). */
 #include "pengine/diagnosis/remedy.h"
 
-#include "pacemaker/common/config/left_running.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/left_running.h"
+#include "lib/common/text.h"
 #include "pengine/diagnosis/parts.h"
 #include "pengine/primitives.h"
 

@@ -1,7 +1,7 @@
 /* Findings as text and XML, and the notes of the scheduler in words. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define FAILURES_TOLD 3u /* in the text of a finding */
 #define UNIT_LINES 4U    /* of a unit's journal, in the short text */

@@ -1,8 +1,8 @@
 /* From clauses to sentences. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/printable.h"
+#include "lib/common/text.h"
 
 #define NAMES_TOLD 6u     /* in one list */
 #define STEPS_TOLD 4u     /* dependencies in a row */

@@ -3,7 +3,7 @@
  * resource as started. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 
 const char *unit_verdict_meaning(const pe_rsc *r, const char *verdict)
 {

@@ -1,9 +1,9 @@
 /* The running actions for which a planned one waits. The CIB does not show that, so the DC is asked. */
 #include "pengine/diagnosis/parts.h"
 
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/time_format.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/text.h"
+#include "lib/common/time_format.h"
 
 /* An action of a resource or its parts, or the fencing of a node. */
 struct planned {

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "pengine/fence_reasons.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/inspect.h"
 #include "pengine/model/pe.h"
 

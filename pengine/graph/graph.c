@@ -1,7 +1,7 @@
 /* The transition graph: its synapses and their inputs, in their order (decisions §14.1). */
 #include "pengine/graph/graph.h"
 
-#include "pacemaker/common/config/claim.h"
+#include "lib/common/config/claim.h"
 #include "pengine/graph/graph_xml.h"
 
 static int by_id(const void *va, const void *vb, void *arg)

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "pengine/graph/graph_xml.h"
-#include "pacemaker/common/config/fence_action.h"
+#include "lib/common/config/fence_action.h"
 
 /* ---- where a remote node's action is executed ---- */
 

@@ -5,7 +5,7 @@
 #include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include "pacemaker/common/config/op_digest.h"
+#include "lib/common/config/op_digest.h"
 
 static const char *spelled_digest(pe_sched *s, const struct pe_table *params, enum spelling spelling)
 {

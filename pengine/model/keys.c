@@ -4,7 +4,7 @@
 #include <ctype.h>
 #include <stdlib.h>
 
-#include "pacemaker/common/op_key.h"
+#include "lib/common/op_key.h"
 
 enum pcmk_task pe_task_completed(enum pcmk_task task)
 {

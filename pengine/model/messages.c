@@ -1,5 +1,5 @@
 /* What the scheduler says while it decides, and what that makes of its input. */
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
 #include "pengine/model/pe.h"
 
 #include <stdarg.h>

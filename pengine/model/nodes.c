@@ -1,5 +1,5 @@
 /* Nodes: kind, attributes, availability, order of preference. */
-#include "pacemaker/common/table_order.h"
+#include "lib/common/table_order.h"
 #include "pengine/model/pe.h"
 
 #include <ctype.h>

@@ -1,6 +1,6 @@
 /* Configuration of operations: meta-attributes, on-fail, what they need. */
 #include "pengine/model/pe.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #include <stdio.h>
 

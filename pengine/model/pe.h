@@ -7,11 +7,11 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/nvsets.h"
-#include "pacemaker/common/config/rules.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/nvsets.h"
+#include "lib/common/config/rules.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
 
 #define PE_MAX_NODES 65536u          /* nodes of one cluster */

@@ -3,8 +3,8 @@
  * it can be reached, and else fenced. Starts and promotions wait for that.
  *
  * The scenarios that the comments name are in tests/unit/pengine/decisions/claims.txt. */
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/config/left_running.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/config/left_running.h"
 #include "pengine/own/own.h"
 
 /* ---- what a claim names ---- */

@@ -5,7 +5,7 @@
  *    stop db where it runs now, and what must not run beside it on its next node.
  * 3. So db gets no other node or role than it has. assign/own_holds.c applies that to each choice.
  * own_block_for_claims() is what guarantees that nothing starts. The scenarios are in decisions/holds.txt. */
-#include "pacemaker/common/config/claim.h"
+#include "lib/common/config/claim.h"
 #include "pengine/own/own.h"
 
 /* The doubts that stay open wherever the resources are placed. Behind an unclean node all starts wait, as

@@ -2,7 +2,7 @@
  * The DC does not run them. It decides again when that operation has ended. */
 #include "pengine/own/own.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 static void hold(const pe_action *a, const struct pe_in_flight *op)
 {

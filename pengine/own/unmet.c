@@ -2,7 +2,7 @@
  *
  * When Pacemaker has restarted on all nodes, no claim says what such a node runs. Each rule here holds back
  * only what would have been probed there. */
-#include "pacemaker/common/config/claim.h"
+#include "lib/common/config/claim.h"
 #include "pengine/own/own.h"
 
 /* ---- a pending member ---- */

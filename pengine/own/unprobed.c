@@ -2,7 +2,7 @@
  *
  * A refresh, a cleanup or a new controller erases what a host knew of a connection or a container, while the
  * node behind it goes on running resources. So the cluster looks before it recovers anything. */
-#include "pacemaker/common/config/claim.h"
+#include "lib/common/config/claim.h"
 #include "pengine/own/own.h"
 
 /* ---- a recovery that a probe may make needless ---- */

@@ -3,8 +3,8 @@
 
 #include <string.h>
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 
 char *cli_prefer_id(const char *resource)
 {

@@ -1,5 +1,5 @@
 /* The intents that begin and end a maintenance. The end takes the steps that doc/safety.md asks for. */
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/shell_words.h"
 #include "pengine/plan/parts.h"
 
 #include "pengine/primitives.h"

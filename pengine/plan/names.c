@@ -1,7 +1,7 @@
 /* From the names that users type to resources and nodes. */
 #include "pengine/plan/parts.h"
 
-#include "identity/nearest_name.h"
+#include "lib/identity/nearest_name.h"
 
 static void add_named(const pe_rsc *r, const char *id, GPtrArray *found)
 {

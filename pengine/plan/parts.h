@@ -2,7 +2,7 @@
 #ifndef PE_PLAN_PARTS_H
 #define PE_PLAN_PARTS_H
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/diagnosis/parts.h"
 #include "pengine/plan/plan.h"
 #include "pengine/rehearsal/rehearsal_parts.h"

@@ -3,7 +3,7 @@
 
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
-#include "pacemaker/common/config/secrets.h"
+#include "lib/common/config/secrets.h"
 
 static xmlNode *cib_around(const xmlNode *configuration)
 {

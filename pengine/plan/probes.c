@@ -1,6 +1,6 @@
 /* The probes before the end of a maintenance: which histories are erased, and what follows from those that
  * have to stay. */
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/shell_words.h"
 #include "pengine/plan/parts.h"
 
 #include "pengine/primitives.h"

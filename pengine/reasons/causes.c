@@ -1,7 +1,7 @@
 /* Root causes that are states: of the cluster, of a node, or of the resource itself. */
 #include "pengine/reasons/trace.h"
 
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 #include "pengine/fence_reasons.h"
 
 /* ---- failures ---- */

@@ -1,7 +1,7 @@
 /* The reasons of a whole decision, and what is remembered of them: one move often takes several decisions. */
 #include "pengine/reasons/reasons.h"
 
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 #include "pengine/reasons/trace.h"
 
 /* Beyond these, the rest of a decision gets no reasons. The next decision may be waiting. */

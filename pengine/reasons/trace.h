@@ -4,7 +4,7 @@
 #ifndef PE_REASONS_TRACE_H
 #define PE_REASONS_TRACE_H
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/diagnosis/parts.h"
 
 /* What is kept of one decision, to compare the next one with. */

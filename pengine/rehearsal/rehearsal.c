@@ -3,11 +3,11 @@
 
 #include <string.h>
 
-#include "pacemaker/common/op_key.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/op_key.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/unpack/unpack.h"
 #include "pengine/rehearsal/rehearsal_parts.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 
 /* ---- durations ---- */
 

@@ -4,12 +4,12 @@
 
 #include <string.h>
 
-#include "pacemaker/common/config/dc_view.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/dc_view.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/model/pe.h"
 #include "pengine/simulate.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 /* so often in a row all is found where it was: then what is still done is what the simulation leaves no trace
  * of, such as unfencing */

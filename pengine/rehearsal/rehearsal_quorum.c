@@ -5,9 +5,9 @@
 #include <corosync/votequorum.h>
 #include <string.h>
 
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/model/pe.h"
 
 G_GNUC_PRINTF(3, 4)

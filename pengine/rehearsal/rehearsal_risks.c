@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "pacemaker/common/shell_words.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/shell_words.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/model/pe.h"
 #include "stonithd/devices/device.h"
 

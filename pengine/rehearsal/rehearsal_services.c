@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 
 /* ---- which ---- */

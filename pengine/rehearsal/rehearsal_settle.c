@@ -2,7 +2,7 @@
  * would come to. */
 #include "pengine/rehearsal/rehearsal_parts.h"
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/model/pe.h"
 #include "pengine/simulate.h"
 

@@ -6,10 +6,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/config/op_digest.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/config/op_digest.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/transition_key.h"
 #include "pengine/simulate.h"
 
 const xmlNode *sim_find_node_state(xmlNode *cib, const char *node)

@@ -3,7 +3,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 struct list {
     GHashTable *ids;                /* id, in the CIB -> struct sim_found */

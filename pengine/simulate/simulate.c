@@ -7,11 +7,11 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/unpack/unpack.h"
 #include "pengine/simulate/sim_history.h"
-#include "pacemaker/common/config/connection.h"
+#include "lib/common/config/connection.h"
 
 struct synapse {
     xmlNode *xml;

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "pacemaker/common/places.h"
+#include "lib/common/places.h"
 
 
 static void add_nvpair(pe_sched *s, xmlNode *block, const char *name, const char *value)

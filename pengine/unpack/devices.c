@@ -2,7 +2,7 @@
  * each fencer asks at every change of the configuration. */
 #include "pengine/unpack/unpack.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 /* Their names have to stay valid, because exclusive discovery on one of them bans all other nodes. */
 static void leave_out_other_nodes(pe_sched *s, const xmlNode *nodes)

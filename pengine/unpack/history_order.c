@@ -1,7 +1,7 @@
 /* The order of history entries, and where the present activity of a resource begins. */
 #include "pengine/unpack/history.h"
 
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
 
 /* Only a pending entry needs this, so it is not parsed with the rest. */
 static bool decode_magic(const struct history_entry *entry, struct transition_key *key)

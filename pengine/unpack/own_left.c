@@ -1,5 +1,5 @@
 /* Which resources the record of a node with sbd is about (left_running.h). */
-#include "pacemaker/common/config/left_running.h"
+#include "lib/common/config/left_running.h"
 #include "pengine/unpack/unpack.h"
 
 pe_rsc *own_named_resource(pe_sched *s, const char *id)

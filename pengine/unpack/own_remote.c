@@ -1,5 +1,5 @@
 /* Quorate's own rules for the state of a remote or guest node (doc/design/own-rules.md). */
-#include "pacemaker/common/config/claim.h"
+#include "lib/common/config/claim.h"
 #include "pengine/unpack/history.h"
 
 /* Whether the connection has failed since its container's last operation, or the order is not known. */

@@ -1,6 +1,6 @@
 /* Remote and guest nodes: implied by resources, and linked to them. */
 #include "pengine/unpack/unpack.h"
-#include "pacemaker/common/config/connection.h"
+#include "lib/common/config/connection.h"
 
 static void add_nvpair(xmlNode *block, pe_sched *s, const char *name, const char *value)
 {

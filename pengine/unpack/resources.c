@@ -1,6 +1,6 @@
 /* Resources: what all kinds have in common when unpacked. */
 #include "pengine/unpack/unpack.h"
-#include "pacemaker/common/config/connection.h"
+#include "lib/common/config/connection.h"
 
 #include <ctype.h>
 #include <limits.h>

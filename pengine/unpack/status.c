@@ -2,7 +2,7 @@
  * order in which histories are read. */
 #include "pengine/unpack/unpack.h"
 
-#include "pacemaker/common/config/node_state.h"
+#include "lib/common/config/node_state.h"
 
 /* ---- tickets ---- */
 

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "stonithd/client/fence_message.h"
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 #define TEXT_MAX 200 /* characters: the whole history travels in one message */
 

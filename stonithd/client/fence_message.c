@@ -5,12 +5,12 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
 
 #define SECONDS_MAX 100000000
 #define OFFER_ON 0x20U       /* DEVICE_ON; assumed of a fencer that reports no flags */

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/xml/xml_substitutes.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
+#include "lib/common/xml/xml_substitutes.h"
 
 static char *copy(const char *text)
 {

@@ -7,12 +7,12 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/services/fence_agents.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
+#include "lib/services/fence_agents.h"
 
 #define DEVICES_MAX 10000
 

@@ -8,11 +8,11 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/client/stonith_internal.h"
 
 #define EXTRA_TIMEOUT_S 60u          /* what we wait longer than the fencer may take */

@@ -7,10 +7,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/config/fence_action.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/config/fence_action.h"
+#include "lib/common/log.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/results.h"
 #include "stonithd/devices/device.h"
 
 #define TIMEOUT_TEXT "Fencing did not complete in the time allowed for all its devices together"

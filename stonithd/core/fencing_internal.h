@@ -5,7 +5,7 @@
 #define STONITHD_FENCING_INTERNAL_H
 
 #include "stonithd/core/fencing_core.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define TIMEOUT_FACTOR 1.2           /* what everything gets beyond its own timeout */
 

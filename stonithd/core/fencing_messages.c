@@ -5,8 +5,8 @@
 #include "config.h"
 #include "stonithd/core/fencing_internal.h"
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 
 void fencing_name_target(fencing_t *f, fence_message_t *request)
 {

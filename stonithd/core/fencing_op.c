@@ -8,7 +8,7 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 /* ---- small helpers ---- */
 

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/config/fence_action.h"
-#include "pacemaker/common/log.h"
+#include "lib/common/config/fence_action.h"
+#include "lib/common/log.h"
 #include "stonithd/devices/device.h"
 
 #define TIMEOUT_MAX_S 100000000

@@ -2,9 +2,9 @@
 #include "config.h"
 #include "stonithd/core/fencing_internal.h"
 
-#include "pacemaker/common/config/fence_action.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/config/fence_action.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 #include "stonithd/devices/device.h"
 
 #define UNDER_ORDER (WAIT_ORDERED | WAIT_ORDERED_AGAIN)

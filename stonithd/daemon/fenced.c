@@ -5,14 +5,14 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/cluster/cluster.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/watchdog.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/daemon/fenced_options.h"
 
 #define TIMER_MAX_S 2000000u

@@ -5,10 +5,10 @@
 
 #include <errno.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 
 struct check {
     fence_message_t *request;

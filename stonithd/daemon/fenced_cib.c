@@ -10,11 +10,11 @@
 #include "cib/cib_client.h"
 #include "cib/document/acl.h"
 #include "cib/document/env.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/devices/cib_devices.h"
 
 #define CONNECT_ATTEMPTS 240u /* two minutes, as the attribute manager waits */

@@ -4,7 +4,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/daemon/daemon.h"
+#include "lib/common/daemon/daemon.h"
 
 #define ACTION_OPTION(action, suffix, value_type, fallback, short_text, long_text)                           \
     {                                                                                                        \

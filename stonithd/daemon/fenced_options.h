@@ -2,7 +2,7 @@
 #ifndef STONITHD_FENCED_OPTIONS_H
 #define STONITHD_FENCED_OPTIONS_H
 
-#include "pacemaker/common/output/option_list.h"
+#include "lib/common/output/option_list.h"
 
 extern const struct option_list fence_device_options;
 

@@ -5,12 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/fence_devices.h"
-#include "pacemaker/common/score.h"
+#include "lib/common/score.h"
 
 xmlNode *cib_section(xmlNode *cib, const char *name)
 {

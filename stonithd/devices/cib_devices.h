@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 #include <libxml/tree.h>
-#include "pacemaker/common/iso8601.h"
+#include "lib/common/iso8601.h"
 #include "stonithd/devices/device.h"
 
 struct pe_device;

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/config/fence_action.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/fence_action.h"
+#include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 
 #define SECONDS_MAX 100000000
 #define NUMBER_MAX 1000000

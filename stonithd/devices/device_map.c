@@ -2,7 +2,7 @@
 #include "config.h"
 #include "stonithd/devices/device_map.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/fence_devices.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"

@@ -3,7 +3,7 @@
 #ifndef STONITHD_DEVICE_MAP_H
 #define STONITHD_DEVICE_MAP_H
 
-#include "pacemaker/common/iso8601.h"
+#include "lib/common/iso8601.h"
 #include "stonithd/devices/device.h"
 
 typedef struct {

@@ -4,13 +4,13 @@
 
 #include <string.h>
 
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/config/left_running.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/fence_agents.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/config/left_running.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/fence_agents.h"
 #include "stonithd/devices/cib_devices.h"
 
 #define TIMEOUT_MAX_MS 1000000000LL

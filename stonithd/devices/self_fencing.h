@@ -10,8 +10,8 @@
 #include <stdbool.h>
 #include <glib.h>
 #include <libxml/tree.h>
-#include "pacemaker/common/config/node_records.h"
-#include "pacemaker/common/iso8601.h"
+#include "lib/common/config/node_records.h"
+#include "lib/common/iso8601.h"
 #include "stonithd/devices/device.h"
 
 /* What is known of a node's sbd: its watchdog timeout in milliseconds, or one of these. */

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 struct topology {
     topology_attribute_fn has_attribute;

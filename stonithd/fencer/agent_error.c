@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/config/secrets.h"
+#include "lib/common/printable.h"
+#include "lib/common/config/secrets.h"
 
 #define ELLIPSIS "..."
 #define USAGE_HINT "Please use '-h' for usage" /* the common agents print it after the real error */

@@ -4,13 +4,13 @@
 
 #include <string.h>
 
-#include "pacemaker/common/config/fence_action.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/time_format.h"
+#include "lib/common/config/fence_action.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/log.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/time_format.h"
 #include "stonithd/fencer/agent_error.h"
 
 #define QUEUE_MAX 10000u /* commands of one device */

@@ -10,9 +10,9 @@
 #include <stdint.h>
 #include <glib.h>
 #include <libxml/tree.h>
-#include "pacemaker/cluster/peers.h"
-#include "pacemaker/common/iso8601.h"
-#include "pacemaker/services/fence_agents.h"
+#include "lib/cluster/peers.h"
+#include "lib/common/iso8601.h"
+#include "lib/services/fence_agents.h"
 #include "stonithd/client/fence_message.h"
 #include "stonithd/devices/device.h"
 

@@ -4,10 +4,10 @@
 
 #include <string.h>
 
-#include "pacemaker/common/config/fence_action.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/fence_action.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 /* A request being carried out: device after device. */
 typedef struct {

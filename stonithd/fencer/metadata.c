@@ -5,9 +5,9 @@
 
 #include <errno.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 #define TIMEOUT_S 10u      /* of the first attempt, for which devices wait */
 #define TIMEOUT_MAX_S 160u /* each later one has twice the time, up to this */

@@ -5,9 +5,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "stonithd/devices/cib_devices.h"
 
 static bool active_fencer(const peer_t *peer)

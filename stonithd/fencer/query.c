@@ -2,8 +2,8 @@
 #include "config.h"
 #include "stonithd/fencer/fencer_internal.h"
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
 
 typedef struct {
     fencer_t *fencer;

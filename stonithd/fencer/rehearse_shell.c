@@ -2,9 +2,9 @@
 #include "config.h"
 #include "stonithd/fencer/rehearse_internal.h"
 
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/fencer/fencer_internal.h"
 
 #define EVENTS_MAX 100000u /* a request that has not ended by then counts as failed */

@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <string.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 /* One request of a client, on its way. */
 typedef struct {

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "stonithd/devices/self_fencing.h"
 
 #define QUERY_TIMEOUT_S 60

@@ -46,8 +46,8 @@ CORES = {
                  "report_orphan report_unused_state warn_of_unclean when",
     ),
     "controller": Core(
-        sources("pacemaker", "cluster/election crmd/membership/elect crmd/membership/join_phases")
-        + sources("pacemaker/crmd/membership", "departures")
+        sources("lib/cluster", "election")
+        + sources("pacemaker/crmd/membership", "elect join_phases departures")
         + sources("pacemaker/crmd/join", "join_client join_dc join_sync")
         + sources("pacemaker/crmd/transition", "claims claims_table fencing te_results"),
         tests=r"unit/pacemaker/crmd/|test_election|cluster-sim",

@@ -22,7 +22,7 @@ class Workshop:
         self.folder = Path(folder).absolute()
         self.folder.mkdir(parents=True, exist_ok=True)
         self.quick_tests = self.shell('configure_build "$build" --enable-werror; '
-                                      'make_in "$build" config.h identity/stamp.h; '
+                                      'make_in "$build" config.h lib/identity/stamp.h; '
                                       'list_tests; quick_tests').splitlines()
 
     def shell(self, commands: str) -> str:

@@ -7,15 +7,15 @@
  * delivered to all; the values of a node that is present must then be the same everywhere unless its
  * messages are forged.
  *
- * fuzz-sources: pacemaker/common/generation.c pacemaker/attrd/attrd_erase.c pacemaker/attrd/attrd_wait.c
+ * fuzz-sources: lib/common/generation.c pacemaker/attrd/attrd_erase.c pacemaker/attrd/attrd_wait.c
  * fuzz-sources: pacemaker/attrd/attrd_peer.c pacemaker/attrd/attrd_request.c pacemaker/attrd/attrd_return.c
  * fuzz-sources: pacemaker/attrd/attrd_stale.c pacemaker/attrd/attrd_sync.c pacemaker/attrd/attrd_update.c
- * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c pacemaker/cluster/election.c
- * fuzz-sources: pacemaker/cluster/departure.c
- * fuzz-sources: pacemaker/cluster/peers.c pacemaker/common/log.c pacemaker/common/xml/message.c
- * fuzz-sources: pacemaker/common/results.c pacemaker/common/score.c pacemaker/common/iso8601.c
- * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
- * fuzz-sources: pacemaker/common/xml/xml_text.c pacemaker/attrd/attrd_deleted.c
+ * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c lib/cluster/election.c
+ * fuzz-sources: lib/cluster/departure.c
+ * fuzz-sources: lib/cluster/peers.c lib/common/log.c lib/common/xml/message.c
+ * fuzz-sources: lib/common/results.c lib/common/score.c lib/common/iso8601.c
+ * fuzz-sources: lib/common/xml/xml.c lib/common/xml/xml_parse.c
+ * fuzz-sources: lib/common/xml/xml_text.c pacemaker/attrd/attrd_deleted.c
  */
 #include <stdint.h>
 #include <stdio.h>
@@ -23,7 +23,7 @@
 #include <string.h>
 
 #include "pacemaker/attrd/attrd_core.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 #define NODES 3u
 #define INPUT_MAX 16384u

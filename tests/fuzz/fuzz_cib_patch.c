@@ -6,20 +6,20 @@
  * fixed CIB. After every step the tree must still be one, and a patch made from any change must lead back to
  * the changed tree.
  *
- * fuzz-sources: pacemaker/common/generation.c cib/document/acl.c cib/replication/cib_core.c
+ * fuzz-sources: lib/common/generation.c cib/document/acl.c cib/replication/cib_core.c
  * fuzz-sources: cib/document/compare.c cib/replication/core_commit.c cib/replication/core_stamp.c
  * fuzz-sources: cib/replication/core_sync.c cib/document/ops.c cib/document/patch.c cib/document/patch1.c
  * fuzz-sources: cib/document/patch_apply.c cib/document/perform.c cib/document/sections.c
  * fuzz-sources: cib/document/merge.c cib/document/track.c cib/document/version.c cib/document/acl_cleanup.c
  * fuzz-sources: cib/replication/core_calls.c cib/replication/stamp_text.c
  * fuzz-sources: cib/replication/core_exchange.c cib/replication/stamp.c cib/document/transaction.c
- * fuzz-sources: cib/document/id_index.c cib/document/id_path.c pacemaker/common/config/cluster_option*.c
- * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c pacemaker/common/log.c
- * fuzz-sources: pacemaker/common/config/nvsets.c pacemaker/common/config/rules.c
- * fuzz-sources: pacemaker/common/results.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
- * fuzz-sources: pacemaker/common/xml/xml_text.c cib/replication/core_log.c cib/document/change_words.c
- * fuzz-sources: pacemaker/common/config/secrets.c pacemaker/common/printable.c
- * fuzz-sources: pacemaker/common/output/meta_options.c
+ * fuzz-sources: cib/document/id_index.c cib/document/id_path.c lib/common/config/cluster_option*.c
+ * fuzz-sources: lib/common/score.c lib/common/iso8601.c lib/common/log.c
+ * fuzz-sources: lib/common/config/nvsets.c lib/common/config/rules.c
+ * fuzz-sources: lib/common/results.c lib/common/xml/xml.c lib/common/xml/xml_parse.c
+ * fuzz-sources: lib/common/xml/xml_text.c cib/replication/core_log.c cib/document/change_words.c
+ * fuzz-sources: lib/common/config/secrets.c lib/common/printable.c
+ * fuzz-sources: lib/common/output/meta_options.c
  */
 #include <stdint.h>
 #include <stdlib.h>

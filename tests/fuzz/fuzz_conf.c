@@ -5,7 +5,8 @@
  * fuzz-sources: corosync/engine/conf/conf_parse.c corosync/engine/conf/conf_keys.c
  * fuzz-sources: corosync/engine/conf/icmap.c corosync/engine/conf/totem_conf.c
  * fuzz-sources: corosync/engine/conf/totem_validate.c corosync/engine/conf/local_node.c
- * fuzz-sources: corosync/engine/conf/conf_lint.c corosync/engine/conf/conf_notes.c identity/nearest_name.c
+ * fuzz-sources: corosync/engine/conf/conf_lint.c corosync/engine/conf/conf_notes.c
+ * fuzz-sources: lib/identity/nearest_name.c
  * fuzz-sources: corosync/engine/conf/names.c corosync/net/net_conf.c corosync/totem/[a-z]*.c
  */
 #include <stdint.h>

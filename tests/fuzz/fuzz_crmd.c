@@ -11,33 +11,33 @@
  * fuzz-sources: pacemaker/crmd/executor/?*.c pacemaker/crmd/transition/?*.c
  * fuzz-sources: pacemaker/crmd/watchdog/?*.c pacemaker/crmd/remote/?*.c
  * fuzz-sources: pacemaker/crmd/join/?*.c pacemaker/crmd/fsa/?*.c
- * fuzz-sources: pacemaker/common/generation.c pacemaker/common/config/secrets.c
- * fuzz-sources: pacemaker/common/config/agent_output.c pacemaker/common/printable.c
- * fuzz-sources: pacemaker/common/task.c pacemaker/common/config/history_entry.c
- * fuzz-sources: pacemaker/common/config/may_run.c
+ * fuzz-sources: lib/common/generation.c lib/common/config/secrets.c
+ * fuzz-sources: lib/common/config/agent_output.c lib/common/printable.c
+ * fuzz-sources: lib/common/task.c lib/common/config/history_entry.c
+ * fuzz-sources: lib/common/config/may_run.c
  * fuzz-sources: tests/unit/pacemaker/crmd/solo*.c
- * fuzz-sources: pacemaker/cluster/departure.c
- * fuzz-sources: pacemaker/cluster/election.c pacemaker/cluster/peers.c cib/document/acl.c
+ * fuzz-sources: lib/cluster/departure.c
+ * fuzz-sources: lib/cluster/election.c lib/cluster/peers.c cib/document/acl.c
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
  * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
  * fuzz-sources: cib/document/sections.c cib/document/track.c cib/document/version.c
- * fuzz-sources: cib/document/acl_cleanup.c pacemaker/common/config/dc_view.c
+ * fuzz-sources: cib/document/acl_cleanup.c lib/common/config/dc_view.c
  * fuzz-sources: cib/document/transaction.c cib/document/id_index.c cib/document/id_path.c
- * fuzz-sources: pacemaker/common/config/alert_config.c pacemaker/common/iso8601.c pacemaker/common/log.c
- * fuzz-sources: pacemaker/common/xml/message.c pacemaker/common/config/nvsets.c pacemaker/common/op_key.c
- * fuzz-sources: pacemaker/common/config/op_digest.c pacemaker/common/config/cluster_option*.c
- * fuzz-sources: pacemaker/common/results.c pacemaker/common/config/rules.c pacemaker/common/score.c
- * fuzz-sources: pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
- * fuzz-sources: pacemaker/common/xml/xml_text.c lrmd/client/lrmd_event.c pacemaker/services/params.c
+ * fuzz-sources: lib/common/config/alert_config.c lib/common/iso8601.c lib/common/log.c
+ * fuzz-sources: lib/common/xml/message.c lib/common/config/nvsets.c lib/common/op_key.c
+ * fuzz-sources: lib/common/config/op_digest.c lib/common/config/cluster_option*.c
+ * fuzz-sources: lib/common/results.c lib/common/config/rules.c lib/common/score.c
+ * fuzz-sources: lib/common/xml/xml.c lib/common/xml/xml_parse.c
+ * fuzz-sources: lib/common/xml/xml_text.c lrmd/client/lrmd_event.c lib/services/params.c
  * fuzz-sources: stonithd/devices/cib_devices.c stonithd/devices/device.c stonithd/devices/self_fencing.c
  */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/fence_devices.h"
 #include "tests/unit/pacemaker/crmd/solo.h"
 

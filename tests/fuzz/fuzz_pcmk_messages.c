@@ -3,21 +3,21 @@
  * process would send them. The first byte chooses the decoder. A message that is accepted must
  * survive being made anew from its tree.
  *
- * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c
- * fuzz-sources: pacemaker/common/generation.c pacemaker/common/ipc/ipc_parts.c pacemaker/common/ipc/bz.c
- * fuzz-sources: pacemaker/common/ipc/ipc_wire.c pacemaker/common/log.c pacemaker/common/xml/xml.c
- * fuzz-sources: pacemaker/common/xml/xml_parse.c
- * fuzz-sources: pacemaker/common/xml/xml_text.c pacemaker/cluster/cluster_wire.c
+ * fuzz-sources: lib/common/score.c lib/common/iso8601.c
+ * fuzz-sources: lib/common/generation.c lib/common/ipc/ipc_parts.c lib/common/ipc/bz.c
+ * fuzz-sources: lib/common/ipc/ipc_wire.c lib/common/log.c lib/common/xml/xml.c
+ * fuzz-sources: lib/common/xml/xml_parse.c
+ * fuzz-sources: lib/common/xml/xml_text.c lib/cluster/cluster_wire.c
  */
 #include <errno.h>
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/cluster/cluster_wire.h"
-#include "pacemaker/common/ipc/ipc_parts.h"
-#include "pacemaker/common/ipc/ipc_wire.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/cluster/cluster_wire.h"
+#include "lib/common/ipc/ipc_parts.h"
+#include "lib/common/ipc/ipc_wire.h"
+#include "lib/common/xml/xml.h"
 #include "tests/unit/ipc_encode.h"
 
 static void require(int condition)

@@ -6,7 +6,8 @@
  * fuzz-sources: corosync/engine/conf/conf_parse.c corosync/engine/conf/conf_keys.c
  * fuzz-sources: corosync/engine/conf/icmap.c corosync/engine/conf/totem_conf.c
  * fuzz-sources: corosync/engine/conf/totem_validate.c corosync/engine/conf/local_node.c
- * fuzz-sources: corosync/engine/conf/conf_lint.c corosync/engine/conf/conf_notes.c identity/nearest_name.c
+ * fuzz-sources: corosync/engine/conf/conf_lint.c corosync/engine/conf/conf_notes.c
+ * fuzz-sources: lib/identity/nearest_name.c
  * fuzz-sources: corosync/engine/conf/conf_check.c corosync/engine/conf_log.c corosync/engine/conf/names.c
  * fuzz-sources: corosync/engine/conf/conf_digest.c corosync/engine/reload.c corosync/net/net_conf.c
  * fuzz-sources: corosync/totem/[a-z]*.c

@@ -1,15 +1,15 @@
 /*
  * Feeds the XML parser with text from anywhere: what is well-formed can be written and read again.
  *
- * fuzz-sources: pacemaker/common/score.c pacemaker/common/iso8601.c
- * fuzz-sources: pacemaker/common/log.c pacemaker/common/xml/xml.c pacemaker/common/xml/xml_parse.c
- * fuzz-sources: pacemaker/common/xml/xml_text.c
+ * fuzz-sources: lib/common/score.c lib/common/iso8601.c
+ * fuzz-sources: lib/common/log.c lib/common/xml/xml.c lib/common/xml/xml_parse.c
+ * fuzz-sources: lib/common/xml/xml_text.c
  */
 #include <stdint.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -4,8 +4,8 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/ipc/ipc_wire.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/ipc/ipc_wire.h"
+#include "lib/common/xml/xml.h"
 
 static inline int ipc_encode(const xmlNode *msg, int32_t id, uint32_t flags, size_t limit,
                              struct ipc_bytes **out)

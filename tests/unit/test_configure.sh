@@ -109,7 +109,7 @@ fi
 check "the metrics look for sbd's settings there" \
     compiled_with tools/metrics/metrics_sbd.o "CONFIGDIR='\"/etc/sysconfig\"'"
 check "the executor follows --with-nagios-plugin-dir" \
-    compiled_with pacemaker/services/services.o \
+    compiled_with lib/services/services.o \
     "DIR='\"/usr/lib64/nagios/plugins\"'"
 check "the Python tools start with the chosen interpreter" python_follows
 check "the chosen defaults reach the sources, and no others" defaults_follow

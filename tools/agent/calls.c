@@ -9,13 +9,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/generation.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/common/config/op_result.h"
+#include "lib/common/score.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/generation.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
+#include "lib/common/config/op_result.h"
 
 #define DEFAULT_TIMEOUT_MS 20000u
 #define MONITOR_INTERVAL_MS 10000u

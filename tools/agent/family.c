@@ -12,8 +12,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/printable.h"
+#include "lib/common/text.h"
 
 #define COMMAND_MAX 100u
 #define KILL_ROUNDS 250

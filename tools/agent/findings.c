@@ -4,11 +4,11 @@
 
 #include <string.h>
 
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/config/op_result.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/printable.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/common/config/op_result.h"
 
 #define RUNS "An agent is an executable file."
 #define UNDESCRIBED                                                                                          \

@@ -9,9 +9,9 @@
 #include "cib/cib_client.h"
 #include "cib/document/store.h"
 #include "cib/schema/schema.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/printable.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "pengine/pengine.h"
 
 #define STORED_CIB CIB_DIR "/cib.xml"

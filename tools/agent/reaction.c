@@ -5,10 +5,10 @@
 
 #include <string.h>
 
-#include "pacemaker/common/generation.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/generation.h"
+#include "lib/common/text.h"
+#include "lib/common/transition_key.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/simulate.h"
 
 #define NODE_STATE(name)                                                                                     \

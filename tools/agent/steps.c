@@ -9,10 +9,10 @@
 #include <string.h>
 #include <sys/mount.h>
 
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agent_file.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agent_file.h"
 
 #define ROUND_MS 100u
 #define DYING_MS 1000u    /* a process may need so long to exit after it has given up its work */

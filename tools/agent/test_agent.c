@@ -6,13 +6,13 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "identity/written.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/printable.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/identity/written.h"
+#include "lib/services/agents.h"
 
 #define FORMATS "text,xml"
 #define DEFAULT_NAME "quorate-test"

@@ -4,9 +4,9 @@
 
 #include <sys/types.h>
 
-#include "pacemaker/common/output/output.h"
-#include "pacemaker/services/agent_flaws.h"
-#include "pacemaker/services/services.h"
+#include "lib/common/output/output.h"
+#include "lib/services/agent_flaws.h"
+#include "lib/services/services.h"
 
 /* What the cluster would believe of the service. */
 enum belief { IS_UNKNOWN, IS_STOPPED, IS_STARTED, IS_PROMOTED };

@@ -3,10 +3,10 @@
 
 #include <stdlib.h>
 
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/services/fence_agents.h"
-#include "pacemaker/services/services.h"
+#include "lib/common/config/secrets.h"
+#include "lib/services/agents.h"
+#include "lib/services/fence_agents.h"
+#include "lib/services/services.h"
 #include "tools/check/parts.h"
 
 #define METADATA_TIMEOUT_S 30u

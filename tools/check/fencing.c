@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/services/fence_agents.h"
-#include "pacemaker/services/services.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/text.h"
+#include "lib/services/agents.h"
+#include "lib/services/fence_agents.h"
+#include "lib/services/services.h"
 #include "pengine/inspect.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"

@@ -7,11 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "tools/check/parts.h"
 
 #define MAX_VALUES_LISTED 20u

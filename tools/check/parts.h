@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/output/json_text.h"
+#include "lib/common/output/json_text.h"
 #include "pengine/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 

@@ -3,12 +3,12 @@
 
 #include <string.h>
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/services/services.h"
-#include "pacemaker/services/systemd.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
+#include "lib/services/services.h"
+#include "lib/services/systemd.h"
 #include "pengine/candidates.h"
 #include "tools/check/parts.h"
 

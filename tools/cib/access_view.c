@@ -6,7 +6,7 @@
 #include <glib.h>
 #include "cib/document/acl.h"
 #include "cib/document/env.h"
-#include "pacemaker/common/printable.h"
+#include "lib/common/printable.h"
 
 #define NAMESPACE "http://clusterlabs.org/ns/pacemaker/access/"
 

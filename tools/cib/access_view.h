@@ -2,7 +2,7 @@
 #ifndef TOOLS_ACCESS_VIEW_H
 #define TOOLS_ACCESS_VIEW_H
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 enum access_format { ACCESS_NONE, ACCESS_TEXT, ACCESS_COLOR, ACCESS_NAMESPACE };
 

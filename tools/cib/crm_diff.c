@@ -8,12 +8,12 @@
 #include <glib.h>
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
-#include "pacemaker/common/command/keep.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/xml/input.h"
-#include "pacemaker/common/output/output.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/command/tool.h"
+#include "lib/common/command/keep.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/xml/input.h"
+#include "lib/common/output/output.h"
+#include "lib/common/results.h"
+#include "lib/common/command/tool.h"
 #include "tools/cib/print.h"
 
 #define FORMATS "text,xml"

@@ -7,13 +7,13 @@
 #include <strings.h>
 #include <time.h>
 
-#include "pacemaker/common/command/keep.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/xml/input.h"
-#include "pacemaker/common/config/rules.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/command/keep.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/xml/input.h"
+#include "lib/common/config/rules.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/xml/xml.h"
 #include "tools/cib/cib_source.h"
 
 #define FORMATS "text,xml"

@@ -9,13 +9,13 @@
 #include <libxml/parser.h>
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/command/keep.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/shell_words.h"
-#include "pacemaker/common/table_order.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/command/keep.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/score.h"
+#include "lib/common/shell_words.h"
+#include "lib/common/table_order.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/xml/xml.h"
 #include "tools/cib/print.h"
 #include "tools/cib/ticket_xml.h"
 

@@ -8,10 +8,10 @@
 #include <string.h>
 #include <time.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/command/tool.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/iso8601.h"
+#include "lib/common/command/tool.h"
 
 #define FORMATS "text,xml"
 #define VALUE_LETTERS "dpDE"

@@ -6,9 +6,9 @@
 #include <glib.h>
 #include <string.h>
 
-#include "pacemaker/common/config/nvsets.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/nvsets.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 
 static const xmlNode *referred(const xmlNode *element)
 {

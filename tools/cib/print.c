@@ -4,7 +4,7 @@
 #include "tools/cib/print.h"
 #include <glib.h>
 #include <stdarg.h>
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 void print_document(output_t *out, const char *name, const xmlNode *document)
 {

@@ -2,7 +2,7 @@
 #ifndef TOOLS_CIB_PRINT_H
 #define TOOLS_CIB_PRINT_H
 
-#include "pacemaker/common/output/output.h"
+#include "lib/common/output/output.h"
 
 /* A document as indented text; an XML result has that text in the element name. */
 void print_document(output_t *out, const char *name, const xmlNode *document);

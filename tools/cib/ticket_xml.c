@@ -3,8 +3,8 @@
 
 #include "tools/cib/ticket_xml.h"
 #include <glib.h>
-#include "pacemaker/common/table_order.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/table_order.h"
+#include "lib/common/xml/xml.h"
 
 static xmlNode *tickets_of(output_t *out)
 {

@@ -2,7 +2,7 @@
 #ifndef TOOLS_CIB_TICKET_XML_H
 #define TOOLS_CIB_TICKET_XML_H
 
-#include "pacemaker/common/output/output.h"
+#include "lib/common/output/output.h"
 
 /* state: the <ticket_state>, or NULL. last_granted: as text, or NULL. */
 void ticket_xml_summary(output_t *out, const char *id, const xmlNode *state, const char *last_granted);

@@ -7,11 +7,11 @@
 #include <errno.h>
 #include <string.h>
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/services/agent_flaws.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/services/services.h"
-#include "pacemaker/services/systemd_settings.h"
+#include "lib/common/text.h"
+#include "lib/services/agent_flaws.h"
+#include "lib/services/agents.h"
+#include "lib/services/services.h"
+#include "lib/services/systemd_settings.h"
 
 #define METADATA_TIMEOUT_MS 5000u
 #define ALL_METADATA_US (30LL * G_USEC_PER_SEC) /* after that no more agents are asked */

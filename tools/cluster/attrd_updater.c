@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <string.h>
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/text.h"
 
 #define FORMATS "text,xml"
 

@@ -9,12 +9,12 @@
 #include <string.h>
 #include <glib.h>
 #include <unistd.h>
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/xml/xml.h"
 
 struct controller_client {
     ipc_conn_t *conn;

@@ -4,7 +4,7 @@
 #define TOOLS_CONTROLLER_CLIENT_H
 
 #include <libxml/tree.h>
-#include "pacemaker/common/output/output.h"
+#include "lib/common/output/output.h"
 
 /* How long a call without limit waits for its answer, ms. */
 #define CONTROLLER_PATIENCE_MS 30000

@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/command/tool.h"
+#include "lib/common/results.h"
+#include "lib/common/command/tool.h"
 
 #define FORMATS "text,xml"
 

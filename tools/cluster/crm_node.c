@@ -11,14 +11,14 @@
 #include <unistd.h>
 #include "cib/cib_client.h"
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/daemon/local_time.h"
 
 #define FORMATS "text,xml"
 

@@ -7,15 +7,15 @@
 #include <string.h>
 #include <time.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/command/keep.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/command/keep.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/score.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/daemon/local_time.h"
 
 #define LOCAL_ANSWER_MS 2000 /* a controller that is slower leaves the status at that of a timeout */
 #define FORMATS "text,xml"

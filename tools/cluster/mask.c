@@ -11,12 +11,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "identity/written.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/input.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/input.h"
+#include "lib/identity/written.h"
+#include "lib/services/agents.h"
 
 #define VALUE_MIN 6 /* a shorter secret would match too much else, and is masked only beside its name */
 #define NAME_MAX_BYTES 1000

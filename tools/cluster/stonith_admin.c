@@ -10,12 +10,12 @@
 #include <unistd.h>
 #include <glib.h>
 
-#include "pacemaker/services/agents.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/output/output.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/command/tool.h"
+#include "lib/services/agents.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/output/output.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/command/tool.h"
 #include "stonithd/client/stonith_client.h"
 #include "stonithd/devices/device.h"
 

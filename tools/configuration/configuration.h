@@ -7,7 +7,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 /* In the place of a secret. crmsh prints the same. */
 #define PLACEHOLDER "******"

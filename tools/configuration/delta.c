@@ -7,7 +7,7 @@
 #include "tools/configuration/delta.h"
 
 #include "cib/document/compare.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define MOST_NAMED 5 /* of the elements that have changed since */
 

@@ -8,7 +8,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 /* A new <delta>, without children if the two are alike. from and to: <configuration>. */
 xmlNode *delta_between(const xmlNode *from, const xmlNode *to);

@@ -3,9 +3,9 @@
 #include "tools/configuration/configuration.h"
 
 #include "cib/document/change_words.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/printable.h"
+#include "lib/common/text.h"
 #include "tools/configuration/delta.h"
 
 struct listing {

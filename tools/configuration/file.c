@@ -6,9 +6,9 @@
 #include <stdlib.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/input.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/input.h"
 
 #define MOST_MESSAGES 5 /* of the validator, whose later ones follow from the first */
 

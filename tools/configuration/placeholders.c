@@ -2,8 +2,8 @@
 #include "config.h"
 #include "tools/configuration/configuration.h"
 
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/text.h"
 
 static void mask(xmlNode *element, GHashTable *declared)
 {

@@ -5,7 +5,7 @@
 
 #include <stdbool.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 
 /* ---- undo_record.c, which is pure ---- */
 

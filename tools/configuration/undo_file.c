@@ -7,9 +7,9 @@
 #include <pwd.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/new_file.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/input.h"
+#include "lib/common/daemon/new_file.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/input.h"
 
 static bool is_own(const char *path)
 {

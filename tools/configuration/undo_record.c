@@ -2,8 +2,8 @@
 #include "config.h"
 #include "tools/configuration/undo.h"
 
-#include "pacemaker/common/config/node_records.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/node_records.h"
+#include "lib/common/text.h"
 #include "tools/configuration/delta.h"
 
 #define RECORD_VERSION 1

@@ -14,7 +14,7 @@
 #include <corosync/cmap.h>
 
 #include "corosync/client/proto_cfg.h"
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 
 #define FIRST_PAUSE_MS 25U /* between two readings of the reports; it doubles */
 #define LONGEST_PAUSE_MS 800U

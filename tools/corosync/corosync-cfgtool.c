@@ -15,8 +15,8 @@
 #include <corosync/cfg.h>
 #include <corosync/cmap.h>
 
-#include "corosync/common/nodes.h"
-#include "identity/written.h"
+#include "lib/ring/nodes.h"
+#include "lib/identity/written.h"
 #include "tools/corosync/cfgtool_reload.h"
 #include "tools/corosync/corosync_number.h"
 

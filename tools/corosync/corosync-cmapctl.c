@@ -18,7 +18,7 @@
 
 #include <corosync/cmap.h>
 
-#include "identity/written.h"
+#include "lib/identity/written.h"
 
 #define CONNECT_RETRIES 10 /* one a second */
 #define BINARY_MAX 16384   /* bytes; longer values are refused by the daemon */

@@ -11,7 +11,7 @@
 #include <corosync/cfg.h>
 #include <corosync/cpg.h>
 
-#include "identity/written.h"
+#include "lib/identity/written.h"
 
 #define ADDRS_MAX 8
 

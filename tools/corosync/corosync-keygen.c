@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "identity/written.h"
+#include "lib/identity/written.h"
 #include "tools/corosync/corosync_number.h"
 
 #define KEY_FILE SYSCONFDIR "/corosync/authkey"

@@ -23,7 +23,7 @@
 #include <corosync/cmap.h>
 #include <corosync/quorum.h>
 
-#include "identity/identity.h"
+#include "lib/identity/identity.h"
 #include "tools/corosync/notifyd.h"
 
 #define MEMBERS_PREFIX "runtime.members."

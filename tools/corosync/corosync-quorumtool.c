@@ -19,9 +19,9 @@
 #include <corosync/quorum.h>
 #include <corosync/votequorum.h>
 
-#include "corosync/common/nodes.h"
-#include "identity/identity.h"
-#include "identity/written.h"
+#include "lib/ring/nodes.h"
+#include "lib/identity/identity.h"
+#include "lib/identity/written.h"
 #include "tools/corosync/corosync_number.h"
 
 #define NAME_MAX_LEN 1024

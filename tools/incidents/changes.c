@@ -3,8 +3,8 @@
 #include "tools/incidents/incidents.h"
 
 #include "cib/document/change_words.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/printable.h"
+#include "lib/common/text.h"
 
 #define MAX_TEXT 300 /* characters */
 #define MAX_PARTS 40

@@ -7,13 +7,13 @@
 #include <time.h>
 
 #include "cib/cib_client.h"
-#include "identity/written.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/places.h"
+#include "lib/identity/written.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/iso8601.h"
+#include "lib/common/text.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/places.h"
 #include "tools/incidents/report.h"
 
 #define FORMATS "text,xml"

@@ -4,7 +4,7 @@
 
 #include <errno.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 struct reading {
     const xmlNode *line;

@@ -13,8 +13,8 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/daemon/watchdog.h"
+#include "lib/common/text.h"
 #include "tools/incidents/record.h"
 
 #define BATCH 64            /* facts that one sync covers at most */

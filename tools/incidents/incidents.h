@@ -3,15 +3,15 @@
  * The observer writes an event as an XML element with the attribute "at", in epoch seconds. The list reads it
  * once into a structure (event.h), and makes words only for its report (*_words.c).
  *
- * In this directory a fact is what a node saw of itself or its ring (facts/facts.h), and a decision is one
- * run of the scheduler. */
+ * In this directory a fact is what a node saw of itself or its ring (lib/facts/facts.h), and a decision is
+ * one run of the scheduler. */
 #ifndef TOOLS_INCIDENTS_H
 #define TOOLS_INCIDENTS_H
 
 #include <glib.h>
 
 #include "cib/document/id_index.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
 
 #define EVENT_NUMBER_MAX (1LL << 40) /* keeps sums of times from overflowing */

@@ -5,8 +5,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
 
 #define FOLLOW_S 5 /* within which one action of a recovery follows the other */
 #define MAX_ACTIONS 40

@@ -7,7 +7,7 @@
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 static bool is_fencing(const struct event *event)
 {

@@ -10,8 +10,8 @@
 
 #include <stdlib.h>
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 #define BEFORE_S 120 /* for which the facts before a node's loss or fencing are listed */
 #define SAME_S 5     /* within which facts count as simultaneous */

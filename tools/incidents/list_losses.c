@@ -8,7 +8,7 @@
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define UNHEARD_S 15 /* after a gap, in which a fencing from before may take a node out of the ring */
 

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define NOTICED_S 300 /* a loss is in the CIB at most so long after the controllers saw it */
 #define CLOCKS_S 30   /* by which the times of two nodes in the CIB may differ */

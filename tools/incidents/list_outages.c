@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define ROUNDING_S 1
 

@@ -2,8 +2,8 @@
 #include "config.h"
 #include "tools/incidents/summary.h"
 
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
 
 #define MAX_LINES 20
 #define CHANGES_SEARCHED 1000u

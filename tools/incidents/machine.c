@@ -7,7 +7,7 @@
 #include <systemd/sd-bus.h>
 #include <unistd.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define START_FIELD 20 /* of /proc/PID/stat, counted from the end of the name */
 

@@ -2,9 +2,9 @@
 #include "config.h"
 #include "tools/incidents/node_facts.h"
 
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/printable.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 #define TEXT_MAX 255 /* bytes */
 

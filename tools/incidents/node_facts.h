@@ -2,7 +2,7 @@
 #ifndef TOOLS_INCIDENTS_NODE_FACTS_H
 #define TOOLS_INCIDENTS_NODE_FACTS_H
 
-#include "facts/facts.h"
+#include "lib/facts/facts.h"
 #include "tools/incidents/incidents.h"
 
 enum interface_state {

@@ -6,13 +6,13 @@
 #include "tools/incidents/observer_parts.h"
 
 #include "cib/document/patch.h"
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/results.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/transition_key.h"
+#include "lib/common/config/history_entry.h"
 
 #define FORGET_S (24LL * 3600) /* a stopped resource that the status has not had for so long */
 

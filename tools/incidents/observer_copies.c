@@ -3,7 +3,7 @@
 #include "config.h"
 #include "tools/incidents/observer_parts.h"
 
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 
 #define JOINING_S 180 /* a node counts as a member before it has reported its history */
 

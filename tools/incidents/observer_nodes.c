@@ -2,8 +2,8 @@
 #include "config.h"
 #include "tools/incidents/observer_parts.h"
 
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/results.h"
 #include "pengine/fence_reasons.h"
 
 #define TARGETED_S 120  /* for which a fencing explains that a node goes without having asked to */

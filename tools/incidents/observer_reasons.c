@@ -5,8 +5,8 @@
 #include "config.h"
 #include "tools/incidents/observer_parts.h"
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/text.h"
+#include "lib/common/transition_key.h"
 #include "pengine/reasons/reasons.h"
 
 /* The DC may decide many times while one action runs. */

@@ -5,7 +5,7 @@
 #include "config.h"
 #include "tools/incidents/summary.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 const char *length_text(long long seconds, char out[48])
 {

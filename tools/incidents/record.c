@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "pacemaker/common/daemon/new_file.h"
+#include "lib/common/daemon/new_file.h"
 
 /* Marks: empty files, whose time of modification counts. */
 #define COMPLETE "complete-v1"

@@ -12,10 +12,10 @@
 #include "cib/cib_client.h"
 #include "cib/document/patch.h"
 #include "corosync/cmap.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "tools/incidents/fact_writer.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/daemon/local_time.h"
 #include "stonithd/devices/cib_devices.h"
 
 #define CLIENT "crm_incidents"

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "corosync/cpg.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/xml/message.h"
 #include "pengine/reasons/reasons.h"
 
 #define GROUP "quorate-reasons-v8"

@@ -10,7 +10,7 @@
 
 #include "cib/document/acl.h"
 #include "cib/cib_client.h"
-#include "pacemaker/common/xml/input.h"
+#include "lib/common/xml/input.h"
 
 /* The latest inputs, as far as they are read in a few seconds. */
 #define MAX_INPUTS 1000

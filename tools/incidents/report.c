@@ -4,8 +4,8 @@
 
 #include <string.h>
 
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/text.h"
 #include "tools/incidents/record.h"
 #include "tools/incidents/node_facts.h"
 

@@ -3,8 +3,8 @@
 #ifndef TOOLS_INCIDENTS_REPORT_H
 #define TOOLS_INCIDENTS_REPORT_H
 
-#include "pacemaker/common/output/output.h"
-#include "pacemaker/common/places.h"
+#include "lib/common/output/output.h"
+#include "lib/common/places.h"
 #include "tools/incidents/incidents.h"
 
 #define RECORD_FOLDER PCMK_STATE_DIR "/incidents"

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/incidents/summary.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define ENTRIES_TOLD 2u
 #define LINES_TOLD 3u /* troubles of others, own actions, or differences, of one entry */

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/incidents/summary.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define MAX_SERVICES 100
 

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/incidents/summary.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 static void add_action(xmlNode *entry, const struct event *done)
 {

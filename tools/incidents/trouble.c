@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/incidents/trouble.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 void trouble_free(gpointer trouble)
 {

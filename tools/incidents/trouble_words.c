@@ -2,9 +2,9 @@
 #include "config.h"
 #include "tools/incidents/trouble.h"
 
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/shell_words.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/shell_words.h"
+#include "lib/common/text.h"
 
 /* The attributes "kind", "fact" (or NULL) and "text" (to g_free()). */
 struct wording {

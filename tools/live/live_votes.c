@@ -8,7 +8,7 @@
 #include <corosync/votequorum.h>
 #include <stdlib.h>
 
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 
 #define LINKS_MAX 8u
 #define RECENT_S 60 /* for rejected packets: a peer that tries to join sends some each second */

@@ -1,6 +1,6 @@
 /* Collected metrics, and writing them in Prometheus' text exposition format. */
 #include "config.h"
-#include "identity/identity.h"
+#include "lib/identity/identity.h"
 #include "tools/metrics/metrics.h"
 
 #include <errno.h>

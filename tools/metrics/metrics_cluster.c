@@ -6,11 +6,11 @@
 #include <string.h>
 #include <time.h>
 
-#include "pacemaker/common/config/secrets.h"
+#include "lib/common/config/secrets.h"
 #include "pengine/display.h"
 #include "stonithd/client/stonith_client.h"
 #include "tools/metrics/metrics_internal.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/daemon/local_time.h"
 
 /* ---- the cluster as a whole ---- */
 

@@ -7,7 +7,7 @@
 
 #include "corosync/cfg.h"
 #include "corosync/cmap.h"
-#include "corosync/common/nodes.h"
+#include "lib/ring/nodes.h"
 #include "corosync/votequorum.h"
 
 #define EVENT_TIMEOUT_MS 1000

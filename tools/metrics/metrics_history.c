@@ -1,8 +1,8 @@
 /* Metrics of the history of operations. */
 #include "config.h"
 #include "tools/metrics/metrics_internal.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/transition_key.h"
+#include "lib/common/config/history_entry.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
 #include <math.h>
 
 #include "tools/metrics/metrics.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
 

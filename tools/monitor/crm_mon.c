@@ -14,12 +14,12 @@
 #include <unistd.h>
 
 #include "cib/document/acl.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/output/terminal.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/iso8601.h"
+#include "lib/common/output/terminal.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
 
 #define FORMATS "console,text,html,xml,prometheus,none"

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/command/tool.h"
+#include "lib/common/command/tool.h"
 #include "tools/monitor/launcher.h"
 #include "tools/status/status.h"
 

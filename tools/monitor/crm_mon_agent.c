@@ -10,12 +10,12 @@
 #include <unistd.h>
 #include <glib.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
+#include "lib/common/transition_key.h"
+#include "lib/common/config/history_entry.h"
 
 #define MAX_NODE_ID 64
 

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/monitor/crm_mon.h"
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "tools/live/live_facts.h"
 

@@ -8,8 +8,8 @@
 #include <sys/stat.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/new_file.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/new_file.h"
 #include "tools/metrics/metrics.h"
 
 /* A device or a pipe cannot be replaced, and a link stays one. */

@@ -7,10 +7,10 @@
 #include <time.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/display.h"
 #include "pengine/inspect.h"
 #include "tools/status/status_fencing.h"

@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/printable.h"
+#include "lib/common/text.h"
 
 void mon_screen_open(void)
 {

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/xml/xml.h"
 #include "tools/cluster/controller_client.h"
 
 int launcher_ping(struct launcher_status *status, int timeout_ms, output_t *out)

@@ -4,7 +4,7 @@
 
 #include <stdint.h>
 
-#include "pacemaker/common/output/output.h"
+#include "lib/common/output/output.h"
 
 struct launcher_status {
     char state[32];                /* protocol word: "running", "init", ... */

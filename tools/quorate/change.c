@@ -5,8 +5,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "pacemaker/common/command/keep.h"
-#include "pacemaker/common/command/tool.h"
+#include "lib/common/command/keep.h"
+#include "lib/common/command/tool.h"
 
 /* Each conflict is another command that has succeeded, so this many at once all get their turn. */
 #define PLANS_MAX 100

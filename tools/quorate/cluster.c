@@ -9,8 +9,8 @@
 #include "cib/document/env.h"
 #include "cib/document/version.h"
 #include "cib/schema/schema.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/daemon/local_time.h"
 
 /* In a busy cluster the status can change between two calls. */
 #define ATTEMPTS_MAX 50

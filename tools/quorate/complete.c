@@ -5,8 +5,8 @@
 
 #include <stdio.h>
 
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/printable.h"
+#include "lib/common/shell_words.h"
 
 /* The shell puts an offer on the command line as it is, after any quote that is open. So a quote is only
  * continued if an offer has begun it. Within $'...' even that fails, so a word that needs it is left out. */

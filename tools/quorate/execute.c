@@ -6,7 +6,7 @@
 #include <signal.h>
 
 #include "cib/document/compare.h"
-#include "pacemaker/common/command/tool.h"
+#include "lib/common/command/tool.h"
 
 #define POLL_US 20000
 #define STILL_US G_USEC_PER_SEC /* without a change of the CIB, before the DC is asked whether it is idle */

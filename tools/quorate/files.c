@@ -4,8 +4,8 @@
 
 #include <stdio.h>
 
-#include "pacemaker/common/command/keep.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/command/keep.h"
+#include "lib/common/results.h"
 #include "tools/configuration/configuration.h"
 
 static gboolean with_nodes;

@@ -6,12 +6,12 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "identity/identity.h"
-#include "identity/nearest_name.h"
-#include "identity/written.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/output/terminal.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/output/terminal.h"
+#include "lib/identity/identity.h"
+#include "lib/identity/nearest_name.h"
+#include "lib/identity/written.h"
 
 static char *timeout_text;
 

@@ -3,9 +3,9 @@
 #define TOOLS_QUORATE_PARTS_H
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/plan/progress.h"
 #include "tools/live/live_facts.h"
 #include "tools/quorate/quorate.h"

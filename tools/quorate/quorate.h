@@ -2,7 +2,7 @@
 #ifndef TOOLS_QUORATE_H
 #define TOOLS_QUORATE_H
 
-#include "pacemaker/common/output/json_text.h"
+#include "lib/common/output/json_text.h"
 #include "pengine/plan/plan.h"
 
 /* The other exit statuses are those of Pacemaker's tools: CRM_EX_USAGE, CRM_EX_DATAERR, CRM_EX_NOINPUT,

@@ -3,7 +3,7 @@ sbin_PROGRAMS += quorate
 quorate_SOURCES = tools/quorate/quorate.h tools/quorate/parts.h tools/quorate/main.c \
 	tools/quorate/subcommands.c tools/quorate/cluster.c tools/quorate/requests.c tools/quorate/change.c \
 	tools/quorate/execute.c tools/quorate/show.c tools/quorate/status.c tools/quorate/complete.c \
-	tools/resource/controller_rsc.c tools/resource/controller_rsc.h pacemaker/common/output/json_text.h
+	tools/resource/controller_rsc.c tools/resource/controller_rsc.h lib/common/output/json_text.h
 quorate_LDADD = $(libplan) $(liblivefacts) $(libattrdclient) $(JANSSON_LIBS)
 dist_man_MANS += doc/man/quorate.8
 bashcompletiondir = $(datadir)/bash-completion/completions

@@ -5,9 +5,9 @@
 #include <stdio.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/command/keep.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/command/keep.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/shell_words.h"
 #include "pengine/summary.h"
 
 struct view {

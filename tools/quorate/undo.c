@@ -5,9 +5,9 @@
 #include <stdio.h>
 
 #include "cib/document/compare.h"
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/results.h"
+#include "lib/common/shell_words.h"
 #include "tools/configuration/delta.h"
 #include "tools/configuration/undo.h"
 

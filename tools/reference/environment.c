@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/places.h"
+#include "lib/common/places.h"
 
 static const struct cluster_option of_daemons[] = {
     {.name = "PCMK_debug", .type = "daemons", .default_value = "no", .short_desc = "Also log debug messages"},

@@ -3,7 +3,7 @@
 #ifndef TOOLS_REFERENCE_ENVIRONMENT_H
 #define TOOLS_REFERENCE_ENVIRONMENT_H
 
-#include "pacemaker/common/output/option_list.h"
+#include "lib/common/output/option_list.h"
 
 extern const struct option_list daemon_environment;
 extern const struct option_list client_environment;

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "pacemaker/common/output/meta_options.h"
+#include "lib/common/output/meta_options.h"
 #include "stonithd/daemon/fenced_options.h"
 #include "tools/reference/environment.h"
 

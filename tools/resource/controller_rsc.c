@@ -6,9 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/xml/xml.h"
+#include "lib/common/transition_key.h"
 
 struct controller_rsc controller_rsc_of(const pe_rsc *rsc)
 {

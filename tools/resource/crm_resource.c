@@ -10,8 +10,8 @@
 
 #include "cib/schema/schema.h"
 #include "lrmd/client/lrmd_client.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/local_time.h"
 
 #define FORMATS "text,xml,none"
 #define LETTERS "GHINSTdginpstuvx"

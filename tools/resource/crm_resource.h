@@ -6,8 +6,8 @@
 #include <stdbool.h>
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/pengine.h"
 
 struct res_options {

@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "lrmd/client/lrmd_client.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/services/services.h"
+#include "lib/services/agents.h"
+#include "lib/services/services.h"
 #include "pengine/inspect.h"
 
 static crm_exit_t print_list(struct res *r, char **list, const char *element, const char *child,

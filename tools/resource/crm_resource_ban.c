@@ -9,7 +9,7 @@
 #include <time.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/shell_words.h"
+#include "lib/common/shell_words.h"
 #include "pengine/plan/cli_constraints.h"
 
 /* --lifetime, which has been checked, as the time it ends. */

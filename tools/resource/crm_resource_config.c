@@ -8,7 +8,7 @@
 #include <string.h>
 #include <libxml/tree.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/inspect.h"
 #include "tools/cib/pairs.h"
 

@@ -2,7 +2,7 @@
  * them. */
 #include "config.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tools/resource/crm_resource.h"
 
 #define ABSENT "NA"

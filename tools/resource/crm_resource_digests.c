@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "pacemaker/common/table_order.h"
+#include "lib/common/table_order.h"
 #include "pengine/inspect.h"
 
 /* NAME=VALUE words as a table. CRM_meta_interval is the operation's interval, and only a recurring

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "pacemaker/common/output/meta_options.h"
+#include "lib/common/output/meta_options.h"
 #include "stonithd/daemon/fenced_options.h"
 
 crm_exit_t res_cmd_list_options(struct res *r)

@@ -5,10 +5,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 
 static struct status_view view_of(struct res *r, unsigned show)
 {

@@ -11,7 +11,7 @@
 #include <signal.h>
 #include <string.h>
 
-#include "pacemaker/common/daemon/daemon.h"
+#include "lib/common/daemon/daemon.h"
 #include "tools/resource/restart_watch.h"
 
 #define META "meta_attributes"

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/resource/controller_rsc.h"
 #include "tools/status/status.h"

@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tools/resource/crm_resource.h"
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/inspect.h"
 #include "tools/incidents/report.h"

@@ -2,10 +2,10 @@
 #include "config.h"
 #include "tools/resource/unit_lines.h"
 
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/services/journal.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/text.h"
+#include "lib/services/journal.h"
 #include "tools/cluster/controller_client.h"
 
 #define READINGS_MAX 20u /* in one command; each runs journalctl once or twice */

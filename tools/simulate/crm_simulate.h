@@ -3,7 +3,7 @@
 #define CRM_SIMULATE_H
 
 #include <stdbool.h>
-#include "pacemaker/common/output/output.h"
+#include "lib/common/output/output.h"
 #include "pengine/pengine.h"
 #include "pengine/rehearsal/rehearsal.h"
 

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/diagnosis/diagnosis.h"
 
 /* Why a node cannot run resources; NULL when it can. */

@@ -9,9 +9,9 @@
 #include <sys/stat.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/xml/input.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/xml/input.h"
+#include "lib/common/xml/xml.h"
 #include "tools/cib/cib_source.h"
 
 #define MEMORY_PER_BYTE 16      /* what a CIB and its calculation take for each byte of text, rounded up */

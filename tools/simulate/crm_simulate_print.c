@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/simulate.h"
 #include "pengine/summary.h"
 #include "tools/status/status.h"

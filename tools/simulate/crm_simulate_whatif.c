@@ -5,7 +5,7 @@
 #include <string.h>
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/rehearsal/rehearsal_run.h"
 
 #define TABLE_WIDTH 110u /* wider tables are continued below */

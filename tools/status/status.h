@@ -6,7 +6,7 @@
 #ifndef TOOLS_STATUS_H
 #define TOOLS_STATUS_H
 
-#include "pacemaker/common/output/output.h"
+#include "lib/common/output/output.h"
 #include "pengine/pengine.h"
 
 enum status_show {

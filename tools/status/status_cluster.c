@@ -7,11 +7,11 @@
 #include <time.h>
 #include <glib.h>
 
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/iso8601.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/iso8601.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/devices/self_fencing.h"
-#include "pacemaker/common/score.h"
+#include "lib/common/score.h"
 
 static const char *yes(bool b)
 {

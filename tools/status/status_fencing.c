@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/iso8601.h"
+#include "lib/common/iso8601.h"
 #include "tools/status/status_fencing.h"
 
 static bool event_failed(const stonith_history_t *e)

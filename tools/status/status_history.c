@@ -6,10 +6,10 @@
 #include <string.h>
 #include <strings.h>
 
-#include "pacemaker/common/table_order.h"
-#include "pacemaker/common/time_format.h"
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/op_result.h"
+#include "lib/common/table_order.h"
+#include "lib/common/time_format.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/op_result.h"
 
 /* ---- texts ---- */
 

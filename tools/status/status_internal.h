@@ -2,8 +2,8 @@
 #ifndef TOOLS_STATUS_INTERNAL_H
 #define TOOLS_STATUS_INTERNAL_H
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/status/status.h"
 

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <syslog.h>
 
-#include "identity/nearest_name.h"
+#include "lib/identity/nearest_name.h"
 
 #define COUNT(array) (sizeof(array) / sizeof((array)[0]))
 #define NO_BREAK_SPACE "\xc2\xa0"

@@ -9,13 +9,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include "pacemaker/cluster/election.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/cluster/election.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/crmd/core.h"
 #include "pacemaker/crmd/base/fsa.h"
 

@@ -1,6 +1,6 @@
 /* The controller's cluster options: their values and defaults. */
 #include "pacemaker/crmd/base/base.h"
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 
 static const char *option_get(const void *configured, const char *name)
 {

@@ -8,18 +8,18 @@
 #include <string.h>
 #include <time.h>
 #include <unistd.h>
-#include "identity/identity.h"
-#include "pacemaker/common/config/cluster_options.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/command/daemon_args.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/places.h"
+#include "lib/identity/identity.h"
+#include "lib/common/config/cluster_options.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/command/daemon_args.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/score.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/places.h"
 #include "pacemaker/crmd/daemon/shell.h"
-#include "pacemaker/services/proc.h"
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/services/proc.h"
+#include "lib/common/daemon/local_time.h"
 
 static struct shell shell;
 

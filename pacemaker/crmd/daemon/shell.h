@@ -6,8 +6,8 @@
 #include "cib/cib_client.h"
 #include "lrmd/client/lrmd_client.h"
 #include "pacemaker/attrd/attrd_queue.h"
-#include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/ipc/ipc.h"
+#include "lib/cluster/cluster.h"
+#include "lib/common/ipc/ipc.h"
 #include "pacemaker/crmd/core.h"
 #include "stonithd/client/stonith_client.h"
 

@@ -3,10 +3,10 @@
 
 #include <errno.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 
 struct call {
     struct shell *shell;

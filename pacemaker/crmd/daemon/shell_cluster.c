@@ -3,9 +3,9 @@
 
 #include <errno.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 static void on_message(cluster_t *cluster, peer_t *from, xmlNode *msg, void *arg)
 {

@@ -6,10 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 #include <glib-unix.h>
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/services/agents.h"
 
 /* ---- results ---- */
 

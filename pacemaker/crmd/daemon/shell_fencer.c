@@ -3,9 +3,9 @@
 
 #include <errno.h>
 #include <string.h>
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 #define CLIENT_NAME "pacemaker-controld"
 #define HISTORY_SYNC_TIMEOUT_S 5u

@@ -1,5 +1,5 @@
 /* Clocks, timers, load, the watchdog and files of the host the controller runs on. */
-#include "pacemaker/common/daemon/local_time.h"
+#include "lib/common/daemon/local_time.h"
 #include "pacemaker/crmd/daemon/shell.h"
 
 #include <bzlib.h>
@@ -12,15 +12,15 @@
 #include <sys/time.h>
 #include <time.h>
 #include <unistd.h>
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/time_format.h"
-#include "pacemaker/common/daemon/watchdog.h"
-#include "pacemaker/common/places.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/systemd.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/time_format.h"
+#include "lib/common/daemon/watchdog.h"
+#include "lib/common/places.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/systemd.h"
 
 /* ---- clocks ---- */
 

@@ -3,11 +3,11 @@
 
 #include <errno.h>
 #include "pacemaker/attrd/attrd_client.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/score.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/common/score.h"
+#include "lib/common/xml/xml.h"
 
 #define SCHEDULER_BUFFER (5u * 1024 * 1024)
 #define ATTRD_DRAIN_MS 60000    /* pacemakerd replaces no daemon that hangs during a shutdown */

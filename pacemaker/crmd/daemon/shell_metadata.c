@@ -10,9 +10,9 @@
 #include <string.h>
 #include <unistd.h>
 #include <glib-unix.h>
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/log.h"
+#include "lib/services/agents.h"
 
 #define TIMEOUT_MS (30u * 1000)
 #define MAX_BYTES (4u * 1024 * 1024)

@@ -2,10 +2,10 @@
 #include "pacemaker/crmd/daemon/shell.h"
 
 #include <errno.h>
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/tls/tls_session.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
+#include "lib/common/tls/tls_session.h"
+#include "lib/common/xml/xml.h"
 
 /* ---- executors ---- */
 

@@ -1,6 +1,6 @@
 /* Telling administrators' agents what happened (controller.md §7). */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/config/alert_config.h"
+#include "lib/common/config/alert_config.h"
 
 void alerts_clear(struct crmd *c)
 {

@@ -11,9 +11,9 @@
  * services_of_the_former_controller_are_not_left_running. The other names below are in
  * test_solo_shutdown.c. */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/config/may_run.h"
-#include "pacemaker/common/config/connection.h"
+#include "lib/common/transition_key.h"
+#include "lib/common/config/may_run.h"
+#include "lib/common/config/connection.h"
 
 int former_query(struct crmd *c, const char *host, core_cib_done_fn done)
 {

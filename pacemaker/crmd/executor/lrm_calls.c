@@ -2,7 +2,7 @@
  * answers later or never, and the controller does not wait for it. While a remote executor owes a reply, the
  * requests and results of that node are held back, so each still finds the effects of those before it. */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/config/secrets.h"
+#include "lib/common/config/secrets.h"
 
 /* Beyond this the node sends results faster than it answers, and its connection is given up. */
 #define HELD_MAX 100000u

@@ -1,6 +1,6 @@
 /* Forgetting resources and failures: cleanup, refresh, fail (controller.md §5.9, §5.11). */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/transition_key.h"
 
 static bool privileged_user(const char *user)
 {

@@ -1,6 +1,6 @@
 /* Beginning an operation, or refusing it (controller.md §5.4). */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/config/op_result.h"
+#include "lib/common/config/op_result.h"
 
 #include <stdlib.h>
 

@@ -1,9 +1,9 @@
 /* What a node did with its resources: memory of results and their form in the CIB (controller.md
  * §5.7). */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/transition_key.h"
 
 char *op_key_text(const char *rsc, const char *op, unsigned interval_ms)
 {

@@ -2,7 +2,7 @@
  * count, and entry_may_run() judges each. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
-#include "pacemaker/common/config/may_run.h"
+#include "lib/common/config/may_run.h"
 
 static struct history_entry entry_for(const lrmd_event_t *result)
 {

@@ -1,10 +1,10 @@
 /* What agents say about their parameters, and the digests built from it (controller.md §5.8). */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/op_digest.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/common/printable.h"
-#include "pacemaker/common/xml/xml_substitutes.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/op_digest.h"
+#include "lib/common/config/secrets.h"
+#include "lib/common/printable.h"
+#include "lib/common/xml/xml_substitutes.h"
 
 struct agent_parameter {
     char *name;

@@ -1,7 +1,7 @@
 /* Finding the resource of a request, and registering it with the executor or with the pseudo agent for
  * remote connections (controller.md §5.3). */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/config/connection.h"
+#include "lib/common/config/connection.h"
 
 bool info_is_connection(const struct lrmd_rsc_info *info)
 {

@@ -1,10 +1,10 @@
 /* Results of operations: recording, acknowledging, bookkeeping (controller.md §5.5, §5.12). */
 #include "pacemaker/crmd/executor/executor_private.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/config/agent_output.h"
-#include "pacemaker/common/config/secrets.h"
-#include "pacemaker/services/services.h"
-#include "pacemaker/common/config/op_result.h"
+#include "lib/common/transition_key.h"
+#include "lib/common/config/agent_output.h"
+#include "lib/common/config/secrets.h"
+#include "lib/services/services.h"
+#include "lib/common/config/op_result.h"
 
 #define CLOCKS_AGREE_S 30 /* clocks that differ by less count as equal */
 

@@ -1,5 +1,5 @@
 /* Replies and notifications of the CIB manager, and which parts they concern. */
-#include "pacemaker/common/config/cib_clients.h"
+#include "lib/common/config/cib_clients.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 
 void crmd_cib_reply(crmd_t *c, int call_id, int rc, const xmlNode *output)

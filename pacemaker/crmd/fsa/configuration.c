@@ -1,5 +1,5 @@
 /* Reading the cluster options and the alerts, and passing them on to the parts. */
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 #include "stonithd/devices/self_fencing.h"
 

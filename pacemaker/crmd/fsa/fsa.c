@@ -1,6 +1,6 @@
 /* The engine of the state machine: it runs the queued inputs and their actions, and knows what happens on
  * entering a state. */
-#include "pacemaker/common/must_hold.h"
+#include "lib/common/must_hold.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 
 static const struct {

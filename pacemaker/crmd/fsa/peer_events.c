@@ -1,6 +1,6 @@
 /* Changes of quorum, of the membership and of single peers, and what each means for the parts
  * (controller.md §2). */
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 
 /* ---- quorum and membership ---- */

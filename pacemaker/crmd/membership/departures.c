@@ -1,6 +1,6 @@
 /* What the controller concludes when a peer comes or goes, or when another member reports that
  * (doc/design/departures.md). The conclusions are events for the tables in expectation.c and
- * pacemaker/cluster/departure.c. */
+ * lib/cluster/departure.c. */
 #include "pacemaker/crmd/membership/membership_private.h"
 
 static bool is_in_group(const peer_t *peer)

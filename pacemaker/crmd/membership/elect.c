@@ -1,5 +1,5 @@
 /* The DC's election, and what its winner writes (controller.md §3.1-§3.3). The election itself is
- * pacemaker/cluster's. */
+ * lib/cluster's. */
 #include "pacemaker/crmd/membership/membership_private.h"
 
 static void elect_send(void *arg, const char *to_name, xmlNode *msg)

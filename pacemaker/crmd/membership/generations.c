@@ -1,6 +1,6 @@
 /* The feature sets of the nodes that a DC has taken in, and the feature set of the CIB, its mark
  * (generations.md §3, §4). */
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 #include "pacemaker/crmd/membership/membership_private.h"
 
 struct member {

@@ -1,7 +1,7 @@
 /* Peers: what corosync says about them and what is written about them (controller.md §2). */
 #include "pacemaker/crmd/membership/membership_private.h"
 
-#include "pacemaker/common/config/node_state.h"
+#include "lib/common/config/node_state.h"
 
 #define CONTROLLER_RETURN_MS 3000
 

@@ -3,7 +3,7 @@
  * Under a DC that writes times, so do we. As DC we write words, which every reader knows: an sbd that is
  * linked with Pacemaker 2.1.5 takes a time for "offline". The exception is a node whose controller has not
  * come yet. The scheduler needs to know since when, and to those readers that node is offline anyway. */
-#include "pacemaker/common/config/node_state.h"
+#include "lib/common/config/node_state.h"
 #include "pacemaker/crmd/membership/membership_private.h"
 
 /* In place of the time: a member whose controller was here and has left. It is not waited for. */

@@ -1,8 +1,8 @@
 /* Connections to remote nodes, run as resources of the pseudo agent ocf:pacemaker:remote: its operations and
  * the events of a connection (controller.md §5.13). */
 #include "pacemaker/crmd/remote/remote_private.h"
-#include "pacemaker/common/config/connection.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/connection.h"
+#include "lib/common/config/history_entry.h"
 
 #define CONNECT_TIMEOUT_MS 10000u
 #define MIN_RETRY_LEFT_MS 3000

@@ -2,7 +2,7 @@
  * and what the DC is told (controller.md §5.13). */
 #include "pacemaker/crmd/remote/remote_private.h"
 
-#include "pacemaker/common/config/may_run.h"
+#include "lib/common/config/may_run.h"
 
 enum remote_news {
     NEWS_DOWN,

@@ -4,7 +4,7 @@
  * its connection compares the CIB with its memory, and writes what differs. It erases nothing that it knows:
  * a probe would record the present parameters, and hide a restart that is due. */
 #include "pacemaker/crmd/remote/remote_private.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 
 /* A host that has started the connection knows the whole history. One that has taken it over does not know
  * the results of the hosts before it, which are true as long as the executor is the same. */

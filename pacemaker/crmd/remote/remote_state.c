@@ -2,7 +2,7 @@
  * (doc/design/remote-connections.md). */
 #include "pacemaker/crmd/remote/remote_private.h"
 
-#include "pacemaker/common/must_hold.h"
+#include "lib/common/must_hold.h"
 
 #define NEVER REMOTE_STATES
 

@@ -1,10 +1,10 @@
 /* When the DC makes and releases claims. The rules have the numbers of doc/design/claims.md. */
 #include "pacemaker/crmd/transition/claims.h"
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/op_key.h"
-#include "pacemaker/common/config/connection.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/op_key.h"
+#include "lib/common/config/connection.h"
 
 /* So many released claims stay in the CIB: always, and while a lost node may still remember them. */
 #define RELEASED_KEPT 100u

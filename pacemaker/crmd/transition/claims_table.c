@@ -1,8 +1,8 @@
 /* Where claims are kept. The DC writes them to the CIB, and every controller remembers those it sees there
  * until it sees them released. A claim that merely disappears, as when the CIB is replaced, is still
  * remembered, and the next join brings it back to the DC. So the copies of all partitions merge by union. */
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/op_key.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/op_key.h"
 #include "pacemaker/crmd/transition/claims.h"
 
 #define CLAIMS_PATH "/cib/status/claims"

@@ -1,8 +1,8 @@
 /* Fencing as the transition engine and the controllers see it (controller.md §4.9). */
 #include "pacemaker/crmd/transition/claims.h"
 #include "pacemaker/crmd/transition/transition_private.h"
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/transition_key.h"
 
 void fence_connect(struct crmd *c)
 {

@@ -5,8 +5,8 @@
  * the last service had started. Both are for people and their tools; nothing is decided with them. */
 #include "pacemaker/crmd/transition/transition_private.h"
 
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/config/history_entry.h"
 #include "pacemaker/crmd/transition/claims.h"
 
 /* So old a loss is not ours to tell of: another DC has seen to it, of a kind that does not write it down. */

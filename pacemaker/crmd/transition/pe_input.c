@@ -2,8 +2,8 @@
 #include "pacemaker/crmd/transition/claims.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 
-#include "pacemaker/common/config/dc_view.h"
-#include "pacemaker/common/config/node_state.h"
+#include "lib/common/config/dc_view.h"
+#include "lib/common/config/node_state.h"
 
 /* ---- what the DC remembers of this input ---- */
 

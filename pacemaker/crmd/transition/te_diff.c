@@ -1,6 +1,6 @@
 /* Changes of the CIB as the transition engine sees them (controller.md §4.7). */
 #include "pacemaker/crmd/transition/transition_private.h"
-#include "pacemaker/common/config/secrets.h"
+#include "lib/common/config/secrets.h"
 
 /* Whether to look at the remaining changes of the patch. */
 enum scan { SCAN_ON, SCAN_STOP };

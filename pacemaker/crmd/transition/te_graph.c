@@ -1,6 +1,6 @@
 /* The transition graph: reading it, and finding its actions (controller.md §4.2). */
 #include "pacemaker/crmd/transition/transition_private.h"
-#include "pacemaker/common/config/connection.h"
+#include "lib/common/config/connection.h"
 
 int te_id(const struct te_action *action)
 {

@@ -1,8 +1,8 @@
 /* Numbers of transitions. They go on when another node becomes the DC or the scheduler starts anew, so that
- * the histories of all nodes tell what was asked for first (pacemaker/common/transition_key.h). */
+ * the histories of all nodes tell what was asked for first (lib/common/transition_key.h). */
 #include "pacemaker/crmd/transition/transition_private.h"
 
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/transition_key.h"
 
 /* What the DC before us asked for last may be recorded only later. */
 #define GAP 10

@@ -3,10 +3,10 @@
 #include "pacemaker/crmd/transition/claims.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 
-#include "pacemaker/common/op_key.h"
-#include "pacemaker/common/transition_key.h"
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/op_result.h"
+#include "lib/common/op_key.h"
+#include "lib/common/transition_key.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/op_result.h"
 
 /* ---- fail counts ---- */
 

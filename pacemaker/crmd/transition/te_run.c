@@ -1,8 +1,8 @@
 /* Running the transition: initiating actions, timers, aborts, completion (controller.md §4.3, §4.4, §4.6,
  * §4.7). */
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/must_hold.h"
-#include "pacemaker/common/transition_key.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/must_hold.h"
+#include "lib/common/transition_key.h"
 #include "pacemaker/crmd/transition/claims.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 

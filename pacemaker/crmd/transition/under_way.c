@@ -5,8 +5,8 @@
  * result aborts the transition. If none comes, the DC decides again when it counts as lost. */
 #include "pacemaker/crmd/transition/transition_private.h"
 
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/config/history_entry.h"
 
 /* The result of an entry that is older than any timeout by so many seconds was lost. */
 #define LIMIT_S 600

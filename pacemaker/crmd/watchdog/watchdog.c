@@ -10,7 +10,7 @@
  * watchdog_left.c has what happens when a node is stopped in good order. */
 #include "pacemaker/crmd/watchdog/watchdog_private.h"
 
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 #include "stonithd/devices/cib_devices.h"
 
 #define INTRODUCTION "sbd-recorded"

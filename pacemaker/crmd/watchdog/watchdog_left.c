@@ -11,10 +11,10 @@
  * Scenarios: watchdog/left-* and watchdog/remote-left* in the simulator, and test_solo_watchdog.c. */
 #include "pacemaker/crmd/watchdog/watchdog_private.h"
 
-#include "pacemaker/common/config/connection.h"
-#include "pacemaker/common/config/left_running.h"
-#include "pacemaker/common/op_key.h"
-#include "pacemaker/common/task.h"
+#include "lib/common/config/connection.h"
+#include "lib/common/config/left_running.h"
+#include "lib/common/op_key.h"
+#include "lib/common/task.h"
 #include "stonithd/devices/cib_devices.h"
 
 /* ---- what stays on a node ---- */

@@ -11,7 +11,7 @@
  * Scenario: sbd_reads_what_the_new_name_says in test_solo_watchdog.c. */
 #include "pacemaker/crmd/watchdog/watchdog_private.h"
 
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 
 #define NEW_NAME "fencing-enabled"
 #define FORMER_NAME "stonith-enabled"

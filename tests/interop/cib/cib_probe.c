@@ -5,8 +5,8 @@
 #include <stdio.h>
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 int main(int argc, char **argv)
 {

@@ -10,8 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/xml/xml.h"
 
 #define ANSWER_TIMEOUT_MS 2000
 #define LINE_MAX_BYTES (4 * 1024 * 1024)

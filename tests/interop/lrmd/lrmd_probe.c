@@ -18,9 +18,9 @@
 #include <glib.h>
 
 #include "lrmd/client/lrmd_client.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
+#include "lib/services/agents.h"
 
 #define WORDS_MAX 64
 

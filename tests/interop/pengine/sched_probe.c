@@ -8,10 +8,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "pacemaker/common/xml/input.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/input.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/xml/xml.h"
 
 #define LIMIT_MS 60000
 

@@ -16,7 +16,7 @@ DEFAULTS = cibs.element("rsc_defaults", cibs.pairs("meta_attributes", "sticky", 
 # The daemons read the clock, so what has just happened has today's date, and a wait takes more than a day.
 DAY = 24 * 3600
 TODAY, RECONNECT_INTERVAL = int(time.time()) // DAY * DAY - DAY, "%ds" % (4 * DAY)
-# The version 8 says that the DC numbers its transitions throughout (pacemaker/common/transition_key.h).
+# The version 8 says that the DC numbers its transitions throughout (lib/common/transition_key.h).
 MARKED_UUID = cibs.DC_UUID[:14] + "8" + cibs.DC_UUID[15:]
 STARTED, PROMOTED = "started", "promoted"
 OK, ERROR, NOT_RUNNING, RUNNING_PROMOTED = 0, 1, 7, 8

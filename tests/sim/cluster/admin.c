@@ -3,8 +3,8 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/message.h"
 
 #define STREAM STREAM_ADMIN
 

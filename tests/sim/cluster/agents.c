@@ -9,8 +9,8 @@
  * the agent calls running. If the migration breaks off, that guest stays until it is stopped. */
 #include "tests/sim/cluster/fencing.h"
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/excuses.h"

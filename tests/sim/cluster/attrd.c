@@ -3,7 +3,7 @@
 
 #include <errno.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 #define RETRY_US (200 * SIM_MS)
 #define CIB_TIMEOUT_S 120u

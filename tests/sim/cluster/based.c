@@ -9,7 +9,7 @@
 #include "cib/cib_client.h"
 #include "cib/document/version.h"
 #include "cib/replication/stamp.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 #include "tests/sim/cluster/pending/pending.h"
 #include "tests/sim/cluster/recorders.h"
 

@@ -1,10 +1,10 @@
 /* What has happened, and is missing from a reader's CIB (blind_spots.h). */
 #include "tests/sim/cluster/blind_spots.h"
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/recorders.h"
 
 #define ROUNDING_S 2 /* a history has whole seconds */

@@ -14,9 +14,9 @@
  * Every resource has the same role and the same nodes in both, apart from a node that it was left on. */
 #include "tests/sim/cluster/caution.h"
 
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/config/left_running.h"
-#include "pacemaker/common/op_key.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/config/left_running.h"
+#include "lib/common/op_key.h"
 #include "stonithd/devices/self_fencing.h"
 #include "tests/sim/cluster/excuses.h"
 

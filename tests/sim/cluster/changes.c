@@ -6,7 +6,7 @@
  * its change is no longer in effect. */
 #include "tests/sim/cluster/cluster.h"
 
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 /* An administrator was at work in a quorate partition of half of the nodes. */
 struct half {

@@ -3,9 +3,9 @@
  * evidence is lost, whether or not a second start follows. */
 #include "tests/sim/cluster/claims.h"
 
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/op_key.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/op_key.h"
 #include "tests/sim/cluster/shapes.h"
 
 /* An executor may know the instance of an anonymous clone by the number that it had in a unique one. */

@@ -39,8 +39,8 @@
 #include "cib/replication/cib_core.h"
 #include "lrmd/core/lrmd_core.h"
 #include "pacemaker/attrd/attrd_core.h"
-#include "pacemaker/cluster/cluster.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/cluster/cluster.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/crmd/core.h"
 #include "pacemaker/pacemakerd/launcher.h"
 

@@ -5,7 +5,7 @@
 
 #include <errno.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 #define FSA_LIMIT 1000u             /* runs in a row after one event */
 #define GRAPH_MAX_US 200u

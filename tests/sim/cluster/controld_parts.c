@@ -4,9 +4,9 @@
 #include <errno.h>
 #include "cib/cib_client.h"
 #include "lrmd/client/lrmd_client.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/services/agents.h"
 #include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 #include "tests/sim/cluster/pauses.h"

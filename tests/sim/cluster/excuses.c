@@ -4,7 +4,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <sys/mman.h>
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define FAULTS_MAX 256U
 #define GONE "the fault %s is gone: delete its record, and move the scenario to its subject"

@@ -3,9 +3,9 @@
 
 #include <errno.h>
 #include "lrmd/client/lrmd_client.h"
-#include "pacemaker/common/xml/message.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/services/agents.h"
+#include "lib/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/services/agents.h"
 #include "stonithd/client/stonith_client.h"
 
 #define FENCER_RETRY_US (2 * SIM_SECOND)

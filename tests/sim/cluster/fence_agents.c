@@ -2,7 +2,7 @@
  * a success has done what it was asked to. */
 #include "tests/sim/cluster/fencing.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define STREAM STREAM_SWITCH
 

@@ -1,7 +1,7 @@
 /* The fence devices and levels of a cluster, and the configuration that follows from them. */
 #include "tests/sim/cluster/fencing.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 struct fence_device *fence_device_find(struct world *c, const char *id)
 {

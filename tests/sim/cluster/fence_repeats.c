@@ -3,8 +3,8 @@
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/fencing.h"
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 static struct last_order *last_order_for(const struct host *h)
 {

@@ -4,9 +4,9 @@
  * of each result that it answers a request with, so the notifications are checked. */
 #include "tests/sim/cluster/fencing.h"
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/message.h"
 #include "tests/sim/cluster/excuses.h"
 
 #define STACK_STOP_US (2 * SIM_SECOND) /* what was under way may still begin */

@@ -3,9 +3,9 @@
 
 #include <errno.h>
 #include "cib/cib_client.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/message.h"
 #include "stonithd/devices/cib_devices.h"
 #include "stonithd/devices/self_fencing.h"
 #include "stonithd/fencer/fencer_internal.h"

@@ -1,12 +1,12 @@
 /* Process groups and membership between corosync's cores and the daemons: what libcpg, libquorum and
- * pacemaker/cluster do between processes. */
+ * lib/cluster do between processes. */
 #include "tests/sim/cluster/cluster.h"
 
 #include "corosync/cpg.h"
-#include "pacemaker/cluster/cluster_wire.h"
-#include "pacemaker/cluster/group_view.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/cluster/cluster_wire.h"
+#include "lib/cluster/group_view.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 #include "tests/sim/cluster/recorders.h"
 
 #define RETRY_US (10 * SIM_MS)

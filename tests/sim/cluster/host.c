@@ -3,8 +3,8 @@
 
 #include <signal.h>
 #include <stdarg.h>
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/log.h"
+#include "lib/common/results.h"
 #include "tests/sim/cluster/recorders.h"
 
 #define EPOCH 1700000000

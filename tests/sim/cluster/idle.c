@@ -2,10 +2,10 @@
  * cluster-recheck-interval, or for ever. */
 #include "tests/sim/cluster/idle.h"
 
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/config/node_state.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/config/node_state.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "pacemaker/crmd/transition/transition_private.h"
 #include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/excuses.h"

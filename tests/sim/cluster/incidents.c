@@ -1,7 +1,7 @@
 /* Compares the attributes of the nodes' lists of incidents with the truth (incidents.h). */
 #include "tests/sim/cluster/incidents.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/recorders.h"

@@ -2,7 +2,7 @@
  * may be fenced, no operation fail, no daemon end, and no service stop unless the administrator wants it. */
 #include "tests/sim/cluster/pauses.h"
 
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 #define PAUSE_MAX_US (24 * SIM_SECOND)
 #define REMOTE_PAUSE_MAX_US (9 * SIM_SECOND) /* a reply is due within 10 s, as with upstream */

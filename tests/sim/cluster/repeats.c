@@ -2,7 +2,7 @@
  * these functions in front of the real ones (cluster-sim.mk). */
 #include <glib.h>
 #include <string.h>
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "tests/sim/cluster/memory.h"
 #include "tests/sim/cluster/texts.h"
 

@@ -7,8 +7,8 @@
  * the connection. A host that does not run cannot feed either. */
 #include "tests/sim/cluster/controld.h"
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/config/left_running.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/config/left_running.h"
 #include "pengine/pengine.h"
 #include "stonithd/client/stonith_client.h"
 #include "stonithd/devices/self_fencing.h"

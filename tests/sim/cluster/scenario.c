@@ -2,8 +2,8 @@
 #include "tests/sim/cluster/fencing.h"
 
 #include <stdarg.h>
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/by_hand.h"
 #include "tests/sim/cluster/healthy/healthy.h"

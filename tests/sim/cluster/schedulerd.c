@@ -1,7 +1,7 @@
 /* The scheduler: the real library behind a message. */
 #include "tests/sim/cluster/cluster.h"
 
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/xml/message.h"
 #include "pengine/fence_reasons.h"
 #include "pengine/pengine.h"
 #include "tests/sim/cluster/caution.h"

@@ -2,7 +2,7 @@
  * that an executor has for it is a service of its own. */
 #include "tests/sim/cluster/shapes.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/truth.h"
 
 #define STREAM STREAM_ADMIN

@@ -1,7 +1,7 @@
 /* Saves inputs, statuses and results in the folder of --inputs. */
 #include "tests/sim/cluster/statuses.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/pengine.h"
 
 #define LASTING_US (3 * SIM_SECOND) /* sbd bears what passes sooner */

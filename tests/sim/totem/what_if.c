@@ -12,7 +12,7 @@
 
 #include <stdarg.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/rehearsal/live_quorum.h"
 
 #define SEEDS 1200

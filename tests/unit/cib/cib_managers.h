@@ -17,7 +17,7 @@
 #include "cib/replication/cib_core.h"
 #include "cib/replication/stamp.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 #define NODES 3
 

@@ -17,7 +17,7 @@
 #include "cib/cib_client.h"
 #include "cib/replication/cib_core.h"
 #include "cib/replication/stamp.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 #define NOT_ARMED (-1)
 /* The stamp of a copy with one change, made without quorum, that n1 does not have. */

@@ -1,7 +1,7 @@
 /* What the CIB managers of three nodes log of a change. */
 #include "config.h"
 
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
 #include "tests/unit/cib/cib_managers.h"
 
 #define ALICE "cib_user='alice'"

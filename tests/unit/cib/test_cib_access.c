@@ -14,7 +14,7 @@
 #include "cib/cib_client.h"
 #include "cib/document/acl.h"
 #include "cib/document/perform.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 static const char document[] =
     "<cib crm_feature_set='3.16.1' validate-with='none' admin_epoch='0' epoch='5' num_updates='3'>"

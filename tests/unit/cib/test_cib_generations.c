@@ -3,7 +3,7 @@
 
 #include "cib/document/patch.h"
 #include "cib/document/transaction.h"
-#include "pacemaker/common/config/cluster_options.h"
+#include "lib/common/config/cluster_options.h"
 #include "tests/unit/cib/cib_managers.h"
 
 #define APOSTROPHE "<primitive id='a' description=\"the shop's\"/>"

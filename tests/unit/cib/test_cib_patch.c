@@ -15,7 +15,7 @@
 #include <glib.h>
 #include "cib/document/compare.h"
 #include "cib/document/patch.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 static xmlNode *tree(const char *text)
 {

@@ -13,7 +13,7 @@
 #include <libxslt/transform.h>
 #include "cib/schema/schema.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 static unsigned reports;
 

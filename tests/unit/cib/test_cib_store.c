@@ -21,7 +21,7 @@
 #include <glib/gstdio.h>
 #include "cib/document/store.h"
 #include "cib/document/version.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 static char dir[64];
 /* The names that end so cannot be made, by a rename or a link. NULL: all can. */

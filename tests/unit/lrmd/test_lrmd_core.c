@@ -13,8 +13,8 @@
 #include <cmocka.h>
 
 #include "lrmd/core/lrmd_core.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 
 #define BOOT 5000            /* the clock when a story begins, ms */
 

@@ -8,10 +8,10 @@
 #include <stdint.h>
 #include <cmocka.h>
 
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "lrmd/core/lrmd_core.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define TIMEOUT_MS 20000
 

@@ -10,8 +10,8 @@
 
 #include <cmocka.h>
 
+#include "lib/services/agents.h"
 #include "pacemaker/crmd/daemon/shell.h"
-#include "pacemaker/services/agents.h"
 
 static struct shell shell;
 static char version[16]; /* what the agent says now */

@@ -11,8 +11,8 @@
 #include <cmocka.h>
 #include <glib.h>
 #include "pacemaker/attrd/attrd_core.h"
-#include "pacemaker/common/xml/xml.h"
-#include "tests/unit/pacemaker/story.h"
+#include "lib/common/xml/xml.h"
+#include "tests/unit/story.h"
 
 #define NODES 3
 #define MESSAGES_MAX 2000

@@ -10,8 +10,8 @@
 #include <cmocka.h>
 #include <glib.h>
 
+#include "lib/common/xml/xml.h"
 #include "pacemaker/attrd/attrd_access.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define RESOURCES                                                                                            \
     "<resources><group id='shop'><primitive id='web'/><primitive id='db'/></group>"                          \

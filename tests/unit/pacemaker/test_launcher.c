@@ -6,7 +6,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 #include "pacemaker/pacemakerd/launcher.h"
-#include "tests/unit/pacemaker/story.h"
+#include "tests/unit/story.h"
 
 static struct story story;
 static launcher_t *l;

@@ -24,11 +24,11 @@
 #include <cmocka.h>
 #include <glib.h>
 
-#include "pacemaker/common/daemon/daemon.h"
+#include "lib/common/daemon/daemon.h"
 #include "pacemaker/pacemakerd/process.h"
-#include "pacemaker/services/agents.h"
-#include "pacemaker/services/proc.h"
-#include "pacemaker/services/services.h"
+#include "lib/services/agents.h"
+#include "lib/services/proc.h"
+#include "lib/services/services.h"
 
 #define HANGS 2000u                     /* ms; a busy machine has to say who was started in that time */
 

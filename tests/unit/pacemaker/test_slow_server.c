@@ -14,10 +14,10 @@
 #include <cmocka.h>
 #include <glib-unix.h>
 
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/ipc/ipc_handshake.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/attrd/attrd_queue.h"
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/ipc/ipc_handshake.h"
-#include "pacemaker/common/xml/xml.h"
 
 #define REQUESTS 2000 /* more than a connection's buffer holds */
 

@@ -8,8 +8,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/diagnosis/causes.h"
 #include "pengine/diagnosis/diagnosis.h"
 #include "pengine/diagnosis/fence_survey.h"

@@ -4,9 +4,9 @@
 
 #include <stdio.h>
 
-#include "pacemaker/common/daemon/local_time.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/local_time.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/plan/progress.h"
 
 int main(int argc, char **argv)

@@ -3,8 +3,8 @@
  * be empty, or node=NAME. CIRCUMSTANCE is "busy" or "idle" for the DC, or "may-not-probe" for the user. */
 #include <stdio.h>
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/plan/progress.h"
 
 static void print_look(plan_t *plan, xmlNode *later, bool dc_is_idle)

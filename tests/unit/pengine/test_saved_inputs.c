@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/common/xml/input.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/input.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/daemon/saved_inputs.h"
 
 #define LIMIT 11 /* files of the series */

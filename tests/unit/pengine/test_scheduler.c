@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/pengine.h"
 
 #define NODES "<nodes><node id='1' uname='a'/><node id='2' uname='b'/></nodes>"

@@ -18,7 +18,7 @@
 #include <glib.h>
 
 #include "cib/schema/schema.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/dot.h"
 #include "pengine/pengine.h"
 

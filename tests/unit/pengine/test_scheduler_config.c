@@ -9,7 +9,7 @@
 #include <glib.h>
 
 #include "config_defaults.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "pengine/pengine.h"
 

@@ -12,7 +12,7 @@
 #include <cmocka.h>
 #include <glib.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/pengine.h"
 
 #define HEAD                                                                        \

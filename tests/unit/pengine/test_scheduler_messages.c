@@ -10,8 +10,8 @@
 #include <cmocka.h>
 #include <glib.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/pengine.h"
 
 #define OPTION(name, value)                                                         \
@@ -168,7 +168,7 @@ static void levels_of_the_log(void **state)
     assert_int_equal(pe_least_of(LOG_DEBUG), PE_INFO);
 }
 
-/* What syslog gets of a message: formats are cut at the bar (pacemaker/common/log.h). */
+/* What syslog gets of a message: formats are cut at the bar (lib/common/log.h). */
 static void first_part(const struct log_site *site, va_list args)
 {
     char *format = g_strndup(site->format, strcspn(site->format, "|"));

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/common/ipc/ipc.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/ipc/ipc.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/client/stonith_client.h"
 
 #define TIMEOUT_S 5

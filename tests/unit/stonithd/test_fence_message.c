@@ -8,8 +8,8 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/client/fence_message.h"
 
 static char logged[300];

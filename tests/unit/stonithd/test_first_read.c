@@ -11,9 +11,9 @@
 #include <cmocka.h>
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/daemon/daemon.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/daemon/daemon.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/daemon/fenced.h"
 
 #define RUNS_ON (-1)

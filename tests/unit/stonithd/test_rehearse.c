@@ -8,9 +8,9 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/log.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/fencer/rehearse.h"
 
 #define PAIR(name, value) "<nvpair id='p' name='" name "' value='" value "'/>"

@@ -16,10 +16,10 @@
 #include <unistd.h>
 
 #include "cib/document/patch.h"
-#include "pacemaker/common/command/tool.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/command/tool.h"
+#include "lib/common/results.h"
 #include "tools/incidents/fact_writer.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tools/incidents/record.h"
 #include "tools/incidents/report.h"
 #include "stonithd/devices/cib_devices.h"

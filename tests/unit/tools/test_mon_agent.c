@@ -13,7 +13,7 @@
 #include <unistd.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "tools/monitor/crm_mon_agent.h"
 
 #define OP(key, task, rc, status)                                                   \

@@ -3,7 +3,7 @@
  * requests to the fencer, and knows nothing of graphs. */
 #include "tests/sim/cluster/busy/busy.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/controld.h"
 
 #define NEWS_US (150 * SIM_MS)       /* for news to reach the DC, and its last requests the agents */

@@ -3,9 +3,9 @@
  * node at a time loses power or shuts down. No constraint joins two of these resources. */
 #include "tests/sim/cluster/busy/busy.h"
 
-#include "pacemaker/common/op_key.h"
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/op_key.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 #define STREAM STREAM_FAULTS
 #define GROUP_LENGTH 5u

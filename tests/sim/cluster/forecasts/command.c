@@ -2,7 +2,7 @@
 #include "tests/sim/cluster/forecasts/forecasts.h"
 
 #include "cib/cib_client.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/plan/parts.h"
 #include "pengine/plan/progress.h"
 #include "pengine/primitives.h"

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <sys/mman.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/plan/plan.h"
 
 struct figures {

@@ -1,8 +1,8 @@
 /* The clusters in which forecasts are tried (forecasts.h). */
 #include "tests/sim/cluster/forecasts/forecasts.h"
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
 
 #define PAIRS_PER_SEED 10u
 #define QUIET_S 20u /* longer than a monitor's interval, and than the delay of pingd */

@@ -1,6 +1,6 @@
 /* Agents like real ones: an operation takes up to 10 s, differently on each node, and may set attributes.
  * What it does to the service is in ../agents.c. */
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 #include "tests/sim/cluster/healthy/model.h"
 
 #define PRIMARY_SCORE 100000u /* it outweighs any stickiness, so the promoted copy stays promoted */

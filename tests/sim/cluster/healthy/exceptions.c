@@ -1,7 +1,7 @@
 /* The harm that upstream does too, and that doc/known-faults.md excepts from the aim. Each exception
  * has a cause, which is looked for at every decision. It excuses only its own kinds of harm, to the resources
  * that the cause can reach, and mostly only until the next decision. */
-#include "pacemaker/common/score.h"
+#include "lib/common/score.h"
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/model.h"
 

@@ -12,7 +12,7 @@
 #ifndef TESTS_SIM_CLUSTER_HEALTHY_MODEL_H
 #define TESTS_SIM_CLUSTER_HEALTHY_MODEL_H
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/healthy.h"
 

@@ -2,7 +2,7 @@
  * that takes a running service down needs a reason, and none may run twice. */
 #include "tests/sim/cluster/pending/trial.h"
 
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 
 #define QUICK_MS 5U
 #define QUICK_SPREAD_MS 100U

@@ -2,7 +2,7 @@
  * and the trial goes on under all other checks. */
 #include "tests/sim/cluster/pending/trial.h"
 
-#include "pacemaker/common/config/history_entry.h"
+#include "lib/common/config/history_entry.h"
 
 #define COUNTING_US (300 * SIM_MS) /* from a failure until its fail count is in the CIB */
 

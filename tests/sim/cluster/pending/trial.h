@@ -10,7 +10,7 @@
 #ifndef TESTS_SIM_CLUSTER_PENDING_TRIAL_H
 #define TESTS_SIM_CLUSTER_PENDING_TRIAL_H
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/pending/pending.h"
 

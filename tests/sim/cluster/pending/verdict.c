@@ -2,8 +2,8 @@
  * itself, and before any timer that only looks again. Each complaint begins with its kind. */
 #include "tests/sim/cluster/pending/trial.h"
 
-#include "pacemaker/common/config/history_entry.h"
-#include "pacemaker/common/results.h"
+#include "lib/common/config/history_entry.h"
+#include "lib/common/results.h"
 
 #define POLL_US (2 * SIM_SECOND)
 #define QUIET_US (13 * SIM_SECOND)    /* every monitor has run, and idle.c has had its look */

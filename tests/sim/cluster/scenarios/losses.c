@@ -2,7 +2,7 @@
  * answer is right if a list names the fault, vague if none does, and false if one names another. */
 #include "tests/sim/cluster/scenarios/common.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/recorders.h"
 
 /* With one service, a stop can fail only on the node that has it. */

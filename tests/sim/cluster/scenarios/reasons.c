@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "pengine/reasons/reasons.h"
 #include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/scenarios/common.h"

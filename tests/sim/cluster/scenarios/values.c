@@ -2,7 +2,7 @@
  * model's agent finds a service only by its address, and a start at a second one fails the run. */
 #include "tests/sim/cluster/scenarios/common.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 static const struct plan with_remote = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .remote = true};

@@ -1,6 +1,6 @@
 /* The stalls that are known faults, each recognised by its cause. */
-#include "pacemaker/common/config/claim.h"
-#include "pacemaker/common/text.h"
+#include "lib/common/config/claim.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/controld.h"
 #include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/unattended/unattended.h"

@@ -1,6 +1,6 @@
 /* Which services must run. The scheduler is not asked: a healthy node can run a service unless the
  * administrator or a failed start or stop has forbidden that. */
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 #include "tests/sim/cluster/unattended/unattended.h"
 
 static const char *const singles[] = {"single1", "single2", "single3", "single4"};

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include "cib/document/perform.h"
-#include "pacemaker/common/log.h"
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/log.h"
+#include "lib/common/xml/message.h"
 
 #define MAX_STEPS 20000
 

@@ -22,9 +22,9 @@
 #include <stddef.h>
 #include <stdint.h>
 #include <cmocka.h>
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/results.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 #include "pacemaker/crmd/core.h"
 
 #define OWN_UUID "11111111-0000-8000-0000-000000000000"

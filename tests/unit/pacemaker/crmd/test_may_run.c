@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "pacemaker/common/config/may_run.h"
+#include "lib/common/config/may_run.h"
 #include "pacemaker/crmd/executor/exec_node.h"
 
 #define Y true

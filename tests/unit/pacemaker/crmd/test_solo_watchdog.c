@@ -1,7 +1,7 @@
 /* What one controller does for sbd: the records of nodes that are left, and what sbd reads in the CIB. */
 #include "tests/unit/pacemaker/crmd/solo.h"
 
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/xml/message.h"
 
 /* ---- this node stops ---- */
 

@@ -4,8 +4,8 @@
 
 #include <glib.h>
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/xml.h"
 
 enum { SCENARIO_NOW = 10000 };
 

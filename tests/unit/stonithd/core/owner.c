@@ -4,8 +4,8 @@
 
 #include <stdio.h>
 
-#include "pacemaker/common/text.h"
-#include "pacemaker/common/xml/message.h"
+#include "lib/common/text.h"
+#include "lib/common/xml/message.h"
 
 struct world world;
 static GString *narration, *observed;

@@ -10,8 +10,8 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/results.h"
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/results.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/core/fencing_core.h"
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, owner_begin, owner_end)

@@ -14,7 +14,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/results.h"
+#include "lib/common/results.h"
 #include "stonithd/core/fencing_internal.h"
 #include "stonithd/devices/device.h"
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "pengine/fence_devices.h"
 #include "stonithd/devices/cib_devices.h"
 

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/devices/device.h"
 
 #define params(...) table_of((const char *[]){__VA_ARGS__})

@@ -8,7 +8,7 @@
 #include <string.h>
 #include <cmocka.h>
 
-#include "pacemaker/common/xml/xml.h"
+#include "lib/common/xml/xml.h"
 #include "stonithd/devices/self_fencing.h"
 
 #define PAIR(name, value)                                                                                    \

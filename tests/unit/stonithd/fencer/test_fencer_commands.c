@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tests/unit/stonithd/fencer/shell.h"
 
-#include "pacemaker/common/log.h"
+#include "lib/common/log.h"
 
 static void only_an_agent_that_exits_with_0_in_time_has_succeeded(void **state)
 {

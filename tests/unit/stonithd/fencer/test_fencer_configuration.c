@@ -2,7 +2,7 @@
 #include "config.h"
 #include "tests/unit/stonithd/fencer/shell.h"
 
-#include "pacemaker/common/text.h"
+#include "lib/common/text.h"
 
 #define A_AT(ip) RESOURCES(PRIMITIVE("a", "fence_plain", "ip", ip))
 #define TIMEOUT(value) OPTION("stonith-watchdog-timeout", value)

@@ -1,0 +1,184 @@
+/* The order between units and the cluster (systemd_order.h). */
+#include "config.h"
+#include "lib/services/systemd_order.h"
+
+#include <string.h>
+
+#include "lib/common/log.h"
+#include "lib/services/systemd_dropin.h"
+
+const char *const systemd_cluster_units[] = {"pacemaker.service", "pacemaker_remote.service", NULL};
+
+bool systemd_order_names_cluster(const unit_t *unit)
+{
+    for (guint i = 0; i < unit->related->len; i++) {
+        if (g_strv_contains(systemd_cluster_units, unit->related->pdata[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool conflicts_with(const unit_t *unit, const char *target)
+{
+    return g_ptr_array_find_with_equal_func(unit->conflicts, target, g_str_equal, NULL);
+}
+
+/* Every service requires its slice, and many the root file system. A shutdown stops neither. */
+static bool is_stopped_with_another(const unit_t *unit)
+{
+    for (guint i = 0; i < unit->needs->len; i++) {
+        if (!g_str_has_suffix(unit->needs->pdata[i], ".slice") &&
+            strcmp(unit->needs->pdata[i], "-.mount") != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* systemd looks for cycles only among the units that have a job. */
+static bool gets_job_at_shutdown(const unit_t *unit)
+{
+    bool is_stopped_then = conflicts_with(unit, "shutdown.target") || conflicts_with(unit, "umount.target") ||
+                           is_stopped_with_another(unit);
+
+    return is_stopped_then && !systemd_unit_is_down(unit);
+}
+
+bool systemd_order_closes_cycle(const GPtrArray *units)
+{
+    for (guint i = 0; i < units->len; i++) {
+        const unit_t *unit = units->pdata[i];
+
+        if (g_strv_contains(systemd_cluster_units, unit->name) && gets_job_at_shutdown(unit)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The resource's own unit may be yet to start. The cluster is itself ordered after the early boot, which has
+ * most of a host's units. */
+static bool may_follow_cluster(const unit_t *from, const char *earlier)
+{
+    static const char *const early_boot[] = {"basic.target", "sysinit.target",          "local-fs.target",
+                                             "system.slice", "systemd-journald.socket", NULL};
+
+    if (g_strv_contains(systemd_cluster_units, from->name) || g_strv_contains(early_boot, earlier)) {
+        return false;
+    }
+    return !from->was_followed || gets_job_at_shutdown(from);
+}
+
+const survey_plan_t systemd_earlier_units = {
+    .questions = {ASK_JOB, ASK_STATE, ASK_CONFLICTS, ASK_REQUIRES, ASK_BINDS_TO, ASK_PART_OF, ASK_AFTER},
+    .follows = may_follow_cluster};
+
+static bool may_hold_up(const unit_t *from, const char *later)
+{
+    return systemd_unit_has_job(from) && !g_strv_contains(systemd_cluster_units, later);
+}
+
+const survey_plan_t systemd_later_units = {.questions = {ASK_JOB, ASK_NAMES, ASK_BEFORE},
+                                           .follows = may_hold_up};
+
+/* The drop-in is under the name that the resource uses, which may be an alias. */
+static bool remove_order(const unit_t *unit)
+{
+    bool changed = systemd_dropin_remove_order(unit->name);
+
+    for (guint i = 0; i < unit->names->len; i++) {
+        changed = systemd_dropin_remove_order(unit->names->pdata[i]) || changed;
+    }
+    return changed;
+}
+
+bool systemd_order_release(const GPtrArray *units)
+{
+    const unit_t *awaited = units->pdata[0];
+    bool changed = false;
+
+    for (guint i = 0; i < units->len; i++) {
+        const unit_t *unit = units->pdata[i];
+
+        if (systemd_unit_has_job(unit) && remove_order(unit)) {
+            log_warn("%s no longer waits for the cluster to stop, because the cluster waits for %s",
+                     unit->name, awaited->name);
+            changed = true;
+        }
+    }
+    return changed;
+}
+
+/* The words of a process's command line; none if it has ended. To g_strfreev(). */
+static char **command_of(uint32_t pid)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%u/cmdline", (unsigned)pid);
+    g_autofree char *text = NULL;
+    GPtrArray *words = g_ptr_array_new();
+    gsize length = 0;
+
+    if (g_file_get_contents(path, &text, &length, NULL)) {
+        for (gsize at = 0; at < length; at += strlen(text + at) + 1) {
+            g_ptr_array_add(words, g_strdup(text + at));
+        }
+    }
+    g_ptr_array_add(words, NULL);
+    return (char **)g_ptr_array_free(words, FALSE);
+}
+
+/* These are all verbs of systemctl that make a job for the units that they name, with the old synonyms. The
+ * others must not count: an agent that only asks whether a unit is active may still need it. */
+static void add_awaited(GPtrArray *names, const char *const *command)
+{
+    static const char *const waiting[] = {"start",
+                                          "stop",
+                                          "condstop",
+                                          "restart",
+                                          "try-restart",
+                                          "condrestart",
+                                          "reload",
+                                          "condreload",
+                                          "force-reload",
+                                          "reload-or-restart",
+                                          "reload-or-try-restart",
+                                          "try-reload-or-restart",
+                                          "isolate",
+                                          NULL};
+    static const char *const waiting_with_now[] = {"disable", "enable", "reenable", "mask", NULL};
+
+    if (command[0] == NULL || !g_str_has_suffix(command[0], "systemctl") ||
+        g_strv_contains(command, "--no-block")) {
+        return;
+    }
+    bool has_now = g_strv_contains(command, "--now"), after_verb = false;
+
+    for (const char *const *word = command; *word != NULL; word++) {
+        if (!after_verb) {
+            after_verb =
+                g_strv_contains(waiting, *word) || (has_now && g_strv_contains(waiting_with_now, *word));
+        } else if (**word != '-') {
+            if (strchr(*word, '.') != NULL) { /* a suffix, or a name such as php8.2-fpm */
+                g_ptr_array_add(names, g_strdup(*word));
+            }
+            g_ptr_array_add(names, g_strconcat(*word, ".service", NULL));
+        }
+    }
+}
+
+char **systemd_order_awaited(const GPtrArray *units)
+{
+    GPtrArray *names = g_ptr_array_new();
+
+    for (guint i = 0; i < units->len; i++) {
+        const unit_t *unit = units->pdata[i];
+
+        for (guint k = 0; k < unit->processes->len; k++) {
+            g_auto(GStrv) command = command_of(g_array_index(unit->processes, uint32_t, k));
+
+            add_awaited(names, (const char *const *)command);
+        }
+    }
+    g_ptr_array_add(names, NULL);
+    return (char **)g_ptr_array_free(names, FALSE);
+}
