@@ -100,7 +100,8 @@ include pacemaker/attrd/attrd.mk
 include pacemaker/crmd/crmd.mk
 include cib/cib.mk
 include pengine/pengine.mk
-include pengine/plan/plan.mk
+include analysis/analysis.mk
+include analysis/plan/plan.mk
 include lrmd/lrmd.mk
 include stonithd/stonithd.mk
 include stonithd/libstonithd.mk

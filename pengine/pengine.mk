@@ -45,64 +45,6 @@ libpengine = pengine/libpengine.a $(libpcmkrules)
 # Only programs link it. Hidden functions can be inlined and are called directly.
 $(pengine_libpengine_a_OBJECTS): AM_CFLAGS += -fvisibility=hidden
 
-# Why is it as it is?
-noinst_LIBRARIES += pengine/libdiagnosis.a
-PURE_LIBS += pengine/libdiagnosis.a
-pengine_libdiagnosis_a_SOURCES = pengine/diagnosis/diagnosis.h pengine/diagnosis/parts.h \
-	pengine/diagnosis/diagnosis.c pengine/diagnosis/inquiry.c pengine/diagnosis/outlook.c \
-	pengine/diagnosis/units.c pengine/diagnosis/waiting.c pengine/diagnosis/planned.c \
-	pengine/diagnosis/stopped.c pengine/diagnosis/bans.c pengine/diagnosis/bundles.c \
-	pengine/diagnosis/constraints.c \
-	pengine/diagnosis/failures.c pengine/diagnosis/settings.c pengine/diagnosis/nodes.c \
-	pengine/diagnosis/fencing.c \
-	pengine/diagnosis/actions.c pengine/diagnosis/promotion.c pengine/diagnosis/sentences.c \
-	pengine/diagnosis/causes.h pengine/diagnosis/causes.c pengine/diagnosis/reader.h \
-	pengine/diagnosis/reader.c pengine/diagnosis/scores.c \
-	pengine/diagnosis/quorum.c pengine/diagnosis/foresight.c pengine/diagnosis/foresight.h \
-	pengine/diagnosis/remedy.c pengine/diagnosis/remedy_change.c pengine/diagnosis/remedy.h \
-	pengine/diagnosis/evidence.c pengine/diagnosis/origins.c \
-	pengine/diagnosis/report.c pengine/diagnosis/fence_survey.c pengine/diagnosis/fence_survey.h
-libdiagnosis = pengine/libdiagnosis.a $(libfencer)
-
-# Why has the scheduler planned that?
-noinst_LIBRARIES += pengine/libreasons.a
-PURE_LIBS += pengine/libreasons.a
-pengine_libreasons_a_SOURCES = pengine/reasons/reasons.h pengine/reasons/trace.h pengine/reasons/reasons.c \
-	pengine/reasons/trace.c pengine/reasons/news.c pengine/reasons/causes.c pengine/reasons/orderings.c \
-	pengine/reasons/placement.c pengine/reasons/locations.c
-libreasons = pengine/libreasons.a $(libdiagnosis)
-
-# Which mistakes will hurt?
-noinst_LIBRARIES += pengine/libadvice.a
-PURE_LIBS += pengine/libadvice.a
-pengine_libadvice_a_SOURCES = pengine/advice/advice.h pengine/advice/parts.h pengine/advice/advice.c \
-	pengine/advice/nearest.c pengine/advice/resources.c pengine/advice/names.c pengine/advice/values.c \
-	pengine/advice/parameters.c pengine/advice/operations.c pengine/advice/agents.c \
-	pengine/advice/locations.c pengine/advice/dependencies.c pengine/advice/fencing.c \
-	pengine/advice/guarantees.c pengine/advice/permissions.c pengine/advice/roles.c \
-	pengine/advice/leftovers.c pengine/advice/readings.c
-libadvice = pengine/libadvice.a $(libcibstore) $(libnearestname) $(liboptionlist) $(libdiagnosis) \
-	$(libfencedoptions)
-
-check_PROGRAMS += tests/unit/pengine/advice_probe
-tests_unit_pengine_advice_probe_LDADD = $(libadvice) $(libcibclient)
-TESTS += tests/unit/pengine/test_advice.py tests/unit/pengine/test_remedies.py \
-	tests/unit/pengine/test_confirmation.py
-
-# What would the cluster do if a node failed now?
-noinst_LIBRARIES += pengine/librehearsal.a
-PURE_LIBS += pengine/librehearsal.a
-pengine_librehearsal_a_SOURCES = pengine/rehearsal/rehearsal.c pengine/rehearsal/rehearsal.h \
-	pengine/rehearsal/rehearsal_parts.h pengine/rehearsal/rehearsal_quorum.c pengine/rehearsal/services.h \
-	pengine/rehearsal/rehearsal_play.c pengine/rehearsal/rehearsal_rest.c pengine/rehearsal/rehearsal_services.c \
-	pengine/rehearsal/rehearsal_now.c pengine/rehearsal/rehearsal_risks.c pengine/rehearsal/rehearsal_settle.c
-librehearsal = pengine/librehearsal.a $(libdiagnosis) $(libvotequorumcore)
-
-noinst_LIBRARIES += pengine/liblivequorum.a
-pengine_liblivequorum_a_SOURCES = pengine/rehearsal/live_quorum.c pengine/rehearsal/live_quorum.h
-liblivequorum = pengine/liblivequorum.a corosync/client/libvotequorum.la corosync/client/libcmap.la \
-	corosync/client/libcorosync_common.la
-
 # The daemon
 pcmkdaemon_PROGRAMS += pacemaker-schedulerd
 legacy_links += pacemaker-schedulerd:pengine
@@ -140,9 +82,4 @@ tests_unit_pengine_test_scheduler_hostile_LDADD = $(libpengine) $(CMOCKA_LIBS)
 tests_unit_pengine_test_scheduler_cases_LDADD = $(libpengine) $(libcibstore) $(CMOCKA_LIBS)
 endif
 
-check_PROGRAMS += tests/unit/pengine/diagnosis_probe
-tests_unit_pengine_diagnosis_probe_LDADD = $(libdiagnosis) $(libpcmkcommon)
 TESTS += tests/unit/pengine/test_claims.py
-TESTS += tests/unit/pengine/test_diagnosis.py tests/unit/pengine/test_diagnosis_states.py
-TESTS += tests/unit/pengine/test_diagnosis_lookalikes.py
-TESTS += tests/unit/pengine/test_diagnosis_bundles.py

@@ -4,11 +4,11 @@
 
 #include <time.h>
 
+#include "analysis/diagnosis/diagnosis.h"
 #include "cib/schema/schema.h"
 #include "lib/common/daemon/local_time.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/dependencies.h"
-#include "pengine/diagnosis/diagnosis.h"
 #include "tools/live/live_facts.h"
 
 static void add_members(xmlNode *members, diagnosis_t *d, const xmlNode *resources)

@@ -71,7 +71,7 @@ check_PROGRAMS += tests/sim/totem/what-if-sim
 TESTS += tests/sim/totem/what-if-sim
 tests_sim_totem_what_if_sim_SOURCES = $(totem_sim_sources) tests/sim/totem/what_if.c \
 	tests/sim/totem/what_if_clients.c tests/sim/totem/what_if_clients.h
-tests_sim_totem_what_if_sim_LDADD = pengine/liblivequorum.a $(librehearsal) $(libsynccore) $(libcpgcore) \
+tests_sim_totem_what_if_sim_LDADD = analysis/liblivequorum.a $(librehearsal) $(libsynccore) $(libcpgcore) \
 	$(libtotemcore)
 
 if HAVE_CMOCKA

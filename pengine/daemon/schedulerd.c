@@ -24,7 +24,7 @@
 #include "pengine/daemon/saved_inputs.h"
 #include "pengine/daemon/schedulerd_reasons.h"
 #include "pengine/daemon/schedulerd_rehearsal.h"
-#include "pengine/reasons/reasons.h"
+#include "analysis/reasons/reasons.h"
 
 
 static struct {

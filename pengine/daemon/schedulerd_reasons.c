@@ -4,8 +4,8 @@
 
 #include <glib.h>
 
+#include "analysis/reasons/reasons.h"
 #include "lib/common/xml/xml.h"
-#include "pengine/reasons/reasons.h"
 
 #define MAX_UNSENT 8u /* the recorder may connect only after the first decisions */
 

@@ -22,8 +22,8 @@
 #include "lib/common/daemon/daemon.h"
 #include "lib/common/log.h"
 #include "lib/common/xml/xml.h"
-#include "pengine/rehearsal/live_quorum.h"
-#include "pengine/rehearsal/rehearsal.h"
+#include "analysis/rehearsal/live_quorum.h"
+#include "analysis/rehearsal/rehearsal.h"
 #include "pengine/summary.h"
 #include "lib/common/score.h"
 

@@ -29,7 +29,7 @@ FINDING = re.compile(r'^ *<(?:finding|absence) [^>]*/>\n|'
                      r'^(?:At|Between) \d{4}-.*fenc.*\.\n|'
                      r'^What has happened(?:, the latest first| \(-V shows more\)):\n'
                      r'(?:(?:\d{4}-|    ).*\n)*', re.MULTILINE)
-# Quorate's own, in text and in XML; tests/unit/pengine/test_advice.py checks it
+# Quorate's own, in text and in XML; tests/unit/analysis/test_advice.py checks it
 ADVICE = re.compile(r'(?m)^(advice \[.*| *<advice .*/>)\n')
 # crm_verify's line after those of the validator; tests/unit/tools/test_schema_fault.py checks it
 FAULTY_ATTRIBUTE = re.compile(r'(?m)^.* validity error : Attribute \S+ of \S+ is not allowed here, .*\n')

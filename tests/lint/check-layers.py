@@ -35,7 +35,8 @@ def fault_of(here: str, there: str, header: str) -> str | None:
         return fault_inside(user, here, there)
     if used not in FOLDERS[user].uses:
         return f"{user} does not use {used}"
-    if not user.startswith(used + "/") and not FOLDERS[used].offers(header):
+    is_insider = user.startswith(used + "/") or used in FOLDERS[user].uses_all_of
+    if not is_insider and not FOLDERS[used].offers(header):
         return f"{used} does not offer it"
     return None
 

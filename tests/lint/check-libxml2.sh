@@ -17,7 +17,8 @@ flags+=("${paths[@]}" -fsyntax-only -std=gnu23 -D_GNU_SOURCE -I"$build" -I. -Iin
     -Werror=deprecated-declarations)
 compiler=$(packaging/find-compiler.sh)
 sources=("$@")
-[ $# != 0 ] || mapfile -t sources < <(find cib lib lrmd pacemaker pengine stonithd tests tools web -name '*.c')
+[ $# != 0 ] ||
+    mapfile -t sources < <(find analysis cib lib lrmd pacemaker pengine stonithd tests tools web -name '*.c')
 installed=$(pkg-config --variable=includedir libxml-2.0)/libxml2
 IFS=: read -ra folders <<<"${QUORATE_LIBXML2_INCLUDES:-$installed}"
 

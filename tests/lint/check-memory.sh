@@ -7,6 +7,6 @@ cd "$top_srcdir" || exit 99
 plain='(^|[^_[:alnum:]])(malloc|calloc|realloc|reallocarray|strn?dup|v?asprintf)\('
 # PAM frees what it gets from accounts.c
 found=$(grep -rnE "$plain" --include='*.c' --exclude=accounts.c --exclude-dir={corosync,facts,identity} \
-    cib lib lrmd pacemaker pengine stonithd tools web | cut -c1-150)
+    analysis cib lib lrmd pacemaker pengine stonithd tools web | cut -c1-150)
 report "memory comes from GLib" ${#found} "$found"
 finish

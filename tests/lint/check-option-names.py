@@ -15,7 +15,7 @@ from layers import TOP
 from lib import tree
 
 GENERATOR = tree.program("tools/option-reference")
-FOLDERS = ("cib", "lib", "lrmd", "pacemaker", "pengine", "stonithd", "tools", "web")
+FOLDERS = ("analysis", "cib", "lib", "lrmd", "pacemaker", "pengine", "stonithd", "tools", "web")
 TABLES = ("cluster_option_table.c", "meta_options.c", "fenced_options.c", "environment.c")
 # page -> the functions whose first literal argument is a name of that page
 READERS = {

@@ -16,6 +16,7 @@ class Folder:
 
     def __init__(self, uses: str, offers: str) -> None:
         self.uses = names(uses)
+        self.uses_all_of = re.findall(r"all of `([^`]+)`", uses)
         self.all_but = offers.strip().startswith("all but")
         self.patterns = names(offers)
 

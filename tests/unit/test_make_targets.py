@@ -39,7 +39,8 @@ def coverage_names_its_package():
 def main():
     entries = database()
     by_name = {os.path.relpath(os.path.realpath(entry["file"]), SOURCE): entry for entry in entries}
-    wanted = {os.path.relpath(name, SOURCE) for folder in ("cib", "lib", "pacemaker", "pengine", "tests/sim")
+    wanted = {os.path.relpath(name, SOURCE)
+              for folder in ("analysis", "cib", "lib", "pacemaker", "pengine", "tests/sim")
               for name in glob.glob(os.path.join(SOURCE, folder, "**/*.c"), recursive=True)}
     missing = sorted(wanted - set(by_name))
     results = [("the database has the sources of daemons and tests " + " ".join(missing), not missing),

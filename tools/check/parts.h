@@ -5,8 +5,8 @@
 
 #include <glib.h>
 
+#include "analysis/diagnosis/fence_survey.h"
 #include "lib/common/output/json_text.h"
-#include "pengine/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 
 struct cluster {

@@ -2,7 +2,7 @@
 #ifndef TOOLS_VERIFY_HOST_H
 #define TOOLS_VERIFY_HOST_H
 
-#include "pengine/advice/advice.h"
+#include "analysis/advice/advice.h"
 
 /* The machine counts as a node if the cluster has one of its name. s may be NULL. */
 struct advice_host verify_host(const pe_sched *s);

@@ -6,13 +6,13 @@
 #include "config.h"
 #include "tools/configuration/configuration.h"
 
+#include "analysis/advice/advice.h"
+#include "analysis/diagnosis/reader.h"
+#include "analysis/plan/plan.h"
 #include "lib/common/config/cluster_options.h"
 #include "lib/common/config/node_records.h"
 #include "lib/common/printable.h"
 #include "lib/common/text.h"
-#include "pengine/advice/advice.h"
-#include "pengine/diagnosis/reader.h"
-#include "pengine/plan/plan.h"
 #include "tools/configuration/delta.h"
 
 static const struct {

@@ -2,10 +2,10 @@
 #include "config.h"
 #include "tools/configuration/review.h"
 
+#include "analysis/diagnosis/diagnosis.h"
 #include "lib/common/config/secrets.h"
 #include "lib/common/printable.h"
 #include "lib/common/text.h"
-#include "pengine/diagnosis/diagnosis.h"
 
 static void keep_error(void *errors, enum pe_severity severity, const char *function, const char *text)
 {

@@ -2,7 +2,7 @@
 #ifndef CONFIGURATION_REVIEW_H
 #define CONFIGURATION_REVIEW_H
 
-#include "pengine/advice/advice.h"
+#include "analysis/advice/advice.h"
 
 /* A configuration as the scheduler has read it. */
 struct review {

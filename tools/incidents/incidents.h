@@ -44,7 +44,7 @@ void observer_see_changes(observer_t *o, xmlNode *cib, id_index_t *ids, const xm
 /* The fencer's history, of stonith_history_t. cib may be NULL. */
 void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now);
 
-/* The scheduler's reasons (pengine/reasons/reasons.h). They become events with their actions' results. */
+/* The scheduler's reasons (analysis/reasons/reasons.h). They become events with their actions' results. */
 void observer_see_decision(observer_t *o, const xmlNode *decision, long long now);
 
 /* ---- changes.c ---- */

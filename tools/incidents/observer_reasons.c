@@ -5,9 +5,9 @@
 #include "config.h"
 #include "tools/incidents/observer_parts.h"
 
+#include "analysis/reasons/reasons.h"
 #include "lib/common/text.h"
 #include "lib/common/transition_key.h"
-#include "pengine/reasons/reasons.h"
 
 /* The DC may decide many times while one action runs. */
 #define DECISIONS_MAX 1000u

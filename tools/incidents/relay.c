@@ -7,10 +7,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/reasons/reasons.h"
 #include "corosync/cpg.h"
 #include "lib/common/ipc/ipc.h"
 #include "lib/common/xml/message.h"
-#include "pengine/reasons/reasons.h"
 
 #define GROUP "quorate-reasons-v8"
 #define PART_BYTES (32UL * 1024) /* a message ends with the reason that reaches this size */

@@ -3,7 +3,7 @@
 #ifndef TOOLS_LIVE_FACTS_H
 #define TOOLS_LIVE_FACTS_H
 
-#include "pengine/diagnosis/diagnosis.h"
+#include "analysis/diagnosis/diagnosis.h"
 
 typedef struct live_facts live_facts_t;
 

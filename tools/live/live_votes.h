@@ -2,7 +2,7 @@
 #ifndef TOOLS_LIVE_VOTES_H
 #define TOOLS_LIVE_VOTES_H
 
-#include "pengine/diagnosis/diagnosis.h"
+#include "analysis/diagnosis/diagnosis.h"
 
 /* NULL: it has quorum, or cannot be asked. */
 struct diagnosis_quorum *live_votes_read(void);

@@ -1,7 +1,7 @@
 /* Metrics of the diagnosis: which services are down, which lack their promoted instance, and why. */
 #include "config.h"
 
-#include "pengine/diagnosis/diagnosis.h"
+#include "analysis/diagnosis/diagnosis.h"
 #include "tools/metrics/metrics_internal.h"
 #include "tools/live/live_facts.h"
 

@@ -2,8 +2,8 @@
 #include "config.h"
 #include "tools/monitor/crm_mon.h"
 
+#include "analysis/diagnosis/diagnosis.h"
 #include "lib/common/xml/xml.h"
-#include "pengine/diagnosis/diagnosis.h"
 #include "tools/live/live_facts.h"
 
 static void add_named(GPtrArray *findings, diagnosis_t *d, const char *const *names,

@@ -2,11 +2,11 @@
 #ifndef TOOLS_QUORATE_PARTS_H
 #define TOOLS_QUORATE_PARTS_H
 
+#include "analysis/plan/progress.h"
 #include "cib/cib_client.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
-#include "pengine/plan/progress.h"
 #include "tools/live/live_facts.h"
 #include "tools/quorate/quorate.h"
 

@@ -2,8 +2,8 @@
 #ifndef TOOLS_QUORATE_H
 #define TOOLS_QUORATE_H
 
+#include "analysis/plan/plan.h"
 #include "lib/common/output/json_text.h"
-#include "pengine/plan/plan.h"
 
 /* The other exit statuses are those of Pacemaker's tools: CRM_EX_USAGE, CRM_EX_DATAERR, CRM_EX_NOINPUT,
  * CRM_EX_NOPERM, CRM_EX_DISCONNECT and CRM_EX_NOSUCH. */

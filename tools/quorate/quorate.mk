@@ -8,7 +8,7 @@ quorate_LDADD = $(libplan) $(liblivefacts) $(libattrdclient) $(JANSSON_LIBS)
 dist_man_MANS += doc/man/quorate.8
 bashcompletiondir = $(datadir)/bash-completion/completions
 dist_bashcompletion_DATA = tools/quorate/completion/quorate
-check_PROGRAMS += tests/unit/pengine/progress_probe
-tests_unit_pengine_progress_probe_LDADD = $(libplan) $(libpcmkcommon)
+check_PROGRAMS += tests/unit/analysis/progress_probe
+tests_unit_analysis_progress_probe_LDADD = $(libplan) $(libpcmkcommon)
 TESTS += tests/unit/tools/test_quorate.py tests/unit/tools/test_hostile_names.py \
 	tests/unit/tools/test_lost_output.py

@@ -10,7 +10,7 @@
 
 #include "cib/schema/schema.h"
 #include "lib/common/shell_words.h"
-#include "pengine/plan/cli_constraints.h"
+#include "analysis/plan/cli_constraints.h"
 
 /* --lifetime, which has been checked, as the time it ends. */
 static void lifetime_end(struct res *r, char out[48])

@@ -2,8 +2,8 @@
 #include "config.h"
 #include "tools/resource/crm_resource.h"
 
+#include "analysis/diagnosis/diagnosis.h"
 #include "lib/common/xml/xml.h"
-#include "pengine/diagnosis/diagnosis.h"
 #include "pengine/inspect.h"
 #include "tools/incidents/report.h"
 #include "tools/live/live_facts.h"

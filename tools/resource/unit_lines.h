@@ -2,7 +2,7 @@
 #ifndef TOOLS_RESOURCE_UNIT_LINES_H
 #define TOOLS_RESOURCE_UNIT_LINES_H
 
-#include "pengine/diagnosis/diagnosis.h"
+#include "analysis/diagnosis/diagnosis.h"
 
 typedef struct unit_lines unit_lines_t;
 

@@ -16,7 +16,7 @@
 #include "lib/common/daemon/local_time.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/dot.h"
-#include "pengine/rehearsal/live_quorum.h"
+#include "analysis/rehearsal/live_quorum.h"
 #include "pengine/simulate.h"
 #include "tools/status/status.h"
 #include "lib/common/score.h"

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include "lib/common/output/output.h"
 #include "pengine/pengine.h"
-#include "pengine/rehearsal/rehearsal.h"
+#include "analysis/rehearsal/rehearsal.h"
 
 /* What the printing functions need to know. */
 struct sim_print {

@@ -8,7 +8,7 @@
 #include <glib.h>
 
 #include "lib/common/xml/xml.h"
-#include "pengine/diagnosis/diagnosis.h"
+#include "analysis/diagnosis/diagnosis.h"
 
 /* Why a node cannot run resources; NULL when it can. */
 static const char *unavailable(const pe_node *n)

@@ -6,7 +6,7 @@
 #include <glib.h>
 
 #include "lib/common/xml/xml.h"
-#include "pengine/rehearsal/rehearsal_run.h"
+#include "analysis/rehearsal/rehearsal_run.h"
 
 #define TABLE_WIDTH 110u /* wider tables are continued below */
 

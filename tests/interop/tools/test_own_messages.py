@@ -22,7 +22,7 @@ NEEDED = {
     ('pengine/unpack/history_apply.c', 'fencing will be revoked'):
         "cts-scheduler, whose recorded transition summaries have this reason",
 }
-PRODUCT = 'agents cib corosync include lib lrmd pacemaker pengine stonithd tools web xml'.split()
+PRODUCT = 'agents analysis cib corosync include lib lrmd pacemaker pengine stonithd tools web xml'.split()
 PROGRAMS = ('usr/sbin/* usr/bin/coro* usr/lib/pacemaker/* usr/lib/ocf/resource.d/pacemaker/* '
             'usr/share/pacemaker/report.* usr/share/pacemaker/alerts/*').split()
 LIBRARIES = 'cib crm lrmd pacemaker pe_ stonithd cfg cmap corosync cpg quorum sam votequorum qb'.split()

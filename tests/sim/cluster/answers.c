@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "pengine/diagnosis/diagnosis.h"
+#include "analysis/diagnosis/diagnosis.h"
 
 enum truth { IS_DOWN, RUNS, IS_CHANGING };
 

@@ -2,7 +2,7 @@
  * whether they make sense or not. The fencing of one node is rehearsed, and then it is requested. */
 #include "tests/sim/cluster/scenarios/devices.h"
 
-#include "pengine/diagnosis/fence_survey.h"
+#include "analysis/diagnosis/fence_survey.h"
 
 #define NOTICED_S 150 /* for a failure to reach the CIB */
 

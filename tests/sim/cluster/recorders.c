@@ -2,8 +2,8 @@
  * real. The facts that come from libknet, the kernel and corosync's process are modelled. */
 #include "tests/sim/cluster/recorders.h"
 
+#include "analysis/reasons/reasons.h"
 #include "lib/common/text.h"
-#include "pengine/reasons/reasons.h"
 #include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/truth.h"
 #include "tools/incidents/node_facts.h"

@@ -3,7 +3,7 @@
 #include "tests/sim/cluster/cluster.h"
 
 #include <string.h>
-#include "pengine/rehearsal/rehearsal.h"
+#include "analysis/rehearsal/rehearsal.h"
 #include "tests/sim/cluster/excuses.h"
 
 #define ACTS_MAX 12u

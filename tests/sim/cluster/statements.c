@@ -2,8 +2,8 @@
  * further run of the scheduler. answers.c asks it when the cluster has come to a stand. */
 #include "tests/sim/cluster/statements.h"
 
+#include "analysis/diagnosis/diagnosis.h"
 #include "lib/common/text.h"
-#include "pengine/diagnosis/diagnosis.h"
 
 #define DECISIONS_PER_CHECK 8u /* of the resources */
 

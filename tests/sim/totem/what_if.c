@@ -12,8 +12,8 @@
 
 #include <stdarg.h>
 
+#include "analysis/rehearsal/live_quorum.h"
 #include "lib/common/xml/xml.h"
-#include "pengine/rehearsal/live_quorum.h"
 
 #define SEEDS 1200
 #define NODES_MAX 6

@@ -291,7 +291,7 @@ def progress_lines():
     def told(verb, name, resources, *versions):
         texts = [cibs.cib(NODES[:2], resources, options={"stonith-enabled": "false"},
                           running=dict(zip(NODES, histories))) for histories in versions]
-        return subprocess.run([os.path.join(BUILD, "tests/unit/pengine/progress_probe"), verb, name, *texts],
+        return subprocess.run([os.path.join(BUILD, "tests/unit/analysis/progress_probe"), verb, name, *texts],
                               capture_output=True, text=True, check=True).stdout.splitlines()
 
     def db(task, earlier="", **more):

@@ -11,7 +11,7 @@ from quorate_cases import BUILD, NODES, Copy, codes, database
 
 REFUSED = 3
 MAINTENANCE = {"maintenance-mode": "true"}
-PROBE = os.path.join(BUILD, "tests/unit/pengine/step_probe")
+PROBE = os.path.join(BUILD, "tests/unit/analysis/step_probe")
 
 
 def says(what, text, *parts):

@@ -1,10 +1,10 @@
 /* A random intent, and its plan carried out as tools/quorate does (forecasts.h). */
 #include "tests/sim/cluster/forecasts/forecasts.h"
 
+#include "analysis/plan/parts.h"
+#include "analysis/plan/progress.h"
 #include "cib/cib_client.h"
 #include "lib/common/text.h"
-#include "pengine/plan/parts.h"
-#include "pengine/plan/progress.h"
 #include "pengine/primitives.h"
 
 #define LOOK_US (200 * SIM_MS)

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <sys/mman.h>
 
+#include "analysis/plan/plan.h"
 #include "lib/common/text.h"
-#include "pengine/plan/plan.h"
 
 struct figures {
     unsigned pairs, with_may, refused, harmless, left_out;

@@ -5,8 +5,8 @@
 
 #include <stdio.h>
 
+#include "analysis/reasons/reasons.h"
 #include "lib/common/text.h"
-#include "pengine/reasons/reasons.h"
 #include "tests/sim/cluster/incidents.h"
 #include "tests/sim/cluster/scenarios/common.h"
 #include "tests/sim/cluster/statements.h"

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "analysis/reasons/reasons.h"
 #include "pengine/inspect.h"
-#include "pengine/reasons/reasons.h"
 #include "pengine/summary.h"
 
 struct run {
