@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 """Every #include goes the way that the tables in doc/design/architecture.md allow, the ways make no cycle,
-and no folder is crowded."""
+even between top-level folders, and no folder is crowded."""
 from __future__ import annotations
 
 import os
@@ -9,10 +9,14 @@ import sys
 from collections import Counter
 
 import layers
-from layers import TOP, Folder
+from layers import TOP
 
 INCLUDE = re.compile(r'^#include "([^"]+)/([^"/]+)"', re.MULTILINE)
 MOST_SOURCES = 40
+# It serves the reasons and the what-if analysis, and writes that result as a node attribute.
+SCHEDULER_DAEMON = "pengine/daemon"
+DAEMON_REACHES_UP_TO = ("analysis", "pacemaker/attrd")
+ABOVE_ANALYSIS = ("tools", "web")
 FOLDERS = layers.folders()
 ORDERS = layers.orders()
 PARENTS = {path: folder for folder, order in ORDERS.items() for path in order}
@@ -56,20 +60,33 @@ def wrong_includes(sources: list[str]) -> list[str]:
     return wrong
 
 
-def cycle(folders: dict[str, Folder]) -> list[str]:
+def cycle(uses: dict[str, set[str]]) -> list[str]:
     """The folders of which each uses another of them; none when all arrows go one way."""
-    left = dict(folders)
+    left = dict(uses)
     while True:
-        free = [name for name, folder in left.items() if not any(used in left for used in folder.uses)]
+        free = [name for name, used in left.items() if used.isdisjoint(left)]
         if not free:
             return sorted(left)
         for name in free:
             del left[name]
 
 
+def top_of(folder: str) -> str:
+    return folder.split("/")[0]
+
+
+def uses_of_top_folders() -> dict[str, set[str]]:
+    """Without those of the scheduler's daemon that may go upward."""
+    uses: dict[str, set[str]] = {top_of(name): set() for name in FOLDERS}
+    for name, folder in FOLDERS.items():
+        excepted = DAEMON_REACHES_UP_TO if name == SCHEDULER_DAEMON else ()
+        uses[top_of(name)] |= {top_of(used) for used in folder.uses if used not in excepted} - {top_of(name)}
+    return uses
+
+
 def main() -> int:
-    rooms = sorted({folder.split("/")[0] for folder in FOLDERS})
-    sources = sorted(str(path.relative_to(TOP)) for room in rooms for path in (TOP / room).rglob("*.[ch]"))
+    top_uses = uses_of_top_folders()
+    sources = sorted(str(path.relative_to(TOP)) for top in top_uses for path in (TOP / top).rglob("*.[ch]"))
     named = {use for folder in FOLDERS.values() for use in folder.uses} | ORDERS.keys()
     sizes = Counter(map(os.path.dirname, sources))
     unknown = [f"{name} has no row" for name in sorted(named - FOLDERS.keys())]
@@ -77,7 +94,10 @@ def main() -> int:
     return layers.report([
         ("the tables name their folders", unknown),
         (f"{len(sources)} files include only what the tables allow", wrong_includes(sources)),
-        ("the folders use each other in no cycle", cycle(FOLDERS)),
+        ("the folders use each other in no cycle", cycle({name: set(f.uses) for name, f in FOLDERS.items()})),
+        ("nor do the top-level folders", cycle(top_uses)),
+        ("only the scheduler's daemon reaches up into analysis",
+         [f"{top} uses it" for top in top_uses if "analysis" in top_uses[top] and top not in ABOVE_ANALYSIS]),
         (f"no folder has more than {MOST_SOURCES} sources and headers",
          [f"{folder} has {size}" for folder, size in sizes.items() if size > MOST_SOURCES]),
     ])
