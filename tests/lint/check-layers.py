@@ -9,14 +9,13 @@ import sys
 from collections import Counter
 
 import layers
-from layers import TOP
+from layers import HIGHEST, TOP, top_of
 
 INCLUDE = re.compile(r'^#include "([^"]+)/([^"/]+)"', re.MULTILINE)
 MOST_SOURCES = 40
 # It serves the reasons and the what-if analysis, and writes that result as a node attribute.
 SCHEDULER_DAEMON = "pengine/daemon"
 DAEMON_REACHES_UP_TO = ("analysis", "pacemaker/attrd")
-ABOVE_ANALYSIS = ("tools", "web")
 FOLDERS = layers.folders()
 ORDERS = layers.orders()
 PARENTS = {path: folder for folder, order in ORDERS.items() for path in order}
@@ -71,10 +70,6 @@ def cycle(uses: dict[str, set[str]]) -> list[str]:
             del left[name]
 
 
-def top_of(folder: str) -> str:
-    return folder.split("/")[0]
-
-
 def uses_of_top_folders() -> dict[str, set[str]]:
     """Without those of the scheduler's daemon that may go upward."""
     uses: dict[str, set[str]] = {top_of(name): set() for name in FOLDERS}
@@ -97,7 +92,7 @@ def main() -> int:
         ("the folders use each other in no cycle", cycle({name: set(f.uses) for name, f in FOLDERS.items()})),
         ("nor do the top-level folders", cycle(top_uses)),
         ("only the scheduler's daemon reaches up into analysis",
-         [f"{top} uses it" for top in top_uses if "analysis" in top_uses[top] and top not in ABOVE_ANALYSIS]),
+         [f"{top} uses it" for top in top_uses if "analysis" in top_uses[top] and top not in HIGHEST]),
         (f"no folder has more than {MOST_SOURCES} sources and headers",
          [f"{folder} has {size}" for folder, size in sizes.items() if size > MOST_SOURCES]),
     ])

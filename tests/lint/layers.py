@@ -9,6 +9,7 @@ from pathlib import Path
 from lib import tap, tree
 
 TOP = Path(tree.SOURCE)
+HIGHEST = ("tools", "web")
 
 
 class Folder:
@@ -36,8 +37,25 @@ def rows(heading: str) -> list[tuple[str, list[str]]]:
     return [(folder, rest.split("|")) for folder, rest in re.findall(r"(?m)^\| `([^`]+)` \|(.*)\|$", section)]
 
 
+def top_of(folder: str) -> str:
+    return folder.split("/")[0]
+
+
+def is_granted(user: str, used: str) -> bool:
+    if top_of(user) in ("lib", "corosync"):
+        return used == "lib/ring"
+    if top_of(user) in HIGHEST:
+        return top_of(used) not in HIGHEST
+    return top_of(used) == "lib"
+
+
 def folders() -> dict[str, Folder]:
-    return {folder: Folder(*cells) for folder, cells in rows("Who may call what")}
+    """With the uses that the list before the table grants."""
+    found = {f"tools/{path.parent.name}": Folder("", "") for path in TOP.glob("tools/*/*.c")}
+    found |= {folder: Folder(*cells) for folder, cells in rows("Who may call what")}
+    for name, folder in found.items():
+        folder.uses += [other for other in found if other != name and is_granted(name, other)]
+    return found
 
 
 def orders() -> dict[str, list[str]]:
