@@ -97,27 +97,65 @@ static bool comes_with_connection(const pe_sched *s, const pe_node *n)
            !is_disabled(s, pe_outer(n->conn));
 }
 
+static bool has_unknown_state(const pe_node *n)
+{
+    return n->type == PE_MEMBER && (n->pending || n->unclean);
+}
+
+static bool is_among(pe_sched *s, GPtrArray *names, const pe_rsc *r)
+{
+    return g_ptr_array_find_with_equal_func(names, name_of(s, r), g_str_equal, nullptr) ||
+           g_ptr_array_find_with_equal_func(names, pe_outer(r)->id, g_str_equal, nullptr);
+}
+
+/* Whether the scheduler starts r only after the node's fencing, or holds it for that node's record. */
+static bool waits_for_node(const pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    bool is_recorded = false;
+
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+
+        is_recorded |= doubt->node == n && doubt->left_on != nullptr && pe_outer(doubt->rsc) == pe_outer(r);
+    }
+    return (n->unclean || is_recorded) && s->stonith_enabled && r->req_fencing;
+}
+
+/* What is monitored and runs was not moved by hand. Further instances of an anonymous clone do no harm. */
+static bool is_seen_running(const pe_rsc *r)
+{
+    const pe_rsc *top = pe_top(r);
+
+    if (r->maint || (top->promotable && !is_promoted(top))) {
+        return false;
+    }
+    return serves(r) || (top->variant == PE_CLONE && !top->unique);
+}
+
+/* Whether the end of that resource's maintenance could start a second copy of what runs on n. */
+static bool risks_second_copy(pe_sched *s, const char *id, const pe_node *n, GPtrArray *left)
+{
+    g_autoptr(GPtrArray) primitives = primitives_in(s, id);
+
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+        bool may_be_there = is_among(s, left, r) || (has_unknown_state(n) && !is_seen_running(r));
+
+        if (may_be_there && !waits_for_node(s, r, n)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void refuse_if_away(plan_t *plan, const pe_node *n, struct scope scope)
 {
     g_autoptr(GPtrArray) left = services_left_on(plan->model, n);
     bool is_whole = scope.rsc == NULL && scope.node == NULL;
+    bool is_risky = scope.rsc != nullptr ? risks_second_copy(plan->model, scope.id, n, left)
+                                         : left->len > 0 || has_unknown_state(n);
 
-    if (scope.rsc != NULL) {
-        g_autoptr(GPtrArray) primitives = primitives_in(plan->model, scope.id);
-        bool has_it = false;
-
-        for (guint i = 0; i < primitives->len; i++) {
-            const pe_rsc *r = primitives->pdata[i];
-
-            has_it = has_it ||
-                     g_ptr_array_find_with_equal_func(left, name_of(plan->model, r), g_str_equal, NULL) ||
-                     g_ptr_array_find_with_equal_func(left, pe_outer(r)->id, g_str_equal, NULL);
-        }
-        g_ptr_array_set_size(left, has_it ? (gint)left->len : 0);
-    }
-    bool is_unknown = n->type == PE_MEMBER && (n->pending || n->unclean);
-
-    if ((is_whole && comes_with_connection(plan->model, n)) || (left->len == 0 && !is_unknown)) {
+    if ((is_whole && comes_with_connection(plan->model, n)) || !is_risky) {
         return;
     }
     plan_refuse(plan, OBSTACLE_NODE_AWAY, scope.id, n->name,
@@ -293,10 +331,14 @@ static void check_before_end(plan_t *plan, struct scope scope)
     note_unprobed(plan, &aim);
 }
 
-static void probe_first(plan_t *plan, const struct aim *aim)
+static void probe_first(plan_t *plan, const struct aim *aim, const char *const *spared)
 {
-    struct step step = {"probe where the services really run", .request = REQUEST_PROBE,
-                        .resource = aim->resource, .node = aim->node, .managed = aim->resources};
+    struct step step = {"probe where the services really run",
+                        .request = REQUEST_PROBE,
+                        .resource = aim->resource,
+                        .node = aim->node,
+                        .managed = aim->resources,
+                        .spared = spared};
     bool is_of_resources = aim->resource != NULL || aim->resources != NULL;
 
     if (plan->input.may_write != NULL &&
@@ -335,7 +377,7 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
     }
     check_before_end(plan, scope);
     if (plan->input.is_live) {
-        probe_first(plan, &last.aim);
+        probe_first(plan, &last.aim, nullptr);
     }
     if (scope.rsc == NULL && scope.node == NULL && plan->input.is_live) {
         connect_first(plan);
@@ -343,7 +385,19 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
     plan_add_step(plan, last);
 }
 
-const char *const *plan_add_probes(plan_t *plan, const char *const *ids)
+/* A connection that is managed again ends the maintenance of its node. */
+static void check_nodes_of(plan_t *plan, const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
+        const pe_node *n = plan->model->nodes.v[i];
+
+        if (is_unmanaged_with(n, r->id)) {
+            check_before_end(plan, (struct scope){.node = n});
+        }
+    }
+}
+
+const char *const *plan_add_probes(plan_t *plan, const char *const *ids, const xmlNode *after)
 {
     g_autoptr(GPtrArray) services = g_ptr_array_new();
 
@@ -352,6 +406,7 @@ const char *const *plan_add_probes(plan_t *plan, const char *const *ids)
 
         if (r != NULL) {
             check_before_end(plan, (struct scope){.rsc = r, .id = plan_keep(plan, *ids)});
+            check_nodes_of(plan, r);
             g_ptr_array_add(services, (gpointer)*ids);
         }
     }
@@ -361,7 +416,8 @@ const char *const *plan_add_probes(plan_t *plan, const char *const *ids)
     const char *const *kept = plan_keep_list(plan, services);
 
     if (plan->input.is_live) {
-        probe_first(plan, &(struct aim){AIM_MANAGED, .resources = kept});
+        probe_first(plan, &(struct aim){AIM_MANAGED, .resources = kept},
+                    spare_for_reloads(plan, kept, after));
     }
     return kept;
 }

@@ -78,6 +78,10 @@ struct play;
 bool node_is_present(const pe_node *n);
 /* Of that resource, or with NULL of all. To g_ptr_array_unref(). */
 GPtrArray *primitives_in(const pe_sched *s, const char *id);
+/* Whether the node is in maintenance because that service, which has its connection, is unmanaged. */
+bool is_unmanaged_with(const pe_node *n, const char *service);
+/* The field spared of a step that probes those services. It notes each reload that becomes a restart. */
+const char *const *spare_for_reloads(plan_t *plan, const char *const *ids, const xmlNode *after);
 /* Both are about what the end of a maintenance with that aim cannot probe. */
 void note_unprobed(plan_t *plan, const struct aim *aim);
 void judge_unprobed(plan_t *plan, const struct play *usual, const struct aim *aim);

@@ -84,6 +84,8 @@ struct step {
     /* The services that the edit lets the cluster manage again, or that a REQUEST_PROBE is for in the place
      * of one resource. It ends with NULL; or is NULL. */
     const char *const *managed;
+    /* Of a REQUEST_PROBE: the histories that a later reload needs, each as "NODE RESOURCE". Likewise. */
+    const char *const *spared;
     /* Of a temporary step: it runs before the edit of the next step, or alone if the plan is given up. */
     edit_fn take_back;
     /* What others have changed in that <configuration>, and the edit would
@@ -174,8 +176,9 @@ GPtrArray *plan_known_names(const pe_sched *s, bool resources, bool nodes);
 /* A temporary step that keeps those resources stopped. ids ends with NULL, and is copied. */
 void plan_add_hold(plan_t *plan, const char *const *ids, const char *text);
 /* What the end of a maintenance does first, before a step that lets the cluster manage those services. ids
- * ends with NULL. Returns a copy for that step's field managed. */
-const char *const *plan_add_probes(plan_t *plan, const char *const *ids);
+ * ends with NULL. after is a CIB with that step's configuration. Returns a copy of ids for that step's
+ * field managed. */
+const char *const *plan_add_probes(plan_t *plan, const char *const *ids, const xmlNode *after);
 /* Whether an element of a configuration is what a temporary step of any command has written. */
 bool plan_is_temporary(const xmlNode *element);
 void plan_refuse(plan_t *plan, enum obstacle_code code, const char *resource, const char *node,

@@ -25,25 +25,38 @@ GPtrArray *primitives_in(const pe_sched *s, const char *id)
     return primitives;
 }
 
+enum due { DUE_NOTHING, DUE_RELOAD, DUE_RESTART };
+
 /* The history also has the parameters with which the resource was started. If they have changed, the cluster
- * needs it to know that a restart is due. What is older than that start does not count. */
-static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node *n)
+ * needs it to know that a reload or a restart is due. What is older than that start does not count. */
+static enum due due_for_parameters(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
     if (!pe_runs_on(r, n)) {
-        return false;
+        return DUE_NOTHING;
     }
     struct pe_history history = *pe_history_on(s, n->name, text_or(r->hname, r->id));
+    enum due due = DUE_NOTHING;
 
     pe_sort_history(s, &history);
     for (int i = MAX(history.start, 0); i < history.n; i++) {
         const struct history_entry *entry = history.by_age[i];
-        bool has_digest = xml_get(entry->xml, "op-digest") != NULL && entry->interval_ms == 0;
 
-        if (has_digest && pe_digest_compare(s, (pe_rsc *)r, entry, (pe_node *)n)->rc != DIGEST_MATCH) {
-            return true;
+        if (xml_get(entry->xml, "op-digest") == nullptr || entry->interval_ms > 0) {
+            continue;
+        }
+        enum pe_digest_result rc = pe_digest_compare(s, (pe_rsc *)r, entry, (pe_node *)n)->rc;
+        bool can_reload = rc != DIGEST_RESTART && xml_get(entry->xml, "op-restart-digest") != nullptr;
+
+        if (rc != DIGEST_MATCH) {
+            due = MAX(due, can_reload ? DUE_RELOAD : DUE_RESTART);
         }
     }
-    return false;
+    return due;
+}
+
+static bool runs_with_old_parameters(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    return due_for_parameters(s, r, n) != DUE_NOTHING;
 }
 
 /* It is left for a cleanup. */
@@ -108,6 +121,39 @@ static GArray *needed_probes(pe_sched *s, const char *resource, const char *node
     return probes;
 }
 
+bool is_unmanaged_with(const pe_node *n, const char *service)
+{
+    if (n->conn == nullptr || !n->maintenance || n->conn->managed) {
+        return false;
+    }
+    return same_text(pe_outer(pe_is_guest(n) ? n->conn->container : n->conn)->id, service);
+}
+
+static const char *place_text(pe_sched *s, const struct probe *one)
+{
+    return pe_printf(s, "%s %s", one->node->name, text_or(one->rsc->hname, one->rsc->id));
+}
+
+static void add_probes(GArray *probes, pe_sched *s, const struct step *step, const char *resource,
+                       const char *node)
+{
+    g_autoptr(GArray) more = needed_probes(s, resource, node, true);
+
+    for (guint i = 0; i < more->len; i++) {
+        const struct probe *one = &g_array_index(more, struct probe, i);
+        bool is_new = step->spared == nullptr || !g_strv_contains(step->spared, place_text(s, one));
+
+        for (guint k = 0; is_new && k < probes->len; k++) {
+            const struct probe *other = &g_array_index(probes, struct probe, k);
+
+            is_new = other->rsc != one->rsc || other->node != one->node;
+        }
+        if (is_new) {
+            g_array_append_vals(probes, one, 1);
+        }
+    }
+}
+
 GArray *plan_probes(pe_sched *s, const struct step *step)
 {
     if (step->managed == NULL) {
@@ -115,15 +161,67 @@ GArray *plan_probes(pe_sched *s, const struct step *step)
     }
     GArray *probes = g_array_new(FALSE, FALSE, sizeof(struct probe));
 
+    for (uint32_t i = 0; i < s->nodes.n; i++) { /* first, for the order in which needed_probes() puts them */
+        for (const char *const *id = step->managed; *id != nullptr; id++) {
+            if (is_unmanaged_with(s->nodes.v[i], *id)) {
+                add_probes(probes, s, step, nullptr, s->nodes.v[i]->name);
+            }
+        }
+    }
     for (const char *const *id = step->managed; *id != NULL; id++) {
-        g_autoptr(GArray) more = needed_probes(s, *id, NULL, true);
-
-        g_array_append_vals(probes, more->data, more->len);
+        add_probes(probes, s, step, *id, nullptr);
     }
     return probes;
 }
 
 /* ---- what is not probed ---- */
+
+/* The instances of an anonymous clone may have other numbers in that model. */
+static bool is_reloaded_in(pe_sched *after, const struct probe *one)
+{
+    const pe_node *n = pe_node_by_name(after, one->node->name);
+    const char *name = text_or(one->rsc->hname, one->rsc->id);
+
+    for (uint32_t i = 0; n != nullptr && i < n->running.n; i++) {
+        const pe_rsc *r = n->running.v[i];
+
+        if (same_text(text_or(r->hname, r->id), name) && !r->orphan) {
+            return due_for_parameters(after, r, n) == DUE_RELOAD;
+        }
+    }
+    return false;
+}
+
+/* The scheduler restarts what a probe has found, also where a reload would do. So a resource that is to be
+ * reloaded keeps its history where it runs, and counts as active there. But a role has to be probed. */
+const char *const *spare_for_reloads(plan_t *plan, const char *const *ids, const xmlNode *after)
+{
+    XML_AUTO xmlNode *cib = xml_copy(after);
+
+    xml_free(xml_first(cib, "status"));
+    xml_add_copy(cib, xml_first(plan->model->cib, "status"));
+    pe_sched *changed = pe_unpack(&(struct pe_input){.cib = cib, .now = plan->input.now});
+    pe_sched *s = plan->model;
+    g_autoptr(GArray) probes = plan_probes(s, &(struct step){.managed = ids});
+    g_autoptr(GPtrArray) spared = g_ptr_array_new();
+
+    for (guint i = 0; i < probes->len; i++) {
+        const struct probe *one = &g_array_index(probes, struct probe, i);
+
+        if (!is_reloaded_in(changed, one)) {
+            continue;
+        }
+        if (pe_top(one->rsc)->promotable) {
+            plan_note(plan,
+                      plan_text(plan, "%s is restarted on %s and not reloaded, because its role is probed.",
+                                name_of(s, one->rsc), one->node->name));
+        } else {
+            g_ptr_array_add(spared, (gpointer)plan_keep(plan, place_text(s, one)));
+        }
+    }
+    pe_free(changed);
+    return plan_keep_list(plan, spared);
+}
 
 void note_unprobed(plan_t *plan, const struct aim *aim)
 {

@@ -169,7 +169,11 @@ GArray *review_ended_maintenances(const struct review *before, const struct revi
     for (uint32_t i = 0; i < before->model->nodes.n; i++) {
         const pe_node *n = before->model->nodes.v[i], *later = pe_node_by_name(after->model, n->name);
 
-        if (n->maintenance && later != NULL && !later->maintenance) {
+        /* review_managed_again() has a node that only its unmanaged connection keeps in maintenance. */
+        bool is_by_connection = n->conn != nullptr && !n->conn->managed && !n->conn->maint &&
+                                !bool_true(pe_attr(n, "maintenance"));
+
+        if (n->maintenance && later != NULL && !later->maintenance && !is_by_connection) {
             g_array_append_val(ended, (struct maintenance){.node = n->name});
         }
     }

@@ -121,7 +121,7 @@ static const char *const *probe_unmanaged(plan_t *plan, const review_t *before, 
     g_autoptr(GPtrArray) ids = review_managed_again(before, after);
 
     g_ptr_array_add(ids, NULL);
-    return plan_add_probes(plan, (const char *const *)ids->pdata);
+    return plan_add_probes(plan, (const char *const *)ids->pdata, after->cib);
 }
 
 /* have-watchdog speaks for the DC. A guest is fenced without sbd. */

@@ -136,6 +136,40 @@ def ends_of_steps():
                cluster({"fs": [], "web": ["beta"]}, held, call=9)), "done")
 
 
-for test in (changed_parameters, open_failures, other_maintenances, probes, probes_for_a_node, ends_of_steps):
+def probes_before_a_file():
+    def probed(rsc, before, after, running, **more):
+        now = cibs.cib(NODES, before, options={"stonith-enabled": "false"}, running=running, **more)
+        said = look("manage", rsc, "idle", now, cibs.cib(NODES, after)).splitlines()
+        return [line.removeprefix("probe ") for line in said if line.startswith("probe ")], "\n".join(said)
+
+    unmanaged = {"is-managed": "false"}
+    held = primitive("db", meta=unmanaged)
+    running = {"alpha": ran("db", "start", op_force_restart=" port ", op_restart_digest=cibs.NO_PARAMETERS),
+               "beta": ran("db", "monitor", rc=7, expected=7)}
+    for what, params, wanted in (("nothing", {}, ["db alpha", "db beta"]),
+                                 ("a restart", {"port": "1"}, ["db alpha", "db beta"]),
+                                 ("a reload", {"level": "1"}, ["db beta"])):
+        places, _ = probed("db", held, primitive("db", params=params), running)
+        equal(f"the probes before a file that needs {what}", places, wanted)
+    before, after = (cibs.clone("cl", db, promotable="true")
+                     for db in (held, primitive("db", params={"level": "1"})))
+    places, said = probed("cl", before, after, running)
+    report("a role is probed all the same", "db alpha" in places and "restarted on alpha" in said, said)
+
+    edge = cibs.node_state("edge", "edge", ran("db", "monitor", rc=7, expected=7),
+                           state={"remote_node": "true", "in_ccm": "true"})
+    before, after = (primitive("edge", cibs.REMOTE, meta=meta) + primitive("db")
+                     for meta in (unmanaged, None))
+    running = {"alpha": ran("edge", "start", cibs.REMOTE)}
+    equal("the node of a connection is probed", probed("edge", before, after, running, status=edge)[0],
+          ["db edge"])
+    c = Copy(before, running=running, status=edge, settle=False)
+    with open(c.path + ".new", "w", encoding="utf-8") as file:
+        file.write(cibs.changed(c.run("export").stdout, 'managed" value="false"', 'managed" value="true"'))
+    equal("and that file is accepted", codes(c.json("apply", file.name, "--dry-run")), [])
+
+
+for test in (changed_parameters, open_failures, other_maintenances, probes, probes_for_a_node, ends_of_steps,
+             probes_before_a_file):
     test()
 sys.exit(tap.finish())
