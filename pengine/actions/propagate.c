@@ -593,6 +593,22 @@ static pe_action *completed_form(pe_sched *s, pe_action *a)
     return found != NULL ? found : a;
 }
 
+/* In place of an order after a whole group that is deferred. t still stops or restarts with those members. */
+static int follow_running_members(pe_sched *s, const pe_action *a, pe_action *t, uint32_t flags)
+{
+    int changed = CHANGED_NONE;
+
+    for (uint32_t i = 0; i < a->rsc->children.n; i++) {
+        pe_rsc *member = a->rsc->children.v[i];
+
+        if (member->running.n > 0 &&
+            pe_link(s, pe_find_first(member, member_task(a->task), nullptr), t, flags)) {
+            changed = CHANGED_THEN;
+        }
+    }
+    return changed;
+}
+
 static int follow(pe_sched *s, pe_action *t, uint32_t i)
 {
     struct pe_link *l = &t->before.v[i], copy;
@@ -622,7 +638,12 @@ static int follow(pe_sched *s, pe_action *t, uint32_t i)
         return changed;
     }
     copy = *l;
-    changed = apply_link(s, a, t, &copy, ordering_flags(s, a, place_t), ordering_flags(s, t, place_a));
+    uint32_t af = ordering_flags(s, a, place_t), tf = ordering_flags(s, t, place_a);
+
+    if (s->doubts.n > 0 && !(af & AF_RUNNABLE) && own_order_is_deferred(a, t)) {
+        return follow_running_members(s, a, t, copy.flags);
+    }
+    changed = apply_link(s, a, t, &copy, af, tf);
     if (copy.flags != l->flags) {
         t->before.v[i].flags = copy.flags;
     }

@@ -220,6 +220,9 @@ static void follow_colocations(pe_sched *s, pe_rsc *r)
                 follow_primary(s, r, primaries.v[i]);
             }
         }
+        if (own_stays_held(r)) {
+            continue; /* no_other_dependent_draws_away_what_a_waiting_resource_needs */
+        }
         for (uint32_t i = 0; i < dependents.n; i++) {
             if (pe_is_mandatory(dependents.v[i]) == mandatory[round]) {
                 pe_add_dependent_scores(s, r, dependents.v[i], AC_ACTIVE);

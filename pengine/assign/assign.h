@@ -70,6 +70,10 @@ void own_allow_held_node(pe_sched *s, pe_rsc *r);
 bool own_stays_held(const pe_rsc *r); /* after its colocations were applied */
 /* After a mandatory colocation was applied to r, which had a node before. */
 void own_wait_with_primary(pe_sched *s, pe_rsc *r, const pe_colocation *c);
+/* It has never run, and waits because it may be a left resource under a new name. A group: some member. */
+bool own_is_new_and_waits(const pe_rsc *r);
+bool own_order_is_deferred(const pe_action *first, const pe_action *then);
+bool own_has_held_part(const pe_rsc *r);               /* which is assigned, and stays where it is */
 bool own_is_promoted_in_place(const pe_rsc *instance); /* and is assigned to that node */
 bool own_may_keep_role(pe_sched *s, pe_rsc *instance);
 /* Whether it may be promoted beside that many others, and those in doubt. */

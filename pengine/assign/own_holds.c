@@ -86,7 +86,49 @@ void own_wait_with_primary(pe_sched *s, pe_rsc *r, const pe_colocation *c)
     }
 }
 
+/* ---- orders ---- */
+
+bool own_is_new_and_waits(const pe_rsc *r)
+{
+    for (uint32_t i = 0; r->variant == PE_GROUP && i < r->children.n; i++) {
+        if (own_is_new_and_waits(r->children.v[i])) {
+            return true;
+        }
+    }
+    return r->waits_for != nullptr && r->waits_for->former_name != nullptr && r->running.n == 0;
+}
+
+/* 1. The administrator inserts ip before app in a running group. ip may be a left resource, so it waits.
+ * 2. app would be stopped, in order to start again after ip. But it has run without ip so far.
+ * 3. So the order takes effect when the wait ends, or when app has to start for another reason.
+ * The same holds for what is ordered after the group.
+ * Scenario: a_new_resource_that_waits_stops_nothing. */
+bool own_order_is_deferred(const pe_action *first, const pe_action *then)
+{
+    if (first->rsc == nullptr || then->rsc == nullptr || !own_is_new_and_waits(first->rsc)) {
+        return false;
+    }
+    const pe_rsc *parent = first->rsc->parent;
+    bool is_in_group = parent != nullptr && parent->variant == PE_GROUP && parent == then->rsc->parent;
+    bool is_after_group = first->rsc->variant == PE_GROUP && first->rsc != then->rsc->parent &&
+                          first->rsc != then->rsc && first->rsc->running.n > 0;
+    bool activates = then->task == TASK_START || then->task == TASK_PROMOTE;
+
+    return (is_in_group || is_after_group) && activates && (then->flags & AF_OPTIONAL) &&
+           then->rsc->running.n > 0;
+}
+
 /* ---- roles ---- */
+
+bool own_has_held_part(const pe_rsc *r)
+{
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        if (own_has_held_part(r->children.v[i])) {
+            return true;
+        }
+    }
+    return r->held_on != nullptr && r->assigned == r->held_on;
+}
 
 bool own_is_promoted_in_place(const pe_rsc *instance)
 {

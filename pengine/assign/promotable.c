@@ -179,7 +179,8 @@ static void add_promoted_locations(pe_sched *s, const struct pe_location_vec *v,
     }
 }
 
-static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
+/* Returns whether only a primary that has to wait on another node rules the instance out. */
+static bool set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
 {
     struct pe_colocation_vec primaries;
     enum pcmk_role next;
@@ -191,7 +192,7 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     }
     n = pe_where_is(instance, WHERE_NEXT);
     if (n == NULL) {
-        return;
+        return false;
     }
     next = pe_state(instance, false);
     instance->promotion.n = 0;
@@ -216,11 +217,16 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     add_promoted_locations(s, &instance->locations, instance, n);
     add_promoted_locations(s, &r->locations, instance, n);
     primaries = pe_colocations(instance, PRIMARIES);
+    int without_waits = instance->priority;
+
     for (uint32_t i = 0; i < primaries.n; i++) {
         struct pe_note note = {WHY_PRIMARY, instance->priority, .node = n, .colocation = primaries.v[i]};
 
         note.added = pe_apply_colocation(s, instance, primaries.v[i]->primary, primaries.v[i]);
         instance->keeps_role = instance->keeps_role && note.added > -SCORE_INF;
+        if (s->doubts.n == 0 || !own_has_held_part(primaries.v[i]->primary)) {
+            without_waits = score_add(note.added, without_waits);
+        }
         if (instance->priority != note.before) {
             note_priority(s, instance, note);
         }
@@ -230,6 +236,7 @@ static void set_priority(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     if (next == ROLE_PROMOTED) {
         instance->sort_index = SCORE_INF;
     }
+    return instance->priority < 0 && without_waits >= 0;
 }
 
 /* ---- order of promotion ---- */
@@ -411,8 +418,23 @@ static bool promote(pe_sched *s, pe_rsc *r, pe_rsc *instance)
     return true;
 }
 
-static bool has_successor(pe_sched *s, const pe_rsc *r)
+/* Its primary could follow it, were it not for the wait (what_a_waiting_role_needs_stays_with_it). A lost
+ * ticket shows in the clone's score. */
+static bool could_succeed(const pe_rsc *instance)
 {
+    const pe_node *n = pe_where_is(instance, WHERE_NEXT);
+
+    return pe_state(instance, true) < ROLE_PROMOTED &&
+           pe_entry_available(&instance->parent->allowed, n, true);
+}
+
+static bool has_successor(pe_sched *s, const pe_rsc *r, const struct pe_rsc_vec *kept_out)
+{
+    for (uint32_t i = 0; i < kept_out->n; i++) {
+        if (could_succeed(kept_out->v[i])) {
+            return true;
+        }
+    }
     for (uint32_t i = 0; i < r->children.n; i++) {
         pe_rsc *other = r->children.v[i];
 
@@ -437,19 +459,23 @@ static void keep_role(pe_sched *s, pe_rsc *instance, bool is_first_choice)
 void pe_assign_roles(pe_sched *s, pe_rsc *r)
 {
     int promoted = 0, reserved = 0;
+    struct pe_rsc_vec kept_out = {};
 
     for (uint32_t i = 0; i < r->allowed.n; i++) {
         r->allowed.e[i].count = 0;
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
-        set_priority(s, r, r->children.v[i]);
+        if (set_priority(s, r, r->children.v[i])) {
+            PE_PUSH(s, &kept_out, r->children.v[i]);
+        }
     }
     sort_for_promotion(s, r);
     for (uint32_t i = 0; i < r->children.n; i++) {
         pe_rsc *instance = r->children.v[i];
 
         /* A wait only prevents a switchover. Without a successor, the instance is judged as usual. */
-        instance->keeps_role = instance->keeps_role && own_may_keep_role(s, instance) && has_successor(s, r);
+        instance->keeps_role =
+            instance->keeps_role && own_may_keep_role(s, instance) && has_successor(s, r, &kept_out);
         reserved += instance->keeps_role || own_stays_promoted(s, instance);
     }
     for (uint32_t i = 0; i < r->children.n; i++) {

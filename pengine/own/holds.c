@@ -135,12 +135,45 @@ static void keep_in_place(pe_sched *s, pe_rsc *r, const struct pe_doubt *doubt)
     }
 }
 
+/* own_order_is_deferred() breaks the group's chain of orders at r, so these orders lead across the gap. */
+static void order_across(pe_sched *s, pe_rsc *r, uint32_t position, pe_rsc *later)
+{
+    pe_order(s, r, TASK_START, later, TASK_START, LF_RUN_LEFT);
+    for (uint32_t i = 0; i < position; i++) {
+        pe_order(s, r->parent->children.v[i], TASK_START, later, TASK_START, LF_PULL_THEN | LF_RUN_LEFT);
+    }
+}
+
+/* The members after a new one that waits could not start on another node, so the group stays whole. */
+static void hold_group_around(pe_sched *s, pe_rsc *r, const struct pe_doubt *doubt)
+{
+    const struct pe_rsc_vec *members = &r->parent->children;
+    const pe_node *n = nullptr;
+    uint32_t position = 0;
+
+    while (members->v[position] != r) {
+        position++;
+    }
+    for (uint32_t i = position + 1; i < members->n; i++) {
+        n = n != nullptr ? n : own_node_to_keep(members->v[i]);
+        if (n != nullptr && r->parent->group->ordered) {
+            order_across(s, r, position, members->v[i]);
+        }
+    }
+    if (n != nullptr) {
+        hold_parts_on(s, r->parent, n, ROLE_UNKNOWN, doubt);
+    }
+}
+
 /* Only a resource that is in doubt itself is banned. One that stays for its sake may move if it has to. */
 static void hold(pe_sched *s, pe_rsc *r, const struct pe_doubt *doubt)
 {
     if (can_wait(r)) {
         keep_in_place(s, r, doubt);
         ban_other_nodes(s, r, doubt);
+    }
+    if (own_is_new_and_waits(r) && r->parent != nullptr && r->parent->variant == PE_GROUP) {
+        hold_group_around(s, r, doubt);
     }
 }
 

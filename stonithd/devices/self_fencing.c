@@ -173,13 +173,24 @@ GPtrArray *left_running_pairs(xmlNode *cib, const char *node)
     return left_on(cib_node_entry(cib, node));
 }
 
-static void list_configured(const xmlNode *parent, GString *ids)
+static const char *type_of(const xmlNode *resources, const xmlNode *xml)
+{
+    const char *template = xml_get(xml, "template");
+
+    if (xml_is(xml, "bundle")) {
+        return LEFT_RUNNING_BUNDLE;
+    }
+    return xml_get(template != nullptr ? xml_find(resources, "template", "id", template) : xml, "type");
+}
+
+static void list_configured(const xmlNode *resources, const xmlNode *parent, GString *list)
 {
     xml_foreach(xml, parent, NULL) {
         if ((xml_is(xml, "primitive") || xml_is(xml, "bundle")) && xml_id(xml) != NULL) {
-            g_string_append_printf(ids, "%s%s", ids->len > 0 ? " " : "", xml_id(xml));
+            g_string_append_printf(list, "%s%s=%s", list->len > 0 ? " " : "", xml_id(xml),
+                                   text_or(type_of(resources, xml), ""));
         }
-        list_configured(xml, ids);
+        list_configured(resources, xml, list);
     }
 }
 
@@ -191,10 +202,11 @@ xmlNode *left_running_new(xmlNode *cib, const char *node, const char *id, GTree 
     for (GTreeNode *item = g_tree_node_first(left); item != NULL; item = g_tree_node_next(item)) {
         add_pair(update, entry, g_tree_node_key(item), g_tree_node_value(item));
     }
-    g_autoptr(GString) ids = g_string_new(NULL);
+    const xmlNode *resources = cib_section(cib, "resources");
+    g_autoptr(GString) list = g_string_new(NULL);
 
-    list_configured(cib_section(cib, "resources"), ids);
-    add_pair(update, entry, LEFT_RUNNING_CONFIGURED, ids->str);
+    list_configured(resources, resources, list);
+    add_pair(update, entry, LEFT_RUNNING_CONFIGURED, list->str);
     return update->parent;
 }
 
@@ -203,7 +215,7 @@ xmlNode *left_running_without(xmlNode *cib, const char *node, const char *rsc)
     const xmlNode *entry = cib_node_entry(cib, node);
     const char *configured = xml_get(pair_of(entry, LEFT_RUNNING_CONFIGURED), "value");
 
-    if (entry == NULL || left_running_lists(configured, rsc)) {
+    if (configured == nullptr || left_running_lists(configured, rsc)) {
         return NULL;
     }
     xmlNode *update = new_update(entry, node, NULL);

@@ -484,7 +484,10 @@ static bool names_instance(void)
 /* What -r and -N name must exist. */
 static crm_exit_t check_names(void)
 {
-    if (res.rsc == NULL && res.o.resource != NULL && (command->need & (NEED_RSC | NEED_RSC_IF_NAMED)) != 0) {
+    bool is_missing = res.rsc == nullptr && res.o.resource != nullptr &&
+                      (command->need & (NEED_RSC | NEED_RSC_IF_NAMED)) != 0;
+
+    if (is_missing && !(command->run == res_cmd_refresh && res_names_left_service(&res))) {
         out_tool_err(res.out, "Resource '%s' not found", res.o.resource);
         return CRM_EX_NOSUCH;
     }

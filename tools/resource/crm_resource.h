@@ -61,6 +61,7 @@ crm_exit_t res_cmd_ban(struct res *r);
 crm_exit_t res_cmd_clear(struct res *r);
 
 crm_exit_t res_cmd_cleanup(struct res *r);
+bool res_names_left_service(const struct res *r); /* -N is offline, and has a record of what -r names */
 crm_exit_t res_cmd_refresh(struct res *r);
 crm_exit_t res_cmd_fail(struct res *r);
 crm_exit_t res_cmd_wait(struct res *r);

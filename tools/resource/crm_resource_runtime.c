@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "pacemaker/attrd/attrd_client.h"
+#include "lib/common/config/left_running.h"
 #include "lib/common/daemon/daemon.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
@@ -264,6 +265,39 @@ crm_exit_t res_cmd_cleanup(struct res *r)
     return forget_close(&f, rc);
 }
 
+/* The record of a service that was left running outlasts its resource. */
+bool res_names_left_service(const struct res *r)
+{
+    for (uint32_t i = 0; r->node != nullptr && !r->node->online && i < r->node->attrs.n; i++) {
+        const char *attribute = r->node->attrs.pairs[i].name;
+
+        if (left_running_is(attribute) && left_running_is_for(attribute, r->o.resource)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int forget_left_service(struct forget *f)
+{
+    const struct res *r = f->r;
+    const struct controller_rsc c = {.id = r->o.resource};
+
+    if (f->dry_run) {
+        out_info(r->out, "Dry run: skipping clean-up of %s on %s due to CIB_file", c.id, r->node->name);
+        return 0;
+    }
+    int rc = controller_forget_offline(f->controller, r->node->name, &c);
+
+    if (rc != 0) {
+        out_tool_err(r->out, "Unable to clean up %s on %s: %s", c.id, r->node->name, pcmk_strerror(rc));
+        return rc;
+    }
+    f->replies++;
+    out_info(r->out, "Cleaned up %s on %s", c.id, r->node->name);
+    return 0;
+}
+
 crm_exit_t res_cmd_refresh(struct res *r)
 {
     struct forget f = {.r = r};
@@ -280,6 +314,8 @@ crm_exit_t res_cmd_refresh(struct res *r)
         if (rc == 0) {
             res_show_checks(r, rsc);
         }
+    } else if (r->o.resource != nullptr) {
+        rc = forget_left_service(&f);
     } else if (r->node != NULL && r->node->type == PE_REMOTE && !remote_is_connected(r->node)) {
         out_err(r->out, "No cluster connection to Pacemaker Remote node %s detected", r->node->name);
         rc = -ENXIO;

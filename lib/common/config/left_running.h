@@ -4,7 +4,9 @@
  *   left-running-db         = Promoted     db was promoted on this node
  *   left-running-web#inner  = Started      web ran in the guest node inner, which this node had connected
  *
- * One more attribute, left-running-#configured, lists the primitives and bundles that existed then.
+ * One more attribute lists the primitives that existed then with the types of their agents, and the bundles:
+ *
+ *   left-running-#configured = db=pgsql ip=IPaddr2 shop=#bundle
  *
  * A fencing action has its target's attributes as XML attributes, but leaves out names with '#' or ':'. */
 #ifndef PCMK_LEFT_RUNNING_H
@@ -15,8 +17,10 @@
 #include <string.h>
 
 #include "lib/common/config/node_records.h"
+#include "lib/common/op_key.h"
 
 #define LEFT_RUNNING_CONFIGURED LEFT_RUNNING_PREFIX "#configured"
+#define LEFT_RUNNING_BUNDLE "#bundle" /* in place of an agent's type */
 
 /* The paths of these attributes below a node's entry. */
 #define LEFT_RUNNING_PAIRS "instance_attributes/nvpair[starts-with(@name,'" LEFT_RUNNING_PREFIX "')]"
@@ -28,17 +32,24 @@ static inline bool left_running_is(const char *attribute)
            strcmp(attribute, LEFT_RUNNING_CONFIGURED) != 0;
 }
 
-/* configured: the value of LEFT_RUNNING_CONFIGURED, or NULL. */
-static inline bool left_running_lists(const char *configured, const char *id)
+/* What follows that entry in the value of LEFT_RUNNING_CONFIGURED, or nullptr. entry: ID=TYPE, or ID. */
+static inline const char *left_running_after(const char *configured, const char *entry)
 {
-    size_t length = strlen(id);
+    size_t length = strlen(entry);
 
-    for (const char *at = configured; at != NULL && (at = strstr(at, id)) != NULL && *at != '\0'; at++) {
-        if ((at == configured || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0')) {
-            return true;
+    for (const char *at = configured; (at = strstr(at, entry)) != nullptr && *at != '\0'; at++) {
+        bool is_whole = at[length] == '\0' || at[length] == ' ' || at[length] == '=';
+
+        if ((at == configured || at[-1] == ' ') && is_whole) {
+            return at + length;
         }
     }
-    return false;
+    return nullptr;
+}
+
+static inline bool left_running_lists(const char *configured, const char *entry)
+{
+    return left_running_after(configured, entry) != nullptr;
 }
 
 /* guest may be NULL. The caller frees the name. */
@@ -53,6 +64,15 @@ static inline char *left_running_resource(const char *attribute)
     const char *rsc = attribute + strlen(LEFT_RUNNING_PREFIX);
 
     return g_strndup(rsc, strcspn(rsc, "#"));
+}
+
+/* A name without an instance number stands for every instance. rsc may be nullptr. */
+static inline bool left_running_is_for(const char *attribute, const char *rsc)
+{
+    g_autofree char *left = left_running_resource(attribute);
+    g_autofree char *base = g_strndup(left, rsc_id_length(left));
+
+    return g_strcmp0(left, rsc) == 0 || g_strcmp0(base, rsc) == 0;
 }
 
 /* NULL: the resource ran on the node itself. */

@@ -1,5 +1,6 @@
 /* Forgetting resources and failures: cleanup, refresh, fail (controller.md §5.9, §5.11). */
 #include "pacemaker/crmd/executor/executor_private.h"
+#include "lib/common/config/left_running.h"
 #include "lib/common/transition_key.h"
 
 static bool privileged_user(const char *user)
@@ -236,11 +237,14 @@ static void may_delete(struct crmd *c, int call_id, int rc, const xmlNode *outpu
     }
 }
 
-/* Where there is no history to delete, it is the claims that the user must be allowed to change. */
+/* Where there is no history to delete, it is the claims that the user must be allowed to change. The record
+ * of what was left running outlasts both, and needs the right to change the node's state. */
 static char *history_or_claims(const char *history, const char *node, const char *rsc_id)
 {
     return g_strdup_printf("%s|/cib/status/claims/claim[@node='%s'][@rsc='%s' or starts-with(@rsc,'%s:')]"
-                           "[not(@released)][not(%s)]", history, node, rsc_id, rsc_id, history);
+                           "[not(@released)][not(%s)]|" STATE_PATH
+                           "[/cib/configuration/nodes/node[@uname='%s']/" LEFT_RUNNING_PAIRS "][not(%s)]",
+                           history, node, rsc_id, rsc_id, history, node, node, history);
 }
 
 static void ask_as_user(struct crmd *c, struct crmd_cib_call *call, const struct checked_delete *request,

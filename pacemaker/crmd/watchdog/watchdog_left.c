@@ -163,17 +163,13 @@ static void rule_out_renaming(struct crmd *c, const char *node, const char *rsc)
     }
 }
 
-/* A name without an instance number stands for every instance. */
 void watchdog_forget_left_resource(struct crmd *c, const char *node, const char *rsc)
 {
     g_autoptr(GPtrArray) pairs = left_running_pairs(c->watchdog->cib, node);
     guint deleted = 0;
 
     for (guint i = 0; i < pairs->len; i++) {
-        g_autofree char *left = left_running_resource(xml_get(pairs->pdata[i], "name"));
-        g_autofree char *base = g_strndup(left, rsc_id_length(left));
-
-        if (same_text(left, rsc) || same_text(base, rsc)) {
+        if (left_running_is_for(xml_get(pairs->pdata[i], "name"), rsc)) {
             watchdog_write(c, node, "cib_delete", xml_copy(pairs->pdata[i]));
             deleted++;
         }

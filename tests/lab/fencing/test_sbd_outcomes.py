@@ -161,7 +161,8 @@ class Outcomes:
         for text in ("left running", "systemctl start pacemaker", "stonith_admin --confirm " + s.target.name):
             expect(text in said, "crm_resource --why does not say %r:\n%s" % (text, said))
         listed = s.first.out("crm_attribute", "-N", s.target.name, "-n", "left-running-#configured", "-Gq")
-        expect({"ledger", "job", "helper"} <= set(listed.split()), "the record lists only " + listed)
+        expect({"ledger", "job", "helper"} <= {entry.partition("=")[0] for entry in listed.split()},
+               "the record lists only " + listed)
         for action in ("stop", "start"):
             for h in s.others(s.target):
                 h.run("systemctl", action, "pacemaker")

@@ -46,10 +46,43 @@ def roles():
 def stopped_services():
     c = cluster(primitive("web"), {"left-running-web": "Started"})
     says("the diagnosis says why it is down", c.run("why", "web").stdout, LEFT, "systemctl start pacemaker")
-    c = cluster(primitive("shop"), {"left-running-web": "Started"})
+    c = cluster(primitive("shop"), {"left-running-web": "Started", "left-running-#configured": "web=Dummy"})
     says("also under a new name", c.run("why", "shop").stdout, "may be a new name for web", LEFT)
+    for name, node, status in (("web", "gamma", 0), ("www", "gamma", 105), ("web", "alpha", 105)):
+        equal(f"a refresh of the deleted {name} on {node}",
+              c.tool("crm_resource", "--refresh", "-r", name, "-N", node).returncode, status)
 
 
-for test in (running_service, roles, stopped_services):
+def manage_again(c, rsc):
+    """The obstacles to a file, and to the command."""
+    path = c.path + ".managed"
+    with open(path, "w", encoding="utf-8") as file:
+        file.write(c.run("export").stdout)
+    c.meta(rsc, "is-managed", "false")
+    return [codes(c.json("apply", path, "--dry-run")), codes(c.plan("maintenance", "off", rsc))]
+
+
+def with_gamma(state, running, fencing="true", **more):
+    return Copy(FENCER + primitive("web"), options={"stonith-enabled": fencing}, states={"gamma": state},
+                running=running, settle=False, **more)
+
+
+def managed_again():
+    allowed, refused = [[], []], [["node-away"], ["node-away"]]
+    on_alpha, on_gamma = {"alpha": ran("web", "start")}, {"gamma": ran("web", "start")}
+    pending = {**cibs.UP, "crmd": "offline", "join": "down", "expected": "down"}
+    equal("a service that waits by itself is managed again",
+          manage_again(cluster(primitive("web"), {"left-running-web": "Started"}), "web"), allowed)
+    equal("so is one whose node will be fenced first", manage_again(with_gamma(cibs.LOST, on_gamma), "web"),
+          allowed)
+    equal("and one that runs beside a pending node", manage_again(with_gamma(pending, on_alpha), "web"),
+          allowed)
+    equal("but not one that may have been moved there", manage_again(with_gamma(pending, None), "web"),
+          refused)
+    equal("nor one that ran on a node which nobody fences",
+          manage_again(with_gamma(cibs.DOWN, on_gamma, "false"), "web"), refused)
+
+
+for test in (running_service, roles, stopped_services, managed_again):
     test()
 sys.exit(tap.finish())

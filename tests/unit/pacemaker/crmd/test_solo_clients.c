@@ -152,6 +152,23 @@ static void a_release_by_order_needs_the_right_to_write(void **state)
     }
 }
 
+/* The resource is not configured, and has neither a history nor a claim. */
+static void the_release_of_what_was_left_needs_the_right_to_write(void **state)
+{
+    lose_node3_with_r(false);
+    cib_modify("nodes", "<node id='3' uname='node3'><instance_attributes id='nodes-3'>"
+                        "<nvpair id='sbd' name='sbd-watchdog-timeout' value='5s'/>"
+                        "<nvpair id='left' name='left-running-gone' value='Started'/>"
+                        "</instance_attributes></node>");
+    permit("viewer", "kind='read' xpath='/cib'");
+    permit("operator", "kind='write' xpath='//status'");
+    pass(2000);
+    refresh_offline("gone", "viewer");
+    assert_true(cib_has("//nvpair[@id='left']"));
+    refresh_offline("gone", "operator");
+    assert_false(cib_has("//nvpair[@id='left']"));
+}
+
 static void the_end_of_a_shutdown_lock_releases_nothing(void **state)
 {
     lose_node3_with_r(true);
@@ -172,6 +189,7 @@ int main(void)
         cmocka_unit_test(a_fencing_releases_a_claim_and_a_loss_does_not),
         cmocka_unit_test(a_refresh_of_an_offline_node_releases),
         cmocka_unit_test(a_release_by_order_needs_the_right_to_write),
+        cmocka_unit_test(the_release_of_what_was_left_needs_the_right_to_write),
         cmocka_unit_test(the_end_of_a_shutdown_lock_releases_nothing),
     };
 

@@ -196,7 +196,7 @@ static void what_stays_is_recorded(void **state)
         c->before();
         forget();
         shut_down();
-        assert_int_equal(matches(solo.cib, "//nvpair[starts-with(@name,'left-')]"), c->role != NULL);
+        assert_int_equal(matches(solo.cib, "//nvpair[starts-with(@name,'left-')]"), c->role != NULL ? 2 : 0);
         assert_true(c->role == NULL || cib_has(OWN_LEFT "[@value='%s']", c->role));
         assert_true(did("quit[@status=0]") && cib_has(OWN_RECORD "[@value='5s']"));
     }
@@ -310,6 +310,20 @@ static void a_node_that_is_cut_off_stops_if_nothing_stays(void **state)
     new_ring();
     shut_down();
     assert_true(did("quit[@status=0]") && !did("panic"));
+}
+
+static void the_record_lists_what_is_configured(void **state)
+{
+    begin_with_own_sbd("true");
+    cib_modify("resources", "<resources><template id='t' class='systemd' type='httpd'/>"
+                            "<group id='g'><primitive id='web' template='t'/></group>"
+                            "<primitive id='db' class='ocf' provider='heartbeat' type='pgsql'/>"
+                            "<bundle id='box'><docker image='image'/></bundle></resources>");
+    pass(2000);
+    start_service();
+    shut_down();
+    assert_true(cib_has("//nvpair[@name='left-running-#configured']"
+                        "[contains(@value,'web=httpd db=pgsql box=#bundle')]"));
 }
 
 /* ---- the end of a record ---- */
@@ -732,6 +746,7 @@ int main(void)
         cmocka_unit_test(a_refused_record_resets_no_node),
         cmocka_unit_test(only_a_node_that_is_cut_off_with_a_service_resets_itself),
         cmocka_unit_test(a_node_that_is_cut_off_stops_if_nothing_stays),
+        cmocka_unit_test(the_record_lists_what_is_configured),
         cmocka_unit_test(the_own_record_ends_when_the_node_has_been_probed),
         cmocka_unit_test(only_a_fencing_without_sbd_ends_a_record),
         cmocka_unit_test(a_node_promises_its_reset_until_it_has_outlived_its_sbd),
