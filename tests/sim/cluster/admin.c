@@ -511,7 +511,9 @@ void admin_act(struct world *c)
         admin_ticket(h, draw_chance(c, STREAM, 70));
         return;
     }
-    switch (draw_below(c, STREAM, 18)) {
+    bool changes_addresses = c->sim->seed % 4 < 2; /* half of the seeds */
+
+    switch (draw_below(c, STREAM, changes_addresses ? 18 : 15)) {
     case 0:
         admin_standby(h, some_host(c)->name, true);
         break;
@@ -545,13 +547,13 @@ void admin_act(struct world *c)
     case 10:
         admin_extra(h, false);
         break;
-    case 11:
+    case 15:
         change_address(h, rsc);
         break;
-    case 12:
+    case 16:
         refresh_everywhere(h, rsc);
         break;
-    case 13:
+    case 17:
         change_address(h, rsc);
         refresh_everywhere(h, rsc);
         break;
