@@ -44,6 +44,7 @@ lib_common_libpcmkcommon_a_SOURCES = \
 	lib/common/ipc/ipc_outbox.c lib/common/ipc/ipc_outbox.h \
 	lib/common/ipc/ipc_large.c lib/common/ipc/ipc_large.h \
 	lib/common/ipc/ipc_parts.c lib/common/ipc/ipc_parts.h \
+	lib/common/ipc/ipc_folder.c \
 	lib/common/ipc/ipc_server.c \
 	lib/common/daemon/local_time.h \
 	lib/common/daemon/mainloop.c lib/common/daemon/mainloop.h \

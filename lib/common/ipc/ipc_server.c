@@ -107,6 +107,14 @@ static ipc_client_t *client_new(ipc_server_t *server, qb_ipcs_connection_t *c, u
     return client;
 }
 
+static pid_t pid_of(qb_ipcs_connection_t *c)
+{
+    struct qb_ipcs_connection_stats stats = {};
+
+    qb_ipcs_connection_stats_get(c, &stats, QB_FALSE);
+    return stats.client_pid;
+}
+
 static int32_t accept_connection(qb_ipcs_connection_t *c, uid_t uid, gid_t gid)
 {
     ipc_server_t *server = qb_ipcs_connection_service_context_get(c);
@@ -123,6 +131,7 @@ static int32_t accept_connection(qb_ipcs_connection_t *c, uid_t uid, gid_t gid)
     if (rc == 0 && uid != 0 && daemon_user_ids(NULL, &group) == 0) {
         /* members of the cluster's group may use the connection's files */
         qb_ipcs_connection_auth_set(c, (uid_t)-1, group, S_IRUSR | S_IWUSR | S_IRGRP | S_IWGRP);
+        ipc_folders_close(pid_of(c), uid);
     }
     if (rc == 0) {
         qb_ipcs_context_set(c, client_new(server, c, uid, gid));
@@ -134,11 +143,8 @@ static void connection_created(qb_ipcs_connection_t *c)
 {
     ipc_server_t *server = qb_ipcs_connection_service_context_get(c);
     ipc_client_t *client = qb_ipcs_context_get(c);
-    struct qb_ipcs_connection_stats stats;
 
-    memset(&stats, 0, sizeof(stats));
-    qb_ipcs_connection_stats_get(c, &stats, QB_FALSE);
-    client->pid = stats.client_pid;
+    client->pid = pid_of(c);
     g_hash_table_insert(server->clients, client->id, client);
     log_debug("New %s client %s | pid=%d user=%s", server->name, client->id, (int)client->pid, client->user);
     if (server->ops->connected != NULL) {

@@ -125,6 +125,17 @@ class Access:
         seen = [self.status_has(value) for value in ("elsewhere", "north", "later", "second")]
         expect(seen == [not self.is_quorate] + [self.is_quorate] * 3, str(seen))
 
+    def buffers(self):
+        """The daemons' connections hold the password, and so does that of a user who may read it."""
+        self.one.run("systemd-run", "--unit=author", "--uid=author", "--service-type=forking", "crm_mon",
+                     "--daemonize", "--output-as=xml", "--output-to=/tmp/author")
+        L.wait_until(lambda: self.one.run("test", "-s", "/tmp/author", check=False).returncode == 0,
+                     60, "crm_mon")
+        found = self.as_user("watcher", "grep -rls Sesame /dev/shm", self.one).stdout
+        self.one.run("grep", "-rqs", "Sesame", "/dev/shm")
+        self.one.run("systemctl", "stop", "author")
+        expect(bool(found) != self.is_quorate, "the reader finds the password in: " + found)
+
     def denied_attribute(self):
         self.one.run("attrd_updater", "-n", "fake", "-U", "Sesame2")
         self.wait_written("Sesame2")
@@ -231,6 +242,7 @@ class Access:
         steps = {"two nodes with sbd start": self.set_up,
                  "without ACLs, a member reads the files and changes the status": self.without_acls,
                  "[acls-close-files] a reader opens the inputs and the log": self.files,
+                 "[acls-close-files] a reader searches the connections' buffers": self.buffers,
                  "[status-needs-rights] users set attributes, and then root does": self.attributes,
                  "[denied-not-told] a reader queries a denied attribute": self.denied_attribute,
                  "[denied-not-told] crm_mon follows the cluster for a reader": self.notifications,
