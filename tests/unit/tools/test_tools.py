@@ -329,7 +329,7 @@ def terminal(env):
 
 
 def main():
-    tap.plan(39)
+    tap.plan(37)
     with tempfile.TemporaryDirectory() as folder:
         path = folder + "/cib.xml"
         with open(path, "w") as f:
