@@ -523,11 +523,11 @@ int lrmd_check_watchdog(lrmd_client_t *client, const char *watchdog_timeout)
     return send_only(client, "lrmd_check", data);
 }
 
-int lrmd_forgotten(lrmd_client_t *client, bool probes)
+int lrmd_forgotten(lrmd_client_t *client, const char *action)
 {
     XML_AUTO xmlNode *data = rsc_data(NULL);
 
-    xml_set_bool(data, "lrmd_probe", probes);
+    xml_set(data, "lrmd_rsc_action", action);
     return call(client, "lrmd_forgotten", data, 0, LRMD_OPT_NONE, NULL);
 }
 

@@ -949,8 +949,8 @@ static void probe_forgotten(lrmd_core_t *core, const char *rsc_id, const char *c
 
 int lrmd_core_forgotten(lrmd_core_t *core, const char *client_id, const xmlNode *request)
 {
-    g_autoptr(GPtrArray) ids = value_store_unreleased(core->values);
-    bool probes = xml_get_true(lrmd_request_rsc(request), "lrmd_probe");
+    g_autoptr(GPtrArray) ids = value_store_reportable(core->values);
+    const char *action = xml_get(lrmd_request_rsc(request), "lrmd_rsc_action");
     int count = 0;
 
     for (guint i = 0; i < ids->len; i++) {
@@ -960,8 +960,10 @@ int lrmd_core_forgotten(lrmd_core_t *core, const char *client_id, const xmlNode 
             continue;
         }
         count++;
-        if (probes) {
+        if (same_text(action, "monitor")) {
             probe_forgotten(core, ids->pdata[i], client_id, xml_int_or(request, "lrmd_callid", 0));
+        } else if (same_text(action, "delete")) {
+            value_store_set_released(core->values, ids->pdata[i], true);
         }
     }
     return count;

@@ -100,7 +100,7 @@ int lrmd_core_unregister(lrmd_core_t *core, const xmlNode *request);     /* 0, -
 int lrmd_core_exec(lrmd_core_t *core, const char *client_id, const xmlNode *request);   /* call id or error */
 int lrmd_core_cancel(lrmd_core_t *core, const xmlNode *request);
 /* The number of resources that may be active, and for which that client has requested nothing. If the request
- * says so, each is probed. */
+ * says so, each is probed or released. */
 int lrmd_core_forgotten(lrmd_core_t *core, const char *client_id, const xmlNode *request);
 /* Fill in reply. */
 int lrmd_core_info(lrmd_core_t *core, const xmlNode *request, xmlNode *reply);

@@ -12,7 +12,7 @@ enum phase {
     AS_ASKED,    /* the requested call of an operation that is no stop */
     LOOKING,     /* a probe's monitors with the other sets */
     STOPPING,    /* a stop with each set */
-    SECOND_STOP, /* after a failure, stops with values that are not remembered as active */
+    SECOND_STOP, /* after a refusal, a stop with the set that a probe has replaced */
     CHECKING,    /* a monitor with each set whose stop has failed */
 };
 
@@ -39,7 +39,6 @@ struct search {
 
     svc_result_t answer; /* of a probe's own call, or of the first stop that has succeeded */
     bool has_stopped;    /* there is such a stop */
-    bool has_tried_asked;
     GQueue failed_stops; /* struct failed_stop */
     struct value_set *found;
 };
@@ -54,6 +53,12 @@ static bool succeeded(const svc_result_t *result)
 static bool says_absent(const svc_result_t *result)
 {
     return result->status == EXEC_DONE && result->rc == OCF_NOT_RUNNING;
+}
+
+/* As the scheduler reads the result of a probe. */
+static bool finds_nothing(const svc_result_t *result)
+{
+    return says_absent(result) || result_says_cannot_run(result->status, result->rc);
 }
 
 static bool says_running(const svc_result_t *result)
@@ -114,6 +119,11 @@ static unsigned time_left(const search_t *s, long long now_ms)
         return s->asked.timeout_ms;
     }
     return (unsigned)MAX(1, s->due_ms - now_ms);
+}
+
+static void allow_least_time(search_t *s, long long now_ms)
+{
+    s->due_ms = MAX(s->due_ms, now_ms + MIN(SEARCH_LEAST_MS, s->asked.timeout_ms));
 }
 
 /* Prepares the next call of this phase. False if it has none. */
@@ -192,7 +202,7 @@ static bool probe_ended(search_t *s, svc_result_t *result, long long now_ms)
         return false;
     }
     /* A failed probe is followed by a stop, which goes through all sets. */
-    if (!says_absent(result) && !result_says_cannot_run(result->status, result->rc)) {
+    if (!finds_nothing(result)) {
         return false;
     }
     /* Rule 3 */
@@ -225,46 +235,45 @@ static bool was_seen_running(const struct value_set *set)
     return set->evidence >= SET_FOUND;
 }
 
-/* Rule 4. Where no service was seen, the first call is the requested one, as upstream. */
+/* Rule 4. The requested call comes first, and so has the whole timeout, as it does upstream. The service may
+ * also have been restarted by hand with those values. */
 static void plan_stops(search_t *s)
 {
     const struct remembered *rsc = value_store_find(s->store, s->rsc_id);
     const struct value_set *strongest = rsc != NULL ? rsc->sets->pdata[0] : NULL;
-    struct value_set *asked = value_store_equal(s->store, s->rsc_id, s->asked_set);
+    struct value_set *remembered = value_store_equal(s->store, s->rsc_id, s->asked_set);
+    bool was_just_probed = strongest != NULL && strongest->evidence == SET_SUSPECTED;
+    /* With its defaults, the agent of a deleted resource could stop another service. */
+    bool lacks_values = strongest != NULL && was_seen_running(strongest) && value_set_is_empty(s->asked_set);
 
     s->phase = STOPPING;
-    if (strongest != NULL && strongest->evidence >= SET_SUSPECTED) {
-        /* The probe has just found nothing with the requested values, which may be mistyped. */
-        s->has_tried_asked = strongest->evidence == SET_SUSPECTED;
-        add_remembered_sets(s, NULL);
-    } else {
-        add_to_do(s, asked != NULL ? asked : s->asked_set);
-        add_remembered_sets(s, s->asked_set);
+    if (remembered != NULL) {
+        add_to_do(s, remembered);
+    } else if (!was_just_probed && !lacks_values) {
+        add_to_do(s, s->asked_set);
     }
+    add_remembered_sets(s, s->asked_set);
 }
 
-/* Rule 5. Upstream would have made this very call, so its failure stands unless the values are to blame. */
+/* Rule 5 */
 static bool fails_at_once(const search_t *s, const svc_result_t *result)
 {
     const struct remembered *rsc = value_store_find(s->store, s->rsc_id);
 
-    if (!value_set_equal(s->set, s->asked_set) || s->set->evidence == SET_SUSPECTED) {
+    if (!value_set_equal(s->set, s->asked_set)) {
         return false;
     }
-    if (!refuses_values(result) || rsc == NULL) {
-        return true;
-    }
     switch (s->set->evidence) {
-    case SET_ASKED:
-    case SET_REFUSED: return false;
-    case SET_FOUND: return rsc->replaced == NULL;
+    case SET_ASKED: return rsc == NULL;
+    case SET_REFUSED: return !refuses_values(result);
+    case SET_SUSPECTED: return false;
+    case SET_FOUND: return !refuses_values(result) || rsc == NULL || rsc->replaced == NULL;
     default: return true;
     }
 }
 
-/* Rule 5. The configuration may have the password that the service needs now. And a probe may have accepted
- * a mistyped value that the agent checks only in its other actions. */
-static void plan_second_stops(search_t *s)
+/* Rule 5. A probe may have accepted a mistyped value that the agent checks only in its other actions. */
+static void plan_second_stop(search_t *s)
 {
     const struct remembered *rsc = value_store_find(s->store, s->rsc_id);
     bool was_refused = false;
@@ -273,27 +282,29 @@ static void plan_second_stops(search_t *s)
         was_refused |= refuses_values(&((struct failed_stop *)item->data)->result);
     }
     s->phase = SECOND_STOP;
-    if (s->failed_stops.length > 0 && !s->has_tried_asked) {
-        add_to_do(s, s->asked_set);
-    }
-    if (was_refused && rsc != NULL && rsc->replaced != NULL) {
+    if (was_refused && rsc != NULL && rsc->replaced != NULL &&
+        !value_set_equal(rsc->replaced, s->asked_set)) {
         add_to_do(s, rsc->replaced);
     }
 }
 
 /* Rule 6, before the monitor. Something may run with that set, and no stop at all has worked. */
-static bool needs_another_success(const struct value_set *set)
+static bool needs_another_success(const struct failed_stop *stop)
 {
-    return set->evidence != SET_REFUSED && set->evidence != SET_SUSPECTED;
+    enum evidence evidence = stop->set->evidence;
+    bool is_mistyped = evidence == SET_REFUSED || (evidence == SET_ASKED && refuses_values(&stop->result));
+
+    return !is_mistyped && evidence != SET_SUSPECTED;
 }
 
 /* Rule 6, by the monitor's result. */
 static bool failure_stands(const struct failed_stop *stop, const svc_result_t *monitor)
 {
     bool has_hung = stop->result.status != EXEC_DONE || monitor->status != EXEC_DONE;
+    bool may_be_the_service = was_seen_running(stop->set) || stop->set->evidence == SET_ASKED;
 
-    if (stop->set->evidence == SET_PROVEN || (was_seen_running(stop->set) && has_hung)) {
-        return !says_absent(monitor);
+    if (stop->set->evidence == SET_PROVEN || (may_be_the_service && has_hung)) {
+        return !finds_nothing(monitor);
     }
     return says_running(monitor);
 }
@@ -311,7 +322,10 @@ static bool check_next(search_t *s, svc_result_t *result, long long now_ms)
 {
     struct failed_stop *stop = g_queue_peek_head(&s->failed_stops);
 
-    s->phase = CHECKING;
+    if (s->phase != CHECKING) {
+        s->phase = CHECKING;
+        allow_least_time(s, now_ms);
+    }
     if (stop == NULL && s->has_stopped) {
         move_result(result, &s->answer);
         return false;
@@ -321,7 +335,7 @@ static bool check_next(search_t *s, svc_result_t *result, long long now_ms)
         svc_result_set(result, OCF_OK, EXEC_DONE, NULL);
         return false;
     }
-    if (!s->has_stopped && needs_another_success(stop->set)) {
+    if (!s->has_stopped && needs_another_success(stop)) {
         move_result(result, &stop->result);
         return false;
     }
@@ -351,9 +365,6 @@ static bool check_ended(search_t *s, svc_result_t *result, long long now_ms)
 
 static bool stop_ended(search_t *s, svc_result_t *result, long long now_ms)
 {
-    bool is_remembered = s->phase == STOPPING && s->set->evidence != SET_ASKED;
-
-    s->has_tried_asked |= value_set_equal(s->set, s->asked_set);
     if (succeeded(result) || says_absent(result)) {
         value_store_drop(s->store, s->rsc_id, s->set);
         if (!s->has_stopped) {
@@ -362,7 +373,7 @@ static bool stop_ended(search_t *s, svc_result_t *result, long long now_ms)
         s->has_stopped = true;
     } else if (fails_at_once(s, result)) {
         return false;
-    } else if (is_remembered) {
+    } else if (s->phase == STOPPING) {
         struct failed_stop *stop = g_new0(struct failed_stop, 1);
 
         stop->set = value_set_ref(s->set);
@@ -370,7 +381,7 @@ static bool stop_ended(search_t *s, svc_result_t *result, long long now_ms)
         g_queue_push_tail(&s->failed_stops, stop);
     }
     if (s->phase == STOPPING && s->to_do.length == 0) {
-        plan_second_stops(s);
+        plan_second_stop(s);
     }
     return call_next(s, "stop", now_ms) || check_next(s, result, now_ms);
 }
@@ -391,7 +402,7 @@ static void note_activation(search_t *s)
     value_store_note(s->store, s->rsc_id, s->asked_set, evidence);
 }
 
-static void note_result(search_t *s, const svc_result_t *result)
+static void note_result(search_t *s, const svc_result_t *result, long long now_ms)
 {
     bool is_first_try = s->asked_set != NULL && s->asked_set->evidence == SET_TRIED;
 
@@ -403,7 +414,7 @@ static void note_result(search_t *s, const svc_result_t *result)
         value_store_reloaded(s->store, s->rsc_id, s->asked_set);
     } else if (s->task == TASK_MONITOR && says_running(result) && !value_store_find(s->store, s->rsc_id)) {
         /* It was started by hand, or another resource with equal values has taken its set. */
-        struct value_set *set = value_set_new(s->asked.agent, s->asked.params);
+        struct value_set *set = value_set_new(s->asked.agent, s->asked.params, now_ms);
 
         value_store_note(s->store, s->rsc_id, set, SET_FOUND);
         value_set_unref(set);
@@ -439,7 +450,7 @@ search_t *search_begin(value_store_t *store, const char *rsc_id, struct lrmd_cal
         return s;
     }
     if (s->task == TASK_MONITOR || s->task == TASK_STOP || activates(s->task) || task_is_reload(s->task)) {
-        s->asked_set = value_set_new(asked.agent, asked.params);
+        s->asked_set = value_set_new(asked.agent, asked.params, now_ms);
     }
     if (activates(s->task)) {
         note_activation(s);
@@ -489,7 +500,7 @@ static bool step(search_t *s, svc_result_t *result, long long now_ms)
         if (s->task == TASK_MONITOR && !s->recurs) {
             return probe_ended(s, result, now_ms);
         }
-        note_result(s, result);
+        note_result(s, result, now_ms);
         return false;
     case LOOKING: return look_ended(s, result, now_ms);
     case STOPPING:
@@ -502,7 +513,7 @@ static bool step(search_t *s, svc_result_t *result, long long now_ms)
 bool search_step(search_t *s, svc_result_t *result, long long now_ms)
 {
     if (s->calls++ == 0) {
-        s->due_ms = MAX(s->due_ms, now_ms + MIN(SEARCH_LEAST_MS, s->asked.timeout_ms));
+        allow_least_time(s, now_ms);
     }
     bool goes_on = step(s, result, now_ms);
 

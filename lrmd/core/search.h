@@ -6,8 +6,8 @@
 #include "lib/services/services.h"
 #include "lrmd/core/value_sets.h"
 
-/* The added calls share what is left of the operation's timeout, but at least this much. Otherwise a slow
- * first call, which would have been the whole operation, would make them fail. */
+/* The added calls share what is left of the operation's timeout, but at least this much. The monitors
+ * that check failed stops get that once more. Otherwise a slow call would make the next one fail. */
 #define SEARCH_LEAST_MS 5000u
 
 /* One call of an agent. */

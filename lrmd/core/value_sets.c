@@ -6,12 +6,14 @@
 #include <string.h>
 
 #include "lib/common/log.h"
+#include "lib/common/score.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
 #include "lib/services/agents.h"
 
 struct value_store {
     GHashTable *resources; /* id -> struct remembered */
+    GHashTable *released;  /* those of them that are released */
     value_store_save_fn save;
     void *arg;
 };
@@ -56,7 +58,7 @@ static gboolean is_of_notification(gpointer name, gpointer, gpointer)
     return g_str_has_prefix(name, "CRM_meta_notify_");
 }
 
-struct value_set *value_set_new(struct lrmd_agent agent, GHashTable *params)
+struct value_set *value_set_new(struct lrmd_agent agent, GHashTable *params, long long now_ms)
 {
     struct value_set *set = g_rc_box_new(struct value_set);
 
@@ -64,6 +66,7 @@ struct value_set *value_set_new(struct lrmd_agent agent, GHashTable *params)
         .agent = {g_strdup(agent.standard), g_strdup(agent.provider), g_strdup(agent.type)},
         .params = rsc_params_copy(params),
         .digest = digest_of(agent, params),
+        .since_ms = now_ms,
         .evidence = SET_ASKED,
     };
     g_hash_table_foreach_remove(set->params, is_of_notification, NULL);
@@ -104,6 +107,33 @@ bool same_agent(struct lrmd_agent a, struct lrmd_agent b)
            g_strcmp0(a.type, b.type) == 0;
 }
 
+static gboolean is_instance_parameter(gpointer name, gpointer, gpointer)
+{
+    return !describes_operation(name);
+}
+
+bool value_set_is_empty(const struct value_set *set)
+{
+    return g_hash_table_find(set->params, is_instance_parameter, NULL) == NULL;
+}
+
+static gboolean is_missing_in(gpointer name, gpointer value, gpointer params)
+{
+    return !describes_operation(name) && !same_text(value, g_hash_table_lookup(params, name));
+}
+
+static bool is_part_of(const struct value_set *part, const struct value_set *whole)
+{
+    return !value_set_is_empty(part) && g_hash_table_find(part->params, is_missing_in, whole->params) == NULL;
+}
+
+/* One of them may spell out what the other leaves to the agent, such as the interface of an address. */
+static bool mean_one_service(const struct value_set *a, const struct value_set *b)
+{
+    return value_set_equal(a, b) ||
+           (same_agent(a->agent, b->agent) && (is_part_of(a, b) || is_part_of(b, a)));
+}
+
 static void copy_params(GHashTable *to, GHashTable *from, bool those_of_operation)
 {
     GHashTableIter iter;
@@ -135,6 +165,7 @@ static void write_set(xmlNode *record, const char *element, const struct value_s
     xml_set(xml, "provider", set->agent.provider);
     xml_set(xml, "type", set->agent.type);
     xml_set(xml, "evidence", evidence_names[set->evidence]);
+    xml_set_int(xml, "since", set->since_ms);
     rsc_params_to_xml(xml, set->params);
 }
 
@@ -142,7 +173,7 @@ static struct value_set *read_set(const xmlNode *xml)
 {
     const struct lrmd_agent agent = {xml_get(xml, "class"), xml_get(xml, "provider"), xml_get(xml, "type")};
     g_autoptr(GHashTable) params = rsc_params_from_xml(xml_first(xml, "attributes"));
-    struct value_set *set = value_set_new(agent, params);
+    struct value_set *set = value_set_new(agent, params, int_parse(xml_get(xml, "since"), 0));
 
     set->evidence = SET_TRIED;
     for (enum evidence evidence = SET_REFUSED; evidence <= SET_PROVEN; evidence++) {
@@ -163,6 +194,7 @@ static void changed(value_store_t *store, struct remembered *rsc)
 {
     if (rsc->sets->len == 0) {
         store->save(store->arg, rsc->id, NULL);
+        g_hash_table_remove(store->released, rsc->id);
         g_hash_table_remove(store->resources, rsc->id);
         return;
     }
@@ -201,13 +233,18 @@ value_store_t *value_store_new(value_store_save_fn save, void *arg)
 {
     value_store_t *store = g_new(value_store_t, 1);
 
-    *store =
-        (value_store_t){g_hash_table_new_full(g_str_hash, g_str_equal, NULL, remembered_free), save, arg};
+    *store = (value_store_t){
+        .resources = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, remembered_free),
+        .released = g_hash_table_new(g_str_hash, g_str_equal),
+        .save = save,
+        .arg = arg,
+    };
     return store;
 }
 
 void value_store_free(value_store_t *store)
 {
+    g_hash_table_unref(store->released);
     g_hash_table_unref(store->resources);
     g_free(store);
 }
@@ -234,6 +271,16 @@ static struct remembered *find_or_add(value_store_t *store, const char *rsc_id)
     return rsc;
 }
 
+static void mark_released(value_store_t *store, struct remembered *rsc, bool is_released)
+{
+    rsc->is_released = is_released;
+    if (is_released) {
+        g_hash_table_insert(store->released, rsc->id, rsc);
+    } else {
+        g_hash_table_remove(store->released, rsc->id);
+    }
+}
+
 int value_store_load(value_store_t *store, const xmlNode *record)
 {
     const char *id = xml_id(record);
@@ -243,7 +290,7 @@ int value_store_load(value_store_t *store, const xmlNode *record)
     }
     struct remembered *rsc = find_or_add(store, id);
 
-    rsc->is_released = xml_get_true(record, "released");
+    mark_released(store, rsc, xml_get_true(record, "released"));
     xml_foreach(set, record, "set") {
         g_ptr_array_add(rsc->sets, read_set(set));
     }
@@ -282,6 +329,36 @@ static struct value_set *put(struct remembered *rsc, struct value_set *set, enum
     return kept;
 }
 
+/* 1. A resource is renamed in maintenance, and the probe of the new name finds the service.
+ * 2. The old name is forgotten by the cluster, but not here.
+ * 3. A later look for the old name's values would find that service, and have it stopped.
+ * So the service belongs to the name under which it was last discovered. Returns what was known of the very
+ * same set under another name. */
+static enum evidence take_from(value_store_t *store, GHashTable *resources, const char *rsc_id,
+                               const struct value_set *set)
+{
+    g_autoptr(GList) all = g_hash_table_get_values(resources);
+    enum evidence known = SET_ASKED;
+
+    for (const GList *item = all; item != NULL; item = item->next) {
+        struct remembered *other = item->data;
+        guint count = other->sets->len;
+
+        for (guint i = count; i-- > 0 && !same_text(other->id, rsc_id);) {
+            const struct value_set *its = other->sets->pdata[i];
+
+            if (mean_one_service(its, set)) {
+                known = value_set_equal(its, set) ? MAX(known, its->evidence) : known;
+                g_ptr_array_remove_index(other->sets, i);
+            }
+        }
+        if (other->sets->len < count) {
+            changed(store, other);
+        }
+    }
+    return known;
+}
+
 void value_store_note(value_store_t *store, const char *rsc_id, struct value_set *set, enum evidence evidence)
 {
     struct remembered *rsc = find_or_add(store, rsc_id);
@@ -295,6 +372,9 @@ void value_store_note(value_store_t *store, const char *rsc_id, struct value_set
         }
     }
     changed(store, rsc);
+    if (evidence == SET_PROVEN) { /* a released service has gone, and its address is in use again */
+        take_from(store, store->released, rsc_id, set);
+    }
 }
 
 void value_store_reloaded(value_store_t *store, const char *rsc_id, struct value_set *set)
@@ -324,31 +404,12 @@ void value_store_drop(value_store_t *store, const char *rsc_id, const struct val
     }
 }
 
-/* 1. A resource is renamed in maintenance, and the probe of the new name finds the service.
- * 2. The old name is forgotten by the cluster, but not here.
- * 3. A later look for the old name's values would find that service, and have it stopped.
- * So the service belongs to the name under which it was last discovered. */
-static void take_from_others(value_store_t *store, const struct value_set *set)
-{
-    g_autoptr(GList) all = g_hash_table_get_values(store->resources);
-
-    for (const GList *item = all; item != NULL; item = item->next) {
-        const struct remembered *other = item->data;
-
-        value_store_drop(store, other->id, set);
-    }
-}
-
 void value_store_probed(value_store_t *store, const char *rsc_id, struct value_set *set)
 {
     const struct value_set *known = value_store_equal(store, rsc_id, set);
-    enum evidence evidence = known != NULL ? MAX(known->evidence, SET_FOUND) : SET_FOUND;
-
-    if (known == NULL) {
-        take_from_others(store, set);
-    }
+    enum evidence before = known != NULL ? known->evidence : take_from(store, store->resources, rsc_id, set);
     struct remembered *rsc = find_or_add(store, rsc_id);
-    const struct value_set *kept = put(rsc, set, evidence);
+    const struct value_set *kept = put(rsc, set, MAX(before, SET_FOUND));
 
     for (guint i = rsc->sets->len; i-- > 0;) {
         struct value_set *other = rsc->sets->pdata[i];
@@ -371,7 +432,7 @@ void value_store_set_released(value_store_t *store, const char *rsc_id, bool is_
     struct remembered *rsc = find(store, rsc_id);
 
     if (rsc != NULL && rsc->is_released != is_released) {
-        rsc->is_released = is_released;
+        mark_released(store, rsc, is_released);
         changed(store, rsc);
     }
 }
@@ -381,16 +442,41 @@ static gint compare_ids(gconstpointer a, gconstpointer b)
     return strcmp(*(char *const *)a, *(char *const *)b);
 }
 
-GPtrArray *value_store_unreleased(const value_store_t *store)
+static const struct value_set *strongest_of(const struct remembered *rsc)
 {
-    GPtrArray *ids = g_ptr_array_new_with_free_func(g_free);
+    return rsc->sets->pdata[0];
+}
+
+/* When a monitor has last discovered a service that this node is not known to have started. */
+static long long last_discovery_ms(const value_store_t *store)
+{
+    long long latest = -1;
     GHashTableIter iter;
     gpointer value;
 
     for (g_hash_table_iter_init(&iter, store->resources); g_hash_table_iter_next(&iter, NULL, &value);) {
         const struct remembered *rsc = value;
 
-        if (!rsc->is_released) {
+        if (strongest_of(rsc)->evidence == SET_FOUND && rsc->replaced == NULL) {
+            latest = MAX(latest, strongest_of(rsc)->since_ms);
+        }
+    }
+    return latest;
+}
+
+/* A discovered service may be any older one under a new name, since no rule can tell in general that two
+ * descriptions mean the same service. To report the old name would have that service stopped. */
+GPtrArray *value_store_reportable(const value_store_t *store)
+{
+    GPtrArray *ids = g_ptr_array_new_with_free_func(g_free);
+    long long discovery_ms = last_discovery_ms(store);
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, store->resources); g_hash_table_iter_next(&iter, NULL, &value);) {
+        const struct remembered *rsc = value;
+
+        if (!rsc->is_released && strongest_of(rsc)->since_ms >= discovery_ms) {
             g_ptr_array_add(ids, g_strdup(rsc->id));
         }
     }

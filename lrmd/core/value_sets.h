@@ -29,13 +29,15 @@ struct value_set {
     struct lrmd_agent agent;
     GHashTable *params; /* of the operation that brought the set, with its meta-attributes */
     char *digest;       /* of the agent and the instance parameters */
+    long long since_ms; /* when that operation ran, by the clock that counts from the boot */
     enum evidence evidence;
 };
 
-struct value_set *value_set_new(struct lrmd_agent agent, GHashTable *params);
+struct value_set *value_set_new(struct lrmd_agent agent, GHashTable *params, long long now_ms);
 struct value_set *value_set_ref(struct value_set *set);
 void value_set_unref(void *set); /* NULL is allowed */
 bool value_set_equal(const struct value_set *a, const struct value_set *b);
+bool value_set_is_empty(const struct value_set *set); /* it has no instance parameter */
 bool same_agent(struct lrmd_agent a, struct lrmd_agent b);
 /* The instance parameters of the set, with the meta-attributes of a request. The caller's. */
 GHashTable *value_set_params(const struct value_set *set, GHashTable *request);
@@ -70,7 +72,7 @@ void value_store_probed(value_store_t *store, const char *rsc_id, struct value_s
 void value_store_drop(value_store_t *store, const char *rsc_id, const struct value_set *set);
 
 void value_store_set_released(value_store_t *store, const char *rsc_id, bool is_released);
-/* The IDs of the resources that are not released, sorted. */
-GPtrArray *value_store_unreleased(const value_store_t *store);
+/* The sorted IDs of the resources that are neither released nor may have been renamed. */
+GPtrArray *value_store_reportable(const value_store_t *store);
 
 #endif

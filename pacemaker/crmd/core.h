@@ -134,7 +134,7 @@ struct crmd_ops {
     int (*exec_cancel)(void *arg, const char *node, const char *rsc_id, const char *action,
                        unsigned interval_ms);
     int (*exec_list_recurring)(void *arg, const char *node);        /* remote ones only */
-    int (*exec_forgotten)(void *arg, const char *node, bool probes);
+    int (*exec_forgotten)(void *arg, const char *node, const char *action);
     int (*exec_alert)(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params);
     void (*metadata)(void *arg, unsigned cookie, const struct lrmd_rsc_info *info); /* crmd_metadata_done() */
     /* remote executors: crmd_remote_connected() answers */

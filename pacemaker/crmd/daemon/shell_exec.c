@@ -127,11 +127,11 @@ static int do_list_recurring(void *arg, const char *node)
     return client ? lrmd_get_recurring(client, NULL, &list) : -ENOTCONN;
 }
 
-static int do_forgotten(void *arg, const char *node, bool probes)
+static int do_forgotten(void *arg, const char *node, const char *action)
 {
     lrmd_client_t *client = client_of(arg, node);
 
-    return client ? lrmd_forgotten(client, probes) : -ENOTCONN;
+    return client ? lrmd_forgotten(client, action) : -ENOTCONN;
 }
 
 static int do_alert(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params)

@@ -120,7 +120,7 @@ struct exec_call {
 void exec_calls_end(struct crmd *c, struct exec_node *node); /* its connection has ended */
 bool exec_is_busy(const struct exec_node *node);             /* it owes a reply */
 void exec_list_recurring(struct crmd *c, struct exec_node *node, exec_reply_fn then);
-void exec_forgotten(struct crmd *c, struct exec_node *node, bool probes, exec_reply_fn then);
+void exec_forgotten(struct crmd *c, struct exec_node *node, const char *action, exec_reply_fn then);
 
 /* ---- forgotten.c ---- */
 /* The history of that executor is empty, and the DC will probe what is configured. */

@@ -35,6 +35,9 @@ struct exec_node *lrm_node_new(const char *name);
 void lrm_node_free(struct exec_node *node);
 bool lrm_is_connection(struct crmd *c, const char *rsc_id); /* a remote connection resource known here */
 
+/* ---- forgotten.c ---- */
+void forgotten_release(struct crmd *c, struct exec_node *node); /* the whole node is cleaned up */
+
 /* ---- lrm_resources.c ---- */
 bool info_is_connection(const struct lrmd_rsc_info *info); /* ocf:pacemaker:remote */
 bool info_of_request(const xmlNode *data, struct lrmd_rsc_info *info);

@@ -12,7 +12,7 @@
 static void probe_if_forgotten(struct crmd *c, struct exec_node *node)
 {
     if (node->has_forgotten && node->connected) {
-        exec_forgotten(c, node, true, NULL);
+        exec_forgotten(c, node, "monitor", NULL);
     }
     node->has_forgotten = false;
 }
@@ -39,7 +39,7 @@ static void counted(struct crmd *c, struct exec_node *node, const struct exec_ca
 
 void forgotten_count(struct crmd *c, struct exec_node *node)
 {
-    exec_forgotten(c, node, false, counted);
+    exec_forgotten(c, node, NULL, counted);
 }
 
 /* Usually the DC's probes have covered all resources by now, and the DC is not asked at all. */
@@ -58,8 +58,16 @@ static void count_again(struct crmd *c, struct exec_node *node)
 {
     node->has_forgotten = node->has_forgotten && node->connected;
     if (node->has_forgotten) {
-        exec_forgotten(c, node, false, counted_again);
+        exec_forgotten(c, node, NULL, counted_again);
     }
+}
+
+void forgotten_release(struct crmd *c, struct exec_node *node)
+{
+    if (node->has_forgotten && node->connected) {
+        exec_forgotten(c, node, "delete", NULL);
+    }
+    node->has_forgotten = false;
 }
 
 void forgotten_tick(struct crmd *c)

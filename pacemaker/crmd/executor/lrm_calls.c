@@ -161,10 +161,10 @@ void exec_list_recurring(struct crmd *c, struct exec_node *node, exec_reply_fn t
     await(node, c->ops.exec_list_recurring(c->arg, node->name), &(struct exec_call){.then = then});
 }
 
-void exec_forgotten(struct crmd *c, struct exec_node *node, bool probes, exec_reply_fn then)
+void exec_forgotten(struct crmd *c, struct exec_node *node, const char *action, exec_reply_fn then)
 {
     const struct exec_call call = {.then = then};
-    int rc = await(node, c->ops.exec_forgotten(c->arg, node->name, probes), &call);
+    int rc = await(node, c->ops.exec_forgotten(c->arg, node->name, action), &call);
 
     if (node->name == NULL && then != NULL) {
         then(c, node, &call, rc, NULL);

@@ -349,6 +349,7 @@ static void reprobe_node(struct crmd *c, struct exec_node *node)
         forget_resource(c, node, rsc_id);
     }
     g_list_free(names);
+    forgotten_release(c, node);
     if (others->len == 0) {
         erase_node_state(c, text_or(node->name, c->name), STATE_LRM, CIB_SCOPE_LOCAL);
         return;

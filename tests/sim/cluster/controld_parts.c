@@ -219,11 +219,11 @@ static int on_list_recurring(void *arg, const char *node)
     return exec_call(arg, node, "lrmd_get_recurring", NULL, LRMD_OPT_NONE, NULL);
 }
 
-static int on_forgotten(void *arg, const char *node, bool probes)
+static int on_forgotten(void *arg, const char *node, const char *action)
 {
     XML_AUTO xmlNode *data = rsc_data(NULL);
 
-    xml_set_bool(data, "lrmd_probe", probes);
+    xml_set(data, "lrmd_rsc_action", action);
     return exec_call(arg, node, "lrmd_forgotten", data, LRMD_OPT_NONE, NULL);
 }
 

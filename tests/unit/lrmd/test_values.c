@@ -18,7 +18,7 @@
 static struct {
     lrmd_core_t *core;
     GHashTable *files; /* resource -> text */
-    const char *client, *type;
+    const char *client, *type, *nic;
     lrmd_op_t *executing;
     long long now_ms;
     GString *trace;
@@ -95,6 +95,7 @@ static int set_up(void **)
     world.trace = g_string_new(NULL);
     world.client = "first";
     world.type = "Address";
+    world.nic = NULL;
     world.now_ms = 1000;
     restart_executor();
     return 0;
@@ -161,6 +162,7 @@ static const char *run_every(unsigned interval_ms, const char *rsc, const char *
     xmlNode *attributes = xml_add(request, "attributes");
 
     xml_set(attributes, "ip", ip);
+    xml_set(attributes, "nic", world.nic);
     xml_set(attributes, "CRM_meta_name", action);
     assert_int_equal(lrmd_core_exec(world.core, world.client, request), 1);
     return play(answers);
@@ -182,11 +184,11 @@ static void clean_up(const char *rsc)
     assert_int_equal(lrmd_core_unregister(world.core, request), 0);
 }
 
-static int count_forgotten(bool probes)
+static int count_forgotten(const char *action)
 {
     XML_AUTO xmlNode *request = xml_new("lrmd_rsc");
 
-    xml_set_bool(request, "lrmd_probe", probes);
+    xml_set(request, "lrmd_rsc_action", action);
     return lrmd_core_forgotten(world.core, world.client, request);
 }
 
@@ -217,8 +219,10 @@ static void a_stop_gets_the_values_of_the_start(void **)
     clean_up("app");
     expect_calls("monitor", "a", "0", "monitor a, =0 a");
     restart_executor();
-    expect_calls("stop", "b", "0", "stop a, =0");
+    expect_calls("stop", "b", "0 0", "stop b, stop a, =0");
     expect_nothing_remembered();
+    start("a");
+    expect_calls("stop", NULL, "0", "stop a, =0");
 }
 
 static void a_live_migration_and_a_reload_count_as_starts(void **)
@@ -227,7 +231,7 @@ static void a_live_migration_and_a_reload_count_as_starts(void **)
     expect_calls("reload-agent", "b", "1", "reload-agent b, =1");
     expect_calls("monitor", "c", "7 0", "monitor c, monitor a, =0 a");
     expect_calls("reload-agent", "b", "0", "reload-agent b, =0");
-    expect_calls("stop", "c", "0", "stop b, =0");
+    expect_calls("stop", "c", "0 0", "stop c, stop b, =0");
 }
 
 /* ---- probes ---- */
@@ -253,7 +257,7 @@ static void a_failed_probe_leaves_the_values_to_the_stop(void **)
 {
     start("a");
     expect_calls("monitor", "typo", "6", "monitor typo, =6 typo");
-    expect_calls("stop", "typo", "0", "stop a, =0");
+    expect_calls("stop", "typo", "6 0 6", "stop typo, stop a, monitor typo, =0");
 }
 
 static void a_service_of_a_former_agent_is_stopped_by_that_agent(void **)
@@ -262,7 +266,7 @@ static void a_service_of_a_former_agent_is_stopped_by_that_agent(void **)
     clean_up("app");
     world.type = "Other";
     expect_calls("monitor", "a", "7 0", "monitor a, monitor a by Address, =1 a");
-    expect_calls("stop", "a", "0", "stop a by Address, =0");
+    expect_calls("stop", "a", "0 0", "stop a, stop a by Address, =0");
 }
 
 static void a_doubtful_finding_fails_no_stop(void **)
@@ -296,8 +300,8 @@ static void values_that_run_nothing_fail_no_stop(void **)
 static void a_stop_in_which_no_call_succeeds_fails(void **)
 {
     expect_calls("start", "b", "1", "start b, =1");
-    expect_calls("stop", "typo", "6 1", "stop typo, stop b, =1");
-    expect_calls("stop", "a", "1", "stop a, =1");
+    expect_calls("stop", "typo", "6 1 6", "stop typo, stop b, monitor typo, =1");
+    expect_calls("stop", "a", "1 1", "stop a, stop b, =1");
 }
 
 static void a_mistake_that_a_probe_has_accepted_fails_no_stop(void **)
@@ -308,15 +312,28 @@ static void a_mistake_that_a_probe_has_accepted_fails_no_stop(void **)
     expect_calls("stop", "typo", "1", "stop typo, =1");
     expect_calls("stop", "typo", "6 0 7", "stop typo, stop a, monitor typo, =0");
     expect_calls("monitor", "typo", "0", "monitor typo, =0 typo");
-    expect_calls("stop", "corrected", "6 0 7", "stop typo, stop corrected, monitor typo, =0");
+    expect_calls("stop", "corrected", "0 6 7", "stop corrected, stop typo, monitor typo, =0");
 }
 
 static void a_proven_service_must_be_seen_to_be_gone(void **)
 {
     start("a");
-    expect_calls("stop", "b", "1 0 1", "stop a, stop b, monitor a, =1");
-    expect_calls("stop", "typo", "1 6", "stop a, stop typo, =1");
-    expect_calls("stop", "b", "1 0 7", "stop a, stop b, monitor a, =0");
+    expect_calls("stop", "b", "0 1 1", "stop b, stop a, monitor a, =1");
+    expect_calls("stop", "typo", "6 1 6", "stop typo, stop a, monitor typo, =1");
+    expect_calls("stop", "b", "0 1 7", "stop b, stop a, monitor a, =0");
+    start("a");
+    expect_calls("stop", "moved", "0 5 5", "stop moved, stop a, monitor a, =0");
+}
+
+/* It may have been restarted by hand with the requested values. */
+static void a_failure_with_new_values_counts_if_they_find_the_service(void **)
+{
+    start("a");
+    expect_calls("stop", "b", "1 0 0", "stop b, stop a, monitor b, =1");
+    start("a");
+    expect_calls("stop", "b", "hang 0 1", "stop b, stop a, monitor b, =timeout");
+    start("a");
+    expect_calls("stop", "typo", "1 0 1", "stop typo, stop a, monitor typo, =0");
 }
 
 /* No stop lies between two starts if the failure of a monitor is ignored. */
@@ -324,7 +341,7 @@ static void only_the_last_start_is_proven(void **)
 {
     start("a");
     start("b");
-    expect_calls("stop", "b", "0 5 5", "stop b, stop a, monitor a, =0");
+    expect_calls("stop", "b", "0 1 1", "stop b, stop a, monitor a, =0");
 }
 
 /* ---- time ---- */
@@ -337,6 +354,9 @@ static void the_added_calls_share_the_timeout(void **)
     expect_calls("start", "b", "1", "start b, =1");
     expect_calls("stop", "a", "slow 0", "stop a, stop b, =0");
     assert_int_equal(world.last_timeout_ms, SEARCH_LEAST_MS);
+    start("a");
+    expect_calls("stop", "b", "0 hang 7", "stop b, stop a, monitor a, =0");
+    assert_int_equal(world.last_timeout_ms, SEARCH_LEAST_MS);
 }
 
 static void only_a_service_that_was_seen_fails_a_stop_by_hanging(void **)
@@ -344,7 +364,7 @@ static void only_a_service_that_was_seen_fails_a_stop_by_hanging(void **)
     expect_calls("start", "typo", "hang", "start typo, =timeout");
     expect_calls("stop", "a", "0 hang hang", "stop a, stop typo, monitor typo, =0");
     expect_calls("monitor", "a", "0", "monitor a, =0 a");
-    expect_calls("stop", "b", "hang 0 1", "stop a, stop b, monitor a, =timeout");
+    expect_calls("stop", "b", "0 hang 1", "stop b, stop a, monitor a, =timeout");
 }
 
 /* ---- deleted and renamed resources ---- */
@@ -352,15 +372,15 @@ static void only_a_service_that_was_seen_fails_a_stop_by_hanging(void **)
 static void a_resource_that_nobody_asks_about_is_reported_if_it_runs(void **)
 {
     start("a");
-    assert_int_equal(count_forgotten(false), 0);
+    assert_int_equal(count_forgotten(NULL), 0);
     world.client = "second";
-    assert_int_equal(count_forgotten(false), 1);
+    assert_int_equal(count_forgotten(NULL), 1);
     assert_string_equal(play(""), "");
     restart_executor();
-    assert_int_equal(count_forgotten(true), 1);
+    assert_int_equal(count_forgotten("monitor"), 1);
     assert_string_equal(play("0"), "monitor a, =0 a");
     restart_executor();
-    assert_int_equal(count_forgotten(true), 1);
+    assert_int_equal(count_forgotten("monitor"), 1);
     assert_string_equal(play("7"), "monitor a");
     assert_null(lrmd_core_find(world.core, "app"));
     expect_nothing_remembered();
@@ -371,10 +391,10 @@ static void a_cleanup_releases_a_resource_until_its_next_operation(void **)
     start("a");
     clean_up("app");
     restart_executor();
-    assert_int_equal(count_forgotten(false), 0);
+    assert_int_equal(count_forgotten(NULL), 0);
     expect_calls("monitor", "a", "0", "monitor a, =0 a");
     restart_executor();
-    assert_int_equal(count_forgotten(false), 1);
+    assert_int_equal(count_forgotten(NULL), 1);
 }
 
 static void a_new_name_takes_the_service_from_the_old_one(void **)
@@ -382,7 +402,41 @@ static void a_new_name_takes_the_service_from_the_old_one(void **)
     start("a");
     restart_executor();
     expect_of("renamed", "monitor", "a", "0", "monitor a, =0 a");
-    assert_int_equal(count_forgotten(false), 0);
+    assert_int_equal(count_forgotten(NULL), 0);
+    expect_calls("monitor", "b", "7", "monitor b, =7 b");
+}
+
+static void a_new_name_may_have_more_parameters(void **)
+{
+    start("a");
+    world.nic = "eth0";
+    expect_of("renamed", "monitor", "a", "0", "monitor a, =0 a");
+    expect_calls("monitor", "b", "7", "monitor b, =7 b");
+}
+
+static void a_resource_is_not_reported_if_a_later_discovery_may_be_its_service(void **)
+{
+    expect_of("adopted", "monitor", "c", "0", "monitor c, =0 c");
+    start("a");
+    run_every(0, "moved", "start", "d", "0");
+    expect_of("moved-too", "monitor", "d", "0", "monitor d, =0 d");
+    restart_executor();
+    assert_int_equal(count_forgotten(NULL), 3);
+    expect_of("renamed", "monitor", "a/24", "0", "monitor a/24, =0 a/24");
+    restart_executor();
+    expect_of("renamed", "monitor", "a/24", "0", "monitor a/24, =0 a/24");
+    assert_int_equal(count_forgotten(NULL), 0);
+}
+
+static void a_start_takes_its_values_only_from_a_released_resource(void **)
+{
+    start("a");
+    run_every(0, "twin", "start", "a", "0");
+    expect_calls("monitor", "b", "7 0", "monitor b, monitor a, =0 a");
+    restart_executor();
+    assert_int_equal(count_forgotten("delete"), 2);
+    assert_int_equal(count_forgotten(NULL), 0);
+    run_every(0, "other", "start", "a", "0");
     expect_calls("monitor", "b", "7", "monitor b, =7 b");
 }
 
@@ -392,9 +446,9 @@ static void a_monitor_restores_the_values_that_an_equal_resource_has_taken(void 
     start("a");
     expect_of("twin", "monitor", "a", "0", "monitor a, =0 a");
     run_every(10000, "app", "monitor", "a", "0");
-    assert_int_equal(count_forgotten(false), 0);
+    assert_int_equal(count_forgotten(NULL), 0);
     clean_up("app");
-    expect_calls("stop", "b", "0", "stop a, =0");
+    expect_calls("stop", "b", "0 0", "stop b, stop a, =0");
 }
 
 static void the_number_of_sets_is_limited(void **)
@@ -434,6 +488,10 @@ int main(void)
         TEST(a_cleanup_releases_a_resource_until_its_next_operation),
         TEST(a_new_name_takes_the_service_from_the_old_one),
         TEST(a_monitor_restores_the_values_that_an_equal_resource_has_taken),
+        TEST(a_failure_with_new_values_counts_if_they_find_the_service),
+        TEST(a_new_name_may_have_more_parameters),
+        TEST(a_resource_is_not_reported_if_a_later_discovery_may_be_its_service),
+        TEST(a_start_takes_its_values_only_from_a_released_resource),
         TEST(the_number_of_sets_is_limited),
     };
 

@@ -147,6 +147,28 @@ static bool released_by_a_cleanup(struct world *c)
            expect(c, host_of(c, "extra") == h, "the released service was stopped");
 }
 
+/* The cleanup comes before the executor has reported the service, so no history names it. */
+static void end_executor_and_clean_up(struct host *h)
+{
+    end_executor(h);
+    for (unsigned i = 0; i < 600 && has_joined(h->cluster, h); i++) {
+        cluster_advance(h->cluster, 100 * SIM_MS);
+    }
+    for (unsigned i = 0; i < 600 && !has_joined(h->cluster, h); i++) {
+        cluster_advance(h->cluster, 100 * SIM_MS);
+    }
+    admin_reprobe(h, h);
+}
+
+static bool released_before_the_report(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    return delete_and_forget(c, h, end_executor_and_clean_up) &&
+           expect(c, host_of(c, "extra") == h, "the released service was stopped") &&
+           expect(c, !has_logged(c, "although the cluster has not asked"), "the report came first");
+}
+
 const struct scenario values_scenarios[] = {
     {"values/changed-after-refresh", 1, 3, &plain, changed_after_a_refresh,
      "a service is refreshed, and gets another address later"},
@@ -166,5 +188,7 @@ const struct scenario values_scenarios[] = {
      "a resource of a remote node is deleted, and the connection's host is replaced before the stop"},
     {"values/released", 1, 3, &plain, released_by_a_cleanup,
      "a deleted resource that was cleaned up keeps running when the executor is replaced"},
+    {"values/released-early", 1, 3, &plain, released_before_the_report,
+     "a cleanup of the node releases a deleted resource that the executor has not reported yet"},
     {0},
 };

@@ -191,7 +191,7 @@ static int op_list_recurring(void *arg, const char *node)
     return reply_with(node, 0, list);
 }
 
-static int op_forgotten(void *arg, const char *node, bool probes)
+static int op_forgotten(void *arg, const char *node, const char *action)
 {
     return reply_with(node, 0, NULL);
 }
