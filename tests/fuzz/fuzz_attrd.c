@@ -11,7 +11,7 @@
  * fuzz-sources: pacemaker/attrd/attrd_peer.c pacemaker/attrd/attrd_request.c pacemaker/attrd/attrd_return.c
  * fuzz-sources: pacemaker/attrd/attrd_stale.c pacemaker/attrd/attrd_sync.c pacemaker/attrd/attrd_update.c
  * fuzz-sources: pacemaker/attrd/attrd_values.c pacemaker/attrd/attrd_write.c lib/cluster/election.c
- * fuzz-sources: lib/cluster/departure.c
+ * fuzz-sources: lib/cluster/departure.c lib/common/config/secrets.c lib/common/printable.c
  * fuzz-sources: lib/cluster/peers.c lib/common/log.c lib/common/xml/message.c
  * fuzz-sources: lib/common/results.c lib/common/score.c lib/common/iso8601.c
  * fuzz-sources: lib/common/xml/xml.c lib/common/xml/xml_parse.c

@@ -19,7 +19,7 @@
  * fuzz-sources: lib/common/results.c lib/common/xml/xml.c lib/common/xml/xml_parse.c
  * fuzz-sources: lib/common/xml/xml_text.c cib/replication/core_log.c cib/document/change_words.c
  * fuzz-sources: lib/common/config/secrets.c lib/common/printable.c
- * fuzz-sources: lib/common/output/meta_options.c
+ * fuzz-sources: lib/common/output/meta_options.c cib/document/acl_admit.c cib/document/acl_status.c
  */
 #include <stdint.h>
 #include <stdlib.h>

@@ -21,7 +21,7 @@
  * fuzz-sources: cib/document/compare.c cib/document/merge.c cib/document/ops.c cib/document/patch.c
  * fuzz-sources: cib/document/patch1.c cib/document/patch_apply.c cib/document/perform.c
  * fuzz-sources: cib/document/sections.c cib/document/track.c cib/document/version.c
- * fuzz-sources: cib/document/acl_cleanup.c lib/common/config/dc_view.c
+ * fuzz-sources: cib/document/acl_cleanup.c lib/common/config/dc_view.c cib/document/acl_status.c
  * fuzz-sources: cib/document/transaction.c cib/document/id_index.c cib/document/id_path.c
  * fuzz-sources: lib/common/config/alert_config.c lib/common/iso8601.c lib/common/log.c
  * fuzz-sources: lib/common/xml/message.c lib/common/config/nvsets.c lib/common/op_key.c
