@@ -128,7 +128,8 @@ class Access:
     def buffers(self):
         """The daemons' connections hold the password, and so does that of a user who may read it."""
         self.one.run("systemd-run", "--unit=author", "--uid=author", "--service-type=forking", "crm_mon",
-                     "--daemonize", "--output-as=xml", "--output-to=/tmp/author")
+                     "--daemonize", "--output-as=xml", "--output-to=/tmp/author",
+                     "--pid-file=/tmp/author.pid")
         L.wait_until(lambda: self.one.run("test", "-s", "/tmp/author", check=False).returncode == 0,
                      60, "crm_mon")
         found = self.as_user("watcher", "grep -rls Sesame /dev/shm", self.one).stdout

@@ -64,7 +64,9 @@ def adopt(admin, damage=None):
     on one node, given the service's."""
     name, node = admin.new_name(), admin.member()
     resource = baseline.primitive(name).replace('type="Service"', 'type="Copy"')
-    install = routines.on_each(admin.view.powered, "install %s %s" % (AGENT_FILE, COPY_FILE))
+    # In one step, because a monitor may run meanwhile.
+    install = routines.on_each(admin.view.powered,
+                               f"install {AGENT_FILE} {COPY_FILE}.new && mv {COPY_FILE}.new {COPY_FILE}")
     yield Step("install agent", install)
     yield set_role("s-" + name, node, "Started")
     if damage:

@@ -151,12 +151,7 @@ static bool released_by_a_cleanup(struct world *c)
 static void end_executor_and_clean_up(struct host *h)
 {
     end_executor(h);
-    for (unsigned i = 0; i < 600 && has_joined(h->cluster, h); i++) {
-        cluster_advance(h->cluster, 100 * SIM_MS);
-    }
-    for (unsigned i = 0; i < 600 && !has_joined(h->cluster, h); i++) {
-        cluster_advance(h->cluster, 100 * SIM_MS);
-    }
+    seconds(h->cluster, 2);
     admin_reprobe(h, h);
 }
 
