@@ -385,6 +385,26 @@ static bool arrives_after_the_reboot(struct world *c)
     return is_fenced_during_migration(c, 0);
 }
 
+/* Nothing else goes wrong, so this second fencing is what the rule costs. */
+static bool target_is_lost_during_migration(struct world *c)
+{
+    struct host *source = dc_of(c), *target = not_dc(c);
+
+    expect_fault(KNOWN("migration-after-reboot"));
+    fetch(c, source);
+    c->plan.boot_ms = 60000;
+    admin_move(source, "single1", target->name);
+    seconds(c, 1);
+    host_power_off(target, "power fails");
+    c->last_fault_at = c->sim->now;
+    c->chaos = true;
+    seconds(c, 1);
+    admin_fence(source, target->name);
+    seconds(c, 50);
+    c->chaos = false;
+    return expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+}
+
 /* The DC asks for a fencing after the arrival, but the fencer merges that request with the first. */
 static bool arrives_before_the_answer(struct world *c)
 {
@@ -455,6 +475,8 @@ const struct scenario migration_scenarios[] = {
      "a service that arrives while its source is being fenced does not start elsewhere too"},
     {"migration/arrives-with-priority", 1, 3, &moving_slowly, arrives_with_the_highest_priority,
      "nor does such a service with priority=INFINITY"},
+    {"migration/target-fenced-twice", 1, 3, &moving_slowly, target_is_lost_during_migration,
+     "a target that was fenced during a migration, and has not rejoined at its end, is fenced once more"},
     {"migration/arrives-after-reboot", 1, 3, &moving_slowly, arrives_after_the_reboot,
      "a service that reaches its target after the reboot of that node does not start elsewhere too"},
     {"migration/arrives-before-answer", 1, 3, &moving_slowly, arrives_before_the_answer,
