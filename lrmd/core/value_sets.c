@@ -13,7 +13,6 @@
 
 struct value_store {
     GHashTable *resources; /* id -> struct remembered */
-    GHashTable *released;  /* those of them that are released */
     value_store_save_fn save;
     void *arg;
 };
@@ -194,7 +193,6 @@ static void changed(value_store_t *store, struct remembered *rsc)
 {
     if (rsc->sets->len == 0) {
         store->save(store->arg, rsc->id, NULL);
-        g_hash_table_remove(store->released, rsc->id);
         g_hash_table_remove(store->resources, rsc->id);
         return;
     }
@@ -235,7 +233,6 @@ value_store_t *value_store_new(value_store_save_fn save, void *arg)
 
     *store = (value_store_t){
         .resources = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, remembered_free),
-        .released = g_hash_table_new(g_str_hash, g_str_equal),
         .save = save,
         .arg = arg,
     };
@@ -244,7 +241,6 @@ value_store_t *value_store_new(value_store_save_fn save, void *arg)
 
 void value_store_free(value_store_t *store)
 {
-    g_hash_table_unref(store->released);
     g_hash_table_unref(store->resources);
     g_free(store);
 }
@@ -271,16 +267,6 @@ static struct remembered *find_or_add(value_store_t *store, const char *rsc_id)
     return rsc;
 }
 
-static void mark_released(value_store_t *store, struct remembered *rsc, bool is_released)
-{
-    rsc->is_released = is_released;
-    if (is_released) {
-        g_hash_table_insert(store->released, rsc->id, rsc);
-    } else {
-        g_hash_table_remove(store->released, rsc->id);
-    }
-}
-
 int value_store_load(value_store_t *store, const xmlNode *record)
 {
     const char *id = xml_id(record);
@@ -290,7 +276,7 @@ int value_store_load(value_store_t *store, const xmlNode *record)
     }
     struct remembered *rsc = find_or_add(store, id);
 
-    mark_released(store, rsc, xml_get_true(record, "released"));
+    rsc->is_released = xml_get_true(record, "released");
     xml_foreach(set, record, "set") {
         g_ptr_array_add(rsc->sets, read_set(set));
     }
@@ -334,10 +320,9 @@ static struct value_set *put(struct remembered *rsc, struct value_set *set, enum
  * 3. A later look for the old name's values would find that service, and have it stopped.
  * So the service belongs to the name under which it was last discovered. Returns what was known of the very
  * same set under another name. */
-static enum evidence take_from(value_store_t *store, GHashTable *resources, const char *rsc_id,
-                               const struct value_set *set)
+static enum evidence take_from_others(value_store_t *store, const char *rsc_id, const struct value_set *set)
 {
-    g_autoptr(GList) all = g_hash_table_get_values(resources);
+    g_autoptr(GList) all = g_hash_table_get_values(store->resources);
     enum evidence known = SET_ASKED;
 
     for (const GList *item = all; item != NULL; item = item->next) {
@@ -372,9 +357,6 @@ void value_store_note(value_store_t *store, const char *rsc_id, struct value_set
         }
     }
     changed(store, rsc);
-    if (evidence == SET_PROVEN) { /* a released service has gone, and its address is in use again */
-        take_from(store, store->released, rsc_id, set);
-    }
 }
 
 void value_store_reloaded(value_store_t *store, const char *rsc_id, struct value_set *set)
@@ -407,7 +389,7 @@ void value_store_drop(value_store_t *store, const char *rsc_id, const struct val
 void value_store_probed(value_store_t *store, const char *rsc_id, struct value_set *set)
 {
     const struct value_set *known = value_store_equal(store, rsc_id, set);
-    enum evidence before = known != NULL ? known->evidence : take_from(store, store->resources, rsc_id, set);
+    enum evidence before = known != NULL ? known->evidence : take_from_others(store, rsc_id, set);
     struct remembered *rsc = find_or_add(store, rsc_id);
     const struct value_set *kept = put(rsc, set, MAX(before, SET_FOUND));
 
@@ -432,7 +414,7 @@ void value_store_set_released(value_store_t *store, const char *rsc_id, bool is_
     struct remembered *rsc = find(store, rsc_id);
 
     if (rsc != NULL && rsc->is_released != is_released) {
-        mark_released(store, rsc, is_released);
+        rsc->is_released = is_released;
         changed(store, rsc);
     }
 }

@@ -428,16 +428,15 @@ static void a_resource_is_not_reported_if_a_later_discovery_may_be_its_service(v
     assert_int_equal(count_forgotten(NULL), 0);
 }
 
-static void a_start_takes_its_values_only_from_a_released_resource(void **)
+/* A refresh releases a resource until its probe, and an agent may tell equal services apart by name. */
+static void a_start_takes_no_values_from_another_resource(void **)
 {
     start("a");
+    restart_executor();
+    assert_int_equal(count_forgotten("delete"), 1);
+    assert_int_equal(count_forgotten(NULL), 0);
     run_every(0, "twin", "start", "a", "0");
     expect_calls("monitor", "b", "7 0", "monitor b, monitor a, =0 a");
-    restart_executor();
-    assert_int_equal(count_forgotten("delete"), 2);
-    assert_int_equal(count_forgotten(NULL), 0);
-    run_every(0, "other", "start", "a", "0");
-    expect_calls("monitor", "b", "7", "monitor b, =7 b");
 }
 
 /* Such agents tell their services apart by the resource's name. */
@@ -491,7 +490,7 @@ int main(void)
         TEST(a_failure_with_new_values_counts_if_they_find_the_service),
         TEST(a_new_name_may_have_more_parameters),
         TEST(a_resource_is_not_reported_if_a_later_discovery_may_be_its_service),
-        TEST(a_start_takes_its_values_only_from_a_released_resource),
+        TEST(a_start_takes_no_values_from_another_resource),
         TEST(the_number_of_sets_is_limited),
     };
 
