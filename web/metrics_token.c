@@ -9,16 +9,17 @@
 #include "lib/common/log.h"
 
 #define TOKEN_FILE WEB_STATE_DIR "/metrics-token"
-#define LEAST_LENGTH 32U /* wrong tokens are not counted, so it must be too long to guess */
+/* Wrong tokens are not counted, so a token must be too long to guess. */
+static constexpr unsigned LEAST_LENGTH = 32;
 
 /* NULL if there is none that may be used. */
 static char *stored_token(void)
 {
     static bool has_warned;
-    g_autofree char *token = NULL;
+    g_autofree char *token = nullptr;
 
-    if (!g_file_get_contents(TOKEN_FILE, &token, NULL, NULL)) {
-        return NULL;
+    if (!g_file_get_contents(TOKEN_FILE, &token, nullptr, nullptr)) {
+        return nullptr;
     }
     bool is_short = strlen(g_strstrip(token)) < LEAST_LENGTH;
 
@@ -26,14 +27,14 @@ static char *stored_token(void)
         log_warn("Ignoring " TOKEN_FILE ": a token needs at least %u characters", LEAST_LENGTH);
     }
     has_warned = is_short;
-    return is_short ? NULL : g_steal_pointer(&token);
+    return is_short ? nullptr : g_steal_pointer(&token);
 }
 
 bool metrics_token_is(const char *given)
 {
     g_autofree char *token = stored_token();
 
-    if (token == NULL) {
+    if (token == nullptr) {
         return false;
     }
     size_t length = strlen(token);

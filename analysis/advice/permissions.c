@@ -18,7 +18,7 @@ void advise_on_permissions(struct adviser *a)
                                      : "It grants nothing.";
             g_autofree char *xpath = acl_permission_xpath(permission);
 
-            advise(a, "invalid-permission", id, NULL,
+            advise(a, "invalid-permission", id, nullptr,
                    "The permission %s of the ACL role %s has the invalid XPath \"%s\". %s Correct the XPath.",
                    id, role, xpath, effect);
         }

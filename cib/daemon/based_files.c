@@ -42,13 +42,13 @@ static void set_closed(const char *path, mode_t open_mode, bool closed)
 /* Each boot opens their folder again, and the cluster may start much later. */
 static void set_logs_closed(bool closed)
 {
-    g_autoptr(GDir) folder = g_dir_open(LOG_DIR, 0, NULL);
+    g_autoptr(GDir) folder = g_dir_open(LOG_DIR, 0, nullptr);
 
-    if (folder == NULL) {
+    if (folder == nullptr) {
         return;
     }
-    for (const char *name = g_dir_read_name(folder); name != NULL; name = g_dir_read_name(folder)) {
-        g_autofree char *path = g_build_filename(LOG_DIR, name, NULL);
+    for (const char *name = g_dir_read_name(folder); name != nullptr; name = g_dir_read_name(folder)) {
+        g_autofree char *path = g_build_filename(LOG_DIR, name, nullptr);
 
         if (g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
             set_closed(path, log_mode(), closed);
@@ -71,7 +71,7 @@ void based_files_follow_acls(bool enabled)
     }
     set_closed(LOG_DIR, 0750, enabled);
     set_logs_closed(enabled);
-    if (log != NULL && g_path_is_absolute(log) && !g_str_has_prefix(log, LOG_DIR "/")) {
+    if (log != nullptr && g_path_is_absolute(log) && !g_str_has_prefix(log, LOG_DIR "/")) {
         set_closed(log, log_mode(), enabled);
     }
 }

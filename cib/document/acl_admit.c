@@ -12,19 +12,19 @@
 #include "lib/common/results.h"
 #include "lib/common/text.h"
 
-#define SHOWN_MAX 200U
+static constexpr unsigned SHOWN_MAX = 200;
 
 /* A permission stays the same while its id and its XPath do. */
 static char *key_of(const xmlNode *permission)
 {
     g_autofree char *xpath = acl_permission_xpath(permission);
 
-    return g_strconcat(text_or(xml_id(permission), ""), " ", xpath, NULL);
+    return g_strconcat(text_or(xml_id(permission), ""), " ", xpath, nullptr);
 }
 
 static GHashTable *keys_in(const xmlNode *cib)
 {
-    GHashTable *keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    GHashTable *keys = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, nullptr);
     g_autoptr(GPtrArray) permissions = acl_permissions(cib);
 
     for (guint i = 0; i < permissions->len; i++) {
@@ -43,12 +43,12 @@ static bool is_stored(GHashTable *stored, const xmlNode *permission)
 /* Only then is the change worth a trial. A patch has each changed element whole. */
 static bool has_new_permission(GHashTable *stored, const xmlNode *input)
 {
-    bool selects = acl_is_permission(input) || xml_get(input, "xpath") != NULL;
+    bool selects = acl_is_permission(input) || xml_get(input, "xpath") != nullptr;
 
     if (selects && !is_stored(stored, input)) {
         return true;
     }
-    xml_foreach(child, input, NULL) {
+    xml_foreach(child, input, nullptr) {
         if (has_new_permission(stored, child)) {
             return true;
         }
@@ -71,7 +71,7 @@ static char *first_new_fault(GHashTable *stored, xmlNode *cib)
             return printable_line(text, SHOWN_MAX);
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 /* A change that fails for another reason is left to fail when it is executed. */
@@ -79,17 +79,17 @@ static char *fault_after(const struct cib_env *env, const struct cib_change *cha
 {
     g_autoptr(GHashTable) stored = keys_in(cib);
 
-    if (change->input == NULL || !has_new_permission(stored, change->input)) {
-        return NULL;
+    if (change->input == nullptr || !has_new_permission(stored, change->input)) {
+        return nullptr;
     }
     struct cib_env trial_env = *env;
     struct cib_change trial = *change;
     struct cib_result result;
 
-    trial_env.validate = NULL;
+    trial_env.validate = nullptr;
     trial.options |= CIB_OPT_DRYRUN;
     cib_perform(&trial_env, &trial, cib, &result);
-    char *fault = result.rc == 0 && result.cib != NULL ? first_new_fault(stored, result.cib) : NULL;
+    char *fault = result.rc == 0 && result.cib != nullptr ? first_new_fault(stored, result.cib) : nullptr;
 
     cib_result_clear(&result);
     return fault;
@@ -103,6 +103,6 @@ int acl_admit(struct cib_env *env, const struct cib_change *change, xmlNode *cib
     }
     bool only_status = g_strcmp0(change->section, "status") == 0;
 
-    *why = only_status ? NULL : fault_after(env, change, cib);
-    return *why != NULL ? -PCMK_ERR_BAD_NVPAIR : 0;
+    *why = only_status ? nullptr : fault_after(env, change, cib);
+    return *why != nullptr ? -PCMK_ERR_BAD_NVPAIR : 0;
 }

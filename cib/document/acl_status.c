@@ -14,7 +14,7 @@ static xmlNode *child_with_id(xmlNode *parent, const char *name, const char *id)
 {
     xmlNode *child = xml_find(parent, name, "id", id);
 
-    if (child == NULL) {
+    if (child == nullptr) {
         child = xml_add(parent, name);
         xml_set(child, "id", id);
     }
@@ -28,14 +28,14 @@ static GPtrArray *states_meant(xmlNode *status, const char *node)
     GPtrArray *states = g_ptr_array_new();
 
     xml_foreach(state, status, "node_state") {
-        if (node != NULL && same_name(xml_get(state, "uname"), node)) {
+        if (node != nullptr && same_name(xml_get(state, "uname"), node)) {
             g_ptr_array_add(states, state);
         }
     }
     if (states->len > 0) {
         return states;
     }
-    if (node != NULL || xml_first(status, "node_state") == NULL) {
+    if (node != nullptr || xml_first(status, "node_state") == nullptr) {
         xmlNode *fresh = xml_add(status, "node_state");
 
         xml_set(fresh, "id", node);
@@ -52,9 +52,9 @@ static xmlNode *add_pair(xmlNode *state, const xmlNode *attribute)
 {
     const char *id = text_or(xml_id(state), ""), *name = xml_get(attribute, "name");
     const char *type = xml_get_true(attribute, "utilization") ? "utilization" : "instance_attributes";
-    g_autofree char *usual_set = g_strconcat("status-", id, NULL);
+    g_autofree char *usual_set = g_strconcat("status-", id, nullptr);
     const char *set_id = text_or(xml_get(attribute, "set"), usual_set);
-    g_autofree char *pair_id = g_strdelimit(g_strconcat(set_id, "-", name, NULL), ":#", '.');
+    g_autofree char *pair_id = g_strdelimit(g_strconcat(set_id, "-", name, nullptr), ":#", '.');
     xmlNode *set = child_with_id(child_with_id(state, "transient_attributes", id), type, set_id);
     xmlNode *pair = xml_add(set, "nvpair");
 
@@ -70,14 +70,14 @@ static void collect_pairs(GPtrArray *touched, xmlNode *state, const xmlNode *att
     const char *name = xml_get(attribute, "name");
     guint before = touched->len;
 
-    xml_foreach(set, xml_first(state, "transient_attributes"), NULL) {
+    xml_foreach(set, xml_first(state, "transient_attributes"), nullptr) {
         xml_foreach(pair, set, "nvpair") {
-            if (name == NULL || same_text(xml_get(pair, "name"), name)) {
+            if (name == nullptr || same_text(xml_get(pair, "name"), name)) {
                 g_ptr_array_add(touched, pair);
             }
         }
     }
-    if (name == NULL || touched->len == before) {
+    if (name == nullptr || touched->len == before) {
         g_ptr_array_add(touched, add_pair(state, attribute));
     }
 }
@@ -86,7 +86,7 @@ static GPtrArray *touched_by(const xmlNode *question, xmlNode *status)
 {
     GPtrArray *touched = g_ptr_array_new();
 
-    xml_foreach(part, question, NULL) {
+    xml_foreach(part, question, nullptr) {
         g_autoptr(GPtrArray) states = states_meant(status, xml_get(part, "node"));
 
         for (guint i = 0; i < states->len; i++) {
@@ -116,7 +116,7 @@ int acl_check_status(struct cib_env *env, const xmlNode *cib, const char *user, 
     }
     XML_AUTO xmlNode *copy = xml_copy(cib);
     xmlNode *status = xml_first(copy, "status");
-    g_autoptr(GPtrArray) touched = touched_by(question, status != NULL ? status : xml_add(copy, "status"));
+    g_autoptr(GPtrArray) touched = touched_by(question, status != nullptr ? status : xml_add(copy, "status"));
     bool (*allows)(const xmlNode *) = xml_is(question, "read") ? marks_allow_read : marks_allow_write;
     bool is_allowed = acl_mark(env, copy, cib, user);
 

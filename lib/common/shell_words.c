@@ -35,9 +35,9 @@ char *shell_word(const char *word)
 
 char *shell_command(const char *const *words)
 {
-    GString *line = g_string_new(NULL);
+    GString *line = g_string_new(nullptr);
 
-    for (; *words != NULL; words++) {
+    for (; *words != nullptr; words++) {
         g_autofree char *word = shell_word(*words);
 
         g_string_append_printf(line, "%s%s", line->len > 0 ? " " : "", word);

@@ -48,7 +48,7 @@ static void check_at_exit(void)
 {
     close_and_check(stdout, STDOUT_FILENO, "the output");
     if (failed) {
-        (void)fflush(NULL);
+        (void)fflush(nullptr);
         _exit(failure_status);
     }
 }

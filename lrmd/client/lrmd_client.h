@@ -124,8 +124,8 @@ int lrmd_poke(lrmd_client_t *client); /* keep-alive; never waits on a remote con
 /* Hand stonith-watchdog-timeout to a remote executor for its own check; never answered. */
 int lrmd_check_watchdog(lrmd_client_t *client, const char *watchdog_timeout);
 /* Only for Quorate's executor. The number of resources that may be active there, and for which this client
- * has requested nothing. With the action "monitor", each of them that is active is reported as the result of a
- * probe. "delete" releases them, and NULL only counts. */
+ * has requested nothing. With the action "monitor", each of them that is active is reported as the result
+ * of a probe. "delete" releases them, and NULL only counts. */
 int lrmd_forgotten(lrmd_client_t *client, const char *action);
 
 typedef struct {

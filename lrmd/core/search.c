@@ -8,7 +8,7 @@
 #include "lib/common/text.h"
 #include "lib/services/agents.h"
 
-enum phase {
+enum phase : unsigned char {
     AS_ASKED,    /* the requested call of an operation that is no stop */
     LOOKING,     /* a probe's monitors with the other sets */
     STOPPING,    /* a stop with each set */
@@ -131,7 +131,7 @@ static bool call_next(search_t *s, const char *action, long long now_ms)
 {
     struct value_set *set = g_queue_pop_head(&s->to_do);
 
-    if (set == NULL) {
+    if (set == nullptr) {
         return false;
     }
     if (!value_set_equal(set, s->asked_set)) {
@@ -151,7 +151,7 @@ static void add_remembered_sets(search_t *s, const struct value_set *except)
 {
     const struct remembered *rsc = value_store_find(s->store, s->rsc_id);
 
-    for (guint i = 0; rsc != NULL && i < rsc->sets->len; i++) {
+    for (guint i = 0; rsc != nullptr && i < rsc->sets->len; i++) {
         if (!value_set_equal(rsc->sets->pdata[i], except)) {
             add_to_do(s, rsc->sets->pdata[i]);
         }
@@ -180,7 +180,7 @@ static void report_found(search_t *s, svc_result_t *result)
         int rc = result->rc == OCF_FAILED_PROMOTED ? OCF_RUNNING_PROMOTED : OCF_OK;
 
         svc_result_clear(result);
-        svc_result_set(result, rc, EXEC_DONE, NULL);
+        svc_result_set(result, rc, EXEC_DONE, nullptr);
     }
     s->found = value_set_ref(s->set);
 }
@@ -218,7 +218,7 @@ static bool probe_ended(search_t *s, svc_result_t *result, long long now_ms)
 static bool look_ended(search_t *s, svc_result_t *result, long long now_ms)
 {
     /* The probe of a new name may have taken the set meanwhile. */
-    bool is_still_ours = value_store_equal(s->store, s->rsc_id, s->set) != NULL;
+    bool is_still_ours = value_store_equal(s->store, s->rsc_id, s->set) != nullptr;
 
     if (is_still_ours && (says_running(result) || leaves_doubt(result))) {
         report_found(s, result);
@@ -240,14 +240,15 @@ static bool was_seen_running(const struct value_set *set)
 static void plan_stops(search_t *s)
 {
     const struct remembered *rsc = value_store_find(s->store, s->rsc_id);
-    const struct value_set *strongest = rsc != NULL ? rsc->sets->pdata[0] : NULL;
+    const struct value_set *strongest = rsc != nullptr ? rsc->sets->pdata[0] : nullptr;
     struct value_set *remembered = value_store_equal(s->store, s->rsc_id, s->asked_set);
-    bool was_just_probed = strongest != NULL && strongest->evidence == SET_SUSPECTED;
+    bool was_just_probed = strongest != nullptr && strongest->evidence == SET_SUSPECTED;
     /* With its defaults, the agent of a deleted resource could stop another service. */
-    bool lacks_values = strongest != NULL && was_seen_running(strongest) && value_set_is_empty(s->asked_set);
+    bool lacks_values =
+        strongest != nullptr && was_seen_running(strongest) && value_set_is_empty(s->asked_set);
 
     s->phase = STOPPING;
-    if (remembered != NULL) {
+    if (remembered != nullptr) {
         add_to_do(s, remembered);
     } else if (!was_just_probed && !lacks_values) {
         add_to_do(s, s->asked_set);
@@ -264,10 +265,10 @@ static bool fails_at_once(const search_t *s, const svc_result_t *result)
         return false;
     }
     switch (s->set->evidence) {
-    case SET_ASKED: return rsc == NULL;
+    case SET_ASKED: return rsc == nullptr;
     case SET_REFUSED: return !refuses_values(result);
     case SET_SUSPECTED: return false;
-    case SET_FOUND: return !refuses_values(result) || rsc == NULL || rsc->replaced == NULL;
+    case SET_FOUND: return !refuses_values(result) || rsc == nullptr || rsc->replaced == nullptr;
     default: return true;
     }
 }
@@ -278,11 +279,11 @@ static void plan_second_stop(search_t *s)
     const struct remembered *rsc = value_store_find(s->store, s->rsc_id);
     bool was_refused = false;
 
-    for (const GList *item = s->failed_stops.head; item != NULL; item = item->next) {
+    for (const GList *item = s->failed_stops.head; item != nullptr; item = item->next) {
         was_refused |= refuses_values(&((struct failed_stop *)item->data)->result);
     }
     s->phase = SECOND_STOP;
-    if (was_refused && rsc != NULL && rsc->replaced != NULL &&
+    if (was_refused && rsc != nullptr && rsc->replaced != nullptr &&
         !value_set_equal(rsc->replaced, s->asked_set)) {
         add_to_do(s, rsc->replaced);
     }
@@ -326,13 +327,13 @@ static bool check_next(search_t *s, svc_result_t *result, long long now_ms)
         s->phase = CHECKING;
         allow_least_time(s, now_ms);
     }
-    if (stop == NULL && s->has_stopped) {
+    if (stop == nullptr && s->has_stopped) {
         move_result(result, &s->answer);
         return false;
     }
-    if (stop == NULL) {
+    if (stop == nullptr) {
         svc_result_clear(result);
-        svc_result_set(result, OCF_OK, EXEC_DONE, NULL);
+        svc_result_set(result, OCF_OK, EXEC_DONE, nullptr);
         return false;
     }
     if (!s->has_stopped && needs_another_success(stop)) {
@@ -397,14 +398,14 @@ static bool activates(enum pcmk_task task)
 static void note_activation(search_t *s)
 {
     const struct value_set *known = value_store_equal(s->store, s->rsc_id, s->asked_set);
-    enum evidence evidence = known != NULL ? MAX(known->evidence, SET_TRIED) : SET_TRIED;
+    enum evidence evidence = known != nullptr ? MAX(known->evidence, SET_TRIED) : SET_TRIED;
 
     value_store_note(s->store, s->rsc_id, s->asked_set, evidence);
 }
 
 static void note_result(search_t *s, const svc_result_t *result, long long now_ms)
 {
-    bool is_first_try = s->asked_set != NULL && s->asked_set->evidence == SET_TRIED;
+    bool is_first_try = s->asked_set != nullptr && s->asked_set->evidence == SET_TRIED;
 
     if (activates(s->task) && succeeded(result)) {
         value_store_note(s->store, s->rsc_id, s->asked_set, SET_PROVEN);
@@ -467,15 +468,15 @@ search_t *search_begin_unasked(value_store_t *store, const char *rsc_id, struct 
     search_t *s = search_new(store, rsc_id, asked, now_ms);
 
     s->phase = LOOKING;
-    svc_result_set(&s->answer, OCF_NOT_RUNNING, EXEC_DONE, NULL);
-    add_remembered_sets(s, NULL);
+    svc_result_set(&s->answer, OCF_NOT_RUNNING, EXEC_DONE, nullptr);
+    add_remembered_sets(s, nullptr);
     call_next(s, "monitor", now_ms);
     return s;
 }
 
 void search_free(search_t *s)
 {
-    if (s == NULL) {
+    if (s == nullptr) {
         return;
     }
     value_set_unref(s->asked_set);

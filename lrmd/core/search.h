@@ -8,7 +8,7 @@
 
 /* The added calls share what is left of the operation's timeout, but at least this much. The monitors
  * that check failed stops get that once more. Otherwise a slow call would make the next one fail. */
-#define SEARCH_LEAST_MS 5000u
+static constexpr unsigned SEARCH_LEAST_MS = 5000;
 
 /* One call of an agent. */
 struct lrmd_call {

@@ -42,7 +42,7 @@ static char *digest_of(struct lrmd_agent agent, GHashTable *params)
     add_text(sum, text_or(agent.standard, ""));
     add_text(sum, text_or(agent.provider, ""));
     add_text(sum, text_or(agent.type, ""));
-    for (const GList *name = names; name != NULL; name = name->next) {
+    for (const GList *name = names; name != nullptr; name = name->next) {
         if (!describes_operation(name->data)) {
             add_text(sum, name->data);
             add_text(sum, g_hash_table_lookup(params, name->data));
@@ -68,7 +68,7 @@ struct value_set *value_set_new(struct lrmd_agent agent, GHashTable *params, lon
         .since_ms = now_ms,
         .evidence = SET_ASKED,
     };
-    g_hash_table_foreach_remove(set->params, is_of_notification, NULL);
+    g_hash_table_foreach_remove(set->params, is_of_notification, nullptr);
     return set;
 }
 
@@ -90,14 +90,14 @@ static void set_clear(gpointer data)
 
 void value_set_unref(void *set)
 {
-    if (set != NULL) {
+    if (set != nullptr) {
         g_rc_box_release_full(set, set_clear);
     }
 }
 
 bool value_set_equal(const struct value_set *a, const struct value_set *b)
 {
-    return a != NULL && b != NULL && same_text(a->digest, b->digest);
+    return a != nullptr && b != nullptr && same_text(a->digest, b->digest);
 }
 
 bool same_agent(struct lrmd_agent a, struct lrmd_agent b)
@@ -113,7 +113,7 @@ static gboolean is_instance_parameter(gpointer name, gpointer, gpointer)
 
 bool value_set_is_empty(const struct value_set *set)
 {
-    return g_hash_table_find(set->params, is_instance_parameter, NULL) == NULL;
+    return g_hash_table_find(set->params, is_instance_parameter, nullptr) == nullptr;
 }
 
 static gboolean is_missing_in(gpointer name, gpointer value, gpointer params)
@@ -123,7 +123,8 @@ static gboolean is_missing_in(gpointer name, gpointer value, gpointer params)
 
 static bool is_part_of(const struct value_set *part, const struct value_set *whole)
 {
-    return !value_set_is_empty(part) && g_hash_table_find(part->params, is_missing_in, whole->params) == NULL;
+    return !value_set_is_empty(part) &&
+           g_hash_table_find(part->params, is_missing_in, whole->params) == nullptr;
 }
 
 /* One of them may spell out what the other leaves to the agent, such as the interface of an address. */
@@ -192,7 +193,7 @@ static gint strongest_first(gconstpointer a, gconstpointer b)
 static void changed(value_store_t *store, struct remembered *rsc)
 {
     if (rsc->sets->len == 0) {
-        store->save(store->arg, rsc->id, NULL);
+        store->save(store->arg, rsc->id, nullptr);
         g_hash_table_remove(store->resources, rsc->id);
         return;
     }
@@ -209,7 +210,7 @@ static void changed(value_store_t *store, struct remembered *rsc)
     for (guint i = 0; i < rsc->sets->len; i++) {
         write_set(record, "set", rsc->sets->pdata[i]);
     }
-    if (rsc->replaced != NULL) {
+    if (rsc->replaced != nullptr) {
         write_set(record, "replaced", rsc->replaced);
     }
     store->save(store->arg, rsc->id, record);
@@ -232,7 +233,7 @@ value_store_t *value_store_new(value_store_save_fn save, void *arg)
     value_store_t *store = g_new(value_store_t, 1);
 
     *store = (value_store_t){
-        .resources = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, remembered_free),
+        .resources = g_hash_table_new_full(g_str_hash, g_str_equal, nullptr, remembered_free),
         .save = save,
         .arg = arg,
     };
@@ -259,7 +260,7 @@ static struct remembered *find_or_add(value_store_t *store, const char *rsc_id)
 {
     struct remembered *rsc = find(store, rsc_id);
 
-    if (rsc == NULL) {
+    if (rsc == nullptr) {
         rsc = g_new(struct remembered, 1);
         *rsc = (struct remembered){g_strdup(rsc_id), .sets = g_ptr_array_new_with_free_func(value_set_unref)};
         g_hash_table_insert(store->resources, rsc->id, rsc);
@@ -271,7 +272,8 @@ int value_store_load(value_store_t *store, const xmlNode *record)
 {
     const char *id = xml_id(record);
 
-    if (!xml_is(record, "values") || id == NULL || xml_first(record, "set") == NULL || find(store, id)) {
+    if (!xml_is(record, "values") || id == nullptr || xml_first(record, "set") == nullptr ||
+        find(store, id)) {
         return -EBADMSG;
     }
     struct remembered *rsc = find_or_add(store, id);
@@ -280,7 +282,7 @@ int value_store_load(value_store_t *store, const xmlNode *record)
     xml_foreach(set, record, "set") {
         g_ptr_array_add(rsc->sets, read_set(set));
     }
-    if (xml_first(record, "replaced") != NULL) {
+    if (xml_first(record, "replaced") != nullptr) {
         rsc->replaced = read_set(xml_first(record, "replaced"));
     }
     return 0;
@@ -288,12 +290,12 @@ int value_store_load(value_store_t *store, const xmlNode *record)
 
 static struct value_set *equal_in(const struct remembered *rsc, const struct value_set *set)
 {
-    for (guint i = 0; rsc != NULL && i < rsc->sets->len; i++) {
+    for (guint i = 0; rsc != nullptr && i < rsc->sets->len; i++) {
         if (value_set_equal(rsc->sets->pdata[i], set)) {
             return rsc->sets->pdata[i];
         }
     }
-    return NULL;
+    return nullptr;
 }
 
 struct value_set *value_store_equal(const value_store_t *store, const char *rsc_id,
@@ -307,7 +309,7 @@ static struct value_set *put(struct remembered *rsc, struct value_set *set, enum
 {
     struct value_set *kept = equal_in(rsc, set);
 
-    if (kept == NULL) {
+    if (kept == nullptr) {
         kept = value_set_ref(set);
         g_ptr_array_insert(rsc->sets, 0, kept);
     }
@@ -325,7 +327,7 @@ static enum evidence take_from_others(value_store_t *store, const char *rsc_id, 
     g_autoptr(GList) all = g_hash_table_get_values(store->resources);
     enum evidence known = SET_ASKED;
 
-    for (const GList *item = all; item != NULL; item = item->next) {
+    for (const GList *item = all; item != nullptr; item = item->next) {
         struct remembered *other = item->data;
         guint count = other->sets->len;
 
@@ -380,7 +382,7 @@ void value_store_drop(value_store_t *store, const char *rsc_id, const struct val
     struct remembered *rsc = find(store, rsc_id);
     struct value_set *kept = equal_in(rsc, set);
 
-    if (kept != NULL) {
+    if (kept != nullptr) {
         g_ptr_array_remove(rsc->sets, kept);
         changed(store, rsc);
     }
@@ -389,7 +391,7 @@ void value_store_drop(value_store_t *store, const char *rsc_id, const struct val
 void value_store_probed(value_store_t *store, const char *rsc_id, struct value_set *set)
 {
     const struct value_set *known = value_store_equal(store, rsc_id, set);
-    enum evidence before = known != NULL ? known->evidence : take_from_others(store, rsc_id, set);
+    enum evidence before = known != nullptr ? known->evidence : take_from_others(store, rsc_id, set);
     struct remembered *rsc = find_or_add(store, rsc_id);
     const struct value_set *kept = put(rsc, set, MAX(before, SET_FOUND));
 
@@ -413,7 +415,7 @@ void value_store_set_released(value_store_t *store, const char *rsc_id, bool is_
 {
     struct remembered *rsc = find(store, rsc_id);
 
-    if (rsc != NULL && rsc->is_released != is_released) {
+    if (rsc != nullptr && rsc->is_released != is_released) {
         rsc->is_released = is_released;
         changed(store, rsc);
     }
@@ -436,10 +438,10 @@ static long long last_discovery_ms(const value_store_t *store)
     GHashTableIter iter;
     gpointer value;
 
-    for (g_hash_table_iter_init(&iter, store->resources); g_hash_table_iter_next(&iter, NULL, &value);) {
+    for (g_hash_table_iter_init(&iter, store->resources); g_hash_table_iter_next(&iter, nullptr, &value);) {
         const struct remembered *rsc = value;
 
-        if (strongest_of(rsc)->evidence == SET_FOUND && rsc->replaced == NULL) {
+        if (strongest_of(rsc)->evidence == SET_FOUND && rsc->replaced == nullptr) {
             latest = MAX(latest, strongest_of(rsc)->since_ms);
         }
     }
@@ -455,7 +457,7 @@ GPtrArray *value_store_reportable(const value_store_t *store)
     GHashTableIter iter;
     gpointer value;
 
-    for (g_hash_table_iter_init(&iter, store->resources); g_hash_table_iter_next(&iter, NULL, &value);) {
+    for (g_hash_table_iter_init(&iter, store->resources); g_hash_table_iter_next(&iter, nullptr, &value);) {
         const struct remembered *rsc = value;
 
         if (!rsc->is_released && strongest_of(rsc)->since_ms >= discovery_ms) {

@@ -8,14 +8,14 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
-#define VALUE_SETS_MAX 16u /* of one resource; each costs a call of the agent */
+static constexpr unsigned VALUE_SETS_MAX = 16; /* of one resource; each costs a call of the agent */
 
 struct lrmd_agent {
     const char *standard, *provider, *type; /* provider NULL when the class has none */
 };
 
 /* What is known of a service with one set of values, from the weakest to the strongest. */
-enum evidence {
+enum evidence : unsigned char {
     SET_ASKED,     /* nothing: they are only the values of a request */
     SET_REFUSED,   /* the agent's start has called them invalid */
     SET_TRIED,     /* a start has begun, and has not succeeded */

@@ -13,13 +13,13 @@ pe_node *own_node_to_keep(const pe_rsc *r)
 {
     bool is_well = r->role >= ROLE_STARTED && !(r->failed && r->stop_wanted) && !r->stop_under_way;
 
-    return r->running.n == 1 && is_well && can_stay_on(r->running.v[0]) ? r->running.v[0] : NULL;
+    return r->running.n == 1 && is_well && can_stay_on(r->running.v[0]) ? r->running.v[0] : nullptr;
 }
 
 /* A ban or a standby asks for a move, and the move has to wait. */
 void own_allow_held_node(pe_sched *s, pe_rsc *r)
 {
-    if (r->held_on == NULL || pe_entry_available(&r->allowed, r->held_on, true)) {
+    if (r->held_on == nullptr || pe_entry_available(&r->allowed, r->held_on, true)) {
         return;
     }
     struct pe_entry *e = pe_entry_add(s, &r->allowed, r->held_on);
@@ -31,7 +31,7 @@ void own_allow_held_node(pe_sched *s, pe_rsc *r)
 /* It still stops if it is disabled, or loses something that it needs. */
 bool own_stays_held(const pe_rsc *r)
 {
-    return r->held_on != NULL && r->allowed.e[r->held_on->index].score > -SCORE_INF &&
+    return r->held_on != nullptr && r->allowed.e[r->held_on->index].score > -SCORE_INF &&
            can_stay_on(r->held_on) && pe_guest_can_run(r->held_on);
 }
 
@@ -41,16 +41,16 @@ static const struct pe_doubt *wait_of_primary(const pe_rsc *p, const pe_node *n,
 {
     if (p->variant == PE_PRIMITIVE) {
         bool stays =
-            n != NULL && p->held_on == n && p->assigned == n && (role == ROLE_UNKNOWN || p->next == role);
-        bool is_not_started =
-            p->held_on == NULL && p->assigned == NULL && pe_top(p)->variant != PE_CLONE && !pe_bundled(p);
+            n != nullptr && p->held_on == n && p->assigned == n && (role == ROLE_UNKNOWN || p->next == role);
+        bool is_not_started = p->held_on == nullptr && p->assigned == nullptr &&
+                              pe_top(p)->variant != PE_CLONE && !pe_bundled(p);
 
-        return stays || is_not_started ? p->waits_for : NULL;
+        return stays || is_not_started ? p->waits_for : nullptr;
     }
-    const struct pe_doubt *doubt = NULL;
+    const struct pe_doubt *doubt = nullptr;
     uint32_t first = p->variant == PE_GROUP && p->children.n > 0 ? p->children.n - 1 : 0;
 
-    for (uint32_t i = first; doubt == NULL && i < p->children.n; i++) {
+    for (uint32_t i = first; doubt == nullptr && i < p->children.n; i++) {
         doubt = wait_of_primary(p->children.v[i], n, role);
     }
     return doubt;
@@ -79,8 +79,8 @@ void own_wait_with_primary(pe_sched *s, pe_rsc *r, const pe_colocation *c)
     }
     const struct pe_doubt *doubt = wait_of_primary(c->primary, n, c->primary_role);
 
-    if (doubt != NULL) {
-        r->waits_for = r->waits_for != NULL ? r->waits_for : doubt;
+    if (doubt != nullptr) {
+        r->waits_for = r->waits_for != nullptr ? r->waits_for : doubt;
         r->held_on = n;
         own_allow_held_node(s, r);
     }
@@ -134,7 +134,7 @@ bool own_is_promoted_in_place(const pe_rsc *instance)
 {
     const pe_node *n = pe_where_is(instance, WHERE_NEXT);
 
-    return n != NULL && pe_state(instance, true) == ROLE_PROMOTED &&
+    return n != nullptr && pe_state(instance, true) == ROLE_PROMOTED &&
            pe_where_is(instance, WHERE_CURRENT) == n;
 }
 
@@ -157,7 +157,7 @@ bool own_may_keep_role(pe_sched *s, pe_rsc *instance)
     if (!own_is_promoted_in_place(instance) || has_failed(instance) || next == ROLE_UNPROMOTED) {
         return false;
     }
-    return pe_promotion_score(s, instance, pe_where_is(instance, WHERE_NEXT), NULL) >= 0;
+    return pe_promotion_score(s, instance, pe_where_is(instance, WHERE_NEXT), nullptr) >= 0;
 }
 
 bool own_doubts_leave_place(const pe_rsc *instance, int taken)

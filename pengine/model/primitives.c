@@ -3,7 +3,7 @@
 
 void pe_add_primitives(const pe_rsc *r, GPtrArray *primitives)
 {
-    if (r == NULL) {
+    if (r == nullptr) {
         return;
     }
     if (r->variant == PE_PRIMITIVE) {

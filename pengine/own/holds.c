@@ -14,7 +14,7 @@ static bool outlasts_transition(pe_sched *, const struct pe_doubt *doubt)
 {
     const pe_node *n = doubt->node;
 
-    if (doubt->left_on != NULL) {
+    if (doubt->left_on != nullptr) {
         return true;
     }
     if (!doubt->waits_for_fencing || n->unclean) {
@@ -27,7 +27,7 @@ static bool outlasts_transition(pe_sched *, const struct pe_doubt *doubt)
 
 static enum pe_why cause_of(const struct pe_doubt *doubt)
 {
-    return doubt->left_on != NULL ? WHY_LEFT_RUNNING : WHY_CLAIM;
+    return doubt->left_on != nullptr ? WHY_LEFT_RUNNING : WHY_CLAIM;
 }
 
 /* ---- one primitive ---- */
@@ -38,7 +38,8 @@ static enum pe_why cause_of(const struct pe_doubt *doubt)
  * Scenario: a_copy_that_was_left_does_not_make_a_resource_multiply_active. */
 static void forget_left_copy(pe_rsc *r, const struct pe_doubt *doubt)
 {
-    if (doubt->left_on == NULL || r->running.n != 2 || pe_top(r)->promotable || !pe_runs_on(r, doubt->node)) {
+    if (doubt->left_on == nullptr || r->running.n != 2 || pe_top(r)->promotable ||
+        !pe_runs_on(r, doubt->node)) {
         return;
     }
     pe_node *other = r->running.v[r->running.v[0] == doubt->node ? 1 : 0];
@@ -55,9 +56,9 @@ static bool has_other_node(const pe_sched *s, const pe_rsc *r)
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         const pe_node *n = s->nodes.v[i];
         const struct pe_entry *e = pe_entry_of(&r->allowed, n);
-        bool may_connect = n->conn != NULL && !n->standby && !n->shutdown && !n->maintenance;
+        bool may_connect = n->conn != nullptr && !n->standby && !n->shutdown && !n->maintenance;
 
-        if (e != NULL && e->score >= 0 && !pe_runs_on(r, n) &&
+        if (e != nullptr && e->score >= 0 && !pe_runs_on(r, n) &&
             (pe_node_available(n, 0, false) || may_connect)) {
             return true;
         }
@@ -70,7 +71,7 @@ static void ban_other_nodes(pe_sched *s, pe_rsc *r, const struct pe_doubt *doubt
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];
 
-        if (!pe_runs_on(r, n) || (n == doubt->node && doubt->left_on != NULL)) {
+        if (!pe_runs_on(r, n) || (n == doubt->node && doubt->left_on != nullptr)) {
             pe_ban(s, r, n, cause_of(doubt));
         }
     }
@@ -89,7 +90,7 @@ static void hold_parts_on(pe_sched *s, pe_rsc *r, const pe_node *n, enum pcmk_ro
         return;
     }
     keep_in_place(s, r, doubt);
-    if (role == ROLE_PROMOTED && r->role == ROLE_PROMOTED && r->held_on != NULL && pe_top(r)->promotable) {
+    if (role == ROLE_PROMOTED && r->role == ROLE_PROMOTED && r->held_on != nullptr && pe_top(r)->promotable) {
         (r->parent == pe_top(r) ? r : r->parent)->keeps_role = true;
     }
 }
@@ -115,20 +116,20 @@ static void hold_primaries(pe_sched *s, pe_rsc *r, const struct pe_doubt *doubt)
 /* One that is active in several places, or in a live migration, has no node to keep. */
 static bool can_wait(const pe_rsc *r)
 {
-    return r->managed && !r->orphan && r->running.n <= 1 && r->arrives_on == NULL;
+    return r->managed && !r->orphan && r->running.n <= 1 && r->arrives_on == nullptr;
 }
 
 /* A resource that has no node at all is stopped, as it would be without the wait. */
 static void keep_in_place(pe_sched *s, pe_rsc *r, const struct pe_doubt *doubt)
 {
     pe_node *n = own_node_to_keep(r);
-    bool has_node = has_other_node(s, r) || (n != NULL && pe_entry_available(&r->allowed, n, true));
+    bool has_node = has_other_node(s, r) || (n != nullptr && pe_entry_available(&r->allowed, n, true));
 
-    if (r->waits_for != NULL || !can_wait(r) || r->next == ROLE_STOPPED || !has_node) {
+    if (r->waits_for != nullptr || !can_wait(r) || r->next == ROLE_STOPPED || !has_node) {
         return;
     }
     r->waits_for = doubt;
-    if (n != NULL) {
+    if (n != nullptr) {
         r->held_on = n;
         own_allow_held_node(s, r);
         hold_primaries(s, r, doubt);
@@ -189,7 +190,7 @@ static int count_places(pe_sched *s, const struct pe_doubt *doubt, enum pcmk_rol
     int count = 0;
     pe_rsc *r;
 
-    for (uint32_t i = 0; (r = own_instance_of(s, doubt->rsc, i)) != NULL; i++) {
+    for (uint32_t i = 0; (r = own_instance_of(s, doubt->rsc, i)) != nullptr; i++) {
         count += has_place(s, r, least);
     }
     return count;
@@ -200,7 +201,7 @@ static void hold_stopped(pe_sched *s, const struct pe_doubt *doubt, bool is_begu
 {
     pe_rsc *r;
 
-    for (uint32_t i = 0; (r = own_instance_of(s, doubt->rsc, i)) != NULL; i++) {
+    for (uint32_t i = 0; (r = own_instance_of(s, doubt->rsc, i)) != nullptr; i++) {
         bool has_active_member = r->parent->variant == PE_GROUP && r->parent->running.n > 0;
 
         if (r->orphan || has_place(s, r, ROLE_STARTED) || has_active_member != is_begun) {
@@ -222,7 +223,7 @@ static void hold_instances(pe_sched *s, const struct pe_doubt *doubt)
                       count_places(s, doubt, ROLE_STARTED);
     pe_rsc *r;
 
-    for (uint32_t i = 0; free_places < 0 && (r = own_instance_of(s, doubt->rsc, i)) != NULL; i++) {
+    for (uint32_t i = 0; free_places < 0 && (r = own_instance_of(s, doubt->rsc, i)) != nullptr; i++) {
         if (has_place(s, r, ROLE_STARTED)) {
             hold(s, r, doubt);
         }
@@ -237,7 +238,7 @@ static void hold_roles(pe_sched *s, const struct pe_doubt *doubt)
     pe_rsc *clone = pe_top(doubt->rsc);
     struct pe_doubted_roles *roles = &clone->clone->doubted;
 
-    roles->first = roles->first != NULL ? roles->first : doubt;
+    roles->first = roles->first != nullptr ? roles->first : doubt;
     roles->count = MAX(roles->count, own_count_doubted_nodes(s, doubt, outlasts_transition));
     if (count_places(s, doubt, ROLE_PROMOTED) + roles->count <= clone->clone->promoted_max) {
         return;
@@ -247,7 +248,7 @@ static void hold_roles(pe_sched *s, const struct pe_doubt *doubt)
         pe_rsc *instance = clone->children.v[i];
         const pe_node *n = pe_where_is(instance, WHERE_CURRENT);
 
-        if (n != NULL && pe_state(instance, true) == ROLE_PROMOTED) {
+        if (n != nullptr && pe_state(instance, true) == ROLE_PROMOTED) {
             hold_parts_on(s, instance, n, ROLE_PROMOTED, doubt);
         }
     }
@@ -290,7 +291,7 @@ void own_hold_for_claims(pe_sched *s)
             pe_message(s, PE_NOTICE, __func__, "%s may be %s on %s, and waits for that node",
                        xml_get(doubt->claim, "rsc"),
                        claim_is_for_promotion(doubt->claim) ? "promoted" : "active",
-                       (doubt->left_on != NULL ? doubt->left_on : doubt->node)->name);
+                       (doubt->left_on != nullptr ? doubt->left_on : doubt->node)->name);
         }
         hold_for(s, doubt);
     }

@@ -6,9 +6,9 @@ pe_rsc *own_named_resource(pe_sched *s, const char *id)
 {
     pe_rsc *r = pe_rsc_by_id(s, id);
 
-    if (r == NULL) {
+    if (r == nullptr) {
         r = pe_rsc_by_id(s, pe_printf(s, "%s:0", pe_base_name(s, id)));
-        r = r != NULL && !r->unique ? r : NULL;
+        r = r != nullptr && !r->unique ? r : nullptr;
     }
     return r;
 }
@@ -18,11 +18,11 @@ bool own_left_name_is_gone(pe_sched *s, const char *attribute)
     g_autofree char *id = left_running_resource(attribute);
     const pe_rsc *r = own_named_resource(s, id);
 
-    if (r != NULL && r->orphan && r->parent == NULL) {
+    if (r != nullptr && r->orphan && r->parent == nullptr) {
         r = pe_rsc_by_id(s, pe_printf(s, "%s:0", pe_base_name(s, id))); /* an old history may hide a clone */
-        r = r != NULL && !r->unique ? r : NULL;
+        r = r != nullptr && !r->unique ? r : nullptr;
     }
-    return r == NULL || r->orphan || r->variant != PE_PRIMITIVE;
+    return r == nullptr || r->orphan || r->variant != PE_PRIMITIVE;
 }
 
 /* The ids of a bundle's containers and addresses begin with that of the bundle. */
@@ -82,15 +82,15 @@ bool own_may_be_renamed(pe_sched *s, const pe_rsc *r, const pe_node *machine, co
 
 bool own_was_left_on(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
-    g_autofree char *name = left_running_name(r->id, NULL);
+    g_autofree char *name = left_running_name(r->id, nullptr);
 
-    if (pe_table_get(&n->attrs, name) != NULL) {
+    if (pe_table_get(&n->attrs, name) != nullptr) {
         return true;
     }
     for (uint32_t i = 0; i < n->attrs.n; i++) {
         const char *attribute = n->attrs.pairs[i].name;
 
-        if (left_running_is(attribute) && left_running_guest(attribute) == NULL &&
+        if (left_running_is(attribute) && left_running_guest(attribute) == nullptr &&
             own_left_name_is_gone(s, attribute) && own_may_be_renamed(s, r, n, attribute)) {
             return true;
         }

@@ -17,9 +17,9 @@ struct check {
 
 static bool only_looks(const char *action)
 {
-    static const char *const actions[] = {"list", "monitor", "status", "metadata", NULL};
+    static const char *const actions[] = {"list", "monitor", "status", "metadata", nullptr};
 
-    return action != NULL && g_strv_contains(actions, action);
+    return action != nullptr && g_strv_contains(actions, action);
 }
 
 static bool acts_on_node(const fence_message_t *request)
@@ -36,7 +36,7 @@ static bool acts_on_node(const fence_message_t *request)
 /* NULL: it may be any node. An id takes precedence over a name, and a device may ignore the target. */
 static const char *node_of(const fence_message_t *request)
 {
-    return request->node_id != 0 || request->kind == ST_EXECUTE ? NULL : request->target;
+    return request->node_id != 0 || request->kind == ST_EXECUTE ? nullptr : request->target;
 }
 
 static void refuse(const struct check *check, int rc)

@@ -7,7 +7,7 @@
 
 static inline bool acl_binds(const char *user)
 {
-    return user != NULL && *user != '\0' && strcmp(user, "root") != 0 && strcmp(user, "hacluster") != 0;
+    return user != nullptr && *user != '\0' && strcmp(user, "root") != 0 && strcmp(user, "hacluster") != 0;
 }
 
 #endif

@@ -28,7 +28,7 @@
 /* Whether the attribute names a resource. */
 static inline bool left_running_is(const char *attribute)
 {
-    return attribute != NULL && g_str_has_prefix(attribute, LEFT_RUNNING_PREFIX) &&
+    return attribute != nullptr && g_str_has_prefix(attribute, LEFT_RUNNING_PREFIX) &&
            strcmp(attribute, LEFT_RUNNING_CONFIGURED) != 0;
 }
 
@@ -55,7 +55,7 @@ static inline bool left_running_lists(const char *configured, const char *entry)
 /* guest may be NULL. The caller frees the name. */
 static inline char *left_running_name(const char *rsc, const char *guest)
 {
-    return g_strconcat(LEFT_RUNNING_PREFIX, rsc, guest != NULL ? "#" : NULL, guest, NULL);
+    return g_strconcat(LEFT_RUNNING_PREFIX, rsc, guest != nullptr ? "#" : nullptr, guest, nullptr);
 }
 
 /* The resource of such an attribute. The caller frees it. */
@@ -80,7 +80,7 @@ static inline const char *left_running_guest(const char *attribute)
 {
     const char *mark = strchr(attribute, '#');
 
-    return mark != NULL ? mark + 1 : NULL;
+    return mark != nullptr ? mark + 1 : nullptr;
 }
 
 #endif

@@ -14,7 +14,7 @@
 static inline bool node_attribute_is_record(const char *name)
 {
     return g_strcmp0(name, SBD_ATTRIBUTE) == 0 || g_strcmp0(name, SBD_DISK_ATTRIBUTE) == 0 ||
-           (name != NULL && g_str_has_prefix(name, LEFT_RUNNING_PREFIX));
+           (name != nullptr && g_str_has_prefix(name, LEFT_RUNNING_PREFIX));
 }
 
 #endif

@@ -15,7 +15,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
-#define LINKS_MAX 40 /* for one path, as in the kernel */
+static constexpr int LINKS_MAX = 40; /* for one path, as in the kernel */
 
 struct walk {
     unsigned links;
@@ -72,9 +72,9 @@ static int open_path(struct walk *walk, int start, const char *path, int flags)
     g_auto(GStrv) names = g_strsplit(path, "/", -1);
     int fd = open_plainly(walk, start, path[0] == '/' ? "/" : ".", O_PATH | O_DIRECTORY);
 
-    for (char **name = names; fd >= 0 && *name != NULL; name++) {
+    for (char **name = names; fd >= 0 && *name != nullptr; name++) {
         int folder = fd;
-        bool is_last = name[1] == NULL;
+        bool is_last = name[1] == nullptr;
 
         fd = open_name(walk, folder, **name != '\0' ? *name : ".", is_last ? flags : O_PATH | O_DIRECTORY);
         close(folder);

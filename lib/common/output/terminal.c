@@ -20,7 +20,7 @@ static size_t whole_characters(const GString *text)
 {
     const char *end = text->str + text->len, *last = g_utf8_find_prev_char(text->str, end);
     bool is_cut =
-        last != NULL && *last != '\0' && g_utf8_get_char_validated(last, end - last) == (gunichar)-2;
+        last != nullptr && *last != '\0' && g_utf8_get_char_validated(last, end - last) == (gunichar)-2;
 
     return is_cut ? (size_t)(last - text->str) : text->len;
 }
@@ -58,14 +58,14 @@ FILE *terminal_guarded(FILE *file)
     }
     struct guard *guard = g_new(struct guard, 1);
 
-    *guard = (struct guard){file, g_string_new(NULL)};
+    *guard = (struct guard){file, g_string_new(nullptr)};
     FILE *stream =
         fopencookie(guard, "w", (cookie_io_functions_t){.write = guard_write, .close = guard_close});
 
-    if (stream == NULL) {
+    if (stream == nullptr) {
         g_error("out of memory");
     }
-    (void)setvbuf(stream, NULL, file == stderr ? _IONBF : _IOLBF, 0);
+    (void)setvbuf(stream, nullptr, file == stderr ? _IONBF : _IOLBF, 0);
     return stream;
 }
 
@@ -74,14 +74,14 @@ static void print_glib_message(const char *domain, GLogLevelFlags level, const c
 {
     (void)unused;
     if ((level & (G_LOG_LEVEL_INFO | G_LOG_LEVEL_DEBUG)) == 0) {
-        (void)fprintf(stderr, "%s: %s\n", domain != NULL ? domain : "error", text);
+        (void)fprintf(stderr, "%s: %s\n", domain != nullptr ? domain : "error", text);
     }
 }
 
 void terminal_guard(void)
 {
     if (isatty(STDERR_FILENO)) {
-        g_log_set_default_handler(print_glib_message, NULL);
+        g_log_set_default_handler(print_glib_message, nullptr);
     }
     stdout = terminal_guarded(stdout);
     stderr = terminal_guarded(stderr);

@@ -12,7 +12,7 @@
 static void probe_if_forgotten(struct crmd *c, struct exec_node *node)
 {
     if (node->has_forgotten && node->connected) {
-        exec_forgotten(c, node, "monitor", NULL);
+        exec_forgotten(c, node, "monitor", nullptr);
     }
     node->has_forgotten = false;
 }
@@ -21,8 +21,8 @@ static void ask_dc(struct crmd *c)
 {
     if (c->state == S_IDLE) {
         lrm_foreach_node(c, probe_if_forgotten);
-    } else if (c->state == S_NOT_DC && c->dc != NULL && !c->lrm->has_asked_dc) {
-        XML_AUTO xmlNode *ping = message_request("ping", NULL, c->dc, SYS_CRMD, SYS_CRMD, NULL);
+    } else if (c->state == S_NOT_DC && c->dc != nullptr && !c->lrm->has_asked_dc) {
+        XML_AUTO xmlNode *ping = message_request("ping", nullptr, c->dc, SYS_CRMD, SYS_CRMD, nullptr);
 
         c->lrm->has_asked_dc = true;
         send_to_peer(c, c->dc, ping);
@@ -39,7 +39,7 @@ static void counted(struct crmd *c, struct exec_node *node, const struct exec_ca
 
 void forgotten_count(struct crmd *c, struct exec_node *node)
 {
-    exec_forgotten(c, node, NULL, counted);
+    exec_forgotten(c, node, nullptr, counted);
 }
 
 /* Usually the DC's probes have covered all resources by now, and the DC is not asked at all. */
@@ -58,14 +58,14 @@ static void count_again(struct crmd *c, struct exec_node *node)
 {
     node->has_forgotten = node->has_forgotten && node->connected;
     if (node->has_forgotten) {
-        exec_forgotten(c, node, NULL, counted_again);
+        exec_forgotten(c, node, nullptr, counted_again);
     }
 }
 
 void forgotten_release(struct crmd *c, struct exec_node *node)
 {
     if (node->has_forgotten && node->connected) {
-        exec_forgotten(c, node, "delete", NULL);
+        exec_forgotten(c, node, "delete", nullptr);
     }
     node->has_forgotten = false;
 }

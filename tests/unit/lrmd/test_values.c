@@ -13,7 +13,7 @@
 #include "lib/common/xml/xml.h"
 #include "lrmd/core/lrmd_core.h"
 
-#define TIMEOUT_MS 20000
+static constexpr int TIMEOUT_MS = 20000;
 
 static struct {
     lrmd_core_t *core;
@@ -48,7 +48,7 @@ static void on_execute(void *, lrmd_op_t *op)
 
 static void on_save(void *, const char *rsc_id, const xmlNode *record)
 {
-    if (record != NULL) {
+    if (record != nullptr) {
         g_hash_table_replace(world.files, g_strdup(rsc_id), xml_text(record));
     } else {
         g_hash_table_remove(world.files, rsc_id);
@@ -77,7 +77,7 @@ static const lrmd_core_ops_t effects = {on_notify,   on_execute, ignore_op, igno
 
 static void load_file(gpointer, gpointer text, gpointer)
 {
-    XML_AUTO xmlNode *record = xml_parse(text, NULL);
+    XML_AUTO xmlNode *record = xml_parse(text, nullptr);
 
     assert_int_equal(lrmd_core_load_values(world.core, record), 0);
 }
@@ -85,17 +85,17 @@ static void load_file(gpointer, gpointer text, gpointer)
 static void restart_executor(void)
 {
     g_clear_pointer(&world.core, lrmd_core_free);
-    world.core = lrmd_core_new(&effects, NULL);
-    g_hash_table_foreach(world.files, load_file, NULL);
+    world.core = lrmd_core_new(&effects, nullptr);
+    g_hash_table_foreach(world.files, load_file, nullptr);
 }
 
 static int set_up(void **)
 {
     world.files = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
-    world.trace = g_string_new(NULL);
+    world.trace = g_string_new(nullptr);
     world.client = "first";
     world.type = "Address";
-    world.nic = NULL;
+    world.nic = nullptr;
     world.now_ms = 1000;
     restart_executor();
     return 0;
@@ -116,7 +116,7 @@ static const char *play(const char *answers)
     g_auto(GStrv) words = g_strsplit(answers, " ", -1);
 
     g_string_truncate(world.trace, 0);
-    for (char **word = words; lrmd_core_run(world.core), world.executing != NULL; word++) {
+    for (char **word = words; lrmd_core_run(world.core), world.executing != nullptr; word++) {
         lrmd_op_t *op = g_steal_pointer(&world.executing);
         bool is_other_agent = !same_text(op->call.agent.type, world.type);
         g_autofree char *call =
@@ -126,13 +126,13 @@ static const char *play(const char *answers)
         svc_result_t result = {0};
 
         add_word(call);
-        if (*word == NULL) {
+        if (*word == nullptr) {
             fail_msg("no answer for the last call of: %s", world.trace->str);
         }
         world.last_timeout_ms = op->call.timeout_ms;
         world.now_ms += hangs || same_text(*word, "slow") ? op->call.timeout_ms : 10;
-        svc_result_set(&result, hangs ? OCF_UNKNOWN_ERROR : (int)g_ascii_strtoll(*word, NULL, 10),
-                       hangs ? EXEC_TIMEOUT : EXEC_DONE, NULL);
+        svc_result_set(&result, hangs ? OCF_UNKNOWN_ERROR : (int)g_ascii_strtoll(*word, nullptr, 10),
+                       hangs ? EXEC_TIMEOUT : EXEC_DONE, nullptr);
         lrmd_core_ended(op, &result);
     }
     return world.trace->str;
@@ -222,7 +222,7 @@ static void a_stop_gets_the_values_of_the_start(void **)
     expect_calls("stop", "b", "0 0", "stop b, stop a, =0");
     expect_nothing_remembered();
     start("a");
-    expect_calls("stop", NULL, "0", "stop a, =0");
+    expect_calls("stop", nullptr, "0", "stop a, =0");
 }
 
 static void a_live_migration_and_a_reload_count_as_starts(void **)
@@ -372,9 +372,9 @@ static void only_a_service_that_was_seen_fails_a_stop_by_hanging(void **)
 static void a_resource_that_nobody_asks_about_is_reported_if_it_runs(void **)
 {
     start("a");
-    assert_int_equal(count_forgotten(NULL), 0);
+    assert_int_equal(count_forgotten(nullptr), 0);
     world.client = "second";
-    assert_int_equal(count_forgotten(NULL), 1);
+    assert_int_equal(count_forgotten(nullptr), 1);
     assert_string_equal(play(""), "");
     restart_executor();
     assert_int_equal(count_forgotten("monitor"), 1);
@@ -391,10 +391,10 @@ static void a_cleanup_releases_a_resource_until_its_next_operation(void **)
     start("a");
     clean_up("app");
     restart_executor();
-    assert_int_equal(count_forgotten(NULL), 0);
+    assert_int_equal(count_forgotten(nullptr), 0);
     expect_calls("monitor", "a", "0", "monitor a, =0 a");
     restart_executor();
-    assert_int_equal(count_forgotten(NULL), 1);
+    assert_int_equal(count_forgotten(nullptr), 1);
 }
 
 static void a_new_name_takes_the_service_from_the_old_one(void **)
@@ -402,7 +402,7 @@ static void a_new_name_takes_the_service_from_the_old_one(void **)
     start("a");
     restart_executor();
     expect_of("renamed", "monitor", "a", "0", "monitor a, =0 a");
-    assert_int_equal(count_forgotten(NULL), 0);
+    assert_int_equal(count_forgotten(nullptr), 0);
     expect_calls("monitor", "b", "7", "monitor b, =7 b");
 }
 
@@ -421,11 +421,11 @@ static void a_resource_is_not_reported_if_a_later_discovery_may_be_its_service(v
     run_every(0, "moved", "start", "d", "0");
     expect_of("moved-too", "monitor", "d", "0", "monitor d, =0 d");
     restart_executor();
-    assert_int_equal(count_forgotten(NULL), 3);
+    assert_int_equal(count_forgotten(nullptr), 3);
     expect_of("renamed", "monitor", "a/24", "0", "monitor a/24, =0 a/24");
     restart_executor();
     expect_of("renamed", "monitor", "a/24", "0", "monitor a/24, =0 a/24");
-    assert_int_equal(count_forgotten(NULL), 0);
+    assert_int_equal(count_forgotten(nullptr), 0);
 }
 
 /* A refresh releases a resource until its probe, and an agent may tell equal services apart by name. */
@@ -434,7 +434,7 @@ static void a_start_takes_no_values_from_another_resource(void **)
     start("a");
     restart_executor();
     assert_int_equal(count_forgotten("delete"), 1);
-    assert_int_equal(count_forgotten(NULL), 0);
+    assert_int_equal(count_forgotten(nullptr), 0);
     run_every(0, "twin", "start", "a", "0");
     expect_calls("monitor", "b", "7 0", "monitor b, monitor a, =0 a");
 }
@@ -445,7 +445,7 @@ static void a_monitor_restores_the_values_that_an_equal_resource_has_taken(void 
     start("a");
     expect_of("twin", "monitor", "a", "0", "monitor a, =0 a");
     run_every(10000, "app", "monitor", "a", "0");
-    assert_int_equal(count_forgotten(NULL), 0);
+    assert_int_equal(count_forgotten(nullptr), 0);
     clean_up("app");
     expect_calls("stop", "b", "0 0", "stop b, stop a, =0");
 }
@@ -457,7 +457,7 @@ static void the_number_of_sets_is_limited(void **)
 
         run_every(0, "app", "start", ip, "1");
     }
-    XML_AUTO xmlNode *record = xml_parse(g_hash_table_lookup(world.files, "app"), NULL);
+    XML_AUTO xmlNode *record = xml_parse(g_hash_table_lookup(world.files, "app"), nullptr);
 
     assert_int_equal(xmlChildElementCount(record), VALUE_SETS_MAX);
 }
@@ -494,5 +494,5 @@ int main(void)
         TEST(the_number_of_sets_is_limited),
     };
 
-    return cmocka_run_group_tests(tests, NULL, NULL);
+    return cmocka_run_group_tests(tests, nullptr, nullptr);
 }

@@ -17,7 +17,7 @@ static bool runs_at(struct world *c, const char *rsc, const char *address)
 {
     struct host *h = host_of(c, rsc);
 
-    return expect(c, h != NULL && same_text(service_find(h, rsc)->address, address),
+    return expect(c, h != nullptr && same_text(service_find(h, rsc)->address, address),
                   "the service does not run at its new address");
 }
 
@@ -80,7 +80,7 @@ static bool changed_on_a_remote_node(struct world *c)
 
 static bool changed_after_a_live_migration(struct world *c)
 {
-    if (!move(c, third(c, host_of(c, "single1"), NULL))) {
+    if (!move(c, third(c, host_of(c, "single1"), nullptr))) {
         return false;
     }
     seconds(c, 60);
@@ -112,7 +112,7 @@ static bool delete_and_forget(struct world *c, struct host *h, void (*forget)(st
 
 static bool is_stopped_as_an_orphan(struct world *c)
 {
-    return expect(c, host_of(c, "extra") == NULL, "the deleted service still runs") &&
+    return expect(c, host_of(c, "extra") == nullptr, "the deleted service still runs") &&
            reached(c, "although the cluster has not asked about it");
 }
 
@@ -129,7 +129,7 @@ static bool deleted_and_executor_ends(struct world *c)
 static bool deleted_on_a_remote_node(struct world *c)
 {
     return delete_and_forget(c, remote_node(c), end_controller) &&
-           expect(c, host_of(c, "extra") == NULL, "the deleted service still runs");
+           expect(c, host_of(c, "extra") == nullptr, "the deleted service still runs");
 }
 
 static void release_and_end_executor(struct host *h)
