@@ -196,6 +196,12 @@ def without_mark(name):
     return remove
 
 
+def forget_digests_of_demotions(cib):
+    """Without this mark, Quorate compares no digest of a demotion either."""
+    for entry in cib.iter("lrm_rsc_op"):
+        entry.attrib.pop("digests-kept", None)
+
+
 CAUSES = (
     Cause("migration-order", for_upstream=let_clocks_follow_transitions),
     Cause("migration-order", for_upstream=drop_earlier_arrivals),
@@ -210,5 +216,6 @@ CAUSES = (
     Cause("unlocated-guest", locate_containers, locate_containers),
     Cause("connection-stall", explains=finishes_stalled_graph),
     Cause("connection-stall", explains=recovers_blocked_connection),
+    Cause("demoted-with-old-parameters", for_quorate=forget_digests_of_demotions),
     Cause("freeze", for_quorate=without_mark("never-quorate")),
 )
