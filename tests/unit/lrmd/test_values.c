@@ -119,9 +119,9 @@ static const char *play(const char *answers)
     for (char **word = words; lrmd_core_run(world.core), world.executing != nullptr; word++) {
         lrmd_op_t *op = g_steal_pointer(&world.executing);
         bool is_other_agent = !same_text(op->call.agent.type, world.type);
-        g_autofree char *call =
-            g_strdup_printf("%s %s%s%s", op->call.action, (char *)g_hash_table_lookup(op->call.params, "ip"),
-                            is_other_agent ? " by " : "", is_other_agent ? op->call.agent.type : "");
+        g_autofree char *call = g_strdup_printf(
+            "%s %s%s%s", op->call.action, text_or(g_hash_table_lookup(op->call.params, "ip"), "-"),
+            is_other_agent ? " by " : "", is_other_agent ? op->call.agent.type : "");
         bool hangs = same_text(*word, "hang");
         svc_result_t result = {0};
 
@@ -275,6 +275,9 @@ static void a_doubtful_finding_fails_no_stop(void **)
     expect_calls("monitor", "b", "7 1", "monitor b, monitor a, =0 a");
     expect_calls("stop", "b", "1 0", "stop a, monitor a, =1");
     expect_calls("stop", "b", "1 1", "stop a, monitor a, =0");
+    start("a");
+    expect_calls("monitor", "b", "7 1", "monitor b, monitor a, =0 a");
+    expect_calls("stop", "a", "1 1", "stop a, monitor a, =0");
 }
 
 /* ---- failed starts, and typing mistakes ---- */
@@ -292,6 +295,7 @@ static void values_that_run_nothing_fail_no_stop(void **)
     expect_calls("start", "typo", "1", "start typo, =1");
     expect_calls("stop", "a", "0 1 1", "stop a, stop typo, monitor typo, =0");
     expect_calls("start", "typo", "6", "start typo, =6");
+    expect_calls("stop", "typo", "1", "stop typo, =1");
     expect_calls("stop", "typo", "6 0", "stop typo, monitor typo, =6");
     expect_calls("stop", "typo", "6 7", "stop typo, monitor typo, =0");
     expect_nothing_remembered();
@@ -313,6 +317,13 @@ static void a_mistake_that_a_probe_has_accepted_fails_no_stop(void **)
     expect_calls("stop", "typo", "6 0 7", "stop typo, stop a, monitor typo, =0");
     expect_calls("monitor", "typo", "0", "monitor typo, =0 typo");
     expect_calls("stop", "corrected", "0 6 7", "stop corrected, stop typo, monitor typo, =0");
+}
+
+static void only_a_refusal_brings_the_replaced_values_back(void **)
+{
+    start("a");
+    expect_calls("monitor", "b", "0", "monitor b, =0 b");
+    expect_calls("stop", "c", "0 1 7", "stop c, stop b, monitor b, =0");
 }
 
 static void a_proven_service_must_be_seen_to_be_gone(void **)
@@ -406,6 +417,13 @@ static void a_new_name_takes_the_service_from_the_old_one(void **)
     expect_calls("monitor", "b", "7", "monitor b, =7 b");
 }
 
+static void a_service_without_parameters_is_no_part_of_another(void **)
+{
+    start(nullptr);
+    expect_of("other", "monitor", "a", "0", "monitor a, =0 a");
+    expect_calls("monitor", "b", "7 7", "monitor b, monitor -, =7 b");
+}
+
 static void a_new_name_may_have_more_parameters(void **)
 {
     start("a");
@@ -479,6 +497,7 @@ int main(void)
         TEST(values_that_run_nothing_fail_no_stop),
         TEST(a_stop_in_which_no_call_succeeds_fails),
         TEST(a_mistake_that_a_probe_has_accepted_fails_no_stop),
+        TEST(only_a_refusal_brings_the_replaced_values_back),
         TEST(a_proven_service_must_be_seen_to_be_gone),
         TEST(only_the_last_start_is_proven),
         TEST(the_added_calls_share_the_timeout),
@@ -488,6 +507,7 @@ int main(void)
         TEST(a_new_name_takes_the_service_from_the_old_one),
         TEST(a_monitor_restores_the_values_that_an_equal_resource_has_taken),
         TEST(a_failure_with_new_values_counts_if_they_find_the_service),
+        TEST(a_service_without_parameters_is_no_part_of_another),
         TEST(a_new_name_may_have_more_parameters),
         TEST(a_resource_is_not_reported_if_a_later_discovery_may_be_its_service),
         TEST(a_start_takes_no_values_from_another_resource),
