@@ -79,6 +79,7 @@ QUORATE_NEED([SYSTEMD], [libsystemd >= 241])
 QUORATE_NEED([UUID], [uuid])
 QUORATE_NEED([NCURSES], [ncurses])
 QUORATE_NEED([JANSSON], [jansson >= 2.13])
+QUORATE_NEED([CURL], [libcurl >= 7.66])
 AC_CHECK_HEADER([security/pam_appl.h], [PAM_LIBS=-lpam], [AC_MSG_ERROR([PAM is required (Debian: libpam0g-dev)])])
 AC_SUBST([PAM_LIBS])
 AC_CHECK_LIB([bz2], [BZ2_bzBuffToBuffCompress], [BZ2_LIBS=-lbz2],

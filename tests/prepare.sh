@@ -2,7 +2,7 @@
 
 build_packages="autoconf automake libtool pkg-config gcc libc6-dev make libqb-dev libknet-dev libnozzle-dev
  python3 libxml2-dev libglib2.0-dev libgnutls28-dev libltdl-dev libsystemd-dev
- libbz2-dev libncurses-dev uuid-dev libjansson-dev libmicrohttpd-dev libpam0g-dev"
+ libbz2-dev libncurses-dev uuid-dev libjansson-dev libmicrohttpd-dev libpam0g-dev libcurl4-openssl-dev"
 package_packages="build-essential debhelper libcmocka-dev libxslt1-dev"
 lab_packages="python3 systemd systemd-container iproute2 nftables curl tar util-linux"
 test_packages="libcmocka-dev libxslt1-dev bzip2 xz-utils procps psmisc libxml2-utils xsltproc openssl

@@ -101,6 +101,7 @@ BuildRequires:  pkgconfig(bzip2)
 BuildRequires:  pkgconfig(cmocka)
 BuildRequires:  pkgconfig(glib-2.0) >= 2.68
 BuildRequires:  pkgconfig(gnutls) >= 3.7
+BuildRequires:  pkgconfig(libcurl) >= 7.66
 BuildRequires:  pkgconfig(libknet) >= 1.20
 BuildRequires:  pkgconfig(libqb) >= 2.0.5
 BuildRequires:  pkgconfig(libsystemd)

@@ -33,7 +33,7 @@ PATIENCE = 4                          # limits of waiting are for a machine to i
 FENCING_LIBRARY = "/opt/lab/fencing.py"       # on every host, for agents/fence_lab
 LAYER_SIZE = "6g"                     # upper bound of the lab's tmpfs, not a reservation
 
-# What every kind of host has besides the stack under test
+# What every kind of host has besides the stack under test. curl brings the libcurl of health checks.
 COMMON_PACKAGES = ["resource-agents", "apache2", "curl", "iputils-ping", "iproute2", "nftables", "dbus",
                    "procps", "psmisc", "python3-minimal", "libqb100", "libknet1", "libxml2", "libxslt1.1",
                    "libglib2.0-0", "libnss3", "libgnutls30", "libltdl7", "bzip2", "libncurses6", "libuuid1"]

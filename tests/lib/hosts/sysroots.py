@@ -14,7 +14,7 @@ ARCHITECTURES = {"armhf": ("arm-linux-gnueabihf", "qemu-arm"),
                  "arm64": ("aarch64-linux-gnu", "qemu-aarch64")}
 LIBRARIES = ("libc6-dev libqb-dev libknet-dev libnozzle-dev libxml2-dev libxslt1-dev libglib2.0-dev "
              "libgnutls28-dev libltdl-dev libsystemd-dev libbz2-dev libncurses-dev uuid-dev libnss3-dev "
-             "libjansson-dev libmicrohttpd-dev libpam0g-dev libcmocka-dev").split()
+             "libjansson-dev libmicrohttpd-dev libpam0g-dev libcurl4-openssl-dev libcmocka-dev").split()
 
 
 def apt(scratch, options, *arguments):
