@@ -17,6 +17,7 @@ liblrmdevent = lrmd/liblrmdevent.a $(libagentdata)
 noinst_LIBRARIES += lrmd/libexecutorcore.a
 PURE_LIBS += lrmd/libexecutorcore.a
 lrmd_libexecutorcore_a_SOURCES = \
+	lrmd/core/hint.c lrmd/core/hint.h \
 	lrmd/core/lrmd_core.c lrmd/core/lrmd_core.h \
 	lrmd/core/search.c lrmd/core/search.h \
 	lrmd/core/value_sets.c lrmd/core/value_sets.h

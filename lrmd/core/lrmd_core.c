@@ -20,7 +20,7 @@
 #include "lib/common/config/agent_output.h"
 #include "lib/common/transition_key.h"
 #include "lib/services/agents.h"
-#include "lib/common/config/op_result.h"
+#include "lrmd/core/hint.h"
 
 #define OPT_ORIG_ONLY      2u
 #define OPT_DROP_RECURRING 3u
@@ -283,6 +283,7 @@ static void execute(lrmd_op_t *op)
     must_hold(op->rsc->fencing || executing_op(op->rsc) == NULL, "%s would run two operations at once",
               op->rsc->id);
     op->blocked = false;
+    op->is_hinted = false;
     op->executing = true;
     if (op->started_ms == 0) {
         op->first_start_ms = now_ms(core);
@@ -345,6 +346,9 @@ static void op_remove(lrmd_op_t *op)
     if (rsc->active == op) {
         rsc->active = NULL;
         rsc->core->ops->wake(rsc->core->arg);
+    }
+    if (rsc->core->ops->retire != NULL) {
+        rsc->core->ops->retire(rsc->core->arg, op);
     }
     op_free(op);
 }
@@ -455,6 +459,14 @@ static void update_probe_state(const lrmd_op_t *op)
     }
 }
 
+static void run_at(lrmd_op_t *op, long long due_ms)
+{
+    lrmd_core_t *core = op->rsc->core;
+
+    op->due_ms = due_ms;
+    core->ops->arm(core->arg, op, (unsigned)MAX(0, due_ms - now_ms(core)));
+}
+
 /* Report an operation and let it wait for its next turn, or forget it. */
 static void op_finish(lrmd_op_t *op)
 {
@@ -464,6 +476,9 @@ static void op_finish(lrmd_op_t *op)
     if (op->cancelled) {
         set_result(op, op->result.rc, EXEC_CANCELLED, NULL);
     }
+    if (!op->cancelled && !op_is_probe(op) && hint_is_failure(op)) {
+        rsc->failed_ms = now_ms(core);
+    }
     notify(op);
     if (rsc->active == op) {
         rsc->active = NULL;
@@ -471,7 +486,7 @@ static void op_finish(lrmd_op_t *op)
     }
     if (is_recurring(op) && !op->cancelled && !rsc->deleted) {
         op->started_ms = op->ended_ms = op->run_time = 0;
-        core->ops->arm(core->arg, op, op->interval_ms);
+        run_at(op, op->is_hinted ? hint_due_ms(op, now_ms(core)) : now_ms(core) + op->interval_ms);
     } else {
         op_remove(op);
     }
@@ -576,6 +591,26 @@ void lrmd_core_timer(lrmd_op_t *op)
         core->ops->wake(core->arg);
     } else if (!op->executing && !op->blocked) {
         execute_when_free(op);
+    }
+}
+
+void lrmd_core_hint(lrmd_rsc_t *rsc, const char *reason)
+{
+    lrmd_op_t *monitor = hint_monitor(rsc);
+
+    if (monitor == NULL) {
+        log_debug("No monitor of %s runs early, although %s", rsc->id, reason);
+        return;
+    }
+    long long now = now_ms(rsc->core);
+    long long due_ms = hint_due_ms(monitor, now);
+
+    log_notice("Monitoring %s %s: %s", rsc->id,
+               due_ms == now ? "at once" : "one interval after its last failure", reason);
+    if (monitor->executing || monitor->blocked) {
+        monitor->is_hinted = true;
+    } else if (due_ms < monitor->due_ms) {
+        run_at(monitor, due_ms);
     }
 }
 

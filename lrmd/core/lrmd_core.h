@@ -47,12 +47,14 @@ typedef struct lrmd_op {
     bool cancelled;
     bool repeated;                       /* a start that is run again until its check succeeds */
     bool delayed;                        /* the timer is its start delay */
+    bool is_hinted;                      /* a hint came after this run of a monitor had begun */
     bool notified;                       /* since the last merge */
     int notified_rc, notified_status;
 
     long long queued_ms, first_start_ms; /* monotonic */
     long long started_ms;                /* monotonic; 0 = not through the queue */
     long long ended_ms;
+    long long due_ms;                    /* monotonic; of the next run of a recurring operation */
     long long run_time;                  /* epoch seconds, 0 = not through the queue */
     long long rcchange_time;             /* epoch seconds, 0 = never */
     void *data;                          /* the shell's: what executes it */
@@ -65,6 +67,7 @@ struct lrmd_rsc {
     unsigned options;                        /* of the registration */
     char *asker;                             /* the client that has last requested an operation, or NULL */
     bool deleted;                            /* unregistered; kept until its last execution has ended */
+    long long failed_ms;                     /* monotonic; of its last failure, 0 = none since a cleanup */
     lrmd_op_t *active;                       /* came through the queue and executes */
     GQueue pending;                          /* lrmd_op_t, first come first served */
     GList *recurring;                        /* lrmd_op_t, executed at least once */
@@ -86,6 +89,8 @@ typedef struct {
     long long (*now_ms)(void *arg);      /* monotonic */
     long long (*epoch)(void *arg);       /* seconds */
     value_store_save_fn save_values;
+    /* The operation is about to be freed. May be NULL. */
+    void (*retire)(void *arg, lrmd_op_t *op);
 } lrmd_core_ops_t;
 
 lrmd_core_t *lrmd_core_new(const lrmd_core_ops_t *ops, void *arg);
@@ -114,6 +119,8 @@ void lrmd_core_run(lrmd_core_t *core);                       /* start what can s
 /* The result becomes the operation's: it is empty afterwards. */
 void lrmd_core_ended(lrmd_op_t *op, svc_result_t *result);
 void lrmd_core_timer(lrmd_op_t *op);
+/* The service may have crashed, for the reason given: run its monitor early (doc/design/hints.md). */
+void lrmd_core_hint(lrmd_rsc_t *rsc, const char *reason);
 void lrmd_core_client_gone(lrmd_core_t *core, const char *client_id);
 /* Cancel recurring operations of every resource registered to be dropped with its client (all clients gone).
  */

@@ -639,6 +639,100 @@ static void test_queue_is_limited(void **state)
     assert_int_equal(rc, -ENOBUFS);
 }
 
+/* ---- hints ---- */
+
+static void hint(void)
+{
+    lrmd_core_hint(lrmd_core_find(world.core, "r"), "a test says so");
+    pass(0);
+}
+
+static void monitored(unsigned interval)
+{
+    ask("r", "monitor", interval);
+    end("r", "monitor", OCF_OK);
+    g_string_truncate(world.story, 0);
+}
+
+/* The next run comes after that time and no sooner, and passes. */
+static void expect_next_monitor_after(unsigned ms)
+{
+    g_string_truncate(world.story, 0);
+    pass(ms - 1);
+    expect("");
+    pass(1);
+    expect("run monitor of r\n");
+    end("r", "monitor", OCF_OK);
+}
+
+static void test_hint_runs_one_monitor_early(void **state)
+{
+    add("r", "ocf");
+    hint();
+    expect(""); /* there is no monitor */
+    monitored(60000);
+    monitored(10000);
+    monitored(30000);
+    pass(1000);
+    hint();
+    expect("run monitor of r\n");
+    assert_int_equal(((lrmd_op_t *)world.executing->data)->interval_ms, 10000);
+    end("r", "monitor", OCF_OK);
+    expect_next_monitor_after(10000);
+}
+
+/* The run that was under way may have looked before the crash. */
+static void test_hint_during_a_monitor_repeats_it_once(void **state)
+{
+    add("r", "ocf");
+    ask("r", "monitor", 60000);
+    hint();
+    end("r", "monitor", OCF_OK);
+    g_string_truncate(world.story, 0);
+    pass(0);
+    expect("run monitor of r\n");
+    end("r", "monitor", OCF_OK);
+    expect_next_monitor_after(60000);
+}
+
+static void test_hint_waits_an_interval_after_a_failure(void **state)
+{
+    add("r", "ocf");
+    run_to("monitor", 60000, OCF_NOT_RUNNING, EXEC_DONE);
+    pass(5000);
+    monitored(60000);
+    pass(5000);
+    hint();
+    expect_next_monitor_after(50000);
+
+    hint(); /* that failure is old now */
+    assert_non_null(world.executing);
+    end("r", "monitor", OCF_OK);
+}
+
+static void test_hint_follows_a_probe_and_a_cleanup_at_once(void **state)
+{
+    add("r", "ocf");
+    run_to("start", 0, OCF_UNKNOWN_ERROR, EXEC_DONE);
+    drop("r");
+    add("r", "ocf");
+    run_to("monitor", 0, OCF_NOT_RUNNING, EXEC_DONE);
+    run_to("monitor", 60000, OCF_OK, EXEC_DONE); /* and its cancellation is no failure */
+    monitored(60000);
+    hint();
+    expect("run monitor of r\n");
+}
+
+static void test_no_hint_from_the_agents_own_work(void **state)
+{
+    add("r", "ocf");
+    monitored(60000);
+    ask("r", "reload", 0);
+    hint();
+    end("r", "reload", OCF_OK);
+    expect_next_monitor_after(60000);
+}
+
 #define STORY(name) cmocka_unit_test_setup_teardown(name, begin, finish)
 
 int main(void)
@@ -664,6 +758,11 @@ int main(void)
         STORY(test_device_stop_does_not_wait_for_the_fencer),
         STORY(test_bad_requests),
         STORY(test_queue_is_limited),
+        STORY(test_hint_runs_one_monitor_early),
+        STORY(test_hint_during_a_monitor_repeats_it_once),
+        STORY(test_hint_waits_an_interval_after_a_failure),
+        STORY(test_hint_follows_a_probe_and_a_cleanup_at_once),
+        STORY(test_no_hint_from_the_agents_own_work),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -73,7 +73,7 @@ static long long now_ms(void *)
 }
 
 static const lrmd_core_ops_t effects = {on_notify,   on_execute, ignore_op, ignore_timer, ignore_op,
-                                        ignore_wake, now_ms,     now_ms,    on_save};
+                                        ignore_wake, now_ms,     now_ms,    on_save,      nullptr};
 
 static void load_file(gpointer, gpointer text, gpointer)
 {
