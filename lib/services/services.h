@@ -58,6 +58,10 @@ typedef struct {
     GHashTable *params;          /* may be NULL */
     const char *private_names;   /* parameters to mask in the agent's output, with spaces between; or NULL */
     bool follows_job;            /* a monitor of a systemd unit first waits until the unit has no job */
+    /* For the start of a systemd unit; systemd_pace.h has the rules. */
+    bool checks_readiness;       /* the caller does, so the start may end with its job whatever the type */
+    bool has_failed;             /* on this node, so the unit must stay up for a moment in any case */
+    const char *transition_key;  /* of the operation, or NULL; a transition's jobs can share a reload */
     /* Whether a result of svc_start() is to have the agent's words; arg is that call's. NULL: none is. */
     bool (*wants_words)(const svc_result_t *result, void *arg);
 } svc_request_t;
@@ -73,6 +77,13 @@ pid_t svc_pid(const svc_t *svc); /* of its agent; 0: there is none */
 void svc_cancel(svc_t *svc);
 /* The same without a main loop, for tools. */
 void svc_run(const svc_request_t *request, svc_result_t *result);
+
+/* Calls crashed, from the main loop, each time that the systemd unit of this agent has failed without anybody
+ * having asked for its end, if nothing else is going to start it again. A crash can be missed. The callee may
+ * end the watch. */
+typedef struct services_unit_watch services_unit_watch;
+services_unit_watch *services_watch_unit(const char *agent, void (*crashed)(void *data), void *data);
+void services_unwatch_unit(services_unit_watch *watch); /* also takes NULL */
 
 /* Executable of an agent, g_free(); NULL for classes without one. */
 char *svc_agent_path(rsc_class_t class, const char *provider, const char *agent);

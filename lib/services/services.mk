@@ -20,6 +20,7 @@ lib_services_libservices_a_SOURCES = \
 	lib/services/systemd_order.c lib/services/systemd_order.h \
 	lib/services/systemd_survey.c lib/services/systemd_survey.h \
 	lib/services/systemd_unit.c lib/services/systemd_unit.h \
+	lib/services/systemd_watch.c \
 	lib/services/systemd_list.c lib/services/systemd_settings.h \
 	lib/services/fence_agents.c lib/services/fence_agents.h
 lib/services/%.o: AM_CPPFLAGS += -DNAGIOS_DIR='"$(nagiosplugindir)"' -DPLUGIN_DIR='"$(stonithplugindir)"'

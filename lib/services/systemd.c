@@ -348,7 +348,7 @@ static void go_to(systemd_op_t *op, op_step_t step)
 
 void systemd_state_result(svc_result_t *result, const char *state)
 {
-    if (strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0 || strcmp(state, "refreshing") == 0) {
+    if (systemd_state_is_running(state)) {
         svc_result_set(result, OCF_OK, EXEC_DONE, NULL);
     } else if (strcmp(state, "activating") == 0 || strcmp(state, "deactivating") == 0) {
         svc_result_set(result, OCF_UNKNOWN, EXEC_PENDING, state);

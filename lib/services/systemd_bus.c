@@ -11,7 +11,27 @@
 
 static sd_bus *bus;
 static GSource *bus_source;
-static systemd_news_fn tell;
+static systemd_news_fn on_news;
+static void (*on_interruption)(void);
+
+static void tell(const char *job, const char *result)
+{
+    if (on_news != NULL) {
+        on_news(job, result);
+    }
+}
+
+static void tell_interruption(void)
+{
+    if (on_interruption != NULL) {
+        on_interruption();
+    }
+}
+
+void systemd_bus_on_interruption(void (*interrupted)(void))
+{
+    on_interruption = interrupted;
+}
 
 /* ---- sd-bus in a GLib main loop ---- */
 
@@ -71,6 +91,7 @@ void systemd_bus_close(void)
         g_source_destroy(bus_source);
         g_source_unref(bus_source);
         bus_source = NULL;
+        tell_interruption();
     }
     bus = sd_bus_close_unref(bus);
 }
@@ -106,6 +127,7 @@ static int on_owner_changed(sd_bus_message *signal, void *data, sd_bus_error *re
     if (sd_bus_message_read(signal, "sss", &name, &before, &now) > 0 && now[0] != '\0') {
         log_info("systemd is back on the system bus");
         subscribe();
+        tell_interruption();
         tell(NULL, NULL);
     }
     return 0;
@@ -142,10 +164,12 @@ sd_bus *systemd_bus(void)
 
 void systemd_bus_attach(GMainContext *context, systemd_news_fn news)
 {
+    if (news != NULL) {
+        on_news = news;
+    }
     if (bus == NULL || bus_source != NULL) {
         return;
     }
-    tell = news;
     bus_source = g_source_new(&bus_source_funcs, sizeof(bus_source_t));
     ((bus_source_t *)bus_source)->poll.fd = sd_bus_get_fd(bus);
     ((bus_source_t *)bus_source)->poll.events = POLLIN;

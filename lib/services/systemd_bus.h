@@ -18,8 +18,11 @@ typedef void (*systemd_news_fn)(const char *job, const char *result);
 
 /* The shared connection, opened when there is none; NULL when that fails now. */
 sd_bus *systemd_bus(void);
-/* Serve it in this main context (NULL = the default one) and hand on the news. */
+/* Serve it in this main context (NULL = the default one) and hand on the news. With a news of NULL, the
+ * one who had them keeps them. */
 void systemd_bus_attach(GMainContext *context, systemd_news_fn news);
+/* Who is called when signals may have been lost: the connection is closed, or systemd is back on the bus. */
+void systemd_bus_on_interruption(void (*interrupted)(void));
 void systemd_bus_close(void);
 
 /* Whether that error says that systemd was not reached, or could not answer: the question is still open. */

@@ -98,3 +98,15 @@ void systemd_survey_free(survey_t *survey)
     g_ptr_array_unref(survey->units);
     g_free(survey);
 }
+
+bool systemd_survey_found_busy(const GPtrArray *units)
+{
+    for (guint i = 0; i < units->len; i++) {
+        const unit_t *unit = units->pdata[i];
+
+        if (unit->was_followed && (!systemd_unit_is_down(unit) || systemd_unit_has_job(unit))) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -4,7 +4,7 @@
 
 #include "lib/services/systemd_unit.h"
 
-#define SURVEY_QUESTIONS_MAX 8
+#define SURVEY_QUESTIONS_MAX 10
 
 typedef struct {
     unit_question_t questions[SURVEY_QUESTIONS_MAX + 1]; /* asked in this order, up to ASK_END */
@@ -21,5 +21,8 @@ typedef void (*survey_done_fn)(const GPtrArray *units, void *arg);
 /* names: at least one, and then NULL. Returns NULL if nothing can be sent now. */
 survey_t *systemd_survey(const char *const *names, const survey_plan_t *plan, survey_done_fn done, void *arg);
 void systemd_survey_free(survey_t *survey); /* also cancels it */
+
+/* Whether a unit that a survey has followed is not down, or has a job. */
+bool systemd_survey_found_busy(const GPtrArray *units);
 
 #endif

@@ -11,14 +11,36 @@ static const struct {
     const char *name;
     bool of_kind; /* in the interface of services, mounts and so on, not in that of all units */
 } properties[] = {
-    [ASK_JOB] = {"Job", false},           [ASK_STATE] = {"ActiveState", false},
-    [ASK_LOAD] = {"LoadState", false},    [ASK_RESTART] = {"Restart", true},
-    [ASK_RESULT] = {"Result", true},      [ASK_KILL_MODE] = {"KillMode", true},
-    [ASK_MAIN_PID] = {"MainPID", true},   [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
-    [ASK_NAMES] = {"Names", false},       [ASK_CONFLICTS] = {"Conflicts", false},
-    [ASK_REQUIRES] = {"Requires", false}, [ASK_BINDS_TO] = {"BindsTo", false},
-    [ASK_PART_OF] = {"PartOf", false},    [ASK_BEFORE] = {"Before", false},
+    [ASK_JOB] = {"Job", false},
+    [ASK_STATE] = {"ActiveState", false},
+    [ASK_LOAD] = {"LoadState", false},
+    [ASK_RESTART] = {"Restart", true},
+    [ASK_RESULT] = {"Result", true},
+    [ASK_KILL_MODE] = {"KillMode", true},
+    [ASK_MAIN_PID] = {"MainPID", true},
+    [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
+    [ASK_NAMES] = {"Names", false},
+    [ASK_CONFLICTS] = {"Conflicts", false},
+    [ASK_REQUIRES] = {"Requires", false},
+    [ASK_BINDS_TO] = {"BindsTo", false},
+    [ASK_PART_OF] = {"PartOf", false},
+    [ASK_BEFORE] = {"Before", false},
     [ASK_AFTER] = {"After", false},
+    [ASK_ID] = {"Id", false},
+    [ASK_TYPE] = {"Type", true},
+    [ASK_CGROUP] = {"ControlGroup", true},
+    [ASK_STOP_WHEN_UNNEEDED] = {"StopWhenUnneeded", false},
+    [ASK_DROP_INS] = {"DropInPaths", false},
+    [ASK_ON_FAILURE] = {"OnFailure", false},
+    [ASK_WANTS] = {"Wants", false},
+    [ASK_UPHOLDS] = {"Upholds", false},
+    [ASK_CONSISTS_OF] = {"ConsistsOf", false},
+    [ASK_BOUND_BY] = {"BoundBy", false},
+    [ASK_REQUIRED_BY] = {"RequiredBy", false},
+    [ASK_REQUISITE_OF] = {"RequisiteOf", false},
+    [ASK_PROPAGATES_STOP_TO] = {"PropagatesStopTo", false},
+    [ASK_TRIGGERED_BY] = {"TriggeredBy", false},
+    [ASK_UPHELD_BY] = {"UpheldBy", false},
 };
 
 unit_t *systemd_unit_new(const char *name)
@@ -27,6 +49,8 @@ unit_t *systemd_unit_new(const char *name)
 
     unit->name = g_strdup(name);
     unit->processes = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+    unit->drop_ins = g_ptr_array_new_with_free_func(g_free);
+    unit->on_failure = g_ptr_array_new_with_free_func(g_free);
     unit->names = g_ptr_array_new_with_free_func(g_free);
     unit->conflicts = g_ptr_array_new_with_free_func(g_free);
     unit->needs = g_ptr_array_new_with_free_func(g_free);
@@ -42,7 +66,11 @@ void systemd_unit_free(void *data)
     g_ptr_array_unref(unit->needs);
     g_ptr_array_unref(unit->conflicts);
     g_ptr_array_unref(unit->names);
+    g_ptr_array_unref(unit->on_failure);
+    g_ptr_array_unref(unit->drop_ins);
     g_array_unref(unit->processes);
+    g_free(unit->cgroup);
+    g_free(unit->id);
     g_free(unit->name);
     g_free(unit);
 }
@@ -106,6 +134,23 @@ static void read_word(sd_bus_message *reply, char word[UNIT_WORD_MAX])
     }
 }
 
+static void read_text(sd_bus_message *reply, char **text)
+{
+    const char *value = nullptr;
+
+    if (sd_bus_message_read(reply, "v", "s", &value) > 0) {
+        g_free(*text);
+        *text = g_strdup(value);
+    }
+}
+
+static bool read_flag(sd_bus_message *reply)
+{
+    int value = 0;
+
+    return sd_bus_message_read(reply, "v", "b", &value) > 0 && value != 0;
+}
+
 static void read_job(sd_bus_message *reply, unit_t *unit)
 {
     uint32_t id = 0;
@@ -129,9 +174,19 @@ static void read_names(sd_bus_message *reply, GPtrArray *names)
     }
 }
 
+static bool is_within(const char *group, const char *parent)
+{
+    size_t length = parent != nullptr ? strlen(parent) : 0;
+
+    return length > 0 && strncmp(group, parent, length) == 0 &&
+           (group[length] == '\0' || group[length] == '/');
+}
+
+/* systemd lists the main process also if that is in another control group. */
 static void read_processes(sd_bus_message *reply, unit_t *unit)
 {
     const sd_bus_error *error = sd_bus_message_get_error(reply);
+    const char *group = nullptr;
     uint32_t pid = 0;
 
     if (error != NULL) {
@@ -141,8 +196,11 @@ static void read_processes(sd_bus_message *reply, unit_t *unit)
     }
     int rc = sd_bus_message_enter_container(reply, 'a', "(sus)");
 
-    while (rc >= 0 && (rc = sd_bus_message_read(reply, "(sus)", NULL, &pid, NULL)) > 0) {
+    while (rc >= 0 && (rc = sd_bus_message_read(reply, "(sus)", &group, &pid, NULL)) > 0) {
         g_array_append_val(unit->processes, pid);
+        if (pid == unit->main_pid) {
+            unit->main_is_inside = is_within(group, unit->cgroup);
+        }
     }
     unit->processes_unknown = rc < 0;
 }
@@ -150,15 +208,21 @@ static void read_processes(sd_bus_message *reply, unit_t *unit)
 void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *reply)
 {
     switch (question) {
+    case ASK_ID: read_text(reply, &unit->id); break;
     case ASK_JOB: read_job(reply, unit); break;
     case ASK_STATE: read_word(reply, unit->state); break;
     case ASK_LOAD: read_word(reply, unit->load); break;
+    case ASK_TYPE: read_word(reply, unit->type); break;
     case ASK_RESTART: read_word(reply, unit->restart); break;
     case ASK_RESULT: read_word(reply, unit->result); break;
     case ASK_KILL_MODE: read_word(reply, unit->kill_mode); break;
     case ASK_MAIN_PID: (void)sd_bus_message_read(reply, "v", "u", &unit->main_pid); break;
     case ASK_MAIN_STATUS: (void)sd_bus_message_read(reply, "v", "i", &unit->main_status); break;
     case ASK_PROCESSES: read_processes(reply, unit); break;
+    case ASK_CGROUP: read_text(reply, &unit->cgroup); break;
+    case ASK_STOP_WHEN_UNNEEDED: unit->stops_when_unneeded = read_flag(reply); break;
+    case ASK_DROP_INS: read_names(reply, unit->drop_ins); break;
+    case ASK_ON_FAILURE: read_names(reply, unit->on_failure); break;
     case ASK_NAMES: read_names(reply, unit->names); break;
     case ASK_CONFLICTS: read_names(reply, unit->conflicts); break;
     case ASK_REQUIRES:
@@ -168,7 +232,39 @@ void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *r
     }
 }
 
+bool systemd_unit_read_change(unit_t *unit, sd_bus_message *signal)
+{
+    const char *name = nullptr;
+    bool has_job_property = false;
+
+    if (sd_bus_message_rewind(signal, true) < 0 || sd_bus_message_skip(signal, "s") < 0 ||
+        sd_bus_message_enter_container(signal, 'a', "{sv}") <= 0) {
+        return false;
+    }
+    while (sd_bus_message_enter_container(signal, 'e', "sv") > 0 &&
+           sd_bus_message_read(signal, "s", &name) > 0) {
+        if (strcmp(name, properties[ASK_STATE].name) == 0) {
+            read_word(signal, unit->state);
+        } else if (strcmp(name, properties[ASK_JOB].name) == 0) {
+            read_job(signal, unit);
+            has_job_property = true;
+        } else {
+            (void)sd_bus_message_skip(signal, "v");
+        }
+        if (sd_bus_message_exit_container(signal) < 0) {
+            return false;
+        }
+    }
+    return has_job_property && unit->state[0] != '\0';
+}
+
 /* ---- what they mean ---- */
+
+bool systemd_state_is_running(const char *state)
+{
+    return strcmp(state, "active") == 0 || strcmp(state, "reloading") == 0 ||
+           strcmp(state, "refreshing") == 0;
+}
 
 bool systemd_unit_has_job(const unit_t *unit)
 {

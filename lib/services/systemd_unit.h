@@ -13,15 +13,21 @@
  * command that is not UTF-8. */
 typedef enum {
     ASK_END, /* ends a list of questions */
+    ASK_ID,
     ASK_JOB,
     ASK_STATE,
     ASK_LOAD,
+    ASK_TYPE,
     ASK_RESTART,
     ASK_RESULT,
     ASK_KILL_MODE,
     ASK_MAIN_PID,
     ASK_MAIN_STATUS,
+    ASK_CGROUP,
     ASK_PROCESSES,
+    ASK_STOP_WHEN_UNNEEDED,
+    ASK_DROP_INS,
+    ASK_ON_FAILURE,
     ASK_NAMES,
     ASK_CONFLICTS,
     /* These add to unit_t.needs. */
@@ -31,22 +37,38 @@ typedef enum {
     /* These add to unit_t.related. */
     ASK_BEFORE,
     ASK_AFTER,
+    ASK_WANTS,
+    ASK_UPHOLDS,
+    ASK_CONSISTS_OF,
+    ASK_BOUND_BY,
+    ASK_REQUIRED_BY,
+    ASK_REQUISITE_OF,
+    ASK_PROPAGATES_STOP_TO,
+    ASK_TRIGGERED_BY,
+    ASK_UPHELD_BY,
 } unit_question_t;
 
 /* What was not asked for, or could not be read, stays empty. */
 typedef struct {
     char *name;
+    char *id;                      /* Id: its own name, if name is an alias too */
     bool was_followed;             /* a survey came to it from another unit */
     char job[UNIT_WORD_MAX];       /* the path of its waiting or running job */
     char state[UNIT_WORD_MAX];     /* ActiveState */
     char load[UNIT_WORD_MAX];      /* LoadState */
+    char type[UNIT_WORD_MAX];      /* Type */
     char restart[UNIT_WORD_MAX];   /* Restart */
     char result[UNIT_WORD_MAX];    /* Result of its last run */
     char kill_mode[UNIT_WORD_MAX]; /* KillMode */
     uint32_t main_pid;             /* MainPID */
     int32_t main_status;           /* ExecMainStatus: an exit status, or a signal */
+    char *cgroup;                  /* ControlGroup */
+    bool main_is_inside;           /* that group; needs ASK_MAIN_PID and ASK_CGROUP before ASK_PROCESSES */
     GArray *processes;             /* the ids, as uint32_t */
     bool processes_unknown;        /* systemd could not list them */
+    bool stops_when_unneeded;      /* StopWhenUnneeded */
+    GPtrArray *drop_ins;           /* DropInPaths, as systemd has them in memory */
+    GPtrArray *on_failure;         /* OnFailure */
     GPtrArray *names;              /* its own, with the aliases */
     GPtrArray *conflicts;          /* Conflicts */
     GPtrArray *needs;              /* the units with which it is stopped */
@@ -59,10 +81,13 @@ void systemd_unit_free(void *data);
 /* The call for a question, as from systemd_call(). */
 sd_bus_message *systemd_unit_ask(const unit_t *unit, unit_question_t question);
 void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *reply);
+/* Takes the state and the job from a signal PropertiesChanged. False: it lacks one of them. */
+bool systemd_unit_read_change(unit_t *unit, sd_bus_message *signal);
 
 /* Whether this D-Bus error says that there is no such unit. */
 bool systemd_unit_missing(const char *error);
 
+bool systemd_state_is_running(const char *state);
 bool systemd_unit_has_job(const unit_t *unit);
 bool systemd_unit_has_process(const unit_t *unit, uint32_t pid);
 bool systemd_unit_is_down(const unit_t *unit);
