@@ -4,6 +4,7 @@ PURE_LIBS += analysis/libdiagnosis.a
 analysis_libdiagnosis_a_SOURCES = analysis/diagnosis/diagnosis.h analysis/diagnosis/parts.h \
 	analysis/diagnosis/diagnosis.c analysis/diagnosis/inquiry.c analysis/diagnosis/outlook.c \
 	analysis/diagnosis/units.c analysis/diagnosis/waiting.c analysis/diagnosis/planned.c \
+	analysis/diagnosis/health.c analysis/diagnosis/health.h \
 	analysis/diagnosis/stopped.c analysis/diagnosis/bans.c analysis/diagnosis/bundles.c \
 	analysis/diagnosis/constraints.c \
 	analysis/diagnosis/failures.c analysis/diagnosis/settings.c analysis/diagnosis/nodes.c \
@@ -61,3 +62,4 @@ tests_unit_analysis_diagnosis_probe_LDADD = $(libdiagnosis) $(libpcmkcommon)
 TESTS += tests/unit/analysis/test_diagnosis.py tests/unit/analysis/test_diagnosis_states.py
 TESTS += tests/unit/analysis/test_diagnosis_lookalikes.py
 TESTS += tests/unit/analysis/test_diagnosis_bundles.py
+TESTS += tests/unit/analysis/test_health_checks.py

@@ -16,6 +16,8 @@ struct cause {
     const char *was;    /* the past */
     const char *origin; /* beside a score, in crm_simulate --explain */
 
+    bool repeats_subject; /* by its name, where other rows say "it" */
+
     bool is_step;     /* it leads to the next cause */
     bool is_intended; /* the configuration asks for it, and nothing is wrong */
     bool is_minor;    /* not worth a sentence beside other causes */

@@ -407,6 +407,7 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
     why_replicas_are_fenced(q, r);
     why_keeps_failing(q, r);
     why_unit_in_transition(q, r);
+    bool is_unhealthy = why_unhealthy_service(q, r);
 
     if (!f->active) {
         close_circle(q, r);
@@ -429,6 +430,9 @@ static const char *judge(struct inquiry *q, const pe_rsc *r, const struct census
     }
     if (has_cause(q, WHY_KEEPS_FAILING)) {
         return "is running, but keeps failing";
+    }
+    if (is_unhealthy) {
+        return "is degraded";
     }
     if (many && (has_fault(q) || c->to_serve == 0)) {
         bool is_unfit = has_cause(q, WHY_UNFIT_REPLICA) || has_cause(q, WHY_NO_PROMOTION_SCORE);
@@ -486,6 +490,7 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
     f->lacks_promoted = wants_promoted(r) && c->promoted_on->len == 0;
     why_unmanaged(q, c->unmanaged);
     why_unit_in_transition(q, r);
+    why_unhealthy_service(q, r);
     if (f->active) {
         return f->lacks_promoted ? "has no promoted instance, and is not managed"
                                  : "is running, but is not managed";

@@ -274,7 +274,7 @@ void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const p
 
 /* ---- what is only believed to run ---- */
 
-static bool is_watched(const pe_rsc *r)
+bool is_watched(const pe_rsc *r)
 {
     for (uint32_t i = 0; i < r->actions.n; i++) {
         const pe_action *a = r->actions.v[i];

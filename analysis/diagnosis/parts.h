@@ -224,6 +224,7 @@ void offer_agent_log(struct inquiry *q, const xmlNode *op, const pe_node *n);
 void offer_log(struct inquiry *q, const struct pe_failed_op *failed, const struct clause *clause);
 /* Those of the causes, and then the other ones of r (may be NULL) on n (NULL: anywhere). */
 void keep_failures(const struct inquiry *q, struct diagnosis_finding *f, const pe_rsc *r, const pe_node *n);
+bool is_watched(const pe_rsc *r); /* the primitive has a recurring monitor where it runs */
 const char *unwatched_text(pe_sched *s, const pe_rsc *r); /* for the finding's field of that name */
 
 /* ---- settings.c ---- */
@@ -287,6 +288,11 @@ const char *unit_verdict_meaning(const pe_rsc *r, const char *verdict);
 bool is_unit_in_transition(const pe_rsc *r);
 /* Of all primitives of r. */
 void why_unit_in_transition(struct inquiry *q, const pe_rsc *r);
+
+/* ---- health.c ---- */
+
+/* The primitives of r that run, and whose health check fails or is malformed. False: there are none. */
+bool why_unhealthy_service(struct inquiry *q, const pe_rsc *r);
 
 /* ---- promotion.c ---- */
 

@@ -139,7 +139,7 @@ static void add_subject(struct writer *w, const struct clause *c, const char *no
     }
     w->sentences++;
     g_string_append(w->text, first ? "" : ". ");
-    if (is_it && first) {
+    if (is_it && first && !cause_row(c->why)->repeats_subject) {
         g_string_append(w->text, "it ");
     } else if (c->rsc != NULL || c->node != NULL) {
         g_string_append_printf(w->text, "%s ", c->rsc != NULL ? name_of(w->q->s, c->rsc) : nodes);

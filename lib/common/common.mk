@@ -94,6 +94,7 @@ lib_common_libpcmkrules_a_SOURCES = \
 	lib/common/config/alert_config.c lib/common/config/alert_config.h \
 	lib/common/config/cluster_option_table.c \
 	lib/common/config/cluster_options.c lib/common/config/cluster_options.h \
+	lib/common/config/health_check.c lib/common/config/health_check.h \
 	lib/common/output/meta_options.c lib/common/output/meta_options.h \
 	lib/common/config/nvsets.c lib/common/config/nvsets.h \
 	lib/common/config/option_def.h \

@@ -4,6 +4,7 @@ import re
 from lib import tree
 
 PAGE = tree.source("doc/reference/cluster-options.md")
+OWN_META = ["health-check", "health-check-timeout"]  # no version of Pacemaker has these meta-attributes
 
 
 def numbers(version):
@@ -22,4 +23,4 @@ def unknown_to(version):
     """A regular expression with one group, for the names that Quorate knows and that version does not."""
     with open(PAGE, encoding="utf-8") as f:
         rows = re.findall(r"(?m)^\| `(\S+)` \| ?(.*?) \| ?(.*?) \|$", f.read().split("| name | since |")[1])
-    return "(%s)" % "|".join(name for name, *times in rows if not has(numbers(version), *times))
+    return "(%s)" % "|".join(OWN_META + [name for name, *times in rows if not has(numbers(version), *times)])

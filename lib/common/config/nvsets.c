@@ -59,13 +59,23 @@ static void unpack_block(xmlNode *block, struct rule_context *ctx, const struct 
     }
 }
 
-void nvsets_unpack(const xmlNode *parent, const char *tag, struct rule_context *ctx, const char *first_id,
-                   const struct nvset_sink *sink)
+/* The children of parent follow those of before. child NULL: the first. */
+static xmlNode *next_block(const xmlNode *before, const xmlNode *parent, const xmlNode *child,
+                           const char *tag)
+{
+    xmlNode *next = child != NULL ? xml_next(child, tag) : xml_first(before, tag);
+    bool is_before = child == NULL || child->parent == before;
+
+    return next == NULL && is_before ? xml_first(parent, tag) : next;
+}
+
+static void unpack_blocks(const xmlNode *before, const xmlNode *parent, const char *tag,
+                          struct rule_context *ctx, const char *first_id, const struct nvset_sink *sink)
 {
     struct block small[8], *blocks = small;
     size_t n = 0, cap = 8;
 
-    xml_foreach(child, parent, tag) {
+    for (xmlNode *child = NULL; (child = next_block(before, parent, child, tag)) != NULL;) {
         xmlNode *block = rule_dereference(child, ctx);
         const char *id = block != NULL ? xml_id(block) : NULL;
 
@@ -97,6 +107,18 @@ void nvsets_unpack(const xmlNode *parent, const char *tag, struct rule_context *
     if (blocks != small) {
         free(blocks);
     }
+}
+
+void nvsets_unpack(const xmlNode *parent, const char *tag, struct rule_context *ctx, const char *first_id,
+                   const struct nvset_sink *sink)
+{
+    unpack_blocks(NULL, parent, tag, ctx, first_id, sink);
+}
+
+void nvsets_unpack_templated(const xmlNode *template, const xmlNode *primitive, const char *tag,
+                             struct rule_context *ctx, const struct nvset_sink *sink)
+{
+    unpack_blocks(template, primitive, tag, ctx, NULL, sink);
 }
 
 bool nvsets_have_rules(const xmlNode *parent, const char *tag, const struct rule_context *ctx)

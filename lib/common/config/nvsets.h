@@ -21,6 +21,9 @@ void nvset_put(void *table, const char *name, const char *value);
  * falling score, then in reverse document order. Names and values point into the tree. */
 void nvsets_unpack(const xmlNode *parent, const char *tag, struct rule_context *ctx, const char *first_id,
                    const struct nvset_sink *sink);
+/* The same, as if the primitive began with the blocks of its template, which may be NULL. */
+void nvsets_unpack_templated(const xmlNode *template, const xmlNode *primitive, const char *tag,
+                             struct rule_context *ctx, const struct nvset_sink *sink);
 /* Whether any of these blocks holds a rule (its values then depend on the context). */
 bool nvsets_have_rules(const xmlNode *parent, const char *tag, const struct rule_context *ctx);
 

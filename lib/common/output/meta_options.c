@@ -60,6 +60,20 @@ static const struct cluster_option primitive_options[] = {
      .default_value = "0",
      .short_desc = "Time without a new failure after which the old ones are forgotten",
      .long_desc = "In seconds or with a unit. With 0 they stay until they are cleaned up."},
+    {.name = "health-check",
+     .since = "Quorate 0.13",
+     .type = "string",
+     .short_desc = "URL on the resource's own node that shows whether the service works",
+     .long_desc =
+         "It begins with http://, https:// or tcp://. A start ends when the check passes. Once it has "
+         "passed, a check that keeps failing fails the monitor. With none, the resource inherits no "
+         "check."},
+    {.name = "health-check-timeout",
+     .since = "Quorate 0.13",
+     .type = "duration",
+     .default_value = "15s",
+     .short_desc = "Time for which the health check may fail before the monitor does",
+     .long_desc = "One answer may take half of it. The minimum is 1s."},
     {.name = "multiple-active",
      .type = "select",
      .values = "block, stop_only, stop_start, stop_unexpected",

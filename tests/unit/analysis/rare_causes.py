@@ -3,6 +3,7 @@ daemons know; see diagnosis_probe.c)."""
 import time
 
 from lib.cibs import REMOTE, UP, ban, changed, clone, entry, group, history, op, order, primitive
+from lib.sched.health import checked, recorded, shop
 from lib.sched.small import DB, THREE, TWO, cluster, dummy, failed, lost, meta, started
 
 NOTHING = "<live/>"
@@ -53,6 +54,9 @@ STATES = {
     "awaited-action": (cluster(TWO, VIP), "<live><awaited task='stonith' node='b' holds-all='true'/></live>"),
     "unit-in-transition": (cluster(["a"], primitive("shop", "systemd:shop"), running={"a": DEACTIVATING}),
                            NOTHING),
+    "health-check-failing": (checked(shop(), recorded("failing")), NOTHING),
+    "health-check-not-passed": (checked(shop(), recorded("unproven")), NOTHING),
+    "health-check-malformed": (checked(shop("8080"), recorded(None)), NOTHING),
     "dc-idle": (cluster(TWO, VIP), "<live idle='true'/>"),
     "fencing-failed": (LOST, "<live failed-fencings='6' words='no such plug'/>"),
     "votes": (NO_QUORUM, "<live needed='2'/>"),
