@@ -209,3 +209,16 @@ void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a)
         why_no_quorum(q);
     }
 }
+
+const pe_action *blocked_stop(const pe_rsc *r)
+{
+    for (uint32_t i = 0; r->managed && i < r->actions.n; i++) {
+        const pe_action *a = r->actions.v[i];
+        bool is_wanted = a->task == TASK_STOP && !(a->flags & (AF_OPTIONAL | AF_PSEUDO));
+
+        if (is_wanted && a->node != NULL && pe_clean(a->node) && pe_runs_on(r, a->node) && !is_executed(a)) {
+            return a;
+        }
+    }
+    return NULL;
+}

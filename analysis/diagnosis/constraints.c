@@ -131,9 +131,15 @@ void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note
         clause.intended = !inputs.reads_state;
     }
     clause.detail = where != NULL ? pe_printf(q->s, ", %s", where) : NULL;
+    if (is_hold(clause.source)) {
+        clause.node = NULL;
+        clause.says = pe_printf(
+            q->s, "is kept stopped by quorate for a restart or a deletion (constraint %s)", clause.source);
+    }
     tell(q, clause);
     if (clause.why == WHY_LEFTOVER_BAN && moved != NULL) {
-        offer(q, NULL, REMEDY_CLEAR, .resource = moved);
+        offer(q, is_hold(clause.source) ? "If no command is at work on it" : NULL, REMEDY_CLEAR,
+              .resource = moved);
     }
 }
 

@@ -226,6 +226,7 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
 /* What the primitives of a resource are like; the spare instances of a clone do not count. */
 struct census {
     const pe_rsc *blocked, *unmanaged;
+    const pe_action *blocked_stop;
     const pe_node *maybe_promoted_on; /* an unclean one, or NULL */
     bool is_on_unclean;               /* a part may still run on such a node */
     unsigned enabled, to_serve, starting, stopping;
@@ -280,6 +281,7 @@ static void count_primitive(pe_sched *s, const pe_rsc *r, struct census *c)
 
     c->blocked = c->blocked == NULL && r->blocked ? r : c->blocked;
     c->unmanaged = c->unmanaged == NULL && !r->managed ? r : c->unmanaged;
+    c->blocked_stop = c->blocked_stop != NULL ? c->blocked_stop : blocked_stop(r);
     if (n != NULL) {
         add_name(c->nodes, n);
     }
@@ -503,6 +505,22 @@ static const char *judge_resource(struct inquiry *q, const pe_rsc *r, const stru
     return "is not running, and is not managed";
 }
 
+/* A stop that cannot be executed is a problem even if the resource is disabled, unmanaged in part, or
+ * runs. */
+static const char *judge_blocked_stop(struct inquiry *q, const pe_action *stop, struct diagnosis_finding *f)
+{
+    diagnosis_t *d = q->d;
+
+    inquiry_end(q);
+    inquiry_begin(q, d);
+    tell(q, (struct clause){WHY_ORDER, .rsc = stop->rsc, .node = stop->node, .step = true,
+                            .says = "cannot be stopped on"});
+    why_unrunnable(q, stop->rsc, stop);
+    close_circle(q, stop->rsc);
+    f->state = DIAGNOSIS_BLOCKED;
+    return f->active ? "is running, but is blocked" : "is blocked";
+}
+
 static const pe_rsc *configured_as(const struct pe_rsc_vec *list, const char *id)
 {
     for (uint32_t i = 0; i < list->n; i++) {
@@ -547,6 +565,9 @@ const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r)
     inquiry_begin(&q, d);
     const char *is = judge_resource(&q, r, &census, f);
 
+    if (census.blocked_stop != NULL && f->state < DIAGNOSIS_DEGRADED) {
+        is = judge_blocked_stop(&q, census.blocked_stop, f);
+    }
     f->recovering = f->recovering && !has_cause(&q, WHY_DC_IDLE) && !has_cause(&q, WHY_KEEPS_FAILING) &&
                     !has_cause(&q, WHY_UNIT_IN_TRANSITION) && !awaits_administrator(&q);
     f->unwatched = f->state <= DIAGNOSIS_PROMOTED ? unwatched_text(d->s, r) : NULL;
@@ -688,6 +709,10 @@ static const char *judge_node(struct inquiry *q, const pe_node *n, struct diagno
 {
     f->active = pe_clean(n) && !n->pending && (n->conn == NULL || serves(n->conn));
     f->should_run = n->type != PE_PING && (n->conn == NULL || !is_disabled(q->s, n->conn));
+    if (why_shutdown_hangs(q, n)) {
+        f->state = DIAGNOSIS_BLOCKED;
+        return "cannot finish its shutdown";
+    }
     if (!node_can_run(n)) {
         why_unavailable(q, n);
         close_circle(q, n->conn);

@@ -3,7 +3,10 @@
 
 #include "lib/common/config/node_state.h"
 #include "lib/common/text.h"
+#include "pengine/fence_devices.h"
 #include "pengine/model/pe.h"
+#include "pengine/primitives.h"
+#include "stonithd/devices/cib_devices.h"
 
 struct fence_survey {
     pe_sched *s;
@@ -12,6 +15,7 @@ struct fence_survey {
     void *arg;
     rehearser_t *rehearser; /* made when needed */
     GHashTable *answers;    /* by key_of() */
+    GPtrArray *disabled;    /* pe_rsc: fence devices; made when needed */
 };
 
 fence_survey_t *fence_survey_new(pe_sched *s)
@@ -37,6 +41,7 @@ fence_survey_t *fence_survey_as_configured(pe_sched *s, fence_metadata_fn metada
 void fence_survey_free(fence_survey_t *survey)
 {
     g_hash_table_unref(survey->answers);
+    g_clear_pointer(&survey->disabled, g_ptr_array_unref);
     if (survey->rehearser != NULL) {
         rehearser_free(survey->rehearser);
     }
@@ -124,6 +129,59 @@ static enum fence_agent_mode mode_of(void *arg, const device_t *device, const ch
     }
 }
 
+/* ---- devices that are disabled ---- */
+
+static const GPtrArray *disabled_devices(fence_survey_t *survey)
+{
+    if (survey->disabled != NULL) {
+        return survey->disabled;
+    }
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(survey->s);
+
+    survey->disabled = g_ptr_array_new();
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+
+        if (r->fencedev && !r->orphan && pe_target_role(r) == ROLE_STOPPED) {
+            g_ptr_array_add(survey->disabled, (void *)r);
+        }
+    }
+    return survey->disabled;
+}
+
+const pe_rsc *fence_disabled_device(fence_survey_t *survey, const char *target)
+{
+    const GPtrArray *disabled = disabled_devices(survey);
+
+    for (guint i = 0; i < disabled->len; i++) {
+        pe_rsc *r = disabled->pdata[i];
+        const topology_entry_t *levels = rehearser_levels(fence_survey_rehearser(survey), target);
+        device_t *device = cib_device_new(
+            &(struct pe_device){.id = r->id, .agent = r->type, .params = pe_params(survey->s, r, NULL)});
+        bool is_meant = !device_leaves_out(device, target) &&
+                        (levels == NULL || topology_uses(levels, xml_id(r->xml)) > 0);
+
+        device_free(device);
+        if (is_meant) {
+            return r;
+        }
+    }
+    return NULL;
+}
+
+/* The fencers know nothing of such a device, so their answer cannot name it. */
+static void name_disabled_device(fence_survey_t *survey, const char *target, fence_answer_t *answer)
+{
+    bool lacks_device = answer->outcome == FENCE_NO_DEVICE || answer->outcome == FENCE_NO_LEVEL;
+    const pe_rsc *device = lacks_device ? fence_disabled_device(survey, target) : NULL;
+
+    if (device != NULL) {
+        g_free(answer->why_not);
+        answer->why_not =
+            g_strdup_printf("the device %s is disabled by its target-role", xml_id(device->xml));
+    }
+}
+
 /* ---- questions ---- */
 
 static char *key_of(const struct fence_request *request)
@@ -161,6 +219,7 @@ const fence_answer_t *fence_ask(fence_survey_t *survey, const struct fence_reque
     };
 
     answer = fencer_rehearse(fence_survey_rehearser(survey), &question);
+    name_disabled_device(survey, request->target, answer);
     g_hash_table_insert(survey->answers, g_steal_pointer(&key), answer);
     return answer;
 }
@@ -170,6 +229,31 @@ const fence_answer_t *fence_ask_if_lost(fence_survey_t *survey, const char *targ
     const struct fence_request request = {.target = target, .lost = &target, .n_lost = 1, .agents = agents};
 
     return fence_ask(survey, &request);
+}
+
+static bool has_other_member(const fence_survey_t *survey, const pe_node *n)
+{
+    for (uint32_t i = 0; i < survey->s->nodes.n; i++) {
+        const pe_node *other = survey->s->nodes.v[i];
+
+        if (other != n && other->type == PE_MEMBER && (survey->as_configured || has_fencer(other))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *fence_why_unprotected(fence_survey_t *survey, const pe_node *n)
+{
+    bool needs_device = n->type == PE_MEMBER || (pe_is_remote(n) && n->conn != NULL);
+
+    if (!survey->s->stonith_enabled || !needs_device || !has_other_member(survey, n)) {
+        return NULL;
+    }
+    if (!fencers_are_asked(survey)) {
+        return "there is no fence device";
+    }
+    return fence_ask_if_lost(survey, n->name, AGENTS_AS_RECORDED)->why_not;
 }
 
 /* ---- descriptions ---- */

@@ -37,6 +37,12 @@ struct fence_request {
 const fence_answer_t *fence_ask(fence_survey_t *survey, const struct fence_request *request);
 const fence_answer_t *fence_ask_if_lost(fence_survey_t *survey, const char *target, enum fence_agents agents);
 
+/* Why the node could not be fenced if it were lost now, although fencing is on: a clause that lives as long
+ * as the survey. NULL: it could, or it needs no device, or no other cluster node is there to fence it. */
+const char *fence_why_unprotected(fence_survey_t *survey, const pe_node *n);
+/* A device that is meant for the target, but that no fencer uses because of its target-role; or NULL. */
+const pe_rsc *fence_disabled_device(fence_survey_t *survey, const char *target);
+
 /* The devices (shared_device_t) that the host lists and levels assign to the target, for describing them.
  * also_flawed: with those that no fencer uses. The array is the caller's. */
 GPtrArray *fence_devices_for(fence_survey_t *survey, const char *target, bool also_flawed);

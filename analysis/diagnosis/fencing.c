@@ -3,12 +3,17 @@
 
 #include "lib/common/config/node_state.h"
 
-static const fence_answer_t *rehearsed(diagnosis_t *d, const pe_node *n)
+fence_survey_t *survey_of(diagnosis_t *d)
 {
     if (d->fencing == NULL) {
         d->fencing = fence_survey_new(d->s);
     }
-    return fence_ask(d->fencing, &(struct fence_request){.target = n->name});
+    return d->fencing;
+}
+
+static const fence_answer_t *rehearsed(diagnosis_t *d, const pe_node *n)
+{
+    return fence_ask(survey_of(d), &(struct fence_request){.target = n->name});
 }
 
 static bool may_be_fenced(pe_sched *s, const pe_node *n)
@@ -128,6 +133,15 @@ static const char *failures_text(diagnosis_t *d, const pe_node *n, const struct 
     return are_known ? pe_printf(d->s, "%s through %s", times, list_text(d->s, names)) : times;
 }
 
+/* The DC then asks for no further attempt until something else makes it decide again. */
+static bool has_given_up(const diagnosis_t *d, const struct diagnosis_fencings *fencings)
+{
+    int attempts = score_parse(pe_option(d->s, "fencing-max-attempts"), NULL);
+
+    return !fencings->is_pending && attempts > 0 && fencings->failed >= (unsigned)attempts &&
+           d->live.dc_is_idle != NULL && d->live.dc_is_idle(d->live.arg);
+}
+
 static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct diagnosis_fencings *fencings)
 {
     const char *failures = failures_text(q->d, n, fencings);
@@ -135,13 +149,21 @@ static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct 
                              ? ": repair the device, or make sure that the node is off and ask again when "
                                "the attempts have ended"
                              : NULL;
+    bool is_given_up = has_given_up(q->d, fencings);
 
+    if (is_given_up) {
+        way_on = ", and the cluster has stopped trying (stonith-max-attempts)";
+    }
     tell(q, (struct clause){WHY_FENCING_FAILED, .node = n, .briefly = NOT_FENCED, .after = way_on,
                             .evidence = fencings->words != NULL ? pe_strdup(q->s, fencings->words) : NULL,
                             .says =
                                 fencings->is_pending
                                     ? pe_printf(q->s, "is being fenced again, after failing %s", failures)
                                     : pe_printf(q->s, "has to be fenced, but that has failed %s", failures)});
+    if (is_given_up) {
+        offer_outside(q, "To try again when the device works", "stonith_admin",
+                      same_text(q->s->stonith_action, "reboot") ? "--reboot" : "--fence", n->name);
+    }
     tell_way_on(q, n);
 }
 
@@ -160,9 +182,14 @@ static void why_cannot_fence(struct inquiry *q, const pe_node *n)
     }
     if (s->fence_device_exists && !may_be_fenced(q->s, n)) {
         why_quorum_is_missing(q);
-    } else {
-        tell_way_on(q, n);
+        return;
     }
+    const pe_rsc *device = fence_disabled_device(survey_of(q->d), n->name);
+
+    if (device != NULL) {
+        offer_outside(q, "To let the cluster fence it", "quorate", "start", xml_id(device->xml));
+    }
+    tell_way_on(q, n);
 }
 
 /* What the rehearsal of a fencing that is possible could not know, or NULL. */

@@ -103,7 +103,8 @@ static void why_absent(struct inquiry *q, const pe_node *n)
     } else if (has_shut_down(q->d, n)) {
         clause.says = is_up ? "is up" : "is offline";
         clause.say = is_up ? "are up" : "are offline";
-        clause.after = is_up ? ", but Pacemaker was shut down there" : " (Pacemaker was shut down there)";
+        clause.after = is_up ? ", but Pacemaker was shut down there and has not started again"
+                             : " (Pacemaker was shut down there)";
     } else {
         fenced = fencings_of(q->d, n).succeeded;
         clause.says = is_up ? "runs corosync, but no Pacemaker controller" : "is offline";
@@ -111,6 +112,9 @@ static void why_absent(struct inquiry *q, const pe_node *n)
         clause.after = fenced > 0 ? pe_printf(q->s, " (last fenced %s)", age_text(q->s, fenced)) : NULL;
     }
     tell(q, clause);
+    if (is_up && !node_state_controller_online(n->state)) {
+        offer_outside(q, "If it should have started", "quorate", "check", "--cluster");
+    }
     if (fenced > 0) {
         offer_outside(q, "To see why it was fenced", DIAGNOSIS_PAST_COMMAND);
     }
@@ -190,6 +194,39 @@ void why_unavailable(struct inquiry *q, const pe_node *n)
     } else {
         q->roots++; /* it has been told */
     }
+}
+
+static const pe_action *shutdown_of(const pe_sched *s, const pe_node *n)
+{
+    for (uint32_t i = 0; i < s->actions.n; i++) {
+        if (s->actions.v[i]->task == TASK_SHUTDOWN && s->actions.v[i]->node == n) {
+            return s->actions.v[i];
+        }
+    }
+    return NULL;
+}
+
+bool why_shutdown_hangs(struct inquiry *q, const pe_node *n)
+{
+    const pe_action *shutdown = n->shutdown && pe_clean(n) ? shutdown_of(q->s, n) : NULL;
+    bool hangs = false;
+
+    for (uint32_t i = 0; n->shutdown && pe_clean(n) && i < n->running.n; i++) {
+        const pe_rsc *r = n->running.v[i];
+        const pe_action *stop = blocked_stop(r);
+        bool waits_for_failed = r->blocked && shutdown != NULL && !is_executed(shutdown);
+
+        if (stop != NULL && stop->node == n) {
+            tell(q, (struct clause){WHY_SHUTDOWN, .rsc = r, .node = n, .step = true,
+                                    .says = "cannot be stopped on"});
+            why_unrunnable(q, r, stop);
+            hangs = true;
+        } else if (waits_for_failed) {
+            why_blocked(q, r);
+            hangs = true;
+        }
+    }
+    return hangs;
 }
 
 void why_unhealthy(struct inquiry *q, const pe_node *n)

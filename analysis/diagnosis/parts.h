@@ -255,6 +255,8 @@ void why_unavailable(struct inquiry *q, const pe_node *n);
 /* Its host is unclean, its container has failed, or a ticket asks for its fencing. False: none of these. */
 bool why_guest_is_lost(struct inquiry *q, const pe_node *n);
 const pe_node *guest_in(const pe_sched *s, const pe_rsc *container); /* or NULL */
+/* The stops that its shutdown waits for in vain. False: it does not shut down, or will. */
+bool why_shutdown_hangs(struct inquiry *q, const pe_node *n);
 bool is_transient(const pe_node *n, const char *attribute);
 void why_unhealthy(struct inquiry *q, const pe_node *n);
 /* Adds nothing if the node has all changes, or a majority of the disks has. */
@@ -262,6 +264,7 @@ void why_not_durable(struct inquiry *q, const pe_node *n);
 
 /* ---- fencing.c ---- */
 
+fence_survey_t *survey_of(diagnosis_t *d);
 struct diagnosis_fencings fencings_of(const diagnosis_t *d, const pe_node *n);
 enum diagnosis_confirmation confirmation_of(const diagnosis_t *d, const pe_node *n);
 void why_unclean(struct inquiry *q, const pe_node *n);
@@ -273,6 +276,9 @@ const char *deferral_text(diagnosis_t *d, const pe_rsc *r);
 /* ---- actions.c ---- */
 
 void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a);
+/* A stop of the primitive r on a node that is there, which the scheduler wants and cannot execute; or
+ * NULL. */
+const pe_action *blocked_stop(const pe_rsc *r);
 
 /* ---- waiting.c ---- */
 

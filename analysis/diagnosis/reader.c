@@ -140,6 +140,19 @@ enum author author_of(const xmlNode *constraint)
     return AUTHOR_UNKNOWN;
 }
 
+bool is_hold(const char *id)
+{
+    return id != NULL && g_str_has_suffix(id, HOLD_SUFFIX);
+}
+
+bool is_temporary(const xmlNode *element)
+{
+    bool is_move = xml_is(element, "rsc_location") && author_of(element) == AUTHOR_MOVE &&
+                   xml_first(xml_first(element, "rule"), "date_expression") != NULL;
+
+    return is_move || is_hold(xml_id(element));
+}
+
 /* ---- node attributes ---- */
 
 static bool identifies_node(const char *attribute)

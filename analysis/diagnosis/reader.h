@@ -35,6 +35,12 @@ bool location_misses_name(pe_sched *s, const pe_location *c, const pe_node *n);
 enum author { AUTHOR_UNKNOWN, AUTHOR_MOVE, AUTHOR_BAN, AUTHOR_OLD_BAN, AUTHOR_DRBD };
 enum author author_of(const xmlNode *constraint);
 
+/* Ends the id of a ban or a set with which quorate keeps a resource stopped, for a restart or a deletion. */
+#define HOLD_SUFFIX "-held-by-quorate"
+bool is_hold(const char *id); /* false for NULL */
+/* A hold, or a move with an end date. A command of quorate removes both before it ends. */
+bool is_temporary(const xmlNode *element);
+
 struct attribute_read {
     const char *name;
     const char *value; /* masked if it is a secret; NULL: not defined */

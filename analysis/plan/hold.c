@@ -7,9 +7,10 @@
  * second choice, since other tools would take a leftover set for the resource's own setting. */
 #include "analysis/plan/parts.h"
 
+#include "analysis/diagnosis/reader.h"
 #include "analysis/plan/cli_constraints.h"
 
-#define HOLD "-held-by-quorate"
+#define HOLD HOLD_SUFFIX
 
 struct hold {
     const char *const *banned, *const *disabled;
@@ -96,15 +97,6 @@ void remove_hold(xmlNode *configuration, const char *id)
 }
 
 /* That of a move cannot be told from one of crm_resource --move --lifetime, which is temporary too. */
-bool plan_is_temporary(const xmlNode *element)
-{
-    const char *id = text_or(xml_id(element), "");
-    bool is_move = xml_is(element, "rsc_location") && g_str_has_prefix(id, CLI_PREFER) &&
-                   xml_first(xml_first(element, "rule"), "date_expression") != NULL;
-
-    return is_move || g_str_has_suffix(id, HOLD);
-}
-
 static void release(xmlNode *configuration, const struct step *step)
 {
     for (const char *const *id = step->aim.resources; *id != NULL; id++) {

@@ -179,8 +179,6 @@ void plan_add_hold(plan_t *plan, const char *const *ids, const char *text);
  * ends with NULL. after is a CIB with that step's configuration. Returns a copy of ids for that step's
  * field managed. */
 const char *const *plan_add_probes(plan_t *plan, const char *const *ids, const xmlNode *after);
-/* Whether an element of a configuration is what a temporary step of any command has written. */
-bool plan_is_temporary(const xmlNode *element);
 void plan_refuse(plan_t *plan, enum obstacle_code code, const char *resource, const char *node,
                  const char *format, ...) G_GNUC_PRINTF(5, 6);
 const char *plan_text(plan_t *plan, const char *format, ...) G_GNUC_PRINTF(2, 3);

@@ -51,6 +51,8 @@ const char *trace_location_name(const struct trace *t, const pe_location *c)
     }
     if (author_of(c->constraint) == AUTHOR_DRBD) {
         origin = " (from DRBD's fence handler)";
+    } else if (is_hold(id)) {
+        origin = " (from a restart or deletion by quorate)";
     } else if (author_of(c->constraint) != AUTHOR_UNKNOWN) {
         origin = news_of_constraint(t->compared, id) ? " (from a move or ban)" : " (left by a move or ban)";
     }

@@ -83,7 +83,7 @@ static bool is_left_alone(const xmlNode *element)
     /* It keeps an outdated copy of the data from being promoted. */
     bool is_of_drbd = xml_is(element, "rsc_location") && author_of(element) == AUTHOR_DRBD;
 
-    return is_of_drbd || plan_is_temporary(element);
+    return is_of_drbd || is_temporary(element);
 }
 
 /* What names the element comes first, and the rest is sorted. Each tool has an order of its own. */

@@ -4,7 +4,7 @@ quorate_SOURCES = tools/quorate/quorate.h tools/quorate/parts.h tools/quorate/ma
 	tools/quorate/subcommands.c tools/quorate/cluster.c tools/quorate/requests.c tools/quorate/change.c \
 	tools/quorate/execute.c tools/quorate/show.c tools/quorate/status.c tools/quorate/complete.c \
 	tools/resource/controller_rsc.c tools/resource/controller_rsc.h lib/common/output/json_text.h
-quorate_LDADD = $(libplan) $(liblivefacts) $(libattrdclient) $(JANSSON_LIBS)
+quorate_LDADD = $(libplan) $(libjudgementjson) $(liblivefacts) $(libattrdclient) $(JANSSON_LIBS)
 dist_man_MANS += doc/man/quorate.8
 bashcompletiondir = $(datadir)/bash-completion/completions
 dist_bashcompletion_DATA = tools/quorate/completion/quorate

@@ -1,183 +1,98 @@
-/* quorate status: each service and node, and what is wrong. */
+/* quorate status: shows the judgement of each service and node, and what is wrong. */
 #include "config.h"
+
 #include "tools/quorate/parts.h"
 
 #include <stdio.h>
 
+#include "analysis/plan/progress.h"
 #include "cib/schema/schema.h"
 #include "lib/common/command/keep.h"
 #include "lib/common/daemon/local_time.h"
-#include "lib/common/shell_words.h"
-#include "pengine/summary.h"
+#include "tools/live/judgement_json.h"
 
-struct view {
-    diagnosis_t *d;
-    pe_sched *s;
-    GPtrArray *resources, *nodes; /* that are shown */
-    GPtrArray *problems;          /* texts */
-    GPtrArray *recovered;         /* texts on failures that are over */
-};
-
-static bool is_problem(const struct diagnosis_finding *f)
+/* The places and replicas are those of a plan's JSON. The replicas are read before the decision, which moves
+ * containers and so the scores that count. */
+static void print_as_json(diagnosis_t *d, const judgement_t *j)
 {
-    return f->state >= DIAGNOSIS_DEGRADED || f->lacks_replicas;
-}
+    pe_sched *unpacked = pe_unpack(&(struct pe_input){.cib = j->s->cib, .now = j->s->now});
+    json_t *all = judgement_json(d, j);
 
-/* Only a command that runs, or one that has died, leaves such an element. */
-static void add_temporary(struct view *v, const xmlNode *parent)
-{
-    xml_foreach(element, parent, NULL) {
-        if (!plan_is_temporary(element)) {
-            add_temporary(v, element);
-            continue;
-        }
-        const char *text = xml_get(xml_first(xml_first(element, "rule"), "date_expression"), "end");
-        const char *resource = text_or(xml_get(element, "rsc"), xml_id(parent));
-        struct iso_time end;
+    for (size_t i = 0; i < j->n_services; i++) {
+        json_t *service = json_array_get(json_object_get(all, "services"), i);
+        const pe_rsc *r = j->services[i].rsc;
+        struct places places = places_of(r, j->s);
 
-        if (text != NULL && iso_parse(text, &v->s->now, &end) && iso_epoch(&end) > v->s->now.epoch) {
-            g_autofree char *word = shell_word(text_or(resource, ""));
-
-            g_ptr_array_add(
-                v->problems,
-                g_strdup_printf("%s is held by %s, which expires at %s. If no command is at work on "
-                                "it, run: quorate clear %s",
-                                resource, xml_id(element), text, word));
-        }
+        json_object_set_new(service, "places", places_json(&places));
+        json_object_set_new(service, "replicas",
+                            replicas_json(unpacked, j->is_partial ? NULL : pe_rsc_by_id(unpacked, r->id)));
+        places_free(&places);
     }
-}
-
-/* It still counts towards the migration-threshold. */
-static char *recovered_text(const struct diagnosis_finding *f)
-{
-    const struct diagnosis_failure *latest = &f->failures[0];
-    g_autofree char *word = shell_word(f->subject);
-
-    for (size_t i = 1; i < f->n_failures; i++) {
-        latest = f->failures[i].at > latest->at ? &f->failures[i] : latest;
-    }
-    return g_strdup_printf("%s has failed earlier: %s. To erase that, run: quorate cleanup %s", f->subject,
-                           latest->text, word);
-}
-
-static void collect(struct view *v)
-{
-    g_autoptr(GPtrArray) findings = diagnosis_all(v->d);
-    g_autoptr(GHashTable) told = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-
-    for (uint32_t i = 0; i < v->s->resources.n; i++) {
-        if (!v->s->resources.v[i]->orphan || v->s->resources.v[i]->running.n > 0) {
-            g_ptr_array_add(v->resources, v->s->resources.v[i]);
-        }
-    }
-    g_ptr_array_sort(v->resources, by_configuration);
-    for (uint32_t i = 0; i < v->s->nodes.n; i++) {
-        if (!pe_is_bundle_node(v->s->nodes.v[i])) {
-            g_ptr_array_add(v->nodes, v->s->nodes.v[i]);
-        }
-    }
-    if (!v->s->quorum) {
-        g_ptr_array_add(v->problems, g_strdup("This partition has no quorum."));
-    }
-    for (guint i = 0; i < findings->len; i++) {
-        const struct diagnosis_finding *f = findings->pdata[i];
-
-        if (is_problem(f)) {
-            g_ptr_array_add(v->problems, diagnosis_text_short(f, told));
-        } else if (!f->of_node && f->n_failures > 0) {
-            g_ptr_array_add(v->recovered, recovered_text(f));
-        }
-    }
-    add_temporary(v, xml_first(v->s->cib, "configuration"));
-}
-
-static const char *node_state(const pe_node *n)
-{
-    return n->unclean ? "unclean" : n->pending ? "pending" : n->online ? "online" : "offline";
-}
-
-/* The scheduler also sets its flag for a pending node. */
-static bool is_in_standby(const pe_node *n)
-{
-    return n->pending ? bool_true(pe_attr(n, "standby")) : n->standby;
-}
-
-/* ---- JSON ---- */
-
-static json_t *texts_json(const GPtrArray *texts)
-{
-    json_t *list = json_array();
-
-    for (guint i = 0; i < texts->len; i++) {
-        json_array_append_new(list, json_text(texts->pdata[i]));
-    }
-    return list;
-}
-
-static json_t *diagnosis_json(const struct diagnosis_finding *f)
-{
-    return json_text(f->state > DIAGNOSIS_PROMOTED || f->lacks_replicas ? f->text : NULL);
-}
-
-static json_t *node_json(const struct view *v, const pe_node *n)
-{
-    return json_pack("{ss ss ss sb sb so}", "name", n->name, "kind",
-                     pe_is_guest(n)         ? "guest"
-                     : n->type == PE_REMOTE ? "remote"
-                                            : "cluster",
-                     "state", node_state(n), "standby", is_in_standby(n), "maintenance", n->maintenance,
-                     "diagnosis", diagnosis_json(diagnosis_of_node(v->d, n->name)));
-}
-
-/* unpacked: the cluster before the decision, which moves containers and so the scores that are read. */
-static json_t *resource_json(const struct view *v, pe_sched *unpacked, const pe_rsc *r)
-{
-    const struct diagnosis_finding *f = diagnosis_of_resource(v->d, r->id);
-    const pe_rsc *clone = r->variant == PE_BUNDLE ? r->bundle->child : r;
-    struct places places = places_of(r, v->s);
-    json_t *object =
-        json_pack("{ss ss sb sb ss so so so}", "id", r->id, "kind", service_kind(r), "service", is_service(r),
-                  "promotable", pe_is_clone(clone) && clone->promotable, "state",
-                  diagnosis_state_name(f->state), "places", places_json(&places), "replicas",
-                  replicas_json(unpacked, pe_rsc_by_id(unpacked, r->id)), "diagnosis", diagnosis_json(f));
-
-    places_free(&places);
-    return object;
-}
-
-static void print_as_json(const struct view *v)
-{
-    pe_sched *unpacked = pe_unpack(&(struct pe_input){.cib = v->s->cib, .now = v->s->now});
-    json_t *nodes = json_array(), *services = json_array();
-
-    for (guint i = 0; i < v->nodes->len; i++) {
-        json_array_append_new(nodes, node_json(v, v->nodes->pdata[i]));
-    }
-    for (guint i = 0; i < v->resources->len; i++) {
-        json_array_append_new(services, resource_json(v, unpacked, v->resources->pdata[i]));
-    }
-    print_json(json_pack("{so so sb sb sb sb so so so so}", "cluster", json_text(v->s->cluster_name), "dc",
-                         json_text(v->s->dc != NULL ? v->s->dc->name : NULL), "quorum", v->s->quorum,
-                         "maintenance", v->s->maintenance_mode, "at_rest", pe_at_rest(v->s), "healthy",
-                         v->problems->len == 0, "nodes", nodes, "services", services, "problems",
-                         texts_json(v->problems), "recovered", texts_json(v->recovered)));
+    print_json(all);
     pe_free(unpacked);
 }
 
-/* ---- text ---- */
-
-static void print_resource(const struct view *v, const pe_rsc *r, int width)
+/* Of a group that is down although some members work. False: it is none. */
+static bool print_remains(const struct judged_service *service)
 {
-    const struct diagnosis_finding *f = diagnosis_of_resource(v->d, r->id);
-    struct places places = places_of(r, v->s);
-    g_autofree char *where = places_text(&places);
-    g_autoptr(GArray) ratings = pe_ratings(v->s, r);
+    constexpr size_t named_max = 3;
+    const struct judged_instance *last = NULL;
+    g_autoptr(GString) names = g_string_new(NULL);
+    size_t count = 0;
 
-    printf("  %-*s  %s", width, r->id, where);
-    if (f->state > DIAGNOSIS_PROMOTED) {
-        printf(" (%s)", diagnosis_state_name(f->state));
+    if (!service->is_down || service->rsc->variant != PE_GROUP) {
+        return false;
     }
-    for (guint i = 0; i < ratings->len; i++) {
+    for (size_t i = 0; i < service->n_instances; i++) {
+        const struct judged_instance *one = &service->instances[i];
+
+        if (!one->is_working) {
+            continue;
+        }
+        if (last != NULL && last->node != one->node) {
+            return false;
+        }
+        if (count++ < named_max) {
+            g_string_append_printf(names, "%s%s", last != NULL ? ", " : "", one->id);
+        }
+        last = one;
+    }
+    if (last == NULL || count == service->rsc->children.n) {
+        return false;
+    }
+    if (count > named_max) {
+        g_string_printf(names, "%zu members", count);
+    }
+    printf("%s; only %s run%s, on %s", diagnosis_state_name(service->finding->state), names->str,
+           count == 1 ? "s" : "", last->node->name);
+    return true;
+}
+
+static void print_state(const judgement_t *j, const struct judged_service *service)
+{
+    struct places places = places_of(service->rsc, j->s);
+    g_autofree char *where = places_text(&places);
+
+    if (j->is_partial) {
+        fputs(service->condition <= JUDGED_PROMOTED ? where : service->words, stdout);
+    } else if (!print_remains(service)) {
+        fputs(where, stdout);
+        if (service->finding->state > DIAGNOSIS_PROMOTED) {
+            printf(" (%s)", diagnosis_state_name(service->finding->state));
+        } else if (service->condition == JUDGED_PARTIAL) {
+            printf(" (%s)", service->words);
+        }
+    }
+    places_free(&places);
+}
+
+static void print_service(const judgement_t *j, const struct judged_service *service, int width)
+{
+    g_autoptr(GArray) ratings = pe_ratings(j->s, service->rsc);
+
+    printf("  %-*s  ", width, service->id);
+    print_state(j, service);
+    for (guint i = 0; !j->is_partial && i < ratings->len; i++) {
         const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
 
         if (one->fitness == PE_UNFIT) {
@@ -185,53 +100,69 @@ static void print_resource(const struct view *v, const pe_rsc *r, int width)
         }
     }
     putchar('\n');
-    places_free(&places);
 }
 
-static void print_resources(const struct view *v, const char *heading, bool services, int width)
+static void print_services(const judgement_t *j, const char *heading, bool services, int width)
 {
-    for (guint i = 0; i < v->resources->len; i++) {
-        const pe_rsc *r = v->resources->pdata[i];
+    for (size_t i = 0; i < j->n_services; i++) {
+        const pe_rsc *r = j->services[i].rsc;
 
         if ((is_service(r) || r->orphan) == services) {
             fputs(heading, stdout);
             heading = "";
-            print_resource(v, r, width);
+            print_service(j, &j->services[i], width);
         }
     }
 }
 
-static void print_as_text(const struct view *v)
+static void print_nodes(const judgement_t *j, int width)
+{
+    for (size_t i = 0; i < j->n_nodes; i++) {
+        const struct judged_node *n = &j->nodes[i];
+
+        printf("%s  %-*s  %s%s%s%s%s\n", i == 0 ? "\nNodes\n" : "", width, n->node->name,
+               j->is_partial ? n->words : n->presence, n->is_shutting_down ? ", shutting down" : "",
+               n->is_in_standby ? ", in standby" : "", n->node->maintenance ? ", in maintenance" : "",
+               n->unfenceable != NULL ? ", cannot be fenced" : "");
+    }
+}
+
+static void print_heading(const judgement_t *j)
+{
+    const pe_sched *s = j->s;
+
+    if (j->is_partial) {
+        puts(JUDGEMENT_PARTIAL);
+        return;
+    }
+    printf("%s%s %s quorum%s. %s%s.\n", s->cluster_name != NULL ? "Cluster " : "The cluster",
+           text_or(s->cluster_name, ""), s->quorum ? "has" : "has no",
+           s->maintenance_mode ? ", and is in maintenance" : "",
+           s->dc != NULL ? "Its DC is " : "It has no DC", s->dc != NULL ? s->dc->name : "");
+}
+
+static void print_as_text(const judgement_t *j)
 {
     int width = 0;
 
-    for (guint i = 0; i < v->resources->len; i++) {
-        width = MAX(width, (int)strlen(((const pe_rsc *)v->resources->pdata[i])->id));
+    for (size_t i = 0; i < j->n_services; i++) {
+        width = MAX(width, (int)strlen(j->services[i].id));
     }
-    for (guint i = 0; i < v->nodes->len; i++) {
-        width = MAX(width, (int)strlen(((const pe_node *)v->nodes->pdata[i])->name));
+    for (size_t i = 0; i < j->n_nodes; i++) {
+        width = MAX(width, (int)strlen(j->nodes[i].node->name));
     }
-    printf("%s%s %s quorum%s. %s%s.\n", v->s->cluster_name != NULL ? "Cluster " : "The cluster",
-           text_or(v->s->cluster_name, ""), v->s->quorum ? "has" : "has no",
-           v->s->maintenance_mode ? ", and is in maintenance" : "",
-           v->s->dc != NULL ? "Its DC is " : "It has no DC", v->s->dc != NULL ? v->s->dc->name : "");
-    print_resources(v, "\nServices\n", true, width);
-    print_resources(v, "\nFence devices and connections\n", false, width);
-    puts("\nNodes");
-    for (guint i = 0; i < v->nodes->len; i++) {
-        const pe_node *n = v->nodes->pdata[i];
-
-        printf("  %-*s  %s%s%s\n", width, n->name, node_state(n), is_in_standby(n) ? ", in standby" : "",
-               n->maintenance ? ", in maintenance" : "");
+    print_heading(j);
+    print_services(j, "\nServices\n", true, width);
+    print_services(j, "\nFence devices and connections\n", false, width);
+    print_nodes(j, width);
+    if (judgement_is_healthy(j)) {
+        puts(j->n_recovered > 0 ? "\nNothing is wrong now." : "\nNothing is wrong.");
     }
-    puts(v->problems->len > 0    ? ""
-         : v->recovered->len > 0 ? "\nNothing is wrong now."
-                                 : "\nNothing is wrong.");
-    for (guint i = 0; i < v->problems->len; i++) {
-        puts(v->problems->pdata[i]);
+    for (size_t i = 0; i < j->n_problems; i++) {
+        printf("%s%s\n", i == 0 ? "\n" : "", j->problems[i].text);
     }
-    for (guint i = 0; i < v->recovered->len; i++) {
-        puts(v->recovered->pdata[i]);
+    for (size_t i = 0; i < j->n_recovered; i++) {
+        puts(j->recovered[i]);
     }
 }
 
@@ -245,19 +176,16 @@ int run_status(const struct invocation *call)
     if (cib == NULL) {
         return status;
     }
-    diagnosis_t *d =
-        diagnosis_new(&(struct pe_input){.cib = schema_as_scheduled(cib, &copy), .now = local_time_now()});
+    /* a part is not valid by the schema, so it cannot be upgraded */
+    diagnosis_t *d = diagnosis_new(&(struct pe_input){
+        .cib = is_partial ? cib : schema_as_scheduled(cib, &copy), .now = local_time_now()});
     g_autoptr(live_facts_t) facts = live_facts_for(d, cib);
-    g_autoptr(GPtrArray) resources = g_ptr_array_new();
-    g_autoptr(GPtrArray) nodes = g_ptr_array_new();
-    g_autoptr(GPtrArray) problems = g_ptr_array_new_with_free_func(g_free);
-    g_autoptr(GPtrArray) recovered = g_ptr_array_new_with_free_func(g_free);
-    struct view view = {d, diagnosis_model(d), resources, nodes, problems, recovered};
+    const judgement_t *j = judgement_of(d, is_partial);
 
-    collect(&view);
-    (call->json ? print_as_json : print_as_text)(&view);
-    if (is_partial) {
-        say(call, "Access control hides a part of the CIB from you, so this may be incomplete.");
+    if (call->json) {
+        print_as_json(d, j);
+    } else {
+        print_as_text(j);
     }
     diagnosis_free(d);
     return status;

@@ -32,7 +32,8 @@ def absent_nodes():
 
     member, stopped = dict(DOWN, in_ccm="true"), ran("web", "stop")
     for what, state, histories, wanted in (
-            ("Pacemaker was stopped", member, stopped, "is up, but Pacemaker was shut down there."),
+            ("Pacemaker was stopped", member, stopped,
+             "is up, but Pacemaker was shut down there and has not started again."),
             ("corosync too", DOWN, stopped, "is offline (Pacemaker was shut down there)."),
             ("a fenced node", DOWN, "", "is offline."),
             ("its corosync is back", member, "", "runs corosync, but no Pacemaker controller."),
