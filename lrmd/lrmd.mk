@@ -27,6 +27,8 @@ pcmkdaemon_PROGRAMS += lrmd/pacemaker-execd
 legacy_links += pacemaker-execd:lrmd
 lrmd_pacemaker_execd_SOURCES = \
 	lrmd/daemon/former_agents.c lrmd/daemon/former_agents.h \
+	lrmd/daemon/address_watch.c lrmd/daemon/address_watch.h \
+	lrmd/daemon/hint_sources.c lrmd/daemon/hint_sources.h \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
 	lrmd/daemon/value_files.c lrmd/daemon/value_files.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \
@@ -34,6 +36,10 @@ lrmd_pacemaker_execd_SOURCES = \
 	lrmd/daemon/execd_local.c \
 	lrmd/daemon/execd_watchdog.c
 lrmd_pacemaker_execd_LDADD = $(libexecutorcore) $(libstonithclient) $(liblrmdclient) $(libfencedevice)
+
+# The parent of agents' servers. There is one for each, so it links nothing but the C library.
+pcmkdaemon_PROGRAMS += lrmd/pacemaker-hintd
+lrmd_pacemaker_hintd_SOURCES = lrmd/hintd/main.c
 
 # A scriptable client, for tests
 check_PROGRAMS += tests/interop/lrmd/lrmd_probe
@@ -53,6 +59,8 @@ tests_interop_lrmd_ipc_raw_LDADD = $(libpcmkcommon)
 sbin_PROGRAMS += pacemaker-remoted
 pacemaker_remoted_SOURCES = \
 	lrmd/daemon/former_agents.c lrmd/daemon/former_agents.h \
+	lrmd/daemon/address_watch.c lrmd/daemon/address_watch.h \
+	lrmd/daemon/hint_sources.c lrmd/daemon/hint_sources.h \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
 	lrmd/daemon/value_files.c lrmd/daemon/value_files.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \

@@ -48,6 +48,7 @@ struct proc {
     proc_done_fn done;
     void *arg;
     proc_spec_t *waiting;          /* a copy, until there are descriptors for it */
+    proc_spec_t *watched;          /* a copy, while a watcher runs it */
 };
 
 static struct rlimit usual_limit;  /* of descriptors, if ours was raised */
@@ -315,7 +316,10 @@ static int input_pipe(const char *input, int fds[2])
     return 0;
 }
 
-static int fork_program(const proc_spec_t *spec, pid_t *pid, int *out_fd, int *err_fd)
+static void on_watched_ended(const int *status, void *arg);
+
+/* watched: gets the end of a program that the spec's watcher runs. */
+static int fork_program(const proc_spec_t *spec, proc_t *watched, pid_t *pid, int *out_fd, int *err_fd)
 {
     char *const *env = spec->envp != NULL ? spec->envp : environ;
     int in[2] = {-1, -1}, out[2] = {-1, -1}, err[2] = {-1, -1};
@@ -324,8 +328,8 @@ static int fork_program(const proc_spec_t *spec, pid_t *pid, int *out_fd, int *e
     if (rc == 0 && (pipe2(out, O_CLOEXEC) < 0 || pipe2(err, O_CLOEXEC) < 0)) {
         rc = errno;
     }
-    if (rc == 0 && (*pid = spawn_child(spec, env, in[0], out[1], err[1])) == 0) {
-        *pid = fork();
+    if (rc == 0 && (watched != NULL || (*pid = spawn_child(spec, env, in[0], out[1], err[1])) == 0)) {
+        *pid = watched != NULL ? watcher_fork(spec->watcher, on_watched_ended, watched) : fork();
         if (*pid == 0) {
             run_child(spec, env, in[0], out[1], err[1]);
         }
@@ -410,6 +414,7 @@ static void proc_free(proc_t *p)
     if (waiting.length > 0) {
         g_idle_add_full(G_PRIORITY_DEFAULT, start_waiting, NULL, NULL);
     }
+    g_clear_pointer(&p->watched, spec_free);
     free(p->name);
     free(p);
 }
@@ -470,20 +475,67 @@ static gboolean on_time_limit(gpointer data)
 }
 
 /* 0 or a positive errno. */
-static int launch(proc_t *p, const proc_spec_t *spec)
+static int spawn(proc_t *p, const proc_spec_t *spec)
 {
     int out_fd = -1, err_fd = -1;
-    int rc = fork_program(spec, &p->pid, &out_fd, &err_fd);
+
+    if (spec->watcher != NULL && fork_program(spec, p, &p->pid, &out_fd, &err_fd) == 0) {
+        p->watched = spec_copy(spec);
+    } else {
+        int rc = fork_program(spec, NULL, &p->pid, &out_fd, &err_fd);
+
+        if (rc != 0) {
+            return rc;
+        }
+        p->child_source = g_child_watch_add(p->pid, on_child_ended, p);
+    }
+    capture_init(&p->out, out_fd, output_max(spec));
+    capture_init(&p->err, err_fd, PROC_ERRORS_MAX);
+    p->out.source = g_unix_fd_add(out_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->out);
+    p->err.source = g_unix_fd_add(err_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->err);
+    return 0;
+}
+
+/* Within what is left of its time limit. */
+static bool run_again_unwatched(proc_t *p)
+{
+    proc_spec_t *spec = g_steal_pointer(&p->watched);
+
+    log_notice("Running %s again: its result was lost when its watcher ended", p->name);
+    spec->watcher = NULL;
+    capture_free(&p->out);
+    capture_free(&p->err);
+    p->out = p->err = (capture_t){0};
+    bool runs = spawn(p, spec) == 0;
+
+    if (!runs) {
+        capture_init(&p->out, -1, output_max(spec));
+        capture_init(&p->err, -1, PROC_ERRORS_MAX);
+    }
+    spec_free(spec);
+    return runs;
+}
+
+static void on_watched_ended(const int *status, void *arg)
+{
+    proc_t *p = arg;
+
+    if (status != NULL) {
+        on_child_ended(p->pid, *status, p);
+    } else if (p->timed_out || !run_again_unwatched(p)) {
+        on_child_ended(p->pid, W_EXITCODE(0, SIGKILL), p);
+    }
+}
+
+/* 0 or a positive errno. */
+static int launch(proc_t *p, const proc_spec_t *spec)
+{
+    int rc = spawn(p, spec);
 
     if (rc != 0) {
         return rc;
     }
     running++;
-    capture_init(&p->out, out_fd, output_max(spec));
-    capture_init(&p->err, err_fd, PROC_ERRORS_MAX);
-    p->out.source = g_unix_fd_add(out_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->out);
-    p->err.source = g_unix_fd_add(err_fd, G_IO_IN | G_IO_HUP | G_IO_ERR, on_readable, &p->err);
-    p->child_source = g_child_watch_add(p->pid, on_child_ended, p);
     if (spec->timeout_ms != 0) {
         p->timer = g_timeout_add(spec->timeout_ms, on_time_limit, p);
     }
@@ -603,7 +655,7 @@ int proc_run(const proc_spec_t *spec, proc_result_t *result)
     int out_fd = -1, err_fd = -1, status = 0;
     pid_t pid = 0, ended = 0;
     gint64 limit = g_get_monotonic_time() + (gint64)spec->timeout_ms * 1000;
-    int rc = fork_program(spec, &pid, &out_fd, &err_fd);
+    int rc = fork_program(spec, NULL, &pid, &out_fd, &err_fd);
 
     *result = (proc_result_t){0};
     if (rc != 0) {

@@ -6,6 +6,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
+#include "lib/services/watcher.h"
+
 /* What is kept of stdout unless the caller asks for more, bytes; of a longer output, the first and the
  * last halves are kept. */
 #define PROC_OUTPUT_MAX (10u * 1024 * 1024)
@@ -29,6 +31,9 @@ typedef struct {
     /* In the child, when the program cannot be executed: may print, returns the exit status. NULL: 1. */
     int (*exec_failed)(int error, void *arg);
     void *exec_failed_arg;
+    /* Runs the program for proc_start(); or NULL. It must outlive the run, which nobody may kill or abandon.
+     * If the program's status is lost with the watcher's process, the program is run once more without it. */
+    watcher_t *watcher;
 } proc_spec_t;
 
 typedef struct {

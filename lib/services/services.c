@@ -330,6 +330,7 @@ static int build_spec(svc_t *svc, const svc_request_t *req, proc_spec_t *spec)
         .kill_child_only = on_fail_is_block(req),
         .exec_failed = child_exec_failed,
         .exec_failed_arg = svc,
+        .watcher = req->watcher,
     };
     if (svc->class == CLASS_NAGIOS) {
         spec->argv = nagios_arguments(req, svc->path, &error);

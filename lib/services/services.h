@@ -57,6 +57,7 @@ typedef struct {
     unsigned timeout_ms;         /* 0 = no limit */
     GHashTable *params;          /* may be NULL */
     const char *private_names;   /* parameters to mask in the agent's output, with spaces between; or NULL */
+    struct watcher *watcher;     /* runs the agent, as in proc_spec_t; or NULL */
     bool follows_job;            /* a monitor of a systemd unit first waits until the unit has no job */
     /* For the start of a systemd unit; systemd_pace.h has the rules. */
     bool checks_readiness;       /* the caller does, so the start may end with its job whatever the type */

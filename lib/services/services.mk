@@ -22,6 +22,7 @@ lib_services_libservices_a_SOURCES = \
 	lib/services/systemd_unit.c lib/services/systemd_unit.h \
 	lib/services/systemd_watch.c \
 	lib/services/systemd_list.c lib/services/systemd_settings.h \
+	lib/services/watcher.c lib/services/watcher.h lib/services/watcher_report.h \
 	lib/services/fence_agents.c lib/services/fence_agents.h
 lib/services/%.o: AM_CPPFLAGS += -DNAGIOS_DIR='"$(nagiosplugindir)"' -DPLUGIN_DIR='"$(stonithplugindir)"'
 libservices = lib/services/libservices.a $(libpcmkcommon) $(libagentdata) $(SYSTEMD_LIBS)
@@ -33,6 +34,10 @@ tests_unit_pacemaker_test_processes_SOURCES = tests/unit/pacemaker/test_processe
 tests_unit_pacemaker_test_processes_LDADD = $(libservices) $(CMOCKA_LIBS)
 unit_tests += tests/unit/libraries/test_unit_states
 tests_unit_libraries_test_unit_states_LDADD = $(libservices) $(CMOCKA_LIBS)
+unit_tests += tests/unit/libraries/test_watcher
+tests_unit_libraries_test_watcher_CPPFLAGS = $(AM_CPPFLAGS) -DHINTD='"$(abs_top_builddir)/lrmd/pacemaker-hintd"'
+tests_unit_libraries_test_watcher_LDADD = $(libservices) $(CMOCKA_LIBS)
+EXTRA_tests_unit_libraries_test_watcher_DEPENDENCIES = lrmd/pacemaker-hintd
 unit_tests += tests/unit/libraries/test_journal
 tests_unit_libraries_test_journal_LDADD = $(libservices) $(CMOCKA_LIBS)
 unit_tests += tests/unit/libraries/test_fence_input

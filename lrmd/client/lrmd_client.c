@@ -453,7 +453,7 @@ int lrmd_get_rsc_info(lrmd_client_t *client, const char *rsc_id, struct lrmd_rsc
 
 int lrmd_exec(lrmd_client_t *client, const char *rsc_id, const char *action, const char *user_data,
               unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, unsigned options,
-              GHashTable *params, const char *private_names)
+              GHashTable *params, const struct lrmd_exec_notes *notes)
 {
     XML_AUTO xmlNode *data = rsc_data(rsc_id);
 
@@ -462,7 +462,7 @@ int lrmd_exec(lrmd_client_t *client, const char *rsc_id, const char *action, con
     xml_set_int(data, "lrmd_rsc_interval", interval_ms);
     xml_set_int(data, "lrmd_timeout", timeout_ms);
     xml_set_int(data, "lrmd_rsc_start_delay", start_delay_ms);
-    xml_set(data, "lrmd_rsc_private", private_names);
+    lrmd_exec_notes_write(data, notes);
     rsc_params_to_xml(data, params);
     return call(client, "lrmd_rsc_exec", data, timeout_ms, options, NULL);
 }

@@ -110,11 +110,16 @@ int lrmd_unregister_rsc(lrmd_client_t *client,
                         const char *rsc_id);
 /* -ENODEV unknown. */
 int lrmd_get_rsc_info(lrmd_client_t *client, const char *rsc_id, struct lrmd_rsc_info *info);
-/* Run action; params char * -> char * (may be NULL, stays the caller's). private_names: as in
- * svc_request_t. Returns the call id. */
+/* What only Quorate's executor reads of a request to run an action. */
+struct lrmd_exec_notes {
+    const char *private_names;    /* as in svc_request_t */
+    unsigned failed_ago_ms;       /* since the resource's last failure on any node; 0: none is known */
+};
+void lrmd_exec_notes_write(xmlNode *data, const struct lrmd_exec_notes *notes);
+/* Run action; params char * -> char * (may be NULL, stays the caller's). Returns the call id. */
 int lrmd_exec(lrmd_client_t *client, const char *rsc_id, const char *action, const char *user_data,
               unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, unsigned options,
-              GHashTable *params, const char *private_names);
+              GHashTable *params, const struct lrmd_exec_notes *notes);
 /* -EOPNOTSUPP: none. */
 int lrmd_cancel(lrmd_client_t *client, const char *rsc_id, const char *action,
                 unsigned interval_ms);

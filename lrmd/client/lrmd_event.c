@@ -114,3 +114,11 @@ int lrmd_rsc_info_read(struct lrmd_rsc_info *info, const char *rsc_id, const xml
     };
     return 0;
 }
+
+void lrmd_exec_notes_write(xmlNode *data, const struct lrmd_exec_notes *notes)
+{
+    xml_set(data, "lrmd_rsc_private", notes->private_names);
+    if (notes->failed_ago_ms > 0) {
+        xml_set_int(data, "lrmd_rsc_failed_ago", notes->failed_ago_ms);
+    }
+}

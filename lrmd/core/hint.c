@@ -36,9 +36,14 @@ lrmd_op_t *hint_monitor(const lrmd_rsc_t *rsc)
  * reach its migration threshold on every node before a passing cause has gone, and would then stay down. */
 long long hint_due_ms(const lrmd_op_t *monitor, long long now_ms)
 {
-    long long failed_ms = monitor->rsc->failed_ms;
+    long long failed_ms = MAX(monitor->rsc->failed_ms, monitor->rsc->failed_anywhere_ms);
 
     return failed_ms == 0 ? now_ms : MAX(now_ms, failed_ms + monitor->interval_ms);
+}
+
+void hint_note_failure(lrmd_rsc_t *rsc, unsigned ago_ms, long long now_ms)
+{
+    rsc->failed_anywhere_ms = ago_ms > 0 ? MAX(1, now_ms - ago_ms) : 0;
 }
 
 bool hint_is_failure(const lrmd_op_t *op)

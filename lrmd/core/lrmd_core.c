@@ -944,6 +944,7 @@ int lrmd_core_exec(lrmd_core_t *core, const char *client_id, const xmlNode *requ
     int call_id = op->call_id;
     replace_text(&rsc->asker, client_id);
     value_store_set_released(core->values, id, false);
+    hint_note_failure(rsc, get_ms(data, "lrmd_rsc_failed_ago"), now_ms(core));
     if (merge(op)) {
         op_free(op);
     } else {

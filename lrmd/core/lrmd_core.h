@@ -68,6 +68,7 @@ struct lrmd_rsc {
     char *asker;                             /* the client that has last requested an operation, or NULL */
     bool deleted;                            /* unregistered; kept until its last execution has ended */
     long long failed_ms;                     /* monotonic; of its last failure, 0 = none since a cleanup */
+    long long failed_anywhere_ms;            /* the same on any node, as far as the controller knows */
     lrmd_op_t *active;                       /* came through the queue and executes */
     GQueue pending;                          /* lrmd_op_t, first come first served */
     GList *recurring;                        /* lrmd_op_t, executed at least once */

@@ -15,6 +15,7 @@
 #include "lrmd/daemon/execd.h"
 #include "lrmd/daemon/execd_fence.h"
 #include "lrmd/daemon/former_agents.h"
+#include "lrmd/daemon/hint_sources.h"
 #include "lrmd/client/lrmd_client.h"
 #include "lrmd/core/lrmd_core.h"
 #include "lrmd/daemon/op_timers.h"
@@ -114,6 +115,7 @@ static void start_agent(lrmd_op_t *op)
         .timeout_ms = call->timeout_ms,
         .params = call->params,
         .private_names = op->private_names,
+        .watcher = hint_sources_prepare(op),
         .follows_job = former_agents_left(op),
         .wants_words = wants_words,
     };
@@ -178,6 +180,11 @@ static long long fx_epoch(void *arg)
     return g_get_real_time() / G_USEC_PER_SEC;
 }
 
+static void fx_retire(void *arg, lrmd_op_t *op)
+{
+    hint_sources_retire(op);
+}
+
 static const lrmd_core_ops_t effects = {
     .notify = fx_notify,
     .execute = fx_execute,
@@ -188,6 +195,7 @@ static const lrmd_core_ops_t effects = {
     .now_ms = fx_now_ms,
     .epoch = fx_epoch,
     .save_values = value_files_save,
+    .retire = fx_retire,
 };
 
 lrmd_core_t *execd_core(void)
@@ -585,6 +593,7 @@ static void start_serving(void)
     timers = op_timers_new(lrmd_core_timer);
     core = lrmd_core_new(&effects, NULL);
     value_files_load(core);
+    hint_sources_init(core);
     execd_fence_init(core);
     ipc = ipc_server_new("lrmd", false, &ipc_ops, NULL, &rc);
     if (ipc == NULL) {
@@ -604,6 +613,7 @@ static void stop_serving(void)
     execd_remote_stop();
     ipc_server_free(ipc);
     lrmd_core_free(core);
+    hint_sources_end();
     if (wake_source != 0) {
         g_source_remove(wake_source);
     }

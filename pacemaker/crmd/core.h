@@ -130,7 +130,7 @@ struct crmd_ops {
     int (*exec_unregister)(void *arg, const char *node, const char *id);
     int (*exec_run)(void *arg, const char *node, const char *rsc_id, const char *action,
                     const char *user_data, unsigned interval_ms, unsigned timeout_ms,
-                    unsigned start_delay_ms, GHashTable *params, const char *private_names);
+                    unsigned start_delay_ms, GHashTable *params, const struct lrmd_exec_notes *notes);
     int (*exec_cancel)(void *arg, const char *node, const char *rsc_id, const char *action,
                        unsigned interval_ms);
     int (*exec_list_recurring)(void *arg, const char *node);        /* remote ones only */

@@ -38,6 +38,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/lrm_fake.c \
 	pacemaker/crmd/executor/lrm_history.c \
 	pacemaker/crmd/executor/lrm_late.c \
+	pacemaker/crmd/executor/recent_failures.c \
 	pacemaker/crmd/executor/lrm_may_run.c \
 	pacemaker/crmd/executor/lrm_metadata.c \
 	pacemaker/crmd/executor/lrm_nodes.c \

@@ -102,12 +102,12 @@ static int do_unregister(void *arg, const char *node, const char *id)
 
 static int do_run(void *arg, const char *node, const char *rsc_id, const char *action, const char *user_data,
                   unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params,
-                  const char *private_names)
+                  const struct lrmd_exec_notes *notes)
 {
     lrmd_client_t *client = client_of(arg, node);
 
     return client ? lrmd_exec(client, rsc_id, action, user_data, interval_ms, timeout_ms, start_delay_ms,
-                              LRMD_OPT_NOTIFY_CHANGES_ONLY, params, private_names)
+                              LRMD_OPT_NOTIFY_CHANGES_ONLY, params, notes)
                   : -ENOTCONN;
 }
 

@@ -47,6 +47,7 @@ void lrm_record_slow(struct crmd *c); /* monitors that still have no result */
 void lrm_late_begin(struct crmd *c, xmlNode *lrm);
 /* ... is recorded again when that patch has put it into the CIB. */
 void lrm_late_stored(struct crmd *c, const xmlNode *patchset);
+void recent_failures_note(struct crmd *c, const xmlNode *patchset); /* of any node */
 
 /* ---- operations that were pending when their node joined ---- */
 #define PENDING_REPORT "pending_op"

@@ -25,10 +25,15 @@ struct executor {
     char *report_id;         /* of that history, see lrm_late.c; may be NULL */
     xmlNode *former_history; /* see former.c; may be NULL */
 
+    GHashTable *recent_failures; /* resource -> monotonic time, see recent_failures.c */
+
     bool has_asked_dc; /* since the last tick of forgotten.c */
 
     GPtrArray *alerts; /* of struct alert, NULL = none */
 };
+
+/* ---- recent_failures.c ---- */
+unsigned recent_failure_age_ms(const struct crmd *c, const char *rsc_id); /* 0: none is known */
 
 /* ---- lrm_nodes.c ---- */
 struct exec_node *lrm_node_new(const char *name);

@@ -142,10 +142,11 @@ int exec_run(struct crmd *c, struct exec_node *node, const lrmd_event_t *op, con
 {
     g_autoptr(GHashTable) declared = metadata_private_names(c);
     g_autofree char *private_names = secret_declared_list(declared);
+    const struct lrmd_exec_notes notes = {private_names, recent_failure_age_ms(c, op->rsc_id)};
 
     return await(node,
                  c->ops.exec_run(c->arg, node->name, op->rsc_id, op->op_type, op->user_data, op->interval_ms,
-                                 op->timeout_ms, op->start_delay_ms, op->params, private_names),
+                                 op->timeout_ms, op->start_delay_ms, op->params, &notes),
                  call);
 }
 

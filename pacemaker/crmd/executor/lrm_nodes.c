@@ -31,6 +31,7 @@ void lrm_init(struct crmd *c, lrm_answer_fn answer)
     c->lrm->remotes = name_table((GDestroyNotify)lrm_node_free);
     c->lrm->metadata = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, metadata_free);
     c->lrm->waiting = g_hash_table_new_full(g_direct_hash, g_direct_equal, NULL, lrm_waiting_free);
+    c->lrm->recent_failures = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
 }
 
 void lrm_clear(struct crmd *c)
@@ -38,6 +39,7 @@ void lrm_clear(struct crmd *c)
     lrm_late_end(c);
     alerts_clear(c);
     xml_free(c->lrm->former_history);
+    g_hash_table_destroy(c->lrm->recent_failures);
     g_hash_table_destroy(c->lrm->waiting);
     g_hash_table_destroy(c->lrm->metadata);
     g_hash_table_destroy(c->lrm->remotes);

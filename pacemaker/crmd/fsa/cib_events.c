@@ -119,6 +119,7 @@ void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset)
     watchdog_cib_changed(c, patchset);
     claims_cib_changed(c, patchset);
     lrm_late_stored(c, patchset);
+    recent_failures_note(c, patchset);
     if (c->first_join_done && c->state != S_STOPPING) {
         mind_our_attributes(c, patchset);
     }

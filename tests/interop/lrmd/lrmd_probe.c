@@ -129,7 +129,7 @@ static int do_exec(char **w, int n)
 {
     GHashTable *params = read_params(w + 7);
     int rc = lrmd_exec(client, w[1], w[2], "0:0:0:probe", number(w[3]), number(w[4]), number(w[5]),
-                       number(w[6]), params, NULL);
+                       number(w[6]), params, &(struct lrmd_exec_notes){0});
 
     g_hash_table_unref(params);
     return rc;

@@ -200,7 +200,7 @@ static int on_unregister(void *arg, const char *node, const char *id)
 
 static int on_run(void *arg, const char *node, const char *rsc, const char *action, const char *user_data,
                   unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params,
-                  const char *private_names)
+                  const struct lrmd_exec_notes *notes)
 {
     XML_AUTO xmlNode *data = rsc_data(rsc);
 
@@ -209,7 +209,7 @@ static int on_run(void *arg, const char *node, const char *rsc, const char *acti
     xml_set_int(data, "lrmd_rsc_interval", interval_ms);
     xml_set_int(data, "lrmd_timeout", timeout_ms);
     xml_set_int(data, "lrmd_rsc_start_delay", start_delay_ms);
-    xml_set(data, "lrmd_rsc_private", private_names);
+    lrmd_exec_notes_write(data, notes);
     rsc_params_to_xml(data, params);
     return exec_call(arg, node, "lrmd_rsc_exec", data, LRMD_OPT_NOTIFY_CHANGES_ONLY, NULL);
 }

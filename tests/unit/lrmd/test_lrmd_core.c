@@ -710,6 +710,21 @@ static void test_hint_waits_an_interval_after_a_failure(void **state)
     end("r", "monitor", OCF_OK);
 }
 
+static void test_hint_waits_for_a_failure_on_another_node(void **state)
+{
+    XML_AUTO xmlNode *msg = request(0, "r");
+
+    add("r", "ocf");
+    xml_set(data_of(msg), "lrmd_rsc_action", "monitor");
+    xml_set_int(data_of(msg), "lrmd_rsc_interval", 60000);
+    xml_set_int(data_of(msg), "lrmd_rsc_failed_ago", 2000);
+    lrmd_core_exec(world.core, "controller", msg);
+    settle();
+    end("r", "monitor", OCF_OK);
+    hint();
+    expect_next_monitor_after(58000);
+}
+
 static void test_hint_follows_a_probe_and_a_cleanup_at_once(void **state)
 {
     add("r", "ocf");
@@ -761,6 +776,7 @@ int main(void)
         STORY(test_hint_runs_one_monitor_early),
         STORY(test_hint_during_a_monitor_repeats_it_once),
         STORY(test_hint_waits_an_interval_after_a_failure),
+        STORY(test_hint_waits_for_a_failure_on_another_node),
         STORY(test_hint_follows_a_probe_and_a_cleanup_at_once),
         STORY(test_no_hint_from_the_agents_own_work),
     };

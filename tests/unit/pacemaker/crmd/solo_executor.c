@@ -140,7 +140,7 @@ static void add_param(gpointer name, gpointer value, gpointer op)
 
 static int op_run(void *arg, const char *node, const char *rsc, const char *task, const char *key,
                   unsigned interval_ms, unsigned timeout_ms, unsigned start_delay_ms, GHashTable *params,
-                  const char *private_names)
+                  const struct lrmd_exec_notes *notes)
 {
     xmlNode *op = add_effect("run", node);
     int rc = reply_with(node, ++last_call, NULL);
@@ -148,7 +148,8 @@ static int op_run(void *arg, const char *node, const char *rsc, const char *task
     xml_set(op, "rsc", rsc);
     xml_set(op, "task", task);
     xml_set(op, "key", key);
-    xml_set(op, "private", private_names);
+    xml_set(op, "private", notes->private_names);
+    xml_set_int(op, "failed_ago", notes->failed_ago_ms);
     xml_set_int(op, "interval", interval_ms);
     xml_set_int(op, "call", last_call);
     if (params != NULL) {

@@ -370,6 +370,36 @@ static void a_failure_on_a_remote_node_is_not_charged_to_its_host(void **state)
     assert_true(did(FAIL_COUNT "[@node='far'][@remote=1]"));
 }
 
+static void set_fail_count(const char *rsc, int count)
+{
+    cib_modify("status",
+               text("<node_state id='3'><transient_attributes id='3'><instance_attributes id='status-3'>"
+                    "<nvpair id='status-3-fail-count-%s.monitor_10000' name='fail-count-%s#monitor_10000'"
+                    " value='%d'/></instance_attributes></transient_attributes></node_state>",
+                    rsc, rsc, count));
+}
+
+static bool executor_hears_of_failure(unsigned ago_ms)
+{
+    forget();
+    dc_requests("start", "node1");
+    return did("run[@failed_ago=%u]", ago_ms);
+}
+
+static void the_executor_hears_when_a_resource_has_failed_elsewhere(void **state)
+{
+    begin_member();
+    set_fail_count("other", 1);
+    assert_true(executor_hears_of_failure(0));
+    for (int count = 1; count <= 2; count++) {
+        set_fail_count("r", count);
+        solo.now_ms += 3000;
+        assert_true(executor_hears_of_failure(3000));
+    }
+    cib_delete("//nvpair[@name='fail-count-r#monitor_10000']");
+    assert_true(executor_hears_of_failure(0));
+}
+
 /* ---- direct answers ---- */
 
 static void only_an_executor_confirms_directly(void **state)
@@ -476,6 +506,7 @@ int main(void)
         cmocka_unit_test(a_failure_that_nobody_expected_is_counted),
         cmocka_unit_test(an_injected_failure_is_counted_once_for_each_call),
         cmocka_unit_test(a_failure_on_a_remote_node_is_not_charged_to_its_host),
+        cmocka_unit_test(the_executor_hears_when_a_resource_has_failed_elsewhere),
         cmocka_unit_test(only_an_executor_confirms_directly),
         cmocka_unit_test(a_damaged_result_is_not_counted),
         cmocka_unit_test(a_history_without_a_name_is_not_claimed),

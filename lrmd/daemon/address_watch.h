@@ -1,0 +1,11 @@
+/* Notices that an IP address of this node was deleted by itself (doc/design/hints.md). */
+#ifndef LRMD_ADDRESS_WATCH_H
+#define LRMD_ADDRESS_WATCH_H
+
+typedef struct address_watch address_watch_t;
+
+/* NULL if the text is no address, or the kernel cannot be asked. deleted() must not free a watch. */
+address_watch_t *address_watch_new(const char *address, void (*deleted)(void *arg), void *arg);
+void address_watch_free(address_watch_t *watch);
+
+#endif
