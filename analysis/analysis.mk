@@ -15,7 +15,7 @@ analysis_libdiagnosis_a_SOURCES = analysis/diagnosis/diagnosis.h analysis/diagno
 	analysis/diagnosis/quorum.c analysis/diagnosis/foresight.c analysis/diagnosis/foresight.h \
 	analysis/diagnosis/remedy.c analysis/diagnosis/remedy_change.c analysis/diagnosis/remedy.h \
 	analysis/diagnosis/judgement.h analysis/diagnosis/judgement.c analysis/diagnosis/judgement_services.c \
-	analysis/diagnosis/judgement_parts.h analysis/diagnosis/evidence.c analysis/diagnosis/origins.c \
+	analysis/diagnosis/evidence.c analysis/diagnosis/origins.c \
 	analysis/diagnosis/report.c analysis/diagnosis/fence_survey.c analysis/diagnosis/fence_survey.h
 libdiagnosis = analysis/libdiagnosis.a $(libfencer)
 

@@ -1,5 +1,5 @@
 /* The judgement of the whole cluster: its nodes, and the list of what is wrong (judgement.h). */
-#include "analysis/diagnosis/judgement_parts.h"
+#include "analysis/diagnosis/parts.h"
 
 #include "lib/common/shell_words.h"
 #include "lib/common/text.h"
@@ -35,48 +35,48 @@ const void *judgement_keep(pe_sched *s, const GArray *array)
 
 /* ---- nodes ---- */
 
-static struct verdict judge_online_node(const pe_sched *s, const struct judged_node *judged)
+static struct judged_as judge_online_node(const pe_sched *s, const struct judged_node *judged)
 {
     const pe_node *n = judged->node;
 
     if (n->shutdown) {
         return judged->finding->state == DIAGNOSIS_BLOCKED
-                   ? (struct verdict){JUDGED_FAILED, "its shutdown hangs"}
-                   : (struct verdict){JUDGED_WORKING, "shutting down"};
+                   ? (struct judged_as){JUDGED_FAILED, "its shutdown hangs"}
+                   : (struct judged_as){JUDGED_WORKING, "shutting down"};
     }
     if (n->maintenance) {
-        return (struct verdict){JUDGED_PAUSED, "maintenance"};
+        return (struct judged_as){JUDGED_PAUSED, "maintenance"};
     }
     if (n->standby_onfail) {
-        return (struct verdict){JUDGED_FAILED, "standby after a failure"};
+        return (struct judged_as){JUDGED_FAILED, "standby after a failure"};
     }
     if (n->standby) {
-        return (struct verdict){JUDGED_PAUSED, "standby"};
+        return (struct judged_as){JUDGED_PAUSED, "standby"};
     }
     if (pe_node_health(s, n) < 0) {
-        return (struct verdict){JUDGED_WARNING, "unhealthy"};
+        return (struct judged_as){JUDGED_WARNING, "unhealthy"};
     }
-    return judged->unfenceable != nullptr ? (struct verdict){JUDGED_WARNING, "cannot be fenced"}
-                                          : (struct verdict){JUDGED_STARTED, "online"};
+    return judged->unfenceable != nullptr ? (struct judged_as){JUDGED_WARNING, "cannot be fenced"}
+                                          : (struct judged_as){JUDGED_STARTED, "online"};
 }
 
-static struct verdict judge_node(const pe_sched *s, const struct judged_node *judged)
+static struct judged_as judge_node(const pe_sched *s, const struct judged_node *judged)
 {
     const pe_node *n = judged->node;
 
     if (n->pending && !n->unclean) {
-        return (struct verdict){JUDGED_WORKING, "joining"};
+        return (struct judged_as){JUDGED_WORKING, "joining"};
     }
     if (pe_clean(n)) {
         return judge_online_node(s, judged);
     }
     if (!sees_other_nodes(s)) {
-        return (struct verdict){n->unclean ? JUDGED_FAILED : JUDGED_UNKNOWN, "not seen from here"};
+        return (struct judged_as){n->unclean ? JUDGED_FAILED : JUDGED_UNKNOWN, "not seen from here"};
     }
     if (n->unclean) {
-        return (struct verdict){JUDGED_FAILED, n->online ? "waits for fencing" : "lost: waits for fencing"};
+        return (struct judged_as){JUDGED_FAILED, n->online ? "waits for fencing" : "lost: waits for fencing"};
     }
-    return (struct verdict){JUDGED_STOPPED, n->maintenance ? "offline, in maintenance" : "offline"};
+    return (struct judged_as){JUDGED_STOPPED, n->maintenance ? "offline, in maintenance" : "offline"};
 }
 
 /* Why a node that is online could not be fenced if it were lost now; or nullptr. Without quorum nobody is
@@ -122,7 +122,7 @@ struct judged_node judgement_of_node(diagnosis_t *d, const judgement_t *j, const
     judged.finding = diagnosis_of_node(d, n->name);
     judged.is_problem = judged.finding->state >= DIAGNOSIS_DEGRADED;
     judged.unfenceable = unfenceable_text(d, n, judged.finding);
-    const struct verdict verdict = judge_node(d->s, &judged);
+    const struct judged_as verdict = judge_node(d->s, &judged);
 
     judged.condition = verdict.condition;
     judged.words = verdict.words;

@@ -1,6 +1,6 @@
 /* The judgement of a service: where its instances are, and how it does (judgement.h). The diagnosis has the
  * state. The instances add what is under way, and stand in for the diagnosis within a clone or bundle. */
-#include "analysis/diagnosis/judgement_parts.h"
+#include "analysis/diagnosis/parts.h"
 
 #include "lib/common/text.h"
 #include "pengine/primitives.h"
@@ -27,28 +27,28 @@ static const char *under_way(const pe_rsc *r)
     return nullptr;
 }
 
-static struct verdict judge_instance(const judgement_t *j, const pe_rsc *r, const pe_node *n)
+static struct judged_as judge_instance(const judgement_t *j, const pe_rsc *r, const pe_node *n)
 {
     const char *role =
         role_text(r->role == ROLE_STARTED && pe_top(r)->promotable ? ROLE_UNPROMOTED : r->role);
 
     /* what ran on a lost node may still run until that is fenced */
     if (!n->online) {
-        return (struct verdict){JUDGED_UNKNOWN, "not known, the node is lost"};
+        return (struct judged_as){JUDGED_UNKNOWN, "not known, the node is lost"};
     }
     if (under_way(r) != nullptr) {
-        return (struct verdict){JUDGED_WORKING, under_way(r)};
+        return (struct judged_as){JUDGED_WORKING, under_way(r)};
     }
     if (r->blocked && !j->is_partial) {
-        return (struct verdict){JUDGED_FAILED, pe_printf(j->s, "%s, blocked", role)};
+        return (struct judged_as){JUDGED_FAILED, pe_printf(j->s, "%s, blocked", role)};
     }
     if (r->failed && !r->fail_ignored) {
-        return (struct verdict){JUDGED_FAILED, pe_printf(j->s, "%s, failed", role)};
+        return (struct judged_as){JUDGED_FAILED, pe_printf(j->s, "%s, failed", role)};
     }
     if (!r->managed && !j->is_partial) {
-        return (struct verdict){JUDGED_PAUSED, pe_printf(j->s, "%s, not managed", role)};
+        return (struct judged_as){JUDGED_PAUSED, pe_printf(j->s, "%s, not managed", role)};
     }
-    return (struct verdict){r->role == ROLE_PROMOTED ? JUDGED_PROMOTED : JUDGED_STARTED, role};
+    return (struct judged_as){r->role == ROLE_PROMOTED ? JUDGED_PROMOTED : JUDGED_STARTED, role};
 }
 
 static void add_instances(const judgement_t *j, const pe_rsc *r, GArray *instances)
@@ -56,7 +56,7 @@ static void add_instances(const judgement_t *j, const pe_rsc *r, GArray *instanc
     for (uint32_t i = 0; i < r->running.n; i++) {
         const pe_node *n = r->running.v[i];
         const pe_node *host = pe_is_guest(n) ? pe_current(pe_node_container(n), nullptr, nullptr) : nullptr;
-        const struct verdict verdict = judge_instance(j, r, n);
+        const struct judged_as verdict = judge_instance(j, r, n);
         const struct judged_instance instance = {
             .rsc = r,
             .node = n,
@@ -165,51 +165,52 @@ static const char *unpromoted_words(const pe_sched *s)
     return is_certain ? "none is promoted" : "none known as promoted";
 }
 
-static struct verdict running_verdict(const struct judged_service *service, const struct sight *sight)
+static struct judged_as running_verdict(const struct judged_service *service, const struct sight *sight)
 {
     if (sight->lacks_member) {
-        return (struct verdict){JUDGED_PARTIAL, "runs in part"};
+        return (struct judged_as){JUDGED_PARTIAL, "runs in part"};
     }
     if (service->is_kept_unpromoted && !sight->has_promoted) {
-        return (struct verdict){JUDGED_PARTIAL, "kept unpromoted"};
+        return (struct judged_as){JUDGED_PARTIAL, "kept unpromoted"};
     }
-    return (struct verdict){sight->has_promoted ? JUDGED_PROMOTED : JUDGED_STARTED, "running"};
+    return (struct judged_as){sight->has_promoted ? JUDGED_PROMOTED : JUDGED_STARTED, "running"};
 }
 
-static struct verdict judge_by_instances(const judgement_t *j, const struct judged_service *service,
-                                         const struct sight *sight)
+static struct judged_as judge_by_instances(const judgement_t *j, const struct judged_service *service,
+                                           const struct sight *sight)
 {
     const struct judged_instance *busy = instance_in(service, JUDGED_WORKING);
 
     if (sight->has_failed) {
-        return (struct verdict){JUDGED_FAILED, "failed"};
+        return (struct judged_as){JUDGED_FAILED, "failed"};
     }
     if (busy != nullptr) {
-        return (struct verdict){JUDGED_WORKING, busy->words};
+        return (struct judged_as){JUDGED_WORKING, busy->words};
     }
     if (service->awaits_fencing) {
-        return (struct verdict){JUDGED_DOWN, sees_other_nodes(j->s) ? "waits for fencing" : "not known here"};
+        return (struct judged_as){JUDGED_DOWN,
+                                  sees_other_nodes(j->s) ? "waits for fencing" : "not known here"};
     }
     if (!sight->is_complete) {
         return service->is_disabled
-                   ? (struct verdict){JUDGED_OFF, "disabled"}
-                   : (struct verdict){JUDGED_DOWN, sight->is_active ? "partly down" : "down"};
+                   ? (struct judged_as){JUDGED_OFF, "disabled"}
+                   : (struct judged_as){JUDGED_DOWN, sight->is_active ? "partly down" : "down"};
     }
     if (instance_in(service, JUDGED_PAUSED) != nullptr && !is_managed_elsewhere(service)) {
-        return (struct verdict){JUDGED_PAUSED, "not managed"};
+        return (struct judged_as){JUDGED_PAUSED, "not managed"};
     }
     return running_verdict(service, sight);
 }
 
-static struct verdict judge_what_is_seen(const struct judged_service *service, const struct sight *sight)
+static struct judged_as judge_what_is_seen(const struct judged_service *service, const struct sight *sight)
 {
     if (instance_in(service, JUDGED_FAILED) != nullptr) {
-        return (struct verdict){JUDGED_FAILED, "failed"};
+        return (struct judged_as){JUDGED_FAILED, "failed"};
     }
     if (!sight->is_complete) {
-        return (struct verdict){JUDGED_UNKNOWN, sight->is_active ? "seen in part" : "not seen running"};
+        return (struct judged_as){JUDGED_UNKNOWN, sight->is_active ? "seen in part" : "not seen running"};
     }
-    return (struct verdict){sight->has_promoted ? JUDGED_PROMOTED : JUDGED_STARTED, "running"};
+    return (struct judged_as){sight->has_promoted ? JUDGED_PROMOTED : JUDGED_STARTED, "running"};
 }
 
 /* ---- a service by its finding ---- */
@@ -235,20 +236,20 @@ static bool is_restarting(const struct judged_service *service)
     return false;
 }
 
-static struct verdict judge_by_finding(const judgement_t *j, const struct judged_service *service,
-                                       const struct sight *sight)
+static struct judged_as judge_by_finding(const judgement_t *j, const struct judged_service *service,
+                                         const struct sight *sight)
 {
     const struct diagnosis_finding *f = service->finding;
-    const struct verdict seen = judge_by_instances(j, service, sight);
+    const struct judged_as seen = judge_by_instances(j, service, sight);
 
     if (seen.condition == JUDGED_DOWN && service->awaits_fencing) {
         return seen;
     }
     if (f->state == DIAGNOSIS_BLOCKED) {
-        return (struct verdict){JUDGED_DOWN, "blocked"};
+        return (struct judged_as){JUDGED_DOWN, "blocked"};
     }
     if (is_restarting(service) && !sight->has_failed) {
-        return (struct verdict){JUDGED_WORKING, "Restarting"};
+        return (struct judged_as){JUDGED_WORKING, "Restarting"};
     }
     if (seen.condition == JUDGED_WORKING) {
         return seen;
@@ -256,24 +257,24 @@ static struct verdict judge_by_finding(const judgement_t *j, const struct judged
     if (f->recovering) {
         const char *cure = f->lacks_promoted && f->active ? "Promoting" : "Starting";
 
-        return (struct verdict){JUDGED_WORKING, sight->has_failed ? "Recovering" : cure};
+        return (struct judged_as){JUDGED_WORKING, sight->has_failed ? "Recovering" : cure};
     }
     switch (f->state) {
     case DIAGNOSIS_RUNNING:
     case DIAGNOSIS_PROMOTED: return sight->has_failed ? seen : running_verdict(service, sight);
     case DIAGNOSIS_DISABLED:
-        return service->n_instances > 0 ? (struct verdict){JUDGED_WORKING, "Stopping"}
-                                        : (struct verdict){JUDGED_OFF, "disabled"};
+        return service->n_instances > 0 ? (struct judged_as){JUDGED_WORKING, "Stopping"}
+                                        : (struct judged_as){JUDGED_OFF, "disabled"};
     case DIAGNOSIS_UNMANAGED:
         if (is_managed_elsewhere(service)) {
             return seen;
         }
-        return (struct verdict){JUDGED_PAUSED, f->may_be_active || service->n_instances > 0
-                                                   ? "not managed"
-                                                   : "stopped, not managed"};
+        return (struct judged_as){JUDGED_PAUSED, f->may_be_active || service->n_instances > 0
+                                                     ? "not managed"
+                                                     : "stopped, not managed"};
     case DIAGNOSIS_DEGRADED:
-        return (struct verdict){JUDGED_DEGRADED, f->lacks_promoted ? unpromoted_words(j->s) : "degraded"};
-    default: return (struct verdict){JUDGED_DOWN, sees_other_nodes(j->s) ? "down" : "down on this side"};
+        return (struct judged_as){JUDGED_DEGRADED, f->lacks_promoted ? unpromoted_words(j->s) : "degraded"};
+    default: return (struct judged_as){JUDGED_DOWN, sees_other_nodes(j->s) ? "down" : "down on this side"};
     }
 }
 
@@ -322,9 +323,9 @@ static struct judged_service judge_service(diagnosis_t *d, const judgement_t *j,
     }
     service.awaits_fencing =
         !j->is_partial && !sight.is_complete && instance_in(&service, JUDGED_UNKNOWN) != nullptr;
-    const struct verdict verdict = j->is_partial                ? judge_what_is_seen(&service, &sight)
-                                   : service.finding != nullptr ? judge_by_finding(j, &service, &sight)
-                                                                : judge_by_instances(j, &service, &sight);
+    const struct judged_as verdict = j->is_partial                ? judge_what_is_seen(&service, &sight)
+                                     : service.finding != nullptr ? judge_by_finding(j, &service, &sight)
+                                                                  : judge_by_instances(j, &service, &sight);
 
     service.condition = verdict.condition;
     service.words = verdict.words;

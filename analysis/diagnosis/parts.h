@@ -9,6 +9,7 @@
 #include "analysis/diagnosis/diagnosis.h"
 #include "analysis/diagnosis/fence_survey.h"
 #include "analysis/diagnosis/foresight.h"
+#include "analysis/diagnosis/judgement.h"
 #include "analysis/diagnosis/reader.h"
 
 struct diagnosis {
@@ -68,6 +69,18 @@ struct inquiry {
 /* ---- diagnosis.c ---- */
 
 const struct diagnosis_finding *finding_of(diagnosis_t *d, const pe_rsc *r); /* NULL for NULL */
+
+/* ---- judgement.c, judgement_services.c ---- */
+
+struct judged_as {
+    enum judged_condition condition;
+    const char *words;
+};
+
+bool sees_other_nodes(const pe_sched *s); /* without quorum nobody here knows what the others run */
+const void *judgement_keep(pe_sched *s, const GArray *array); /* its elements, in the arena */
+bool finding_is_problem(const struct diagnosis_finding *f);
+void judgement_add_services(diagnosis_t *d, judgement_t *j);
 
 /* ---- causes.c ---- */
 
