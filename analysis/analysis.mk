@@ -34,7 +34,7 @@ analysis_libadvice_a_SOURCES = analysis/advice/advice.h analysis/advice/parts.h 
 	analysis/advice/nearest.c analysis/advice/resources.c analysis/advice/names.c analysis/advice/values.c \
 	analysis/advice/parameters.c analysis/advice/operations.c analysis/advice/agents.c \
 	analysis/advice/locations.c analysis/advice/dependencies.c analysis/advice/fencing.c \
-	analysis/advice/guarantees.c analysis/advice/permissions.c analysis/advice/roles.c \
+	analysis/advice/fencing_steps.c analysis/advice/guarantees.c analysis/advice/permissions.c analysis/advice/roles.c \
 	analysis/advice/leftovers.c analysis/advice/readings.c
 libadvice = analysis/libadvice.a $(libcibstore) $(libnearestname) $(liboptionlist) $(libdiagnosis) \
 	$(libfencedoptions)

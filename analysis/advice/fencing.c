@@ -411,6 +411,7 @@ void advise_on_fencing(struct adviser *a)
     /* That there is no device at all is an error of the scheduler's. */
     if (a->s->fence_device_exists && a->members->len > 0) {
         check_reach(a, survey);
+        advise_on_fencing_steps(a, survey);
     }
     for (guint i = 0; i < a->primitives->len; i++) {
         pe_rsc *r = g_ptr_array_index(a->primitives, i);

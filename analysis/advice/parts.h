@@ -3,6 +3,7 @@
 #define PE_ADVICE_PARTS_H
 
 #include "analysis/advice/advice.h"
+#include "analysis/diagnosis/fence_survey.h"
 #include "analysis/diagnosis/foresight.h"
 #include "lib/common/config/cluster_options.h"
 #include "lib/common/text.h"
@@ -89,6 +90,7 @@ void advise_on_agents(struct adviser *a);
 void advise_on_locations(struct adviser *a);
 void advise_on_dependencies(struct adviser *a);
 void advise_on_fencing(struct adviser *a);
+void advise_on_fencing_steps(struct adviser *a, fence_survey_t *survey);
 void advise_on_guarantees(struct adviser *a);
 void advise_on_roles(struct adviser *a);
 void advise_on_leftovers(struct adviser *a);

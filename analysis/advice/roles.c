@@ -1,5 +1,8 @@
-/* Constraints that name a role, or its action, for a resource that is not promotable. */
+/* Constraints on roles that will not do what they say: the resource is not promotable, or its promoted
+ * instance would not follow. */
 #include "analysis/advice/parts.h"
+
+#include "pengine/fitness.h"
 
 static bool lacks_roles(const struct adviser *a, const char *id)
 {
@@ -75,8 +78,45 @@ static void check_constraint(struct adviser *a, const xmlNode *c)
     }
 }
 
+/* A dependent that cannot run on the primary's node lowers the primary's score to 1, and a tie keeps the
+ * primary where it is. */
+static bool has_only_tying_replicas(pe_sched *s, const pe_rsc *clone)
+{
+    g_autoptr(GArray) ratings = pe_ratings(s, clone);
+    int best = 0;
+
+    for (guint i = 0; i < ratings->len; i++) {
+        const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
+
+        if (one->fitness == PE_FIT && pe_state(one->instance, true) != ROLE_PROMOTED) {
+            best = MAX(best, one->score);
+        }
+    }
+    return best == 1;
+}
+
+static void check_follower(struct adviser *a, const xmlNode *c)
+{
+    const char *follower = xml_get(c, "rsc"), *id = xml_get(c, "with-rsc");
+    const pe_rsc *clone = id != NULL && follower != NULL ? pe_rsc_by_id(a->s, id) : NULL;
+    bool needs_primary = role_parse(xml_get(c, "with-rsc-role")) == ROLE_PROMOTED &&
+                         score_parse(xml_get(c, "score"), NULL) >= SCORE_INF;
+
+    if (clone != NULL && needs_primary && has_only_tying_replicas(a->s, clone)) {
+        advise(
+            a, "primary-stays", follower, NULL,
+            "The replicas of %s have the promotion score 1, so its primary will not move if %s cannot run "
+            "on the primary's node. %s then stays down until a switchover. Let the agent give its replicas "
+            "a score of at least 2.",
+            id, follower, follower);
+    }
+}
+
 void advise_on_roles(struct adviser *a)
 {
+    xml_foreach(colocation, cib_section(a->cib, "constraints"), "rsc_colocation") {
+        check_follower(a, colocation);
+    }
     xml_foreach(constraint, cib_section(a->cib, "constraints"), NULL) {
         check_constraint(a, constraint);
     }

@@ -1,6 +1,8 @@
 /* Causes that are constraints: locations and their rules, tickets, colocations and orderings. */
 #include "analysis/diagnosis/parts.h"
 
+#include "pengine/fitness.h"
+
 #include "lib/common/text.h"
 #include "pengine/fence_reasons.h"
 
@@ -308,6 +310,24 @@ static void why_dependent(struct inquiry *q, const pe_rsc *r, const struct pe_no
     }
 }
 
+/* r is down because it cannot run on the node of the promoted instance, which the scheduler does not move. */
+static void offer_switchover(struct inquiry *q, const pe_rsc *r, const pe_colocation *c)
+{
+    if (r->assigned != NULL || c->score <= 0 || c->primary_role != ROLE_PROMOTED) {
+        return;
+    }
+    g_autoptr(GArray) ratings = pe_ratings(q->s, c->primary);
+
+    for (guint i = 0; i < ratings->len; i++) {
+        const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
+
+        if (one->fitness == PE_FIT && !is_promoted(one->instance)) {
+            offer_outside(q, "To try it beside another replica", "quorate", "switchover", c->primary->id);
+            return;
+        }
+    }
+}
+
 void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note)
 {
     const pe_colocation *c = note->colocation;
@@ -336,6 +356,7 @@ void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *no
         clause.step = false;
         clause.intended = true;
         tell(q, clause);
+        offer_switchover(q, r, c);
     }
 }
 

@@ -187,7 +187,9 @@ static void why_cannot_fence(struct inquiry *q, const pe_node *n)
     const pe_rsc *device = fence_disabled_device(survey_of(q->d), n->name);
 
     if (device != NULL) {
-        offer_outside(q, "To let the cluster fence it", "quorate", "start", xml_id(device->xml));
+        offer_meta(q, "To let the cluster fence it",
+                   &(struct clause){.rsc = device, .value = pe_meta(device, "target-role")},
+                   (struct remedy){REMEDY_META, .name = "target-role", .value = "Started"});
     }
     tell_way_on(q, n);
 }

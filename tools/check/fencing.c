@@ -265,24 +265,6 @@ static void add_step(json_t *parent, const struct cluster *c, const char *id, co
     put(item, "has_metadata", json_boolean(device->metadata_known));
 }
 
-/* The devices of the levels that would not fence the target as its only level, even with its own help. */
-static void add_unusable(json_t *parent, const struct cluster *c, const topology_entry_t *entry,
-                         const char *target)
-{
-    json_t *unusable_json = put(parent, "unusable", json_array());
-    for (unsigned i = 1; entry != NULL && i <= TOPOLOGY_LEVEL_MAX; i++) {
-        for (guint k = 0; entry->levels[i] != NULL && k < entry->levels[i]->len; k++) {
-            const char *id = g_ptr_array_index(entry->levels[i], k);
-            const struct fence_request alone = {.target = target, .allow_suicide = true, .only_device = id};
-            enum fence_outcome wanted = same_text(id, WATCHDOG_DEVICE) ? FENCE_BY_WATCHDOG : FENCE_BY_DEVICES;
-
-            if (fence_ask(c->survey, &alone)->outcome != wanted) {
-                put_text(unusable_json, NULL, id);
-            }
-        }
-    }
-}
-
 static void add_answers(json_t *parent, const struct cluster *c, const pe_node *target)
 {
     const fence_answer_t *answer = fence_ask_if_lost(c->survey, target->name, AGENTS_WORK);
@@ -312,7 +294,6 @@ void add_fencing(json_t *parent, struct cluster *c, const pe_node *target)
     put_text(fencing_json, "action", s->stonith_action);
     put(fencing_json, "timeout_s", json_integer(cluster_timeout_s(s)));
     add_levels(fencing_json, levels, facts);
-    add_unusable(fencing_json, c, levels, target->name);
     json_t *steps_json = put(fencing_json, "steps", json_array());
     for (guint i = 0; i < tried->len; i++) {
         add_step(steps_json, c, g_ptr_array_index(tried, i), target->name);

@@ -123,6 +123,7 @@ def main():
                 tap.equal(name, decisions(tmp, programs, state, scheduler), wanted)
         lines = report(tmp, programs, STORED, None)
         tap.report("a stored CIB with fencing is valid", "ok configuration: valid" in lines, lines)
+        tap.report("and no node would be fenced", not any("Fence" in line for line in lines), lines)
         distribution(tmp, programs)
     return tap.finish()
 

@@ -299,6 +299,22 @@ def fencing():
         "pdu", "stonith:fence_apc", {"pcmk_host_list": "alpha beta"})), "add it to the host list", remedy="")
     mistake("node-without-device:beta", cluster(WEB, "".join(ban("power-beta", n) for n in TWO)),
             "power-beta is meant for it", remedy="")
+    for delay, more in (60, {}), (20, {"pcmk_reboot_timeout": "20s"}):
+        slow = device("alpha", delay=delay, **more) + device("beta")
+        mistake("device-too-slow:power-alpha", cluster(WEB, devices=slow), "waits %d s" % delay, remedy="")
+    sound("a delay within the timeout", cluster(WEB, devices=device("alpha", delay=59) + device("beta")),
+          HOST.replace("<parameter name='ip' required='0'/>", "<parameter name='delay'/>"))
+    levels = element("fencing-topology", "".join(
+        element("fencing-level", id=name, target="beta", index=index, devices=name)
+        for index, name in enumerate(("typo", "power-beta"), 1)).replace('id="', 'id="level-'))
+    mistake("level-unusable:beta", cluster(WEB, sections=levels), "its device typo", remedy="")
+    follower = beside("web", "db-clone", **PROMOTED) + order("db-clone", "web", **AFTER_PROMOTION)
+    replicas = {"alpha": ran("db", "promote"), "beta": ran("db", "start")}
+    tying, winning = (cluster(DB + WEB, follower, running=replicas,
+                              transient={"alpha": {"master-db": 1000}, "beta": {"master-db": score}})
+                      for score in (1, 2))
+    mistake("primary-stays:web", tying, "stays down until a switchover", remedy="")
+    sound("a replica that wins the primary's place", winning)
     ranked = primitive("db", meta={"priority": "100"}, ops=DB_MONITORS)
     sound("the priority of a promotable resource decides the race",
           cluster(clone("db-clone", ranked, promotable="true"), devices=device("alpha") + device("beta"),

@@ -16,8 +16,8 @@ from diagnosed import diagnose, for_seeds, generate
 
 ENV = tree.environment()
 RECORDED = list(archive.states().items())
-# Those of other managers, and those that only show something
-FOREIGN = ("booth ", "drbdadm status", "journalctl ", "grep ")
+# Those of other managers, those that only show something, and one that only tries another node
+FOREIGN = ("booth ", "drbdadm status", "journalctl ", "grep ", "quorate check", "quorate switchover")
 # Those that start a second copy if the state is not as the tool saw it
 RISKY = (r"--confirm|--grant|--activate|--(cleanup|refresh).* -N |"
          r"-[np] (maintenance|is-managed|target-role|stop-all-resources)")

@@ -266,7 +266,7 @@ def fencing(levels, **devices):
                       has_metadata=kind != "unknown")
              for name, kind in devices.items()]
     return cib.Fencing(is_possible=True, by_watchdog=False, action="reboot", timeout_s=60, levels=levels,
-                       steps=steps, digest="1234", why_not="", needs_unlisted=False, unusable=[])
+                       steps=steps, digest="1234", why_not="", needs_unlisted=False)
 
 
 def only_resets_are_drilled():

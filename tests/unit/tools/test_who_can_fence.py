@@ -3,6 +3,7 @@
 assumed (TAP)."""
 import datetime
 import importlib
+import re
 import subprocess
 import sys
 import tempfile
@@ -12,6 +13,7 @@ from types import SimpleNamespace
 from lib import cibs, tap, tree
 from lib.check_nodes import read
 from lib.cibs import element, primitive
+from lib.sched import small
 
 drill, findings = (importlib.import_module("quorate_admin." + name) for name in ("drill", "findings"))
 SBD = {"have-watchdog": "true", "stonith-watchdog-timeout": "10s"}
@@ -94,8 +96,10 @@ def levels_and_watchdog():
     devices = power() + power("odd", pcmk_host_check="all")
     for record, unusable in ("5s", ["odd", "typo"]), ("none", ["odd", "typo", "watchdog"]):
         text = cluster(devices, SBD, record, ("power,odd", "typo", "watchdog"))
+        advice = ET.fromstring(small.run(text, "crm_verify", "-L", "--output-as=xml")).iter("advice")
         tap.equal(f"useless devices of levels, with the record {record}",
-                  read(text).nodes["c"].fencing.unusable, unusable)
+                  [re.search(r"its device (\S+)", each.get("text"))[1] for each in advice
+                   if (each.get("id"), each.get("subject")) == ("level-unusable", "c")], unusable)
 
 
 def assumptions():

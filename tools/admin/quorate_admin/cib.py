@@ -110,7 +110,6 @@ class Fencing:
     action: str                 # stonith-action: "reboot" or "off"
     timeout_s: int              # stonith-timeout
     levels: list[list[str]]     # the device ids of each level that applies, in order; empty without levels
-    unusable: list[str]         # those of them that cannot fence this node
     steps: list[Step]           # of the devices that a fencer would try; a level may name others
     digest: str                 # of the action, timeout, levels and the devices' parameters, also secret ones
 

@@ -48,6 +48,16 @@ class Request:
     unconfined: bool
 
 
+def unit_files(node: cib.Node) -> dict[str, str]:
+    """Without comments, which have the paths of the files."""
+    digests = {}
+    for unit in {resource.unit for resource in node.resources if resource.unit}:
+        if (ran := system.run("systemctl", "cat", "--", unit)).status == 0:
+            lines = [line for line in map(str.strip, ran.out.splitlines()) if line[:1] not in ("", "#", ";")]
+            digests[unit] = hashlib.sha256("\n".join(lines).encode()).hexdigest()
+    return dict(sorted(digests.items()))
+
+
 def is_active(unit: str) -> bool:
     return system.unit_state("is-active", unit) == "active"
 
@@ -272,7 +282,9 @@ class Collector:
         with tempfile.TemporaryDirectory(prefix="quorate-check.") as folder:
             path = verify.write(folder, "cib.xml", self.request.cib_text) if self.request.cib_text else None
             self.verify_cib(path)
-            return self.all_facts(self.cib_facts(view, path) if view and path else None)
+            found = self.all_facts(self.cib_facts(view, path) if view and path else None)
+        found.unit_files = unit_files(view.nodes[self.request.node]) if view else {}
+        return found
 
     def all_facts(self, of_cib: Optional[CibFacts]) -> Facts:
         request = self.request

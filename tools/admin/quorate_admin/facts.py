@@ -105,6 +105,7 @@ class Facts:
     remarks: Optional[list[Finding]] = None     # what the node has found by itself; they do not name it
     pcsd_closed: list[str] = field(default_factory=list)    # the nodes whose pcsd it cannot reach
     stored_version: Optional[list[int]] = None  # admin_epoch and epoch of its cib.xml
+    unit_files: dict[str, str] = field(default_factory=dict)    # of resources: the digest of `systemctl cat`
 
 
 Nodes = dict[str, Facts]

@@ -214,6 +214,10 @@ def newest_configuration(nodes: Nodes) -> Iterator[Finding]:
     yield note(text + caution_before_start(nodes, "a node"))
 
 
+def starts_only_by_hand(facts: Facts) -> bool:
+    return facts.units.get("pacemaker") == "disabled"
+
+
 def check_units(nodes: Nodes) -> Iterator[Finding]:
     for unit in dict.fromkeys(unit for facts in nodes.values() for unit in facts.units):
         states = {name: "enabled" if facts.units.get(unit) == "enabled" else "not enabled"
@@ -223,13 +227,25 @@ def check_units(nodes: Nodes) -> Iterator[Finding]:
                           "after a boot. Enable or disable it on all.")
     if not any(facts.is_running for facts in nodes.values()):
         yield note("the cluster runs on none of these nodes")
+        if all(map(starts_only_by_hand, nodes.values())):
+            yield note("Pacemaker is not enabled on any of them, so it does not start at boot")
         yield from newest_configuration(nodes)
         return
     for name, facts in nodes.items():
         if not facts.is_running or facts.runs_pacemaker is False:
             daemon = "Pacemaker" if facts.is_running else "Corosync"
+            at_boot = " Pacemaker is not enabled, so it does not start at boot." * starts_only_by_hand(facts)
             yield Finding("node-stopped", name, f"{daemon} does not run on {name}, so that node takes over "
-                          "no service. Start the cluster there." + caution_before_start(nodes, "it"))
+                          f"no service.{at_boot} Start the cluster there." +
+                          caution_before_start(nodes, "it"))
+
+
+def check_unit_files(nodes: Nodes) -> Iterator[Finding]:
+    """Only a note, since a drop-in may have a node's own address."""
+    for unit in dict.fromkeys(unit for facts in nodes.values() for unit in facts.unit_files):
+        digests = {name: facts.unit_files[unit] for name, facts in nodes.items() if unit in facts.unit_files}
+        if camps := disagreement(digests):
+            yield note(f"the unit {unit} or its drop-ins differ: {against(camps)}; see `systemctl cat`")
 
 
 def check_versions(nodes: Nodes) -> Iterator[Finding]:
@@ -425,7 +441,7 @@ def merge_remarks(nodes: Nodes) -> Iterator[Finding]:
 
 CHECKS = (check_names, check_interfaces, check_connections, check_conf, check_remote_key, check_units,
           check_versions, check_releases, check_clocks, check_resources, check_devices,
-          check_assumed_targets, check_sbd, show_proofs, check_coverage)
+          check_unit_files, check_assumed_targets, check_sbd, show_proofs, check_coverage)
 
 
 def compare(nodes: Nodes, others: list[Finding]) -> list[Finding]:

@@ -62,6 +62,13 @@ def check_sbd(own: Programs, conf_path: str) -> Iterator[Line]:
         yield Line(PROBLEM, "sbd: " + finding.text)
 
 
+def check_units() -> Iterator[Line]:
+    is_disabled = system.unit_state("is-enabled", "pacemaker") == "disabled"
+    if is_disabled and system.unit_state("is-active", "pacemaker") == "inactive":
+        yield Line(NOTE, "units: Pacemaker does not run here, and is not enabled, so it does not start at "
+                   "boot. `systemctl start pacemaker` starts it")
+
+
 def check_validity(own: Programs, path: str) -> Line:
     ran = own.run("crm_verify", "--xml-file=" + path)
     if ran.status == 0:
@@ -111,10 +118,17 @@ def other_scheduler(own: Programs) -> Optional[str]:
     return path if path and os.path.realpath(path) != os.path.realpath(own.path("crm_simulate")) else None
 
 
+def has_status(path: str) -> bool:
+    return ET.parse(path).find("status/node_state") is not None
+
+
 def check_decisions(own: Programs, path: str, folder: str) -> Line:
     new = decide(own, "crm_simulate", path, os.path.join(folder, "new.graph"))
     if not new.is_made:
         return Line(PROBLEM, "decisions: the scheduler cannot use the configuration", tuple(new.output[-5:]))
+    if not has_status(path):        # the scheduler would fence each node, which no cluster does at its start
+        return Line(SKIPPED, "decisions: not checked, because the CIB has no status, as when Pacemaker does "
+                    "not run here")
     program = other_scheduler(own)
     old = decide(INSTALLED, program, path, os.path.join(folder, "old.graph")) if program else None
     if old and old.is_made and old.actions != new.actions:
@@ -231,6 +245,7 @@ def check(own: Programs, package: Optional[str], conf_path: str, cib_path: Optio
     yield from check_defaults(own)
     yield from check_corosync(own, conf_path)
     yield from check_sbd(own, conf_path)
+    yield from check_units()
     if path := cib_path or find_cib(folder):
         is_fallback = cib_path is None and path == verify.STORED_CIB
         if is_fallback and system.unit_state("is-active", "pacemaker") == "active":

@@ -74,32 +74,10 @@ def missing_alerts(cib: Cib) -> Iterator[Finding]:
                           f"{alert} is not sent. Install it.")
 
 
-def unusable_levels(node: Node) -> Iterator[Finding]:
-    for device in node.fencing.unusable:
-        yield Finding("level-unusable", node.name, f"A fencing level of {node.name} always fails: its device "
-                      f"{device} does not exist, is disabled, or is not for that node. Correct the level or "
-                      "the device.")
-
-
-def slow_devices(cib: Cib, node: Node) -> Iterator[Finding]:
-    """The fencer adds its own delays to the timeout, but not the agent's."""
-    delays = {device.id: int(delay) for device in node.devices
-              if re.fullmatch("[0-9]{1,9}", delay := device.parameters.get("delay", ""))}
-    late = {step.device: step.timeout_s for target in cib.nodes.values() for step in target.fencing.steps
-            if delays.get(step.device, -1) >= step.timeout_s}
-    for device, timeout_s in late.items():
-        yield Finding("device-too-slow", device, f"{device} waits {delays[device]} s before it acts, but "
-                      f"times out after {timeout_s} s, so each fencing fails. Use pcmk_delay_base in place "
-                      "of delay.")
-
-
 def find(cib: Cib, node: Node) -> Iterator[Finding]:
     yield from enabled_units(node.resources)
     yield from mounts_at_boot(node.resources)
     yield from missing_alerts(cib)
-    if cib.fencing_is_on:
-        yield from unusable_levels(node)
-        yield from slow_devices(cib, node)
 
 
 def remote_key(cib: Cib, node: Node, settings: dict[str, str]) -> Optional[str]:

@@ -17,7 +17,8 @@ NOT_ENCRYPTED = "The ring is not encrypted"
 # Advice that a lost node cannot be fenced or is not waited for, or that an agent is broken. Other advice may
 # be about what is intended.
 GRAVE_ADVICE = ("no-fencing", "quorum-ignored", "node-without-device", "device-only-on-target",
-                "remote-not-unfenced", "watchdog-without-sbd", "agent-broken")
+                "remote-not-unfenced", "watchdog-without-sbd", "agent-broken", "level-unusable",
+                "device-too-slow")
 SHUT_DOWN = {"in_ccm": "false", "crmd": "offline", "join": "down", "expected": "down"}
 MOST_ERRORS = 10
 
