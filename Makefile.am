@@ -102,6 +102,7 @@ include cib/cib.mk
 include pengine/pengine.mk
 include analysis/analysis.mk
 include analysis/plan/plan.mk
+include analysis/execution/execution.mk
 include lrmd/lrmd.mk
 include stonithd/stonithd.mk
 include stonithd/libstonithd.mk

@@ -39,14 +39,14 @@ script_tests() {
 }
 
 # modes SEEDS: so many in each mode of the cluster simulator, and half as many of the longer runs of
-# --healthy and --busy. Those of --forecasts are short. The seeds are always the same.
+# --healthy and --busy. Those of --forecasts and --results are short. The seeds are always the same.
 modes() {
     printf "tests/sim/cluster/cluster-sim --seed 1000 --seeds $1 %s\n" \
         "" --rough --dense "--slow 20" "--guests 60" --watchdog --disks --fencing --pauses --rehearsals \
         "--rehearsals --fencing" --unattended
     printf "tests/sim/cluster/cluster-sim --seed 1000 --seeds $((($1 + 1) / 2)) %s\n" \
         --healthy "--healthy --one-failure" --busy
-    echo "tests/sim/cluster/cluster-sim --forecasts --seeds $(($1 * 4))"
+    printf "tests/sim/cluster/cluster-sim --seeds $(($1 * 2)) %s\n" --forecasts --results
 }
 
 simulations() {

@@ -20,7 +20,7 @@ SIMULATORS = {
     "clusters": ("cluster/cluster-sim", 10,
                  ["", "--rough", "--dense", "--disks", "--watchdog", "--slow 20", "--guests 60",
                   "--fencing", "--pauses", "--rehearsals", "--rehearsals --fencing", "--healthy",
-                  "--healthy --one-failure", "--unattended", "--busy"]),
+                  "--healthy --one-failure", "--unattended", "--busy", "--forecasts", "--results"]),
 }
 USUAL, SHARE = 3, 1 / 200       # a record may excuse so many seeds, and that share of all
 

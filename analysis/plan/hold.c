@@ -124,7 +124,7 @@ static void hold(xmlNode *configuration, const struct step *step)
     }
 }
 
-static bool may_ban(const plan_t *plan, const char *id)
+bool plan_may_ban(const plan_t *plan, const char *id)
 {
     if (plan->input.may_write == NULL) {
         return true;
@@ -180,7 +180,7 @@ void plan_add_hold(plan_t *plan, const char *const *ids, const char *text)
         bool is_cloned = named->len > 0 && placed_as(named->pdata[0]) != named->pdata[0];
 
         g_ptr_array_add(all, (gpointer)*ids);
-        g_ptr_array_add(is_cloned || !may_ban(plan, *ids) ? disabled : banned, (gpointer)*ids);
+        g_ptr_array_add(is_cloned || !plan_may_ban(plan, *ids) ? disabled : banned, (gpointer)*ids);
     }
     *held = (struct hold){plan_keep_list(plan, banned), plan_keep_list(plan, disabled)};
     plan_add_step(plan, (struct step){.text = text,
@@ -192,4 +192,26 @@ void plan_add_hold(plan_t *plan, const char *const *ids, const char *text)
     if (banned->len > 0) {
         avoid_harmful_bans(plan, held, plan_keep_list(plan, all));
     }
+}
+
+static void release_on_node(xmlNode *configuration, const struct step *step)
+{
+    remove_hold(configuration, step->resource);
+}
+
+static void hold_on_node(xmlNode *configuration, const struct step *step)
+{
+    g_autofree char *id = g_strconcat(CLI_BAN, step->resource, HOLD, NULL);
+    char end[48];
+
+    until_text(step, end);
+    remove_hold(configuration, step->resource);
+    cli_add_ban(constraints_in(configuration), id,
+                &(struct cli_constraint){step->resource, step->node, "Started", end});
+}
+
+void plan_add_hold_on(plan_t *plan, const char *id, const char *node, const char *text)
+{
+    plan_add_step(plan, (struct step){text, hold_on_node, .resource = id, .node = node,
+                                      .take_back = release_on_node, .aim = {AIM_NOT_ON, id, .node = node}});
 }

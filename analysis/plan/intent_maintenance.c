@@ -4,7 +4,8 @@
 
 #include "pengine/primitives.h"
 
-/* The id of a set that keeps a service in maintenance while the connections start. */
+/* The id of a set that keeps a service in maintenance while the connections start, or while a node is
+ * probed. */
 #define AWAITS "-awaits-connections"
 
 struct scope {
@@ -166,7 +167,19 @@ static void refuse_if_away(plan_t *plan, const pe_node *n, struct scope scope)
 
 /* ---- off: the settings ---- */
 
-static void await_connections(xmlNode *configuration, const struct step *step)
+#define AWAITED_NODE "maintenance-with-node"
+
+static void add_pair(xmlNode *set, const char *name, const char *value)
+{
+    xmlNode *pair = xml_add(set, "nvpair");
+
+    xml_setf(pair, "id", "%s-%s", xml_id(set), name);
+    xml_set(pair, "name", name);
+    xml_set(pair, "value", value);
+}
+
+/* arg: the ids of the services. With a node, they wait for the end of its maintenance. */
+static void begin_awaiting(xmlNode *configuration, const struct step *step)
 {
     for (const char *const *id = step->arg; *id != NULL; id++) {
         xmlNode *element = resource_element(configuration, *id);
@@ -175,14 +188,20 @@ static void await_connections(xmlNode *configuration, const struct step *step)
         if (element == NULL || xml_find(element, "meta_attributes", "id", set_id) != NULL) {
             continue;
         }
-        xmlNode *set = xml_add(element, "meta_attributes"), *pair = xml_add(set, "nvpair");
+        xmlNode *set = xml_add(element, "meta_attributes");
 
         xml_set(set, "id", set_id);
         xml_set(set, "score", "INFINITY");
-        xml_setf(pair, "id", "%s-maintenance", set_id);
-        xml_set(pair, "name", "maintenance");
-        xml_set(pair, "value", "true");
+        add_pair(set, "maintenance", "true");
+        if (step->node != NULL) {
+            add_pair(set, AWAITED_NODE, step->node);
+        }
     }
+}
+
+static void await_connections(xmlNode *configuration, const struct step *step)
+{
+    begin_awaiting(configuration, step);
     setting_reset(maintenance_mode(configuration), "false");
 }
 
@@ -191,6 +210,18 @@ static void end_awaiting(xmlNode *element)
     g_autofree char *set_id = g_strconcat(xml_id(element), AWAITS, NULL);
 
     xml_free(xml_find(element, "meta_attributes", "id", set_id));
+}
+
+static void end_awaiting_node(xmlNode *configuration, const struct step *step)
+{
+    xml_foreach(element, xml_first(configuration, "resources"), NULL) {
+        g_autofree char *set_id = g_strconcat(xml_id(element), AWAITS, NULL);
+        xmlNode *set = xml_find(element, "meta_attributes", "id", set_id);
+
+        if (same_text(xml_get(xml_find(set, "nvpair", "name", AWAITED_NODE), "value"), step->node)) {
+            xml_free(set);
+        }
+    }
 }
 
 static void end_for_cluster(xmlNode *configuration, const struct step *step)
@@ -353,6 +384,33 @@ static void probe_first(plan_t *plan, const struct aim *aim, const char *const *
     plan_add_step(plan, step);
 }
 
+/* A node's maintenance protects only what is recorded as active there. A service that its probes find stopped
+ * would start elsewhere at once, before anybody has seen the new plan. So the step that probes first puts the
+ * node's services in maintenance themselves. Returns whether there are any. */
+static bool keep_during_probes(plan_t *plan, const pe_node *n)
+{
+    struct step *probing = plan_step(plan, plan->steps->len - 1);
+    g_autoptr(GPtrArray) ids = g_ptr_array_new();
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
+    bool may_keep =
+        plan->input.may_write == NULL ||
+        plan->input.may_write(plan->input.cib, xml_first(present_configuration(plan), "resources"));
+
+    for (uint32_t i = 0; may_keep && i < n->running.n; i++) {
+        const pe_rsc *top = pe_outer(n->running.v[i]);
+        bool can_move = top->variant != PE_CLONE || top->unique || top->promotable;
+
+        if (g_hash_table_add(seen, (gpointer)top) && is_service(top) && can_move && !carries_node(top)) {
+            g_ptr_array_add(ids, (gpointer)top->id);
+        }
+    }
+    if (ids->len > 0) {
+        probing->edit = begin_awaiting;
+        probing->arg = (void *)plan_keep_list(plan, ids);
+    }
+    return ids->len > 0;
+}
+
 void intent_maintenance_off(plan_t *plan, const struct intent *intent)
 {
     struct scope scope;
@@ -371,18 +429,25 @@ void intent_maintenance_off(plan_t *plan, const struct intent *intent)
     if (scope.rsc == NULL && scope.node == NULL) {
         note_others(plan, &last);
     }
-    if (!ends_something(plan, &last)) {
+    struct step release = {"let the cluster manage its services", end_awaiting_node, .node = last.aim.node};
+    bool needs_release = scope.node != NULL && ends_something(plan, &release);
+
+    if (!ends_something(plan, &last) && !needs_release) {
         plan_add_step(plan, last);
         return;
     }
     check_before_end(plan, scope);
     if (plan->input.is_live) {
         probe_first(plan, &last.aim, nullptr);
+        needs_release = (scope.node != NULL && keep_during_probes(plan, scope.node)) || needs_release;
     }
     if (scope.rsc == NULL && scope.node == NULL && plan->input.is_live) {
         connect_first(plan);
     }
     plan_add_step(plan, last);
+    if (needs_release) {
+        plan_add_step(plan, release);
+    }
 }
 
 /* A connection that is managed again ends the maintenance of its node. */

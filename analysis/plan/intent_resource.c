@@ -1,4 +1,4 @@
-/* The intents start, stop, restart and cleanup. */
+/* The intents start, stop and cleanup. */
 #include "analysis/plan/parts.h"
 
 static struct setting target_role(xmlNode *element)
@@ -92,35 +92,6 @@ void intent_stop(plan_t *plan, const struct intent *intent)
         plan_add_step(plan, (struct step){plan_text(plan, "set target-role=Stopped for %s", id), disable,
                                           .resource = id, .aim = {AIM_STOPPED, .resource = id}});
     }
-}
-
-static bool is_active(const pe_sched *s, const char *id)
-{
-    g_autoptr(GPtrArray) named = resources_named(s, id);
-
-    for (guint i = 0; i < named->len; i++) {
-        if (pe_active(named->pdata[i], false)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-void intent_restart(plan_t *plan, const struct intent *intent)
-{
-    const char *id = plan_keep(plan, intent->resource);
-
-    if (known_resource(plan, id) == NULL) {
-        return;
-    }
-    if (!is_active(plan->model, id)) {
-        plan_refuse(plan, OBSTACLE_NOT_APPLICABLE, id, NULL,
-                    "%s does not run, so it cannot be restarted. Use start, or cleanup after a failure.", id);
-        return;
-    }
-    plan_add_hold(plan, (const char *[]){id, NULL}, plan_text(plan, "stop %s", id));
-    plan_add_step(plan,
-                  (struct step){plan_text(plan, "start %s again", id), .aim = {AIM_RUNS, .resource = id}});
 }
 
 void intent_cleanup(plan_t *plan, const struct intent *intent)

@@ -62,6 +62,9 @@ void each_member(xmlNode *resource, void (*fn)(xmlNode *element));
 
 /* Removes what a hold of that resource has left. */
 void remove_hold(xmlNode *configuration, const char *id);
+/* A temporary step that keeps a clone or bundle off one node. The texts must live as long as the plan. */
+void plan_add_hold_on(plan_t *plan, const char *id, const char *node, const char *text);
+bool plan_may_ban(const plan_t *plan, const char *id); /* whether the user may write such a constraint */
 xmlNode *constraints_in(xmlNode *configuration);
 /* The time in the form of a date_expression. */
 void until_text(const struct step *step, char out[48]);

@@ -92,6 +92,17 @@ bool plan_is_refused(const plan_t *plan, bool force)
     return false;
 }
 
+char *obstacles_text(const plan_t *plan)
+{
+    GString *text = g_string_new(NULL);
+
+    for (guint i = 0; i < plan->obstacles->len; i++) {
+        g_string_append_printf(text, "%s%s", i > 0 ? "\n" : "",
+                               g_array_index(plan->obstacles, struct obstacle, i).text);
+    }
+    return g_string_free(text, FALSE);
+}
+
 bool plan_changes(const plan_t *plan)
 {
     for (guint i = 0; i < plan->steps->len; i++) {

@@ -22,6 +22,7 @@ struct intent {
 void intent_start(plan_t *plan, const struct intent *intent);
 void intent_stop(plan_t *plan, const struct intent *intent);
 void intent_restart(plan_t *plan, const struct intent *intent);
+void intent_restart_at_once(plan_t *plan, const struct intent *intent); /* all instances of a clone */
 void intent_cleanup(plan_t *plan, const struct intent *intent);
 void intent_move(plan_t *plan, const struct intent *intent);
 void intent_switchover(plan_t *plan, const struct intent *intent); /* the node may be NULL */
@@ -61,10 +62,14 @@ struct aim {
 /* What only a daemon can do. It is asked after the step's write. */
 enum request {
     REQUEST_NONE,
-    REQUEST_CLEANUP,     /* of step.resource */
+    REQUEST_CLEANUP,     /* of step.resource, on step.node if that is set; or of step.cleanups */
     REQUEST_PROBE,       /* of plan_probes() */
     REQUEST_CONFIRM_OFF, /* of step.node */
     REQUEST_UNSET,       /* the transient attribute step.name of step.node */
+};
+
+struct cleanup {
+    const char *service, *node;
 };
 
 struct step;
@@ -86,6 +91,8 @@ struct step {
     const char *const *managed;
     /* Of a REQUEST_PROBE: the histories that a later reload needs, each as "NODE RESOURCE". Likewise. */
     const char *const *spared;
+    GArray *cleanups;   /* of a REQUEST_CLEANUP, in the place of one resource: struct cleanup; or NULL */
+    bool is_checkpoint; /* the instance of step.resource on step.node must be back before the next step */
     /* Of a temporary step: it runs before the edit of the next step, or alone if the plan is given up. */
     edit_fn take_back;
     /* What others have changed in that <configuration>, and the edit would
@@ -165,7 +172,8 @@ void plan_free(plan_t *plan);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(plan_t, plan_free)
 
 bool plan_is_refused(const plan_t *plan, bool force);
-bool plan_changes(const plan_t *plan); /* whether one of its steps does */
+char *obstacles_text(const plan_t *plan); /* one on each line; to g_free() */
+bool plan_changes(const plan_t *plan);    /* whether one of its steps does */
 
 /* For an intent_fn. The texts of a step must live as long as the plan, as those of plan_text() do. */
 void plan_add_step(plan_t *plan, struct step step);

@@ -369,6 +369,12 @@ static void grant_request(struct player *p, const struct step *step)
 {
     if (step->request == REQUEST_PROBE) {
         forget_stopped(p, step);
+    } else if (step->cleanups != NULL) {
+        for (guint i = 0; i < step->cleanups->len; i++) {
+            const struct cleanup *one = &g_array_index(step->cleanups, struct cleanup, i);
+
+            apply_remedy(p, (struct remedy){REMEDY_CLEANUP, .resource = one->service, .node = one->node});
+        }
     } else if (step->request == REQUEST_CLEANUP) {
         apply_remedy(p, (struct remedy){REMEDY_CLEANUP, .resource = step->resource});
     } else if (step->request == REQUEST_CONFIRM_OFF) {

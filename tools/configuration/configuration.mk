@@ -4,7 +4,8 @@ PURE_LIBS += tools/libconfigurationcore.a
 tools_libconfigurationcore_a_SOURCES = tools/configuration/configuration.h tools/configuration/owned.c \
 	tools/configuration/placeholders.c tools/configuration/differences.c tools/configuration/delta.c \
 	tools/configuration/delta.h tools/configuration/undo.h tools/configuration/undo_record.c \
-	tools/configuration/review.c tools/configuration/review.h
+	tools/configuration/review.c tools/configuration/review.h tools/configuration/steps.c \
+	tools/configuration/steps.h
 
 noinst_LIBRARIES += tools/libconfiguration.a
 tools_libconfiguration_a_SOURCES = tools/configuration/file.c tools/configuration/undo_file.c

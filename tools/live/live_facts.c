@@ -101,6 +101,23 @@ static GPtrArray *read_fencings(void)
     return history;
 }
 
+GHashTable *live_last_fencings(void)
+{
+    g_autoptr(GPtrArray) history = tool_is_elsewhere() ? NULL : read_fencings();
+    GHashTable *last =
+        history != NULL ? g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free) : NULL;
+
+    for (guint i = 0; history != NULL && i < history->len; i++) {
+        const stonith_history_t *f = history->pdata[i];
+
+        if (f->state == FENCING_DONE && f->target != NULL && !same_text(f->action, "on") &&
+            !g_hash_table_contains(last, f->target)) {
+            g_hash_table_insert(last, g_strdup(f->target), g_strdup_printf("%lld", f->completed));
+        }
+    }
+    return last;
+}
+
 /* The history has the latest first. */
 static void count_unfencings(const GPtrArray *history, const char *node, struct diagnosis_fencings *found)
 {

@@ -12,6 +12,9 @@ typedef struct live_facts live_facts_t;
 live_facts_t *live_facts_for(diagnosis_t *d, const xmlNode *cib);
 /* The DC is idle, and the CIB is still that one. */
 bool live_dc_is_idle(const xmlNode *cib);
+/* From the fencer's history: a node's name -> the time of its last fencing, as text. To g_hash_table_unref().
+ * NULL: it cannot be read. */
+GHashTable *live_last_fencings(void);
 void live_facts_free(live_facts_t *facts);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(live_facts_t, live_facts_free)
 

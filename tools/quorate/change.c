@@ -18,7 +18,10 @@ struct run {
     struct snapshot *snapshot;
     plan_t *plan;
     char *shown, *confirmed; /* ids of plans */
-    struct result result;
+    plan_t *outdated; /* the last one that was given up halfway, which keeps texts of the result; or NULL */
+    struct snapshot *its_snapshot;
+    int status;
+    struct execution_result result;
 };
 
 static void describe(const struct run *run, GString *text, json_t *object)
@@ -58,7 +61,7 @@ static const char *result_name(const struct run *run)
 {
     bool only_plans = run->call->dry_run || run->change->only_compares;
 
-    switch (run->result.status) {
+    switch (run->status) {
     case QUORATE_DONE:
         return run->result.changed                     ? "done"
                : only_plans && plan_changes(run->plan) ? "planned"
@@ -74,12 +77,10 @@ static const char *result_name(const struct run *run)
 
 static void print_result(const struct run *run)
 {
-    const struct result *result = &run->result;
-
     if (!run->call->json) {
-        bool is_well = result->status == QUORATE_DONE || result->status == QUORATE_DIFFERS;
+        bool is_well = run->status == QUORATE_DONE || run->status == QUORATE_DIFFERS;
 
-        fprintf(is_well ? stdout : stderr, "%s\n", result->message);
+        fprintf(is_well ? stdout : stderr, "%s\n", run->result.message);
         return;
     }
     g_autoptr(GString) text = g_string_new(NULL);
@@ -87,8 +88,10 @@ static void print_result(const struct run *run)
 
     describe(run, text, plan);
     json_object_set_new(plan, "text", json_text(text->str));
-    print_json(json_pack("{ss sb so sO so}", "result", result_name(run), "changed", result->changed,
-                         "message", json_text(result->message), "failures", result->failures, "plan", plan));
+    json_t *object = result_json(result_name(run), &run->result);
+
+    json_object_set_new(object, "plan", plan);
+    print_json(object);
 }
 
 /* Returns true, for the callers' convenience. */
@@ -97,9 +100,14 @@ G_GNUC_PRINTF(3, 4) static bool conclude(struct run *run, int status, const char
     va_list args;
 
     va_start(args, format);
-    run->result.status = status;
-    run->result.message = g_strdup_vprintf(format, args);
+    g_autofree char *text = g_strdup_vprintf(format, args);
     va_end(args);
+    g_autofree char *earlier = run->result.message;
+    bool adds = earlier != NULL && run->call->expect != NULL; /* otherwise that has been said */
+
+    run->status = status;
+    run->result.message = adds ? g_strjoin("\n", earlier, text, NULL) : g_steal_pointer(&text);
+    run->result.is_notable = status != QUORATE_DONE;
     return true;
 }
 
@@ -147,12 +155,55 @@ static const char *lacks_daemons(const struct run *run)
     return NULL;
 }
 
+static int status_of(const struct execution_result *result)
+{
+    switch (result->end) {
+    case EXECUTION_DONE: return QUORATE_DONE;
+    case EXECUTION_REFUSED: return QUORATE_REFUSED;
+    case EXECUTION_TIMED_OUT: return QUORATE_TIMED_OUT;
+    default: return cluster_exit_status(result->rc);
+    }
+}
+
+/* A plan that has become worse halfway is made again from its beginning, and needs a new answer. */
+static void set_aside(struct run *run)
+{
+    plan_free(run->outdated);
+    snapshot_free(run->its_snapshot);
+    run->outdated = g_steal_pointer(&run->plan);
+    run->its_snapshot = g_steal_pointer(&run->snapshot);
+    g_clear_pointer(&run->confirmed, g_free);
+    replace_text(&run->shown, "");
+    if (run->call->expect == NULL) {
+        say(run->call, "%s", run->result.message);
+    }
+}
+
+/* False: it has to be planned again. */
+static bool carry_out(struct run *run)
+{
+    struct execution_result result = execute_plan(run->call, run->cib, run->plan);
+
+    if (result.end == EXECUTION_CONFLICT) {
+        execution_result_clear(&result);
+        return false;
+    }
+    result.changed = result.changed || run->result.changed;
+    execution_result_clear(&run->result);
+    run->result = result;
+    run->status = status_of(&result);
+    if (result.end == EXECUTION_OUTDATED) {
+        set_aside(run);
+    }
+    return result.end != EXECUTION_OUTDATED;
+}
+
 /* False: it has to be planned again. */
 static bool decide(struct run *run)
 {
     const struct invocation *call = run->call;
     plan_t *plan = run->plan;
-    bool is_stale = call->expect != NULL && !same_text(call->expect, plan->id);
+    bool is_stale = call->expect != NULL && (run->outdated != NULL || !same_text(call->expect, plan->id));
 
     if (is_stale) {
         plan_refuse(plan, OBSTACLE_STALE_PLAN, NULL, NULL,
@@ -185,12 +236,13 @@ static bool decide(struct run *run)
                             "Nothing was changed. Without a terminal, add --yes.");
         }
         if (!answer_is_yes(run)) {
-            return conclude(run, QUORATE_NOT_CONFIRMED, "Nothing was changed.");
+            return conclude(run, QUORATE_NOT_CONFIRMED, "%s",
+                            run->result.changed ? "Nothing more was changed." : "Nothing was changed.");
         }
         replace_text(&run->confirmed, plan->id);
         return false; /* the answer may have taken long */
     }
-    return execute_plan(call, run->cib, run->snapshot, plan, &run->result);
+    return carry_out(run);
 }
 
 static int plan_again(struct run *run)
@@ -222,7 +274,6 @@ int change_run(const struct invocation *call, const struct change *change)
     if (run.cib == NULL) {
         return status;
     }
-    run.result.failures = json_array();
     for (int plans = 0; !is_over; plans++) {
         rc = plan_again(&run);
         if (run.plan == NULL) {
@@ -237,13 +288,14 @@ int change_run(const struct invocation *call, const struct change *change)
         status = report_error(call, cluster_exit_status(rc), "The CIB cannot be read: %s", pcmk_strerror(rc));
     } else {
         print_result(&run);
-        status = run.result.status;
+        status = run.status;
     }
     keep_until_exit(run.plan);
     keep_until_exit(run.snapshot);
     cib_free(run.cib);
-    json_decref(run.result.failures);
-    g_free(run.result.message);
+    keep_until_exit(run.outdated);
+    keep_until_exit(run.its_snapshot);
+    execution_result_clear(&run.result);
     g_free(run.shown);
     g_free(run.confirmed);
     return status;

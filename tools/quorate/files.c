@@ -140,5 +140,6 @@ const struct subcommand subcommand_apply = {
     .run = run_with_file,
     .words = {WORD_FILE},
     .changes = true,
+    .goes_back = true,
     .options = options,
 };

@@ -13,7 +13,7 @@
 #include "lib/identity/nearest_name.h"
 #include "lib/identity/written.h"
 
-static char *timeout_text;
+static char *timeout_text, *stable_text;
 
 void print_json(json_t *value)
 {
@@ -30,8 +30,11 @@ int report_error(const struct invocation *call, int status, const char *format, 
     g_autofree char *text = g_strdup_vprintf(format, args);
     va_end(args);
     if (call->json) {
-        print_json(json_pack("{ss sb so s[] sn}", "result", "error", "changed", false, "message",
-                             json_text(text), "failures", "plan"));
+        json_t *object =
+            result_json("error", &(struct execution_result){.message = text, .is_notable = true});
+
+        json_object_set_new(object, "plan", json_null());
+        print_json(object);
     } else {
         fprintf(stderr, "quorate: %s\n", text);
     }
@@ -127,6 +130,10 @@ GArray *options_of(struct invocation *call)
         {"expect", 0, 0, G_OPTION_ARG_STRING, &call->expect, "Refuse unless the plan has this id", "ID"},
         {"timeout", 0, 0, G_OPTION_ARG_STRING, &timeout_text,
          "Wait so long for each step (default: the timeouts of its operations, and a minute)", "TIME"},
+        {"stable", 0, 0, G_OPTION_ARG_STRING, &stable_text,
+         "Go on watching for so long, and fail if a service that the change concerns fails", "TIME"},
+        {"keep", 0, 0, G_OPTION_ARG_NONE, &call->keep,
+         "Do not take the change back if it takes a service down", NULL},
     };
     GArray *entries = g_array_new(TRUE, TRUE, sizeof(GOptionEntry));
 
@@ -138,22 +145,30 @@ GArray *options_of(struct invocation *call)
     return entries;
 }
 
+static int read_time(const struct invocation *call, const char *option, const char *text, unsigned *seconds)
+{
+    bool is_valid = true;
+
+    *seconds = text != NULL ? interval_parse(text, &is_valid) / 1000 : 0;
+    if (text != NULL && (!is_valid || *seconds == 0)) {
+        return report_error(call, CRM_EX_USAGE, "%s needs a time such as 90s or 10min, not '%s'.", option,
+                            text);
+    }
+    return QUORATE_DONE;
+}
+
 static int check_words(struct invocation *call)
 {
     const struct subcommand *sub = call->subcommand;
     unsigned most = (sub->words[0] != WORD_NONE) + (sub->words[1] != WORD_NONE);
     unsigned given = g_strv_length(call->words);
-    bool is_valid = true;
 
     if (given > most || given + sub->optional < most) {
         return report_error(call, CRM_EX_USAGE, "Usage: quorate %s %s", sub->name, sub->usage);
     }
-    call->timeout_s = timeout_text != NULL ? interval_parse(timeout_text, &is_valid) / 1000 : 0;
-    if (timeout_text != NULL && (!is_valid || call->timeout_s == 0)) {
-        return report_error(call, CRM_EX_USAGE, "--timeout needs a time such as 90s or 10min, not '%s'.",
-                            timeout_text);
-    }
-    return QUORATE_DONE;
+    int status = read_time(call, "--timeout", timeout_text, &call->timeout_s);
+
+    return status != QUORATE_DONE ? status : read_time(call, "--stable", stable_text, &call->stable_s);
 }
 
 /* words: the program's name, and what follows that of the subcommand. */
@@ -188,6 +203,7 @@ static int run_subcommand(struct invocation *call, char **words)
     status = status != QUORATE_DONE ? status : sub->run(call);
     g_free(call->expect);
     g_free(timeout_text);
+    g_free(stable_text);
     return status;
 }
 

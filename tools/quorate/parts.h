@@ -2,7 +2,7 @@
 #ifndef TOOLS_QUORATE_PARTS_H
 #define TOOLS_QUORATE_PARTS_H
 
-#include "analysis/plan/progress.h"
+#include "analysis/execution/execution.h"
 #include "cib/cib_client.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
@@ -49,22 +49,15 @@ bool cluster_is_durable(cib_t *cib);
 
 /* ---- requests.c ---- */
 
-/* NULL, or a sentence on the failure to g_free(), with the exit status in *status. */
-char *request_send(const struct step *step, const struct snapshot *snapshot, int *status);
+/* NULL, or a sentence on the failure to g_free(), with its cause in *rc. */
+char *request_send(const struct step *step, const struct snapshot *snapshot, int *rc);
 
 /* ---- execute.c ---- */
 
-struct result {
-    int status;
-    bool changed;
-    char *message;
-    json_t *failures;
-};
-
-/* Writes and follows the steps. False: the configuration is no longer that of the plan, and nothing was
- * done. */
-bool execute_plan(const struct invocation *call, cib_t *cib, const struct snapshot *snapshot, plan_t *plan,
-                  struct result *result);
+/* plan_execute() on the cluster, or on the file. The plan is made from a snapshot. */
+struct execution_result execute_plan(const struct invocation *call, cib_t *cib, plan_t *plan);
+/* All members but the plan. */
+json_t *result_json(const char *name, const struct execution_result *result);
 
 /* ---- show.c ---- */
 
@@ -73,7 +66,6 @@ void say(const struct invocation *call, const char *format, ...) G_GNUC_PRINTF(2
 /* The lines of the steps, and of the forecast with its summary. */
 void add_steps_text(const plan_t *plan, GString *text);
 void add_forecast_text(const plan_t *plan, GString *text);
-char *obstacles_text(const plan_t *plan); /* to g_free() */
 json_t *plan_json(const plan_t *plan);
 json_t *places_json(const struct places *places);
 json_t *replicas_json(pe_sched *s, const pe_rsc *r);

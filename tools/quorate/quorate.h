@@ -21,9 +21,10 @@ enum {
 struct invocation {
     const struct subcommand *subcommand;
     char **words; /* after the subcommand's name, without the options; ends with NULL */
-    gboolean json, yes, dry_run, force;
+    gboolean json, yes, dry_run, force, keep;
     char *expect;
     unsigned timeout_s; /* 0: by the timeouts of the operations */
+    unsigned stable_s;
 };
 
 /* The kinds of the words, for the completion. */
@@ -34,7 +35,9 @@ struct subcommand {
     int (*run)(const struct invocation *call);
     enum word_kind words[2];
     unsigned optional;           /* so many of the last words may be left out */
-    bool changes;                /* it has --yes, --dry-run, --force, --expect and --timeout */
+    bool changes;                /* it has --yes, --dry-run, --force, --expect, --timeout and so on */
+    bool goes_back;              /* its change is taken back if it takes a service down */
+    bool keeps_undo;             /* it does not count as the user's last change */
     const GOptionEntry *options; /* its own; or NULL */
     intent_fn intent;            /* for run_intent() */
     const char *program;         /* in the place of run: it is executed with the words as they are */
@@ -67,14 +70,5 @@ struct change {
 
 /* Plans, shows, asks, writes each step, follows it, and prints the result. Returns the exit status. */
 int change_run(const struct invocation *call, const struct change *change);
-
-/* A write that has succeeded. What is temporary is in neither configuration. */
-struct written {
-    const struct invocation *call;
-    const xmlNode *before, *after; /* <configuration> */
-    bool is_first;                 /* of this command */
-};
-/* In subcommands.c; or NULL. */
-extern void (*const record_written)(const struct written *written);
 
 #endif

@@ -12,8 +12,8 @@
 #include "stonithd/devices/self_fencing.h"
 #include "tools/cib/verify_host.h"
 #include "tools/configuration/configuration.h"
-#include "tools/configuration/delta.h"
 #include "tools/configuration/review.h"
+#include "tools/configuration/steps.h"
 
 /* What was found for the latest plan. */
 struct findings {
@@ -161,51 +161,14 @@ static void refuse_without_sbd(plan_t *plan, const review_t *before, const revie
     }
 }
 
-/* A resource that is deleted while it runs is stopped without its orders and its operations' timeouts. */
-static void stop_deleted(plan_t *plan, const xmlNode *present, const xmlNode *wanted)
+static void add_guarded_steps(plan_t *plan, const review_t *before, const review_t *after,
+                              const xmlNode *wanted, guint differences, const char *text)
 {
-    g_autoptr(GPtrArray) deleted = configuration_deleted(present, wanted);
-    bool is_active = false;
+    refuse_without_sbd(plan, before, after);
+    bool ends_maintenance = end_maintenances(plan, before, after, differences);
+    const char *const *managed = ends_maintenance ? NULL : probe_unmanaged(plan, before, after);
 
-    for (guint i = 0; i < deleted->len; i++) {
-        const pe_rsc *r = pe_rsc_by_id(plan->model, deleted->pdata[i]);
-
-        is_active = is_active || r == NULL || pe_outer(r)->running.n > 0;
-    }
-    if (is_active) {
-        g_ptr_array_add(deleted, NULL);
-        g_autofree char *names = g_strjoinv(", ", (char **)deleted->pdata);
-
-        plan_add_hold(plan, (const char *const *)deleted->pdata, plan_text(plan, "stop %s", names));
-    }
-}
-
-static void edit_with_delta(xmlNode *configuration, const struct step *step)
-{
-    g_ptr_array_unref(delta_apply(configuration, step->arg));
-}
-
-static char *conflicts_with_delta(const xmlNode *configuration, const struct step *step)
-{
-    XML_AUTO xmlNode *draft = xml_copy(configuration);
-    g_autoptr(GPtrArray) conflicts = delta_apply(draft, step->arg);
-
-    return conflicts->len > 0 ? delta_conflicts_text(conflicts) : NULL;
-}
-
-/* It begins with what the steps so far leave, so that only the changes of others conflict with it. */
-static xmlNode *last_delta(const plan_t *plan, const xmlNode *present, const xmlNode *wanted)
-{
-    XML_AUTO xmlNode *left = xml_copy(present);
-
-    for (guint i = 0; plan->steps->len > 0 && i <= plan->steps->len; i++) {
-        xmlNode *next = plan_edit(left, i > 0 ? plan_step(plan, i - 1) : NULL,
-                                  i < plan->steps->len ? plan_step(plan, i) : NULL);
-
-        xml_free(left);
-        left = next;
-    }
-    return delta_between(left, wanted);
+    configuration_add_steps(plan, wanted, text, managed);
 }
 
 static void add_steps(plan_t *plan, const struct intent *intent)
@@ -238,17 +201,25 @@ static void add_steps(plan_t *plan, const struct intent *intent)
         refuse_errors(plan, before, after);
     }
     refuse_missing_agents(plan, after, found->advice);
-    refuse_without_sbd(plan, before, after);
-    bool ends_maintenance = end_maintenances(plan, before, after, found->differences->len);
-    const char *const *managed = ends_maintenance ? NULL : probe_unmanaged(plan, before, after);
+    add_guarded_steps(plan, before, after, wanted, found->differences->len, how->text);
+}
 
-    stop_deleted(plan, present, wanted);
-    plan_add_step(plan, (struct step){.text = how->text,
-                                      .edit = edit_with_delta,
-                                      .managed = managed,
-                                      .conflicts = conflicts_with_delta,
-                                      .arg = last_delta(plan, present, wanted),
-                                      .free_arg = (GDestroyNotify)xml_free});
+/* It has the guards of any other configuration. But advice that returns with it is no reason to keep a change
+ * that has failed. */
+void add_reversal(plan_t *plan, const struct own_writes *own)
+{
+    const xmlNode *cib = plan->input.cib, *present = xml_first(cib, "configuration");
+    XML_AUTO xmlNode *wanted = own_writes_reverted(own, plan);
+
+    if (wanted == NULL || tree_equal(present, wanted)) {
+        return;
+    }
+    g_autoptr(review_t) before = review_of(cib, present, plan->input.now);
+    g_autoptr(review_t) after = review_of(cib, wanted, plan->input.now);
+    g_autoptr(GHashTable) declared = secret_declared_new();
+    g_autoptr(GPtrArray) differences = configuration_differences(present, wanted, declared);
+
+    add_guarded_steps(plan, before, after, wanted, differences->len, "restore the configuration");
 }
 
 /* ---- what is shown ---- */

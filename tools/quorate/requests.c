@@ -12,25 +12,25 @@
 
 #define REPLY_TIMEOUT_MS 60000 /* as in crm_resource */
 
-static char *clean_up(const struct step *step, int *status)
+static char *clean_up(const struct step *step, int *rc)
 {
     g_autofree char *program = program_path("crm_resource");
     g_autofree char *resource = g_strconcat("--resource=", step->resource, NULL);
+    g_autofree char *node = step->node != NULL ? g_strconcat("--node=", step->node, NULL) : NULL;
     g_autofree char *complaint = NULL;
     g_autoptr(GError) error = NULL;
     int ended = 0;
 
-    if (!g_spawn_sync(NULL, (char *[]){program, (char *)"--cleanup", resource, NULL}, NULL,
+    if (!g_spawn_sync(NULL, (char *[]){program, (char *)"--cleanup", resource, node, NULL}, NULL,
                       G_SPAWN_SEARCH_PATH | G_SPAWN_STDOUT_TO_DEV_NULL, NULL, NULL, NULL, &complaint, &ended,
                       &error)) {
-        *status = QUORATE_FAILED;
+        *rc = -EIO;
         return g_strdup(error->message);
     }
     if (ended == 0) {
         return NULL;
     }
-    *status =
-        WIFEXITED(ended) && WEXITSTATUS(ended) == CRM_EX_INSUFFICIENT_PRIV ? CRM_EX_NOPERM : QUORATE_FAILED;
+    *rc = WIFEXITED(ended) && WEXITSTATUS(ended) == CRM_EX_INSUFFICIENT_PRIV ? -EACCES : -EIO;
     return g_strdup_printf("The cleanup has failed: %s", g_strstrip(complaint));
 }
 
@@ -82,26 +82,22 @@ static int unset(const pe_sched *s, const struct step *step)
                             n != NULL && n->type == PE_REMOTE ? ATTRD_REMOTE : ATTRD_NONE);
 }
 
-char *request_send(const struct step *step, const struct snapshot *snapshot, int *status)
+char *request_send(const struct step *step, const struct snapshot *snapshot, int *rc)
 {
-    if (step->request == REQUEST_NONE) {
-        return NULL;
-    }
     if (step->request == REQUEST_CLEANUP) {
-        return clean_up(step, status);
+        return clean_up(step, rc);
     }
     XML_AUTO xmlNode *copy = NULL;
     pe_sched *s =
         pe_unpack(&(struct pe_input){.cib = schema_as_scheduled(snapshot->cib, &copy), .now = snapshot->now});
-    int rc = step->request == REQUEST_PROBE         ? probe(s, step)
-             : step->request == REQUEST_CONFIRM_OFF ? confirm_off(step->node)
-                                                    : unset(s, step);
 
+    *rc = step->request == REQUEST_PROBE         ? probe(s, step)
+          : step->request == REQUEST_CONFIRM_OFF ? confirm_off(step->node)
+                                                 : unset(s, step);
     pe_free(s);
-    if (rc == 0) {
+    if (*rc == 0) {
         return NULL;
     }
-    *status = cluster_exit_status(rc);
     return g_strdup_printf("The cluster did not accept the request to %s: %s.", step->text,
-                           pcmk_strerror(rc));
+                           pcmk_strerror(*rc));
 }

@@ -270,17 +270,6 @@ void add_forecast_text(const plan_t *plan, GString *text)
     }
 }
 
-char *obstacles_text(const plan_t *plan)
-{
-    GString *text = g_string_new(NULL);
-
-    for (guint i = 0; i < plan->obstacles->len; i++) {
-        g_string_append_printf(text, "%s%s", i > 0 ? "\n" : "",
-                               g_array_index(plan->obstacles, struct obstacle, i).text);
-    }
-    return g_string_free(text, FALSE);
-}
-
 /* ---- JSON ---- */
 
 json_t *places_json(const struct places *places)

@@ -5,7 +5,7 @@
 
 #include <stdio.h>
 
-#include "analysis/plan/progress.h"
+#include "analysis/execution/observation.h"
 #include "cib/schema/schema.h"
 #include "lib/common/command/keep.h"
 #include "lib/common/daemon/local_time.h"

@@ -42,9 +42,33 @@ static int run_maintenance(const struct invocation *call)
     return change_run(call, &(struct change){.intent = {intend_maintenance, .arg = (void *)call}});
 }
 
+static gboolean all_at_once;
+
+static const GOptionEntry restart_options[] = {
+    {"all-at-once", 0, 0, G_OPTION_ARG_NONE, &all_at_once, "Stop all instances of a clone together", NULL},
+    {NULL, 0, 0, 0, NULL, NULL, NULL},
+};
+
+static int run_restart(const struct invocation *call)
+{
+    struct intent intent = {all_at_once ? intent_restart_at_once : intent_restart,
+                            .resource = call->words[0]};
+
+    return change_run(call, &(struct change){.intent = intent});
+}
+
 #define CHANGES(name, usage, summary, intent_fn, ...)                                                        \
     (&(const struct subcommand){                                                                             \
         name, usage, summary, run_intent, {__VA_ARGS__}, .changes = true, .intent = (intent_fn)})
+#define PLACES(name, usage, summary, intent_fn, ...)                                                         \
+    (&(const struct subcommand){name,                                                                        \
+                                usage,                                                                       \
+                                summary,                                                                     \
+                                run_intent,                                                                  \
+                                {__VA_ARGS__},                                                               \
+                                .changes = true,                                                             \
+                                .goes_back = true,                                                           \
+                                .intent = (intent_fn)})
 #define RUNS(name, usage, summary, ...) (&(const struct subcommand){name, usage, summary, __VA_ARGS__})
 
 const struct subcommand *const subcommands[] = {
@@ -52,11 +76,24 @@ const struct subcommand *const subcommands[] = {
                                .run = run_status},
     CHANGES("start", "RESOURCE", "Let a resource run", intent_start, WORD_RESOURCE),
     CHANGES("stop", "RESOURCE", "Stop a resource, and keep it stopped", intent_stop, WORD_RESOURCE),
-    CHANGES("restart", "RESOURCE", "Stop a resource, and start it again", intent_restart, WORD_RESOURCE),
-    CHANGES("cleanup", "RESOURCE", "Erase its failures, so that the cluster tries again", intent_cleanup,
-            WORD_RESOURCE),
-    CHANGES("move", "RESOURCE NODE", "Move a resource, and leave no constraint", intent_move, WORD_RESOURCE,
-            WORD_NODE),
+    &(const struct subcommand){"restart",
+                               "RESOURCE",
+                               "Stop a resource, and start it again",
+                               run_restart,
+                               {WORD_RESOURCE},
+                               .changes = true,
+                               .keeps_undo = true,
+                               .options = restart_options},
+    &(const struct subcommand){"cleanup",
+                               "RESOURCE",
+                               "Erase its failures, so that the cluster tries again",
+                               run_intent,
+                               {WORD_RESOURCE},
+                               .changes = true,
+                               .keeps_undo = true,
+                               .intent = intent_cleanup},
+    PLACES("move", "RESOURCE NODE", "Move a resource, and leave no constraint", intent_move, WORD_RESOURCE,
+           WORD_NODE),
     &(const struct subcommand){"switchover",
                                "CLONE [NODE]",
                                "Promote another replica",
@@ -64,12 +101,13 @@ const struct subcommand *const subcommands[] = {
                                {WORD_RESOURCE, WORD_NODE},
                                .optional = 1,
                                .changes = true,
+                               .goes_back = true,
                                .intent = intent_switchover},
-    CHANGES("pin", "RESOURCE NODE", "Keep a resource on a node", intent_pin, WORD_RESOURCE, WORD_NODE),
-    CHANGES("ban", "RESOURCE NODE", "Keep a resource off a node", intent_ban, WORD_RESOURCE, WORD_NODE),
+    PLACES("pin", "RESOURCE NODE", "Keep a resource on a node", intent_pin, WORD_RESOURCE, WORD_NODE),
+    PLACES("ban", "RESOURCE NODE", "Keep a resource off a node", intent_ban, WORD_RESOURCE, WORD_NODE),
     CHANGES("clear", "RESOURCE", "Remove its pins and bans", intent_clear, WORD_RESOURCE),
-    CHANGES("standby", "NODE", "Move all services off a node", intent_standby, WORD_NODE),
-    CHANGES("unstandby", "NODE", "Let a node run services again", intent_unstandby, WORD_NODE),
+    PLACES("standby", "NODE", "Move all services off a node", intent_standby, WORD_NODE),
+    PLACES("unstandby", "NODE", "Let a node run services again", intent_unstandby, WORD_NODE),
     &(const struct subcommand){"maintenance",
                                "on|off [NODE|RESOURCE]",
                                "Have the cluster leave services alone, or manage them again",
@@ -94,5 +132,3 @@ const struct subcommand *const subcommands[] = {
     RUNS("test-agent", "", "Test a resource agent", .program = "quorate-test-agent"),
     NULL,
 };
-
-void (*const record_written)(const struct written *written) = undo_remember;

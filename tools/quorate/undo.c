@@ -8,7 +8,6 @@
 #include "lib/common/daemon/local_time.h"
 #include "lib/common/results.h"
 #include "lib/common/shell_words.h"
-#include "tools/configuration/delta.h"
 #include "tools/configuration/undo.h"
 
 /* Such as "move db alpha". */
@@ -19,31 +18,50 @@ static char *command_of(const struct invocation *call)
     return g_strchomp(g_strjoin(" ", call->subcommand->name, words, NULL));
 }
 
-/* Others can write between two steps of a command. So its own writes are added up, on a copy of the
- * configuration that it found. */
-void undo_remember(const struct written *written)
-{
-    static xmlNode *found, *made;
+/* The record that this command has replaced; or NULL. */
+static xmlNode *earlier;
 
-    if (written->call->subcommand == &subcommand_undo) {
+static void save(xmlNode *record)
+{
+    g_autofree char *error = NULL;
+
+    if (!undo_save(record, &error)) {
+        fprintf(stderr, "quorate: %s\n", error);
+    }
+}
+
+void undo_remember(const struct invocation *call, const struct own_writes *own)
+{
+    static bool has_replaced;
+
+    if (call->subcommand->keeps_undo) {
+        return;
+    }
+    if (call->subcommand == &subcommand_undo) {
         /* After a write that has only stopped resources, the undo can still be tried again. */
-        if (!tree_equal(written->before, written->after)) {
+        if (!tree_equal(own->found, own->made)) {
             undo_forget();
         }
         return;
     }
-    if (found == NULL) {
-        found = xml_copy(written->before);
-        made = xml_copy(written->before);
+    if (!has_replaced) {
+        g_autofree char *ignored = NULL;
+
+        earlier = undo_load(&ignored);
+        has_replaced = true;
     }
-    XML_AUTO xmlNode *delta = delta_between(written->before, written->after);
+    g_autofree char *command = command_of(call);
+    XML_AUTO xmlNode *record = undo_record_new(own->found, own->made, command, local_time_now().epoch);
 
-    g_ptr_array_unref(delta_apply(made, delta));
-    g_autofree char *command = command_of(written->call), *error = NULL;
-    XML_AUTO xmlNode *record = undo_record_new(found, made, command, local_time_now().epoch);
+    save(record);
+}
 
-    if (!undo_save(record, &error)) {
-        fprintf(stderr, "quorate: %s\n", error);
+void undo_restore_earlier(void)
+{
+    if (earlier != NULL) {
+        save(earlier);
+    } else {
+        undo_forget();
     }
 }
 

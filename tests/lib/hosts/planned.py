@@ -81,6 +81,9 @@ class Asking:
     def confirm(self):
         os.write(self.terminal, b"y\n")
 
+    def decline(self):
+        os.write(self.terminal, b"n\n")
+
     def end(self):
         """Its exit status and all that it has printed. A new plan is confirmed too."""
         while self.reaches_question():

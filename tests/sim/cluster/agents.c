@@ -443,6 +443,9 @@ static uint64_t decide(struct world *c, struct agent *a)
     } else if (c->chaos && draw_below(c, STREAM, 1000) < fail_rate(&c->plan, a->action)) {
         a->rc = OCF_UNKNOWN_ERROR;
         a->reason = "bad luck";
+    } else if (mishap_strikes(a->host, a->service->name, a->action, a->setting)) {
+        a->rc = OCF_UNKNOWN_ERROR;
+        a->reason = "a mishap";
     }
     return us;
 }

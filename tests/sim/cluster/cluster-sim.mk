@@ -39,6 +39,8 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/fence_seeds.c \
 	tests/sim/cluster/fenced.c tests/sim/cluster/fencing.h \
 	tests/sim/cluster/forecasts/command.c tests/sim/cluster/forecasts/compare.c \
+	tests/sim/cluster/forecasts/access.c tests/sim/cluster/forecasts/mishaps.c \
+	tests/sim/cluster/forecasts/results.c tests/sim/cluster/forecasts/parts.h \
 	tests/sim/cluster/forecasts/forecasts.h tests/sim/cluster/forecasts/world.c \
 	tests/sim/cluster/graphs.c \
 	tests/sim/cluster/groups.c \
@@ -132,7 +134,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/unattended/services.c \
 	tests/sim/cluster/unattended/unattended.h
 tests_sim_cluster_cluster_sim_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=xml_parse,--wrap=xml_digest_v2
-tests_sim_cluster_cluster_sim_LDADD = $(libplan) $(libincidents) \
+tests_sim_cluster_cluster_sim_LDADD = tools/libconfigurationcore.a $(libexecution) $(libincidents) \
 	$(libreasons) $(libsynccore) $(libcpgcore) $(libvotequorumcore) $(libtotemcore) \
 	$(libcrmdcore) $(libattrdcore) $(liblauncher) $(libcibcore) $(libexecutorcore) $(librehearsal) $(libfencer)
 TESTS += tests/sim/test_names.sh tests/sim/test_healthy_schema.py

@@ -2,6 +2,7 @@
  * a success has done what it was asked to. */
 #include "tests/sim/cluster/fencing.h"
 
+#include "tests/sim/cluster/forecasts/forecasts.h"
 #include "lib/common/text.h"
 
 #define STREAM STREAM_SWITCH
@@ -121,7 +122,7 @@ static void switch_port(struct host *asker, struct fence_device *device, const c
     }
     if (device->runs_needed > 0) {
         run->health = ++device->runs[asker->index] % device->runs_needed == 0 ? WORKS : FAILS;
-    } else if (c->chaos && draw_chance(c, STREAM, c->plan.fence_fails)) {
+    } else if ((c->chaos && draw_chance(c, STREAM, c->plan.fence_fails)) || mishap_breaks_fencing()) {
         run->health = FAILS;
     }
     note(asker, "asks the device %s: %s %s (it %s)", device->id, action, target->name, outlooks[run->health]);

@@ -22,6 +22,7 @@
  * With --unattended some faults stay, and the healthy majority must recover without an administrator.
  * With --busy the cluster is never at rest, and the DC must begin each recovery in time.
  * --forecasts compares the plans of the command quorate with what then happens.
+ * --results lets operations and fencings fail meanwhile, and compares the command's results.
  * --starts only counts the messages of a start.
  * --pending runs the cells of the table of pending operations whose names match, or one in N of them
  * (--cells): each at its moment 0, and at one in so many (--every) of the others, or only at one (--point).
@@ -139,7 +140,7 @@ static void perform(const struct job *job, bool trace, struct outcome *o)
             : job->kind == PENDING ? pending_run(c, job->number, job->choice)
             : job->kind == START ? traffic_of_start(c, job->number == 1)
             : job->kind == SEED ? scenario_seed(c)
-            : worsen == plan_forecasts ? forecasts_run(c)
+            : worsen == plan_forecasts || worsen == plan_results ? forecasts_run(c)
             : worsen == plan_fencing ? fence_rehearsal_run(c) : rehearsal_run(c);
     o->ok = excuses_judge(c, o->ok);
     o->points = c->points;
@@ -245,6 +246,7 @@ static void print_command(const struct job *job)
                : worsen == plan_busy     ? " --busy"
                : worsen == plan_fencing  ? " --fencing"
                : worsen == plan_forecasts ? " --forecasts"
+               : worsen == plan_results  ? " --results"
                : worsen == plan_roughen  ? " --rough"
                                          : " --dense");
     }
@@ -418,7 +420,7 @@ static struct options parse_options(int argc, char **argv)
         {"one-failure", no_argument, NULL, 'O'}, {"unattended", no_argument, NULL, 'U'},
         {"busy", no_argument, NULL, 'B'}, {"pending", required_argument, NULL, 'P'},
         {"cells", required_argument, NULL, 'c'}, {"leave-orphans", no_argument, NULL, 'o'},
-        {"forecasts", no_argument, NULL, 'f'},
+        {"forecasts", no_argument, NULL, 'f'}, {"results", no_argument, NULL, 'E'},
         {NULL, 0, NULL, 0},
     };
     const char *env = getenv("CLUSTER_SIM_SEEDS");
@@ -460,8 +462,9 @@ static struct options parse_options(int argc, char **argv)
         case 'A': o.starts = true; break;
         case 'v': o.verbose = true; break;
         case 'f':
-            worsen = plan_forecasts;
-            forecasts_begin_figures();
+        case 'E':
+            worsen = option == 'f' ? plan_forecasts : plan_results;
+            (option == 'f' ? forecasts_begin_figures : results_begin_figures)();
             G_GNUC_FALLTHROUGH;
         case 'r':
             o.rehearsals = true;
@@ -478,7 +481,8 @@ static struct options parse_options(int argc, char **argv)
                         "                   [--rough | --dense | --watchdog | --disks | --fencing |\n"
                         "                    --pauses | --healthy [--one-failure] | --unattended | --busy]\n"
                         "                   [--pending REGEX [--cells N]] [--leave-orphans]\n"
-                        "                   [--starts] [--forecasts] [--nodes 2..32] [--verbose]\n");
+                        "                   [--starts] [--forecasts] [--results] [--nodes 2..32]\n"
+                        "                   [--verbose]\n");
         exit(2);
     }
     return o;
@@ -559,6 +563,7 @@ int main(int argc, char **argv)
     }
     excuses_print();
     forecasts_print_figures();
+    results_print_figures();
     if (o.verbose) {
         printf("# %llu events, %llu s of virtual time, %llu service starts, %llu fencings, %llu schedules, "
                "%llu changes, %.1f s\n", (unsigned long long)total.steps, (unsigned long long)total.virtual_s,

@@ -4,7 +4,7 @@
 
 #include <stdio.h>
 
-#include "analysis/plan/progress.h"
+#include "analysis/execution/progress.h"
 #include "lib/common/daemon/local_time.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
@@ -18,7 +18,8 @@ int main(int argc, char **argv)
     struct plan_input input = {.cib = cib, .now = local_time_now(), .is_live = true};
     struct intent intent = {same_text(argv[1], "stop") ? intent_stop : intent_cleanup, .resource = argv[2]};
     g_autoptr(plan_t) plan = plan_new(&input, &intent);
-    progress_t *progress = progress_new(plan);
+    g_autoptr(observation_t) observation = observation_new(plan);
+    progress_t *progress = progress_new(plan, observation);
 
     progress_begin(progress, 0, cib, input.now);
     for (int i = 4; i < argc; i++) {

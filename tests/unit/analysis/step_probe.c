@@ -4,14 +4,15 @@
  * With the INTENT "manage", LATER manages RESOURCE again, and the probes before that are printed. */
 #include <stdio.h>
 
-#include "analysis/plan/progress.h"
+#include "analysis/execution/progress.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
 
 static void print_look(plan_t *plan, xmlNode *later, bool dc_is_idle)
 {
     static const char *const states[] = {"waits", "done", "failed"};
-    progress_t *progress = progress_new(plan);
+    g_autoptr(observation_t) observation = observation_new(plan);
+    progress_t *progress = progress_new(plan, observation);
 
     progress_begin(progress, 0, plan->input.cib, plan->input.now);
     struct progress_look look = progress_look(progress, later, plan->input.now, dc_is_idle);

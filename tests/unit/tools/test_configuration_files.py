@@ -727,7 +727,7 @@ def a_change_between_two_writes_is_not_overwritten(site):
         expect(status == REFUSED and "10.0.0.4" in site.configuration(), said)
 
 
-def undo_does_not_reach_behind_a_request(site):
+def undo_reaches_behind_a_cleanup(site):
     site.tool("crm_simulate", "-SQ", "-x", site.cib, "-O", site.cib, "-i", "kept_monitor_10000@a=7")
     site.settle()
     with served(site):
@@ -739,7 +739,7 @@ def undo_does_not_reach_behind_a_request(site):
         with started(site, beside_it, "cleanup", "kept", "--yes", "--timeout", "1s") as command:
             said = command.stdout.read()
         expect("Timed out" in said, said)
-        site.refuses(["undo"], "quorate cleanup kept", "nothing")
+        expect("quorate pin" in site.run("undo", "--dry-run"), "the cleanup has replaced the record")
 
 
 def run_in_private(function):
@@ -761,7 +761,7 @@ if __name__ == "__main__":
     if len(sys.argv) > 1 and "PRIVATE_DIR" in os.environ:
         sys.exit(run(globals()[sys.argv[1]]))
     run_in_private(a_change_between_two_writes_is_not_overwritten)
-    run_in_private(undo_does_not_reach_behind_a_request)
+    run_in_private(undo_reaches_behind_a_cleanup)
     run_in_private(undo_refuses_a_record_that_cannot_be_removed)
     for test_function in TESTS:
         tap.run_step(test_function.__name__.replace("_", " "), lambda f=test_function: run(f))

@@ -35,7 +35,7 @@ def forecasts():
     equal("a switchover takes the highest score",
           where(service(database((10, 3, 7)).plan("switchover", "db"), "db-clone")["after"], "Promoted"),
           ["gamma"])
-    db = service(c.plan("restart", "db-clone"), "db-clone")
+    db = service(c.plan("restart", "db-clone", "--all-at-once"), "db-clone")
     equal("after the restart of a clone, its agent decides", (db["outcome"], db["depends_on"]),
           ("restarts", "master-db"))
     c.json("stop", "db-clone", "--yes")
@@ -57,6 +57,33 @@ def forecasts():
     equal("what waits for pingd may move", (web["changes"], where(web["after"]), web["depends_on"]),
           ("may", ["gamma"], "pingd"))
     refused("the stop of ping would take web down", c.plan("stop", "pings"), "service-down", "web", "pingd")
+
+
+def restarts():
+    def steps(c, *words):
+        return [step.split(" with the constraint")[0] for step in c.plan("restart", *words)["plan"]["steps"]]
+
+    def in_turns(name, *nodes):
+        return [step for node in nodes for step in (f"stop {name} on {node}", "start it again")]
+
+    webs = clone("webs", WEB)
+    result = Copy(webs).plan("restart", "web")
+    equal("a clone is restarted instance by instance, without an interruption",
+          (result["plan"]["steps"], service(result, "webs")["interrupted"]), (in_turns("webs", *NODES), "no"))
+    equal("or all at once on request", steps(Copy(webs), "webs", "--all-at-once"),
+          ["stop webs", "start webs again"])
+    equal("the promoted instance comes last, after a switchover", steps(database(), "db-clone"),
+          in_turns("db-clone", "beta", "gamma") + ["promote db-clone on beta"] +
+          in_turns("db-clone", "alpha"))
+    following = Copy(webs + primitive("shop"), order("webs", "shop") + colocation("shop", "webs"))
+    pinned = database()
+    pinned.json("pin", "db-clone", "alpha", "--yes")
+    for why, c, name in (
+            ("that interrupts less", following, "webs"),
+            ("no replica could take over", database((10, 0, 0)), "db-clone"),
+            ("would remove its pin", pinned, "db-clone")):
+        plan = c.plan("restart", name)["plan"]
+        report("all at once: " + why, len(plan["steps"]) == 2 and why in plan["text"], plan["text"])
 
 
 def missed_aims():
@@ -368,7 +395,7 @@ def usage():
     report("the status says what is wrong", "web is down" in shown and "web-on-alpha" in shown, shown)
 
 
-for test in (forecasts, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away, ids,
+for test in (forecasts, restarts, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away, ids,
              inherited_settings, writes, restarts, holds_under_acls, starts, pins, statuses,
              progress_lines, shadow_copies, usage):
     test()

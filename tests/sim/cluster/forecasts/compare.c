@@ -1,5 +1,5 @@
 /* A forecast against what the agents have done, and where the services really run (forecasts.h). */
-#include "tests/sim/cluster/forecasts/forecasts.h"
+#include "tests/sim/cluster/forecasts/parts.h"
 
 #include <stdio.h>
 #include <sys/mman.h>
@@ -32,14 +32,14 @@ void forecasts_print_figures(void)
 /* ---- what really runs ---- */
 
 /* The top-level resource of a service on a host; NULL for a connection, which has no agent here. */
-static const pe_rsc *owner_of(const plan_t *plan, const char *name)
+static const pe_rsc *owner_of(const pe_sched *s, const char *name)
 {
-    const pe_rsc *r = pe_rsc_by_id(plan->model, name);
+    const pe_rsc *r = pe_rsc_by_id(s, name);
 
     return r != NULL && !r->is_conn ? pe_outer(r) : NULL;
 }
 
-static void count_on(const plan_t *plan, struct host *h, const char *id, struct place *place)
+static void count_on(const pe_sched *s, struct host *h, const char *id, struct place *place)
 {
     GHashTableIter iter;
     gpointer value;
@@ -47,7 +47,7 @@ static void count_on(const plan_t *plan, struct host *h, const char *id, struct 
     for (g_hash_table_iter_init(&iter, h->services);
          h->power && g_hash_table_iter_next(&iter, NULL, &value);) {
         const struct service *service = value;
-        const pe_rsc *owner = owner_of(plan, service->name);
+        const pe_rsc *owner = owner_of(s, service->name);
 
         if (owner != NULL && same_text(owner->id, id) && service_active(service) &&
             service->state != SERVICE_FAILED) {
@@ -71,7 +71,7 @@ static bool is_replica(const struct host *h)
     return host_is_guest(h) && guest_is_container(h);
 }
 
-static char *really(struct world *c, const plan_t *plan, const char *id)
+char *forecasts_truth(struct world *c, const pe_sched *s, const char *id)
 {
     GString *text = g_string_new(NULL);
 
@@ -80,7 +80,7 @@ static char *really(struct world *c, const plan_t *plan, const char *id)
 
         for (struct host *inner = c->host; inner < c->host + c->n + c->remotes; inner++) {
             if (is_replica(inner) ? guest_carrier(inner) == h : inner == h) {
-                count_on(plan, inner, id, &place);
+                count_on(s, inner, id, &place);
             }
         }
         add_place(text, h, place);
@@ -134,7 +134,7 @@ static void compare_calls(struct world *c, const struct forecast_trial *trial)
 
     for (g_hash_table_iter_init(&iter, forecasts_calls()); g_hash_table_iter_next(&iter, &call, NULL);) {
         g_auto(GStrv) words = g_strsplit(call, " ", 3);
-        const pe_rsc *owner = owner_of(trial->plan, words[0]);
+        const pe_rsc *owner = owner_of(trial->plan->model, words[0]);
         const struct forecast_service *service =
             owner != NULL ? forecast_of(trial->plan->forecast, owner->id) : NULL;
 
@@ -154,13 +154,13 @@ static void compare_calls(struct world *c, const struct forecast_trial *trial)
 static void compare_service(struct world *c, const struct forecast_trial *trial,
                             const struct forecast_service *service)
 {
-    g_autofree char *is = really(c, trial->plan, service->id);
+    g_autofree char *is = forecasts_truth(c, trial->plan->model, service->id);
     g_autofree char *told = as_forecast(c, &service->after);
 
     for (guint i = 0; i < service->actions->len; i++) {
         const struct forecast_action *action = &g_array_index(service->actions, struct forecast_action, i);
         g_autofree char *call = call_of(action);
-        bool has_agent = owner_of(trial->plan, action->resource) != NULL;
+        bool has_agent = owner_of(trial->plan->model, action->resource) != NULL;
 
         if (action->is_certain && has_agent && !g_hash_table_contains(forecasts_calls(), call)) {
             cluster_fail(c, NULL, "%s: '%s' was forecast as certain, and did not happen", trial->words, call);
@@ -177,7 +177,7 @@ static bool has_come_true(struct world *c, const struct forecast_trial *trial,
 {
     const struct forecast_service *service =
         obstacle->resource != NULL ? forecast_of(trial->plan->forecast, obstacle->resource) : NULL;
-    g_autofree char *is = service != NULL ? really(c, trial->plan, service->id) : NULL;
+    g_autofree char *is = service != NULL ? forecasts_truth(c, trial->plan->model, service->id) : NULL;
     g_autofree char *told = service != NULL ? as_forecast(c, &service->after) : NULL;
     g_autofree char *promotion = g_strconcat("db promote ", obstacle->node, NULL);
 

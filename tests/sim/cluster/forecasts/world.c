@@ -1,5 +1,5 @@
 /* The clusters in which forecasts are tried (forecasts.h). */
-#include "tests/sim/cluster/forecasts/forecasts.h"
+#include "tests/sim/cluster/forecasts/parts.h"
 
 #include "lib/common/results.h"
 #include "lib/common/text.h"
@@ -13,6 +13,7 @@
 /* A run has its own process. */
 static struct {
     GHashTable *calls; /* NULL: the run is of another kind */
+    bool has_mishaps;
     bool scores_follow_role;
     unsigned ping_delay_s;
     struct host *lagging; /* its agent gives its replica the score 0; or NULL */
@@ -21,6 +22,11 @@ static struct {
 GHashTable *forecasts_calls(void)
 {
     return state.calls;
+}
+
+bool forecasts_have_mishaps(void)
+{
+    return state.has_mishaps;
 }
 
 struct host *forecasts_dc(struct world *c)
@@ -103,6 +109,12 @@ void plan_forecasts(struct world *c)
     c->plan.remote = sim_chance(s, 20);
     c->plan.guest = sim_chance(s, 25);
     c->plan.bundle = sim_chance(s, 25);
+}
+
+void plan_results(struct world *c)
+{
+    plan_forecasts(c);
+    state.has_mishaps = true;
 }
 
 static struct host *any_host(struct world *c)
@@ -250,7 +262,7 @@ static void disturb(struct world *c)
 
 bool forecasts_run(struct world *c)
 {
-    plan_forecasts(c);
+    c->worsen(c);
     state.calls = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     state.scores_follow_role = sim_chance(c->sim, 70);
     state.ping_delay_s = (unsigned)sim_below(c->sim, DELAY_MAX_S);
