@@ -12,12 +12,20 @@ analysis_libdiagnosis_a_SOURCES = analysis/diagnosis/diagnosis.h analysis/diagno
 	analysis/diagnosis/actions.c analysis/diagnosis/promotion.c analysis/diagnosis/sentences.c \
 	analysis/diagnosis/causes.h analysis/diagnosis/causes.c analysis/diagnosis/reader.h \
 	analysis/diagnosis/reader.c analysis/diagnosis/scores.c \
-	analysis/diagnosis/quorum.c analysis/diagnosis/foresight.c analysis/diagnosis/foresight.h \
+	analysis/diagnosis/quorum.c \
 	analysis/diagnosis/remedy.c analysis/diagnosis/remedy_change.c analysis/diagnosis/remedy.h \
 	analysis/diagnosis/judgement.h analysis/diagnosis/judgement.c analysis/diagnosis/judgement_services.c \
 	analysis/diagnosis/evidence.c analysis/diagnosis/origins.c \
 	analysis/diagnosis/report.c analysis/diagnosis/fence_survey.c analysis/diagnosis/fence_survey.h
 libdiagnosis = analysis/libdiagnosis.a $(libfencer)
+
+# What happens until the cluster is at rest?
+noinst_LIBRARIES += analysis/libplay.a
+PURE_LIBS += analysis/libplay.a
+analysis_libplay_a_SOURCES = analysis/play/play.h analysis/play/parts.h analysis/play/play.c \
+	analysis/play/destiny.c analysis/play/agents.c analysis/play/lineage.c analysis/play/rest.c \
+	analysis/play/settle.c analysis/play/services.h analysis/play/services.c
+libplay = analysis/libplay.a $(libdiagnosis) $(libvotequorumcore)
 
 # Why has the scheduler planned that?
 noinst_LIBRARIES += analysis/libreasons.a
@@ -35,8 +43,8 @@ analysis_libadvice_a_SOURCES = analysis/advice/advice.h analysis/advice/parts.h 
 	analysis/advice/parameters.c analysis/advice/operations.c analysis/advice/agents.c \
 	analysis/advice/locations.c analysis/advice/dependencies.c analysis/advice/fencing.c \
 	analysis/advice/fencing_steps.c analysis/advice/guarantees.c analysis/advice/permissions.c analysis/advice/roles.c \
-	analysis/advice/leftovers.c analysis/advice/readings.c
-libadvice = analysis/libadvice.a $(libcibstore) $(libnearestname) $(liboptionlist) $(libdiagnosis) \
+	analysis/advice/leftovers.c analysis/advice/readings.c analysis/advice/kinds.c
+libadvice = analysis/libadvice.a $(libcibstore) $(libnearestname) $(liboptionlist) $(libplan) \
 	$(libfencedoptions)
 
 check_PROGRAMS += tests/unit/analysis/advice_probe
@@ -48,10 +56,9 @@ TESTS += tests/unit/analysis/test_advice.py tests/unit/analysis/test_remedies.py
 noinst_LIBRARIES += analysis/librehearsal.a
 PURE_LIBS += analysis/librehearsal.a
 analysis_librehearsal_a_SOURCES = analysis/rehearsal/rehearsal.c analysis/rehearsal/rehearsal.h \
-	analysis/rehearsal/rehearsal_parts.h analysis/rehearsal/rehearsal_quorum.c analysis/rehearsal/services.h \
-	analysis/rehearsal/rehearsal_play.c analysis/rehearsal/rehearsal_rest.c analysis/rehearsal/rehearsal_services.c \
-	analysis/rehearsal/rehearsal_now.c analysis/rehearsal/rehearsal_risks.c analysis/rehearsal/rehearsal_settle.c
-librehearsal = analysis/librehearsal.a $(libdiagnosis) $(libvotequorumcore)
+	analysis/rehearsal/rehearsal_parts.h analysis/rehearsal/rehearsal_quorum.c \
+	analysis/rehearsal/rehearsal_failure.c analysis/rehearsal/rehearsal_now.c analysis/rehearsal/rehearsal_risks.c
+librehearsal = analysis/librehearsal.a $(libplan)
 
 noinst_LIBRARIES += analysis/liblivequorum.a
 analysis_liblivequorum_a_SOURCES = analysis/rehearsal/live_quorum.c analysis/rehearsal/live_quorum.h
@@ -59,7 +66,7 @@ liblivequorum = analysis/liblivequorum.a corosync/client/libvotequorum.la corosy
 	corosync/client/libcorosync_common.la
 
 check_PROGRAMS += tests/unit/analysis/diagnosis_probe
-tests_unit_analysis_diagnosis_probe_LDADD = $(libdiagnosis) $(libpcmkcommon)
+tests_unit_analysis_diagnosis_probe_LDADD = $(libplan) $(libpcmkcommon)
 TESTS += tests/unit/analysis/test_diagnosis.py tests/unit/analysis/test_diagnosis_states.py
 TESTS += tests/unit/analysis/test_diagnosis_lookalikes.py
 TESTS += tests/unit/analysis/test_diagnosis_bundles.py

@@ -32,7 +32,7 @@ libcibstore = cib/libcibstore.a $(libcibcore) $(libpcmkcommon)
 noinst_LIBRARIES += cib/libcibclient.a
 cib_libcibclient_a_SOURCES = \
 	cib/cib_client.h cib/client/client.c cib/client/client_daemon.c cib/client/client_file.c \
-	cib/client/client_private.h cib/client/client_remote.c
+	cib/client/client_private.h cib/client/client_remote.c cib/cib_view.h cib/client/client_view.c
 libcibclient = cib/libcibclient.a $(libcibstore) $(libremotestream)
 
 # The daemon

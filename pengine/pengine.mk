@@ -13,7 +13,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
 	pengine/model/ordering_list.c pengine/model/actions.c pengine/model/fence_request.c \
 	pengine/model/histories.c pengine/model/op_config.c pengine/model/digests.c \
-	pengine/model/own_fencing.c pengine/model/own_replicas.c pengine/primitives.h pengine/model/primitives.c \
+	pengine/model/own_fencing.c pengine/model/own_replicas.c pengine/primitives.h pengine/limits.h pengine/model/primitives.c \
 	pengine/unpack/history.h pengine/unpack/unpack.h pengine/unpack/node_config.c \
 	pengine/unpack/remote_nodes.c pengine/unpack/resources.c pengine/unpack/group.c \
 	pengine/unpack/clone.c pengine/unpack/bundle.c pengine/unpack/status.c pengine/unpack/history.c \

@@ -83,9 +83,11 @@ static char *one_line(const char *text)
     return printable(g_strdelimit(marked, "\t\n\r", '?'), "");
 }
 
-void advise(struct adviser *a, const char *id, const char *subject, const struct remedy *remedy,
+void advise(struct adviser *a, const char *kind, const char *subject, const struct remedy *remedy,
             const char *format, ...)
 {
+    const struct advice_kind *row = advice_kind_named(kind);
+    const char *id = text_or(row->id, row->name);
     va_list arguments;
 
     if (g_hash_table_contains(a->silenced, id) ||
@@ -99,10 +101,9 @@ void advise(struct adviser *a, const char *id, const char *subject, const struct
         return;
     }
     /* No tool opens a CIB that violates its schema. */
-    g_autofree char *command = remedy_command(remedy);
     bool is_shown = a->foresight != NULL && remedy != NULL;
     const char *effect = is_shown ? foresee(a->foresight, remedy) : NULL;
-    g_autofree char *condition = is_shown ? remedy_condition(remedy) : NULL;
+    g_autofree char *condition = is_shown ? remedy_condition(remedy, a->s) : NULL;
     struct advice *advice = g_new(struct advice, 1);
 
     if (condition != NULL) {
@@ -110,7 +111,7 @@ void advise(struct adviser *a, const char *id, const char *subject, const struct
     }
     *advice = (struct advice){id, one_line(subject),
                               one_line(effect != NULL ? words(a, "%s The command %s.", text, effect) : text),
-                              g_strdup(is_shown ? command : "")};
+                              is_shown ? remedy_command(remedy, a->s) : g_strdup(""), row->harm};
     g_ptr_array_add(a->found, advice);
 }
 

@@ -7,16 +7,27 @@
 
 #include "pengine/pengine.h"
 
+/* What an advice predicts. A change that brings such an advice is refused. */
+enum advice_harm {
+    HARM_NONE,
+    HARM_FAILED_START, /* so it does none while its subject is stopped */
+    HARM_FAILURE,
+    HARM_FENCING,
+    HARM_SECOND_COPY,
+};
+
 struct advice {
     const char *id; /* stable, such as "no-monitor" */
     char *subject;  /* a resource, node, constraint or option */
     char *text;     /* the place and the consequence, in full sentences */
     char *remedy;   /* a command, quoted for a shell; empty if none is known: the text says what to do */
+    enum advice_harm harm;
 };
 
 struct advice_unit {
     bool enabled;               /* systemd starts it at boot */
     uint64_t start_ms, stop_ms; /* how long systemd waits for it; 0: unknown, or without limit */
+    char *missing_program;      /* that it starts, and that this machine lacks; to g_free(); or NULL */
 };
 
 /* The machine that asks. Each callback may be NULL. An agent is given by a primitive that uses it. */
@@ -32,6 +43,8 @@ struct advice_host {
     /* Whether the agent's program uses a parameter of that name. */
     bool (*reads)(void *arg, const pe_rsc *r, const char *parameter);
     bool (*unit)(void *arg, const char *name, struct advice_unit *unit); /* false: unknown */
+    /* Whether it is certain that cibsecret keeps no value for that parameter. */
+    bool (*lacks_secret)(void *arg, const char *resource, const char *parameter);
     /* Whether it is certain that only one of two nodes keeps quorum when they lose each other. */
     bool (*quorum_decides)(void *arg);
     void *arg;

@@ -2,6 +2,7 @@
 #include "analysis/advice/parts.h"
 
 #include "lib/common/config/agent_output.h"
+#include "lib/common/config/secrets.h"
 
 static void check_here(struct adviser *a, const pe_rsc *r, const pe_node *n)
 {
@@ -15,7 +16,7 @@ static void check_here(struct adviser *a, const pe_rsc *r, const pe_node *n)
     const char *fault = host->fault != NULL ? host->fault(host->arg, r, &is_fatal) : NULL;
 
     if (fault != NULL) {
-        advise(a, "agent-broken", id, NULL, "%s %s on %s: %s.", id,
+        advise(a, is_fatal ? "agent-broken" : "agent-flawed", id, NULL, "%s %s on %s: %s.", id,
                is_fatal ? "cannot run" : "has a faulty agent", n->name, fault);
         return;
     }
@@ -101,6 +102,63 @@ static void check_units(struct adviser *a)
     }
 }
 
+/* The parameter that names what only one resource can hold; or NULL. */
+static const char *holding_of(const pe_rsc *r)
+{
+    if (same_text(r->type, "IPaddr") || same_text(r->type, "IPaddr2")) {
+        return "ip";
+    }
+    return same_text(r->type, "Filesystem") ? "directory" : NULL;
+}
+
+static void check_holdings(struct adviser *a)
+{
+    g_autoptr(GHashTable) holders = g_hash_table_new(g_str_hash, g_str_equal);
+
+    for (guint i = 0; i < a->primitives->len; i++) {
+        pe_rsc *r = g_ptr_array_index(a->primitives, i);
+        const char *name = pe_bundled(r) ? NULL : holding_of(r);
+        const struct pe_table *parameters = name != NULL ? pe_params(a->s, r, NULL) : NULL;
+        const char *value = name != NULL ? pe_table_get(parameters, name) : NULL;
+
+        if (value == NULL || same_text(value, SECRET_MARK)) {
+            continue;
+        }
+        const char *key =
+            words(a, "%s %s", value, text_or(pe_table_get(parameters, "network_namespace"), ""));
+        const pe_rsc *first = g_hash_table_lookup(holders, key);
+
+        if (first == NULL) {
+            g_hash_table_insert(holders, (char *)key, r);
+        } else if (share_a_node(a, first, r)) {
+            advise(a, same_text(name, "ip") ? "address-twice" : "mount-twice", configured_id(r), NULL,
+                   "%s and %s both control %s: where one runs, a probe finds the other active too, and the "
+                   "stop of one ends both. Keep one of them.",
+                   configured_id(first), configured_id(r), value);
+        }
+    }
+}
+
+/* A secret is stored under the ids of its resource and its parameter. */
+static void check_secrets(struct adviser *a, pe_rsc *r, const pe_node *n)
+{
+    const struct pe_table *parameters = pe_params(a->s, r, NULL);
+    const char *id = configured_id(r);
+
+    for (uint32_t i = 0; i < parameters->n; i++) {
+        const char *name = parameters->pairs[i].name;
+
+        if (same_text(parameters->pairs[i].value, SECRET_MARK) && may_run_on(a, r, n) &&
+            a->host->lacks_secret(a->host->arg, id, name)) {
+            advise(
+                a, "secret-missing", id, NULL,
+                "%s cannot run on %s, where cibsecret keeps no value for its parameter %s. A secret does not "
+                "follow a new name. Give the value itself, and then run cibsecret stash.",
+                id, n->name, name);
+        }
+    }
+}
+
 void advise_on_agents(struct adviser *a)
 {
     const pe_node *here = a->host->node != NULL ? pe_node_by_name(a->s, a->host->node) : NULL;
@@ -108,7 +166,11 @@ void advise_on_agents(struct adviser *a)
     for (guint i = 0; here != NULL && a->host->installed != NULL && i < a->primitives->len; i++) {
         check_here(a, g_ptr_array_index(a->primitives, i), here);
     }
+    for (guint i = 0; here != NULL && a->host->lacks_secret != NULL && i < a->primitives->len; i++) {
+        check_secrets(a, g_ptr_array_index(a->primitives, i), here);
+    }
     check_units(a);
+    check_holdings(a);
     for (guint i = 0; i < a->histories->len; i++) {
         check_history(a, &g_array_index(a->histories, struct history, i));
     }

@@ -160,6 +160,18 @@ static void check_advised(struct adviser *a, pe_rsc *r, const char *name, uint32
     }
 }
 
+/* No agent is known to finish for certain within less than a second. */
+static void check_tiny(struct adviser *a, pe_rsc *r, const struct pe_op *op)
+{
+    const char *name = xml_get(op->xml, "name");
+    int64_t ms = msec_parse(xml_get(op->xml, "timeout"));
+
+    if (name != NULL && ms > 0 && ms < 1000) {
+        report_timeout(a, "tiny-timeout", r, name, op->interval, 20000,
+                       "an agent may need longer just to begin");
+    }
+}
+
 static void check_timeouts(struct adviser *a, pe_rsc *r)
 {
     check_advised(a, r, "start", 0, false);
@@ -171,6 +183,7 @@ static void check_timeouts(struct adviser *a, pe_rsc *r)
     for (uint32_t i = 0; i < r->ops->n; i++) {
         const struct pe_op *op = &r->ops->v[i];
 
+        check_tiny(a, r, op);
         /* Whoever gives a monitor a timeout of its own has chosen how soon a hang is noticed. */
         if (is_monitor(op) && xml_get(op->xml, "timeout") == NULL) {
             check_advised(a, r, "monitor", op->interval, is_for_promoted(op->role_text));
@@ -186,6 +199,20 @@ static void check_unit_time(struct adviser *a, pe_rsc *r, const char *name, uint
     }
 }
 
+/* Such a file is there only where the cluster has mounted it. */
+static bool is_on_cluster_storage(struct adviser *a, const char *path)
+{
+    for (guint i = 0; i < a->primitives->len; i++) {
+        pe_rsc *r = g_ptr_array_index(a->primitives, i);
+        const char *directory = is_storage(r) ? pe_table_get(pe_params(a->s, r, NULL), "directory") : NULL;
+
+        if (directory != NULL && g_str_has_prefix(path, directory)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void check_unit(struct adviser *a, pe_rsc *r)
 {
     const struct advice_host *host = a->host;
@@ -196,6 +223,14 @@ static void check_unit(struct adviser *a, pe_rsc *r)
         !(same_text(r->class, "systemd") || same_text(r->class, "service")) ||
         !host->unit(host->arg, r->type, &unit)) {
         return;
+    }
+    g_autofree char *program = unit.missing_program;
+
+    if (program != NULL && may_run_on(a, r, pe_node_by_name(a->s, host->node)) &&
+        !is_on_cluster_storage(a, program)) {
+        advise(a, "program-missing", id, NULL,
+               "%s cannot run on %s, which lacks the program %s of the unit %s. Install it there first.", id,
+               host->node, program, r->type);
     }
     if (unit.enabled && !pe_is_clone(pe_top(r))) {
         g_autofree char *command = shell_command((const char *[]){"systemctl", "disable", r->type, NULL});

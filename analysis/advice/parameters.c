@@ -94,10 +94,12 @@ static const char *report_unknown(struct adviser *a, const pe_rsc *r, const xmlN
     const char *hint = nearest.name != NULL             ? words(a, " Is %s meant?", nearest.name)
                        : meta_option_find(name) != NULL ? " There is a meta-attribute of that name."
                                                         : " Delete it if the agent does not read it.";
+    bool is_required = is_free && is_missing(a, (pe_rsc *)r, parameters,
+                                             xml_find(parameters, "parameter", "name", nearest.name));
 
-    advise(a, "unknown-parameter", id, remedy,
-           "The parameter %s of %s is not in the metadata of %s, so it probably has no effect.%s", name, id,
-           agent_of(a, r), hint);
+    advise(a, is_required ? "misspelt-required" : "unknown-parameter", id, remedy,
+           "The parameter %s of %s is not in the metadata of %s, so it probably has no effect.%s%s", name, id,
+           agent_of(a, r), hint, is_required ? " The agent requires that one." : "");
     return nearest.name;
 }
 

@@ -4,7 +4,8 @@
 
 #include "analysis/advice/advice.h"
 #include "analysis/diagnosis/fence_survey.h"
-#include "analysis/diagnosis/foresight.h"
+#include "analysis/diagnosis/remedy.h"
+#include "analysis/plan/effects.h"
 #include "lib/common/config/cluster_options.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
@@ -36,8 +37,8 @@ struct adviser {
 
 /* ---- advice.c; the texts live as long as the adviser ---- */
 
-/* remedy NULL: no command is known to be right. */
-void advise(struct adviser *a, const char *id, const char *subject, const struct remedy *remedy,
+/* kind: of kinds.c. remedy NULL: no command is known to be right. */
+void advise(struct adviser *a, const char *kind, const char *subject, const struct remedy *remedy,
             const char *format, ...) G_GNUC_PRINTF(5, 6);
 const char *words(struct adviser *a, const char *format, ...) G_GNUC_PRINTF(2, 3);
 struct remedy *keep_remedy(struct adviser *a, const struct remedy *remedy); /* its texts are not copied */
@@ -53,6 +54,15 @@ struct remedy *deletion(struct adviser *a, const xmlNode *element);
 const char *time_words(struct adviser *a, uint64_t ms);
 bool schema_is_at_least(const struct adviser *a, const char *least); /* least: as in "3.7" */
 const char *promoted_word(const struct adviser *a);                  /* as the CIB's schema spells the role */
+
+/* ---- kinds.c ---- */
+
+struct advice_kind {
+    const char *name;
+    enum advice_harm harm;
+    const char *id; /* if it is only the harmful or harmless case of another kind; else NULL */
+};
+const struct advice_kind *advice_kind_named(const char *name);
 
 /* ---- nearest.c ---- */
 

@@ -11,7 +11,6 @@ diagnosis_t *diagnosis_of_decision(pe_sched *s)
     d->reader.s = s;
     d->is_simulated = true;
     d->findings = g_hash_table_new(NULL, NULL);
-    d->foresight = foresight_new(s, FORESIGHT_OF_SUBJECT);
     mark_stuck_actions(s);
     return d;
 }
@@ -40,7 +39,9 @@ void diagnosis_free(diagnosis_t *d)
     if (d->failures != NULL) {
         g_hash_table_unref(d->failures);
     }
-    foresight_free(d->foresight);
+    if (d->foresight != NULL) {
+        d->free_foresight(d->foresight);
+    }
     g_hash_table_unref(d->findings);
     if (d->owns_model) {
         pe_free(d->s);
@@ -62,11 +63,6 @@ void diagnosis_suppose_lost(diagnosis_t *d, const char *node)
 
         PE_PUSH(d->s, &d->supposed_failed, holder);
     }
-}
-
-void diagnosis_foresee(diagnosis_t *d, bool computes)
-{
-    d->computes_effects = computes;
 }
 
 pe_sched *diagnosis_model(const diagnosis_t *d)
@@ -124,8 +120,8 @@ static void keep_causes(struct inquiry *q, struct diagnosis_finding *f)
         const struct offer *offer = &g_array_index(q->remedies, struct offer, i);
 
         remedies[i] = offer->shown;
-        remedies[i].effect = q->d->computes_effects ? foresee(q->d->foresight, &offer->remedy)
-                                                    : foresee_roughly(q->s, &offer->remedy);
+        remedies[i].effect = q->d->foresee != NULL ? q->d->foresee(q->d->foresight, &offer->remedy)
+                                                   : remedy_rough_effect(&offer->remedy, q->s);
     }
     f->causes = causes;
     f->n_causes = q->clauses->len;

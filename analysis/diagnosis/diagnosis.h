@@ -8,6 +8,8 @@
 #include "pengine/pengine.h"
 
 typedef struct diagnosis diagnosis_t;
+typedef struct foresight foresight_t;
+struct remedy;
 
 /* As things are now; the later, the worse. */
 enum diagnosis_state {
@@ -42,7 +44,7 @@ struct diagnosis_remedy {
     const char *when;    /* such as "When that is fixed", or NULL */
     const char *command; /* quoted for a shell */
     size_t cause;        /* index of the first cause that it removes, or that it tells more about */
-    const char *effect;  /* on what runs, such as "moves web"; NULL: none. See diagnosis_foresee(). */
+    const char *effect;  /* on what runs, such as "moves web"; NULL: none. See foresee_remedies(). */
 };
 
 /* A failed operation that the status still records. */
@@ -161,10 +163,6 @@ void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live);
 void diagnosis_suppose_lost(diagnosis_t *d, const char *node);
 /* Before the first finding. The CIB has no lines of units; those that this gives are for one user only. */
 void diagnosis_quote_units(diagnosis_t *d, diagnosis_unit_lines_fn lines, void *arg);
-/* Whether the findings that are made from now on have the effects of their remedies. Each costs a run of the
- * scheduler, so it is for a subject that was asked about. Otherwise the effect is "may interrupt running
- * resources". */
-void diagnosis_foresee(diagnosis_t *d, bool computes);
 /* The working set that the diagnosis is of. */
 pe_sched *diagnosis_model(const diagnosis_t *d);
 

@@ -167,7 +167,7 @@ static bool is_offered(const struct inquiry *q, const char *command)
 
 static const char *with_condition(pe_sched *s, const char *when, const struct remedy *remedy)
 {
-    g_autofree char *condition = remedy_condition(remedy);
+    g_autofree char *condition = remedy_condition(remedy, s);
 
     if (condition == NULL) {
         return when;
@@ -178,7 +178,7 @@ static const char *with_condition(pe_sched *s, const char *when, const struct re
 
 void offer_remedy(struct inquiry *q, const char *when, const struct remedy *remedy)
 {
-    g_autofree char *command = remedy_command(remedy);
+    g_autofree char *command = remedy_command(remedy, q->s);
 
     if (q->latest != G_MAXUINT && !is_offered(q, command)) {
         struct offer offer = {{with_condition(q->s, when, remedy), pe_strdup(q->s, command), q->latest, NULL},

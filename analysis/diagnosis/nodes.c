@@ -177,6 +177,8 @@ static void why_node(struct inquiry *q, const pe_node *n)
         tell(q, (struct clause){WHY_SHUTDOWN, .node = n});
     } else if (n->standby_onfail) {
         tell(q, (struct clause){WHY_STANDBY_ON_FAIL, .node = n});
+    } else if (n->standby && !n->maintenance && g_strcmp0(n->name, q->d->supposed_standby) == 0) {
+        tell(q, (struct clause){WHY_NODE_STANDBY, "standby", .node = n, .says = "would be in standby"});
     } else if (n->standby && !n->maintenance) {
         tell(q, (struct clause){WHY_NODE_STANDBY, .node = n});
     } else if (n->maintenance && n->conn != NULL && !bool_true(pe_attr(n, "maintenance"))) {

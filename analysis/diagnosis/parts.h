@@ -8,7 +8,6 @@
 #include "analysis/diagnosis/causes.h"
 #include "analysis/diagnosis/diagnosis.h"
 #include "analysis/diagnosis/fence_survey.h"
-#include "analysis/diagnosis/foresight.h"
 #include "analysis/diagnosis/judgement.h"
 #include "analysis/diagnosis/reader.h"
 
@@ -24,8 +23,11 @@ struct diagnosis {
     void *unit_lines_arg;
     GHashTable *failures; /* outermost pe_rsc -> array of struct pe_failed_op; made when needed */
     struct pe_rsc_vec supposed_failed; /* see diagnosis_suppose_lost() */
+    const char *supposed_standby;      /* a node whose standby is only planned; or NULL */
+    /* set by foresee_remedies() of the plan */
     foresight_t *foresight;
-    bool computes_effects;
+    const char *(*foresee)(foresight_t *f, const struct remedy *remedy); /* NULL: no effect is computed */
+    void (*free_foresight)(foresight_t *f);
 };
 
 /* One link of a chain of causes. Its row has the words, unless `says` is set. By what is set, it reads:

@@ -35,11 +35,29 @@ struct remedy {
     const struct remedy *next; /* to be typed after it, or NULL */
 };
 
+/* The subcommand of quorate that does what a remedy says. It shows a plan first, and has its guards. */
+struct guarded_command {
+    enum {
+        COMMAND_NONE,
+        COMMAND_START,
+        COMMAND_CLEANUP,
+        COMMAND_CLEAR,
+        COMMAND_UNSTANDBY,
+        COMMAND_MAINTENANCE_OFF,
+        COMMAND_CONFIRM_OFF,
+    } kind;
+    const char *resource, *node; /* at most one of them */
+};
+struct guarded_command remedy_guarded(const struct remedy *remedy, const pe_sched *s);
+#define REMEDY_CLEANUP_COMMAND "quorate cleanup"
+
 /* Quoted for a shell. To g_free(). */
-char *remedy_command(const struct remedy *remedy);
+char *remedy_command(const struct remedy *remedy, const pe_sched *s);
 /* What the reader has to check first, because the command could start a second copy or lose data if the state
  * is not as the tool saw it. It continues "only if". To g_free(); NULL: the command is safe in any state. */
-char *remedy_condition(const struct remedy *remedy);
+char *remedy_condition(const struct remedy *remedy, const pe_sched *s);
+/* Without a play: "may interrupt running resources", or NULL if it cannot. */
+const char *remedy_rough_effect(const struct remedy *remedy, const pe_sched *s);
 /* The cluster does not see what was started or stopped while it did not manage a resource. */
 #define AFTER_WORK_BY_HAND "all work by hand is over, and crm_resource --refresh has followed it"
 /* Changes the CIB, a copy of the model's, as the command and the daemons would. */

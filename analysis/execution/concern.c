@@ -2,7 +2,6 @@
 #include "analysis/execution/concern.h"
 
 #include "analysis/plan/parts.h"
-#include "cib/document/compare.h"
 
 const pe_rsc *outer_named(const pe_sched *s, const char *id)
 {
@@ -39,42 +38,6 @@ static bool is_unrelated(plan_t *plan, const char *id, struct plays *plays)
         adds_nothing = destiny_has_deed(without, with->deeds->pdata[i]);
     }
     return adds_nothing;
-}
-
-static bool differ(const xmlNode *a, const xmlNode *b)
-{
-    return a != nullptr && b != nullptr ? !tree_equal(a, b) : a != b;
-}
-
-static bool changes_section(const plan_t *plan, const char *name)
-{
-    return differ(xml_first(present_configuration(plan), name), xml_first(plan->configuration, name));
-}
-
-/* A default or a template may count for any resource. */
-GHashTable *plan_redefines(const plan_t *plan)
-{
-    const xmlNode *resources = xml_first(plan->configuration, "resources");
-    g_autoptr(GHashTable) before = g_hash_table_new(g_str_hash, g_str_equal);
-    GHashTable *redefined = g_hash_table_new(g_str_hash, g_str_equal);
-    bool is_each = changes_section(plan, "op_defaults") || changes_section(plan, "rsc_defaults");
-
-    xml_foreach(element, xml_first(present_configuration(plan), "resources"), nullptr) {
-        g_hash_table_insert(before, (gpointer)text_or(xml_id(element), ""), element);
-    }
-    xml_foreach(element, resources, "template") {
-        const xmlNode *earlier = g_hash_table_lookup(before, text_or(xml_id(element), ""));
-
-        is_each = is_each || (earlier != nullptr && differ(earlier, element));
-    }
-    xml_foreach(element, resources, nullptr) {
-        const char *id = text_or(xml_id(element), "");
-
-        if (is_each || differ(g_hash_table_lookup(before, id), element)) {
-            g_hash_table_add(redefined, (gpointer)id);
-        }
-    }
-    return redefined;
 }
 
 /* A definition can change without any action in the forecast, as with the timeout of a monitor. A command

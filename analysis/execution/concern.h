@@ -9,9 +9,6 @@
  * g_ptr_array_unref(). */
 GPtrArray *plan_concerns(plan_t *plan);
 
-/* Those of them whose definition it changes. To g_hash_table_unref(). */
-GHashTable *plan_redefines(const plan_t *plan);
-
 /* Whether the remainder of a plan does to a service or a node what the confirmed plan did not say. */
 bool plan_is_worse(plan_t *remainder, const plan_t *confirmed);
 

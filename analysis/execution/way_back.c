@@ -74,6 +74,7 @@ static bool is_tolerable(const struct execution *e, const struct obstacle *obsta
     case OBSTACLE_SERVICE_DOWN:
     case OBSTACLE_NO_PROMOTED:
         return obstacle->resource != nullptr && !observation_had_worked(e->observation, obstacle->resource);
+    case OBSTACLE_NO_FENCING: return true; /* the failed change had brought that fencing */
     default: return false;
     }
 }

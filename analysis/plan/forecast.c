@@ -1,6 +1,8 @@
 /* From the plays to one forecast: what they agree on is certain. */
 #include "analysis/plan/parts.h"
 
+#include "pengine/primitives.h"
+
 #define ORDER_OF_EVENTS "the order of events"
 
 static bool is_same_place(const struct place *a, const struct place *b)
@@ -90,69 +92,51 @@ static enum outcome outcome_in(const struct destiny *destiny, const struct place
     return gains ? OUTCOME_MOVES : OUTCOME_REDUCED;
 }
 
-static bool is_action(const struct forecast_action *action, const struct deed *deed)
-{
-    return action->resource == deed->resource && action->task == deed->task && action->node == deed->node;
-}
-
 /* A start that is stopped again, or a promotion that is demoted again, is left out if the DC decides early
- * enough. So is that stop or demotion. */
-static bool is_detour(const GPtrArray *deeds, guint at)
+ * enough. So is that stop or demotion. But of the same deed twice, one is no detour. */
+static bool is_detour(const struct play *play, const struct deed *first)
 {
-    const struct deed *deed = deeds->pdata[at];
+    static const char *const pairs[][2] = {{"start", "stop"}, {"promote", "demote"}};
 
-    for (guint i = 0; i < deeds->len; i++) {
-        const struct deed *other = deeds->pdata[i];
-        const char *first = i < at ? other->task : deed->task, *then = i < at ? deed->task : other->task;
+    for (size_t i = 0; first->last_number == first->number && i < G_N_ELEMENTS(pairs); i++) {
+        const struct deed *doing = first_deed(play, first->resource, pairs[i][0], first->node);
+        const struct deed *undoing = first_deed(play, first->resource, pairs[i][1], first->node);
 
-        if (other->resource == deed->resource && other->node == deed->node &&
-            ((same_text(first, "start") && same_text(then, "stop")) ||
-             (same_text(first, "promote") && same_text(then, "demote")))) {
-            return true;
+        if (doing != NULL && undoing != NULL && (first == doing || first == undoing)) {
+            return doing->number < undoing->last_number;
         }
     }
     return false;
 }
 
-/* Of the same deed twice, one is no detour. */
-static bool is_repeated(const GPtrArray *deeds, guint at)
+/* is_first: the play is the first one, so that what it does can still be certain. */
+static void merge_actions(struct forecast_service *service, const struct destiny *destiny, bool is_first)
 {
-    const struct deed *deed = deeds->pdata[at];
+    const struct play *play = destiny->play;
 
-    for (guint i = 0; i < at; i++) {
-        const struct deed *other = deeds->pdata[i];
-
-        if (other->resource == deed->resource && other->node == deed->node && other->task == deed->task) {
-            return true;
-        }
+    if (service->actions->len == 0 && destiny->deeds->len == 0) {
+        return;
     }
-    return false;
-}
+    g_autoptr(GHashTable) listed = g_hash_table_new(NULL, NULL);
 
-/* first: the play is the first one, so that what it does can still be certain. */
-static void merge_actions(struct forecast_service *service, const struct destiny *destiny, bool first)
-{
-    GArray *actions = service->actions;
-    bool *is_sure = g_new0(bool, actions->len + destiny->deeds->len + 1);
+    for (guint k = 0; k < service->actions->len; k++) {
+        struct forecast_action *action = &g_array_index(service->actions, struct forecast_action, k);
+        const struct deed *deed = first_deed(play, action->resource, action->task, action->node);
 
+        action->is_certain = action->is_certain && deed != NULL && !is_detour(play, deed);
+        g_hash_table_add(listed, (gpointer)deed);
+    }
     for (guint i = 0; i < destiny->deeds->len; i++) {
-        const struct deed *deed = destiny->deeds->pdata[i];
-        guint k = 0;
+        const struct deed *any = destiny->deeds->pdata[i];
+        const struct deed *deed = first_deed(play, any->resource, any->task, any->node);
 
-        while (k < actions->len && !is_action(&g_array_index(actions, struct forecast_action, k), deed)) {
-            k++;
-        }
-        if (k == actions->len) {
-            struct forecast_action action = {deed->resource, deed->task, deed->node, first};
+        if (g_hash_table_add(listed, (gpointer)deed)) {
+            struct forecast_action action = {deed->resource, deed->task, deed->node,
+                                             is_first && !is_detour(play, deed)};
 
-            g_array_append_val(actions, action);
+            g_array_append_val(service->actions, action);
         }
-        is_sure[k] = is_sure[k] || !is_detour(destiny->deeds, i) || is_repeated(destiny->deeds, i);
     }
-    for (guint k = 0; k < actions->len; k++) {
-        g_array_index(actions, struct forecast_action, k).is_certain &= is_sure[k];
-    }
-    g_free(is_sure);
 }
 
 static enum certainty agreed(enum certainty so_far, bool happens)
@@ -168,6 +152,37 @@ static void free_service(gpointer data)
     places_free(&service->after);
     g_array_unref(service->actions);
     g_free(service);
+}
+
+/* An old failure also keeps down what the change has corrected. */
+static const char *cleanup_for(plan_t *plan, const struct destiny *destiny)
+{
+    const struct diagnosis_finding *f = finding_of(play_diagnosis(destiny->play), destiny->rsc);
+
+    for (size_t i = 0; i < f->n_remedies; i++) {
+        if (g_str_has_prefix(f->remedies[i].command, REMEDY_CLEANUP_COMMAND " ")) {
+            return plan_keep(plan, f->remedies[i].command);
+        }
+    }
+    return NULL;
+}
+
+/* The members with that task that run in the one cluster and not in the other, as a list; or NULL. */
+static const char *members_only_in(plan_t *plan, const struct destiny *destiny, const char *task,
+                                   const pe_sched *one, const pe_sched *other)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new();
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
+
+    for (guint i = 0; i < destiny->deeds->len; i++) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+
+        if (same_text(deed->task, task) && g_hash_table_add(seen, (gpointer)deed->primitive) &&
+            runs_in(one, deed->primitive) && !runs_in(other, deed->primitive)) {
+            g_ptr_array_add(names, (gpointer)deed->primitive);
+        }
+    }
+    return names->len > 0 ? plan_keep(plan, list_text(plan->model, names)) : NULL;
 }
 
 static struct forecast_service *new_service(plan_t *plan, const lineage_t *lineage,
@@ -195,6 +210,13 @@ static struct forecast_service *new_service(plan_t *plan, const lineage_t *linea
         destiny->deeds->len > 0 || service->outcome != OUTCOME_NONE ? CERTAINLY : CERTAINLY_NOT;
     service->interrupted = is_interrupted(destiny, &service->before) ? CERTAINLY : CERTAINLY_NOT;
     merge_actions(service, destiny, true);
+    service->lacks_new |= destiny->is_down && service->changes == CERTAINLY_NOT &&
+                          g_hash_table_contains(plan->private->redefined, destiny->id);
+    if (service->before.active > 0 && service->after.active > 0 && destiny->deeds->len > 0) {
+        service->ended = members_only_in(plan, destiny, "stop", plan->model, destiny->play->end);
+        service->begun = members_only_in(plan, destiny, "start", destiny->play->end, plan->model);
+    }
+    service->cleanup = service->lacks_new ? cleanup_for(plan, destiny) : NULL;
     return service;
 }
 
@@ -214,33 +236,42 @@ static void merge_service(struct forecast_service *service, const struct destiny
     service->changes = agreed(service->changes,
                               other->deeds->len > 0 || outcome_in(other, &service->before) != OUTCOME_NONE);
     service->interrupted = agreed(service->interrupted, is_interrupted(other, &service->before));
-    service->may_stay_down |= other->is_down && !service->is_down && service->before.active > 0;
+    if (other->is_down && !service->is_down && service->before.active > 0) {
+        service->may_stay_down = true;
+        service->doubt = text_or(service->doubt, other->reason);
+    }
     if (!are_same_places(&service->after, &other->after) || has_uncertain_action(service)) {
         service->depends_on = text_or(service->depends_on, cause);
     }
 }
 
-static void merge_fencings(GArray *known, const GArray *others)
+static struct forecast_fencing *fencing_of(const struct forecast *f, const char *node)
 {
-    g_autoptr(GArray) left = g_array_new(FALSE, FALSE, sizeof(struct forecast_fencing));
-
-    g_array_append_vals(left, others->data, others->len);
-    for (guint i = 0; i < known->len; i++) {
-        struct forecast_fencing *fencing = &g_array_index(known, struct forecast_fencing, i);
-        guint k = 0;
-
-        while (k < left->len && g_array_index(left, struct forecast_fencing, k).node != fencing->node) {
-            k++;
-        }
-        fencing->is_certain = fencing->is_certain && k < left->len;
-        if (k < left->len) {
-            g_array_remove_index(left, k);
+    for (guint i = 0; i < f->fencings->len; i++) {
+        if (g_array_index(f->fencings, struct forecast_fencing, i).node == node) {
+            return &g_array_index(f->fencings, struct forecast_fencing, i);
         }
     }
-    for (guint k = 0; k < left->len; k++) {
-        g_array_index(left, struct forecast_fencing, k).is_certain = false;
+    return NULL;
+}
+
+/* is_first: as for merge_actions(). */
+static void merge_fencings(struct forecast *f, const struct play *play, bool is_first)
+{
+    for (guint i = 0; i < f->fencings->len; i++) {
+        struct forecast_fencing *fencing = &g_array_index(f->fencings, struct forecast_fencing, i);
+
+        fencing->is_certain = fencing->is_certain && play_fencing_of(play, fencing->node) != NULL;
     }
-    g_array_append_vals(known, left->data, left->len);
+    for (guint i = 0; i < play->fencings->len; i++) {
+        const struct play_fencing *due = &g_array_index(play->fencings, struct play_fencing, i);
+        struct forecast_fencing fencing = {due->node, due->reason, is_first && due->fails == NULL,
+                                           due->fails};
+
+        if (fencing_of(f, due->node) == NULL) {
+            g_array_append_val(f->fencings, fencing);
+        }
+    }
 }
 
 /* cause: on what a difference from that play depends. */
@@ -256,7 +287,7 @@ static void merge_play(plan_t *plan, struct forecast *f, struct variant variant,
             merge_service(service, destiny, cause);
         }
     }
-    merge_fencings(f->fencings, other->fencings);
+    merge_fencings(f, other, false);
     play_free(other);
 }
 
@@ -307,6 +338,24 @@ static void add_doubts(struct forecast *f, const pe_sched *end)
     }
 }
 
+static void index_primitives(plan_t *plan, struct forecast *f, const struct destiny *destiny)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+
+    pe_add_primitives(destiny->rsc, primitives);
+    for (guint i = 0; i < primitives->len; i++) {
+        g_hash_table_insert(f->by_primitive, (gpointer)plan_keep(plan, primitive_id(primitives->pdata[i])),
+                            g_hash_table_lookup(f->by_id, destiny->id));
+    }
+    for (guint i = 0; i < destiny->deeds->len; i++) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+
+        if (same_text(deed->task, "start")) {
+            g_hash_table_add(f->started, (gpointer)deed->primitive);
+        }
+    }
+}
+
 struct forecast *forecast_new(plan_t *plan, const struct play *usual)
 {
     struct forecast *f = g_new(struct forecast, 1);
@@ -314,17 +363,22 @@ struct forecast *forecast_new(plan_t *plan, const struct play *usual)
     f->services = g_ptr_array_new_with_free_func(free_service);
     f->by_id = g_hash_table_new(g_str_hash, g_str_equal);
     f->fencings = g_array_new(FALSE, FALSE, sizeof(struct forecast_fencing));
-    g_array_append_vals(f->fencings, usual->fencings->data, usual->fencings->len);
+    f->unfenceable = g_array_new(FALSE, FALSE, sizeof(struct forecast_unfenceable));
+    f->by_primitive = g_hash_table_new(g_str_hash, g_str_equal);
+    f->started = g_hash_table_new(g_str_hash, g_str_equal);
+    merge_fencings(f, usual, true);
     for (guint i = 0; i < usual->destinies->len; i++) {
         struct forecast_service *service = new_service(plan, usual->lineage, usual->destinies->pdata[i]);
 
         g_ptr_array_add(f->services, service);
         g_hash_table_insert(f->by_id, (gpointer)service->id, service);
+        index_primitives(plan, f, usual->destinies->pdata[i]);
     }
-    const char *variables = plan_keep(plan, list_text(plan->model, usual->variables));
+    foresee_protection(plan, f, usual);
+    const char *variables = plan_keep(plan, list_text(plan->model, play_variables(usual)));
 
-    for (enum conduct conduct = AGENTS_KEEP_ALL; usual->variables->len > 0 && conduct <= AGENTS_FAVOUR_NEW;
-         conduct++) {
+    for (enum conduct conduct = AGENTS_KEEP_ALL;
+         play_variables(usual)->len > 0 && conduct <= AGENTS_FAVOUR_NEW; conduct++) {
         merge_play(plan, f, (struct variant){conduct, DECIDES_UNTIL_REST}, variables);
     }
     if (usual->has_event) {
@@ -343,12 +397,33 @@ const struct forecast_service *forecast_of(const struct forecast *f, const char 
     return g_hash_table_lookup(f->by_id, id);
 }
 
+bool plan_brings_up(const plan_t *plan, const char *primitive)
+{
+    return plan->forecast != NULL && g_hash_table_contains(plan->forecast->started, primitive) &&
+           !runs_in(plan->model, primitive);
+}
+
+bool plan_expect_failure(plan_t *plan, const char *resource)
+{
+    struct forecast_service *service =
+        plan->forecast != NULL ? g_hash_table_lookup(plan->forecast->by_primitive, resource) : NULL;
+
+    if (service == NULL) {
+        return true;
+    }
+    service->probably_fails = service->after.active > 0;
+    return service->probably_fails;
+}
+
 void forecast_free(struct forecast *f)
 {
     if (f != NULL) {
         g_ptr_array_unref(f->services);
         g_hash_table_unref(f->by_id);
         g_array_unref(f->fencings);
+        g_array_unref(f->unfenceable);
+        g_hash_table_unref(f->by_primitive);
+        g_hash_table_unref(f->started);
         g_free(f);
     }
 }

@@ -2,28 +2,27 @@
 #include "analysis/plan/parts.h"
 
 #include "lib/identity/nearest_name.h"
+#include "pengine/primitives.h"
 
-static void add_named(const pe_rsc *r, const char *id, GPtrArray *found)
-{
-    if (!r->orphan && same_text(xml_id(r->xml), id)) {
-        g_ptr_array_add(found, (gpointer)r);
-        return;
-    }
-    const pe_rsc *inner = r->variant == PE_BUNDLE ? r->bundle->child : r;
-
-    for (uint32_t i = 0; inner != NULL && i < inner->children.n; i++) {
-        add_named(inner->children.v[i], id, found);
-    }
-}
-
+/* The instances of a clone or bundle are numbered from 0 without a gap. */
 GPtrArray *resources_named(const pe_sched *s, const char *id)
 {
     GPtrArray *found = g_ptr_array_new();
+    const pe_rsc *r = pe_rsc_by_id(s, id);
 
-    for (uint32_t i = 0; i < s->resources.n && found->len == 0; i++) {
-        add_named(s->resources.v[i], id, found);
+    if (r != NULL && !r->orphan && same_text(r->id, id) && same_text(xml_id(r->xml), id)) {
+        g_ptr_array_add(found, (gpointer)r);
+        return found;
     }
-    return found;
+    for (unsigned number = 0;; number++) {
+        g_autofree char *instance = g_strdup_printf("%s:%u", id, number);
+
+        r = pe_rsc_by_id(s, instance);
+        if (r == NULL || r->orphan || !same_text(r->id, instance) || !same_text(xml_id(r->xml), id)) {
+            return found;
+        }
+        g_ptr_array_add(found, (gpointer)r);
+    }
 }
 
 const pe_rsc *placed_as(const pe_rsc *r)
@@ -143,4 +142,31 @@ void plan_read_name(plan_t *plan, const char *name, struct intent *intent)
     } else {
         *(is_node ? &intent->node : &intent->resource) = name;
     }
+}
+
+bool runs_in(const pe_sched *s, const char *primitive)
+{
+    g_autoptr(GPtrArray) instances = resources_named(s, primitive);
+
+    for (guint i = 0; i < instances->len; i++) {
+        if (serves(instances->pdata[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool was_enabled(const plan_t *plan, const pe_rsc *r)
+{
+    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
+
+    pe_add_primitives(r, primitives);
+    for (guint i = 0; i < primitives->len; i++) {
+        g_autoptr(GPtrArray) named = resources_named(plan->model, primitive_id(primitives->pdata[i]));
+
+        if (named->len > 0 && !is_disabled(plan->model, named->pdata[0])) {
+            return true;
+        }
+    }
+    return false;
 }

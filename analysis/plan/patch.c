@@ -140,7 +140,7 @@ static void hash_forecast(GChecksum *sum, const struct forecast *f)
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];
 
-        if (service->changes == CERTAINLY_NOT && !service->lacks_new) {
+        if (service->changes == CERTAINLY_NOT && !service->lacks_new && service->watch == WATCH_KEPT) {
             continue;
         }
         hash(sum, service->id);

@@ -25,6 +25,8 @@ static const struct {
     [OBSTACLE_NO_SBD] = {"no-sbd", false},
     [OBSTACLE_STALE_PLAN] = {"stale-plan", false},
     [OBSTACLE_CHANGED_SINCE] = {"changed-since", false},
+    [OBSTACLE_NO_FENCING] = {"no-fencing", true},
+    [OBSTACLE_ADVICE] = {"advice", true},
 };
 
 const char *obstacle_name(enum obstacle_code code)
@@ -205,20 +207,59 @@ static plan_t *begin(const struct plan_input *input)
     own->texts = g_string_chunk_new(4096);
     own->blocks = g_ptr_array_new_with_free_func(g_free);
     own->configurations = g_ptr_array_new_with_free_func(free_xml);
+    own->fencings = g_hash_table_new_full(NULL, NULL, NULL, g_free);
+    own->attributes = g_ptr_array_new();
     own->scheduled =
         input->as_scheduled != NULL ? input->as_scheduled(input->cib, &own->upgraded) : input->cib;
     if (!input->is_live && records_nothing(own->scheduled)) {
-        own->scheduled = settled_copy(&(struct rehearsal_input){.cib = own->scheduled, .now = input->now});
+        own->scheduled = settled_copy(own->scheduled, input->now, input->sanitized);
         xml_free(own->upgraded);
         own->upgraded = own->scheduled;
     }
-    plan->model = pe_unpack(&(struct pe_input){.cib = own->scheduled, .now = input->now});
+    plan->model = pe_unpack(
+        &(struct pe_input){.cib = own->scheduled, .now = input->now, .sanitized = input->sanitized});
     return plan;
 }
 
-static void finish(plan_t *plan)
+static bool differ(const xmlNode *a, const xmlNode *b)
 {
-    make_configurations(plan);
+    return a != nullptr && b != nullptr ? !tree_equal(a, b) : a != b;
+}
+
+static bool changes_section(const plan_t *plan, const char *name)
+{
+    return differ(xml_first(present_configuration(plan), name), xml_first(plan->configuration, name));
+}
+
+/* A default or a template may count for any resource. */
+GHashTable *plan_redefines(const plan_t *plan)
+{
+    const xmlNode *resources = xml_first(plan->configuration, "resources");
+    g_autoptr(GHashTable) before = g_hash_table_new(g_str_hash, g_str_equal);
+    GHashTable *redefined = g_hash_table_new(g_str_hash, g_str_equal);
+    bool is_each = changes_section(plan, "op_defaults") || changes_section(plan, "rsc_defaults");
+
+    xml_foreach(element, xml_first(present_configuration(plan), "resources"), nullptr) {
+        g_hash_table_insert(before, (gpointer)text_or(xml_id(element), ""), element);
+    }
+    xml_foreach(element, resources, "template") {
+        const xmlNode *earlier = g_hash_table_lookup(before, text_or(xml_id(element), ""));
+
+        is_each = is_each || (earlier != nullptr && differ(earlier, element));
+    }
+    xml_foreach(element, resources, nullptr) {
+        const char *id = text_or(xml_id(element), "");
+
+        if (is_each || differ(g_hash_table_lookup(before, id), element)) {
+            g_hash_table_add(redefined, (gpointer)id);
+        }
+    }
+    return redefined;
+}
+
+static void foresee_and_judge(plan_t *plan)
+{
+    plan->private->redefined = plan_redefines(plan);
     if (plan->steps->len > 0 && plan->input.blind != NULL) {
         plan_refuse(plan, OBSTACLE_CANNOT_FORECAST, NULL, NULL, "No forecast can be made. %s",
                     plan->input.blind);
@@ -229,15 +270,28 @@ static void finish(plan_t *plan)
         judge_play(plan, usual);
         play_free(usual);
     }
-    set_plan_id(plan);
+}
+
+plan_t *plan_draft(const struct plan_input *input, const struct intent *intent)
+{
+    plan_t *plan = begin(input);
+
+    if (intent->add_steps != NULL) {
+        intent->add_steps(plan, intent);
+    }
+    make_configurations(plan);
+    return plan;
 }
 
 plan_t *plan_new(const struct plan_input *input, const struct intent *intent)
 {
-    plan_t *plan = begin(input);
+    plan_t *plan = plan_draft(input, intent);
 
-    intent->add_steps(plan, intent);
-    finish(plan);
+    foresee_and_judge(plan);
+    if (intent->judge != NULL) {
+        intent->judge(plan, intent);
+    }
+    set_plan_id(plan);
     return plan;
 }
 
@@ -253,7 +307,9 @@ plan_t *plan_remainder(const struct plan_input *input, const plan_t *earlier, gu
         borrowed.free_arg = NULL;
         plan_add_step(plan, borrowed);
     }
-    finish(plan);
+    make_configurations(plan);
+    foresee_and_judge(plan);
+    set_plan_id(plan);
     return plan;
 }
 
@@ -270,6 +326,9 @@ void plan_free(plan_t *plan)
     xml_free(plan->private->upgraded);
     g_ptr_array_unref(plan->private->configurations);
     g_ptr_array_unref(plan->private->blocks);
+    g_clear_pointer(&plan->private->redefined, g_hash_table_unref);
+    g_hash_table_unref(plan->private->fencings);
+    g_ptr_array_unref(plan->private->attributes);
     g_string_chunk_free(plan->private->texts);
     g_free(plan->private);
     g_free(plan);

@@ -17,6 +17,7 @@ struct intent {
     intent_fn add_steps;
     const char *resource, *node; /* as the user has typed them; or NULL */
     void *arg;                   /* for an add_steps() outside of this directory */
+    intent_fn judge;             /* adds obstacles of its own once the forecast is made; or NULL */
 };
 
 void intent_start(plan_t *plan, const struct intent *intent);
@@ -123,6 +124,8 @@ enum obstacle_code {
     OBSTACLE_NO_SBD,
     OBSTACLE_STALE_PLAN,
     OBSTACLE_CHANGED_SINCE,
+    OBSTACLE_NO_FENCING,
+    OBSTACLE_ADVICE,
 };
 const char *obstacle_name(enum obstacle_code code); /* such as "aim-missed" */
 
@@ -139,10 +142,12 @@ struct obstacle {
 struct plan_input {
     xmlNode *cib; /* with its status; not changed; must outlive the plan */
     struct iso_now now;
-    bool is_live;       /* false: if the CIB records nothing, its services are started first */
-    bool is_partial;    /* access control has hidden a part of it */
-    const char *blind;  /* a sentence on why no forecast can be made from this CIB; or NULL */
-    bool has_old_roles; /* its schema knows only "Master" */
+    bool sanitized;        /* as in pe_input */
+    bool is_live;          /* false: if the CIB records nothing, its services are started first */
+    bool is_partial;       /* access control has hidden a part of it */
+    const char *blind;     /* a sentence on why no forecast can be made from this CIB; or NULL */
+    bool has_old_roles;    /* its schema knows only "Master" */
+    GHashTable *durations; /* as in struct play_setup; or NULL */
     /* whether the user may write that element of that CIB, or of a copy; NULL: any */
     bool (*may_write)(xmlNode *cib, const xmlNode *element);
     /* schema_as_scheduled(); NULL: the CIB needs no upgrade */
@@ -189,6 +194,11 @@ void plan_add_hold(plan_t *plan, const char *const *ids, const char *text);
 const char *const *plan_add_probes(plan_t *plan, const char *const *ids, const xmlNode *after);
 void plan_refuse(plan_t *plan, enum obstacle_code code, const char *resource, const char *node,
                  const char *format, ...) G_GNUC_PRINTF(5, 6);
+/* For intent.judge. Whether the forecast starts that primitive, of which nothing runs now. */
+bool plan_brings_up(const plan_t *plan, const char *primitive);
+/* Likewise. Marks the service of that resource in the forecast, which takes its operations to succeed.
+ * False: that service does not run at the end. */
+bool plan_expect_failure(plan_t *plan, const char *resource);
 const char *plan_text(plan_t *plan, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 /* What a step makes of a configuration, the caller's. earlier: the step before it, or NULL. step NULL: the

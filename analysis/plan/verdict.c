@@ -5,7 +5,9 @@
 
 struct judge {
     plan_t *plan;
-    struct play *anyway; /* made when needed */
+    struct play *anyway;   /* made when needed */
+    GPtrArray *disturbed;  /* the destinies of the usual play that have deeds */
+    const pe_rsc *deleted; /* a primitive that runs, and that the change deletes; or NULL */
 };
 
 static const struct play *anyway(struct judge *j)
@@ -18,15 +20,17 @@ static const struct play *anyway(struct judge *j)
 
 static void judge_fencing(struct judge *j, const struct forecast_fencing *fencing)
 {
-    const GArray *due = anyway(j)->fencings;
-
-    for (guint i = 0; i < due->len; i++) {
-        if (g_array_index(due, struct forecast_fencing, i).node == fencing->node) {
-            return;
-        }
+    if (play_fencing_of(anyway(j), fencing->node) != NULL) {
+        return;
     }
-    plan_refuse(j->plan, OBSTACLE_FENCING, NULL, fencing->node, "%s %s be fenced: %s.", fencing->node,
-                fencing->is_certain ? "would" : "may", fencing->reason);
+    if (fencing->fails != NULL) {
+        plan_refuse(j->plan, OBSTACLE_FENCING, NULL, fencing->node,
+                    "%s would have to be fenced (%s), which is not possible: %s.", fencing->node,
+                    fencing->reason, fencing->fails);
+    } else {
+        plan_refuse(j->plan, OBSTACLE_FENCING, NULL, fencing->node, "%s %s be fenced: %s.", fencing->node,
+                    fencing->is_certain ? "would" : "may", fencing->reason);
+    }
 }
 
 static bool has_deed(const struct play *play, const struct deed *wanted)
@@ -125,20 +129,25 @@ static bool judge_service(struct judge *j, const struct play *usual, const struc
     return true;
 }
 
-/* A primitive that is renamed is deleted and added. Nothing tells which new one is to replace which. */
-static void judge_replacement(struct judge *j, const struct play *usual, const struct destiny *destiny)
+static const pe_rsc *first_deleted(const plan_t *plan, const struct play *usual)
 {
-    g_autoptr(GPtrArray) primitives = pe_all_primitives(j->plan->model);
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(plan->model);
 
     for (guint i = 0; i < primitives->len; i++) {
-        const pe_rsc *r = primitives->pdata[i];
-
-        if (is_removed(usual->lineage, primitive_id(r)) && serves(r)) {
-            refuse_down(j, OBSTACLE_SERVICE_DOWN, destiny,
-                        plan_text(j->plan, "%s runs and would be deleted, but the new %s would not start",
-                                  primitive_id(r), destiny->unstarted));
-            return;
+        if (is_removed(usual->lineage, primitive_id(primitives->pdata[i])) && serves(primitives->pdata[i])) {
+            return primitives->pdata[i];
         }
+    }
+    return NULL;
+}
+
+/* A primitive that is renamed is deleted and added. Nothing tells which new one is to replace which. */
+static void judge_replacement(struct judge *j, const struct destiny *destiny)
+{
+    if (j->deleted != NULL) {
+        refuse_down(j, OBSTACLE_SERVICE_DOWN, destiny,
+                    plan_text(j->plan, "%s runs and would be deleted, but the new %s would not start",
+                              primitive_id(j->deleted), destiny->unstarted));
     }
 }
 
@@ -175,8 +184,8 @@ static void judge_unmanaged(struct judge *j, const struct play *usual, const pe_
 
         dependent = !r->managed && serves(r) ? r : NULL;
     }
-    for (guint i = 0; dependent != NULL && i < usual->destinies->len; i++) {
-        const struct destiny *destiny = usual->destinies->pdata[i];
+    for (guint i = 0; dependent != NULL && i < j->disturbed->len; i++) {
+        const struct destiny *destiny = j->disturbed->pdata[i];
         const pe_ordering *order = broken_order(&reader, destiny, dependent);
         const struct destiny *without =
             order != NULL ? g_hash_table_lookup(anyway(j)->by_id, destiny->id) : NULL;
@@ -215,7 +224,7 @@ static void judge_management(plan_t *plan, const struct play *usual, const struc
 /* Without this, the forecast would only be silent about a change that has no effect yet. */
 static void note_deferrals(plan_t *plan, const struct play *usual)
 {
-    diagnosis_t *d = usual->end->doubts.n > 0 ? diagnosis_of_decision(usual->end) : NULL;
+    diagnosis_t *d = usual->end->doubts.n > 0 ? play_diagnosis(usual) : NULL;
 
     for (uint32_t i = 0; d != NULL && i < usual->end->resources.n; i++) {
         const char *deferral = deferral_text(d, usual->end->resources.v[i]);
@@ -224,12 +233,12 @@ static void note_deferrals(plan_t *plan, const struct play *usual)
             plan_note(plan, plan_text(plan, "%s.", deferral));
         }
     }
-    diagnosis_free(d);
 }
 
 void judge_play(plan_t *plan, const struct play *usual)
 {
-    struct judge j = {plan, NULL};
+    g_autoptr(GPtrArray) disturbed = g_ptr_array_new();
+    struct judge j = {plan, .disturbed = disturbed, .deleted = first_deleted(plan, usual)};
 
     if (!usual->comes_to_rest) {
         plan_refuse(plan, OBSTACLE_CANNOT_FORECAST, NULL, NULL,
@@ -253,13 +262,17 @@ void judge_play(plan_t *plan, const struct play *usual)
     for (guint i = 0; i < usual->destinies->len; i++) {
         const struct destiny *destiny = usual->destinies->pdata[i];
 
+        if (destiny->deeds->len > 0) {
+            g_ptr_array_add(disturbed, (gpointer)destiny);
+        }
         judge_promotions(&j, destiny);
         if (!judge_service(&j, usual, destiny) && destiny->unstarted != NULL) {
-            judge_replacement(&j, usual, destiny);
+            judge_replacement(&j, destiny);
         }
     }
     for (uint32_t i = 0; i < usual->end->resources.n; i++) {
         judge_unmanaged(&j, usual, usual->end->resources.v[i]);
     }
     play_free(j.anyway);
+    judge_protection(plan, usual);
 }

@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "lib/common/op_key.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/unpack/unpack.h"
 #include "analysis/rehearsal/rehearsal_parts.h"
@@ -11,26 +10,14 @@
 
 /* ---- durations ---- */
 
-bool rehearsal_is_move(enum pcmk_task task)
-{
-    return task == TASK_START || task == TASK_STOP || task == TASK_PROMOTE || task == TASK_DEMOTE ||
-           task_is_migration(task);
-}
-
-/* All instances of a clone share their durations. */
-char *rehearsal_duration_key(const char *rsc, const char *task)
-{
-    return g_strdup_printf("%.*s %s", (int)rsc_id_length(rsc), rsc, task);
-}
-
 static void record_durations(rehearsal_t *r, const struct pe_history *history)
 {
     pe_foreach_entry(op, history) {
-        bool counts = rehearsal_is_move(op->task) && op->rc == OCF_OK && history->rsc != NULL;
+        bool counts = task_is_move(op->task) && op->rc == OCF_OK && history->rsc != NULL;
         int64_t ms = counts ? int_parse(xml_get(op->xml, "exec-time"), 0) : 0;
 
         if (ms > 0) {
-            char *key = rehearsal_duration_key(history->rsc, op->task_text);
+            char *key = duration_key(history->rsc, op->task_text);
             gpointer known = g_hash_table_lookup(r->durations, key);
 
             g_hash_table_replace(
@@ -175,7 +162,7 @@ static void find_services(rehearsal_t *r)
     for (guint i = 0; i < r->services->len; i++) {
         const pe_rsc *service = g_ptr_array_index(r->services, i);
 
-        r->places[i] = places_of(service, r->present);
+        r->places[i] = lasting_places(r->texts, places_of(service, r->present));
         g_hash_table_insert(r->numbers, (char *)service->id, GUINT_TO_POINTER(i + 1));
     }
 }
@@ -186,11 +173,15 @@ rehearsal_t *rehearsal_new(const struct rehearsal_input *input)
     struct pe_input present = {.cib = input->cib, .now = input->now, .sanitized = input->sanitized};
 
     r->settled = input->may_settle && records_nothing(input->cib);
-    r->cib = present.cib = r->settled ? settled_copy(input) : input->cib;
+    r->cib = present.cib = r->settled ? settled_copy(input->cib, input->now, input->sanitized) : input->cib;
     r->now = input->now;
     r->sanitized = input->sanitized;
     r->quorum = input->quorum;
     r->votes = input->votes;
+    r->consult = input->consult;
+    r->arg = input->arg;
+    r->texts = g_string_chunk_new(4096);
+    r->nowhere.v = g_array_new(FALSE, FALSE, sizeof(struct place));
     r->present = input->model != NULL && !r->settled ? input->model : pe_unpack(&present);
     if (input->model != NULL && r->settled) {
         pe_free(input->model);
@@ -208,7 +199,7 @@ rehearsal_t *rehearsal_new(const struct rehearsal_input *input)
     xml_add_copy(r->work, xml_first(r->cib, "configuration"));
     prepare_states(r);
     xmlNodeSetName(xml_add_copy(r->work, r->states), BAD_CAST "status");
-    r->touched = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    r->touched = g_hash_table_new(g_str_hash, g_str_equal);
     look_at_present(r);
     return r;
 }
@@ -229,6 +220,8 @@ void rehearsal_free(rehearsal_t *r)
     g_hash_table_unref(r->numbers);
     g_hash_table_unref(r->durations);
     g_hash_table_unref(r->touched);
+    g_string_chunk_free(r->texts);
+    places_free(&r->nowhere);
     fence_survey_free(r->fencing);
     xml_free(r->work);
     xml_free(r->findings);

@@ -1,6 +1,5 @@
 /* What would the cluster do if a node failed now? A failure is written into a copy of the CIB as the
- * controller would write it; then deciding and simulated execution alternate until nothing is left to do.
- * Pure. */
+ * controller would write it, and is played to rest. A standby is planned as quorate plans it. Pure. */
 #ifndef PE_REHEARSAL_H
 #define PE_REHEARSAL_H
 
@@ -9,6 +8,7 @@
 #include <glib.h>
 #include <libxml/tree.h>
 
+#include "analysis/diagnosis/diagnosis.h"
 #include "corosync/services/votequorum_forecast.h"
 #include "pengine/pengine.h"
 
@@ -33,6 +33,8 @@ struct rehearsal_input {
     enum rehearsal_quorum quorum; /* of what is left after a failure */
     const struct rehearsal_votes *votes; /* must live as long as the rehearsal; NULL: they are assumed */
     bool may_settle;              /* no running cluster's: if it records nothing, start everything first */
+    void (*consult)(diagnosis_t *d, void *arg); /* for a standby, as in plan_input; or NULL */
+    void *arg;
 };
 rehearsal_t *rehearsal_new(const struct rehearsal_input *input);
 void rehearsal_free(rehearsal_t *r);

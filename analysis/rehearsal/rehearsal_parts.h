@@ -7,27 +7,8 @@
 #include "analysis/diagnosis/fence_survey.h"
 #include "pengine/pengine.h"
 #include "analysis/rehearsal/rehearsal.h"
-#include "analysis/rehearsal/services.h"
+#include "analysis/play/play.h"
 #include "stonithd/devices/self_fencing.h"
-
-#define ROUNDS_MAX 12u /* decisions until the cluster must have come to rest */
-
-/* ---- rehearsal_rest.c ---- */
-
-/* Whether nothing is left to be moved in a cluster that has placed everything, as far as that is certain
- * without its plan. */
-bool rest_is_certain(const pe_sched *s);
-
-/* ---- rehearsal_settle.c ---- */
-
-/* Whether the status has no history of any resource. */
-bool records_nothing(const xmlNode *cib);
-/* The CIB once its nodes are up and have started what they can; the caller's. */
-xmlNode *settled_copy(const struct rehearsal_input *input);
-/* The <nvpair> of a transient attribute in a <node_state>. It is added, without a value, if there is none. */
-xmlNode *transient_attribute(xmlNode *state, const char *name);
-/* Writes into the status what the controller records after the unfencings that s has planned. */
-void record_unfencing(const pe_sched *s, const xmlNode *status);
 
 /* ---- rehearsal_now.c ---- */
 
@@ -38,17 +19,9 @@ const char *condition_text(enum condition condition);
 bool any_enabled(const rehearsal_t *r);
 /* Sets conditions and findings; all else is prepared. */
 void look_at_present(rehearsal_t *r);
-/* It should run or be promoted, and is not. */
-bool finding_is_down(const struct diagnosis_finding *f);
-/* Of a service of which less runs than before: whether that is what its target roles ask for. */
-bool lost_only_disabled(const pe_rsc *service, const struct diagnosis_finding *f);
-/* Of a service that is down after the last round: whether a promotion score or a transient node attribute
- * would cure it. Agents set those, and the analysis runs none. */
-bool waits_for_agent(const struct diagnosis_finding *f);
-const struct diagnosis_cause *cause_up_to_agent(const struct diagnosis_finding *f); /* that cause, or NULL */
-/* An element, the caller's, around the <finding> about a failure that has not happened.
- * standby: the node whose standby is only supposed, or NULL. */
-xmlNode *supposed_finding(const struct diagnosis_finding *f, const char *standby);
+/* Adds the <finding> about a failure that has not happened. standby: the node whose standby is only supposed,
+ * or NULL. */
+void add_supposed_finding(xmlNode *parent, const struct diagnosis_finding *f, const char *standby);
 
 /* ---- rehearsal_quorum.c ---- */
 
@@ -62,8 +35,6 @@ struct quorum_answer {
 struct quorum_answer quorum_after(const rehearsal_t *r, const struct rehearsal_failure *what);
 /* Whether the nodes that a split cuts off keep quorum as well as those that remain. */
 bool quorum_on_both_sides(const rehearsal_t *r, const struct rehearsal_failure *what);
-/* Whether so many of all cluster nodes have quorum, by the votes that are assumed for a file. */
-bool quorum_assumed(uint32_t members, uint32_t remaining);
 /* Whether corosync runs with two_node, or is assumed to. */
 bool quorum_has_two_node(const rehearsal_t *r);
 void quorum_add_xml(xmlNode *failure, const struct quorum_answer *quorum);
@@ -79,7 +50,7 @@ void risks_of_fencing(const rehearsal_t *r, const struct rehearsal_failure *what
 void risk_of_running_twice(const rehearsal_t *r, const struct rehearsal_failure *what, guint number,
                            const struct places *after, xmlNode *failure);
 
-/* ---- rehearsal.c: what is prepared once, for rehearsal_play.c ---- */
+/* ---- rehearsal.c: what is prepared once, for rehearsal_failure.c ---- */
 
 struct rehearsal {
     xmlNode *cib;
@@ -94,6 +65,10 @@ struct rehearsal {
     uint32_t members, online; /* cluster nodes that are configured, and that are there */
     GPtrArray *services;      /* pe_rsc of present */
     struct places *places;    /* of each service */
+    struct places nowhere;
+    GStringChunk *texts;      /* of all plays */
+    void (*consult)(diagnosis_t *d, void *arg);
+    void *arg;
     GHashTable *numbers;      /* id of a service -> its number, from 1 */
     GHashTable *durations;    /* "RSC TASK" -> ms, the longest that is recorded */
     enum condition *conditions; /* of each service */
@@ -106,9 +81,5 @@ struct rehearsal {
 };
 
 bool failure_loses(const struct rehearsal_failure *what, const char *node);
-/* Whether a task starts, stops, moves or changes the role of a resource. */
-bool rehearsal_is_move(enum pcmk_task task);
-/* The key in durations; to g_free(). All instances of a clone share theirs. */
-char *rehearsal_duration_key(const char *rsc, const char *task);
 
 #endif

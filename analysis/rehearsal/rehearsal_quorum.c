@@ -73,26 +73,16 @@ static bool loses_bystanders(const struct rehearsal_failure *what)
 
 static struct quorum_answer count_assumed(uint32_t members, uint32_t remaining)
 {
-    struct vq_census census = {.flags = members == 2 ? VOTEQUORUM_INFO_TWONODE : 0, .n_members = members};
+    struct vq_census census;
     struct vq_forecast f;
 
     if (members > RING_NODES_MAX) {
         return answer(VOTES_NOT_CHECKED, "assumed", "Quorum was not checked: a ring has at most %d nodes",
                       RING_NODES_MAX);
     }
-    for (uint32_t i = 0; i < members; i++) {
-        census.members[i] = (struct vq_voter){.nodeid = i + 1,
-                                              .votes = 1,
-                                              .expected_votes = members,
-                                              .fate = i < remaining ? VQ_STAYS : VQ_LEAVES};
-    }
+    assume_census(&census, members, remaining);
     f = forecast(&census);
     return counted(&f, "assumed", "");
-}
-
-bool quorum_assumed(uint32_t members, uint32_t remaining)
-{
-    return count_assumed(members, remaining).outcome == VOTES_SURVIVE;
 }
 
 /* ---- live votes ---- */

@@ -27,8 +27,7 @@ static xmlNode *add_risk(xmlNode *failure, const char *code, char *text, const c
 static void add_failed_device(const char *target, const char *id, xmlNode *failure)
 {
     g_autofree char *word = shell_word(id);
-    g_autofree char *remedy =
-        g_strdup_printf("When the device works again: crm_resource --cleanup -r %s", word);
+    g_autofree char *remedy = g_strdup_printf("When the device works again: quorate cleanup %s", word);
     char *text = g_strdup_printf("Fencing %s will probably fail: the device %s has failed, and %s has no "
                                  "other that works",
                                  target, id, target);
@@ -36,12 +35,22 @@ static void add_failed_device(const char *target, const char *id, xmlNode *failu
     xml_set(add_risk(failure, "device-failed", text, remedy), "node", target);
 }
 
-static void add_cannot_fence(const char *target, const fence_answer_t *answer, xmlNode *failure)
+static char *remedy_for(const char *target, const pe_rsc *disabled, bool has_none)
 {
-    bool has_none = answer->outcome == FENCE_NO_DEVICE;
+    if (disabled != NULL) {
+        return shell_command((const char *[]){"quorate", "start", xml_id(disabled->xml), NULL});
+    }
+    return g_strdup_printf("%s a fence device for %s that the other nodes may use",
+                           has_none ? "Configure" : "Correct that, or configure", target);
+}
+
+static void add_cannot_fence(const rehearsal_t *r, const char *target, const fence_answer_t *answer,
+                             xmlNode *failure)
+{
+    const pe_rsc *disabled = fence_disabled_device(r->fencing, target);
+    bool has_none = answer->outcome == FENCE_NO_DEVICE && disabled == NULL;
     g_autofree char *why = has_none ? g_strdup("") : g_strdup_printf(" (%s)", answer->why_not);
-    g_autofree char *remedy = g_strdup_printf("%s a fence device for %s that the other nodes may use",
-                                              has_none ? "Configure" : "Correct that, or configure", target);
+    g_autofree char *remedy = remedy_for(target, disabled, has_none);
     char *text = g_strdup_printf("%s cannot be fenced%s: once it is lost, nothing is started or recovered "
                                  "any more",
                                  target, why);
@@ -80,7 +89,7 @@ static void check_fencing(const rehearsal_t *r, const struct rehearsal_failure *
     } else if (answer->outcome == FENCE_DEVICE_FAILED) {
         add_failed_device(n->name, answer->failed->id, failure);
     } else {
-        add_cannot_fence(n->name, answer, failure);
+        add_cannot_fence(r, n->name, answer, failure);
     }
 }
 

@@ -72,6 +72,41 @@ static uint64_t service_timeout(const char *agent, const char *property)
     return us == UINT64_MAX ? 0 : us;
 }
 
+/* That of the first ExecStart. It need not be there if the unit has a file system of its own, has a command
+ * before it that may fetch it, or ignores its failure. */
+static char *service_program(const char *agent)
+{
+    static const char *const indirections[] = {"RootDirectory",     "RootImage",       "ExecStartPre",
+                                               "BindReadOnlyPaths", "BindPaths",       "MountImages",
+                                               "ExtensionImages"};
+    bool open = false, is_direct = true;
+
+    for (size_t i = 0; is_direct && i < G_N_ELEMENTS(indirections); i++) {
+        sd_bus_message *reply = ask_unit(agent, SYSTEMD_SERVICE, indirections[i], &open);
+        const char *text = NULL, *contents = NULL;
+
+        if (reply != NULL && sd_bus_message_peek_type(reply, NULL, &contents) > 0 &&
+            sd_bus_message_enter_container(reply, 'v', contents) > 0) {
+            is_direct = contents[0] == 's' ? sd_bus_message_read(reply, "s", &text) > 0 && text[0] == '\0'
+                                           : sd_bus_message_enter_container(reply, 'a', NULL) > 0 &&
+                                                 sd_bus_message_at_end(reply, false) > 0;
+        }
+        sd_bus_message_unref(reply);
+    }
+    sd_bus_message *reply = is_direct ? ask_unit(agent, SYSTEMD_SERVICE, "ExecStart", &open) : NULL;
+    const char *path = NULL;
+    int ignores_failure = 0;
+    bool is_read = reply != NULL && sd_bus_message_enter_container(reply, 'v', NULL) > 0 &&
+                   sd_bus_message_enter_container(reply, 'a', NULL) > 0 &&
+                   sd_bus_message_enter_container(reply, 'r', NULL) > 0 &&
+                   sd_bus_message_read(reply, "s", &path) > 0 && sd_bus_message_skip(reply, "as") >= 0 &&
+                   sd_bus_message_read(reply, "b", &ignores_failure) > 0;
+    char *program = is_read && !ignores_failure ? g_strdup(path) : NULL;
+
+    sd_bus_message_unref(reply);
+    return program;
+}
+
 bool systemd_unit_settings(const char *agent, struct unit_settings *settings)
 {
     bool open = false;
@@ -85,6 +120,7 @@ bool systemd_unit_settings(const char *agent, struct unit_settings *settings)
     settings->enabled = g_strcmp0(state, "enabled") == 0;
     settings->start_us = service_timeout(agent, "TimeoutStartUSec");
     settings->stop_us = service_timeout(agent, "TimeoutStopUSec");
+    settings->program = service_program(agent);
     return true;
 }
 

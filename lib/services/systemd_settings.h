@@ -8,6 +8,7 @@
 struct unit_settings {
     bool enabled;
     uint64_t start_us, stop_us; /* its timeouts; 0: none, or it is no service */
+    char *program;              /* that it needs on this machine to start; to g_free(); or NULL */
 };
 
 /* False: there is no such unit, or systemd does not answer. */

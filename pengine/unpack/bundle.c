@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "lib/common/places.h"
+#include "pengine/limits.h"
 
 
 static void add_nvpair(pe_sched *s, xmlNode *block, const char *name, const char *value)
@@ -62,6 +63,7 @@ static bool read_agent(pe_sched *s, pe_rsc *r, xmlNode **agent)
     if (b->n_replicas > PE_MAX_REPLICAS) {
         pe_config_error(s, __func__, "Bundle %s: replicas is %s, more than the %d supported: set a smaller "
                         "number", r->id, value != NULL ? value : "promoted-max", PE_MAX_REPLICAS);
+        s->findings |= PE_PAST_LIMIT;
         b->n_replicas = PE_MAX_REPLICAS;
     }
     b->per_host = int_parse_min(xml_get(*agent, "replicas-per-host"), 1);

@@ -1,5 +1,6 @@
 /* Clones: unpacking and instances. */
 #include "pengine/unpack/unpack.h"
+#include "pengine/limits.h"
 
 static const char *first_of(const pe_rsc *r, const char *name, const char *legacy)
 {
@@ -21,6 +22,7 @@ static int limit(pe_sched *s, const pe_rsc *r, const char *name, const char *leg
     if (n > PE_MAX_INSTANCES) {
         pe_config_error(s, __func__, "%s: %s is %s, more than the %d supported: set a smaller number", r->id,
                         name, value, PE_MAX_INSTANCES);
+        s->findings |= PE_PAST_LIMIT;
         return PE_MAX_INSTANCES;
     }
     return n;

@@ -1,5 +1,6 @@
 /* Groups: unpacking. */
 #include "pengine/unpack/unpack.h"
+#include "pengine/limits.h"
 
 /* A value that is no boolean counts as true. */
 static bool group_flag(pe_sched *s, const pe_rsc *r, const char *name, enum pe_once once)
@@ -26,6 +27,7 @@ bool pe_unpack_group(pe_sched *s, pe_rsc *r)
         if (r->children.n >= PE_MAX_MEMBERS) {
             pe_config_error(s, __func__, "Group %s: its members from the %uth on (%s) are ignored", r->id,
                             PE_MAX_MEMBERS + 1, xml_id(xml) != NULL ? xml_id(xml) : "without id");
+            s->findings |= PE_PAST_LIMIT;
             break;
         }
         member = pe_unpack_rsc(s, xml, r, r->clone_number);

@@ -1,5 +1,6 @@
 /* Nodes: creation, and the attributes that the configuration gives them. */
 #include "pengine/unpack/unpack.h"
+#include "pengine/limits.h"
 
 /* Tables of nodes are keyed by id: of several nodes with one id (a cluster node's id may be a guest's name)
  * all share the entry, which stands for the one that comes first in the list of nodes. */
@@ -124,6 +125,7 @@ bool pe_unpack_node(pe_sched *s, xmlNode *xml)
     }
     if (s->nodes.n >= PE_MAX_NODES) {
         pe_config_error(s, "pe_unpack_nodes", "Ignoring node '%s': more than %u nodes", id, PE_MAX_NODES);
+        s->findings |= PE_PAST_LIMIT;
         return false;
     }
     if (type == NULL || strcasecmp(type, "member") == 0) {

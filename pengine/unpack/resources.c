@@ -1,6 +1,7 @@
 /* Resources: what all kinds have in common when unpacked. */
 #include "pengine/unpack/unpack.h"
 #include "lib/common/config/connection.h"
+#include "pengine/limits.h"
 
 #include <ctype.h>
 #include <limits.h>
@@ -493,6 +494,7 @@ pe_rsc *pe_unpack_rsc(pe_sched *s, xmlNode *xml, pe_rsc *parent, int clone_numbe
     if (s->priv->rsc_serial >= PE_MAX_RESOURCES) {
         pe_error(s, "pe__unpack_resource", "Ignoring resource '%s': at most %u are supported", id,
                  PE_MAX_RESOURCES);
+        s->findings |= PE_PAST_LIMIT;
         return NULL;
     }
     if ((xml = expand_template(s, xml)) == NULL || lacks_agent(s, xml, variant)) {

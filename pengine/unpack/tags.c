@@ -1,5 +1,6 @@
 /* Tags and templates in constraints. */
 #include "pengine/unpack/unpack.h"
+#include "pengine/limits.h"
 
 void pe_tag_add(pe_sched *s, struct pe_tag *tag, const char *ref)
 {
@@ -41,6 +42,7 @@ bool pe_pairs_allowed(pe_sched *s, const char *id, uint32_t a, uint32_t b)
     }
     pe_config_error(s, __func__, "Ignoring what %s says of its resource sets: %u times %u pairs are more "
                     "than the %u supported; make the sets sequential or smaller", id, a, b, PE_MAX_PAIRS);
+    s->findings |= PE_PAST_LIMIT;
     return false;
 }
 
@@ -125,6 +127,7 @@ static bool expand_set(pe_sched *s, xmlNode *set, const char *id, uint32_t *expa
             pe_config_error(s, __func__, "Ignoring the tags of constraint %s: more than the %u references to "
                             "tags supported (do tags refer to one another in a circle?)", id,
                             PE_MAX_TAG_REFS);
+            s->findings |= PE_PAST_LIMIT;
             return false;
         }
         ref = expand_ref(set, ref, tag);

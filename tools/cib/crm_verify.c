@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "cib/cib_view.h"
 #include "cib/schema/schema.h"
 #include "lib/common/command/keep.h"
 #include "lib/common/daemon/daemon.h"
@@ -168,6 +169,10 @@ static void give_advice(struct check *c, xmlNode *cib, pe_sched *s)
     if (c->out->kind != OUTPUT_XML && opt.args.verbosity == 0) {
         return;
     }
+    if (opt.live && cib_view_is_partial("crm_verify")) {
+        out_info(c->out, "%s, so there is no advice.", CIB_VIEW_IS_PARTIAL);
+        return;
+    }
     /* The shells send each change through a pipe, and must not wait for agents. */
     if (opt.live || opt.file != NULL) {
         input.host = verify_host(s);
@@ -327,7 +332,8 @@ static const char notes[] =
     "\n"
     "  names         unknown-name misplaced-name removed-option bad-value read-otherwise\n"
     "  agents        unknown-parameter missing-parameter agent-missing agent-broken\n"
-    "                unit-enabled unit-twice\n"
+    "                unit-enabled unit-twice address-twice mount-twice program-missing\n"
+    "                secret-missing\n"
     "  operations    no-monitor no-promoted-monitor short-timeout near-timeout unit-timeout\n"
     "  locations     leftover-ban leftover-move unknown-node unset-attribute\n"
     "  dependencies  colocation-without-order order-without-colocation\n"

@@ -6,7 +6,9 @@
 #include <corosync/votequorum.h>
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "lib/common/config/secrets.h"
 #include "lib/common/text.h"
 #include "lib/services/agent_flaws.h"
 #include "lib/services/agents.h"
@@ -105,6 +107,12 @@ static char **agents(void *arg, const pe_rsc *r)
     return rsc_list_agents(r->class, r->provider);
 }
 
+/* A user who may not look does not know. */
+static bool is_absent(const char *path)
+{
+    return access(path, F_OK) != 0 && errno == ENOENT;
+}
+
 static bool unit(void *arg, const char *name, struct advice_unit *unit)
 {
     struct unit_settings settings;
@@ -113,8 +121,20 @@ static bool unit(void *arg, const char *name, struct advice_unit *unit)
     if (!systemd_unit_settings(name, &settings)) {
         return false;
     }
-    *unit = (struct advice_unit){settings.enabled, settings.start_us / 1000, settings.stop_us / 1000};
+    g_autofree char *program = settings.program;
+    bool is_missing = program != NULL && g_path_is_absolute(program) && is_absent(program);
+
+    *unit = (struct advice_unit){settings.enabled, settings.start_us / 1000, settings.stop_us / 1000,
+                                 is_missing ? g_steal_pointer(&program) : NULL};
     return true;
+}
+
+static bool lacks_secret(void *arg, const char *resource, const char *parameter)
+{
+    g_autofree char *path = svc_secret_file(resource, parameter, SECRET_MARK);
+
+    (void)arg;
+    return is_absent(path);
 }
 
 static bool quorum_decides(void *arg)
@@ -151,6 +171,7 @@ struct advice_host verify_host(const pe_sched *s)
         .agents = agents,
         .reads = reads,
         .unit = unit,
+        .lacks_secret = lacks_secret,
         .quorum_decides = quorum_decides,
     };
 }

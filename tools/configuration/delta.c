@@ -38,14 +38,20 @@ static struct children children_of(const xmlNode *parent)
 {
     struct children children = {g_ptr_array_new_with_free_func(g_free),
                                 g_hash_table_new(g_str_hash, g_str_equal)};
+    g_autoptr(GHashTable) counts = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
 
     xml_foreach(child, parent, NULL) {
         g_autofree char *name = g_strjoin(" ", xml_name(child), own_name(child), NULL);
+        unsigned n = GPOINTER_TO_UINT(g_hash_table_lookup(counts, name));
         char *key = g_strdup(name);
 
-        for (unsigned n = 2; g_hash_table_contains(children.by_key, key); n++) {
+        while (g_hash_table_contains(children.by_key, key)) {
             g_free(key);
+            n = MAX(n, 1) + 1;
             key = g_strdup_printf("%s #%u", name, n);
+        }
+        if (n > 0) {
+            g_hash_table_insert(counts, g_steal_pointer(&name), GUINT_TO_POINTER(n));
         }
         g_ptr_array_add(children.keys, key);
         g_hash_table_insert(children.by_key, key, child);

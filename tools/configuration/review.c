@@ -6,6 +6,7 @@
 #include "lib/common/config/secrets.h"
 #include "lib/common/printable.h"
 #include "lib/common/text.h"
+#include "pengine/limits.h"
 
 static void keep_error(void *errors, enum pe_severity severity, const char *function, const char *text)
 {
@@ -46,25 +47,25 @@ static GPtrArray *advice_on(const struct review *review, const struct advice_hos
         &(struct advice_input){.cib = review->cib, .model = review->model, .host = *host, .is_draft = true});
 }
 
-GPtrArray *review_new_advice(const struct review *before, const struct review *after,
-                             const struct advice_host *host)
+GPtrArray *review_advice(const struct review *before, const struct review *after,
+                         const struct advice_host *host, GHashTable *new)
 {
     g_autoptr(GPtrArray) old = advice_on(before, host);
     g_autoptr(GHashTable) said = g_hash_table_new(g_str_hash, g_str_equal);
-    GPtrArray *new = advice_on(after, host);
+    GPtrArray *all = advice_on(after, host);
 
     for (guint i = 0; i < old->len; i++) {
         g_hash_table_add(said, ((struct advice *)old->pdata[i])->text);
     }
-    for (guint i = new->len; i > 0; i--) {
-        if (g_hash_table_contains(said, ((struct advice *)new->pdata[i - 1])->text)) {
-            g_ptr_array_remove_index(new, i - 1);
+    for (guint i = 0; i < all->len; i++) {
+        if (!g_hash_table_contains(said, ((struct advice *)all->pdata[i])->text)) {
+            g_hash_table_add(new, all->pdata[i]);
         }
     }
-    return new;
+    return all;
 }
 
-static const pe_rsc *primitive_named(const struct pe_rsc_vec *resources, const char *id, bool must_run)
+static const pe_rsc *primitive_named(const struct pe_rsc_vec *resources, const char *id)
 {
     const pe_rsc *found = NULL;
 
@@ -72,19 +73,9 @@ static const pe_rsc *primitive_named(const struct pe_rsc_vec *resources, const c
         const pe_rsc *r = resources->v[i];
         bool fits = r->variant == PE_PRIMITIVE && same_text(xml_id(r->xml), id);
 
-        found = fits && (!must_run || r->running.n > 0) ? r : primitive_named(&r->children, id, must_run);
+        found = fits ? r : primitive_named(&r->children, id);
     }
     return found;
-}
-
-bool review_replaces_agent(const struct review *review, const pe_sched *cluster, const char *id)
-{
-    const pe_rsc *old = primitive_named(&cluster->resources, id, true);
-    const pe_rsc *new = primitive_named(&review->model->resources, id, false);
-
-    return old != NULL && new != NULL &&
-           (g_strcmp0(old->class, new->class) != 0 || g_strcmp0(old->provider, new->provider) != 0 ||
-            g_strcmp0(old->type, new->type) != 0);
 }
 
 /* A circle does nothing to what runs already. It shows when all is to start, as it is without histories.
@@ -127,6 +118,11 @@ static void add_new_circle(GPtrArray *errors, const struct review *before, const
     }
 }
 
+bool review_passes_limit(const struct review *before, const struct review *after)
+{
+    return (after->model->findings & ~before->model->findings & PE_PAST_LIMIT) != 0;
+}
+
 GPtrArray *review_new_errors(const struct review *before, const struct review *after)
 {
     g_autoptr(GHashTable) said = g_hash_table_new(g_str_hash, g_str_equal);
@@ -140,7 +136,9 @@ GPtrArray *review_new_errors(const struct review *before, const struct review *a
             g_ptr_array_add(new, g_strdup(after->errors->pdata[i]));
         }
     }
-    add_new_circle(new, before, after);
+    if (!review_passes_limit(before, after)) {
+        add_new_circle(new, before, after);
+    }
     return new;
 }
 
@@ -192,8 +190,11 @@ static bool becomes_managed(const pe_rsc *r, const pe_sched *after)
     if (r->variant != PE_PRIMITIVE || r->managed) {
         return false;
     }
-    const pe_rsc *later = primitive_named(&after->resources, xml_id(r->xml), false);
+    const pe_rsc *later = pe_rsc_by_id(after, r->id);
 
+    if (later == NULL || later->variant != PE_PRIMITIVE || !same_text(xml_id(later->xml), xml_id(r->xml))) {
+        later = primitive_named(&after->resources, xml_id(r->xml));
+    }
     return later != NULL && later->managed;
 }
 

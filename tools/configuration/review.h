@@ -17,14 +17,15 @@ void review_free(struct review *review);
 typedef struct review review_t;
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(review_t, review_free)
 
-/* Whether the primitive with that id runs in the cluster, and has another agent in the review. */
-bool review_replaces_agent(const struct review *review, const pe_sched *cluster, const char *id);
+/* Whether only the later configuration is larger than the scheduler supports. */
+bool review_passes_limit(const struct review *before, const struct review *after);
+
+/* struct advice, without remedies: all that the later configuration gets. What the earlier one does not get
+ * is also added to the set new. */
+GPtrArray *review_advice(const struct review *before, const struct review *after,
+                         const struct advice_host *host, GHashTable *new);
 
 /* The following return what only the later configuration has, in arrays that own their elements. */
-
-/* struct advice, without remedies. */
-GPtrArray *review_new_advice(const struct review *before, const struct review *after,
-                             const struct advice_host *host);
 
 /* Texts. A circle of orders is among them. */
 GPtrArray *review_new_errors(const struct review *before, const struct review *after);

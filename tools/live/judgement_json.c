@@ -3,7 +3,7 @@
 
 #include "tools/live/judgement_json.h"
 
-#include "analysis/rehearsal/services.h"
+#include "analysis/play/services.h"
 #include "lib/common/output/json_text.h"
 #include "pengine/primitives.h"
 #include "pengine/summary.h"

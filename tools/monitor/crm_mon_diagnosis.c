@@ -3,6 +3,8 @@
 #include "tools/monitor/crm_mon.h"
 
 #include "analysis/diagnosis/diagnosis.h"
+#include "analysis/plan/effects.h"
+#include "cib/cib_view.h"
 #include "lib/common/xml/xml.h"
 #include "tools/live/live_facts.h"
 
@@ -23,10 +25,10 @@ static GPtrArray *chosen(const struct status_view *v, diagnosis_t *d)
 {
     GPtrArray *findings = g_ptr_array_new();
 
-    diagnosis_foresee(d, true);
+    foresee_remedies(d, true);
     add_named(findings, d, v->only.resources, diagnosis_of_resource);
     add_named(findings, d, v->only.nodes, diagnosis_of_node);
-    diagnosis_foresee(d, false);
+    foresee_remedies(d, false);
     g_autoptr(GPtrArray) all = diagnosis_all(d);
 
     for (guint i = 0; i < all->len; i++) {
@@ -136,6 +138,11 @@ static void print_list(output_t *out, const GPtrArray *findings)
 
 void mon_print_diagnosis(const struct status_view *v, const struct pe_input *input, bool live)
 {
+    if (live && cib_view_is_partial("crm_mon")) {
+        out_xml(v->out, "diagnosis", "partial", "true", NULL);
+        out_info(v->out, "%s, so there is no diagnosis.", CIB_VIEW_IS_PARTIAL);
+        return;
+    }
     diagnosis_t *d = diagnosis_new(input);
     g_autoptr(live_facts_t) facts = live ? live_facts_for(d, input->cib) : NULL;
 

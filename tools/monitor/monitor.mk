@@ -3,7 +3,7 @@ crm_mon_SOURCES = tools/monitor/crm_mon.c tools/monitor/crm_mon.h \
 	tools/monitor/crm_mon_agent.c tools/monitor/crm_mon_agent.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_metrics.c \
 	tools/monitor/crm_mon_print.c tools/monitor/crm_mon_screen.c tools/monitor/launcher.c tools/monitor/launcher.h
 tools/monitor/%.o: AM_CPPFLAGS += $(NCURSES_CFLAGS)
-crm_mon_LDADD = $(libmetrics) $(NCURSES_LIBS)
+crm_mon_LDADD = $(libplan) $(libmetrics) $(NCURSES_LIBS)
 
 if HAVE_CMOCKA
 unit_tests += tests/unit/tools/test_mon_agent

@@ -31,9 +31,6 @@ static void describe(const struct run *run, GString *text, json_t *object)
         run->change->describe(run->plan, text, object, run->change->arg);
     }
     add_forecast_text(run->plan, text);
-    for (guint i = 0; i < run->plan->notes->len; i++) {
-        g_string_append_printf(text, "%s\n", (const char *)run->plan->notes->pdata[i]);
-    }
 }
 
 static bool asks(const struct run *run)
@@ -80,7 +77,7 @@ static void print_result(const struct run *run)
     if (!run->call->json) {
         bool is_well = run->status == QUORATE_DONE || run->status == QUORATE_DIFFERS;
 
-        fprintf(is_well ? stdout : stderr, "%s\n", run->result.message);
+        print_wrapped(is_well ? stdout : stderr, run->result.message);
         return;
     }
     g_autoptr(GString) text = g_string_new(NULL);

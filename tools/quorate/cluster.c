@@ -4,6 +4,7 @@
 
 #include <errno.h>
 
+#include "cib/cib_view.h"
 #include "cib/document/acl.h"
 #include "cib/document/compare.h"
 #include "cib/document/env.h"
@@ -57,47 +58,12 @@ static bool has_same_version(const xmlNode *a, const xmlNode *b)
     return cib_version_compare(&x, &y) == 0;
 }
 
-/* Only a user whom no permission binds can act as another one. */
-static const char *acting_user(void)
-{
-    return acl_binds(g_get_user_name()) ? g_get_user_name()
-                                        : text_or(g_getenv("CIB_user"), g_get_user_name());
-}
-
-static bool is_bound_by_acls(cib_t *cib)
-{
-    return cib_is_daemon(cib) && (tool_is_elsewhere() || acl_binds(g_get_user_name()));
-}
-
-/* What access control hides leaves no trace in the answer to a query. But the answer to a ping has the digest
- * of the whole CIB. -EAGAIN: the CIB has changed between the two. */
-static int check_view(cib_t *cib, struct snapshot *snapshot)
-{
-    XML_AUTO xmlNode *answer = NULL;
-    int rc = cib_call(cib, CIB_OP_PING, NULL, NULL, NULL, CIB_OPT_SCOPE_LOCAL, 0, &answer);
-    const xmlNode *root = xml_find_below(answer, "cib", 1);
-    const char *digest = xml_get(answer, "digest");
-
-    snapshot->is_partial = rc != 0 || digest == NULL ||
-                           !cib_has_digest(snapshot->cib, xml_get(answer, "crm_feature_set"), digest);
-    return snapshot->is_partial && root != NULL && xml_get(snapshot->cib, "epoch") != NULL &&
-                   !has_same_version(root, snapshot->cib)
-               ? -EAGAIN
-               : 0;
-}
-
 struct snapshot *snapshot_take(cib_t *cib, bool checks_view, int *rc)
 {
     struct snapshot *snapshot = g_new0(struct snapshot, 1);
 
-    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-        xml_free(snapshot->cib);
-        snapshot->cib = NULL;
-        *rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &snapshot->cib);
-        if (*rc != 0 || !checks_view || !is_bound_by_acls(cib) || check_view(cib, snapshot) == 0) {
-            break;
-        }
-    }
+    *rc = checks_view ? cib_query_view(cib, &snapshot->cib, &snapshot->is_partial)
+                      : cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &snapshot->cib);
     if (*rc == 0 && xml_first(snapshot->cib, "configuration") == NULL) {
         *rc = -EACCES;
     }
@@ -155,7 +121,7 @@ static bool may_write(xmlNode *cib, const xmlNode *element)
     struct cib_env env;
 
     cib_env_init(&env, false);
-    return acl_might_write(&env, cib, acting_user(), element);
+    return acl_might_write(&env, cib, cib_acting_user(), element);
 }
 
 struct plan_input snapshot_input(struct snapshot *snapshot)
@@ -164,14 +130,14 @@ struct plan_input snapshot_input(struct snapshot *snapshot)
                                .now = snapshot->now,
                                .is_live = snapshot->is_live,
                                .is_partial = snapshot->is_partial,
-                               .may_write = acl_binds(acting_user()) ? may_write : NULL,
+                               .may_write = acl_binds(cib_acting_user()) ? may_write : NULL,
                                .has_old_roles = schema_has_old_roles(snapshot->cib),
                                .as_scheduled = schema_as_scheduled,
                                .consult = consult,
                                .arg = snapshot};
 
     if (snapshot->is_partial) {
-        input.blind = "Access control hides a part of the CIB from you.";
+        input.blind = CIB_VIEW_IS_PARTIAL ".";
     } else if (snapshot->is_live && xml_get(snapshot->cib, "dc-uuid") == NULL) {
         input.blind = "The cluster has no DC yet.";
     }

@@ -59,11 +59,20 @@ struct execution_result execute_plan(const struct invocation *call, cib_t *cib, 
 /* All members but the plan. */
 json_t *result_json(const char *name, const struct execution_result *result);
 
+/* ---- wrap.c ---- */
+
+/* With a last newline. out: stdout or stderr. On a terminal, lines that are wider than it are broken. */
+void print_wrapped(FILE *out, const char *text);
+
+/* ---- summary.c ---- */
+
+char *summary_text(const struct forecast *f); /* one sentence, to g_free() */
+
 /* ---- show.c ---- */
 
 /* For what a person reads: standard error if standard output has JSON. */
 void say(const struct invocation *call, const char *format, ...) G_GNUC_PRINTF(2, 3);
-/* The lines of the steps, and of the forecast with its summary. */
+/* The lines of the steps, and of the forecast with the notes and the summary. */
 void add_steps_text(const plan_t *plan, GString *text);
 void add_forecast_text(const plan_t *plan, GString *text);
 json_t *plan_json(const plan_t *plan);

@@ -2,7 +2,7 @@
 sbin_PROGRAMS += quorate
 quorate_SOURCES = tools/quorate/quorate.h tools/quorate/parts.h tools/quorate/main.c \
 	tools/quorate/subcommands.c tools/quorate/cluster.c tools/quorate/requests.c tools/quorate/change.c \
-	tools/quorate/execute.c tools/quorate/show.c tools/quorate/status.c tools/quorate/complete.c \
+	tools/quorate/execute.c tools/quorate/show.c tools/quorate/summary.c tools/quorate/wrap.c tools/quorate/status.c tools/quorate/complete.c \
 	tools/resource/controller_rsc.c tools/resource/controller_rsc.h lib/common/output/json_text.h
 quorate_LDADD = $(libexecution) $(libjudgementjson) $(liblivefacts) $(libattrdclient) $(JANSSON_LIBS)
 dist_man_MANS += doc/man/quorate.8

@@ -19,21 +19,19 @@
 struct findings {
     const struct reconfiguration *how;
     GPtrArray *differences;
-    GPtrArray *advice; /* struct advice; NULL without differences */
+    GPtrArray *advice; /* struct advice: all of the wanted configuration; NULL without differences */
+    GHashTable *shown; /* those of them that are new, or are obstacles */
 };
 
 static void findings_clear(struct findings *found)
 {
-    if (found->differences != NULL) {
-        g_ptr_array_unref(found->differences);
-    }
-    if (found->advice != NULL) {
-        g_ptr_array_unref(found->advice);
-    }
-    *found = (struct findings){.how = found->how};
+    g_clear_pointer(&found->differences, g_ptr_array_unref);
+    g_clear_pointer(&found->advice, g_ptr_array_unref);
+    g_clear_pointer(&found->shown, g_hash_table_unref);
 }
 
-/* Of that configuration in the cluster of the CIB. The nodes keep their states, but have no histories. */
+/* Of that configuration in the cluster of the CIB. The nodes keep their states and attributes, but have
+ * no histories. */
 static review_t *review_of(const xmlNode *cib, const xmlNode *configuration, struct iso_now now)
 {
     XML_AUTO xmlNode *draft = configuration_document(configuration, NULL);
@@ -41,7 +39,12 @@ static review_t *review_of(const xmlNode *cib, const xmlNode *configuration, str
 
     xml_copy_attrs(draft, cib);
     xml_foreach(state, xml_first(cib, "status"), "node_state") {
-        xml_copy_attrs(xml_add(xml_first(draft, "status"), "node_state"), state);
+        xmlNode *copy = xml_add(xml_first(draft, "status"), "node_state");
+
+        xml_copy_attrs(copy, state);
+        xml_foreach(attributes, state, "transient_attributes") {
+            xml_add_copy(copy, attributes);
+        }
     }
     schema_as_scheduled(draft, &upgraded);
     return review_new(upgraded != NULL ? upgraded : g_steal_pointer(&draft), now);
@@ -56,39 +59,57 @@ GHashTable *private_parameters(const xmlNode *cib)
 }
 
 /* What an agent or the fencer's code logs meanwhile is not for the user. */
-static GPtrArray *new_advice(const review_t *before, const review_t *after)
+static void find_advice(struct findings *found, const review_t *before, const review_t *after)
 {
     const struct advice_host host = verify_host(after->model);
     log_sink_fn sink = log_set_sink(NULL);
-    GPtrArray *advice = review_new_advice(before, after, &host);
 
+    found->shown = g_hash_table_new(NULL, NULL);
+    found->advice = review_advice(before, after, &host, found->shown);
     log_set_sink(sink);
-    return advice;
+}
+
+/* The forecast takes every operation to succeed, but the advice knows some that will not. An old prediction
+ * of a failure counts if the change starts that resource, which has not disproved it by running. */
+static void judge_advice(plan_t *plan, const struct intent *intent)
+{
+    static const char *const harms[] = {[HARM_FAILED_START] = "a failed start",
+                                        [HARM_FAILURE] = "a failure",
+                                        [HARM_FENCING] = "a fencing",
+                                        [HARM_SECOND_COPY] = "a second copy"};
+    const struct findings *found = intent->arg;
+    g_autoptr(GHashTable) told = g_hash_table_new(NULL, NULL);
+
+    for (guint i = 0; found->advice != NULL && i < found->advice->len; i++) {
+        struct advice *a = found->advice->pdata[i];
+        const char *name = plan_text(plan, "%s:%s", a->id, a->subject);
+        bool is_failure = a->harm == HARM_FAILED_START || a->harm == HARM_FAILURE;
+
+        if (is_failure && plan_brings_up(plan, a->subject)) {
+            g_hash_table_add(found->shown, a);
+        }
+        if (a->harm == HARM_NONE || !g_hash_table_contains(found->shown, a) ||
+            !g_hash_table_add(told, (gpointer)name)) {
+            continue;
+        }
+        if (is_failure && !plan_expect_failure(plan, a->subject) && a->harm == HARM_FAILED_START) {
+            continue;
+        }
+        plan_refuse(plan, OBSTACLE_ADVICE, a->subject, NULL, "The advice [%s] predicts %s.", name,
+                    harms[a->harm]);
+    }
 }
 
 /* ---- the steps ---- */
 
-static void refuse_errors(plan_t *plan, const review_t *before, const review_t *after)
+static void refuse_errors(plan_t *plan, enum obstacle_code code, const review_t *before,
+                          const review_t *after)
 {
     g_autoptr(GPtrArray) errors = review_new_errors(before, after);
 
     for (guint i = 0; i < errors->len; i++) {
-        plan_refuse(plan, OBSTACLE_AIM_MISSED, NULL, NULL, "The scheduler finds an error in the file: %s.",
+        plan_refuse(plan, code, NULL, NULL, "The scheduler finds an error in the file: %s.",
                     (const char *)errors->pdata[i]);
-    }
-}
-
-/* The forecast takes every start to succeed. An agent that stays the same may be missing only where the
- * resource does not run. */
-static void refuse_missing_agents(plan_t *plan, const review_t *after, const GPtrArray *advice)
-{
-    for (guint i = 0; i < advice->len; i++) {
-        const struct advice *a = advice->pdata[i];
-
-        if (same_text(a->id, "agent-missing") && review_replaces_agent(after, plan->model, a->subject)) {
-            plan_refuse(plan, OBSTACLE_SERVICE_DOWN, a->subject, NULL,
-                        "%s runs now, and would get an agent that is missing. %s", a->subject, a->text);
-        }
     }
 }
 
@@ -189,6 +210,11 @@ static void add_steps(plan_t *plan, const struct intent *intent)
     }
     g_autoptr(review_t) before = review_of(cib, present, plan->input.now);
     g_autoptr(review_t) after = review_of(cib, wanted, plan->input.now);
+
+    if (review_passes_limit(before, after)) {
+        refuse_errors(plan, OBSTACLE_NOT_APPLICABLE, before, after);
+        return;
+    }
     g_autoptr(GHashTable) declared = private_parameters(cib);
 
     declare_private_parameters(declared, wanted, xml_first(cib, "status"));
@@ -196,11 +222,10 @@ static void add_steps(plan_t *plan, const struct intent *intent)
     if (found->differences->len == 0) {
         return;
     }
-    found->advice = new_advice(before, after);
+    find_advice(found, before, after);
     if (how->refuses_errors) {
-        refuse_errors(plan, before, after);
+        refuse_errors(plan, OBSTACLE_AIM_MISSED, before, after);
     }
-    refuse_missing_agents(plan, after, found->advice);
     add_guarded_steps(plan, before, after, wanted, found->differences->len, how->text);
 }
 
@@ -235,15 +260,19 @@ static json_t *show_lines(GString *text, const GPtrArray *lines, const char *ind
     return array;
 }
 
-static json_t *show_advice(GString *text, const GPtrArray *all)
+static json_t *show_advice(GString *text, const struct findings *found)
 {
+    const GPtrArray *all = found->advice;
     json_t *array = json_array();
 
     for (guint i = 0; all != NULL && i < all->len; i++) {
         const struct advice *a = all->pdata[i];
 
-        g_string_append_printf(text, "%s  [%s:%s] %s\n", i == 0 ? "New advice:\n" : "", a->id, a->subject,
-                               a->text);
+        if (!g_hash_table_contains(found->shown, a)) {
+            continue;
+        }
+        g_string_append_printf(text, "%s  [%s:%s] %s\n", json_array_size(array) == 0 ? "New advice:\n" : "",
+                               a->id, a->subject, a->text);
         json_array_append_new(array, json_pack("{s:s, s:o, s:o}", "id", a->id, "subject",
                                                json_text(a->subject), "text", json_text(a->text)));
     }
@@ -259,17 +288,21 @@ static void describe(const plan_t *plan, GString *text, json_t *object, void *ar
         g_string_append(text, "Differences:\n");
     }
     json_object_set_new(object, "differences", show_lines(text, found->differences, "  "));
-    json_object_set_new(object, "notes", show_lines(text, found->how->notes, ""));
-    json_object_set_new(object, "advice", show_advice(text, found->advice));
+    json_auto_t *notes = show_lines(text, found->how->notes, "");
+
+    json_array_extend(notes, json_object_get(object, "notes"));
+    json_object_set(object, "notes", notes);
+    json_object_set_new(object, "advice", show_advice(text, found));
 }
 
 int reconfigure(const struct invocation *call, const struct reconfiguration *how)
 {
     struct findings found = {.how = how};
-    int status = change_run(call, &(struct change){.intent = {.add_steps = add_steps, .arg = &found},
-                                                   .describe = describe,
-                                                   .arg = &found,
-                                                   .only_compares = how->only_compares});
+    int status = change_run(
+        call, &(struct change){.intent = {.add_steps = add_steps, .arg = &found, .judge = judge_advice},
+                               .describe = describe,
+                               .arg = &found,
+                               .only_compares = how->only_compares});
 
     findings_clear(&found);
     return status;

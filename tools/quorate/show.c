@@ -6,14 +6,12 @@
 
 void say(const struct invocation *call, const char *format, ...)
 {
-    FILE *out = call->json ? stderr : stdout;
     va_list args;
 
     va_start(args, format);
-    vfprintf(out, format, args);
+    g_autofree char *text = g_strdup_vprintf(format, args);
     va_end(args);
-    fputc('\n', out);
-    fflush(out);
+    print_wrapped(call->json ? stderr : stdout, text);
 }
 
 /* ---- text ---- */
@@ -97,8 +95,8 @@ static void add_places(GString *text, const struct forecast_service *service)
     } else if (*reached != '\0') {
         add_verb(text, may_start, "start");
         g_string_append_printf(text, " on %s", reached);
-    } else if (service->before.active != service->after.active) {
-        bool grows = service->after.active > service->before.active;
+    } else if (service->before.active != service->after.active || service->ended != NULL) {
+        bool grows = service->ended == NULL && service->after.active > service->before.active;
 
         add_verb(text, grows ? may_start : may_stop, grows ? "start" : "stop");
         g_string_append_printf(text, " in part on %s", kept);
@@ -139,24 +137,49 @@ static bool has_action_on(const struct forecast_service *service, const char *ta
 /* The nodes where it runs, or is promoted, only between the beginning and the end. */
 static void add_detours(GString *text, const struct forecast_service *service, bool promoted)
 {
-    g_autoptr(GPtrArray) told = g_ptr_array_new();
+    g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
 
     for (guint i = 0; i < service->actions->len && !same_text(service->kind, "bundle"); i++) {
         const char *node = g_array_index(service->actions, struct forecast_action, i).node;
 
-        if (!is_on(&service->before, node, promoted) && !is_on(&service->after, node, promoted) &&
+        if (g_hash_table_add(seen, (gpointer)node) && !is_on(&service->before, node, promoted) &&
+            !is_on(&service->after, node, promoted) &&
             has_action_on(service, promoted ? "promote" : "start", node) &&
-            has_action_on(service, promoted ? "demote" : "stop", node) &&
-            !g_ptr_array_find(told, node, NULL)) {
+            has_action_on(service, promoted ? "demote" : "stop", node)) {
             add_phrase(text, "may %s on %s in between", promoted ? "be promoted" : "run", node);
-            g_ptr_array_add(told, (gpointer)node);
         }
     }
 }
 
 static bool is_shown(const struct forecast_service *service)
 {
-    return service->changes != CERTAINLY_NOT || service->is_blocked || service->lacks_new;
+    return service->changes != CERTAINLY_NOT || service->is_blocked || service->lacks_new ||
+           service->probably_fails || service->watch != WATCH_KEPT;
+}
+
+static void add_members(GString *text, const struct forecast_service *service)
+{
+    if (service->ended != NULL && service->begun != NULL) {
+        g_string_append_printf(text, " (stopped: %s; started: %s)", service->ended, service->begun);
+    } else if (service->ended != NULL) {
+        g_string_append_printf(text, " (stopped: %s)", service->ended);
+    } else if (service->begun != NULL) {
+        g_string_append_printf(text, " (started: %s)", service->begun);
+    }
+}
+
+static void add_protection(GString *text, const struct forecast_service *service)
+{
+    if (service->loses_replicas) {
+        add_phrase(text, "loses its last replica");
+    }
+    if (service->watch != WATCH_KEPT) {
+        add_phrase(text, service->watch == WATCH_NOT_MONITORED ? "is neither monitored nor recovered"
+                                                               : "is not recovered if it fails");
+    }
+    if (service->probably_fails) {
+        add_phrase(text, "will probably fail");
+    }
 }
 
 /* To g_free(); NULL: there is nothing to say. */
@@ -168,6 +191,7 @@ static char *service_text(const struct forecast_service *service)
     GString *text = g_string_new(NULL);
 
     add_places(text, service);
+    add_members(text, service);
     add_roles(text, service);
     if (text->len == 0 && service->changes != CERTAINLY_NOT) {
         add_phrase(text, "%s",
@@ -183,6 +207,7 @@ static char *service_text(const struct forecast_service *service)
     if (service->is_deleted) {
         add_phrase(text, "deleted");
     }
+    add_protection(text, service);
     if (service->depends_on != NULL) {
         add_phrase(text, "how it ends depends on %s", service->depends_on);
     }
@@ -193,6 +218,9 @@ static char *service_text(const struct forecast_service *service)
 
         add_phrase(text, "%s: %s", service->is_down ? down : "blocked",
                    text_or(service->diagnosis, "unknown"));
+    }
+    if (service->cleanup != NULL) {
+        g_string_append_printf(text, ". When that is fixed: %s", service->cleanup);
     }
     return g_string_free(text, FALSE);
 }
@@ -209,64 +237,80 @@ void add_steps_text(const plan_t *plan, GString *text)
     }
 }
 
-static void add_summary(const struct forecast *f, GString *text)
+static char *fencing_text(const struct forecast_fencing *fencing)
 {
-    unsigned interrupted = 0, maybe = 0, stopped = 0;
-
-    for (guint i = 0; i < f->services->len; i++) {
-        const struct forecast_service *service = f->services->pdata[i];
-        bool stops = service->before.active > 0 &&
-                     (service->after.active == 0 || (service->is_down && service->changes != CERTAINLY_NOT));
-
-        stopped += service->is_service && (stops || service->lacks_new) && !service->is_deleted;
-        interrupted += service->is_service && !stops && service->interrupted == CERTAINLY;
-        maybe += service->is_service && !stops && service->interrupted == POSSIBLY;
+    if (fencing->fails != NULL) {
+        return g_strdup_printf("has to be fenced (%s), but is not: %s", fencing->reason, fencing->fails);
     }
-    if (interrupted == 0) {
-        g_string_append(text, "No service is interrupted");
-    } else {
-        g_string_append_printf(text, "%u %s interrupted", interrupted,
-                               interrupted == 1 ? "service is" : "services are");
-    }
-    if (maybe > 0) {
-        g_string_append_printf(text, "%s, %u may be", interrupted == 0 ? " for certain" : "", maybe);
-    }
-    if (stopped == 0) {
-        g_string_append(text, ", and none stays down.\n");
-    } else {
-        g_string_append_printf(text, ", and %u %s down.\n", stopped, stopped == 1 ? "stays" : "stay");
-    }
+    return g_strdup_printf("%s fenced: %s", fencing->is_certain ? "is" : "may be", fencing->reason);
 }
 
-void add_forecast_text(const plan_t *plan, GString *text)
+static char *unfenceable_text(const struct forecast_unfenceable *loss)
 {
-    const struct forecast *f = plan->forecast;
-    int width = 0;
+    return g_strconcat("cannot be fenced any more: ", loss->reason, NULL);
+}
 
-    if (f == NULL) {
-        return;
-    }
+/* A name and a text in turns. To g_ptr_array_unref(). */
+static GPtrArray *rows_of(const struct forecast *f)
+{
+    GPtrArray *rows = g_ptr_array_new_with_free_func(g_free);
+
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];
 
-        width = MAX(width, is_shown(service) ? (int)strlen(service->id) : 0);
-    }
-    for (guint i = 0; i < f->services->len; i++) {
-        const struct forecast_service *service = f->services->pdata[i];
-        g_autofree char *line = service_text(service);
-
-        if (line != NULL) {
-            g_string_append_printf(text, "  %-*s  %s\n", width, service->id, line);
+        if (is_shown(service)) {
+            g_ptr_array_add(rows, g_strdup(service->id));
+            g_ptr_array_add(rows, service_text(service));
         }
     }
     for (guint i = 0; i < f->fencings->len; i++) {
         const struct forecast_fencing *fencing = &g_array_index(f->fencings, struct forecast_fencing, i);
 
-        g_string_append_printf(text, "  %-*s  %s fenced: %s\n", width, fencing->node,
-                               fencing->is_certain ? "is" : "may be", fencing->reason);
+        g_ptr_array_add(rows, g_strdup(fencing->node));
+        g_ptr_array_add(rows, fencing_text(fencing));
     }
-    if (plan_changes(plan)) {
-        add_summary(f, text);
+    for (guint i = 0; i < f->unfenceable->len; i++) {
+        const struct forecast_unfenceable *loss =
+            &g_array_index(f->unfenceable, struct forecast_unfenceable, i);
+
+        g_ptr_array_add(rows, g_strdup(loss->node));
+        g_ptr_array_add(rows, unfenceable_text(loss));
+    }
+    return rows;
+}
+
+static void add_table(const struct forecast *f, GString *text)
+{
+    g_autoptr(GPtrArray) rows = rows_of(f);
+    int width = 0;
+
+    for (guint i = 0; i < rows->len; i += 2) {
+        width = MAX(width, (int)strlen(rows->pdata[i]));
+    }
+    for (guint i = 0; i < rows->len; i += 2) {
+        g_string_append_printf(text, "%s  %-*s  %s\n", i == 0 ? "Forecast:\n" : "", width,
+                               (const char *)rows->pdata[i], (const char *)rows->pdata[i + 1]);
+    }
+}
+
+/* To g_free(); NULL: the plan has none. */
+static char *last_line(const plan_t *plan)
+{
+    return plan->forecast != NULL && plan_changes(plan) ? summary_text(plan->forecast) : NULL;
+}
+
+void add_forecast_text(const plan_t *plan, GString *text)
+{
+    g_autofree char *summary = last_line(plan);
+
+    if (plan->forecast != NULL) {
+        add_table(plan->forecast, text);
+    }
+    for (guint i = 0; i < plan->notes->len; i++) {
+        g_string_append_printf(text, "%s\n", (const char *)plan->notes->pdata[i]);
+    }
+    if (summary != NULL) {
+        g_string_append_printf(text, "%s\n", summary);
     }
 }
 
@@ -337,6 +381,9 @@ static json_t *service_json(const plan_t *plan, const struct forecast_service *s
     json_object_set_new(object, "down", json_boolean(service->is_down));
     json_object_set_new(object, "may_stay_down", json_boolean(service->may_stay_down));
     json_object_set_new(object, "blocked", json_boolean(service->is_blocked));
+    json_object_set_new(object, "probably_fails", json_boolean(service->probably_fails));
+    json_object_set_new(object, "last_replica", json_boolean(service->loses_replicas));
+    json_object_set_new(object, "unwatched", json_boolean(service->watch != WATCH_KEPT));
     json_object_set_new(object, "diagnosis", json_text(service->diagnosis));
     json_object_set_new(object, "text", json_text(text));
     json_object_set_new(object, "actions", actions_json(service->actions));
@@ -351,6 +398,30 @@ static json_t *obstacle_json(const struct obstacle *obstacle)
                      json_text(obstacle->resource), "node", json_text(obstacle->node), "text",
                      json_text(obstacle->text), "forceable", obstacle->can_be_forced, "depends_on",
                      json_text(obstacle->depends_on));
+}
+
+static json_t *fencing_json(const struct forecast_fencing *fencing)
+{
+    g_autofree char *text = fencing_text(fencing);
+
+    return json_pack("{ss so sb so so}", "node", fencing->node, "reason", json_text(fencing->reason),
+                     "certain", fencing->is_certain, "fails", json_text(fencing->fails), "text",
+                     json_text(text));
+}
+
+static json_t *unfenceable_json(const struct forecast *f)
+{
+    json_t *list = json_array();
+
+    for (guint i = 0; f != NULL && i < f->unfenceable->len; i++) {
+        const struct forecast_unfenceable *loss =
+            &g_array_index(f->unfenceable, struct forecast_unfenceable, i);
+        g_autofree char *text = unfenceable_text(loss);
+
+        json_array_append_new(list, json_pack("{ss so so}", "node", loss->node, "reason",
+                                              json_text(loss->reason), "text", json_text(text)));
+    }
+    return list;
 }
 
 json_t *plan_json(const plan_t *plan)
@@ -368,15 +439,19 @@ json_t *plan_json(const plan_t *plan)
         json_array_append_new(obstacles, obstacle_json(&g_array_index(plan->obstacles, struct obstacle, i)));
     }
     for (guint i = 0; f != NULL && i < f->fencings->len; i++) {
-        const struct forecast_fencing *fencing = &g_array_index(f->fencings, struct forecast_fencing, i);
-
         json_array_append_new(fencings,
-                              json_pack("{ss so sb}", "node", fencing->node, "reason",
-                                        json_text(fencing->reason), "certain", fencing->is_certain));
+                              fencing_json(&g_array_index(f->fencings, struct forecast_fencing, i)));
     }
     for (guint i = 0; f != NULL && i < f->services->len; i++) {
         json_array_append_new(services, service_json(plan, f->services->pdata[i]));
     }
-    return json_pack("{ss sb so so so so}", "id", plan->id, "changes", plan_changes(plan), "steps", steps,
-                     "obstacles", obstacles, "fencings", fencings, "services", services);
+    g_autofree char *summary = last_line(plan);
+    json_t *notes = json_array();
+
+    for (guint i = 0; i < plan->notes->len; i++) {
+        json_array_append_new(notes, json_text(plan->notes->pdata[i]));
+    }
+    return json_pack("{ss sb so so so so so so so}", "id", plan->id, "changes", plan_changes(plan), "steps",
+                     steps, "obstacles", obstacles, "fencings", fencings, "unfenceable", unfenceable_json(f),
+                     "services", services, "notes", notes, "summary", json_text(summary));
 }

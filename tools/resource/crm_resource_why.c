@@ -3,6 +3,8 @@
 #include "tools/resource/crm_resource.h"
 
 #include "analysis/diagnosis/diagnosis.h"
+#include "analysis/plan/effects.h"
+#include "cib/cib_view.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/inspect.h"
 #include "tools/incidents/report.h"
@@ -21,7 +23,8 @@ struct answer {
     GHashTable *firsts; /* their cause keys -> the first subject with each */
     GHashTable *told;   /* for diagnosis_text_once() */
     bool has_failure_as_cause;
-    char *remark; /* follows the first line of the next finding, unless it has been shown; or NULL */
+    bool is_partial; /* the user may not read all of the CIB, and gets no diagnosis */
+    char *remark;    /* follows the first line of the next finding, unless it has been shown; or NULL */
 };
 
 /* To g_free(). */
@@ -50,6 +53,9 @@ static char *text_once(struct answer *a, const struct diagnosis_finding *f)
 /* Inside an element that is open, or as lines of text where there is something to say. */
 static void show_finding(struct answer *a, const struct diagnosis_finding *f, xmlNode *parent)
 {
+    if (a->is_partial) {
+        return;
+    }
     if (f != NULL && parent != NULL) {
         diagnosis_add_finding(parent, f);
     } else if (f != NULL &&
@@ -132,7 +138,7 @@ static char *why_called_running(pe_sched *s, const struct diagnosis_finding *f, 
 static void why_one(struct answer *a, const pe_rsc *rsc, const pe_node *where)
 {
     struct res *r = a->r;
-    const struct diagnosis_finding *f = diagnosis_of_resource(a->d, name_of(r, rsc));
+    const struct diagnosis_finding *f = a->is_partial ? NULL : diagnosis_of_resource(a->d, name_of(r, rsc));
     bool running = where != NULL ? pe_runs_on(rsc, where) : rsc->running.n > 0;
 
     if (r->out->kind == OUTPUT_XML) {
@@ -288,7 +294,8 @@ crm_exit_t res_cmd_why(struct res *r)
                        .d = diagnosis_new(&(struct pe_input){.cib = r->scheduled, .now = r->s->now}),
                        .shown = shown,
                        .firsts = firsts,
-                       .told = told};
+                       .told = told,
+                       .is_partial = r->o.xml_file == NULL && cib_view_is_partial("crm_resource")};
     g_autoptr(live_facts_t) facts = r->o.xml_file == NULL ? live_facts_for(a.d, r->scheduled) : NULL;
     g_autoptr(unit_lines_t) units = facts != NULL ? unit_lines_for(a.d) : NULL;
     bool is_there = r->rsc != NULL && r->node != NULL && pe_runs_on(r->rsc, r->node);
@@ -298,7 +305,7 @@ crm_exit_t res_cmd_why(struct res *r)
                                       "running", running, NULL)
                        : NULL;
 
-    diagnosis_foresee(a.d, r->rsc != NULL);
+    foresee_remedies(a.d, r->rsc != NULL);
     if (r->rsc == NULL) {
         why_all(&a);
     } else if (xml == NULL) {
@@ -307,7 +314,7 @@ crm_exit_t res_cmd_why(struct res *r)
         res_show_checks(r, r->rsc);
         show_finding(&a, diagnosis_of_resource(a.d, r->o.resource), xml);
     }
-    diagnosis_foresee(a.d, true);
+    foresee_remedies(a.d, true);
     if (r->rsc != NULL) {
         show_absence(&a, xml);
     }
@@ -316,6 +323,11 @@ crm_exit_t res_cmd_why(struct res *r)
     }
     if (r->node != NULL && xml == NULL) {
         show_node(&a);
+    }
+    if (a.is_partial && xml == NULL) {
+        out_info(r->out, "%s, so no cause can be named.", CIB_VIEW_IS_PARTIAL);
+    } else if (a.is_partial) {
+        xml_set(xml, "partial", "true");
     }
     show_history(&a);
     xml_free(a.history);

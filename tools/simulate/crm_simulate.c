@@ -9,6 +9,7 @@
 #include <time.h>
 
 #include "cib/cib_client.h"
+#include "cib/cib_view.h"
 #include "cib/schema/schema.h"
 #include "lib/common/command/keep.h"
 #include "lib/common/daemon/daemon.h"
@@ -542,6 +543,11 @@ static crm_exit_t run(output_t *out)
     struct pe_input input = {.sanitized = !opt.live, .sort_lists = true, .hooks = &hooks, .said = &said,
                              .keep_notes = opt.explain != NULL};
     crm_exit_t rc = CRM_EX_OK;
+
+    if ((opt.what_if != NULL || opt.explain != NULL) && opt.live && cib_view_is_partial("crm_simulate")) {
+        out_err(out, "%s, and the answer depends on all of it", CIB_VIEW_IS_PARTIAL);
+        return CRM_EX_INSUFFICIENT_PRIV;
+    }
     xmlNode *cib = sim_read_cib(out, opt.pipe ? "-" : opt.file, opt.live, p.quiet, &rc);
     pe_sched *model;
 

@@ -9,6 +9,7 @@
 
 #include "lib/common/xml/xml.h"
 #include "analysis/diagnosis/diagnosis.h"
+#include "analysis/plan/effects.h"
 
 /* Why a node cannot run resources; NULL when it can. */
 static const char *unavailable(const pe_node *n)
@@ -268,9 +269,9 @@ void sim_explain_print(struct sim_print *p, pe_sched *s)
     p->out->simple_lists = false;       /* sentences are no names for elements */
     out_list_begin(p->out, NULL, NULL, "Explanation of %s", p->explain);
     p->diagnosis = diagnosis_of_decision(s);
-    diagnosis_foresee(p->diagnosis, true);
+    foresee_remedies(p->diagnosis, true);
     print_finding(p);
-    diagnosis_foresee(p->diagnosis, false);
+    foresee_remedies(p->diagnosis, false);
     find_and_print(p, s, &s->resources, &found);
     if (!found && configured(xml_first(xml_first(s->cib, "configuration"), "resources"), p->explain)) {
         out_list_item(p->out, NULL, "%s is ignored because its configuration is invalid: "

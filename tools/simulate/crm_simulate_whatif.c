@@ -7,6 +7,7 @@
 
 #include "lib/common/xml/xml.h"
 #include "analysis/rehearsal/rehearsal_run.h"
+#include "tools/live/live_facts.h"
 
 #define TABLE_WIDTH 110u /* wider tables are continued below */
 
@@ -485,8 +486,22 @@ static const char *event_text(char **wanted)
                                              : "this failure";
 }
 
+struct daemons {
+    const xmlNode *cib;
+    live_facts_t *facts;
+};
+
+static void consult(diagnosis_t *d, void *arg)
+{
+    struct daemons *daemons = arg;
+
+    live_facts_free(daemons->facts);
+    daemons->facts = live_facts_for(d, daemons->cib);
+}
+
 crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question)
 {
+    struct daemons daemons = {.cib = question->cib};
     struct rehearsal_input input = {
         .cib = question->cib,
         .model = question->model,
@@ -495,6 +510,8 @@ crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question)
         .quorum = question->quorum,
         .votes = question->votes,
         .may_settle = question->may_settle,
+        .consult = question->may_settle ? NULL : consult,
+        .arg = &daemons,
     };
     rehearsal_t *r = rehearsal_new(&input);
     GArray *failures = g_array_new(FALSE, FALSE, sizeof(struct rehearsal_failure));
@@ -523,5 +540,6 @@ crm_exit_t sim_what_if(output_t *out, const struct sim_what_if *question)
     xml_free(report);
     g_array_unref(failures);
     rehearsal_free(r);
+    live_facts_free(daemons.facts);
     return rc;
 }

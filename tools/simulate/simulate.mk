@@ -4,7 +4,7 @@ tools_crm_simulate_SOURCES = tools/simulate/crm_simulate.c tools/simulate/crm_si
 	tools/simulate/crm_simulate_input.c tools/simulate/crm_simulate_explain.c tools/simulate/crm_simulate_whatif.c \
 	analysis/rehearsal/rehearsal_run.c analysis/rehearsal/rehearsal_run.h \
 	tools/cib/cib_source.c tools/cib/cib_source.h
-tools_crm_simulate_LDADD = $(libstatus) $(librehearsal) $(liblivequorum) $(libcibclient)
+tools_crm_simulate_LDADD = $(libstatus) $(librehearsal) $(liblivequorum) $(liblivefacts)
 
 # Recorded decisions; the fuzzer and the benchmark's generator need an oracle and are run by hand
 TESTS += tests/conformance/scheduler.py tests/interop/tools/test_crm_simulate.py tests/unit/pengine/test_explain.py \

@@ -78,7 +78,8 @@ class Answers:
         return answers[-1]
 
     def type_remedy(self, answer):
-        self.one.sh(re.search(r"(?m)^Only if .*: (.*)$", answer)[1])
+        command = re.search(r"(?m)^Only if .*: (.*)$", answer)[1]
+        self.one.sh(command + (" --yes" if command.startswith("quorate ") else ""))
         L.wait_until(lambda: "web is running on: node1" in self.one.out("crm_resource", "-W", "-r", "web"),
                      60,
                      "web to run on node1")
@@ -97,7 +98,7 @@ class Answers:
         self.one.run("crm_attribute", "-N", "node1", "-n", "master-db", "-v", "10")
         self.add(cibs.clone("dbs", moody("db"), promotable="true"))
         self.says("db", "could be promoted on node1, but the DC is idle", "no database",
-                  "When that is fixed: crm_resource --cleanup -r db")
+                  "When that is fixed: quorate cleanup db")
         self.one.run("rm", "/run/refuse-db-promote")
         self.one.run("crm_resource", "--cleanup", "-r", "db")
         L.wait_until(lambda: "Promoted: [ node1 ]" in self.c.mon(), 60, self.c.mon)
@@ -112,7 +113,7 @@ class Answers:
         answers = self.says("web", "node2, which is being fenced again")
         answers += self.one.out("crm_mon", "-1", "--include=diagnosis")
         answers += self.one.out("crm_simulate", "-L", "--explain", "web")
-        expect("--confirm" not in answers, "it is offered while a fencing is pending:\n" + answers)
+        expect("confirm-off" not in answers, "it is offered while a fencing is pending:\n" + answers)
         refused = self.one.sh("quorate confirm-off node2 --yes", check=False)
         expect("is under way" in refused.stdout, refused.stdout)
         self.one.run("rm", "/run/hold-fencing")

@@ -158,7 +158,7 @@ class Outcomes:
         self.counts_as_fenced()
         self.other_service_recovers()
         said = s.first.out("crm_resource", "--why", "-r", "ledger")
-        for text in ("left running", "systemctl start pacemaker", "stonith_admin --confirm " + s.target.name):
+        for text in ("left running", "systemctl start pacemaker", "quorate confirm-off " + s.target.name):
             expect(text in said, "crm_resource --why does not say %r:\n%s" % (text, said))
         listed = s.first.out("crm_attribute", "-N", s.target.name, "-n", "left-running-#configured", "-Gq")
         expect({"ledger", "job", "helper"} <= {entry.partition("=")[0] for entry in listed.split()},

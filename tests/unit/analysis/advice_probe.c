@@ -52,8 +52,13 @@ static bool unit(void *host, const char *name, struct advice_unit *unit)
     const xmlNode *xml = xml_find(host, "unit", "name", name);
 
     *unit = (struct advice_unit){xml_get_true(xml, "enabled"), xml_get_unsigned(xml, "start"),
-                                 xml_get_unsigned(xml, "stop")};
+                                 xml_get_unsigned(xml, "stop"), g_strdup(xml_get(xml, "missing-program"))};
     return xml != NULL;
+}
+
+static bool lacks_secret(void *host, const char *resource, const char *parameter)
+{
+    return g_strcmp0(xml_get(xml_find(host, "secret", "resource", resource), "name"), parameter) != 0;
 }
 
 static bool quorum_decides(void *host)
@@ -74,8 +79,8 @@ int main(int argc, char **argv)
     struct advice_input input = {
         .cib = cib,
         .model = s,
-        .host = {xml_get(host, "node"), metadata, installed, fault, agents, reads, unit, quorum_decides,
-                 host},
+        .host = {xml_get(host, "node"), metadata, installed, fault, agents, reads, unit, lacks_secret,
+                 quorum_decides, host},
     };
     g_autoptr(GPtrArray) all = advice_for(&input);
 

@@ -11,6 +11,7 @@
 #include "analysis/diagnosis/causes.h"
 #include "analysis/diagnosis/diagnosis.h"
 #include "analysis/diagnosis/fence_survey.h"
+#include "analysis/plan/effects.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/simulate.h"
@@ -143,7 +144,7 @@ int main(int argc, char **argv)
     XML_AUTO xmlNode *live = xml_parse(argc > 2 ? argv[2] : "<live/>", NULL);
 
     diagnosis_consult(d, &(struct diagnosis_live){dc_is_idle, fencings, quorum, awaited, live});
-    diagnosis_foresee(d, xml_get_true(live, "foresee"));
+    foresee_remedies(d, xml_get_true(live, "foresee"));
     note_fenceable(report, s);
     note_twice(report, "twice", &s->resources);
     xml_set_bool(report, "complete",

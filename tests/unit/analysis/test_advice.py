@@ -82,11 +82,12 @@ def keys(found):
 
 
 def after(text, command):
-    with tempfile.NamedTemporaryFile("w+", suffix=".xml") as f:
+    command += " --yes" if command.startswith("quorate ") else ""
+    with tempfile.NamedTemporaryFile("w+", suffix=".xml") as f, tempfile.TemporaryDirectory() as state:
         f.write(text)
         f.flush()
-        subprocess.run(["sh", "-c", command], env=dict(ENV, CIB_file=f.name), check=True,
-                       stdout=subprocess.DEVNULL)
+        subprocess.run(["sh", "-c", command], env=dict(ENV, CIB_file=f.name, XDG_STATE_HOME=state),
+                       check=True, stdout=subprocess.DEVNULL)
         with open(f.name) as changed:
             return changed.read()
 
@@ -273,7 +274,7 @@ def constraints():
               cluster(clone("base", DATA) + clone("top", WEB),
                       beside("top", "base") + order("base", "top", **how)))
     mistake("leftover-ban:cli-ban-db", cluster(DB, ban("db-clone", "beta", id="cli-ban-db", role="Promoted")),
-            "cannot be promoted on beta", remedy="crm_resource --clear -r db-clone")
+            "cannot be promoted on beta", remedy="quorate clear db-clone")
     sound("chains of orders and of colocations",
           cluster(DATA + WEB + monitored("x"), order("data", "x") + order("x", "web") +
                   beside("web", "data") + beside("x", "web")))
@@ -382,7 +383,7 @@ def leftovers():
             "fail over to it")
     count = {"alpha": {"fail-count-web#start_0": "INFINITY", "last-failure-web#start_0": "1700000000"}}
     mistake("old-failure:web", cluster(WEB, transient=count), "days ago",
-            remedy="crm_resource --cleanup -r web -N alpha")
+            remedy="quorate cleanup web")
     sound("a failure that expires",
           cluster(monitored("web", meta={"failure-timeout": "1h"}), transient=count))
 
@@ -499,10 +500,32 @@ def the_command():
     with open(tree.source("doc/advice.md")) as f:
         rows = re.findall(r"(?m)^\| (`.*?) \|", f.read())
     equal("doc/advice.md has each id", set(re.findall("`(.*?)`", " ".join(rows))) ^ seen, set())
+    with open(tree.source("analysis/advice/kinds.c")) as f:
+        kinds = re.findall(r'{"([\w-]+)", .harm = HARM_(\w+)(?:, .id = "([\w-]+)")?}', f.read())
+    with open(tree.source("doc/advice.md")) as f:
+        refused = re.search(r"(?s)## Advice that refuses a change.*?(\n\|.*?)\n\n", f.read()).group(1)
+    equal("and those that refuse a change", set(re.findall("`(.*?)`", refused)),
+          {shown or name for name, harm, shown in kinds if harm != "NONE"})
     equal("and so has the manual", seen - set(verify("", "--help-all").stdout.split()), set())
 
 
-for part in (names_and_values, agents_and_operations, constraints, fencing, leftovers, conditions, examples,
-             guarantees, permissions, lost_meanings, the_command):
+def cannot_work():
+    twice = "".join(monitored(name, "ocf:heartbeat:IPaddr2", {"ip": "10.0.0.9"}) for name in ("one", "two"))
+    mistake("address-twice:two", cluster(twice), "both control 10.0.0.9", remedy="")
+    mistake("mount-twice:copy", cluster(DATA + DATA.replace("data", "copy")), "both control /srv", remedy="")
+    stashed = cluster(monitored("web", "ocf:heartbeat:apache", {"statusurl": "lrm://"}))
+    here = "<host node='alpha'>" + agent("fence_ipmilan") + agent("apache", "", "statusurl") + "%s</host>"
+    mistake("secret-missing:web", stashed, "no value for its parameter statusurl", here % "", remedy="")
+    sound("a secret that is stored", stashed, here % "<secret resource='web' name='statusurl'/>")
+    host = HOST.replace("</host>", "<unit name='shop' missing-program='/srv/shop'/></host>")
+    shop = monitored("shop", "systemd:shop")
+    mistake("program-missing:shop", cluster(shop), "lacks the program /srv/shop", host, remedy="")
+    sound("a program on a file system of the cluster", cluster(group("site", DATA, shop)), host)
+    mistake("short-timeout:web", cluster(primitive("web", ops=op("web", "monitor", "10s", timeout="20ms"))),
+            "times out after 20ms")
+
+
+for part in (cannot_work, names_and_values, agents_and_operations, constraints, fencing, leftovers,
+             conditions, examples, guarantees, permissions, lost_meanings, the_command):
     part()
 sys.exit(tap.finish())

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Commands that can start a second copy: stonith_admin --confirm is offered only for a node that may be off,
+"""Commands that can start a second copy: quorate confirm-off is offered only for a node that may be off,
 and a cleanup names what it would make the cluster forget. TAP."""
 import sys
 import tempfile
@@ -27,7 +27,7 @@ def judged(what, text, live, words, verdict):
     """Of the node a: a finding has the words, and the command is offered only with the verdict "possible"."""
     report = findings(text, live)
     said = " ".join(f.get("text") for f in report)
-    is_offered = any("--confirm" in r.get("command") for r in report.iter("remedy"))
+    is_offered = any("confirm-off" in r.get("command") for r in report.iter("remedy"))
     equal(what, (words if words in said else said, report.find("finding[@id='a']").get("confirmation"),
                  is_offered), (words, verdict, verdict == "possible"))
 
@@ -68,15 +68,15 @@ def lost_nodes():
                            options={"no-quorum-policy": "ignore"}), "a")
     judged("nor without quorum", claimed, FAILING, "has a claim", "no-quorum")
     said = run(without_device(RUNNING), "crm_simulate", "--node-fail", "a", "--explain", "web")
-    equal("nor for a node that only a simulation has lost", ("cannot be fenced" in said, "--confirm" in said),
-          (True, False))
+    equal("nor for a node that only a simulation has lost",
+          ("cannot be fenced" in said, "confirm-off" in said), (True, False))
 
 
 def cleanups():
     text = cluster(TWO, dummy("web"), options={"stonith-enabled": "false"},
                    running={"a": failed("web", "start", 1), "b": failed("web", "stop", 1)})
     equal("a cleanup for another failure does not hide a failed stop",
-          {r.get("when") for r in findings(text).iter("remedy") if "--cleanup" in r.get("command")},
+          {r.get("when") for r in findings(text).iter("remedy") if "cleanup" in r.get("command")},
           {"When that is fixed, and what has failed to stop is stopped for certain"})
 
 

@@ -13,7 +13,7 @@ from diagnosed import diagnose
 
 COUNTS = "It counts as running until all of it is known to be stopped."
 NOT_BY_HAND = "Only if nobody runs the service or works on its data by hand"
-REFRESHED = "Only if all work by hand is over, and crm_resource --refresh has followed it"
+WORK_IS_OVER = "Only if all work by hand is over"
 
 
 def then(history, later):
@@ -39,8 +39,8 @@ def failures():
     why("the cause is followed through a colocation, to the agent's words", text, "mailer",
         "mailer is down: it must run with reports (colocation mailer-with-reports), which failed to "
         'start on a and b: "No space left on device". c is in standby.',
-        "When that is fixed: crm_resource --cleanup -r reports",
-        "To change that (this moves reports): crm_attribute -N c -n standby -l reboot -v off")
+        "When that is fixed: quorate cleanup reports",
+        "To change that (this moves reports): quorate unstandby c")
     text = cluster(TWO, dummy("reports"), "", {"a": count, "b": count})
     explains("a fail count without its history is a failed start, not a threshold", text, "reports",
              "reports runs nowhere: it failed to start on a and b")
@@ -54,7 +54,7 @@ def failures():
           "Resource web is running\nweb is blocked: it failed to stop on a (error). "
           "Nothing can fence the node (stonith-enabled is false).\n" + COUNTS + "\n"
           "To see the agent's log, on a: journalctl | grep -F -e '(web)[' -e web_stop_0\n"
-          "When that is fixed, and it is stopped there for certain: crm_resource --cleanup -r web\n")
+          "When that is fixed, and it is stopped there for certain: quorate cleanup web\n")
 
 
 def evidence():
@@ -69,7 +69,7 @@ def evidence():
         "mail is down: it failed to start on a and b (error).",
         "It counts as running even after a failed start, until a stop has succeeded.",
         "Output of the start of mail on a, b:",
-        "  | line 7: unknown keyword", "  | giving up", "When that is fixed: crm_resource --cleanup -r mail")
+        "  | line 7: unknown keyword", "  | giving up", "When that is fixed: quorate cleanup mail")
     stopped = then(cibs.ran("mail", "start", rc=1, id="mail_last_failure_0", **words),
                    entry("mail", "stop", 6))
     text = cluster(TWO, dummy("mail"), location("mail", "a", 100), {"a": count},
@@ -80,7 +80,7 @@ def evidence():
            "  | line 7: unknown keyword"])
     equal("-N gives the reason for that node", said(text, "-r", "mail", "-N", "a")[::4],
           ["mail is not placed on a: it failed to start on a (error).",
-           "When that is fixed (this moves mail): crm_resource --cleanup -r mail"])
+           "When that is fixed (this moves mail): quorate cleanup mail"])
     text = cluster(TWO, dummy("mail"), location("mail", "b", 100), running={"b": started("mail", 1)})
     equal("also if that is only a preference", said(text, "-r", "mail", "-N", "a"),
           ["mail is not placed on a: it may run there with the score 0, but is placed on b with the "
@@ -108,7 +108,7 @@ def evidence():
                 running={n: cibs.ran("db", "monitor", rc=7, expected=7) for n in TWO}),
         "db-clone",
         "db-clone is down: db waits for fs (ordering o), which has target-role=Stopped.",
-        NOT_BY_HAND + ": crm_resource -r fs --meta -p target-role -v Started")
+        NOT_BY_HAND + ": quorate start fs")
 
 
 def constraints():
@@ -118,7 +118,7 @@ def constraints():
         "www is down: it follows ip (group site), which may not run on a (constraint cli-ban-site-on-a, "
         "left by a move or ban). ip may not run on b "
         "(constraint cli-ban-site-on-b, left by a move or ban).",
-        "To change that: crm_resource --clear -r site")
+        "To change that: quorate clear site")
     text = cluster(TWO, dummy("vip"),
                    "<rsc_location id='online' rsc='vip'><rule id='online-r' score='-INFINITY'>"
                    "<expression id='e' attribute='pingd' operation='not_defined'/></rule></rsc_location>")
@@ -150,7 +150,7 @@ def constraints():
     why("an ordering after what is disabled",
         cluster(TWO, meta("fs", "target-role", "Stopped") + dummy("www"), order("fs", "www", id="o")),
         "www", "www is down: it waits for fs (ordering o), which has target-role=Stopped.",
-        NOT_BY_HAND + ": crm_resource -r fs --meta -p target-role -v Started")
+        NOT_BY_HAND + ": quorate start fs")
     machine = dummy("vm", pairs("utilization", "vm-u", {"cpu": 4}))
     balanced = {"placement-strategy": "balanced"}
     why("capacity", cluster(TWO, machine, options=balanced,
@@ -195,7 +195,7 @@ def the_cluster():
     why("maintenance", cluster(TWO, dummy("vip"), options={"maintenance-mode": "true"},
                                running={"a": started("vip", 1)}), "vip",
         "vip is running, but is not managed: the cluster option maintenance-mode is on.",
-        REFRESHED + " (this moves vip): crm_attribute -n maintenance-mode -v false")
+        WORK_IS_OVER + " (this moves vip): quorate maintenance off")
     text = lost(cluster(THREE, dummy("vip"), running={"a": started("vip", 1)}), "a")
     why("a node that is yet to be fenced", text, "vip",
         "vip may be down: it was active on a, which has to be fenced. vip can start on c only when that "
@@ -204,7 +204,7 @@ def the_cluster():
     text = changed(text, 'value="a b c"', 'value="b c"')
     why("a node that no device can fence", text, "vip",
         "vip is blocked: it was active on a, which is unclean and cannot be fenced (no remaining node has a "
-        "device for that).", COUNTS, "Only if it is switched off for certain: stonith_admin --confirm a")
+        "device for that).", COUNTS, "Only if it is switched off for certain: quorate confirm-off a")
     equal("that is none", state(text, "vip"), "blocked should-run")
     text = cluster(TWO, dummy("vip") + dummy("www"), ban("www", "a"),
                    running={"b": started("vip", 1) + started("www", 2)})
@@ -215,7 +215,7 @@ def the_cluster():
     for command in ["crm_resource", "--why"], ["crm_mon", "-1", "--include=none,diagnosis"]:
         said = run(text, *command)
         equal(command[0] + " tells a fencing once, and also a ban that one of its services has",
-              [said.count(words) for words in ("cannot be fenced", "--confirm b", "may not run on a")],
+              [said.count(words) for words in ("cannot be fenced", "confirm-off b", "may not run on a")],
               [1, 1, 1])
 
 
@@ -267,7 +267,7 @@ def idle_dc():
 
     begin = 'db-clone has no promoted instance: db failed its promotion on a: "no standby is in sync". ' \
         "db could be promoted on a, but the DC is idle: it tries again at the next change"
-    now = "When that is fixed: crm_resource --cleanup -r db"
+    now = "When that is fixed: quorate cleanup db"
     equal("a failed promotion is named, with the time of the next attempt and how to ask for one",
           said({"cluster-recheck-interval": "120"}),
           [begin + ", or within 2m (cluster-recheck-interval).", now])
@@ -284,7 +284,7 @@ def states():
     why("an invalid transition starts nothing",
         cluster(TWO, group("site", members, is_managed="false")),
         "ip", "ip is down: it waits for the start of site, which the cluster never carries out. site has "
-        "is-managed=false.", REFRESHED + ": crm_resource -r site --meta -p is-managed -v true")
+        "is-managed=false.", WORK_IS_OVER + ": quorate maintenance off site")
     pings = clone("pings", dummy("ping"))
     running = {"a": started("ping", 1)}
     equal("a clone is degraded by a node in standby, not by one that a constraint excludes",

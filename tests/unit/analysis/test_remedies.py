@@ -19,9 +19,10 @@ RECORDED = list(archive.states().items())
 # Those of other managers, those that only show something, and one that only tries another node
 FOREIGN = ("booth ", "drbdadm status", "journalctl ", "grep ", "quorate check", "quorate switchover")
 # Those that start a second copy if the state is not as the tool saw it
-RISKY = (r"--confirm|--grant|--activate|--(cleanup|refresh).* -N |"
+RISKY = (r"confirm-off|quorate (start|maintenance)|--grant|--activate|--(cleanup|refresh).* -N |"
          r"-[np] (maintenance|is-managed|target-role|stop-all-resources)")
 TYPED_PER_STATE = 3
+REFUSED = "(refused)"
 CHECKS = ["a remedy is complete, works, and removes its finding", "no node loses its way to be fenced",
           "nothing that runs is interrupted unless the text says so", "nothing can become active twice"]
 # find(path, its diagnosis): whether the finding is there; said: the text that comes with the commands
@@ -94,9 +95,28 @@ def as_the_daemons_do(path, words):
     cib.write(path)
 
 
+def type_guarded(path, words):
+    """On a file, quorate only edits the configuration. It may refuse what no option overrides."""
+    if words[1] in ("cleanup", "confirm-off"):
+        options = ["--cleanup", "-r"] if words[1] == "cleanup" else ["--confirm"]
+        as_the_daemons_do(path, [*options, words[2]])
+        return ""
+    env = dict(ENV, CIB_file=path, XDG_STATE_HOME=path + ".state")
+    done = subprocess.run([*words, "--yes", "--force"], env=env, capture_output=True, text=True)
+    if "needs a running cluster" in done.stderr:  # for a transient attribute
+        cib, name = ET.parse(path), "standby" if words[1] == "unstandby" else "maintenance"
+        remove(cib.find("status/node_state[@uname='%s']" % words[-1].removeprefix("node=")),
+               lambda e: e.get("name") == name)
+        cib.write(path)
+        done = subprocess.run([*words, "--yes", "--force"], env=env, capture_output=True, text=True)
+    return REFUSED if done.returncode == 3 else done.stderr if done.returncode != 0 else ""
+
+
 def type_in(path, command):
     """What it says if it fails."""
     words = shlex.split(command)
+    if words[0] == "quorate":
+        return type_guarded(path, words)
     if {"--cleanup", "--refresh", "--confirm"} & set(words):
         as_the_daemons_do(path, words)
         return ""
@@ -169,6 +189,8 @@ def harms(path, before, remedy):
     cured = path + ".cured"
     shutil.copy(path, cured)
     errors = "".join(type_in(cured, command) for command in remedy.commands)
+    if REFUSED in errors:
+        return []
     after, words = diagnose(cured), " ".join(remedy.commands)
     blanks = re.findall(r"\b(?:VALUE|NODE|DEVICE|NUMBER|TIME|OPERATION|FILE)\b", words)
     # These rest on what only an administrator can know

@@ -62,9 +62,9 @@ def down_now():
          "--what-if --quorum=1", ALL, never=["vote", "quorum"])
     bans = ban("job", "a", id="cli-ban-job-on-a") + ban("job", "b", id="cli-ban-job-on-b")
     says("banned everywhere", cib(TWO, both + dummy("job") + dummy("other"), bans, running=idle), "--what-if",
-         "Down now", "job is down", "cli-ban-job-on-a", "crm_resource --clear -r job", NOT_ALL)
+         "Down now", "job is down", "cli-ban-job-on-a", "quorate clear job", NOT_ALL)
     says("failed on both", with_failed_start("job", both + dummy("job")), "--what-if",
-         "Down now", "failed to start on a and b", "crm_resource --cleanup -r job", NOT_ALL)
+         "Down now", "failed to start on a and b", "quorate cleanup job", NOT_ALL)
     says("no fence device", cib(TWO, dummy("job") + dummy("other"), running=idle), "--what-if",
          "Down now", "job is down", "no fence device", NOT_ALL)
     missing = failed("fs", "monitor", 5, "no modprobe")
@@ -95,7 +95,7 @@ def on_purpose():
          cib(TWO, both + dummy("job"), running=JOB_ON_A, sections=defaults),
          "--what-if", ALL, "None is enabled", "a cannot be fenced", never=["stays down"])
     says("maintenance-mode", cib(TWO, both + dummy("job"), "", {"maintenance-mode": "true"}, JOB_ON_A),
-         "--what-if", NOT_ALL, "maintenance-mode is on", "crm_attribute -n maintenance-mode -v false",
+         "--what-if", NOT_ALL, "maintenance-mode is on", "quorate maintenance off",
          never=["cannot be fenced"])
 
 
@@ -104,10 +104,11 @@ def fencing():
     says("an idle node without a device", text, "--what-if", NOT_ALL, "b fails", "b cannot be fenced",
          never=["a fails"])
     says("nobody is told to confirm the fencing of a node that lives",
-         changed(text, 'value="a"', 'value="b"'), "--what-if", NOT_ALL, "job stays down", never=["--confirm"])
+         changed(text, 'value="a"', 'value="b"'), "--what-if", NOT_ALL, "job stays down",
+         never=["confirm-off"])
     devices = device("pa", "a") + device("pb", "b") + dummy("job")
     says("the only device has failed", with_failed_start("pb", devices, started("job", 1)), "--what-if",
-         "Down now", "pb is down", NOT_ALL, "Fencing b will probably fail", "--cleanup -r pb",
+         "Down now", "pb is down", NOT_ALL, "Fencing b will probably fail", "quorate cleanup pb",
          never=["a fails"])
     text = with_failed_start("pb", devices + device("spare", "b"), started("job", 1))
     says("one of two devices has failed", text, "--what-if", "Down now", "pb is down", ALL)

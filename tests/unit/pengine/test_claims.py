@@ -208,7 +208,7 @@ def a_claim_that_blocks():
     equal("a node in maintenance is not fenced, and nothing starts", steps(text, "web"), [])
     why("the diagnosis names it", text, "web",
         "web is down: it has a claim, so it may still be active on c. c is offline.",
-        "Only if it is switched off for certain: stonith_admin --confirm c")
+        "Only if it is switched off for certain: quorate confirm-off c")
     equal("so does crm_mon", [line for line in run(text, "crm_mon", "-1").splitlines() if "WARNING" in line],
           ["WARNING: web may still be active on c, which has to return or be fenced first (see "
            "crm_resource --why)"])

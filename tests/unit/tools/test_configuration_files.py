@@ -418,7 +418,8 @@ def a_running_resource_gets_no_agent_that_is_missing(site):
     site.cib.write_text(site.cib.read_text().replace('uname="a"', f'uname="{socket.gethostname()}"'))
     site.settle()
     typo = ('type="Stateful"', 'type="Statefull"')
-    site.refuses(["apply", site.edited(*typo)], "Refused: db runs now", "--force overrides")
+    site.refuses(["apply", site.edited(*typo)], "[agent-missing:db] predicts a failed start",
+                 "--force overrides")
     site.run("stop", "db-clone", "--yes")
     site.settle()
     site.apply(site.edited(*typo))
@@ -507,7 +508,7 @@ def a_regrouping_forecasts_what_it_starts_moves_and_deletes(site):
 def a_regrouping_that_leaves_a_service_down_is_refused(site):
     for top in (("group", "www", "vip", "site"), ("group", "one", "kept"), ("clone", "all", "kept")):
         site.refuses(["apply", regrouped(site, top, constraints=nowhere(top[1]))],
-                     f"{top[1]} would stay down", "and 1 stays down")
+                     f"{top[1]} would stay down", "1 service stays down")
     site.refuses(["apply", regrouped(site, (None, None, "vip", "site"), constraints=nowhere("site"))],
                  "site would stay down")
     path = regrouped(site, ("group", "web", "vip", monitored("new"), "site"), constraints=nowhere("site"))
@@ -518,7 +519,7 @@ def a_regrouping_that_leaves_a_service_down_is_refused(site):
 def a_new_resource_that_cannot_run_is_shown_and_replaces_none(site):
     path = regrouped(site, (None, None, monitored("new")), constraints=nowhere("new"))
     expect(forecast(site.plan(path)).get("new", "").startswith("stays down: "), site.plan(path))
-    expect("and 1 stays down" in site.plan(path)["text"], site.plan(path)["text"])
+    expect("1 service stays down" in site.plan(path)["text"], site.plan(path)["text"])
     path = site.edited('"kept"', '"held"', "</constraints>", nowhere("held") + "</constraints>")
     site.refuses(["apply", path], "held would not start", "kept")
     site.apply(path, "--force")

@@ -1,7 +1,10 @@
 /* A CIB that records nothing, such as the file on disk or a backup, is given the status that its cluster
  * would come to. */
-#include "analysis/rehearsal/rehearsal_parts.h"
+#include "analysis/play/parts.h"
 
+#include <corosync/votequorum.h>
+
+#include "corosync/services/votequorum_forecast.h"
 #include "lib/common/xml/xml.h"
 #include "pengine/model/pe.h"
 #include "pengine/simulate.h"
@@ -74,20 +77,38 @@ static void set_attribute(xmlNode *state, const char *name, const char *value)
 }
 
 /* As the controller does; the simulation leaves no trace of it, and would unfence in every round. */
-void record_unfencing(const pe_sched *s, const xmlNode *status)
+void record_unfencing(const pe_action *unfencing, const xmlNode *status)
 {
-    for (uint32_t i = 0; i < s->actions.n; i++) {
-        const pe_action *a = s->actions.v[i];
-        bool unfences = a->task == TASK_STONITH && (a->flags & (AF_RUNNABLE | AF_OPTIONAL)) == AF_RUNNABLE &&
-                        g_strcmp0(pe_table_get(&a->meta, "stonith_action"), "on") == 0;
-        xmlNode *state = unfences ? xml_find(status, "node_state", "id", a->node->id) : NULL;
+    xmlNode *state = xml_find(status, "node_state", "id", unfencing->node->id);
 
-        if (state != NULL) {
-            set_attribute(state, "#node-unfenced", "1");
-            set_attribute(state, "#digests-all", pe_table_get(&a->meta, "digests-all"));
-            set_attribute(state, "#digests-secure", pe_table_get(&a->meta, "digests-secure"));
-        }
+    if (state != NULL) {
+        set_attribute(state, "#node-unfenced", "1");
+        set_attribute(state, "#digests-all", pe_table_get(&unfencing->meta, "digests-all"));
+        set_attribute(state, "#digests-secure", pe_table_get(&unfencing->meta, "digests-secure"));
     }
+}
+
+void assume_census(struct vq_census *census, uint32_t members, uint32_t remaining)
+{
+    *census = (struct vq_census){.flags = members == 2 ? VOTEQUORUM_INFO_TWONODE : 0, .n_members = members};
+    for (uint32_t i = 0; i < members; i++) {
+        census->members[i] = (struct vq_voter){.nodeid = i + 1,
+                                               .votes = 1,
+                                               .expected_votes = members,
+                                               .fate = i < remaining ? VQ_STAYS : VQ_LEAVES};
+    }
+}
+
+static bool quorum_assumed(uint32_t members, uint32_t remaining)
+{
+    struct vq_census census;
+    struct vq_forecast forecast;
+
+    if (members > RING_NODES_MAX) {
+        return false;
+    }
+    assume_census(&census, members, remaining);
+    return vq_forecast(&census, &forecast) == 0 && forecast.some_quorate && !forecast.some_inquorate;
 }
 
 /* Nodes are up, unless the status says otherwise. */
@@ -120,38 +141,19 @@ static void bring_up(const struct pe_input *input)
     }
 }
 
-static void note_move(void *arg, const struct pe_event *event)
+xmlNode *settled_copy(const xmlNode *cib, struct iso_now now, bool sanitized)
 {
-    bool *moved = arg;
+    g_autoptr(GStringChunk) texts = g_string_chunk_new(4096);
+    xmlNode *copy = xml_copy(cib);
+    struct play *play = play_begin(&(struct play_setup){.cib = copy,
+                                                        .now = now,
+                                                        .sanitized = sanitized,
+                                                        .texts = texts,
+                                                        .fences_all = true,
+                                                        .is_brief = true});
 
-    *moved = *moved || (event->kind == PE_EVENT_RESOURCE && rehearsal_is_move(task_named(event->task)));
-}
-
-xmlNode *settled_copy(const struct rehearsal_input *input)
-{
-    struct pe_input copy = {.cib = xml_copy(input->cib), .now = input->now, .sanitized = input->sanitized};
-    bool moved = true;
-
-    if (xml_first(copy.cib, "status") == NULL) {
-        xml_add(copy.cib, "status");
-    }
-    bring_up(&copy);
-    for (unsigned round = 0; moved && round < ROUNDS_MAX; round++) {
-        pe_sched *s = pe_unpack(&copy);
-
-        s->startup_probes = false;
-        pe_decide(s);
-        record_unfencing(s, xml_first(copy.cib, "status"));
-        moved = false;
-        pe_simulate(&(struct pe_simulation){.graph = s->graph,
-                                            .cib = copy.cib,
-                                            .model = s,
-                                            .now = input->now.epoch,
-                                            .event = note_move,
-                                            .delete_histories = true,
-                                            .ends_at_connections = true,
-                                            .arg = &moved});
-        pe_free(s);
-    }
-    return copy.cib;
+    bring_up(&(struct pe_input){.cib = copy, .now = now, .sanitized = sanitized});
+    play_to_rest(play);
+    play_free(play);
+    return copy;
 }

@@ -1,5 +1,5 @@
 /* Services: the resources users care for, where their instances run, and what became of them. */
-#include "analysis/rehearsal/rehearsal_parts.h"
+#include "analysis/play/parts.h"
 
 #include <string.h>
 

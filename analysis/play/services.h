@@ -1,6 +1,6 @@
 /* Services: the resources that users care for, where their instances run, and what became of them. */
-#ifndef PE_REHEARSAL_SERVICES_H
-#define PE_REHEARSAL_SERVICES_H
+#ifndef ANALYSIS_PLAY_SERVICES_H
+#define ANALYSIS_PLAY_SERVICES_H
 
 #include <glib.h>
 

@@ -1,6 +1,6 @@
-/* Is the cluster at rest? Most rounds of a rehearsal only find out that it is. Where each resource stays as
+/* Is the cluster at rest? Most rounds of a play only find out that it is. Where each resource stays as
  * it is, and nothing makes others wait for it, the plan has no moves and need not be made. */
-#include "analysis/rehearsal/rehearsal_parts.h"
+#include "analysis/play/parts.h"
 
 #include "pengine/model/pe.h"
 

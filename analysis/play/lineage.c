@@ -1,12 +1,12 @@
 /* A change can rename a group or clone, or give a primitive another parent. The cluster knows a primitive by
  * its own id, and leaves it running. So a service is compared with what its primitives were, wherever they
  * stood. */
-#include "analysis/plan/parts.h"
+#include "analysis/play/parts.h"
 
 #include "pengine/primitives.h"
 
 struct lineage {
-    plan_t *plan;
+    GStringChunk *texts;
     GHashTable *former, *later; /* id of a configured primitive -> its top-level resource */
     GHashTable *heirs;          /* id of a primitive that changes its service -> id of the later one */
     GHashTable *regrouped;      /* ids of the services that gain or lose such a primitive */
@@ -34,18 +34,18 @@ static GHashTable *tops_by_primitive(const pe_sched *s)
 
 static void hand_over(lineage_t *l, const char *primitive, const pe_rsc *from, const char *to)
 {
-    g_hash_table_insert(l->heirs, (gpointer)primitive, (gpointer)plan_keep(l->plan, to));
+    g_hash_table_insert(l->heirs, (gpointer)primitive, (gpointer)keep_in(l->texts, to));
     g_hash_table_add(l->regrouped, (gpointer)from->id);
-    g_hash_table_add(l->regrouped, (gpointer)plan_keep(l->plan, to));
+    g_hash_table_add(l->regrouped, (gpointer)keep_in(l->texts, to));
 }
 
-lineage_t *lineage_new(plan_t *plan, const pe_sched *end)
+lineage_t *lineage_new(const struct play_setup *setup, const pe_sched *end)
 {
     lineage_t *l = g_new(lineage_t, 1);
     GHashTableIter iter;
     gpointer id, value;
 
-    *l = (lineage_t){plan, tops_by_primitive(plan->model), tops_by_primitive(end),
+    *l = (lineage_t){setup->texts, tops_by_primitive(setup->present), tops_by_primitive(end),
                      g_hash_table_new(g_str_hash, g_str_equal), g_hash_table_new(g_str_hash, g_str_equal)};
     for (g_hash_table_iter_init(&iter, l->former); g_hash_table_iter_next(&iter, &id, &value);) {
         const pe_rsc *former = value, *later = g_hash_table_lookup(l->later, id);
@@ -110,38 +110,11 @@ static bool is_inherited(const pe_rsc *r, const void *arg)
 struct places inherited_places(const lineage_t *l, const pe_sched *s, const char *service)
 {
     if (is_regrouped(l, service)) {
-        return lasting_places(l->plan,
+        return lasting_places(l->texts,
                               places_of_primitives(s, is_inherited, &(struct inheritance){l, service}));
     }
     const pe_rsc *r = pe_rsc_by_id(s, service);
 
-    return r != NULL ? lasting_places(l->plan, places_of(r, s))
+    return r != NULL ? lasting_places(l->texts, places_of(r, s))
                      : (struct places){.v = g_array_new(FALSE, FALSE, sizeof(struct place))};
-}
-
-bool runs_in(const pe_sched *s, const char *primitive)
-{
-    g_autoptr(GPtrArray) instances = resources_named(s, primitive);
-
-    for (guint i = 0; i < instances->len; i++) {
-        if (serves(instances->pdata[i])) {
-            return true;
-        }
-    }
-    return false;
-}
-
-bool was_enabled(const plan_t *plan, const pe_rsc *r)
-{
-    g_autoptr(GPtrArray) primitives = g_ptr_array_new();
-
-    pe_add_primitives(r, primitives);
-    for (guint i = 0; i < primitives->len; i++) {
-        g_autoptr(GPtrArray) named = resources_named(plan->model, primitive_id(primitives->pdata[i]));
-
-        if (named->len > 0 && !is_disabled(plan->model, named->pdata[0])) {
-            return true;
-        }
-    }
-    return false;
 }

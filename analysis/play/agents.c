@@ -1,6 +1,6 @@
 /* What agents do with promotion scores and node attributes when they start, stop, promote and demote. The
  * values are learnt from the cluster as it is. */
-#include "analysis/plan/parts.h"
+#include "analysis/play/parts.h"
 
 #include "pengine/primitives.h"
 
@@ -25,11 +25,10 @@ struct scale {
 };
 
 struct agents {
-    plan_t *plan;
+    const struct play_setup *setup;
     enum conduct conduct;
     GHashTable *effects; /* struct deed -> GArray of struct effect */
-    GPtrArray *read;     /* names of the attributes that rules read, and that no node has permanently */
-    GHashTable *setters; /* such a name -> whether a primitive is named as its setter; filled when asked */
+    GHashTable *setters; /* an attribute -> whether a primitive is named as its setter; filled when asked */
     GPtrArray *variables;
 };
 
@@ -40,39 +39,25 @@ static void add_once(GPtrArray *names, const char *kept)
     }
 }
 
-static bool is_permanent(const xmlNode *configuration, const char *name)
+static const char *keep(const agents_t *agents, const char *text)
 {
-    xml_foreach(node, xml_first(configuration, "nodes"), "node") {
-        if (setting_has((struct setting){node, "instance_attributes", name}, NULL)) {
-            return true;
-        }
-    }
-    return false;
+    return keep_in(agents->setup->texts, text);
 }
 
-static void add_attributes_read(agents_t *agents, const xmlNode *element)
+static const char *keep_number(const agents_t *agents, int number)
 {
-    const char *name = xml_get(element, xml_is(element, "expression") ? "attribute" : "score-attribute");
+    g_autofree char *text = g_strdup_printf("%d", number);
 
-    if (name != NULL && name[0] != '#' && !is_permanent(agents->plan->configuration, name)) {
-        add_once(agents->read, plan_keep(agents->plan, name));
-    }
-    xml_foreach(child, element, NULL) {
-        add_attributes_read(agents, child);
-    }
+    return keep(agents, text);
 }
 
-agents_t *agents_new(plan_t *plan, enum conduct conduct)
+agents_t *agents_new(const struct play_setup *setup)
 {
     agents_t *agents = g_new(agents_t, 1);
 
-    *agents = (agents_t){plan,
-                         conduct,
+    *agents = (agents_t){setup, setup->variant.conduct,
                          g_hash_table_new_full(NULL, NULL, NULL, (GDestroyNotify)g_array_unref),
-                         g_ptr_array_new(),
-                         g_hash_table_new(NULL, NULL),
-                         g_ptr_array_new()};
-    add_attributes_read(agents, xml_first(plan->configuration, "constraints"));
+                         g_hash_table_new(NULL, NULL), g_ptr_array_new()};
     return agents;
 }
 
@@ -80,7 +65,6 @@ void agents_free(agents_t *agents)
 {
     g_hash_table_unref(agents->effects);
     g_hash_table_unref(agents->setters);
-    g_ptr_array_unref(agents->read);
     g_ptr_array_unref(agents->variables);
     g_free(agents);
 }
@@ -98,24 +82,24 @@ static void add_effect(agents_t *agents, const struct deed *deed, const pe_node 
         effects = g_array_new(FALSE, FALSE, sizeof(struct effect));
         g_hash_table_insert(agents->effects, (gpointer)deed, effects);
     }
-    effect.node = plan_keep(agents->plan, n->name);
+    effect.node = keep(agents, n->name);
     g_array_append_val(effects, effect);
 }
 
 /* ---- promotion scores ---- */
 
-static struct scale scale_of(plan_t *plan, const char *service, const char *name)
+static struct scale scale_of(pe_sched *present, const char *service, const char *name)
 {
-    const pe_rsc *r = pe_rsc_by_id(plan->model, service);
-    g_autoptr(GArray) ratings = r != NULL ? pe_ratings(plan->model, r) : NULL;
+    const pe_rsc *r = pe_rsc_by_id(present, service);
+    g_autoptr(GArray) ratings = r != NULL ? pe_ratings(present, r) : NULL;
     struct scale scale = {.is_used = ratings == NULL || ratings->len == 0};
     int promoted = 0;
 
     for (guint i = 0; ratings != NULL && i < ratings->len; i++) {
         const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
         const char *value =
-            pe_node_attr(plan->model, (pe_node *)one->node, name, (pe_rsc *)first_leaf(one->instance));
-        int score = value != NULL ? score_parse(value, &plan->model->health) : 0;
+            pe_node_attr(present, (pe_node *)one->node, name, (pe_rsc *)first_leaf(one->instance));
+        int score = value != NULL ? score_parse(value, &present->health) : 0;
 
         scale.is_used = scale.is_used || value != NULL;
         if (is_promoted(one->instance)) {
@@ -135,11 +119,12 @@ static struct scale scale_of(plan_t *plan, const char *service, const char *name
 
 static void expect_score(agents_t *agents, const pe_action *a, const struct deed *deed, const pe_node *n)
 {
-    plan_t *plan = agents->plan;
-    struct effect effect = {.name = plan_text(plan, "master-%s", deed->resource)};
-    struct scale scale = scale_of(plan, deed->service, effect.name);
+    pe_sched *present = agents->setup->present;
+    g_autofree char *name = g_strconcat("master-", deed->resource, NULL);
+    struct effect effect = {.name = keep(agents, name)};
+    struct scale scale = scale_of(present, deed->service, effect.name);
     const char *now = pe_attr(n, effect.name);
-    int score = now != NULL ? score_parse(now, &plan->model->health) : scale.low;
+    int score = now != NULL ? score_parse(now, &present->health) : scale.low;
 
     if (!scale.is_used) {
         return;
@@ -147,12 +132,12 @@ static void expect_score(agents_t *agents, const pe_action *a, const struct deed
     if (a->task == TASK_START) {
         bool is_favoured = agents->conduct == AGENTS_FAVOUR_NEW;
 
-        effect.value = plan_text(plan, "%d", is_favoured ? scale.high + FAVOUR + (int)n->index : scale.low);
+        effect.value = keep_number(agents, is_favoured ? scale.high + FAVOUR + (int)n->index : scale.low);
         effect.only_if_unset = true;
     } else if (a->task == TASK_PROMOTE) {
-        effect.value = plan_text(plan, "%d", MAX(score, scale.high));
+        effect.value = keep_number(agents, MAX(score, scale.high));
     } else if (a->task == TASK_DEMOTE) {
-        effect.value = plan_text(plan, "%d", MIN(score, scale.low));
+        effect.value = keep_number(agents, MIN(score, scale.low));
     }
     /* A permanent score stays when its instance stops. */
     if (a->task != TASK_START || now == NULL || is_transient(n, effect.name)) {
@@ -198,17 +183,18 @@ static bool has_named_setter(agents_t *agents, pe_sched *s, const char *attribut
 }
 
 /* What the node has now, or else the highest that another one has, or else what the agent would choose. */
-static const char *usual_value(plan_t *plan, pe_sched *s, const pe_action *a, const char *attribute)
+static const char *usual_value(const pe_sched *present, pe_sched *s, const pe_action *a,
+                               const char *attribute)
 {
-    const pe_node *own = pe_node_by_name(plan->model, a->node->name);
+    const pe_node *own = pe_node_by_name(present, a->node->name);
     const struct pe_table *parameters = pe_params(s, a->rsc, NULL);
     const char *best = NULL;
 
     if (own != NULL && pe_attr(own, attribute) != NULL) {
         return pe_attr(own, attribute);
     }
-    for (uint32_t i = 0; i < plan->model->nodes.n; i++) {
-        const char *value = pe_attr(plan->model->nodes.v[i], attribute);
+    for (uint32_t i = 0; i < present->nodes.n; i++) {
+        const char *value = pe_attr(present->nodes.v[i], attribute);
 
         if (value != NULL && (best == NULL || int_parse(value, 0) > int_parse(best, 0))) {
             best = value;
@@ -221,8 +207,10 @@ static const char *usual_value(plan_t *plan, pe_sched *s, const pe_action *a, co
 static void expect_attributes(agents_t *agents, pe_sched *s, const pe_action *a, const struct deed *deed,
                               const pe_node *n)
 {
-    for (guint i = 0; i < agents->read->len; i++) {
-        const char *name = agents->read->pdata[i];
+    const GPtrArray *read = agents->setup->attributes;
+
+    for (guint i = 0; read != NULL && i < read->len; i++) {
+        const char *name = read->pdata[i];
         bool is_named = is_named_setter(s, a->rsc, name);
         struct effect effect = {.name = name, .only_if_unset = !is_named, .is_guess = !is_named};
 
@@ -230,7 +218,7 @@ static void expect_attributes(agents_t *agents, pe_sched *s, const pe_action *a,
             continue;
         }
         if (a->task == TASK_START) {
-            effect.value = plan_keep(agents->plan, usual_value(agents->plan, s, a, name));
+            effect.value = keep(agents, usual_value(agents->setup->present, s, a, name));
         }
         add_effect(agents, deed, n, effect);
     }
