@@ -119,6 +119,7 @@ include tools/monitor/monitor.mk
 include tools/resource/resource.mk
 include tools/metrics/metrics.mk
 include tools/incidents/incidents.mk
+include tools/alerts/alerts.mk
 include tools/agent/agent.mk
 include tools/quorate/quorate.mk
 include tools/configuration/configuration.mk

@@ -23,5 +23,8 @@ dist_alerts_DATA += \
 	agents/alerts/alert_smtp.sh.sample \
 	agents/alerts/alert_snmp.sh.sample
 
+dist_alerts_SCRIPTS = agents/alerts/alert_webhook.sh
+
 TESTS += tests/unit/agents/test_agents.sh
+TESTS += tests/unit/agents/test_webhook.py
 TESTS += tests/interop/tools/test_agent_parameters.py

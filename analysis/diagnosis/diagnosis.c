@@ -138,6 +138,37 @@ static bool is_root_fault(const struct clause *c)
     return !c->step && !c->intended && !follows;
 }
 
+static bool is_asked_for(const struct clause *c)
+{
+    bool is_of_ticket =
+        c->why == WHY_TICKET || c->why == WHY_TICKET_STANDBY || c->why == WHY_TICKET_ELSEWHERE;
+
+    return c->intended || cause_row(c->why)->is_planned || c->was_shut_down || is_of_ticket ||
+           c->why == WHY_LEFTOVER_BAN;
+}
+
+static bool all_roots_are_asked_for(const struct inquiry *q)
+{
+    bool any = false;
+
+    for (guint i = 0; i < q->clauses->len; i++) {
+        const struct clause *c = clause_at(q, i);
+
+        if (is_root_fault(c) && !is_asked_for(c)) {
+            return false;
+        }
+        /* what the configuration always excludes does not explain a start that takes long */
+        any = any || (!c->step && is_asked_for(c) && (!c->intended || !has_fault(q)));
+    }
+    return any;
+}
+
+/* The further causes of such a node only describe its absence. */
+static bool was_shut_down(const struct inquiry *q)
+{
+    return q->clauses->len > 0 && clause_at(q, 0)->was_shut_down;
+}
+
 static int by_text(gconstpointer a, gconstpointer b)
 {
     return strcmp(*(char *const *)a, *(char *const *)b);
@@ -203,6 +234,7 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
     keep_failures(q, f, r, NULL);
     f->summary = pe_printf(q->s, "%s %s", f->subject, is);
     f->cause_key = cause_key(q, f);
+    f->is_asked_for = (n != NULL && was_shut_down(q)) || all_roots_are_asked_for(q);
     f->reason = reason_text(q, r, n);
     if (f->reason == NULL || (well && replicas == NULL)) {
         f->text = pe_printf(q->s, "%s.%s", f->summary, text_or(replicas, ""));

@@ -87,6 +87,7 @@ struct diagnosis_finding {
     const char *deferral;  /* the last sentence of text, if a wait puts off a change of it; or NULL */
     bool may_be_active;    /* it is not active, but it, or resources on that node, may run all the same */
     bool lacks_replicas;   /* of a bundle: the text names those that do not run */
+    bool is_asked_for;     /* nothing has failed: its causes are settings, bans, standby or a shutdown */
     enum diagnosis_confirmation confirmation;
     const struct diagnosis_cause *causes;
     size_t n_causes;

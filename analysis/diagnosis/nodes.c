@@ -101,6 +101,7 @@ static void why_absent(struct inquiry *q, const pe_node *n)
         clause.says = "is up, but its controller has not joined";
         clause.say = "are up, but their controllers have not joined";
     } else if (has_shut_down(q->d, n)) {
+        clause.was_shut_down = true;
         clause.says = is_up ? "is up" : "is offline";
         clause.say = is_up ? "are up" : "are offline";
         clause.after = is_up ? ", but Pacemaker was shut down there and has not started again"

@@ -46,6 +46,7 @@ struct clause {
     const char *briefly;    /* of a node: stands for a long clause where that has been told; or NULL */
     const pe_rsc *leads_to; /* of a step: the resource that it names last */
     bool step, intended;
+    bool was_shut_down;                /* the absent node */
     const char *ready;                 /* see struct diagnosis_cause */
     const struct pe_failed_op *failed; /* that it tells of, or NULL */
 };

@@ -77,6 +77,15 @@ groups:
         annotations:
           summary: '{{ $labels.cluster }}: {{ $labels.resource }} lacks an instance, or has a replica that cannot take over'
           description: 'The cause: quorate why {{ $labels.resource }}'
+      # In a crash loop the state alternates, which restarts the "for" of the rules above. This one counts the failures
+      # of ten minutes. A failed start sets the count to 1000000 at once, and is no loop.
+      - alert: ClusterResourceKeepsFailing
+        expr: >
+          max by (cluster, resource, node) (increase((ha_cluster_pacemaker_fail_count < 1000000)[10m:15s])) >= 3
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.cluster }}: {{ $labels.resource }} keeps failing on {{ $labels.node }}'
+          description: 'The cause: quorate why {{ $labels.resource }}'
       - alert: ClusterResourceFailed
         expr: max by (cluster, resource, node) (ha_cluster_pacemaker_resources{status=~"failed|blocked"}) == 1
         for: 1m

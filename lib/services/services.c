@@ -631,7 +631,7 @@ struct svc_alert {
     char *id;
     unsigned timeout_ms;
     GPtrArray *secrets;
-    void (*done)(void *arg);
+    svc_alert_done_fn done;
     void *arg;
 };
 
@@ -655,13 +655,17 @@ static GPtrArray *alert_secrets(GHashTable *env)
 static void on_alert_done(proc_t *proc, proc_result_t *run, void *arg)
 {
     svc_alert_t *alert = arg;
+    g_autofree char *failure = NULL;
 
     if (run->timed_out) {
         log_warn("Alert agent %s did not complete within %ums", alert->id, alert->timeout_ms);
+        failure = g_strdup_printf("was killed at its timeout of %g s", alert->timeout_ms / 1000.0);
     } else if (run->signo != 0) {
         log_warn("Alert agent %s interrupted by %s signal", alert->id, strsignal(run->signo));
+        failure = g_strdup_printf("was ended by a signal (%s)", strsignal(run->signo));
     } else {
         log_debug("Alert agent %s ended with status %d", alert->id, run->exit_status);
+        failure = run->exit_status != 0 ? g_strdup_printf("exited with status %d", run->exit_status) : NULL;
     }
     if (run->err[0] != '\0') {
         mask_stream(&run->err, alert->secrets);
@@ -669,20 +673,20 @@ static void on_alert_done(proc_t *proc, proc_result_t *run, void *arg)
     }
     g_ptr_array_unref(alert->secrets);
     if (alert->done != NULL) {
-        alert->done(alert->arg);
+        alert->done(failure, run->err, alert->arg);
     }
     g_free(alert->id);
     g_free(alert);
 }
 
 int svc_alert_start(const char *id, const char *path, unsigned timeout_ms, GHashTable *env,
-                    void (*done)(void *arg), void *arg)
+                    svc_alert_done_fn done, void *arg)
 {
     proc_spec_t spec = {.name = id, .path = path, .timeout_ms = timeout_ms, .as_user = getuid() == 0};
     GHashTableIter iter;
     gpointer name, value;
     struct stat st;
-    int rc = stat(path, &st) < 0 ? -errno : 0;
+    int rc = stat(path, &st) < 0 || access(path, X_OK) < 0 ? -errno : 0;
 
     if (rc == 0 && spec.as_user) {
         rc = daemon_user_ids(&spec.uid, &spec.gid);

@@ -91,11 +91,12 @@ char *svc_agent_path(rsc_class_t class, const char *provider, const char *agent)
 /* Adds what an OCF agent is told to env, which is taken and may be NULL. g_strfreev(). */
 char **svc_ocf_environment(char **env, const svc_request_t *req);
 
-/* Alert agent (§11): path is run as the daemon user with env as environment variables; the result is only
- * logged. */
+/* Alert agent (§11): path is run as the daemon user with env as environment variables.
+ * failure: such as "exited with status 1", or NULL. errors: its standard error, with secrets masked. */
 typedef struct svc_alert svc_alert_t;
+typedef void (*svc_alert_done_fn)(const char *failure, const char *errors, void *arg);
 int svc_alert_start(const char *id, const char *path, unsigned timeout_ms, GHashTable *env,
-                    void (*done)(void *arg), void *arg);
+                    svc_alert_done_fn done, void *arg);
 
 /* Replace parameters whose value is "lrm://" by the secret stored on this node (§6.4). false: not all
  * could be loaded. */

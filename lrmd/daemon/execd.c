@@ -212,7 +212,7 @@ static void maybe_quit(void)
     }
 }
 
-static void on_alert_done(void *arg)
+static void on_alert_done(const char *failure, const char *errors, void *arg)
 {
     alerts_running--;
     maybe_quit();

@@ -142,6 +142,7 @@ Requires(post): systemd
 Requires(preun): systemd
 Requires(posttrans): systemd
 Recommends:     libknet1-plugins-all
+Recommends:     curl
 Recommends:     logrotate
 Recommends:     corosync >= 1:0
 Recommends:     pacemaker >= 1:0

@@ -14,6 +14,7 @@
 #include "corosync/cmap.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
+#include "tools/alerts/alert_service.h"
 #include "tools/incidents/fact_writer.h"
 #include "lib/common/daemon/local_time.h"
 #include "stonithd/devices/cib_devices.h"
@@ -314,9 +315,13 @@ static void serve(int listener)
     g_unix_signal_add(SIGTERM, quit, loop);
     g_unix_signal_add(SIGINT, quit, loop);
     g_timeout_add(RECORD_TICK_S * 1000, tick, NULL);
+    if (self.takes_facts) {
+        alert_service_start(self.folder, &self.copy);
+    }
     repair(NULL);
     g_main_loop_run(loop);
 
+    alert_service_stop();
     fact_writer_stop(self.writer);
     g_free(self.own);
     disconnect(self.cib, NULL);

@@ -41,8 +41,14 @@ static void offer_names(const char *typed, enum word_kind kind)
     XML_AUTO xmlNode *whole = NULL;
 
     cib_connect_briefly(cib);
-    if (cib_connect(cib, "quorate", CIB_CHANNEL_RO) == 0 &&
-        cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &whole) == 0) {
+    bool is_read = cib_connect(cib, "quorate", CIB_CHANNEL_RO) == 0 &&
+                   cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &whole) == 0;
+
+    if (is_read && kind == WORD_ALERT) {
+        xml_foreach(alert, xml_first(xml_first(whole, "configuration"), "alerts"), "alert") {
+            offer(typed, xml_id(alert));
+        }
+    } else if (is_read) {
         pe_sched *s = pe_unpack(&(struct pe_input){.cib = whole, .status_only = true});
         g_autoptr(GPtrArray) names = plan_known_names(s, kind != WORD_NODE, kind != WORD_RESOURCE);
 
@@ -86,6 +92,8 @@ int run_completion(char **words)
     } else if (kind == WORD_SWITCH) {
         offer(typed, "on");
         offer(typed, "off");
+    } else if (kind == WORD_TEST) {
+        offer(typed, "test");
     } else if (kind == WORD_FILE || (kind == WORD_NONE && sub != NULL && sub->program != NULL)) {
         puts("/");
     } else if (kind != WORD_NONE) {

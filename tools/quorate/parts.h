@@ -79,6 +79,10 @@ json_t *plan_json(const plan_t *plan);
 json_t *places_json(const struct places *places);
 json_t *replicas_json(pe_sched *s, const pe_rsc *r);
 
+/* ---- alert.c ---- */
+
+extern const struct subcommand subcommand_alert;
+
 /* ---- status.c, complete.c ---- */
 
 int run_status(const struct invocation *call);

@@ -28,7 +28,16 @@ struct invocation {
 };
 
 /* The kinds of the words, for the completion. */
-enum word_kind { WORD_NONE, WORD_RESOURCE, WORD_NODE, WORD_SWITCH, WORD_NODE_OR_RESOURCE, WORD_FILE };
+enum word_kind {
+    WORD_NONE,
+    WORD_RESOURCE,
+    WORD_NODE,
+    WORD_SWITCH,
+    WORD_NODE_OR_RESOURCE,
+    WORD_FILE,
+    WORD_TEST,
+    WORD_ALERT,
+};
 
 struct subcommand {
     const char *name, *usage, *summary; /* such as "move", "RESOURCE NODE", "Move a resource" */

@@ -121,6 +121,7 @@ const struct subcommand *const subcommands[] = {
     &subcommand_plan,
     &subcommand_apply,
     &subcommand_undo,
+    &subcommand_alert,
     RUNS("why", "[RESOURCE [NODE]]", "Explain why a resource runs where it does, or does not run",
          .words = {WORD_RESOURCE, WORD_NODE}, .program = "crm_resource", .program_option = "--why",
          .word_options = {"--resource", "--node"}),

@@ -4,9 +4,11 @@
 #include "lib/common/log.h"
 #include "lib/common/config/nvsets.h"
 #include "lib/common/score.h"
+#include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
 
 #define TIMEOUT_DEFAULT_MS 30000
+#define DELAY_DEFAULT_MS 30000
 #define FORMAT_DEFAULT "%H:%M:%S.%06N"
 
 static GHashTable *new_table(void)
@@ -21,6 +23,7 @@ static void alert_free(gpointer data)
     g_free(alert->id);
     g_free(alert->path);
     g_free(alert->recipient);
+    g_free(alert->recipient_id);
     g_free(alert->format);
     g_strfreev(alert->attributes);
     g_hash_table_unref(alert->environment);
@@ -63,8 +66,9 @@ static void apply_selection(struct alert *alert, const xmlNode *select)
     alert->attributes = selected_attributes(attributes);
 }
 
-/* Options of an alert or, above them, of its recipient. False: they switch it off. */
-static bool apply_options(struct alert *alert, xmlNode *element, struct iso_now now)
+/* Options of an alert or, above them, of its recipient. False: they switch it off. *services: the value of
+ * service-alerts, which is applied after all selections. */
+static bool apply_options(struct alert *alert, xmlNode *element, struct iso_now now, char **services)
 {
     /* Pacemaker passes only the first set to the agent, so no other overrides its values. */
     const char *first_id = xml_id(xml_first(element, "instance_attributes"));
@@ -74,12 +78,22 @@ static bool apply_options(struct alert *alert, xmlNode *element, struct iso_now 
     const char *timeout = g_hash_table_lookup(meta, "timeout");
     const char *format = g_hash_table_lookup(meta, "timestamp-format");
     const char *enabled = g_hash_table_lookup(meta, "enabled");
+    const char *delay = g_hash_table_lookup(meta, "service-alert-delay");
     bool is_enabled = enabled == NULL || bool_true(enabled);
 
     if (timeout != NULL) {
         int64_t ms = msec_parse(timeout);
 
         alert->timeout_ms = ms > 0 && ms <= INT32_MAX ? (unsigned)ms : TIMEOUT_DEFAULT_MS;
+    }
+    if (delay != NULL) {
+        bool is_valid = false;
+        uint32_t ms = interval_parse(delay, &is_valid);
+
+        alert->delay_ms = is_valid ? ms : DELAY_DEFAULT_MS;
+    }
+    if (g_hash_table_contains(meta, "service-alerts")) {
+        replace_text(services, g_hash_table_lookup(meta, "service-alerts"));
     }
     if (format != NULL) {
         g_free(alert->format);
@@ -98,19 +112,28 @@ static bool apply_options(struct alert *alert, xmlNode *element, struct iso_now 
 static struct alert *alert_new(xmlNode *element, xmlNode *recipient, struct iso_now now)
 {
     struct alert *alert = g_new0(struct alert, 1);
+    g_autofree char *services = NULL;
 
     *alert = (struct alert){
         .id = g_strdup(xml_id(element)),
         .path = g_strdup(xml_get(element, "path")),
         .recipient = g_strdup(xml_get(recipient, "value")),
+        .recipient_id = g_strdup(text_or(xml_id(recipient), xml_id(element))),
         .format = g_strdup(FORMAT_DEFAULT),
         .timeout_ms = TIMEOUT_DEFAULT_MS,
+        .delay_ms = DELAY_DEFAULT_MS,
         .kinds = ALERT_NODE | ALERT_FENCING | ALERT_RESOURCE,
         .environment = new_table(),
     };
-    if (!apply_options(alert, element, now) || (recipient != NULL && !apply_options(alert, recipient, now))) {
+    if (!apply_options(alert, element, now, &services) ||
+        (recipient != NULL && !apply_options(alert, recipient, now, &services))) {
         alert_free(alert);
         return NULL;
+    }
+    if (same_word(services, "only")) {
+        alert->kinds = ALERT_SERVICE;
+    } else if (bool_true(services)) {
+        alert->kinds |= ALERT_SERVICE;
     }
     return alert;
 }
@@ -146,6 +169,18 @@ bool alert_wants_attribute(const struct alert *alert, const char *attribute)
 {
     return (alert->kinds & ALERT_ATTRIBUTE) != 0 &&
            (alert->attributes == NULL || g_strv_contains((const char *const *)alert->attributes, attribute));
+}
+
+const struct alert *alert_for_recipient(const GPtrArray *alerts, const char *recipient_id)
+{
+    for (guint i = 0; i < alerts->len; i++) {
+        const struct alert *alert = alerts->pdata[i];
+
+        if (same_text(alert->recipient_id, recipient_id)) {
+            return alert;
+        }
+    }
+    return NULL;
 }
 
 /* ---- what agents are told ---- */

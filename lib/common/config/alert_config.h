@@ -10,15 +10,24 @@
 
 #define ALERTS_MAX 1000u
 
-/* What agents can be told; without a selection they hear of all but attributes. */
-enum alert_kind { ALERT_NODE = 1, ALERT_FENCING = 2, ALERT_RESOURCE = 4, ALERT_ATTRIBUTE = 8 };
+/* What agents can be told; without a selection they hear of the first three. Upstream's schema cannot select
+ * the last, so the meta-attribute service-alerts asks for it. */
+enum alert_kind {
+    ALERT_NODE = 1,
+    ALERT_FENCING = 2,
+    ALERT_RESOURCE = 4,
+    ALERT_ATTRIBUTE = 8,
+    ALERT_SERVICE = 16,
+};
 
 /* An agent, or one of its recipients. */
 struct alert {
     char *id, *path;
-    char *recipient; /* or NULL */
-    char *format;    /* of time stamps */
+    char *recipient;    /* or NULL; a secret */
+    char *recipient_id; /* of the recipient's element, or else the alert's */
+    char *format;       /* of time stamps */
     unsigned timeout_ms;
+    unsigned delay_ms;       /* for which a service must have been down */
     unsigned kinds;          /* enum alert_kind, together */
     char **attributes;       /* names of those it hears of, NULL = all */
     GHashTable *environment; /* char * -> char *, as configured */
@@ -28,6 +37,7 @@ struct alert {
  * rules. Disabled alerts and recipients are left out. */
 GPtrArray *alerts_parse(const xmlNode *alerts, struct iso_now now);
 bool alert_wants_attribute(const struct alert *alert, const char *attribute);
+const struct alert *alert_for_recipient(const GPtrArray *alerts, const char *recipient_id); /* or NULL */
 
 /* ---- what agents are told: each value under the two names that they know ---- */
 

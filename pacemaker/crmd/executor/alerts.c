@@ -30,8 +30,7 @@ static void send_alert(struct crmd *c, const struct alert *alert, const char *ki
     free(text);
     alert_put_all(values, details);
     alert_put_all(values, alert->environment);
-    log_debug("Sending %s alert via %s to %s", kind, alert->id,
-              text_or(alert->recipient, "nobody in particular"));
+    log_debug("Sending %s alert via %s to %s", kind, alert->id, alert->recipient_id);
     if (c->ops.exec_alert(c->arg, alert->id, alert->path, alert->timeout_ms, values) < 0) {
         log_warn("Could not send %s alert via %s", kind, alert->id);
     }

@@ -50,12 +50,12 @@ class Pages:
     def log_to_file(self):
         said = self.follow("guide/alerts.md", "Log events to a file",
                            {"cat ": lambda: self.wait_for("'start'", "cat /var/log/pacemaker/events.log")})
-        guide.expect_shown("guide/alerts.md", 0, said)
+        guide.expect_shown("guide/alerts.md", 1, said)
 
     def own_agent(self):
         said = self.follow("guide/alerts.md", "Write your own agent",
                            {"journalctl": lambda: self.wait_for("canary", "journalctl -t pager")})
-        guide.expect_shown("guide/alerts.md", 1, said)
+        guide.expect_shown("guide/alerts.md", 2, said)
         paged = self.one.out("journalctl", "-t", "pager")
         expect(paged.count("canary") == 1, paged)
         expect("canary" not in self.one.out("cibadmin", "-Q", "-o", "resources"), "the resource is left")

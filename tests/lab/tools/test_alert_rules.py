@@ -84,7 +84,20 @@ def node_without_quorum():
                   [("a", alert) for alert in alerts])
 
 
+def crash_loop():
+    """One sample a minute. The last ten minutes count."""
+    for what, counts, alerts in (("a crash loop", "0+5x300", [("a", "ClusterResourceKeepsFailing")]),
+                                 ("a loop of three minutes", "_x290 1 1 1 2 2 2 3 3 3 4 4",
+                                  [("a", "ClusterResourceKeepsFailing")]),
+                                 ("one failure", "0x295 1x5", []), ("two failures", "0x295 1 1 2x3", []),
+                                 ("old failures", "0+1x200 200x100", []), ("a cleanup", "9x295 0x5", []),
+                                 ("a failed start", "0x295 1000000x5", [])):
+        series = [of("a", PREFIX + 'fail_count{resource="db",node="n"}', counts)]
+        tap.equal(what + (" fires a rule" if alerts else " fires none"), firing(series), alerts)
+
+
 two_clusters()
+crash_loop()
 node_without_quorum()
 dead_cluster()
 sys.exit(tap.finish())

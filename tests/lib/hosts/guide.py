@@ -47,7 +47,7 @@ PAGES = {
     "guide/report.md": "test_guide_tasks.py",
     "guide/whole-cluster.md": "test_guide_tasks.py",    # with remote nodes: test_guide_whole_cluster.py
     "guide/status.md": "test_guide_weekly.py",
-    "guide/alerts.md": "test_guide_extras.py",
+    "guide/alerts.md": "test_guide_extras.py",          # and test_service_alerts.py
     "guide/tickets.md": "test_guide_extras.py",
     "guide/bundles.md": "test_guide_extras.py",
     "guide/virtual-fencing.md": "test_guide_libvirt.py",

@@ -297,6 +297,13 @@ def alert(c):
     assert [one.get("value") for one in found.iter("recipient")] == ["/var/log/pacemaker/events.log"]
 
 
+@example("alerts: Alerts about services")
+def service_alert(c):
+    found, = c.run().cib.iter("alert")
+    assert {pair.get("name"): pair.get("value") for pair in found.find("meta_attributes")} == {
+        "service-alerts": "only", "service-alert-delay": "2min"}
+
+
 @example("alerts: Selecting events")
 def selection(c):
     select, = c.run().cib.iter("select")

@@ -149,6 +149,30 @@ static void test_incomplete_ones_are_ignored(void **state)
     g_ptr_array_unref(list);
 }
 
+#define SERVICES(value, delay)                                                                               \
+    "<meta_attributes id='m'><nvpair id='s' name='service-alerts' value='" value "'/>"                       \
+    "<nvpair id='d' name='service-alert-delay' value='" delay "'/></meta_attributes>"
+
+static void test_services_are_asked_for_by_an_attribute(void **state)
+{
+    GPtrArray *list =
+        parse("<alerts><alert id='a' path='/bin/a'>" SERVICES("true", "2min") //
+              "<recipient id='r1' value='1'><select><select_nodes/></select></recipient>"
+              "<recipient id='r2' value='2'>" SERVICES("only", "0") "</recipient>" //
+                                                                    "<recipient id='r3' value='3'>" SERVICES(
+                                                                        "false", "soon") "</recipient>" //
+                                                                                         "</alert></alerts>");
+
+    (void)state;
+    assert_int_equal(alert_for_recipient(list, "r1")->kinds, ALERT_NODE | ALERT_SERVICE);
+    assert_int_equal(alert_for_recipient(list, "r1")->delay_ms, 120000);
+    assert_int_equal(alert_for_recipient(list, "r2")->kinds, ALERT_SERVICE);
+    assert_int_equal(alert_for_recipient(list, "r2")->delay_ms, 0);
+    assert_int_equal(alert_for_recipient(list, "r3")->kinds, ALERT_NODE | ALERT_FENCING | ALERT_RESOURCE);
+    assert_int_equal(alert_for_recipient(list, "r3")->delay_ms, 30000);
+    g_ptr_array_unref(list);
+}
+
 int main(void)
 {
     static const struct CMUnitTest tests[] = {
@@ -160,6 +184,7 @@ int main(void)
         cmocka_unit_test(test_the_first_parameters_stay),
         cmocka_unit_test(test_selected_attributes),
         cmocka_unit_test(test_incomplete_ones_are_ignored),
+        cmocka_unit_test(test_services_are_asked_for_by_an_attribute),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
