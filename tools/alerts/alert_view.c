@@ -2,7 +2,7 @@
 #include "tools/alerts/alert_core.h"
 
 #include "analysis/diagnosis/judgement.h"
-#include "analysis/rehearsal/services.h"
+#include "analysis/play/services.h"
 #include "lib/common/printable.h"
 #include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
