@@ -358,7 +358,7 @@ static void index_primitives(plan_t *plan, struct forecast *f, const struct dest
 
 struct forecast *forecast_new(plan_t *plan, const struct play *usual)
 {
-    struct forecast *f = g_new(struct forecast, 1);
+    struct forecast *f = g_new0(struct forecast, 1);
 
     f->services = g_ptr_array_new_with_free_func(free_service);
     f->by_id = g_hash_table_new(g_str_hash, g_str_equal);

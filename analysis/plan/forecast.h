@@ -54,9 +54,10 @@ struct forecast_unfenceable {
 };
 
 struct forecast {
-    GPtrArray *services; /* struct forecast_service, in the order of the configuration */
-    GArray *fencings;    /* struct forecast_fencing */
-    GArray *unfenceable; /* struct forecast_unfenceable */
+    GPtrArray *services;        /* struct forecast_service, in the order of the configuration */
+    GArray *fencings;           /* struct forecast_fencing */
+    GArray *unfenceable;        /* struct forecast_unfenceable */
+    unsigned fenced_on_failure; /* so many more nodes are fenced if certain starts fail */
     GHashTable *by_id;
     GHashTable *by_primitive; /* the id of a primitive at the end -> its struct forecast_service */
     GHashTable *started;      /* the ids of the primitives that the usual play starts */

@@ -220,7 +220,14 @@ static void judge_failed_starts(plan_t *plan, const struct play *usual)
             tell_of_connection(plan, usual->end, r);
         }
     }
-    if (others->len > 0 && failing->fencings->len > usual->fencings->len) {
+    for (guint i = 0; failing != nullptr && i < failing->fencings->len; i++) {
+        const char *node = g_array_index(failing->fencings, struct play_fencing, i).node;
+        const pe_node *n = pe_node_by_name(failing->end, node);
+
+        plan->forecast->fenced_on_failure +=
+            play_fencing_of(usual, node) == nullptr && n != nullptr && !pe_is_guest(n);
+    }
+    if (others->len > 0 && plan->forecast->fenced_on_failure > 0) {
         plan_note(plan, plan_text(plan, "A node is fenced if the start of %s fails there (on-fail=fence).",
                                   list_text(plan->model, others)));
     }

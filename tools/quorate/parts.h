@@ -66,7 +66,7 @@ void print_wrapped(FILE *out, const char *text);
 
 /* ---- summary.c ---- */
 
-char *summary_text(const struct forecast *f); /* one sentence, to g_free() */
+char *summary_text(const plan_t *plan); /* of one with a forecast: a sentence, to g_free() */
 
 /* ---- show.c ---- */
 

@@ -296,7 +296,7 @@ static void add_table(const struct forecast *f, GString *text)
 /* To g_free(); NULL: the plan has none. */
 static char *last_line(const plan_t *plan)
 {
-    return plan->forecast != NULL && plan_changes(plan) ? summary_text(plan->forecast) : NULL;
+    return plan->forecast != NULL && plan_changes(plan) ? summary_text(plan) : NULL;
 }
 
 void add_forecast_text(const plan_t *plan, GString *text)

@@ -5,9 +5,11 @@
 enum harm : uint8_t {
     IS_FENCED,
     MAY_BE_FENCED,
+    IS_FENCED_ON_FAILURE,
     IS_DELETED,
     STAYS_DOWN,
     PROBABLY_FAILS,
+    IS_PREDICTED,
     STOPS_IN_PART,
     IS_BLOCKED,
     CANNOT_BE_FENCED,
@@ -25,9 +27,11 @@ static const struct {
 } words[HARMS] = {
     [IS_FENCED] = {"node", "is fenced", "are fenced", false},
     [MAY_BE_FENCED] = {"node", "may be fenced", "may be fenced", false},
+    [IS_FENCED_ON_FAILURE] = {"node", "is fenced if a start fails", "are fenced if a start fails", false},
     [IS_DELETED] = {"service", "is stopped and deleted", "are stopped and deleted", true},
     [STAYS_DOWN] = {"service", "stays down", "stay down", true},
     [PROBABLY_FAILS] = {"resource", "will probably fail", "will probably fail", true},
+    [IS_PREDICTED] = {"check", "predicts harm beyond the forecast", "predict harm beyond the forecast", true},
     [STOPS_IN_PART] = {"service", "stops in part", "stop in part", true},
     [IS_BLOCKED] = {"service", "is blocked", "are blocked", true},
     [CANNOT_BE_FENCED] = {"node", "cannot be fenced", "cannot be fenced", false},
@@ -70,8 +74,28 @@ static enum harm harm_of(const struct forecast_service *service)
     return interruptions[service->interrupted];
 }
 
-static void count_harms(const struct forecast *f, unsigned counts[HARMS + 1])
+/* The obstacles that come from no play, unless the forecast has their resource as one that will fail. */
+static unsigned count_predictions(const plan_t *plan)
 {
+    unsigned count = 0;
+
+    for (guint i = 0; i < plan->obstacles->len; i++) {
+        const struct obstacle *obstacle = &g_array_index(plan->obstacles, struct obstacle, i);
+        const struct forecast_service *service =
+            g_hash_table_lookup(plan->forecast->by_primitive, text_or(obstacle->resource, ""));
+
+        count += obstacle->code == OBSTACLE_NO_SBD ||
+                 (obstacle->code == OBSTACLE_ADVICE && (service == nullptr || !service->probably_fails));
+    }
+    return count;
+}
+
+static void count_harms(const plan_t *plan, unsigned counts[HARMS + 1])
+{
+    const struct forecast *f = plan->forecast;
+
+    counts[IS_PREDICTED] = count_predictions(plan);
+    counts[IS_FENCED_ON_FAILURE] = f->fenced_on_failure;
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];
 
@@ -89,14 +113,14 @@ static void count_harms(const struct forecast *f, unsigned counts[HARMS + 1])
     counts[CANNOT_BE_FENCED] = MAX(counts[CANNOT_BE_FENCED], f->unfenceable->len);
 }
 
-char *summary_text(const struct forecast *f)
+char *summary_text(const plan_t *plan)
 {
     unsigned counts[HARMS + 1] = {};
     g_autoptr(GPtrArray) parts = g_ptr_array_new_with_free_func(g_free);
     const char *noun = nullptr;
     bool ends = false;
 
-    count_harms(f, counts);
+    count_harms(plan, counts);
     for (size_t harm = 0; harm < HARMS; harm++) {
         if (counts[harm] == 0) {
             continue;

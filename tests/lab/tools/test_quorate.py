@@ -276,6 +276,10 @@ class Subcommands(planned.Planned):
         expect("the shop" in self.configuration() and PASSWORD in self.configuration(), self.configuration())
         partial = self.one.run("runuser", "-u", "blinkered", "--", "quorate", "export", check=False)
         expect(partial.returncode == NO_PERMISSION and "<cib" not in partial.stdout, partial.stdout)
+        for line in "quorate what-if", "quorate why web", "crm_mon -1 --include=diagnosis", "crm_verify -LV":
+            for user, is_told in ("blinkered", True), ("watcher", False):
+                said = self.one.sh(f"runuser -u {user} -- {line} 2>&1", check=False).stdout
+                expect(("hides a part of the CIB" in said) == is_told, f"{user}: {line}: {said}")
 
     # ---- a node that is lost ----
 

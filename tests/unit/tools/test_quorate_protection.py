@@ -74,11 +74,17 @@ def failed_starts():
     result = edited(cluster, address)
     report("another address of a remote node in use is refused",
            codes(result) == ["fencing"] and "quorate standby far" in result["message"], result["message"])
+    equal("and the last line says why", last_line(result),
+          "1 node is fenced if a start fails, and no service stays down.")
     result = cluster.plan("standby", "alpha")
     equal("a connection that only moves gets a note", (codes(result), result["plan"]["notes"]),
           ([], ["far is fenced if its connection cannot be started."]))
     cluster.must("quorate", "standby", "far", "--yes").settle()
     equal("the address of an empty one may change", codes(edited(cluster, address)), [])
+    strict = primitive("web", ops=cibs.op("web", "start", "0", **{"on-fail": "fence"}))
+    result = Copy(strict + FENCER, options=FENCING).plan("restart", "web")
+    equal("a start with on-fail=fence gets a note", (codes(result), result["plan"]["notes"]),
+          ([], ["A node is fenced if the start of web fails there (on-fail=fence)."]))
 
 
 def replicas_and_monitors():
@@ -106,6 +112,9 @@ def advice():
            "[address-twice:two] predicts a second copy" in result["message"], result["message"])
     result = edited(cluster, ("</resources>", twice + "</resources>"), ("no-monitor", "address-twice"))
     report("unless that advice is silenced", "address-twice" not in result["message"], result["message"])
+    unprobed = '<nvpair id="p" name="enable-startup-probes" value="false"/></cluster_property_set>'
+    verdict("a guard is switched off", edited(cluster, ("</cluster_property_set>", unprobed)), ["advice"],
+            "1 check predicts harm beyond the forecast.")
 
 
 def last_lines():
