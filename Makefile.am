@@ -12,7 +12,7 @@ AM_CFLAGS = $(WARN_CFLAGS) $(HARDEN_CFLAGS) $(SAN_FLAGS) -std=gnu23 -fPIC
 AM_LDFLAGS = $(HARDEN_LDFLAGS) $(if $(filter %.la,$@)$(findstring .so,$@),,$(PIE_LDFLAGS)) $(SAN_FLAGS)
 AM_CPPFLAGS = -I$(top_srcdir) -I$(top_srcdir)/include \
 	$(XML_CFLAGS) $(GLIB_CFLAGS) $(QB_CFLAGS) $(KNET_CFLAGS) $(NOZZLE_CFLAGS) $(GNUTLS_CFLAGS) \
-	$(SYSTEMD_CFLAGS) $(UUID_CFLAGS) $(MICROHTTPD_CFLAGS) $(JANSSON_CFLAGS) \
+	$(SYSTEMD_CFLAGS) $(UUID_CFLAGS) $(MICROHTTPD_CFLAGS) $(JANSSON_CFLAGS) $(CURL_CFLAGS) \
 	-DSYSCONFDIR='"$(sysconfdir)"' -DLOCALSTATEDIR='"$(localstatedir)"' \
 	-DSBINDIR='"$(sbindir)"' -DDATADIR='"$(datadir)"' \
 	-DPCMK_DAEMON_DIR='"$(pcmkdaemondir)"' -DPCMK_SCHEMA_DIR='"$(pcmkschemadir)"' \

@@ -18,10 +18,18 @@ noinst_LIBRARIES += lrmd/libexecutorcore.a
 PURE_LIBS += lrmd/libexecutorcore.a
 lrmd_libexecutorcore_a_SOURCES = \
 	lrmd/core/hint.c lrmd/core/hint.h \
+	lrmd/core/checks.c lrmd/core/checks.h \
+	lrmd/core/health.c lrmd/core/health.h \
 	lrmd/core/lrmd_core.c lrmd/core/lrmd_core.h \
 	lrmd/core/search.c lrmd/core/search.h \
 	lrmd/core/value_sets.c lrmd/core/value_sets.h
-libexecutorcore = lrmd/libexecutorcore.a $(libagentdata)
+libexecutorcore = lrmd/libexecutorcore.a $(libagentdata) $(libpcmkrules)
+
+# The requests of health checks; the only program that loads libcurl
+pcmkdaemon_PROGRAMS += lrmd/quorate-health-checker
+lrmd_quorate_health_checker_SOURCES = lrmd/checker/checker.c lrmd/checker/checker.h
+lrmd_quorate_health_checker_LDADD = $(libpcmkrules) $(CURL_LIBS)
+TESTS += tests/unit/lrmd/test_checker.py
 
 pcmkdaemon_PROGRAMS += lrmd/pacemaker-execd
 legacy_links += pacemaker-execd:lrmd
@@ -32,6 +40,7 @@ lrmd_pacemaker_execd_SOURCES = \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
 	lrmd/daemon/value_files.c lrmd/daemon/value_files.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \
+	lrmd/daemon/execd_checks.c lrmd/daemon/execd_checks.h \
 	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \
 	lrmd/daemon/execd_local.c \
 	lrmd/daemon/execd_watchdog.c
@@ -48,6 +57,8 @@ tests_interop_lrmd_lrmd_probe_LDADD = $(liblrmdclient)
 if HAVE_CMOCKA
 unit_tests += tests/unit/lrmd/test_lrmd_core
 tests_unit_lrmd_test_lrmd_core_LDADD = $(libexecutorcore) $(CMOCKA_LIBS)
+unit_tests += tests/unit/lrmd/test_checks
+tests_unit_lrmd_test_checks_LDADD = $(libexecutorcore) $(CMOCKA_LIBS)
 unit_tests += tests/unit/lrmd/test_values
 tests_unit_lrmd_test_values_LDADD = $(libexecutorcore) $(CMOCKA_LIBS)
 endif
@@ -64,6 +75,7 @@ pacemaker_remoted_SOURCES = \
 	lrmd/daemon/op_timers.c lrmd/daemon/op_timers.h \
 	lrmd/daemon/value_files.c lrmd/daemon/value_files.h \
 	lrmd/daemon/execd.c lrmd/daemon/execd.h \
+	lrmd/daemon/execd_checks.c lrmd/daemon/execd_checks.h \
 	lrmd/daemon/execd_fence.c lrmd/daemon/execd_fence.h \
 	lrmd/daemon/execd_watchdog.c \
 	lrmd/daemon/remoted.c lrmd/daemon/remoted.h \

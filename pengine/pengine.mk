@@ -72,6 +72,8 @@ tests_unit_pengine_decisions_test_decisions_SOURCES = tests/unit/pengine/decisio
 	tests/unit/pengine/decisions/scenario.h tests/unit/pengine/decisions/facts.c \
 	tests/unit/pengine/decisions/outcomes.c
 tests_unit_pengine_decisions_test_decisions_LDADD = $(libreasons) $(libpengine) $(CMOCKA_LIBS)
+unit_tests += tests/unit/pengine/test_health_values
+tests_unit_pengine_test_health_values_LDADD = $(libpengine) $(CMOCKA_LIBS)
 unit_tests += tests/unit/pengine/test_scheduler_config
 tests_unit_pengine_test_scheduler_config_LDADD = $(libpengine) $(CMOCKA_LIBS)
 tests_unit_libraries_test_rules_LDADD = $(libpcmkrules) $(CMOCKA_LIBS)

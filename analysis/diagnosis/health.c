@@ -50,15 +50,34 @@ static const char *duration_text(pe_sched *s, long long since)
                                 : pe_printf(s, "%lld h", seconds / 3600);
 }
 
+/* An empty one if the node has only the record of another check. */
+static struct health_record record_of(const pe_rsc *r, const pe_node *n)
+{
+    const xmlNode *history = xml_find(histories_of(n), "lrm_resource", "id", text_or(r->hname, r->id));
+    g_autofree char *digest = health_url_digest(health_url_of(r));
+
+    return health_record_read(same_text(health_record_read(history).digest, digest) ? history : nullptr);
+}
+
+const char *awaited_check_text(pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    const struct health_record record =
+        health_url_of(r) != nullptr ? record_of(r, n) : (struct health_record){};
+
+    if (record.state != HEALTH_STATE_UNPROVEN) {
+        return nullptr;
+    }
+    return pe_printf(s, ", and waits for its health check: %s for %s", record.fault,
+                     duration_text(s, record.since));
+}
+
 /* Up to health_of(), the text of a view is what follows "RESOURCE runs on NODE, but". */
 static struct health_view as_recorded(pe_sched *s, const pe_rsc *r, const pe_node *n)
 {
-    const xmlNode *history = xml_find(histories_of(n), "lrm_resource", "id", text_or(r->hname, r->id));
-    const struct health_record record = health_record_read(history);
-    g_autofree char *digest = health_url_digest(health_url_of(r));
+    const struct health_record record = record_of(r, n);
     const char *lasting = pe_printf(s, "%s for %s", record.fault, duration_text(s, record.since));
 
-    switch (same_text(record.digest, digest) ? record.state : HEALTH_STATE_UNKNOWN) {
+    switch (record.state) {
     case HEALTH_STATE_PASSING: return (struct health_view){.standing = HEALTH_PASSES};
     case HEALTH_STATE_FAILING: return (struct health_view){HEALTH_FAILING, .text = lasting};
     case HEALTH_STATE_UNPROVEN:

@@ -315,6 +315,8 @@ void why_unit_in_transition(struct inquiry *q, const pe_rsc *r);
 
 /* The primitives of r that run, and whose health check fails or is malformed. False: there are none. */
 bool why_unhealthy_service(struct inquiry *q, const pe_rsc *r);
+/* What follows "is being started on NODE" if that start waits for its health check; or NULL. */
+const char *awaited_check_text(pe_sched *s, const pe_rsc *r, const pe_node *n);
 
 /* ---- promotion.c ---- */
 

@@ -238,6 +238,7 @@ void tell_planned(struct inquiry *q, const pe_rsc *r, const pe_node *n, enum pcm
     if (task == TASK_START && r->start_pending) {
         clause.node = r->running.n > 0 ? r->running.v[0] : n; /* the plan may move it afterwards */
         clause.says = "is being started on";
+        clause.after = awaited_check_text(q->s, r, clause.node);
         tell(q, clause);
         return;
     }

@@ -50,6 +50,7 @@ static void handle_notification(lrmd_client_t *client, const xmlNode *msg)
     } generic[] = {
         {"lrmd_rsc_register", LRMD_EVENT_REGISTER}, {"lrmd_rsc_unregister", LRMD_EVENT_UNREGISTER},
         {"lrmd_rsc_poke", LRMD_EVENT_POKE}, {"lrmd_rsc_new_client", LRMD_EVENT_NEW_CLIENT},
+        {"lrmd_rsc_health", LRMD_EVENT_HEALTH},
     };
     const char *op = xml_get(msg, "lrmd_op");
     lrmd_event_t event = {
@@ -529,6 +530,15 @@ int lrmd_forgotten(lrmd_client_t *client, const char *action)
 
     xml_set(data, "lrmd_rsc_action", action);
     return call(client, "lrmd_forgotten", data, 0, LRMD_OPT_NONE, NULL);
+}
+
+int lrmd_set_health_check(lrmd_client_t *client, const char *rsc_id, const char *url, unsigned timeout_ms)
+{
+    XML_AUTO xmlNode *data = rsc_data(rsc_id);
+
+    xml_set(data, "lrmd_health_url", url);
+    xml_set_int(data, "lrmd_timeout", timeout_ms);
+    return call(client, "lrmd_rsc_health", data, 0, LRMD_OPT_NONE, NULL);
 }
 
 static void free_recurring(gpointer data)

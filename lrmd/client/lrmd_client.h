@@ -32,6 +32,7 @@ enum lrmd_event_type {
     LRMD_EVENT_POKE,       /* answer to lrmd_poke() */
     LRMD_EVENT_NEW_CLIENT, /* somebody else connected */
     LRMD_EVENT_REPLY,      /* xml is the reply to the oldest request of a pipelined client */
+    LRMD_EVENT_HEALTH,     /* xml has what the health check of rsc_id has found (health_check.h) */
 };
 
 /* One event; everything is valid only during the callback. Strings may be NULL.
@@ -132,6 +133,9 @@ int lrmd_check_watchdog(lrmd_client_t *client, const char *watchdog_timeout);
  * has requested nothing. With the action "monitor", each of them that is active is reported as the result
  * of a probe. "delete" releases them, and NULL only counts. */
 int lrmd_forgotten(lrmd_client_t *client, const char *action);
+/* Only for Quorate's executor. Sets the resource's health check until this client leaves; url NULL removes
+ * it. */
+int lrmd_set_health_check(lrmd_client_t *client, const char *rsc_id, const char *url, unsigned timeout_ms);
 
 typedef struct {
     char *rsc_id, *action;

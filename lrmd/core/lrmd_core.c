@@ -20,6 +20,7 @@
 #include "lib/common/config/agent_output.h"
 #include "lib/common/transition_key.h"
 #include "lib/services/agents.h"
+#include "lrmd/core/checks.h"
 #include "lrmd/core/hint.h"
 
 #define OPT_ORIG_ONLY      2u
@@ -36,6 +37,7 @@ struct lrmd_core {
     GHashTable *active;              /* ids of the resources that are not known to be stopped */
     GList *deleted;                  /* lrmd_rsc_t of which something still executes */
     value_store_t *values;
+    checks_t *checks;
 };
 
 /* ---- small helpers ---- */
@@ -294,6 +296,7 @@ static void execute(lrmd_op_t *op)
         log_debug("Executing %s of %s (call %d)", op->action, op->rsc->id, op->call_id);
     }
     note_activity(op, NULL);
+    checks_op_begins(core->checks, op);
     plan_calls(op);
     core->ops->execute(core->arg, op);
 }
@@ -488,6 +491,7 @@ static void op_finish(lrmd_op_t *op)
         op->started_ms = op->ended_ms = op->run_time = 0;
         run_at(op, op->is_hinted ? hint_due_ms(op, now_ms(core)) : now_ms(core) + op->interval_ms);
     } else {
+        checks_op_removed(core->checks, op);
         op_remove(op);
     }
 }
@@ -550,6 +554,9 @@ void lrmd_core_ended(lrmd_op_t *op, svc_result_t *result)
     lrmd_core_t *core = rsc->core;
 
     if (op->search != NULL && make_next_call(op, result)) {
+        return;
+    }
+    if (checks_op_ended(core->checks, op, result)) {
         return;
     }
     note_activity(op, result);
@@ -913,6 +920,7 @@ static void schedule(lrmd_op_t *op)
     }
     op->queued_ms = now_ms(core);
     enqueue(op);
+    checks_op_queued(core->checks, op);
     if (op->start_delay_ms > 0) {
         op->delayed = true;
         core->ops->arm(core->arg, op, op->start_delay_ms);
@@ -1166,7 +1174,13 @@ lrmd_core_t *lrmd_core_new(const lrmd_core_ops_t *ops, void *arg)
     core->waiting = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     core->active = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
     core->values = value_store_new(ops->save_values, arg);
+    core->checks = checks_new(core, ops, arg);
     return core;
+}
+
+checks_t *lrmd_core_checks(const lrmd_core_t *core)
+{
+    return core->checks;
 }
 
 int lrmd_core_load_values(lrmd_core_t *core, const xmlNode *record)
@@ -1207,5 +1221,6 @@ void lrmd_core_free(lrmd_core_t *core)
     g_hash_table_unref(core->waiting);
     g_hash_table_unref(core->active);
     value_store_free(core->values);
+    checks_free(core->checks);
     free(core);
 }

@@ -48,6 +48,7 @@ typedef struct lrmd_op {
     bool repeated;                       /* a start that is run again until its check succeeds */
     bool delayed;                        /* the timer is its start delay */
     bool is_hinted;                      /* a hint came after this run of a monitor had begun */
+    bool has_waited;                     /* a start whose wait for its health check is over */
     bool notified;                       /* since the last merge */
     int notified_rc, notified_status;
 
@@ -92,6 +93,7 @@ typedef struct {
     value_store_save_fn save_values;
     /* The operation is about to be freed. May be NULL. */
     void (*retire)(void *arg, lrmd_op_t *op);
+    const struct checks_ops *checks;     /* checks.h; NULL if the shell never sets a check */
 } lrmd_core_ops_t;
 
 lrmd_core_t *lrmd_core_new(const lrmd_core_ops_t *ops, void *arg);

@@ -13,6 +13,7 @@
 #include <glib.h>
 
 #include "lrmd/daemon/execd.h"
+#include "lrmd/daemon/execd_checks.h"
 #include "lrmd/daemon/execd_fence.h"
 #include "lrmd/daemon/former_agents.h"
 #include "lrmd/daemon/hint_sources.h"
@@ -117,6 +118,7 @@ static void start_agent(lrmd_op_t *op)
         .private_names = op->private_names,
         .watcher = hint_sources_prepare(op),
         .follows_job = former_agents_left(op),
+        .checks_readiness = checks_await(lrmd_core_checks(core), op),
         .wants_words = wants_words,
     };
 
@@ -195,6 +197,7 @@ static const lrmd_core_ops_t effects = {
     .now_ms = fx_now_ms,
     .epoch = fx_epoch,
     .save_values = value_files_save,
+    .checks = &execd_checks_ops,
     .retire = fx_retire,
 };
 
@@ -369,6 +372,11 @@ static int do_forgotten(call_t *c)
     return lrmd_core_forgotten(core, c->client->id, c->request);
 }
 
+static int do_health(call_t *c)
+{
+    return checks_set(lrmd_core_checks(core), c->client->id, c->request);
+}
+
 static int do_forward(call_t *c)
 {
     return execd_remote_forward(c->client, c->request);
@@ -385,6 +393,7 @@ static const struct {
     {"lrmd_rsc_poke", false, do_poke}, {"lrmd_check", true, do_check},
     {"lrmd_alert_exec", true, do_alert}, {"lrmd_get_recurring", true, do_get_recurring},
     {"ipc_fwd", true, do_forward}, {"lrmd_forgotten", true, do_forgotten},
+    {"lrmd_rsc_health", true, do_health},
 };
 
 /* Run the request; returns lrmd_rc. */
@@ -494,6 +503,7 @@ static void on_connected(ipc_client_t *client)
 static void on_closed(ipc_client_t *client)
 {
     lrmd_core_client_gone(core, client->id);
+    checks_client_gone(lrmd_core_checks(core), client->id);
 }
 
 static const ipc_server_ops_t ipc_ops = {
@@ -595,6 +605,7 @@ static void start_serving(void)
     value_files_load(core);
     hint_sources_init(core);
     execd_fence_init(core);
+    execd_checks_init(lrmd_core_checks(core));
     ipc = ipc_server_new("lrmd", false, &ipc_ops, NULL, &rc);
     if (ipc == NULL) {
         log_crit("Could not create IPC server 'lrmd': %s", pcmk_strerror(rc));
@@ -613,6 +624,7 @@ static void stop_serving(void)
     execd_remote_stop();
     ipc_server_free(ipc);
     lrmd_core_free(core);
+    execd_checks_end();
     hint_sources_end();
     if (wake_source != 0) {
         g_source_remove(wake_source);

@@ -2,6 +2,7 @@
  * cluster's daemons through that connection (executor.md §13, messaging.md §8). This file: the TLS listener
  * and its clients. */
 #include "config.h"
+#include "lrmd/core/checks.h"
 #include "lrmd/daemon/execd.h"
 
 #include <errno.h>
@@ -81,6 +82,7 @@ static void peer_lost(remote_peer_t *peer)
     if (peer->provider) {
         remoted_proxy_provider_lost(peer);
     }
+    checks_client_gone(lrmd_core_checks(execd_core()), peer->id);
     if (peer->ready && peers == NULL) {
         lrmd_core_drop_all_recurring(execd_core());
     }

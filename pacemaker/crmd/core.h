@@ -44,6 +44,7 @@ enum crmd_timer {
     CRMD_TIMER_JOIN_RETRY,
     CRMD_TIMER_NODE_PENDING,
     CRMD_TIMER_FORGOTTEN,
+    CRMD_TIMER_CHECKS,
     CRMD_TIMER_DYNAMIC,
 };
 
@@ -135,6 +136,7 @@ struct crmd_ops {
                        unsigned interval_ms);
     int (*exec_list_recurring)(void *arg, const char *node);        /* remote ones only */
     int (*exec_forgotten)(void *arg, const char *node, const char *action);
+    int (*exec_health)(void *arg, const char *node, const char *rsc_id, const char *url, unsigned timeout_ms);
     int (*exec_alert)(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params);
     void (*metadata)(void *arg, unsigned cookie, const struct lrmd_rsc_info *info); /* crmd_metadata_done() */
     /* remote executors: crmd_remote_connected() answers */
@@ -218,6 +220,7 @@ void crmd_cib_lost(crmd_t *c);
 void crmd_ipc_request(crmd_t *c, const char *client_id, xmlNode *msg);
 
 void crmd_exec_result(crmd_t *c, const lrmd_event_t *event);
+void crmd_exec_health(crmd_t *c, const lrmd_event_t *event); /* LRMD_EVENT_HEALTH */
 void crmd_exec_lost(crmd_t *c, const char *node);
 void crmd_metadata_done(crmd_t *c, unsigned cookie, const char *text);
 /* life: tells the executor's process from earlier ones there; NULL = unknown. */

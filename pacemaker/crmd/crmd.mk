@@ -30,6 +30,7 @@ pacemaker_crmd_libcrmdcore_a_SOURCES = \
 	pacemaker/crmd/executor/executor_private.h \
 	pacemaker/crmd/executor/forgotten.c \
 	pacemaker/crmd/executor/former.c \
+	pacemaker/crmd/executor/health_checks.c \
 	pacemaker/crmd/executor/lrm_calls.c \
 	pacemaker/crmd/executor/lrm_cancel.c \
 	pacemaker/crmd/executor/lrm_delete.c \
@@ -125,6 +126,8 @@ unit_tests += tests/unit/pacemaker/test_result_readers
 tests_unit_pacemaker_test_result_readers_LDADD = $(libincidents) $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_claims
 tests_unit_pacemaker_crmd_test_solo_claims_LDADD = $(libcrmdsolo)
+unit_tests += tests/unit/pacemaker/crmd/test_solo_checks
+tests_unit_pacemaker_crmd_test_solo_checks_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_clients
 tests_unit_pacemaker_crmd_test_solo_clients_LDADD = $(libcrmdsolo)
 unit_tests += tests/unit/pacemaker/crmd/test_solo_cost

@@ -14,7 +14,7 @@
  * fuzz-sources: lib/common/generation.c lib/common/config/secrets.c
  * fuzz-sources: lib/common/config/agent_output.c lib/common/printable.c
  * fuzz-sources: lib/common/task.c lib/common/config/history_entry.c
- * fuzz-sources: lib/common/config/may_run.c
+ * fuzz-sources: lib/common/config/may_run.c lib/common/config/health_check.c
  * fuzz-sources: tests/unit/pacemaker/crmd/solo*.c
  * fuzz-sources: lib/cluster/departure.c
  * fuzz-sources: lib/cluster/election.c lib/cluster/peers.c cib/document/acl.c

@@ -206,9 +206,8 @@ static void read_children(const struct reading *r, const xmlNode *parent)
     }
 }
 
-GHashTable *health_checks_read(const xmlNode *cib, struct rule_context *ctx)
+GHashTable *health_checks_read(const xmlNode *configuration, struct rule_context *ctx)
 {
-    const xmlNode *configuration = xml_first(cib, "configuration");
     const xmlNode *resources = xml_first(configuration, "resources");
     g_autoptr(GHashTable) templates = g_hash_table_new(g_str_hash, g_str_equal);
     const struct reading reading = {ctx, xml_first(configuration, "rsc_defaults"), templates,

@@ -36,7 +36,7 @@ struct health_check {
 
 /* The well-formed checks of all primitives that can have one: id -> struct health_check. They inherit like
  * any meta-attribute. The table owns everything. ctx->next_change says when a rule may change the result. */
-GHashTable *health_checks_read(const xmlNode *cib, struct rule_context *ctx);
+GHashTable *health_checks_read(const xmlNode *configuration, struct rule_context *ctx);
 
 /* ---- the record ---- */
 

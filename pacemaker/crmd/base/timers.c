@@ -42,6 +42,7 @@ void fsa_timers_init(struct crmd *c)
         [CRMD_TIMER_JOIN_RETRY] = {"Join retry", I_NULL, 0, false},
         [CRMD_TIMER_NODE_PENDING] = {"Node pending timeout", I_NULL, 0, false},
         [CRMD_TIMER_FORGOTTEN] = {"Look for forgotten resources", I_NULL, 5000, false},
+        [CRMD_TIMER_CHECKS] = {"Read of the health checks", I_NULL, 0, false},
     };
 
     c->timers = g_new(struct timer_slot, CRMD_TIMER_DYNAMIC);

@@ -39,6 +39,10 @@ void shell_executor_event(lrmd_client_t *client, const lrmd_event_t *event, void
         crmd_remote_sbd(shell->core, event->node, event->sbd_ms, event->sbd_disk);
         return;
     }
+    if (event->type == LRMD_EVENT_HEALTH) {
+        crmd_exec_health(shell->core, event);
+        return;
+    }
     if (event->type == LRMD_EVENT_EXEC_COMPLETE) {
         crmd_exec_result(shell->core, event);
     }
@@ -134,6 +138,13 @@ static int do_forgotten(void *arg, const char *node, const char *action)
     return client ? lrmd_forgotten(client, action) : -ENOTCONN;
 }
 
+static int do_health(void *arg, const char *node, const char *rsc_id, const char *url, unsigned timeout_ms)
+{
+    lrmd_client_t *client = client_of(arg, node);
+
+    return client ? lrmd_set_health_check(client, rsc_id, url, timeout_ms) : -ENOTCONN;
+}
+
 static int do_alert(void *arg, const char *id, const char *path, unsigned timeout_ms, GHashTable *params)
 {
     lrmd_client_t *client = client_of(arg, NULL);
@@ -152,6 +163,7 @@ void shell_exec_ops(struct crmd_ops *ops)
     ops->exec_cancel = do_cancel;
     ops->exec_list_recurring = do_list_recurring;
     ops->exec_forgotten = do_forgotten;
+    ops->exec_health = do_health;
     ops->exec_alert = do_alert;
     ops->metadata = shell_metadata;
 }

@@ -60,10 +60,12 @@ struct exec_node {
     GHashTable *deletions; /* reference -> xmlNode request */
     struct exec_calls calls;
     bool has_forgotten; /* see forgotten.c */
+    GHashTable *checks; /* id -> the health check that it was given; see health_checks.c */
 
     /* of a remote node; the sub-folder remote sets them */
     struct remote_conn *remote; /* the state of its connection; NULL for the local node */
     enum takeover takeover;
+    bool is_quorate;     /* its executor is Quorate's */
     bool guest;          /* by the last start: the node lives in a resource of the cluster */
     bool in_maintenance; /* as last recorded */
 };

@@ -67,6 +67,10 @@ bool former_overlooked(const struct crmd *c);
 void forgotten_tick(struct crmd *c);
 void forgotten_ping_answered(struct crmd *c, const xmlNode *msg);
 
+/* ---- health checks ---- */
+void checks_read(struct crmd *c);
+void checks_cib_changed(struct crmd *c, const xmlNode *patchset);
+
 /* ---- alerts ---- */
 void alerts_read(struct crmd *c, const xmlNode *alerts);
 void alert_node(struct crmd *c, const peer_t *peer);

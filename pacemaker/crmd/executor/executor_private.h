@@ -29,6 +29,9 @@ struct executor {
 
     bool has_asked_dc; /* since the last tick of forgotten.c */
 
+    GHashTable *checks; /* id -> struct health_check; NULL: the configuration names none */
+    enum { CHECKS_READ_DONE, CHECKS_READ_UNDER_WAY, CHECKS_READ_OUTDATED } checks_read;
+
     GPtrArray *alerts; /* of struct alert, NULL = none */
 };
 
@@ -42,6 +45,13 @@ bool lrm_is_connection(struct crmd *c, const char *rsc_id); /* a remote connecti
 
 /* ---- forgotten.c ---- */
 void forgotten_release(struct crmd *c, struct exec_node *node); /* the whole node is cleaned up */
+
+/* ---- health_checks.c ---- */
+GHashTable *given_checks_new(void);
+void checks_before_operation(struct crmd *c, struct exec_node *node, const lrmd_event_t *op);
+void checks_update(struct crmd *c, struct exec_node *node);              /* for all its starts and monitors */
+void checks_add_record(const struct exec_node *node, xmlNode *resource); /* to that <lrm_resource> */
+void checks_record_late(struct crmd *c); /* the DC has stored the history that we reported */
 
 /* ---- lrm_resources.c ---- */
 bool info_is_connection(const struct lrmd_rsc_info *info); /* ocf:pacemaker:remote */
@@ -115,6 +125,8 @@ int exec_unregister(struct crmd *c, struct exec_node *node, const struct exec_ca
 int exec_run(struct crmd *c, struct exec_node *node, const lrmd_event_t *op, const struct exec_call *call);
 int exec_cancel(struct crmd *c, struct exec_node *node, const struct pending_op *op,
                 const struct exec_call *call);
+void exec_health(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *url,
+                 unsigned timeout_ms);
 
 /* ---- lrm_waiting.c ---- */
 struct lrm_waiting {

@@ -172,6 +172,12 @@ void exec_forgotten(struct crmd *c, struct exec_node *node, const char *action, 
     }
 }
 
+void exec_health(struct crmd *c, struct exec_node *node, const char *rsc_id, const char *url,
+                 unsigned timeout_ms)
+{
+    await(node, c->ops.exec_health(c->arg, node->name, rsc_id, url, timeout_ms), &(struct exec_call){0});
+}
+
 /* ---- holding back ---- */
 
 /* Whether nothing more has to be heard from the executor before that is dealt with. */
@@ -262,4 +268,5 @@ void exec_calls_end(struct crmd *c, struct exec_node *node)
     }
     release(c, node);
     g_hash_table_remove_all(node->calls.resources);
+    g_hash_table_remove_all(node->checks);
 }

@@ -33,6 +33,7 @@ void lrm_inherit_recurring(struct crmd *c, struct exec_node *node, const struct 
             g_hash_table_replace(node->pending, g_strdup(pending->op_key), pending);
         }
     }
+    checks_update(c, node);
 }
 
 static gboolean is_cancelled(gpointer id, gpointer value, gpointer op_key)

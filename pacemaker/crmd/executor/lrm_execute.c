@@ -193,6 +193,9 @@ static void start_operation(struct crmd *c, struct exec_node *node, const xmlNod
         lrm_cancel_recurring(c, node, info->id, key, NULL);
         g_free(key);
     }
+    if (!info_is_connection(info)) {
+        checks_before_operation(c, node, event);
+    }
     rc = run(c, node, msg, info, event, &call_id);
     if (!info_is_connection(info) && lrm_ends_with_executor(c, node, rc)) {
         return;

@@ -453,6 +453,7 @@ static void write_entry(struct crmd *c, struct exec_node *node, const struct lrm
     if (event->status != EXEC_PENDING) {
         add_lock(resource, event, lock_time);
     }
+    checks_add_record(node, resource);
     history_add_op(c, resource, info, event, "do_update_resource");
     lrm_late_note(c, node, info, event, lock_time);
 
@@ -494,11 +495,13 @@ static void dump_record(struct crmd *c, xmlNode *resource, const struct rsc_hist
     }
 }
 
-static void dump_history(struct crmd *c, xmlNode *resources, const struct rsc_history *history)
+static void dump_history(struct crmd *c, const struct exec_node *node, xmlNode *resources,
+                         const struct rsc_history *history)
 {
     GHashTable *params = history->last ? history->last->params : NULL;
     xmlNode *resource = resource_add(resources, history->id, &history->info, params);
 
+    checks_add_record(node, resource);
     dump_record(c, resource, history, history->failed);
     dump_record(c, resource, history, history->moved);
     dump_record(c, resource, history, history->last);
@@ -535,7 +538,7 @@ static void dump_node(struct crmd *c, struct exec_node *node, xmlNode *resources
     GList *names = g_list_sort(g_hash_table_get_keys(node->history), compare_text);
 
     for (GList *item = names; item; item = item->next) {
-        dump_history(c, resources, g_hash_table_lookup(node->history, item->data));
+        dump_history(c, node, resources, g_hash_table_lookup(node->history, item->data));
     }
     g_list_free(names);
     lrm_foreach_pending(c, node, add_pending, resources);

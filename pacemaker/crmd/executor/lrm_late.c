@@ -107,6 +107,7 @@ void lrm_late_stored(struct crmd *c, const xmlNode *patchset)
             }
         }
         g_ptr_array_unref(records);
+        checks_record_late(c);
         return;
     }
 }

@@ -9,6 +9,7 @@ struct exec_node *lrm_node_new(const char *name)
     node->history = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, history_free);
     node->pending = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, pending_free);
     node->deletions = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, (GDestroyNotify)xml_free);
+    node->checks = given_checks_new();
     exec_calls_init(&node->calls);
     return node;
 }
@@ -18,6 +19,7 @@ void lrm_node_free(struct exec_node *node)
     g_hash_table_destroy(node->history);
     g_hash_table_destroy(node->pending);
     g_hash_table_destroy(node->deletions);
+    g_hash_table_destroy(node->checks);
     exec_calls_clear(&node->calls);
     g_free(node->name);
     g_free(node);
@@ -38,6 +40,7 @@ void lrm_clear(struct crmd *c)
 {
     lrm_late_end(c);
     alerts_clear(c);
+    g_clear_pointer(&c->lrm->checks, g_hash_table_unref);
     xml_free(c->lrm->former_history);
     g_hash_table_destroy(c->lrm->recent_failures);
     g_hash_table_destroy(c->lrm->waiting);

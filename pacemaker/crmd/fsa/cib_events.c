@@ -116,6 +116,7 @@ void crmd_cib_diff(crmd_t *c, int rc, const xmlNode *patchset)
     if (touches_options(patchset)) {
         options_read(c);
     }
+    checks_cib_changed(c, patchset);
     watchdog_cib_changed(c, patchset);
     claims_cib_changed(c, patchset);
     lrm_late_stored(c, patchset);

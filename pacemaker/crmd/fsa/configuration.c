@@ -1,5 +1,6 @@
 /* Reading the cluster options and the alerts, and passing them on to the parts. */
 #include "lib/common/config/cluster_options.h"
+#include "lib/common/config/health_check.h"
 #include "pacemaker/crmd/fsa/fsa_private.h"
 #include "stonithd/devices/self_fencing.h"
 
@@ -48,6 +49,9 @@ static void options_apply(struct crmd *c, const xmlNode *result)
     options_effects(c);
     alerts_read(c, result_part(copy, "alerts"));
     watchdog_options_read(c, result_part(copy, "nvpair") != NULL);
+    if (result_part(copy, "meta_attributes") != NULL) {
+        checks_read(c);
+    }
     crmd_set_flag(c, F_READ_CONFIG);
     c->ops.wake_fsa(c->arg);
 }
@@ -71,6 +75,7 @@ void options_read(struct crmd *c)
 {
     core_cib_call(c, "cib_query",
                   "/cib/configuration/crm_config | /cib/configuration/alerts | "
+                  "(/cib/configuration//meta_attributes[nvpair/@name='" META_HEALTH_CHECK "'])[1] | "
                   "/cib/configuration/nodes/node/instance_attributes/nvpair[@name='" SBD_ATTRIBUTE "']",
                   NULL, CIB_XPATH | CIB_SCOPE_LOCAL, config_read_done, NULL, NULL);
 }

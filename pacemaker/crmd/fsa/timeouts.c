@@ -109,6 +109,7 @@ static void other_timer_popped(struct crmd *c, unsigned id)
     case CRMD_TIMER_JOIN_RETRY: join_sync_retry(c); break;
     case CRMD_TIMER_NODE_PENDING: node_pending_expired(c); break;
     case CRMD_TIMER_FORGOTTEN: forgotten_tick(c); break;
+    case CRMD_TIMER_CHECKS: checks_read(c); break;
     default: break;
     }
 }

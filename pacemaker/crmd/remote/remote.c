@@ -567,6 +567,7 @@ void crmd_remote_connected(crmd_t *c, const char *name, const lrmd_event_t *even
         node->connected = true;
         remote_step(node, REMOTE_CONNECTED);
         replace_text(&conn->life, event->executor_life);
+        node->is_quorate = event->executor_life != NULL;
         replace_text(&conn->start_state, event->start_state);
         conn->uptime_s = event->uptime_s;
         finish(c, conn, OCF_OK, EXEC_DONE, NULL);

@@ -37,7 +37,8 @@ FORMS = {
     "quorate-mask": ["log CIB ^$"],
     "quorate-web-feed": ["--configuration"],
 }
-NOT_TRIED = {"corosync-blackbox": "it ends in qb-blackbox, which is libqb's",
+NOT_TRIED = {"quorate-health-checker": "only the executor runs it",
+             "corosync-blackbox": "it ends in qb-blackbox, which is libqb's",
              "corosync-notifyd": "a daemon, which prints only a log"}
 # The page runs it, always into a pipe.
 WITHOUT_CLOSED_OUTPUT = {"quorate-web-history"}

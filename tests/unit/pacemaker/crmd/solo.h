@@ -10,7 +10,7 @@
  *   <run node rsc task interval/> <cancel node rsc task interval/>        for an executor
  *   <connect node/> <poke node/> <to_remote op/> <open server/> <relay/>  for a remote node and its clients
  *   <clear_failure node rsc/> <to_client/> <fencer_sync/> <check_watchdog node timeout/>
- *   <pe_calc/> <alert kind/> <panic/> <quit status/>
+ *   <pe_calc/> <alert kind/> <health node rsc url timeout/> <panic/> <quit status/>
  *
  * With CRMD_TEST_VERBOSE in the environment, the effects and the log are printed. */
 #ifndef TESTS_CRMD_SOLO_H

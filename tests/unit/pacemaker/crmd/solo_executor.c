@@ -197,6 +197,16 @@ static int op_forgotten(void *arg, const char *node, const char *action)
     return reply_with(node, 0, NULL);
 }
 
+static int op_health(void *arg, const char *node, const char *rsc_id, const char *url, unsigned timeout_ms)
+{
+    xmlNode *effect = add_effect("health", node);
+
+    xml_set(effect, "rsc", rsc_id);
+    xml_set(effect, "url", url);
+    xml_set_int(effect, "timeout", timeout_ms);
+    return reply_with(node, 0, NULL);
+}
+
 void monitor_finds(const char *rsc, int rc)
 {
     xmlNode *recurring = find("run", NULL, rsc);
@@ -271,6 +281,7 @@ void executors_begin(struct crmd_ops *ops)
     ops->exec_cancel = op_cancel;
     ops->exec_list_recurring = op_list_recurring;
     ops->exec_forgotten = op_forgotten;
+    ops->exec_health = op_health;
     ops->metadata = op_metadata;
     ops->remote_connect = op_connect;
     ops->remote_disconnect = op_close;
