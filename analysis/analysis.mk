@@ -39,6 +39,7 @@ libreasons = analysis/libreasons.a $(libdiagnosis)
 noinst_LIBRARIES += analysis/libadvice.a
 PURE_LIBS += analysis/libadvice.a
 analysis_libadvice_a_SOURCES = analysis/advice/advice.h analysis/advice/parts.h analysis/advice/advice.c \
+	analysis/advice/health_checks.c \
 	analysis/advice/nearest.c analysis/advice/resources.c analysis/advice/names.c analysis/advice/values.c \
 	analysis/advice/parameters.c analysis/advice/operations.c analysis/advice/agents.c \
 	analysis/advice/locations.c analysis/advice/dependencies.c analysis/advice/fencing.c \

@@ -4,7 +4,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/advice.md doc/diagnosis.md doc/differences.md doc/incidents.md doc/known-faults.md \
 	doc/performance.md doc/platforms.md doc/safety.md doc/testing.md doc/web-view.png \
 	doc/guide/access-control.md doc/guide/agents.md doc/guide/automation.md doc/guide/backup.md \
-	doc/guide/configuration-in-git.md \
+	doc/guide/application.md doc/guide/configuration-in-git.md \
 	doc/guide/constraints.md doc/guide/drbd-nfs.md doc/guide/failures.md doc/guide/gfs2.md doc/guide/iscsi.md \
 	doc/guide/migration.md doc/guide/monitoring.md doc/guide/nodes.md doc/guide/operation.md doc/guide/pcs.md \
 	doc/guide/postgresql.md doc/guide/quorum-device.md doc/guide/remote-access.md doc/guide/remote-nodes.md \

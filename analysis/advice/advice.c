@@ -151,6 +151,7 @@ static void advise_on_model(struct adviser *a)
     advise_on_guarantees(a);
     advise_on_agents(a);
     advise_on_parameters(a);
+    advise_on_health(a);
     advise_on_locations(a);
     advise_on_dependencies(a);
     advise_on_roles(a);

@@ -60,8 +60,7 @@ static void check_node(struct adviser *a, const xmlNode *constraint, const xmlNo
                                 : " Correct the name, or delete it.");
 }
 
-/* The attribute that a ping resource maintains; NULL for other resources. */
-static const char *ping_attribute(struct adviser *a, pe_rsc *r)
+const char *ping_attribute(struct adviser *a, pe_rsc *r)
 {
     if (!same_text(r->type, "ping") && !same_text(r->type, "pingd")) {
         return NULL;

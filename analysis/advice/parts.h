@@ -85,6 +85,11 @@ bool is_storage(const pe_rsc *r); /* a file system or a volume, or a clone or gr
 /* False: location constraints keep it from that node. */
 bool may_run_on(const struct adviser *a, const pe_rsc *r, const pe_node *n);
 
+/* ---- locations.c ---- */
+
+/* The attribute that a ping resource maintains; NULL for other resources. */
+const char *ping_attribute(struct adviser *a, pe_rsc *r);
+
 /* ---- one file for each subject ---- */
 
 void advise_on_names(struct adviser *a);
@@ -97,6 +102,7 @@ void advise_on_permissions(struct adviser *a);
 void advise_on_parameters(struct adviser *a);
 void advise_on_operations(struct adviser *a);
 void advise_on_agents(struct adviser *a);
+void advise_on_health(struct adviser *a);
 void advise_on_locations(struct adviser *a);
 void advise_on_dependencies(struct adviser *a);
 void advise_on_fencing(struct adviser *a);

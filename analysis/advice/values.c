@@ -3,6 +3,8 @@
 
 #include <math.h>
 
+#include "lib/common/config/health_check.h"
+
 /* What is wrong with a value. */
 struct flaw {
     const char *effect; /* NULL: nothing */
@@ -181,6 +183,9 @@ void advise_on_value(struct adviser *a, const xmlNode *pair, const struct cluste
     if (value == NULL || same_word(value, "#default") || same_word(value, "default") ||
         same_text(value, "lrm://")) {
         return;
+    }
+    if (same_text(option->name, META_HEALTH_CHECK_TIMEOUT) && health_timeout_parse(value) == 0) {
+        return; /* that is bad-health-check */
     }
     struct flaw flaw = flaw_of(a, option, value, of_cluster);
 

@@ -1,5 +1,5 @@
-/* quorate-health-checker: makes the requests of an executor's health checks (checker.h). It is a process of its
- * own, so that no service's answer is parsed with root's rights. It ends with its standard input. */
+/* quorate-health-checker: makes the requests of an executor's health checks (checker.h). It is a process of
+ * its own, so that no service's answer is parsed with root's rights. It ends with its standard input. */
 #include "config.h"
 #include "lrmd/checker/checker.h"
 
@@ -59,7 +59,8 @@ static bool is_same_host(const struct sockaddr *a, const struct sockaddr *b)
                                                           &((const struct sockaddr_in6 *)b)->sin6_addr);
 }
 
-/* 1, 0, or -1 if it cannot be found out. A bind() would prove nothing, since many clusters set ip_nonlocal_bind. */
+/* 1, 0, or -1 if it cannot be found out. A bind() would prove nothing, since many clusters set
+ * ip_nonlocal_bind. */
 static int is_own(const struct sockaddr *address)
 {
     if (is_loopback(address)) {
@@ -123,8 +124,8 @@ static void set_target(struct attempt *attempt, GUri *uri)
     }
 }
 
-/* The certificate is not verified: the peer is this node, and a certificate that expires must stop no service.
- * Each attempt has a connection of its own, as a new client would. */
+/* The certificate is not verified: the peer is this node, and a certificate that expires must stop no
+ * service. Each attempt has a connection of its own, as a new client would. */
 static void set_manners(struct attempt *attempt, long limit_ms)
 {
     CURL *curl = attempt->curl;
@@ -259,8 +260,8 @@ static bool serve(CURLM *multi)
     }
 }
 
-/* Not the daemons' user, who may change the CIB and so become root. Other processes of nobody must not read the
- * passwords in this one's memory. */
+/* Not the daemons' user, who may change the CIB and so become root. Other processes of nobody must not read
+ * the passwords in this one's memory. */
 static bool drop_rights(void)
 {
     (void)sched_setscheduler(0, SCHED_OTHER, &(struct sched_param){});

@@ -1,5 +1,6 @@
-/* The health checks of an executor's resources, and what they do to starts and monitors (doc/design/hints.md).
- * A check belongs to a resource's name and to the client that has set it, so it outlives a registration. */
+/* The health checks of an executor's resources, and what they do to starts and monitors
+ * (doc/design/hints.md). A check belongs to a resource's name and to the client that has set it, so it
+ * outlives a registration. */
 #ifndef LRMD_CHECKS_H
 #define LRMD_CHECKS_H
 

@@ -1,5 +1,5 @@
-/* The rules of one health check: when it is tried, and what its answers prove (doc/design/hints.md). Times are
- * monotonic milliseconds. checks.h ties it to a resource's operations. */
+/* The rules of one health check: when it is tried, and what its answers prove (doc/design/hints.md). Times
+ * are monotonic milliseconds. checks.h ties it to a resource's operations. */
 #ifndef LRMD_HEALTH_H
 #define LRMD_HEALTH_H
 

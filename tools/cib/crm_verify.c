@@ -335,6 +335,8 @@ static const char notes[] =
     "                unit-enabled unit-twice address-twice mount-twice program-missing\n"
     "                secret-missing\n"
     "  operations    no-monitor no-promoted-monitor short-timeout near-timeout unit-timeout\n"
+    "  health        bad-health-check inherited-health-check health-check-not-run\n"
+    "                no-connectivity-rule\n"
     "  locations     leftover-ban leftover-move unknown-node unset-attribute\n"
     "  dependencies  colocation-without-order order-without-colocation\n"
     "                colocation-without-role order-without-role not-interleaved\n"

@@ -1,9 +1,9 @@
 /* Health checks: from the configuration to the executors, and their findings to the history
  * (doc/design/hints.md, executor.md §2.3).
  *
- * No scheduler puts a resource's meta-attributes into its actions, nor acts when they change. So each controller
- * reads the checks itself. A request may overtake that read; the executor then applies the check to the start that
- * is under way. A cluster without checks makes no further call to the CIB manager. */
+ * * No scheduler puts a resource's meta-attributes into its actions, nor acts when they change. So each
+ * controller reads the checks itself. A request may overtake that read; the executor then applies the check
+ * to the start that is under way. A cluster without checks makes no further call to the CIB manager. */
 #include "pacemaker/crmd/executor/executor_private.h"
 
 #include "lib/common/config/health_check.h"

@@ -141,7 +141,7 @@ class Database:
         self.client.write("/root/writer", WRITER.format(application=APPLICATION), 0o755)
         self.client.run("systemd-run", "-p", "IgnoreSIGPIPE=no", "/root/writer")
         self.verify()
-        advice = self.hosts[0].out("crm_verify", "-LV")
+        advice = self.hosts[0].out("crm_verify", "-LV", "--silence=no-connectivity-rule")
         expect("db" not in advice, "crm_verify faults the recipe:\n" + advice)
 
     # ---- faults ----

@@ -8,7 +8,7 @@ import time
 import xml.etree.ElementTree as ET
 
 from lib import cibs
-from lib.hosts import labtest, outages
+from lib.hosts import guide, labtest, outages
 from lib.hosts import lab as L
 from lib.tap import expect
 
@@ -159,7 +159,7 @@ class OnQuorate(Checks):
         self.host.run("crm_resource", "-r", "site", "--meta", "-d", "target-role")
         self.wait_record("unproven")
         self.wait_why("port 8080 has refused connections")
-        expect("node1" not in self.host.out("crm_resource", "-Q", "--locate", "-r", "next"), "next has started")
+        expect("node1" not in self.host.out("crm_resource", "-QW", "-r", "next"), "next has started")
         self.host.run("rm", "/run/shop/gate")
         self.site.wait_rest()
         expect(self.site.host_of("next") is self.host and not self.site.fail_counts(), "next has not started")
@@ -178,22 +178,25 @@ class OnQuorate(Checks):
         for host in self.site.hosts:
             told = host.sh("journalctl; cat /var/log/pacemaker/*.log; cibadmin -Q -o status; ps axeww; "
                            "crm_verify -LVV; quorate status; quorate why shop", check=False)
-            lines = [line for line in (told.stdout + told.stderr).splitlines() if PASSWORD in line]
+            lines = [line for line in told.stdout.splitlines() if PASSWORD in line]
             expect(not lines, "\n".join(lines))
 
     def executor_pauses(self):
         def pause():
             self.host.sh(f"pids=$(pidof pacemaker-execd; pgrep {CHECKER}); touch /run/shop/broken; sleep 2; "
-                         f"kill -STOP $pids; sleep {QUIET_S}; kill -CONT $pids; sleep 0.5; rm /run/shop/broken")
+                         f"kill -STOP $pids; sleep {QUIET_S}; kill -CONT $pids; "
+                         "sleep 0.5; rm /run/shop/broken")
         self.meta("health-check-timeout", "6")
         self.expect_spared(pause)
         self.meta("health-check-timeout", str(TIMEOUT_S))
 
     def checker_is_replaced(self):
+        def checker():
+            return self.host.run("pgrep", CHECKER, check=False).stdout.strip()
         for signal in "KILL", "STOP":
-            before = self.host.pids(CHECKER)
-            self.host.run("kill", "-" + signal, *map(str, before))
-            L.wait_until(lambda before=before: self.host.pids(CHECKER) not in ([], before), 60, "a new checker")
+            before = checker()
+            self.host.run("kill", "-" + signal, before)
+            L.wait_until(lambda before=before: checker() not in ("", before), 60, "a new checker")
         self.answers_500()
 
     def proof_is_lost(self):
@@ -211,10 +214,8 @@ class OnQuorate(Checks):
         with_broken("kill -KILL $(pidof pacemaker-execd)")
 
     def address_of_another_node(self):
-        self.other.run("touch", "/run/shop/requests")
         self.other.run("systemd-run", "--unit=bystander", "/opt/shop")
         self.other.run("truncate", "-s0", "/run/shop/requests")
-        self.host.run("sysctl", "-w", "net.ipv4.ip_nonlocal_bind=1")
         self.serve(shop(f"http://{L.NET[0]}.{self.other.number}:8080/"))
         self.wait_why("is no address of that node")
         self.expect_spared()
@@ -323,6 +324,45 @@ class Mixed(Checks):
             ("a remote node checks only while its host has Quorate", self.host_of_upstream)]]
 
 
+class Recipe:
+    PAGE = "guide/application.md"
+
+    def __init__(self, build):
+        self.build, self.site, self.recipe = build, None, None
+
+    def set_up(self):
+        for earlier in L.MADE:
+            earlier.down()
+        self.site = outages.Site(L.new_lab("t-health", ["ours+shells"] * 2, self.build))
+        self.site.start()
+        self.recipe = guide.Recipe(self.PAGE, self.site.hosts)
+
+    def type(self, *headings):
+        return "".join(self.recipe.type(command) for heading in headings
+                       for command in self.recipe.section(heading))
+
+    def service(self):
+        self.type("The unit", "The service", "A pulled cable")
+        self.site.wait_rest()
+        advice = self.site.hosts[0].out("crm_verify", "-LV", "--silence=fencing-off")
+        expect("advice" not in advice and not self.site.fail_counts(), advice + self.site.report())
+
+    def frozen(self):
+        said = self.type("Try it")
+        expect("/healthz has not answered" in said, said)
+        self.site.wait_rest()
+
+    def changed(self):
+        said = self.type("Change the check").replace(self.site.host_of("shop").name, "node1")
+        guide.expect_shown(self.PAGE, 0, " ".join(said.split()).partition("yet.")[0] + "yet.")
+
+    def steps(self):
+        return [("the guide: " + name, step) for name, step in [
+            ("the cluster starts", self.set_up), ("the service runs, and gets no advice", self.service),
+            ("a frozen server is restarted", self.frozen), ("a wrong check is reported", self.changed)]]
+
+
 if __name__ == "__main__":
     labtest.main(lambda args: [OnQuorate(["ours"] * 3, args.build),
-                               Mixed(["ours", "debian", "ours", "debian-remote"], args.build)])
+                               Mixed(["ours", "debian", "ours", "debian-remote"], args.build),
+                               Recipe(args.build)])

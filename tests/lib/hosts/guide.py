@@ -35,6 +35,7 @@ PAGES = {
     "guide/access-control.md": "test_manual.py",
     "guide/backup.md": "test_manual.py",
     "guide/configuration-in-git.md": "tests/lab/tools/test_quorate.py",
+    "guide/application.md": "tests/lab/resources/test_health_checks.py",
     "guide/nodes.md": "test_manual.py",
     "guide/remote-nodes.md": "test_manual.py",
     "guide/migration.md": "test_round_trip.py",

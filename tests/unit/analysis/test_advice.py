@@ -62,6 +62,8 @@ PROMOTED = {"with_rsc_role": "Promoted"}
 AFTER_PROMOTION = {"first_action": "promote", "then_action": "start"}
 ONLINE = ("<rsc_location id='online' rsc='web'><rule id='r' score='-INFINITY'>"
           "<expression id='e' attribute='pingd' operation='not_defined'/></rule></rsc_location>")
+PING = clone("pings", primitive("router", "ocf:pacemaker:ping", {"host_list": "192.0.2.254"}, ops="".join(
+    op("router", name, interval, timeout="60s") for name, interval in (("start", "0"), ("monitor", "10s")))))
 
 
 def verify(text, *arguments):
@@ -189,7 +191,8 @@ def names_and_values():
 
 def agents_and_operations():
     def address(agent_name, **params):
-        return cluster(monitored("vip", "ocf:heartbeat:" + agent_name, params))
+        return cluster(monitored("vip", "ocf:heartbeat:" + agent_name, params),
+                       options={"silenced-advice": "no-connectivity-rule"})
 
     mistake("unknown-parameter:vip", address("IPaddr2", ip="a", cidr_netmsk=24),
             "Is cidr_netmask meant", HOST)
@@ -409,7 +412,8 @@ def examples():
     example = ET.parse(tree.source("doc/examples/web-cluster.xml")).getroot()
     resources, rules = ("".join(ET.tostring(e, encoding="unicode") for e in example.find(section))
                         for section in ("resources", "constraints"))
-    sound("web-cluster.xml, once it has fencing", cluster(resources, rules, ["node1", "node2"]))
+    sound("web-cluster.xml, once it has fencing and a rule",
+          cluster(resources + PING, rules + ONLINE, ["node1", "node2"]))
 
     with open(tree.source("doc/guide.md")) as f:
         guide = f.read().replace("\\\n", "")
@@ -421,17 +425,19 @@ def examples():
         members += primitive(rsc, spec, dict(re.findall(r"(\S+)=(\S+)", params)), ops="".join(
             op(rsc, name, **values) for name, values in ops))
     equal("the guide has its examples", len(lines) >= 2, True)
-    sound("the guide's group", cluster(group("website", members), location("website", "alpha", "100"), THREE))
+    sound("the guide's group",
+          cluster(group("website", members) + PING, location("website", "alpha", "100") + ONLINE, THREE))
 
     ops = "".join(op("db", name, "0", timeout="%ds" % s) for name, s in
                   dict(start=60, stop=60, promote=30, demote=120, notify=60).items()) + DB_MONITORS
     database = primitive("db", "ocf:heartbeat:pgsqlms", {"bindir": "/b", "pgdata": "/d"}, ops=ops)
     paf = clone("db-clone", database, promotable="true", notify="true")
-    paf += monitored("vip", "ocf:heartbeat:IPaddr2", {"ip": "192.0.2.1"})
+    paf += monitored("vip", "ocf:heartbeat:IPaddr2", {"ip": "192.0.2.1"}) + PING
     one_way = {"symmetrical": "false", "kind": "Mandatory"}
     rules = (beside("vip", "db-clone", **PROMOTED) + "".join(ban("power-" + n, n) for n in THREE) +
              order("db-clone", "vip", **AFTER_PROMOTION, **one_way) +
              order("db-clone", "vip", id="down", first_action="demote", then_action="stop", **one_way))
+    rules += changed(ONLINE, "rsc='web'", "rsc='vip'")
     sound("PostgreSQL with PAF", defaults(cluster(paf, rules, THREE), "rsc_defaults",
                                           {"migration-threshold": "5", "resource-stickiness": "10"}))
 
@@ -478,6 +484,32 @@ def lost_meanings():
             "has no then-action")
 
 
+def health_checks():
+    check = {"health-check": "http://me:Hush@127.0.0.1:8080/"}
+    checked = monitored("web", meta=check)
+    sound("a health check", cluster(group("g", monitored("first"), checked)))
+    mistake("bad-health-check:web", with_meta("health-check", "http://me:Hush@shop.example/"),
+            "neither an IP address nor localhost", remedy="")
+    equal("... and its password is not shown",
+          "Hush" in verify(with_meta("health-check", "ftp://me:Hush@localhost"), "-VV").stdout, False)
+    for value in "soon", "0":
+        mistake("bad-health-check:web",
+                cluster(monitored("web", meta={**check, "health-check-timeout": value})),
+                "health-check-timeout is no time", remedy="")
+    mistake("inherited-health-check:first", cluster(group("g", monitored("first"), checked, **check)),
+            "only inherited")
+    mistake("inherited-health-check:web", defaults(cluster(WEB), "rsc_defaults", check), "only inherited")
+    sound("a clone with the check of its only primitive", cluster(clone("c", WEB, **check)))
+    mixed = {"alpha": {"#feature-set": "3.20.5"}, "beta": {"#feature-set": "3.16.1"}}
+    mistake("health-check-not-run:web", cluster(checked, transient=mixed), "beta runs Pacemaker", remedy="")
+    sound("a check that is banned from that node", cluster(checked, ban("web", "beta"), transient=mixed))
+    address = monitored("web", "ocf:heartbeat:IPaddr2", {"ip": "192.0.2.1"})
+    for resources in address, address + PING:
+        mistake("no-connectivity-rule:web", cluster(resources), "cable", remedy="")
+    sound("an address with a rule", cluster(address + PING, ONLINE))
+    sound("an address that cannot move", cluster(address, ban("web", "beta")))
+
+
 def the_command():
     def said(text, *arguments):
         p = verify(text, *arguments)
@@ -511,7 +543,8 @@ def the_command():
 
 def cannot_work():
     twice = "".join(monitored(name, "ocf:heartbeat:IPaddr2", {"ip": "10.0.0.9"}) for name in ("one", "two"))
-    mistake("address-twice:two", cluster(twice), "both control 10.0.0.9", remedy="")
+    mistake("address-twice:two", cluster(twice, options={"silenced-advice": "no-connectivity-rule"}),
+            "both control 10.0.0.9", remedy="")
     mistake("mount-twice:copy", cluster(DATA + DATA.replace("data", "copy")), "both control /srv", remedy="")
     stashed = cluster(monitored("web", "ocf:heartbeat:apache", {"statusurl": "lrm://"}))
     here = "<host node='alpha'>" + agent("fence_ipmilan") + agent("apache", "", "statusurl") + "%s</host>"
@@ -526,6 +559,6 @@ def cannot_work():
 
 
 for part in (cannot_work, names_and_values, agents_and_operations, constraints, fencing, leftovers,
-             conditions, examples, guarantees, permissions, lost_meanings, the_command):
+             conditions, examples, guarantees, permissions, lost_meanings, health_checks, the_command):
     part()
 sys.exit(tap.finish())

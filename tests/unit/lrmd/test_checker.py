@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-"""quorate-health-checker against servers of this test on the loopback interface. The lab has the addresses of other
-nodes. TAP."""
+"""quorate-health-checker against servers of this test on the loopback interface. The lab has the
+addresses of other nodes. TAP."""
 import base64
 import contextlib
 import http.server
@@ -58,8 +58,9 @@ def serve(context=None):
 
 def self_signed():
     with tempfile.NamedTemporaryFile() as f:
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                        "-subj", "/CN=other", "-keyout", f.name, "-out", f.name], check=True, capture_output=True)
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
+                        "-nodes", "-subj", "/CN=other", "-keyout", f.name, "-out", f.name],
+                       check=True, capture_output=True)
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
         context.load_cert_chain(f.name)
         return context
@@ -114,8 +115,9 @@ def rights():
         return
     with open(f"/proc/{checker.pid}/status") as f:
         status = {name: value.split() for name, _, value in (line.partition(":") for line in f)}
-    tap.equal("it gives up root's rights", ("0" in status["Uid"] + status["Gid"], status["Groups"],
-                                            int(status["CapPrm"][0], 16), status["NoNewPrivs"]), (False, [], 0, ["1"]))
+    tap.equal("it gives up root's rights",
+              ("0" in status["Uid"] + status["Gid"], status["Groups"], int(status["CapPrm"][0], 16),
+               status["NoNewPrivs"]), (False, [], 0, ["1"]))
 
 
 with socket.socket() as unused:

@@ -1,4 +1,5 @@
-/* The values of health checks, and that the controller finds the same ones as the scheduler, which the tools ask. */
+/* The values of health checks, and that the controller finds the same ones as the scheduler, which the tools
+ * ask. */
 #include "config.h"
 
 #include <setjmp.h>
