@@ -16,7 +16,9 @@ dist_adminmodule_DATA += tools/admin/quorate_admin/proof.py tools/admin/quorate_
 	tools/admin/quorate_admin/roll_lock.py tools/admin/quorate_admin/roll_state.py \
 	tools/admin/quorate_admin/roll_monitor.py tools/admin/quorate_admin/roll_probe.py \
 	tools/admin/quorate_admin/roll_engine.py tools/admin/quorate_admin/roll_replicas.py \
-	tools/admin/quorate_admin/roll_steps.py tools/admin/quorate_admin/roll_takeover.py
+	tools/admin/quorate_admin/roll_steps.py tools/admin/quorate_admin/roll_takeover.py \
+	tools/admin/quorate_admin/roll_standby.py tools/admin/quorate_admin/roll_trial.py \
+	tools/admin/quorate_admin/records.py
 TESTS += tests/unit/tools/test_roll_parts.py tests/unit/tools/test_roll_rules.py
 dist_adminmodule_DATA += tools/admin/quorate_admin/cluster.py tools/admin/quorate_admin/collect.py \
 	tools/admin/quorate_admin/environment.py tools/admin/quorate_admin/local.py \

@@ -75,6 +75,7 @@ class Rolls:
         self.c.wait_rest()
 
     def roll(self, status, *options, at=None, keys=""):
+        options += ("--stable", "0") if "--command" in options and "--stable" not in options else ()
         done = (at or self.one).run("quorate-roll", *options, check=False, input=keys, timeout=1800)
         expect(done.returncode == status, "status %d:\n%s" % (done.returncode, done.stdout))
         return done.stdout
@@ -92,9 +93,11 @@ class Rolls:
         self.c.wait_rest()
         said = self.roll(1, "--command", "touch /root/ran")
         self.one.run("crm", "configure", "delete", "pinned")
+        self.c.wait_rest()
         expect("node2 is refused: service would stay down" in said and "Nothing was changed" in said, said)
         said = self.roll(0, "--command", "touch /root/ran", "--dry-run")
-        expect(said.strip().endswith(self.c.dc()), "the DC is not last: " + said)
+        serving = self.one.out("crm_resource", "--locate", "--quiet", "-r", "server").strip()
+        expect(said.strip().endswith(serving), "the service's node is not last: " + said)
         said = self.roll(1, "--fence", keys="no\n")
         expect("not confirmed" in said and re.search(r"fenced: node[23], node[23]\.", said), said)
         expect(not any(os.path.exists(h.path("/root/ran")) for h in self.c.hosts) and not self.fenced(),

@@ -52,10 +52,10 @@ elif at_step reboot; then
 fi
 exec /usr/sbin/crm_resource "$@"
 """,
-    "crm_attribute": """
-case $* in *"--update on") in_standby || echo standby >>/shared/log ;; esac
+    "quorate": """
+case $* in "standby "*--yes*) in_standby || echo standby >>/shared/log ;; esac
 if at_step release; then /opt/hold release; fi
-exec /usr/sbin/crm_attribute "$@"
+exec /usr/sbin/quorate "$@"
 """,
     "stonith_admin": """
 [ "$1" != --history ] || exec /usr/sbin/stonith_admin "$@"
@@ -85,7 +85,7 @@ CIB = cibs.document(cibs.configuration(
     cibs.location("web", "node2", 100), {"dc-deadtime": "5s"}, nodes="",
     more='<fencing-topology><fencing-level id="two" target="node2" index="1" devices="power"/>'
          '</fencing-topology>'))
-KINDS = {"roll": (["--command", JOB, "--reboot"],
+KINDS = {"roll": (["--command", JOB, "--reboot", "--stable", "0"],
                   ["begin", "standby", "job", "after-job", "reset", "booted", "release"]),
          "drill": (["--fence", "--yes"], ["begin", "standby", "reset", "booted", "release"])}
 

@@ -54,6 +54,7 @@ class Services:
         return self.c.mon(self.one, "-rf")
 
     def roll(self, status, *options):
+        options += ("--stable", "0") if "--command" in options else ()
         done = self.one.run("quorate-roll", *options, check=False, timeout=900)
         expect(done.returncode == status, "status %d:\n%s" % (done.returncode, done.stdout))
         return done.stdout

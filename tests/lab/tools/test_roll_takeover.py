@@ -89,6 +89,7 @@ class Takeovers:
         return self.one.sh("cat /shared/%s 2>/dev/null" % name, check=False).stdout.split()
 
     def roll(self, status, *options):
+        options += ("--stable", "0") if "--command" in options else ()
         done = self.one.run("quorate-roll", *options, check=False, timeout=900)
         expect(done.returncode == status, "status %d:\n%s" % (done.returncode, done.stdout))
         return done.stdout

@@ -14,8 +14,9 @@ from lib.tap import expect
 
 sys.dont_write_bytecode = True
 sys.path.insert(0, tree.source("tools/admin"))
-from quorate_admin import roll, roll_engine, roll_guard, roll_replicas, view  # noqa: E402
-from quorate_admin.roll_state import State, Turn  # noqa: E402
+from quorate_admin import roll, roll_engine, roll_guard, roll_replicas, roll_standby  # noqa: E402
+from quorate_admin import roll_trial, view  # noqa: E402
+from quorate_admin.roll_state import Changes, State, Turn  # noqa: E402
 
 PODMAN, REMOTE = "ocf:heartbeat:podman", "ocf:pacemaker:remote"
 
@@ -24,6 +25,7 @@ PODMAN, REMOTE = "ocf:heartbeat:podman", "ocf:pacemaker:remote"
 def given(text):
     run = view.system.run
     with tempfile.NamedTemporaryFile("w") as file, mock.patch.object(State, "save"), mock.patch.object(
+            roll_engine, "DETACHED", ()), mock.patch.object(
             view.system, "run", lambda name, *words, **more: run(
                 tree.named(name), *words, **more, CIB_file=file.name, PCMK_schema_directory=tree.SCHEMAS)):
         file.write(text)
@@ -155,6 +157,37 @@ def disabled_services_stop_it_once():
            all(later.startswith("web is down") for later in said[1:]), said)
 
 
+def a_spare_comes_first():
+    def order(constraints="", last="", **more):
+        with given(cluster(THREE, dummy("web"), cibs.location("web", "a", 100) + constraints,
+                           running={"a": started("web", 1)}, **more)):
+            plans = {node: roll_engine.plan("standby", node) for node in THREE}
+            return "".join(roll_trial.order(view.read_status(), plans, lambda node: node == last))
+
+    found = [order(cibs.location("web", "c", 50)), order(cibs.ban("web", "b")), order(last="b"),
+             order(transient={"b": {"standby": "on"}}), order(cibs.location("web", "b", 50))]
+    expect(found == ["cba", "cba", "cab", "cba", "bca"], found)
+
+
+def a_standby_is_restored():
+    for forever in None, "off", "on":
+        inner = {"a": cibs.pairs("instance_attributes", "nodes-1", {"standby": forever})} if forever else {}
+        with given(cluster(TWO, dummy("web"), node_inner=inner)):
+            before = roll_standby.values("a")
+            roll_standby.change("standby", "a", lambda: roll_engine.plan("standby", "a"), 10)
+            expect(view.read_status().standby == {"a"}, "there is no standby")
+            roll_standby.restore(Changes("a", before), 10, insists=False)
+            expect(roll_standby.values("a") == before and before["forever"] == forever, before)
+
+
+def a_stale_plan_is_not_written():
+    with given(cluster(TWO, dummy("web"), running={"a": started("web", 1)})):
+        plan = roll_engine.plan("standby", "a")
+        view.tool("crm_attribute", "--node", "b", "--name", "standby", "--update", "on")
+        said = complaint(roll_standby.change, "standby", "a", lambda: plan, 10)
+        expect("is refused" in said and view.read_status().standby == {"b"}, said)
+
+
 def only_the_real_cluster():
     for name in "CIB_shadow", "CIB_file", "CIB_port":
         with mock.patch.dict(os.environ, {name: "1"}), mock.patch.object(roll, "act") as act:
@@ -183,5 +216,8 @@ sys.exit(tap.run_steps([
     ("--trust-agents overrides what depends on an agent", only_agents_are_trusted),
     ("a bundle's replicas are its instances", a_bundle_is_one_service),
     ("a service that was disabled or deleted stops the roll once", disabled_services_stop_it_once),
+    ("the first node is a spare one to which the services can go", a_spare_comes_first),
+    ("a standby is ended to the value that it had", a_standby_is_restored),
+    ("a standby is not written if its plan has changed", a_stale_plan_is_not_written),
     ("it does not run on a shadow copy, a file or another cluster's CIB", only_the_real_cluster),
     ("--continue takes --timeout and --rsh, and refuses --nodes", continue_obeys_or_refuses)]))

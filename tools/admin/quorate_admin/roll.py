@@ -11,7 +11,7 @@ import sys
 from typing import Any, Optional
 
 from quorate_admin import drill, remote, roll_engine, roll_guard, roll_lock, roll_replicas, roll_state
-from quorate_admin import roll_steps, system, view
+from quorate_admin import roll_standby, roll_steps, roll_trial, system, view
 from quorate_admin.roll_host import Host
 from quorate_admin.roll_lock import Lock
 from quorate_admin.roll_state import FILE, FOLDER, State, Step
@@ -46,24 +46,25 @@ def plan(args: argparse.Namespace, shell: remote.Remote) -> State:
                   timeout=args.timeout or roll_state.TIMEOUT_S, rsh=args.rsh or remote.RSH,
                   left=nodes, total=len(nodes), services=sorted(status.services()),
                   online=sorted(status.online), job_timeout=args.job_timeout, healthy=args.healthy,
-                  trusts_agents=args.trust_agents, ignores_scores=args.ignore_scores)
-
-    def lateness(node: str) -> tuple[bool, bool, bool]:
-        has_promoted = any(each.is_promoted for each in status.on(node))
-        return is_handed_over(state, shell, node), has_promoted, node == status.dc
-
-    state.left.sort(key=lateness)
+                  trusts_agents=args.trust_agents, ignores_scores=args.ignore_scores,
+                  rollback=args.rollback, stable=roll_state.STABLE_S if args.stable is None else args.stable)
     if args.fence:
         drill.read_plans(nodes)
-    trusted = []
+    trusted, plans = [], {}
     for node in nodes:
         roll_guard.can_be_emptied(node, status)
         roll_guard.replicas_are_fit(node, state)
+        plans[node] = roll_guard.can_be_spared(node, state)
         trusted += [f"Not predicted for a standby of {node}, and left to an agent: {service}"
-                    for service in roll_guard.can_be_spared(node, state).up_to_agents()]
+                    for service in plans[node].up_to_agents()]
         Host(shell, node).confirm_name()
         if state.command:
             Host(shell, node).refuse_running_job()
+    if state.command:
+        state.left = roll_trial.order(status, plans, lambda node: is_handed_over(state, shell, node))
+    else:
+        state.left.sort(key=lambda node: (is_handed_over(state, shell, node), status.has_promoted(node),
+                                          node == status.dc))
     for line in trusted:
         print(system.plain(line))
     print(f"The scheduler predicts that all {'other ' if trusted else ''}services survive a standby of each "
@@ -89,6 +90,11 @@ def run(state: State, shell: remote.Remote) -> int:
         roll_steps.Steps(state, shell, lock).takeover.await_others()
     lock.release()
     roll_state.forget()
+    if state.setback is not None:
+        kept = f" These nodes keep what the command did: {', '.join(state.done)}." if state.done else ""
+        complain(f"quorate-roll: stopped: {state.setback}.\nThe rollback is done, all services run, and the "
+                 f"roll has ended.{kept}")
+        return STOPPED
     if not state.left:
         print("All nodes are done. " + LATER)
         return DONE
@@ -131,6 +137,7 @@ def resume(args: argparse.Namespace) -> int:
         raise Surprise("the cluster no longer has this roll's lock")
     state.job_timeout = args.job_timeout or state.job_timeout
     state.timeout = args.timeout or state.timeout
+    state.stable = state.stable if args.stable is None else args.stable
     state.rsh = args.rsh or state.rsh
     state.ignores_scores = args.ignore_scores or state.ignores_scores
     state.trusts_agents = args.trust_agents or state.trusts_agents
@@ -170,7 +177,7 @@ def abandon(args: argparse.Namespace) -> int:
     if lock is not None:
         rsh = args.rsh or (state.rsh if state is not None else remote.RSH)
         refuse_living_roll(lock, remote.Remote(rsh), args.yes)
-        roll_steps.restore(lock.changes)
+        roll_standby.restore(lock.changes, args.timeout or roll_state.TIMEOUT_S, insists=True)
         lock.release()
     roll_state.forget()
     return DONE
@@ -192,7 +199,8 @@ def where_it_stands(state: State) -> str:
     advice = ("This roll cannot go on: it was abandoned on another node, or the configuration was replaced."
               if is_over else
               "`quorate-roll --continue` goes on, and `quorate-roll --abandon` restores the configuration.")
-    return f"Not done: {', '.join(state.left)}. {'; '.join(facts)}.\n{advice}"
+    what = "done" if state.setback is None else "rolled back"
+    return f"Not {what}: {', '.join(state.left)}. {'; '.join(facts)}.\n{advice}"
 
 
 def after_a_stop(args: argparse.Namespace) -> Optional[str]:
@@ -221,6 +229,12 @@ def seconds(text: str) -> int:
     return int(text)
 
 
+def duration(text: str) -> int:
+    """Also 0, and with the unit that `quorate --stable` needs."""
+    number = text.removesuffix("s")
+    return 0 if number == "0" else seconds(number)
+
+
 def parse(arguments: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(
         prog="quorate-roll", description="Does a job on one node after the other, each in standby meanwhile.",
@@ -236,6 +250,11 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     parser.add_argument("--reboot", action="store_true", help="reboot each node after the command")
     parser.add_argument("--job-timeout", metavar="SECONDS", type=seconds,
                         help="end the command after that time, and stop [no limit]")
+    parser.add_argument("--rollback", metavar="COMMAND",
+                        help="if a service fails on a node that has had the command, run this line there")
+    parser.add_argument("--stable", metavar="SECONDS", type=duration,
+                        help="watch a service for that long on the first node that has had the command "
+                             f"[{roll_state.STABLE_S}]")
     parser.add_argument("--healthy", metavar="COMMAND",
                         help="wait until this line succeeds on the nodes that take over, and on one that is "
                              "done")
@@ -251,10 +270,12 @@ def parse(arguments: list[str]) -> argparse.Namespace:
     remote.add_options(parser)
     parser.set_defaults(rsh=None)       # a stopped roll has its own
     args = parser.parse_args(arguments)
-    if "" in (args.command, args.healthy, args.rsh and args.rsh.strip()):
-        parser.error("--command, --healthy and --rsh must not be empty")
+    if "" in (args.command, args.rollback, args.healthy, args.rsh and args.rsh.strip()):
+        parser.error("--command, --rollback, --healthy and --rsh must not be empty")
     if not args.command and (args.reboot or (args.job_timeout and not args.resume)):
         parser.error("--reboot and --job-timeout need --command")
+    if not args.command and (args.rollback or (args.stable is not None and not args.resume)):
+        parser.error("--rollback and --stable need --command")
     if (args.resume or args.abandon) and (args.dry_run or args.healthy or args.nodes):
         parser.error("--dry-run, --healthy and --nodes are for a new roll")
     return args

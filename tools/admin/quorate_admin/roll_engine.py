@@ -1,15 +1,13 @@
 """What the roll asks of `quorate`, which plans every change: the replicas as they are, the plan for a standby
-or a switchover, and the switchover itself. quorate(8) has the JSON."""
-import json
+or a move, and the change itself. quorate(8) has the JSON."""
+import tempfile
 from dataclasses import dataclass, field
-from typing import Optional, TypeVar
+from typing import Optional
 
-from quorate_admin import roll_state, system
-from quorate_admin.view import Surprise
+from quorate_admin.view import Surprise, ask
 
-T = TypeVar("T")
 PROMOTED = "Promoted"
-# An interruption of the roll kills its child. A switchover must go on, and remove its constraint.
+# An interruption of the roll kills its child. A move must go on, and remove its constraint.
 DETACHED = ("setsid", "--fork", "--wait")
 
 
@@ -61,6 +59,7 @@ class Forecast:
 
 @dataclass
 class Obstacle:
+    code: str
     text: str
     resource: Optional[str]
     depends_on: Optional[str] = None    # a score or attribute that an agent may yet set
@@ -97,18 +96,8 @@ class Result:
     message: str
     plan: Optional[Plan]
 
-
-def ask(kind: type[T], subcommand: str, *words: str, launcher: tuple[str, ...] = ()) -> T:
-    """A refusal has an exit status other than 0, so only the answer counts."""
-    ran = system.run(*launcher, "quorate", subcommand, "--json", *words, timeout=None)
-    try:
-        answer = json.loads(ran.out)
-        if isinstance(answer, dict) and answer.get("result") == "error":
-            raise Surprise(f"`quorate {subcommand}` failed: {str(answer.get('message')).rstrip('.')}")
-        return roll_state.record(kind, answer)
-    except ValueError as error:
-        why = system.Ran(ran.status, "", ran.err).last_line() or error
-        raise Surprise(f"`quorate {subcommand}` gave no answer: {why}") from None
+    def is_stale(self) -> bool:
+        return self.plan is not None and any(each.code == "stale-plan" for each in self.plan.obstacles)
 
 
 def replicas() -> Replicas:
@@ -122,10 +111,15 @@ def plan(subcommand: str, *names: str) -> Plan:
     return answer.plan
 
 
-def switch_over(service: str, node: str, seconds: int) -> None:
-    """One that is refused after all has changed nothing, and the scheduler's own choice stands."""
-    answer = ask(Result, "switchover", "--yes", f"--timeout={seconds}s", "--", service, node,
-                 launcher=DETACHED)
-    if answer.result not in ("done", "nothing-to-do", "refused"):
-        raise Surprise(f"the switchover of {service} to {node} has not ended well: "
-                       f"{answer.message.rstrip('.')}")
+def carry_out(judged: Plan, seconds: int, subcommand: str, *names: str) -> Result:
+    """Only if the plan is still that one. Its obstacles are overridden, so the caller must have judged them.
+
+    The roll judges the outcome itself, and has its own way back. The administrator's undo record stays."""
+    with tempfile.TemporaryDirectory() as folder:
+        answer = ask(Result, subcommand, "--yes", "--keep", "--expect=" + judged.id, f"--timeout={seconds}s",
+                     *(["--force"] if judged.obstacles else []), "--", *names, launcher=DETACHED,
+                     XDG_STATE_HOME=folder)
+    if answer.result == "timed-out":
+        command = " ".join(["quorate", subcommand, *names])
+        raise Surprise(f"`{command}` has not ended: {answer.message.rstrip('.')}")
+    return answer

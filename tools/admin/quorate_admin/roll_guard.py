@@ -6,7 +6,7 @@ from typing import Optional
 from quorate_admin import roll_engine, roll_replicas, view
 from quorate_admin.roll_engine import Plan
 from quorate_admin.roll_state import State, Turn
-from quorate_admin.view import Status, Surprise, listed
+from quorate_admin.view import Failure, Status, Surprise, listed
 
 COUNTED = ("live", "arbiter")       # the bases of a verdict on quorum that come from the present votes
 
@@ -21,12 +21,18 @@ def nodes_are_there(state: State, status: Status) -> None:
         raise Surprise(f"{listed(status.being_fenced)} is being fenced")
 
 
-def services_run(state: State, status: Status) -> None:
-    """A failure stops the roll once: whoever continues has read of it. So does a disabled service."""
-    if failed := status.failures - set(state.failures or ()):
+def nothing_has_failed(state: State, status: Status) -> None:
+    """A failure stops the roll once: whoever continues has read of it."""
+    if failed := set(status.failures) - set(state.failures or ()):
         state.failures = sorted(status.failures)
         state.save()
-        raise Surprise(f"an action has failed: {listed(failed)}")
+        raise Failure(f"an action has failed: {listed(failed)}",
+                      {status.failures[each][1] for each in failed})
+
+
+def services_run(state: State, status: Status) -> None:
+    """A service that was disabled stops the roll once, as a failure does."""
+    nothing_has_failed(state, status)
     expected = set(state.services)
     down = expected - status.services()
     if switched_off := set(filter(view.is_switched_off, down)):
@@ -35,21 +41,21 @@ def services_run(state: State, status: Status) -> None:
         raise Surprise(f"{listed(switched_off)} is down, because it or a service that it needs was disabled "
                        "or deleted. If you continue, the roll no longer expects it")
     if down:
-        raise Surprise(f"{listed(down)} is down; `quorate why` has the reason")
+        raise Failure(f"{listed(down)} is down; `quorate why` has the reason", set())
 
 
 def instances_are_back(turn: Turn, status: Status) -> None:
     """A clone whose program is gone from a node only shrinks, without a failure."""
-    now = collections.Counter(each.resource for each in status.instances if each.is_working)
+    now = collections.Counter(each.resource for each in status.instances if each.working)
     shrunk = {name for name, before in turn.instances.items() if now[name] < before}
     if fewer := {name for name in shrunk if not view.is_switched_off(name)}:
-        raise Surprise(f"{listed(fewer)} has fewer instances than before; `quorate why` has the reason")
+        raise Failure(f"{listed(fewer)} has fewer instances than before; `quorate why` has the reason", set())
 
 
 def can_be_emptied(node: str, status: Status) -> None:
     if status.in_maintenance:
         raise Surprise("the cluster or a node is in maintenance mode, so its services would not move")
-    if unmanaged := {each.resource for each in status.on(node) if not each.is_managed}:
+    if unmanaged := {each.resource for each in status.on(node) if not each.managed}:
         raise Surprise(f"{listed(unmanaged)} is unmanaged or in maintenance, so it would stay on {node}")
 
 

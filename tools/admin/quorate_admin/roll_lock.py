@@ -8,7 +8,7 @@ import xml.etree.ElementTree as ET
 from dataclasses import dataclass
 from typing import Optional
 
-from quorate_admin import roll_state, view
+from quorate_admin import records, view
 from quorate_admin.roll_state import Changes
 from quorate_admin.view import Surprise
 
@@ -67,7 +67,7 @@ def read() -> Optional[Lock]:
     try:
         if pair is None:
             raise ValueError("it is empty")
-        lock = roll_state.record(Lock, json.loads(pair.get("value", "")))
+        lock = records.record(Lock, json.loads(pair.get("value", "")))
         lock.changes.validate()
         if pair.get("id") != lock.pair().get("id"):
             raise ValueError("it has the id of another roll")

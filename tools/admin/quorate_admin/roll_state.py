@@ -1,23 +1,23 @@
 """How far a roll has come. It is kept in a file of the node that runs it, so that it can be continued."""
 import dataclasses
 import enum
-import inspect
 import json
 import os
 import shlex
 import xml.etree.ElementTree as ET
 from dataclasses import dataclass, field
-from typing import Any, Optional, TypeVar, Union, cast, get_args, get_origin, get_type_hints
+from typing import Optional
 
 from quorate_admin import remote, system
+from quorate_admin.records import record
 from quorate_admin.view import Surprise
 
-T = TypeVar("T")
 FOLDER = "/var/lib/pacemaker"
 FILE = FOLDER + "/roll-v1.json"
 FILE_MAX = 16 << 20
 LIFETIMES = ("reboot", "forever")
 TIMEOUT_S = 900
+STABLE_S = 30
 Scores = dict[str, dict[str, int]]      # promotion scores, by service and node
 
 
@@ -32,7 +32,7 @@ class Step(str, enum.Enum):
     WORK = "work"           # the command or a fencing may have begun
     REBOOT = "reboot"       # the command has succeeded; the node reboots if it shall, and joins
     RELEASE = "release"     # its standby ends
-    VERIFY = "verify"       # the services are back, and the node is healthy
+    VERIFY = "verify"       # the node is healthy, and the services work on it
 
 
 @dataclass
@@ -68,6 +68,7 @@ class Turn:
     fenced: bool = False                                    # that fencing was seen to succeed
     rounds_done: int = 0                                    # of the drill
     digest: str = ""                                        # of the fencing that these rounds have tried
+    origins: dict[str, str] = field(default_factory=dict)       # where the services worked before they moved
 
 
 @dataclass
@@ -87,7 +88,20 @@ class State:
     failures: Optional[list[str]] = None    # that were there at the beginning, or have been reported
     ignores_scores: bool = False
     scores: Optional[Scores] = None         # of the instances that were fit at the beginning
+    rollback: Optional[str] = None
+    stable: int = STABLE_S
+    done: list[str] = field(default_factory=list)           # the nodes that have had the command
+    tried: list[str] = field(default_factory=list)          # the services that were watched on one of those
+    suspects: list[str] = field(default_factory=list)       # the nodes on which a service has failed since
+    setback: Optional[str] = None           # what has failed; the job of the nodes that are left is rollback
     turn: Turn = field(default_factory=Turn)
+
+    def job(self) -> str:
+        return self.rollback if self.setback is not None and self.rollback is not None else self.command
+
+    def deploys(self) -> bool:
+        """Whether services are tried and moved back. A drill or a rollback brings no new version."""
+        return bool(self.command) and self.setback is None
 
     def changes(self) -> Changes:
         return Changes(self.left[0] if self.left else "", self.turn.standby, self.turn.levels)
@@ -106,6 +120,8 @@ class State:
             words.append("--ignore-scores")
         for option, value, default in (("--job-timeout", self.job_timeout, None),
                                        ("--healthy", self.healthy, None),
+                                       ("--rollback", self.rollback, None),
+                                       ("--stable", self.stable, STABLE_S),
                                        ("--timeout", self.timeout, TIMEOUT_S),
                                        ("--rsh", self.rsh, remote.RSH)):
             if value != default:
@@ -129,36 +145,6 @@ class State:
         fields = dataclasses.asdict(self)
         fields.update(fields.pop("turn"))
         system.write_durably(FILE, json.dumps(fields))
-
-
-def typed(kind: Any, value: Any, name: str) -> Any:
-    """A value of JSON as that type, or ValueError. name: for the message."""
-    origin, inner = get_origin(kind), get_args(kind)
-    if origin is Union:
-        return None if value is None else typed(inner[0], value, name)
-    if origin is list and isinstance(value, list):
-        return [typed(inner[0], each, name) for each in value]
-    if origin is dict and isinstance(value, dict):
-        return {key: typed(inner[1], each, name) for key, each in value.items()}
-    if dataclasses.is_dataclass(kind):
-        return record(cast(Any, kind), value)
-    if kind is Step:
-        return Step(value)
-    if type(value) is not kind or (isinstance(value, str) and "\0" in value):
-        raise ValueError(f"{name} cannot be {json.dumps(value)[:60]}")
-    return value
-
-
-def record(kind: type[T], fields: Any) -> T:
-    """A dataclass from an object of JSON, or ValueError. Keys that it does not have are ignored."""
-    if not isinstance(fields, dict):
-        raise ValueError("it is no object of JSON")
-    known = {name: typed(hint, fields[name], name)
-             for name, hint in get_type_hints(kind).items() if name in fields}
-    for name, parameter in inspect.signature(kind).parameters.items():
-        if parameter.default is parameter.empty and name not in known:
-            raise ValueError(f"{name} is missing")
-    return kind(**known)
 
 
 def parse(text: bytes) -> State:

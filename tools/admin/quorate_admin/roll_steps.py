@@ -8,28 +8,16 @@ import time
 from typing import Iterator, Optional
 
 from quorate_admin import drill, remote, roll_engine, roll_guard, roll_host, roll_monitor, roll_replicas
-from quorate_admin import system, view
+from quorate_admin import roll_standby, roll_trial, system, view
+from quorate_admin.roll_engine import Plan
 from quorate_admin.roll_host import Host
 from quorate_admin.roll_lock import Lock
 from quorate_admin.roll_probe import Probe
-from quorate_admin.roll_state import LIFETIMES, Changes, State, Step, Turn
+from quorate_admin.roll_state import State, Step, Turn
 from quorate_admin.roll_takeover import Takeover, wait_aloud
-from quorate_admin.view import Surprise
+from quorate_admin.view import Failure, Surprise
 
 AGENTS_S = 120      # so long a service may be down while the roll waits for an agent's score or attribute
-
-
-def restore(changes: Changes) -> None:
-    """A node that was removed needs nothing back, and one that is offline has no transient attributes."""
-    status = view.read_status()
-    is_member = changes.node in status.members
-    if changes.levels is not None:
-        drill.replace_levels(changes.node, changes.levels if is_member else [])
-    if changes.standby is None or not is_member:
-        return
-    if changes.standby["reboot"] is not None and changes.node in status.online:
-        view.set_standby(changes.node, "reboot", changes.standby["reboot"])
-    view.set_standby(changes.node, "forever", changes.standby["forever"])
 
 
 class Steps:
@@ -40,8 +28,17 @@ class Steps:
         self.turn, self.node = state.turn, state.left[0]
         self.host = Host(shell, self.node)
         self.takeover = Takeover(state, shell, self.say)
+        self.trial = roll_trial.Trial(state, shell, self.say)
 
     def run(self) -> None:
+        try:
+            self.take_steps()
+        except Failure as failure:
+            if not self.state.deploys() or self.turn.step not in (Step.EMPTY, Step.VERIFY):
+                raise
+            self.go_back(failure)
+
+    def take_steps(self) -> None:
         if self.turn.step is Step.BEGIN:
             self.begin()
         if self.turn.step in (Step.EMPTY, Step.WORK):
@@ -54,7 +51,10 @@ class Steps:
         if self.turn.step is Step.RELEASE:
             self.release()
         self.verify()
-        self.say("done")
+        if self.state.deploys():
+            self.try_services()
+            self.state.done = sorted({*self.state.done, self.node})
+        self.say("done" if self.state.setback is None else "rolled back")
         self.state.left, self.state.turn = self.state.left[1:], Turn()
         self.state.save()
 
@@ -93,24 +93,25 @@ class Steps:
         """The cluster is at rest while an agent has yet to set its score. The caller judges the outcome."""
         def is_decided() -> bool:
             status = view.read_status()
-            has_failed = bool(status.failures - set(self.state.failures or ()))
+            has_failed = bool(set(status.failures) - set(self.state.failures or ()))
             return has_failed or status.services() >= set(self.state.services)
 
         with contextlib.suppress(Surprise):
             view.wait_for("the agents", is_decided, min(self.state.timeout, AGENTS_S))
         view.wait_for_rest(self.state.timeout)
 
-    def look(self, must_be_empty: bool) -> None:
+    def look(self, must_be_empty: bool) -> Plan:
         """Whether the cluster can do without the node, now."""
         status = self.rest()
         roll_guard.can_be_emptied(self.node, status)
         if must_be_empty:
             roll_guard.is_empty(self.node, status)
-        roll_guard.can_be_spared(self.node, self.state)
+        return roll_guard.can_be_spared(self.node, self.state)
 
-    def look_before_move(self) -> None:
-        self.look(must_be_empty=False)
+    def look_before_move(self) -> Plan:
+        plan = self.look(must_be_empty=False)
         roll_guard.replicas_are_fit(self.node, self.state)
+        return plan
 
     def note_what_is_there(self) -> None:
         """On the empty node, before the job."""
@@ -144,28 +145,36 @@ class Steps:
     def begin(self) -> None:
         self.host.confirm_name()
         self.turn.votes = self.host.votes()
-        self.turn.instances = view.read_status().counts(self.node)
-        self.turn.standby = {lifetime: view.standby_value(self.node, lifetime) for lifetime in LIFETIMES}
+        self.turn.instances = view.read_status().counts(self.node) | self.turn.instances
+        self.turn.standby = roll_standby.values(self.node)
         self.turn.step = Step.EMPTY
         self.publish_changes()
 
     def enter_standby(self) -> None:
         """Also when it is in standby already, which may be one that a reboot ends."""
-        assert self.turn.standby is not None
-        if self.node not in view.read_status().standby:
-            self.takeover.prepare(self.look_before_move)
-            self.look_before_move()
+        def announced() -> Plan:
+            plan = self.look_before_move()
             self.say("standby")
-        view.set_standby(self.node, "forever", "on")
-        if self.turn.standby["reboot"] is not None:
-            view.set_standby(self.node, "reboot", "on")
-            view.wait_for(f"the standby of {self.node}", lambda: self.node in view.read_status().standby,
-                          self.state.timeout)
+            return plan
+
+        status = view.read_status()
+        if self.node in status.standby:
+            self.keep_in_standby()
+            return
+        self.trial.note_origins(status)
+        self.takeover.prepare(self.look_before_move)
+        roll_standby.change("standby", self.node, announced, self.state.timeout)
+
+    def keep_in_standby(self) -> None:
+        roll_standby.change("standby", self.node, lambda: roll_standby.unrefused("standby", self.node),
+                            self.state.timeout)
 
     def empty(self) -> None:
         with self.taking_standby_back():
             self.enter_standby()
             self.look(must_be_empty=True)
+            if self.state.deploys() and self.turn.step is Step.EMPTY:
+                self.watch_services(self.state.done)
 
     def look_again(self) -> None:
         """A login may take long, so this comes between the last one and the step itself."""
@@ -178,14 +187,14 @@ class Steps:
         try:
             yield
         except Surprise:
-            if self.turn.step is Step.EMPTY:
+            if self.turn.step is Step.EMPTY and self.state.setback is None:
                 self.take_standby_back()
             raise
 
     def take_standby_back(self) -> None:
         self.lock.renew()
         was_in_standby = self.node in view.read_status().standby
-        restore(self.state.changes())
+        roll_standby.restore(self.state.changes(), self.state.timeout, insists=True)
         self.state.turn = Turn()
         self.publish_changes()
         if was_in_standby and self.node not in view.read_status().standby:
@@ -193,7 +202,11 @@ class Steps:
 
     def release(self) -> None:
         self.lock.renew()
-        restore(self.state.changes())
+        if self.state.setback is not None:
+            self.erase_failures()
+        self.turn.origins = view.read_status().homes()
+        self.state.save()
+        roll_standby.restore(self.state.changes(), self.state.timeout, insists=False)
         self.turn.standby, self.turn.step = None, Step.VERIFY
         self.publish_changes()
 
@@ -202,7 +215,7 @@ class Steps:
         self.await_votes()
         if self.state.healthy is not None:
             self.say("waiting for it to be healthy")
-            self.host.wait_for_success(f"{self.node} to be healthy", self.state.healthy, self.state.timeout)
+            roll_trial.await_health(self.host, self.state.healthy, self.state.timeout)
             status = self.rest()
         roll_guard.instances_are_back(self.turn, status)
         if gone := set(self.turn.units) - set(self.host.active_units()):
@@ -219,6 +232,74 @@ class Steps:
                        lambda: roll_replicas.has_caught_up(self.node, roll_engine.replicas(), before),
                        self.say, self.state.timeout)
 
+    # ---- the trial, and the way back ----
+
+    def watch_services(self, nodes: list[str]) -> None:
+        """Those that have come to one of these nodes, which have had the job."""
+        if services := self.trial.untried(view.read_status(), nodes):
+            self.trial.watch(services, lambda: self.repeat_monitors(self.rest()))
+
+    def try_services(self) -> None:
+        if not self.state.tried:
+            self.trial.note_origins(view.read_status())
+            self.trial.bring_services(self.rest)
+        self.watch_services([*self.state.done, self.node])
+
+    def suspects(self, failure: Failure) -> list[str]:
+        """The nodes on which the job may have caused it."""
+        own = [self.node] if self.turn.step is Step.VERIFY else []
+        if not failure.nodes:
+            return own
+        return [node for node in dict.fromkeys(own + self.state.done) if node in failure.nodes]
+
+    def go_back(self, failure: Failure) -> None:
+        """Ends with a Surprise, unless the nodes that are left then are those to roll back."""
+        suspects, origins = self.suspects(failure), self.turn.origins
+        concerned = set(self.trial.astray(origins))
+        if not suspects and concerned <= set(view.read_status().homes()):
+            raise failure
+        self.say(str(failure))
+        view.wait_for_rest(self.state.timeout)
+        self.trial.move_back(origins)
+        if suspects:
+            self.return_to(suspects, str(failure), origins)
+        self.state.failures = sorted(view.read_status().failures)
+        self.state.save()
+        if self.state.setback is None:
+            raise Surprise(f"{failure}.{self.trial.whereabouts(origins, concerned)}".rstrip("."))
+
+    def return_to(self, suspects: list[str], why: str, origins: dict[str, str]) -> None:
+        """Makes it the turn of the first of them. Its standby is the last means to free a service."""
+        state, node = self.state, suspects[0]
+        if node != self.node:
+            state.turn = Turn(step=Step.VERIFY)
+        if state.rollback is None:
+            state.left = list(dict.fromkeys([node, *state.left]))
+        else:
+            state.left, state.total, state.setback = suspects, len(suspects), why
+            state.turn = Turn(instances=state.turn.instances)
+        state.done = [each for each in state.done if each not in state.left]
+        state.tried, state.suspects = [], suspects
+        if self.trial.stranded(origins, node):
+            Steps(state, self.shell, self.lock).evacuate()
+
+    def evacuate(self) -> None:
+        self.turn.standby = roll_standby.values(self.node)
+        self.turn.step = Step.RELEASE if self.state.setback is None else Step.EMPTY
+        self.publish_changes()
+        self.say("standby, so that the services leave it")
+        try:
+            self.keep_in_standby()
+        except Surprise as error:
+            self.say(str(error))
+
+    def erase_failures(self) -> None:
+        """On the empty node after its rollback. They would keep the services from it."""
+        for name in sorted(view.read_status().failed_on(self.node)):
+            self.say(f"cleanup of {name}")
+            view.tool("crm_resource", "--cleanup", "--resource", name, "--node", self.node)
+        view.wait_for_rest(self.state.timeout)
+
     # ---- what really runs ----
 
     def repeat_monitors(self, status: view.Status) -> None:
@@ -233,10 +314,11 @@ class Steps:
             self.say(f"a monitor has failed: {view.placed(results.failed)}")
         self.rest()
         if results.failed:
-            raise Surprise(f"the monitor of {view.placed(results.failed)} has failed")
+            raise Failure(f"the monitor of {view.placed(results.failed)} has failed",
+                          {node for _, node in results.failed})
         if results.passed:
             self.say(f"{system.counted(len(results.passed), 'monitor')} ran just now and succeeded")
-        active = {(each.name, each.node) for each in status.instances if not each.is_connection}
+        active = {(each.name, each.node) for each in status.instances if each.kind != "connection"}
         if unchecked := active - results.passed:
             self.say(f"not checked, for want of a monitor that can be run now: {view.placed(unchecked)}")
 
@@ -320,8 +402,8 @@ class Steps:
         self.look_again()
         self.turn.job = self.turn.job or secrets.token_hex(8)
         self.advance(Step.WORK)
-        self.say(self.state.command)
-        self.host.start_job(self.turn.job, self.state.command, self.state.job_timeout)
+        self.say(self.state.job())
+        self.host.start_job(self.turn.job, self.state.job(), self.state.job_timeout)
 
     def reboot(self) -> None:
         """The command may have stopped the cluster on the node, and only a member can be seen to be empty."""

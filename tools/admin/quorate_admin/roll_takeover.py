@@ -57,15 +57,26 @@ class Takeover:
     def await_others(self) -> None:
         wait_aloud("the other nodes to be ready", self.check_others, self.say, self.state.timeout)
 
-    def prepare(self, look: Callable[[], None]) -> None:
+    def prepare(self, look: Callable[[], object]) -> None:
         """look: raises a Surprise unless the cluster can do without the node."""
         self.await_others()
         for service in self.plan.promoted_on(self.state.left):
             if (successor := self.lasting_successor(service)) is not None:
                 look()
                 self.say(f"switchover of {service} to {successor}, so that its primary moves only once")
-                roll_engine.switch_over(service, successor, self.state.timeout)
+                self.switch_over(service, successor)
                 self.await_others()
+
+    def switch_over(self, service: str, node: str) -> None:
+        """One that is refused after all has changed nothing, and the scheduler's own choice stands."""
+        plan = roll_engine.plan("switchover", service, node)
+        if plan.obstacles:
+            return
+        answer = roll_engine.carry_out(plan, self.state.timeout, "switchover", service, node)
+        if answer.result == "failed":
+            roll_guard.services_run(self.state, view.read_status())
+            raise Surprise(f"the switchover of {service} to {node} has not ended well: "
+                           f"{answer.message.rstrip('.')}")
 
     def lasting_successor(self, service: str) -> Optional[str]:
         """None: the scheduler's own choice stands."""

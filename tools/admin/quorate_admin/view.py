@@ -1,13 +1,16 @@
 """The cluster as the roll sees and changes it, through the tools of this node."""
 import collections
-import re
+import dataclasses
+import json
 import shlex
 import time
 import xml.etree.ElementTree as ET
-from typing import Callable, NamedTuple, Optional
+from dataclasses import dataclass
+from typing import Callable, NamedTuple, Optional, TypeVar
 
-from quorate_admin import cib, remote, system
+from quorate_admin import cib, records, remote, system
 
+T = TypeVar("T")
 POLL_S = 1
 NO_SUCH_OBJECT = 105                # an exit status of the tools
 PROMOTED = " (promoted)"
@@ -17,6 +20,14 @@ CONNECTION = "ocf:pacemaker:remote"
 
 class Surprise(Exception):
     """The roll must stop; the text says what was found."""
+
+
+class Failure(Surprise):
+    """A service has failed, which a job may have caused. nodes: where; none if that is not known."""
+
+    def __init__(self, text: str, nodes: set[str]) -> None:
+        super().__init__(text)
+        self.nodes = nodes
 
 
 def listed(names: set[str]) -> str:
@@ -40,6 +51,19 @@ def tool_xml(*command: str) -> ET.Element:
         return ET.fromstring(tool(*command))
     except ET.ParseError as error:
         raise Surprise(f"{command[0]} gave no XML: {error}") from None
+
+
+def ask(kind: type[T], subcommand: str, *words: str, launcher: tuple[str, ...] = (), **environment: str) -> T:
+    """The JSON of `quorate`. A refusal has an exit status other than 0, so only the answer counts."""
+    ran = system.run(*launcher, "quorate", subcommand, "--json", *words, timeout=None, **environment)
+    try:
+        answer = json.loads(ran.out)
+        if isinstance(answer, dict) and answer.get("result") == "error":
+            raise Surprise(f"`quorate {subcommand}` failed: {str(answer.get('message')).rstrip('.')}")
+        return records.record(kind, answer)
+    except ValueError as error:
+        why = system.Ran(ran.status, "", ran.err).last_line() or error
+        raise Surprise(f"`quorate {subcommand}` gave no answer: {why}") from None
 
 
 def configuration() -> ET.Element:
@@ -72,17 +96,56 @@ def wait_for_rest(seconds: int) -> None:
     tool("crm_resource", "--wait", f"--timeout={seconds}s", timeout=None)
 
 
-class Instance(NamedTuple):
-    """A resource that is or may be active on a node. Fence devices are none."""
-    resource: str           # of a replica's container, address and connection: their bundle
+@dataclass
+class Instance:
+    """A primitive that is or may be active on a node. This and the next three classes are in quorate(8)."""
+    resource: str
     name: str               # as in its history: with its number if it is an instance of a unique clone
+    kind: str
     node: str
     host: str               # the same, or the node on which that guest node runs
-    is_unique: bool         # no other instance can take its place
-    is_connection: bool     # to a remote node
-    is_managed: bool
-    is_working: bool
-    is_promoted: bool
+    unique: bool            # no other instance can take its place
+    managed: bool
+    working: bool
+    promoted: bool
+
+
+@dataclass
+class Service:
+    id: str
+    kind: str
+    service: bool           # False: a fence device or a connection
+    promotable: bool
+    disabled: bool
+    problem: bool
+    state: str
+    diagnosis: Optional[str]
+    instances: list[Instance]
+
+    def home(self) -> Optional[str]:
+        """The one node on which it, or its primary, works. A guest node's services move with that guest."""
+        hosts = {each.host for each in self.instances if each.working and
+                 (each.promoted if self.promotable else each.node == each.host)}
+        moves = self.service and (self.promotable or self.kind in ("primitive", "group"))
+        return hosts.pop() if moves and len(hosts) == 1 and self.state not in ("down", "blocked") else None
+
+
+@dataclass
+class Node:
+    name: str
+    kind: str
+    state: str
+    standby: bool
+    maintenance: bool
+    shutting_down: bool
+
+
+@dataclass
+class Judgement:
+    dc: Optional[str]
+    maintenance: bool
+    nodes: list[Node]
+    services: list[Service]
 
 
 class Status(NamedTuple):
@@ -92,86 +155,63 @@ class Status(NamedTuple):
     standby: set[str]
     dc: str
     in_maintenance: bool
-    instances: list[Instance]
-    failures: set[str]
+    judged: list[Service]
+    instances: list[Instance]       # without fence devices; what the cluster adds to a bundle has its name
+    failures: dict[str, tuple[str, str]]        # in words -> the resource and the node
     being_fenced: set[str]
 
     def services(self) -> set[str]:
         """Such as "web", "db (promoted)", and both "shard" and "shard:0"."""
-        working = [each for each in self.instances if each.is_working]
-        promoted = {each.resource + PROMOTED for each in working if each.is_promoted}
-        unique = {each.name for each in working if each.is_unique}
+        working = [each for each in self.instances if each.working]
+        promoted = {each.resource + PROMOTED for each in working if each.promoted}
+        unique = {each.name for each in working if each.unique}
         return {each.resource for each in working} | unique | promoted
 
     def counts(self, node: str) -> dict[str, int]:
         """Of each resource that works on the node: its working instances in the whole cluster."""
-        everywhere = collections.Counter(each.resource for each in self.instances if each.is_working)
-        return {each.resource: everywhere[each.resource] for each in self.on(node) if each.is_working}
+        everywhere = collections.Counter(each.resource for each in self.instances if each.working)
+        return {each.resource: everywhere[each.resource] for each in self.on(node) if each.working}
 
     def on(self, node: str) -> list[Instance]:
         return [each for each in self.instances if each.host == node]
 
+    def has_promoted(self, node: str) -> bool:
+        return any(each.promoted for each in self.on(node))
 
-def bundles_in(root: ET.Element) -> dict[str, str]:
-    """The cluster names those parts after their bundle. The resource inside has a name of its own."""
-    parts: dict[str, str] = {}
-    for bundle in root.iterfind("resources/bundle"):
-        name = bundle.get("id", "")
-        form = re.compile(re.escape(name) + "(-(docker|podman|rkt))?-[0-9]+|" + re.escape(name) + "-ip-.+")
-        ids = [each.get("id", "") for each in bundle.iterfind("replica/resource")]
-        parts.update(dict.fromkeys(filter(form.fullmatch, ids), name))
-    return parts
+    def failed_on(self, node: str) -> set[str]:
+        return {resource for resource, where in self.failures.values() if where == node}
 
+    def homes(self) -> dict[str, str]:
+        """Of the services that `quorate move` can take from one node to another."""
+        return {each.id: home for each in self.judged if (home := each.home()) is not None}
 
-def hosts_in(root: ET.Element) -> dict[str, str]:
-    """Of the guest nodes that run."""
-    places = {resource.get("id"): node.get("name", "")
-              for resource in root.iterfind("resources//resource") for node in resource.iterfind("node")}
-    return {node.get("name", ""): places[node.get("id_as_resource")]
-            for node in root.iterfind("nodes/node[@id_as_resource]") if node.get("id_as_resource") in places}
+    def promotable(self) -> set[str]:
+        return {each.id for each in self.judged if each.promotable}
 
 
-def instances_in(root: ET.Element) -> list[Instance]:
-    found = []
-    unique = set(root.iterfind("resources//clone[@unique='true']//resource"))
-    bundles, hosts = bundles_in(root), hosts_in(root)
-    for resource in root.iterfind("resources//resource"):
-        if resource.get("resource_agent", "").startswith("stonith"):
-            continue
-        full = resource.get("id", "")
-        base = full if full in bundles else full.split(":")[0]
-        for node in (each.get("name", "") for each in resource.iterfind("node")):
-            found.append(Instance(
-                resource=bundles.get(full, base), name=full if resource in unique else base, node=node,
-                host=hosts.get(node, node), is_unique=resource in unique,
-                is_connection=resource.get("resource_agent", "").replace("::", ":") == CONNECTION,
-                is_managed=resource.get("managed") == "true",
-                is_working=resource.get("active") == "true" and resource.get("failed") != "true",
-                is_promoted=resource.get("role") in ("Promoted", "Master")))
-    return found
+def failure_in(element: ET.Element) -> tuple[str, tuple[str, str]]:
+    key, node = element.get("op_key", ""), element.get("node", "")
+    resource = key.rpartition(f"_{element.get('task')}_")[0] or key.rsplit("_", 2)[0]
+    return f"{key} on {node} at {element.get('last-rc-change')}", (resource, node)
 
 
 def read_status() -> Status:
+    """The failed actions and the fencings are records, and no part of the judgement."""
+    now = ask(Judgement, "status")
     root = tool_xml("crm_mon", "--include=all", "--output-as=xml")
-    members = root.findall("nodes/node[@type='member']")
-    dc = root.find("summary/current_dc")
-    fencings = root.findall(".//fence_event[@status='pending']")
-    maintenance_mode = root.find("summary/cluster_options[@maintenance-mode='true']") is not None
-
-    def having(attribute: str) -> set[str]:
-        return {node.get("name", "") for node in members if node.get(attribute) == "true"}
-
+    members = [node for node in now.nodes if node.kind == "cluster"]
     return Status(
-        members=[node.get("name", "") for node in members],
-        online=having("online") - having("pending") - having("shutdown"),
-        unclean=having("unclean"),
-        standby=having("standby"),
-        dc=dc.get("name", "") if dc is not None else "",
-        in_maintenance=maintenance_mode or bool(having("maintenance")),
-        instances=instances_in(root),
-        failures={f"{failure.get('op_key')} on {failure.get('node')} at {failure.get('last-rc-change')}"
-                  for failure in root.iterfind("failures/failure")},
-        being_fenced={event.get("target", "") for event in fencings})
+        members=[node.name for node in members],
+        online={node.name for node in members if node.state == "online" and not node.shutting_down},
+        unclean={node.name for node in members if node.state == "unclean"},
+        standby={node.name for node in members if node.standby},
+        dc=now.dc or "",
+        in_maintenance=now.maintenance or any(node.maintenance for node in members),
+        judged=now.services,
+        instances=[dataclasses.replace(each, resource=service.id) if each.kind == "bundle" else each
+                   for service in now.services for each in service.instances if each.kind != "device"],
+        failures=dict(map(failure_in, root.iterfind("failures/failure"))),
+        being_fenced={each.get("target", "") for each in root.iterfind(".//fence_event[@status='pending']")})
 
 
 def is_switched_off(service: str) -> bool:
@@ -203,13 +243,3 @@ def attribute(*which: str) -> Optional[str]:
     if ran.status != 0:
         raise Surprise(f"`crm_attribute {shlex.join(which)} --query` failed: {ran.last_line() or ran.status}")
     return ran.out.strip()
-
-
-def standby_value(node: str, lifetime: str) -> Optional[str]:
-    return attribute("--node", node, "--name", "standby", "--lifetime", lifetime)
-
-
-def set_standby(node: str, lifetime: str, value: Optional[str]) -> None:
-    """None deletes it."""
-    change = ["--delete"] if value is None else ["--update", value]
-    tool("crm_attribute", "--node", node, "--name", "standby", "--lifetime", lifetime, *change)
