@@ -1,7 +1,9 @@
-/* quorate-web-feed: the document of `crm_mon --output-as=xml` in parts, each as soon as it changes.
+/* quorate-web-feed: the judgement, and the records in the document of `crm_mon --output-as=xml`. It prints
+ * them in parts, each as soon as it changes.
  *
  * A line "KEY<TAB>XML" is a part that is new or another one now, "KEY" one that is gone; an empty line ends
  * what belongs together. KEY is SECTION for a section's own attributes, SECTION/NUMBER for what is in it.
+ * A service or a node is in JSON instead, as `quorate status --json` has it.
  * It reads the cluster with the rights of its user, when the CIB tells of a change, and rests ten times as
  * long as that took, up to four seconds. Ends with its reader.
  *
@@ -24,6 +26,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "analysis/diagnosis/reader.h"
+#include "cib/cib_view.h"
 #include "lib/identity/written.h"
 #include "lib/common/daemon/daemon.h"
 #include "lib/common/output/terminal.h"
@@ -38,8 +42,8 @@
 #define MAX_REST_US 4000000          /* a longer pause would turn the page grey */
 
 static struct mon_view view = {
-    .sections = MON_SUMMARY | MON_OPTIONS | MON_NODES | MON_RESOURCES | MON_ATTRIBUTES | MON_FAILURES |
-                MON_FAILCOUNTS | MON_FENCING | MON_TICKETS | MON_BANS,
+    .sections = MON_SUMMARY | MON_OPTIONS | MON_ATTRIBUTES | MON_FAILURES | MON_FAILCOUNTS |
+                MON_FENCING | MON_TICKETS | MON_BANS,
     .show = SHOW_PENDING | SHOW_INACTIVE,
 };
 static struct mon_data data;
@@ -56,7 +60,9 @@ static int64_t rest_until;           /* monotonic µs: no reading before */
 
 static void keep(GHashTable *parts, char *key, const xmlNode *node)
 {
-    g_hash_table_insert(parts, key, xml_text(node));
+    const char *json = xml_is(node, "json") ? xml_get(node, "text") : NULL;
+
+    g_hash_table_insert(parts, key, json != NULL ? g_strdup(json) : xml_text(node));
 }
 
 /* The sections' own attributes and their children, by key. */
@@ -181,7 +187,8 @@ static void print_moves(output_t *out)
     xmlNode *moves = out_xml_push(out, "moves", NULL);
 
     xml_foreach(location, xml_first(xml_first(data.cib, "configuration"), "constraints"), "rsc_location") {
-        if (xml_id(location) != NULL && g_str_has_prefix(xml_id(location), "cli-")) {
+        if (xml_id(location) != NULL && g_str_has_prefix(xml_id(location), "cli-") &&
+            !is_hold(xml_id(location))) {
             xml_add_copy(moves, location);
         }
     }
@@ -191,13 +198,14 @@ static void print_moves(output_t *out)
 static void print_state(output_t *out)
 {
     int rc = connect_cib();
+    bool is_partial = false;
 
     if (rc == 0) {
-        rc = cib_query(cib, NULL, CIB_OPT_SCOPE_LOCAL, &data.cib);
+        rc = cib_query_view(cib, &data.cib, &is_partial);
     }
     out_xml(out, "connection", "state", rc == 0 ? "up" : "down", "error", rc == 0 ? NULL : pcmk_strerror(rc),
             "slow", rc == -ETIME ? "true" : NULL, NULL);
-    feed_print_rights(out, data.cib, rc);
+    feed_print_rights(out, data.cib, rc, is_partial);
     feed_print_zone(out);
     if (rc == 0) {
         if (data.live) {
@@ -208,7 +216,7 @@ static void print_state(output_t *out)
         mon_print(out, &view, &data);
         feed_mask_node_attributes(out_xml_parent(out));
         print_moves(out);
-        feed_print_diagnosis(out, data.cib);
+        feed_print_judgement(out, data.cib, is_partial);
     }
     xml_free(data.cib);
     data.cib = NULL;

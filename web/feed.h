@@ -13,11 +13,11 @@ void feed_print_ring(output_t *out);
 
 /* Add <rights read configure cleanup status>, each "true" or "false": what to offer to this process's user,
  * who got cib (NULL: nothing) and rc from a query. The daemons decide, and may refuse what is offered. */
-void feed_print_rights(output_t *out, xmlNode *cib, int rc);
+void feed_print_rights(output_t *out, xmlNode *cib, int rc, bool is_partial);
 
-/* Add <diagnosis>, <members> with the findings of the members of groups, and <cluster>: its name, the
- * CIB's version, and whether this user sees all its sections. */
-void feed_print_diagnosis(output_t *out, xmlNode *cib);
+/* Add the judgement: <services> and <nodes>, each with its JSON, and <problems>. Also <diagnosis>, <members>
+ * with the findings of the members of groups, and <cluster>: its name, the CIB's version, and the verdict. */
+void feed_print_judgement(output_t *out, xmlNode *cib, bool is_partial);
 
 /* Add <zone name offset>: this machine's time zone, and its present distance from UTC in seconds. */
 void feed_print_zone(output_t *out);

@@ -14,7 +14,7 @@ web_quorate_web_feed_SOURCES = web/feed.c web/feed.h web/feed_rights.c web/feed_
 	web/feed_configuration.c web/feed_diagnosis.c web/feed_node.c \
 	tools/monitor/crm_mon.h tools/monitor/crm_mon_diagnosis.c tools/monitor/crm_mon_print.c \
 	tools/monitor/launcher.c tools/monitor/launcher.h
-web_quorate_web_feed_LDADD = $(libplan) $(liblivefacts) $(libstatus) $(libservices)
+web_quorate_web_feed_LDADD = $(libplan) $(libjudgementjson) $(liblivefacts) $(libstatus) $(libservices)
 
 webexec_SCRIPTS = web/quorate-web-history
 CLEANFILES += $(webexec_SCRIPTS)

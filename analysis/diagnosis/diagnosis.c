@@ -65,6 +65,11 @@ void diagnosis_suppose_lost(diagnosis_t *d, const char *node)
     }
 }
 
+void diagnosis_use_clock(diagnosis_t *d)
+{
+    d->uses_clock = true;
+}
+
 pe_sched *diagnosis_model(const diagnosis_t *d)
 {
     return d->s;

@@ -164,6 +164,8 @@ void diagnosis_consult(diagnosis_t *d, const struct diagnosis_live *live);
 void diagnosis_suppose_lost(diagnosis_t *d, const char *node);
 /* Before the first finding. The CIB has no lines of units; those that this gives are for one user only. */
 void diagnosis_quote_units(diagnosis_t *d, diagnosis_unit_lines_fn lines, void *arg);
+/* Before the first finding. Texts that stay on a display give the time of an event, and not its age. */
+void diagnosis_use_clock(diagnosis_t *d);
 /* The working set that the diagnosis is of. */
 pe_sched *diagnosis_model(const diagnosis_t *d);
 

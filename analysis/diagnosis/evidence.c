@@ -11,10 +11,17 @@
 #define LOG_LEAD_S 60  /* of the log before a failure */
 #define DATE_SLACK_S 3 /* results of the same second are dated one after the other */
 
-const char *age_text(pe_sched *s, int64_t when)
+const char *age_text(const diagnosis_t *d, int64_t when)
 {
+    pe_sched *s = d->s;
     long long seconds = MAX(s->now.epoch - when, 0);
 
+    if (d->uses_clock) {
+        const struct iso_time time = iso_from_epoch(when, s->now.offset);
+        char text[48];
+
+        return pe_printf(s, "at %s", iso_text(&time, text));
+    }
     if (seconds < 120) {
         return pe_printf(s, "%lld s ago", seconds);
     }
@@ -235,7 +242,7 @@ static void add_failure(const diagnosis_t *d, GArray *list, const struct pe_fail
     }
     failure.text = clause_text(s, &clause);
     failure.outlook = !is_cause ? outlook_of(s, clause.rsc, clause.node) : NULL;
-    failure.age = failure.at > 0 ? age_text(s, failure.at) : NULL;
+    failure.age = failure.at > 0 ? age_text(d, failure.at) : NULL;
     g_array_append_val(list, failure);
 }
 

@@ -110,7 +110,7 @@ static void why_absent(struct inquiry *q, const pe_node *n)
         fenced = fencings_of(q->d, n).succeeded;
         clause.says = is_up ? "runs corosync, but no Pacemaker controller" : "is offline";
         clause.say = is_up ? "run corosync, but no Pacemaker controller" : "are offline";
-        clause.after = fenced > 0 ? pe_printf(q->s, " (last fenced %s)", age_text(q->s, fenced)) : NULL;
+        clause.after = fenced > 0 ? pe_printf(q->s, " (last fenced %s)", age_text(q->d, fenced)) : NULL;
     }
     tell(q, clause);
     if (is_up && !node_state_controller_online(n->state)) {

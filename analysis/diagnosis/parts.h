@@ -28,6 +28,7 @@ struct diagnosis {
     foresight_t *foresight;
     const char *(*foresee)(foresight_t *f, const struct remedy *remedy); /* NULL: no effect is computed */
     void (*free_foresight)(foresight_t *f);
+    bool uses_clock; /* see diagnosis_use_clock() */
 };
 
 /* One link of a chain of causes. Its row has the words, unless `says` is set. By what is set, it reads:
@@ -230,8 +231,8 @@ void why_keeps_failing(struct inquiry *q, const pe_rsc *r);
 
 /* ---- evidence.c ---- */
 
-#define FAILURES_MAX 20u /* of one finding */
-const char *age_text(pe_sched *s, int64_t when);
+#define FAILURES_MAX 20u                                  /* of one finding */
+const char *age_text(const diagnosis_t *d, int64_t when); /* such as "5 min ago" */
 /* struct pe_failed_op: those of r's outermost ancestor, and of what runs in its guests. */
 const GPtrArray *failures_within(diagnosis_t *d, const pe_rsc *r);
 /* After a clause was told. op: an entry of the history on n, from whose time on the log is shown. */

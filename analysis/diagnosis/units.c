@@ -65,7 +65,7 @@ static void tell_transition(struct inquiry *q, const pe_rsc *r, const xmlNode *a
     const char *reason = text_or(xml_get(answer, "exit-reason"), ""); /* an upstream node records none */
     const char *state = reason[0] != '\0' ? reason : "activating or deactivating";
     int64_t found = int_parse(xml_get(answer, "last-rc-change"), 0);
-    const char *age = found > 0 ? age_text(q->s, found) : "earlier";
+    const char *age = found > 0 ? age_text(q->d, found) : "earlier";
 
     tell(q, (struct clause){WHY_UNIT_IN_TRANSITION, r->type, .rsc = r, .node = r->pending_node,
                             .value = state, .detail = age});

@@ -81,7 +81,7 @@ static json_t *agent_json(const pe_rsc *r)
     return json_text(agent);
 }
 
-static json_t *service_json(diagnosis_t *d, const judgement_t *j, const struct judged_service *service)
+json_t *judgement_service_json(diagnosis_t *d, const judgement_t *j, const struct judged_service *service)
 {
     g_autoptr(GPtrArray) parts = judgement_parts(d, j, service);
     const struct diagnosis_finding *f = service->finding;
@@ -91,7 +91,7 @@ static json_t *service_json(diagnosis_t *d, const judgement_t *j, const struct j
         json_array_append_new(instances, instance_json(j, &service->instances[i]));
     }
     for (guint i = 0; i < parts->len; i++) {
-        json_array_append_new(inner, service_json(d, j, parts->pdata[i]));
+        json_array_append_new(inner, judgement_service_json(d, j, parts->pdata[i]));
     }
     json_t *object = json_pack("{so ss so sb sb so ss ss so so so}", "id", json_text(service->id), "kind",
                                service_kind(service->rsc), "agent", agent_json(service->rsc), "service",
@@ -119,7 +119,7 @@ json_t *judgement_json(diagnosis_t *d, const judgement_t *j)
         json_array_append_new(nodes, judgement_node_json(&j->nodes[i]));
     }
     for (size_t i = 0; i < j->n_services; i++) {
-        json_array_append_new(services, service_json(d, j, &j->services[i]));
+        json_array_append_new(services, judgement_service_json(d, j, &j->services[i]));
     }
     for (size_t i = 0; i < j->n_problems; i++) {
         json_array_append_new(problems, json_text(j->problems[i].text));

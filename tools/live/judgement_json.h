@@ -8,6 +8,7 @@
 
 /* Its arrays "services" and "nodes" have the order of the judgement's. The caller's. */
 json_t *judgement_json(diagnosis_t *d, const judgement_t *j);
+json_t *judgement_service_json(diagnosis_t *d, const judgement_t *j, const struct judged_service *service);
 json_t *judgement_node_json(const struct judged_node *judged);
 
 #endif

@@ -3,6 +3,7 @@
 #include "config.h"
 
 #include "analysis/diagnosis/judgement.h"
+#include "cib/cib_view.h"
 #include "tools/metrics/metrics_internal.h"
 #include "tools/live/live_facts.h"
 
@@ -41,6 +42,10 @@ static void collect_node(metrics_t *m, const struct judged_node *n)
 void metrics_diagnosis(metrics_t *m, const struct pe_input *input, bool live)
 {
     GAUGE(problems, "problems", "How many problems quorate status lists.");
+
+    if (live && cib_view_is_partial("crm_mon")) {
+        return;
+    }
     diagnosis_t *d = diagnosis_new(input);
     g_autoptr(live_facts_t) facts = live ? live_facts_for(d, input->cib) : NULL;
     const judgement_t *j = judgement_of(d, false);

@@ -11,6 +11,21 @@
 #include "analysis/diagnosis/diagnosis.h"
 #include "analysis/plan/effects.h"
 
+/* In XML the name of a list is in small letters, so the heading is there once more as it is. */
+G_GNUC_PRINTF(2, 3) static void begin_entry(struct sim_print *p, const char *format, ...)
+{
+    va_list args;
+
+    va_start(args, format);
+    g_autofree char *heading = g_strdup_vprintf(format, args);
+
+    va_end(args);
+    out_list_begin(p->out, NULL, NULL, "%s", heading);
+    if (p->out->kind == OUTPUT_XML) {
+        xml_set(out_xml_parent(p->out), "text", heading);
+    }
+}
+
 /* Why a node cannot run resources; NULL when it can. */
 static const char *unavailable(const pe_node *n)
 {
@@ -86,10 +101,10 @@ static void print_scores(struct sim_print *p, const pe_sched *s, const pe_rsc *r
         const struct pe_entry *entry = entry_of(r, n);
         const char *state = unavailable(n);
 
-        out_list_begin(p->out, NULL, NULL, "Score of %s on %s: %s%s%s%s", r->id, n->name,
-                       entry == NULL ? "not considered" : score_text(entry->score, text),
-                       state != NULL ? " (node is " : "", state != NULL ? state : "",
-                       state != NULL ? ")" : "");
+        begin_entry(p, "Score of %s on %s: %s%s%s%s", r->id, n->name,
+                    entry == NULL ? "not considered" : score_text(entry->score, text),
+                    state != NULL ? " (node is " : "", state != NULL ? state : "",
+                    state != NULL ? ")" : "");
         if (entry != NULL) {
             print_contributions(p, r, n, entry->score);
         }
@@ -130,9 +145,9 @@ static void print_choice(struct sim_print *p, const pe_sched *s, const pe_rsc *r
         out_list_item(p->out, NULL, "%s runs nowhere: %s", r->id, f->reason != NULL ? f->reason : f->text);
         return;
     }
-    out_list_begin(p->out, NULL, NULL, "%s is placed on %s with score %s, role %s%s", r->id,
-                   r->assigned->name, score_text(r->assigned_score, text), role_text(r->next),
-                   r->managed ? "" : "; it is not managed, so it stays where it is");
+    begin_entry(p, "%s is placed on %s with score %s, role %s%s", r->id,
+                r->assigned->name, score_text(r->assigned_score, text), role_text(r->next),
+                r->managed ? "" : "; it is not managed, so it stays where it is");
     for (uint32_t i = 0; i < s->nodes.n && r->managed; i++) {
         const struct pe_entry *entry = entry_of(r, s->nodes.v[i]);
 
@@ -175,8 +190,8 @@ static void print_role(struct sim_print *p, const pe_rsc *r)
         return;
     }
     f = diagnosis_of_resource(p->diagnosis, r->id);
-    out_list_begin(p->out, NULL, NULL, "%s has promotion score %s, so it is to be %s", r->id,
-                   score_text(r->sort_index, text), role_text(pe_state(r, false)));
+    begin_entry(p, "%s has promotion score %s, so it is to be %s", r->id,
+                score_text(r->sort_index, text), role_text(pe_state(r, false)));
     print_promotion_parts(p, r, r->promotion.v[0].node);
     if (pe_state(r, false) != ROLE_PROMOTED && f->reason != NULL) {
         out_list_item(p->out, NULL, "not promoted: %s", f->reason);
@@ -193,9 +208,9 @@ static void print_actions(struct sim_print *p, const pe_rsc *r)
         if (a->flags & AF_OPTIONAL) {
             continue;
         }
-        out_list_begin(p->out, NULL, NULL, "Action %s%s%s: %s%s", a->key, a->node != NULL ? " on " : "",
-                       a->node != NULL ? a->node->name : "", reason != NULL ? reason : "needed by others",
-                       a->flags & AF_RUNNABLE ? "" : " (cannot run)");
+        begin_entry(p, "Action %s%s%s: %s%s", a->key, a->node != NULL ? " on " : "",
+                    a->node != NULL ? a->node->name : "", reason != NULL ? reason : "needed by others",
+                    a->flags & AF_RUNNABLE ? "" : " (cannot run)");
         for (uint32_t k = 0; k < a->n_inputs; k++) {
             const pe_action *first = a->inputs[k].action;
 
@@ -267,7 +282,7 @@ void sim_explain_print(struct sim_print *p, pe_sched *s)
     bool found = false, simple = p->out->simple_lists;
 
     p->out->simple_lists = false;       /* sentences are no names for elements */
-    out_list_begin(p->out, NULL, NULL, "Explanation of %s", p->explain);
+    begin_entry(p, "Explanation of %s", p->explain);
     p->diagnosis = diagnosis_of_decision(s);
     foresee_remedies(p->diagnosis, true);
     print_finding(p);

@@ -10,6 +10,8 @@ const LEAST_REST_MS = 1000;
 const KEEP_MS = 60e3;         // time alone changes an answer, too: rules have dates, and failures expire
 const KEEP_FAILURE_MS = 10e3;
 
+export const NEEDS_ALL = "This cannot be known, because access control hides a part of the cluster from you.";
+
 const inquiries = new Map();  // by command: {words, read, answer, asking, oldSince, restsUntil, timer}
 const wanted = new Set();     // those that the page has used since it began to be drawn
 
@@ -59,12 +61,12 @@ export function follow(words, state, read = ({xml, problem}) => problem ? null :
     return {value: null, ...inquiry.answer, old: inquiry.oldSince !== null};
 }
 
-/** Draws the whole page, and forgets the answers that it no longer has. */
+/** Draws the whole page, and forgets the answers that it no longer has. Without a server, none could be had again. */
 export function withAnswers(draw) {
     wanted.clear();
     draw();
     for (const [key, inquiry] of inquiries) {
-        if (wanted.has(key)) continue;
+        if (wanted.has(key) || stale()) continue;
         clearTimeout(inquiry.timer);
         inquiries.delete(key);
     }
@@ -90,10 +92,11 @@ const drawnFrom = new WeakMap();
 /** How every answer is shown. waiting: the words until the first one has come. draw: makes elements of its
  * value. That can take long, so it is done only if the answer or one of the further inputs differs. */
 export function showAnswer(place, {value, problem, old}, waiting, draw, ...further) {
-    const inputs = [value, problem, ...further], before = drawnFrom.get(place);
+    const words = problem || (waiting && stale() ? "Not known, since the server does not answer." : waiting);
+    const inputs = [value, value ? problem : words, ...further], before = drawnFrom.get(place);
     place.classList.toggle("behind", old);
     place.lastChild.hidden = !old;
     if (before && inputs.every((input, i) => input === before[i])) return;
     drawnFrom.set(place, inputs);
-    update(place.firstChild, [value ? draw(value) : h(problem ? "p.problem" : "p.soft", problem || waiting)]);
+    update(place.firstChild, [value ? draw(value) : h(problem ? "p.problem" : "p.soft", words)]);
 }

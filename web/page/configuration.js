@@ -1,6 +1,6 @@
 // The configuration, to be read: advice, dependencies, fail counts, and then all that is configured.
 import {h, sign, alike, few, folded, plural} from "/dom.js";
-import {answerPlace, follow, showAnswer} from "/answers.js";
+import {NEEDS_ALL, answerPlace, follow, showAnswer} from "/answers.js";
 import {cluster, redraw} from "/cluster.js";
 import {pictures} from "/graph.js";
 import {update} from "/redraw.js";
@@ -10,6 +10,8 @@ import {clock} from "/time.js";
 const MOST_ROWS = 200;
 const MOST_UNFOLDED = 30, MOST_ALIKE = 2;
 const RESOURCES = "primitive, template, group, clone, master, bundle";
+const KEY = "Read each arrow as a sentence: “web after db” means that web starts after db, and “web with db” that it runs on db's node. " +
+    "A dashed arrow is not mandatory.";
 const OPTIONS = {cib: "CIB", crm_config: "Cluster", rsc_defaults: "Resource defaults",
                  op_defaults: "Operation defaults"};
 // Sections with a row for each child: [title, one child, the attribute that names it]
@@ -25,8 +27,11 @@ let places = null;            // the parts of the page
 /** With secrets masked. */
 export const followConfiguration = () => follow(["masked-configuration"], cluster.version);
 
+const isWanted = text => text.toLowerCase().includes(wanted);
+
+/** During a search, one without a match is left out. */
 function section(title, content, nothing) {
-    return h("section", h("h2", title), content || h("p.soft", nothing));
+    return (content || !wanted) && h("section", h("h2", title), content || h("p.soft", nothing));
 }
 
 /** A section of many things is folded, except during a search. */
@@ -39,7 +44,7 @@ function sectionOf(title, things, what, content) {
 function table(titles, rows) {
     const cell = (content, i) => h(i ? "td" : "th", {"data-title": titles.length > 3 && titles[i]}, content);
     const found = rows.map(cells => h("tr", cells.map(cell)))
-        .filter(row => row.textContent.toLowerCase().includes(wanted));
+        .filter(row => isWanted(row.textContent));
     const more = found.length - MOST_ROWS;
     return found.length ? h("div.panel",
         h("table.listing", h("thead", h("tr", titles.map(text => h("th", text)))),
@@ -110,9 +115,11 @@ function adviceItems(items) {
 }
 
 /** problem: the errors of the configuration. */
-function adviceList(items, problem) {
-    return items.length === 0 && !problem ? h("p.soft", "crm_verify has none.")
-        : h("ul.advice.panel", problem && h("li", sign("failed"), h("div.problem", problem)),
+function adviceList(all, errors) {
+    const items = all.filter(item => ["id", "subject", "text"].some(name => isWanted(get(item, name))));
+    const problem = errors && isWanted(errors) && errors;
+    return items.length === 0 && !problem ? h("p.soft", wanted ? "No advice matches the search." : "crm_verify has none.")
+        : h("ul.advice.panel", Boolean(problem) && h("li", sign("failed"), h("div.problem", problem)),
             alike(items, item => get(item, "id")).map(adviceItems));
 }
 
@@ -125,9 +132,10 @@ function diagram(dependencies, configuration) {
     const links = children(dependencies, "order, colocation").filter(one => !omitted.has(constraintOf(one)));
     const drawn = new Set(links.map(constraintOf));
     const others = [...configuration.querySelectorAll("rsc_order, rsc_colocation")].map(one => get(one, "id"))
-        .filter(id => !drawn.has(id));
+        .filter(id => !drawn.has(id) && isWanted(id));
     return sectionOf("Dependencies", links, ["dependency", "dependencies"], () => {
-        const parts = [...pictures(links, wanted), others.length > 0 &&
+        const drawings = pictures(links, wanted);
+        const parts = [drawings.length > 0 && h("p.soft.key", KEY), ...drawings, others.length > 0 &&
             h("p.soft", "Not drawn, but listed below: " + few(others) + ".")].filter(Boolean);
         return parts.length > 0 && h("div.graph.panel", parts);
     });
@@ -163,11 +171,12 @@ export function showConfiguration(main, fresh) {
                                         places.diagram, places.counts, places.listings));
     }
     const configuration = followConfiguration(), {value} = configuration;
-    const advice = follow(["advice"], cluster.state, ({xml}) => [...xml.querySelectorAll("advice")]);
-    const dependencies = follow(["dependencies"], cluster.version);
-    showAnswer(places.advice, advice, "Checking the configuration…",
-               items => adviceList(items, advice.problem));
-    showAnswer(places.diagram, value ? dependencies : {old: false}, "", xml => diagram(xml, value),
+    const none = {old: false};
+    const advice = cluster.partial ? none : follow(["advice"], cluster.state, ({xml}) => [...xml.querySelectorAll("advice")]);
+    const dependencies = cluster.partial ? none : follow(["dependencies"], cluster.version);
+    showAnswer(places.advice, advice, cluster.partial ? NEEDS_ALL : "Checking the configuration…",
+               items => adviceList(items, advice.problem), wanted);
+    showAnswer(places.diagram, value ? dependencies : none, "", xml => diagram(xml, value),
                value, wanted, cluster);
     update(places.counts, [failCounts()]);
     showAnswer(places.listings, configuration, "Reading the configuration…", listings, wanted, everyId);

@@ -1,6 +1,6 @@
 // A service or a node: how it is, why, and what can be done about it.
 import {h, sign, listed, lasting, plural} from "/dom.js";
-import {answerPlace, follow, showAnswer} from "/answers.js";
+import {NEEDS_ALL, answerPlace, follow, showAnswer} from "/answers.js";
 import {cluster, findService, readFinding, stateWithRecord} from "/cluster.js";
 import {followConfiguration} from "/configuration.js";
 import {offer, mayAct, quoted, remedies} from "/do.js";
@@ -31,7 +31,7 @@ function lostText(service) {
     return "It ran on " + lost + ", which is not seen from here, and may still run there.";
 }
 
-const idsOf = service => [service.id, ...service.places.map(place => place.resource)];
+const idsOf = service => [service.id, ...service.primitives];
 const failCountsOf = service => cluster.failCounts.filter(item => idsOf(service).includes(item.resource));
 const failuresOf = service => cluster.failures.filter(failure =>
     idsOf(service).includes(failure.op_key?.replace(/(:\d+)?_(migrate_)?[^_]+_\d+$/, "")));
@@ -49,7 +49,7 @@ function serviceFacts(service, opened) {
     return [
         h("p.lead", sign({down: "failed", off: "stopped", partial: "started", degraded: "warning"}[service.state] ?? service.state), h("strong", service.words)),
         service.without.length > 0 && h("p", "Not running: " + listed(service.without.map(member => member.id)) + "."),
-        service.waits && !cluster.quorate && h("p", lostText(service)),
+        service.awaits_fencing && !cluster.quorate && h("p", lostText(service)),
         ...findingParts(service.finding ?? service.around, opened),
         counts.length > 0 && h("section", h("h3", "Fail counts"), h("ul", counts.map(item => h("li", item.resource + " on " + item.node + ": " + item.count,
             item.limit !== "INFINITY" && h("span.soft", " (moves away at " + item.limit + ")"))))),
@@ -62,19 +62,21 @@ function serviceFacts(service, opened) {
 /** Only what can have an effect: a button for a setting of the service itself needs that setting as the cause. */
 function serviceActions(service) {
     const finding = service.finding ?? service.around, because = (...codes) => finding?.causes.some(cause => codes.includes(cause.code));
-    const managed = !service.unmanaged && service.state !== "paused", off = service.finding ? finding.state === "disabled" : service.off;
-    const places = service.places.filter(place => place.node && place.state !== "unknown"), runs = managed && !off && places.length > 0;
+    const managed = service.managed !== false && service.state !== "paused", off = service.finding ? finding.state === "disabled" : service.disabled;
+    const places = service.places.filter(place => place.state !== "unknown"), runs = managed && !off && places.length > 0;
     const others = cluster.nodes.filter(node => node.online && !node.standby && !node.maintenance && !node.unclean &&
         !places.some(place => place.node === node.name)).map(node => node.name);
-    const replicas = places.filter(place => place.state === "started").map(place => place.node).sort();
+    const primaries = places.filter(place => place.promoted), isReplica = place => place.state === "started" && place.kind === "service";
+    const replicas = places.filter(isReplica).map(place => place.host).sort();
     const moves = runs && !service.cloned && others.length > 0, id = service.id;
     const cleanup = cluster.mayCleanUp && (failuresOf(service).length > 0 || failCountsOf(service).length > 0) && offer("Clean up", id, ["cleanup", id]);
-    if (service.implicit || service.orphan) return [cleanup];
+    if (service.implicit || service.removed) return [cleanup];
     return [
         cleanup,
-        off ? (service.off || because("target-role")) && !because("stop-all-resources") && offer("Start", id, ["start", id]) : managed && offer("Stop", id, ["stop", id]),
-        runs && service.finding && offer("Restart", id, ["restart", id]),
-        runs && service.switches && replicas.length > 0 && places.some(place => place.state === "promoted") &&
+        !off && service.kept_unpromoted && offer("Start", id, ["start", id]),
+        off ? (service.disabled || because("target-role")) && !because("stop-all-resources") && offer("Start", id, ["start", id]) : managed && offer("Stop", id, ["stop", id]),
+        runs && !service.inClone && offer("Restart", id, ["restart", id]),
+        runs && service.promotable && replicas.length > 0 && primaries.length > 0 &&
             offer("Switch the primary", id, ["switchover", id], {label: "To", values: replicas}),
         moves && offer("Move", id, ["move", id], {label: "To", values: others}),
         moves && offer("Move and pin", id, ["pin", id], {label: "To", values: others}),
@@ -89,8 +91,9 @@ function nodeFacts(node) {
     const fencing = cluster.fencing.filter(event => event.target === node.name).slice(0, 5);
     return [
         h("p.lead", sign(node.state), h("strong", node.words), node.dc && " and leads the cluster (DC)"),
-        node.host && h("p", "It is a guest node in ", h("a", {href: "#now/service/" + encodeURIComponent(node.host)}, h("strong", node.host)), "."),
+        node.container && h("p", "It is a guest node in ", h("a", {href: "#now/service/" + encodeURIComponent(node.container)}, h("strong", node.container)), "."),
         ...(node.finding?.causes.length && !node.unclean ? findingParts(node.finding) : []),
+        !node.unclean && node.unfenceable && h("p.reason", node.unfenceable),
         node.unclean && node.finding && h("p.reason", node.finding.text),
         node.unclean && !cluster.quorate && h("p", "This side has no quorum. The services may run on the other: look there before you do anything."),
         node.unclean && cluster.quorate && h("section", h("h3", "What to do"),
@@ -127,7 +130,7 @@ const MOST_OPEN = 16;         // scores that are shown without being asked for
  * comes first, many scores that led to it are folded. */
 function explained(xml, finding) {
     const entries = [...xml.querySelector("list > list")?.parentElement.children ?? []].map(entry => entry.localName === "list"
-        ? [entry.getAttribute("name"), [...entry.children].map(item => item.textContent)] : [entry.textContent, []])
+        ? [entry.getAttribute("text"), [...entry.children].map(item => item.textContent)] : [entry.textContent, []])
         .filter(([text]) => text !== finding?.text && !/^(Output of|Earlier|\s*\|)/.test(text) && !finding?.remedies.some(remedy => text.endsWith(remedy.command)));
     const scores = entries.filter(([text]) => /^(score of|action) /i.test(text) && !text.endsWith("not considered"));
     const items = (all, most, item) => [...all.slice(0, most).map(item), all.length > most && h("li", "and " + (all.length - most) + " more")];
@@ -151,6 +154,11 @@ function historyPart(xml) {
 // ---- the panel ----
 
 function showService(service) {
+    if (cluster.partial) {
+        update(places.facts, serviceFacts(service));
+        showAnswer(places.why, {old: false}, NEEDS_ALL);
+        return;
+    }
     const why = follow(["why", service.id], stateWithRecord()), finding = why.value?.querySelector("finding");
     const explanation = follow(["explain", service.id], cluster.state, result => result.problem ? null : result);
     const scores = ({xml, text}) => (xml && !xml.querySelector("parsererror") && explained(xml, service.finding)) || h("pre", text.trim());
@@ -161,7 +169,7 @@ function showService(service) {
 
 function showNode(node, view) {
     update(places.facts, nodeFacts(node));
-    if (view === "what-if") showAnswer(places.ifLost, followRehearsal(), "", rehearsal => ifItFails(rehearsal, node.name));
+    if (view === "what-if" && !cluster.partial) showAnswer(places.ifLost, followRehearsal(), "", rehearsal => ifItFails(rehearsal, node.name));
 }
 
 /** A template or a tag has no state, but links lead to it. */
@@ -188,7 +196,7 @@ export function showDetail(panel, kind, id, view) {
     if (shown !== key) {
         places = {ifLost: answerPlace(), facts: h("div.facts"), actions: h("div.actions"), past: answerPlace(), why: answerPlace(),
                   address: "/" + kind + "/" + encodeURIComponent(id)};
-        panel.replaceChildren(head(service?.id ?? id, view, service ? service.agent || service.kind : node && node.type !== "member" && node.type + " node"),
+        panel.replaceChildren(head(service?.id ?? id, view, service ? service.agent || service.kind : node && node.kind !== "cluster" && node.kind + " node"),
             places.ifLost, places.facts, h("section", h("h3", "Do"), places.actions), places.past,
             service ? h("section.why", h("h3", "How the scheduler decides"), places.why) : "");
         panel.scrollTop = 0;

@@ -34,17 +34,23 @@ function serviceItem(service) {
     return h("li", sign(state), h("span", h("strong", service.id), " " + service.text));
 }
 
-function fencingItem(fencing) {
-    return h("li", sign("warning"), h("span", h("strong", fencing.node), (fencing.certain ? " is" : " may be") + " fenced: " + fencing.reason));
-}
+const warningItem = ({text}) => h("li", sign("warning"), h("span", text));
 
 /** The plan, in the words of quorate. */
 function planParts({plan, message, result}) {
-    if (!plan || result === "nothing-to-do") return [h("p", message)];
-    const items = [...plan.fencings.map(fencingItem), ...plan.services.filter(service => service.text).map(serviceItem)];
+    if (!plan || result === "nothing-to-do") return [h("p", message), ...plan?.notes.map(noteItem) ?? []];
+    const items = [...[...plan.fencings, ...plan.unfenceable].map(warningItem), ...plan.services.filter(service => service.text).map(serviceItem)];
     return [...plan.obstacles.map(obstacle => h("p.lost", sign("warning"), obstacle.text)),
-        items.length > 0 ? h("ul.decided", items) : plan.obstacles.length === 0 && h("p", "No service is affected."),
+        items.length > 0 && h("ul.decided", items), ...plan.notes.map(noteItem), h("p.summary", plan.summary),
         plan.steps.length > 0 && h("p.soft", "Steps: " + plan.steps.join("; ") + ".")];
+}
+
+const noteItem = text => h("p.remark", sign("noted"), text);
+
+/** The obstacles of a stale plan belong to the new one, which is shown below. */
+function resultWords({plan, message, changed}) {
+    if (!plan?.obstacles.some(obstacle => obstacle.code === "stale-plan")) return message;
+    return (changed ? "The change was stopped where that is safe" : "Nothing was done") + ", because the plan has changed. This is the new plan.";
 }
 
 /** What the user has to affirm before a plan is carried out: undefined if it cannot be, else a text or nothing. */
@@ -56,19 +62,19 @@ function condition({plan, result}, [subcommand, subject]) {
 
 function ask(title, subject, words, choice) {
     const preview = h("div.preview", {"aria-live": "polite"});
-    const problem = h("p.problem", {role: "alert"});
+    const problem = h("p.problem", {role: "alert"}), heading = h("h3", "What the cluster would do");
     const select = choice && h("select", {change: choose}, choice.values.map(value => h("option", value)));
     const all = () => select ? [...words, select.value] : words;
     const go = h("button.primary", {disabled: true, click: act}, title);
     const commands = h("section.commands", {hidden: true}), busy = h("p.soft", {role: "status"});
     const sure = h("input", {type: "checkbox", change: enable}), affirmed = h("span");
     const question = h("label.lost", {hidden: true}, sure, " ", affirmed);
-    const cancel = h("button", {click: () => dialog.close()}, "Cancel");
+    const cancel = h("button", {click: () => dialog.close(), autofocus: !choice}, "Cancel");
     const old = h("span.soft.outdated-plan", {hidden: true}, "The cluster has changed since. If the plan has too, nothing will be done.");
     const refocus = bookmarkFocus(), unwatch = onChange(() => { old.hidden = !plan || plannedFor === cluster.state; });
     const dialog = h("dialog", {close: () => { dialog.remove(); unwatch(); refocus(); }},
-        h("h2", subject), h("p", title), select && h("label", choice.label + " ", select),
-        h("h3", "What the cluster would do"), preview, commands, question, busy, problem, h("div.buttons", old, cancel, go));
+        h("h2", subject), h("p", title), problem, select && h("label", choice.label + " ", select),
+        heading, preview, commands, question, busy, h("div.buttons", old, cancel, go));
     let plan = null;      // the one that is shown, while it can be confirmed
     let plannedFor = 0;   // the state of the cluster. A plan is not renewed, lest the user confirm one unread
     let asked = 0;        // only the answer to the last question counts
@@ -99,10 +105,9 @@ function ask(title, subject, words, choice) {
         if (number === asked) show(answer);
     }
 
-    async function choose() {
+    function choose() {
         problem.textContent = "";
-        await look();
-        if (document.activeElement !== select) go.focus();
+        look();
     }
 
     function lock(isUnderWay) {
@@ -121,16 +126,19 @@ function ask(title, subject, words, choice) {
         cancel.textContent = "Close";
         cancel.focus();
         const answer = await quorate((confirmed.obstacles.length > 0 ? "force-" : "do-") + subcommand, confirmed.id, ...rest);
-        if (["done", "nothing-to-do"].includes(answer.result)) {
+        const isDone = ["done", "nothing-to-do"].includes(answer.result);
+        if (isDone && !answer.notable) {
             dialog.close();
             return;
         }
         lock(false);
-        problem.textContent = answer.message;
+        problem.textContent = resultWords(answer);
         if (!dialog.isConnected) document.body.append(dialog);
         if (!dialog.open) dialog.showModal();
         cancel.focus();
-        await look();
+        dialog.scrollTop = 0;
+        if (isDone) [select?.parentElement, heading, preview, commands, question, go].forEach(part => part?.remove());
+        else await look();
     }
 
     document.body.append(dialog);

@@ -1,4 +1,4 @@
-// Orders and colocations as a picture: an arrow leads from a resource to one that depends on it. What a
+// Orders and colocations as a picture: an arrow leads from a resource to one that it depends on. What a
 // constraint means is the scheduler's word (pengine/dependencies.h).
 import {h, alike} from "/dom.js";
 import {findService} from "/cluster.js";
@@ -31,7 +31,7 @@ const wordsOf = link => (link.localName === "order" ? orderWords : colocationWor
 /** [{from, to, words, ids, weak}], one for each direction between two resources. */
 function edgesOf(links) {
     return alike(links, link => get(link, "first") + " " + get(link, "then")).map(same => ({
-        from: get(same[0], "first"), to: get(same[0], "then"), weak: same.every(isWeak),
+        from: get(same[0], "then"), to: get(same[0], "first"), weak: same.every(isWeak),
         words: [...new Set(same.map(wordsOf))].sort().reverse(), ids: same.map(link => get(link, "id"))}));
 }
 
@@ -56,7 +56,7 @@ function nameLines(id) {
     return id.match(new RegExp(`.{1,${most}}$|.{${most / 2},${most - 1}}[-_.:]|.{${most}}`, "gu"));
 }
 
-/** id: its column. A resource stands to the right of all that it depends on, except where a cycle closes. */
+/** id: its column. A resource stands to the left of all that it depends on, except where a cycle closes. */
 function columnsOf(edges) {
     const columns = new Map();
     const column = id => {
@@ -144,7 +144,7 @@ function arrow({from, to, words, ids, weak, steps}) {
     const bends = steps.map(({left, y1, y2}) => `H${left.x + WIDTH + 10}` +
         `c${BEND / 2} 0 ${BEND / 2} ${y2 - y1} ${BEND} ${y2 - y1}`);
     return svg("g", {class: "arrow" + (weak ? " weak" : "") + (back ? " back" : "")},
-        svg("title", {}, `${to}: ${words.join(", ")} ${from} (${[...new Set(ids)].join(", ")})`),
+        svg("title", {}, `${from}: ${words.join(", ")} ${to} (${[...new Set(ids)].join(", ")})`),
         svg("path", {d: start + bends.join("") + `H${last.right.x - 1}`}),
         svg("path", {d: back ? start + "l8 -4v8z" : end + "l-8 -4v8z", class: "head"}),
         ...words.map((text, i) => svg("text", {x: last.right.x - 12, class: "small", "text-anchor": "end",

@@ -34,7 +34,6 @@ function underWay(services) {
 }
 
 function ofTheCluster(c) {
-    if (!c.whole) return ["warning", "You may see only a part of this cluster, too little to tell its state"];
     if (!c.quorate) {
         return ["bad", option(c, "no-quorum-policy") === "freeze"
             ? "No quorum: nothing is started on this side" : "No quorum: services are stopped on this side"];
@@ -44,8 +43,8 @@ function ofTheCluster(c) {
 }
 
 function ofTroubles(c, services) {
-    const down = services.filter(service => isDown(service) && !service.waits);
-    const waiting = services.filter(service => service.waits);
+    const down = services.filter(service => isDown(service) && !service.awaits_fencing);
+    const waiting = services.filter(service => service.awaits_fencing);
     const unpromoted = within(services, "degraded").filter(service => service.finding.lacksPromoted);
     if (waiting.length) {
         const lost = c.nodes.filter(node => node.unclean), unclean = names(lost);
@@ -53,7 +52,6 @@ function ofTroubles(c, services) {
             ? ["working", "Fencing " + unclean + "; then " + named(waiting) + " can start elsewhere"]
             : ["bad", named(waiting) + " cannot be recovered until " + unclean + are(lost) + "fenced"];
     }
-    if (down.length === 1 && down[0].words.startsWith("none ")) return ["bad", "Of " + down[0].id + ", " + down[0].words];
     if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
     if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is known to be promoted"];
     const working = within(services, "working");
@@ -75,8 +73,9 @@ function ofRunning(c, services) {
         : off.length === services.length ? "No service runs"
         : (running === services.length && running > 1 ? "All " : "") + shares.join(", ");
     const resting = c.nodes.filter(node => node.online && node.maintenance);
-    const away = c.nodes.filter(node => node.finding && ["down", "blocked"].includes(node.finding.state));
-    const ailing = c.nodes.filter(node => node.state === "failed" || node.state === "warning");
+    const away = c.nodes.filter(node => node.finding && node.problem && !node.finding.active);
+    const ailing = c.nodes.filter(node => node.finding && node.problem);
+    const unfenceable = c.nodes.filter(node => node.unfenceable);
     const devices = c.services.filter(service =>
         service.fencing && (isDown(service) || service.state === "off"));
     const members = partial.flatMap(service => service.without).filter(isDown);
@@ -84,8 +83,9 @@ function ofRunning(c, services) {
     if (away.length) return ["warning", all + "; " + names(away) + are(away) + "away"];
     if (ailing.length) return ["warning", all + "; " + names(ailing) + are(ailing) + "in trouble"];
     if (devices.length) return ["warning", all + ", but fencing by " + named(devices) + " is not available"];
+    if (unfenceable.length) return ["warning", all + ", but " + names(unfenceable) + " cannot be fenced"];
     if (resting.length) return ["warning", all + "; " + names(resting) + are(resting) + "in maintenance"];
-    return [off.length && off.length === services.length ? "warning" : "good", all];
+    return [!c.healthy || (off.length && off.length === services.length) ? "warning" : "good", all];
 }
 
 /** [class, sentence, more] */
@@ -101,6 +101,10 @@ export function headline(c) {
     if (!c.up) {
         return ["bad", "The cluster does not run on this node",
                 "Start pacemaker here, or look at the page of another node."];
+    }
+    if (c.partial) {
+        return ["warning", "You may see only a part of this cluster, too little to tell its state",
+                "Access control hides the rest. This page shows only what is seen to be active."];
     }
     const services = ownServices(c);
     const online = c.nodes.filter(node => node.online && !node.unclean);

@@ -32,7 +32,7 @@ function nodeHead(node) {
         h("span.name", node.name),
         h("span.about", sign(broken && node.state === "started" ? "warning" : node.state, node.words),
             h("span.words", broken && node.state === "started" ? linkWords(node) : node.words), node.dc && h("abbr.dc", {title: "leads the cluster"}, "DC"),
-            node.type !== "member" && h("span.dc", node.type))));
+            node.kind !== "cluster" && h("span.dc", node.kind))));
 }
 
 /** A service that is down is marked where it has failed. */
@@ -48,7 +48,7 @@ function cell(service, node) {
     if (!here.length) return emptyCell(service, node);
     const place = here.find(p => p.state === "failed") ?? here.find(p => p.state === "working") ??
         here.find(p => p.state === "promoted") ?? here[0];
-    const missing = service.without.filter(member => member.state !== "off");
+    const missing = service.without.filter(member => !["off", "unknown"].includes(member.state));
     if (missing.length > 0 && place.state === "started") {
         const words = "runs in part, without " + listed(missing.map(member => member.id));
         return h("td.warning", {title: service.id + " on " + node.name + ": " + words}, sign("warning", words));
@@ -71,7 +71,7 @@ function row(service, depth, nodes) {
     const folds = service.children.length > 0;
     const open = opened.has(service.id) || wanted !== "";
     const fold = () => { opened.has(service.id) ? opened.delete(service.id) : opened.add(service.id); redraw(); };
-    const mark = isDown(service) ? "failed" : {off: "stopped", partial: "stopped", degraded: "warning", paused: "paused", working: "working"}[service.state];
+    const mark = isDown(service) ? "failed" : {off: "stopped", partial: "stopped", degraded: "warning", paused: "paused", working: "working", unknown: "unknown"}[service.state];
     return h("tr." + service.state, {"data-id": service.id},
         h("th", {scope: "row"}, h("div.service", {"data-depth": Math.min(depth, 4)},
             folds ? h("button.fold", {click: fold, "aria-expanded": String(open), "aria-label": "Parts of " + service.id}, "›")
@@ -79,7 +79,7 @@ function row(service, depth, nodes) {
             h("a", {href: "#now/service/" + encodeURIComponent(service.id)}, h("span.name", service.id),
                 h("span.where", whereWords(service))),
             folds && h("span.kind", service.kind === "group" ? plural(service.children.length, "part") : service.kind),
-            service.orphan && h("span.kind", "no longer configured"),
+            service.removed && h("span.kind", "no longer configured"),
             mark && h("span.badge." + service.state, sign(mark), service.words))),
         nodes.map(node => cell(service, node)));
 }
@@ -94,7 +94,7 @@ function rows(services, depth, nodes) {
 
 function matches(service) {
     const found = [service, ...all(service.children)].some(s => s.id.toLowerCase().includes(wanted) ||
-        s.places.some(place => place.node?.toLowerCase().includes(wanted)));
+        s.places.some(place => place.node.toLowerCase().includes(wanted)));
     return (!wanted || found) && (!onlyTroubled || ![ "started", "promoted"].includes(service.state));
 }
 
@@ -157,6 +157,12 @@ function notes() {
         if (causes.some(cause => cause.resource === id && cause.node === failure.node && cause.evidence === failure.exitreason)) continue;
         items.push(h("li", sign("failed"), h("a", {href: "#now/service/" + encodeURIComponent(id)}, id), " " + failureWords(task) + " on " +
             failure.node + ": ", h("q", failure.exitreason && failure.exitreason !== "none" ? failure.exitreason : failure.exitstatus)));
+    }
+    for (const {subject, text} of cluster.unfenceable) {
+        items.push(h("li", sign("warning"), linked({kind: "node", id: subject}, text.replace("\n", " "))));
+    }
+    for (const {subject} of cluster.holds) {
+        items.push(h("li", sign("working"), linked({kind: "service", id: subject}, subject + " is being restarted by a command of quorate.")));
     }
     const targets = new Set();
     for (const event of cluster.fencing) {         // the latest is first; what came before it is history

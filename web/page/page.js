@@ -47,7 +47,7 @@ function showLogin() {
             otherTabs.postMessage("You have logged in again in another tab.");
             await start();
         } catch (error) {
-            problem.textContent = error.message;
+            problem.textContent = error.status ? error.message : location.hostname + " does not answer. Check the network, and try again.";
             button.disabled = false;
             password.select();
         }
@@ -108,13 +108,13 @@ function showStatus() {
         "What you see is from " + momentText((Date.now() - age()) / 1000) + "."];
     const signs = {good: "started", working: "working", bad: "failed", warning: "warning", stale: "unknown"};
     if (cluster?.up) {
-        peers = cluster.nodes.filter(node => node.type === "member" && node.id !== cluster.self).map(node => node.name);
+        peers = cluster.nodes.filter(node => node.kind === "cluster" && node.id !== cluster.self).map(node => node.name);
         clusterName.textContent = cluster.name;
     }
     page.classList.toggle("old", lost);
     status.className = "status " + state;
     update(status, [sign(signs[state]), h("strong", words), h("span", more),
-        known && cluster.whole && cluster.quorate ? h("span.counts", counts(cluster).map(([kind, n, word]) => h("span.badge." + kind, n + " " + word)))
+        known && !cluster.partial && cluster.quorate ? h("span.counts", counts(cluster).map(([kind, n, word]) => h("span.badge." + kind, n + " " + word)))
             : h("span.others", !(known && cluster.quorate) && peers.length > 0 && ["Look at", otherNodes()])]);
     update(footer, [h("span", session.version + " on " + session.host + "." + (cluster ? " Times are in its zone, " + zoneText() + "." : "")),
         h("span.others", peers.length > 0 && [" This page on", otherNodes()])]);
@@ -122,10 +122,19 @@ function showStatus() {
     showAge();
 }
 
+/** An address that somebody has typed may have a % that stands for itself. */
+function decoded(text) {
+    try {
+        return decodeURIComponent(text);
+    } catch {
+        return text;
+    }
+}
+
 /** #VIEW or #VIEW/service/ID or #VIEW/node/NAME */
 function address() {
     const [view, kind, ...id] = location.hash.slice(1).split("/");
-    return {view: views[view] ? view : "now", kind, id: decodeURIComponent(id.join("/"))};
+    return {view: Object.hasOwn(views, view) ? view : "now", kind, id: decoded(id.join("/"))};
 }
 
 function draw() {
@@ -135,10 +144,11 @@ function draw() {
     const changed = shown !== view;
     shown = view;
     for (const tab of document.querySelectorAll("nav a")) {
-        tab.toggleAttribute("aria-current", tab.getAttribute("href") === "#" + view);
+        tab.ariaCurrent = tab.getAttribute("href") === "#" + view ? "page" : null;
     }
     if (changed && main.contains(document.activeElement)) main.focus({preventScroll: true});
     if (changed) main.replaceChildren();
+    if (changed) scrollTo(0, 0);
     if (!cluster.up && view !== "history") {     // nothing to show; what was saved here can still be read
         main.replaceChildren();
         detail.hidden = true;
@@ -169,6 +179,11 @@ async function start() {
 onChange(show);
 setInterval(showAge, 1000);
 addEventListener("hashchange", show);
+// A row that gets the focus is scrolled into view, and must not end up under the table's header.
+addEventListener("focusin", ({target}) => {
+    const frame = target.closest?.(".scroll");
+    if (frame) frame.style.scrollPaddingTop = target.closest("thead") ? "" : frame.querySelector("thead").offsetHeight + 8 + "px";
+});
 addEventListener("keydown", event => {
     const isTaken = event.target.matches("input:not([type=checkbox]), select, textarea") || document.querySelector("dialog[open]");
     if (isTaken || event.ctrlKey || event.metaKey || event.altKey) return;

@@ -1,6 +1,6 @@
 // What if: each node's failure, rehearsed by the scheduler.
 import {h, sign, listed, lasting, plural, alike, few, folded} from "/dom.js";
-import {answerPlace, follow, showAnswer} from "/answers.js";
+import {NEEDS_ALL, answerPlace, follow, showAnswer} from "/answers.js";
 import {cluster, redraw} from "/cluster.js";
 import {update} from "/redraw.js";
 
@@ -162,5 +162,6 @@ export function showWhatIf(main, fresh) {
     }
     update(main.firstChild, Object.entries(questions).map(([name, title]) =>
         h("button", {click: () => { command = name; redraw(); }, "aria-pressed": String(name === command)}, title)));
-    showAnswer(main.lastChild, followRehearsal(), "Analysing…", analysis);
+    if (cluster.partial) showAnswer(main.lastChild, {old: false}, NEEDS_ALL);
+    else showAnswer(main.lastChild, followRehearsal(), "Analysing…", analysis);
 }

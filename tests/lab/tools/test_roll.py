@@ -97,7 +97,7 @@ class Rolls:
         expect("node2 is refused: service would stay down" in said and "Nothing was changed" in said, said)
         said = self.roll(0, "--command", "touch /root/ran", "--dry-run")
         serving = self.one.out("crm_resource", "--locate", "--quiet", "-r", "server").strip()
-        expect(said.strip().endswith(serving), "the service's node is not last: " + said)
+        expect(said.strip().endswith(serving), "%s, which has the service, is not last: %s" % (serving, said))
         said = self.roll(1, "--fence", keys="no\n")
         expect("not confirmed" in said and re.search(r"fenced: node[23], node[23]\.", said), said)
         expect(not any(os.path.exists(h.path("/root/ran")) for h in self.c.hosts) and not self.fenced(),

@@ -2,6 +2,7 @@
 # check: rest long-lab, 240 s
 """Who may clean up, see the history and stay logged in, on two cluster nodes and a remote node (TAP)."""
 import html
+import json
 import os
 
 from lib.hosts import cluster, labtest, web
@@ -21,6 +22,15 @@ ACLS = "".join(
     (user, READS % user,
      '<acl_permission id="%s-writes" kind="write" xpath="%s"/>' % (user, path) if path else "", user, user)
     for user, path in WRITES.items())
+# These may read all but one section. With the permissions hidden, only the CIB manager knows their rights.
+HIDDEN = {"glancer": ("//constraints", None), "peeker": ("//acls", None),
+          "steward": ("//acls", "/cib/configuration/nodes")}
+ACLS += "".join(
+    '<acl_role id="%s-role">%s<acl_permission id="%s-hides" kind="deny" xpath="%s"/>%s</acl_role>'
+    '<acl_target id="%s"><role id="%s-role"/></acl_target>' %
+    (user, READS % user, user, hidden,
+     '<acl_permission id="%s-writes" kind="write" xpath="%s"/>' % (user, path) if path else "", user, user)
+    for user, (hidden, path) in HIDDEN.items())
 CONFIGURATION = """<configuration><crm_config><cluster_property_set id="options">
 <nvpair id="no-fencing" name="stonith-enabled" value="false"/></cluster_property_set></crm_config><resources>
 <primitive id="café" class="ocf" provider="pacemaker" type="Dummy"/>
@@ -50,7 +60,7 @@ class Rights:
         for host in everyone:
             host.wait_booted()
             host.sh("chgrp haclient /etc/pacemaker/authkey; for u in %s stranger; do "
-                    "useradd -N -G haclient $u; done" % " ".join(WRITES))
+                    "useradd -N -G haclient $u; done" % " ".join([*WRITES, *HIDDEN]))
         self.remote.run("systemctl", "start", "pacemaker_remote")
         self.c.start_stack(self.c.hosts)
         self.one.sh("for u in %s stranger hacluster; do echo $u:secret; done | chpasswd; "
@@ -178,6 +188,23 @@ class Rights:
             expect('read="%s" configure="%s" cleanup="%s" status="%s"' % tuple(wanted.split()) in text,
                    user + ": " + text)
 
+    def partial_views(self):
+        def typed(user, line):
+            return self.one.sh("setpriv --reuid %s --regid=haclient --init-groups %s" % (user, line)).stdout
+
+        feed = "$(find /usr/lib* -maxdepth 3 -name quorate-web-feed) | sed '/^$/q'"
+        for user, (_, path) in HIDDEN.items():
+            text, judged = typed(user, "quorate status"), json.loads(typed(user, "quorate status --json"))
+            expect(text.startswith("Access control hides") and "Nothing is wrong" not in text, text)
+            expect((judged["partial"], judged["healthy"], judged["problems"]) == (True, None, []), judged)
+            sent = typed(user, feed)
+            expect('partial="true"' in sent and "<finding" not in sent and '"words":"running"' in sent, sent)
+            expect(('configure="true"' in sent) == bool(path), user + ": " + sent)
+            metrics = typed(user, "crm_mon --output-as=prometheus")
+            expect("_resource_down" not in metrics and "_pacemaker_nodes" in metrics, metrics)
+        expect('partial="false"' in typed("viewer", feed), "a user who reads all gets no verdict")
+        expect("standby" not in self.one.out("cibadmin", "-Q", "-o", "nodes"), "a question has written")
+
     def names(self):
         status, text = self.client("viewer").run("why", "café")
         expect(status == 0 and "café is running" in html.unescape(text), "%d %s" % (status, text))
@@ -207,6 +234,7 @@ class Rights:
             ("a user without rights sees no history", self.history),
             ("a user who may not write the status confirms no fencing", self.confirmation),
             ("the page is told what its user may do", self.rights_are_told),
+            ("a user who may read only a part is told so, and gets no verdict", self.partial_views),
             ("a name that is not ASCII reaches the commands", self.names),
             ("a disk that the user may not read is not called unhealthy", self.sbd_disk),
         ]

@@ -152,7 +152,7 @@ class Configuration(web.OnFile):
         self.picture("diagram-sets")
         same(found, ["a2: not with a1", "a3: not with a1", "a3: not with a2", "a4: after d1", "a4: after d2",
                      "b1: with b2"])
-        same(self.texts(".graph p"), ["Not drawn, but listed below: any and d1-with-d2."])
+        same(self.texts(".graph p:not(.key)"), ["Not drawn, but listed below: any and d1-with-d2."])
 
     def cycles(self):
         ring = order("a1", "a2") + order("a2", "a3") + order("a3", "a4") + order("a4", "a1")

@@ -126,7 +126,8 @@ class Follows(web.Web):
         b = self.browser
         self.go("#now/service/mail")
         b.click("#detail button", "Stop")
-        b.wait("document.activeElement.matches('dialog button.primary')", "the plan")
+        b.wait("document.querySelector('dialog button.primary:enabled')", "the plan")
+        b.press("Tab")
         b.press("Enter")
         self.wait_done()
         self.wait_in("#detail .actions", "Start")

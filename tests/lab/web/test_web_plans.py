@@ -4,7 +4,7 @@ database with a group that follows its primary (TAP)."""
 from lib import cibs
 from lib.hosts import labtest
 from lib.hosts import lab as L
-from lib.hosts.web import Web
+from lib.hosts.web import IS_IN_VIEW, Web
 from lib.tap import expect
 
 # Its start waits while /run/hold exists, and fails if /run/broken does.
@@ -90,6 +90,11 @@ class Plans(Web):
         self.await_pingd(1)
         self.browser.click("dialog button.primary")
         self.wait_in("dialog .problem", "plan")
+        self.wait_in("dialog .preview", "down")
+        expect(self.browser.text("dialog .problem").startswith("Nothing was done") and
+               self.browser.script(IS_IN_VIEW, "dialog .problem"), self.browser.text("dialog"))
+        expect(all(self.browser.text("dialog").count(text) == 1 for text in self.texts("dialog p.lost")),
+               "an obstacle is repeated: " + self.browser.text("dialog"))
         expect("down" in self.plan() and not self.is_offered(), self.browser.text("dialog"))
         expect(self.place("billing") == "node2", self.c.mon())
 

@@ -17,7 +17,7 @@ from lib.hosts import lab as L
 
 ELEMENT = "element-6066-11e4-a52e-4f735466cecf"       # WebDriver's name for the id of an element
 KEYS = {"Escape": "\ue00c", "Enter": "\ue007", "Down": "\ue015", "Tab": "\ue004", "Right": "\ue014",
-        "End": "\ue010"}
+        "End": "\ue010", "Up": "\ue013"}
 # Notes whether the next click reaches the element a[0], and keeps it from doing anything to another one.
 AIM = """window.hit = false, window.aim = new AbortController(), addEventListener("click", event => {
     window.hit = a[0].contains(event.target);

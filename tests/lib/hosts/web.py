@@ -33,6 +33,9 @@ RIGHTS = """<acls>
   <acl_target id="bob"><role id="looks"/></acl_target>
 </acls>"""
 
+IS_IN_VIEW = """(e => (box => e.contains(document.elementFromPoint(box.left + 3, box.top + 3)))
+    (e.getBoundingClientRect()))(document.querySelector(a[0]))"""
+
 
 def basic(user, password):
     return "Basic " + base64.b64encode(("%s:%s" % (user, password)).encode()).decode()

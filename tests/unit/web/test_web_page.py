@@ -28,10 +28,13 @@ def run(*command):
     return subprocess.run(command, capture_output=True, encoding="utf-8", env=ENV, check=False)
 
 
-def feed():
-    """The elements of the first batch"""
+def first_batch():
     with subprocess.Popen([FEED], stdout=subprocess.PIPE, encoding="utf-8", env=ENV) as process:
-        return [ET.fromstring(line.split("\t", 1)[1]) for line in iter(process.stdout.readline, "\n")]
+        return [line.split("\t", 1)[1] for line in iter(process.stdout.readline, "\n")]
+
+
+def feed():
+    return [ET.fromstring(part) for part in first_batch() if part.startswith("<")]
 
 
 def states():
@@ -78,6 +81,17 @@ def the_feed():
     equal("and the cluster's name", about.get("name"), "shop")
     equal("tools take a name with an accent in any locale",
           "café is down" in run("crm_resource", "--why", "-r", "café").stdout, True)
+
+
+def the_judgement():
+    given(group("site", dummy("ip"), dummy("www")) + dummy("café"), running={"a": started("ip", 1)})
+    status = json.loads(run("quorate", "status", "--json").stdout)
+    for service in status["services"]:
+        del service["places"], service["replicas"]
+    sent = [json.loads(part) for part in first_batch() if part.startswith("{")]
+    equal("the feed has the services and nodes of the status",
+          sorted(sent, key=lambda each: each["id"]),
+          sorted(status["services"] + status["nodes"], key=lambda each: each["id"]))
 
 
 def secrets():
@@ -191,6 +205,7 @@ def fencing():
 
 
 with folder:
-    for test in the_feed, secrets, unfit_replica, dependencies, settings, moves, cleanup, claimed, fencing:
+    for test in (the_feed, the_judgement, secrets, unfit_replica, dependencies, settings, moves, cleanup,
+                 claimed, fencing):
         test()
 sys.exit(tap.finish())
