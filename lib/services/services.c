@@ -24,6 +24,7 @@
 #include "lib/services/last_words.h"
 #include "lib/services/proc.h"
 #include "lib/services/systemd.h"
+#include "lib/services/systemd_pace.h"
 
 #define ENV_NAME_MAX 499u            /* longer names of environment variables are cut */
 #define EXIT_REASON_MAX 128u
@@ -476,6 +477,9 @@ static void on_proc_done(proc_t *proc, proc_result_t *run, void *arg)
 
     svc->proc = NULL;
     g_clear_pointer(&svc->systemd, systemd_abandon);
+    if (strcasecmp(svc->action, rsc_class_action(svc->class, "monitor")) != 0) {
+        systemd_files_may_have_changed();
+    }
     set_run_result(svc, run);
     adjust_nagios(svc);
     svc_finish(svc);

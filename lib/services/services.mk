@@ -18,6 +18,7 @@ lib_services_libservices_a_SOURCES = \
 	lib/services/systemd_bus.c lib/services/systemd_bus.h \
 	lib/services/systemd_dropin.c lib/services/systemd_dropin.h \
 	lib/services/systemd_order.c lib/services/systemd_order.h \
+	lib/services/systemd_pace.c lib/services/systemd_pace.h \
 	lib/services/systemd_survey.c lib/services/systemd_survey.h \
 	lib/services/systemd_unit.c lib/services/systemd_unit.h \
 	lib/services/systemd_watch.c \

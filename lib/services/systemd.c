@@ -17,12 +17,12 @@
 #include "lib/services/systemd_bus.h"
 #include "lib/services/systemd_dropin.h"
 #include "lib/services/systemd_order.h"
+#include "lib/services/systemd_pace.h"
 #include "lib/services/systemd_survey.h"
 
 #define RETRY_MS   200u               /* until a call that did not reach systemd is made again */
 #define LOOK_MS    2000u              /* between two looks at a unit without any signal */
-#define LEFT_MS    100u               /* between two looks at a main process that outlives its unit */
-#define SETTLE_MS  2000u              /* see systemd_settled_ms() */
+#define LEFT_MS    100u               /* between two looks at processes that outlive their unit */
 #define ANSWER_MS  25000u             /* for the looks after the time limit; the default of D-Bus */
 
 typedef enum {
@@ -47,6 +47,7 @@ typedef void (*op_units_fn)(systemd_op_t *op, const GPtrArray *units);
 
 struct systemd_op {
     char *agent, *action, *unit;
+    char *transition_key;             /* see svc_request_t */
     char own_job[UNIT_WORD_MAX];      /* path of the one that it has asked for */
     char job_result[UNIT_WORD_MAX];   /* of that one, when it has ended */
     char job[UNIT_WORD_MAX];          /* path of the one to wait for */
@@ -55,7 +56,13 @@ struct systemd_op {
     unsigned timeout_ms;
     op_reload_t reload;
     bool reloaded;
+    bool shares_reload;               /* systemd knew the files when the operation began */
+    bool keeps_dropin;                /* a stop without a reload: systemd still has the drop-in in memory */
     bool follows_job;                 /* see svc_request_t */
+    bool checks_readiness;            /* the same */
+    bool must_settle;                 /* a start: whatever the unit promises */
+    bool is_server;                   /* see systemd_unit_is_server() */
+    bool is_contained;                /* a stop: it concerns nothing outside the unit's control group */
     bool begun;                       /* its job is running, and no longer waits for others */
     bool ordered;                     /* a start: its drop-in has Before= */
     uint32_t main_pid;                /* a stop: the main process that it is to end, or 0 */
@@ -112,6 +119,11 @@ char *systemd_unit_name(const char *agent, bool instance)
 
 /* ---- timers, the end of an operation ---- */
 
+static int64_t now_ms(void)
+{
+    return g_get_monotonic_time() / 1000;
+}
+
 static void stop_timer(GSource **timer)
 {
     if (*timer != NULL) {
@@ -146,6 +158,7 @@ static void op_free(systemd_op_t *op)
     g_free(op->agent);
     g_free(op->action);
     g_free(op->unit);
+    g_free(op->transition_key);
     g_free(op);
 }
 
@@ -162,6 +175,12 @@ static gboolean report(gpointer data)
 static void op_end(systemd_op_t *op)
 {
     op->finished = true;
+    if (op->kind != KIND_STATUS && !op->is_server) {
+        systemd_files_may_have_changed();
+    }
+    if (op->keeps_dropin) {
+        (void)reload_units();
+    }
     drop_calls(op);
     stop_timer(&op->limit);
     stop_timer(&op->next);
@@ -221,6 +240,7 @@ static systemd_op_t *op_new(const svc_request_t *request, systemd_done_fn done, 
     op->action = g_strdup(rsc_class_action(CLASS_SYSTEMD, request->action));
     op->kind = kind_of(op->action);
     op->unit = systemd_unit_name(request->agent, false);
+    op->transition_key = g_strdup(request->transition_key);
     op->timeout_ms = request->timeout_ms;
     op->done = done;
     op->arg = arg;
@@ -418,10 +438,7 @@ static void on_state(systemd_op_t *op, const GPtrArray *units)
     }
 }
 
-/* ---- the files on disk count ----
- *
- * systemd is reloaded before every job. NeedDaemonReload cannot spare that: it says nothing about the other
- * units that the job starts or stops, and systemd 252 misses a new drop-in folder. */
+/* ---- the files on disk count (systemd_pace.h) ---- */
 
 static int on_reloaded(sd_bus_message *reply, void *data, sd_bus_error *ret)
 {
@@ -443,6 +460,8 @@ static int on_reloaded(sd_bus_message *reply, void *data, sd_bus_error *ret)
         if (op->reload == RELOAD_SENT && !lost) {
             op->reload = RELOAD_NONE;
             op->reloaded = true;
+            op->keeps_dropin = false;
+            systemd_files_reload_ends(error == NULL ? op->transition_key : NULL, now_ms());
         }
         op->unreached = lost;
         step_after(op, lost ? RETRY_MS : 0);
@@ -466,10 +485,26 @@ static bool reload_units(void)
     }
     sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, "Reload");
 
+    systemd_files_reload_begins();
     return systemd_send(call, &reload_slot, on_reloaded, NULL);
 }
 
 /* ---- the drop-in closes no cycle and holds up no job ---- */
+
+static const survey_plan_t dropin_plan = {.questions = {ASK_DROP_INS, ASK_BEFORE}};
+
+/* systemd forgets a unit that is down and that no other one names, and then reads its files afresh. */
+static void on_dropins(systemd_op_t *op, const GPtrArray *units)
+{
+    const unit_t *unit = units->pdata[0];
+
+    if (systemd_dropin_is_among(unit->drop_ins) && systemd_order_names_cluster(unit)) {
+        go_to(op, STEP_PREPARE);
+    } else {
+        op->reload = RELOAD_WANTED;
+        go_to(op, STEP_DROPIN);
+    }
+}
 
 /* The step is repeated after the reload, which may have changed the order. */
 static void on_earlier_units(systemd_op_t *op, const GPtrArray *units)
@@ -479,8 +514,12 @@ static void on_earlier_units(systemd_op_t *op, const GPtrArray *units)
     if (!op->reloaded || ordered != op->ordered) {
         op->ordered = ordered;
         (void)systemd_dropin_write(op->unit, op->agent, ordered);
-        op->reload = RELOAD_WANTED;
-        go_to(op, STEP_DROPIN);
+        if (ordered && !op->reloaded && op->shares_reload) {
+            survey_unit(op, &dropin_plan, on_dropins);
+        } else {
+            op->reload = RELOAD_WANTED;
+            go_to(op, STEP_DROPIN);
+        }
         return;
     }
     if (!ordered) {
@@ -524,6 +563,9 @@ static void on_cluster_jobs(systemd_op_t *op, const GPtrArray *units)
     }
     if (!cluster_has_job) {
         await_unit(op, LOOK_MS);
+    } else if (op->keeps_dropin) {       /* its Before= holds up the job */
+        op->reload = RELOAD_WANTED;
+        op_step(op);
     } else if (op->kind == KIND_AGENT) {
         survey_units(op, systemd_cluster_units, &callers_plan, on_callers);
     } else if (op->begun) {
@@ -536,7 +578,6 @@ static void on_cluster_jobs(systemd_op_t *op, const GPtrArray *units)
 /* ---- before the job ---- */
 
 static const survey_plan_t settings_plan = {.questions = {ASK_LOAD, ASK_RESTART, ASK_BEFORE}};
-static const survey_plan_t main_plan = {.questions = {ASK_KILL_MODE, ASK_MAIN_PID}};
 
 /* The drop-in may be unwritable, or overridden by one of the administrator's. The unit runs even so. */
 static void warn_of_settings(const unit_t *unit, bool lacks_order)
@@ -567,13 +608,36 @@ static void on_settings(systemd_op_t *op, const GPtrArray *units)
     go_to(op, STEP_QUEUE);
 }
 
+static void on_companions(systemd_op_t *op, const GPtrArray *units)
+{
+    op->is_contained = !systemd_survey_found_busy(units);
+    go_to(op, STEP_QUEUE);
+}
+
+static void on_needed_units(systemd_op_t *op, const GPtrArray *units)
+{
+    if (systemd_any_stops_when_unneeded(units)) {
+        go_to(op, STEP_QUEUE);
+    } else {
+        survey_unit(op, &systemd_companions_plan, on_companions);
+    }
+}
+
 /* Once systemd has given up on the main process it names none, so it is noted before the stop. */
 static void on_main_process(systemd_op_t *op, const GPtrArray *units)
 {
     const unit_t *unit = units->pdata[0];
+    g_auto(GStrv) needed = systemd_needed_units(unit);
 
     op->main_pid = strcmp(unit->kill_mode, "none") == 0 ? 0 : unit->main_pid;
-    go_to(op, STEP_QUEUE);
+    op->is_server = systemd_unit_is_server(unit);
+    if (!systemd_holds_its_server(unit)) {
+        go_to(op, STEP_QUEUE);
+    } else if (needed[0] == NULL) {
+        survey_unit(op, &systemd_companions_plan, on_companions);
+    } else {
+        survey_units(op, (const char *const *)needed, &systemd_needed_plan, on_needed_units);
+    }
 }
 
 /* ---- the job ---- */
@@ -619,6 +683,9 @@ static int on_queued(sd_bus_message *reply, void *data, sd_bus_error *ret)
         (void)sd_bus_message_read(reply, "o", &job);
         g_strlcpy(op->own_job, job, sizeof(op->own_job));
         g_strlcpy(op->job, job, sizeof(op->job));
+        if (op->kind != KIND_STOP) {
+            systemd_note_start(op->unit, now_ms());
+        }
         go_to(op, STEP_WATCH);
     }
     return 1;
@@ -628,6 +695,15 @@ static void queue_job(systemd_op_t *op)
 {
     const char *method = op->kind == KIND_STOP ? "StopUnit"
                          : op->kind == KIND_RESTART ? "RestartUnit" : "StartUnit";
+    unsigned delay_ms =
+        op->kind == KIND_STOP ? 0 : systemd_start_delay_ms(op->unit, now_ms(), op->timeout_ms);
+
+    if (delay_ms > 0) {
+        log_info("Delaying the %s of %s by %u ms, because it has just been started", op->action, op->unit,
+                 delay_ms);
+        step_after(op, delay_ms);
+        return;
+    }
     sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, method);
 
     if (call != NULL) {
@@ -638,22 +714,7 @@ static void queue_job(systemd_op_t *op)
     }
 }
 
-/* ---- time to settle ----
- *
- * systemd calls a simple service active as soon as it is forked, and an init script inactive as soon as it
- * has sent a signal. Pacemaker 2.1.5 and 3.0.0 look at a unit only every 2 s, or every tenth of the timeout,
- * and clusters rely on that time without knowing it. No type of unit makes it needless: a server can end just
- * after it has reported that it is ready, and a stop can signal a process outside the unit. The time also
- * keeps the cluster's restarts below systemd's start limit. So each operation lasts until the look at which
- * those versions would notice the end of its job. A job that ends just before a look here may end just after
- * it there, so the unit always gets most of a period. */
-
-int64_t systemd_settled_ms(int64_t job_ms, unsigned timeout_ms)
-{
-    int64_t period = timeout_ms == 0 ? SETTLE_MS : CLAMP(timeout_ms / 10, 1, SETTLE_MS);
-
-    return MAX((job_ms / period + 1) * period, job_ms + period * 3 / 4);
-}
+/* ---- time to settle (systemd_pace.h) ---- */
 
 /* What is left of that time. The first call marks the end of the job. After a pause the wait may outlast the
  * time limit, but it ends well before on_time_limit() gives up. */
@@ -687,12 +748,25 @@ static void on_failure(systemd_op_t *op, const GPtrArray *units)
 }
 
 /* The start may have activated units through which this one is ordered after the cluster. */
+static void on_readiness(systemd_op_t *op, const GPtrArray *units)
+{
+    const unit_t *unit = units->pdata[0];
+    bool ends_with_job = !op->must_settle && (op->checks_readiness || systemd_promises_readiness(unit));
+
+    op->is_server = systemd_unit_is_server(unit);
+    if (ends_with_job) {
+        survey_unit(op, &systemd_earlier_units, on_present_order);
+    } else {
+        step_after(op, settling_ms(op));
+    }
+}
+
 static void watch_start(systemd_op_t *op)
 {
     if (op->result.rc != OCF_OK) {
         survey_unit(op, &failure_plan, on_failure);
     } else if (settling_ms(op) > 0) {
-        step_after(op, settling_ms(op));
+        survey_unit(op, &systemd_readiness_plan, on_readiness);
     } else {
         survey_unit(op, &systemd_earlier_units, on_present_order);
     }
@@ -700,7 +774,7 @@ static void watch_start(systemd_op_t *op)
 
 /* ---- after the job of a stop ---- */
 
-static const survey_plan_t leftovers_plan = {.questions = {ASK_PROCESSES}};
+static const survey_plan_t leftovers_plan = {.questions = {ASK_PROCESSES, ASK_DROP_INS}};
 
 static void warn_of_leftovers(const unit_t *unit)
 {
@@ -720,13 +794,15 @@ static void warn_of_leftovers(const unit_t *unit)
 static void on_leftovers(systemd_op_t *op, const GPtrArray *units)
 {
     const unit_t *unit = units->pdata[0];
-    unsigned left_ms = settling_ms(op);
+    bool is_gone = op->is_contained && unit->processes->len == 0 && !unit->processes_unknown;
+    unsigned left_ms = is_gone ? 0 : settling_ms(op);
 
+    op->keeps_dropin = op->keeps_dropin && systemd_dropin_is_among(unit->drop_ins);
     op->main_survives = op->main_pid != 0 && systemd_unit_has_process(unit, op->main_pid);
     if (op->main_survives) {
         await_unit(op, LEFT_MS);
     } else if (left_ms > 0) {
-        step_after(op, left_ms);
+        step_after(op, op->is_contained ? MIN(left_ms, LEFT_MS) : left_ms);
     } else {
         warn_of_leftovers(unit);
         op->result.rc = OCF_OK;
@@ -740,6 +816,7 @@ static void watch_stop(systemd_op_t *op)
 {
     if (op->result.rc == OCF_OK) {       /* another job took the place of ours */
         op->step = STEP_QUEUE;
+        op->is_contained = false;
         await_unit(op, LOOK_MS);
     } else {
         survey_unit(op, &leftovers_plan, on_leftovers);
@@ -800,7 +877,7 @@ static void op_step(systemd_op_t *op)
     } else if (op->step == STEP_DROPIN) {
         survey_unit(op, &systemd_earlier_units, on_earlier_units);
     } else if (op->step == STEP_PREPARE && op->kind == KIND_STOP) {
-        survey_unit(op, &main_plan, on_main_process);
+        survey_unit(op, &systemd_main_process_plan, on_main_process);
     } else if (op->step == STEP_PREPARE) {
         survey_unit(op, &settings_plan, on_settings);
     } else if (op->step == STEP_QUEUE) {
@@ -824,10 +901,12 @@ static void op_begin(systemd_op_t *op)
         op_fail(op, OCF_UNKNOWN_ERROR, EXEC_ERROR, "No DBus connection");
         return;
     }
+    op->shares_reload = systemd_files_are_known(op->transition_key, now_ms());
     if (op->kind == KIND_STOP) {
         (void)systemd_dropin_remove(op->unit);
+        op->keeps_dropin = op->shares_reload;
     }
-    if (op->kind == KIND_STOP || op->kind == KIND_RESTART) {
+    if ((op->kind == KIND_STOP && !op->shares_reload) || op->kind == KIND_RESTART) {
         op->reload = RELOAD_WANTED;
     }
     go_to(op, op->kind == KIND_START ? STEP_DROPIN : STEP_PREPARE);
@@ -838,6 +917,8 @@ systemd_op_t *systemd_start(const svc_request_t *request, systemd_done_fn done, 
     systemd_op_t *op = op_new(request, done, arg);
 
     op->follows_job = request->follows_job;
+    op->checks_readiness = request->checks_readiness;
+    op->must_settle = request->has_failed;
     has_resources = true;
     op_begin(op);
     return op;
@@ -869,6 +950,7 @@ void systemd_run(const svc_request_t *request, svc_result_t *result)
 
     g_main_context_push_thread_default(context);
     systemd_op_t *op = op_new(request, NULL, NULL);
+    op->must_settle = true;              /* no monitor follows */
     op_begin(op);
     while (!op->finished) {
         g_main_context_iteration(context, TRUE);

@@ -22,10 +22,6 @@ const char *systemd_unit_suffix(const char *name); /* of a unit that can be a re
 /* What a monitor reports for a unit with that ActiveState. */
 void systemd_state_result(svc_result_t *result, const char *state);
 
-/* How long after the request for its job an operation ends, if the job took job_ms. A timeout of 0 is
- * none. */
-int64_t systemd_settled_ms(int64_t job_ms, unsigned timeout_ms);
-
 typedef struct systemd_op systemd_op_t;
 typedef void (*systemd_done_fn)(systemd_op_t *op, svc_result_t *result, void *arg);
 

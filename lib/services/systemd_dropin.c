@@ -83,6 +83,18 @@ bool systemd_dropin_lacks_order(const char *unit)
     return text != NULL && strstr(text, ORDER) == NULL;
 }
 
+bool systemd_dropin_is_among(const GPtrArray *paths)
+{
+    for (guint i = 0; i < paths->len; i++) {
+        const char *path = paths->pdata[i];
+
+        if (g_str_has_prefix(path, UNIT_ROOT "/") && g_str_has_suffix(path, "/" FILE_NAME)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 bool systemd_dropin_remove_order(const char *unit)
 {
     g_autofree char *dir = dropin_dir(unit);

@@ -3,6 +3,7 @@
 #define PCMK_SERVICES_SYSTEMD_DROPIN_H
 
 #include <stdbool.h>
+#include <glib.h>
 
 /* Each returns whether it has changed the file. Failures are logged: the unit runs without, too.
  * unit: full name; agent: as the cluster knows it; ordered: before the cluster's own units. */
@@ -11,5 +12,6 @@ bool systemd_dropin_remove_order(const char *unit);
 bool systemd_dropin_remove(const char *unit);
 
 bool systemd_dropin_lacks_order(const char *unit); /* false if there is no drop-in */
+bool systemd_dropin_is_among(const GPtrArray *paths);
 
 #endif

@@ -119,6 +119,8 @@ static void start_agent(lrmd_op_t *op)
         .watcher = hint_sources_prepare(op),
         .follows_job = former_agents_left(op),
         .checks_readiness = checks_await(lrmd_core_checks(core), op),
+        .has_failed = op->rsc->failed_ms != 0,
+        .transition_key = op->user_data,
         .wants_words = wants_words,
     };
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 240 s
+# check: rest long-lab, 330 s
 """Units that rely on how Pacemaker 2.1.5 drives systemd: on its pace, on its reloads, and on a drop-in that
 spares a type with a suffix. Each step runs on Quorate, and then on upstream (TAP)."""
 import re
@@ -31,11 +31,20 @@ UNHURRIED = {
     "wrapper": ONESHOT % "systemd-run -u wrapped /opt/server %N" + "ExecStop=systemctl stop wrapped\n",
     "outsider": ONESHOT % "systemd-run -u outside /opt/server %N" + "ExecStop=systemctl kill outside\n",
     "needy": "[Unit]\nRequires=helper.service\nAfter=helper.service\n" + SLEEPS,
+    "parted": "[Unit]\nWants=piece.service\n" + READY % "exec sleep infinity",
+    # Its main process and a worker are in another control group, as after su.
+    "strayed": "[Service]\nType=forking\nPIDFile=/run/%N.pid\n"
+               "ExecStart=systemd-run -u stray sh -c '/opt/server %N & exec sleep infinity'\n"
+               "ExecStartPost=/bin/sh -c 'systemctl show -P MainPID stray >/run/%N.pid'\n",
+    "littering": "[Service]\nKillMode=process\nExecStart=/bin/sh -c '/opt/server %N & echo $$! >/run/%N.pid; "
+                 "exec sleep infinity'\n" + SIGNALS,
 }
+PIECE = "[Unit]\nPartOf=parted.service\n[Service]\nExecStart=/opt/server parted\n"
 HELPER = "[Unit]\nStopWhenUnneeded=yes\n[Service]\nExecStart=/opt/server needy\n"
 INSTANCE = "[Unit]\nPartOf=umbrella.service\n[Service]\nExecStart=/opt/server umbrella\n"
 # It notes the name of the server if that is not as a neighbour in its group needs it. A caller starts
-# and stops that unit itself. A reloader gives its verb to systemctl when it stops.
+# and stops that unit itself. A reloader gives its verb to systemctl when it stops. An editor repairs
+# the unit's file.
 NEIGHBOUR = """#!/bin/sh
 state=/run/$OCF_RESOURCE_INSTANCE.state
 server=${OCF_RESOURCE_INSTANCE#*-}
@@ -43,6 +52,7 @@ case $1-$OCF_RESOURCE_INSTANCE in
 start-above-*) [ -e /run/$server.up ] || echo "$server is not ready" >>/var/log/neighbours;;
 stop-below-*) [ ! -e /run/$server.up ] || echo "$server still runs" >>/var/log/neighbours;;
 start-caller-*|stop-caller-*) systemctl $1 $server || exit 1;;
+start-editor-*) sed -i s/false/true/ /etc/systemd/system/$server.service;;
 stop-reloader-*) systemctl $OCF_RESKEY_verb $server || exit 1;;
 esac
 case $1 in
@@ -102,7 +112,7 @@ class Habits:
         return self.host.out("systemctl", "show", "-P", key, name).strip()
 
     def pace(self):
-        self.write(instance=INSTANCE, helper=HELPER, **UNHURRIED)
+        self.write(instance=INSTANCE, helper=HELPER, piece=PIECE, **UNHURRIED)
         self.run(cibs.group("all", *map(between_neighbours, UNHURRIED)))
         self.host.run("crm_resource", "-r", "all", "--meta", "-p", "target-role", "-v", "Stopped")
         self.cluster.wait_rest()
@@ -199,12 +209,17 @@ class Habits:
         expect(keys == ["Description", "Before", "Restart"], text)
 
     def restarts(self):
-        """systemd's start limit is five in 10 s."""
-        self.write(often=READY % "exec sleep infinity")
+        """systemd's start limit is five in 10 s. It keeps the count only of a unit that another one names,
+        and systemd 252 loses it at each reload. So the journal has to show the pace."""
+        self.write(often=READY % "exec sleep infinity", namer="[Unit]\nAfter=often.service\n" + SLEEPS)
+        self.host.run("systemctl", "start", "namer")
         self.run(unit("often"))
         for _ in range(6):
             self.host.run("crm_resource", "--restart", "-r", "often")
         self.nothing_failed()
+        journal = self.host.out("journalctl", "-o", "short-monotonic", "-u", "often")
+        starts = [float(time) for time in re.findall(r"(?m)^\[ *([\d.]+)\].*: Starting ", journal)]
+        expect(len(starts) == 7 and starts[5] - starts[0] > 10, "it was started at %s" % starts)
 
     def fails(self, name, action):
         """Afterwards the log is empty, so that the failure does not count for the next steps."""
@@ -225,9 +240,49 @@ class Habits:
         self.fails("looping", "monitor")
 
     def ready_and_dead(self):
+        """On Quorate it is the second start that fails, after the monitor has found the first end."""
         self.write(brief=READY % "sleep 0.5; exit 1")
-        self.configure(unit("brief"))
+        self.configure(cibs.primitive("brief", "systemd:brief", ops=cibs.op("brief", "monitor", "2s")))
         self.fails("brief", "start")
+
+    def start_ends_with_job(self):
+        """[unit-ready]"""
+        self.write(lasts=READY % "sleep 1.4; exit 1")
+        self.configure(unit("lasts"))
+        if self.stack == "ours":
+            self.cluster.wait_rest()
+            self.nothing_failed()
+        else:
+            self.fails("lasts", "start")
+
+    def stop_ends_with_job(self):
+        """[unit-gone]"""
+        self.host.write("/opt/slower", SERVER.replace("sleep 0.7; rm", "sleep 1.4; rm"), 0o755)
+        self.write(patron=SLEEPS + "ExecStartPost=systemd-run -u protege /opt/slower %N\n"
+                                   "ExecStop=systemctl kill protege\n")
+        self.run(cibs.group("sponsored", between_neighbours("patron")))
+        self.host.run("crm_resource", "-r", "sponsored", "--meta", "-p", "target-role", "-v", "Stopped")
+        self.cluster.wait_rest()
+        seen = self.host.read("/var/log/neighbours")
+        expect(("patron still runs" in seen) == (self.stack == "ours"), "the neighbours saw: " + seen)
+
+    def shared_reload(self):
+        """systemd keeps `kept` in memory, because `holder` names it, and forgets `forgotten`. The agent
+        rewrites a unit that `last` requires."""
+        def restart_settings():
+            return [self.show(name, "Restart") for name in ("kept", "forgotten")]
+
+        ready = READY % "exec sleep infinity" + "Restart=always\n"
+        self.write(lead=ready, kept=ready, forgotten=ready, basis=ONESHOT % "/bin/false",
+                   last="[Unit]\nRequires=basis.service\nAfter=basis.service\n" + ready,
+                   holder="[Unit]\nAfter=kept.service basis.service\n" + SLEEPS, tail=ready)
+        self.host.run("systemctl", "start", "holder")
+        self.run(cibs.group("row", unit("lead"), unit("forgotten"), unit("kept"), unit("tail"),
+                            cibs.primitive("editor-basis", "ocf:lab:Neighbour"), unit("last")))
+        expect(restart_settings() == ["no", "no"], "while they run: %s" % restart_settings())
+        self.host.run("crm_resource", "-r", "row", "--meta", "-p", "target-role", "-v", "Stopped")
+        self.cluster.wait_rest()
+        expect(restart_settings() == ["always", "always"], "after their stop: %s" % restart_settings())
 
     def reload_while_cluster_stops(self):
         verbs = {"proxy": "reload", "cache": "force-reload", "queue": "condrestart"}
@@ -288,6 +343,7 @@ class Habits:
         steps = [("a cluster forms", self.form),
                  ("servers get a moment to begin and to end", self.pace),
                  ("unit files count without daemon-reload", self.files_on_disk),
+                 ("they and the drop-in count for each member of a group", self.shared_reload),
                  ("a stop that has to wait is asked for once", self.waiting_stop),
                  ("a job that has nothing to do is not waited for", self.needless_jobs),
                  ("two resources name one unit", self.two_spellings),
@@ -297,6 +353,8 @@ class Habits:
                  ("the cluster's restarts stay below the start limit", self.restarts),
                  ("a unit in a crash loop fails", self.crash_loop),
                  ("a unit that ends just after it is ready fails its start", self.ready_and_dead),
+                 ("only upstream looks again at a unit that is ready", self.start_ends_with_job),
+                 ("only upstream waits after a main process has gone", self.stop_ends_with_job),
                  ("an agent reloads a unit while the cluster stops", self.reload_while_cluster_stops),
                  ("Restart= of a type with a suffix", self.suffix)]
         if self.stack == "ours":  # upstream fails any start that has to wait for another unit
