@@ -310,19 +310,40 @@ static void why_dependent(struct inquiry *q, const pe_rsc *r, const struct pe_no
     }
 }
 
+/* The promotable resource to whose promoted instance c ties its dependent, also through its primary or that
+ * one's group; or NULL. */
+static const pe_rsc *promoted_behind(const pe_colocation *c)
+{
+    if (c->score <= 0 || c->primary_role == ROLE_PROMOTED) {
+        return c->score > 0 ? c->primary : NULL;
+    }
+    for (const pe_rsc *part = c->primary; part != NULL; part = part->parent) {
+        for (uint32_t i = 0; i < part->this_with.n; i++) {
+            const pe_colocation *next = part->this_with.v[i];
+
+            if (next->score >= SCORE_INF && next->primary_role == ROLE_PROMOTED) {
+                return next->primary;
+            }
+        }
+    }
+    return NULL;
+}
+
 /* r is down because it cannot run on the node of the promoted instance, which the scheduler does not move. */
 static void offer_switchover(struct inquiry *q, const pe_rsc *r, const pe_colocation *c)
 {
-    if (r->assigned != NULL || c->score <= 0 || c->primary_role != ROLE_PROMOTED) {
+    const pe_rsc *clone = r->assigned == NULL ? promoted_behind(c) : NULL;
+
+    if (clone == NULL) {
         return;
     }
-    g_autoptr(GArray) ratings = pe_ratings(q->s, c->primary);
+    g_autoptr(GArray) ratings = pe_ratings(q->s, clone);
 
     for (guint i = 0; i < ratings->len; i++) {
         const struct pe_rating *one = &g_array_index(ratings, struct pe_rating, i);
 
         if (one->fitness == PE_FIT && !is_promoted(one->instance)) {
-            offer_outside(q, "To try it beside another replica", "quorate", "switchover", c->primary->id);
+            offer_outside(q, "To try it beside another replica", "quorate", "switchover", clone->id);
             return;
         }
     }

@@ -228,10 +228,10 @@ class View(Web, Charts):
 
     def maintenance(self):
         b = self.browser
-        for button, state in (("Maintenance", "changes nothing"),
-                              ("End the maintenance", "All 3 services run")):
+        for button, plan, state in (("Maintenance", "neither monitored nor recovered", "changes nothing"),
+                                    ("End the maintenance", "Steps: ", "All 3 services run")):
             b.click(".tools button", button)
-            self.wait_in("dialog .preview", "No service is affected")
+            self.wait_in("dialog .preview", plan)
             b.click("dialog button.primary")
             self.wait_done()
             self.wait_in(".status", state)

@@ -5,7 +5,7 @@ import sys
 from lib import cibs, tap
 from lib.cibs import ban, clone, group, location, order, primitive
 from lib.tap import equal, report
-from quorate_cases import DB, FENCER, Copy, scores
+from quorate_cases import DB, FENCER, Copy, database, scores
 
 WEB = primitive("web")
 FENCED = {"stonith-enabled": "true"}
@@ -83,6 +83,8 @@ def services():
     c = Copy(DB, transient=scores(10, 5, 5)).meta("db-clone", "target-role", "Unpromoted").settle()
     report("a clone that is kept unpromoted is shown so", "(kept unpromoted)" in c.run().stdout,
            c.run().stdout)
+    c = database((1000, 1, 1)).attribute("alpha", "fail-count-app#start_0", "INFINITY", "reboot").settle()
+    complains("a service that is down beside its primary gets the way out", c, "quorate switchover db-clone")
     hold = cibs.element("rsc_location", cibs.element(
         "rule", cibs.element("date_expression", id="until", operation="lt", end="2999-01-01"), id="rule",
         score="-INFINITY"), id="cli-ban-web-held-by-quorate", rsc="web")
