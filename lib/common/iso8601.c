@@ -121,7 +121,7 @@ static const char *skip_blanks(const char *text)
     return text + strspn(text, " \t\r\n");
 }
 
-/* Date part: Y-M-D, YYYYMMDD, Y-DDD, Y-Www-D. */
+/* Date part: Y-M-D, YYYYMMDD, Y-DDD, Y-Www-D, or a year alone. */
 static bool parse_date(const char *text, struct iso_time *out)
 {
     int y = 0, m = 0, d = 0, week = 0;
@@ -151,6 +151,10 @@ static bool parse_date(const char *text, struct iso_time *out)
         }
         *out = (struct iso_time){0};
         civil_from_days(days_from_civil(y, 1, 1) + d - 1, &out->year, &out->month, &out->day);
+        return true;
+    }
+    if (strspn(text, "0123456789") == 4 && strchr(" T/", text[4]) != NULL && sscanf(text, "%d", &y) == 1) {
+        *out = (struct iso_time){.year = y, .month = 1, .day = 1};
         return true;
     }
     return false;

@@ -490,12 +490,18 @@ static bool op_passes(const xmlNode *e, const struct rule_context *ctx)
     return name != NULL && ctx->op_name != NULL && strcmp(name, ctx->op_name) == 0;
 }
 
-static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, unsigned depth);
+/* A rule that is being evaluated, and those around it. */
+struct enclosing {
+    const xmlNode *rule;
+    const struct enclosing *outer;
+};
 
-static bool expression_passes(xmlNode *e, struct rule_context *ctx, unsigned depth)
+static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, const struct enclosing *outer);
+
+static bool expression_passes(xmlNode *e, struct rule_context *ctx, const struct enclosing *outer)
 {
     if (xml_is(e, "rule")) {
-        return rule_passes_at(e, ctx, depth + 1);
+        return rule_passes_at(e, ctx, outer);
     }
     if (xml_is(e, "expression")) {
         if (!expression_valid(e, ctx)) {
@@ -521,13 +527,23 @@ bool rule_operator_valid(const xmlNode *rule, const struct rule_context *ctx)
     return is_known(ctx, rule, "boolean-op", operators);
 }
 
-static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, unsigned depth)
+static bool is_too_deep(const xmlNode *rule, const struct enclosing *outer)
+{
+    for (unsigned depth = 1; outer != NULL; outer = outer->outer, depth++) {
+        if (outer->rule == rule || depth > RULE_MAX_DEPTH) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, const struct enclosing *outer)
 {
     const char *op;
     bool any;
 
     rule = rule_dereference(rule, ctx);
-    if (rule != NULL && depth > RULE_MAX_DEPTH) {
+    if (rule != NULL && is_too_deep(rule, outer)) {
         log_warn("Rule %s does not apply: it is inside more than %d other rules, or inside itself",
                  text_or(xml_id(rule), "without an id"), RULE_MAX_DEPTH);
         return false;
@@ -538,7 +554,7 @@ static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, unsigned dep
     op = xml_get(rule, "boolean-op");
     any = op != NULL && strcasecmp(op, "or") == 0;
     xml_foreach(e, rule, NULL) {
-        if (expression_passes(e, ctx, depth) == any) {
+        if (expression_passes(e, ctx, &(struct enclosing){rule, outer}) == any) {
             return any;
         }
     }
@@ -547,7 +563,7 @@ static bool rule_passes_at(xmlNode *rule, struct rule_context *ctx, unsigned dep
 
 bool rule_passes(xmlNode *rule, struct rule_context *ctx)
 {
-    return rule_passes_at(rule, ctx, 0);
+    return rule_passes_at(rule, ctx, NULL);
 }
 
 bool rules_pass(xmlNode *element, struct rule_context *ctx)

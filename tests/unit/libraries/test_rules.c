@@ -71,6 +71,7 @@ static void dates_in_all_forms(void **state)
         {"2023-318T22:13:20Z", 1700000000},
         {"2023-W46-2 22:13:20Z", 1700000000},
         {"2023-11-14", 1699920000},
+        {"2024", 1704067200},
         {"epoch", 0},
         {"2023-11-14 23:13:20", 1700000000}, /* local time: one hour ahead */
         {"2023-11-14 23:13:20 +01:00", 1700000000},
@@ -91,6 +92,8 @@ static void dates_in_all_forms(void **state)
     }
     assert_false(iso_parse("2023-02-29", &now, &t));
     assert_false(iso_parse("2023-13-01", &now, &t));
+    assert_false(iso_parse("2023-", &now, &t));
+    assert_false(iso_parse("20231", &now, &t));
     assert_false(iso_parse("yesterday", &now, &t));
     assert_false(iso_parse("2023-11-14 25:00", &now, &t));
 }
@@ -227,6 +230,9 @@ static void a_rule_referring_to_itself_fails(void **state)
 
     (void)state;
     assert_false(passes("<rule id='r' id-ref='r'/>", &ctx));
+    /* Followed to the limit of depth, two references would take 2^64 steps. */
+    assert_false(passes("<rule id='r' boolean-op='or'><rule id-ref='r'/><rule id-ref='r'/></rule>", &ctx));
+    assert_true(passes("<rule id='r'><rule id='twice'/><rule id-ref='twice'/></rule>", &ctx));
 }
 
 int main(void)
