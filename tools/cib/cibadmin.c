@@ -14,6 +14,7 @@
 #include "cib/schema/schema.h"
 #include "cib/document/version.h"
 #include "lib/identity/written.h"
+#include "lib/common/config/cib_clients.h"
 #include "lib/common/command/keep.h"
 #include "lib/common/daemon/daemon.h"
 #include "lib/common/output/terminal.h"
@@ -27,7 +28,8 @@
 
 #define DEFAULT_TIMEOUT 30u
 
-enum { OPTION_SCORE = 256, OPTION_OUTPUT_AS, OPTION_OUTPUT_TO, OPTION_HELP };     /* they have no letter */
+/* They have no letter. */
+enum { OPTION_SCORE = 256, OPTION_OUTPUT_AS, OPTION_OUTPUT_TO, OPTION_UPDATE_STATUS, OPTION_HELP };
 enum { PLAIN_WORD = 1 };        /* what getopt_long() returns for a word that is no option */
 enum action { ACTION_CALL, ACTION_EMPTY, ACTION_MD5, ACTION_MD5_VERSIONED, ACTION_FEATURES };
 
@@ -36,7 +38,7 @@ struct settings {
     const char *op;
     const char *section, *host, *user, *schema;
     const char *file, *text;
-    bool standard_input, force, dangerous, sync;
+    bool standard_input, force, dangerous, sync, updates_status;
     bool usage_error, has_command;
     GPtrArray *words;               /* those that belong to no option, and NULL */
     uint32_t options;
@@ -84,6 +86,8 @@ static const struct tool_option options[] = {
     {OPTION_SCORE, "score", no_argument, NULL,
      "With --modify: count NAME=\"NAME++\" and NAME=\"NAME+=N\" up from the old value, as is the default"},
     {'n', "no-children", no_argument, NULL, "Print an object without its children"},
+    {OPTION_UPDATE_STATUS, "update-status", no_argument, NULL,
+     "Keep a change of the status section, which the daemons would otherwise write again"},
     {'N', "node", required_argument, "=name", "Send the command to that node"},
     {OPTION_OUTPUT_AS, "output-as", required_argument, "=format",
      "Print text (default) or xml"},
@@ -102,6 +106,8 @@ static const struct tool_option options[] = {
     {OPTION_HELP, "help-commands", no_argument, NULL, NULL},
     {OPTION_HELP, "help-data", no_argument, NULL, NULL},
     {OPTION_HELP, "help-additional", no_argument, NULL, NULL},
+    /* abbreviations of --upgrade that --update-status would make ambiguous */
+    {'u', "up", no_argument, NULL, NULL},
     {'!', "features", no_argument, NULL, NULL},
     {'h', "host", required_argument, NULL, NULL},
     {'b', "no-bcast", no_argument, NULL, NULL},
@@ -213,6 +219,7 @@ static void take_option(struct settings *settings, int letter, const char *value
     case 'l': settings->options |= CIB_OPT_SCOPE_LOCAL; break;
     case 'c': settings->options |= CIB_OPT_CAN_CREATE; break;
     case 'n': settings->options |= CIB_OPT_NO_CHILDREN; break;
+    case OPTION_UPDATE_STATUS: settings->updates_status = true; break;
     case 'h':
     case 'N': settings->host = value; break;
     case 'X': settings->text = value; break;
@@ -531,7 +538,8 @@ static crm_exit_t call(cib_t *cib, const struct settings *settings, xmlNode *inp
 static crm_exit_t connect_and_run(const struct settings *settings, xmlNode *input)
 {
     cib_t *cib = cib_new();
-    int rc = cib_connect(cib, program_name(), CIB_CHANNEL_RW), written;
+    const char *name = settings->updates_status ? CIB_CLIENT_OF_STATUS : program_name();
+    int rc = cib_connect(cib, name, CIB_CHANNEL_RW), written;
     crm_exit_t status;
 
     if (rc != 0) {

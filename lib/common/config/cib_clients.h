@@ -7,6 +7,9 @@
 #include <string.h>
 #include "lib/common/xml/xml.h"
 
+/* "cibadmin --update-status", with which pcs changes a parameter together with its recorded digests. */
+#define CIB_CLIENT_OF_STATUS "cibadmin_status"
+
 /* One of the cluster's own daemons. */
 static inline bool cib_is_daemon_name(const char *name)
 {
@@ -36,7 +39,7 @@ static inline bool cib_is_daemon_name(const char *name)
 static inline bool cib_is_trusted_name(const char *name)
 {
     static const char *const commands[] = {
-        "attrd_updater", "crm_attribute", "crm_node", "crm_resource", "crm_ticket", NULL,
+        "attrd_updater", "crm_attribute", "crm_node", "crm_resource", "crm_ticket", CIB_CLIENT_OF_STATUS, NULL,
     };
 
     return cib_is_daemon_name(name) || (name != NULL && g_strv_contains(commands, name));

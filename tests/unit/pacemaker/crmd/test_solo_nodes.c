@@ -357,6 +357,7 @@ static void the_dc_repairs_nodes_and_status_after_an_edit_from_outside(void **st
          false},
         {"cibadmin", "cib_delete", "/cib/status/node_state[@id='3']/transient_attributes[@id='3']", false},
         {"cibadmin", "cib_replace", "/cib/status", false}, /* it has a notification of its own */
+        {"cibadmin_status", "cib_apply_diff", "/cib/status/node_state[@id='3']", false},
         {"crm_attribute", "cib_modify", "/cib/configuration/nodes/node[@id='3']", false},
         {"pacemaker-attrd", "cib_modify", "/cib/status/node_state[@id='3']", false},
     };
