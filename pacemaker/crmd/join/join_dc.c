@@ -389,6 +389,13 @@ static void own_version_known(struct crmd *c, int call_id, int rc, const xmlNode
     FSA_INTERNAL(c, I_ELECTION);
 }
 
+static bool has_left(const struct crmd *c, const char *node)
+{
+    const peer_t *peer = peers_find(c->peers, 0, node);
+
+    return peer == NULL || !peer_active(peer);
+}
+
 void act_join_finalize(struct crmd *c, const struct fsa_entry *entry)
 {
     unsigned integrated = join_count(c, JOIN_INTEGRATED);
@@ -406,6 +413,10 @@ void act_join_finalize(struct crmd *c, const struct fsa_entry *entry)
     crmd_clear_flag(c, F_HAVE_CIB);
     if (c->join->best_node == NULL || same_name(c->join->best_node, c->name)) {
         crmd_set_flag(c, F_HAVE_CIB);
+    } else if (has_left(c, c->join->best_node)) {
+        log_notice("Restarting the join: %s, which has the newest CIB, has left", c->join->best_node);
+        FSA_INTERNAL(c, I_ELECTION);
+        return;
     } else if (join_count(c, JOIN_CONFIRMED) > 0) {
         core_cib_call(c, "cib_query", NULL, NULL, CIB_SCOPE_LOCAL | CIB_NO_CHILDREN, own_version_known,
                       GINT_TO_POINTER(join_round(c)), NULL);

@@ -223,6 +223,19 @@ static void a_stranger_takes_no_part(void **state)
     assert_false(did("*"));
 }
 
+static void a_lost_node_is_not_asked_for_its_cib(void **state)
+{
+    begin_elected();
+    hear_request(3, NEWER);
+    node_vanishes(3);
+    forget();
+    hear_request(2, OLDER);
+    assert_false(did("cib_sync"));
+    assert_true(did("vote"));
+    take_over();
+    assert_state("S_IDLE");
+}
+
 static void a_request_of_an_earlier_round_does_not_count(void **state)
 {
     begin_elected();
@@ -769,6 +782,7 @@ int main(void)
         cmocka_unit_test(a_lost_node_is_not_awaited),
         cmocka_unit_test(an_offer_from_an_earlier_term_is_not_awaited),
         cmocka_unit_test(a_new_ring_neither_stalls_nor_repeats_the_join),
+        cmocka_unit_test(a_lost_node_is_not_asked_for_its_cib),
         cmocka_unit_test(no_cib_is_chosen_before_all_of_a_new_ring_are_asked),
         cmocka_unit_test(a_silent_node_is_not_left_out_at_the_timeout),
         cmocka_unit_test(a_stranger_takes_no_part),
