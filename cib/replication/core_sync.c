@@ -136,7 +136,10 @@ bool core_same_epoch(const struct cib_version *a, const struct cib_version *b)
     return a->admin_epoch == b->admin_epoch && a->epoch == b->epoch;
 }
 
-/* If it is the copy that we asked for when we started, and ours is newer, everybody needs that. */
+/* If it is the copy that we asked for when we started, and ours is newer, everybody needs that.
+ *
+ * The same holds for the copy that a DC of Pacemaker 3.0.4 forces on its nodes in a join. They take it even
+ * if a change has overtaken it, and so lose that change. Our copy gives it back to them. */
 void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
 {
     const char *from = xml_get(message, "src");
@@ -147,6 +150,8 @@ void core_copy_came(cib_core_t *core, const xmlNode *message, int rc)
     }
     if (rc != -PCMK_ERR_OLD_DATA) {
         core->awaits_copy = false;
+    } else if (xml_get_true(message, "cib_force_replace")) {
+        send_to_all(core, NULL);
     } else if (!core->awaits_copy || !core_is_me(core, xml_get(message, "cib_isreplyto"))) {
         return;         /* what somebody else asked for says nothing */
     } else if (cib_version_compare(&theirs, &core->asked) >= 0) {

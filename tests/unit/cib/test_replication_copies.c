@@ -251,6 +251,19 @@ static void an_overtaken_copy_is_repeated_five_times_unless_all_are_equal(void *
     expect_sent("cib_replace");
 }
 
+/* Upstream's nodes have taken it, and with it lost the change that had overtaken it. [forced-copy] */
+static void a_forced_copy_that_is_older_is_answered_with_the_newer_one(void **state)
+{
+    boot(3);
+    forget();
+    receive("n2", same_copy("epoch='0'"));
+    expect_sent("");
+    receive("n2", with(same_copy("epoch='0'"), "cib_force_replace='true'"));
+    expect_sent("cib_replace");
+    receive("n2", with(same_copy("epoch='9'"), "cib_force_replace='true'"));
+    expect_sent("");
+}
+
 /* ---- digests ---- */
 
 static xmlNode *answer(const char *response, const char *version)
@@ -522,6 +535,7 @@ int main(void)
         manager_test(nothing_is_set_aside_where_no_change_is_lost),
         manager_test(a_starting_manager_serves_nobody_before_it_has_upstreams_answer),
         manager_test(a_copy_answers_the_call_that_asked_for_it),
+        manager_test(a_forced_copy_that_is_older_is_answered_with_the_newer_one),
         manager_test(an_overtaken_copy_is_repeated_five_times_unless_all_are_equal),
         manager_test(only_the_primary_of_a_cluster_pings),
         manager_test(of_two_different_copies_the_higher_version_spreads),
