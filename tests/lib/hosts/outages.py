@@ -71,6 +71,7 @@ class Site(cluster.Cluster):
         self.boot()
         for host in self.hosts:
             cluster.store_cib(host, cluster.FIRST_CIB)
+            host.run("mkdir", "-p", "/run/apache2")  # the agent of Debian's testing release cannot make it
         self.start_stack(self.hosts)
         self.wait_complete(timeout=120)
 
