@@ -293,8 +293,10 @@ static void judge_entry(alert_core_t *core, struct entry *e, const struct alert_
                         struct alert_now now)
 {
     const struct sighting *seen = g_hash_table_lookup(view->sightings, e->message.subject);
-    const struct sighting missing = {view->has_quorum ? HEALTH_INTENDED : HEALTH_UNKNOWN,
-                                     .text = "It is no longer in the configuration."};
+    g_autofree char *gone = seen == nullptr
+                                ? g_strdup_printf("The configuration no longer has %s.", e->message.subject)
+                                : nullptr;
+    const struct sighting missing = {view->has_quorum ? HEALTH_INTENDED : HEALTH_UNKNOWN, .text = gone};
 
     seen = seen != nullptr ? seen : &missing;
     count_time(e, now);

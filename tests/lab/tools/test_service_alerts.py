@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 480 s
+# check: rest long-lab, 420 s
 """Alerts about services reach a webhook on each host's loopback: every message is counted (TAP).
 
 Nothing may be sent in a planned stop or after a failover. So those steps wait for longer than the delay."""
@@ -30,7 +30,8 @@ case $1 in
              [ ! -e /shared/crashes ] || [ $(($(date +%s) - $(stat -c %Y $state))) -lt 3 ] || exit 7 ;;
 esac
 """
-SHOP = cibs.primitive("shop", "ocf:lab:Shop", ops=cibs.op("shop", "monitor", "2s"))
+SHOP = cibs.primitive("shop", "ocf:lab:Shop", meta={"resource-stickiness": 1000},
+                      ops=cibs.op("shop", "monitor", "2s"))
 
 
 class Site:
@@ -155,7 +156,7 @@ class Site:
     def unfenceable(self):
         lost = self.c.hosts[0]
         self.run("quorate", "standby", lost.name, "--yes")
-        self.run("crm_resource", "-r", "switch", "-p", "ipport", "-v", "1")
+        self.f.a.mode = "refuses"
         lost.power_off()
         opening, = self.expect_messages("node1 unfenceable")
         self.run("stonith_admin", "--confirm", lost.name)

@@ -34,7 +34,7 @@ static struct {
     int64_t ms;
     unsigned services, version;
     enum health health[SERVICES_MAX];
-    bool is_starting, agents_hang, agents_fail, lacks_disks;
+    bool is_starting, agents_hang, agents_fail, lacks_disks, loses_entries;
     GString *said;    /* "STATE " for each message */
     GHashTable *last; /* key -> the last state that the recipient got */
     unsigned most_at_once;
@@ -148,7 +148,7 @@ static void share(unsigned id)
     }
     for (xmlNode *part; (part = alert_core_to_send(n->core, now_of(id))) != nullptr; xml_free(part)) {
         for (unsigned to = 1; to <= NODES; to++) {
-            if (reaches(id, to)) {
+            if (reaches(id, to) && !w.loses_entries) {
                 alert_core_receive(w.nodes[to].core, part, now_of(to));
             }
         }
@@ -377,6 +377,44 @@ static void a_hung_sender_is_replaced(void **)
     expect_said("down ");
 }
 
+static void a_late_down_is_followed_by_another_back(void **)
+{
+    w.agents_hang = true;
+    be(HEALTH_DOWN, 35);
+    w.nodes[1].is_hung = true;
+    w.agents_hang = false;
+    be(HEALTH_WELL, 120);
+    expect_said("down down back ");
+    w.nodes[1].is_hung = false;
+    pass(60);
+    expect_said("back ");
+}
+
+static void no_agent_runs_before_the_group_has_the_entry(void **)
+{
+    w.loses_entries = true;
+    be(HEALTH_DOWN, 100);
+    expect_said("");
+}
+
+static void the_sender_waits_for_the_entries_of_a_new_member(void **)
+{
+    power_off(3);
+    assert_true(alert_core_sends(w.nodes[1].core, 1, now_of(1)));
+    power_on(3);
+    assert_false(alert_core_sends(w.nodes[1].core, 1, now_of(1)));
+}
+
+static void a_minority_leaves_a_failed_call_to_the_others(void **)
+{
+    w.agents_fail = true;
+    be(HEALTH_DOWN, 35);
+    w.agents_fail = false;
+    cut(1, true);
+    pass(100);
+    expect_said("down down no-quorum ");
+}
+
 static void a_restart_of_all_nodes_loses_no_back(void **)
 {
     be(HEALTH_DOWN, 40);
@@ -539,6 +577,10 @@ int main(void)
         TEST(a_slow_start_after_the_loss_of_the_sender_is_an_outage),
         TEST(a_message_under_way_is_repeated),
         TEST(a_hung_sender_is_replaced),
+        TEST(a_late_down_is_followed_by_another_back),
+        TEST(no_agent_runs_before_the_group_has_the_entry),
+        TEST(the_sender_waits_for_the_entries_of_a_new_member),
+        TEST(a_minority_leaves_a_failed_call_to_the_others),
         TEST(a_restart_of_all_nodes_loses_no_back),
         TEST(a_minority_reports_only_itself),
         TEST(a_failed_call_is_repeated_some_times),
