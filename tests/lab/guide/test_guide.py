@@ -28,6 +28,7 @@ NOT_TYPED = {
     "export CIB_server": "test_logins.py does it",
     "stonith_admin --confirm NODE": "only for a node that is certainly off",
     "quorate confirm-off NODE": "the same",
+    "quorate alert test mail": "the hosts have no sendmail; test_service_alerts.py tests a webhook",
     "crm_attribute --promotion": "only an agent can; test_agent_mistakes.py runs the example that does",
 }
 # Sections that leave another address behind, or take long. test_guide_weekly.py types them.
