@@ -39,10 +39,11 @@ static inline bool cib_is_daemon_name(const char *name)
 static inline bool cib_is_trusted_name(const char *name)
 {
     static const char *const commands[] = {
-        "attrd_updater", "crm_attribute", "crm_node", "crm_resource", "crm_ticket", CIB_CLIENT_OF_STATUS, NULL,
+        "attrd_updater", "crm_attribute", "crm_node", "crm_resource", "crm_ticket", NULL,
     };
 
-    return cib_is_daemon_name(name) || (name != NULL && g_strv_contains(commands, name));
+    return cib_is_daemon_name(name) || g_strcmp0(name, CIB_CLIENT_OF_STATUS) == 0 ||
+           (name != NULL && g_strv_contains(commands, name));
 }
 
 /* That makes the scheduler run the monitor again, which quorate-roll relies on. A join would only bring the
