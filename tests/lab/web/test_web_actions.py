@@ -85,6 +85,7 @@ class Actions(Web):
         b.click("dialog input")
         b.click("dialog button.primary")
         self.wait_done()
+        self.wait_in("#detail", "last fenced at ")      # an age would stand still
         b.press("Escape")
         L.wait_until(lambda: self.cell("web", self.next.name) == "Started", 60, b.said)
 

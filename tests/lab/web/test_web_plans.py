@@ -174,6 +174,15 @@ class Plans(Web):
         self.wait_done()
         expect(self.place("mail") == target.name, self.c.mon())
 
+    def failure_on_the_way(self):
+        home = self.c.by_name(self.place("mail"))
+        home.run("touch", "/run/broken")
+        self.offer("service", "mail", "Restart")
+        self.browser.click("dialog button.primary")
+        self.wait_in("dialog .problem", "the licence has expired")
+        expect(self.place("mail") not in ("", home.name), self.c.mon())
+        self.change("crm_resource --cleanup")
+
     def failed_start(self):
         for host in self.c.hosts:
             host.run("touch", "/run/broken")
@@ -195,6 +204,7 @@ class Plans(Web):
             ("a service that waits for pingd may move back", self.awaits_pingd),
             ("the refusal of a move names the ban or the colocation", self.named_obstacles),
             ("the node of a move cannot be changed while it is under way", self.locked_field),
+            ("a failure on the way is shown, although the service runs", self.failure_on_the_way),
             ("a restart that fails ends with the agent's reason", self.failed_start),
         ]
 

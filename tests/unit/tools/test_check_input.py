@@ -175,6 +175,17 @@ class Test:
         text = said({}, down, has_promotable=True)
         tap.expect(caution in text.partition("[node-stopped]")[2].splitlines()[0], text)
 
+    def units(self):
+        def said(**of_b):
+            a = {**FACTS, "unit_files": {"shop.service": "1"}}
+            return self.compare(a, {**a, "node": "b", **of_b})[1]
+
+        by_hand, at_boot = {**FACTS["units"], "pacemaker": "disabled"}, "does not start at boot"
+        tap.expect(at_boot in said(is_running=False, units=by_hand), "a disabled unit is not named")
+        tap.expect(at_boot not in said(is_running=False), "an enabled one is")
+        tap.expect("shop.service" in said(unit_files={"shop.service": "2"}), "a difference is not noted")
+        tap.expect("shop.service" not in said() + said(unit_files={}), "an equal or absent unit is")
+
     def damaged_facts(self):
         other = {**FACTS, "node": "b"}
         for text in ("", "[]", "null", "[" * 100000, json.dumps(FACTS)[:-9]):
@@ -286,6 +297,7 @@ def main():
                 ("a release before the previous one is a problem", test.old_release),
                 ("the facts of release 0.4 open", test.old_facts),
                 ("the newest configuration is named, and a primary is started with care", test.stopped_nodes),
+                ("a stack that is not enabled, and a unit that differs, are named", test.units),
                 ("damaged facts get a message", test.damaged_facts),
                 ("what is not known is not checked", test.unknown_is_not_good),
                 ("a proof that has lapsed is none", test.lapsed_proof),
