@@ -409,9 +409,10 @@ GPtrArray *judgement_parts(diagnosis_t *d, const judgement_t *j, const struct ju
     for (size_t i = 0; i < service->n_members; i++) {
         sort_children_in(j, &(struct sorting){sorted, by_id}, service->members[i]);
     }
-    const GArray *only = sorted->len == 1 && service->rsc->variant != PE_GROUP ? sorted->pdata[0] : nullptr;
+    bool has_one_part = sorted->len == 1 && service->rsc->variant != PE_GROUP;
 
-    if (only != nullptr && g_array_index(only, const pe_rsc *, 0)->variant == PE_PRIMITIVE) {
+    if (has_one_part &&
+        g_array_index((GArray *)sorted->pdata[0], const pe_rsc *, 0)->variant == PE_PRIMITIVE) {
         return parts;
     }
     for (guint i = 0; i < sorted->len; i++) {

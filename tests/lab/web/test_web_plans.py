@@ -1,6 +1,8 @@
 # check: rest long-lab, 240 s
 """The page shows the plan of quorate for an action, and carries out only that plan. In a real browser, on a
 database with a group that follows its primary (TAP)."""
+import re
+
 from lib import cibs
 from lib.hosts import labtest
 from lib.hosts import lab as L
@@ -99,6 +101,8 @@ class Plans(Web):
         expect(self.place("billing") == "node2", self.c.mon())
 
     def forced(self):
+        self.browser.script("document.querySelector('dialog input').focus()")       # below a long plan
+        expect(self.browser.script(IS_IN_VIEW, "dialog input"), "the question is under the buttons")
         self.browser.click("dialog input")
         self.wait_in("dialog .commands", "quorate standby node2 --force")
         self.confirm()
@@ -175,9 +179,9 @@ class Plans(Web):
         expect(self.place("mail") == target.name, self.c.mon())
 
     def failure_on_the_way(self):
-        home = self.c.by_name(self.place("mail"))
-        home.run("touch", "/run/broken")
         self.offer("service", "mail", "Restart")
+        home = self.c.by_name(re.findall(r"node\d", self.line_of("mail"))[-1])      # where it is to start
+        home.run("touch", "/run/broken")
         self.browser.click("dialog button.primary")
         self.wait_in("dialog .problem", "the licence has expired")
         expect(self.place("mail") not in ("", home.name), self.c.mon())
