@@ -47,8 +47,7 @@ def start(number, has_hints, has_checks, args):
 
 def processes(host):
     executor, = host.pids("pacemaker-execd")
-    return [executor, *host.run("pgrep", "-P", str(executor), "^(pacemaker|quorate)-",
-                                check=False).stdout.split()]
+    return [executor, *host.run("pgrep", "-P", str(executor), "hintd|health", check=False).stdout.split()]
 
 
 def processor_ms(host, pids):

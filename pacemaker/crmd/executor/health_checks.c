@@ -69,7 +69,7 @@ void crmd_exec_health(crmd_t *c, const lrmd_event_t *event)
     const struct health_record record = health_record_read(event->xml);
     g_autofree char *digest = given != nullptr ? health_url_digest(given->url) : nullptr;
 
-    if (same_text(record.digest, digest) && strlen(record.fault) <= FAULT_MAX) {
+    if (given != nullptr && same_text(record.digest, digest) && strlen(record.fault) <= FAULT_MAX) {
         keep_record(c, node, event->rsc_id, given, &record);
     }
 }

@@ -181,6 +181,22 @@ class OnQuorate(Checks):
             lines = [line for line in told.stdout.splitlines() if PASSWORD in line]
             expect(not lines, "\n".join(lines))
 
+    def apply(self, url):
+        self.host.write("/root/site.xml", cibs.changed(self.host.out("quorate", "export"), "tcp:8080", url))
+        done = self.host.run("quorate", "apply", "/root/site.xml", "--yes", check=False)
+        return done.returncode, " ".join(done.stdout.split())
+
+    def is_applied(self):
+        self.serve(shop("tcp:8080"))
+        before = self.pid()
+        for url, is_done, words in (("8080", False, "is ignored"), (WRONG, False, "has not passed yet"),
+                                    ("http://localhost:8080/", True, "Done")):
+            self.meta("health-check", "tcp:8080")
+            status, said = self.apply(url)
+            expect((status == 0) == is_done and words in said, f"{url}: status {status}: {said}")
+        expect(self.pid() == before, "shop was restarted")
+        self.meta("health-check", URL)
+
     def executor_pauses(self):
         def pause():
             self.host.sh(f"pids=$(pidof pacemaker-execd; pgrep {CHECKER}); touch /run/shop/broken; sleep 2; "
@@ -253,6 +269,7 @@ class OnQuorate(Checks):
                 ("so is one that answers 500", self.answers_500),
                 ("the password is in no log or output", self.password_is_kept),
                 ("a wrong check is reported, and stops nothing", self.check_is_added),
+                ("apply refuses a malformed check, and a wrong one is not done", self.is_applied),
                 ("a pause of the executor is no failure", self.executor_pauses),
                 ("a checker that dies or hangs is replaced", self.checker_is_replaced),
                 ("after a refresh, maintenance or a new executor it must pass again", self.proof_is_lost),
@@ -291,7 +308,8 @@ class Mixed(Checks):
     def upstream_ignores_it(self):
         self.serve(shop(), cibs.location("shop", "node2", 100))
         self.expect_spared(lambda: self.other.run("touch", "/run/shop/broken"), self.other)
-        self.wait_why("shop is running on node2")
+        expect("degraded" not in self.why(), self.why())
+        expect("health-check-not-run:shop" in self.host.out("crm_verify", "-LV"), "there is no advice")
 
     def remote_node_of_upstream(self):
         remote = self.remotes[1]
