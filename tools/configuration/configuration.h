@@ -45,10 +45,20 @@ GPtrArray *configuration_differences(const xmlNode *before, const xmlNode *after
 /* The ids of the primitives and bundles that only before has. The texts belong to before. */
 GPtrArray *configuration_deleted(const xmlNode *before, const xmlNode *after);
 
+/* ---- adoption.c ---- */
+
+/* Gives a <configuration> from crmsh the ids and the order of the present one, where its syntax has none. */
+void configuration_adopt(xmlNode *file, const xmlNode *present);
+
 /* ---- file.c ---- */
 
-/* Reads a file, "-" for standard input, and returns its <cib> or <configuration>, or NULL with *error. */
-xmlNode *configuration_read(const char *path, bool *is_unreadable, char **error);
+/* The text of a file, "-" for standard input. To g_free(); NULL with *error. */
+char *configuration_read(const char *path, bool *is_unreadable, char **error);
+const char *configuration_title(const char *path); /* for the beginning of a sentence */
+/* Otherwise it may be in crmsh's syntax. */
+bool configuration_is_meant_as_xml(const char *text);
+/* The <cib> or <configuration> of that text, or NULL with *error. */
+xmlNode *configuration_parse(const char *text, const char *path, char **error);
 
 /* A new <configuration> with that of the file, which must be valid. One of an older schema than the cluster's
  * is upgraded. NULL with *error. */

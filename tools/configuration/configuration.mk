@@ -5,7 +5,7 @@ tools_libconfigurationcore_a_SOURCES = tools/configuration/configuration.h tools
 	tools/configuration/placeholders.c tools/configuration/differences.c tools/configuration/delta.c \
 	tools/configuration/delta.h tools/configuration/undo.h tools/configuration/undo_record.c \
 	tools/configuration/review.c tools/configuration/review.h tools/configuration/steps.c \
-	tools/configuration/steps.h
+	tools/configuration/steps.h tools/configuration/adoption.c
 
 noinst_LIBRARIES += tools/libconfiguration.a
 tools_libconfiguration_a_SOURCES = tools/configuration/file.c tools/configuration/undo_file.c
@@ -18,6 +18,7 @@ endif
 TESTS += tests/unit/tools/test_configuration_files.py
 
 quorate_SOURCES += tools/quorate/reconfigure.c tools/quorate/reconfigure.h tools/quorate/files.c \
+	tools/quorate/crmsh.c tools/quorate/crmsh.h \
 	tools/quorate/undo.c tools/cib/verify_host.c tools/cib/verify_host.h
 quorate_LDADD += $(libconfiguration) $(libservices) corosync/client/libvotequorum.la \
 	corosync/client/libcorosync_common.la

@@ -12,7 +12,7 @@
 
 #define MOST_MESSAGES 5 /* of the validator, whose later ones follow from the first */
 
-static const char *title_of(const char *path)
+const char *configuration_title(const char *path)
 {
     return same_text(path, "-") ? "The standard input" : path;
 }
@@ -33,31 +33,47 @@ static char *flaw_of(const xmlNode *root, const char *title)
     return NULL;
 }
 
-xmlNode *configuration_read(const char *path, bool *is_unreadable, char **error)
+static bool has_merge_conflict(const char *text)
 {
-    const char *title = title_of(path);
-    g_autofree char *text = input_read_file(path), *reason = NULL;
+    return g_str_has_prefix(text, "<<<<<<< ") || strstr(text, "\n<<<<<<< ") != NULL;
+}
+
+char *configuration_read(const char *path, bool *is_unreadable, char **error)
+{
+    g_autofree char *text = input_read_file(path);
 
     *is_unreadable = text == NULL;
     if (text == NULL) {
-        *error = g_strdup_printf("%s cannot be read: %s.", title, g_strerror(errno));
+        *error = g_strdup_printf("%s cannot be read: %s.", configuration_title(path), g_strerror(errno));
         return NULL;
     }
     if (text[strspn(text, " \t\r\n")] == '\0') {
-        *error = g_strdup_printf("%s is empty.", title);
+        *error = g_strdup_printf("%s is empty.", configuration_title(path));
         return NULL;
     }
+    return g_steal_pointer(&text);
+}
+
+/* A statement of crmsh begins with a word, and a comment with #. */
+bool configuration_is_meant_as_xml(const char *text)
+{
+    char first = text[strspn(text, " \t\r\n")];
+
+    return (!g_ascii_isalpha(first) && first != '#') || has_merge_conflict(text);
+}
+
+xmlNode *configuration_parse(const char *text, const char *path, char **error)
+{
+    g_autofree char *reason = NULL;
     XML_AUTO xmlNode *root = xml_parse_input(text, &reason);
 
     if (root == NULL) {
-        bool has_conflict = strstr(text, "\n<<<<<<< ") != NULL;
-
-        *error =
-            g_strdup_printf("%s %s (%s).", title,
-                            has_conflict ? "has a merge conflict" : "is no XML, or is incomplete", reason);
+        *error = g_strdup_printf(
+            "%s %s (%s).", configuration_title(path),
+            has_merge_conflict(text) ? "has a merge conflict" : "is no XML, or is incomplete", reason);
         return NULL;
     }
-    *error = flaw_of(root, title);
+    *error = flaw_of(root, configuration_title(path));
     return *error == NULL ? g_steal_pointer(&root) : NULL;
 }
 
@@ -136,14 +152,14 @@ xmlNode *configuration_in_schema(const xmlNode *file, const char *path, const ch
         return older;
     }
     if (violations != NULL) {
-        *error = g_strdup_printf("%s is not valid by the schema %s:%s", title_of(path),
+        *error = g_strdup_printf("%s is not valid by the schema %s:%s", configuration_title(path),
                                  xml_get(cib, "validate-with"), violations);
         return NULL;
     }
     if (is_numbered(own) && is_numbered(schema) && schema_index(own) < schema_index(schema) &&
         !upgrade(cib, schema)) {
         *error = g_strdup_printf("%s cannot be upgraded from the schema %s to the cluster's, %s.",
-                                 title_of(path), own, schema);
+                                 configuration_title(path), own, schema);
         return NULL;
     }
     return xml_copy(xml_first(cib, "configuration"));

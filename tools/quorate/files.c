@@ -7,12 +7,20 @@
 #include "lib/common/command/keep.h"
 #include "lib/common/results.h"
 #include "tools/configuration/configuration.h"
+#include "tools/quorate/crmsh.h"
 
-static gboolean with_nodes;
+#define NODES_HELP "Include the attributes and utilization of the nodes"
+
+static gboolean with_nodes, in_crm_syntax;
 
 static const GOptionEntry options[] = {
-    {"nodes", 0, 0, G_OPTION_ARG_NONE, &with_nodes, "Include the attributes and utilization of the nodes",
-     NULL},
+    {"nodes", 0, 0, G_OPTION_ARG_NONE, &with_nodes, NODES_HELP, NULL},
+    {NULL, 0, 0, 0, NULL, NULL, NULL},
+};
+
+static const GOptionEntry export_options[] = {
+    {"nodes", 0, 0, G_OPTION_ARG_NONE, &with_nodes, NODES_HELP, NULL},
+    {"crm", 0, 0, G_OPTION_ARG_NONE, &in_crm_syntax, "Print it in the syntax of crmsh", NULL},
     {NULL, 0, 0, 0, NULL, NULL, NULL},
 };
 
@@ -34,6 +42,9 @@ static xmlNode *read_whole_cib(const struct invocation *call, int *status)
 
 static int run_export(const struct invocation *call)
 {
+    if (in_crm_syntax && !crmsh_is_installed()) {
+        return report_error(call, QUORATE_FAILED, "--crm needs crmsh, which this node lacks.");
+    }
     int status = QUORATE_DONE;
     const xmlNode *cib = keep_until_exit(read_whole_cib(call, &status));
 
@@ -41,10 +52,14 @@ static int run_export(const struct invocation *call)
         return status;
     }
     g_autoptr(GHashTable) declared = private_parameters(cib);
-    g_autofree char *text = configuration_export(cib, with_nodes, declared);
+    g_autofree char *xml = configuration_export(cib, with_nodes, declared), *error = NULL;
+    g_autofree char *text = in_crm_syntax ? crmsh_print(xml, &error) : g_steal_pointer(&xml);
 
+    if (text == NULL) {
+        return report_error(call, QUORATE_FAILED, "%s", error);
+    }
     if (call->json) {
-        print_json(json_pack("{s:o}", "xml", json_text(text)));
+        print_json(json_pack("{s:o}", in_crm_syntax ? "crm" : "xml", json_text(text)));
     } else {
         fputs(text, stdout);
     }
@@ -71,15 +86,33 @@ static xmlNode *wanted_by_file(plan_t *plan, const xmlNode *present, void *file)
     return wanted;
 }
 
+static xmlNode *translated(const char *text, const char *path, const xmlNode *cib, char **error)
+{
+    if (!crmsh_is_installed()) {
+        *error =
+            g_strdup_printf("%s is no XML. A file in the syntax of crmsh needs crmsh, which this node lacks.",
+                            configuration_title(path));
+        return NULL;
+    }
+    xmlNode *file = crmsh_read(text, configuration_title(path), xml_get(cib, "validate-with"), error);
+
+    if (file != NULL) {
+        configuration_adopt(file, xml_first(cib, "configuration"));
+    }
+    return file;
+}
+
 /* The file's <configuration> in the cluster's schema, and the notes on it. NULL after report_error(). */
 static xmlNode *read_file(const struct invocation *call, GPtrArray **notes, int *status)
 {
     const char *path = call->words[0];
     g_autofree char *error = NULL;
     bool is_unreadable = false;
-    XML_AUTO xmlNode *root = configuration_read(path, &is_unreadable, &error);
+    g_autofree char *text = configuration_read(path, &is_unreadable, &error);
+    XML_AUTO xmlNode *root =
+        text != NULL && configuration_is_meant_as_xml(text) ? configuration_parse(text, path, &error) : NULL;
 
-    if (root == NULL) {
+    if (error != NULL) {
         *status = report_error(call, is_unreadable ? CRM_EX_NOINPUT : CRM_EX_DATAERR, "%s", error);
         return NULL;
     }
@@ -88,7 +121,9 @@ static xmlNode *read_file(const struct invocation *call, GPtrArray **notes, int 
     if (cib == NULL) {
         return NULL;
     }
-    xmlNode *file = configuration_in_schema(root, path, xml_get(cib, "validate-with"), &error);
+    root = root != NULL ? root : translated(text, path, cib, &error);
+    xmlNode *file =
+        root != NULL ? configuration_in_schema(root, path, xml_get(cib, "validate-with"), &error) : NULL;
 
     if (file == NULL) {
         *status = report_error(call, CRM_EX_DATAERR, "%s", error);
@@ -121,7 +156,7 @@ const struct subcommand subcommand_export = {
     .usage = "",
     .summary = "Print the configuration, without its secrets",
     .run = run_export,
-    .options = options,
+    .options = export_options,
 };
 
 const struct subcommand subcommand_plan = {

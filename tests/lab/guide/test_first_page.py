@@ -36,7 +36,7 @@ class Page:
             self.c.wait_complete()
             self.c.wait_rest()
             guide.expect_shown("guide.md", 0, self.recipe.type(command))
-        elif command.text.startswith("crm configure load"):
+        elif command.text.startswith("quorate apply"):
             self.recipe.type(command)
             self.c.wait_page([h.name for h in self.c.hosts])
             self.c.wait_rest()

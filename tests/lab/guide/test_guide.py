@@ -53,6 +53,7 @@ class Guide:
             "systemctl enable --now corosync": self.c.wait_complete,
             "stonith_admin --reboot": self.fenced,
             "crm configure load": lambda: self.c.wait_page(["node1", "node2", "node3"]),
+            "quorate apply /root/web.crm": lambda: self.c.wait_page(["node1", "node2", "node3"]),
             "systemctl start": self.c.wait_complete,
             "systemctl restart pacemaker": self.c.wait_complete,
             "quorate move": self.cleared,

@@ -171,6 +171,26 @@ class Subcommands(planned.Planned):
         self.quorate("plan", "/root/cluster.xml", status=DIFFERS)
         expect(recipe.headings()[1:] == ["Export", "Change it", "Undo"], recipe.headings())
 
+    def crm_syntax(self):
+        def plan(text, status):
+            self.one.write("/root/site.crm", text)
+            return self.quorate("plan", "/root/site.crm", status=status)
+
+        text = self.one.out("quorate", "export", "--crm")
+        expect("group web vip site" in text and PASSWORD not in text, text)
+        plan(text, 0)
+        changed = plan(text.replace("interval=10s", "interval=12s"), DIFFERS)["plan"]["differences"]
+        expect(changed and all(line.startswith("changed interval") for line in changed), changed)
+        self.change("apply", "/root/site.crm")
+        expect(PASSWORD in self.configuration(), self.configuration())
+        self.change("undo")
+        # crmsh succeeds with the first, and quotes the secret of the second
+        for wrong, word in ((text.replace("web vip site", "web vip seit"), "seit"),
+                            (f"{text}\nprimitive p Dummy params passwd={PASSWORD} op\n", "primitive p")):
+            expect(word in plan(wrong, 65)["message"], word)
+        expect("quorate-crm" not in self.one.out("ls", "/tmp"), "a copy is left")
+        self.quorate("export", "--crm", host=self.two, status=FAILED)
+
     def files_of_other_tools(self):
         self.one.sh("cibadmin -Q >/root/1.xml; crm configure show xml >/root/2.xml; "
                     "pcs cluster cib /root/3.xml; crm_shadow --batch --force --create copy")
@@ -318,6 +338,7 @@ class Subcommands(planned.Planned):
             ("the other programs are run", self.other_programs),
             (PAGE, self.guide),
             ("the files of cibadmin, crmsh, pcs and crm_shadow plan nothing", self.files_of_other_tools),
+            ("a file in the syntax of crmsh", self.crm_syntax),
             ("a parameter that the agent declares private is masked", self.private_parameter),
             ("apply and undo stop a resource before they rename it", self.rename),
             ("apply stops resources in their order before it deletes them", self.delete),

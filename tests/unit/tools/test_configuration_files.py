@@ -544,7 +544,7 @@ def a_disabled_member_may_not_be_put_before_running_ones(site):
 def bad_files_get_a_clear_error(site):
     good = site.run("export")
     cases = {"": "is empty", " \n": "is empty", good[:len(good) // 2]: "incomplete",
-             "primitive a Dummy": "no XML",
+             "grop a b": "no XML",
              "<resources/>": "no whole configuration", "<cib/>": "no <configuration>",
              "<configuration/>": "not valid", good + good: "no XML",
              changed(good, "<resources>\n", "<resources>\n<<<<<<< HEAD\n"): "merge conflict",
