@@ -859,8 +859,11 @@ static struct progress_look judge(progress_t *p, diagnosis_t *d, const xmlNode *
         return outcome(p, PROGRESS_FAILED, fatal);
     }
     const char *awaited = awaited_work(p, d->s, dc_is_idle);
+    struct progress_look look =
+        awaited != NULL ? outcome(p, PROGRESS_WAITS, awaited) : judge_end(p, d, cib, dc_is_idle);
 
-    return awaited != NULL ? outcome(p, PROGRESS_WAITS, awaited) : judge_end(p, d, cib, dc_is_idle);
+    look.has_work = awaited != NULL;
+    return look;
 }
 
 struct progress_look progress_look(progress_t *p, xmlNode *cib, struct iso_now now, bool dc_is_idle)

@@ -12,6 +12,7 @@ struct progress_look {
     enum progress_state state;
     const char *text;      /* sentences on what has failed, or on what is awaited; NULL when it is done */
     const GPtrArray *news; /* lines on what has happened since the last look */
+    bool has_work;         /* it waits for an operation or a fencing, and not only for an agent or a node */
     bool has_setback;      /* since then an operation has failed, and the cluster has more to do */
     bool may_end;          /* it waits only for first monitors, whose time may be over without harm */
     unsigned patience_s;   /* if it waits like this for so long, it has failed; 0: there is no such time */

@@ -1,7 +1,7 @@
 /* crm_resource --restart. It waits for its own subject, and looks at the result:
  *
  * 1. It keeps the subject stopped, by target-role or by a ban.
- * 2. It asks the scheduler what that change stops, and waits until this has stopped.
+ * 2. It asks the forecast what that change stops, and waits until this has stopped.
  * 3. It takes the change back, whatever has happened.
  * 4. It waits until all that the change has disturbed runs again, and otherwise names what is still down. */
 #include "config.h"
@@ -12,20 +12,21 @@
 #include <string.h>
 
 #include "lib/common/daemon/daemon.h"
-#include "tools/resource/restart_watch.h"
+#include "tools/resource/restart_wait.h"
 
 #define META "meta_attributes"
 #define TARGET_ROLE "target-role"
 #define STOPPED "stopped" /* the shells write "Stopped", so their change can be told from this one */
 #define ROLE_POLL_MS 200  /* while the promoted role is banned, another instance may take it */
-#define SPARE_MS 5000     /* on top of an operation's timeout */
+#define SPARE_MS 5000     /* on top of the operations' timeouts */
 
 struct restart {
     struct res *r;
     struct restart_subject subject;
-    restart_watch_t *watch;
-    GHashTable *roles; /* id of each resource whose target-role is changed -> the earlier one, or NULL */
-    char *ban;         /* id of the constraint, or NULL */
+    restart_wait_t *wait; /* NULL before the change */
+    xmlNode *before;      /* the CIB without the change, until wait takes it */
+    GHashTable *roles;    /* id of each resource whose target-role is changed -> the earlier one, or NULL */
+    char *ban;            /* id of the constraint, or NULL */
     int64_t deadline;
     sigset_t held; /* the signals that would end the program */
     int signal;    /* the one of them that has come, or 0 */
@@ -147,14 +148,14 @@ static int take_back(struct restart *x)
 }
 
 /* Whether a target-role that was written does not count. */
-static bool keeps_a_role(const struct restart *x, const pe_sched *after)
+static bool keeps_a_role(const struct restart *x)
 {
     GHashTableIter iter;
     gpointer id;
 
     g_hash_table_iter_init(&iter, x->roles);
     while (g_hash_table_iter_next(&iter, &id, NULL)) {
-        const pe_rsc *rsc = pe_rsc_by_id(after, id);
+        const pe_rsc *rsc = pe_rsc_by_id(x->r->s, id);
 
         if (rsc != NULL && g_strcmp0(pe_meta(rsc, TARGET_ROLE), STOPPED) != 0) {
             return true;
@@ -165,24 +166,23 @@ static bool keeps_a_role(const struct restart *x, const pe_sched *after)
 
 /* The new configuration meets the old status, so that all that differs is due to the change. *stops:
  * whether it stops any of the subject. *look: all that it stops. */
-static int ask_scheduler(struct restart *x, bool *stops, struct watch_look *look)
+static int ask_scheduler(struct restart *x, bool *stops, struct wait_look *look)
 {
     g_autoptr(GPtrArray) left_alone = g_ptr_array_new_with_free_func(g_free);
-    xmlNode *cib XML_AUTO = xml_copy(x->r->scheduled);
     int rc = res_refresh(x->r);
 
     if (rc != 0) {
         return rc;
     }
+    const xmlNode *held = xml_first(x->r->scheduled, "configuration");
+    xmlNode *cib XML_AUTO = xml_copy(x->before);
+    bool is_role_ignored = x->subject.node == NULL && keeps_a_role(x);
+
     xml_free(xml_first(cib, "configuration"));
-    xml_add_copy(cib, xml_first(x->r->scheduled, "configuration"));
-    pe_sched *after = res_decide(x->r, cib);
-
-    *stops = watch_plan(x->watch, after, left_alone);
-    *look = watch_stopping(x->watch, after);
-    bool is_role_ignored = x->subject.node == NULL && keeps_a_role(x, after);
-
-    pe_free(after);
+    xml_add_copy(cib, held);
+    x->wait = wait_new(g_steal_pointer(&x->before), x->r->s->now, held, &x->subject, left_alone);
+    *stops = wait_stops_subject(x->wait);
+    *look = wait_stopping(x->wait, cib, x->r->s->now);
     for (guint i = 0; i < left_alone->len; i++) {
         out_err(x->r->out, "The cluster does not stop %s, which %s", (const char *)left_alone->pdata[i],
                 is_role_ignored ? "has a rule that decides its target-role" : "is unmanaged or blocked");
@@ -192,32 +192,30 @@ static int ask_scheduler(struct restart *x, bool *stops, struct watch_look *look
 
 /* ---- waiting ---- */
 
-static void clear_look(struct watch_look *look)
+static void clear_look(struct wait_look *look)
 {
     if (look->names != NULL) {
         g_ptr_array_unref(look->names);
     }
-    *look = (struct watch_look){0};
+    *look = (struct wait_look){0};
 }
 
-static void look_again(struct restart *x, struct watch_look (*look_at)(restart_watch_t *w, pe_sched *now),
-                       struct watch_look *look)
+static void look_again(struct restart *x,
+                       struct wait_look (*look_at)(restart_wait_t *, xmlNode *, struct iso_now),
+                       struct wait_look *look)
 {
-    pe_sched *now = res_decide(x->r, x->r->scheduled);
-
     clear_look(look);
-    *look = look_at(x->watch, now);
-    pe_free(now);
+    *look = look_at(x->wait, x->r->scheduled, x->r->s->now);
 }
 
-static void print_names(const struct restart *x, const struct watch_look *look)
+static void print_names(const struct restart *x, const struct wait_look *look)
 {
     for (guint i = 0; i < look->names->len; i++) {
         out_info(x->r->out, " * %s", (const char *)look->names->pdata[i]);
     }
 }
 
-static void say_waiting(const struct restart *x, const struct watch_look *look, const char *what)
+static void say_waiting(const struct restart *x, const struct wait_look *look, const char *what)
 {
     if (x->subject.node == NULL && look->names->len > 0) {
         out_info(x->r->out, "Waiting for %u resources to %s:", look->names->len, what);
@@ -226,7 +224,7 @@ static void say_waiting(const struct restart *x, const struct watch_look *look, 
 }
 
 /* One line, which --quiet and XML have, too. */
-static void say_remaining(const struct restart *x, const struct watch_look *look, const char *phase,
+static void say_remaining(const struct restart *x, const struct wait_look *look, const char *phase,
                           const char *state)
 {
     g_autoptr(GString) names = g_string_new(NULL);
@@ -240,16 +238,16 @@ static void say_remaining(const struct restart *x, const struct watch_look *look
 
 /* While it waits, the change keeps services down. So it ends as soon as the cluster has nothing left to stop,
  * as after a stop that has failed and blocks. */
-static int wait_stopped(struct restart *x, struct watch_look *look)
+static int wait_stopped(struct restart *x, struct wait_look *look)
 {
     int rc = 0;
 
     say_waiting(x, look, "stop");
-    while (rc == 0 && look->has_work && res_now_ms() < x->deadline) {
+    while (rc == 0 && look->names->len > 0 && look->has_work && res_now_ms() < x->deadline) {
         rc = next_look(x, x->subject.promoted ? ROLE_POLL_MS : RES_POLL_MS);
-        look_again(x, watch_stopping, look);
+        look_again(x, wait_stopping, look);
     }
-    if (rc == 0 && (look->subject || look->has_work)) {
+    if (rc == 0 && (look->has_subject || (look->names->len > 0 && look->has_work))) {
         rc = -ETIME;
     }
     if (rc != 0) {
@@ -259,27 +257,24 @@ static int wait_stopped(struct restart *x, struct watch_look *look)
 }
 
 /* A service for which nothing is scheduled may yet start, as when an agent sets an attribute. With --timeout
- * it has all that time. Without, it has the time of its slowest operation since the last progress. Work
- * counts as progress until something keeps failing, since a cluster may retry for ever. */
+ * it has all that time. Without, it has the time of its operations since the cluster last had work. */
 static int wait_started(struct restart *x)
 {
-    struct watch_look look = {0};
-    int64_t progress = res_now_ms();
+    struct wait_look look = {0};
+    int64_t worked = res_now_ms();
     int rc = 0;
 
-    look_again(x, watch_starting, &look);
+    look_again(x, wait_starting, &look);
     say_waiting(x, &look, "start again");
-    for (unsigned fewest = look.instances; rc == 0 && look.instances > 0;) {
+    while (rc == 0 && look.names->len > 0) {
         int64_t now = res_now_ms();
 
-        if (look.instances < fewest || (look.has_work && !look.keeps_failing)) {
-            fewest = MIN(fewest, look.instances);
-            progress = now;
-        }
-        bool is_stalled = x->r->o.timeout_ms == 0 && now - progress > (int64_t)look.longest_ms + SPARE_MS;
+        worked = look.has_work ? now : worked;
+        bool is_stalled = look.is_hopeless || now - worked > (int64_t)wait_limit_s(x->wait) * 1000 + SPARE_MS;
 
-        rc = is_stalled || now >= x->deadline ? -ETIME : next_look(x, RES_POLL_MS);
-        look_again(x, watch_starting, &look);
+        rc = (is_stalled && x->r->o.timeout_ms == 0) || now >= x->deadline ? -ETIME
+                                                                           : next_look(x, RES_POLL_MS);
+        look_again(x, wait_starting, &look);
     }
     if (rc != 0) {
         say_remaining(x, &look, "restart", "; still down: ");
@@ -290,9 +285,12 @@ static int wait_started(struct restart *x)
 
 static void name_what_is_down(struct restart *x)
 {
-    struct watch_look look = {0};
+    struct wait_look look = {0};
 
-    look_again(x, watch_starting, &look);
+    if (x->wait == NULL) {
+        return;
+    }
+    look_again(x, wait_starting, &look);
     for (guint i = 0; i < look.names->len; i++) {
         out_err(x->r->out, "%s is still down, or not fully up", (const char *)look.names->pdata[i]);
     }
@@ -304,7 +302,7 @@ static void name_what_is_down(struct restart *x)
 static crm_exit_t restart(struct restart *x)
 {
     bool stops = true;
-    struct watch_look look = {0};
+    struct wait_look look = {0};
     int rc = x->subject.node != NULL ? res_keep_off(x->r, &x->ban) : set_roles(x);
     bool has_changed = rc == 0;
 
@@ -342,23 +340,20 @@ static pe_rsc *subject_of(const struct res *r)
     return is_whole ? outer : r->rsc;
 }
 
-/* Sets x->watch, if the subject is active. */
-static void find_subject(struct restart *x)
+/* Returns whether the subject is active. */
+static bool find_subject(struct restart *x)
 {
     struct res *r = x->r;
-    pe_sched *before = res_decide(r, r->scheduled);
     bool has_instances = r->rsc->variant == PE_CLONE || r->rsc->variant == PE_BUNDLE;
 
-    x->watch = watch_new(before, &x->subject);
-    if (x->watch != NULL && !has_instances && x->subject.node != NULL) {
+    if (!subject_is_active(r->s, &x->subject, false)) {
+        return false;
+    }
+    if (!has_instances) {
         x->subject.node = NULL; /* -N only says where it has to be running */
     }
-    if (x->watch != NULL && x->subject.node != NULL && r->o.promoted) {
-        watch_free(x->watch);
-        x->subject.promoted = true;
-        x->watch = watch_new(before, &x->subject);
-    }
-    pe_free(before);
+    x->subject.promoted = x->subject.node != NULL && r->o.promoted;
+    return subject_is_active(r->s, &x->subject, false);
 }
 
 static crm_exit_t say_inactive(const struct restart *x)
@@ -385,21 +380,22 @@ crm_exit_t res_cmd_restart(struct res *r)
     g_free(r->o.resource);
     r->o.resource = g_strdup(xml_id(r->rsc->xml));
     x.subject = (struct restart_subject){.id = r->o.resource, .node = node};
-    find_subject(&x);
-    if (x.watch == NULL) {
+    if (!find_subject(&x)) {
         return say_inactive(&x);
     }
-    if (!watch_is_managed(x.watch)) {
+    if (!subject_is_active(r->s, &x.subject, true)) {
         out_tool_err(r->out, "%s cannot be restarted: it is unmanaged, so the cluster would not stop it",
                      r->o.resource);
     } else {
         x.roles = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+        x.before = xml_copy(r->scheduled);
         hold_signals(&x);
         status = restart(&x);
         release_signals(&x);
         g_hash_table_unref(x.roles);
     }
     g_free(x.ban);
-    watch_free(x.watch);
+    xml_free(x.before);
+    wait_free(x.wait);
     return status;
 }

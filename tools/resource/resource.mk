@@ -5,8 +5,8 @@ crm_resource_SOURCES = tools/resource/crm_resource.c tools/resource/crm_resource
 	tools/resource/crm_resource_digests.c \
 	tools/resource/crm_resource_excerpt.c tools/resource/crm_resource_runtime.c \
 	tools/resource/crm_resource_restart.c tools/resource/crm_resource_wait.c \
-	tools/resource/restart_watch.c tools/resource/restart_watch.h \
+	tools/resource/restart_wait.c tools/resource/restart_wait.h \
 	tools/resource/crm_resource_why.c tools/resource/controller_rsc.c tools/resource/controller_rsc.h \
 	tools/resource/unit_lines.c tools/resource/unit_lines.h tools/cib/pairs.c tools/cib/pairs.h
-crm_resource_LDADD = $(libplan) $(liblivefacts) $(libstatus) $(liboptionlist) $(libfencedoptions) $(liblrmdclient) \
+crm_resource_LDADD = $(libexecution) $(liblivefacts) $(libstatus) $(liboptionlist) $(libfencedoptions) $(liblrmdclient) \
 	$(libattrdclient) $(libincidentrecord) $(libincidents)
