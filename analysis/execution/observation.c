@@ -420,7 +420,7 @@ static void look_at_nodes(observation_t *o, pe_sched *s)
             continue;
         }
         /* A remote node is spared if its connection comes back in time. */
-        if (n != nullptr && (n->type == PE_REMOTE ? n->was_fenced != 0 : !n->online)) {
+        if (n != nullptr && (n->type == PE_REMOTE ? n->was_fenced != 0 : !node_is_present(n))) {
             fencing->is_done = true;
         } else {
             g_ptr_array_remove_index(o->fencings, i);

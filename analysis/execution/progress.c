@@ -13,6 +13,9 @@
 /* Of one resource on one node. After fewer failures the cluster may still succeed, there or elsewhere. */
 constexpr unsigned SETBACKS_MAX = 3;
 
+#define PING_DAMPEN "5s"          /* the default of that agent */
+constexpr unsigned DELIVERY_S = 2; /* of an attribute, after its dampening */
+
 enum phase : uint8_t { PHASE_STEP, PHASE_WATCH, PHASE_GIVEN_UP };
 
 /* What the forecast says of a service at the end. */
@@ -365,6 +368,26 @@ static const char *awaited_monitor(const progress_t *p, pe_sched *s)
         }
     }
     return nullptr;
+}
+
+/* An agent such as ping has the attribute manager hold back its value for the time of its parameter dampen. So
+ * what a new definition of it does to other services is seen only then. */
+static unsigned dampening_s(const progress_t *p, pe_sched *s)
+{
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(s);
+    unsigned longest = 0;
+
+    for (guint i = 0; i < primitives->len; i++) {
+        pe_rsc *r = primitives->pdata[i];
+
+        if (g_hash_table_contains(p->redefined, pe_outer(r)->id) && serves(r)) {
+            const char *dampen = pe_table_get(pe_params(s, r, r->running.v[0]), "dampen");
+
+            dampen = dampen == nullptr && same_text(r->type, "ping") ? PING_DAMPEN : dampen;
+            longest = dampen != nullptr ? MAX(longest, interval_parse(dampen, nullptr) / 1000 + DELIVERY_S) : longest;
+        }
+    }
+    return longest;
 }
 
 /* The result has to say how it has ended. */
@@ -846,6 +869,7 @@ static struct progress_look judge_end(progress_t *p, diagnosis_t *d, const xmlNo
         look = outcome(p, PROGRESS_WAITS, monitor);
         look.may_end = true;
     }
+    look.linger_s = look.state == PROGRESS_DONE && is_last && has_aim ? dampening_s(p, d->s) : 0;
     return look;
 }
 

@@ -253,6 +253,7 @@ struct wait {
     int64_t not_before; /* it is not done earlier */
     int64_t deadline, ask_dc_at;
     int64_t fails_at; /* by the look's patience; 0: never */
+    bool has_lingered;
     struct reading now;
     struct progress_look look;
 };
@@ -268,6 +269,11 @@ static void look_at(struct run *run, struct wait *w, bool dc_is_idle)
     if (w->look.patience_s == 0 || w->fails_at == 0) {
         w->fails_at =
             w->look.patience_s > 0 ? clock_us(run->e) + (int64_t)w->look.patience_s * G_USEC_PER_SEC : 0;
+    }
+    if (w->look.linger_s > 0 && !w->has_lingered) {
+        w->has_lingered = true;
+        w->not_before = clock_us(run->e) + (int64_t)w->look.linger_s * G_USEC_PER_SEC;
+        w->deadline += w->grows ? (int64_t)w->look.linger_s * G_USEC_PER_SEC : 0;
     }
     if (w->look.has_setback && w->grows) {
         w->deadline = MAX(w->deadline, clock_us(run->e) + (int64_t)w->limit_s * G_USEC_PER_SEC);
@@ -320,7 +326,7 @@ static bool wait_for_end(struct run *run, struct wait *w)
             return true;
         }
         if (now >= w->deadline) {
-            return w->look.may_end ||
+            return w->look.may_end || w->look.state == PROGRESS_DONE ||
                    end_run(run, EXECUTION_TIMED_OUT, "Timed out after %u s. %s", w->limit_s, w->look.text);
         }
         if (!e->access->pause(e->access->arg, MAX(now - began, POLL_US))) {

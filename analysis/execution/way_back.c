@@ -331,13 +331,12 @@ static bool is_away_from_home(const struct retreat *r, const pe_sched *s, const 
     bool promoted = is_promotable(r, rsc->id),
          has_instances = rsc->variant == PE_CLONE || rsc->variant == PE_BUNDLE;
     struct places now = places_of(rsc, s);
-    bool is_away = false;
+    bool is_away = promoted && !now.promoted;
 
     for (guint i = 0; i < now.v->len; i++) {
         const struct place *place = &g_array_index(now.v, struct place, i);
 
-        is_away =
-            is_away || ((!promoted || place->role == ROLE_PROMOTED) && !is_at_home(r, rsc->id, place->node));
+        is_away = is_away || ((!promoted || place->role == ROLE_PROMOTED) && !is_at_home(r, rsc->id, place->node));
     }
     places_free(&now);
     return is_away && (promoted || !has_instances) && home_of(r, rsc->id, nullptr, promoted) != nullptr;

@@ -8,6 +8,7 @@
 #include "analysis/plan/parts.h"
 #include "lib/common/text.h"
 
+constexpr uint64_t NOTICE_US = 10 * SIM_SECOND;
 constexpr unsigned STABLE_S = 40; /* three monitors */
 
 struct figures {
@@ -103,6 +104,18 @@ static void compare_fencings(const struct attempt *a)
     figures->with_fencing += has_any;
 }
 
+static bool is_promoted_on(const struct forecast_service *service, const char *node)
+{
+    for (guint i = 0; i < service->before.v->len; i++) {
+        const struct place *place = &g_array_index(service->before.v, struct place, i);
+
+        if (place->role == ROLE_PROMOTED && same_text(place->node, node)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Whether an agent has stopped a primitive of it on the host where it ran, or demoted it. */
 static bool has_lost_a_part(const struct attempt *a, const struct forecast_service *service)
 {
@@ -120,7 +133,7 @@ static bool has_lost_a_part(const struct attempt *a, const struct forecast_servi
         const pe_node *home = serving_node(r);
 
         if (is_single ? same_text(words[1], "stop") && home != nullptr && same_text(home->name, words[2])
-                      : same_text(words[1], "demote") && service->before.promoted) {
+                      : same_text(words[1], "demote") && is_promoted_on(service, words[2])) {
             return true;
         }
     }
@@ -174,6 +187,20 @@ static bool compare_services(const struct attempt *a)
     return has_down;
 }
 
+/* The cluster notices a power failure only after the token's timeout. */
+static bool has_unnoticed_loss(const struct attempt *a)
+{
+    for (unsigned i = 0; i < a->c->n; i++) {
+        const struct host *h = &a->c->host[i];
+
+        if (!h->power && h->lost_power_at + NOTICE_US > a->c->sim->now && event_of(a->result.fencings, h->name) == nullptr &&
+            h->fencings == a->fencings[i]) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void judge(struct attempt *a)
 {
     figures->with_failure += g_hash_table_contains(forecasts_calls(), FORECASTS_FAILURE);
@@ -183,6 +210,9 @@ static void judge(struct attempt *a)
     figures->back_refused += a->result.way_back == BACK_REFUSED;
     compare_fencings(a);
     if (a->result.end == EXECUTION_TIMED_OUT) { /* it says what it waits for, and that the cluster goes on */
+        return;
+    }
+    if (has_unnoticed_loss(a)) {
         return;
     }
     compare_interruptions(a);
