@@ -15,7 +15,7 @@ struct progress_look {
     bool has_work;         /* it waits for an operation or a fencing, and not only for an agent or a node */
     bool has_setback;      /* since then an operation has failed, and the cluster has more to do */
     bool may_end;          /* it waits only for first monitors, whose time may be over without harm */
-    unsigned linger_s; /* it is done only if no later look within this time says otherwise */
+    unsigned linger_s;     /* it is done only if no later look within this time says otherwise */
     unsigned patience_s;   /* if it waits like this for so long, it has failed; 0: there is no such time */
 };
 

@@ -336,7 +336,8 @@ static bool is_away_from_home(const struct retreat *r, const pe_sched *s, const 
     for (guint i = 0; i < now.v->len; i++) {
         const struct place *place = &g_array_index(now.v, struct place, i);
 
-        is_away = is_away || ((!promoted || place->role == ROLE_PROMOTED) && !is_at_home(r, rsc->id, place->node));
+        is_away =
+            is_away || ((!promoted || place->role == ROLE_PROMOTED) && !is_at_home(r, rsc->id, place->node));
     }
     places_free(&now);
     return is_away && (promoted || !has_instances) && home_of(r, rsc->id, nullptr, promoted) != nullptr;

@@ -193,8 +193,8 @@ static bool has_unnoticed_loss(const struct attempt *a)
     for (unsigned i = 0; i < a->c->n; i++) {
         const struct host *h = &a->c->host[i];
 
-        if (!h->power && h->lost_power_at + NOTICE_US > a->c->sim->now && event_of(a->result.fencings, h->name) == nullptr &&
-            h->fencings == a->fencings[i]) {
+        if (!h->power && h->lost_power_at + NOTICE_US > a->c->sim->now &&
+            event_of(a->result.fencings, h->name) == nullptr && h->fencings == a->fencings[i]) {
             return true;
         }
     }
