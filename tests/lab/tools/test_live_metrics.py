@@ -1,4 +1,5 @@
-# check: full lab, 90 s
+# check: full lab, 50 s: --until 'the down time of a move'
+# check: rest long-lab, 90 s
 """Metrics of a running cluster (TAP): a file that follows it, what corosync tells of votes and a broken link,
 the down time of a move, and the same values as Debian's prometheus-hacluster-exporter beside it."""
 from lib import tap, upstream

@@ -63,7 +63,7 @@ def mistakes():
 
 class Mistakes(fenced.Fenced):
     def __init__(self, build):
-        super().__init__(["ours+services"] * 3, build, "t-mistakes")
+        super().__init__(["ours+services"] * 3, build, "t-q-mistakes")
         self.one = self.c.hosts[0]
         self.good, self.counts = None, collections.Counter()
         for h in self.c.hosts:
