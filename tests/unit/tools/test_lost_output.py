@@ -38,6 +38,7 @@ FORMS = {
     "quorate-web-feed": ["--configuration"],
 }
 NOT_TRIED = {"quorate-health-checker": "only the executor runs it",
+             "pacemaker-hintd": "only the executor runs it",
              "corosync-blackbox": "it ends in qb-blackbox, which is libqb's",
              "corosync-notifyd": "a daemon, which prints only a log"}
 # The page runs it, always into a pipe.
