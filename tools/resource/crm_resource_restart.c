@@ -262,7 +262,7 @@ static int wait_started(struct restart *x)
 {
     struct wait_look look = {0};
     int64_t worked = res_now_ms();
-    int rc = 0;
+    int rc = res_refresh(x->r); /* the last CIB still has the change, and so no work */
 
     look_again(x, wait_starting, &look);
     say_waiting(x, &look, "start again");

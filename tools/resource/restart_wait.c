@@ -106,7 +106,8 @@ static void intend_restart(plan_t *plan, const struct intent *intent)
     const restart_wait_t *w = intent->arg;
 
     intend_stop(plan, intent);
-    plan_add_step(plan, (struct step){"start it", become, .arg = xml_first(w->before, "configuration")});
+    plan_add_step(plan, (struct step){"start it", become, .arg = xml_first(w->before, "configuration"),
+                                      .is_checkpoint = true});
 }
 
 /* node NULL: anywhere. */
@@ -255,8 +256,8 @@ static bool has_trouble(const restart_wait_t *w, const pe_rsc *rsc)
     return false;
 }
 
-/* Instances may be missing without a failure, as when their node has gone. And whether one may be promoted is
- * up to its agent, so that is awaited only while the cluster works, or if the role itself is restarted. */
+/* An instance may be missing by the forecast, as when it was leaving anyway. And whether one may be promoted
+ * is up to its agent, so that is awaited only while the cluster works, or if the role is restarted. */
 static bool is_still_down(restart_wait_t *w, struct instance *instance, const pe_sched *s, bool has_work)
 {
     struct census before = count(w->plan->model, instance->rsc, nullptr),

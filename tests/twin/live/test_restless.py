@@ -43,6 +43,7 @@ CHANGES = [resource("--move -r b1 -N node1", "--clear -r b1"), resource("--ban -
 QUIET = RESTARTS + [restart(subject) for subject in (
     "b4", "b1 -N node1", "c2", "c2:1", "e", "e2 -N node2", "a2-clone", "box -N node2", "box-podman-0",
     "box -N box-0", "a2-clone -N node1 --promoted", "a2-clone -N node2 --promoted")] + [
+    restart("b1", ""), restart("c2 -N node2", ""),
     resource("--move -r a2-clone -N node1"), resource("--move -r a2-clone -N node2 --force"),
     resource("--move -r b1 -N node1", "--clear -r b1 -N node3 --force"),
     resource("-r b1 --meta -p is-managed -v true", "-r b1 -p is-managed -v false"),
