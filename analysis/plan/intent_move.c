@@ -145,7 +145,14 @@ static void add_move(plan_t *plan, const pe_rsc *r, const pe_node *node, struct 
     const char *id = prefer_id(plan, r);
     bool replaces = xml_find(xml_first(present_configuration(plan), "constraints"), NULL, "id", id) != NULL;
     bool promotes = aim.kind == AIM_PROMOTED_ON;
+    g_autoptr(GPtrArray) pins = other_pins(present_configuration(plan), r->id);
 
+    if (replaces) {
+        g_ptr_array_add(plan->removed_pins, (gpointer)id);
+    }
+    for (guint i = 0; i < pins->len; i++) {
+        g_ptr_array_add(plan->removed_pins, (gpointer)plan_keep(plan, xml_id(pins->pdata[i])));
+    }
     plan->private->data_at_stake = true;
     plan_add_step(plan,
                   (struct step){plan_text(plan, "%s %s %s %s with the constraint %s%s%s",

@@ -203,6 +203,7 @@ static plan_t *begin(const struct plan_input *input)
     g_array_set_clear_func(plan->steps, clear_step);
     plan->obstacles = g_array_new(FALSE, FALSE, sizeof(struct obstacle));
     plan->notes = g_ptr_array_new();
+    plan->removed_pins = g_ptr_array_new();
     plan->configuration = present_configuration(plan);
     own->texts = g_string_chunk_new(4096);
     own->blocks = g_ptr_array_new_with_free_func(g_free);
@@ -322,6 +323,7 @@ void plan_free(plan_t *plan)
     g_array_unref(plan->steps);
     g_array_unref(plan->obstacles);
     g_ptr_array_unref(plan->notes);
+    g_ptr_array_unref(plan->removed_pins);
     pe_free(plan->model);
     xml_free(plan->private->upgraded);
     g_ptr_array_unref(plan->private->configurations);

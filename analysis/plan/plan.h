@@ -165,6 +165,7 @@ struct change_plan {
     struct forecast *forecast; /* NULL: none could be made */
     GArray *obstacles;         /* struct obstacle */
     GPtrArray *notes;          /* sentences on what the plan leaves out */
+    GPtrArray *removed_pins;   /* the ids of the constraints that a move or switchover deletes for good */
     char id[13];               /* of the change and the forecast */
     struct plan_private *private;
 };

@@ -409,6 +409,16 @@ static json_t *fencing_json(const struct forecast_fencing *fencing)
                      json_text(text));
 }
 
+static json_t *texts_json(const GPtrArray *texts)
+{
+    json_t *array = json_array();
+
+    for (guint i = 0; i < texts->len; i++) {
+        json_array_append_new(array, json_text(texts->pdata[i]));
+    }
+    return array;
+}
+
 static json_t *unfenceable_json(const struct forecast *f)
 {
     json_t *list = json_array();
@@ -446,12 +456,9 @@ json_t *plan_json(const plan_t *plan)
         json_array_append_new(services, service_json(plan, f->services->pdata[i]));
     }
     g_autofree char *summary = last_line(plan);
-    json_t *notes = json_array();
 
-    for (guint i = 0; i < plan->notes->len; i++) {
-        json_array_append_new(notes, json_text(plan->notes->pdata[i]));
-    }
-    return json_pack("{ss sb so so so so so so so}", "id", plan->id, "changes", plan_changes(plan), "steps",
+    return json_pack("{ss sb so so so so so so so so}", "id", plan->id, "changes", plan_changes(plan), "steps",
                      steps, "obstacles", obstacles, "fencings", fencings, "unfenceable", unfenceable_json(f),
-                     "services", services, "notes", notes, "summary", json_text(summary));
+                     "services", services, "notes", texts_json(plan->notes), "removed_pins", texts_json(plan->removed_pins),
+                     "summary", json_text(summary));
 }

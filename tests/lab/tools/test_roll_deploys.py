@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 300 s
+# check: rest long-lab, 340 s
 """quorate-roll tries a new version on one node, and goes back if the service fails there (TAP)."""
 import os
 
@@ -129,6 +129,12 @@ class Deployments:
         said = self.roll(0, "--command", install("new"), "--stable", "1")
         expect(len(self.lines("starts")) == 2 and "watching" in said.partition("[3/3]")[0], said)
 
+    def is_pinned(self):
+        self.configure(app(), "", cibs.location("app", "node1", "INFINITY", id="cli-prefer-app"))
+        said = self.roll(0, "--command", install("new"), "--stable", "1")
+        expect("cli-prefer-app" in self.one.out("quorate", "export") and "watching" in said, said)
+        self.is_as_before(said)
+
     def follows_a_primary(self):
         self.configure(DB + app(), cibs.location("db-clone", "node1", "INFINITY", role="Promoted"), WITH_DB)
         self.rolls_back("broken")
@@ -140,6 +146,7 @@ class Deployments:
                  self.stops_and_goes_on),
                 ("a version that dies after its start is rolled back", self.dies_later),
                 ("a service that would not stay is tried during its node's standby", self.prefers_its_node),
+                ("so is one that is pinned, and the pin stays", self.is_pinned),
                 ("a service that follows a primary is brought back with it", self.follows_a_primary)]
 
 

@@ -169,6 +169,24 @@ def a_spare_comes_first():
     expect(found == ["cba", "cba", "cab", "cba", "bca"], found)
 
 
+def a_pin_stays():
+    def moves(pinned):
+        """To the first node for its trial, and back."""
+        sticky = cibs.group("site", dummy("web"), resource_stickiness=100)
+        pin = cibs.location(pinned, "a", "INFINITY", id="cli-prefer-" + pinned) if pinned else ""
+        state = state_with("site")
+        state.left = ["b", "a"]
+        with given(cluster(TWO, sticky, pin, running={"a": started("web", 1)})):
+            with mock.patch.object(roll_engine, "carry_out") as carry_out:
+                trial = roll_trial.Trial(state, mock.Mock(), lambda text: None)
+                trial.move_here("a", view.read_status)
+                trial.move_back({"site": "b"})
+        return carry_out.call_count
+
+    found = [moves(pinned) for pinned in (None, "site", "web")]
+    expect(found == [2, 0, 0], found)
+
+
 def a_standby_is_restored():
     for forever in None, "off", "on":
         inner = {"a": cibs.pairs("instance_attributes", "nodes-1", {"standby": forever})} if forever else {}
@@ -217,6 +235,7 @@ sys.exit(tap.run_steps([
     ("a bundle's replicas are its instances", a_bundle_is_one_service),
     ("a service that was disabled or deleted stops the roll once", disabled_services_stop_it_once),
     ("the first node is a spare one to which the services can go", a_spare_comes_first),
+    ("a pinned service is not moved, since that would delete its pin", a_pin_stays),
     ("a standby is ended to the value that it had", a_standby_is_restored),
     ("a standby is not written if its plan has changed", a_stale_plan_is_not_written),
     ("it does not run on a shadow copy, a file or another cluster's CIB", only_the_real_cluster),

@@ -70,6 +70,7 @@ class Plan:
     id: str = ""
     obstacles: list[Obstacle] = field(default_factory=list)
     services: list[Forecast] = field(default_factory=list)
+    removed_pins: list[str] = field(default_factory=list)
 
     def refusals(self) -> list[str]:
         return [each.text for each in self.obstacles if each.depends_on is None]
@@ -109,6 +110,13 @@ def plan(subcommand: str, *names: str) -> Plan:
     if answer.plan is None:
         raise Surprise(f"`quorate {subcommand}` has no plan: {answer.message.rstrip('.')}")
     return answer.plan
+
+
+def plan_move(subcommand: str, service: str, node: str) -> Plan:
+    """Of a move or switchover. Both delete a pin, but the roll must leave the configuration as it was."""
+    found = plan(subcommand, service, node)
+    found.obstacles += [Obstacle("pinned", f"It is pinned by {pin}.", service) for pin in found.removed_pins]
+    return found
 
 
 def carry_out(judged: Plan, seconds: int, subcommand: str, *names: str) -> Result:

@@ -69,7 +69,7 @@ class Takeover:
 
     def switch_over(self, service: str, node: str) -> None:
         """One that is refused after all has changed nothing, and the scheduler's own choice stands."""
-        plan = roll_engine.plan("switchover", service, node)
+        plan = roll_engine.plan_move("switchover", service, node)
         if plan.obstacles:
             return
         answer = roll_engine.carry_out(plan, self.state.timeout, "switchover", service, node)
@@ -83,7 +83,7 @@ class Takeover:
         node = roll_replicas.finished_successor(roll_engine.replicas().get(service, []), self.state.left)
         if node is None:
             return None
-        plan = roll_engine.plan("switchover", service, node)
+        plan = roll_engine.plan_move("switchover", service, node)
         if plan.obstacles or plan.up_to_agents():
             return None
         try:

@@ -58,7 +58,7 @@ class Trial:
         for service in sorted(wanted, key=lambda each: each not in status.promotable()):
             if status.homes().get(service) != donor or not self.may_take(service, status):
                 continue
-            plan = roll_engine.plan("move", service, self.node)
+            plan = roll_engine.plan_move("move", service, self.node)
             if self.is_harmless(plan, donor):
                 self.say(f"moving {service} here from {donor}, to try it")
                 roll_engine.carry_out(plan, self.state.timeout, "move", service, self.node)
@@ -126,7 +126,7 @@ class Trial:
         for service in self.astray(origins):
             if service not in self.astray(origins):     # it has followed another one
                 continue
-            plan = roll_engine.plan("move", service, origins[service])
+            plan = roll_engine.plan_move("move", service, origins[service])
             if plan.obstacles:
                 self.say(f"{service} is not moved back to {origins[service]}: " +
                          " ".join(each.text for each in plan.obstacles).rstrip("."))
