@@ -12,6 +12,19 @@ static bool is_usable(fence_survey_t *survey, const char *id, const char *target
     return fence_ask(survey, &alone)->outcome == wanted;
 }
 
+/* That is on purpose, as for a repair. The plan itself finds out whether the node can still be fenced. */
+static bool is_switched_off(const struct adviser *a, const char *id)
+{
+    for (guint i = 0; i < a->primitives->len; i++) {
+        const pe_rsc *r = a->primitives->pdata[i];
+
+        if (r->fencedev && same_text(configured_id(r), id)) {
+            return pe_target_role(r) == ROLE_STOPPED;
+        }
+    }
+    return false;
+}
+
 static void check_levels(struct adviser *a, fence_survey_t *survey, const char *target)
 {
     const topology_entry_t *entry = rehearser_levels(fence_survey_rehearser(survey), target);
@@ -21,7 +34,7 @@ static void check_levels(struct adviser *a, fence_survey_t *survey, const char *
             const char *id = entry->levels[i]->pdata[k];
 
             if (!is_usable(survey, id, target)) {
-                advise(a, "level-unusable", target, nullptr,
+                advise(a, is_switched_off(a, id) ? "level-disabled" : "level-unusable", target, nullptr,
                        "A fencing level of %s always fails: its device %s does not exist, is disabled, or is "
                        "not for that node. Correct the level or the device.",
                        target, id);

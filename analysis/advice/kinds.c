@@ -52,6 +52,7 @@ static const struct advice_kind kinds[] = {
     {"no-fencing", .harm = HARM_NONE},
     {"fencing-off", .harm = HARM_NONE},
     {"quorum-ignored-by-two", .harm = HARM_NONE},
+    {"level-disabled", .harm = HARM_NONE, .id = "level-unusable"},
     {"node-without-device", .harm = HARM_NONE},
     {"device-only-on-target", .harm = HARM_NONE},
     {"remote-not-unfenced", .harm = HARM_NONE},

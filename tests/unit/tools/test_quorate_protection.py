@@ -54,6 +54,11 @@ def fencing():
         equal(" ".join(words) + " keeps the fencing", codes(cluster.plan(*words)), [])
     spare = Copy(WEB + FENCER + FENCER.replace("fencer", "spare"), options=FENCING)
     equal("so does the stop of one of two devices", codes(spare.plan("stop", "spare")), [])
+    levels = "".join(cibs.fencing_levels(node, "spare", "fencer") for node in NODES)
+    spare.create("configuration", cibs.element("fencing-topology", levels))
+    spare.must("quorate", "stop", "spare", "--yes").must("quorate", "start", "spare", "--yes")
+    equal("a file may disable the device of one level too", codes(spare.plan("undo")), [])
+    equal("but not misspell it", set(codes(edited(spare, ('devices="spare"', 'devices="spear"')))), {"advice"})
 
 
 def fencing_that_fails():
