@@ -117,6 +117,11 @@ def advice():
            "[address-twice:two] predicts a second copy" in result["message"], result["message"])
     result = edited(cluster, ("</resources>", twice + "</resources>"), ("no-monitor", "address-twice"))
     report("unless that advice is silenced", "address-twice" not in result["message"], result["message"])
+    mounts = "".join(primitive(name, "ocf:heartbeat:Filesystem", {"directory": path})
+                     for name, path in (("one", "/srv"), ("two", "/srv/")))
+    result = edited(cluster, ("</resources>", mounts + "</resources>"))
+    report("a mount point in two spellings", "[mount-twice:two] predicts" in result["message"],
+           result["message"])
     unprobed = '<nvpair id="p" name="enable-startup-probes" value="false"/></cluster_property_set>'
     verdict("a guard is switched off", edited(cluster, ("</cluster_property_set>", unprobed)), ["advice"],
             "1 check predicts harm beyond the forecast.")
