@@ -58,6 +58,7 @@ struct forecast {
     GArray *fencings;           /* struct forecast_fencing */
     GArray *unfenceable;        /* struct forecast_unfenceable */
     unsigned fenced_on_failure; /* so many more nodes are fenced if certain starts fail */
+    unsigned unclean_on_failure; /* so many would have to be fenced then, and cannot be */
     GHashTable *by_id;
     GHashTable *by_primitive; /* the id of a primitive at the end -> its struct forecast_service */
     GHashTable *started;      /* the ids of the primitives that the usual play starts */

@@ -188,19 +188,20 @@ static bool has_new_address(plan_t *plan, pe_sched *end, pe_rsc *connection)
 }
 
 /* A connection that has worked is expected to work again. One with another address has never been tried. */
-static void tell_of_connection(plan_t *plan, pe_sched *end, pe_rsc *connection)
+static void tell_of_connection(plan_t *plan, pe_sched *end, pe_rsc *connection, const struct play_fencing *fencing)
 {
     const char *node = connection->id;
     g_autofree char *word = shell_word(node);
     const pe_node *n = pe_node_by_name(plan->model, node);
+    const char *fate = fencing->fails == nullptr ? "is fenced" : "stays unclean";
 
     if (n != nullptr && n->running.n > 0 && has_new_address(plan, end, connection)) {
         plan_refuse(plan, OBSTACLE_FENCING, node, node,
-                    "%s is fenced if its connection cannot be started with the new address. Empty it first "
+                    "%s %s if its connection cannot be started with the new address. Empty it first "
                     "with `quorate standby %s`.",
-                    node, word);
+                    node, fate, word);
     } else {
-        plan_note(plan, plan_text(plan, "%s is fenced if its connection cannot be started.", node));
+        plan_note(plan, plan_text(plan, "%s %s if its connection cannot be started.", node, fate));
     }
 }
 
@@ -217,18 +218,21 @@ static void judge_failed_starts(plan_t *plan, const struct play *usual)
         if (!r->is_conn) {
             g_ptr_array_add(others, (gpointer)name_of(usual->end, r));
         } else if (play_fencing_of(failing, r->id) != nullptr && play_fencing_of(usual, r->id) == nullptr) {
-            tell_of_connection(plan, usual->end, r);
+            tell_of_connection(plan, usual->end, r, play_fencing_of(failing, r->id));
         }
     }
     for (guint i = 0; failing != nullptr && i < failing->fencings->len; i++) {
-        const char *node = g_array_index(failing->fencings, struct play_fencing, i).node;
-        const pe_node *n = pe_node_by_name(failing->end, node);
+        const struct play_fencing *fencing = &g_array_index(failing->fencings, struct play_fencing, i);
+        const pe_node *n = pe_node_by_name(failing->end, fencing->node);
 
-        plan->forecast->fenced_on_failure +=
-            play_fencing_of(usual, node) == nullptr && n != nullptr && !pe_is_guest(n);
+        if (play_fencing_of(usual, fencing->node) == nullptr && n != nullptr && !pe_is_guest(n)) {
+            plan->forecast->fenced_on_failure += fencing->fails == nullptr;
+            plan->forecast->unclean_on_failure += fencing->fails != nullptr;
+        }
     }
-    if (others->len > 0 && plan->forecast->fenced_on_failure > 0) {
-        plan_note(plan, plan_text(plan, "A node is fenced if the start of %s fails there (on-fail=fence).",
+    if (others->len > 0 && plan->forecast->fenced_on_failure + plan->forecast->unclean_on_failure > 0) {
+        plan_note(plan, plan_text(plan, "A node %s if the start of %s fails there (on-fail=fence).",
+                                  plan->forecast->fenced_on_failure > 0 ? "is fenced" : "stays unclean",
                                   list_text(plan->model, others)));
     }
     play_free(failing);

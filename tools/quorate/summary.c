@@ -6,6 +6,7 @@ enum harm : uint8_t {
     IS_FENCED,
     MAY_BE_FENCED,
     IS_FENCED_ON_FAILURE,
+    IS_UNCLEAN_ON_FAILURE,
     IS_DELETED,
     STAYS_DOWN,
     PROBABLY_FAILS,
@@ -28,6 +29,7 @@ static const struct {
     [IS_FENCED] = {"node", "is fenced", "are fenced", false},
     [MAY_BE_FENCED] = {"node", "may be fenced", "may be fenced", false},
     [IS_FENCED_ON_FAILURE] = {"node", "is fenced if a start fails", "are fenced if a start fails", false},
+    [IS_UNCLEAN_ON_FAILURE] = {"node", "stays unclean if a start fails", "stay unclean if a start fails", false},
     [IS_DELETED] = {"service", "is stopped and deleted", "are stopped and deleted", true},
     [STAYS_DOWN] = {"service", "stays down", "stay down", true},
     [PROBABLY_FAILS] = {"resource", "will probably fail", "will probably fail", true},
@@ -96,6 +98,7 @@ static void count_harms(const plan_t *plan, unsigned counts[HARMS + 1])
 
     counts[IS_PREDICTED] = count_predictions(plan);
     counts[IS_FENCED_ON_FAILURE] = f->fenced_on_failure;
+    counts[IS_UNCLEAN_ON_FAILURE] = f->unclean_on_failure;
     for (guint i = 0; i < f->services->len; i++) {
         const struct forecast_service *service = f->services->pdata[i];
 

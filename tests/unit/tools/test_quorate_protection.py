@@ -86,6 +86,10 @@ def failed_starts():
           ([], ["far is fenced if its connection cannot be started."]))
     cluster.must("quorate", "standby", "far", "--yes").settle()
     equal("the address of an empty one may change", codes(edited(cluster, address)), [])
+    result = edited(Copy(WEB + FENCER, options=FENCING), ("</resources>", REMOTE + "</resources>"))
+    equal("a remote node without a device is not said to be fenced", (result["plan"]["notes"], last_line(result)),
+          (["far stays unclean if its connection cannot be started."],
+           "1 node stays unclean if a start fails, and no service stays down."))
     strict = primitive("web", ops=cibs.op("web", "start", "0", **{"on-fail": "fence"}))
     result = Copy(strict + FENCER, options=FENCING).plan("restart", "web")
     equal("a start with on-fail=fence gets a note", (codes(result), result["plan"]["notes"]),
