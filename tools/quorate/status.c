@@ -68,10 +68,29 @@ static bool print_remains(const struct judged_service *service)
     return true;
 }
 
+/* Of a service that works nowhere. It is not known to be stopped where it has failed, or on a lost node. */
+static char *traces_text(const struct judged_service *service)
+{
+    g_autoptr(GHashTable) named = g_hash_table_new(NULL, NULL);
+    g_autoptr(GString) nodes = g_string_new(NULL);
+    bool has_failed = true;
+
+    for (size_t i = 0; i < service->n_instances; i++) {
+        const struct judged_instance *one = &service->instances[i];
+
+        has_failed = has_failed && one->condition == JUDGED_FAILED;
+        if (g_hash_table_add(named, (gpointer)one->host)) {
+            g_string_append_printf(nodes, " %s", one->host->name);
+        }
+    }
+    return g_strconcat(has_failed ? "failed on" : "last seen on", nodes->str, NULL);
+}
+
 static void print_state(const judgement_t *j, const struct judged_service *service)
 {
     struct places places = places_of(service->rsc, j->s);
-    g_autofree char *where = places_text(&places);
+    bool has_only_traces = places.v->len == 0 && service->n_instances > 0;
+    g_autofree char *where = has_only_traces ? traces_text(service) : places_text(&places);
 
     if (j->is_partial) {
         fputs(service->condition <= JUDGED_PROMOTED ? where : service->words, stdout);

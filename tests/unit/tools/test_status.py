@@ -67,6 +67,10 @@ def blocked_stops():
     c = Copy(WEB + clone("base", primitive("part")), order("base", "web") + location("web", "beta", 100))
     c.meta("web", "is-managed", "false").attribute("beta", "standby", "on")
     complains("nor can an instance leave a node in standby", c, "base is")
+    c = Copy(WEB).meta("web", "target-role", "Stopped").simulate("-S", "--op-fail", "web_stop_0@alpha=1")
+    complains("a service whose stop has failed is not called stopped", c, "  failed on alpha (blocked)")
+    c = Copy(WEB + FENCER, location("web", "beta", 100), FENCED).simulate("--node-fail", "beta")
+    complains("nor is one on a lost node", c, "  last seen on beta (down)")
 
 
 def services():
