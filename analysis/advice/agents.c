@@ -126,8 +126,7 @@ static void check_holdings(struct adviser *a)
         }
         g_autofree char *held =
             same_text(name, "ip") ? g_ascii_strdown(value, -1) : g_canonicalize_filename(value, "/");
-        const char *key =
-            words(a, "%s %s", held, text_or(pe_table_get(parameters, "network_namespace"), ""));
+        const char *key = words(a, "%s %s", held, text_or(pe_table_get(parameters, "network_namespace"), ""));
         const pe_rsc *first = g_hash_table_lookup(holders, key);
 
         if (first == NULL) {

@@ -54,10 +54,10 @@ struct forecast_unfenceable {
 };
 
 struct forecast {
-    GPtrArray *services;        /* struct forecast_service, in the order of the configuration */
-    GArray *fencings;           /* struct forecast_fencing */
-    GArray *unfenceable;        /* struct forecast_unfenceable */
-    unsigned fenced_on_failure; /* so many more nodes are fenced if certain starts fail */
+    GPtrArray *services;         /* struct forecast_service, in the order of the configuration */
+    GArray *fencings;            /* struct forecast_fencing */
+    GArray *unfenceable;         /* struct forecast_unfenceable */
+    unsigned fenced_on_failure;  /* so many more nodes are fenced if certain starts fail */
     unsigned unclean_on_failure; /* so many would have to be fenced then, and cannot be */
     GHashTable *by_id;
     GHashTable *by_primitive; /* the id of a primitive at the end -> its struct forecast_service */

@@ -188,7 +188,8 @@ static bool has_new_address(plan_t *plan, pe_sched *end, pe_rsc *connection)
 }
 
 /* A connection that has worked is expected to work again. One with another address has never been tried. */
-static void tell_of_connection(plan_t *plan, pe_sched *end, pe_rsc *connection, const struct play_fencing *fencing)
+static void tell_of_connection(plan_t *plan, pe_sched *end, pe_rsc *connection,
+                               const struct play_fencing *fencing)
 {
     const char *node = connection->id;
     g_autofree char *word = shell_word(node);

@@ -457,8 +457,8 @@ json_t *plan_json(const plan_t *plan)
     }
     g_autofree char *summary = last_line(plan);
 
-    return json_pack("{ss sb so so so so so so so so}", "id", plan->id, "changes", plan_changes(plan), "steps",
-                     steps, "obstacles", obstacles, "fencings", fencings, "unfenceable", unfenceable_json(f),
-                     "services", services, "notes", texts_json(plan->notes), "removed_pins", texts_json(plan->removed_pins),
-                     "summary", json_text(summary));
+    return json_pack("{ss sb so so so so so so so so}", "id", plan->id, "changes", plan_changes(plan),
+                     "steps", steps, "obstacles", obstacles, "fencings", fencings, "unfenceable",
+                     unfenceable_json(f), "services", services, "notes", texts_json(plan->notes),
+                     "removed_pins", texts_json(plan->removed_pins), "summary", json_text(summary));
 }

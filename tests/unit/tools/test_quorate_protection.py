@@ -58,7 +58,8 @@ def fencing():
     spare.create("configuration", cibs.element("fencing-topology", levels))
     spare.must("quorate", "stop", "spare", "--yes").must("quorate", "start", "spare", "--yes")
     equal("a file may disable the device of one level too", codes(spare.plan("undo")), [])
-    equal("but not misspell it", set(codes(edited(spare, ('devices="spare"', 'devices="spear"')))), {"advice"})
+    result = edited(spare, ('devices="spare"', 'devices="spear"'))
+    equal("but not misspell it", set(codes(result)), {"advice"})
 
 
 def fencing_that_fails():
@@ -87,7 +88,8 @@ def failed_starts():
     cluster.must("quorate", "standby", "far", "--yes").settle()
     equal("the address of an empty one may change", codes(edited(cluster, address)), [])
     result = edited(Copy(WEB + FENCER, options=FENCING), ("</resources>", REMOTE + "</resources>"))
-    equal("a remote node without a device is not said to be fenced", (result["plan"]["notes"], last_line(result)),
+    equal("a remote node without a device is not said to be fenced",
+          (result["plan"]["notes"], last_line(result)),
           (["far stays unclean if its connection cannot be started."],
            "1 node stays unclean if a start fails, and no service stays down."))
     strict = primitive("web", ops=cibs.op("web", "start", "0", **{"on-fail": "fence"}))
