@@ -19,7 +19,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/reference/resources.md doc/reference/rules.md doc/reference/tickets.md \
 	doc/concepts.md doc/guide/alerts.md doc/guide/bundles.md doc/guide/tickets.md \
 	doc/design/own-rules.md doc/design/values.md doc/design/hints.md doc/design/plans.md \
-	doc/design/README.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
+	doc/design/README.md doc/design/history.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
 	doc/design/configuration-files.md doc/design/departures.md \
 	doc/design/costs.md doc/design/fencing.md doc/design/scheduler.md doc/design/speed.md doc/design/transitions.md \

@@ -9,6 +9,7 @@ import sys
 import tempfile
 
 from lib import cibs
+from lib.incident_record import Record
 from lib.sched import large
 
 import command_runner
@@ -92,12 +93,13 @@ def environment(build):
 
 def record(count):
     """Each resource fails once, and the recorder is restarted after most failures."""
+    r = Record("node1", base=cibs.NOW)
     for number in range(count):
-        at, where = cibs.NOW + 100 * number, f'node="node1" resource="r{number}"'
-        yield f'<failed at="{at}" {where} task="monitor" result="not running"/>\n<down at="{at}" {where}/>\n'
-        yield f'<done at="{at + 1}" {where} task="start" took="900"/>\n<up at="{at + 2}" {where}/>\n'
+        at, name = 100 * number, f"r{number}"
+        r.failed(at, "node1", name).done(at + 1, "node1", name, "start", took=900, transition=number)
         if number % 10 < 7:
-            yield f'<gap at="{at + 40}" end="{at + 50}"/>\n'
+            r.begin(at + 50, "node1", since=at + 40)
+    return r.files()
 
 
 def write(path, text):
@@ -124,7 +126,8 @@ def measure(make, commands, count, env):
     with tempfile.TemporaryDirectory() as folder:
         cib = settled(make(count), folder + "/cib.xml", env)
         write(folder + "/changed", re.sub(r'value="(p\d+-9)"', r'value="\1-changed"', cib))
-        write(folder + "/events-v1", "".join(record(count)))
+        for name, text in record(count).items():
+            write(f"{folder}/{name}", text)
         return {command: least_cost(command, cib, folder, env) for command in commands}
 
 

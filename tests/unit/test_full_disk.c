@@ -174,7 +174,7 @@ static bool record_fact(void)
 static void the_record(void **state)
 {
     mount_disk();
-    fill_under(record_fact, DISK "/facts-v8", "facts-v8");
+    fill_under(record_fact, DISK "/own-facts-v13", "own-facts-v13");
 }
 
 static bool load_pair(bool named)

@@ -1,5 +1,5 @@
 /* The record tells of all resources and all of the configuration, so it is for those whom the ACLs let read
- * the whole CIB. Only the recorder has the whole CIB to tell that from: it passes the open files to them. */
+ * the whole CIB. Only the recorder has the whole CIB to tell that from: it passes them a copy in memory. */
 #include "config.h"
 #include "tools/incidents/record.h"
 
@@ -7,6 +7,7 @@
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -17,15 +18,10 @@
 
 #define PATIENCE_S 20
 
-/* The descriptors of the files that are there come with it, in their order. */
-struct answer {
-    int32_t rc;
-    uint8_t present[RECORD_FILES];
-};
-
-union descriptors {
+/* The answer is 0 or a negative errno. The descriptor of the copy comes with a 0. */
+union descriptor {
     struct cmsghdr header;
-    char room[CMSG_SPACE(sizeof(int) * RECORD_FILES)];
+    char room[CMSG_SPACE(sizeof(int))];
 };
 
 static int socket_in(const char *folder, struct sockaddr_un *address, int flags)
@@ -33,7 +29,7 @@ static int socket_in(const char *folder, struct sockaddr_un *address, int flags)
     int fd;
 
     *address = (struct sockaddr_un){.sun_family = AF_UNIX};
-    if (g_snprintf(address->sun_path, sizeof(address->sun_path), "%s/socket-v1", folder) >=
+    if (g_snprintf(address->sun_path, sizeof(address->sun_path), "%s/socket-v13", folder) >=
         (int)sizeof(address->sun_path)) {
         return -ENAMETOOLONG;
     }
@@ -100,53 +96,59 @@ static int judge(int fd, const xmlNode *cib)
     return name != NULL && access_granted(cib, name) ? 0 : -EACCES;
 }
 
+/* Its descriptor, or a negative errno. */
+static int copy_of(const char *folder)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    int rc = record_load(folder, text), fd = rc == 0 ? memfd_create("record", MFD_CLOEXEC) : -1;
+
+    if (fd >= 0 && write(fd, text->str, text->len) == (ssize_t)text->len) {
+        return fd;
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return rc != 0 ? rc : -ENOMEM;
+}
+
 void access_answer(int listener, const char *folder, const xmlNode *cib)
 {
     int fd = accept4(listener, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
-    int files[RECORD_FILES], passed[RECORD_FILES];
-    struct answer answer = {0};
-    union descriptors control = {};
-    struct msghdr message = {.msg_iov = &(struct iovec){&answer, sizeof(answer)}, .msg_iovlen = 1};
-    size_t count = 0;
 
     if (fd < 0) {
         return;
     }
-    answer.rc = judge(fd, cib);
-    answer.rc = answer.rc == 0 ? record_open(folder, files) : answer.rc;
-    for (int i = 0; answer.rc == 0 && i < RECORD_FILES; i++) {
-        answer.present[i] = files[i] >= 0;
-        if (files[i] >= 0) {
-            passed[count++] = files[i];
-        }
-    }
-    if (count > 0) {
+    int verdict = judge(fd, cib), copy = verdict == 0 ? copy_of(folder) : verdict;
+    int32_t answer = MIN(copy, 0);
+    union descriptor control = {};
+    struct msghdr message = {.msg_iov = &(struct iovec){&answer, sizeof(answer)}, .msg_iovlen = 1};
+
+    if (copy >= 0) {
         message.msg_control = &control;
-        message.msg_controllen = CMSG_SPACE(sizeof(int) * count);
+        message.msg_controllen = sizeof(control);
         control.header.cmsg_level = SOL_SOCKET;
         control.header.cmsg_type = SCM_RIGHTS;
-        control.header.cmsg_len = CMSG_LEN(sizeof(int) * count);
-        memcpy(CMSG_DATA(CMSG_FIRSTHDR(&message)), passed, sizeof(int) * count);
+        control.header.cmsg_len = CMSG_LEN(sizeof(copy));
+        memcpy(CMSG_DATA(CMSG_FIRSTHDR(&message)), &copy, sizeof(copy));
     }
     sendmsg(fd, &message, MSG_NOSIGNAL); /* a reader that has gone needs no answer */
-    if (answer.rc == 0) {
-        record_close(files);
+    if (copy >= 0) {
+        close(copy);
     }
     close(fd);
 }
 
-int access_ask(const char *folder, int files[RECORD_FILES])
+int access_ask(const char *folder, GString *text)
 {
     struct sockaddr_un address;
     struct timeval patience = {.tv_sec = PATIENCE_S};
-    struct answer answer = {0};
-    union descriptors control = {};
+    int32_t answer = 0;
+    union descriptor control = {};
     struct msghdr message = {.msg_iov = &(struct iovec){&answer, sizeof(answer)},
                              .msg_iovlen = 1,
                              .msg_control = &control,
                              .msg_controllen = sizeof(control)};
-    int fd = socket_in(folder, &address, 0), passed[RECORD_FILES] = {0};
-    size_t count = 0;
+    int fd = socket_in(folder, &address, 0), copy = -1;
 
     if (fd < 0) {
         return fd;
@@ -154,23 +156,23 @@ int access_ask(const char *folder, int files[RECORD_FILES])
     setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &patience, sizeof(patience));
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     if (connect(fd, (struct sockaddr *)&address, sizeof(address)) < 0) {
-        answer.rc = errno == EACCES ? -EACCES : -ENOTCONN;
+        answer = errno == EACCES ? -EACCES : -ENOTCONN;
     } else if (recvmsg(fd, &message, MSG_CMSG_CLOEXEC) < (ssize_t)sizeof(answer)) {
-        answer.rc = -ENOTCONN;
+        answer = -ENOTCONN;
     } else if (CMSG_FIRSTHDR(&message) != NULL) {
-        count = MIN(RECORD_FILES, (control.header.cmsg_len - CMSG_LEN(0)) / sizeof(int));
-        memcpy(passed, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof(int) * count);
+        memcpy(&copy, CMSG_DATA(CMSG_FIRSTHDR(&message)), sizeof(copy));
+        size_t size = (size_t)MAX(lseek(copy, 0, SEEK_END), 0);
+
+        answer = pread(copy, g_string_set_size(text, size)->str, size, 0) == (ssize_t)size ? 0 : -EIO;
+        close(copy);
     }
     close(fd);
-    for (size_t i = 0, next = 0; i < RECORD_FILES; i++) {
-        files[i] = answer.present[i] != 0 && next < count ? passed[next++] : -1;
-    }
-    return answer.rc;
+    return answer;
 }
 
-int access_open(const char *folder, int files[RECORD_FILES])
+int access_load(const char *folder, GString *text)
 {
-    int rc = record_open(folder, files);
+    int rc = record_load(folder, text);
 
-    return rc == -EACCES ? access_ask(folder, files) : rc;
+    return rc == -EACCES ? access_ask(folder, g_string_truncate(text, 0)) : rc;
 }

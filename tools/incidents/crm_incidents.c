@@ -23,20 +23,21 @@ static struct {
     struct tool_args args;
     gboolean record, all;
     char *from, *to, *folder, *inputs, *kinds, *resource;
-    int limit;
-} opt = {.limit = DEFAULT_LIMIT};
+    int limit, skip; /* the latter is -1 unless it is given */
+} opt = {.limit = DEFAULT_LIMIT, .skip = -1};
 
 static const GOptionEntry options[] = {
     {"from", 'f', 0, G_OPTION_ARG_STRING, &opt.from, "Leave out what ended before this time", "TIME"},
     {"to", 't', 0, G_OPTION_ARG_STRING, &opt.to, "Leave out what began after this time", "TIME"},
     {"limit", 'n', 0, G_OPTION_ARG_INT, &opt.limit,
      "List at most the latest N entries of each kind (default: " G_STRINGIFY(DEFAULT_LIMIT) ")", "N"},
+    {"skip", 0, 0, G_OPTION_ARG_INT, &opt.skip,
+     "Leave out the latest N entries, and end where a kind reaches the limit", "N"},
     {"kind", 'k', 0, G_OPTION_ARG_STRING, &opt.kinds,
      "List only these kinds, with commas between them: incident, activity, change, routine, gap", "KINDS"},
     {"resource", 'r', 0, G_OPTION_ARG_STRING, &opt.resource,
      "List only what concerns this resource or its parts", "ID"},
-    {"all", 'a', 0, G_OPTION_ARG_NONE, &opt.all, "Also list what this node recorded of earlier clusters",
-     NULL},
+    {"all", 'a', 0, G_OPTION_ARG_NONE, &opt.all, "Also list what was recorded of earlier clusters", NULL},
     {"folder", 0, 0, G_OPTION_ARG_FILENAME, &opt.folder, "Use the record in this folder", "FOLDER"},
     {"inputs", 0, 0, G_OPTION_ARG_FILENAME, &opt.inputs,
      "Without a record, read the scheduler's saved inputs in this folder", "FOLDER"},
@@ -123,21 +124,35 @@ static GHashTable *wanted_resources(output_t *out, xmlNode **cib)
     return ids;
 }
 
-/* As record_read(). */
+/* As an instance of a clone is. */
+static bool is_part_of_one(const xmlNode *cib)
+{
+    g_autoptr(GHashTable) ids = configured_resources(xml_first(cib, "configuration"));
+
+    return is_configured(ids, opt.resource);
+}
+
+/* The number of damaged lines, or a negative errno. */
 static int read_events(incident_list_t *list, long long now)
 {
-    int files[RECORD_FILES], rc = access_open(opt.folder, files);
+    g_autoptr(GString) text = g_string_new(NULL);
+    long long until = record_complete_until(opt.folder);
+    int rc = access_load(opt.folder, text);
 
-    if (rc != 0) {
-        return rc;
-    }
-    if (files[RECORD_EVENTS] < 0 && files[RECORD_OLD_EVENTS] < 0) {
+    if (rc == 0 && text->len == 0 && until == 0) {
         rc = replay_inputs(opt.inputs != NULL ? opt.inputs : PCMK_STATE_DIR "/pengine", now,
                            incident_list_add, list);
-    } else {
-        rc = record_read(opt.folder, files, now, incident_list_add, list);
+    } else if (rc == 0) {
+        rc = record_read(text, (struct record_choice){.all_clusters = opt.all}, incident_list_add, list);
     }
-    record_close(files);
+    if (now - until > 3LL * RECORD_TICK_S) {
+        XML_AUTO xmlNode *gap = xml_new("gap");
+
+        xml_set_int(gap, "at", until);
+        xml_set_int(gap, "end", now);
+        xml_set_bool(gap, "open", true);
+        incident_list_add(list, gap);
+    }
     incident_list_finish(list);
     return rc < 0 ? rc : rc + (int)incident_list_damaged(list);
 }
@@ -161,7 +176,11 @@ static crm_exit_t refuse(output_t *out, int rc)
 static crm_exit_t run(output_t *out)
 {
     long long now = g_get_real_time() / G_USEC_PER_SEC;
-    struct incident_filter filter = {.to = G_MAXINT64, .limit = (unsigned)opt.limit};
+    struct incident_filter filter = {.to = G_MAXINT64,
+                                     .limit = (unsigned)opt.limit,
+                                     .pages = opt.skip >= 0,
+                                     .skip = (unsigned)MAX(opt.skip, 0),
+                                     .all_parts = opt.args.verbosity > 0};
 
     if (tool_refuse_elsewhere(out)) {
         return CRM_EX_USAGE;
@@ -171,8 +190,8 @@ static crm_exit_t run(output_t *out)
 
         return rc == 0 ? CRM_EX_OK : refuse(out, rc == -EACCES ? -EPERM : rc);
     }
-    if (opt.limit < 1) {
-        out_tool_err(out, "--limit must be 1 or more");
+    if (opt.limit < 1 || opt.skip < -1) {
+        out_tool_err(out, opt.limit < 1 ? "--limit must be 1 or more" : "--skip must be 0 or more");
         return CRM_EX_USAGE;
     }
     if (!take_time(out, opt.from, now, &filter.from) || !take_time(out, opt.to, now, &filter.to) ||
@@ -185,15 +204,20 @@ static crm_exit_t run(output_t *out)
     int rc = read_events(list, now);
     long long begin = opt.all ? 0 : incident_list_cluster_begin(list);
 
-    if (begin > 0) {
-        incident_list_begin_at(list, begin);
-    }
+    bool is_unknown = cib != NULL && g_hash_table_lookup(resources, opt.resource) == NULL &&
+                      !is_part_of_one(cib) && !incident_list_names(list, resources);
+
+    incident_list_begin_at(list, begin);
     filter.resources = resources;
     XML_AUTO xmlNode *report = incident_list_report(list, &filter);
 
     incident_list_free(list);
     if (rc < 0) {
         return refuse(out, rc);
+    }
+    if (is_unknown) {
+        out_tool_err(out, "No such resource: neither the configuration nor the record has %s", opt.resource);
+        return CRM_EX_NOSUCH;
     }
     xml_set_int(report, "damaged", rc);
     if (out->kind == OUTPUT_XML) {
@@ -208,8 +232,8 @@ static crm_exit_t run(output_t *out)
 }
 
 static const char notes[] =
-    "Each node keeps its own record, of at most 21 MiB, while quorate-incidents.service runs.\n"
-    "The latest entry is first. -V adds every action, and how long it took.\n"
+    "The nodes share one record, of at most 27 MiB, while quorate-incidents.service runs.\n"
+    "The latest entry is first. -V adds every action, and all differences of a change.\n"
     "\n"
     "Examples:\n"
     "\n"

@@ -74,24 +74,28 @@ static bool flag(struct reading *r, const char *name)
 static void read_operation(struct reading *r, struct event *event)
 {
     event->took_ms = number(r, "took");
+    event->remote = flag(r, "remote");
     event->operation = (struct operation_event){
         .task = text(r, "task"),
         .result = text(r, "result"),
         .exit_reason = text(r, "reason"),
         .output = text(r, "output"),
         .call = number(r, "call"),
+        .role = has_value(r, "role", "promoted")  ? PROMOTED
+                : has_value(r, "role", "started") ? STARTED
+                                                  : STOPPED,
         .by_upstream = has_value(r, "dc", "upstream"),
+        .device = flag(r, "device"),
+        .clone = flag(r, "clone"),
+        .guest = flag(r, "guest"),
+        .others = flag(r, "others"),
+        .starting = flag(r, "starting"),
     };
 }
 
-static void read_service(struct reading *r, struct event *event)
+static void read_begin(struct reading *r, struct event *event)
 {
-    event->service.promoted = has_value(r, "role", "promoted");
-    event->service.clone = flag(r, "clone");
-    event->service.found = flag(r, "found");
-    event->service.well = number(r, "well");
-    event->service.seen_since = number(r, "seen-since");
-    event->service.unfenced = text(r, "unfenced");
+    event->begin = (struct begin_event){text(r, "boot"), number(r, "since"), .late = flag(r, "late")};
 }
 
 static void read_reason(struct reading *r, struct event *event)
@@ -128,18 +132,34 @@ static void read_circumstances(struct reading *r, struct event *event)
 {
     event->shutdown = number(r, "shutdown");
     event->remote = flag(r, "remote");
+    event->members = text(r, "members");
+    event->quorum = flag(r, "quorum");
 }
 
 static void read_loss(struct reading *r, struct event *event)
 {
     read_circumstances(r, event);
-    event->took_ms = number(r, "took");
     event->loss.noticing = number(r, "unnoticed");
     event->loss.asked = number(r, "asked");
     event->loss.locks = flag(r, "locks");
     event->loss.given_up = flag(r, "given-up");
     event->loss.written_off = flag(r, "written-off");
     event->loss.watched = flag(r, "watched");
+    event->loss.offline = flag(r, "offline");
+    event->loss.returned = flag(r, "returned");
+    event->loss.being_fenced = flag(r, "being-fenced");
+    if (event->kind != EVENT_LOST) {
+        return;
+    }
+    event->loss.held = g_ptr_array_new_with_free_func(event_free);
+    xml_foreach(line, r->line, "holds") {
+        struct event *held = NULL;
+
+        require(r, event_read(line, r->texts, &held) == 0);
+        if (held != NULL) {
+            g_ptr_array_add(event->loss.held, held);
+        }
+    }
 }
 
 static void read_fencing(struct reading *r, struct event *event)
@@ -157,7 +177,6 @@ static void read_fencing(struct reading *r, struct event *event)
         .unfencing = has_value(r, "action", "on"),
         .failed = flag(r, "failed"),
         .watchdog = flag(r, "watchdog"),
-        .own = flag(r, "own"),
         .late = flag(r, "late"),
     };
 }
@@ -171,15 +190,21 @@ static void read_change(struct reading *r, struct event *event)
         .origin = text(r, "origin"),
         .login = text(r, "login"),
         .agent = text(r, "agent"),
-        .parts = g_ptr_array_new(),
+        .parts = g_array_new(FALSE, FALSE, sizeof(struct change_part_event)),
         .more = number(r, "more"),
         .several = flag(r, "several"),
     };
     xml_foreach(part, r->line, "part") {
-        const char *difference = kept(r, xml_get(part, "text"));
+        struct change_part_event difference = {kept(r, xml_get(part, "text")),
+                                               kept(r, xml_get(part, "resources"))};
 
-        require(r, difference != NULL);
-        g_ptr_array_add(event->change.parts, (gpointer)difference);
+        require(r, difference.text != NULL);
+        if (event->is_plain) { /* it names a resource only in its words */
+            g_autofree char *words = g_strdelimit(g_strdup(text_or(difference.text, "")), "=,:", ' ');
+
+            difference.resources = kept(r, words);
+        }
+        g_array_append_val(event->change.parts, difference);
     }
 }
 
@@ -188,6 +213,7 @@ static void read_gap(struct reading *r, struct event *event)
     event->gap.end = required_time(r, "end");
     event->gap.scope = has_value(r, "only", "changes") ? GAP_OF_CHANGES : GAP_OF_ALL;
     event->gap.open = flag(r, "open");
+    event->gap.is_horizon = flag(r, "horizon");
 }
 
 static void read_cluster(struct reading *r, struct event *event)
@@ -204,7 +230,7 @@ static void read_fact(struct reading *r, struct event *event)
         .at = event->at,
         .number = number(r, "number"),
         .text = text(r, "text"),
-        .node = text(r, "node"),
+        .node = text_or(event->witness, text(r, "node")),
         .peer = text(r, "peer"),
         .interface = text(r, "interface"),
         .state = node_fact_state(text(r, "state")),
@@ -220,28 +246,53 @@ static void read_fact(struct reading *r, struct event *event)
 static const struct {
     const char *name;
     void (*read)(struct reading *r, struct event *event); /* NULL: it has no further attributes */
-    bool node, resource, may_repeat;
+    bool node, resource;
 } kinds[] = {
-    [EVENT_DONE] = {"done", read_operation, .node = true, .resource = true, .may_repeat = true},
-    [EVENT_FAILED] = {"failed", read_operation, .node = true, .resource = true, .may_repeat = true},
-    [EVENT_DOWN] = {"down", read_service, .node = true, .resource = true},
-    [EVENT_UP] = {"up", read_service, .node = true, .resource = true},
+    [EVENT_DONE] = {"done", read_operation, .node = true, .resource = true},
+    [EVENT_FAILED] = {"failed", read_operation, .node = true, .resource = true},
+    [EVENT_HOLDS] = {"holds", read_operation, .node = true, .resource = true},
     [EVENT_REASON] = {"reason", read_reason, .node = true, .resource = true},
     [EVENT_FOUND] = {"found", read_found, .node = true, .resource = true},
-    [EVENT_ON_FAIL] = {"on-fail", read_on_fail, .node = true, .resource = true, .may_repeat = true},
+    [EVENT_ON_FAIL] = {"on-fail", read_on_fail, .node = true, .resource = true},
     [EVENT_DELETED] = {"deleted", .resource = true},
-    [EVENT_MULTIPLE] = {"multiple", read_multiple, .resource = true, .may_repeat = true},
+    [EVENT_MULTIPLE] = {"multiple", read_multiple, .resource = true},
+    [EVENT_BEGIN] = {"begin", read_begin, .node = true},
     [EVENT_LOST] = {"lost", read_loss, .node = true},
-    [EVENT_RECOVERY] = {"recovery", read_loss, .node = true, .may_repeat = true},
     [EVENT_LEFT] = {"left", .node = true},
-    [EVENT_JOINED] = {"joined", .node = true},
-    [EVENT_FENCING] = {"fencing", read_fencing, .node = true, .may_repeat = true},
-    [EVENT_NO_QUORUM] = {.name = "no-quorum"},
+    [EVENT_JOINED] = {"joined", read_loss, .node = true},
+    [EVENT_FENCING] = {"fencing", read_fencing, .node = true},
+    [EVENT_MEMBERS] = {"members", .read = read_circumstances},
+    [EVENT_NO_QUORUM] = {"no-quorum", .read = read_circumstances},
+    [EVENT_BREAK] = {.name = "break"},
     [EVENT_CHANGE] = {"change", .read = read_change},
     [EVENT_GAP] = {"gap", .read = read_gap},
     [EVENT_CLUSTER] = {"cluster", .read = read_cluster},
     [EVENT_FACT] = {"fact", .read = read_fact},
+    [EVENT_DOWN] = {"down", read_operation, .node = true, .resource = true},
+    [EVENT_UP] = {"up", read_operation, .node = true, .resource = true},
+    [EVENT_RECOVERY] = {"recovery", read_loss, .node = true},
 };
+
+static void read_key(struct reading *r, struct event *e)
+{
+    const char *version = xml_get(r->line, "cib");
+    int rc = xml_get_int(r->line, "tick", &e->tick);
+
+    require(r, rc == -ENXIO || (rc == 0 && e->tick >= 0 && e->tick / 1000 <= EVENT_NUMBER_MAX));
+    e->is_plain = rc == -ENXIO;
+    e->tick = e->is_plain ? e->at * 1000 : e->tick;
+    e->witness = e->is_plain ? NULL : required_text(r, "witness");
+    e->ahead = xml_int_or(r->line, "ahead", 0);
+    e->transition = text(r, "transition");
+    e->told = flag(r, "told");
+    if (version != NULL) {
+        char *rest = NULL;
+
+        e->cib.dc = (uint32_t)g_ascii_strtoull(version, &rest, 10);
+        e->cib.epoch = g_ascii_strtoll(rest, &rest, 10);
+        e->cib.updates = g_ascii_strtoll(rest, NULL, 10);
+    }
+}
 
 int event_read(const xmlNode *line, GStringChunk *texts, struct event **event)
 {
@@ -258,6 +309,7 @@ int event_read(const xmlNode *line, GStringChunk *texts, struct event **event)
 
     e->kind = (enum event_kind)kind;
     e->at = required_time(&r, "at");
+    read_key(&r, e);
     e->node = kinds[kind].node ? required_text(&r, "node") : NULL;
     e->resource = kinds[kind].resource ? required_text(&r, "resource") : NULL;
     if (kinds[kind].read != NULL) {
@@ -276,56 +328,21 @@ void event_free(gpointer event)
     struct event *e = event;
 
     if (e->kind == EVENT_CHANGE) {
-        g_ptr_array_unref(e->change.parts);
+        g_array_unref(e->change.parts);
+    } else if (e->kind == EVENT_LOST) {
+        g_ptr_array_unref(e->loss.held);
     }
     g_free(e);
 }
 
-/* ---- events that come twice ---- */
-
-bool event_may_repeat(const struct event *event)
+bool has_word(const char *words, const char *word)
 {
-    return kinds[event->kind].may_repeat;
-}
+    size_t length = word != NULL ? strlen(word) : 0;
 
-guint event_hash(gconstpointer event)
-{
-    const struct event *e = event;
-
-    return (guint)e->at + 31 * g_str_hash(text_or(e->node, "")) + g_str_hash(text_or(e->resource, ""));
-}
-
-static bool is_same_operation(const struct operation_event *a, const struct operation_event *b)
-{
-    return a->call == b->call && same_text(a->task, b->task) && same_text(a->result, b->result);
-}
-
-/* Without what the recorder had added from its own memory, such as the reason. */
-static bool is_same_fencing(const struct fencing_event *a, const struct fencing_event *b)
-{
-    bool same_request = a->asked == b->asked && same_text(a->action, b->action) &&
-                        same_text(a->client, b->client) && same_text(a->origin, b->origin);
-    bool same_result =
-        a->failed == b->failed && same_text(a->by, b->by) && same_text(a->exit_reason, b->exit_reason);
-
-    return same_request && same_result && a->late == b->late;
-}
-
-gboolean event_repeats(gconstpointer event, gconstpointer earlier)
-{
-    const struct event *a = event, *b = earlier;
-    bool same_place = same_text(a->node, b->node) && same_text(a->resource, b->resource);
-
-    if (a->kind != b->kind || a->at != b->at || a->took_ms != b->took_ms || !same_place) {
-        return false;
+    for (const char *at = words; length > 0 && at != NULL && (at = strstr(at, word)) != NULL; at++) {
+        if ((at == words || at[-1] == ' ') && (at[length] == ' ' || at[length] == '\0')) {
+            return true;
+        }
     }
-    switch (a->kind) {
-    case EVENT_DONE:
-    case EVENT_FAILED: return is_same_operation(&a->operation, &b->operation);
-    case EVENT_FENCING: return is_same_fencing(&a->fencing, &b->fencing);
-    case EVENT_ON_FAIL: return true;
-    case EVENT_MULTIPLE: return same_text(a->nodes, b->nodes);
-    case EVENT_RECOVERY: return a->loss.watched == b->loss.watched;
-    default: return false;
-    }
+    return false;
 }

@@ -8,8 +8,7 @@ enum event_kind {
     /* with a node and a resource */
     EVENT_DONE,
     EVENT_FAILED,
-    EVENT_DOWN,
-    EVENT_UP,
+    EVENT_HOLDS, /* the node runs it, whoever has started it */
     EVENT_REASON,
     EVENT_FOUND,   /* a probe has found a second copy */
     EVENT_ON_FAIL, /* that setting has decided what follows a failure */
@@ -17,33 +16,43 @@ enum event_kind {
     EVENT_DELETED,
     EVENT_MULTIPLE,
     /* with a node */
+    EVENT_BEGIN, /* of its record */
     EVENT_LOST,
-    EVENT_RECOVERY, /* the DC's note of a loss */
     EVENT_LEFT,
     EVENT_JOINED,
     EVENT_FENCING,
     /* with neither */
+    EVENT_MEMBERS,
     EVENT_NO_QUORUM,
+    EVENT_BREAK, /* in the versions of the witness's CIB */
     EVENT_CHANGE,
     EVENT_GAP,
     EVENT_CLUSTER,
     EVENT_FACT,
+    /* only in the files of 0.12 and earlier */
+    EVENT_DOWN,
+    EVENT_UP,
+    EVENT_RECOVERY, /* the DC's note of a loss */
 };
 
+/* Also of EVENT_HOLDS, EVENT_DOWN and EVENT_UP. */
 struct operation_event {
     const char *task;
     const char *result, *exit_reason, *output; /* of a failure */
     long long call;
-    bool by_upstream; /* the DC ran upstream's stack */
-    bool is_apart;    /* of no recovery; the list takes that from its reason */
+    enum role role;             /* afterwards */
+    bool by_upstream;           /* the DC ran upstream's stack */
+    bool device, clone, guest;  /* the last is said of the node */
+    bool others;                /* the witness knew of an instance on another node */
+    bool starting;              /* EVENT_HOLDS: the result of a start has not arrived */
+    const struct event *reason; /* order.c */
 };
 
-struct service_event {
-    bool promoted, clone;
-    bool found;           /* EVENT_DOWN: it had gone down at an unknown time before */
-    long long well;       /* EVENT_DOWN: when the record last had a sign that it ran */
-    long long seen_since; /* EVENT_UP: until then it may have run, or stopped, unseen */
-    const char *unfenced; /* EVENT_UP: a node that was lost with it, and was not known to be down */
+struct begin_event {
+    const char *boot;
+    long long since; /* until when the node's record was complete before; or 0 */
+    bool late;       /* its controller was at work already */
+    bool ends_gap;   /* order.c: events may be missing before it */
 };
 
 /* doc/design/reasons.md has the values. */
@@ -60,12 +69,16 @@ struct on_fail_event {
 };
 
 struct loss_event {
-    long long asked;    /* for a fencing of the node that was still under way */
-    long long noticing; /* of a note: the seconds in which corosync misses a node */
-    bool given_up;      /* a device may still have been at work on an earlier one */
+    long long asked;    /* for a fencing of the node that was under way */
+    long long noticing; /* the seconds in which corosync misses a node */
+    bool offline;       /* its fencing came first */
+    bool returned;      /* that fencing was of an earlier loss */
+    bool given_up;      /* a fencing may have come first */
     bool locks;         /* the node ran DLM */
     bool written_off;   /* the CIB had it as a member until it had it as safely down */
-    bool watched;       /* of a note: this node was recording at that time */
+    bool watched;       /* of a note: its reader had the loss too */
+    bool being_fenced;  /* EVENT_JOINED */
+    GPtrArray *held;    /* an EVENT_HOLDS for each of its resources */
 };
 
 struct fencing_event {
@@ -74,23 +87,29 @@ struct fencing_event {
     const char *why;             /* the controller's reason */
     long long asked;
     bool unfencing, failed, watchdog;
-    bool own, late; /* it has hit this node; which learned of that only after a restart */
+    bool late; /* the witness has only found it in the fencer's history */
+};
+
+struct change_part_event {
+    const char *text;
+    const char *resources; /* that it concerns, with spaces between them; or NULL */
 };
 
 struct change_event {
     const char *version, *user, *client, *origin;
     const char *login, *agent; /* behind root: the user who has logged in, and the resource of an agent */
-    GPtrArray *parts;          /* a text for each difference */
+    GArray *parts;             /* struct change_part_event */
     long long more;            /* differences */
     bool several;
 };
 
-enum gap_scope { GAP_OF_ALL, GAP_OF_CHANGES, GAP_OF_CLUSTER };
+enum gap_scope { GAP_OF_ALL, GAP_OF_NODE, GAP_OF_CHANGES, GAP_OF_CLUSTER };
 
 struct gap_event {
     long long end;
     enum gap_scope scope;
     bool open;
+    bool is_horizon; /* the files before it have been deleted */
 };
 
 struct cluster_event {
@@ -103,16 +122,30 @@ struct event {
     enum event_kind kind;
     const char *node, *resource;
     long long at, took_ms;
-    long long shutdown; /* when a node that is lost or fenced had asked to shut down */
-    bool remote;        /* that node is a remote node */
+    const char *witness;
+    long long tick;
+    long long ahead; /* seconds of the tick over the witness's clock */
+    struct {
+        uint32_t dc; /* 0: it is of no patch */
+        long long epoch, updates;
+    } cib;
+    const char *transition; /* of an operation or a reason */
+    const char *members;    /* of the witness's ring, with spaces between them */
+    bool quorum;            /* of that ring */
+    bool told;              /* the witness has only had the report of another node */
+    bool is_plain;          /* of 0.12 or earlier, so it has no key */
+    bool is_void;           /* order.c: a repetition, or the view of a partition that was wrong */
+    unsigned index;         /* its place in the order */
+    long long shutdown;     /* when a node that is lost or fenced had asked to shut down */
+    bool remote;            /* that node is a remote node */
     union {
         struct operation_event operation; /* EVENT_DONE, EVENT_FAILED */
-        struct service_event service;     /* EVENT_DOWN, EVENT_UP */
+        struct begin_event begin;
         struct reason_event reason;
         struct on_fail_event on_fail;
         const char *nodes;      /* EVENT_MULTIPLE; never NULL */
         const char *unit;       /* EVENT_FOUND: of systemd */
-        struct loss_event loss; /* EVENT_LOST, EVENT_RECOVERY */
+        struct loss_event loss; /* EVENT_LOST, EVENT_JOINED, EVENT_RECOVERY */
         struct fencing_event fencing;
         struct change_event change;
         struct gap_event gap;
@@ -126,10 +159,13 @@ struct event {
 int event_read(const xmlNode *line, GStringChunk *texts, struct event **event);
 void event_free(gpointer event);
 
-/* The cluster remembers some events, so a recorder may write them again after a restart. */
-bool event_may_repeat(const struct event *event);
-/* For a hash table of such events. */
-guint event_hash(gconstpointer event);
-gboolean event_repeats(gconstpointer event, gconstpointer earlier);
+/* words: with spaces between them, or NULL. */
+bool has_word(const char *words, const char *word);
+
+/* ---- order.c ---- */
+
+/* Sorts the events of all witnesses, joins the reasons to their operations, marks what is void, and adds the
+ * gaps. */
+void events_order(GPtrArray *events);
 
 #endif

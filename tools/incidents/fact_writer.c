@@ -24,6 +24,7 @@
 struct fact_writer {
     int fd;
     GThread *thread;
+    GSourceFunc written;
 
     GMutex lock;       /* for these two */
     GHashTable *names; /* of nodes, by id */
@@ -65,6 +66,9 @@ static void write_lines(fact_writer_t *w)
     if (w->lines->len > 0) {
         w->unwritten = record_add_facts(w->record, w->lines->str) ? 0 : g_get_real_time() / G_USEC_PER_SEC;
         g_string_truncate(w->lines, 0);
+        if (w->written != NULL) {
+            g_idle_add_full(G_PRIORITY_DEFAULT, w->written, NULL, NULL);
+        }
     }
     /* a disk that has refused the mark may have recovered */
     if (w->marked != w->unwritten && record_set_unwritten(w->record, w->unwritten)) {
@@ -213,7 +217,7 @@ static int open_socket(const char *path)
     return fd;
 }
 
-fact_writer_t *fact_writer_start(const char *folder, const char *socket_path)
+fact_writer_t *fact_writer_start(const char *folder, const char *socket_path, GSourceFunc written)
 {
     int fd = open_socket(socket_path);
 
@@ -225,6 +229,7 @@ fact_writer_t *fact_writer_start(const char *folder, const char *socket_path)
     fact_writer_t *w = g_new0(fact_writer_t, 1);
 
     w->fd = fd;
+    w->written = written;
     g_mutex_init(&w->lock);
     w->names = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     w->record = record_new(folder);

@@ -10,8 +10,9 @@
 
 typedef struct fact_writer fact_writer_t;
 
-/* Receives facts at that socket and writes them to that folder. NULL, with errno set, on failure. */
-fact_writer_t *fact_writer_start(const char *folder, const char *socket_path);
+/* Receives facts at that socket and writes them to that folder. NULL, with errno set, on failure.
+ * The main loop calls `written` (may be NULL) when there are new ones. */
+fact_writer_t *fact_writer_start(const char *folder, const char *socket_path, GSourceFunc written);
 /* Writes what has arrived, and ends. NULL is allowed. */
 void fact_writer_stop(fact_writer_t *w);
 /* nodes: that section of the CIB. own: this node's name, or NULL. */

@@ -1,6 +1,6 @@
-/* From changes of the CIB to events, and from events to the list of incidents (doc/incidents.md). Pure.
+/* The events of the history, and the list that is made of them (doc/design/history.md). Pure.
  *
- * The observer writes an event as an XML element with the attribute "at", in epoch seconds. The list reads it
+ * A witness writes an event as an XML element with the attribute "at", in epoch seconds. The list reads it
  * once into a structure (event.h), and makes words only for its report (*_words.c).
  *
  * In this directory a fact is what a node saw of itself or its ring (lib/facts/facts.h), and a decision is
@@ -10,42 +10,15 @@
 
 #include <glib.h>
 
-#include "cib/document/id_index.h"
 #include "lib/common/xml/xml.h"
-#include "stonithd/client/stonith_client.h"
 
 #define EVENT_NUMBER_MAX (1LL << 40) /* keeps sums of times from overflowing */
-#define QUIET_S 30                   /* without an event: the next one begins another entry */
 #define PROMPT_S 2                   /* for a fencing */
 
 /* The event stays the caller's. */
 typedef void (*event_fn)(void *arg, const xmlNode *event);
 
-/* ---- observer.c: what a change of the CIB means ---- */
-
-typedef struct observer observer_t;
-
-observer_t *observer_new(event_fn emit, void *arg);
-void observer_free(observer_t *o);
-/* What the cluster remembers of the time before `since` is no event. From now on it sees every change. */
-void observer_since(observer_t *o, long long since, long long now);
-/* How long corosync takes at most to notice the loss of a node. */
-void observer_noticing(observer_t *o, long long seconds);
-/* A fencing of this node is an event however late the node learns of it. */
-void observer_own_node(observer_t *o, const char *name);
-/* Looks at all of a CIB. The first one gives events only for what the cluster remembers. */
-void observer_see_all(observer_t *o, xmlNode *cib, long long now);
-/* Looks only at what the patch has changed; the CIB has it applied. A patch does not say who made it: the CIB
- * gets that from the notification that has brought it. ids: of patch_follow(), or NULL. */
-void observer_see_patch(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch,
-                        const xmlNode *notification, long long now);
-/* The same for a CIB that names its author already. It is not modified. */
-void observer_see_changes(observer_t *o, xmlNode *cib, id_index_t *ids, const xmlNode *patch, long long now);
-/* The fencer's history, of stonith_history_t. cib may be NULL. */
-void observer_see_fencing(observer_t *o, xmlNode *cib, const GPtrArray *history, long long now);
-
-/* The scheduler's reasons (analysis/reasons/reasons.h). They become events with their actions' results. */
-void observer_see_decision(observer_t *o, const xmlNode *decision, long long now);
+enum role : uint8_t { STOPPED, STARTED, PROMOTED };
 
 /* ---- changes.c ---- */
 
@@ -61,6 +34,8 @@ void event_set_text(xmlNode *event, const char *name, const char *text);
 void event_set_long_text(xmlNode *event, const char *name, const char *text, unsigned characters);
 /* "a, b and c"; of many, the first few and their number. To g_free(). */
 char *names_text(const GPtrArray *names);
+/* For sorting an array of texts. */
+int names_order(gconstpointer a, gconstpointer b);
 
 /* The operations with which a resource leaves a node or a role. */
 static inline bool is_departing_task(const char *task)
@@ -105,7 +80,7 @@ static inline const char *or_unknown(const char *text)
     return text != NULL ? text : "(unknown)";
 }
 
-/* ---- list.c: events, in the order of their recording, become entries ---- */
+/* ---- list.c: the events of all witnesses become entries ---- */
 
 typedef struct incident_list incident_list_t;
 
@@ -116,11 +91,13 @@ incident_list_t *incident_list_new(time_text_fn time_text);
 void incident_list_free(incident_list_t *list);
 /* An event_fn. */
 void incident_list_add(void *list, const xmlNode *line);
-/* Once, after the last event: draws the conclusions that need all of them. */
+/* Once, after the last event: orders and joins them. */
 void incident_list_finish(incident_list_t *list);
 /* How many lines it has left out as damaged. */
 unsigned incident_list_damaged(const incident_list_t *list);
-/* When this node began to record the present cluster, if it has recorded another one before; else 0. */
+/* Whether an event names one of these resources. */
+bool incident_list_names(const incident_list_t *list, GHashTable *resources);
+/* When the record of the present cluster begins, if it has another one before that; else 0. */
 long long incident_list_cluster_begin(const incident_list_t *list);
 /* Leaves out what is older, and says so. */
 void incident_list_begin_at(incident_list_t *list, long long begin);
@@ -132,6 +109,9 @@ struct incident_filter {
     long long from, to; /* what ended between the two times, or reaches into them */
     unsigned limit;     /* of each kind */
     bool hidden[ITEM_KINDS];
+    bool pages;            /* the report ends where a kind exceeds its limit */
+    unsigned skip;         /* the latest items, which earlier pages have */
+    bool all_parts;        /* of each change */
     GHashTable *resources; /* what concerns these ids, whose values are their elements or NULL; NULL: all */
 };
 

@@ -1,16 +1,18 @@
 # crm_incidents: what happened, and the process that records it
 noinst_LIBRARIES += tools/libincidents.a tools/libincidentrecord.a
 PURE_LIBS += tools/libincidents.a
-tools_libincidents_a_SOURCES = tools/incidents/changes.c tools/incidents/incidents.h tools/incidents/list.c \
-	tools/incidents/list_parts.h tools/incidents/observer.c tools/incidents/subject.c
+tools_libincidents_a_SOURCES = \
+	tools/incidents/changes.c tools/incidents/event.c tools/incidents/event.h \
+	tools/incidents/exchange.c tools/incidents/exchange.h tools/incidents/incidents.h \
+	tools/incidents/list.c tools/incidents/list_facts.c tools/incidents/list_nodes.c \
+	tools/incidents/list_outages.c tools/incidents/list_parts.h tools/incidents/list_reasons.c \
+	tools/incidents/node_facts.c tools/incidents/node_facts.h tools/incidents/order.c \
+	tools/incidents/outage_words.c tools/incidents/subject.c \
+	tools/incidents/summary.c tools/incidents/summary.h tools/incidents/summary_words.c \
+	tools/incidents/trouble.c tools/incidents/trouble.h tools/incidents/trouble_words.c \
+	tools/incidents/witness.c tools/incidents/witness.h tools/incidents/witness_nodes.c \
+	tools/incidents/witness_parts.h tools/incidents/witness_reasons.c
 libincidents = tools/libincidents.a $(libcibcore) $(libfencedevice)
-tools_libincidents_a_SOURCES += tools/incidents/list_nodes.c tools/incidents/observer_nodes.c \
-	tools/incidents/observer_parts.h tools/incidents/list_facts.c tools/incidents/node_facts.c \
-	tools/incidents/node_facts.h tools/incidents/event.c tools/incidents/event.h \
-	tools/incidents/list_outages.c tools/incidents/reason_words.c tools/incidents/summary.c \
-	tools/incidents/summary.h tools/incidents/summary_words.c tools/incidents/outage_words.c tools/incidents/trouble.c \
-	tools/incidents/trouble.h tools/incidents/trouble_words.c tools/incidents/list_losses.c \
-	tools/incidents/list_copies.c
 tools_libincidentrecord_a_SOURCES = tools/incidents/access.c tools/incidents/record.c tools/incidents/record.h \
 	tools/incidents/report.c tools/incidents/report.h
 libincidentrecord = tools/libincidentrecord.a $(libcibstore)
@@ -21,16 +23,12 @@ tools_libfactwriter_a_SOURCES = tools/incidents/fact_writer.c tools/incidents/fa
 libfactwriter = tools/libfactwriter.a $(libfacts) $(SYSTEMD_LIBS)
 
 sbin_PROGRAMS += tools/crm_incidents
-tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/recorder.c tools/incidents/replay.c
+tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/recorder.c \
+	tools/incidents/relay.c tools/incidents/replay.c
 tools_crm_incidents_LDADD = $(libfactwriter) \
 	$(libstonithclient) $(libincidentrecord) $(libincidents) $(libcibclient) \
-	corosync/client/libcmap.la corosync/client/libcorosync_common.la
-
-# The scheduler's reasons
-tools_libincidents_a_SOURCES += tools/incidents/list_reasons.c tools/incidents/observer_copies.c \
-	tools/incidents/observer_reasons.c
-tools_crm_incidents_SOURCES += tools/incidents/relay.c
-tools_crm_incidents_LDADD += corosync/client/libcpg.la
+	corosync/client/libcmap.la corosync/client/libcpg.la corosync/client/libquorum.la \
+	corosync/client/libcorosync_common.la
 
 nodist_systemdsystemunit_DATA += tools/incidents/quorate-incidents.service
 EXTRA_DIST += tools/incidents/quorate-incidents.service.in
@@ -43,6 +41,8 @@ unit_tests += tests/unit/tools/test_incident_record
 tests_unit_tools_test_incident_record_LDADD = $(libfactwriter) $(libfenceresult) \
 	$(libincidentrecord) $(libincidents) $(libcibclient) \
 	$(CMOCKA_LIBS)
+unit_tests += tests/unit/tools/test_incident_exchange
+tests_unit_tools_test_incident_exchange_LDADD = $(libincidentrecord) $(libincidents) $(CMOCKA_LIBS)
 unit_tests += tests/unit/tools/test_damaged_events
 tests_unit_tools_test_damaged_events_LDADD = $(libfenceresult) $(libincidents) $(libcibclient) $(CMOCKA_LIBS)
 endif

@@ -1,36 +1,18 @@
-/* Groups events into incidents and other activity, and keeps the changes and the gaps. Pure. */
+/* Groups the events into incidents and other activity, and keeps the changes and the gaps. Pure. */
 #include "config.h"
-#include "tools/incidents/list_parts.h"
+#include "tools/incidents/summary.h"
 
 #include <errno.h>
-#include <stdlib.h>
 
 #include "lib/common/score.h"
 #include "lib/common/text.h"
 
-#define FOLLOW_S 5 /* within which one action of a recovery follows the other */
 #define MAX_ACTIONS 40
 
-static struct entry *entry_new(bool incident, long long at, long long end)
-{
-    struct entry *e = g_new(struct entry, 1);
-
-    *e = (struct entry){
-        .incident = incident,
-        .at = at,
-        .end = end,
-        .troubles = g_ptr_array_new_with_free_func(trouble_free),
-        .distinct = g_hash_table_new(trouble_hash, trouble_equal),
-        .actions = g_ptr_array_new(),
-        .outages = outage_set_new(outage_free),
-        .losses = g_ptr_array_new_with_free_func(loss_free),
-        .fencings = g_ptr_array_new(),
-        .departures = departures_new(),
-        .reasons = g_ptr_array_new(),
-        .multiple = g_hash_table_new(g_str_hash, g_str_equal),
-    };
-    return e;
-}
+struct transition {
+    GPtrArray *operations; /* the latest first */
+    struct entry *entry;   /* or NULL */
+};
 
 static void entry_free(gpointer data)
 {
@@ -44,8 +26,29 @@ static void entry_free(gpointer data)
     g_ptr_array_unref(e->fencings);
     g_hash_table_unref(e->departures);
     g_ptr_array_unref(e->reasons);
-    g_hash_table_unref(e->multiple);
+    g_hash_table_unref(e->named);
     g_free(e);
+}
+
+static void node_free(gpointer data)
+{
+    struct node_state *n = data;
+
+    g_ptr_array_unref(n->places);
+    fact_state_free(n->facts);
+    g_free(n);
+}
+
+static void service_free(gpointer service)
+{
+    g_ptr_array_unref(((struct service_state *)service)->places);
+    g_free(service);
+}
+
+static void transition_free(gpointer transition)
+{
+    g_ptr_array_unref(((struct transition *)transition)->operations);
+    g_free(transition);
 }
 
 incident_list_t *incident_list_new(time_text_fn time_text)
@@ -56,157 +59,106 @@ incident_list_t *incident_list_new(time_text_fn time_text)
     list->events = g_ptr_array_new_with_free_func(event_free);
     list->changes = g_ptr_array_new();
     list->gaps = g_ptr_array_new();
-    list->found = g_ptr_array_new();
     list->clusters = g_ptr_array_new();
-    list->facts = g_array_new(FALSE, FALSE, sizeof(struct node_fact));
-    list->known = g_hash_table_new(event_hash, event_repeats);
     list->entries = g_ptr_array_new_with_free_func(entry_free);
-    list->unrecorded = g_array_new(FALSE, FALSE, sizeof(struct span));
     list->time_text = time_text;
-    list->open = outage_set_new(NULL);
-    list->running[false] = g_hash_table_new(g_str_hash, g_str_equal);
-    list->running[true] = g_hash_table_new(g_str_hash, g_str_equal);
-    list->departed = g_hash_table_new(g_str_hash, g_str_equal);
-    list->restarts = g_array_new(FALSE, FALSE, sizeof(struct restart));
-    list->unfenced = g_hash_table_new(g_str_hash, g_str_equal);
-    list->joins = g_hash_table_new(g_str_hash, g_str_equal);
-    list->returned = g_hash_table_new(g_str_hash, g_str_equal);
+    list->nodes = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, node_free);
+    list->services = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, service_free);
+    list->transitions = g_hash_table_new_full(g_str_hash, g_str_equal, NULL, transition_free);
     return list;
 }
 
 void incident_list_free(incident_list_t *list)
 {
-    g_string_chunk_free(list->texts);
-    g_ptr_array_unref(list->events);
     g_ptr_array_unref(list->changes);
     g_ptr_array_unref(list->gaps);
     g_ptr_array_unref(list->clusters);
-    g_array_unref(list->facts);
-    g_hash_table_unref(list->known);
     g_ptr_array_unref(list->entries);
-    g_array_unref(list->unrecorded);
-    g_hash_table_unref(list->open);
-    g_hash_table_unref(list->unfenced);
-    g_hash_table_unref(list->returned);
-    g_hash_table_unref(list->joins);
-    g_ptr_array_unref(list->found);
-    g_hash_table_unref(list->running[false]);
-    g_hash_table_unref(list->running[true]);
-    g_hash_table_unref(list->departed);
-    g_array_unref(list->restarts);
+    g_hash_table_unref(list->nodes);
+    g_hash_table_unref(list->services);
+    g_hash_table_unref(list->transitions);
+    g_ptr_array_unref(list->events);
+    g_string_chunk_free(list->texts);
     g_free(list);
 }
 
-/* ---- which entry an event belongs to ---- */
-
-static struct entry *stuck_entry(const incident_list_t *list, const struct event *event)
+struct node_state *list_node(incident_list_t *list, const char *name)
 {
-    struct entry *e = NULL;
+    struct node_state *n = g_hash_table_lookup(list->nodes, name);
 
-    if (event->kind == EVENT_FENCING) {
-        bool overlaps = list->fencing != NULL && same_text(list->fencing->node, event->node) &&
-                        event->fencing.asked > 0 && event->fencing.asked < list->fencing->at;
-
-        e = overlaps ? list->fenced_in : g_hash_table_lookup(list->unfenced, event->node);
+    if (n == NULL) {
+        n = g_new(struct node_state, 1);
+        *n = (struct node_state){name, .places = g_ptr_array_new()};
+        g_hash_table_insert(list->nodes, (gpointer)name, n);
     }
-    /* A node may be back before its fence agent answers. Only the controller asks because of a loss. */
-    if (event->kind == EVENT_FENCING && e == NULL && event->fencing.client == NULL) {
-        e = g_hash_table_lookup(list->returned, event->node);
-    }
-    /* A node that returns reads the whole fencing history, which may have the answer to an earlier loss. And
-     * the target may have returned unseen while this node was away. */
-    if (e != NULL &&
-        (event->at < e->at || (e->faults_end < list->recording && list->recording < event->fencing.asked))) {
-        e = NULL;
-    }
-    /* the CIB may show that fencing before the fencer's history does */
-    if (event->kind == EVENT_LOST && event->loss.written_off) {
-        e = g_hash_table_lookup(list->returned, event->node);
-    }
-    for (int promoted = 0; promoted <= 1 && e == NULL && event->resource != NULL; promoted++) {
-        const struct outage *outage = outage_find(list->open, event->resource, promoted);
-
-        e = outage != NULL && outage->entry->incident ? outage->entry : NULL;
-    }
-    return e != NULL && llabs(event->at - e->end) <= STUCK_S ? e : NULL;
+    return n;
 }
 
-/* A service that has been recovered is stopped again, after its old node has returned. */
-static bool is_failback(const incident_list_t *list, const struct entry *e, const struct event *done)
+struct service_state *list_service(incident_list_t *list, const char *id)
 {
-    const struct outage *outage = outage_find(e->outages, done->resource, false);
+    struct service_state *s = g_hash_table_lookup(list->services, id);
 
-    if (outage == NULL || outage->open || !is_departing_task(done->operation.task)) {
-        return false;
+    if (s == NULL) {
+        s = g_new0(struct service_state, 1);
+        s->places = g_ptr_array_new_with_free_func(g_free);
+        g_hash_table_insert(list->services, (gpointer)id, s);
     }
-    const struct event *joined = g_hash_table_lookup(list->joins, outage->from);
-
-    return joined != NULL && joined->at > e->faults_end;
+    return s;
 }
 
-/* This node was away during the faults, so it has missed their recovery. A service that leaves a node after
- * that has been running there. */
-static bool is_move_after_return(const incident_list_t *list, const struct entry *e, const struct event *done)
+/* ---- entries ---- */
+
+static struct entry *entry_new(incident_list_t *list, const struct event *event, bool incident)
 {
-    bool was_away = e->unobserved && e->at <= list->recording;
+    struct entry *e = g_new(struct entry, 1);
 
-    return was_away && is_departing_task(done->operation.task) && done->at + 1 >= list->recording;
-}
-
-/* An incident ends with its recovery. That may begin some time after the fault, and then goes on without a
- * pause; the start of a service that is still down is left to stuck_entry(). */
-static bool is_of_recovery(const incident_list_t *list, const struct entry *e, const struct event *done)
-{
-    bool is_awaited = !e->restarted && done->at <= e->faults_end + QUIET_S;
-
-    return (is_awaited || done->at <= e->end + FOLLOW_S) && !done->operation.is_apart &&
-           !is_failback(list, e, done) && !is_move_after_return(list, e, done);
-}
-
-static struct entry *recent_entry(const incident_list_t *list, const struct event *event, bool incident)
-{
-    long long at = event->at, end = at + event->took_ms / 1000;
-
-    for (unsigned i = list->entries->len; i > 0 && i + RECENT > list->entries->len; i--) {
-        struct entry *e = list->entries->pdata[i - 1];
-        /* what was done before the trouble is no part of it */
-        long long begin = e->incident && !incident ? e->at : e->at - QUIET_S;
-        bool ended_by_fault = e->at < list->fault_at && list->fault_at <= at;
-        bool takes_it = e->incident ? event->kind != EVENT_DONE || is_of_recovery(list, e, event)
-                                    : !incident && !ended_by_fault;
-
-        if (takes_it && end >= begin && at <= e->end + QUIET_S) {
-            return e;
-        }
-    }
-    return NULL;
-}
-
-struct entry *entry_for(incident_list_t *list, const struct event *event, bool incident)
-{
-    long long at = event->at, end = at + event->took_ms / 1000;
-    struct entry *e = stuck_entry(list, event);
-
-    e = e != NULL ? e : recent_entry(list, event, incident);
-    if (e == NULL) {
-        e = entry_new(incident, at, end);
-        g_ptr_array_add(list->entries, e);
-    }
-    e->at = incident || !e->incident ? MIN(e->at, at) : e->at;
-    /* a node that comes or goes does not keep the incident open for the next trouble */
-    if (!e->incident || incident || event->resource != NULL) {
-        e->end = MAX(e->end, end);
-    }
-    if (incident) {
-        e->restarted = false;
-        list->fault_at = at;
-        e->faults_end = MAX(e->faults_end, end);
-    }
-    list->last = e;
+    *e = (struct entry){
+        .incident = incident,
+        .is_plain = event->is_plain,
+        .at = event->at,
+        .index = event->index,
+        .troubles = g_ptr_array_new_with_free_func(trouble_free),
+        .distinct = g_hash_table_new(trouble_hash, trouble_equal),
+        .actions = g_ptr_array_new(),
+        .outages = outage_set_new(),
+        .losses = g_ptr_array_new_with_free_func(loss_free),
+        .fencings = g_ptr_array_new(),
+        .departures = departures_new(),
+        .reasons = g_ptr_array_new(),
+        .named = g_hash_table_new(g_str_hash, g_str_equal),
+    };
+    g_ptr_array_add(list->entries, e);
+    list->activity = incident ? NULL : e;
+    list->incident = incident ? e : list->incident;
     return e;
 }
 
-/* ---- events ---- */
+bool entry_is_recent(const struct entry *e, const struct event *event)
+{
+    return e != NULL && e->is_plain == event->is_plain &&
+           event->tick - event->took_ms <= e->last_tick + QUIET_S * 1000LL;
+}
+
+/* Plain events have no keys, so their time is all that can group them. */
+struct entry *entry_take(incident_list_t *list, struct entry *e, const struct event *event, bool incident)
+{
+    if (e == NULL && !incident && entry_is_recent(list->activity, event)) {
+        e = list->activity;
+    } else if (e == NULL && event->is_plain && entry_is_recent(list->incident, event)) {
+        e = list->incident;
+    }
+    e = e != NULL ? e : entry_new(list, event, incident);
+    e->at = incident || !e->incident ? MIN(e->at, event->at) : e->at;
+    e->end = MAX(e->end, event->at + event->took_ms / 1000);
+    e->last_index = event->index;
+    e->last_tick = MAX(e->last_tick, event->tick);
+    if (event->resource != NULL) {
+        g_hash_table_add(e->named, (gpointer)event->resource);
+        list_service(list, event->resource)->latest = e;
+        e->has_told = e->has_told || event->told;
+    }
+    return e;
+}
 
 struct trouble *entry_add(struct entry *e, const struct trouble *trouble)
 {
@@ -231,104 +183,202 @@ struct trouble *entry_add_event(struct entry *e, enum trouble_kind kind, const s
     return entry_add(e, &(struct trouble){kind, event->at, event->node, event->resource, .event = event});
 }
 
-static void add_failure(incident_list_t *list, const struct event *event)
-{
-    struct entry *e = entry_for(list, event, true);
-
-    entry_add_event(e, TROUBLE_FAILED, event);
-    list_note_departure(e, event);
-    g_hash_table_remove(list->returned, event->node);
-    if (same_text(event->operation.task, "stop")) {
-        g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
-    }
-}
-
-static void add_action(incident_list_t *list, const struct event *event)
-{
-    struct entry *e = entry_for(list, event, false);
-
-    list_note_departure(e, event);
-    list->done = event;
-    if (is_departing_task(event->operation.task)) {
-        g_hash_table_insert(list->departed, (gpointer)event->resource, (gpointer)event);
-    }
-    e->restarted = e->restarted || !is_departing_task(event->operation.task);
-    if (e->actions->len < MAX_ACTIONS) {
-        g_ptr_array_add(e->actions, (gpointer)event);
-    } else {
-        e->more_actions++;
-    }
-}
-
-static unsigned first_ending_after(const incident_list_t *list, long long at)
-{
-    unsigned low = 0, high = list->unrecorded->len;
-
-    while (low < high) {
-        unsigned middle = low + (high - low) / 2;
-
-        if (g_array_index(list->unrecorded, struct span, middle).end <= at) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
-}
-
-static void add_gap(incident_list_t *list, const struct event *event)
-{
-    struct span span = {event->at, event->gap.end};
-    unsigned i = first_ending_after(list, span.end);
-
-    g_ptr_array_add(list->gaps, (gpointer)event);
-    if (event->gap.scope != GAP_OF_ALL) {
-        return;
-    }
-    list->recording = event->gap.end;
-    list->replayed = list->replayed || (event->gap.open && event->at == 0);
-    if (i < list->unrecorded->len) {
-        span.at = MIN(span.at, g_array_index(list->unrecorded, struct span, i).at);
-    }
-    g_array_insert_val(list->unrecorded, i, span);
-    for (; i > 0 && g_array_index(list->unrecorded, struct span, i - 1).at > span.at; i--) {
-        g_array_index(list->unrecorded, struct span, i - 1).at = span.at;
-    }
-}
-
 bool list_meets_gap(const incident_list_t *list, long long at, long long end)
 {
-    const struct span *spans = (const struct span *)(void *)list->unrecorded->data;
-    unsigned i = first_ending_after(list, at);
+    for (unsigned i = 0; i < list->gaps->len; i++) {
+        const struct event *gap = list->gaps->pdata[i];
+        bool is_of_events = gap->gap.scope == GAP_OF_ALL || gap->gap.scope == GAP_OF_NODE;
 
-    return i < list->unrecorded->len && end >= spans[i].at;
+        /* the open gap is this node's alone */
+        if (is_of_events && !gap->gap.open && gap->at <= end && at < gap->gap.end) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- which entry an operation belongs to ---- */
+
+/* A recurring monitor has the key of the transition that has begun it, and a probe is no action. */
+static bool is_action(const struct event *event)
+{
+    return (event->kind == EVENT_DONE || event->kind == EVENT_FAILED) && event->transition != NULL &&
+           !event->is_void && !same_text(event->operation.task, "monitor") &&
+           !same_text(event->operation.task, "probe");
+}
+
+static void index_transitions(incident_list_t *list)
+{
+    for (unsigned i = list->events->len; i > 0; i--) {
+        struct event *event = list->events->pdata[i - 1];
+
+        if (!is_action(event)) {
+            continue;
+        }
+        struct transition *t = g_hash_table_lookup(list->transitions, event->transition);
+
+        if (t == NULL) {
+            t = g_memdup2(&(struct transition){.operations = g_ptr_array_new()}, sizeof(*t));
+            g_hash_table_insert(list->transitions, (gpointer)event->transition, t);
+        }
+        g_ptr_array_add(t->operations, event);
+    }
+}
+
+static bool is_for_quorum(const struct event *operation)
+{
+    const struct event *reason = operation->operation.reason;
+
+    return reason != NULL && same_text(reason->reason.cause, "quorum");
+}
+
+/* A transition is a recovery if one of its actions is, as when it stops what depends on a failed resource. */
+static struct entry *recovery_in(incident_list_t *list, const struct transition *t)
+{
+    for (unsigned i = t->operations->len; i > 0; i--) {
+        const struct event *operation = t->operations->pdata[i - 1];
+        const struct node_state *n = list_node(list, operation->node);
+        struct entry *e = list_awaiting(list, operation);
+
+        if (e == NULL && (n->loss != NULL || is_for_quorum(operation))) {
+            e = n->incident_lasts ? n->incident : list->incident;
+        }
+        if (e != NULL) {
+            return e;
+        }
+    }
+    return NULL;
+}
+
+/* Unless the start of a move has had to wait for a later transition. open may be NULL. */
+static bool ends_planned_outage(const struct outage *open, const struct event *operation)
+{
+    const struct event *stop = open != NULL ? last_spell(open)->down : NULL;
+
+    return stop != NULL && stop->kind == EVENT_DONE &&
+           (outage_was_to_last(open) ||
+            (is_apart_from_faults(stop) && same_text(stop->transition, operation->transition)));
+}
+
+/* A remote node and its connection have one name. */
+static struct entry *incident_of_its_node(incident_list_t *list, const struct event *failure)
+{
+    const struct node_state *connected = g_hash_table_lookup(list->nodes, failure->resource);
+    struct entry *e = node_incident(list_node(list, failure->node), failure);
+
+    if (e == NULL && connected != NULL) {
+        e = node_incident(connected, failure);
+    }
+    return e == NULL && failure->remote
+               ? list_awaiting(list, &(struct event){.node = failure->witness, .resource = failure->node})
+               : e;
+}
+
+static struct entry *entry_of_operation(incident_list_t *list, const struct event *event)
+{
+    struct transition *t =
+        is_action(event) ? g_hash_table_lookup(list->transitions, event->transition) : NULL;
+    struct service_state *s = list_service(list, event->resource);
+    const struct event *reason = event->operation.reason;
+    bool is_fault =
+        event->kind == EVENT_FAILED || (reason != NULL && same_text(reason->reason.cause, "multiple-active"));
+    struct entry *e = list_awaiting(list, event);
+
+    if (t != NULL && t->entry == NULL) {
+        t->entry = recovery_in(list, t);
+    }
+    bool is_apart = is_apart_from_faults(event) || ends_planned_outage(s->open[STARTED], event);
+
+    if (e == NULL && t != NULL && t->entry != NULL &&
+        (t->entry->incident ? is_fault || !is_apart : !is_fault)) {
+        e = t->entry;
+    }
+    if (e == NULL && is_fault) {
+        e = entry_is_recent(s->incident, event) ? s->incident : incident_of_its_node(list, event);
+    }
+    e = entry_take(list, e, event, is_fault);
+    if (t != NULL && (t->entry == NULL || (e->incident && !t->entry->incident))) {
+        t->entry = e;
+    }
+    s->incident = is_fault ? e : s->incident;
+    return e;
+}
+
+static void add_operation(incident_list_t *list, const struct event *event)
+{
+    struct entry *e = event->is_plain || list_is_news(list, event) ? entry_of_operation(list, event) : NULL;
+
+    if (e != NULL) {
+        list_note_departure(e, event);
+    }
+    if (e != NULL && event->kind == EVENT_FAILED) {
+        entry_add_event(e, TROUBLE_FAILED, event);
+    } else if (e != NULL && e->actions->len < MAX_ACTIONS) {
+        g_ptr_array_add(e->actions, (gpointer)event);
+    } else if (e != NULL) {
+        e->more_actions++;
+    }
+    if (event->kind == EVENT_FAILED &&
+        same_text(event->operation.task, "stop")) { /* that calls for a fencing */
+        struct node_state *n = list_node(list, event->node);
+
+        n->incident = e;
+        n->incident_lasts = n->awaits_fencing = true;
+    }
+    if (!event->is_plain) {
+        list_apply_operation(list, e, event);
+    }
+}
+
+/* ---- events ---- */
+
+static void add_to_service(incident_list_t *list, const struct event *event, enum trouble_kind kind)
+{
+    struct service_state *s = list_service(list, event->resource);
+    bool is_new = kind == TROUBLE_MULTIPLE && !entry_is_recent(s->incident, event);
+
+    s->incident = entry_take(list, is_new ? NULL : s->incident, event, true);
+    entry_add_event(s->incident, kind, event);
+}
+
+/* keep-off has no operation. */
+static void add_reason(incident_list_t *list, const struct event *event)
+{
+    struct entry *e = list_service(list, event->resource)->latest;
+
+    if (same_text(event->reason.plan, "keep-off") && e != NULL) {
+        g_ptr_array_add(e->reasons, (gpointer)event);
+    }
+}
+
+/* It belongs to the operation or the loss before it. */
+static void add_plain_step(incident_list_t *list, const struct event *event)
+{
+    struct entry *last = list->entries->len > 0 ? list->entries->pdata[list->entries->len - 1] : NULL;
+
+    entry_add_event(entry_take(list, entry_is_recent(last, event) ? last : NULL, event, false),
+                    event->kind == EVENT_DOWN ? TROUBLE_DOWN : TROUBLE_UP, event);
 }
 
 static void add_event(incident_list_t *list, struct event *event)
 {
     switch (event->kind) {
-    case EVENT_DONE: add_action(list, event); break;
-    case EVENT_FAILED: add_failure(list, event); break;
-    case EVENT_DOWN: list_begin_outage(list, event); break;
-    case EVENT_UP: list_end_outage(list, event, event->service.promoted); break;
-    case EVENT_REASON: list_add_reason(list, event); break;
-    case EVENT_FOUND: g_ptr_array_add(list->found, event); break;
-    case EVENT_ON_FAIL: entry_add_event(entry_for(list, event, true), HINT_ON_FAIL, event); break;
-    case EVENT_DELETED:
-        list_end_outage(list, event, false);
-        list_end_outage(list, event, true);
-        break;
-    case EVENT_MULTIPLE: list_add_multiple(list, event); break;
-    case EVENT_LOST: list_add_loss(list, event); break;
-    case EVENT_RECOVERY: list_add_recovery(list, event); break;
-    case EVENT_LEFT:
-    case EVENT_JOINED: list_add_membership(list, event); break;
-    case EVENT_FENCING: list_add_fencing(list, event); break;
-    case EVENT_NO_QUORUM: entry_add_event(entry_for(list, event, true), TROUBLE_NO_QUORUM, event); break;
+    case EVENT_DONE:
+    case EVENT_FAILED: add_operation(list, event); break;
+    case EVENT_HOLDS: list_apply_state(list, event); break;
+    case EVENT_REASON: add_reason(list, event); break;
+    case EVENT_FOUND: add_to_service(list, event, HINT_FOUND); break;
+    case EVENT_ON_FAIL: add_to_service(list, event, HINT_ON_FAIL); break;
+    case EVENT_MULTIPLE: add_to_service(list, event, TROUBLE_MULTIPLE); break;
+    case EVENT_DELETED: list_apply_deletion(list, event); break;
+    case EVENT_BREAK: break;
     case EVENT_CHANGE: g_ptr_array_add(list->changes, event); break;
-    case EVENT_GAP: add_gap(list, event); break;
+    case EVENT_GAP: g_ptr_array_add(list->gaps, event); break;
     case EVENT_CLUSTER: g_ptr_array_add(list->clusters, event); break;
-    case EVENT_FACT: g_array_append_val(list->facts, event->fact); break;
+    case EVENT_FACT: list_add_fact(list, event); break;
+    case EVENT_DOWN:
+    case EVENT_UP: add_plain_step(list, event); break;
+    default: list_add_node_event(list, event);
     }
 }
 
@@ -343,31 +393,44 @@ void incident_list_add(void *arg, const xmlNode *line)
         return;
     }
     g_ptr_array_add(list->events, event);
-}
-
-static void take_event(incident_list_t *list, struct event *event)
-{
-    if (event->kind != EVENT_DOWN && event->kind != EVENT_DELETED) {
-        list->loss = NULL;
+    if (event->kind == EVENT_GAP && event->gap.is_horizon && event->gap.scope == GAP_OF_ALL) {
+        list->is_cut = true;
     }
-    if (event_may_repeat(event) && !g_hash_table_add(list->known, event)) {
-        list->last = NULL;
-        list->repeated = event;
-        return;
-    }
-    add_event(list, event);
 }
 
 void incident_list_finish(incident_list_t *list)
 {
-    list_mark_apart(list);
+    events_order(list->events);
+    index_transitions(list);
     for (unsigned i = 0; i < list->events->len; i++) {
-        take_event(list, list->events->pdata[i]);
+        struct event *event = list->events->pdata[i];
+
+        if (!event->is_void) {
+            add_event(list, event);
+        }
+        if (event->witness != NULL && event->kind != EVENT_FACT) {
+            list_node(list, event->witness)->last = event;
+        }
     }
-    list_finish_losses(list);
     list_finish_outages(list);
-    list_join_found(list);
-    list_join_facts(list);
+    list_finish_facts(list);
+}
+
+bool incident_list_names(const incident_list_t *list, GHashTable *resources)
+{
+    g_autoptr(GList) ids = g_hash_table_get_keys(list->services);
+
+    for (const GList *i = ids; i != NULL; i = i->next) {
+        if (is_configured(resources, i->data)) {
+            return true;
+        }
+    }
+    for (unsigned i = 0; i < list->changes->len; i++) {
+        if (change_concerns(list->changes->pdata[i], resources)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 unsigned incident_list_damaged(const incident_list_t *list)
@@ -375,7 +438,7 @@ unsigned incident_list_damaged(const incident_list_t *list)
     return list->damaged;
 }
 
-/* ---- earlier clusters on this node ---- */
+/* ---- earlier clusters ---- */
 
 static bool has_later_version(const GPtrArray *events, const struct event *cluster, long long since)
 {
@@ -413,10 +476,13 @@ long long incident_list_cluster_begin(const incident_list_t *list)
 
 void incident_list_begin_at(incident_list_t *list, long long begin)
 {
+    if (begin <= list->begin) {
+        return;
+    }
     struct event *gap = g_new(struct event, 1);
 
     *gap = (struct event){.kind = EVENT_GAP, .at = begin, .gap = {.end = begin, .scope = GAP_OF_CLUSTER}};
     g_ptr_array_add(list->events, gap);
-    add_gap(list, gap);
+    g_ptr_array_add(list->gaps, gap);
     list->begin = begin;
 }

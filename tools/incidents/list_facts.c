@@ -1,227 +1,44 @@
-/* Joins a node's facts to the entries of its list (doc/incidents.md). Pure.
+/* Joins the facts of each node to the entries (doc/incidents.md). Pure.
  *
- * The problem: a fenced node has its facts from before the reset, and learns of its loss and fencing only
- * when it is back, with the times of another node's clock.
- *
- * The rule: facts are joined by time, after all events have been read. Each line states one fact with its
- * own time, so it stays true even if it lands in a neighbouring entry. */
+ * A fault is an incident of its node. Any other fact is kept until a later one cancels it, as a link that
+ * comes up cancels its failure. If the node is lost or fenced before that, the fact is listed there. */
 #include "config.h"
 #include "tools/incidents/list_parts.h"
-
-#include <stdlib.h>
 
 #include "lib/common/results.h"
 #include "lib/common/text.h"
 
-#define BEFORE_S 120 /* for which the facts before a node's loss or fencing are listed */
-#define SAME_S 5     /* within which facts count as simultaneous */
-#define MAX_LINES 24 /* of this node's facts in one entry */
-#define MAX_LOSSES 8 /* of another node in one entry, whose facts are listed */
-#define LINKS 8
-#define FLAPS 3   /* times that a link goes down, which make an incident */
-#define TICK_S 10 /* between two marks that the record is complete */
+constexpr unsigned MAX_KEPT = 256;
+constexpr unsigned MAX_LINES = 24; /* of facts in one entry */
+/* These two are by the clock of one node. */
+constexpr long long FLAP_S = 120;   /* between the failures of a link that make an incident */
+constexpr long long MOMENT_S = 120; /* for which a fact that nothing cancels is kept */
+constexpr unsigned FLAPS = 3;
 
-struct join {
-    incident_list_t *list;
-    const struct node_fact *facts; /* in the order of their recording */
-    bool *listed;                  /* for each of them */
-    int count;
-    const char *own; /* this node's name, or NULL */
+struct fact_state {
+    GPtrArray *kept;  /* events */
+    GPtrArray *flaps; /* the events of links that have failed lately, and of their recovery */
+    const struct node_fact *last;
+    const char *boot;
+    const struct node_fact *heard; /* a corosync that reports, since the boot; or NULL */
+    bool has_restarted;            /* since its lasting incident began */
 };
 
-/* When and how an entry says that a node went. */
-struct departure {
-    const struct trouble *first; /* NULL: the node did not go */
-    long long at, end;           /* of all that is known of it */
-    long long lost;              /* 0: no loss is recorded */
-    long long asked;             /* for its fencing; 0: unknown */
-    bool offline;                /* it went after that request */
-    bool by_controller;          /* which alone has asked for a fencing, as it never does for a guest */
-};
-
-static struct departure departure_of(const struct entry *e, const char *node)
+void fact_state_free(struct fact_state *facts)
 {
-    struct departure d = {0};
-
-    for (unsigned i = 0; i < e->troubles->len; i++) {
-        const struct trouble *trouble = e->troubles->pdata[i];
-
-        if (trouble_is_departure(trouble) && same_name(trouble->node, node)) {
-            long long at = trouble->at;
-
-            d.first = d.first != NULL ? d.first : trouble;
-            d.lost = trouble->kind == TROUBLE_LOST ? at : d.lost;
-            d.offline = d.offline || trouble->kind == TROUBLE_OFFLINE;
-            d.by_controller = d.by_controller || (trouble->kind == TROUBLE_FENCING && !trouble->by_client);
-            d.asked = earliest(d.asked, trouble->asked);
-            d.at = earliest(d.at, earliest(at, d.asked));
-            d.end = MAX(d.end, trouble->count > 1 ? e->end : at);
-        }
-    }
-    return d;
-}
-
-/* Then the loss is no cause of the fencing, and probably its effect. The times are whole seconds. */
-static bool was_asked_before(const struct departure *d, long long lost)
-{
-    return d->asked > 0 && d->asked + 1 < lost;
-}
-
-static void add_line(struct entry *e, enum trouble_kind kind, const char *node, long long at)
-{
-    entry_add(e, &(struct trouble){.kind = kind, .at = at, .node = node});
-}
-
-/* ---- what this node saw of another ---- */
-
-/* The fact with which the peer left the ring, unless it has been back since; or -1. */
-static int find_leaving(const struct join *j, const char *peer, long long lost)
-{
-    int found = -1;
-
-    for (int i = 0; i < j->count; i++) {
-        const struct node_fact *f = &j->facts[i];
-
-        if (f->at < lost - BEFORE_S || f->at > lost + SAME_S || !same_name(f->peer, peer)) {
-            continue;
-        }
-        if (f->kind == FACT_PEER_LEFT || f->kind == FACT_PEER_SILENT) {
-            bool is_nearer = found < 0 || llabs(f->at - lost) < llabs(j->facts[found].at - lost);
-
-            found = is_nearer ? i : found;
-        } else if (f->kind == FACT_PEER_JOINED && f->at < lost - SAME_S) {
-            found = -1;
-        }
-    }
-    return found;
-}
-
-static struct join join_of(incident_list_t *list)
-{
-    return (struct join){
-        .list = list, .facts = (const void *)list->facts->data, .count = (int)list->facts->len};
-}
-
-const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss *loss)
-{
-    struct join j = join_of(list);
-    int leaving = find_leaving(&j, loss->event->node, loss->at);
-
-    return leaving >= 0 ? &j.facts[leaving] : NULL;
-}
-
-static bool is_of_link(const struct node_fact *f)
-{
-    return (f->kind == FACT_LINK_DOWN || f->kind == FACT_LINK_UP) && f->number >= 0 && f->number < LINKS;
-}
-
-/* Those that were down when the peer left the ring, and had gone down before that time. */
-static void add_links(const struct join *j, struct entry *e, int leaving, long long before)
-{
-    const struct node_fact *latest[LINKS] = {0};
-    const char *peer = j->facts[leaving].peer;
-
-    for (int i = leaving; i >= 0 && j->facts[i].kind != FACT_HEARD; i--) {
-        const struct node_fact *f = &j->facts[i];
-
-        if (is_of_link(f) && same_name(f->peer, peer) && latest[f->number] == NULL) {
-            latest[f->number] = f;
-        }
-        if (f->unwritten > 0) { /* a link may have come up unrecorded */
-            break;
-        }
-    }
-    for (int link = 0; link < LINKS; link++) {
-        const struct node_fact *f = latest[link];
-
-        if (f != NULL && f->kind == FACT_LINK_DOWN && f->at <= before) {
-            entry_add(e, &(struct trouble){SEEN_LINK_DOWN, f->at, peer, .fact = *f});
-        }
+    if (facts != nullptr) {
+        g_ptr_array_unref(facts->kept);
+        g_ptr_array_unref(facts->flaps);
+        g_free(facts);
     }
 }
 
-static void add_leaving(const struct join *j, struct entry *e, const struct departure *d, int leaving)
+static const struct node_fact *fact_at(const GPtrArray *events, unsigned i)
 {
-    const struct node_fact *f = &j->facts[leaving];
-
-    if (was_asked_before(d, f->at)) {
-        add_links(j, e, leaving, d->asked - 1);
-        add_line(e, SEEN_MEMBER, f->peer, d->asked);
-    } else if (f->kind == FACT_PEER_LEFT) {
-        add_line(e, SEEN_LEAVE, f->peer, f->at);
-    } else {
-        add_links(j, e, leaving, f->at);
-        add_line(e, SEEN_SILENCE, f->peer, f->at);
-    }
+    return &((const struct event *)events->pdata[i])->fact;
 }
 
-/* The first request for the peer's fencing since it last joined the ring before that fact; or 0. A request
- * within a second of the join may be for the loss before it. */
-static long long asked_since_join(const struct join *j, const struct entry *e, int leaving)
-{
-    const char *peer = j->facts[leaving].peer;
-    long long joined = 0, asked = 0;
-
-    for (int i = 0; i < leaving; i++) {
-        if (j->facts[i].kind == FACT_PEER_JOINED && same_name(j->facts[i].peer, peer)) {
-            joined = j->facts[i].at;
-        }
-    }
-    for (unsigned i = 0; i < e->fencings->len; i++) {
-        const struct event *event = e->fencings->pdata[i];
-
-        if (same_name(event->node, peer) && event->fencing.asked > joined + 1) {
-            asked = earliest(asked, event->fencing.asked);
-        }
-    }
-    return asked;
-}
-
-/* A node that is lost again soon after its return stays in the same entry. listed: its first leaving. */
-static void add_later_leavings(const struct join *j, struct entry *e, const char *peer, int listed)
-{
-    unsigned losses = 0;
-
-    for (unsigned i = 0; i < e->losses->len; i++) {
-        const struct loss *loss = e->losses->pdata[i];
-
-        if (!same_name(loss->event->node, peer)) {
-            continue;
-        }
-        losses++;
-        if (losses == 1 || losses > MAX_LOSSES || loss->trouble->kind == TROUBLE_RETURNED) {
-            continue;
-        }
-        int leaving = find_leaving(j, peer, loss->at);
-
-        if (leaving > listed) {
-            add_leaving(j, e, &(struct departure){.asked = asked_since_join(j, e, leaving)}, leaving);
-            listed = leaving;
-        }
-    }
-}
-
-static void add_peer(const struct join *j, struct entry *e, const char *peer, const struct departure *d)
-{
-    long long shutdown = d->first->shutdown;
-    int leaving = find_leaving(j, peer, d->lost > 0 ? d->lost : d->end);
-
-    if (shutdown > 0) {
-        add_line(e, SEEN_SHUTDOWN, peer, shutdown);
-    }
-    /* if the fencing came first, the way in which the node left the ring is no cause */
-    if (leaving >= 0 && (d->lost > 0 || !d->offline || was_asked_before(d, j->facts[leaving].at))) {
-        add_leaving(j, e, d, leaving);
-    }
-    add_later_leavings(j, e, peer, leaving);
-    if (d->first->remote && d->by_controller) {
-        add_line(e, HINT_REMOTE, peer, d->at);
-    } else if (!d->first->remote && j->own != NULL && j->facts[0].at <= d->end) {
-        add_line(e, HINT_ASK_THERE, peer, d->at);
-    }
-}
-
-/* ---- what this node saw of itself ---- */
+/* ---- kinds ---- */
 
 static bool is_pause(const struct node_fact *f)
 {
@@ -232,346 +49,6 @@ static bool is_corosync_lost(const struct node_fact *f)
 {
     return f->kind == FACT_COROSYNC_DIED || f->kind == FACT_COROSYNC_GONE;
 }
-
-/* It holds until the stack is started again. */
-static bool is_lasting(const struct node_fact *f)
-{
-    return is_corosync_lost(f) || f->kind == FACT_COROSYNC_STOP || f->kind == FACT_STACK_STOPPING ||
-           f->kind == FACT_STACK_STOPPED || f->kind == FACT_MACHINE_STOPPING;
-}
-
-/* The recorder's start before that one, or NULL. */
-static const struct node_fact *start_before(const struct join *j, int i)
-{
-    while (--i >= 0) {
-        if (j->facts[i].kind == FACT_RECORDER_STARTED) {
-            return &j->facts[i];
-        }
-    }
-    return NULL;
-}
-
-static bool is_boot(const struct join *j, int i)
-{
-    const struct node_fact *f = &j->facts[i];
-
-    if (f->kind != FACT_RECORDER_STARTED || i == 0) {
-        return false;
-    }
-    const struct node_fact *before = start_before(j, i);
-
-    return before != NULL ? !same_text(before->text, f->text) : f->number > j->facts[i - 1].at;
-}
-
-static bool is_sudden_boot(const struct join *j, int i)
-{
-    return is_boot(j, i) && j->facts[i].unwritten == 0 && j->facts[i - 1].kind != FACT_RECORDER_ENDED &&
-           j->facts[i - 1].kind != FACT_STACK_STOPPED;
-}
-
-/* A pause, and the time in which the machine was down, are recorded at their ends. */
-static long long begin_of(const struct join *j, int i)
-{
-    const struct node_fact *f = &j->facts[i];
-
-    if (f->kind == FACT_RECORDER_STARTED && i > 0) {
-        return MAX(f->alive, j->facts[i - 1].at);
-    }
-    return is_pause(f) ? f->at - f->number / 1000 : f->at;
-}
-
-/* Pacemaker's daemons exit with corosync, and one that hung is ended by a signal. */
-static bool is_mere_effect(const struct join *j, int i)
-{
-    const struct node_fact *f = &j->facts[i];
-
-    for (int k = MAX(0, i - MAX_LINES); k < MIN(j->count, i + MAX_LINES); k++) {
-        const struct node_fact *other = &j->facts[k];
-        bool with_corosync =
-            f->kind == FACT_DAEMON_EXITED && is_corosync_lost(other) && other->at <= f->at + 1;
-        bool had_hung = f->kind == FACT_DAEMON_KILLED && other->kind == FACT_DAEMON_HUNG &&
-                        same_text(other->text, f->text);
-
-        if ((with_corosync || had_hung) && llabs(other->at - f->at) <= SAME_S) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The peers of this fact and of equal ones at the same time, which count as listed. */
-static const char *take_peers(const struct join *j, int i)
-{
-    const struct node_fact *f = &j->facts[i];
-    g_autoptr(GString) peers = g_string_new(f->peer);
-
-    for (int k = i + 1; f->peer != NULL && k < j->count && llabs(j->facts[k].at - f->at) <= 1; k++) {
-        const struct node_fact *other = &j->facts[k];
-        bool equal = other->kind == f->kind && other->number == f->number && other->state == f->state;
-
-        if (equal && other->peer != NULL && !same_text(other->peer, f->peer)) {
-            g_string_append_printf(peers, ", %s", other->peer);
-            j->listed[k] = true;
-        }
-    }
-    return f->peer != NULL ? g_string_chunk_insert_const(j->list->texts, peers->str) : NULL;
-}
-
-/* A controller that learns of its own node's fencing exits with this status. */
-static bool is_exit_after_fencing(const struct join *j, const struct entry *e, const struct node_fact *f)
-{
-    if (f->kind != FACT_DAEMON_EXITED || f->number != CRM_EX_FATAL ||
-        !same_text(f->text, "pacemaker-controld")) {
-        return false;
-    }
-    for (unsigned i = 0; i < e->fencings->len; i++) {
-        const struct event *event = e->fencings->pdata[i];
-
-        if (!event->fencing.failed && same_name(event->node, j->own) && llabs(f->at - event->at) <= SAME_S) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* After that exit pacemakerd stops the other daemons and corosync. They count as listed. */
-static void take_stops(const struct join *j, int exited)
-{
-    for (int i = exited + 1; i < j->count && j->facts[i].at <= j->facts[exited].at + QUIET_S; i++) {
-        enum fact_kind kind = j->facts[i].kind;
-
-        if (kind == FACT_STACK_STARTED) {
-            return;
-        }
-        j->listed[i] = j->listed[i] || kind == FACT_STACK_STOPPED || kind == FACT_COROSYNC_STOP;
-    }
-}
-
-/* Whether the node had quorum again after that loss, before its corosync or the machine was started anew. */
-static bool regains_quorum(const struct join *j, int lost)
-{
-    for (int i = lost + 1; i < j->count && j->facts[i].kind != FACT_HEARD && !is_boot(j, i); i++) {
-        if (j->facts[i].kind == FACT_QUORUM_BACK) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static struct trouble own_line(const struct join *j, const struct entry *e, int i)
-{
-    struct trouble line = {.kind = OWN_FACT, .at = j->facts[i].at, .node = j->own, .fact = j->facts[i]};
-
-    line.fact.peer = take_peers(j, i);
-    if (line.fact.kind == FACT_QUORUM_LOST && regains_quorum(j, i)) {
-        line.fact.sbd = false; /* it was not reset for that */
-    }
-    if (is_boot(j, i)) {
-        line.kind = is_sudden_boot(j, i) ? OWN_SUDDEN_BOOT : OWN_BOOT;
-        line.at = line.fact.number;
-        line.fact.alive = begin_of(j, i);
-    } else if (is_exit_after_fencing(j, e, &line.fact)) {
-        line.kind = OWN_FENCED_ALIVE;
-        take_stops(j, i);
-    }
-    return line;
-}
-
-static bool lists_fact(const struct entry *e, enum fact_kind kind)
-{
-    for (unsigned i = 0; i < e->troubles->len; i++) {
-        const struct trouble *t = e->troubles->pdata[i];
-
-        if (trouble_is_own(t) && t->fact.kind == kind) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* What the lines of one entry have said. */
-struct account {
-    unsigned lines;
-    bool paused, ring_failed;
-    bool unreached;        /* a link or the token failed while the interface was up */
-    bool interface_failed; /* or while it was not */
-    int first;             /* the fact of the first line, apart from a start */
-};
-
-static void add_own(const struct join *j, struct entry *e, int i, struct account *account)
-{
-    const struct node_fact *f = &j->facts[i];
-
-    if (j->listed[i]) {
-        return;
-    }
-    struct trouble line = own_line(j, e, i);
-
-    j->listed[i] = true;
-    if (line.kind == OWN_FACT && (!node_fact_is_listed(f) || is_mere_effect(j, i))) {
-        return;
-    }
-    account->first = account->first < 0 && f->kind != FACT_STACK_STARTED ? i : account->first;
-    e->unobserved = e->unobserved || f->kind == FACT_STACK_STOPPED || is_corosync_lost(f);
-    account->paused = account->paused || is_pause(f);
-    account->unreached = account->unreached || f->state == INTERFACE_UP;
-    account->ring_failed = account->ring_failed || f->kind == FACT_TOKEN_LOST || f->kind == FACT_PEER_SILENT;
-    account->interface_failed = account->interface_failed || node_fact_blames_interface(f);
-    if (line.kind == OWN_SUDDEN_BOOT) {
-        list_add_outages_of_boot(j->list, e, j->own, line.fact.alive, line.at);
-    }
-    /* many pauses must not push out the end of corosync */
-    if (!g_hash_table_contains(e->distinct, &line) && ++account->lines > MAX_LINES &&
-        lists_fact(e, f->kind)) {
-        e->more_troubles++;
-        return;
-    }
-    entry_add(e, &line);
-}
-
-/* The fact that shows that a corosync was reporting before that start of the recorder; or NULL. */
-static const struct node_fact *heard_before(const struct join *j, int start)
-{
-    for (int i = start - 1; i >= 0 && j->facts[i].kind != FACT_RECORDER_STARTED; i--) {
-        if (j->facts[i].kind == FACT_HEARD) {
-            return &j->facts[i];
-        }
-    }
-    return NULL;
-}
-
-/* A disk that hangs or is read-only takes no mark. The record then ends while the node is still a member. */
-static bool ends_early(const struct join *j, const struct entry *e, const struct departure *d)
-{
-    long long noticing = e->note != NULL && e->note->loss.noticing > 0 ? e->note->loss.noticing : QUIET_S;
-
-    for (int i = 0; i < j->count; i++) {
-        if (j->facts[i].at >= d->at) {
-            long long silence = d->at - begin_of(j, i);
-
-            return is_sudden_boot(j, i) && silence > noticing + TICK_S + SAME_S && silence <= BEFORE_S;
-        }
-    }
-    return false;
-}
-
-/* Where to look next, if the facts of a lost node leave that open. */
-static void add_own_hint(const struct join *j, struct entry *e, const struct departure *d,
-                         const struct account *account)
-{
-    bool ended_at_once = account->first >= 0 && is_sudden_boot(j, account->first) &&
-                         begin_of(j, account->first) <= d->at &&
-                         begin_of(j, account->first) >= d->at - BEFORE_S;
-    const struct node_fact *heard = ended_at_once ? heard_before(j, account->first) : NULL;
-
-    if (d->lost == 0 || was_asked_before(d, d->lost)) {
-        return;
-    }
-    /* only the next fact would say that some could not be written */
-    bool has_later_fact = j->count > 0 && j->facts[j->count - 1].at >= d->at;
-
-    if (ends_early(j, e, d)) {
-        add_line(e, HINT_UNRECORDED, j->own, d->at);
-    } else if (heard != NULL && has_later_fact) {
-        entry_add(e, &(struct trouble){HINT_HALTED, d->at, j->own, .fact = *heard});
-    } else if (account->ring_failed && account->unreached && !account->interface_failed && !account->paused &&
-               has_later_fact) {
-        add_line(e, HINT_UNREACHED, j->own, d->at);
-    }
-}
-
-/* When the last fact could not be written, if some of that departure may be missing; else 0. */
-static long long unwritten_at(const struct join *j, const struct departure *d)
-{
-    for (int i = 0; i < j->count; i++) {
-        bool began_before = i == 0 || j->facts[i - 1].at <= d->end + SAME_S;
-
-        if (began_before && j->facts[i].unwritten > MAX(0, d->at - BEFORE_S)) {
-            return j->facts[i].unwritten;
-        }
-    }
-    return 0;
-}
-
-/* This node had asked, without a delay, for the fencing of the node that then fenced it. */
-static void add_race(const struct join *j, struct entry *e, const struct node_fact *request)
-{
-    if (request->kind != FACT_FENCING_ASKED || request->number != 1 || request->text == NULL) {
-        return;
-    }
-    for (unsigned i = 0; i < e->fencings->len; i++) {
-        const struct event *event = e->fencings->pdata[i];
-        bool is_mutual = same_name(event->node, j->own) && same_name(event->fencing.by, request->text);
-
-        if (is_mutual && !event->fencing.failed && !event->fencing.watchdog &&
-            llabs(event->fencing.asked - request->at) <= SAME_S) {
-            entry_add(e, &(struct trouble){HINT_RACE, event->at, j->own, .fact = *request});
-            return;
-        }
-    }
-}
-
-static bool is_of_ring(const struct node_fact *f)
-{
-    return f->peer != NULL || f->kind == FACT_TOKEN_LOST || f->kind == FACT_FENCING_ASKED;
-}
-
-static void add_own_departure(const struct join *j, struct entry *e, const struct departure *d)
-{
-    struct account account = {.first = -1};
-    long long unwritten = unwritten_at(j, d);
-    long long calm_before = d->lost > 0 ? d->at - QUIET_S : d->at - SAME_S;
-    int started = 0, rejoined = -1;
-
-    for (int i = 0; i < j->count; i++) {
-        enum fact_kind kind = j->facts[i].kind;
-        bool is_start = kind == FACT_RECORDER_STARTED || kind == FACT_STACK_STARTED || kind == FACT_HEARD;
-
-        started = is_start && j->facts[i].at < d->at ? i : started;
-        rejoined = kind == FACT_PEER_JOINED && j->facts[i].at < calm_before ? i : rejoined;
-    }
-    for (int i = 0; i < j->count; i++) {
-        const struct node_fact *f = &j->facts[i];
-        /* the start of a life that went well says nothing, nor does what came before it, nor a ring that
-         * was repaired */
-        bool is_over =
-            (i <= started && j->facts[started].at < d->at - QUIET_S) || (i < rejoined && is_of_ring(f));
-        bool is_near = f->at >= d->at - BEFORE_S || (is_lasting(f) && i > started);
-
-        if (is_near && !is_over && begin_of(j, i) <= d->end + SAME_S) {
-            add_own(j, e, i, &account);
-            add_race(j, e, f);
-        }
-    }
-    if (unwritten > 0) { /* each hint rests on the absence of some fact */
-        add_line(e, OWN_UNWRITTEN, j->own, unwritten);
-    } else {
-        add_own_hint(j, e, d, &account);
-    }
-}
-
-static void add_departures(const struct join *j, struct entry *e)
-{
-    struct departure own = departure_of(e, j->own);
-
-    if (own.first != NULL) {
-        add_own_departure(j, e, &own);
-        return;
-    }
-    for (unsigned i = 0; i < e->troubles->len; i++) {
-        const struct trouble *trouble = e->troubles->pdata[i];
-
-        if (trouble_is_departure(trouble)) {
-            struct departure d = departure_of(e, trouble->node);
-
-            if (d.first == trouble) {
-                add_peer(j, e, trouble->node, &d);
-            }
-        }
-    }
-}
-
-/* ---- faults of this node that no loss or fencing has followed ---- */
 
 static bool is_daemon_fault(const struct node_fact *f)
 {
@@ -585,103 +62,438 @@ bool node_fact_is_fault(const struct node_fact *f)
            is_corosync_lost(f) || f->kind == FACT_OWN_FENCING_ASKED || node_fact_blames_interface(f);
 }
 
-/* The last time that this link went down, if it did so again and again while its peer stayed in the ring;
- * or -1. */
-static int last_flap(const struct join *j, int first)
+static bool is_of_ring(const struct node_fact *f)
 {
-    const struct node_fact *down = &j->facts[first];
-    int last = first, times = 1;
-
-    if (down->kind != FACT_LINK_DOWN) {
-        return -1;
-    }
-    for (int i = first + 1; i < j->count && j->facts[i].at <= j->facts[last].at + BEFORE_S; i++) {
-        const struct node_fact *f = &j->facts[i];
-        bool is_of_peer = same_name(f->peer, down->peer);
-
-        if (f->kind == FACT_HEARD || (is_of_peer && !is_of_link(f))) {
-            break;
-        }
-        if (is_of_peer && f->kind == FACT_LINK_DOWN && f->number == down->number) {
-            last = i;
-            times++;
-        }
-    }
-    return times >= FLAPS ? last : -1;
+    return f->peer != nullptr || f->kind == FACT_TOKEN_LOST || f->kind == FACT_FENCING_ASKED;
 }
 
-static struct entry *incident_at(incident_list_t *list, long long at, long long end)
+/* It holds until another fact cancels it. */
+static bool is_lasting(const struct node_fact *f)
 {
-    for (unsigned i = list->entries->len; i > 0; i--) {
-        struct entry *e = list->entries->pdata[i - 1];
+    return f->kind == FACT_LINK_DOWN || f->kind == FACT_PEER_SILENT || f->kind == FACT_PEER_LEFT ||
+           f->kind == FACT_QUORUM_LOST || f->kind == FACT_COROSYNC_STOP || f->kind == FACT_STACK_STOPPING ||
+           f->kind == FACT_STACK_STOPPED || f->kind == FACT_MACHINE_STOPPING;
+}
 
-        if (e->incident && end >= e->at - QUIET_S && at <= e->end + QUIET_S) {
-            return e;
+static bool cancels(const struct node_fact *f, const struct node_fact *earlier)
+{
+    switch (f->kind) {
+    case FACT_HEARD:
+        return is_of_ring(earlier) || earlier->kind == FACT_QUORUM_LOST ||
+               earlier->kind == FACT_COROSYNC_STOP;
+    case FACT_STACK_STARTED: return !is_of_ring(earlier);
+    case FACT_LINK_UP:
+        return earlier->kind == FACT_LINK_DOWN && same_name(earlier->peer, f->peer) &&
+               earlier->number == f->number;
+    case FACT_PEER_JOINED:
+        return earlier->peer != nullptr ? same_name(earlier->peer, f->peer) && earlier->kind != FACT_LINK_DOWN
+                                        : is_of_ring(earlier);
+    case FACT_QUORUM_BACK: return earlier->kind == FACT_QUORUM_LOST;
+    default: return false;
+    }
+}
+
+/* ---- lines ---- */
+
+static struct trouble *own_line(const struct entry *e, const char *node, enum fact_kind kind)
+{
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        struct trouble *t = e->troubles->pdata[i];
+
+        if (t->kind == OWN_FACT && t->fact.kind == kind && same_text(t->node, node)) {
+            return t;
         }
     }
-    return entry_for(list, &(struct event){.kind = EVENT_FACT, .at = at}, true);
+    return nullptr;
 }
 
-/* What the ring does meanwhile has nothing to do with a daemon that fails. */
-static bool is_related(const struct node_fact *f, const struct node_fact *fault)
+/* What a node sees of several peers at once is one line. */
+static bool add_peer(incident_list_t *list, struct entry *e, const struct node_fact *f)
 {
-    if (f->kind == FACT_STACK_STARTED) {
-        return f->at > fault->at;
-    }
-    return !is_of_ring(f) || !is_daemon_fault(fault);
-}
+    for (unsigned i = 0; f->peer != nullptr && i < e->troubles->len; i++) {
+        struct trouble *t = e->troubles->pdata[i];
+        bool is_alike = t->kind == OWN_FACT && t->fact.kind == f->kind && t->fact.number == f->number &&
+                        t->fact.state == f->state && same_text(t->node, f->node) && t->fact.peer != nullptr;
 
-/* last: the fact up to which the fault has gone on. */
-static void add_fault(const struct join *j, int fault, int last)
-{
-    long long at = begin_of(j, fault), end = is_boot(j, fault) ? at : j->facts[last].at;
-    struct entry *e = incident_at(j->list, at, end);
-    struct account account = {.first = -1};
-    int i = fault;
+        if (is_alike && t->at == f->at && t->count == 1 && !same_text(t->fact.peer, f->peer)) {
+            g_autofree char *peers = g_strconcat(t->fact.peer, ", ", f->peer, nullptr);
 
-    for (unsigned k = 0; k < e->troubles->len; k++) {
-        account.lines += trouble_is_own(e->troubles->pdata[k]);
-    }
-    while (i > 0 && !j->listed[i - 1] && j->facts[i - 1].at >= at - QUIET_S && j->facts[i - 1].at <= end) {
-        i--;
-    }
-    for (; i <= last || (i < j->count && llabs(begin_of(j, i) - end) <= QUIET_S); i++) {
-        if (is_related(&j->facts[i], &j->facts[fault])) {
-            add_own(j, e, i, &account);
+            g_hash_table_remove(e->distinct, t);
+            t->fact.peer = g_string_chunk_insert_const(list->texts, peers);
+            g_hash_table_add(e->distinct, t);
+            return true;
         }
     }
-    e->end = MAX(e->end, end);
+    return false;
 }
 
-static int earlier_first(gconstpointer a, gconstpointer b)
+static void add_own(incident_list_t *list, struct entry *e, const struct node_fact *f)
 {
-    const struct entry *x = *(struct entry *const *)a, *y = *(struct entry *const *)b;
+    struct trouble line = {OWN_FACT, f->at, f->node, .fact = *f};
+    const struct trouble *hung = own_line(e, f->node, FACT_DAEMON_HUNG);
+    struct trouble *without_quorum = own_line(e, f->node, FACT_QUORUM_LOST);
 
-    return (x->at > y->at) - (x->at < y->at);
+    if (f->kind == FACT_QUORUM_BACK && without_quorum != nullptr) {
+        without_quorum->fact.sbd = false; /* it was not reset for that */
+    }
+    /* a daemon that hung is ended by a signal */
+    if (!node_fact_is_listed(f) || add_peer(list, e, f) ||
+        (f->kind == FACT_DAEMON_KILLED && hung != nullptr && same_text(hung->fact.text, f->text))) {
+        return;
+    }
+    /* many pauses must not push out the end of corosync */
+    if (e->troubles->len > MAX_LINES && !g_hash_table_contains(e->distinct, &line) &&
+        own_line(e, f->node, f->kind) != nullptr) {
+        e->more_troubles++;
+    } else {
+        entry_add(e, &line);
+    }
 }
 
-void list_join_facts(incident_list_t *list)
+/* A fact about a peer that is outside the witness's ring too says nothing of this loss. */
+static void add_kept(incident_list_t *list, struct entry *e, struct fact_state *facts,
+                     const struct event *event, bool with_ring)
 {
-    bool *listed = g_new0(bool, list->facts->len + 1);
-    struct join j = join_of(list);
-    unsigned entries = list->entries->len;
+    for (unsigned i = 0; i < facts->kept->len;) {
+        const struct event *kept = facts->kept->pdata[i];
+        const struct node_fact *f = &kept->fact;
+        bool is_of_outsider =
+            f->peer != nullptr && event->members != nullptr && !has_word(event->members, f->peer);
 
-    j.listed = listed;
-    for (int i = 0; i < j.count; i++) {
-        j.own = text_or(j.facts[i].node, j.own);
+        if (is_of_outsider || (is_of_ring(f) && !with_ring)) {
+            i++;
+            continue;
+        }
+        if (is_lasting(f) || event->tick - kept->tick <= MOMENT_S * 1000) {
+            add_own(list, e, f);
+        }
+        g_ptr_array_remove_index(facts->kept, i);
     }
-    for (unsigned i = 0; i < entries; i++) {
-        add_departures(&j, list->entries->pdata[i]);
-    }
-    for (int i = 0; i < j.count; i++) {
-        int flap = listed[i] ? -1 : last_flap(&j, i);
+}
 
-        if (!listed[i] && (flap >= 0 || node_fact_is_fault(&j.facts[i]) || is_sudden_boot(&j, i))) {
-            add_fault(&j, i, MAX(i, flap));
+/* How the witness of the loss saw the node leave its ring. If the fencing came first, that is no cause. */
+static void add_seen(struct entry *e, const struct fact_state *facts, const struct event *loss)
+{
+    long long asked = loss->loss.offline ? loss->loss.asked : 0;
+
+    if (asked > 0 && !loss->loss.returned) {
+        entry_add(e, &(struct trouble){SEEN_MEMBER, .at = asked, .node = loss->node});
+    }
+    for (unsigned i = 0; facts != nullptr && i < facts->kept->len; i++) {
+        const struct node_fact *f = fact_at(facts->kept, i);
+
+        if (!same_name(f->peer, loss->node) || (loss->loss.offline && f->at >= asked)) {
+            continue;
+        }
+        if (f->kind == FACT_LINK_DOWN) {
+            entry_add(e, &(struct trouble){SEEN_LINK_DOWN, f->at, loss->node, .fact = *f});
+        } else if (f->kind == FACT_PEER_LEFT || f->kind == FACT_PEER_SILENT) {
+            entry_add(e, &(struct trouble){f->kind == FACT_PEER_LEFT ? SEEN_LEAVE : SEEN_SILENCE, .at = f->at,
+                                           .node = loss->node});
         }
     }
-    if (list->entries->len > entries) {
-        g_ptr_array_sort(list->entries, earlier_first);
+}
+
+/* The node had asked, without a delay, for the fencing of the node that has now fenced it. */
+static void add_race(struct entry *e, const struct event *fencing)
+{
+    const struct trouble *request = own_line(e, fencing->node, FACT_FENCING_ASKED);
+
+    if (request != nullptr && request->fact.number == 1 &&
+        same_name(request->fact.text, fencing->fencing.by) && !fencing->fencing.failed &&
+        !fencing->fencing.watchdog) {
+        entry_add(e, &(struct trouble){HINT_RACE, fencing->at, fencing->node, .fact = request->fact});
     }
-    g_free(listed);
+}
+
+/* A ring that has lost another node has thereby explained its lost token. */
+static void forget_tokens(incident_list_t *list, const struct event *loss)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, list->nodes); g_hash_table_iter_next(&iter, nullptr, &value);) {
+        const struct node_state *n = value;
+
+        for (unsigned i = n->facts != nullptr && has_word(loss->members, n->name) ? n->facts->kept->len : 0;
+             i > 0; i--) {
+            if (fact_at(n->facts->kept, i - 1)->kind == FACT_TOKEN_LOST) {
+                g_ptr_array_remove_index(n->facts->kept, i - 1);
+            }
+        }
+    }
+}
+
+void list_add_facts_of(incident_list_t *list, struct entry *e, const struct event *event)
+{
+    struct fact_state *own = list_node(list, event->node)->facts;
+    const struct trouble shutdown = {SEEN_SHUTDOWN, .at = event->shutdown, .node = event->node};
+
+    if (own != nullptr) {
+        add_kept(list, e, own, event, true);
+    }
+    if (event->shutdown > 0 && !g_hash_table_contains(e->distinct, &shutdown)) {
+        entry_add(e, &shutdown);
+    }
+    if (event->kind == EVENT_LOST) {
+        add_seen(e, list_node(list, event->witness)->facts, event);
+        forget_tokens(list, event);
+    }
+}
+
+/* ---- facts ---- */
+
+static void add_boot(incident_list_t *list, struct node_state *n, const struct event *event)
+{
+    const struct node_fact *f = &event->fact, *last = n->facts->last;
+    bool is_sudden =
+        f->unwritten == 0 && last->kind != FACT_RECORDER_ENDED && last->kind != FACT_STACK_STOPPED;
+    struct trouble line = {is_sudden ? OWN_SUDDEN_BOOT : OWN_BOOT, f->number, f->node, .fact = *f};
+    struct event end = *event;
+
+    end.at = line.fact.alive = MAX(f->alive, last->at);
+    line.fact.sbd = n->facts->heard != nullptr && n->facts->heard->sbd;
+    line.is_heard = n->facts->heard != nullptr;
+    if (is_sudden || n->incident_lasts) {
+        struct entry *e = list_take_unseen(list, n, &end);
+
+        add_kept(list, e, n->facts, &end, n->loss == nullptr);
+        entry_add(e, &line);
+    }
+    g_ptr_array_set_size(n->facts->kept, 0);
+    n->facts->heard = nullptr;
+}
+
+/* Whether the link has gone down again and again, while its peer stayed in the ring. */
+static bool note_flap(struct fact_state *facts, const struct event *event)
+{
+    const struct node_fact *f = &event->fact;
+    bool is_of_link = f->kind == FACT_LINK_DOWN || f->kind == FACT_LINK_UP;
+    unsigned downs = f->kind == FACT_LINK_DOWN;
+    long long later = f->at;
+
+    for (unsigned i = facts->flaps->len; i > 0; i--) {
+        const struct node_fact *other = fact_at(facts->flaps, i - 1);
+        bool is_same = same_name(other->peer, f->peer) && (!is_of_link || other->number == f->number);
+
+        if (f->kind == FACT_HEARD || facts->flaps->len > MAX_KEPT ||
+            (is_same && (!is_of_link || later - other->at > FLAP_S))) {
+            g_ptr_array_remove_index(facts->flaps, i - 1);
+        } else if (is_same && other->kind == FACT_LINK_DOWN) {
+            downs++;
+            later = other->at;
+        }
+    }
+    if (is_of_link) {
+        g_ptr_array_add(facts->flaps, (gpointer)event);
+    }
+    return f->kind == FACT_LINK_DOWN && downs >= FLAPS;
+}
+
+static void add_flaps(struct entry *e, struct fact_state *facts, const struct node_fact *last)
+{
+    const struct trouble line = {OWN_FACT, .node = last->node, .fact = *last};
+    bool is_listed = g_hash_table_contains(e->distinct, &line);
+
+    for (unsigned i = 0; !is_listed && i + 1 < facts->flaps->len; i++) {
+        const struct node_fact *f = fact_at(facts->flaps, i);
+
+        if (same_name(f->peer, last->peer) && f->number == last->number) {
+            entry_add(e, &(struct trouble){OWN_FACT, f->at, f->node, .fact = *f});
+            e->at = MIN(e->at, f->at);
+        }
+    }
+}
+
+/* What a node that is away sees after its boot is no cause of its loss. */
+static bool is_of_absence(const struct node_state *n, const struct node_fact *f)
+{
+    bool is_of_outsider = f->peer != nullptr && n->loss != nullptr && n->loss->event->members != nullptr &&
+                          !has_word(n->loss->event->members, f->peer);
+
+    return n->incident_lasts && (n->loss != nullptr || n->is_down) && !n->facts->has_restarted &&
+           !is_of_outsider;
+}
+
+static void cancel_kept(struct fact_state *facts, const struct event *event)
+{
+    for (unsigned i = facts->kept->len; i > 0; i--) {
+        const struct node_fact *earlier = fact_at(facts->kept, i - 1);
+        bool is_stale = !is_lasting(earlier) && event->fact.at - earlier->at > MOMENT_S;
+
+        /* a link may have come up unrecorded */
+        if (cancels(&event->fact, earlier) || is_stale || event->fact.unwritten > 0 ||
+            i + MAX_KEPT <= facts->kept->len) {
+            g_ptr_array_remove_index(facts->kept, i - 1);
+        }
+    }
+}
+
+void list_add_fact(incident_list_t *list, const struct event *event)
+{
+    const struct node_fact *f = &event->fact;
+    struct node_state *n = list_node(list, f->node);
+
+    if (n->facts == nullptr) {
+        n->facts = g_memdup2(&(struct fact_state){.kept = g_ptr_array_new(), .flaps = g_ptr_array_new()},
+                             sizeof(*n->facts));
+    }
+    struct fact_state *facts = n->facts;
+    struct entry *e = node_incident(n, event);
+    bool is_flapping = note_flap(facts, event);
+
+    if (f->unwritten > 0 && e != nullptr) {
+        entry_add(e, &(struct trouble){OWN_UNWRITTEN, .at = f->unwritten, .node = f->node});
+    }
+    if (f->kind == FACT_RECORDER_STARTED && facts->boot != nullptr && !same_text(facts->boot, f->text)) {
+        add_boot(list, n, event);
+    }
+    cancel_kept(facts, event);
+    facts->boot = f->kind == FACT_RECORDER_STARTED ? text_or(f->text, "") : facts->boot;
+    facts->heard = f->kind == FACT_HEARD ? f : facts->heard;
+    facts->has_restarted = n->incident_lasts && (facts->has_restarted || f->kind == FACT_HEARD ||
+                                                 f->kind == FACT_RECORDER_STARTED);
+    facts->last = f;
+    if (e != nullptr && is_of_absence(n, f)) {
+        add_own(list, e, f);
+    } else if (node_fact_is_fault(f) || is_flapping) {
+        n->incident = e = entry_take(list, e, event, true);
+        e->at = is_pause(f) ? MIN(e->at, f->at - f->number / 1000) : e->at;
+        /* its loss may follow much later */
+        n->incident_lasts = n->incident_lasts || is_corosync_lost(f) || f->kind == FACT_OWN_FENCING_ASKED;
+        if (is_flapping) {
+            add_flaps(e, facts, f);
+        }
+        add_kept(list, e, facts, event,
+                 !is_daemon_fault(f) && !is_flapping && !node_fact_blames_interface(f));
+        add_own(list, e, f);
+    } else if (entry_is_recent(e, event) && !n->is_absent && e->losses->len == 0 &&
+               (f->kind == FACT_DAEMON_REPLACED ||
+                (f->kind == FACT_LINK_UP && own_line(e, f->node, FACT_LINK_DOWN) != nullptr))) {
+        add_own(list, e, f);
+    } else if (node_fact_is_listed(f) && f->kind != FACT_LINK_UP && f->kind != FACT_QUORUM_BACK &&
+               f->kind != FACT_STACK_STARTED) {
+        g_ptr_array_add(facts->kept, (gpointer)event);
+    }
+}
+
+/* ---- conclusions ---- */
+
+/* What a node's own lines in one entry say. */
+struct account {
+    unsigned causes;            /* lines from before its boot */
+    const struct trouble *boot; /* without a shutdown; or NULL */
+    bool paused, ring_failed, is_incomplete;
+    bool unreached;        /* a link or the token failed while the interface was up */
+    bool interface_failed; /* or while it was not */
+};
+
+static struct account account_of(const struct entry *e, const char *node)
+{
+    struct account a = {};
+
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        const struct trouble *t = e->troubles->pdata[i];
+
+        if (trouble_is_own(t) && same_text(t->node, node)) {
+            a.causes += a.boot == nullptr && t->kind != OWN_SUDDEN_BOOT;
+            a.boot = a.boot == nullptr && t->kind == OWN_SUDDEN_BOOT ? t : a.boot;
+            a.paused = a.paused || (t->kind == OWN_FACT && is_pause(&t->fact));
+            a.ring_failed =
+                a.ring_failed || t->fact.kind == FACT_TOKEN_LOST || t->fact.kind == FACT_PEER_SILENT;
+            a.is_incomplete = a.is_incomplete || t->kind == OWN_UNWRITTEN;
+            a.unreached = a.unreached || t->fact.state == INTERFACE_UP;
+            a.interface_failed = a.interface_failed || node_fact_blames_interface(&t->fact);
+        }
+    }
+    return a;
+}
+
+/* Where to look next, if the facts of a lost node leave that open. Each hint rests on the absence of a
+ * fact. */
+static void add_hint(incident_list_t *list, struct entry *e, const struct loss *loss)
+{
+    const struct event *event = loss->event;
+    const struct node_state *n = list_node(list, event->node);
+    const struct account a = account_of(e, n->name);
+    struct trouble hint = {HINT_AWAITED, event->at, .node = n->name};
+    /* the record is marked as complete every 10 s, unless the disk hangs or is read-only */
+    long long longest_silence = (event->loss.noticing > 0 ? event->loss.noticing : QUIET_S) + 15;
+
+    if (n->facts == nullptr || a.is_incomplete || loss->trouble->kind != TROUBLE_LOST) {
+        return;
+    }
+    if (n->loss == loss && (n->last == nullptr || n->last->index < event->index)) {
+        hint.kind = HINT_AWAITED;
+    } else if (a.boot != nullptr && a.boot->at + longest_silence < event->at) {
+        return; /* these lines are of an earlier loss */
+    } else if (a.boot != nullptr && a.causes == 0 && event->at - a.boot->fact.alive > longest_silence) {
+        hint.kind = HINT_UNRECORDED;
+    } else if (a.boot != nullptr && a.boot->is_heard && a.causes == 0) {
+        hint = (struct trouble){HINT_HALTED, event->at, n->name, .fact = {.sbd = a.boot->fact.sbd}};
+    } else if (a.ring_failed && a.unreached && !a.interface_failed && !a.paused) {
+        hint.kind = HINT_UNREACHED;
+    } else {
+        return;
+    }
+    if (!g_hash_table_contains(e->distinct, &hint)) {
+        entry_add(e, &hint);
+    }
+}
+
+/* A controller that learns of its own node's fencing exits with this status, and pacemakerd then stops. */
+static void explain_exit(struct entry *e, const struct event *fencing)
+{
+    struct trouble *exited = own_line(e, fencing->node, FACT_DAEMON_EXITED);
+
+    if (exited == nullptr || fencing->fencing.failed || exited->fact.number != CRM_EX_FATAL ||
+        !same_text(exited->fact.text, "pacemaker-controld") || exited->at < fencing->fencing.asked) {
+        return;
+    }
+    g_hash_table_remove(e->distinct, exited);
+    exited->kind = OWN_FENCED_ALIVE;
+    for (unsigned i = 0; i < e->troubles->len; i++) {
+        struct trouble *t = e->troubles->pdata[i];
+
+        t->is_effect =
+            t->is_effect || (t->kind == OWN_FACT && same_text(t->node, fencing->node) &&
+                             (t->fact.kind == FACT_STACK_STOPPED || t->fact.kind == FACT_COROSYNC_STOP));
+    }
+}
+
+static void finish_entry(incident_list_t *list, struct entry *e)
+{
+    for (unsigned i = 0; i < e->fencings->len; i++) {
+        const struct event *fencing = e->fencings->pdata[i];
+        const struct trouble remote = {HINT_REMOTE, fencing->at, .node = fencing->node};
+
+        explain_exit(e, fencing);
+        add_race(e, fencing);
+        if (fencing->remote && fencing->fencing.client == nullptr &&
+            !g_hash_table_contains(e->distinct, &remote)) {
+            entry_add(e, &remote);
+        }
+    }
+    for (unsigned i = e->troubles->len; i > 0; i--) {
+        struct trouble *t = e->troubles->pdata[i - 1];
+        /* Pacemaker's daemons exit with corosync */
+        bool with_corosync = t->kind == OWN_FACT && t->fact.kind == FACT_DAEMON_EXITED &&
+                             (own_line(e, t->node, FACT_COROSYNC_DIED) != nullptr ||
+                              own_line(e, t->node, FACT_COROSYNC_GONE) != nullptr);
+
+        if (t->is_effect || with_corosync) {
+            g_hash_table_remove(e->distinct, t);
+            g_ptr_array_remove_index(e->troubles, i - 1);
+        }
+    }
+    for (unsigned i = 0; i < e->losses->len; i++) {
+        add_hint(list, e, e->losses->pdata[i]);
+    }
+}
+
+void list_finish_facts(incident_list_t *list)
+{
+    for (unsigned i = 0; i < list->entries->len; i++) {
+        finish_entry(list, list->entries->pdata[i]);
+    }
 }

@@ -1,13 +1,50 @@
-/* The lines of an entry about nodes: their loss, fencing and return. Pure. */
+/* The lines of an entry about nodes: their loss, fencing and return. They belong together until the node has
+ * joined again, and no fencing is under way. Pure. */
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
-#include <stdlib.h>
-
 #include "lib/common/text.h"
 
-#define NOTICED_S 300 /* a loss is in the CIB at most so long after the controllers saw it */
-#define CLOCKS_S 30   /* by which the times of two nodes in the CIB may differ */
+void loss_free(gpointer loss)
+{
+    g_ptr_array_unref(((struct loss *)loss)->services);
+    g_free(loss);
+}
+
+struct entry *node_incident(const struct node_state *n, const struct event *event)
+{
+    bool is_of_same_release = n->incident != nullptr && n->incident->is_plain == event->is_plain;
+
+    return is_of_same_release && (n->incident_lasts || entry_is_recent(n->incident, event)) ? n->incident
+                                                                                            : nullptr;
+}
+
+static struct entry *take_for_node(incident_list_t *list, struct node_state *n, struct entry *e,
+                                   const struct event *event)
+{
+    e = entry_take(list, e, event, true);
+    n->fenced = e == n->incident ? n->fenced : nullptr;
+    return n->incident = e;
+}
+
+/* The nodes whose records had ended before the first of them came back have gone down together. */
+struct entry *list_take_unseen(incident_list_t *list, struct node_state *n, const struct event *event)
+{
+    struct entry *e = node_incident(n, event);
+
+    if (e == nullptr && event->resource != nullptr) { /* a probe has found that */
+        return entry_take(list, nullptr, event, false);
+    }
+    if (e == nullptr && list->blackout != nullptr && n->last != nullptr &&
+        n->last->index < list->blackout->index) {
+        e = list->blackout;
+    }
+    if (e == nullptr) {
+        e = list->blackout = entry_take(list, nullptr, event, true);
+    }
+    n->incident_lasts = true;
+    return n->incident = e;
+}
 
 /* Of several requests, the first one counts. */
 static void keep_circumstances(struct trouble *t, const struct event *event)
@@ -16,205 +53,234 @@ static void keep_circumstances(struct trouble *t, const struct event *event)
     t->remote = t->remote || event->remote;
     if (event->kind == EVENT_FENCING) {
         t->asked = earliest(t->asked, event->fencing.asked);
-        t->by_client = t->by_client || event->fencing.client != NULL;
+        t->by_client = t->by_client || event->fencing.client != nullptr;
         trouble_add_request(t, event);
     }
 }
 
-void loss_free(gpointer loss)
-{
-    g_ptr_array_unref(((struct loss *)loss)->services);
-    g_free(loss);
-}
+/* ---- losses ---- */
 
-/* The fencer's result may reach the record just before the loss. */
-static bool is_fenced_already(const struct loss *loss)
+static struct entry *entry_of_loss(incident_list_t *list, struct node_state *n, const struct event *event)
 {
-    const struct event *fencing = loss->recorded_after;
+    const struct service_state *connection = list_service(list, event->node);
+    const struct event *before = list->loss;
+    struct entry *e = node_incident(n, event);
 
-    if (fencing == NULL || fencing->fencing.failed || fencing->fencing.unfencing) {
-        return false;
+    if (e == nullptr && event->remote && connection->open[STARTED] != nullptr &&
+        connection->open[STARTED]->entry->incident) {
+        e = connection->open[STARTED]->entry;
     }
-    bool joined_since = loss->joined != NULL && loss->joined->at >= fencing->at;
-
-    return same_name(fencing->node, loss->event->node) && !joined_since && loss->at <= fencing->at + QUIET_S;
+    /* one change of the ring has taken both */
+    if (e == nullptr && before != nullptr && before->members != nullptr &&
+        same_text(before->members, event->members) && list_node(list, before->node)->is_absent &&
+        before->at == event->at) {
+        e = list_node(list, before->node)->incident;
+    }
+    if (e == nullptr && !event->quorum) {
+        e = node_incident(list_node(list, event->witness), event);
+    }
+    return take_for_node(list, n, e, event);
 }
 
-void list_add_loss(incident_list_t *list, const struct event *event)
+/* When the node may have gone, if that was well before the cluster noticed it; or 0. */
+static long long gone_since(incident_list_t *list, const struct event *event)
 {
-    struct entry *e = entry_for(list, event, true);
-    const struct outage *connection = event->remote ? outage_find(e->outages, event->node, false) : NULL;
-    struct loss *loss = g_new(struct loss, 1);
+    const struct outage *connection =
+        event->remote ? list_service(list, event->node)->open[STARTED] : nullptr;
+    long long since = connection != nullptr ? earliest(event->loss.asked, last_spell(connection)->begin)
+                                            : event->loss.asked;
 
-    *loss = (struct loss){.event = event,
-                          .at = event->at,
-                          .has_note = event->kind == EVENT_RECOVERY,
-                          .joined = g_hash_table_lookup(list->joins, event->node),
-                          .recorded_after = event->kind == EVENT_LOST ? list->fencing : NULL,
-                          .trouble = entry_add_event(e, TROUBLE_LOST, event),
-                          .services = g_ptr_array_new()};
-    loss->connection = connection != NULL && connection->open ? *last_spell(connection) : loss->connection;
+    return is_slow_fencing(since, event->at) ? since : 0;
+}
+
+static void add_loss(incident_list_t *list, struct node_state *n, const struct event *event)
+{
+    const struct loss_event *how = &event->loss;
+
+    if (n->loss != nullptr && !event->is_plain) { /* another partition has seen it too */
+        return;
+    }
+    struct entry *e = entry_of_loss(list, n, event);
+    struct loss *loss = g_new(struct loss, 1);
+    enum trouble_kind kind = !how->offline   ? TROUBLE_LOST
+                             : how->returned ? TROUBLE_RETURNED
+                                             : TROUBLE_OFFLINE;
+
+    *loss = (struct loss){event, gone_since(list, event),
+                          n->is_down && n->fenced != nullptr ? n->fenced->event : nullptr,
+                          entry_add_event(e, kind, event), g_ptr_array_new()};
+    loss->trouble->incomplete =
+        kind == TROUBLE_LOST &&
+        (loss->trouble->incomplete || how->given_up || n->awaits_fencing || event->kind == EVENT_RECOVERY ||
+         (event->is_plain && (how->written_off || how->asked > 0)));
     keep_circumstances(loss->trouble, event);
     g_ptr_array_add(e->losses, loss);
-    list->loss = loss;
-    if (!event->loss.written_off && !is_fenced_already(loss)) {
-        g_hash_table_insert(list->unfenced, (gpointer)event->node, e);
-    }
-    if (event->loss.locks) {
+    if (how->locks) {
         entry_add_event(e, TROUBLE_LOCKS, event);
     }
+    n->loss = loss;
+    n->is_absent = n->incident_lasts = true;
+    n->is_down = n->is_down || how->written_off;
+    list->loss = event;
+    list_add_facts_of(list, e, event);
+    if (!event->is_plain && event->kind == EVENT_LOST) {
+        list_apply_loss(list, n);
+    }
 }
 
-void list_add_membership(incident_list_t *list, const struct event *event)
+static void end_absence(incident_list_t *list, struct node_state *n)
 {
-    struct entry *unfenced = g_hash_table_lookup(list->unfenced, event->node);
-
-    g_hash_table_remove(list->returned, event->node);
-    if (event->kind == EVENT_JOINED) {
-        g_hash_table_insert(list->joins, (gpointer)event->node, (gpointer)event);
-    }
-    if (unfenced != NULL && event->kind == EVENT_JOINED) {
-        g_hash_table_insert(list->returned, (gpointer)event->node, unfenced);
-    }
-    g_hash_table_remove(list->unfenced, event->node);
-    entry_add_event(entry_for(list, event, false),
-                    event->kind == EVENT_JOINED ? TROUBLE_JOINED : TROUBLE_LEFT, event);
+    n->is_absent = n->is_down = n->awaits_fencing = false;
+    n->loss = nullptr;
+    list_apply_return(list, n);
 }
+
+static void add_membership(incident_list_t *list, struct node_state *n, const struct event *event)
+{
+    bool has_joined = event->kind == EVENT_JOINED;
+    bool is_recovery =
+        has_joined && n->incident_lasts && (event->loss.being_fenced || entry_is_recent(n->incident, event));
+
+    entry_add_event(is_recovery ? n->incident : entry_take(list, nullptr, event, false),
+                    has_joined ? TROUBLE_JOINED : TROUBLE_LEFT, event);
+    n->incident_lasts = n->incident_lasts && has_joined && event->loss.being_fenced;
+    if (has_joined) {
+        n->joined = event;
+        end_absence(list, n);
+    } else {
+        n->is_absent = true;
+        list_apply_leaving(list, n, event);
+    }
+}
+
+/* A ring with quorum has these nodes. It may lack one whose loss nobody has seen, as after a power cut. */
+static void see_members(incident_list_t *list, const struct event *event)
+{
+    g_autoptr(GList) names = g_list_sort(g_hash_table_get_keys(list->nodes), (GCompareFunc)strcmp);
+
+    for (const GList *i = names; event->quorum && i != nullptr; i = i->next) {
+        struct node_state *n = list_node(list, i->data);
+        bool is_member = has_word(event->members, n->name);
+
+        if (is_member && n->loss != nullptr && !n->is_down &&
+            !same_text(n->loss->event->witness, event->witness) &&
+            has_word(event->members, n->loss->event->witness)) {
+            n->incident_lasts = false; /* the other partition will not write its return */
+            end_absence(list, n);
+        } else if (!is_member && !n->is_absent && n->is_in_ring) {
+            n->is_absent = true;
+            list_apply_unseen_end(list, n, event, n->last != nullptr ? n->last->at : event->at);
+        } else if (is_member && n->loss == nullptr && !n->is_in_ring) {
+            end_absence(list, n);
+        }
+        n->is_in_ring = is_member;
+    }
+}
+
+static void see_begin(incident_list_t *list, struct node_state *n, const struct event *event)
+{
+    list->gaps_ended += event->begin.ends_gap;
+    if (n->boot != nullptr && !same_text(n->boot, event->begin.boot)) {
+        list_apply_unseen_end(list, n, event, event->begin.since);
+        n->is_down = n->is_absent;
+    }
+    n->boot = event->begin.boot;
+    if (event->begin.ends_gap && !event->begin.late) { /* nobody will write its return */
+        n->is_in_ring = true;
+        end_absence(list, n);
+    }
+}
+
+/* ---- fencing ---- */
 
 /* The fencer carries out the requests of several clients, such as DLM and the controller, or of two DCs, as
- * one. Its history has an entry for each, and they end together. */
+ * one. Its history has an entry for each. */
 static bool is_merged(const struct event *event, const struct event *earlier)
 {
     const struct fencing_event *a = &event->fencing, *b = &earlier->fencing;
-    bool same_deed = same_text(event->node, earlier->node) && same_text(a->action, b->action);
-    bool same_end = llabs(event->at - earlier->at) <= 1 && a->failed == b->failed && same_text(a->by, b->by);
-    bool asked_again = !a->failed && a->asked != b->asked;
+    bool same_deed = same_text(a->action, b->action) && a->failed == b->failed && same_text(a->by, b->by);
+    bool was_under_way =
+        a->asked > 0 ? a->asked < earlier->at || event->at == earlier->at : event->at == earlier->at;
 
-    return same_deed && same_end && (asked_again || !same_text(a->client, b->client));
+    return same_deed && was_under_way && (!a->failed || !same_text(a->client, b->client));
 }
 
-/* Each fencer has its own time for the end of a fencing, and a node that restarts gets one of them. */
-static bool is_listed(const incident_list_t *list, const struct event *event)
+/* The controller may ask because of a failure on the node, or of its connection. */
+static struct entry *entry_of_fencing(incident_list_t *list, struct node_state *n, const struct event *event)
 {
-    long long at = event->at;
+    const struct fencing_event *f = &event->fencing;
+    bool is_merged_request = n->fenced != nullptr && is_merged(event, n->fenced->event);
+    struct entry *e = is_merged_request ? n->incident : node_incident(n, event);
 
-    for (unsigned i = list->entries->len; i > 0; i--) {
-        const struct entry *e = list->entries->pdata[i - 1];
-
-        if (at < e->at - CLOCKS_S || at > e->end + CLOCKS_S) {
-            continue;
-        }
-        for (unsigned k = 0; k < e->troubles->len; k++) {
-            const struct trouble *t = e->troubles->pdata[k];
-
-            if (trouble_is_fenced(t) && same_text(t->node, event->node)) {
-                return true;
-            }
-        }
+    if (e == nullptr && f->client == nullptr && !f->late) {
+        e = list_failure_on(list, n);
     }
-    return false;
+    e = take_for_node(list, n, e, event);
+    if (!is_merged_request || n->fenced == nullptr) {
+        n->fenced = entry_add_event(e, TROUBLE_FENCING, event);
+    }
+    return e;
 }
 
-/* A node that is cut off takes the others for lost, and their services for down. If it is then fenced and
- * they are not, those services may never have stopped, and no start would end their outages. What it
- * has seen since a restart after that fencing is no view of the time when it was cut off. */
-static void withdraw_view_of_others(incident_list_t *list, const struct event *own_fencing)
-{
-    long long restart = list->recording >= own_fencing->at ? list->recording : G_MAXINT64;
-    GHashTableIter iter;
-    gpointer node, value;
-
-    for (g_hash_table_iter_init(&iter, list->unfenced); g_hash_table_iter_next(&iter, &node, &value);) {
-        struct entry *e = value;
-        bool came_before = e->at <= own_fencing->at + CLOCKS_S;
-
-        if (came_before && !same_name(node, own_fencing->node)) {
-            list_withdraw_outages(list, e, node, restart);
-        }
-    }
-}
-
-static void add_request(incident_list_t *list, const struct event *event)
-{
-    keep_circumstances(list->fenced, event);
-    if (!event->fencing.unfencing) {
-        g_ptr_array_add(list->fenced_in->fencings, (gpointer)event);
-    }
-}
-
-void list_add_fencing(incident_list_t *list, const struct event *event)
+static void add_fencing(incident_list_t *list, struct node_state *n, const struct event *event)
 {
     const struct fencing_event *f = &event->fencing;
 
-    if (f->own) {
-        withdraw_view_of_others(list, event);
-    }
-    if (list->fencing != NULL && is_merged(event, list->fencing)) {
-        add_request(list, event);
+    if (f->unfencing) {
+        keep_circumstances(entry_add_event(entry_take(list, node_incident(n, event), event, f->failed),
+                                           TROUBLE_FENCING, event),
+                           event);
         return;
     }
-    if (f->late && is_listed(list, event)) {
-        return;
-    }
-    struct entry *e = entry_for(list, event, f->failed || !f->unfencing);
+    struct entry *e = entry_of_fencing(list, n, event);
 
-    e->unobserved = e->unobserved || f->own;
-    list->fencing = event;
-    list->fenced = entry_add_event(e, TROUBLE_FENCING, event);
-    list->fenced_in = e;
-    add_request(list, event);
-    if (!f->failed) {
-        g_hash_table_remove(list->returned, event->node);
-        g_hash_table_remove(list->unfenced, event->node);
+    keep_circumstances(n->fenced, event);
+    g_ptr_array_add(e->fencings, (gpointer)event);
+    e->at = earliest(e->at, f->asked);
+    if (f->late) {
+        return;
+    }
+    n->incident_lasts = true;
+    list_add_facts_of(list, e, event);
+    if (f->failed) {
+        return;
+    }
+    n->is_down = true;
+    if (n->loss != nullptr && n->loss->fencing == nullptr) {
+        n->loss->fencing = event;
+        /* the witness of the loss may not have heard of the request */
+        n->loss->trouble->incomplete |=
+            n->loss->trouble->kind == TROUBLE_LOST && f->asked > 0 && f->asked < n->loss->event->at;
+    }
+    /* else its loss follows, with what it ran */
+    if (n->is_absent && !event->is_plain) {
+        list_apply_unseen_end(list, n, event, n->loss != nullptr ? n->loss->event->at : f->asked);
     }
 }
 
-/* The loss of a DC reaches the CIB only after an election. The DC's note has the time when the controllers
- * saw it, and that is the same on every node. */
-static void move_loss(struct entry *e, struct loss *loss, long long at)
+void list_add_node_event(incident_list_t *list, const struct event *event)
 {
-    long long noticed = loss->at;
+    struct node_state *n = list_node(list, text_or(event->node, event->witness));
 
-    loss->at = at;
-    loss->trouble->at = loss->trouble->last = at;
-    loss->has_note = true;
-    e->at = e->at == noticed ? at : MIN(e->at, at);
-}
-
-static struct loss *first_loss(const struct entry *e, const char *node)
-{
-    for (unsigned i = 0; i < e->losses->len; i++) {
-        struct loss *loss = e->losses->pdata[i];
-
-        if (same_text(loss->event->node, node)) {
-            return loss;
+    switch (event->kind) {
+    case EVENT_BEGIN: see_begin(list, n, event); break;
+    case EVENT_LOST: add_loss(list, n, event); break;
+    case EVENT_RECOVERY:
+        if (!event->loss.watched) {
+            add_loss(list, n, event);
         }
-    }
-    return NULL;
-}
+        break;
+    case EVENT_LEFT:
+    case EVENT_JOINED: add_membership(list, n, event); break;
+    case EVENT_FENCING: add_fencing(list, n, event); break;
+    case EVENT_MEMBERS: see_members(list, event); break;
+    default: {
+        struct entry *e = node_incident(n, event);
+        bool follows_loss =
+            list->loss != nullptr && same_text(list->loss->witness, n->name) && !list->loss->quorum;
 
-void list_add_recovery(incident_list_t *list, const struct event *event)
-{
-    for (unsigned i = list->entries->len; i > 0 && i + RECENT > list->entries->len; i--) {
-        struct entry *e = list->entries->pdata[i - 1];
-        struct loss *loss = first_loss(e, event->node);
-
-        if (loss != NULL && event->at <= e->end + CLOCKS_S && event->at >= loss->at - NOTICED_S) {
-            /* another note is of another loss; and the ring misses a fenced node later than the CIB */
-            bool is_late = event->at > loss->at + (loss->event->loss.written_off ? 0 : CLOCKS_S);
-            bool is_older = loss->joined != NULL && loss->joined->at > event->at + 1;
-
-            if (loss->trouble->count == 1 && !loss->has_note && !is_late && !is_older) {
-                move_loss(e, loss, event->at);
-            }
-            return;
-        }
+        e = e == nullptr && follows_loss ? node_incident(list_node(list, list->loss->node), event) : e;
+        entry_add_event(take_for_node(list, n, e, event), TROUBLE_NO_QUORUM, event);
     }
-    if (event->loss.watched) { /* the note is of a DC that was in another partition then */
-        return;
     }
-    list_add_loss(list, event);
-    list->loss = NULL;
-    list->last->note = event;
-    list->last->unobserved = true;
 }

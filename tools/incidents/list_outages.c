@@ -1,10 +1,38 @@
-/* The outages of the list: when each begins and ends, and which entry has it. Pure. */
+/* Follows the role of each resource on each node through the events, and so finds the outages: a service
+ * is down from when its last instance begins to go until the first one has come (doc/design/history.md,
+ * rule 4). Pure. */
 #include "config.h"
 #include "tools/incidents/list_parts.h"
 
+#include <stdlib.h>
+
 #include "lib/common/text.h"
 
-#define ROUNDING_S 1
+/* A resource on a node. */
+struct place {
+    struct node_state *node;
+    struct service_state *service;
+    const char *resource;
+    enum role role;
+    enum role left_as;   /* when its node left in order, until something shows its end */
+    enum role when_lost; /* with its node, until something shows its end */
+    long long call, well;
+    bool has_others;                      /* as the last event said */
+    struct entry *failed_in;              /* until an operation succeeds there */
+    const struct event *held;             /* a state that its node has given while it was absent */
+    struct spell *ended_by[PROMOTED + 1]; /* a start on another node, while this one was lost */
+};
+
+/* What changes the role. */
+struct step {
+    const struct event *event;
+    struct entry *entry;     /* NULL: the node's incident, if an outage begins */
+    const struct loss *loss; /* or NULL */
+    long long at;
+    bool is_unseen; /* the role had changed before that time; after it, if it ends */
+};
+
+/* ---- outages ---- */
 
 static guint outage_hash(gconstpointer outage)
 {
@@ -18,15 +46,15 @@ static gboolean outage_equal(gconstpointer a, gconstpointer b)
     return x->promoted == y->promoted && same_text(x->resource, y->resource);
 }
 
-void outage_free(gpointer outage)
+static void outage_free(gpointer outage)
 {
-    g_array_unref(((struct outage *)outage)->spells);
+    g_ptr_array_unref(((struct outage *)outage)->spells);
     g_free(outage);
 }
 
-GHashTable *outage_set_new(GDestroyNotify free_outage)
+GHashTable *outage_set_new(void)
 {
-    return g_hash_table_new_full(outage_hash, outage_equal, free_outage, NULL);
+    return g_hash_table_new_full(outage_hash, outage_equal, outage_free, nullptr);
 }
 
 struct outage *outage_find(GHashTable *set, const char *resource, bool promoted)
@@ -34,389 +62,565 @@ struct outage *outage_find(GHashTable *set, const char *resource, bool promoted)
     return g_hash_table_lookup(set, &(struct outage){.resource = resource, .promoted = promoted});
 }
 
-/* Returns whether earlier spells are left. */
-static bool drop_open_spell(struct outage *outage)
+static void add_spell(struct entry *e, const struct place *place, enum role level, struct spell *spell)
 {
-    g_array_set_size(outage->spells, outage->spells->len - 1);
-    outage->open = false;
-    outage->earlier = NULL;
-    if (outage->spells->len > 0) {
-        outage->since = last_spell(outage)->end;
+    struct outage *outage = outage_find(e->outages, place->resource, level == PROMOTED);
+
+    if (outage == nullptr) {
+        outage = g_new(struct outage, 1);
+        *outage =
+            (struct outage){e, .resource = place->resource, .from = spell->from,
+                            .promoted = level == PROMOTED, .spells = g_ptr_array_new_with_free_func(g_free)};
+        g_hash_table_add(e->outages, outage);
+        g_hash_table_add(e->named, (gpointer)place->resource);
     }
-    return outage->spells->len > 0;
-}
-
-static struct outage *outage_new(struct entry *e, const struct event *down)
-{
-    struct outage *outage = g_new(struct outage, 1);
-
-    *outage = (struct outage){.entry = e,
-                              .resource = down->resource,
-                              .from = down->node,
-                              .promoted = down->service.promoted,
-                              .spells = g_array_new(FALSE, FALSE, sizeof(struct spell))};
-    g_hash_table_add(e->outages, outage);
-    return outage;
-}
-
-static bool is_to_return(const struct outage *outage)
-{
-    return entry_plans_return(outage->entry, outage->resource, outage->from);
-}
-
-static bool follows_closely(const struct entry *incident, const struct outage *outage)
-{
-    return incident->at - outage->entry->end <= QUIET_S;
-}
-
-/* Whether the outage is of other activity, and was open at a fault of that entry. */
-static bool lasts_into(const struct outage *outage, const struct entry *e)
-{
-    return !outage->entry->incident && e != NULL && e->incident && e->end >= outage->since;
-}
-
-static void hand_over(struct outage *outage, struct entry *incident)
-{
-    if (g_hash_table_contains(incident->outages, outage)) {
-        outage->entry->disturbed = true;
-        return;
-    }
-    g_hash_table_steal(outage->entry->outages, outage);
-    g_hash_table_add(incident->outages, outage);
-    outage->entry = incident;
-    outage->prolonged = true;
-}
-
-/* Or else the service was found running, or has come back with its node. */
-static bool is_started(const incident_list_t *list, const struct event *up, long long since)
-{
-    const struct event *done = list->done;
-
-    return done != NULL && done->at >= since && same_text(done->resource, up->resource) &&
-           same_text(done->node, up->node);
-}
-
-/* The service may then have run all the time. */
-static bool is_back_without_start(const incident_list_t *list, const struct outage *outage,
-                                  const struct event *up)
-{
-    const struct event *joined = g_hash_table_lookup(list->joins, up->node);
-    bool was_lost = outage->loss != NULL && same_text(outage->loss->event->node, up->node);
-    bool with_its_node = joined != NULL && joined->at >= outage->since &&
-                         (outage->of_instances || llabs(up->at - joined->at) <= ROUNDING_S);
-
-    return (was_lost || with_its_node) && !is_started(list, up, outage->since);
-}
-
-static void note_running(incident_list_t *list, const struct event *up)
-{
-    GHashTable *running = list->running[up->service.promoted];
-    struct restart restart = {g_hash_table_lookup(running, up->resource), up, list->recording};
-    const struct event *departed = g_hash_table_lookup(list->departed, up->resource);
-    /* this node has missed a start on another node, and this is a later move */
-    bool ran_elsewhere = restart.before != NULL && departed != NULL && departed->at > restart.before->at &&
-                         !same_name(departed->node, restart.before->node);
-
-    if (restart.before != NULL && !ran_elsewhere && is_started(list, up, restart.before->at + 1) &&
-        same_text(list->done->operation.task, up->service.promoted ? "promote" : "start")) {
-        g_array_append_val(list->restarts, restart);
-    }
-    g_hash_table_insert(running, (gpointer)up->resource, (gpointer)up);
-}
-
-static void end_outage(incident_list_t *list, struct outage *outage, const struct event *event)
-{
-    if (outage != NULL) {
-        g_hash_table_remove(list->open, outage);
-    }
-    for (; outage != NULL; outage = g_steal_pointer(&outage->earlier)) {
-        outage->open = false;
-        outage->deleted = event->kind == EVENT_DELETED;
-        last_spell(outage)->resumed = !outage->deleted && is_back_without_start(list, outage, event);
-        last_spell(outage)->end = event->at;
-        last_spell(outage)->seen_since = outage->deleted ? 0 : event->service.seen_since;
-        last_spell(outage)->beside = !outage->deleted && event->service.unfenced != NULL ? event : NULL;
-        bool ends_in_incident = !outage->deleted && lasts_into(outage, list->last);
-
-        if (ends_in_incident && (follows_closely(list->last, outage) || is_to_return(outage))) {
-            hand_over(outage, list->last);
-        } else if (ends_in_incident) {
-            outage->entry->disturbed = true; /* it was to last, but the fault may have delayed its end */
-        }
-        outage->since = MAX(event->at, spell_begin(last_spell(outage))); /* the event may be an old one */
-        outage->to = event->node;
-    }
-}
-
-void list_begin_outage(incident_list_t *list, const struct event *down)
-{
-    struct outage *unended = outage_find(list->open, down->resource, down->service.promoted);
-    struct entry *e = list->last;
-
-    if (unended != NULL && !down->service.found && down->service.well > unended->since) {
-        struct event up = {.kind = EVENT_UP, .node = down->node, .at = down->service.well};
-
-        up.service.seen_since = up.at; /* this node has missed the start */
-        end_outage(list, unended, &up);
-    }
-    bool was_running = g_hash_table_remove(list->running[down->service.promoted], down->resource);
-
-    if (e == NULL && list->repeated != NULL &&
-        down->at <= list->repeated->at + list->repeated->took_ms / 1000 + QUIET_S) {
-        return;
-    }
-    if (e == NULL || down->at > e->end + QUIET_S) { /* a probe has found it, and that is no event */
-        e = entry_for(list, down, false);
-    }
-    struct outage *open = outage_find(list->open, down->resource, down->service.promoted);
-    struct outage *outage = outage_find(e->outages, down->resource, down->service.promoted);
-    bool with_its_node = list->loss != NULL && same_text(list->loss->event->node, down->node);
-
-    if (outage != NULL && (outage->open || (outage->deleted && !was_running))) {
-        if (!with_its_node) {
-            outage->loss = NULL; /* a failure has confirmed it */
-        }
-        return;
-    }
-    /* a move whose start fails: the outage has begun with the planned stop */
-    bool goes_on = open != NULL && !open->entry->incident && down->at - open->entry->end <= QUIET_S;
-
-    if (outage == NULL) {
-        outage = outage_new(e, down);
-        outage->from = goes_on ? open->from : down->node;
-    }
+    g_ptr_array_add(outage->spells, spell);
     outage->open = true;
-    outage->of_instances = down->service.clone || g_hash_table_contains(e->multiple, outage->resource);
-    outage->loss = with_its_node ? list->loss : NULL;
-    if (with_its_node) {
-        g_ptr_array_add(list->loss->services, (gpointer)down);
-    }
-    struct spell spell = goes_on ? *last_spell(open) : (struct spell){down, .loss = outage->loss};
+    outage->deleted = false;
+    outage->of_instances = place->service->is_clone;
+    place->service->open[level] = outage;
+    place->service->latest = e;
+}
 
-    g_array_append_val(outage->spells, spell);
-    outage->since = spell.down->at;
-    outage->earlier = goes_on ? open->earlier : open;
-    g_hash_table_add(list->open, outage);
-    if (goes_on && !drop_open_spell(open)) {
-        g_hash_table_remove(open->entry->outages, open);
+/* A fault has met an outage that began with other activity. */
+static void hand_over(const struct place *place, enum role level, struct entry *incident)
+{
+    struct outage *outage = place->service->open[level];
+    struct spell *spell = g_ptr_array_steal_index(outage->spells, outage->spells->len - 1);
+
+    outage->open = false;
+    if (outage->spells->len == 0) {
+        g_hash_table_remove(outage->entry->outages, outage);
+    }
+    add_spell(incident, place, level, spell);
+    place->service->open[level]->prolonged = true;
+}
+
+static void set_doubt(struct spell *spell, enum doubt doubt, const char *node)
+{
+    if (spell->doubt == DOUBT_NONE) {
+        spell->doubt = doubt;
+        spell->gap_of = node;
     }
 }
 
-void list_end_outage(incident_list_t *list, const struct event *event, bool promoted)
+static void begin_outage(incident_list_t *list, struct place *place, enum role level, const struct step *step)
 {
-    if (event->kind == EVENT_UP) {
-        note_running(list, event);
-    } else {
-        g_hash_table_remove(list->running[promoted], event->resource);
+    struct spell *spell = g_new(struct spell, 1);
+    struct outage *earlier = place->service->open[level];
+    struct entry *e = step->entry != nullptr ? step->entry : list_take_unseen(list, place->node, step->event);
+
+    *spell = (struct spell){place->node->name,
+                            step->event,
+                            step->loss,
+                            step->at,
+                            .gaps = list->gaps_ended,
+                            .found = place->role < level,
+                            .unseen = step->is_unseen};
+    /* the service may have started there while a slow fencing was under way */
+    if (step->loss != nullptr && step->loss->since > 0) {
+        spell->begin = MIN(MAX(step->loss->since, place->well), step->at);
+    } else if (step->is_unseen) {
+        spell->begin = MAX(step->at, place->well);
     }
-    end_outage(list, outage_find(list->open, event->resource, promoted), event);
-}
-
-/* ---- the times that were observed ---- */
-
-/* The end of the node's first fencing since that time; G_MAXINT64 if the entry has none. */
-static long long fenced_at(const struct entry *e, const char *node, long long since)
-{
-    long long at = G_MAXINT64;
-
-    for (unsigned i = 0; i < e->fencings->len; i++) {
-        const struct event *event = e->fencings->pdata[i];
-
-        if (event->at >= since && !event->fencing.failed && same_name(event->node, node)) {
-            at = MIN(at, event->at);
-        }
-    }
-    return at;
-}
-
-/* A node that is cut off may run the service until its fencing, and so may one where it has failed. */
-static void measure_open(const incident_list_t *list, struct outage *outage)
-{
-    const struct entry *e = outage->entry;
-    const struct spell *spell = last_spell(outage);
-    long long certain = outage->since = spell_begin(spell);
-
-    outage->from = spell->down->node; /* where it ran last */
-    for (unsigned i = 0; i < e->losses->len; i++) {
-        const struct loss *loss = e->losses->pdata[i];
-        bool may_have_instance = outage->of_instances && !outage->promoted && loss->at <= spell->down->at;
-
-        if ((spell->loss != NULL && loss == spell->loss) || may_have_instance) {
-            long long since = earliest(loss->at, loss->fencing != NULL ? loss->fencing->at : 0);
-
-            certain = MAX(certain, MIN(fenced_at(e, loss->event->node, since),
-                                       loss->event->loss.written_off ? loss->at : G_MAXINT64));
-        }
-    }
-    for (unsigned i = 0; i < e->troubles->len; i++) {
-        const struct trouble *t = e->troubles->pdata[i];
-        bool is_its_failure = t->kind == TROUBLE_FAILED && same_text(t->resource, outage->resource);
-
-        if (is_its_failure && t->last + t->event->took_ms / 1000 >= outage->since &&
-            !entry_has_stop_after(e, t->event)) {
-            certain = MAX(certain, fenced_at(e, t->node, t->last));
-        }
-    }
-    if (certain != G_MAXINT64) {
-        outage->certain = certain;
-    } else if (spell->loss != NULL && !spell->loss->event->remote &&
-               g_hash_table_lookup(list->unfenced, spell->down->node) == e) {
-        outage->may_run_on = spell->down->node;
+    spell->well = spell->found ? 0 : MIN(place->well, spell->begin);
+    set_doubt(spell,
+              step->is_unseen     ? DOUBT_UNSEEN
+              : step->event->told ? DOUBT_TOLD
+                                  : DOUBT_NONE,
+              spell->from);
+    add_spell(e, place, level, spell);
+    place->service->open[level]->earlier = earlier != place->service->open[level] ? earlier : nullptr;
+    place->service->fenced_at = 0;
+    if (step->loss != nullptr && !spell->found) {
+        g_ptr_array_add(step->loss->services, (gpointer)place->resource);
     }
 }
 
-/* Whether this node has recorded from the beginning of the spell to a start that has ended it. */
-static bool is_bounded(const incident_list_t *list, const struct spell *spell)
+/* A start has failed, or its node was lost, while no other node has the service. */
+static void prolong(incident_list_t *list, struct place *place, enum role level, const struct step *step)
 {
-    long long begin = spell_begin(spell);
-    bool is_in_order = spell->end + ROUNDING_S >= begin; /* an old history may come back after a merge */
-    bool is_recorded = list->replayed || !list_meets_gap(list, begin, spell->end);
+    struct outage *open = place->service->open[level];
 
-    return is_in_order && is_recorded && !spell->resumed && !spell->unseen &&
-           spell->first_copy != COPY_RAN_ON;
+    if (open != nullptr && !open->entry->incident &&
+        (!outage_was_to_last(open) || last_spell(open)->down == step->event)) {
+        hand_over(place, level, step->entry);
+    } else if (open == nullptr || !open->entry->incident) {
+        if (open != nullptr) {
+            open->entry->disturbed = true;
+        }
+        begin_outage(list, place, level, step);
+    }
 }
 
-static void measure(const incident_list_t *list, struct outage *outage)
+static bool is_start(const struct event *event)
 {
-    struct spell *spells = (void *)outage->spells->data;
+    const char *task = event->kind == EVENT_DONE ? event->operation.task : nullptr;
 
-    if (outage->open) {
-        measure_open(list, outage);
-    }
-    outage->downs = 0;
-    outage->first = spell_begin(&spells[0]);
-    outage->seconds = 0;
-    for (unsigned i = 0; i < outage->spells->len; i++) {
-        struct spell *spell = &spells[i];
-        bool is_recovered = i + 1 < outage->spells->len || !(outage->open || outage->deleted);
-        bool repeats = i > 0 && spell_begin(spell) + ROUNDING_S < spells[i - 1].end;
-
-        spell->first_copy = spell->beside != NULL ? list_first_copy(list, spell->beside) : COPY_ENDED;
-        outage->recovery = outage->at_most = UNTIMED;
-        if (is_recovered && !repeats && is_bounded(list, spell)) {
-            outage->at_most = MAX(0, spell->end - spell_begin(spell));
-        }
-        if (outage->at_most != UNTIMED && spell->seen_since < spell_begin(spell)) {
-            outage->recovery = outage->at_most;
-            outage->seconds += outage->recovery;
-        }
-        if (spell->unseen && spell->noticed > 0) { /* the start that is remembered may not be the first */
-            outage->at_most = spell->end - spell->noticed;
-        }
-        bool may_run =
-            (!is_recovered && outage->open && outage->certain == 0) || spell->first_copy != COPY_ENDED;
-        bool was_over = outage->prolonged && spell->end > 0 && spell->end < outage->entry->at;
-
-        outage->downs += !repeats && !spell->resumed && !spell->down->service.found && !may_run && !was_over;
-    }
-    outage->times = MAX(1, outage->downs);
+    return same_text(task, "start") || same_text(task, "promote") || same_text(task, "migrate_from");
 }
 
-/* If all nodes go down together, none is left to record that. Only the starts after the boot show it. And
- * of the recovery of its own services, a node has only the starts that the cluster remembers. */
-void list_add_outages_of_boot(incident_list_t *list, struct entry *e, const char *node, long long alive,
-                              long long boot)
+/* The start was made without a fencing, so the first copy may never have stopped. */
+static void note_first_copies(struct spell *spell, const struct place *started, enum role level)
 {
-    for (unsigned i = 0; i < list->restarts->len; i++) {
-        const struct restart *r = &g_array_index(list->restarts, struct restart, i);
-        bool is_across_boot = r->before->at <= boot && boot <= r->up->at;
-        bool is_of_boot = is_across_boot && r->up->at <= MAX(boot, r->recording) + STUCK_S;
-        bool is_failover = same_name(r->before->node, node) && !same_name(r->up->node, node) &&
-                           r->before->at <= boot && alive < r->up->at && r->up->at <= e->faults_end + QUIET_S;
+    for (unsigned i = 0; i < started->service->places->len; i++) {
+        struct place *place = started->service->places->pdata[i];
 
-        if (!is_of_boot && !is_failover) {
-            continue;
-        }
-        struct outage *outage = outage_find(e->outages, r->up->resource, r->up->service.promoted);
-        struct event *down = g_memdup2(r->before, sizeof(*down));
-        struct spell spell = {down, .end = r->up->at, .unseen = true};
-
-        if (is_failover && e->note != NULL && same_name(e->note->node, node) && e->note->at <= spell.end) {
-            spell.noticed = e->note->at;
-        }
-        down->kind = EVENT_DOWN;
-        down->at = down->service.well = MAX(alive, r->before->at);
-        g_ptr_array_add(list->events, down);
-        if (outage == NULL) {
-            outage = outage_new(e, down);
-            outage->of_instances = r->up->service.clone;
-        }
-        if (!outage->open && outage->since <= spell.end) {
-            g_array_append_val(outage->spells, spell);
-            outage->since = spell.end;
-            outage->to = r->up->node;
-            measure(list, outage);
+        if (place != started && place->when_lost >= level && place->node->is_absent &&
+            !place->node->is_down && place->node->loss != nullptr && !place->node->loss->event->remote) {
+            spell->beside = place->node->name;
+            spell->first_copy = COPY_MAY_RUN;
+            place->ended_by[level] = spell;
         }
     }
 }
 
-/* ---- planned outages that a fault has met ---- */
-
-/* Of an outage of that entry, which is no incident. */
-static void join_to_faults(incident_list_t *list, unsigned entry, struct outage *outage)
+static void end_spell(const incident_list_t *list, struct outage *outage, const struct place *place,
+                      const struct step *step)
 {
-    for (unsigned i = entry - MIN(entry, RECENT); i < list->entries->len && i < entry + RECENT; i++) {
-        struct entry *e = list->entries->pdata[i];
+    struct spell *spell = last_spell(outage);
+    enum role level = outage->promoted ? PROMOTED : STARTED;
 
-        if (!e->incident || (i < entry && e->faults_end < outage->first)) {
-            continue;
-        }
-        if (outage->open && lasts_into(outage, e) && follows_closely(e, outage) && is_to_return(outage)) {
-            hand_over(outage, e);
-            measure(list, outage);
-            return;
-        }
-        bool came_meanwhile = !outage->open && e->at <= outage->since;
+    outage->open = false;
+    outage->to = spell->to = place->node->name;
+    spell->end = MAX(step->at, spell->begin);
+    spell->resumed = !is_start(step->event) && place->when_lost >= level;
+    set_doubt(spell,
+              !is_start(step->event) ? DOUBT_UNSEEN
+              : step->event->told    ? DOUBT_TOLD
+                                     : DOUBT_NONE,
+              spell->to);
+    set_doubt(spell, spell->gaps != list->gaps_ended ? DOUBT_GAP : DOUBT_NONE, nullptr);
+    /* each of the two times is cut to its second */
+    if (llabs(step->event->ahead - spell->down->ahead) > 1 || step->at + 1 < spell->begin) {
+        set_doubt(spell, DOUBT_CLOCKS, nullptr);
+    }
+    if (is_start(step->event)) {
+        note_first_copies(spell, place, level);
+    }
+}
 
-        if (came_meanwhile && (is_to_return(outage) || g_hash_table_contains(e->outages, outage))) {
+static void end_outage(incident_list_t *list, struct place *place, enum role level, const struct step *step)
+{
+    const struct outage *open = place->service->open[level];
+
+    if (open == nullptr) {
+        return;
+    }
+    if (!open->entry->incident && step->entry != nullptr && step->entry->incident &&
+        !outage_was_to_last(open)) {
+        hand_over(place, level, step->entry);
+    }
+    for (struct outage *outage = g_steal_pointer(&place->service->open[level]); outage != nullptr;
+         outage = g_steal_pointer(&outage->earlier)) {
+        end_spell(list, outage, place, step);
+        /* its start may have waited for the recovery of a node */
+        if (!outage->entry->incident && list->loss != nullptr &&
+            list->loss->index > last_spell(outage)->down->index &&
+            (!outage_was_to_last(outage) || entry_is_recent(list->incident, step->event))) {
             outage->entry->disturbed = true;
         }
     }
 }
 
-void list_finish_outages(incident_list_t *list)
+static void close_as_deleted(struct service_state *s, long long at)
 {
-    /* backwards, because an outage may be handed to a later entry */
-    for (unsigned i = list->entries->len; i > 0; i--) {
-        const struct entry *e = list->entries->pdata[i - 1];
-        g_autoptr(GList) outages = g_hash_table_get_values(e->outages);
+    for (enum role level = STARTED; level <= PROMOTED; level++) {
+        for (struct outage *outage = g_steal_pointer(&s->open[level]); outage != nullptr;
+             outage = g_steal_pointer(&outage->earlier)) {
+            outage->open = false;
+            outage->deleted = true;
+            last_spell(outage)->end = at;
+        }
+    }
+}
 
-        for (const GList *k = outages; k != NULL; k = k->next) {
-            measure(list, k->data);
-            if (!e->incident) {
-                join_to_faults(list, i - 1, k->data);
+/* ---- roles ---- */
+
+/* NULL: nothing has been said of it. */
+static struct place *place_find(incident_list_t *list, const struct event *event)
+{
+    const struct service_state *s = list_service(list, event->resource);
+
+    for (unsigned i = 0; i < s->places->len; i++) {
+        struct place *place = s->places->pdata[i];
+
+        if (same_text(place->node->name, event->node)) {
+            return place;
+        }
+    }
+    return nullptr;
+}
+
+static struct place *place_of(incident_list_t *list, const struct event *event)
+{
+    struct place *place = place_find(list, event);
+
+    if (place == nullptr) {
+        place = g_new(struct place, 1);
+        *place = (struct place){list_node(list, event->node), list_service(list, event->resource),
+                                .resource = event->resource};
+        g_ptr_array_add(place->service->places, place);
+        g_ptr_array_add(place->node->places, place);
+    }
+    place->service->is_clone = event->operation.clone;
+    place->node->is_guest = event->operation.guest;
+    place->has_others = event->operation.others;
+    place->call = event->operation.call;
+    return place;
+}
+
+static void set_role(incident_list_t *list, struct place *place, enum role role, const struct step *step)
+{
+    struct service_state *s = place->service;
+
+    for (enum role level = STARTED; level <= PROMOTED; level++) {
+        bool had = place->role >= level, has = role >= level;
+        /* the start of another instance may have been deleted from the record */
+        bool may_run_elsewhere = level == STARTED && list->is_cut && place->has_others;
+
+        if (has && !had && s->count[level]++ == 0) {
+            end_outage(list, place, level, step);
+        } else if (had && !has && --s->count[level] == 0 && !may_run_elsewhere) {
+            begin_outage(list, place, level, step);
+        }
+    }
+    place->role = role;
+    if (s->is_deleted) {
+        close_as_deleted(s, step->at);
+    }
+}
+
+/* For a role that it has had since an unknown time. */
+static void assume_role(incident_list_t *list, struct place *place, enum role role, const struct step *step)
+{
+    struct step unseen = {step->event, .at = step->at, .is_unseen = true};
+
+    set_role(list, place, MAX(role, place->role), &unseen);
+}
+
+/* role: that it has turned out to have had until now. */
+static void settle_first_copy(struct place *place, enum role role)
+{
+    for (enum role level = STARTED; level <= PROMOTED; level++) {
+        if (place->ended_by[level] != nullptr) {
+            place->ended_by[level]->first_copy = role >= level ? COPY_RAN_ON : COPY_ENDED;
+        }
+        place->ended_by[level] = nullptr;
+    }
+    place->when_lost = place->left_as = STOPPED;
+    place->held = nullptr;
+}
+
+/* It has stopped since that time, and nobody saw when. */
+static void end_unseen(incident_list_t *list, struct place *place, const struct step *step)
+{
+    assume_role(list, place, place->left_as, step);
+    set_role(list, place, STOPPED, step);
+    place->left_as = STOPPED;
+}
+
+/* A guest's services end with the guest, whatever the CIB says. */
+static void end_guest(incident_list_t *list, const struct place *connection, const struct step *step)
+{
+    const struct node_state *guest = g_hash_table_lookup(list->nodes, connection->resource);
+
+    for (unsigned i = 0; guest != nullptr && guest->is_guest && i < guest->places->len; i++) {
+        struct place *place = guest->places->pdata[i];
+
+        place->when_lost = MAX(place->when_lost, place->role);
+        set_role(list, place, STOPPED, step);
+    }
+}
+
+/* ---- operations ---- */
+
+struct entry *list_awaiting(incident_list_t *list, const struct event *operation)
+{
+    const struct service_state *s = list_service(list, operation->resource);
+    const struct place *place = place_find(list, operation);
+
+    for (enum role level = STARTED; level <= PROMOTED; level++) {
+        if (s->open[level] != nullptr && s->open[level]->entry->incident) {
+            return s->open[level]->entry;
+        }
+    }
+    return place != nullptr ? place->failed_in : nullptr;
+}
+
+struct entry *list_failure_on(incident_list_t *list, const struct node_state *n)
+{
+    const struct outage *connection = list_service(list, n->name)->open[STARTED];
+    struct entry *e = connection != nullptr && connection->entry->incident ? connection->entry : nullptr;
+
+    for (unsigned i = 0; i < n->places->len; i++) {
+        struct entry *other = ((const struct place *)n->places->pdata[i])->failed_in;
+
+        e = other != nullptr && (e == nullptr || other->index > e->index) ? other : e;
+    }
+    return e;
+}
+
+bool list_is_news(incident_list_t *list, const struct event *operation)
+{
+    const struct place *place = place_find(list, operation);
+    const char *task = operation->operation.task;
+    bool is_reload =
+        same_text(task, "start") && place != nullptr && place->role != STOPPED && !place->node->is_absent;
+
+    return operation->kind == EVENT_FAILED ||
+           !(same_text(task, "probe") || same_text(task, "monitor") || is_reload);
+}
+
+/* The cluster starts it here, so it no longer runs on a node that has gone. */
+static void end_on_absent_nodes(incident_list_t *list, const struct place *started, const struct step *step)
+{
+    for (unsigned i = 0; i < started->service->places->len; i++) {
+        struct place *place = started->service->places->pdata[i];
+
+        if (place->node->is_absent && place != started &&
+            (place->left_as != STOPPED || place->role != STOPPED)) {
+            end_unseen(list, place,
+                       &(struct step){step->event, step->entry, .at = place->well, .is_unseen = true});
+        }
+    }
+}
+
+/* The role that the operation shows the resource to have had before. */
+static enum role role_before(const struct event *event, bool is_known)
+{
+    const char *task = event->operation.task;
+
+    if (event->kind == EVENT_DONE && same_text(task, "demote") && event->operation.role == STARTED) {
+        return is_known ? STOPPED : PROMOTED;
+    }
+    return !is_known && (same_text(task, "stop") || same_text(task, "monitor")) ? STARTED : STOPPED;
+}
+
+void list_apply_operation(incident_list_t *list, struct entry *e, const struct event *event)
+{
+    const struct operation_event *op = &event->operation;
+    bool is_known = place_find(list, event) != nullptr, failed = event->kind == EVENT_FAILED;
+    bool is_probe = same_text(op->task, "probe");
+    struct place *place = place_of(list, event);
+    long long end = event->at + event->took_ms / 1000;
+    struct step step = {event, e, .at = op->role > place->role ? end : event->at};
+
+    place->failed_in = failed ? e : nullptr;
+    if (op->device) {
+        return;
+    }
+    place->service->is_deleted = place->service->is_deleted && !is_start(event);
+    if (is_start(event) && !op->clone) {
+        end_on_absent_nodes(list, place, &step);
+    }
+    assume_role(list, place, role_before(event, is_known), &step);
+    if (is_probe && op->role == STOPPED) {
+        end_unseen(list, place, &(struct step){event, e, .at = place->well, .is_unseen = true});
+    } else if (is_departing_task(op->task) && !failed) {
+        assume_role(list, place, place->left_as, &step);
+    }
+    bool was_active = place->role != STOPPED;
+
+    set_role(list, place, op->role, &step);
+    settle_first_copy(place, failed || is_start(event)       ? STOPPED
+                             : same_text(op->task, "demote") ? PROMOTED
+                             : same_text(op->task, "stop")   ? STARTED
+                                                             : op->role);
+    place->well = op->role == STOPPED ? 0 : failed ? place->well : end;
+    enum role wanted = same_text(op->task, "promote") ? PROMOTED : STARTED;
+
+    if (failed && was_active && op->role == STOPPED) {
+        end_guest(list, place, &step);
+    }
+    bool may_run_elsewhere = wanted == STARTED && list->is_cut && place->has_others;
+
+    if (failed && place->service->count[wanted] == 0 && !may_run_elsewhere && !place->service->is_deleted &&
+        !(is_probe && place->service->open[wanted] != nullptr)) {
+        prolong(list, place, wanted, &step);
+    }
+}
+
+void list_apply_state(incident_list_t *list, const struct event *holds)
+{
+    struct place *place = place_of(list, holds);
+
+    if (place->node->is_absent) {
+        place->held = holds;
+        return;
+    }
+    assume_role(list, place, holds->operation.role, &(struct step){holds, .at = holds->at});
+    settle_first_copy(place, holds->operation.role);
+}
+
+void list_apply_deletion(incident_list_t *list, const struct event *event)
+{
+    struct service_state *s = list_service(list, event->resource);
+
+    s->is_deleted = !event->is_plain;
+    close_as_deleted(s, event->at);
+}
+
+/* ---- nodes ---- */
+
+/* The node's own record may end before its last results, or know better than the witness of its loss. */
+static void take_held(incident_list_t *list, const struct event *held, const struct step *step)
+{
+    const struct place *known = place_find(list, held);
+    bool is_later = known == nullptr || held->operation.call > known->call;
+
+    if (is_later) {
+        assume_role(list, place_of(list, held), held->operation.role, step);
+    }
+    struct place *place = place_find(list, held);
+
+    if (held->operation.starting && place->service->count[STARTED] == 0 && !place->service->is_deleted &&
+        (is_later || held->operation.call == place->call)) {
+        prolong(list, place, STARTED, step);
+        set_doubt(last_spell(place->service->open[STARTED]), DOUBT_UNSEEN, held->node);
+        if (place->service->open[STARTED]->earlier != nullptr) {
+            set_doubt(last_spell(place->service->open[STARTED]->earlier), DOUBT_UNSEEN, held->node);
+        }
+        place->when_lost = STARTED;
+    }
+}
+
+void list_apply_loss(incident_list_t *list, struct node_state *n)
+{
+    const struct event *event = n->loss->event;
+    const struct step step = {event, n->incident, n->loss, .at = event->at};
+
+    for (unsigned i = 0; i < event->loss.held->len; i++) {
+        take_held(list, event->loss.held->pdata[i], &step);
+    }
+    for (unsigned i = 0; i < n->places->len; i++) {
+        struct place *place = n->places->pdata[i];
+        bool was_active = place->role != STOPPED;
+
+        place->when_lost = n->is_down ? STOPPED : MAX(place->when_lost, place->role);
+        set_role(list, place, STOPPED, &step);
+        if (was_active && place->service->count[STARTED] == 0) {
+            end_guest(list, place, &step);
+        }
+    }
+}
+
+/* What it has left running, as in maintenance, counts for no other instance and is no outage. */
+void list_apply_leaving(incident_list_t *list, struct node_state *n, const struct event *event)
+{
+    for (unsigned i = 0; i < n->places->len; i++) {
+        struct place *place = n->places->pdata[i];
+
+        for (enum role level = STARTED; level <= place->role; level++) {
+            place->service->count[level]--;
+        }
+        place->left_as = MAX(place->left_as, place->role);
+        place->well = place->role != STOPPED ? event->at : place->well;
+        place->role = STOPPED;
+    }
+}
+
+void list_apply_return(incident_list_t *list, struct node_state *n)
+{
+    for (unsigned i = 0; i < n->places->len; i++) {
+        struct place *place = n->places->pdata[i];
+
+        if (place->held != nullptr) {
+            struct step step = {place->held,
+                                .at = MAX(place->held->at, n->joined != nullptr ? n->joined->at : 0)};
+
+            assume_role(list, place, place->held->operation.role, &step);
+            settle_first_copy(place, place->role);
+        }
+        /* its next result may yet show that the copy ran on */
+        for (enum role level = STARTED; level <= PROMOTED; level++) {
+            if (place->ended_by[level] != nullptr) {
+                place->ended_by[level]->first_copy = COPY_ENDED;
             }
         }
     }
 }
 
-void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node, long long before)
+void list_apply_unseen_end(incident_list_t *list, struct node_state *n, const struct event *event,
+                           long long since)
 {
-    GHashTableIter iter;
-    gpointer value;
+    bool is_certain = event->kind != EVENT_MEMBERS;
 
-    for (g_hash_table_iter_init(&iter, e->outages); g_hash_table_iter_next(&iter, NULL, &value);) {
-        struct outage *outage = value;
-        bool ran_there = outage->loss != NULL && same_text(outage->loss->event->node, node);
-        bool may_have_instance_there = outage->of_instances && !outage->promoted;
-        bool is_in_doubt = (ran_there || may_have_instance_there) && outage->since < before;
+    for (unsigned i = 0; i < n->places->len; i++) {
+        struct place *place = n->places->pdata[i];
+        const struct step step = {event, .at = since, .is_unseen = true};
+        bool was_in_doubt = place->when_lost != STOPPED || place->failed_in != nullptr;
+        enum role role = place->role;
 
-        if (g_hash_table_lookup(list->open, outage) != outage || !is_in_doubt) {
-            continue;
+        if (is_certain || role != STOPPED) {
+            end_unseen(list, place, &step);
         }
-        g_hash_table_remove(list->open, outage);
-        if (outage->earlier != NULL) {
-            g_hash_table_add(list->open, g_steal_pointer(&outage->earlier));
+        if (role != STOPPED && place->service->count[STARTED] == 0) {
+            end_guest(list, place, &step);
         }
-        if (!drop_open_spell(outage)) {
-            g_hash_table_iter_remove(&iter);
+        if (is_certain) {
+            place->service->fenced_at =
+                was_in_doubt && event->kind == EVENT_FENCING ? event->at : place->service->fenced_at;
+            place->failed_in = nullptr;
+            settle_first_copy(place, STOPPED);
+        } else {
+            place->when_lost = MAX(place->when_lost, role);
         }
     }
-    for (unsigned i = 0; i < e->losses->len; i++) {
-        const struct loss *loss = e->losses->pdata[i];
+}
 
-        if (same_text(loss->event->node, node) && loss->event->at < before) {
-            g_ptr_array_set_size(loss->services, 0);
+/* ---- the figures ---- */
+
+/* A node that is cut off may run the service until its fencing, and so may one where it has failed. */
+static void measure_open(incident_list_t *list, struct outage *outage)
+{
+    const struct service_state *s = list_service(list, outage->resource);
+
+    outage->since = last_spell(outage)->begin;
+    outage->from = last_spell(outage)->from; /* where it ran last */
+    outage->certain = MAX(outage->since, s->fenced_at);
+    for (unsigned i = 0; i < s->places->len; i++) {
+        const struct place *place = s->places->pdata[i];
+        bool was_lost = place->when_lost >= (outage->promoted ? PROMOTED : STARTED);
+
+        outage->certain = was_lost || place->failed_in != nullptr ? 0 : outage->certain;
+        if (was_lost && place->node->is_absent && place->node->loss != nullptr &&
+            !place->node->loss->event->remote) {
+            outage->may_run_on = place->node->name;
+        }
+    }
+}
+
+static void measure(incident_list_t *list, struct outage *outage)
+{
+    outage->first = first_spell(outage)->begin;
+    outage->since = last_spell(outage)->end;
+    outage->to = last_spell(outage)->to;
+    if (outage->open) {
+        measure_open(list, outage);
+    }
+    for (unsigned i = 0; i < outage->spells->len; i++) {
+        const struct spell *spell = outage->spells->pdata[i];
+        bool may_run = (spell->end == 0 && outage->certain == 0) || spell->first_copy != COPY_ENDED;
+        bool is_timed =
+            spell->to != nullptr && spell->doubt == DOUBT_NONE && spell->first_copy != COPY_RAN_ON;
+
+        outage->recovery = is_timed ? spell->end - spell->begin : UNTIMED;
+        outage->seconds += MAX(outage->recovery, 0);
+        outage->downs += !spell->resumed && !spell->found && !may_run;
+    }
+    outage->times = MAX(1, outage->downs);
+}
+
+void list_finish_outages(incident_list_t *list)
+{
+    for (unsigned i = 0; i < list->entries->len; i++) {
+        GHashTableIter iter;
+        gpointer outage;
+
+        g_hash_table_iter_init(&iter, ((struct entry *)list->entries->pdata[i])->outages);
+        while (g_hash_table_iter_next(&iter, &outage, nullptr)) {
+            measure(list, outage);
         }
     }
 }

@@ -1,74 +1,71 @@
-/* What the files of the list share: its entries. They point to events and texts, which the list owns. */
+/* What the files of the list share: its entries, and what the events so far say of each node and service.
+ * They point to events and texts, which the list owns. */
 #ifndef TOOLS_INCIDENTS_LIST_PARTS_H
 #define TOOLS_INCIDENTS_LIST_PARTS_H
 
 #include "tools/incidents/trouble.h"
 
-#define RECENT 50    /* entries that a late event may belong to */
-#define STUCK_S 3600 /* as QUIET_S, for an event about what the incident has not recovered yet */
+/* For the layout only: after such a pause, activity or the same trouble gets a heading of its own. */
+#define QUIET_S 30
 #define UNTIMED (-1)
 
 /* What is known of a service's first copy, if it was started elsewhere while its lost node was not fenced. */
 enum first_copy {
     COPY_ENDED,   /* or there was no such start */
     COPY_MAY_RUN, /* the node has neither returned nor been fenced */
-    COPY_RAN_ON,  /* the node has returned with it */
+    COPY_RAN_ON,  /* the node has stopped it later, or has returned with it */
+};
+
+/* Why an outage has no duration. */
+enum doubt {
+    DOUBT_NONE,
+    DOUBT_UNSEEN, /* nobody saw it go down, or start */
+    DOUBT_TOLD,   /* an end was on a node without a recorder */
+    DOUBT_GAP,    /* it reaches into a gap */
+    DOUBT_CLOCKS, /* its witnesses had different clocks */
+};
+
+/* One time that a node went without a shutdown. */
+struct loss {
+    const struct event *event;
+    long long since;             /* the node went at some time since then; or 0 */
+    const struct event *fencing; /* the first that has succeeded, or NULL */
+    struct trouble *trouble;
+    GPtrArray *services; /* the ids of those that it took down */
 };
 
 /* One time that a service was down: from when the cluster noticed that until it ran again. */
 struct spell {
-    const struct event *down;
-    const struct loss *loss;    /* of the node that took the service with it, or NULL */
-    long long end, seen_since;  /* of the event that has ended it */
-    bool resumed;               /* it has ended without a start: the lost node came back with the service */
-    bool unseen;                /* nobody saw it begin, and `down` has the time of this node's last record */
-    long long noticed;          /* if unseen: when the DC noted this node's loss; or 0 */
-    const struct event *beside; /* the EVENT_UP that has ended it, if that names an unfenced node */
-    enum first_copy first_copy; /* list_finish_outages() */
+    const char *from;
+    const struct event *down; /* which has shown that */
+    const struct loss *loss;  /* of the node that took the service with it, or NULL */
+    long long begin, end;
+    long long well; /* its last recorded success, or 0 */
+    unsigned gaps;  /* of the list, at its beginning */
+    enum doubt doubt;
+    const char *gap_of;      /* the node whose record lacks an end; or NULL */
+    bool found;              /* it has not run before, as far as the record knows */
+    bool unseen;             /* it went down at some time after `begin` */
+    bool resumed;            /* it has ended without a start: the lost node came back with the service */
+    const char *to, *beside; /* where it was started, and the lost node that was not fenced then */
+    enum first_copy first_copy;
 };
-
-/* One time that a node went without a shutdown. A trouble may count several. */
-struct loss {
-    const struct event *event;
-    long long at;
-    long long since;                    /* the node went at some time since then; or 0 */
-    bool has_note;                      /* `at` is from the DC's note */
-    const struct event *joined;         /* the latest join of the node before, or NULL */
-    const struct event *fencing;        /* the one that came first, so that the node was not lost; or NULL */
-    const struct event *recorded_after; /* the latest fencing in the record before it, or NULL */
-    struct spell connection;            /* of a remote or guest node, if that was down already */
-    struct trouble *trouble;
-    GPtrArray *services; /* the EVENT_DOWN of each that it took with it */
-};
-
-static inline long long spell_begin(const struct spell *spell)
-{
-    const struct loss *loss = spell->loss;
-
-    if (loss == NULL) {
-        return spell->down->at;
-    }
-    /* the service may have started there while a slow fencing was under way */
-    return loss->since > 0 ? earliest(MAX(loss->since, spell->down->service.well), loss->at) : loss->at;
-}
 
 /* The time without a service, or without its promoted instance, within one entry. */
 struct outage {
     struct entry *entry;
-    struct outage *earlier; /* of another entry, and still open when this one began */
+    struct outage *earlier; /* a stop that was to last, if a start after it has failed */
     const char *resource, *from, *to;
     bool promoted, open, deleted;
-    bool of_instances;       /* it ran on several nodes, so `from` and `to` make no move */
-    bool prolonged;          /* it began with other activity, and lasted into this incident */
-    GArray *spells;          /* never empty */
-    long long since;         /* the beginning of the open spell, or else the end of the last */
-    const struct loss *loss; /* of the last spell, unless a failure has confirmed that */
+    bool of_instances; /* it ran on several nodes, so `from` and `to` make no move */
+    bool prolonged;    /* it began with other activity, and lasted into this incident */
+    GPtrArray *spells; /* never empty */
 
     /* list_finish_outages() */
+    long long since;        /* the beginning of the open spell, or else the end of the last */
     unsigned times, downs;  /* the first is at least 1; the second counts only what ran and has stopped */
     long long first;        /* when it was first noticed */
-    long long recovery;     /* the seconds of the last spell; UNTIMED if this node has not seen all of it */
-    long long at_most;      /* the same, also if it may have run for a part of that time unseen */
+    long long recovery;     /* the seconds of the last spell, or UNTIMED */
     long long seconds;      /* of all spells that are timed */
     long long certain;      /* if open: no lost node has run it since then; 0: one may have */
     const char *may_run_on; /* if open: its node, while that is lost and not fenced; or NULL */
@@ -76,22 +73,22 @@ struct outage {
 
 static inline struct spell *first_spell(const struct outage *outage)
 {
-    return &g_array_index(outage->spells, struct spell, 0);
+    return outage->spells->pdata[0];
 }
 
 static inline struct spell *last_spell(const struct outage *outage)
 {
-    return &g_array_index(outage->spells, struct spell, outage->spells->len - 1);
+    return outage->spells->pdata[outage->spells->len - 1];
 }
 
 struct entry {
     bool incident;
-    bool disturbed;  /* an outage of this activity lasted into an incident */
-    bool unobserved; /* this node was fenced or its stack ended, so it has not seen what followed */
-    bool restarted;  /* something has been started since its latest fault */
+    bool disturbed; /* an outage of this activity lasted into an incident */
+    bool is_plain;  /* it has events of 0.12 or earlier */
+    bool has_told;  /* it has results of a node without a recorder */
     long long at, end;
-    long long faults_end;     /* of the events that make it an incident */
-    const struct event *note; /* the DC's, of a loss that was not observed; or NULL */
+    long long last_tick;        /* of its events */
+    unsigned index, last_index; /* of its first and its last event */
     GPtrArray *troubles;
     GHashTable *distinct; /* the same, as a set */
     GPtrArray *actions;   /* the first few EVENT_DONE */
@@ -102,56 +99,64 @@ struct entry {
 
     GHashTable *departures; /* list_reasons.c */
     GPtrArray *reasons;     /* their events */
-    GHashTable *multiple;   /* resources that were active on several nodes */
+    GHashTable *named;      /* the ids of all its resources */
 };
 
-/* Of the gaps, in the order of their ends. "at" is the earliest beginning of this gap and all later ones. */
-struct span {
-    long long at, end;
+struct node_state {
+    const char *name;
+    const char *boot;
+    GPtrArray *places;
+    bool is_absent;      /* it has left or was lost, and has not joined since */
+    bool is_down;        /* it has been fenced, or has booted, since then */
+    bool awaits_fencing; /* a stop has failed there since it joined */
+    bool is_guest;
+    bool is_in_ring;        /* of the last one with quorum */
+    struct loss *loss;      /* of this absence, or NULL */
+    struct entry *incident; /* its latest, or NULL */
+    bool incident_lasts;    /* it awaits its fencing or its return */
+    struct trouble *fenced; /* its latest fencing in that incident, or NULL */
+    const struct event *last, *joined;
+    struct fact_state *facts; /* NULL: it has recorded none */
 };
 
-/* A start of a service that the record had as running. */
-struct restart {
-    const struct event *before, *up; /* both EVENT_UP */
-    long long recording;             /* since when this node had been recording */
+struct service_state {
+    GPtrArray *places;
+    unsigned count[PROMOTED + 1]; /* of the instances that have at least that role */
+    struct outage *open[PROMOTED + 1];
+    struct entry *incident, *latest; /* its latest trouble, and its latest entry of any kind; or NULL */
+    long long fenced_at;             /* the last node that may have run it */
+    bool is_clone, is_deleted;
 };
 
 struct incident_list {
     GStringChunk *texts;
     GPtrArray *events;
-    GPtrArray *changes, *gaps, *clusters, *found; /* the events of these kinds */
-    GArray *facts;                                /* struct node_fact */
-    GHashTable *known;                            /* the events that may repeat */
+    GPtrArray *changes, *gaps, *clusters; /* the events of these kinds */
     unsigned damaged;
-    bool replayed; /* there is no record: the events come from saved CIBs */
 
     GPtrArray *entries;
-    GArray *unrecorded; /* struct span */
-    long long begin;    /* of what is reported */
+    long long begin; /* of what is reported */
     time_text_fn time_text;
 
-    const struct event *fencing;  /* the latest event of that kind */
-    struct trouble *fenced;       /* its trouble */
-    struct entry *fenced_in;      /* and its entry */
-    struct loss *loss;            /* while the EVENT_DOWN of its services follow */
-    GHashTable *open;             /* outages, a set as in an entry */
-    GHashTable *running[2];       /* the EVENT_UP by resource; [1] of the promoted role */
-    GHashTable *departed;         /* the latest EVENT_DONE of a stop or demotion by resource */
-    GArray *restarts;             /* struct restart */
-    long long recording;          /* the end of the latest gap */
-    GHashTable *unfenced;         /* entries by the node that was lost */
-    GHashTable *returned;         /* the same, if it has joined again without a fencing */
-    GHashTable *joins;            /* the latest EVENT_JOINED by node */
-    const struct event *done;     /* the latest event of that kind */
-    long long fault_at;           /* of the latest event that makes an incident; it ends earlier activity */
-    struct entry *last;           /* of the latest event, which the EVENT_DOWN after it belongs to; or NULL */
-    const struct event *repeated; /* the latest event that was in the list already */
+    GHashTable *nodes, *services; /* their states, by name */
+    GHashTable *transitions;      /* list.c */
+    struct entry *activity;       /* the latest, unless an incident has begun since */
+    struct entry *incident;       /* the latest */
+    struct entry *blackout;       /* the latest of nodes that went down unseen */
+    const struct event *loss;     /* the latest */
+    unsigned gaps_ended;
+    bool is_cut; /* its oldest events have been deleted */
 };
 
 /* ---- list.c ---- */
 
-/* The entry that the event belongs to, which is extended to it; or a new one. */
-struct entry *entry_for(incident_list_t *list, const struct event *event, bool incident);
+/* Each adds the state if it is new. */
+struct node_state *list_node(incident_list_t *list, const char *name);
+struct service_state *list_service(incident_list_t *list, const char *id);
+/* e may be NULL. */
+bool entry_is_recent(const struct entry *e, const struct event *event);
+/* Extends e to the event. If e is NULL, it returns a new incident, or the present activity. */
+struct entry *entry_take(incident_list_t *list, struct entry *e, const struct event *event, bool incident);
 /* Adds a copy, or counts it if the entry has an equal one. */
 struct trouble *entry_add(struct entry *e, const struct trouble *trouble);
 struct trouble *entry_add_event(struct entry *e, enum trouble_kind kind, const struct event *event);
@@ -159,56 +164,52 @@ bool list_meets_gap(const incident_list_t *list, long long at, long long end);
 
 /* ---- list_outages.c ---- */
 
-void outage_free(gpointer outage);
-GHashTable *outage_set_new(GDestroyNotify free_outage);
+GHashTable *outage_set_new(void);
 struct outage *outage_find(GHashTable *set, const char *resource, bool promoted);
-void list_begin_outage(incident_list_t *list, const struct event *down);
-void list_end_outage(incident_list_t *list, const struct event *event, bool promoted);
-/* After list_finish_losses(). */
+/* The incident from which the resource has yet to recover, anywhere or on the event's node; or NULL. */
+struct entry *list_awaiting(incident_list_t *list, const struct event *operation);
+/* The incident of a failure on that node, or of its connection, that nothing has followed; or NULL. */
+struct entry *list_failure_on(incident_list_t *list, const struct node_state *n);
+/* Whether the operation is worth a line. */
+bool list_is_news(incident_list_t *list, const struct event *operation);
+/* e: NULL if it has no entry. */
+void list_apply_operation(incident_list_t *list, struct entry *e, const struct event *event);
+void list_apply_state(incident_list_t *list, const struct event *holds);
+void list_apply_deletion(incident_list_t *list, const struct event *event);
+/* What each of these means for the node's services. */
+void list_apply_loss(incident_list_t *list, struct node_state *n);
+void list_apply_leaving(incident_list_t *list, struct node_state *n, const struct event *event);
+void list_apply_return(incident_list_t *list, struct node_state *n);
+/* They have stopped since that time, and nobody saw when. */
+void list_apply_unseen_end(incident_list_t *list, struct node_state *n, const struct event *event,
+                           long long since);
 void list_finish_outages(incident_list_t *list);
-/* e: the entry of a boot without a shutdown. alive: the last record before it. */
-void list_add_outages_of_boot(incident_list_t *list, struct entry *e, const char *node, long long alive,
-                              long long boot);
-/* Forgets the open outages that rest only on a loss of that node, in that entry and before that time. */
-void list_withdraw_outages(incident_list_t *list, struct entry *e, const char *node, long long before);
-
-/* ---- list_copies.c ---- */
-
-/* up: an EVENT_UP that names an unfenced node. */
-enum first_copy list_first_copy(const incident_list_t *list, const struct event *up);
 
 /* ---- list_reasons.c ---- */
 
 GHashTable *departures_new(void);
-/* event: an operation of the entry, which may need a reason. */
+/* event: an operation of the entry, which may have a reason. */
 void list_note_departure(struct entry *e, const struct event *event);
-/* Whether the scheduler took the resource from that node in order to run it again. */
-bool entry_plans_return(const struct entry *e, const char *resource, const char *node);
-bool entry_has_stop_after(const struct entry *e, const struct event *failure); /* that has succeeded */
+/* Whether the scheduler's reason for that operation is none that a fault gives. */
+bool is_apart_from_faults(const struct event *operation);
 /* Whether an administrator had asked for the stop with which it last went down, and for no start. */
 bool outage_was_to_last(const struct outage *outage);
-/* Before the events are grouped, because a reason follows its operation. */
-void list_mark_apart(incident_list_t *list);
-void list_join_found(incident_list_t *list);
-void list_add_reason(incident_list_t *list, const struct event *event);
-void list_add_multiple(incident_list_t *list, const struct event *event);
 
-/* ---- list_nodes.c: one function for each kind of event ---- */
+/* ---- list_nodes.c ---- */
 
 void loss_free(gpointer loss);
-void list_add_loss(incident_list_t *list, const struct event *event);
-void list_add_membership(incident_list_t *list, const struct event *event);
-void list_add_fencing(incident_list_t *list, const struct event *event);
-void list_add_recovery(incident_list_t *list, const struct event *event);
-
-/* ---- list_losses.c ---- */
-
-void list_finish_losses(incident_list_t *list);
+/* The node's incident, if that goes on; or NULL. */
+struct entry *node_incident(const struct node_state *n, const struct event *event);
+/* That, or one for the nodes that went down unseen. */
+struct entry *list_take_unseen(incident_list_t *list, struct node_state *n, const struct event *event);
+void list_add_node_event(incident_list_t *list, const struct event *event);
 
 /* ---- list_facts.c ---- */
 
-/* The fact with which the node left this node's ring at that loss, or NULL. */
-const struct node_fact *list_leaving_of(incident_list_t *list, const struct loss *loss);
-void list_join_facts(incident_list_t *list);
+void fact_state_free(struct fact_state *facts);
+void list_add_fact(incident_list_t *list, const struct event *event);
+/* Adds what the node itself, and the witness of its loss or fencing, had seen before that. */
+void list_add_facts_of(incident_list_t *list, struct entry *e, const struct event *event);
+void list_finish_facts(incident_list_t *list);
 
 #endif

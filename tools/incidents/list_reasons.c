@@ -32,127 +32,54 @@ GHashTable *departures_new(void)
 
 void list_note_departure(struct entry *e, const struct event *event)
 {
+    const struct event *reason = event->operation.reason;
+
     if (is_departing_task(event->operation.task)) {
-        g_hash_table_replace(e->departures, (gpointer)event, NULL);
+        g_hash_table_replace(e->departures, (gpointer)event, (gpointer)reason);
+    }
+    if (reason != NULL) {
+        g_ptr_array_add(e->reasons, (gpointer)reason);
     }
 }
 
-static bool is_apart_from_faults(const struct reason_event *reason)
+bool is_apart_from_faults(const struct event *operation)
 {
     static const char *const causes[] = {"rule", "ticket", "health", NULL};
+
+    if (operation->operation.reason == NULL) {
+        return false;
+    }
+    const struct reason_event *reason = &operation->operation.reason->reason;
     bool follows_change = reason->version != NULL && same_text(reason->cause, "capacity");
 
     return reason->planned || follows_change || g_strv_contains(causes, text_or(reason->cause, ""));
 }
 
-void list_mark_apart(incident_list_t *list)
-{
-    g_autoptr(GHashTable) latest = departures_new();
-
-    for (unsigned i = 0; i < list->events->len; i++) {
-        struct event *event = list->events->pdata[i];
-
-        if (event->kind == EVENT_DONE && is_departing_task(event->operation.task)) {
-            g_hash_table_add(latest, event);
-        } else if (event->kind == EVENT_REASON && !same_text(event->reason.plan, "keep-off")) {
-            struct event *done = g_hash_table_lookup(latest, event);
-
-            if (done != NULL) {
-                done->operation.is_apart = is_apart_from_faults(&event->reason);
-            }
-        }
-    }
-}
-
-bool entry_plans_return(const struct entry *e, const char *resource, const char *node)
-{
-    const struct event *event =
-        g_hash_table_lookup(e->departures, &(struct event){.node = node, .resource = resource});
-
-    return event != NULL &&
-           (same_text(event->reason.plan, "move") || same_text(event->reason.plan, "restart"));
-}
-
-bool entry_has_stop_after(const struct entry *e, const struct event *failure)
-{
-    const struct event *stop = NULL;
-
-    return g_hash_table_lookup_extended(e->departures, failure, (gpointer *)&stop, NULL) &&
-           stop->kind == EVENT_DONE && same_text(stop->operation.task, "stop") && stop->at >= failure->at;
-}
-
 bool outage_was_to_last(const struct outage *outage)
 {
-    const struct event *event = g_hash_table_lookup(outage->entry->departures, last_spell(outage)->down);
+    const struct event *down = last_spell(outage)->down;
+    const struct event *reason =
+        down->kind == EVENT_DONE || down->kind == EVENT_FAILED ? down->operation.reason : NULL;
 
-    return event != NULL && event->reason.planned && same_text(event->reason.plan, "stop");
-}
-
-/* Just after a join only the scheduler knows that the histories are up to date. */
-static void note_multiple(struct entry *e, const struct event *reason)
-{
-    if (same_text(reason->reason.cause, "multiple-active")) {
-        e->incident = true;
-        g_hash_table_add(e->multiple, (gpointer)reason->resource);
-    }
-}
-
-/* keep-off has no result of its own, and may overtake that of the stop before it. */
-void list_add_reason(incident_list_t *list, const struct event *event)
-{
-    bool is_of_result = !same_text(event->reason.plan, "keep-off");
-    long long at = event->at;
-
-    for (unsigned i = list->entries->len; i > 0 && i + RECENT > list->entries->len; i--) {
-        struct entry *e = list->entries->pdata[i - 1];
-
-        if (at > e->end + QUIET_S || (is_of_result && !g_hash_table_contains(e->departures, event))) {
-            continue;
-        }
-        if (is_of_result) {
-            g_hash_table_insert(e->departures, (gpointer)event, (gpointer)event);
-        }
-        note_multiple(e, event);
-        g_ptr_array_add(e->reasons, (gpointer)event);
-        return;
-    }
-}
-
-void list_add_multiple(incident_list_t *list, const struct event *event)
-{
-    struct entry *e = entry_for(list, event, true);
-
-    g_hash_table_add(e->multiple, (gpointer)event->resource);
-    entry_add_event(e, TROUBLE_MULTIPLE, event);
-}
-
-void list_join_found(incident_list_t *list)
-{
-    for (unsigned i = 0; i < list->found->len; i++) {
-        const struct event *found = list->found->pdata[i];
-
-        for (unsigned k = list->entries->len; k > 0; k--) {
-            struct entry *e = list->entries->pdata[k - 1];
-            bool is_near = found->at >= e->at - QUIET_S && found->at <= e->end;
-
-            if (is_near && g_hash_table_contains(e->multiple, found->resource)) {
-                entry_add_event(e, HINT_FOUND, found);
-                break;
-            }
-        }
-    }
+    return reason != NULL && reason->reason.planned && same_text(reason->reason.plan, "stop");
 }
 
 /* ---- the change that came before ---- */
 
-unsigned list_changes_until(const incident_list_t *list, long long at)
+unsigned list_changes_before(const incident_list_t *list, unsigned index)
 {
-    unsigned end = list->changes->len;
+    unsigned low = 0, high = list->changes->len;
 
-    while (end > 0 && ((const struct event *)list->changes->pdata[end - 1])->at > at) {
-        end--;
+    while (low < high) {
+        unsigned middle = low + (high - low) / 2;
+
+        if (((const struct event *)list->changes->pdata[middle])->index < index) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
     }
-    return end;
+    return low;
 }
 
 /* Whether the change has edited that primitive, apart from what only pauses its management. */
@@ -163,7 +90,7 @@ static bool edits(const struct event *change, const char *resource)
         g_strdup_printf("^\\w+ (?!(maintenance|is-managed|target-role) )\\S+ of primitive %s[: ]", id);
 
     for (unsigned i = 0; i < change->change.parts->len; i++) {
-        if (g_regex_match_simple(pattern, change->change.parts->pdata[i], 0, 0)) {
+        if (g_regex_match_simple(pattern, part_text(&change->change, i), 0, 0)) {
             return true;
         }
     }
@@ -173,7 +100,7 @@ static bool edits(const struct event *change, const char *resource)
 static bool ends_maintenance(const struct event *change)
 {
     return change->change.parts->len > 0 &&
-           g_regex_match_simple("^\\w+ (maintenance|is-managed)", change->change.parts->pdata[0], 0, 0);
+           g_regex_match_simple("^\\w+ (maintenance|is-managed)", part_text(&change->change, 0), 0, 0);
 }
 
 /* A new definition restarts an unmanaged resource only when it is managed again, so the change that the
@@ -200,7 +127,7 @@ GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reas
 {
     const char *after = text_or(reason->reason.after, ""), *until = reason->reason.version;
     GPtrArray *changes = g_ptr_array_new();
-    unsigned end = list_changes_until(list, reason->at + QUIET_S);
+    unsigned end = list_changes_before(list, reason->index);
 
     for (unsigned i = end; i > 0 && i + CHANGES_SEARCHED > end; i--) {
         struct event *change = list->changes->pdata[i - 1];
@@ -242,9 +169,9 @@ static long long begin_of(const struct entry *e, const struct event *event)
     return has_operation ? ((const struct event *)departure)->at : event->at;
 }
 
-/* Adds the event's resource and node to the line, or to a new one if that is NULL. */
+/* Adds the resource and the event's node to the line, or to a new one if that is NULL. */
 static struct reason_line *add_to_line(struct summary *s, struct reason_line *line, enum reason_source source,
-                                       const struct event *event)
+                                       const struct event *event, const char *resource)
 {
     if (line == NULL) {
         line = g_new0(struct reason_line, 1);
@@ -254,8 +181,8 @@ static struct reason_line *add_to_line(struct summary *s, struct reason_line *li
         line->nodes = g_hash_table_new(g_str_hash, g_str_equal);
         g_ptr_array_add(s->reasons, line);
     }
-    line->at = earliest(line->at, begin_of(s->entry, event));
-    g_hash_table_add(line->resources, (gpointer)event->resource);
+    line->at = earliest(line->at, source == FROM_LOSS ? event->at : begin_of(s->entry, event));
+    g_hash_table_add(line->resources, (gpointer)resource);
     g_hash_table_add(line->nodes, (gpointer)event->node);
     return line;
 }
@@ -275,16 +202,15 @@ static void add_losses(struct summary *s, GHashTable *resources)
         const struct loss *loss = s->entry->losses->pdata[i];
 
         for (unsigned k = 0; k < loss->services->len; k++) {
-            const struct event *down = loss->services->pdata[k];
-            const struct outage *outage =
-                outage_find(s->entry->outages, down->resource, down->service.promoted);
-            bool ran_on = outage != NULL && outage->times == 1 &&
-                          (last_spell(outage)->resumed || (outage->loss != NULL && outage->loss != loss));
+            const char *id = loss->services->pdata[k];
+            const struct outage *outage = outage_find(s->entry->outages, id, false);
+            bool ran_on = outage != NULL && outage->times == 1 && last_spell(outage)->resumed;
 
-            if (is_told(s, resources, down) && !ran_on) {
+            if (is_told(s, resources, &(struct event){.node = loss->event->node, .resource = id}) &&
+                !ran_on) {
                 struct reason_line *line = g_hash_table_lookup(lines, loss->trouble);
 
-                line = add_to_line(s, line, FROM_LOSS, down);
+                line = add_to_line(s, line, FROM_LOSS, loss->event, id);
                 line->loss = loss;
                 line->at = earliest(loss->since, loss->trouble->at);
                 g_hash_table_insert(lines, loss->trouble, line);
@@ -335,10 +261,10 @@ static void add_recorded(struct summary *s, GHashTable *resources)
             struct reason_line *line = g_hash_table_lookup(lines, &shared->reason);
 
             if (line == NULL) {
-                line = add_to_line(s, NULL, FROM_SCHEDULER, shared);
+                line = add_to_line(s, NULL, FROM_SCHEDULER, shared, shared->resource);
                 g_hash_table_insert(lines, (gpointer)&shared->reason, line);
             }
-            add_to_line(s, line, FROM_SCHEDULER, event);
+            add_to_line(s, line, FROM_SCHEDULER, event, event->resource);
         }
     }
 }
@@ -354,7 +280,7 @@ static void add_unknown(struct summary *s, GHashTable *resources, enum reason_so
     for (unsigned i = 0; i < s->entry->troubles->len; i++) {
         const struct trouble *t = s->entry->troubles->pdata[i];
 
-        if (t->resource != NULL) {
+        if (t->resource != NULL && t->kind != TROUBLE_DOWN && t->kind != TROUBLE_UP) {
             g_hash_table_add(troubled, (gpointer)t->resource);
         }
     }
@@ -364,7 +290,7 @@ static void add_unknown(struct summary *s, GHashTable *resources, enum reason_so
 
         if (!is_explained && event->operation.by_upstream == (source == UNKNOWN_UPSTREAM) &&
             is_told(s, resources, event)) {
-            line = add_to_line(s, line, source, event);
+            line = add_to_line(s, line, source, event, event->resource);
         }
     }
 }

@@ -59,15 +59,15 @@ static char *not_back_text(const struct outage *outage)
 /* For a spell whose first copy has not ended. */
 static char *beside_text(const struct outage *outage, const struct spell *spell)
 {
-    const char *done = outage->promoted ? "promoted" : "started", *lost = spell->beside->service.unfenced;
+    const char *done = outage->promoted ? "promoted" : "started", *lost = spell->beside;
 
     if (spell->first_copy == COPY_MAY_RUN) {
         return g_strdup_printf("%s was %s on %s, and may still %s on %s, which is lost and not fenced",
-                               outage->resource, done, spell->beside->node,
-                               outage->promoted ? "be promoted" : "run", lost);
+                               outage->resource, done, spell->to, outage->promoted ? "be promoted" : "run",
+                               lost);
     }
     return g_strdup_printf("%s was %s on %s while it %s on %s, which was lost and not fenced",
-                           outage->resource, done, spell->beside->node,
+                           outage->resource, done, spell->to,
                            outage->promoted ? "stayed promoted" : "kept running", lost);
 }
 
@@ -75,7 +75,7 @@ static char *beside_text(const struct outage *outage, const struct spell *spell)
 static const struct spell *spell_beside(const struct outage *outage)
 {
     for (unsigned i = 0; i < outage->spells->len; i++) {
-        const struct spell *spell = &g_array_index(outage->spells, struct spell, i);
+        const struct spell *spell = outage->spells->pdata[i];
 
         if (spell->first_copy != COPY_ENDED) {
             return spell;
@@ -99,10 +99,10 @@ static char *service_text(const struct outage *outage, const char *length)
         return g_strdup_printf("%s was deleted from the configuration", id);
     }
     if (last_spell(outage)->resumed) {
-        return g_strdup_printf("%s came back with %s, and this node saw no %s", id, to,
+        return g_strdup_printf("%s came back with %s, which recorded no %s", id, to,
                                outage->promoted ? "promotion" : "start");
     }
-    if (first_spell(outage)->down->service.found) { /* it may never have run before */
+    if (first_spell(outage)->found) { /* it may never have run before */
         return g_strdup_printf(outage->promoted ? "%s had no promoted instance%s and was promoted on %s"
                                                 : "%s was down%s and started on %s",
                                id, length, to);
@@ -121,15 +121,26 @@ static char *service_text(const struct outage *outage, const char *length)
     return g_strdup_printf("%s was down%s and moved from %s to %s", id, length, from, to);
 }
 
+static char *doubt_text(const struct spell *spell)
+{
+    switch (spell->doubt) {
+    case DOUBT_UNSEEN: return g_strdup_printf("the record of %s has a gap", spell->gap_of);
+    case DOUBT_TOLD: return g_strdup_printf("a gap, since %s had no recorder", spell->gap_of);
+    case DOUBT_CLOCKS: return g_strdup("a gap, since the clocks differed or were set");
+    default: return g_strdup("the record has a gap");
+    }
+}
+
 /* well: " at TIME" for the last sign that the service ran, or NULL. */
 static char *recovered_text(const struct outage *outage, const char *well)
 {
     const struct spell *spell = last_spell(outage);
     /* the cluster has stopped it, so that is all of the outage; after a failed stop it may have run on */
-    bool is_whole = (!outage->entry->incident || outage_was_to_last(outage)) && !spell->down->service.found;
+    bool is_whole = (!outage->entry->incident || outage_was_to_last(outage)) && !spell->found;
     bool is_timed = outage->recovery != UNTIMED;
-    g_autofree char *took = recovery_text(outage, is_whole && is_timed ? outage->seconds : outage->at_most,
-                                          !is_timed || (is_whole && outage->entry->incident));
+    g_autofree char *doubt = doubt_text(spell);
+    g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery,
+                                          is_whole && outage->entry->incident);
     g_autofree char *length = g_strconcat(" for ", took, NULL);
 
     if (is_whole && is_timed) {
@@ -140,9 +151,9 @@ static char *recovered_text(const struct outage *outage, const char *well)
         well != NULL ? g_strdup_printf("last recorded %s%s; ", spell->unseen ? "as running" : "success", well)
                      : g_strdup("");
 
-    return outage->at_most == UNTIMED ? g_strdup_printf("%s (%snot timed)", text, before)
-                                      : g_strdup_printf("%s (%sthe %srecovery took %s)", text, before,
-                                                        outage->times > 1 ? "last " : "", took);
+    return !is_timed ? g_strdup_printf("%s (%snot timed: %s)", text, before, doubt)
+                     : g_strdup_printf("%s (%sthe %srecovery took %s)", text, before,
+                                       outage->times > 1 ? "last " : "", took);
 }
 
 static void add_words(xmlNode *service, const incident_list_t *list, const struct summary *s,
@@ -159,15 +170,15 @@ static void add_words(xmlNode *service, const incident_list_t *list, const struc
         return;
     }
     if (outage->open || outage->deleted || spell->resumed) {
-        bool may_be_back = outage->open && s->partial && !list->replayed && outage->entry->incident;
+        bool may_be_back = outage->open && s->partial && outage->entry->incident;
         g_autofree char *text = service_text(outage, "");
 
-        xml_setf(service, "text", "%s%s", text, may_be_back ? ", as far as this node saw" : "");
+        xml_setf(service, "text", "%s%s", text, may_be_back ? ", as far as the record shows" : "");
         xml_set(service, "brief", outage->open ? NULL : text);
         set_if_true(service, "incomplete", may_be_back || (!outage->open && !outage->deleted));
         return;
     }
-    long long well_at = spell->down->service.well;
+    long long well_at = spell->unseen ? spell->begin : spell->well;
     g_autofree char *well = well_at > 0 ? at_words(list->time_text, well_at, s->at) : NULL;
     g_autofree char *text = recovered_text(outage, well);
     g_autofree char *brief = recovered_text(outage, s->of_subject && !spell->unseen ? NULL : well);
@@ -185,7 +196,7 @@ void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct
 
     xml_set(service, "id", outage->resource);
     xml_set_int(service, "at", outage->since);
-    xml_set_int(service, "earliest", earliest(first->down->service.well, outage->first));
+    xml_set_int(service, "earliest", earliest(first->well, outage->first));
     xml_set_int(service, "began", outage->first);
     set_if_positive(service, "certain", outage->certain);
     xml_set(service, "role", outage->promoted ? "promoted" : NULL);
@@ -203,13 +214,13 @@ void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct
     }
     if (outage->recovery != UNTIMED) {
         xml_set_int(service, "recovery", outage->recovery);
+        xml_set_int(service, "recovery-at-most", outage->recovery);
+        set_if_true(service, "up-to",
+                    last_spell(outage)->loss != NULL && last_spell(outage)->loss->since > 0);
     }
-    if (outage->at_most != UNTIMED) {
-        xml_set_int(service, "recovery-at-most", outage->at_most);
-    }
+    set_if_true(service, "gap", last_spell(outage)->doubt != DOUBT_NONE);
     if (beside != NULL) {
-        xml_set(service, beside->first_copy == COPY_MAY_RUN ? "may-run-on" : "ran-on",
-                beside->beside->service.unfenced);
+        xml_set(service, beside->first_copy == COPY_MAY_RUN ? "may-run-on" : "ran-on", beside->beside);
     }
     add_words(service, list, s, outage);
 }
@@ -220,7 +231,7 @@ void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct
 struct outcome {
     bool lacks_only_role, is_timed, may_have_run, was_to_last;
     bool repeats; /* then only those are named that went down again */
-    bool differ;  /* in the time of their recovery, or only a bound is known */
+    bool differ;  /* in the time of their recovery */
     const struct outage *longest;
 };
 
@@ -242,7 +253,7 @@ static struct outcome outcome_of(const struct summary *s, GPtrArray *names)
             continue;
         }
         o.may_have_run = o.may_have_run && last_spell(outage)->resumed;
-        o.is_timed = o.is_timed && outage->at_most != UNTIMED;
+        o.is_timed = o.is_timed && outage->recovery != UNTIMED;
         if (outage->times > 1 && !o.repeats && !outage->open && !outage->deleted) {
             o.repeats = true;
             g_ptr_array_set_size(names, 0);
@@ -250,9 +261,8 @@ static struct outcome outcome_of(const struct summary *s, GPtrArray *names)
         if (o.repeats && outage->times == 1) {
             continue;
         }
-        o.differ = o.differ || outage->recovery == UNTIMED ||
-                   (o.longest != NULL && outage->at_most != o.longest->at_most);
-        o.longest = o.longest == NULL || outage->at_most > o.longest->at_most ? outage : o.longest;
+        o.differ = o.differ || (o.longest != NULL && outage->recovery != o.longest->recovery);
+        o.longest = o.longest == NULL || outage->recovery > o.longest->recovery ? outage : o.longest;
         if (!g_ptr_array_find_with_equal_func(names, outage->resource, g_str_equal, NULL)) {
             g_ptr_array_add(names, (gpointer)outage->resource);
         }
@@ -268,7 +278,7 @@ static char *doubled_outcome(const struct summary *s)
         const struct spell *spell = spell_beside(outage);
 
         /* the instances of a clone are meant to run side by side */
-        if (spell != NULL && (outage->promoted || !spell->beside->service.clone)) {
+        if (spell != NULL && (outage->promoted || !outage->of_instances)) {
             return beside_text(outage, spell);
         }
     }
@@ -315,7 +325,7 @@ static char *named_outcome(const struct summary *s)
         return g_strdup_printf("%s %s %s for an unknown time", who, were,
                                o.lacks_only_role ? "not promoted" : "down");
     }
-    g_autofree char *took = recovery_text(o.longest, o.longest->at_most, o.differ);
+    g_autofree char *took = recovery_text(o.longest, o.longest->recovery, o.differ);
 
     return g_strdup_printf("the recovery of %s%s took %s", o.lacks_only_role ? "the promoted role of " : "",
                            who, took);
@@ -323,14 +333,15 @@ static char *named_outcome(const struct summary *s)
 
 void report_add_heading(xmlNode *entry, const struct summary *s)
 {
-    const char *partly = s->partial ? " (not recorded in full on this node)" : "";
+    const char *partly = s->partial ? " (not recorded in full)" : "";
 
     if (!s->entry->incident) {
         xml_setf(entry, "text", "%s%s", s->planned ? "Planned activity" : "Activity", partly);
         return;
     }
     const struct outage *worst = s->outages->len > 0 ? s->outages->pdata[0] : NULL;
-    bool may_omit_outage = s->excerpt || s->partial || s->entry->losses->len + s->entry->fencings->len > 0;
+    bool may_omit_outage =
+        s->excerpt || s->partial || s->entry->is_plain || s->entry->losses->len + s->entry->fencings->len > 0;
     g_autofree char *outcome =
         worst != NULL ? named_outcome(s) : g_strdup(may_omit_outage ? NULL : "no outage was recorded");
     g_autofree char *cause = trouble_causes(s->troubles, worst != NULL ? worst->resource : NULL);

@@ -1,26 +1,11 @@
-/* A node's record of events: its files, the process that writes them, and who may read them
- * (doc/incidents.md). */
+/* The record on a node's disk, the process that writes it, and who may read it (doc/incidents.md). */
 #ifndef TOOLS_INCIDENTS_RECORD_H
 #define TOOLS_INCIDENTS_RECORD_H
 
-#include "tools/incidents/incidents.h"
+#include "tools/incidents/exchange.h"
 
 #define RECORD_TICK_S 10
-/* Each series has two files of at most this size. */
-#define RECORD_EVENTS_BYTES (8L * 1024 * 1024)
-#define RECORD_CHANGES_BYTES (2L * 1024 * 1024)
-#define RECORD_FACTS_BYTES (256L * 1024)
-
-/* In the order of reading. */
-enum record_file {
-    RECORD_OLD_EVENTS,
-    RECORD_EVENTS,
-    RECORD_OLD_CHANGES,
-    RECORD_CHANGES,
-    RECORD_OLD_FACTS,
-    RECORD_FACTS,
-    RECORD_FILES
-};
+#define RECORD_FACTS_BYTES (256L * 1024) /* of each of the two files in which a node's facts wait */
 
 /* ---- record.c: writing ---- */
 
@@ -28,61 +13,82 @@ typedef struct record record_t;
 
 record_t *record_new(const char *folder);
 void record_free(record_t *r);
-/* An event_fn. What cannot be written becomes part of a gap. */
-void record_add(void *record, const xmlNode *event);
+
+/* Their argument is a record_t. */
+extern const struct exchange_ops record_ops;
+/* Passes each of its files to exchange_found(). */
+void record_offer(record_t *r, exchange_t *x);
+/* Brings what was appended to the disk. */
+bool record_sync(record_t *r);
+/* Until when this node's events are on the disk; 0: there is no record. */
+long long record_complete_until(const char *folder);
+void record_set_complete(record_t *r, long long now);
+
 /* Lines of node_fact_line(). Returns when they are on the disk, or with false. */
 [[nodiscard]] bool record_add_facts(record_t *r, const char *lines);
+/* Passes on the facts that it has not passed on yet. record_sync() keeps that place for the next run. */
+void record_take_facts(record_t *r, void (*fn)(void *arg, xmlNode *fact), void *arg);
 /* When facts last could not be written; 0: the record says so already, or none is missing. Once it has been
  * set, setting it needs no room on the disk. */
 long long record_unwritten(const char *folder);
 [[nodiscard]] bool record_set_unwritten(record_t *r, long long at);
-/* Until when the record is complete; 0: there is none. */
-long long record_complete_until(const char *folder);
-/* Nothing has been observed since the last tick. */
-void record_interrupt(record_t *r);
-/* Everything up to now has been observed: ends a gap, and brings the files to the disk. */
-void record_tick(record_t *r, long long now);
 
 /* ---- record.c: reading ---- */
 
-/* -1 for a file that is not there. On failure none is open. */
-int record_open(const char *folder, int files[RECORD_FILES]);
-void record_close(const int files[RECORD_FILES]);
-/* All events, with the gaps before and after them. Returns the number of damaged lines, or a negative
+/* Appends the whole lines of all files, the latest file first, each after a line "#NAME". 0 or a negative
  * errno. */
-int record_read(const char *folder, const int files[RECORD_FILES], long long now, event_fn fn, void *arg);
-/* Only the last bytes of each series, and without those gaps. */
-void record_read_end(const int files[RECORD_FILES], off_t bytes, event_fn fn, void *arg);
+int record_load(const char *folder, GString *text);
 
-/* ---- access.c: the files are the recorder's alone, and it hands them to those who may read them ---- */
+struct record_choice {
+    bool all_clusters;
+    long long bytes; /* about so many of each series; 0: all */
+};
+
+/* The events in that text. Returns the number of damaged lines. */
+int record_read(const GString *text, struct record_choice choice, event_fn fn, void *arg);
+
+/* ---- access.c: the files are the recorder's alone, and it hands a copy to those who may read them ---- */
 
 /* May the user read all of that CIB? */
 bool access_granted(const xmlNode *cib, const char *user);
 /* The listening socket, or a negative errno. */
 int access_listen(const char *folder);
-/* Answers one reader, and never waits. cib NULL: the permissions are unknown. */
+/* Answers one reader, and never waits for it. cib NULL: the permissions are unknown. */
 void access_answer(int listener, const char *folder, const xmlNode *cib);
-/* As record_open(). -EACCES: the ACLs say no; -ENOTCONN: nobody can tell. */
-int access_ask(const char *folder, int files[RECORD_FILES]);
+/* As record_load(). -EACCES: the ACLs say no; -ENOTCONN: nobody can tell. */
+int access_ask(const char *folder, GString *text);
 /* The one or the other, as this user's rights need. */
-int access_open(const char *folder, int files[RECORD_FILES]);
+int access_load(const char *folder, GString *text);
 
 /* ---- recorder.c ---- */
 
-/* Records until it is told to end. 0, or a negative errno when it cannot begin. Only one recorder of a
- * node can take its facts. */
-int recorder_run(const char *folder, bool takes_facts);
+/* Records until it is told to end. 0, or a negative errno when it cannot begin. Only the node's own record
+ * takes its facts, and is exchanged with the other nodes' own. */
+int recorder_run(const char *folder, bool is_own);
 
 /* ---- replay.c ---- */
 
-/* For a node without a record: the events that follow from the scheduler's saved inputs and from what the
- * cluster remembers. */
+/* For a node without a record: the events that the scheduler's saved inputs and the cluster still show. */
 int replay_inputs(const char *folder, long long now, event_fn fn, void *arg);
 
-/* ---- relay.c: the reasons of the DC's scheduler reach all nodes (doc/design/reasons.md) ---- */
+/* ---- relay.c: the process group of the recorders, and the reasons of this node's scheduler ---- */
 
-/* Connects what is not connected, and sends what had to wait. `receive` gets the <decision> of each node's
- * scheduler, perhaps in parts. `again` asks for another call, about a second later. */
-void relay_tick(void (*receive)(const xmlNode *decision), void (*again)(void));
+struct relay_ops {
+    void (*ring)(const uint32_t *ids, size_t count);
+    void (*recorders)(const uint32_t *ids, size_t count);
+    void (*message)(uint32_t from, const char *bytes, size_t length);
+    GString *(*next)(void); /* message to send, or NULL */
+    void (*decision)(const xmlNode *decision);
+    void (*again)(void); /* asks for relay_connect(), about a second later */
+};
+
+/* Connects what is not connected. */
+void relay_connect(const struct relay_ops *ops, const char *group);
+/* Passes on what corosync has delivered so far. */
+void relay_dispatch(void);
+/* There may be messages to send. */
+void relay_wake(void);
+/* Sends the last few, and leaves the group. */
+void relay_leave(void);
 
 #endif

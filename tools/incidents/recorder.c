@@ -6,34 +6,41 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glib-unix.h>
+#include <stdlib.h>
 #include <sys/file.h>
 #include <unistd.h>
 
 #include "cib/cib_client.h"
 #include "cib/document/patch.h"
 #include "corosync/cmap.h"
+#include "corosync/quorum.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
 #include "tools/alerts/alert_service.h"
 #include "tools/incidents/fact_writer.h"
+#include "tools/incidents/witness.h"
 #include "lib/common/daemon/local_time.h"
 #include "stonithd/devices/cib_devices.h"
 
 #define CLIENT "crm_incidents"
 #define CALL_S 10
-#define WHOLE_S 3600 /* between two looks at the whole copy, which forget removed resources */
+#define GROUP "quorate-history-v13"
 
 static struct {
     const char *folder;
     record_t *record;
-    observer_t *observer; /* NULL: not connected */
+    exchange_t *exchange; /* NULL until corosync has said which cluster this is */
+    witness_t *witness;   /* NULL: not connected */
+    char *group;
+    long long noticing;
+    guint flush_source;
+    bool must_sync, has_dropped, has_settled;
     cib_t *cib;
     stonith_client_t *fencer, *fencer_events;
     xmlNode *copy;
     id_index_t *ids; /* of the copy */
     bool copy_in_doubt, fencing_unread;
     guint fencing_source, repair_source;
-    unsigned seconds; /* since the observer was made */
 
     bool takes_facts;
     fact_writer_t *writer; /* or NULL */
@@ -44,6 +51,7 @@ static struct {
 } self;
 
 static gboolean repair(gpointer unused);
+static gboolean tick(gpointer unused);
 
 /* A connection or the copy of the CIB is missing. */
 static void repair_soon(void)
@@ -58,19 +66,107 @@ static long long now(void)
     return g_get_real_time() / G_USEC_PER_SEC;
 }
 
+static struct moment moment_now(void)
+{
+    struct timespec steady;
+
+    clock_gettime(CLOCK_BOOTTIME, &steady);
+    return (struct moment){g_get_real_time() / 1000, steady.tv_sec * 1000LL + steady.tv_nsec / 1000000};
+}
+
+/* ---- the record ---- */
+
+static gboolean flush(gpointer unused)
+{
+    self.flush_source = 0;
+    if (exchange_flush(self.exchange) && self.must_sync) {
+        self.must_sync = !record_sync(self.record);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+/* A node that has just fenced another may be the next to lose its power, as is one whose stop has failed. */
+static void record(void *unused, xmlNode *event)
+{
+    self.has_dropped = !exchange_record(self.exchange, event, self.own, moment_now()) || self.has_dropped;
+    self.must_sync = self.must_sync || xml_is(event, "fencing") || xml_is(event, "lost") ||
+                     xml_is(event, "begin") ||
+                     (xml_is(event, "failed") && same_text(xml_get(event, "task"), "stop"));
+    relay_wake();
+    if (self.flush_source == 0) {
+        self.flush_source = g_timeout_add(0, flush, NULL);
+    }
+}
+
+/* The peers' first messages set the tick, so the facts from before a boot wait for those. */
+static gboolean take_facts(gpointer unused)
+{
+    if (self.exchange != NULL && self.own != NULL && self.takes_facts && self.has_settled) {
+        record_take_facts(self.record, record, NULL);
+    }
+    return G_SOURCE_REMOVE;
+}
+
+static void ring_changed(const uint32_t *ids, size_t count)
+{
+    if (self.witness != NULL) {
+        witness_see_ring(self.witness, ids, count, now());
+    }
+}
+
+static void recorders_changed(const uint32_t *ids, size_t count)
+{
+    if (self.witness != NULL) {
+        witness_see_recorders(self.witness, ids, count);
+    }
+    exchange_see_members(self.exchange);
+    relay_wake();
+}
+
+static void message_came(uint32_t from, const char *bytes, size_t length)
+{
+    exchange_receive(self.exchange, from, bytes, length, moment_now());
+    relay_wake();
+}
+
+static GString *next_message(void)
+{
+    return exchange_next(self.exchange, moment_now());
+}
+
+/* ---- the cluster ---- */
+
+static bool has_quorum(void *unused)
+{
+    quorum_handle_t handle;
+    uint32_t type = 0;
+    int quorate = 0;
+
+    if (quorum_initialize(&handle, NULL, &type) == CS_OK) {
+        (void)quorum_getquorate(handle, &quorate);
+        quorum_finalize(handle);
+    }
+    return quorate != 0;
+}
+
+/* The other recorders then write this node's results. */
+static void end_witness(void)
+{
+    relay_leave();
+    g_clear_pointer(&self.witness, witness_free);
+}
+
 static void drop_copy(void)
 {
     xml_free(self.copy);
     self.copy = NULL;
+    end_witness();
 }
 
 static void disconnect(cib_t *cib, void *arg)
 {
     cib_disconnect(cib);
     drop_copy();
-    observer_free(self.observer);
-    self.observer = NULL;
-    record_interrupt(self.record);
     repair_soon();
 }
 
@@ -81,16 +177,62 @@ static void see_names(void)
     const char *own = xml_get(xml_find(nodes, "node", "id", id), "uname");
 
     self.named_epoch = event_number(self.copy, "epoch");
-    if (own == NULL || self.writer == NULL) {
+    if (own == NULL) {
         return;
     }
-    observer_own_node(self.observer, own);
-    fact_writer_set_names(self.writer, nodes, own);
-    if (!same_text(own, self.own)) {
-        g_free(self.own);
-        self.own = g_strdup(own);
+    bool is_new = !same_text(own, self.own);
+
+    replace_text(&self.own, own);
+    if (self.writer != NULL) {
+        fact_writer_set_names(self.writer, nodes, own);
+    }
+    if (self.writer != NULL && is_new) {
         fact_report(FACT_NAMED, 0, 0, NULL);
     }
+}
+
+static void decided(const xmlNode *decision)
+{
+    if (self.witness != NULL) {
+        witness_see_decision(self.witness, decision, now());
+    }
+}
+
+static gboolean settle(gpointer unused)
+{
+    self.has_settled = true;
+    return take_facts(NULL);
+}
+
+/* As soon as the CIB has this node's name. */
+static void begin_witness(void)
+{
+    static const struct relay_ops ops = {ring_changed, recorders_changed, message_came,
+                                         next_message, decided,           repair_soon};
+
+    if (self.copy == NULL || self.own == NULL) {
+        return;
+    }
+    if (self.witness == NULL) {
+        g_autofree char *boot = machine_boot_id();
+        const struct witness_setup setup = {record,
+                                            has_quorum,
+                                            NULL,
+                                            self.own,
+                                            self.own_id,
+                                            boot,
+                                            machine_boot_time(),
+                                            record_complete_until(self.folder),
+                                            self.noticing};
+
+        self.witness = witness_new(&setup, self.copy, now());
+        self.fencing_unread = true;
+        self.has_dropped = false;
+        g_timeout_add(1000, settle, NULL);
+        tick(NULL);
+        repair_soon();
+    }
+    relay_connect(&ops, self.group);
 }
 
 /* Patches that were under way when the copy was read are too old for it: one that fits ends the doubt. */
@@ -102,13 +244,19 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *a
     if (rc < 0 || patch == NULL || self.copy == NULL) {
         return;
     }
+    relay_dispatch();
     self.ids = self.ids != NULL ? self.ids : id_index_new();
     rc = patch_follow(self.copy, patch, self.ids);
     self.copy_in_doubt = rc != 0;
     if (rc == 0) {
-        observer_see_patch(self.observer, self.copy, self.ids, patch, message, now());
+        if (self.witness != NULL) {
+            witness_see_patch(self.witness, self.copy, self.ids, message, now());
+        }
         if (event_number(self.copy, "epoch") != self.named_epoch) {
             see_names();
+        }
+        if (self.witness == NULL) {
+            begin_witness();
         }
         return;
     }
@@ -122,22 +270,23 @@ static void see_corosync(void)
 {
     cmap_handle_t map;
     uint32_t token_ms, consensus_ms;
+    char *cluster = NULL;
 
     if (cmap_initialize(&map) == CS_OK) {
         if (cmap_get_uint32(map, "runtime.config.totem.token", &token_ms) == CS_OK &&
             cmap_get_uint32(map, "runtime.config.totem.consensus", &consensus_ms) == CS_OK) {
-            observer_noticing(self.observer, ((long long)token_ms + consensus_ms + 999) / 1000);
+            self.noticing = ((long long)token_ms + consensus_ms + 999) / 1000;
         }
         (void)cmap_get_uint32(map, "runtime.votequorum.this_node_id", &self.own_id);
+        (void)cmap_get_string(map, "totem.cluster_name", &cluster);
         cmap_finalize(map);
     }
+    if (self.exchange == NULL && self.own_id != 0) {
+        self.exchange = exchange_new(&record_ops, self.record, cluster, self.own_id, g_random_int());
+        record_offer(self.record, self.exchange);
+    }
+    free(cluster);
     see_names();
-}
-
-static void see_all(void)
-{
-    see_corosync();
-    observer_see_all(self.observer, self.copy, now());
 }
 
 static void read_cib(void)
@@ -156,16 +305,15 @@ static void read_cib(void)
         disconnect(self.cib, NULL);
         return;
     }
-    if (self.observer == NULL) {
-        self.observer = observer_new(record_add, self.record);
-        observer_since(self.observer, MIN(record_complete_until(self.folder), now()), now());
-        self.fencing_unread = true;
-        self.seconds = 0;
+    /* the patches between the two copies are lost, so the record has a gap */
+    if (self.copy != NULL && (!same_text(xml_get(copy, "num_updates"), xml_get(self.copy, "num_updates")) ||
+                              !same_text(xml_get(copy, "epoch"), xml_get(self.copy, "epoch")))) {
+        end_witness();
     }
     xml_free(self.copy);
     self.copy = copy;
     self.copy_in_doubt = false;
-    see_all();
+    see_corosync();
 }
 
 /* The loser of a fence race takes its own request with it, as does the last node when it fences itself. */
@@ -196,7 +344,7 @@ static gboolean read_fencing(gpointer unused)
     g_autoptr(GPtrArray) history = NULL;
 
     self.fencing_source = 0;
-    if (self.observer != NULL &&
+    if (self.witness != NULL &&
         (stonith_connected(self.fencer) || stonith_connect(self.fencer, CLIENT, false) == 0)) {
         if (stonith_history(self.fencer, ST_OPT_SYNC_CALL, NULL, CALL_S, &history) != 0) {
             stonith_disconnect(self.fencer);
@@ -204,10 +352,11 @@ static gboolean read_fencing(gpointer unused)
         }
         self.fencing_unread = false;
     }
-    if (history != NULL && self.observer != NULL) {
+    if (history != NULL && self.witness != NULL) {
         report_own_requests(history);
         stonith_history_sort(history);
-        observer_see_fencing(self.observer, self.copy, history, now());
+        relay_dispatch();
+        witness_see_fencing(self.witness, self.copy, history, now());
     }
     return G_SOURCE_REMOVE;
 }
@@ -221,27 +370,26 @@ static void fencing_changed(stonith_client_t *client, const stonith_event_t *eve
     repair_soon(); /* in case the fencer has gone */
 }
 
-static void decided(const xmlNode *decision)
-{
-    if (self.observer != NULL) {
-        observer_see_decision(self.observer, decision, now());
-    }
-}
-
+/* The mark moves only when all before it is on the disk. Any gap begins there. */
 static gboolean tick(gpointer unused)
 {
-    if (self.copy == NULL) {
+    if (self.copy != NULL && self.own_id == 0) {
+        see_corosync();
+        repair_soon();
+    }
+    if (self.exchange == NULL) {
         return G_SOURCE_CONTINUE;
     }
-    if (now() < record_complete_until(self.folder)) { /* the clock was set back */
-        observer_since(self.observer, 0, now());
-    }
-    record_tick(self.record, now());
-    self.seconds += RECORD_TICK_S;
-    if (self.seconds % WHOLE_S == 0) {
-        see_all();
-    } else if (self.own_id == 0) {
-        see_corosync();
+    exchange_tick(self.exchange);
+    relay_wake();
+    take_facts(NULL);
+    bool is_written = exchange_flush(self.exchange) && record_sync(self.record);
+
+    if (is_written && self.has_dropped) {
+        end_witness();
+        repair_soon();
+    } else if (is_written && self.witness != NULL) {
+        record_set_complete(self.record, now());
     }
     return G_SOURCE_CONTINUE;
 }
@@ -250,7 +398,7 @@ static gboolean tick(gpointer unused)
 static void start_writer(void)
 {
     if (self.takes_facts && self.writer == NULL) {
-        self.writer = fact_writer_start(self.folder, FACTS_SOCKET);
+        self.writer = fact_writer_start(self.folder, FACTS_SOCKET, take_facts);
         if (self.writer == NULL && errno != ENOENT) {
             g_printerr("Cannot receive this node's facts at " FACTS_SOCKET ": %s\n", g_strerror(errno));
             self.takes_facts = false;
@@ -268,7 +416,7 @@ static gboolean repair(gpointer unused)
     if (self.copy == NULL) {
         return G_SOURCE_REMOVE;
     }
-    relay_tick(decided, repair_soon);
+    begin_witness();
     if (!stonith_connected(self.fencer_events) && stonith_connect(self.fencer_events, CLIENT, true) == 0) {
         stonith_subscribe(self.fencer_events, ST_NOTIFY_FENCE, true);
         stonith_subscribe(self.fencer_events, ST_NOTIFY_HISTORY, true);
@@ -280,9 +428,6 @@ static gboolean repair(gpointer unused)
     }
     if (!stonith_connected(self.fencer_events)) {
         repair_soon();
-    }
-    if (self.seconds == 0) {
-        tick(NULL);
     }
     return G_SOURCE_REMOVE;
 }
@@ -323,15 +468,18 @@ static void serve(int listener)
 
     alert_service_stop();
     fact_writer_stop(self.writer);
-    g_free(self.own);
+    tick(NULL);
     disconnect(self.cib, NULL);
+    exchange_free(self.exchange);
+    g_free(self.own);
+    g_free(self.group);
     cib_free(self.cib);
     stonith_client_free(self.fencer);
     stonith_client_free(self.fencer_events);
     record_free(self.record);
 }
 
-int recorder_run(const char *folder, bool takes_facts)
+int recorder_run(const char *folder, bool is_own)
 {
     int lock = open(folder, O_RDONLY | O_DIRECTORY | O_CLOEXEC), listener;
 
@@ -341,7 +489,8 @@ int recorder_run(const char *folder, bool takes_facts)
     listener = flock(lock, LOCK_EX | LOCK_NB) < 0 ? -EBUSY : access_listen(folder);
     if (listener >= 0) {
         self.folder = folder;
-        self.takes_facts = takes_facts;
+        self.takes_facts = is_own;
+        self.group = is_own ? g_strdup(GROUP) : g_strdup_printf(GROUP "-%08x", g_str_hash(folder));
         serve(listener);
         close(listener);
     }

@@ -1,130 +1,159 @@
-/* The recorder subscribes to its node's scheduler, and sends what it gets to a process group that only
- * recorders join. No daemon reads that group, so neither they nor upstream's nodes see anything new. */
+/* The process group that only recorders join, and the subscription to this node's scheduler (record.h). No
+ * daemon reads that group, so neither they nor upstream's nodes see anything new. */
 #include "config.h"
 #include "tools/incidents/record.h"
 
 #include <glib-unix.h>
-#include <stdlib.h>
-#include <string.h>
 
 #include "analysis/reasons/reasons.h"
 #include "corosync/cpg.h"
 #include "lib/common/ipc/ipc.h"
 #include "lib/common/xml/message.h"
 
-#define GROUP "quorate-reasons-v8"
-#define PART_BYTES (32UL * 1024) /* a message ends with the reason that reaches this size */
-#define MAX_MESSAGE_BYTES (512UL * 1024)
-#define MAX_WAITING 128u
 #define PACE_MS 20 /* between two messages, which leaves the ring to the daemons */
+#define LAST_MESSAGES 8
 
 static struct {
-    void (*receive)(const xmlNode *decision);
-    void (*again)(void);
+    const struct relay_ops *ops;
     ipc_conn_t *scheduler;
     cpg_handle_t group;
     guint group_source; /* 0: not joined */
     guint pace;
-    unsigned node_id;
-    GQueue waiting; /* texts */
+    GArray *ring;     /* its node IDs */
+    GString *refused; /* the message that corosync has not taken yet, or NULL */
 } self;
 
 /* ---- the other recorders ---- */
 
 static void delivered(cpg_handle_t handle, const struct cpg_name *group, uint32_t node_id, uint32_t pid,
-                      void *text, size_t length)
+                      void *bytes, size_t length)
 {
-    if (node_id != self.node_id && length <= MAX_MESSAGE_BYTES) {
-        XML_AUTO xmlNode *decision = xml_parse_strict(text, length, NULL);
+    self.ops->message(node_id, bytes, length);
+}
 
-        if (decision != NULL) {
-            self.receive(decision);
+static void group_changed(cpg_handle_t handle, const struct cpg_name *group,
+                          const struct cpg_address *members, size_t count, const struct cpg_address *left,
+                          size_t n_left, const struct cpg_address *joined, size_t n_joined)
+{
+    g_autofree uint32_t *ids = g_new(uint32_t, count);
+
+    for (size_t i = 0; i < count; i++) {
+        ids[i] = members[i].nodeid;
+    }
+    /* a node that restarts at once can leave and join in one change of the ring, which is reported next */
+    for (size_t i = 0; i < n_left && self.ring != NULL; i++) {
+        g_autoptr(GArray) others = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+
+        for (unsigned k = 0; left[i].reason == CPG_REASON_NODEDOWN && k < self.ring->len; k++) {
+            g_array_append_vals(others, &g_array_index(self.ring, uint32_t, k),
+                                g_array_index(self.ring, uint32_t, k) != left[i].nodeid);
         }
+        if (others->len > 0) {
+            self.ops->ring((const void *)others->data, others->len);
+            g_array_unref(self.ring);
+            self.ring = g_steal_pointer(&others);
+        }
+    }
+    self.ops->recorders(ids, count);
+}
+
+static void ring_changed(cpg_handle_t handle, struct cpg_ring_id ring, uint32_t count, const uint32_t *ids)
+{
+    g_clear_pointer(&self.ring, g_array_unref);
+    self.ring = g_array_append_vals(g_array_new(FALSE, FALSE, sizeof(uint32_t)), ids, count);
+    self.ops->ring(ids, count);
+}
+
+static void close_group(void)
+{
+    if (self.group_source != 0) {
+        g_clear_handle_id(&self.group_source, g_source_remove);
+        cpg_finalize(self.group);
+        self.ops->recorders(NULL, 0);
+    }
+}
+
+void relay_dispatch(void)
+{
+    if (self.group_source != 0 && cpg_dispatch(self.group, CS_DISPATCH_ALL) != CS_OK) {
+        close_group();
+        self.ops->again();
     }
 }
 
 static gboolean group_ready(gint fd, GIOCondition condition, gpointer unused)
 {
-    if (cpg_dispatch(self.group, CS_DISPATCH_ALL) == CS_OK && condition == G_IO_IN) {
-        return G_SOURCE_CONTINUE;
+    relay_dispatch();
+    if (condition != G_IO_IN) {
+        close_group();
+        self.ops->again();
     }
-    cpg_finalize(self.group);
-    self.group_source = 0;
-    self.again();
-    return G_SOURCE_REMOVE;
+    return G_SOURCE_CONTINUE;
 }
 
-static void join_group(void)
+static void join_group(const char *group)
 {
-    static const struct cpg_name name = {.length = sizeof(GROUP) - 1, .value = GROUP};
+    cpg_model_v1_data_t model = {CPG_MODEL_V1, delivered, group_changed, ring_changed,
+                                 CPG_MODEL_V1_DELIVER_INITIAL_TOTEM_CONF};
+    struct cpg_name name = {};
     int fd = -1;
 
-    if (cpg_initialize(&self.group, &(cpg_callbacks_t){.cpg_deliver_fn = delivered}) != CS_OK) {
+    name.length = (uint32_t)g_strlcpy(name.value, group, sizeof(name.value));
+    if (cpg_model_initialize(&self.group, CPG_MODEL_V1, (cpg_model_data_t *)&model, NULL) != CS_OK) {
         return;
     }
-    if (cpg_local_get(self.group, &self.node_id) != CS_OK || cpg_fd_get(self.group, &fd) != CS_OK ||
-        cpg_join(self.group, &name) != CS_OK) {
+    if (cpg_fd_get(self.group, &fd) != CS_OK || cpg_join(self.group, &name) != CS_OK) {
         cpg_finalize(self.group);
         return;
     }
     self.group_source = g_unix_fd_add(fd, G_IO_IN | G_IO_HUP | G_IO_ERR, group_ready, NULL);
 }
 
+/* Whether there was a message. */
+static bool send_one(void)
+{
+    if (self.group_source == 0 || (self.refused == NULL && (self.refused = self.ops->next()) == NULL)) {
+        return false;
+    }
+    struct iovec message = {self.refused->str, self.refused->len};
+
+    if (cpg_mcast_joined(self.group, CPG_TYPE_AGREED, &message, 1) != CS_ERR_TRY_AGAIN) {
+        g_string_free(g_steal_pointer(&self.refused), TRUE);
+    }
+    return true;
+}
+
 static gboolean send_next(gpointer unused)
 {
-    char *text = g_queue_peek_head(&self.waiting);
-
-    self.pace = 0;
-    if (text == NULL || self.group_source == 0) {
-        return G_SOURCE_REMOVE;
-    }
-    struct iovec message = {text, strlen(text)};
-
-    if (message.iov_len > MAX_MESSAGE_BYTES ||
-        cpg_mcast_joined(self.group, CPG_TYPE_AGREED, &message, 1) != CS_ERR_TRY_AGAIN) {
-        free(g_queue_pop_head(&self.waiting));
-        self.pace = g_timeout_add(PACE_MS, send_next, NULL);
-    } else {
-        self.again();
-    }
+    self.pace = send_one() ? g_timeout_add(PACE_MS, send_next, NULL) : 0;
     return G_SOURCE_REMOVE;
 }
 
-/* Returns the first reason that is left, or NULL. */
-static const xmlNode *queue_part(const xmlNode *reason)
+void relay_wake(void)
 {
-    XML_AUTO xmlNode *part = xml_new("decision");
+    if (self.pace == 0) {
+        self.pace = g_timeout_add(0, send_next, NULL);
+    }
+}
 
-    xml_copy_attrs(part, reason->parent);
-    for (size_t bytes = 0; reason != NULL && bytes < PART_BYTES; reason = xml_next(reason, NULL)) {
-        xml_add_copy(part, reason);
-        for (const xmlAttr *a = reason->properties; a != NULL; a = a->next) {
-            bytes += strlen(xml_attr_value(a));
-        }
+void relay_leave(void)
+{
+    for (unsigned sent = 0; sent < LAST_MESSAGES && send_one();) {
+        sent++;
     }
-    if (self.waiting.length == MAX_WAITING) {
-        free(g_queue_pop_head(&self.waiting));
-    }
-    g_queue_push_tail(&self.waiting, xml_text(part));
-    return reason;
+    close_group();
 }
 
 /* ---- the scheduler ---- */
 
 static void decided(ipc_conn_t *conn, xmlNode *decision, void *unused)
 {
-    for (const xmlNode *reason = xml_first(decision, NULL); reason != NULL;) {
-        reason = queue_part(reason);
-    }
-    if (self.pace == 0) {
-        send_next(NULL);
-    }
-    self.receive(decision);
+    self.ops->decision(decision);
 }
 
 static void closed(ipc_conn_t *conn, void *unused)
 {
-    self.again();
+    self.ops->again();
 }
 
 static void subscribe(void)
@@ -144,20 +173,16 @@ static void subscribe(void)
     }
 }
 
-void relay_tick(void (*receive)(const xmlNode *decision), void (*again)(void))
+void relay_connect(const struct relay_ops *ops, const char *group)
 {
-    self.again = again;
-    self.receive = receive;
+    self.ops = ops;
     if (self.group_source == 0) {
-        join_group();
+        join_group(group);
     }
     if (self.scheduler == NULL || !ipc_conn_alive(self.scheduler)) {
         subscribe();
     }
     if (self.group_source == 0 || self.scheduler == NULL) {
-        again();
-    }
-    if (self.pace == 0) {
-        send_next(NULL);
+        ops->again();
     }
 }

@@ -11,6 +11,7 @@
 #include "cib/document/acl.h"
 #include "cib/cib_client.h"
 #include "lib/common/xml/input.h"
+#include "tools/incidents/witness.h"
 
 /* The latest inputs, as far as they are read in a few seconds. */
 #define MAX_INPUTS 1000
@@ -60,7 +61,33 @@ static GArray *latest_inputs(const char *folder)
     return first > 0 ? g_array_remove_range(inputs, 0, first) : inputs;
 }
 
-static void see_inputs(observer_t *observer, const char *folder)
+struct replay {
+    witness_t *witness; /* NULL until the first CIB */
+    event_fn fn;
+    void *arg;
+    long long tick;
+};
+
+static void pass_on(void *arg, xmlNode *event)
+{
+    struct replay *r = arg;
+
+    r->tick = MAX(r->tick + 1, event_number(event, "at") * 1000);
+    xml_set_int(event, "tick", r->tick);
+    xml_set(event, "witness", "this node");
+    r->fn(r->arg, event);
+}
+
+static void see_cib(struct replay *r, xmlNode *cib, long long at)
+{
+    if (r->witness == NULL) {
+        r->witness = witness_new(&(struct witness_setup){pass_on, .arg = r}, cib, at);
+    } else {
+        witness_see_saved(r->witness, cib, at);
+    }
+}
+
+static void see_inputs(struct replay *r, const char *folder)
 {
     g_autoptr(GArray) inputs = latest_inputs(folder);
 
@@ -70,12 +97,12 @@ static void see_inputs(observer_t *observer, const char *folder)
 
         free(text);
         if (cib != NULL) { /* else it is being written, or damaged */
-            observer_see_all(observer, cib, event_number(cib, "execution-date"));
+            see_cib(r, cib, event_number(cib, "execution-date"));
         }
     }
 }
 
-static void see_fencer(observer_t *observer, long long now)
+static void see_fencer(witness_t *witness, long long now)
 {
     stonith_client_t *fencer = stonith_client_new(NULL, NULL);
     g_autoptr(GPtrArray) history = NULL;
@@ -83,7 +110,7 @@ static void see_fencer(observer_t *observer, long long now)
     if (stonith_connect(fencer, "crm_incidents", false) == 0 &&
         stonith_history(fencer, ST_OPT_SYNC_CALL, NULL, 10, &history) == 0 && history != NULL) {
         stonith_history_sort(history);
-        observer_see_fencing(observer, NULL, history, now);
+        witness_see_fencing(witness, NULL, history, now);
     }
     stonith_client_free(fencer);
 }
@@ -92,7 +119,6 @@ int replay_inputs(const char *folder, long long now, event_fn fn, void *arg)
 {
     cib_t *cib = cib_new();
     XML_AUTO xmlNode *present = NULL;
-    XML_AUTO xmlNode *gap = xml_new("gap");
     bool live = cib_is_daemon(cib), bound = live && acl_binds(g_get_user_name());
     int rc = cib_connect(cib, "crm_incidents", CIB_CHANNEL_RO);
 
@@ -102,21 +128,17 @@ int replay_inputs(const char *folder, long long now, event_fn fn, void *arg)
     if (bound && rc != 0) {
         return rc == -EACCES ? rc : -ENOTCONN;
     }
-    observer_t *observer = observer_new(fn, arg);
+    struct replay r = {.fn = fn, .arg = arg};
 
     if (!bound) {
-        see_inputs(observer, folder);
+        see_inputs(&r, folder);
     }
     if (rc == 0 && present != NULL) {
-        observer_see_all(observer, present, now);
+        see_cib(&r, present, now);
     }
     if (live && rc == 0 && xml_first(present, "status") != NULL) {
-        see_fencer(observer, now);
+        see_fencer(r.witness, now);
     }
-    observer_free(observer);
-    xml_set_int(gap, "at", 0);
-    xml_set_int(gap, "end", now);
-    xml_set_bool(gap, "open", true);
-    fn(arg, gap);
+    witness_free(r.witness);
     return 0;
 }

@@ -220,7 +220,7 @@ void report_print(output_t *out, const xmlNode *report, bool verbose, const char
         out_info(out, "%s  %s", heading, brief_of(item));
         if (xml_is(item, "change")) {
             xml_foreach(part, item, "part") {
-                out_info(out, "    %s", xml_get(part, "text"));
+                out_info(out, "    %s", brief_of(part));
             }
             print_more(out, item, "more", "difference");
         } else {
@@ -389,15 +389,14 @@ void report_print_departure(output_t *out, const xmlNode *history, const char *n
 
 xmlNode *report_about(const char *folder, const struct incident_subject *subject, long long now)
 {
-    int files[RECORD_FILES];
+    g_autoptr(GString) text = g_string_new(NULL);
 
-    if (access_open(folder, files) != 0) {
+    if (access_load(folder, text) != 0) {
         return NULL;
     }
     incident_list_t *list = incident_list_new(tool_time_text);
 
-    record_read_end(files, END_BYTES, incident_list_add, list);
-    record_close(files);
+    record_read(text, (struct record_choice){.bytes = END_BYTES}, incident_list_add, list);
     incident_list_finish(list);
     incident_list_begin_at(list, incident_list_cluster_begin(list));
     xmlNode *report = incident_list_about(list, subject, now);

@@ -18,7 +18,7 @@ static bool is_about(const struct trouble *t, const struct incident_subject *sub
     if (subject->resources != NULL) {
         return t->resource != NULL && g_hash_table_contains(subject->resources, t->resource);
     }
-    return same_name(t->node, subject->name) ||
+    return (same_name(t->node, subject->name) && t->kind != TROUBLE_DOWN && t->kind != TROUBLE_UP) ||
            (trouble_is_flapping(t) && same_name(t->fact.peer, subject->name));
 }
 
@@ -144,18 +144,20 @@ static void choose_actions(struct summary *s, const struct incident_subject *sub
     }
 }
 
-/* The latest one shortly before, unless it is among those told. The record has whole seconds. */
-static void add_change_before(xmlNode *report, const incident_list_t *list, long long at, GHashTable *told)
+/* The latest one shortly before, unless it is among those told. */
+static void add_change_before(xmlNode *report, const incident_list_t *list, const struct entry *e,
+                              long long at, GHashTable *told)
 {
-    unsigned end = list_changes_until(list, at + 1);
+    unsigned end = list_changes_before(list, e->last_index);
 
-    while (end > 0 && change_is_routine(list->changes->pdata[end - 1])) {
+    while (end > 0 && (change_is_routine(list->changes->pdata[end - 1]) ||
+                       ((const struct event *)list->changes->pdata[end - 1])->at > at + 1)) {
         end--;
     }
     struct event *change = end > 0 ? list->changes->pdata[end - 1] : NULL;
 
     if (change != NULL && change->at >= at - QUIET_S && g_hash_table_add(told, change)) {
-        report_add_change(report, change, LINES_TOLD);
+        report_add_change(report, change, NULL, LINES_TOLD);
     }
 }
 
@@ -196,7 +198,8 @@ static bool has_departure(const struct entry *e, const char *node)
 static const struct entry *departure_of(const incident_list_t *list, const struct incident_subject *node,
                                         long long now)
 {
-    const struct event *joined = g_hash_table_lookup(list->joins, node->name);
+    const struct node_state *state = g_hash_table_lookup(list->nodes, node->name);
+    const struct event *joined = state != NULL ? state->joined : NULL;
     const struct trouble leaving = {TROUBLE_LEFT, .node = node->name};
     bool has_later_incident = false;
 
@@ -234,7 +237,7 @@ xmlNode *incident_list_about(const incident_list_t *list, const struct incident_
         if (share.first != 0 && (told++ < ENTRIES_TOLD || e == departure)) {
             add_entry(report, list, e, share, subject);
             set_if_true(report->last, "departure", e == departure);
-            add_change_before(report, list, share.first, told_changes);
+            add_change_before(report, list, e, share.first, told_changes);
         }
         if (share.first != 0 && e->end >= now - LATELY_S) {
             lately.downs += share.downs;
@@ -244,7 +247,7 @@ xmlNode *incident_list_about(const incident_list_t *list, const struct incident_
             lately.first_failure = earliest(lately.first_failure, share.first_failure);
         }
     }
-    lately.downs = MAX(lately.downs, lately.fencings); /* a fenced node sees few of its losses */
+    lately.downs = MAX(lately.downs, lately.fencings); /* a node that is absent can be fenced too */
     if (lately.downs > 1 || lately.failures > 1) {
         report_add_lately(report, subject, &lately);
     }

@@ -5,6 +5,7 @@
 #include "lib/common/text.h"
 
 #define MAX_SERVICES 100
+#define PARTS_LISTED 40u
 
 static int worst_first(gconstpointer a, gconstpointer b)
 {
@@ -77,7 +78,7 @@ struct summary summary_of(const incident_list_t *list, const struct entry *e, GH
             s.more_outages++;
         }
     }
-    s.partial = e->unobserved ||
+    s.partial = e->has_told ||
                 list_meets_gap(list, e->at, s.not_back > 0 && e->incident ? G_MAXINT64 : last_moment(e));
     return s;
 }
@@ -110,63 +111,45 @@ static bool is_routine_part(const char *text)
 
 bool change_is_routine(const struct event *change)
 {
-    const GPtrArray *parts = change->change.parts;
+    const GArray *parts = change->change.parts;
 
     for (unsigned i = 0; i < parts->len; i++) {
-        if (!is_routine_part(parts->pdata[i])) {
+        if (!is_routine_part(part_text(&change->change, i))) {
             return false;
         }
     }
     return parts->len > 0 && change->change.more == 0;
 }
 
-static bool is_named(GHashTable *ids, const char *resource)
+bool part_concerns(const struct change_event *change, unsigned i, GHashTable *resources)
 {
-    return resource != NULL && is_configured(ids, resource);
-}
+    const char *names = g_array_index(change->parts, struct change_part_event, i).resources;
+    g_auto(GStrv) words = g_strsplit(text_or(names, ""), " ", -1);
 
-static bool change_concerns(const struct event *change, GHashTable *ids)
-{
-    for (unsigned i = 0; i < change->change.parts->len; i++) {
-        g_auto(GStrv) words = g_strsplit_set(change->change.parts->pdata[i], " =,", -1);
+    for (char **word = words; *word != NULL; word++) {
+        size_t prefix =
+            g_str_has_prefix(*word, SCORE_PREFIX) ? strlen(SCORE_PREFIX) : 0; /* of a plain event */
 
-        for (char **word = words; *word != NULL; word++) {
-            bool is_score = g_str_has_prefix(*word, SCORE_PREFIX);
-
-            if (is_named(ids, *word) || (is_score && is_named(ids, *word + strlen(SCORE_PREFIX)))) {
-                return true;
-            }
-        }
-    }
-    return is_named(ids, change->change.agent);
-}
-
-static bool has_event_of(const GPtrArray *events, GHashTable *ids)
-{
-    for (unsigned i = 0; i < events->len; i++) {
-        if (is_named(ids, ((const struct event *)events->pdata[i])->resource)) {
+        if (is_configured(resources, *word) || is_configured(resources, *word + prefix)) {
             return true;
         }
     }
     return false;
 }
 
-static bool entry_concerns(const struct entry *e, GHashTable *ids)
+bool change_concerns(const struct event *change, GHashTable *resources)
 {
-    GHashTableIter iter;
-    gpointer outage;
+    for (unsigned i = 0; i < change->change.parts->len; i++) {
+        if (part_concerns(&change->change, i, resources)) {
+            return true;
+        }
+    }
+    return change->change.agent != NULL && is_configured(resources, change->change.agent);
+}
 
-    for (unsigned i = 0; i < e->troubles->len; i++) {
-        if (is_named(ids, ((const struct trouble *)e->troubles->pdata[i])->resource)) {
-            return true;
-        }
-    }
-    for (g_hash_table_iter_init(&iter, e->outages); g_hash_table_iter_next(&iter, NULL, &outage);) {
-        if (is_named(ids, ((const struct outage *)outage)->resource)) {
-            return true;
-        }
-    }
-    return has_event_of(e->actions, ids) || has_event_of(e->reasons, ids);
+static gboolean is_named(gpointer id, gpointer unused, gpointer resources)
+{
+    return is_configured(resources, id);
 }
 
 /* ---- the report ---- */
@@ -178,7 +161,7 @@ struct item {
     const struct event *event; /* of a change or gap */
 };
 
-/* A gap stands above what the cluster remembers of it. */
+/* A gap stands above what has happened in it. */
 static long long place_of(const struct item *item)
 {
     return item->kind == ITEM_GAP ? item->end : item->at;
@@ -230,7 +213,7 @@ static bool is_wanted(const incident_list_t *list, const struct item *item,
     if (filter->resources == NULL || item->kind == ITEM_GAP) {
         return true;
     }
-    return item->entry != NULL ? entry_concerns(item->entry, filter->resources)
+    return item->entry != NULL ? g_hash_table_find(item->entry->named, is_named, filter->resources) != NULL
                                : change_concerns(item->event, filter->resources);
 }
 
@@ -238,7 +221,7 @@ xmlNode *incident_list_report(const incident_list_t *list, const struct incident
 {
     g_autoptr(GArray) items = items_of(list);
     xmlNode *report = xml_new("incidents");
-    unsigned counts[ITEM_KINDS] = {0}, omitted = 0;
+    unsigned counts[ITEM_KINDS] = {0}, omitted = 0, passed = 0;
 
     for (unsigned i = 0; i < items->len; i++) {
         const struct item *item = &g_array_index(items, struct item, i);
@@ -246,16 +229,24 @@ xmlNode *incident_list_report(const incident_list_t *list, const struct incident
         if (!is_wanted(list, item, filter)) {
             continue;
         }
+        if (!filter->hidden[item->kind] && omitted == 0 && passed++ < filter->skip) {
+            continue;
+        }
         counts[item->kind]++;
         if (filter->hidden[item->kind]) {
             continue;
         }
-        if (counts[item->kind] > filter->limit) {
+        /* a list that leaves something out does not reach the beginning of the record */
+        bool is_beginning =
+            item->kind == ITEM_GAP && (item->event->at == 0 || item->event->gap.scope == GAP_OF_CLUSTER);
+
+        if (counts[item->kind] > filter->limit || (omitted > 0 && (filter->pages || is_beginning))) {
             omitted++;
         } else if (item->kind == ITEM_GAP) {
             report_add_gap(report, item->event);
         } else if (item->entry == NULL) {
-            report_add_change(report, item->event, G_MAXUINT);
+            report_add_change(report, item->event, filter->resources,
+                              filter->all_parts ? G_MAXUINT : PARTS_LISTED);
         } else {
             struct summary s = summary_of(list, item->entry, NULL);
 
@@ -264,6 +255,7 @@ xmlNode *incident_list_report(const incident_list_t *list, const struct incident
         }
     }
     xml_set_int(report, "omitted", omitted);
+    set_if_positive(report, "next", filter->pages && omitted > 0 ? passed - 1 : 0);
     set_if_positive(report, "folded",
                     filter->hidden[ITEM_ROUTINE] && !filter->hidden[ITEM_CHANGE] ? counts[ITEM_ROUTINE] : 0);
     return report;

@@ -10,7 +10,7 @@ enum reason_source { FROM_SCHEDULER, FROM_LOSS, UNKNOWN_UPSTREAM, UNKNOWN_UNRECO
 struct reason_line {
     enum reason_source source;
     long long at;                  /* when the first of them began to go */
-    const struct event *event;     /* the first of them: a reason, an EVENT_DOWN or an operation */
+    const struct event *event;     /* the first of them: a reason, a loss or an operation */
     const struct loss *loss;       /* FROM_LOSS */
     GHashTable *resources, *nodes; /* sets of names */
 };
@@ -56,11 +56,19 @@ static inline bool summary_has_replica(const struct summary *s, GHashTable *reso
 struct summary summary_of(const incident_list_t *list, const struct entry *e, GHashTable *resources);
 void summary_clear(struct summary *s);
 bool change_is_routine(const struct event *change);
+bool part_concerns(const struct change_event *change, unsigned i, GHashTable *resources);
+bool change_concerns(const struct event *change, GHashTable *resources);
+
+static inline const char *part_text(const struct change_event *change, unsigned i)
+{
+    return g_array_index(change->parts, struct change_part_event, i).text;
+}
 
 /* ---- list_reasons.c ---- */
 
 void summary_add_reasons(struct summary *s, GHashTable *resources);
-unsigned list_changes_until(const incident_list_t *list, long long at); /* their number */
+/* Their number, before that place in the order. */
+unsigned list_changes_before(const incident_list_t *list, unsigned index);
 /* The changes between the scheduler's decision that first had the reason and the one before it, the latest
  * first. The array is the caller's. */
 GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reason);
@@ -70,7 +78,9 @@ GPtrArray *list_changes_of(const incident_list_t *list, const struct event *reas
 void report_add_entry(xmlNode *report, const incident_list_t *list, const struct summary *s);
 /* "ada (as root)", or "the agent of db". To g_free(). */
 char *change_author(const struct change_event *change);
-void report_add_change(xmlNode *report, const struct event *event, unsigned most_parts);
+/* With all parts that concern these resources (or NULL), and so many others. */
+void report_add_change(xmlNode *report, const struct event *event, GHashTable *resources, unsigned others);
+void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct reason_line *line);
 void report_add_gap(xmlNode *report, const struct event *event);
 void report_add_lately(xmlNode *report, const struct incident_subject *subject, const struct share *share);
 
@@ -80,9 +90,5 @@ const char *length_text(long long seconds, char out[48]);
 void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct summary *s,
                        const struct outage *outage);
 void report_add_heading(xmlNode *entry, const struct summary *s);
-
-/* ---- reason_words.c ---- */
-
-void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct reason_line *line);
 
 #endif

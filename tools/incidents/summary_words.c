@@ -60,14 +60,29 @@ char *change_author(const struct change_event *change)
                                  : g_strdup(or_unknown(change->user));
 }
 
-void report_add_change(xmlNode *report, const struct event *event, unsigned most_parts)
+/* They are named if the words name none of them, as those of an operation or a rule do. */
+static void add_resources(xmlNode *xml, const struct change_part_event *part)
+{
+    g_auto(GStrv) ids = g_strsplit(part->resources, " ", -1);
+    g_autofree char *words = g_strdelimit(g_strdup(part->text), "=:", ' ');
+    g_autofree char *names = names_text(&(GPtrArray){(gpointer *)ids, g_strv_length(ids)});
+
+    xml_set(xml, "resources", part->resources);
+    for (char **id = ids; *id != NULL; id++) {
+        if (has_word(words, *id)) {
+            return;
+        }
+    }
+    xml_setf(xml, "brief", "%s (concerns %s)", part->text, names);
+}
+
+void report_add_change(xmlNode *report, const struct event *event, GHashTable *resources, unsigned others)
 {
     const struct change_event *c = &event->change;
-    unsigned parts = MIN(c->parts->len, most_parts);
+    long long more = c->more;
     xmlNode *change = xml_add(report, "change");
     g_autofree char *author = change_author(c);
 
-    set_if_positive(change, "more", c->more + (c->parts->len - parts));
     xml_set_int(change, "at", event->at);
     xml_set(change, "version", c->version);
     xml_set(change, "user", c->user);
@@ -79,19 +94,36 @@ void report_add_change(xmlNode *report, const struct event *event, unsigned most
     set_if_true(change, "several", c->several);
     xml_setf(change, "text", "Configuration %s, %schanged by %s with %s on %s", or_unknown(c->version),
              c->several ? "last " : "", author, or_unknown(c->client), or_unknown(c->origin));
-    for (unsigned i = 0; i < parts; i++) {
-        xml_set(xml_add(change, "part"), "text", c->parts->pdata[i]);
+    for (unsigned i = 0; i < c->parts->len; i++) {
+        const struct change_part_event *part = &g_array_index(c->parts, struct change_part_event, i);
+        bool is_wanted = resources != NULL && part_concerns(c, i, resources);
+
+        if (!is_wanted && others == 0) {
+            more++;
+            continue;
+        }
+        others -= !is_wanted;
+        xmlNode *xml = xml_add(change, "part");
+
+        xml_set(xml, "text", part->text);
+        if (!event->is_plain && part->resources != NULL) {
+            add_resources(xml, part);
+        }
     }
+    set_if_positive(change, "more", more);
 }
 
 void report_add_gap(xmlNode *report, const struct event *event)
 {
-    static const char filled[] = "Only what the cluster remembers is listed; another node may have more.";
     xmlNode *gap = xml_add(report, "gap");
+    const char *who = event->gap.scope == GAP_OF_NODE ? event->node
+                      : event->is_plain               ? "This node"
+                                                      : "The nodes";
     char room[48];
 
     xml_set_int(gap, "at", event->at);
     xml_set_int(gap, "end", event->gap.end);
+    xml_set(gap, "node", event->gap.scope == GAP_OF_NODE ? event->node : NULL);
     set_if_true(gap, "open", event->gap.open);
     if (event->gap.open) {
         xml_setf(gap, "text",
@@ -103,16 +135,15 @@ void report_add_gap(xmlNode *report, const struct event *event)
                 "This cluster's record begins here. crm_incidents --all also lists an earlier cluster's.");
     } else if (event->gap.scope == GAP_OF_CHANGES) {
         xml_set(gap, "only", "changes");
-        xml_set(gap, "text", "This node keeps no earlier changes of the configuration.");
+        xml_set(gap, "text", "The record keeps no earlier changes of the configuration.");
     } else if (event->at == 0) {
-        xml_set(gap, "text", "This node's record of incidents begins here.");
+        xml_set(gap, "text", "The record of incidents begins here.");
     } else if (event->gap.end < event->at) {
-        xml_setf(gap, "text",
-                 "This node recorded nothing for some time before this, and its clock was set back. %s",
-                 filled);
+        xml_setf(gap, "text", "%s recorded nothing for some time before this, and a clock was set back.",
+                 who);
     } else {
-        xml_setf(gap, "text", "This node recorded nothing for the %s before this. %s",
-                 length_text(event->gap.end - event->at, room), filled);
+        xml_setf(gap, "text", "%s recorded nothing for the %s before this.", who,
+                 length_text(event->gap.end - event->at, room));
     }
 }
 
@@ -133,4 +164,136 @@ void report_add_lately(xmlNode *report, const struct incident_subject *subject, 
                  !is_node && g_hash_table_size(subject->resources) > 1 ? " or a part of it" : "",
                  is_node ? "was lost or fenced" : "went down", share->downs);
     }
+}
+
+/* ---- reasons ---- */
+
+#define PARTS_TOLD 3u
+
+static const struct change_event *change_in(const GPtrArray *changes, unsigned i)
+{
+    return &((const struct event *)changes->pdata[i])->change;
+}
+
+static void append_changes(GString *text, const incident_list_t *list, const struct event *event)
+{
+    g_autoptr(GPtrArray) changes = list_changes_of(list, event);
+    unsigned told = 0;
+
+    if (changes->len > 1) {
+        g_string_append_printf(text, "; this followed configurations %s to %s",
+                               change_in(changes, changes->len - 1)->version, change_in(changes, 0)->version);
+    } else if (changes->len == 1) {
+        const struct change_event *change = change_in(changes, 0);
+
+        g_string_append_printf(text, "; this followed configuration %s", change->version);
+        if (change->user != NULL && !change->several) {
+            g_autofree char *author = change_author(change);
+
+            g_string_append_printf(text, " by %s", author);
+        }
+    } else if (event->reason.planned) {
+        g_string_append_printf(text, "; this followed configuration %s", event->reason.version);
+    }
+    for (unsigned i = changes->len; i > 0; i--) {
+        const struct change_event *change = change_in(changes, i - 1);
+
+        for (unsigned k = 0; k < change->parts->len && told <= PARTS_TOLD; k++) {
+            if (++told <= PARTS_TOLD) {
+                g_string_append_printf(text, "%s%s", told == 1 ? " (" : "; ", part_text(change, k));
+            }
+        }
+    }
+    g_string_append(text, told > PARTS_TOLD ? "; and more)" : told > 0 ? ")" : "");
+}
+
+/* names: a set of texts. To g_free(). */
+static char *set_words(GHashTable *names, char **for_programs)
+{
+    g_autoptr(GList) sorted = g_list_sort(g_hash_table_get_keys(names), (GCompareFunc)strcmp);
+    g_autoptr(GPtrArray) array = g_ptr_array_new();
+
+    for (const GList *i = sorted; i != NULL; i = i->next) {
+        g_ptr_array_add(array, i->data);
+    }
+    char *text = names_text(array);
+
+    g_ptr_array_add(array, NULL);
+    *for_programs = g_strjoinv(" ", (char **)array->pdata);
+    return text;
+}
+
+static const char *plan_words(const char *plan)
+{
+    static const char *const words[][2] = {{"move", "to move from"},
+                                           {"restart", "to restart on"},
+                                           {"demote", "to be demoted on"},
+                                           {"keep-off", "kept off"}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(words); i++) {
+        if (same_text(plan, words[i][0])) {
+            return words[i][1];
+        }
+    }
+    return "to stop on";
+}
+
+static const char *loss_words(const struct loss *loss)
+{
+    if (loss->trouble->kind == TROUBLE_LOST && loss->event->remote) {
+        return "together with that node"; /* the cluster may have stopped a guest */
+    }
+    if (loss->trouble->kind == TROUBLE_LOST) {
+        return loss->trouble->incomplete ? "because that node was lost or fenced"
+                                         : "because that node was lost";
+    }
+    return loss->fencing != NULL && loss->event->loss.written_off ? "because that node was fenced"
+                                                                  : "while that node was being fenced";
+}
+
+void report_add_reason(xmlNode *entry, const incident_list_t *list, const struct reason_line *line)
+{
+    g_autofree char *ids = NULL, *unames = NULL;
+    g_autofree char *resources = set_words(line->resources, &ids), *nodes = set_words(line->nodes, &unames);
+    g_autoptr(GString) text = g_string_new(NULL);
+    const struct reason_event *reason = &line->event->reason;
+    xmlNode *xml = xml_add(entry, "reason");
+
+    xml_set_int(xml, "at", line->at);
+    xml_set(xml, "resources", ids);
+    switch (line->source) {
+    case FROM_SCHEDULER:
+        xml_set(xml, "nodes", unames);
+        xml_set(xml, "plan", reason->plan);
+        xml_set(xml, "cause", reason->cause);
+        set_if_true(xml, "planned", reason->planned);
+        xml_set(xml, "version", reason->version);
+        g_string_printf(text, "%s %s %s %s because %s", resources,
+                        g_hash_table_size(line->resources) > 1 ? "were" : "was", plan_words(reason->plan),
+                        nodes, reason->text);
+        if (reason->version != NULL) {
+            append_changes(text, list, line->event);
+        }
+        break;
+    case FROM_LOSS:
+        xml_set(xml, "nodes", unames);
+        xml_set(xml, "cause", "node");
+        xml_set(xml, "lost", unames);
+        g_string_printf(text, "%s %s on %s %s%s", resources,
+                        line->loss->trouble->kind == TROUBLE_LOST ? "counted as down" : "went down", nodes,
+                        loss_words(line->loss),
+                        line->loss->since > 0 && line->loss->fencing != NULL
+                            ? ", between this time and the end of the fencing"
+                            : "");
+        break;
+    case UNKNOWN_UPSTREAM:
+    case UNKNOWN_UNRECORDED:
+        xml_set(xml, "cause", "unrecorded");
+        g_string_printf(text, "the scheduler's reason for %s is not known: %s", resources,
+                        line->source == UNKNOWN_UPSTREAM
+                            ? "the DC ran upstream Pacemaker, which passes on none"
+                            : "the DC has not recorded one");
+        break;
+    }
+    xml_set(xml, "text", text->str);
 }

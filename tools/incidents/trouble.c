@@ -58,6 +58,9 @@ gboolean trouble_equal(gconstpointer trouble, gconstpointer other)
     case TROUBLE_FAILED: return are_failures_alike(&a->event->operation, &b->event->operation);
     case TROUBLE_FENCING: return are_fencings_alike(&a->event->fencing, &b->event->fencing);
     case TROUBLE_MULTIPLE: return same_text(a->event->nodes, b->event->nodes);
+    case TROUBLE_DOWN:
+    case TROUBLE_UP: return a->event->operation.role == b->event->operation.role;
+    case TROUBLE_NO_QUORUM: return same_text(a->event->members, b->event->members);
     default: return a->event != NULL || are_facts_alike(&a->fact, &b->fact);
     }
 }

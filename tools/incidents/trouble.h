@@ -16,13 +16,15 @@ enum trouble_kind {
     TROUBLE_JOINED,
     TROUBLE_NO_QUORUM,
     TROUBLE_FENCING,
-    /* what this node saw of another */
+    TROUBLE_DOWN, /* these two are plain events */
+    TROUBLE_UP,
+    /* what the witness of its loss saw of a node */
     SEEN_SHUTDOWN,
     SEEN_LINK_DOWN,
     SEEN_MEMBER,
     SEEN_LEAVE,
     SEEN_SILENCE,
-    /* what it saw of itself */
+    /* what a node saw of itself */
     OWN_FACT,
     OWN_BOOT,
     OWN_SUDDEN_BOOT,
@@ -30,7 +32,7 @@ enum trouble_kind {
     OWN_UNWRITTEN,
     /* where to look next */
     HINT_REMOTE,
-    HINT_ASK_THERE,
+    HINT_AWAITED,
     HINT_HALTED,
     HINT_UNREACHED,
     HINT_UNRECORDED,
@@ -51,7 +53,9 @@ struct trouble {
     /* of a loss or fencing; of several, the earliest times */
     long long asked, shutdown;
     bool remote, by_client; /* the latter: not only the controller has asked for the fencing */
-    bool incomplete;        /* TROUBLE_LOST: a fencing that this node has not seen may have come first */
+    bool incomplete;        /* TROUBLE_LOST: a fencing may have come first */
+    bool is_heard;          /* of a boot: a corosync that reports had run before it */
+    bool is_effect;         /* of another line, so it is left out */
 
     GSList *requests; /* TROUBLE_FENCING: an event for each requester */
 };
@@ -66,9 +70,9 @@ void trouble_add_request(struct trouble *t, const struct event *fencing);
 bool trouble_is_fenced(const struct trouble *t);
 /* A node's loss, or a fencing that was to take it down. */
 bool trouble_is_departure(const struct trouble *t);
-/* This node's request for its own fencing. */
+/* A node's request for its own fencing. */
 bool trouble_is_self_fencing(const struct trouble *t);
-/* A link of this node that has gone down repeatedly. */
+/* A link that has gone down repeatedly. */
 bool trouble_is_flapping(const struct trouble *t);
 bool trouble_is_own(const struct trouble *t);
 

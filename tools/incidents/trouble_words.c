@@ -75,6 +75,14 @@ static struct wording say_fact(const struct node_fact *fact, const char *node, c
     return say("own", node_fact_name(fact->kind), "%s%s: %s", node, at, words);
 }
 
+static struct wording say_no_quorum(const struct event *event)
+{
+    g_auto(GStrv) members = g_strsplit(text_or(event->members, event->witness), " ", -1);
+    g_autofree char *names = names_text(&(GPtrArray){(gpointer *)members, g_strv_length(members)});
+
+    return say("no-quorum", NULL, "the partition of %s lost quorum", names);
+}
+
 #define FOUND "a probe found %s already running on %s: "
 
 static struct wording say_hint(const struct trouble *t, const char *node)
@@ -111,8 +119,8 @@ static struct wording say_hint(const struct trouble *t, const char *node)
                    "%s is a remote node, of which the cluster sees only the connection: run "
                    "\"journalctl -u pacemaker_remote\" there",
                    node);
-    case HINT_ASK_THERE:
-        return say("hint", NULL, "for what %s saw itself, run crm_incidents there when it is back", node);
+    case HINT_AWAITED:
+        return say("hint", NULL, "what %s saw itself will be listed here when it is back", node);
     case HINT_HALTED:
         return say(
             "hint", "halted",
@@ -151,9 +159,12 @@ static struct wording wording_of(const struct trouble *t, const char *at, const 
         return say("locks", NULL, "%s ran DLM, whose users wait until a lost node is fenced", node);
     case TROUBLE_LEFT: return say("left", NULL, "%s left the cluster", node);
     case TROUBLE_JOINED: return say("joined", NULL, "%s joined the cluster", node);
-    case TROUBLE_NO_QUORUM:
-        return say("no-quorum", NULL,
-                   "this partition lost quorum; what another one did meanwhile may be missing here");
+    case TROUBLE_NO_QUORUM: return say_no_quorum(t->event);
+    case TROUBLE_DOWN:
+    case TROUBLE_UP:
+        return say(t->kind == TROUBLE_UP ? "up" : "down", NULL, "%s %s%s on %s", t->resource,
+                   t->kind == TROUBLE_UP ? "counted as " : "no longer counted as ",
+                   t->event->operation.role == PROMOTED ? "promoted" : "running", node);
     case TROUBLE_FENCING: return say_fencing(t, more);
     case SEEN_SHUTDOWN:
         return say("seen", "shutdown", "%s had asked to shut down%s, and had not finished", node, at);
@@ -289,7 +300,6 @@ static char *cause_text(const struct trouble *t)
             return g_strdup_printf("%s was fenced", node);
         }
         return g_strdup_printf("the %sfencing of %s failed", t->event->fencing.unfencing ? "un" : "", node);
-    case TROUBLE_NO_QUORUM: return g_strdup("this partition lost quorum");
     case OWN_SUDDEN_BOOT: return g_strdup_printf("%s booted without a shutdown", node);
     default: return wording_of(t, "", "").text;
     }

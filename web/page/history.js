@@ -2,7 +2,7 @@
 import {h, sign, run, lasting, plural, alike, few} from "/dom.js";
 import {answerPlace, follow, showAnswer} from "/answers.js";
 import {chart} from "/chart.js";
-import {cluster, redraw, stateWithRecord} from "/cluster.js";
+import {cluster, stateWithRecord} from "/cluster.js";
 import {all, number, endOf, textOf, deedOf, kindOf, markKinds} from "/lanes.js";
 import {update} from "/redraw.js";
 import {dayText, timeText, zoneText} from "/time.js";
@@ -13,7 +13,7 @@ const views = {"Everything": "incident,activity,change", "Incidents": "incident"
 const SLACK_S = 2;      // between a decision and what it leads to, by two clocks
 const MOST_DECISIONS = 5, MOST_LINES = 4, MOST_ACTIONS = 8;
 const unfolded = new Set();     // the ids of entries
-let view = "Everything", resource = "";
+let view = "Everything", resource = "", skip = 0;
 
 const text = element => element.tagName !== "trouble" && element.getAttribute("brief") || element.getAttribute("text");
 const timeOf = entry => number(entry, entry.tagName === "gap" ? "end" : "at");
@@ -135,9 +135,30 @@ function item(entry, saved) {
             actions(entry), ["incident", "activity"].includes(kind) && decisions(entry, saved)));
 }
 
+/** #history?view=NAME&resource=ID&skip=N. The address of a service's details leaves the filter as it is. */
+function readAddress() {
+    if (location.hash.startsWith("#history/")) return;
+    const given = new URLSearchParams(location.hash.split("?")[1]);
+    view = Object.hasOwn(views, given.get("view")) ? given.get("view") : "Everything";
+    resource = given.get("resource") ?? "";
+    skip = /^\d{1,9}$/.test(given.get("skip")) ? Number(given.get("skip")) : 0;
+}
+
+function addressOf(changed) {
+    const filter = Object.entries({view, resource, skip: 0, ...changed});
+    const query = new URLSearchParams(filter.filter(([name, value]) => value && (name !== "view" || value !== "Everything")));
+    return "#history" + (query.size > 0 ? "?" + query : "");
+}
+
 function choose(name) {
-    view = name;
-    redraw();
+    location.hash = addressOf({view: name});
+}
+
+/** The list ends where one kind has reached its limit, so the next page begins there. */
+function pages(list) {
+    const link = (to, words) => h("a", {href: addressOf({skip: to}), click: () => scrollTo(0, 0)}, words);
+    return (skip > 0 || list.hasAttribute("next")) && h("p.pages", skip > 0 && [link(0, "Latest entries"), " "],
+        list.hasAttribute("next") && link(number(list, "next"), "Older entries (" + number(list, "omitted") + ")"));
 }
 
 function timeline(history) {
@@ -149,12 +170,13 @@ function timeline(history) {
     if (number(list, "damaged") > 0) {
         notes.push("The record has " + plural(number(list, "damaged"), "damaged line") + ".");
     }
-    return [notes.map(note => h("p.note", sign("warning"), note)),
+    return [skip > 0 && h("p.soft", "Later entries are left out here."),
+            notes.map(note => h("p.note", sign("warning"), note)),
             routine > 0 && h("p.soft.routine", "Folded: ", h("button.more", {click: () => choose("Routine changes")}, plural(routine, "routine change")),
                 " with only promotion scores or the records of a roll."),
             days.map(day => [h("h2.day", dayText(timeOf(day[0]))), h("ol.timeline", day.map(entry => item(entry, saved)))]),
             days.length === 0 && h("p.soft", "Nothing of that is recorded."),
-            number(list, "omitted") > 0 && h("p.soft", "crm_incidents --limit lists older entries.")];
+            pages(list)];
 }
 
 const idsOf = services => services.flatMap(service => [service.id, ...idsOf(service.children)]);
@@ -162,8 +184,7 @@ const idsOf = services => services.flatMap(service => [service.id, ...idsOf(serv
 /** Any id can be typed: a resource may have been deleted. */
 function resourceField() {
     const change = ({target}) => {
-        resource = target.value.trim();
-        redraw();
+        location.hash = addressOf({resource: target.value.trim()});
     };
     return [h("input", {type: "search", list: "resource-ids", placeholder: "Only this resource  ( / )", "aria-label": "Only this resource",
                         value: resource, change, search: change}),
@@ -171,10 +192,13 @@ function resourceField() {
 }
 
 export function showHistory(main, fresh) {
+    const before = resource;
+    readAddress();
+    if (!fresh && resource !== before) main.querySelector("[type=search]").value = resource;
     if (fresh) main.replaceChildren(h("div.tools", resourceField(), h("div.choices")), h("div.zone"), answerPlace());
     update(main.querySelector(".choices"), Object.keys(views).map(name =>
         h("button", {click: () => choose(name), "aria-pressed": String(name === view)}, name)));
     update(main.querySelector(".zone"), [h("p.soft", "The latest is first, and times are in " + zoneText() + ". crm_incidents prints the same.")]);
-    const words = ["history", views[view] + ",gap", ...(resource ? [resource] : [])];
+    const words = ["history", views[view] + ",gap", String(skip), ...(resource ? [resource] : [])];
     showAnswer(main.lastChild, follow(words, stateWithRecord()), "Reading the record…", timeline);
 }

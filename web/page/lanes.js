@@ -106,7 +106,7 @@ function lengthText(seconds) {
     return Math.round(seconds / size) + unit;
 }
 
-/** From when the failure was noticed. What this node has not seen in full is hatched. */
+/** From when the failure was noticed. What no node has witnessed is hatched. */
 function outageBands(service) {
     const began = number(service, "began"), at = number(service, "at"), times = number(service, "times");
     const text = textOf(service), from = Math.min(began, at);
@@ -120,7 +120,8 @@ function outageBands(service) {
     }
     if (times > 1) return [repeated];
     if (!service.hasAttribute("recovery")) return [{kind: "maybe", from, to: at, label: "not timed", text}];
-    return [{kind: "outage", from, to: at, label: lengthText(number(service, "recovery")), text}];
+    const label = (service.hasAttribute("up-to") ? "up to " : "") + lengthText(number(service, "recovery"));
+    return [{kind: "outage", from, to: at, label, text}];
 }
 
 /** From when the service counts as running, before it went down. An outage may also begin with a start or a
@@ -170,7 +171,7 @@ export function lanesOf(incident) {
     const general = troubles.filter(one => !one.hasAttribute("node") && !one.hasAttribute("resource"));
     const nodes = nodeLanes(incident, troubles), services = serviceLanes(incident, troubles);
     if (general.length > 0) {
-        nodes.unshift({name: "this partition", bands: [], marks: general.map(troubleMark)});
+        nodes.unshift({name: "partition", bands: [], marks: general.map(troubleMark)});
     }
     const times = [...[...nodes, ...services].flatMap(lane => lane.marks),
                    ...services.flatMap(lane => lane.bands)]

@@ -131,9 +131,9 @@ function decoded(text) {
     }
 }
 
-/** #VIEW or #VIEW/service/ID or #VIEW/node/NAME */
+/** #VIEW or #VIEW/service/ID or #VIEW/node/NAME; a view may keep its filter after a "?" */
 function address() {
-    const [view, kind, ...id] = location.hash.slice(1).split("/");
+    const [view, kind, ...id] = location.hash.slice(1).split("?")[0].split("/");
     return {view: Object.hasOwn(views, view) ? view : "now", kind, id: decoded(id.join("/"))};
 }
 

@@ -129,7 +129,7 @@ class Secrets:
     def nowhere(self):
         places = {"the log": "cat /var/log/pacemaker/*.log /var/log/corosync/*.log",
                   "the journal": "journalctl -a",
-                  "the record": "cat /var/lib/pacemaker/incidents/*-v1 2>/dev/null; crm_incidents",
+                  "the record": "cat /var/lib/pacemaker/incidents/*-v1* 2>/dev/null; crm_incidents",
                   "the page": self.feed() + " --configuration", "the export": "quorate export",
                   "the metrics": "crm_mon --output-as=prometheus",
                   "the status": "cibadmin -Q -A //lrm",

@@ -1,8 +1,9 @@
 # check: rest long-lab, 240 s
 """The record of incidents on lab hosts: the DC loses its power, and a browser reads the incident from another
-node; the nodes agree, the one that was away says so, ACLs hold, and a full disk harms nothing (TAP)."""
+node; all nodes agree, also the one that was away, ACLs hold, and a full disk loses nothing (TAP)."""
 import xml.etree.ElementTree as ET
 
+from lib import tap
 from lib.hosts import cluster, labtest
 from lib.hosts import browser as B
 from lib.hosts import lab as L
@@ -34,6 +35,12 @@ def listed(host):
 def wait_told(host, *texts):
     L.wait_until(lambda: all(text in host.out("crm_incidents") for text in texts), 90,
                  lambda: "%s to list %s:\n%s" % (host.name, texts, host.out("crm_incidents")))
+
+
+def wait_same(hosts):
+    def lists():
+        return [host.out("crm_incidents", "-V") for host in hosts]
+    L.wait_until(lambda: len(set(lists())) == 1, 60, lambda: "the same history:\n" + "\n".join(lists()))
 
 
 class Incidents:
@@ -72,7 +79,7 @@ class Incidents:
                       self.one.name, "added rsc_location db-on-dc")
             wait_told(host, "db was to stop on %s because the target-role of db" % self.dc.name)
             expect("the target-role of db" in host.out("crm_resource", "--why", "-r", "db"), "--why lacks it")
-            expect("TOPSECRET" not in host.sh("cat %s/*s-v1" % FOLDER).stdout, "a secret is on the disk")
+            expect("TOPSECRET" not in host.sh("cat %s/*s-v13.*" % FOLDER).stdout, "a secret is on the disk")
 
     def dc_dies(self):
         name = self.dc.name
@@ -80,13 +87,7 @@ class Incidents:
         for host in (self.one, self.two):
             wait_told(host, name + " was lost", name + " was fenced (reboot)",
                       "reason: peer is no longer part of the cluster", "moved from " + name)
-
-        def seen(host):
-            """Without what each node has seen of its own links, at its own times."""
-            return [(e.get("at"), e.get("text")) for e in listed(host).find("incident").iter()
-                    if e.get("kind") not in ("seen", "hint")]
-        L.wait_until(lambda: seen(self.one) == seen(self.two), 60,
-                     lambda: "the same incident:\n%s\n%s" % (seen(self.one), seen(self.two)))
+        wait_same([self.one, self.two])
         db = listed(self.one).find("incident/service")
         expect(int(db.get("recovery")) == int(db.get("at")) - int(db.get("began")), str(db.attrib))
         why = self.one.out("crm_resource", "--why", "-N", name).splitlines()
@@ -114,17 +115,26 @@ class Incidents:
         b.wait("!document.querySelector('.incident') && document.querySelector('.change')", "only changes")
 
     def was_away(self):
+        """The cluster then remembers neither the recovery nor the change."""
+        L.wait_until(lambda: self.dc.running() and self.dc.booted(), 90, "the old DC to boot")
+        self.one.run("crm_resource", "-r", "db", "-p", "fake", "-v", "meanwhile")
+        self.c.wait_rest()
+        self.one.run("crm_resource", "-r", "db", "--restart")
         self.c.start_stack([self.dc])
         self.c.wait_complete()
-        wait_told(self.dc, "This node recorded nothing for", self.dc.name + " was lost",
-                  self.dc.name + " was fenced", "not recorded in full", "added rsc_location db-on-dc")
+        wait_told(self.dc, self.dc.name + " was lost and fenced; the recovery of db took",
+                  "the machine booted",
+                  "by root with crm_resource on %s\n    added fake" % self.one.name)
+        wait_same(self.c.hosts)
+        tap.note(self.dc.out("crm_incidents"))
 
     def rights(self):
         def status(user, *command):
             return self.one.run("runuser", "-u", user, "--", *command, check=False).returncode
         seen = [status(user, "/usr/sbin/crm_incidents") for user in ("ada", "bob", "eve")]
         expect(seen == [0, 4, 4], "all, a part and nothing of the CIB: %s" % seen)
-        expect(status("eve", "cat", FOLDER + "/events-v1") != 0, "the file is open to the group")
+        expect(status("eve", "sh", "-c", "cat %s/events-v13.*" % FOLDER) != 0,
+               "the file is open to the group")
 
     def full_disk(self):
         self.c.wait_rest()
@@ -140,8 +150,9 @@ class Incidents:
         host.run("rm", FOLDER + "/filling")
         for other in self.c.hosts:
             other.sh("rm -f /run/Dummy-db.state /run/resource-agents/Dummy-db.state")
-        wait_told(host, "monitor of db on", "This node recorded nothing for")
+        wait_told(host, "monitor of db on", " to 15-xxx")
         self.c.wait_rest()
+        wait_same(self.c.hosts)
         expect(pid == host.out("systemctl", "show", "-P", "MainPID", "quorate-incidents"), "it has crashed")
 
     def crm_report(self):
@@ -170,10 +181,9 @@ class Incidents:
             ("every node lists who changed what, without secrets", self.changes),
             ("the DC loses its power: the others list the same incident", self.dc_dies),
             ("browser: a node that never was DC shows it", self.in_browser),
-            ("the old DC says that it has a gap, and fills it from what the cluster remembers",
-             self.was_away),
+            ("the old DC returns, and then all nodes print the same history", self.was_away),
             ("only those who may read the whole CIB may read the list", self.rights),
-            ("the recorder goes on after a full disk", self.full_disk),
+            ("a node whose disk was full has the same history afterwards", self.full_disk),
             ("crm_report has events and incidents", self.crm_report),
             ("a new cluster on the same nodes does not list the old one's incidents", self.next_cluster),
             ("crm history finds the executor's lines in a report", lambda: crm_history(self.build)),

@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 400 s
-"""Why a node was fenced: after each real fault, what the others list, and what the node lists when it is
+"""Why a node was fenced: after each real fault, what the DC saw, and what the node adds when it is
 back (TAP)."""
 import time
 import xml.etree.ElementTree as ET
@@ -49,12 +49,13 @@ class NodeFacts:
         time.sleep(42)
         self.since = int(time.time())
         fault(host)
-        self.wait_listed(self.witness, "node3 was fenced", "run crm_incidents there", *seen)
+        self.wait_listed(self.witness, "node3 was fenced", *seen)
         L.wait_until(lambda: host.running() and host.booted(), 120, "node3 to boot")
         host.part_from([])
         self.c.start_stack([host])
         self.c.wait_complete()
-        self.wait_listed(host, "; reason: ", "the machine booted", *own)
+        for reader in host, self.witness:
+            self.wait_listed(reader, "; reason: ", "the machine booted", *own, *seen)
         self.c.wait_rest()
 
     def signal(self, name, seen, own):

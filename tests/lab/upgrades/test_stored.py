@@ -32,14 +32,14 @@ grep -q "Using the earlier configuration /var/tmp/cib/$1" /var/tmp/log
 # What a record says, as opposed to the words and sums that a release makes of it
 RECORDED = {"action": ("at", "node", "resource", "task", "took"), "part": ("text",),
             "change": ("at", "version", "user", "client", "origin"),
-            "reason": ("resources", "nodes", "plan", "cause"),
-            "trouble": ("at", "kind", "node", "resource", "fact")}
+            "reason": ("plan", "cause"), "trouble": ("at", "kind", "node", "resource", "fact")}
 
 
 def records(listed):
     root = ET.fromstring(listed)
     expect(root.find("incidents").get("damaged") == "0", "lines are damaged:\n" + listed)
-    return {(tag, *map(found.get, names)) for tag, names in RECORDED.items() for found in root.iter(tag)}
+    return {(tag, *map(found.get, names)) for tag, names in RECORDED.items() for found in root.iter(tag)
+            if found.get("kind") != "hint"}
 
 
 def marks(cib):

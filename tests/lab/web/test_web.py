@@ -332,7 +332,7 @@ class View(Web, Charts):
         self.picture("history")
         kinds = {lane: {kind for kind, *_ in parts} for lane, parts in self.lanes(0, ".part").items()}
         expect({"lost", "fenced"} <= kinds[self.home.name] and kinds["web"] & {"outage", "repeated"},
-               "%s\n%s" % (kinds, witness.sh("tail -n 60 /var/lib/pacemaker/incidents/events-v1").stdout))
+               "%s\n%s" % (kinds, witness.sh("tail -n 60 /var/lib/pacemaker/incidents/events-v13.*").stdout))
 
     def read_only(self):
         b = self.browser

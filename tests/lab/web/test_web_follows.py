@@ -100,6 +100,12 @@ class Follows(web.Web):
         headings = re.findall(r"Configuration \d.*", told)
         L.wait_until(lambda: self.texts(".event.change > div > p") == headings, 30, lambda: told + b.said())
         expect("mail" not in told and not self.texts(".activity"), told)
+        expect(b.script("location.hash") == "#history?view=Changes&resource=vip", b.script("location.hash"))
+        self.go("#history?resource=vipp")
+        self.wait_in("main", "No such resource")
+        self.go("#history?view=Changes&resource=vip&skip=1")
+        self.wait_in("main", "Latest entries")
+        expect(b.script("document.querySelector('[type=search]').value") == "vip", b.said())
         b.script("(e => (e.value = '', e.dispatchEvent(new Event('change')), e.blur()))"
                  "(document.querySelector('[type=search]'))")
         b.click("main button", "Everything")

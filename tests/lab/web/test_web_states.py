@@ -156,7 +156,7 @@ class States(web.OnFile):
 
     def one_zone(self):
         b = self.browser
-        self.one.write(web_charts.FOLDER + "/events-v1", web_charts.record())
+        web_charts.write_record(self.one)
         self.one.run("touch", "--date=1 hour", web_charts.FOLDER + "/complete-v1")
         self.one.run("install", "-d", "-o", "hacluster", "/var/lib/pacemaker/pengine")
         b.set_zone("America/New_York")

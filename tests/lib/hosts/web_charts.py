@@ -1,7 +1,6 @@
 """Steps in a browser for the charts of incidents. The test writes the record, so that it knows every time."""
-import xml.etree.ElementTree as ET
-
 from lib.hosts.web import HOSTILE
+from lib.incident_record import Record
 from lib.tap import expect
 
 FOLDER = "/srv/incidents"
@@ -12,67 +11,51 @@ FAILOVER, UNFENCED, INSTANT, REPEATED, MANY = range(5)
 CHART = "document.querySelectorAll('.chart')[a[0]]"
 
 
-def failover():
-    yield "lost", 4, dict(node="node2")
-    yield "down", 4, dict(node="node2", resource="postgres", role="promoted")
-    for name in "db-address", "shop":
-        yield "down", 4, dict(node="node2", resource=name)
-    yield "fencing", 11, dict(node="node2", action="reboot", by="node1", asked=NIGHT + 5)
-    yield "done", 11, dict(node="node1", resource="postgres", task="promote", took=4000)
-    yield "up", 15, dict(node="node1", resource="postgres", role="promoted")
-    yield "done", 16, dict(node="node1", resource="db-address", task="start", took=1000)
-    yield "up", 17, dict(node="node1", resource="db-address")
-    yield "failed", 17, dict(node="node3", resource="shop", task="start", took=3000, result="error",
-                             reason="No space left on device")
-    yield "done", 21, dict(node="node3", resource="shop", task="stop", took=1000)
-    yield "done", 22, dict(node="node1", resource="shop", task="start", took=4000)
-    yield "up", 26, dict(node="node1", resource="shop")
-    yield "joined", 28, dict(node="node2")
+def failover(r):
+    r.holds(-50, "node2", "postgres", "promoted", clone=True).holds(-50, "node1", "postgres", clone=True)
+    r.holds(-50, "node2", "db-address").holds(-50, "node2", "shop")
+    r.lost(4, "node2").fenced(11, "node2", asked=5, by="node1")
+    r.done(11, "node1", "postgres", "promote", took=4000, clone=True)
+    r.done(16, "node1", "db-address", "start", took=1000)
+    r.failed(17, "node3", "shop", "start", took=3000, reason="No space left on device")
+    r.done(21, "node3", "shop", "stop", took=1000).done(22, "node1", "shop", "start", took=4000)
+    r.joined(28, "node2")
 
 
-def unfenced():
-    yield "lost", 0, dict(node=HOSTILE)
-    yield "down", 0, dict(node=HOSTILE, resource=LONG)
-    yield "done", 1, dict(node="node1", resource="mail", task="start", took=1000)
-    yield "fencing", 8, dict(node=HOSTILE, action="off", failed="true")
-    yield "failed", 9, dict(node="node1", resource="mail", task="monitor")
-    yield "down", 9, dict(node="node1", resource="mail", well=NIGHT - 86400 + 2)
-    yield "done", 10, dict(node="node1", resource="mail", task="stop")
-    yield "failed", 11, dict(node="node1", resource="never", task="start")
-    yield "down", 11, dict(node="node1", resource="never")
-    yield "done", 11, dict(node="node1", resource="never", task="stop")
-    yield "failed", 11, dict(node="node1", resource="unstopped", task="monitor")
-    yield "down", 11, dict(node="node1", resource="unstopped")
-    yield "lost", 12, dict(node="node3")
-    yield "down", 12, dict(node="node3", resource="bound")
-    yield "fencing", 16, dict(node="node3", action="off")
+def unfenced(r):
+    """One change of the ring and one transition make this one incident."""
+    r.holds(-50, HOSTILE, LONG).holds(-50, HOSTILE, "never").holds(-50, "node3", "bound")
+    r.lost(0, HOSTILE, members="node1").lost(0, "node3", members="node1")
+    r.done(1, "node1", "never", "start", transition="1:a")
+    r.done(1, "node1", "mail", "start", took=1000, transition="1:a")
+    r.fenced(8, HOSTILE, action="off", failed=True)
+    r.failed(9, "node1", "mail", "stop", transition="1:a").fenced(16, "node3", action="off")
 
 
-def restart(name, at, seconds):
-    yield "failed", at, dict(node="node1", resource=name, task="monitor", call=at)
-    yield "down", at, dict(node="node1", resource=name)
-    yield "done", at + seconds, dict(node="node1", resource=name, task="start", call=at + 1)
-    yield "up", at + seconds, dict(node="node1", resource=name)
+def restart(r, name, at, seconds):
+    r.failed(at, "node1", name).done(at + seconds, "node1", name, "start")
 
 
-def many():
-    yield "fencing", 0, dict(node="node3", action="off", client="stonith_admin.1", origin="node1")
-    yield "lost", 1, dict(node="node3")
+def many(r):
     for i in range(100):
-        yield "down", 1, dict(node="node3", resource="vm%d" % i)
+        r.holds(-50, "node3", "vm%d" % i)
+    r.fenced(0, "node3", action="off", client="stonith_admin.1", origin="node1")
+    r.lost(1, "node3", offline=True, written_off=True)
     for i in range(100):
-        yield "done", 2 + i, dict(node="node1", resource="vm%d" % i, task="start", took=1000)
-        yield "up", 3 + i, dict(node="node1", resource="vm%d" % i)
+        r.done(2 + i, "node1", "vm%d" % i, "start", took=1000)
+    r.joined(900, "node3")
 
 
-def record():
+def write_record(host):
     """An incident each night"""
-    nights = [failover(), unfenced(), restart("dns", 0, 0), [*restart("ntp", 0, 2), *restart("ntp", 8, 2)],
-              many()]
-    lines = [ET.Element(kind, {name: str(value) for name, value in more.items()},
-                        at=str(NIGHT - 86400 * ago + at))
-             for ago in reversed(range(len(nights))) for kind, at, more in nights[ago]]
-    return "".join(ET.tostring(line, encoding="unicode") + "\n" for line in lines)
+    r = Record("node1", "node1 node2 node3")
+    nights = [failover, unfenced, lambda r: restart(r, "dns", 0, 0),
+              lambda r: (restart(r, "ntp", 0, 2), restart(r, "ntp", 8, 2)), many]
+    for ago in reversed(range(len(nights))):
+        r.base, r.count = NIGHT - 86400 * ago, 0
+        nights[ago](r)
+    for name, text in r.files().items():
+        host.write(FOLDER + "/" + name, text)
 
 
 def same(found, wanted):
@@ -101,7 +84,7 @@ class Charts:
 
     def chart_of_failover(self):
         b = self.browser
-        self.viewed.write(FOLDER + "/events-v1", record())
+        write_record(self.viewed)
         self.viewed.run("touch", "--date=1 hour", FOLDER + "/complete-v1")
         self.viewed.write("/etc/default/quorate-web", "QUORATE_INCIDENTS_DIR=%s\n" % FOLDER)
         b.open("about:blank")
@@ -137,10 +120,8 @@ class Charts:
         b = self.browser
         same(self.drawn(UNFENCED, HOSTILE), "lost 0, fencing-failed 8, maybe 0")
         same(self.drawn(UNFENCED, LONG), "maybe 0")
-        same(self.drawn(UNFENCED, "bound"), "maybe 12, outage 16")
-        same(self.drawn(UNFENCED, "mail"), "failed 9, runs 2, outage 9")
-        for name, band in ("never", "outage"), ("unstopped", "maybe"):
-            same([kind for kind, *_ in self.lanes(UNFENCED, ".band")[name]], [band])
+        same(self.drawn(UNFENCED, "bound"), "maybe 0, outage 16")
+        same(self.drawn(UNFENCED, "mail"), "failed 9, runs 2, maybe 9")
         expect(not b.script("document.querySelector('main img')"), "a name has become an element of the page")
         same(self.drawn(INSTANT, "dns"), "failed 0, outage 0, runs 0")
         same(self.drawn(REPEATED, "ntp"), "failed 0, repeated 0, runs 10")

@@ -11,7 +11,6 @@
 
 #include "lib/common/results.h"
 #include "lib/common/text.h"
-#include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/busy/busy.h"
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/forecasts/forecasts.h"
@@ -83,7 +82,6 @@ static void set_state(struct host *h, struct service *service, enum service_stat
         invariants_service_changed(h, service, old);
         if (state == SERVICE_STARTED && old != SERVICE_PROMOTED) {
             service->started_at = host_wall(h);
-            blind_spots_see_start(h, service);
         }
     }
     truth_service(h, service);

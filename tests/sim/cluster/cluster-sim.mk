@@ -63,7 +63,6 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/healthy/waiting.c \
 	tests/sim/cluster/host.c \
 	tests/sim/cluster/idle.c tests/sim/cluster/idle.h \
-	tests/sim/cluster/blind_spots.c tests/sim/cluster/blind_spots.h \
 	tests/sim/cluster/incidents.c tests/sim/cluster/incidents.h \
 	tests/sim/cluster/invariants.c \
 	tests/sim/cluster/main.c \
@@ -81,6 +80,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/power.c \
 	tests/sim/cluster/rehearsals.c \
 	tests/sim/cluster/answers.c \
+	tests/sim/cluster/record_disks.c tests/sim/cluster/record_disks.h \
 	tests/sim/cluster/recorders.c tests/sim/cluster/recorders.h \
 	tests/sim/cluster/remote.c \
 	tests/sim/cluster/repeats.c \

@@ -166,7 +166,7 @@ static void jump_clock(struct world *c)
     struct host *h = some_host(c);
     long long step = steps[draw_below(c, STREAM, G_N_ELEMENTS(steps))];
 
-    incidents_unwatch(c);           /* the lists go by the nodes' clocks */
+    incidents_clock_jumps();
     h->wall_offset += step != 0 ? step : (long long)draw_below(c, STREAM, 4000) - 2000;
     note(h, "its clock jumps, it is off by %lld s now", h->wall_offset);
 }

@@ -2,7 +2,6 @@
 #include "tests/sim/cluster/incidents.h"
 
 #include "lib/common/text.h"
-#include "tests/sim/cluster/blind_spots.h"
 #include "tests/sim/cluster/fencing.h"
 #include "tests/sim/cluster/recorders.h"
 #include "tests/sim/cluster/shapes.h"
@@ -10,16 +9,13 @@
 #include "tests/sim/cluster/truth.h"
 #include "tools/incidents/incidents.h"
 
-#define READERS 2u   /* hosts with a recorder */
-#define ASK_MS 90000 /* between two readings, at most */
 #define ROUNDING_S 2 /* the record has whole seconds */
 #define LATE_S 300   /* by which a loss may reach the CIB */
 #define NEAR_S 10
-#define SETTLED_US (30 * (int64_t)SIM_SECOND) /* after a start, until its result is in the list */
 
 static int64_t watched_from;
-static GRand *dice; /* NULL: nothing is watched */
-static task_id next_reading, next_look;
+static bool is_watching;
+static bool has_jumped; /* a clock, so the times of a list cannot be compared with the truth */
 
 static struct period period_of(const struct host *reader, long long from, long long to)
 {
@@ -132,48 +128,23 @@ static bool lacked_connection(const struct host *reader, const xmlNode *service,
     return false;
 }
 
-/* The service ran on that host before the outage, and the reader has read the history of that run afterwards:
- * either the reader lost its ring or its power as the service went down, or the host was away then. */
-static bool is_ended_by_earlier_run(const struct host *reader, const xmlNode *service, const struct host *to)
-{
-    long long began = event_number(service, "began");
-    const struct period near = period_of(reader, began - NEAR_S, began + NEAR_S);
-    bool reader_was_away =
-        truth_has_mishap(reader, MISHAP_OUTVOTED, near) || truth_has_mishap(reader, MISHAP_POWER_OFF, near);
-    bool host_was_away = truth_has_mishap(to, MISHAP_LEFT, period_of(reader, began - LATE_S, began));
-
-    return event_number(service, "at") == began && (reader_was_away || host_was_away) &&
-           truth_has_run(to, xml_id(service), recorders_moment(reader, began));
-}
-
-/* Of a wrong time for the service's return; or NULL. */
-static const struct known_fault *cause_of_wrong_return(const struct host *reader, const xmlNode *service,
-                                                       const struct host *to)
-{
-    int64_t at = recorders_moment(reader, event_number(service, "at"));
-
-    if (is_ended_by_earlier_run(reader, service, to)) {
-        return KNOWN("old-start-ends-outage");
-    }
-    return blind_spots_hide_start(reader, to, xml_id(service), at) ? KNOWN("old-probe-hides-start") : NULL;
-}
-
+/* Without a witness of the start, the time is that at which the service was found running. */
 static void check_return(struct host *reader, const xmlNode *service, const struct host *to)
 {
-    long long at = event_number(service, "at");
+    long long at = event_number(service, "at"), began = event_number(service, "began");
     const char *id = xml_id(service);
-    bool is_untimed = xml_get(service, "recovery") == NULL;
-    /* if the history has lost the start, a monitor's first result has the time of its beginning */
-    bool by_monitor = is_untimed && truth_has_call(to, id, "monitor", false, around(reader, at));
-    bool happened = by_monitor || was_seen_running(to, id, around(reader, at));
-    const struct known_fault *fault =
-        !happened && is_untimed ? cause_of_wrong_return(reader, service, to) : NULL;
 
-    if (fault != NULL) {
-        excuse(reader->cluster, fault);
+    if (xml_get(service, "recovery") == NULL) {
         return;
     }
-    check_time(reader, service, at, happened, "agent ran it again");
+    check_time(reader, service, at, was_seen_running(to, id, around(reader, at)), "agent ran it again");
+    if (event_number(service, "times") == 1 && xml_get(service, "role") == NULL &&
+        !xml_get_true(service, "up-to") && event_number(service, "recovery") == at - began &&
+        !xml_get_true(service, "instances") &&
+        truth_has_start(id, period_of(reader, began + ROUNDING_S, at - ROUNDING_S)) &&
+        xml_find(service->parent, "trouble", "resource", id) == NULL) {
+        refute(reader, service, "the service has run within that time");
+    }
 }
 
 static void check_times(struct host *reader, const xmlNode *service)
@@ -217,7 +188,7 @@ static void check_outage(struct host *reader, const xmlNode *service)
     if (xml_get(service, "to") == NULL) {
         return;
     }
-    statements_count(OF_OUTAGES, xml_get(service, "recovery") == NULL);
+    statements_count(OF_DURATIONS, xml_get(service, "recovery") == NULL);
     if (!xml_get_true(service->parent, "planned")) {
         return;
     }
@@ -237,6 +208,7 @@ static void check_outage(struct host *reader, const xmlNode *service)
 struct search {
     struct host *reader;
     const xmlNode *list;
+    int64_t until; /* the list may lack what has ended later */
 };
 
 static bool overlaps(const struct host *reader, struct period period, long long from, long long to)
@@ -246,96 +218,52 @@ static bool overlaps(const struct host *reader, struct period period, long long 
     return other.from <= period.to && period.from <= other.to;
 }
 
-/* The list has that outage, or says itself that it may lack what happened then. */
-static bool accounts_for(const struct search *search, const xmlNode *item, const char *name,
-                         struct period outage)
+static bool has_outage(const struct search *search, const xmlNode *item, const char *name,
+                       struct period outage)
 {
-    const xmlNode *service = xml_find(item, "service", "id", name);
-    bool admits_gap = xml_is(item, "gap") || xml_get_true(item, "partial") ||
-                      xml_find(item, "trouble", "kind", "no-quorum") != NULL;
-    bool is_open = service != NULL ? xml_get(service, "outage") == NULL : xml_get_true(item, "open");
-    long long begin = event_number(item, "at"), began = event_number(service, "began");
-    long long end = MAX(event_number(item, "end"), event_number(service, "at"));
+    xml_foreach(service, item, "service") {
+        long long end =
+            xml_get(service, "outage") != NULL ? event_number(service, "at") : host_wall(search->reader);
 
-    return (service != NULL || admits_gap) &&
-           overlaps(search->reader, outage, began > 0 ? MIN(begin, began) : begin,
-                    is_open ? host_wall(search->reader) : end);
+        if (same_text(xml_id(service), name) &&
+            overlaps(search->reader, outage, event_number(service, "began"), end)) {
+            return true;
+        }
+    }
+    return false;
 }
 
+/* Each outage is listed, or lies in a gap that the list names. */
 static void check_is_listed(const char *name, struct period outage, void *arg)
 {
     const struct search *search = arg;
     struct host *reader = search->reader;
-    const struct period around = {outage.from - NEAR_S * (int64_t)SIM_SECOND, outage.to + SETTLED_US};
+    bool lies_in_gap = false;
 
-    if (outage.to - outage.from < ROUNDING_S * (int64_t)SIM_SECOND ||
-        around.to > (int64_t)reader->cluster->sim->now || truth_has_mishap(reader, MISHAP_APART, around)) {
+    if (outage.to - outage.from < ROUNDING_S * (int64_t)SIM_SECOND || outage.to > search->until) {
         return;
     }
     if (g_str_has_prefix(name, SHAPE_PREFIX) && truth_has_mishap(NULL, MISHAP_RENAMED, outage)) {
         return; /* for a part of that time no resource had this name */
     }
     xml_foreach(item, search->list, NULL) {
-        if (accounts_for(search, item, name, outage)) {
-            statements_count(OF_OUTAGES, xml_find(item, "service", "id", name) == NULL);
+        if (has_outage(search, item, name, outage)) {
+            statements_count(OF_OUTAGES, false);
             return;
         }
+        lies_in_gap =
+            lies_in_gap || (xml_is(item, "gap") &&
+                            overlaps(reader, outage, event_number(item, "at"), event_number(item, "end")));
     }
-    const struct known_fault *fault = blind_spot_over(reader, name, outage);
-
-    if (fault != NULL) {
-        excuse(reader->cluster, fault);
-        return;
+    statements_count(OF_OUTAGES, true);
+    if (!lies_in_gap) {
+        cluster_fail(
+            reader->cluster, reader, "%s was down from %lld to %lld s, but the list lacks that outage", name,
+            (long long)(outage.from / (int64_t)SIM_SECOND), (long long)(outage.to / (int64_t)SIM_SECOND));
     }
-    cluster_fail(reader->cluster, reader, "%s was down from %lld to %lld s, but the list lacks that outage",
-                 name, (long long)(outage.from / (int64_t)SIM_SECOND),
-                 (long long)(outage.to / (int64_t)SIM_SECOND));
-}
-
-/* A node cannot know what happens in a partition that it is not in, or while its machine is paused. */
-static void note_readers_apart(void *owner, void *data)
-{
-    struct world *c = owner;
-
-    for (unsigned i = 0; i < READERS; i++) {
-        bool is_paused = c->host[i].node->paused_until > c->sim->now;
-
-        if (is_paused || !host_quorate(&c->host[i]) || based_cib(&c->host[i]) == NULL) {
-            truth_mishap(&c->host[i], MISHAP_APART);
-        }
-    }
-    next_look = world_task(c, 2 * SIM_SECOND, note_readers_apart, NULL, NULL);
 }
 
 /* ---- nodes ---- */
-
-static bool lists_fencing(const xmlNode *entry, const char *node, long long at)
-{
-    xml_foreach(trouble, entry, "trouble") {
-        if (same_text(xml_get(trouble, "kind"), "fenced") && same_text(xml_get(trouble, "node"), node) &&
-            llabs(event_number(trouble, "at") - at) <= ROUNDING_S) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* The node had returned during the fencing that ended then, and the list has the result in another entry. */
-static bool is_parted_from_fencing(const struct host *reader, const xmlNode *loss, const struct host *h)
-{
-    long long at = event_number(loss, "at");
-    const struct period then = around(reader, at);
-
-    if (!reports_returned_before_success(h, then.from, then.to)) {
-        return false;
-    }
-    xml_foreach(entry, loss->parent->parent, "incident") {
-        if (entry != loss->parent && lists_fencing(entry, h->name, at)) {
-            return true;
-        }
-    }
-    return false;
-}
 
 static void check_loss(struct host *reader, const xmlNode *loss)
 {
@@ -346,13 +274,8 @@ static void check_loss(struct host *reader, const xmlNode *loss)
         return;
     }
     statements_count(OF_LOSSES, xml_get_true(loss, "incomplete"));
-    if (xml_get_true(loss, "incomplete") || truth_has_mishap(h, h == reader ? MISHAP_OUTVOTED : MISHAP_LEFT,
-                                                             period_of(reader, at - LATE_S, at + NEAR_S))) {
-        return;
-    }
-    if (is_parted_from_fencing(reader, loss, h)) {
-        excuse(reader->cluster, KNOWN("returned-node-called-lost"));
-    } else {
+    if (!xml_get_true(loss, "incomplete") &&
+        !truth_has_mishap(h, MISHAP_LEFT, period_of(reader, at - LATE_S, at + NEAR_S))) {
         refute(reader, loss, "the node was a member until its fencing, if it had one");
     }
 }
@@ -404,7 +327,7 @@ static void check_absence(struct host *reader, const xmlNode *hint)
     const struct period before = period_of(reader, at - NEAR_S, at);
 
     statements_count(OF_ABSENCES, false);
-    if (truth_has_mishap(reader, MISHAP_UNWRITTEN, before)) {
+    if (truth_has_mishap(host_find(reader->cluster, xml_get(hint, "node")), MISHAP_UNWRITTEN, before)) {
         refute(reader, hint, "facts could not be written");
     }
 }
@@ -428,10 +351,8 @@ static void check_trouble(struct host *reader, const xmlNode *trouble)
 
 /* ---- readings ---- */
 
-static void check_list(struct host *reader)
+static void check_list(struct host *reader, const xmlNode *list)
 {
-    XML_AUTO xmlNode *list = recorders_list(reader);
-
     xml_foreach(entry, list, NULL) {
         xml_foreach(service, entry, "service") {
             check_outage(reader, service);
@@ -443,17 +364,28 @@ static void check_list(struct host *reader)
             check_trouble(reader, trouble);
         }
     }
-    truth_each_outage(reader, check_is_listed, &(struct search){reader, list});
+    truth_each_outage(check_is_listed,
+                      &(struct search){reader, list, (int64_t)(reader->cluster->sim->now - SIM_SECOND)});
 }
 
-static void read_one(void *owner, void *data)
+/* The first host that records is compared with the truth, and the others with that one. */
+static void check_lists(struct world *c)
 {
-    struct world *c = owner;
+    g_autofree char *first = NULL;
 
-    check_list(&c->host[g_rand_int_range(dice, 0, READERS)]);
-    if (c->chaos) {
-        next_reading =
-            world_task(c, (uint64_t)g_rand_int_range(dice, 0, ASK_MS) * SIM_MS, read_one, NULL, NULL);
+    for (unsigned i = 0; i < c->n && !c->sim->failed; i++) {
+        XML_AUTO xmlNode *list = recorders_include(&c->host[i]) ? recorders_list(&c->host[i]) : NULL;
+        g_autofree char *text = list != NULL ? xml_text_pretty(list) : NULL;
+
+        if (list != NULL && first == NULL) {
+            note(&c->host[i], "lists\n%s", c->sim->trace ? text : "");
+            if (!has_jumped) {
+                check_list(&c->host[i], list);
+            }
+            first = g_steal_pointer(&text);
+        } else if (list != NULL && !same_text(text, first)) {
+            cluster_fail(c, &c->host[i], "its list of incidents differs from that of the first node");
+        }
     }
 }
 
@@ -463,7 +395,6 @@ void incidents_watch(struct world *c)
     gpointer service;
 
     truth_start();
-    blind_spots_start();
     watched_from = (int64_t)c->sim->now;
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         for (g_hash_table_iter_init(&iter, c->host[i].services);
@@ -471,24 +402,24 @@ void incidents_watch(struct world *c)
             truth_service(&c->host[i], service);
         }
     }
-    dice = g_rand_new_with_seed((guint32)c->sim->seed);
-    recorders_start_some(c, READERS);
-    note_readers_apart(c, NULL);
-    read_one(c, NULL);
+    is_watching = true;
+    /* in one run of five, the last node has no recorder, as a node of upstream */
+    recorders_start_some(c, c->n - (c->sim->seed % 5 == 0 && c->n > 2));
+}
+
+void incidents_clock_jumps(void)
+{
+    has_jumped = true;
 }
 
 void incidents_unwatch(struct world *c)
 {
-    if (dice == NULL) {
+    if (!is_watching) {
         return;
     }
-    for (unsigned i = 0; i < READERS && !c->sim->failed; i++) {
-        check_list(&c->host[i]);
-    }
-    task_cancel(next_reading);
-    task_cancel(next_look);
+    recorders_settle(c);
+    check_lists(c);
     recorders_stop(c);
-    blind_spots_stop();
     truth_stop();
-    g_rand_free(g_steal_pointer(&dice));
+    is_watching = has_jumped = false;
 }

@@ -1,20 +1,27 @@
-/* A recorder on each cluster node. The observer, the list, and the facts of the ring and the launcher are
- * real. The facts that come from libknet, the kernel and corosync's process are modelled. */
+/* A recorder on each cluster node. The witness, the exchange, the list, and the facts of the ring and the
+ * launcher are real. The process group, and the facts of libknet, the kernel and corosync's process, are
+ * modelled. */
 #include "tests/sim/cluster/recorders.h"
 
 #include "analysis/reasons/reasons.h"
 #include "lib/common/text.h"
-#include "tests/sim/cluster/blind_spots.h"
+#include "tests/sim/cluster/record_disks.h"
 #include "tests/sim/cluster/truth.h"
 #include "tools/incidents/node_facts.h"
+#include "tools/incidents/witness.h"
 
 #define LOOK_US (50 * SIM_MS)
 #define RARE_LOOK_US (500 * SIM_MS)
 #define TICK_S 10LL
 
 struct recorder {
-    xmlNode *record; /* NULL: the host has no recorder */
-    observer_t *observer;
+    struct record_disk disk; /* without files: the host has no recorder */
+    xmlNode *facts;          /* on the disk, and not yet in the record */
+    exchange_t *exchange;
+    witness_t *witness;
+    bool is_joined;       /* to the group, until its ring drops it */
+    uint64_t ring, group; /* a bit for each host */
+    long long booted, ticked;
     uint32_t boot, ring_life, cib_life; /* of the host, its corosync and its CIB manager at the last look */
     bool quorate, fencing_unread;
     long long complete;
@@ -30,21 +37,31 @@ struct recorder {
 static struct recorder recorders[HOSTS_MAX + REMOTES_MAX];
 static task_id next_look;
 static uint64_t look_us;
-static int64_t started_at;
 
 int64_t recorders_moment(const struct host *h, long long epoch)
 {
     return (epoch - host_wall(h) + (int64_t)(h->cluster->sim->now / SIM_SECOND)) * (int64_t)SIM_SECOND;
 }
 
-static void record(void *host, const xmlNode *event)
+static struct moment moment_of(const struct host *h)
+{
+    long long now_ms = (long long)(h->cluster->sim->now / SIM_MS);
+
+    return (struct moment){host_wall(h) * 1000 + now_ms % 1000, now_ms};
+}
+
+static void record(void *host, xmlNode *event)
 {
     struct host *h = host;
+    struct recorder *r = &recorders[h->index];
 
-    if (xml_get_true(event, "late") && recorders_moment(h, event_number(event, "at")) < started_at) {
-        return; /* it belongs to the record of an earlier start */
+    if (!exchange_record(r->exchange, event, h->name, moment_of(h))) {
+        cluster_fail(h->cluster, h, "the recorder has dropped an event");
     }
-    xml_add_copy(recorders[h->index].record, event);
+    if (exchange_flush(r->exchange) && (xml_is(event, "lost") || xml_is(event, "fencing") ||
+                                        xml_is(event, "begin") || xml_is(event, "fact"))) {
+        record_disk_sync(&r->disk);
+    }
     if (h->cluster->sim->trace) {
         g_autofree char *text = xml_text_pretty(event);
 
@@ -55,11 +72,110 @@ static void record(void *host, const xmlNode *event)
         int64_t at = recorders_moment(h, event_number(event, "at") + 1);
 
         if (same_text(xml_get(event, "task"), "monitor")) {
-            truth_found_dead(h, place, xml_get(event, "resource"));
+            truth_found_dead(place, xml_get(event, "resource"));
         }
         truth_doubt(place, xml_get(event, "resource"), MIN(at, (int64_t)h->cluster->sim->now));
     }
 }
+
+/* ---- the process group ---- */
+
+static size_t ids_of(uint64_t hosts, uint32_t ids[HOSTS_MAX])
+{
+    size_t count = 0;
+
+    for (unsigned i = 0; i < HOSTS_MAX; i++) {
+        if ((hosts & 1ULL << i) != 0) {
+            ids[count++] = i + 1;
+        }
+    }
+    return count;
+}
+
+static bool is_connected(const struct host *h)
+{
+    const struct recorder *r = &recorders[h->index];
+
+    return r->witness != NULL && r->boot == h->boot && r->cib_life == h->daemon[BASED].life &&
+           based_cib(&h->cluster->host[h->index]) != NULL;
+}
+
+static void see_group(const struct host *h)
+{
+    struct recorder *r = &recorders[h->index];
+    uint64_t group = 0;
+    uint32_t ids[HOSTS_MAX];
+
+    for (unsigned i = 0; i < h->cluster->n; i++) {
+        group |= recorders[i].is_joined ? r->ring & 1ULL << i : 0;
+    }
+    if (is_connected(h) && group != r->group) {
+        r->group = group;
+        witness_see_recorders(r->witness, ids, ids_of(group, ids));
+        exchange_see_members(r->exchange);
+    }
+}
+
+static void see_ring(const struct host *h, uint64_t ring)
+{
+    struct recorder *r = &recorders[h->index];
+    uint32_t ids[HOSTS_MAX];
+
+    r->ring = ring;
+    if (is_connected(h)) {
+        witness_see_ring(r->witness, ids, ids_of(ring, ids), host_wall(h));
+        exchange_see_members(r->exchange);
+    }
+    see_group(h);
+}
+
+/* A message reaches all members or none, so a ring that lacks one of them delivers nothing. */
+static bool can_send(const struct host *h)
+{
+    const struct sim *s = h->cluster->sim;
+    bool can = is_connected(h) && h->node->alive;
+
+    for (unsigned i = 0; can && i < h->cluster->n; i++) {
+        bool is_reached = s->node[i].alive && s->node[i].paused_until <= s->now &&
+                          !s->link[h->index][i].cut && !s->link[i][h->index].cut &&
+                          recorders[i].ring == recorders[h->index].ring;
+
+        can = is_reached || (recorders[h->index].ring & 1ULL << i) == 0;
+    }
+    return can;
+}
+
+/* Whether there was a message. */
+static bool send_one(const struct host *h)
+{
+    g_autoptr(GString) message =
+        can_send(h) ? exchange_next(recorders[h->index].exchange, moment_of(h)) : NULL;
+
+    for (unsigned i = 0; message != NULL && i < h->cluster->n; i++) {
+        const struct host *peer = &h->cluster->host[i];
+
+        if ((recorders[h->index].group & 1ULL << i) != 0 && is_connected(peer)) {
+            exchange_receive(recorders[i].exchange, h->index + 1, message->str, message->len,
+                             moment_of(peer));
+        }
+    }
+    return message != NULL;
+}
+
+/* As many as the pace of a real recorder allows between two looks. */
+static void send_all(struct world *c)
+{
+    bool has_sent = true;
+
+    for (uint64_t us = 0; has_sent && us < look_us; us += 20 * SIM_MS) {
+        has_sent = false;
+        for (unsigned i = 0; i < c->n; i++) {
+            has_sent = send_one(&c->host[i]) || has_sent;
+        }
+    }
+}
+
+/* ---- facts ---- */
 
 static bool can_write(const struct host *h)
 {
@@ -80,7 +196,7 @@ static void keep(const struct host *h, struct node_fact fact)
 {
     struct recorder *r = &recorders[h->index];
 
-    if (r->record == NULL) {
+    if (r->facts == NULL) {
         return;
     }
     if (!can_write(h)) {
@@ -92,9 +208,8 @@ static void keep(const struct host *h, struct node_fact fact)
     fact.unwritten = r->unwritten;
     r->unwritten = r->marked = 0;
     g_autofree char *line = node_fact_line(&fact);
-    XML_AUTO xmlNode *event = xml_parse(line, NULL);
 
-    record((struct host *)h, event);
+    xml_add_taken(r->facts, xml_parse(line, NULL));
 }
 
 /* A node that was cut off or paused was on its way out of the ring anyway. So was one that had formed a ring
@@ -132,9 +247,6 @@ static void note_leaving(const struct host *h, bool is_outvoted)
 void recorders_corosync_ends(const struct host *h)
 {
     note_leaving(h, true);
-    if (h->leaving && !h->power) {
-        truth_mishap(h, MISHAP_CUT_SHORT);
-    }
 }
 
 void recorders_report(void *host, enum fact_kind kind, int number, const char *text)
@@ -145,8 +257,13 @@ void recorders_report(void *host, enum fact_kind kind, int number, const char *t
 static void ring_changed(struct sim *s, struct sim_node *n, const struct totem_confchg *change)
 {
     const struct host *hosts = ((struct world *)s->upper)->host;
+    uint64_t ring = 0;
 
     recorders[n->index].fenced = false;
+    for (unsigned i = 0; i < change->n_members; i++) {
+        ring |= 1ULL << (change->members[i] - 1);
+    }
+    see_ring(&hosts[n->index], ring);
     for (unsigned i = 0; i < change->n_left; i++) {
         enum fact_kind kind = totem_saw_leave(n->totem, change->left[i]) ? FACT_PEER_LEFT : FACT_PEER_SILENT;
 
@@ -207,17 +324,14 @@ static void see_corosync(struct host *h, struct recorder *r)
     r->looked = h->cluster->sim->now;
 }
 
-static bool is_connected(const struct host *h)
-{
-    return recorders[h->index].observer != NULL && recorders[h->index].cib_life == h->daemon[BASED].life;
-}
+/* ---- the cluster ---- */
 
 static void read_fencing(struct host *h, struct recorder *r)
 {
     g_autoptr(GPtrArray) history = r->fencing_unread ? fenced_history(h) : NULL;
 
     if (history != NULL) {
-        observer_see_fencing(r->observer, (xmlNode *)based_cib(h), history, host_wall(h));
+        witness_see_fencing(r->witness, (xmlNode *)based_cib(h), history, host_wall(h));
         r->fencing_unread = false;
     }
 }
@@ -233,72 +347,107 @@ void recorders_see_change(struct host *h, const xmlNode *notification)
     const xmlNode *patch = xml_first(xml_first(notification, "cib_update_result"), NULL);
 
     if (is_connected(h) && patch != NULL && event_number(notification, "cib_rc") == 0) {
-        blind_spots_see_cib(h);
+        see_group(h);
         read_fencing(h, r);
-        observer_see_changes(r->observer, (xmlNode *)based_cib(h), NULL, patch, host_wall(h));
+        witness_see_patch(r->witness, (xmlNode *)based_cib(h), NULL, notification, host_wall(h));
+        send_one(h);
     }
 }
 
 void recorders_see_decision(const struct host *dc, pe_sched *s)
 {
-    const struct world *c = dc->cluster;
-    reasons_t *reasons = recorders[dc->index].reasons;
-    XML_AUTO xmlNode *decision = reasons != NULL ? reasons_of(reasons, s) : NULL;
+    const struct recorder *r = &recorders[dc->index];
+    XML_AUTO xmlNode *decision = r->reasons != NULL ? reasons_of(r->reasons, s) : NULL;
 
-    for (unsigned i = 0; decision != NULL && i < c->n; i++) {
-        if (is_connected(&c->host[i]) && !c->sim->link[dc->index][i].cut) {
-            observer_see_decision(recorders[i].observer, decision, host_wall(&c->host[i]));
-        }
+    if (decision != NULL && is_connected(dc)) {
+        witness_see_decision(r->witness, decision, host_wall(dc));
     }
+}
+
+static bool has_quorum(void *host)
+{
+    return host_quorate(host);
 }
 
 static void connect_to_cib(struct host *h, struct recorder *r)
 {
     const struct totem_config *ring = &h->cluster->sim->config;
-    XML_AUTO xmlNode *gap = xml_new("gap");
+    g_autofree char *boot = g_strdup_printf("%u", h->boot);
+    const struct witness_setup setup = {
+        record,    has_quorum,   h,
+        h->name,   h->index + 1, boot,
+        r->booted, r->complete,  (ring->token + ring->consensus + 999) / 1000};
+    uint64_t members = 0;
 
-    observer_free(r->observer);
-    r->observer = observer_new(record, h);
+    for (unsigned i = 0; h->node->installed != NULL && i < h->cluster->n; i++) {
+        members |= node_list_has(&h->node->installed->members, i + 1) ? 1ULL << i : 0;
+    }
+    witness_free(r->witness);
+    r->witness = witness_new(&setup, (xmlNode *)based_cib(h), host_wall(h));
     r->cib_life = h->daemon[BASED].life;
-    r->fencing_unread = true;
-    observer_since(r->observer, r->complete, host_wall(h));
-    observer_noticing(r->observer, (ring->token + ring->consensus + 999) / 1000);
-    observer_own_node(r->observer, h->name);
-    blind_spots_see_first_cib(h);
-    observer_see_all(r->observer, (xmlNode *)based_cib(h), host_wall(h));
-    xml_set_int(gap, "at", r->complete);
-    xml_set_int(gap, "end", host_wall(h));
-    record(h, gap);
+    r->fencing_unread = r->is_joined = true;
+    r->group = 0;
+    r->ticked = 0;
+    see_ring(h, members);
+    for (unsigned i = 0; i < h->cluster->n; i++) {
+        recorders[i].group &= ~(i != h->index ? 1ULL << h->index : 0); /* it has left, and joins again */
+        see_group(&h->cluster->host[i]);
+    }
+}
+
+static void take_facts(struct host *h, struct recorder *r)
+{
+    for (xmlNode *fact; can_write(h) && (fact = xml_first(r->facts, NULL)) != NULL; xml_free(fact)) {
+        record(h, fact);
+    }
 }
 
 static void see_cluster(struct host *h, struct recorder *r)
 {
-    bool ticks = !is_connected(h) || host_wall(h) >= r->complete + TICK_S;
+    long long steady = moment_of(h).steady_ms / 1000;
 
+    r->is_joined = is_connected(h);
     if (based_cib(h) == NULL) {
         return;
     }
     if (!is_connected(h)) {
         connect_to_cib(h, r);
+    } else {
+        take_facts(h, r);
     }
+    see_group(h);
     read_fencing(h, r);
-    if (ticks && (can_write(h) || h->disk_health == DISK_FULL)) {
-        r->complete = host_wall(h);
+    if (steady >= r->ticked + TICK_S) {
+        r->ticked = steady;
+        exchange_tick(r->exchange);
+        if (exchange_flush(r->exchange) && (can_write(h) || h->disk_health == DISK_FULL)) {
+            record_disk_sync(&r->disk);
+            r->complete = host_wall(h);
+        }
     }
 }
 
 static void boot(const struct host *h, struct recorder *r)
 {
     g_autofree char *id = g_strdup_printf("%u", h->boot);
+    bool is_first = r->exchange == NULL;
 
-    observer_free(r->observer);
-    *r = (struct recorder){.record = r->record,
+    witness_free(r->witness);
+    exchange_free(r->exchange);
+    *r = (struct recorder){.disk = r->disk,
+                           .facts = r->facts,
+                           .ring = r->ring,
+                           .booted = is_first ? 0 : host_wall(h),
                            .boot = h->boot,
                            .complete = r->complete,
                            .unwritten = r->marked,
                            .marked = r->marked,
                            .reasons = r->reasons,
                            .fenced = r->fenced};
+    r->exchange =
+        exchange_new(&record_disk_ops, &r->disk, "sim", h->index + 1, h->boot * HOSTS_MAX + h->index);
+    record_disk_cut(&r->disk);
+    record_disk_offer(&r->disk, r->exchange);
     keep(h, (struct node_fact){
                 .kind = FACT_RECORDER_STARTED, .number = host_wall(h), .text = id, .alive = r->complete});
 }
@@ -310,10 +459,10 @@ static void look(void *owner, void *data)
     for (unsigned i = 0; i < c->n; i++) {
         struct host *h = &c->host[i];
 
-        if (recorders[i].record == NULL || !h->power || h->node->paused_until > c->sim->now) {
+        if (recorders[i].facts == NULL || !h->power || h->node->paused_until > c->sim->now) {
             continue;
         }
-        if (recorders[i].boot != h->boot) {
+        if (recorders[i].boot != h->boot || recorders[i].exchange == NULL) {
             boot(h, &recorders[i]);
         }
         if (can_write(h) || h->disk_health == DISK_FULL) { /* the writer tries a refused mark again */
@@ -322,6 +471,7 @@ static void look(void *owner, void *data)
         see_corosync(h, &recorders[i]);
         see_cluster(h, &recorders[i]);
     }
+    send_all(c);
     next_look = world_task(c, look_us, look, NULL, NULL);
 }
 
@@ -334,12 +484,13 @@ static const char *time_text(long long epoch, char out[48])
 static void start(struct world *c, unsigned hosts, uint64_t period_us)
 {
     for (unsigned i = 0; i < c->n; i++) {
-        recorders[i] = (struct recorder){.record = i < hosts ? xml_new("record") : NULL,
-                                         .complete = host_wall(&c->host[i]),
-                                         .reasons = reasons_new()};
+        recorders[i] = (struct recorder){.reasons = reasons_new()};
+        if (i < hosts) {
+            recorders[i].disk = record_disk_new(&c->host[i]);
+            recorders[i].facts = xml_new("facts");
+        }
     }
     c->sim->on_confchg = ring_changed;
-    started_at = (int64_t)c->sim->now;
     look_us = period_us;
     look(c, NULL);
 }
@@ -354,25 +505,43 @@ void recorders_start_some(struct world *c, unsigned hosts)
     start(c, hosts, RARE_LOOK_US);
 }
 
+void recorders_settle(struct world *c)
+{
+    for (unsigned round = 0; round < 100; round++) {
+        for (unsigned i = 0; i < c->n; i++) {
+            if (round == 0 && recorders_include(&c->host[i])) {
+                (void)exchange_flush(recorders[i].exchange);
+                exchange_tick(recorders[i].exchange);
+            }
+        }
+        send_all(c);
+    }
+}
+
 void recorders_stop(struct world *c)
 {
     task_cancel(next_look);
     c->sim->on_confchg = NULL;
     for (unsigned i = 0; i < c->n; i++) {
-        observer_free(recorders[i].observer);
-        xml_free(recorders[i].record);
+        witness_free(recorders[i].witness);
+        exchange_free(recorders[i].exchange);
+        record_disk_free(&recorders[i].disk);
+        xml_free(recorders[i].facts);
         reasons_free(recorders[i].reasons);
         recorders[i] = (struct recorder){0};
     }
+}
+
+bool recorders_include(const struct host *h)
+{
+    return is_connected(h) && can_write(h);
 }
 
 xmlNode *recorders_list(const struct host *h)
 {
     incident_list_t *list = incident_list_new(time_text);
 
-    xml_foreach(event, recorders[h->index].record, NULL) {
-        incident_list_add(list, event);
-    }
+    record_disk_read(&recorders[h->index].disk, incident_list_add, list);
     incident_list_finish(list);
     xmlNode *report =
         incident_list_report(list, &(struct incident_filter){.to = G_MAXINT64, .limit = G_MAXUINT});

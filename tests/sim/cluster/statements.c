@@ -33,8 +33,8 @@ void tally_add(struct tally *sum, const struct tally *part)
 void tally_print(const struct tally *tally)
 {
     static const char *const names[STATEMENTS] = {
-        "what runs on a node", "ready actions", "times",       "outages",
-        "planned outages",     "lost nodes",    "absent facts"};
+        "what runs on a node", "ready actions",   "times",      "outages of the model (vague: in a gap)",
+        "durations",           "planned outages", "lost nodes", "absent facts"};
 
     for (unsigned i = 0; i < STATEMENTS; i++) {
         printf("# %llu statements, %llu of them vague, about %s\n", (unsigned long long)tally->checked[i],

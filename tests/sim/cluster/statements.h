@@ -9,7 +9,17 @@
 void statements_check(struct host *dc, pe_sched *s);
 
 /* The first two are of the diagnosis, the others of the lists of incidents. */
-enum statement { OF_NODES, OF_ACTIONS, OF_TIMES, OF_OUTAGES, OF_PLANS, OF_LOSSES, OF_ABSENCES, STATEMENTS };
+enum statement {
+    OF_NODES,
+    OF_ACTIONS,
+    OF_TIMES,
+    OF_OUTAGES,
+    OF_DURATIONS,
+    OF_PLANS,
+    OF_LOSSES,
+    OF_ABSENCES,
+    STATEMENTS
+};
 
 struct tally {
     uint64_t checked[STATEMENTS], vague[STATEMENTS];

@@ -10,7 +10,6 @@ struct step {
     enum service_state state;
     bool is_doubt; /* then the state before may still count */
     bool is_death;
-    uint64_t known_to; /* a bit for each reader for which that death is beyond doubt */
 };
 
 struct host_mishap {
@@ -82,7 +81,7 @@ void truth_doubt(const struct host *h, const char *name, int64_t at)
     g_array_insert_val(steps, i, step);
 }
 
-void truth_found_dead(const struct host *reader, const struct host *h, const char *name)
+void truth_found_dead(const struct host *h, const char *name)
 {
     GArray *steps = steps_of(name);
 
@@ -90,14 +89,14 @@ void truth_found_dead(const struct host *reader, const struct host *h, const cha
         struct step *step = &g_array_index(steps, struct step, i - 1);
 
         if (step->host == h->index) {
-            step->known_to |= step->is_death ? 1ULL << reader->index : 0;
+            step->is_doubt = step->is_doubt && !step->is_death;
             return;
         }
     }
 }
 
 /* The periods in which no host gives the service, not even perhaps. */
-static GArray *outages_of(const struct host *reader, const GArray *steps)
+static GArray *outages_of(const GArray *steps)
 {
     GArray *outages = g_array_new(FALSE, FALSE, sizeof(struct period));
     struct period outage = {0, G_MAXINT64};
@@ -109,7 +108,7 @@ static GArray *outages_of(const struct host *reader, const GArray *steps)
         bool gives = step->state == SERVICE_PROMOTED || step->state == SERVICE_STARTED,
              was_down = givers == 0;
 
-        if (!step->is_doubt || (step->known_to & 1ULL << reader->index) != 0) {
+        if (!step->is_doubt) {
             givers = gives ? givers | 1ULL << step->host : givers & ~(1ULL << step->host);
         }
         if (givers == 0 && !was_down) {
@@ -122,16 +121,19 @@ static GArray *outages_of(const struct host *reader, const GArray *steps)
     return outages;
 }
 
-bool truth_has_run(const struct host *h, const char *name, int64_t before)
+bool truth_has_start(const char *name, struct period period)
 {
     const GArray *steps = steps_of(name);
+    enum service_state states[PLACES] = {SERVICE_STOPPED};
 
     for (unsigned i = 0; steps != NULL && i < steps->len; i++) {
         const struct step *step = &g_array_index(steps, struct step, i);
+        bool has_started = states[step->host] == SERVICE_STARTING && step->state == SERVICE_STARTED;
 
-        if (step->host == h->index && step->at <= before && step->state != SERVICE_STOPPED) {
+        if (has_started && !step->is_doubt && step->at > period.from && step->at < period.to) {
             return true;
         }
+        states[step->host] = step->is_doubt && !step->is_death ? states[step->host] : step->state;
     }
     return false;
 }
@@ -153,14 +155,13 @@ bool truth_has_failed_start(const char *name, struct period period)
     return false;
 }
 
-void truth_each_outage(const struct host *reader,
-                       void (*fn)(const char *name, struct period outage, void *arg), void *arg)
+void truth_each_outage(void (*fn)(const char *name, struct period outage, void *arg), void *arg)
 {
     GHashTableIter iter;
     gpointer name, steps;
 
     for (g_hash_table_iter_init(&iter, services); g_hash_table_iter_next(&iter, &name, &steps);) {
-        g_autoptr(GArray) sure = outages_of(reader, steps);
+        g_autoptr(GArray) sure = outages_of(steps);
 
         for (unsigned i = 1; i < sure->len && g_array_index(sure, struct period, i).to != G_MAXINT64; i++) {
             fn(name, g_array_index(sure, struct period, i), arg);

@@ -1,7 +1,7 @@
 /* One table of results, read by the scheduler, by the DC's claims and by the incident recorder. */
 #include "pengine/pengine.h"
 #include "tests/unit/pacemaker/crmd/solo.h"
-#include "tools/incidents/incidents.h"
+#include "tools/incidents/witness.h"
 
 enum meaning {
     ACTIVE,
@@ -91,7 +91,7 @@ static void the_claims_read_the_table(void **state)
     }
 }
 
-static void keep_event(void *events, const xmlNode *event)
+static void keep_event(void *events, xmlNode *event)
 {
     xml_add_copy(events, event);
 }
@@ -100,15 +100,13 @@ static void the_recorder_reads_the_table(void **state)
 {
     for_each(row, rows) {
         XML_AUTO xmlNode *events = xml_new("events");
-        observer_t *observer = observer_new(keep_event, events);
 
         record_row(row);
-        observer_see_all(observer, solo.cib, WALL_START);
+        witness_free(witness_new(&(struct witness_setup){keep_event, .arg = events}, solo.cib, WALL_START));
         expect(row, "failed", xml_first(events, "failed") != NULL, row->meaning == FAILED);
         if (row->meaning != FAILED) {
-            expect(row, "active", xml_first(events, "up") != NULL, row->meaning == ACTIVE);
+            expect(row, "active", xml_get(xml_first(events, "done"), "role") != NULL, row->meaning == ACTIVE);
         }
-        observer_free(observer);
     }
 }
 

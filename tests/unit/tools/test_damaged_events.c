@@ -38,6 +38,18 @@ static const struct {
     {"<fencing node='a' action='off' failed='false' by='b' why='w' asked='1000'/>", "at node"},
     {"<fencing node='b' action='off' client='c.1' origin='a' own='true' late='true'/>", "at node"},
     {"<no-quorum/>", "at"},
+    {"<done" PLACE "task='start' role='started' transition='1:a' told='true' guest='true'/>",
+     "at node resource"},
+    {"<done node='b' resource='db' task='promote' role='promoted' clone='true' transition='1:a'/>",
+     "at node resource"},
+    {"<failed node='b' resource='a' task='probe' cib='1 2 3' others='true'/>", "at node resource"},
+    {"<holds" PLACE "role='promoted' call='4'/>", "at node resource"},
+    {"<lost node='a' members='b' quorum='true' offline='true' asked='990'><holds at='1'" PLACE
+     "starting='true' call='9'/></lost>",
+     "at node"},
+    {"<begin node='a' boot='1' since='990' late='true'/>", "at node"},
+    {"<members members='a b' quorum='true' ahead='5'/>", "at"},
+    {"<break/>", "at"},
     {"<change version='0.2' user='u' client='c' origin='a' more='1'><part text='p'/></change>", "at"},
     {"<gap end='1100' open='false'/>", "at end"},
     {"<cluster name='c' version='0.1' resources='1'/>", "at version"},
@@ -100,6 +112,10 @@ static xmlNode *random_line(GRand *random, long long at)
     XML_AUTO xmlNode *whole = sample(g_rand_int(random) % G_N_ELEMENTS(samples), at);
     xmlNode *line = xml_copy(whole);
 
+    if (g_rand_int(random) % 8 != 0) { /* else it is of an earlier release */
+        xml_set_int(line, "tick", at * 1000);
+        xml_set(line, "witness", g_rand_boolean(random) ? "a" : "b");
+    }
     if (xml_is(line, "fact")) {
         xml_set(line, "kind", node_fact_name(g_rand_int(random) % FACT_KINDS));
     }

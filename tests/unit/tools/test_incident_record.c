@@ -1,4 +1,5 @@
-/* The record of incidents: what patches mean, the size on the disk, a full disk, and who may read it. */
+/* The record of incidents: which node writes what, a node's facts, who may read it, and the answer for one
+ * subject. */
 #include "config.h"
 
 #include <setjmp.h>
@@ -22,12 +23,17 @@
 #include "lib/common/text.h"
 #include "tools/incidents/record.h"
 #include "tools/incidents/report.h"
+#include "tools/incidents/witness.h"
 #include "stonithd/devices/cib_devices.h"
 
-#define OP(task, call, rc, at)                                                                               \
-    "<lrm_rsc_op id='db_" task "' operation='" task "' call-id='" #call "' rc-code='" #rc "' op-status='0' " \
-    "interval='0' last-rc-change='" #at "' exec-time='0' transition-key='1:1:0:x'/>"
+#define OP(task, call, rc, at) OP_WITH(task, call, rc, at, "")
+#define OP_WITH(task, call, rc, at, more)                                                                    \
+    "<lrm_rsc_op id='db_" task "' operation='" task "' call-id='" #call "' rc-code='" #rc                    \
+    "' op-status='0' " more " "                                                                              \
+    "interval='0' last-rc-change='" #at                                                                      \
+    "' exec-time='0' transition-key='1:7:0:12345678-0000-8000-0000-000000000000'/>"
 #define DB(ops) "<lrm_resource id='db' class='ocf' provider='pacemaker' type='Dummy'>" ops "</lrm_resource>"
+#define RUNS(node, id, more) "<holds at='1' node='" node "' resource='" id "' role='started' " more "/>"
 #define UP "in_ccm='true' crmd='online' join='member' expected='member'"
 #define ON_A "/cib/status/node_state[@id='1']"
 #define DB_ON_A ON_A "/lrm[@id='1']/lrm_resources/lrm_resource[@id='db']"
@@ -48,20 +54,20 @@ static const char cluster[] =
         OP("start", 1, 0, 10)) "</lrm_resources></lrm></node_state><node_state id='2' uname='b' " UP
                                "/></status></cib>";
 
-/* Each event as "KIND NODE AT;", with a fencing's reason, a change's user, or the last success. */
-static void note(void *text, const xmlNode *event)
+/* Each event as "KIND NODE AT;", with a fencing's reason or a change's user. */
+static void note(void *text, xmlNode *event)
 {
-    const char *node = xml_get(event, "node"), *why = xml_get(event, "why");
+    const char *why = xml_get(event, xml_is(event, "change") ? "user" : "why");
 
-    why = why != NULL ? why : xml_get(event, xml_is(event, "change") ? "user" : "well");
-    g_string_append_printf(text, "%s%s %s %s%s%s;", xml_get_true(event, "own") ? "own " : "", xml_name(event),
-                           node != NULL ? node : "-", xml_get(event, "at"), why != NULL ? " " : "",
-                           why != NULL ? why : "");
+    g_string_append_printf(text, "%s%s%s %s %s%s%s;", xml_get_true(event, "told") ? "told " : "",
+                           xml_get_true(event, "offline") ? "offline " : "", xml_name(event),
+                           text_or(xml_get(event, "node"), "-"), xml_get(event, "at"), why != NULL ? " " : "",
+                           text_or(why, ""));
 }
 
 static struct {
     xmlNode *cib;
-    observer_t *observer;
+    witness_t *witness;
     GString *told;
     char *folder;
 } t;
@@ -72,16 +78,55 @@ static void expect_told(const char *events)
     g_string_truncate(t.told, 0);
 }
 
+static bool has_quorum(void *unused)
+{
+    return true;
+}
+
+static void patch_by(const char *call, const char *client, const char *operation, const char *path,
+                     const char *inner)
+{
+    g_autofree char *text = g_strdup_printf(
+        "<notify cib_op='%s' cib_clientname='%s' cib_object_type='cib'><cib_generation><tuple "
+        "update-user='ada'/></cib_generation>"
+        "<cib_update_result><diff format='2'><change operation='%s' path=\"%s\" "
+        "position='0'>%s</change></diff></cib_update_result></notify>",
+        call, client, operation, path, inner);
+    XML_AUTO xmlNode *notification = xml_parse(text, NULL);
+
+    assert_int_equal(patch_apply(t.cib, xml_find_below(notification, "diff", 3), false), 0);
+    witness_see_patch(t.witness, t.cib, NULL, notification, 100);
+}
+
+static void patch(const char *operation, const char *path, const char *inner)
+{
+    patch_by("cib_modify", "crmd", operation, path, inner);
+}
+
+static const uint32_t both[] = {1, 2};
+
+/* The node with that ID; b is the DC. recorders: how many nodes have one, counted from b. */
+static void witness_as(uint32_t id, size_t recorders)
+{
+    g_autoptr(GPtrArray) history = g_ptr_array_new();
+
+    witness_free(t.witness);
+    t.witness = witness_new(
+        &(struct witness_setup){note, has_quorum, t.told, id == 1 ? "a" : "b", .node_id = id}, t.cib, 60);
+    witness_see_ring(t.witness, both, 2, 60);
+    witness_see_recorders(t.witness, both + 2 - recorders, recorders);
+    witness_see_fencing(t.witness, t.cib, history, 60);
+    patch("create", "/cib/status", "<tickets/>");
+    g_string_truncate(t.told, 0);
+}
+
 static int set_up(void **state)
 {
     t.cib = xml_parse(cluster, NULL);
     t.told = g_string_new(NULL);
-    t.observer = observer_new(note, t.told);
     t.folder = g_dir_make_tmp("incidents-XXXXXX", NULL);
-    observer_since(t.observer, 50, 60);
-    observer_noticing(t.observer, 8);
-    observer_see_all(t.observer, t.cib, 60);
-    expect_told("cluster - 60;");
+    t.witness = NULL;
+    witness_as(2, 2);
     return 0;
 }
 
@@ -96,247 +141,136 @@ static int tear_down(void **state)
     }
     g_rmdir(t.folder);
     g_free(t.folder);
-    observer_free(t.observer);
+    witness_free(t.witness);
     g_string_free(t.told, TRUE);
     xml_free(t.cib);
     return 0;
 }
 
-static void patch(const char *operation, const char *path, const char *inner)
-{
-    g_autofree char *text =
-        g_strdup_printf("<diff format='2'><change operation='%s' path=\"%s\" position='0'>%s</change></diff>",
-                        operation, path, inner);
-    XML_AUTO xmlNode *diff = xml_parse(text, NULL);
-    XML_AUTO xmlNode *notification =
-        xml_parse("<notify><cib_generation><tuple update-user='ada'/></cib_generation></notify>", NULL);
-
-    assert_int_equal(patch_apply(t.cib, diff, false), 0);
-    observer_see_patch(t.observer, t.cib, NULL, diff, notification, 100);
-}
-
-static void fence_a(void)
+/* completed 0: it is under way. */
+static void fence_a(long long completed, long long now)
 {
     stonith_history_t fencing = {(char *)"a", (char *)"reboot", .client = (char *)"pacemaker-controld.7",
-                                 .completed = 110, .state = FENCING_DONE};
+                                 .completed = completed,
+                                 .state = completed > 0 ? FENCING_DONE : FENCING_EXEC};
     g_autoptr(GPtrArray) history = g_ptr_array_new();
 
     g_ptr_array_add(history, &fencing);
-    observer_see_fencing(t.observer, t.cib, history, 110);
-    observer_see_fencing(t.observer, t.cib, history, 111);
+    witness_see_fencing(t.witness, t.cib, history, now);
+    witness_see_fencing(t.witness, t.cib, history, now + 1);
+}
+
+static void see_a_absent(void)
+{
+    xml_set(xml_find(xml_first(t.cib, "status"), "node_state", "id", "1"), "in_ccm", "false");
+    patch("delete", "/cib/status/tickets", "");
+}
+
+static void test_operation_is_written_once_by_its_node(void **state)
+{
+    patch("create", DB_ON_A, OP("stop", 2, 0, 90));
+    expect_told("");
+    witness_as(1, 2);
+    patch("create", DB_ON_A, OP("promote", 3, 1, 95));
+    patch("create", DB_ON_A, OP("last_failure", 3, 1, 95));
+    expect_told("failed a 95;");
+}
+
+static void test_dc_writes_the_results_of_a_node_without_a_recorder(void **state)
+{
+    witness_as(2, 1);
+    patch("create", DB_ON_A, OP("stop", 2, 0, 90));
+    expect_told("told done a 90;");
+}
+
+static void test_history_that_is_copied_or_written_again_is_no_event(void **state)
+{
+    witness_as(1, 2);
+    patch("create", DB_ON_A, OP("stop", 5, 0, 90));
+    patch_by("cib_replace", "crmd", "create", DB_ON_A, OP("promote", 3, 0, 20));
+    patch("create", DB_ON_A, OP_WITH("demote", 4, 0, 30, "crm-debug-origin='build_active_RAs'"));
+    expect_told("done a 90;break - 100;");
+    patch("create", DB_ON_A, OP_WITH("migrate_from", 6, 0, 95, "crm-debug-origin='build_active_RAs'"));
+    expect_told("done a 95;"); /* its own update was lost */
+}
+
+static void test_change_is_written_by_the_dc_and_a_copy_is_none(void **state)
+{
+    patch_by("cib_replace", "cibadmin", "delete", "/cib/configuration/acls", "");
+    expect_told("change - 100 ada;");
+    patch_by("cib_replace", "crmd", "delete", "/cib/configuration/resources/primitive[@id='power']", "");
+    expect_told("break - 100;members - 100;");
+    witness_as(1, 2);
+    patch("delete", "/cib/configuration/resources/primitive[@id='db']", "");
+    expect_told("");
 }
 
 static void test_fencing_keeps_its_reason_when_the_cib_has_lost_it(void **state)
 {
     patch("create", DB_ON_A, OP("stop", 2, 1, 90));
-    expect_told("failed a 90;down a 90 10;down a 90;");
     patch("delete", ON_A "/lrm[@id='1']", "");
-    fence_a();
+    fence_a(110, 110);
     expect_told("fencing a 110 db failed there;");
 }
 
-static void decide(const char *dc, int transition, const char *node)
+static void decide(int transition, const char *node)
 {
-    XML_AUTO xmlNode *decision =
-        xml_parse("<decision><reason resources='www db' plan='stop'/></decision>", NULL);
+    g_autofree char *text = g_strdup_printf(
+        "<decision transition='%d'><reason resources='db' node='%s' plan='stop' text='t'/></decision>",
+        transition, node);
+    XML_AUTO xmlNode *decision = xml_parse(text, NULL);
 
-    xml_set(decision, "dc", dc);
-    xml_set_int(decision, "transition", transition);
-    xml_set(xml_first(decision, NULL), "node", node);
-    observer_see_decision(t.observer, decision, 100);
-}
-
-static void stop_db_in_transition_7(void)
-{
-    patch("create", DB_ON_A,
-          "<lrm_rsc_op id='s' operation='stop' call-id='2' rc-code='0' op-status='0' last-rc-change='90' "
-          "transition-key='1:7:0:00000000-0000-8000-8000-000000000000'/>");
+    witness_see_decision(t.witness, decision, 80);
 }
 
 static void test_reason_waits_for_its_result(void **state)
 {
-    decide("2", 7, "a");
-    decide("2", 8, "a");
+    decide(7, "a");
     expect_told("");
-    stop_db_in_transition_7();
-    expect_told("done a 90;down a 90 10;reason a 90;");
+    patch("create", DB_ON_A, OP("stop", 2, 0, 90));
+    expect_told("reason a 100;");
 }
 
 static void test_result_takes_only_its_own_reason(void **state)
 {
-    decide("2", 6, "a");
-    decide("1", 7, "a");
-    decide("2", 7, "b");
-    stop_db_in_transition_7();
-    decide("2", 8, "a");
-    expect_told("done a 90;down a 90 10;");
-    decide("2", 7, "a");
-    expect_told("reason a 90;");
-}
-
-static void test_node_is_lost_and_its_service_moves(void **state)
-{
-    patch("modify", ON_A,
-          "<change-list/><change-result><node_state id='1' uname='a' in_ccm='false' crmd='offline' "
-          "join='down' expected='member'/></change-result>");
-    expect_told("lost a 100;down a 100 10;");
-    fence_a();
-    expect_told("fencing a 110 peer is no longer part of the cluster;");
-    patch("create", "/cib/status/node_state[@id='2']",
-          "<lrm id='2'><lrm_resources>" DB(OP("start", 1, 0, 112)) "</lrm_resources></lrm>");
-    expect_told("done b 112;up b 112;");
-}
-
-static void see_a(const char *in_ccm, const char *crmd, long long now)
-{
-    xmlNode *a = xml_find(xml_first(t.cib, "status"), "node_state", "id", "1");
-
-    xml_set(a, "in_ccm", in_ccm);
-    xml_set(a, "crmd", crmd);
-    xml_set(a, "expected", "down");
-    xml_free(xml_first(a, "lrm"));
-    observer_see_all(t.observer, t.cib, now);
-}
-
-/* Pacemaker stops in maintenance. The service and its promoted role each go down only with the fencing. */
-static void test_promoted_instance_that_was_left_running_ends_with_its_node(void **state)
-{
-    patch("create", DB_ON_A, OP("promote", 2, 0, 90));
-    expect_told("done a 90;up a 90;");
-    see_a("true", "online", 104);
-    see_a("true", "offline", 105);
-    expect_told("left a 105;");
-    fence_a();
-    assert_non_null(strstr(t.told->str, "down a 110 90;down a 110 90;"));
-}
-
-/* Until it has joined, the CIB expects a node that was fenced to be down. */
-static void test_fencing_before_a_return_explains_no_later_end(void **state)
-{
-    fence_a();
-    see_a("false", "offline", 111);
-    g_string_truncate(t.told, 0);
-    see_a("true", "online", 120);
-    see_a("true", "offline", 123);
-    expect_told("joined a 120;left a 123;");
-}
-
-static void test_fencing_under_way_explains_an_end_after_a_return(void **state)
-{
-    stonith_history_t fencing = {(char *)"a", (char *)"reboot", .client = (char *)"stonith_admin.7"};
-    g_autoptr(GPtrArray) history = g_ptr_array_new();
-
-    g_ptr_array_add(history, &fencing);
-    observer_see_fencing(t.observer, t.cib, history, 110);
-    see_a("false", "offline", 111);
-    g_string_truncate(t.told, 0);
-    see_a("true", "online", 120);
-    see_a("false", "offline", 123);
-    expect_told("joined a 120;lost a 123;");
-}
-
-static void note_given_up(void *given_up, const xmlNode *event)
-{
-    *(bool *)given_up = *(bool *)given_up || xml_get_true(event, "given-up");
-}
-
-/* Whether the loss of a, at that time, may be the work of that fencing. */
-static bool may_come_late(stonith_history_t fencing, long long lost)
-{
-    bool given_up = false;
-    observer_t *observer = observer_new(note_given_up, &given_up);
-    XML_AUTO xmlNode *cib = xml_copy(t.cib);
-    g_autoptr(GPtrArray) history = g_ptr_array_new();
-
-    fencing.target = (char *)"a";
-    fencing.action = (char *)"off";
-    fencing.grounds.asked = 70;
-    g_ptr_array_add(history, &fencing);
-    observer_see_all(observer, cib, 60);
-    observer_see_fencing(observer, cib, history, lost);
-    xml_set(xml_find(xml_first(cib, "status"), "node_state", "id", "1"), "in_ccm", "false");
-    observer_see_all(observer, cib, lost);
-    observer_free(observer);
-    return given_up;
-}
-
-static void test_fencing_without_an_answer_may_be_carried_out_later(void **state)
-{
-    stonith_history_t failed = {.completed = 100, .state = FENCING_FAILED, .result.op_status = EXEC_TIMEOUT};
-
-    assert_false(may_come_late(failed, 300));
-    failed.result.op_status = EXEC_INVALID;
-    assert_true(may_come_late(failed, 300));
-    assert_false(may_come_late(failed, 4000));
-    assert_true(may_come_late((stonith_history_t){0}, 300));
-    assert_false(may_come_late((stonith_history_t){0}, 80));
-}
-
-/* That keeps the cost of a patch apart from the number of resources. */
-static void test_only_what_a_patch_touches_is_looked_at(void **state)
-{
-    xml_set(xml_find_below(t.cib, "lrm_rsc_op", 9), "rc-code", "1");
-    xml_set(xml_find_below(t.cib, "primitive", 9), "type", "Stateful");
-    patch("create", ON_A, "<transient_attributes id='1'/>");
+    decide(6, "a");
+    decide(7, "b");
+    patch("create", DB_ON_A, OP("stop", 2, 0, 90));
     expect_told("");
-    patch("create", "/cib/configuration/constraints", "<rsc_location id='ban'/>");
-    expect_told("change - 100 ada;");
+    decide(7, "a");
+    expect_told("reason a 100;");
 }
 
-static void add(record_t *record, const char *kind, long long at, size_t size)
+static void test_loss_has_the_time_at_which_the_ring_dropped_the_node(void **state)
 {
-    XML_AUTO xmlNode *event = xml_new(kind);
-    g_autofree char *filling = g_strnfill(size, 'x');
-
-    xml_set_int(event, "at", at);
-    xml_set(event, "filling", filling);
-    record_add(record, event);
+    witness_see_ring(t.witness, both + 1, 1, 70);
+    fence_a(0, 75);
+    see_a_absent();
+    expect_told("lost a 70;members - 100;");
 }
 
-static int read_back(long long now)
+static void test_node_whose_fencing_came_first_is_not_lost(void **state)
 {
-    int files[RECORD_FILES], damaged;
-
-    assert_int_equal(record_open(t.folder, files), 0);
-    damaged = record_read(t.folder, files, now, note, t.told);
-    record_close(files);
-    return damaged;
+    fence_a(0, 65);
+    witness_see_ring(t.witness, both + 1, 1, 70);
+    see_a_absent();
+    expect_told("offline lost a 70;members - 100;");
 }
 
-static void test_changes_stay_within_their_size_and_push_no_incident_out(void **state)
+static void test_view_of_another_partition_is_no_loss(void **state)
 {
-    record_t *record = record_new(t.folder);
-
-    add(record, "lost", 1, 0);
-    for (int at = 2; at <= 9; at++) {
-        add(record, "change", at, RECORD_CHANGES_BYTES / 3);
-    }
-    record_tick(record, 10);
-    record_free(record);
-    assert_int_equal(read_back(10), 0);
-    expect_told("lost - 1;gap - 0;change - 6;change - 7;gap - 0;change - 8;change - 9;");
+    see_a_absent();
+    expect_told("");
 }
 
-static void test_full_disk_becomes_a_gap(void **state)
+/* As the recorder passes them on. */
+static void take_facts(void)
 {
     record_t *record = record_new(t.folder);
-    struct rlimit usual;
 
-    record_tick(record, 100);
-    getrlimit(RLIMIT_FSIZE, &usual);
-    signal(SIGXFSZ, SIG_IGN);
-    setrlimit(RLIMIT_FSIZE, &(struct rlimit){40, usual.rlim_max});
-    add(record, "lost", 105, 100);
-    record_tick(record, 200);
-    setrlimit(RLIMIT_FSIZE, &usual);
-    assert_int_equal(read_back(200), 0);
-    expect_told("gap - 0;gap - 100;");
-
-    record_tick(record, 300);
-    add(record, "joined", 301, 0);
+    record_take_facts(record, note, t.told);
+    assert_true(record_sync(record));
     record_free(record);
-    assert_int_equal(read_back(302), 1);
-    expect_told("gap - 0;gap - 100;joined - 301;");
 }
 
 static void test_readers_need_the_whole_cib(void **state)
@@ -361,9 +295,9 @@ static void send_to_writer(const struct fact *fact, size_t size)
 static void test_writer_writes_facts_and_drops_what_is_none(void **state)
 {
     g_autofree char *socket_path = g_build_filename(t.folder, "socket", NULL);
-    g_autofree char *path = g_build_filename(t.folder, "facts-v8", NULL);
+    g_autofree char *path = g_build_filename(t.folder, "own-facts-v13", NULL);
     g_autofree char *text = NULL;
-    fact_writer_t *writer = fact_writer_start(t.folder, socket_path);
+    fact_writer_t *writer = fact_writer_start(t.folder, socket_path, NULL);
     struct fact link = {.at = 7, .kind = FACT_LINK_DOWN, .peer = 2, .text = "192.0.2.213"};
 
     fact_writer_set_names(writer, xml_find_below(t.cib, "nodes", 3), "a");
@@ -372,13 +306,13 @@ static void test_writer_writes_facts_and_drops_what_is_none(void **state)
     send_to_writer(&(struct fact){.at = 8, .kind = FACT_KINDS}, sizeof(link));
     send_to_writer(&(struct fact){.at = 9, .kind = FACT_PANIC, .text = "\"<\n\xff"}, sizeof(link));
     fact_writer_stop(writer);
-    assert_int_equal(read_back(0), 0);
+    take_facts();
     assert_true(g_regex_match_simple("^fact - \\d+;fact a 7;fact a 9;fact a \\d+;$", t.told->str, 0, 0));
     assert_true(g_file_get_contents(path, &text, NULL, NULL));
     assert_non_null(strstr(text, "peer=\"b\" text=\"192.0.2.213\" state=\"no-address\""));
 }
 
-static void count_unwritten(void *count, const xmlNode *event)
+static void count_unwritten(void *count, xmlNode *event)
 {
     *(unsigned *)count += event_number(event, "unwritten") > 0;
 }
@@ -386,7 +320,6 @@ static void count_unwritten(void *count, const xmlNode *event)
 static void test_next_fact_says_once_that_some_were_not_written(void **state)
 {
     g_autofree char *socket_path = g_build_filename(t.folder, "socket", NULL);
-    int files[RECORD_FILES];
     struct rlimit usual;
     unsigned count = 0;
 
@@ -394,11 +327,12 @@ static void test_next_fact_says_once_that_some_were_not_written(void **state)
     signal(SIGXFSZ, SIG_IGN);
     for (int life = 0; life < 4; life++) {
         setrlimit(RLIMIT_FSIZE, life == 1 ? &(struct rlimit){0, usual.rlim_max} : &usual);
-        fact_writer_stop(fact_writer_start(t.folder, socket_path));
+        fact_writer_stop(fact_writer_start(t.folder, socket_path, NULL));
     }
-    assert_int_equal(record_open(t.folder, files), 0);
-    assert_int_equal(record_read(t.folder, files, 0, count_unwritten, &count), 0);
-    record_close(files);
+    record_t *record = record_new(t.folder);
+
+    record_take_facts(record, count_unwritten, &count);
+    record_free(record);
     assert_int_equal(count, 1);
 }
 
@@ -420,7 +354,7 @@ static void test_refused_mark_is_set_when_the_disk_recovers(void **state)
     getrlimit(RLIMIT_FSIZE, &usual);
     signal(SIGXFSZ, SIG_IGN);
     setrlimit(RLIMIT_FSIZE, &(struct rlimit){0, usual.rlim_max});
-    fact_writer_t *writer = fact_writer_start(t.folder, socket_path);
+    fact_writer_t *writer = fact_writer_start(t.folder, socket_path, NULL);
 
     keep_writer_busy();
     unlink(mark);
@@ -442,48 +376,22 @@ static void test_facts_stay_within_their_size(void **state)
         assert_true(record_add_facts(record, line));
     }
     record_free(record);
-    assert_int_equal(read_back(0), 0);
+    take_facts();
     expect_told("fact - 5;fact - 6;fact - 7;fact - 8;");
+    take_facts();
+    expect_told("");
 }
 
-/* Without fencing, the CIB keeps the history of a lost node until that node has joined again. */
-static void test_own_history_from_before_a_boot_hides_no_recovery(void **state)
-{
-    XML_AUTO xmlNode *recovery =
-        xml_parse("<lrm id='2'><lrm_resources>" DB(OP("start", 1, 0, 55)) "</lrm_resources></lrm>", NULL);
-    xmlNode *own = xml_first(xml_first(t.cib, "status"), "node_state");
-
-    xml_set_int(own, "lost", 53);
-    xml_add_copy(xml_next(own, "node_state"), recovery);
-    observer_free(t.observer);
-    t.observer = observer_new(note, t.told);
-    observer_since(t.observer, 50, 60);
-    observer_own_node(t.observer, "a");
-    observer_see_all(t.observer, t.cib, 60);
-    expect_told("recovery a 53;cluster - 60;done b 55;up b 55;");
-}
-
-static void test_own_fencing_is_recorded_however_late(void **state)
-{
-    XML_AUTO xmlNode *xml =
-        xml_parse("<h><e st_target='a' st_date='20' st_state='2' st_clientname='crmd.1' st_why='gone'/>"
-                  "<e st_target='a' st_date='0' st_state='2'/>"
-                  "<e st_target='' st_date='65' st_state='2'/>"
-                  "<e st_target='b' st_date='21' st_state='2'/></h>",
-                  NULL);
-    g_autoptr(GPtrArray) history = stonith_history_from_xml(xml);
-
-    observer_own_node(t.observer, "a");
-    observer_see_fencing(t.observer, t.cib, history, 70);
-    expect_told("own fencing a 20 gone;");
-}
-
+/* The DC b is the witness of each event that names none. */
 static xmlNode *history_of(const struct incident_subject *subject, const char *text)
 {
     XML_AUTO xmlNode *events = xml_parse(text, NULL);
     incident_list_t *list = incident_list_new(tool_time_text);
+    int count = 0;
 
     xml_foreach(event, events, NULL) {
+        xml_set_int(event, "tick", event_number(event, "at") * 1000 + count++);
+        xml_set(event, "witness", xml_get(event, "witness") == NULL ? "b" : NULL);
         incident_list_add(list, event);
     }
     incident_list_finish(list);
@@ -525,13 +433,19 @@ static void test_history_of_a_bundle_has_a_line_for_a_replica(void **state)
     g_hash_table_insert(ids, (char *)"box-podman-0", NULL);
     XML_AUTO xmlNode *history = history_of(
         &(struct incident_subject){"box", ids},
-        "<e><failed at='60' node='a' resource='box-podman-0' task='monitor'/>"
-        "<down at='60' node='a' resource='box-podman-0'/>"
-        "<done at='60' node='a' resource='box-0' task='stop'/><down at='60' node='a' resource='box-0'/>"
-        "<reason at='60' node='a' resource='box-0' plan='restart' text='it failed'/>"
-        "<lost at='61' node='box-0' remote='true'/><down at='61' node='box-0' resource='db'/>"
-        "<up at='62' node='a' resource='box-podman-0'/><up at='63' node='a' resource='box-0'/>"
-        "<joined at='63' node='box-0'/><up at='64' node='box-0' resource='db'/></e>");
+        "<e>" RUNS("a", "box-0", "")
+            RUNS("box-0", "db",
+                 "guest='true'") "<failed at='60' node='a' resource='box-podman-0' task='monitor'/>"
+                                 "<done at='60' node='a' resource='box-0' task='stop' transition='1'/>"
+                                 "<reason at='60' node='a' resource='box-0' plan='restart' text='it "
+                                 "failed' transition='1'/>"
+                                 "<lost at='61' node='box-0' remote='true'/>"
+                                 "<done at='62' node='a' resource='box-podman-0' task='start' "
+                                 "role='started' transition='1'/>"
+                                 "<done at='63' node='a' resource='box-0' task='start' role='started' "
+                                 "transition='1'/><joined at='63' node='box-0'/>"
+                                 "<done at='64' node='box-0' resource='db' task='start' role='started' "
+                                 "transition='1'/></e>");
 
     xml_foreach(line, xml_first(history, "incident"), NULL) {
         g_string_append_printf(
@@ -551,8 +465,8 @@ static void test_short_answer_for_a_fenced_node(void **state)
 
     for (int i = 0; i < 14; i++) {
         g_string_append_printf(events,
-                               "<fact at='%d' kind='link-down' node='a' peer='b'/>"
-                               "<fact at='%d' kind='link-up' node='a' peer='b'/>",
+                               "<fact at='%d' kind='link-down' witness='a' peer='b'/>"
+                               "<fact at='%d' kind='link-up' witness='a' peer='b'/>",
                                900 + 7 * i, 903 + 7 * i);
     }
     XML_AUTO xmlNode *history =
@@ -578,6 +492,7 @@ static void test_short_answer_has_no_change_of_an_older_entry(void **state)
     XML_AUTO xmlNode *history = history_after(
         "<e><done at='60' node='a' resource='db' task='stop'/>"
         "<change at='60' version='0.1'><part text='added standby of node a: on'/></change>"
+        "<done at='61' node='b' resource='db' task='start' role='started'/>"
         "<change at='500' version='0.2'><part text='changed standby of node a from on to off'/></change>"
         "<failed at='900' node='a' resource='db'/></e>");
     g_autofree char *path = g_build_filename(t.folder, "answer", NULL), *text = NULL;
@@ -606,11 +521,10 @@ static void test_shutdown_supersedes_a_fencing_until_the_node_is_back(void **sta
 
 static void test_history_of_a_service_names_its_lost_node(void **state)
 {
-    XML_AUTO xmlNode *history =
-        history_after("<e><lost at='70' node='x'/><lost at='70' node='y'/><lost at='70' node='z'/>"
-                      "<lost at='70' node='a'/><down at='70' node='a' resource='db'/>"
-                      "<fencing at='72' node='a' action='off'/>"
-                      "<failed at='80' node='a' resource='www'/><down at='80' node='a' resource='www'/></e>");
+    XML_AUTO xmlNode *history = history_after(
+        "<e>" RUNS("a", "db", "") "<lost at='70' node='x' members='b'/><lost at='70' node='y' members='b'/>"
+                                  "<lost at='70' node='z' members='b'/><lost at='70' node='a' members='b'/>"
+                                  "<fencing at='72' node='a' action='off'/></e>");
     const xmlNode *incident = xml_first(history, "incident"), *reason = xml_first(incident, "reason");
 
     assert_non_null(reason);
@@ -620,8 +534,8 @@ static void test_history_of_a_service_names_its_lost_node(void **state)
 
 static void test_history_of_a_service_keeps_the_doubt_about_a_loss(void **state)
 {
-    XML_AUTO xmlNode *history = history_after(
-        "<e><lost at='70' node='a' given-up='true'/><down at='70' node='a' resource='db'/></e>");
+    XML_AUTO xmlNode *history =
+        history_after("<e>" RUNS("a", "db", "") "<lost at='70' node='a' given-up='true'/></e>");
 
     assert_non_null(xml_find(xml_first(history, "incident"), "reason", "text",
                              "db counted as down on a because that node was lost or fenced"));
@@ -630,8 +544,8 @@ static void test_history_of_a_service_keeps_the_doubt_about_a_loss(void **state)
 static void test_history_of_a_service_names_a_fencing_that_came_first(void **state)
 {
     XML_AUTO xmlNode *history =
-        history_after("<e><lost at='70' node='a' written-off='true'/><down at='70' node='a' resource='db'/>"
-                      "<fencing at='70' asked='70' node='a' action='off'/></e>");
+        history_after("<e>" RUNS("a", "db", "") "<lost at='70' node='a' written-off='true' offline='true'/>"
+                                                "<fencing at='70' asked='70' node='a' action='off'/></e>");
 
     assert_non_null(xml_find(xml_first(history, "incident"), "reason", "text",
                              "db went down on a because that node was fenced"));
@@ -639,9 +553,9 @@ static void test_history_of_a_service_names_a_fencing_that_came_first(void **sta
 
 static void test_history_of_a_service_does_not_time_a_slow_fencing(void **state)
 {
-    XML_AUTO xmlNode *history =
-        history_after("<e><lost at='97' node='a' written-off='true'/><down at='97' node='a' resource='db'/>"
-                      "<fencing at='97' asked='70' node='a' action='off'/></e>");
+    XML_AUTO xmlNode *history = history_after(
+        "<e>" RUNS("a", "db", "") "<lost at='97' node='a' written-off='true' offline='true' asked='70'/>"
+                                  "<fencing at='97' asked='70' node='a' action='off'/></e>");
     const xmlNode *reason = xml_first(xml_first(history, "incident"), "reason");
 
     assert_string_equal(xml_get(reason, "at"), "70");
@@ -651,10 +565,11 @@ static void test_history_of_a_service_does_not_time_a_slow_fencing(void **state)
 
 static void test_history_of_a_service_names_the_failure_that_it_waited_for(void **state)
 {
-    XML_AUTO xmlNode *history =
-        history_after("<e><done at='60' node='a' resource='db'/><down at='60' node='a' resource='db'/>"
-                      "<failed at='70' node='a' resource='fs' task='stop'/>"
-                      "<done at='80' node='b' resource='db'/><up at='80' node='b' resource='db'/></e>");
+    XML_AUTO xmlNode *history = history_after(
+        "<e><done at='60' node='a' resource='db' task='stop' transition='1'/>"
+        "<failed at='70' node='a' resource='fs' task='stop' transition='1'/>"
+        "<done at='79' node='b' resource='fs' task='start' role='started' transition='2'/>"
+        "<done at='80' node='b' resource='db' task='start' role='started' transition='2'/></e>");
 
     assert_non_null(xml_find(xml_first(history, "incident"), "trouble", "resource", "fs"));
 }
@@ -693,35 +608,32 @@ static void test_fencing_is_undelayed_only_without_any_delay(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        TEST(test_operation_is_written_once_by_its_node),
+        TEST(test_dc_writes_the_results_of_a_node_without_a_recorder),
+        TEST(test_history_that_is_copied_or_written_again_is_no_event),
+        TEST(test_change_is_written_by_the_dc_and_a_copy_is_none),
         TEST(test_fencing_keeps_its_reason_when_the_cib_has_lost_it),
         TEST(test_reason_waits_for_its_result),
         TEST(test_result_takes_only_its_own_reason),
-        TEST(test_node_is_lost_and_its_service_moves),
-        TEST(test_only_what_a_patch_touches_is_looked_at),
-        TEST(test_changes_stay_within_their_size_and_push_no_incident_out),
+        TEST(test_loss_has_the_time_at_which_the_ring_dropped_the_node),
+        TEST(test_node_whose_fencing_came_first_is_not_lost),
+        TEST(test_view_of_another_partition_is_no_loss),
+        TEST(test_readers_need_the_whole_cib),
         TEST(test_writer_writes_facts_and_drops_what_is_none),
-        TEST(test_facts_stay_within_their_size),
-        TEST(test_own_history_from_before_a_boot_hides_no_recovery),
-        TEST(test_own_fencing_is_recorded_however_late),
-        TEST(test_short_answer_has_no_change_of_an_older_entry),
-        TEST(test_shutdown_supersedes_a_fencing_until_the_node_is_back),
-        TEST(test_history_of_a_service_names_its_lost_node),
-        TEST(test_history_of_a_service_names_a_fencing_that_came_first),
-        TEST(test_history_of_a_service_does_not_time_a_slow_fencing),
-        TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
         TEST(test_next_fact_says_once_that_some_were_not_written),
         TEST(test_refused_mark_is_set_when_the_disk_recovers),
-        TEST(test_promoted_instance_that_was_left_running_ends_with_its_node),
-        TEST(test_fencing_before_a_return_explains_no_later_end),
-        TEST(test_fencing_under_way_explains_an_end_after_a_return),
-        TEST(test_fencing_without_an_answer_may_be_carried_out_later),
-        TEST(test_history_of_a_service_keeps_the_doubt_about_a_loss),
-        TEST(test_fencing_is_undelayed_only_without_any_delay),
+        TEST(test_facts_stay_within_their_size),
         TEST(test_history_counts_fencings_that_took_no_recorded_loss),
         TEST(test_history_of_a_bundle_has_a_line_for_a_replica),
         TEST(test_short_answer_for_a_fenced_node),
-        TEST(test_full_disk_becomes_a_gap),
-        TEST(test_readers_need_the_whole_cib),
+        TEST(test_short_answer_has_no_change_of_an_older_entry),
+        TEST(test_shutdown_supersedes_a_fencing_until_the_node_is_back),
+        TEST(test_history_of_a_service_names_its_lost_node),
+        TEST(test_history_of_a_service_keeps_the_doubt_about_a_loss),
+        TEST(test_history_of_a_service_names_a_fencing_that_came_first),
+        TEST(test_history_of_a_service_does_not_time_a_slow_fencing),
+        TEST(test_history_of_a_service_names_the_failure_that_it_waited_for),
+        TEST(test_fencing_is_undelayed_only_without_any_delay),
     };
 
     cmocka_set_message_output(CM_OUTPUT_TAP);

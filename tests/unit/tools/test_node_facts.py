@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What crm_incidents makes of a node's facts, word for word. TAP."""
+"""What crm_incidents makes of the nodes' facts, word for word. b is the DC, and a is lost. TAP."""
 import os
 import subprocess
 import sys
@@ -7,175 +7,153 @@ import tempfile
 import xml.etree.ElementTree as ET
 
 from lib import tap, tree
+from lib.incident_record import Record
 from lib.tap import equal
 
-
-def event(name, at, **more):
-    return ET.tostring(ET.Element(name, {k: str(v) for k, v in dict(more, at=at).items()}), "unicode")
-
-
-def fact(at, kind, **more):
-    return event("fact", at, kind=kind, node="a", **more)
+SILENT = ("a dropped out of the ring at 01:00:00Z without a leave message; from outside, a network "
+          "fault looks "
+          "the same as a node that has halted")
+BOOT = "a at 01:01:00Z: the machine booted; it had recorded no shutdown, and last recorded at 00:59:5%dZ"
 
 
-def fenced(node, at=3605, **more):
-    return event("fencing", at, node=node, action="reboot", failed="false", by="c", **more)
+def started(heard=True):
+    r = Record().begin(100, "a").begin(100, "b").fact(100, "a", "recorder-started", text="first", number=50)
+    return r.fact(101, "a", "heard") if heard else r
 
 
-def booted(alive=3590, **more):
-    return fact(3700, "recorder-started", text="second", number=3660, alive=alive, **more)
+def of(node, *facts, r=None):
+    """facts: (at, kind) or (at, kind, attributes)"""
+    r = r or started()
+    for at, kind, *more in facts:
+        r.fact(at, node, kind, **(more[0] if more else {}))
+    return r
 
 
-STARTED = [fact(100, "recorder-started", text="first", number=50), fact(101, "heard")]
-OWN_LOSS = [event("recovery", 3600, node="a", took=0), fenced("a", asked=3600)]
-LOSS = [event("lost", 3600, node="b")]
-ASK_THERE = "for what b saw itself, run crm_incidents there when it is back"
+def lost(r, **more):
+    return r.lost(3600, "a", unnoticed=8, **more).fenced(3605, "a", 3600, by="c")
 
 
-def listed(events, facts, kinds=("seen", "own", "hint"), started=STARTED):
+def booted(r, alive=3590, **more):
+    return r.fact(3700, "a", "recorder-started", text="second", number=3660, alive=alive,
+                  **more).begin(3702, "a", "two")
+
+
+def listed(record, *kinds):
     with tempfile.TemporaryDirectory() as folder:
-        for name, lines in ("events-v1", events), ("facts-v8", started + facts):
-            if lines or name == "events-v1":
-                with open(os.path.join(folder, name), "w", encoding="utf-8") as f:
-                    f.writelines(line + "\n" for line in lines)
+        for name, text in record.files().items():
+            with open(os.path.join(folder, name), "w", encoding="utf-8") as f:
+                f.write(text)
         out = subprocess.run(["crm_incidents", "--folder", folder, "--output-as=xml"], check=True,
                              env=tree.environment(TZ="UTC", LC_ALL="C"), stdout=subprocess.PIPE).stdout
-    return [t.get("text") for t in ET.fromstring(out).iter("trouble") if t.get("kind") in kinds]
+    return [t.get("text") for t in ET.fromstring(out).iter("trouble")
+            if t.get("kind") in (kinds or ("own", "hint"))]
 
 
 def of_others():
-    lost = fact(3580, "quorum-lost", sbd="true")
-    equal("sbd is blamed on a loss of quorum only if that has lasted",
-          [[text.partition("Z: ")[2] for text in listed(OWN_LOSS, facts, kinds=("own",))]
-           for facts in ([lost], [lost, fact(3581, "quorum-back")])],
-          [["it lost quorum, for which its sbd may reset it"], ["it lost quorum", "it had quorum again"]])
-    links = [fact(600, "link-down", peer="b", number=1), fact(700, "link-down", peer="b", number=2),
-             fact(710, "link-up", peer="b", number=2), fact(3595, "link-down", peer="b")]
+    a = {"peer": "a"}
+    links = [(600, "link-down", dict(a, number=1)), (700, "link-down", dict(a, number=2)),
+             (710, "link-up", dict(a, number=2)), (3595, "link-down", a), (3600, "peer-silent", a)]
     equal("each link that was down is listed, and no cause is named",
-          listed(LOSS, links + [fact(3600, "peer-silent", peer="b")]),
-          ["link 0 to b went down at 00:59:55Z", "link 1 to b went down at 00:10:00Z",
-           "b dropped out of the ring at 01:00:00Z without a leave message; from outside, a network fault "
-           "looks the same as a node that has halted", ASK_THERE])
+          listed(lost(of("b", *links)), "seen", "hint"),
+          ["link 1 to a went down at 00:10:00Z", "link 0 to a went down at 00:59:55Z", SILENT,
+           "what a saw itself will be listed here when it is back"])
     equal("a leave message, and a request to shut down",
-          listed([event("lost", 3600, node="b", shutdown=3540)], [fact(3600, "peer-left", peer="b")])[:2],
-          ["b had asked to shut down at 00:59:00Z, and had not finished",
-           "corosync on b was shut down: it sent its leave message at 01:00:00Z"])
+          listed(lost(of("b", (3600, "peer-left", a)), shutdown=3540), "seen"),
+          ["a had asked to shut down at 00:59:00Z, and had not finished",
+           "corosync on a was shut down: it sent its leave message at 01:00:00Z"])
     equal("the leave message of an earlier restart is not this loss's",
-          listed(LOSS, [fact(3550, "peer-left", peer="b"), fact(3560, "peer-joined", peer="b")]), [ASK_THERE])
+          listed(lost(of("b", (3550, "peer-left", a), (3560, "peer-joined", a))), "seen"), [])
     equal("links that a fencing has taken down are not its cause",
-          listed(LOSS + [fenced("b", asked=3590)], [links[-1], fact(3600, "peer-silent", peer="b")]),
-          ["b was still in the ring when its fencing was requested at 00:59:50Z", ASK_THERE])
-    equal("a node is lost only if it left the ring before its fencing",
-          [listed(LOSS + [fenced("b", asked=3590)], [fact(at, "peer-silent", peer="b")], ["lost", "offline"])
-           for at in (3590, 3600)], [["b was lost"], ["b went offline during its fencing"]])
-    at_once, by_hand = ([fenced("b", 3600, asked=3600, **more)] for more in ({}, {"client": "admin.1"}))
-    equal("within one second, the order of the record and the requester decide that",
-          [len(listed(events, [fact(3600, "peer-left", peer="b")], ["lost", "seen"]))
-           for events in (LOSS + at_once, at_once + LOSS, LOSS + by_hand)], [2, 0, 0])
-    equal("a node that returns and is then reset was lost the first time",
-          listed(LOSS + [fenced("b", asked=3600)],
-                 [fact(3600 + 2 * i, "peer-" + kind, peer="b")
-                  for i, kind in enumerate(("silent", "joined", "silent"))])[0][:38],
-          "b dropped out of the ring at 01:00:00Z")
-    loop = LOSS + [fenced("b", asked=3600), event("lost", 3625, node="b"), fenced("b", 3626, asked=3625),
-                   fenced("b", 3646, asked=3645), event("lost", 3650, node="b")]
-    ring = {3600: "silent", 3615: "joined", 3625: "left", 3640: "joined", 3650: "silent"}
-    lines = listed(loop, [fact(at, "peer-" + kind, peer="b") for at, kind in ring.items()], ["seen"])
-    equal("each loss of a fencing loop has its own facts", [line.split(" without")[0] for line in lines],
-          ["b dropped out of the ring at 01:00:00Z",
-           "corosync on b was shut down: it sent its leave message at 01:00:25Z",
-           "b was still in the ring when its fencing was requested at 01:00:45Z"])
-    equal("a fencing that two DCs have requested keeps the first reason, since the second may be its effect",
-          listed([fenced("b", asked=3590, why="db failed"), fenced("b", asked=3600, why="gone")], [],
-                 ["fenced"]), ["b was fenced (reboot) by c between 00:59:50Z and "
-                              "01:00:05Z; reason: db failed"])
+          listed(lost(of("b", *links[-2:]), offline=True, asked=3590), "seen", "lost", "offline"),
+          ["a went offline during its fencing",
+           "a was still in the ring when its fencing was requested at 00:59:50Z"])
     equal("a remote node has no record",
-          listed([event("lost", 3600, node="b", remote="true"), fenced("b")], []),
-          ['b is a remote node, of which the cluster sees only the connection: run "journalctl -u '
+          listed(started().lost(3600, "far", remote=True).fenced(3605, "far", remote=True)),
+          ['far is a remote node, of which the cluster sees only the connection: run "journalctl -u '
            'pacemaker_remote" there'])
 
 
 def of_itself():
-    boot = "a at 01:01:00Z: the machine booted; it had recorded no shutdown, and last recorded at 00:59:5%dZ"
-    down = [fact(3595, "link-down", peer=peer, interface="eth0", state="no-carrier") for peer in "bc"]
-    equal("a pulled cable", listed(OWN_LOSS, down + [booted()]),
-          ["a at 00:59:55Z: link 0 to b, c went down; interface eth0 had no carrier (check its cable and "
-           "switch port)", boot % 5])
+    no_quorum = (3580, "quorum-lost", {"sbd": True})
+    equal("sbd is blamed on a loss of quorum only if that has lasted",
+          [listed(lost(of("a", *facts)), "own")
+           for facts in ([no_quorum], [no_quorum, (3581, "quorum-back")])],
+          [["a at 00:59:40Z: it lost quorum, for which its sbd may reset it"], []])
+    down = [(3595, "link-down", dict(peer=peer, interface="eth0", state="no-carrier")) for peer in "bc"]
+    equal("a pulled cable", listed(booted(lost(of("a", *down)))),
+          ["a at 00:59:55Z: link 0 to b, c went down; interface eth0 had no carrier (check its "
+           "cable and switch port)",
+           BOOT % 5])
+    up = {"interface": "eth0", "state": "up"}
+    equal("a firewall", listed(booted(lost(of("a", (3596, "token-lost", up)))), "hint")[0][:45],
+          "a saw its ring fail while its interface was u")
     equal("the daemons that exit with corosync are left out",
-          listed(OWN_LOSS, [fact(3592, "daemon-exited", text="pacemaker-based", number=102),
-                            fact(3592, "out-of-memory", number=9), fact(3592, "corosync-died")]),
+          listed(lost(of("a", (3592, "daemon-exited", dict(text="pacemaker-based", number=102)),
+                         (3592, "out-of-memory", {"number": 9}), (3592, "corosync-died"))), "own"),
           ["a at 00:59:52Z: the kernel's out-of-memory killer had ended a process in the last 9 s",
            "a at 00:59:52Z: corosync died without a shutdown, while the machine ran"])
+    r = of("a", (3608, "token-lost", up), (3650, "paused", {"number": 60000}), r=lost(started()))
     equal("a pause that ends after the fencing belongs to it, and the network is not blamed",
-          listed(OWN_LOSS, [fact(3608, "token-lost", interface="eth0", state="up"),
-                            fact(3650, "paused", number=60000)])[1:],
-          ["a at 01:00:50Z: corosync had not been scheduled for 60.0 s"])
-    earlier = [fact(3520, "link-down", peer="b"), fact(3530, "peer-silent", peer="b"),
-               fact(3560, "peer-joined", peer="b")]
-    equal("the loss of a peer that has returned is no cause", listed([fenced("a")], earlier), [])
-    equal("a machine that halts", [line[:20] for line in listed(OWN_LOSS, [booted()])],
-          [boot[:20], "a recorded no fault "])
-    earlier_boot = fact(3585, "recorder-started", text="second", number=3584, alive=3570)
-    equal("a record that has not gone on since the loss proves no halt",
-          listed(OWN_LOSS, [earlier_boot], ["hint"]), [])
-    equal("facts that could not be written prove no halt", listed(OWN_LOSS, [booted(unwritten=3601)]),
-          ["a at 01:01:00Z: the machine booted",
-           "a at 01:00:01Z: it could not write to its disk, so some of what it saw until then is missing"])
-    equal("nor does a record that ends while the node is a member", listed(OWN_LOSS, [booted(3540)])[1:],
-          ["the record of a ends well before its loss, so it shows no cause; check whether its disk hung or "
-           "was read-only"])
-    equal("a fence race is named if the two asked at once, and without a delay",
-          [listed(OWN_LOSS, [fact(at, "fencing-asked", text=target, number=undelayed)], ["hint"])
-           for at, target, undelayed in ((3600, "c", 1), (3600, "c", 0), (3600, "b", 1), (3560, "c", 1))],
+          listed(r.begin(3700, "a"))[1:], ["a at 01:00:50Z: corosync had not been scheduled for 60.0 s"])
+    b = {"peer": "b"}
+    equal("the loss of a peer that has returned, or that the others lack too, is no cause",
+          listed(lost(of("a", (3520, "link-down", b), (3530, "peer-silent", b), (3555, "link-up", b),
+                         (3560, "peer-joined", b), (3590, "link-down", dict(up, peer="d")))), "own"), [])
+    equal("a machine that halts", [line[:20] for line in listed(booted(lost(started())))],
+          [BOOT[:20], "a recorded no fault "])
+    equal("facts that could not be written prove no halt", listed(booted(lost(started()), unwritten=3601)),
+          ["a at 01:00:01Z: it could not write to its disk, so some of what it saw until then is missing",
+           "a at 01:01:00Z: the machine booted"])
+    equal("nor does a record that ends while the node is a member", listed(booted(lost(started()), 3540))[1:],
+          ["the record of a ends well before its loss, so it shows no cause; check whether its disk "
+           "hung or was read-only"])
+    equal("nor a corosync that reports nothing", listed(booted(lost(started(heard=False)))), [BOOT % 0])
+    equal("a fence race is named if the two asked for each other, and without a delay",
+          [listed(booted(lost(of("a", (3599, "fencing-asked", dict(text=target, number=undelayed))))), "hint")
+           for target, undelayed in (("c", 1), ("c", 0), ("b", 1))],
           [["a lost a fence race against c, and no delay was set; pcmk_delay_base or priority-fencing-delay "
-            "chooses the winner"], [], [], []])
-    equal("a disk that was full long before changes nothing",
-          listed(OWN_LOSS, [fact(900, "named", unwritten=800), booted()]), listed(OWN_LOSS, [booted()]))
-    stops = [fact(3605, "daemon-exited", text="pacemaker-controld", number=100),
-             fact(3606, "stack-stopped", number=1), fact(3606, "corosync-stop", text="by a request")]
-    equal("a stack that stops after its own fencing has not failed", listed([fenced("a")], stops),
+            "chooses the winner"], [], []])
+    stops = [(3605, "daemon-exited", dict(text="pacemaker-controld", number=100)),
+             (3606, "stack-stopped", {"number": 1}), (3606, "corosync-stop", {"text": "by a request"})]
+    equal("a stack that stops after its own fencing has not failed",
+          listed(of("a", *stops).fenced(3605, "a", 3604)),
           ["a at 01:00:05Z: Pacemaker stopped because it learned of its own fencing"])
-    equal("but one that is fenced later has", "status 100" in listed([fenced("a", 3620)], stops)[0], True)
-    equal("a record that ends long before the loss proves no halt", listed(OWN_LOSS, [booted(600)])[1:], [])
-    equal("beside a corosync that reports nothing, no facts prove nothing",
-          listed(OWN_LOSS, [booted()], started=STARTED[:1]), [boot % 0])
+    equal("but one that is fenced later has",
+          "status 100" in listed(of("a", *stops).fenced(3620, "a", 3619))[0], True)
     equal("a stop of long ago explains a fencing at the cluster's start",
-          listed([fenced("a")], [fact(600, "stack-stopped"), fact(600, "recorder-ended"), booted(600)]),
+          listed(booted(of("a", (600, "stack-stopped"), (600, "recorder-ended")).fenced(3605, "a"), 600)),
           ["a at 00:10:00Z: Pacemaker stopped", "a at 01:01:00Z: the machine booted"])
     equal("but not if a start has followed",
-          listed([fenced("a")], [fact(600, "stack-stopped"), fact(700, "stack-started")]), [])
-    flaps = [fact(3500 + 2 * i, ("link-down", "link-up")[i % 2], peer="b") for i in range(40)]
-    lines = listed(OWN_LOSS, flaps + [fact(3592, "corosync-died")])
+          listed(of("a", (600, "stack-stopped"), (700, "stack-started")).fenced(3605, "a")), [])
+    flaps = [(3500 + 2 * i, ("link-down", "link-up")[i % 2], b) for i in range(40)]
+    lines = listed(lost(of("a", *flaps, (3592, "corosync-died"))), "own")
     equal("a link that flaps is counted, and hides nothing", (len(lines), "died" in lines[-1]), (3, True))
-    equal("a fencing that the node learns of again is listed once",
-          listed([fenced("a", watchdog="true"), fenced("a", 3606, late="true")], [], ["fenced"]),
+    equal("a fencing that a node finds again in the fencer's history is listed once",
+          listed(started().fenced(3605, "a", 3604, watchdog=True).fenced(3606, "a", 3604, late=True,
+                                                                         witness="a"), "fenced"),
           ["a was fenced (reboot) by its own watchdog (sbd)"])
 
 
 def without_fencing():
     equal("a daemon that is replaced is an incident",
-          listed([], [fact(600, "daemon-" + kind, text="crmd") for kind in ("hung", "killed", "replaced")]),
+          listed(of("a",
+                    *((600, "daemon-" + kind, {"text": "crmd"}) for kind in ("hung", "killed", "replaced")))),
           ["a at 00:10:00Z: crmd did not answer, so pacemakerd killed it",
            "a at 00:10:00Z: crmd was started again"])
-    rejoin = [fact(3605, "daemon-exited", text="pacemaker-controld", number=75)]
+    rejoin = (3604, "daemon-exited", dict(text="pacemaker-controld", number=75))
     equal("a controller that exits to join again is none, and has not failed",
-          [listed([], rejoin), listed([fenced("a")], rejoin)],
-          [[], ["a at 01:00:05Z: pacemaker-controld exited with status 75 (to join again)"]])
-    flaps = [fact(600 + 40 * i, ("link-down", "link-up")[i % 2], peer="b") for i in range(6)]
+          [listed(of("a", rejoin)), listed(of("a", rejoin).fenced(3605, "a"))],
+          [[], ["a at 01:00:04Z: pacemaker-controld exited with status 75 (to join again)"]])
+    flaps = [(600 + 40 * i, ("link-down", "link-up")[i % 2], {"peer": "b"}) for i in range(6)]
     equal("so is a link that goes down three times, unless its peer has left in between",
-          [listed([], facts) for facts in (flaps, flaps[:4], [*flaps[:3], fact(690, "peer-left", peer="b"),
-                                                              *flaps[3:]])],
+          [listed(of("a", *facts))
+           for facts in (flaps, flaps[:4], [*flaps[:3], (690, "peer-left", {"peer": "b"}), *flaps[3:]])],
           [["a at 00:10:00Z: link 0 to b went down", "a at 00:10:40Z: link 0 to b came up again"], [], []])
     equal("an orderly reboot is none, nor is a peer's",
-          listed([], [fact(500, "link-down", peer="b", state="up"), fact(590, "stack-stopping"),
-                      fact(600, "stack-stopped"), fact(600, "recorder-ended"), booted(600)]), [])
-    equal("damaged facts and those of a later release are skipped",
-          listed(LOSS, ["<fact", fact(3599, "later"), fact(3599, "link-down", peer="b", number=99),
-                        fact(3600, "peer-silent", peer="b")])[1:], [ASK_THERE])
-    old = LOSS + [fenced("b")]
-    equal("a record of release 0.5 reads as before, also once facts have begun",
-          [listed(old, facts, ("lost", "fenced", "seen", "own", "hint"), []) for facts in ([], [booted()])],
-          [["b was lost", "b was fenced (reboot) by c"]] * 2)
+          listed(booted(of("a", (500, "link-down", dict(peer="b", state="up")), (590, "stack-stopping"),
+                           (600, "stack-stopped"), (600, "recorder-ended")), 600)), [])
+    equal("facts of a later release are skipped",
+          listed(lost(of("b", (3599, "later"), (3600, "peer-silent", {"peer": "a"}))), "seen"), [SILENT])
 
 
 for part in (of_others, of_itself, without_fencing):

@@ -1,5 +1,4 @@
-/* The lists of incidents in cases that random runs seldom reach. The checks of incidents.c judge them. They
- * read the lists of the first two hosts. */
+/* The lists of incidents in cases that random runs seldom reach. The checks of incidents.c judge them. */
 #include "tests/sim/cluster/scenarios/common.h"
 
 #include "tests/sim/cluster/fencing.h"
@@ -242,13 +241,10 @@ static bool connection_starts_slowly(struct world *c)
     return lists_pass(c);
 }
 
-/* ---- known faults ---- */
-
 static bool power_fails_during_shutdown(struct world *c)
 {
     struct host *h = &c->host[2];
 
-    expect_fault(KNOWN("lost-during-shutdown"));
     watch_with_service_on(c, h);
     shut_down_with_a_hung_stop(h);
     host_power_off(h, "power fails");
@@ -259,7 +255,6 @@ static bool start_is_not_reported(struct world *c)
 {
     struct host *h = &c->host[2];
 
-    expect_fault(KNOWN("start-not-reported"));
     admin_move(dc_of(c), "single1", h->name);
     admin_role(dc_of(c), "single1", "Stopped");
     seconds(c, 30);
@@ -271,6 +266,7 @@ static bool start_is_not_reported(struct world *c)
     isolate(h);
     await_state(h, SERVICE_STARTED);
     host_power_off(h, "power fails");
+    memset(c->sim->link, 0, sizeof c->sim->link);
     return lists_pass(c);
 }
 
@@ -279,7 +275,6 @@ static bool guest_stays_a_member(struct world *c)
 {
     struct host *h = &c->host[2];
 
-    expect_fault(KNOWN("guest-stays-a-member"));
     admin_modify(h, "constraints",
                  "<constraints><rsc_location id='vm-1' rsc='vm' node='node1' score='-INFINITY'/>"
                  "<rsc_location id='vm-2' rsc='vm' node='node2' score='-INFINITY'/></constraints>");
@@ -290,7 +285,7 @@ static bool guest_stays_a_member(struct world *c)
 }
 
 /* The history keeps a probe that has found the service running, also after its stop and its next start. */
-static bool old_probe_hides_start(struct world *c)
+static bool started_while_away(struct world *c)
 {
     struct host *reader = &c->host[0], *h = &c->host[2];
 
@@ -307,9 +302,8 @@ static bool old_probe_hides_start(struct world *c)
     seconds(c, SETTLE_S);
     XML_AUTO xmlNode *list = recorders_list(reader);
     const xmlNode *service = xml_find_below(list, "service", 3);
-    bool is_missed = service != NULL && xml_get(service, "to") == NULL && host_of(c, "single1") == h;
 
-    return still_happens(c, KNOWN("old-probe-hides-start"), is_missed) && lists_pass(c);
+    return expect(c, xml_get(service, "recovery") != NULL, "the start is not listed") && lists_pass(c);
 }
 
 const struct scenario lists_scenarios[] = {
@@ -333,13 +327,13 @@ const struct scenario lists_scenarios[] = {
      "a fencing is not listed with a failed stop from before a power cut"},
     {"lists/fencing-after-old-loss", 1, 3, &switched, fencing_after_an_old_loss,
      "a fencing is not listed with a loss from before a power cut"},
-    {"known/lost-during-shutdown", 1, 3, &unfenced, power_fails_during_shutdown,
-     "without fencing, the incidents lack the outage of a service whose node is lost during its shutdown"},
-    {"known/start-not-reported", 1, 3, &switched, start_is_not_reported,
-     "the incidents lack the outage of a service whose node is lost before it reports the start"},
-    {"known/guest-stays-a-member", 1, 3, &unfenced_guest, guest_stays_a_member,
-     "without fencing, the incidents lack the outage of a service whose guest node has lost its host"},
-    {"known/old-probe-hides-start", 1, 3, &switched, old_probe_hides_start,
-     "a node that was down misses the start of a service on a node where a probe had once found it"},
+    {"lists/lost-during-shutdown", 1, 3, &unfenced, power_fails_during_shutdown,
+     "without fencing, the list has the outage of a service whose node is lost during its shutdown"},
+    {"lists/start-not-reported", 1, 3, &switched, start_is_not_reported,
+     "the list has the outage of a service whose node is lost before it reports the start"},
+    {"lists/guest-stays-a-member", 1, 3, &unfenced_guest, guest_stays_a_member,
+     "without fencing, the list has the outage of a service whose guest node has lost its host"},
+    {"lists/started-while-away", 1, 3, &switched, started_while_away,
+     "a node that was down lists the start of a service on a node where a probe had once found it"},
     {0},
 };
