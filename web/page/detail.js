@@ -140,7 +140,7 @@ function explained(xml, finding) {
         scores.length > 0 && h("details", {open: scores.length <= MOST_OPEN}, h("summary", "Scores and actions"), list(scores))) : null;
 }
 
-/** What went down and why, from this node's record. */
+/** What went down and why, from the record of incidents. */
 function historyPart(xml) {
     const items = [...xml.querySelectorAll("history > *")];
     const brief = element => element.getAttribute("brief") ?? element.getAttribute("text");

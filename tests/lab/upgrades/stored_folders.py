@@ -25,7 +25,7 @@ def questions(host):
     asked = {name: f"CIB_file={CIB}/{name} cibadmin -Q -o configuration"
              for name in names(host, CIB, (".raw", "cib.xml"))}
     asked.update({name: f"crm_simulate -S -x {INPUTS}/{name}" for name in names(host, INPUTS, ".bz2")})
-    if names(host, INCIDENTS, "events-v1"):
+    if names(host, INCIDENTS, ("events-v1", "complete-v1")):
         asked["incidents"] = "crm_incidents --output-as=xml"
     return asked
 
