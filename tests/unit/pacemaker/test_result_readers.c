@@ -5,7 +5,7 @@
 
 enum meaning {
     ACTIVE,
-    STOPPED,
+    INACTIVE,
     FAILED,
     PERHAPS_STOPPED, /* stopped, but the claim stays: may_run_strictly */
 };
@@ -21,9 +21,9 @@ static const struct row {
     {{PROBE, .rc = OCF_DEGRADED}, ACTIVE},
     {{PROBE, .rc = OCF_RUNNING_PROMOTED}, ACTIVE},
     {{PROBE, .rc = OCF_DEGRADED_PROMOTED}, ACTIVE},
-    {{PROBE, .rc = OCF_NOT_RUNNING}, STOPPED},
-    {{PROBE, .rc = OCF_NOT_INSTALLED}, STOPPED},
-    {{PROBE, .rc = OCF_UNKNOWN_ERROR, .status = EXEC_NOT_INSTALLED}, STOPPED},
+    {{PROBE, .rc = OCF_NOT_RUNNING}, INACTIVE},
+    {{PROBE, .rc = OCF_NOT_INSTALLED}, INACTIVE},
+    {{PROBE, .rc = OCF_UNKNOWN_ERROR, .status = EXEC_NOT_INSTALLED}, INACTIVE},
     {{PROBE, .rc = OCF_INVALID_PARAM}, PERHAPS_STOPPED},
     {{PROBE, .rc = OCF_UNKNOWN_ERROR}, FAILED},
     {{PROBE, .rc = OCF_NOT_CONFIGURED}, FAILED},
@@ -39,7 +39,7 @@ static const struct row {
     {{MONITOR, .rc = OCF_UNKNOWN_ERROR, .status = EXEC_TIMEOUT}, FAILED},
     {{.task = "start", .rc = OCF_OK}, ACTIVE},
     {{.task = "start", .rc = OCF_NOT_INSTALLED}, FAILED},
-    {{.task = "stop", .rc = OCF_OK}, STOPPED},
+    {{.task = "stop", .rc = OCF_OK}, INACTIVE},
     {{.task = "stop", .rc = OCF_UNKNOWN_ERROR}, FAILED},
 };
 
@@ -87,7 +87,7 @@ static void the_claims_read_the_table(void **state)
 {
     for_each(row, rows) {
         record_row(row);
-        expect(row, "claimed", input_claims("r", "node3"), row->meaning != STOPPED);
+        expect(row, "claimed", input_claims("r", "node3"), row->meaning != INACTIVE);
     }
 }
 
