@@ -138,7 +138,7 @@ static bool can_send(const struct host *h)
     for (unsigned i = 0; can && i < h->cluster->n; i++) {
         bool is_reached = s->node[i].alive && s->node[i].paused_until <= s->now &&
                           !s->link[h->index][i].cut && !s->link[i][h->index].cut &&
-                          recorders[i].ring == recorders[h->index].ring;
+                          (recorders[i].facts == NULL || recorders[i].ring == recorders[h->index].ring);
 
         can = is_reached || (recorders[h->index].ring & 1ULL << i) == 0;
     }
