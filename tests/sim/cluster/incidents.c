@@ -114,15 +114,19 @@ static bool ran_after_request(const struct host *reader, const xmlNode *service,
     return false;
 }
 
-/* The outage of a service on a remote or guest node counts from that of the node's connection. */
+/* The outage of a service on a remote or guest node counts from that of the node's connection, which an
+ * earlier entry may have. */
 static bool lacked_connection(const struct host *reader, const xmlNode *service, long long at)
 {
-    xml_foreach(other, service->parent, "service") {
-        bool has_ended = xml_get(other, "to") != NULL && event_number(other, "at") < at;
+    xml_foreach(entry, service->parent->parent, NULL) {
+        xml_foreach(other, entry, "service") {
+            bool has_ended = xml_get(other, "to") != NULL && event_number(other, "at") < at;
+            bool is_related = entry == service->parent || same_text(xml_id(other), xml_get(service, "from"));
 
-        if (host_find(reader->cluster, xml_id(other)) != NULL && event_number(other, "began") <= at &&
-            !has_ended) {
-            return true;
+            if (is_related && host_find(reader->cluster, xml_id(other)) != NULL &&
+                event_number(other, "began") <= at && !has_ended) {
+                return true;
+            }
         }
     }
     return false;
