@@ -682,3 +682,19 @@ int proc_run(const proc_spec_t *spec, proc_result_t *result)
     capture_free(&err);
     return 0;
 }
+
+char **proc_command(pid_t pid)
+{
+    g_autofree char *path = g_strdup_printf("/proc/%d/cmdline", (int)pid);
+    g_autofree char *text = NULL;
+    GPtrArray *words = g_ptr_array_new();
+    gsize length = 0;
+
+    if (g_file_get_contents(path, &text, &length, NULL)) {
+        for (gsize at = 0; at < length; at += strlen(text + at) + 1) {
+            g_ptr_array_add(words, g_strdup(text + at));
+        }
+    }
+    g_ptr_array_add(words, NULL);
+    return (char **)g_ptr_array_free(words, FALSE);
+}

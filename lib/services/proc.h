@@ -65,4 +65,7 @@ void proc_abandon(proc_t *proc);
 /* Run to the end without a main loop. 0 or positive errno when it cannot be started. */
 int proc_run(const proc_spec_t *spec, proc_result_t *result);
 
+/* The words of any process's command line; none if it has ended. To g_strfreev(). */
+char **proc_command(pid_t pid);
+
 #endif

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lib/common/log.h"
+#include "lib/services/proc.h"
 #include "lib/services/systemd_dropin.h"
 
 const char *const systemd_cluster_units[] = {"pacemaker.service", "pacemaker_remote.service", NULL};
@@ -110,23 +111,6 @@ bool systemd_order_release(const GPtrArray *units)
     return changed;
 }
 
-/* The words of a process's command line; none if it has ended. To g_strfreev(). */
-static char **command_of(uint32_t pid)
-{
-    g_autofree char *path = g_strdup_printf("/proc/%u/cmdline", (unsigned)pid);
-    g_autofree char *text = NULL;
-    GPtrArray *words = g_ptr_array_new();
-    gsize length = 0;
-
-    if (g_file_get_contents(path, &text, &length, NULL)) {
-        for (gsize at = 0; at < length; at += strlen(text + at) + 1) {
-            g_ptr_array_add(words, g_strdup(text + at));
-        }
-    }
-    g_ptr_array_add(words, NULL);
-    return (char **)g_ptr_array_free(words, FALSE);
-}
-
 /* These are all verbs of systemctl that make a job for the units that they name, with the old synonyms. The
  * others must not count: an agent that only asks whether a unit is active may still need it. */
 static void add_awaited(GPtrArray *names, const char *const *command)
@@ -174,7 +158,7 @@ char **systemd_order_awaited(const GPtrArray *units)
         const unit_t *unit = units->pdata[i];
 
         for (guint k = 0; k < unit->processes->len; k++) {
-            g_auto(GStrv) command = command_of(g_array_index(unit->processes, uint32_t, k));
+            g_auto(GStrv) command = proc_command((pid_t)g_array_index(unit->processes, uint32_t, k));
 
             add_awaited(names, (const char *const *)command);
         }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lib/services/systemd_bus.h"
+#include "lib/services/watcher_report.h"
 
 static const struct {
     const char *name;
@@ -18,6 +19,7 @@ static const struct {
     [ASK_RESULT] = {"Result", true},
     [ASK_KILL_MODE] = {"KillMode", true},
     [ASK_MAIN_PID] = {"MainPID", true},
+    [ASK_MAIN_CODE] = {"ExecMainCode", true},
     [ASK_MAIN_STATUS] = {"ExecMainStatus", true},
     [ASK_NAMES] = {"Names", false},
     [ASK_CONFLICTS] = {"Conflicts", false},
@@ -217,6 +219,7 @@ void systemd_unit_read(unit_t *unit, unit_question_t question, sd_bus_message *r
     case ASK_RESULT: read_word(reply, unit->result); break;
     case ASK_KILL_MODE: read_word(reply, unit->kill_mode); break;
     case ASK_MAIN_PID: (void)sd_bus_message_read(reply, "v", "u", &unit->main_pid); break;
+    case ASK_MAIN_CODE: (void)sd_bus_message_read(reply, "v", "i", &unit->main_code); break;
     case ASK_MAIN_STATUS: (void)sd_bus_message_read(reply, "v", "i", &unit->main_status); break;
     case ASK_PROCESSES: read_processes(reply, unit); break;
     case ASK_CGROUP: read_text(reply, &unit->cgroup); break;
@@ -284,6 +287,17 @@ bool systemd_unit_has_process(const unit_t *unit, uint32_t pid)
 bool systemd_unit_is_down(const unit_t *unit)
 {
     return strcmp(unit->state, "inactive") == 0 || strcmp(unit->state, "failed") == 0;
+}
+
+/* A unit also fails if its server answers TERM with 143, or has ended well and ExecStop= then misses it.
+ * A container that was killed is a crash here, because its unit stays down whoever restarts the container. */
+bool systemd_unit_ended_on_request(const unit_t *unit)
+{
+    int status = unit->main_code == CLD_EXITED ? W_EXITCODE(unit->main_status, 0) : unit->main_status;
+    bool passes_on_kill = status == W_EXITCODE(BY_SIGNAL + SIGKILL, 0);
+
+    return strcmp(unit->result, "exit-code") == 0 && unit->main_code != 0 && !passes_on_kill &&
+           !watcher_is_crash(status);
 }
 
 char *systemd_unit_failure(const unit_t *unit, const char *job_result)

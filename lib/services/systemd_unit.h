@@ -22,6 +22,7 @@ typedef enum {
     ASK_RESULT,
     ASK_KILL_MODE,
     ASK_MAIN_PID,
+    ASK_MAIN_CODE,
     ASK_MAIN_STATUS,
     ASK_CGROUP,
     ASK_PROCESSES,
@@ -61,6 +62,7 @@ typedef struct {
     char result[UNIT_WORD_MAX];    /* Result of its last run */
     char kill_mode[UNIT_WORD_MAX]; /* KillMode */
     uint32_t main_pid;             /* MainPID */
+    int32_t main_code;             /* ExecMainCode: CLD_EXITED, CLD_KILLED or CLD_DUMPED; 0: unknown */
     int32_t main_status;           /* ExecMainStatus: an exit status, or a signal */
     char *cgroup;                  /* ControlGroup */
     bool main_is_inside;           /* that group; needs ASK_MAIN_PID and ASK_CGROUP before ASK_PROCESSES */
@@ -91,6 +93,9 @@ bool systemd_state_is_running(const char *state);
 bool systemd_unit_has_job(const unit_t *unit);
 bool systemd_unit_has_process(const unit_t *unit, uint32_t pid);
 bool systemd_unit_is_down(const unit_t *unit);
+/* Whether a failed unit's server has ended as on request. Needs ASK_RESULT, ASK_MAIN_CODE and
+ * ASK_MAIN_STATUS. */
+bool systemd_unit_ended_on_request(const unit_t *unit);
 
 /* The state of a unit whose start has failed, with what systemd knows of the reason. job_result: that of
  * the start's job, or empty. To g_free(). */

@@ -2,7 +2,7 @@
  *
  * A unit has crashed if it leaves "active" without a job and then becomes "failed". The final state alone
  * misleads: a server that exits with 143 is "failed" after an ordinary stop. Whatever an administrator or a
- * package asks of systemd is a job.
+ * package asks of systemd is a job. One who asks the server itself is known by the way in which it ends.
  *
  * systemd's signals carry the state and the job, so nothing is asked while a unit runs. One match serves all
  * units, and one survey is in flight, because the bus limits both for a connection. A crash while systemd or
@@ -154,9 +154,10 @@ static bool is_own_trigger(const unit_t *from, const char *trigger)
     return !from->was_followed;
 }
 
-static const survey_plan_t restart_plan = {
-    .questions = {ASK_JOB, ASK_STATE, ASK_ON_FAILURE, ASK_TRIGGERED_BY, ASK_UPHELD_BY},
-    .follows = is_own_trigger};
+static const survey_plan_t restart_plan = {.questions = {ASK_RESULT, ASK_MAIN_CODE, ASK_MAIN_STATUS, ASK_JOB,
+                                                         ASK_STATE, ASK_ON_FAILURE, ASK_TRIGGERED_BY,
+                                                         ASK_UPHELD_BY},
+                                           .follows = is_own_trigger};
 
 /* A unit that Restart= applies to is "failed" only for an instant, and "activating" by now. What a unit of
  * OnFailure= does is not known. */
@@ -182,6 +183,8 @@ static void on_surveyed(const GPtrArray *units, void *plan)
         watch->state = WATCH_DOWN;
         if (may_start_again(units)) {
             log_info("%s has failed, but systemd may start it again: leaving it to its monitor", watch->unit);
+        } else if (systemd_unit_ended_on_request(units->pdata[0])) {
+            log_info("%s has failed, but its server has not crashed: leaving it to its monitor", watch->unit);
         } else {
             watch->crashed(watch->data);
         }

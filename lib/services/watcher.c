@@ -13,6 +13,9 @@
 
 #include "lib/common/daemon/daemon.h"
 #include "lib/common/log.h"
+#include "lib/common/score.h"
+#include "lib/common/text.h"
+#include "lib/services/proc.h"
 #include "lib/services/watcher_report.h"
 
 struct watcher {
@@ -59,6 +62,53 @@ bool watcher_suits(const char *agent_path)
     }
     return !g_regex_match_full(asks_for_parent, g_mapped_file_get_contents(file),
                                (gssize)g_mapped_file_get_length(file), 0, 0, nullptr, nullptr);
+}
+
+/* The kernel names a process after its script, or after the shell that the caller or "env" has chosen. Other
+ * processes are not asked for their arguments, because that waits for one that is stuck in a page fault. */
+static bool may_run_script(pid_t pid, const char *script)
+{
+    static const char *const shells[] = {"sh", "bash", "dash", "ksh", nullptr};
+    constexpr int NAME_KEPT = 15; /* bytes */
+    g_autofree char *path = g_strdup_printf("/proc/%d/comm", (int)pid);
+    g_autofree char *own_name = g_strndup(script, NAME_KEPT);
+    g_autofree char *name = nullptr;
+
+    if (!g_file_get_contents(path, &name, nullptr, nullptr)) {
+        return false;
+    }
+    return same_text(g_strchomp(name), own_name) || g_strv_contains(shells, name);
+}
+
+static bool runs_stop(pid_t pid, const char *agent)
+{
+    static const char *const ending[] = {"stop",        "force-stop", "restart",      "try-restart",
+                                         "condrestart", "reload",     "force-reload", nullptr};
+    g_auto(GStrv) words = proc_command(pid);
+
+    for (size_t i = 0; words[i] != nullptr && words[i + 1] != nullptr; i++) {
+        g_autofree char *name = g_path_get_basename(words[i]);
+
+        if (same_text(name, agent) && g_strv_contains(ending, words[i + 1])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool watcher_finds_stop(const char *agent)
+{
+    g_autofree char *script = g_path_get_basename(agent);
+    g_autoptr(GDir) processes = g_dir_open("/proc", 0, nullptr);
+
+    for (const char *entry; processes != nullptr && (entry = g_dir_read_name(processes)) != nullptr;) {
+        pid_t pid = (pid_t)int_parse(entry, 0);
+
+        if (pid > 0 && may_run_script(pid, script) && runs_stop(pid, script)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool listen_to(watcher_t *watcher, int fd)

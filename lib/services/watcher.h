@@ -17,6 +17,8 @@ void watcher_free(watcher_t *watcher);
 unsigned watcher_count(void);
 /* False if the agent's text suggests that it knows its server by the server's parent. */
 bool watcher_suits(const char *agent_path);
+/* Whether some process runs the agent of that name to end a server, as "service NAME restart" does. */
+bool watcher_finds_stop(const char *agent);
 
 /* ---- for proc.c ---- */
 

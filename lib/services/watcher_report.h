@@ -17,12 +17,12 @@ struct watcher_report {
     int status; /* of wait() */
 };
 
+static constexpr int BY_SIGNAL = 128; /* how shells and container monitors pass on a signal */
+
 /* False for each way in which a server may end when somebody stops it. Right after such a stop, a monitor
  * would count a failure in the middle of a restart by hand. */
 static inline bool watcher_is_crash(int status)
 {
-    constexpr int BY_SIGNAL = 128; /* how shells and container monitors pass on a signal */
-
     if (WIFEXITED(status)) {
         switch (WEXITSTATUS(status)) {
         case 0:

@@ -98,7 +98,13 @@ static void on_server_crashed(pid_t pid, int status, void *rsc_id)
             ? g_strdup_printf("its process %d has exited with status %d", (int)pid, WEXITSTATUS(status))
             : g_strdup_printf("its process %d was ended by SIG%s", (int)pid, sigabbrev_np(WTERMSIG(status)));
 
-    if (rsc != nullptr) {
+    if (rsc == nullptr) {
+        return;
+    }
+    /* A script may end its server with KILL, and a server may answer TERM with an error status. */
+    if (watcher_finds_stop(rsc->type)) {
+        log_info("Leaving %s to its monitor: %s, but its agent is stopping a server", rsc->id, reason);
+    } else {
         lrmd_core_hint(rsc, reason);
     }
 }

@@ -33,6 +33,19 @@ exit 0
 """
 AGENTS = {"Sleeper": "pgrep -xf 'sleep 424242'", "ByParent": "pgrep -P 1 -xf 'sleep 424242'"}
 KILL_SLEEPER = "kill -KILL $(%s)" % AGENTS["Sleeper"]
+# Its stop sends SIGNAL. Its server answers TERM with the status 1.
+INIT_SCRIPT = """#!/bin/sh
+case $1 in
+start) start-stop-daemon --start --oknodo --background --make-pidfile --pidfile /run/rough \\
+           --startas /bin/sh -- -c 'trap "exit 1" TERM; while :; do sleep 0.1; done';;
+stop) start-stop-daemon --stop --oknodo --retry ${SIGNAL:-TERM}/5 --remove-pidfile --pidfile /run/rough;;
+restart) $0 stop && sleep 1 && $0 start;;
+status) start-stop-daemon --status --pidfile /run/rough;;
+esac
+"""
+# Both are "failed" after a TERM
+UNITS = {"java": "ExecStart=/bin/sh -c 'trap \"exit 143\" TERM; sleep infinity & wait'",
+         "missed": "ExecStart=/bin/sleep infinity\nExecStop=/bin/kill $MAINPID"}
 
 
 def sleeper(agent="Sleeper", **meta):
@@ -52,6 +65,9 @@ class Hints:
             host.write("/etc/pacemaker/authkey", key)
             for name, find in AGENTS.items():
                 host.write(OCF_FOLDER + name, AGENT.replace("FIND", find), 0o755)
+            host.write("/etc/init.d/rough", INIT_SCRIPT, 0o755)
+            for name, commands in UNITS.items():
+                host.write(f"/etc/systemd/system/{name}.service", f"[Service]\n{commands}\n")
         for earlier in L.MADE:
             earlier.down()
         stacks = [self.stack] * 2 + ["ours" if self.has_hints else "debian-remote"]
@@ -95,6 +111,22 @@ class Hints:
         self.serve("web", outages.apache(HOUR))
         self.expect_spared("apache2ctl stop; while pidof apache2; do sleep 0.1; done; sleep 1; "
                            ". /etc/apache2/envvars && apache2 -k start")
+
+    def script_restarts_its_server(self):
+        rough = cibs.primitive("rough", "lsb:rough", ops=outages.operations("rough", HOUR, 20, 20, 20))
+        for signal in "KILL", "TERM":
+            self.serve("rough", rough)
+            self.expect_spared(f"SIGNAL={signal} /etc/init.d/rough restart")
+        self.serve("rough", rough)
+        self.expect_found("rough", "kill -KILL $(cat /run/rough)")
+
+    def server_of_a_unit_gets_term(self):
+        for name in UNITS:
+            self.serve(name, cibs.primitive(name, "systemd:" + name,
+                                            ops=outages.operations(name, HOUR, 20, 20, 20)))
+            self.expect_spared(f"kill $(systemctl show -P MainPID {name}); sleep 1; "
+                               f"systemctl is-failed {name} && systemctl start {name}")
+            self.expect_found(name, f"systemctl kill -s KILL {name}")
 
     def address_is_deleted(self):
         delete = f"ip address del {cluster.VIP}/24 dev eth0"
@@ -173,6 +205,8 @@ class Hints:
         shared = [("the cluster starts", self.set_up),
                   ("Apache is reloaded, and then killed [crash-hints]", self.apache_is_killed),
                   ("Apache is stopped and started by hand", self.apache_is_restarted_by_hand),
+                  ("an init script restarts a server that ends badly", self.script_restarts_its_server),
+                  ("a unit's server is ended by hand, and started again", self.server_of_a_unit_gets_term),
                   ("an address is deleted", self.address_is_deleted),
                   ("a link is configured again", self.link_is_configured_again),
                   ("a service crashes again on the next node", self.crash_loop),

@@ -1,5 +1,6 @@
 /* What a monitor makes of each ActiveState of a systemd unit, and the pace of its jobs (executor.md §8). */
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -104,6 +105,27 @@ static void a_reload_may_miss_what_an_agent_does_meanwhile(void **state)
     assert_false(systemd_files_are_known(KEY(2, 7), 1000));
 }
 
+static void a_failed_unit_may_have_ended_on_request(void **state)
+{
+    static const struct {
+        unit_t unit;
+        bool on_request;
+    } ends[] = {
+        {{.result = "exit-code", .main_code = CLD_EXITED, .main_status = 143}, true},
+        {{.result = "exit-code", .main_code = CLD_EXITED, .main_status = 0}, true}, /* ExecStop= has failed */
+        {{.result = "exit-code", .main_code = CLD_KILLED, .main_status = SIGTERM}, true},
+        {{.result = "exit-code", .main_code = CLD_EXITED, .main_status = 1}, false},
+        {{.result = "exit-code", .main_code = CLD_EXITED, .main_status = 137}, false},
+        {{.result = "exit-code"}, false},
+        {{.result = "signal", .main_code = CLD_KILLED, .main_status = SIGKILL}, false},
+        {{.result = "oom-kill", .main_code = CLD_KILLED, .main_status = SIGTERM}, false},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(ends); i++) {
+        assert_int_equal(systemd_unit_ended_on_request(&ends[i].unit), ends[i].on_request);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -114,6 +136,7 @@ int main(void)
         cmocka_unit_test(only_a_service_that_reports_promises_readiness),
         cmocka_unit_test(a_reload_serves_its_transition_for_a_short_time),
         cmocka_unit_test(a_reload_may_miss_what_an_agent_does_meanwhile),
+        cmocka_unit_test(a_failed_unit_may_have_ended_on_request),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -164,6 +164,40 @@ static void an_agent_that_asks_for_a_parent_does_not_suit(void **)
     }
 }
 
+/* The shell has the arguments that a script would have, and waits for the end of its input. */
+static void a_stop_by_hand_is_found(void **)
+{
+    static const struct {
+        const char *script, *action;
+        bool is_found;
+    } calls[] = {{"/etc/init.d/%s", "restart", true},
+                 {"./%s", "stop", true},
+                 {"/etc/init.d/%s", "status", false},
+                 {"/etc/init.d/other-%s", "stop", false}};
+    g_autofree char *agent = g_strdup_printf("agent%d", getpid());
+
+    for (size_t i = 0; i < G_N_ELEMENTS(calls); i++) {
+        g_autoptr(GString) script = g_string_new(calls[i].script);
+
+        g_string_replace(script, "%s", agent, 1);
+        g_auto(GStrv) argv = g_strdupv(
+            (char *[]){"sh", "-c", "echo; read line", script->str, (char *)calls[i].action, nullptr});
+        GPid pid = 0;
+        int input = -1, output = -1;
+
+        assert_true(g_spawn_async_with_pipes(nullptr, argv, nullptr,
+                                             G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD, nullptr,
+                                             nullptr, &pid, &input, &output, nullptr, nullptr));
+        assert_int_equal(read(output, &(char){}, 1), 1);
+        bool is_found = watcher_finds_stop(agent);
+
+        close(input);
+        close(output);
+        assert_int_equal(waitpid(pid, nullptr, 0), pid);
+        assert_int_equal(is_found, calls[i].is_found);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -173,6 +207,7 @@ int main(void)
         cmocka_unit_test_teardown(the_server_outlives_its_watcher, end),
         cmocka_unit_test_teardown(a_start_is_repeated_if_its_result_is_lost, end),
         cmocka_unit_test(an_agent_that_asks_for_a_parent_does_not_suit),
+        cmocka_unit_test(a_stop_by_hand_is_found),
     };
 
     (void)signal(SIGHUP, SIG_DFL); /* nohup would pass its choice on to the servers */
