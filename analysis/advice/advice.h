@@ -14,6 +14,7 @@ enum advice_harm {
     HARM_FAILURE,
     HARM_FENCING,
     HARM_SECOND_COPY,
+    HARM_IGNORED_CHECK,
 };
 
 struct advice {

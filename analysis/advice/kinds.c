@@ -12,7 +12,7 @@ static const struct advice_kind kinds[] = {
     {"secret-missing", .harm = HARM_FAILURE},
     {"missing-parameter", .harm = HARM_FAILURE},
     {"masked-value", .harm = HARM_FAILURE},
-    {"bad-health-check", .harm = HARM_FAILURE},
+    {"bad-health-check", .harm = HARM_IGNORED_CHECK},
     {"level-unusable", .harm = HARM_FAILURE},
     {"device-too-slow", .harm = HARM_FAILURE},
     {"misspelt-required", .harm = HARM_FAILURE, .id = "unknown-parameter"},

@@ -256,6 +256,7 @@ struct wait {
     bool has_lingered;
     struct reading now;
     struct progress_look look;
+    bool dc_was_idle; /* at that look */
 };
 
 static void look_at(struct run *run, struct wait *w, bool dc_is_idle)
@@ -263,6 +264,7 @@ static void look_at(struct run *run, struct wait *w, bool dc_is_idle)
     const struct cluster_access *access = run->e->access;
 
     w->look = progress_look(run->progress, w->now.input.cib, w->now.input.now, dc_is_idle);
+    w->dc_was_idle = dc_is_idle;
     for (guint i = 0; i < w->look.news->len; i++) {
         access->say(access->arg, w->look.news->pdata[i]);
     }
@@ -280,18 +282,25 @@ static void look_at(struct run *run, struct wait *w, bool dc_is_idle)
     }
 }
 
-/* Looks at the CIB if it has changed, or if the DC has become idle. */
+static bool has_lost_patience(const struct wait *w, int64_t now)
+{
+    return w->fails_at != 0 && now >= w->fails_at;
+}
+
+/* Looks at the CIB if it has changed, or if the DC has become idle. It also looks when the patience ends,
+ * because the look's text says how long the trouble has lasted. */
 static int look_again(struct run *run, struct wait *w)
 {
     const struct cluster_access *access = run->e->access;
+    bool has_changed = w->now.access == nullptr || access->has_changed(access->arg, w->now.input.cib);
 
-    if (w->now.access == nullptr || access->has_changed(access->arg, w->now.input.cib)) {
+    if (has_changed || has_lost_patience(w, clock_us(run->e))) {
         int rc = reading_take(&w->now, access, false);
 
         if (rc != 0) {
             return rc;
         }
-        look_at(run, w, false);
+        look_at(run, w, !has_changed && w->dc_was_idle);
         w->ask_dc_at = clock_us(run->e) + STILL_US;
     } else if (w->look.state == PROGRESS_WAITS && clock_us(run->e) >= w->ask_dc_at) {
         bool is_idle = access->dc_is_idle(access->arg, w->now.input.cib);
@@ -319,7 +328,7 @@ static bool wait_for_end(struct run *run, struct wait *w)
             return end_run(run, EXECUTION_FAILED, "The cluster cannot be followed any more: %s.",
                            pcmk_strerror(rc));
         }
-        if (w->look.state == PROGRESS_FAILED || (w->fails_at != 0 && now >= w->fails_at)) {
+        if (w->look.state == PROGRESS_FAILED || has_lost_patience(w, began)) {
             return end_run(run, EXECUTION_FAILED, "Failed: %s", w->look.text);
         }
         if (w->look.state == PROGRESS_DONE && now >= w->not_before) {

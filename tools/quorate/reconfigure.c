@@ -76,7 +76,8 @@ static void judge_advice(plan_t *plan, const struct intent *intent)
     static const char *const harms[] = {[HARM_FAILED_START] = "a failed start",
                                         [HARM_FAILURE] = "a failure",
                                         [HARM_FENCING] = "a fencing",
-                                        [HARM_SECOND_COPY] = "a second copy"};
+                                        [HARM_SECOND_COPY] = "a second copy",
+                                        [HARM_IGNORED_CHECK] = "a health check that is ignored"};
     const struct findings *found = intent->arg;
     g_autoptr(GHashTable) told = g_hash_table_new(NULL, NULL);
 

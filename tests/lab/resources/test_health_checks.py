@@ -4,6 +4,7 @@
 
 The monitors have an interval of an hour, so each failure that is counted comes from a check."""
 import os
+import re
 import time
 import xml.etree.ElementTree as ET
 
@@ -194,6 +195,8 @@ class OnQuorate(Checks):
             self.meta("health-check", "tcp:8080")
             status, said = self.apply(url)
             expect((status == 0) == is_done and words in said, f"{url}: status {status}: {said}")
+            lasted = re.search(r"Failed: .* for (\d+) s, and its", said)
+            expect(url != WRONG or int(lasted[1]) >= TIMEOUT_S - 1, "an outdated duration: " + said)
         expect(self.pid() == before, "shop was restarted")
         self.meta("health-check", URL)
 

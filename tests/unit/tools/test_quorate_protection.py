@@ -117,6 +117,9 @@ def advice():
     verdict("a new member without an agent",
             edited(cluster, (member, '<primitive id="new" class="ocf" provider="no" type="Such"/>' + member)),
             ["advice"], "1 resource will probably fail.")
+    checked = Copy(primitive("web", meta={"health-check": "tcp:8080"}))
+    verdict("a malformed health check fails nothing", edited(checked, ("tcp:8080", "8080")),
+            ["advice"], "1 check predicts harm beyond the forecast.")
     twice = "".join(primitive(name, "ocf:heartbeat:IPaddr2", {"ip": "10.0.0.9"}) for name in ("one", "two"))
     result = edited(cluster, ("</resources>", twice + "</resources>"))
     report("a second resource for an address",
