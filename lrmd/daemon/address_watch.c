@@ -16,6 +16,7 @@
 #include <glib-unix.h>
 
 #include "lib/common/log.h"
+#include "lib/services/watcher.h"
 
 /* Enough for the next commands of a script that takes a link down. */
 static constexpr unsigned SETTLING_MS = 250;
@@ -27,6 +28,7 @@ struct address {
 
 struct address_watch {
     struct address address;
+    const char *agent;
     unsigned link; /* the index of the one from which it was deleted */
     guint settling;
     void (*deleted)(void *arg);
@@ -96,7 +98,7 @@ static void take_deletion(const struct ifaddrmsg *deletion, const void *bytes)
     for (const GList *item = watches.head; item != nullptr; item = item->next) {
         address_watch_t *watch = item->data;
 
-        if (is_address(&watch->address, deletion->ifa_family, bytes)) {
+        if (is_address(&watch->address, deletion->ifa_family, bytes) && !watcher_finds_stop(watch->agent)) {
             watch->link = deletion->ifa_index;
             g_clear_handle_id(&watch->settling, g_source_remove);
             watch->settling = g_timeout_add(SETTLING_MS, on_settled, watch);
@@ -148,7 +150,8 @@ static bool listen_to_kernel(void)
     return true;
 }
 
-address_watch_t *address_watch_new(const char *address, void (*deleted)(void *arg), void *arg)
+address_watch_t *address_watch_new(const char *address, const char *agent, void (*deleted)(void *arg),
+                                   void *arg)
 {
     struct address parsed = {.family = strchr(address, ':') != nullptr ? AF_INET6 : AF_INET};
 
@@ -158,7 +161,7 @@ address_watch_t *address_watch_new(const char *address, void (*deleted)(void *ar
     }
     address_watch_t *watch = g_new(address_watch_t, 1);
 
-    *watch = (address_watch_t){.address = parsed, .deleted = deleted, .arg = arg};
+    *watch = (address_watch_t){.address = parsed, .agent = agent, .deleted = deleted, .arg = arg};
     g_queue_push_tail(&watches, watch);
     return watch;
 }

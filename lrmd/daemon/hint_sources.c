@@ -76,7 +76,7 @@ static void watch_subject(lrmd_op_t *monitor, rsc_class_t class)
     if (class == CLASS_SYSTEMD) {
         subject.unit = services_watch_unit(agent->type, on_unit_crashed, monitor->rsc);
     } else if (class == CLASS_OCF && same_text(agent->type, "IPaddr2") && address != nullptr) {
-        subject.address = address_watch_new(address, on_address_deleted, monitor->rsc);
+        subject.address = address_watch_new(address, monitor->rsc->type, on_address_deleted, monitor->rsc);
     }
     g_hash_table_insert(subjects, monitor, g_memdup2(&subject, sizeof(subject)));
 }

@@ -132,6 +132,9 @@ class Hints:
         delete = f"ip address del {cluster.VIP}/24 dev eth0"
         self.serve("ip", outages.address(HOUR))
         self.expect_spared(f"{delete} && {delete.replace('del', 'add')}")
+        # as "crm_resource --force-stop" runs it, but slower
+        self.host.write("/root/IPaddr2", f"#!/bin/sh\n{delete}; sleep 1\n", 0o755)
+        self.expect_spared(f"/root/IPaddr2 stop && {delete.replace('del', 'add')}")
         self.expect_found("ip", delete)
 
     def link_is_configured_again(self):
