@@ -187,6 +187,17 @@ def a_pin_stays():
     expect(found == [2, 0, 0], found)
 
 
+def a_busy_node_gets_no_more():
+    state = state_with("batch", "mail", "web")
+    state.left = ["a", "b"]
+    running = {"a": started("batch", 1), "b": started("mail", 1) + started("web", 1)}
+    with given(cluster(TWO, "".join(cibs.primitive(name, meta={"resource-stickiness": 1})
+                                    for name in state.services), running=running)):
+        with mock.patch.object(roll_engine, "carry_out") as carry_out:
+            roll_trial.Trial(state, mock.Mock(), lambda text: None).bring_services(view.read_status)
+    expect(not carry_out.called, carry_out.call_args_list)
+
+
 def a_standby_is_restored():
     for forever in None, "off", "on":
         inner = {"a": cibs.pairs("instance_attributes", "nodes-1", {"standby": forever})} if forever else {}
@@ -236,6 +247,7 @@ sys.exit(tap.run_steps([
     ("a service that was disabled or deleted stops the roll once", disabled_services_stop_it_once),
     ("the first node is a spare one to which the services can go", a_spare_comes_first),
     ("a pinned service is not moved, since that would delete its pin", a_pin_stays),
+    ("nothing is moved to a node that has got services by itself", a_busy_node_gets_no_more),
     ("a standby is ended to the value that it had", a_standby_is_restored),
     ("a standby is not written if its plan has changed", a_stale_plan_is_not_written),
     ("it does not run on a shadow copy, a file or another cluster's CIB", only_the_real_cluster),

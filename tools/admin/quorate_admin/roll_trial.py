@@ -70,7 +70,9 @@ class Trial:
         donor = next((node for node in self.state.left[1:] if node in status.homes().values()), None)
         if donor is None or self.node in status.standby:
             return
-        self.move_here(donor, rest)
+        # A scheduler that has brought some by itself may be balancing, and would move a further one again.
+        if self.node not in status.homes().values():
+            self.move_here(donor, rest)
         status = view.read_status()
         has_some = self.node in status.homes().values()
         if not has_some and self.node in self.state.suspects and (failed := status.failed_on(self.node)):
