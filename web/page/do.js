@@ -34,12 +34,12 @@ function serviceItem(service) {
     return h("li", sign(state), h("span", h("strong", service.id), " " + service.text));
 }
 
-const warningItem = ({text}) => h("li", sign("warning"), h("span", text));
+const nodeItem = ({node, text}) => h("li", sign("warning"), h("span", h("strong", node), " " + text));
 
 /** The plan, in the words of quorate. */
 function planParts({plan, message, result}) {
     if (!plan || result === "nothing-to-do") return [h("p", message), ...plan?.notes.map(noteItem) ?? []];
-    const items = [...[...plan.fencings, ...plan.unfenceable].map(warningItem), ...plan.services.filter(service => service.text).map(serviceItem)];
+    const items = [...[...plan.fencings, ...plan.unfenceable].map(nodeItem), ...plan.services.filter(service => service.text).map(serviceItem)];
     return [...plan.obstacles.map(obstacle => h("p.lost", sign("warning"), obstacle.text)),
         items.length > 0 && h("ul.decided", items), ...plan.notes.map(noteItem), h("p.summary", plan.summary),
         plan.steps.length > 0 && h("p.soft", "Steps: " + plan.steps.join("; ") + ".")];

@@ -11,6 +11,9 @@ export const option = (c, name) => c.options ? c.options.getAttribute(name) : nu
 export const inMaintenance = c => option(c, "maintenance-mode") === "true";
 export const isDown = service => service.state === "down" || service.state === "failed";
 
+/** It may well run, since a blocked stop leaves it where it is. */
+const isBlocked = service => service.state === "down" && service.words === "blocked";
+
 /** Those that the list has above the fence devices. */
 export const ownServices = c => c.services.filter(service => !service.fencing);
 
@@ -20,10 +23,10 @@ export function counts(c) {
                    ["working", "changing", "working"], ["paused", "not managed", "paused"],
                    ["partial", "in part", "partial"], ["started", "running", "started", "promoted"],
                    ["off", "disabled", "off"]];
-    const services = ownServices(c);
-    return kinds.map(([state, word, ...states]) =>
-        [state, services.filter(service => states.includes(service.state)).length,
-         word]).filter(([, n]) => n > 0);
+    const services = ownServices(c).filter(service => !isBlocked(service));
+    const [down, ...others] = kinds.map(([state, word, ...states]) =>
+        [state, services.filter(service => states.includes(service.state)).length, word]);
+    return [down, ["down", ownServices(c).filter(isBlocked).length, "blocked"], ...others].filter(([, n]) => n > 0);
 }
 
 /** "Stopping web, starting vip and mail" */
@@ -52,7 +55,9 @@ function ofTroubles(c, services) {
             ? ["working", "Fencing " + unclean + "; then " + named(waiting) + " can start elsewhere"]
             : ["bad", named(waiting) + " cannot be recovered until " + unclean + are(lost) + "fenced"];
     }
-    if (down.length) return ["bad", named(down) + are(down) + (down.length === 1 ? down[0].words : "down")];
+    const gone = down.filter(service => !isBlocked(service));
+    if (gone.length) return ["bad", named(gone) + are(gone) + (gone.length === 1 ? gone[0].words : "down")];
+    if (down.length) return ["bad", named(down) + are(down) + "blocked"];
     if (unpromoted.length) return ["bad", "No instance of " + named(unpromoted) + " is known to be promoted"];
     const working = within(services, "working");
     if (working.length) return ["working", underWay(working)];

@@ -46,6 +46,21 @@ class Handling(web.OnFile):
         same(self.browser.text(".status.warning strong"), "1 service runs, but c cannot be fenced")
         self.wait_in(".notes", "c cannot be fenced: ")
 
+    def nodes_of_a_plan(self):
+        self.given(WEB, "#now/service/Fencing")
+        self.browser.click("#detail button", "Stop")
+        self.wait_in("dialog .decided", "b cannot be fenced any more")
+
+    def blocked(self):
+        unmanaged = {"is-managed": "false"}
+        groups = "".join(cibs.group(name, dummy(name + "1"), cibs.primitive(name + "2", meta=unmanaged))
+                         for name in "xy")
+        members = "".join(started(name, 1) for name in ("x1", "x2", "y1", "y2"))
+        self.given(cluster(THREE, groups, running={"a": FENCING + members},
+                           transient={"a": {"standby": "on"}}))
+        same(self.browser.text(".status strong"), "x and y are blocked")
+        same(self.texts(".counts .badge"), ["2 blocked"])
+
     def offline_in_maintenance(self):
         self.given(cluster(THREE, "", states={"c": cibs.DOWN},
                            node_inner={"c": cibs.pairs("instance_attributes", "c", {"maintenance": "true"})}))
@@ -159,6 +174,8 @@ class Handling(web.OnFile):
             ("the hold of a restart is called a restart", self.restart),
             ("a clone that is kept unpromoted is shown so, and can be started", self.kept_unpromoted),
             ("the headline names a node that cannot be fenced", self.unfenceable),
+            ("a plan names each node that loses its fencing", self.nodes_of_a_plan),
+            ("services that run and are blocked are not called down", self.blocked),
             ("an offline node shows its maintenance", self.offline_in_maintenance),
             ("a plan is shown with its notes", self.notes_of_a_plan),
             ("a long plan is shown from its beginning, and the focus stays on Cancel", self.long_plan),
