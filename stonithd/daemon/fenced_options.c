@@ -73,7 +73,8 @@ static const struct cluster_option options[] = {
      .default_value = "1",
      .short_desc = "How many actions may run on the device at the same time",
      .long_desc = "With -1, any number may. The cluster fences several nodes at once only if "
-                  "concurrent-fencing is true."},
+                  "concurrent-fencing is true. Above 1, two agents can reboot a node at the same time "
+                  "if the DC's fencer crashes."},
     ACTION_OPTIONS("reboot"),
     ACTION_OPTIONS("off"),
     ACTION_OPTIONS("on"),

@@ -4,7 +4,8 @@
 
 A case has the facts of a state (tests/unit/pengine/decisions/README.md), and what the graph shows: ACTION can
 run, `no ACTION` cannot, and with `A !< B` both can and B does not wait for A; with `A < B` it does. A case
-fails when its fault is gone. CLOSED has faults that only upstream still plans, each with the ordinary state
+fails when its fault is gone; one without [NAME] shows a surprise that is no fault.
+CLOSED has faults that only upstream still plans, each with the ordinary state
 in which all three must agree."""
 import subprocess
 import sys
@@ -76,7 +77,7 @@ CASES = [
      "box-docker-0@a start; box-0@a start; db@box-0 promote; primitive web; web@a start; prefer web a; "
      "rsc_order first=box first-action=promote then=web then-action=start",
      "demote db box-0; stop box-docker-0 a; no stop web a"),
-    ("[fencing-behind-remote]",
+    ("without concurrent-fencing, one fencing waits for another",
      PROBED + REMOTE + "option concurrent-fencing=false; member x; node x lost; far@a start, monitor=1; "
      "param far reconnect_interval=60000s; attr a fail-count-far=1",
      "stonith far < stonith x"),
@@ -91,10 +92,10 @@ CASES = [
      "member c; member d; node c lost; node d crmd=offline join=down expected=down; "
      "primitive db; prefer db a",
      "stonith c; no start db a"),
-    ("[fencing-forgotten]",
+    ("a new DC fences an unseen node",
      "unseen b",
      "stonith b"),
-    ("[migration-target-fenced-again]",
+    ("a migration's target is fenced again until its source is",
      PROBED + "member x; member y; primitive vm allow-migrate=true; vm@x start, migrate_to pending to=y; "
      "node x lost; node y left",
      "stonith x; stonith y"),
@@ -125,11 +126,11 @@ CASES = [
      "rsc_order first=ip then=dbs; clone webs notify=true; primitive web in webs; web@a@b start; "
      "rsc_order first=dbs then=webs",
      "stop web a !< stop db a"),
-    ("[new-instance-restarts] a clone",
+    ("a further instance restarts a clone without interleave",
      PROBED + "clone dbs; primitive db in dbs; db@a start; clone webs; primitive web in webs; web@a start; "
      "rsc_order first=dbs then=webs",
      "start db b; stop web a"),
-    ("[new-instance-restarts] a primitive",
+    ("a further instance restarts a primitive on its node",
      PROBED + "clone dbs; primitive db in dbs; db@a start; primitive web; web@b start; prefer web b; "
      "rsc_order first=dbs then=web",
      "start db b; stop web b"),
@@ -152,14 +153,14 @@ CASES = [
      PROMOTABLE + "db@a start; db@b promote; attr a master-db=5; attr b master-db=10; "
      "primitive web is-managed=false; web@a start; rsc_colocation rsc=web with-rsc=cl score=INFINITY",
      "demote db b; promote db a"),
-    ("[half-received-overlooked] the target has rejoined",
+    ("a half-received guest is left to its monitor after the target has rejoined",
      "member x; primitive vm allow-migrate=true; prefer vm b; vm@x start, migrate_to=1 to=b; vm@a probe; "
      "node x lost",
      "monitor vm b; no stop vm b"),
-    ("[unmanaged-in-between]",
+    ("an unmanaged resource holds no stop back",
      PROBED + PAIR + "db@a start; web@a start; meta db target-role=Stopped; meta web is-managed=false",
      "stop db a; no stop web a"),
-    ("[unmanaged-not-notified]",
+    ("an unmanaged instance is not notified",
      PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; attr b maintenance=true; ban cl a",
      "notify db a; stop db a; no notify db b"),
     ("[unmanaged-start-announced]",
@@ -191,10 +192,10 @@ CASES = [
      "primitive vm allow-migrate=true; prefer vm a; vm@a migrate_to to=b on_node=a last-rc-change=100; "
      "vm@b probe on_node=b last-rc-change=50; vm@a start on_node=a last-rc-change=200",
      "stop vm a"),
-    ("[score-delayed]",
+    ("a delayed score undoes a promotion",
      PROMOTABLE + "db@a promote; db@b start; attr a master-db=5; attr b master-db=6",
      "demote db a; promote db b"),
-    ("[score-delayed] the score arrives during the demotion",
+    ("a delayed score arrives during the demotion",
      PROMOTABLE + "db@a demote; db@b start; attr a master-db=100000; attr b master-db=6",
      "promote db a; no promote db b"),
     ("[guest-migrated] the connection restarts",
@@ -210,7 +211,7 @@ CASES = [
     ("[demoted-after-failure]",
      PROMOTABLE + "db@a monitor=1, demote; db@b promote; attr b master-db=10",
      "stop db a; start db a"),
-    ("[failed-stop-blocks]",
+    ("a failed stop blocks what the resource needs",
      PROBED + "option stonith-enabled=false; primitive db; group g; primitive ip in g; primitive web in g; "
      "rsc_order first=db then=g; db@a start, monitor=1; ip@a stop=1; web@a start",
      "stop web a; no stop db a"),

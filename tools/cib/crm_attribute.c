@@ -12,6 +12,7 @@
 #include "cib/cib_client.h"
 #include "pacemaker/attrd/attrd_client.h"
 #include "lib/cluster/cluster.h"
+#include "lib/common/config/node_state.h"
 #include "lib/common/daemon/daemon.h"
 #include "lib/common/output/option_list.h"
 #include "lib/common/results.h"
@@ -672,11 +673,30 @@ static int tell_manager(const struct target *target)
     return rc;
 }
 
+/* A node starts without transient attributes. An agent is spared the query, which it would make in each
+ * monitor. */
+static void warn_if_offline(const struct target *target)
+{
+    XML_AUTO xmlNode *state = NULL;
+
+    if (opt.command != COMMAND_UPDATE || opt.node == NULL || getenv("OCF_RESOURCE_INSTANCE") != NULL
+        || query_named(target, "/cib/status/node_state", "uname", &state) != 0) {
+        return;
+    }
+    if (target->remote ? !node_state_is_member(state) : !node_state_controller_online(state)) {
+        out_tool_err(target->out, "Warning: %s is offline, and will start without this value. "
+                     "Use --lifetime forever to keep it.", target->node_name);
+    }
+}
+
 static int run_command(struct target *target)
 {
     if (goes_to_manager(target)) {
         int rc = tell_manager(target);
 
+        if (rc == 0) {
+            warn_if_offline(target);
+        }
         /* writing to the CIB is no substitute for a sync point that a running manager did not reach */
         if (rc == 0 || (opt.wait != ATTRD_NONE && rc != -ECONNREFUSED)) {
             return rc;

@@ -48,7 +48,8 @@ const struct cluster_option cluster_options[] = {
      .listed_by = OPTION_CONTROLLER,
      .short_desc = "Time that a starting controller waits for a DC before it calls an election",
      .long_desc = "In seconds or with a unit. Raise it if nodes or their network come up at different "
-                  "speeds. The election begins sooner when all nodes are present."},
+                  "speeds, because the new DC fences a node that is still booting. The election begins "
+                  "sooner when all nodes are present."},
     {.name = "cluster-recheck-interval",
      .type = "duration",
      .default_value = "15min",

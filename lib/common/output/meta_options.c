@@ -32,7 +32,8 @@ static const struct cluster_option primitive_options[] = {
      .type = "boolean",
      .default_value = "true",
      .short_desc = "Let the cluster start, stop and recover the resource",
-     .long_desc = "If false, it is left as it is, but its monitors go on."},
+     .long_desc = "If false, it is left as it is, but its monitors go on. It does not keep a resource that "
+                  "it is ordered after from stopping."},
     {.name = "maintenance",
      .type = "boolean",
      .default_value = "false",
@@ -59,7 +60,8 @@ static const struct cluster_option primitive_options[] = {
      .type = "duration",
      .default_value = "0",
      .short_desc = "Time without a new failure after which the old ones are forgotten",
-     .long_desc = "In seconds or with a unit. With 0 they stay until they are cleaned up."},
+     .long_desc = "In seconds or with a unit. With 0 they stay until they are cleaned up, as does a failure "
+                  "with on-fail=block."},
     {.name = "health-check",
      .since = "Quorate 0.13",
      .type = "string",
@@ -248,7 +250,8 @@ static const struct cluster_option operation_options[] = {
      .long_desc = "restart recovers the resource. ignore takes the failure for a success. block leaves the "
                   "resource as it is, and stop keeps it stopped. standby moves all resources off the node, "
                   "and fence fences it. demote is for a promotion and for the monitor of the Promoted role. "
-                  "The default is restart, but for a stop it is fence, or block if fencing is off."},
+                  "The default is restart, but for a stop it is fence, or block if fencing is off. "
+                  "After a failed stop, the resources that the blocked one needs are not stopped either."},
     {.name = "role",
      .type = "string",
      .short_desc = "Role in which a monitor runs: Started, Stopped, Unpromoted or Promoted",

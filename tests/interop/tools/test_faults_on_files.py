@@ -119,7 +119,7 @@ def blocked_failure_stays():
         return ["clear_failcount" in last_result(stack, state(on_fail), "crm_simulate -S -x cib.xml").stdout
                 for stack in STACKS]
 
-    tap.equal("[blocked-failure-stays] the failure does not expire", is_cleared("block"), [False] * 3)
+    tap.equal("with on-fail=block, the failure does not expire", is_cleared("block"), [False] * 3)
     tap.equal("with on-fail=ignore, it does", is_cleared("ignore"), [True] * 3)
 
 

@@ -112,11 +112,6 @@ class OneNode:
         self.node.run("cibadmin", "-D", "--xpath", "//clone[@id='apps']")
         self.c.wait_rest()
 
-    def folders_stay(self):
-        manager = self.kill("pacemaker-based")
-        self.c.wait_rest()
-        expect(self.node.out("find", "/dev/shm", "-type", "d", "-name", f"qb-{manager}-*"), "none is left")
-
     def disk_is_added(self):
         self.node.sh("echo hacluster:secret | chpasswd && systemctl start pcsd && "
                      "pcs host auth node1 -u hacluster -p secret")
@@ -135,9 +130,7 @@ class OneNode:
                  "[unit-found-activating] the probe fails": self.unit_is_activating,
                  "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
                  "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
-                 "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped,
-                 # last, because upstream's fencer may end with its CIB manager and not return
-                 "[shared-memory-left] a killed daemon's folders stay": self.folders_stay}
+                 "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped}
         return [(f"{self.stack}: {name}", step) for name, step in steps.items()]
 
 

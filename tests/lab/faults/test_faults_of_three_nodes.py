@@ -76,7 +76,9 @@ class Site(Fenced):
 def attribute_of_offline_node(s):
     s.member.run("systemctl", "stop", "pacemaker", "corosync")
     s.c.wait_rest()
-    s.dc.run("crm_attribute", "-N", s.member.name, "-l", "reboot", "-n", "standby", "-v", "on")
+    for node, name in (s.member, "standby"), (s.dc, "site"):
+        said = s.dc.out("crm_attribute", "-N", node.name, "-l", "reboot", "-n", name, "-v", "on")
+        expect(("is offline" in said) == (not s.is_upstream and node == s.member), f"for {node.name}: {said}")
     s.c.start_stack([s.member])
     s.add(service("app"), cibs.location("app", s.member.name, 100))
     s.wait(lambda: s.places("app") == [s.member], "a service on that node")
@@ -143,7 +145,7 @@ def promoted_on_pending_node(s):
     expect(not s.a.requests, "the switch was asked for %s" % s.a.requests)
 
 
-FAULTS = {"[offline-attribute-lost] a standby until reboot is lost": attribute_of_offline_node,
+FAULTS = {"[offline-attribute] only Quorate warns of a lost standby": attribute_of_offline_node,
           "[dc-escalation-blocks] the former DC is not fenced": dc_escalates,
           "[migration-after-reboot] only upstream runs a virtual machine twice": migration_arrives_late,
           "a target that is fenced after the migration is fenced once": target_is_lost,

@@ -387,7 +387,7 @@ def half_received_overlooked(s):
     s.a.boot(s.member)
 
 
-FAULTS = {"[rebalance]": rebalance,
+FAULTS = {"a resource without stickiness moves at a later decision": rebalance,
           "[orphan-history]": orphan_history,
           "[reload-after-probe]": reload_after_probe,
           "[second-order-ignored]": second_order_ignored,
@@ -399,8 +399,8 @@ FAULTS = {"[rebalance]": rebalance,
           "[infinite-priority]": infinite_priority,
           "[fencing-given-up]": fencing_given_up,
           "the target of a broken migration is stopped before the fencing": stop_precedes_fencing,
-          "[stop-lost-with-controller]": stop_lost_with_controller,
-          "[half-received-overlooked]": half_received_overlooked,
+          "a half-received guest's stop ends with its controller": stop_lost_with_controller,
+          "a half-received guest is left to its monitor": half_received_overlooked,
           "[start-before-reconnection]": start_before_reconnection,
           "[disabled-beneath-unmanaged]": disabled_beneath_unmanaged,
           "[connection-left-in-maintenance]": connection_left_in_maintenance,

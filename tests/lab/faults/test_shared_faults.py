@@ -130,7 +130,7 @@ def member_hangs(s):
 
 
 def hung_daemon_is_replaced(s):
-    """[hung-daemon-replaced-late]"""
+    """pacemakerd replaces it after five unanswered checks."""
     hung = s.dc.pids(CONTROLLER)
     send(s.dc, "STOP", CONTROLLER)
     s.add(SERVICE)

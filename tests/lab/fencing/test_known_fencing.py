@@ -144,7 +144,7 @@ def reboot_leaves_off(s):
 
 
 def requesting_fencer_dies(s):
-    """[parallel-agent-outlives-fencer]"""
+    """A limit above 1 lets a second agent run beside the first."""
     s.add_switch("parallel", pcmk_action_limit=2)
     s.lose_target()
     kill_fencer(s.dc)
@@ -153,7 +153,7 @@ def requesting_fencer_dies(s):
 
 
 def requesting_node_is_lost(s):
-    """[fencer-lost] The witness goes on alone."""
+    """The result is lost with the requester. The witness goes on alone."""
     s.add_switch("alone")
     s.add(cibs.primitive("service"), cibs.location("service", s.target.name, 100))
     s.dc.run("crm_attribute", "--name", "no-quorum-policy", "--update", "ignore")
@@ -188,7 +188,7 @@ def restarted_fencer_asks_again(s):
 
 
 def acting_fencer_dies(s):
-    """[fencer-lost]"""
+    """The result is lost with the fencer, so the node is fenced again."""
     s.add_switch("orphaned", pcmk_reboot_timeout="10s")
     s.lose_target()
     kill_fencer(s.witness)
@@ -360,7 +360,7 @@ def rejoins_after_a_split(s):
 
 
 def remote_is_not_unfenced(s):
-    """[remote-never-unfenced]"""
+    """fence_scsi cannot unfence a remote node, as the advice says."""
     name = s.remote.name
     s.remote.boot()
     s.remote.run("systemctl", "start", "pacemaker_remote")

@@ -286,7 +286,7 @@ def serves_before_the_answer(s):
 
 
 def device_fails_after_the_cut(s):
-    """[fenced-but-failed]"""
+    """A failed fencing proves nothing."""
     s.begin()
     s.isolate_target()
     order = s.a.take()
@@ -305,7 +305,7 @@ def earlier_request_is_retried(s):
 
 
 def answer_misses_the_timeout(s):
-    """[fenced-but-failed]"""
+    """Nor does one that has timed out."""
     s.begin(pcmk_reboot_timeout="20s")
     s.isolate_target()
     s.a.take()
@@ -313,7 +313,7 @@ def answer_misses_the_timeout(s):
 
 
 def switches_itself_off(s):
-    """[switched-itself-off] The switch carries out the target's request and the majority's."""
+    """The switch carries out the target's request and the majority's."""
     s.begin(policy="suicide")
     s.isolate_target()
     s.wait_logged([s.target], "Requesting that %s perform" % s.target.name)
@@ -343,7 +343,7 @@ def return_to_the_minority(s):
 
 
 def returns_to_a_minority(s):
-    """[returns-to-a-minority] The DC's fencing of itself fails, so that the partition still exists."""
+    """The DC's fencing of itself fails, so that the partition still exists."""
     fence_in_a_minority(s).answer()
     own = s.a.take()
     return_to_the_minority(s)

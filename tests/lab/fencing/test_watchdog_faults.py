@@ -38,7 +38,7 @@ def connection(name):
 
 
 def one_of_two_is_lost(s):
-    """[two-nodes-reset]"""
+    """With two_node and no disk, sbd resets the survivor."""
     L.configure_corosync(s.members, extra_quorum="    two_node: 1\n")
     form_watched(s)
     s.target.power_off()
@@ -46,7 +46,7 @@ def one_of_two_is_lost(s):
 
 
 def cib_manager_pauses(s):
-    """[sbd-resets-stalled-node]"""
+    """A pause that outlasts the watchdog's timeout is a failure."""
     form_watched(s)
     s.target.run("kill", "-STOP", str(s.target.pids("pacemaker-based")[0]))
     wait_reset(s.target)

@@ -308,8 +308,8 @@ FAULTS = {"[bundle-dependents-restart] a connection moves": connection_of_replic
           "[replica-recovered-late] a change interrupts the recovery": empty_replica_dies,
           "[remote-stopped] [pcs-remove-remote] a change follows the daemon's stop": daemon_stops,
           "[restarted-guest] the host of a guest without a history is fenced": unprobed_guest_moves,
-          "[connection-without-monitor] a power failure": lost_without_monitor,
-          "[remote-without-device] a power failure": lost_without_device,
+          "without a monitor, a power failure goes unnoticed": lost_without_monitor,
+          "without a fence device, nothing is recovered": lost_without_device,
           "[remote-fenced-again] the daemon does not start at boot": stays_away,
           "[remote-fenced-at-full-stop] both cluster nodes stop": all_stop}
 

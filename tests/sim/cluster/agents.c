@@ -205,22 +205,20 @@ static bool is_arrival_unseen(const struct host *h, const struct service *servic
     return forgotten_at >= service->arrives_since || service->seems_older || is_back_unfenced;
 }
 
-/* Why a half-received guest has got no stop, or NULL if the DC owes that or has never planned it. */
-static const struct known_fault *cause_of_missed_stop(struct host *h, const struct service *service)
+/* Whether only its monitor can end a half-received guest: the cluster has had no cause to stop it, or a
+ * controller has ended with that stop. */
+static bool is_left_to_monitor(struct host *h, const struct service *service)
 {
     struct host *dc = service->stop_owed_by;
 
     if (dc == NULL) {
-        bool is_known =
-            !h->cluster->plan.fencing || service->stop_was_planned || is_arrival_unseen(h, service);
-
-        return is_known ? KNOWN("half-received-overlooked") : NULL;
+        return !h->cluster->plan.fencing || service->stop_was_planned || is_arrival_unseen(h, service);
     }
     bool has_same_dc =
         daemon_of(dc, CONTROLD)->life == service->stop_owed_life && crmd_is_dc(controld_core(dc));
     bool has_same_controller = daemon_of(h, CONTROLD)->life == service->stop_router_life;
 
-    return has_same_dc && has_same_controller ? NULL : KNOWN("stop-lost-with-controller");
+    return !has_same_dc || !has_same_controller;
 }
 
 /* The cluster takes a half-received guest for the service. The guest dies when libvirt gives up, and its
@@ -232,11 +230,7 @@ void service_is_monitored(struct host *h, const char *name)
     if (service == NULL || !service->half_received) {
         return;
     }
-    const struct known_fault *cause = cause_of_missed_stop(h, service);
-
-    if (cause != NULL) {
-        excuse(h->cluster, cause);
-    } else {
+    if (!is_left_to_monitor(h, service)) {
         cluster_fail(h->cluster, h, "the half-received %s is taken for running in place of its stop", name);
     }
     note(h, "libvirt gives up on the half-received %s", name);

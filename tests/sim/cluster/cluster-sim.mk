@@ -105,6 +105,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/migration.c \
 	tests/sim/cluster/scenarios/orders.c \
 	tests/sim/cluster/scenarios/reasons.c tests/sim/cluster/reasons.h \
+	tests/sim/cluster/scenarios/refencing.c \
 	tests/sim/cluster/scenarios/remote.c \
 	tests/sim/cluster/scenarios/remote_stop.c \
 	tests/sim/cluster/scenarios/resources.c \

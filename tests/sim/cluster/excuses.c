@@ -62,6 +62,12 @@ void fail_unless_known(struct world *c, const struct known_fault *fault, const s
     cluster_fail(c, h, "%s", text);
 }
 
+void end_early(struct world *c, const char *why)
+{
+    has_ended_excused |= !c->sim->failed;
+    cluster_fail(c, NULL, "%s", why);
+}
+
 void expect_fault(const struct known_fault *fault)
 {
     expected = fault_name(fault);

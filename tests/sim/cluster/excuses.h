@@ -17,6 +17,9 @@ void excuse(struct world *c, const struct known_fault *fault);
 void fail_unless_known(struct world *c, const struct known_fault *fault, const struct host *h,
                        const char *format, ...) __attribute__((format(printf, 4, 5)));
 
+/* The run ends and passes: the outcome is right, but the other checks mean nothing after it. */
+void end_early(struct world *c, const char *why);
+
 /* The first step of a scenario that shows a fault: it fails unless a check then excuses that fault. */
 void expect_fault(const struct known_fault *fault);
 

@@ -1,5 +1,5 @@
-/* One reboot that works is enough. A node is fenced again only after a further fault, or for one of the known
- * causes, which follow from what has become of the last order to a device. */
+/* One reboot that works is enough. A node is fenced again only after a further fault, if the cluster has no
+ * proof of that reboot, or for a known cause. Those follow from what has become of the last order. */
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/fencing.h"
 
@@ -29,26 +29,25 @@ static bool is_forgotten(const struct host *h)
     return h->is_unmet && h->cluster->status_lost_at > last_order_for(h)->at;
 }
 
-static const struct known_fault *known_cause(const struct host *asker, const struct host *h)
+/* No node can know that the last order has worked: whoever knew it is gone, or the agent has not said so. */
+static bool lacks_proof(const struct host *h)
 {
-    const struct world *c = h->cluster;
+    const struct last_order *last = last_order_for(h);
+    bool is_result_lost = !last->agent_ended && last->fencer->life != last->fencer_life;
+
+    return h->cluster->fence->rebooted_itself[h->index] || is_forgotten(h) || is_result_lost ||
+           last->agent_failed || last->timed_out;
+}
+
+static bool must_fence_own_partition(const struct host *asker)
+{
+    return same_text(asker->cluster->plan.no_quorum_policy, "suicide") && !host_quorate(asker);
+}
+
+static const struct known_fault *known_cause(const struct host *h)
+{
     const struct last_order *last = last_order_for(h);
 
-    if (c->fence->rebooted_itself[h->index]) {
-        return KNOWN("switched-itself-off");
-    }
-    if (same_text(c->plan.no_quorum_policy, "suicide") && !host_quorate(asker)) {
-        return KNOWN("returns-to-a-minority");
-    }
-    if (is_forgotten(h)) {
-        return KNOWN("fencing-forgotten");
-    }
-    if (!last->agent_ended && last->fencer->life != last->fencer_life) {
-        return KNOWN("fencer-lost");
-    }
-    if (last->agent_failed || last->timed_out) {
-        return KNOWN("fenced-but-failed");
-    }
     if (last->met_migration) {
         return KNOWN("migration-after-reboot");
     }
@@ -67,7 +66,10 @@ static void check_not_again(const struct host *asker, const struct host *h)
     if (!rebooted || may_deserve_it || !is_undisturbed_since(c, h->fencing_asked_at)) {
         return;
     }
-    const struct known_fault *cause = known_cause(asker, h);
+    if (lacks_proof(h) || must_fence_own_partition(asker)) {
+        return;
+    }
+    const struct known_fault *cause = known_cause(h);
 
     if (cause != NULL) {
         excuse(c, cause);

@@ -79,7 +79,7 @@ static void pick_device(struct world *c, struct fence_device *device, bool slow)
     }
     device->naming = (enum device_naming)sim_below(s, NAMINGS);
     device->flaky = sim_chance(s, 50) ? 0 : (unsigned)sim_below(s, 30);
-    if (device->kind == KIND_STORAGE) { /* it cannot unfence a remote node [remote-never-unfenced] */
+    if (device->kind == KIND_STORAGE) { /* it cannot unfence a remote node */
         c->plan.remote = c->plan.guest = c->plan.bundle = false;
     } else if (c->n > 2 && sim_chance(s, 20)) {
         device->banned = 1U << sim_below(s, c->n);

@@ -197,20 +197,6 @@ static bool is_fencing_given_up(struct te_action *action, const void *host)
            (dc->idle.lacked_fence_device && te_meta(action, "CRM_meta_unseen") == NULL);
 }
 
-/* The last graph has ended with actions that waited for a group, whose member had failed to stop. */
-static bool was_blocked_by_failed_stop(struct host *dc, const pe_sched *s, const xmlNode *work)
-{
-    const struct te_graph *graph = last_graph(dc);
-    bool was_stuck = graph->incomplete > 0 && graph->abort_priority == 0;
-    xpath_result_t *failed_stops = xpath_eval(
-        s->cib, "//lrm_resource[@id=//group/primitive/@id]/lrm_rsc_op[@operation='stop'][@rc-code!=0]", NULL);
-    bool has_failed_stop = xpath_count(failed_stops) > 0;
-
-    xpath_free(failed_stops);
-    return !s->stonith_enabled && was_stuck && has_failed_stop &&
-           same_text(xml_get(work, "operation"), "stop");
-}
-
 static bool are_of_one_primitive(const char *instance, const char *other)
 {
     size_t length = strcspn(instance, ":");
@@ -261,15 +247,6 @@ static bool awaits_remote_reboot(const struct host *dc, const xmlNode *graph)
         }
     }
     return false;
-}
-
-/* The scheduler's choice depends on where resources run, so it can dislike the result of its own graph. */
-static bool only_rebalances(const struct host *dc, const pe_sched *s)
-{
-    const struct placement last = dc->idle.placement, next = placement_of(s);
-
-    return dc->idle.had_work && next.basis == last.basis && next.places != last.places &&
-           next.active == last.active && next.promoted == last.promoted;
 }
 
 /* Each decision probes the target of a migration whose source is lost, but no result counts before that is
@@ -450,9 +427,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     if (probes_in_vain(dc, s, work)) {
         return KNOWN("open-migration");
     }
-    if (was_blocked_by_failed_stop(dc, s, work)) {
-        return KNOWN("failed-stop-blocks");
-    }
     if (probes_after_cancellation(last_graph(dc)->xml, work)) {
         return KNOWN("probe-after-cancellation");
     }
@@ -468,10 +442,39 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     if (awaited_clearing_on_fenced(last_graph(dc)->xml, work)) {
         return KNOWN("clearing-on-fenced-node");
     }
-    if (only_rebalances(dc, s)) {
-        return KNOWN("rebalance");
-    }
     return NULL;
+}
+
+/* ---- work that may wait ---- */
+
+/* The last graph has ended with actions that waited for a group, whose member had failed to stop. */
+static bool was_blocked_by_failed_stop(struct host *dc, const pe_sched *s, const xmlNode *work)
+{
+    const struct te_graph *graph = last_graph(dc);
+    bool was_stuck = graph->incomplete > 0 && graph->abort_priority == 0;
+    xpath_result_t *failed_stops = xpath_eval(
+        s->cib, "//lrm_resource[@id=//group/primitive/@id]/lrm_rsc_op[@operation='stop'][@rc-code!=0]", NULL);
+    bool has_failed_stop = xpath_count(failed_stops) > 0;
+
+    xpath_free(failed_stops);
+    return !s->stonith_enabled && was_stuck && has_failed_stop &&
+           same_text(xml_get(work, "operation"), "stop");
+}
+
+/* The scheduler's choice depends on where resources run, so it can dislike the result of its own graph. */
+static bool only_rebalances(const struct host *dc, const pe_sched *s)
+{
+    const struct placement last = dc->idle.placement, next = placement_of(s);
+
+    return dc->idle.had_work && next.basis == last.basis && next.places != last.places &&
+           next.active == last.active && next.promoted == last.promoted;
+}
+
+/* A failed stop without fencing blocks what the resource needs, and a resource without stickiness may move at
+ * any decision. Neither is owed one. */
+static bool may_wait(struct host *dc, const pe_sched *s)
+{
+    return was_blocked_by_failed_stop(dc, s, first_work(s)) || only_rebalances(dc, s);
 }
 
 /* ---- the checks ---- */
@@ -517,6 +520,8 @@ static void decide_again(struct host *dc)
     if (complaint != NULL && exception != NULL) {
         note(dc, "%s", complaint);
         excuse(dc->cluster, exception);
+    } else if (complaint != NULL && may_wait(dc, s)) {
+        note(dc, "%s, which may wait", complaint);
     } else if (complaint != NULL) {
         dc->idle.complaint = g_intern_string(complaint);
     } else {

@@ -21,7 +21,7 @@
 
 /* ---- the configuration ---- */
 
-/* With two nodes sbd needs a disk [two-nodes-reset], and with a quorum device much longer timeouts. */
+/* With two nodes sbd needs a disk, and with a quorum device much longer timeouts. */
 void plan_watchdog(struct world *c)
 {
     struct sim *s = c->sim;

@@ -217,7 +217,7 @@ void lossy_node_repaired(struct sim *s)
     }
 }
 
-/* [only-link-loses-packets] */
+/* A ring is no better than its only link. */
 void lossy_node_ousts_another(struct sim *s)
 {
     const struct sim_node *one = &s->node[0], *two = &s->node[1];
@@ -278,8 +278,7 @@ void deaf_node(struct sim *s)
 
 /*
  * The node leaves and returns. The frames of the synchronisation are too large as well, and the ring then
- * waits as upstream's does: no node can tell whether it is itself at fault, or the sender
- * [only-link-loses-packets].
+ * waits as upstream's does: no node can tell whether it is itself at fault, or the sender.
  */
 void large_frames_never_arrive(struct sim *s)
 {

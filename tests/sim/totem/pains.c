@@ -413,7 +413,7 @@ static const struct {
     {"outages/no-large-frames", large_frames_never_arrive,
      "a node that receives no large frames leaves once, and the ring recovers after the fault"},
     {"outages/repaired", lossy_node_repaired, "a node is soon back when its lossy link is repaired"},
-    {"known/healthy-node-dropped", lossy_node_ousts_another,
+    {"outages/healthy-node-dropped", lossy_node_ousts_another,
      "a node with a lossy link forms a majority without a healthy node"},
     {"waits/device", device_is_slow, "the token rests while the ring waits for a quorum device"},
     {"waits/full-queue", full_queue, "the membership changes beside a full send queue: nothing is dropped"},

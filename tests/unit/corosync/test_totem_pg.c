@@ -271,7 +271,7 @@ static void test_reassembly(void **state)
     assert_null(c->node[1].totem->assembly[0]);
 
     /* a continuation of something unknown: thrown away until a frame that ends whole. An upstream sender
-     * does not repeat it [joiner-misses-large-message]. */
+     * does not repeat it. */
     PG(5, 7, 8, "tail");
     a = c->node[1].totem->assembly[0];
     assert_true(a->throw_away);

@@ -468,7 +468,6 @@ static void test_a_spinning_daemon_is_killed(void **state)
     killed_at_check(CHECK_FAILURES_MAX);
 }
 
-/* [starved-daemon-kept] */
 /* [starved-daemon] */
 static void test_a_starved_daemon_gets_time(void **state)
 {

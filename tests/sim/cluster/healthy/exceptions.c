@@ -1,5 +1,5 @@
-/* The harm that upstream does too, and that doc/known-faults.md excepts from the aim. Each exception
- * has a cause, which is looked for at every decision. It excuses only its own kinds of harm, to the resources
+/* The exceptions to the aim: what a setting or an agent asks for, and the harm of doc/known-faults.md. Each
+ * has a cause, which is looked for at every decision. It allows only its own kinds of harm, to the resources
  * that the cause can reach, and mostly only until the next decision. */
 #include "lib/common/score.h"
 #include "tests/sim/cluster/excuses.h"
@@ -321,6 +321,7 @@ static unit_set score_delayed(const struct decision *d, const struct copy *copy)
     return 0;
 }
 
+/* An unmanaged resource holds no stop back, and its agent gets no notification. */
 static unit_set unmanaged_in_between(const struct decision *d, const struct copy *copy)
 {
     const struct unit *u = copy->member->unit;
@@ -365,7 +366,7 @@ static unit_set new_dc_amid_actions(const struct decision *d, const struct copy 
 }
 
 static const struct {
-    const struct known_fault *fault;
+    const struct known_fault *fault; /* none if the outcome is the right one */
     unit_set (*cause)(const struct decision *d, const struct copy *copy);
     unsigned harms;
     bool lasts; /* until the round ends */
@@ -375,7 +376,6 @@ static const struct {
     {KNOWN("reload-after-probe"), reload_after_probe, NEEDLESS, true},
     {KNOWN("switchover-beneath"), switchover_beneath, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
-    {KNOWN("new-instance-restarts"), new_instance_restarts, NEEDLESS, false},
     {KNOWN("restart-of-promoted"), restart_of_promoted, 1U << EARLY_STOP, false},
     {KNOWN("changed-cloned-group"), changed_cloned_group, 1U << EARLY_STOP, false},
     {KNOWN("absent-in-maintenance"), absent_in_maintenance, NEEDLESS, false},
@@ -383,13 +383,13 @@ static const struct {
     {KNOWN("guest-migrated"), guest_migrated, NEEDLESS, false},
     {KNOWN("unmanaged-guest-refreshed"), unmanaged_guest_refreshed, NEEDLESS, false},
     {KNOWN("handover-interrupted"), handover_interrupted, NEEDLESS, false},
-    {KNOWN("score-delayed"), score_delayed, NEEDLESS, false},
-    {KNOWN("unmanaged-in-between"), unmanaged_in_between, 1U << EARLY_STOP, true},
-    {KNOWN("unmanaged-not-notified"), unmanaged_in_between, 1U << LOST_NOTIFICATION, true},
     {KNOWN("interrupted-group"), interrupted_group, 1U << LOST_NOTIFICATION, true},
     {KNOWN("interrupted-restart"), interrupted_restart, 1U << LOST_NOTIFICATION, true},
     {KNOWN("connection-moved"), connection_moved, 1U << LOST_NOTIFICATION, true},
     {KNOWN("new-dc-amid-actions"), new_dc_amid_actions, NEEDLESS | DISORDER | 1U << LOST_NOTIFICATION, true},
+    {.cause = new_instance_restarts, .harms = NEEDLESS},
+    {.cause = score_delayed, .harms = NEEDLESS},
+    {.cause = unmanaged_in_between, .harms = 1U << EARLY_STOP | 1U << LOST_NOTIFICATION, .lasts = true},
 };
 
 /* ---- excuses ---- */
@@ -468,12 +468,12 @@ void excuses_see_idle(struct healthy *m)
     }
 }
 
-const struct known_fault *cause_of_unrest(const struct healthy *m)
+bool scores_keep_turning(const struct healthy *m)
 {
     bool has_repeated = m->excuses->delayed_scores >= ENDLESS_TURNS;
     bool goes_on = m->c->sim->now < m->excuses->delayed_score_at + TURN_US;
 
-    return has_repeated && goes_on ? KNOWN("score-delayed") : NULL;
+    return has_repeated && goes_on;
 }
 
 /* What follows from an excused harm is no new one. */
@@ -486,7 +486,9 @@ bool is_excused(struct healthy *m, enum harm harm, const struct copy *copy)
             continue;
         }
         note(copy->host, "harm to %s", copy->member->id);
-        excuse(m->c, exceptions[i].fault);
+        if (exceptions[i].fault != NULL) {
+            excuse(m->c, exceptions[i].fault);
+        }
         release(m, u->bit | residents_of(m, u));
         return true;
     }

@@ -203,6 +203,6 @@ void notifications_check_idle(struct healthy *m);
 void excuses_reset(struct healthy *m); /* a round begins */
 void excuses_see_idle(struct healthy *m);
 bool is_excused(struct healthy *m, enum harm harm, const struct copy *copy);
-const struct known_fault *cause_of_unrest(const struct healthy *m); /* or NULL */
+bool scores_keep_turning(const struct healthy *m); /* each delayed score asks for another switchover */
 
 #endif

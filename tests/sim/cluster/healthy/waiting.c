@@ -60,9 +60,10 @@ void await(struct healthy *m, bool (*is_over)(struct healthy *m), const char *co
     uint64_t end = s->now + PATIENCE_US;
 
     while (!s->failed && !is_over(m)) {
-        if (s->now > end) {
-            fail_unless_known(m->c, is_over == is_idle ? cause_of_unrest(m) : NULL, NULL, "[no-rest] %s",
-                              complaint);
+        if (s->now > end && is_over == is_idle && scores_keep_turning(m)) {
+            end_early(m->c, "the agent's delayed scores ask for one switchover after another");
+        } else if (s->now > end) {
+            cluster_fail(m->c, NULL, "[no-rest] %s", complaint);
         }
         pass_a_moment(m->c);
     }

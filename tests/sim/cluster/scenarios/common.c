@@ -94,6 +94,17 @@ bool move(struct world *c, struct host *to)
     return expect(c, host_of(c, "single1") == to, "the service did not move");
 }
 
+struct host *break_migration(struct world *c)
+{
+    struct host *source = not_dc(c), *target = third(c, source, dc_of(c));
+
+    fetch(c, source);
+    admin_move(target, "single1", target->name);
+    seconds(c, 5);
+    host_power_off(source, "power fails");
+    return target;
+}
+
 bool fetch(struct world *c, struct host *to)
 {
     admin_move(to, "single1", to->name);

@@ -13,7 +13,7 @@ extern const struct scenario by_hand_scenarios[], cib_scenarios[], daemons_scena
     resources_scenarios[], restarts_scenarios[], shutdown_scenarios[], transitions_scenarios[],
     unprobed_scenarios[], watchdog_scenarios[];
 extern const struct scenario known_daemons_scenarios[];
-extern const struct scenario known_remote_scenarios[];
+extern const struct scenario known_remote_scenarios[], refencing_scenarios[];
 extern const struct scenario known_watchdog_scenarios[], watchdog_left_scenarios[];
 extern const struct scenario known_resources_scenarios[];
 extern const struct scenario known_what_if_scenarios[], lists_scenarios[];
@@ -36,6 +36,8 @@ void isolate(const struct host *h);        /* cuts its links to the other cluste
 bool move(struct world *c, struct host *to);
 /* Asks for single1 on that host, and expects it there 200 s later. */
 bool fetch(struct world *c, struct host *to);
+/* The source of single1's live migration loses its power. Neither end is the DC. Returns the target. */
+struct host *break_migration(struct world *c);
 /* Cuts h off until the DC has requested its fencing. The winner of the election that follows is given. */
 void return_before_the_cut(struct world *c, struct host *h, struct host *winner);
 

@@ -466,6 +466,18 @@ static bool race_by_priority(struct world *c)
     return fetch(c, h) && expect(c, winner_of_a_split(c) == h, "the node with the resources has not won");
 }
 
+void check_second_fencings(struct world *c)
+{
+    c->chaos = true;
+    c->last_fault_at = c->sim->now;
+    cluster_advance(c, SIM_MS);
+}
+
+bool was_fenced_twice(struct world *c, const struct host *h)
+{
+    return expect(c, h->fencings > 1, "the node was not fenced twice");
+}
+
 const struct scenario devices_scenarios[] = {
     {"devices/fails", 1, 3, FENCED_BY(&one_switch), agent_fails,
      "nothing is recovered while the fence agent exits with 1"},

@@ -18,4 +18,8 @@ void await_report(struct world *c, const struct host *target); /* of a success o
 bool is_recovered(struct world *c, const struct host *lost);
 bool is_not_recovered(struct world *c, const struct host *lost);
 
+/* Turns on the check of fence_repeats.c, which otherwise applies only during the faults of a random run. */
+void check_second_fencings(struct world *c);
+bool was_fenced_twice(struct world *c, const struct host *h); /* or the run fails */
+
 #endif

@@ -1,20 +1,12 @@
 /* The known faults of fencing (tests/faults/fencing.ini). Each scenario fails when its fault is gone. */
 #include "tests/sim/cluster/scenarios/devices.h"
 
-static const struct plan suicidal = {.fencing = true, .singles = 1, .no_quorum_policy = "suicide"};
-
-static const struct plan suicidal_and_hasty = {
-    .fencing = true, .singles = 1, .no_quorum_policy = "suicide", .boot_ms = 5000, .switch_waits_ms = 12000};
-
 static const struct plan late_switch = {.fencing = true,
                                         .singles = 1,
                                         .no_quorum_policy = "stop",
                                         .switch_late_ms = 12000,
                                         .switch_waits_ms = 10000};
 
-static const struct fence_plan run_by_node2 = {.devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10}}};
-static const struct fence_plan two_at_once = {
-    .devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10, .params = "pcmk_action_limit=2"}}};
 static const struct fence_plan delayed = {
     .devices = {{.id = "Fencing", .waits_s = 10, .params = "pcmk_delay_base=12"}}};
 static const struct fence_plan slow_strip = {
@@ -31,55 +23,10 @@ static const struct fence_plan storage_and_switch = {
 
 /* ---- second fencings ---- */
 
-/* The check of fence_repeats.c applies only during the faults of a random run. */
 static void expect_second_fencing(struct world *c, const struct known_fault *cause)
 {
     expect_fault(cause);
-    c->chaos = true;
-    c->last_fault_at = c->sim->now;
-    cluster_advance(c, SIM_MS);
-}
-
-static void await_cut(struct world *c, const struct host *h)
-{
-    for (unsigned waited = 0; waited < 60 && h->fencings == 0; waited++) {
-        seconds(c, 1);
-    }
-}
-
-static bool was_fenced_twice(struct world *c, const struct host *h)
-{
-    return expect(c, h->fencings > 1, "the node was not fenced twice");
-}
-
-/* The majority decides late, so that the node is the first to ask the device. */
-static bool switches_itself_off(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    expect_second_fencing(c, KNOWN("switched-itself-off"));
-    c->plan.boot_ms = 40000;
-    daemon_pause(daemon_of(dc_of(c), SCHEDULERD), c->sim->now + 24 * SIM_SECOND);
-    isolate(h);
-    await_cut(c, h);
-    memset(c->sim->link, 0, sizeof c->sim->link);
-    seconds(c, 60);
-    return was_fenced_twice(c, h);
-}
-
-static bool returns_to_a_minority(struct world *c)
-{
-    struct host *dc = dc_of(c), *other = not_dc(c);
-
-    expect_second_fencing(c, KNOWN("returns-to-a-minority"));
-    for (unsigned i = 0; i < c->n; i++) {
-        if (&c->host[i] != dc && &c->host[i] != other) {
-            host_power_off(&c->host[i], "power fails");
-        }
-    }
-    seconds(c, 60);
-    return reached(c, "has started again since its fencing was requested, and has run nothing") &&
-           was_fenced_twice(c, other);
+    check_second_fencings(c);
 }
 
 static bool starts_before_the_cut(struct world *c)
@@ -112,64 +59,6 @@ static bool is_elected_before_the_order(struct world *c)
     expect_second_fencing(c, KNOWN("returned-before-the-result"));
     return_before_the_cut(c, h, h);
     return was_fenced_twice(c, h);
-}
-
-static bool agent_answers_too_late(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    expect_second_fencing(c, KNOWN("fenced-but-failed"));
-    c->plan.switch_waits_ms = 60000;
-    c->plan.boot_ms = 100000;
-    host_power_off(h, "power fails");
-    await_cut(c, h);
-    c->plan.switch_waits_ms = 0;
-    seconds(c, 200);
-    return reached(c, "Fencing operation %d for %s failed") && was_fenced_twice(c, h);
-}
-
-/* The reset of the others is no fault of the run: sbd does that to nodes that have lost quorum. */
-static bool others_restart_during_the_boot(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    expect_second_fencing(c, KNOWN("fencing-forgotten"));
-    c->plan.boot_ms = 200000;
-    admin_fence(dc_of(c), h->name);
-    seconds(c, 30);
-    for (struct host *other = c->host; other < c->host + c->n; other++) {
-        if (other != h) {
-            host_power_off(other, "is reset");
-            host_power_on(other, 5 * SIM_SECOND);
-        }
-    }
-    seconds(c, 90);
-    return was_fenced_twice(c, h);
-}
-
-/* node1 is the DC, node2 runs the agent, and node3 is the target. */
-static void kill_fencer_after_the_cut(struct world *c, struct host *h)
-{
-    admin_elect(&c->host[0], &c->host[0]);
-    seconds(c, 20);
-    c->plan.boot_ms = 100000;
-    host_power_off(&c->host[2], "power fails");
-    await_cut(c, &c->host[2]);
-    daemon_kill(daemon_of(h, FENCED));
-    seconds(c, 90);
-}
-
-static bool acting_fencer_dies(struct world *c)
-{
-    expect_second_fencing(c, KNOWN("fencer-lost"));
-    kill_fencer_after_the_cut(c, &c->host[1]);
-    return was_fenced_twice(c, &c->host[2]);
-}
-
-static bool requesting_fencer_dies(struct world *c)
-{
-    kill_fencer_after_the_cut(c, &c->host[0]);
-    return still_happens(c, KNOWN("parallel-agent-outlives-fencer"), c->host[2].fencings > 1);
 }
 
 /* ---- nodes that come and go ---- */
@@ -258,24 +147,12 @@ static bool rejoins_after_a_split(struct world *c)
 }
 
 const struct scenario known_fencing_scenarios[] = {
-    {"known/switched-itself-off", 1, 3, &suicidal, switches_itself_off,
-     "a node that has switched itself off is fenced by the others, too"},
-    {"known/returns-to-a-minority", 2, 5, &suicidal_and_hasty, returns_to_a_minority,
-     "a node that returns to a partition without quorum is fenced again"},
     {"known/starts-before-the-cut", 4, 3, &late_switch, starts_before_the_cut,
      "a node that starts between the request and the power cut is fenced again"},
     {"known/elected-before-the-cut", 52, 3, &sluggish, is_elected_before_the_cut,
      "a node that returns and becomes the DC between the request and the power cut is fenced again"},
     {"known/elected-before-the-order", 52, 3, FENCED_BY(&delayed), is_elected_before_the_order,
      "the same if the node returns even before the fence agent has begun"},
-    {"known/answer-after-the-timeout", 1, 3, &plain, agent_answers_too_late,
-     "a node whose fence agent succeeds after the request's timeout is fenced again"},
-    {"known/fencing-forgotten", 1, 3, &plain, others_restart_during_the_boot,
-     "a node is fenced again if all others restart before it has booted"},
-    {"known/fencer-lost", 1, 3, FENCED_BY(&run_by_node2), acting_fencer_dies,
-     "a node is fenced again when the fencer that runs the agent dies before the answer"},
-    {"known/parallel-agent-outlives-fencer", 1, 3, FENCED_BY(&two_at_once), requesting_fencer_dies,
-     "a second agent runs beside the first when the DC's fencer dies"},
     {"known/idle-node-fenced", 1, 2, &plain, idle_node_leaves,
      "a node without Pacemaker is fenced if it leaves the ring just as another node's controller starts"},
     {"known/joined-before-the-last-on", 1, 3, FENCED_BY(&slow_strip), joins_before_the_last_on,

@@ -1,13 +1,6 @@
 /* Known faults of remote nodes, guest nodes and bundles. Each scenario fails when its fault is gone. */
 #include "tests/sim/cluster/scenarios/common.h"
 
-static const struct plan without_a_device = {.fencing = true,
-                                             .singles = 1,
-                                             .no_quorum_policy = "stop",
-                                             .remote = true,
-                                             .remote_cuts = true,
-                                             .remote_unfenced = true};
-
 static const struct plan with_remote = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true};
 
@@ -19,17 +12,6 @@ static const struct plan with_guest = {
 
 static const struct plan bundle_and_remote = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .bundle = true};
-
-static bool cannot_be_fenced(struct world *c)
-{
-    struct host *remote = host_find(c, REMOTE_NAME);
-
-    admin_move(dc_of(c), "single1", REMOTE_NAME);
-    seconds(c, 60);
-    host_power_off(remote, "power fails");
-    seconds(c, 300);
-    return still_happens(c, KNOWN("remote-without-device"), host_of(c, "single1") == NULL);
-}
 
 /* The status is not stored, so the node is unseen, and only a start of its connection would excuse that. */
 static bool starts_with_a_disabled_remote(struct world *c)
@@ -101,8 +83,6 @@ static bool unprobed_replica_loses_connection(struct world *c)
 }
 
 const struct scenario known_remote_scenarios[] = {
-    {"known/remote-without-device", 3, 3, &without_a_device, cannot_be_fenced,
-     "the service of a lost remote node that nothing can fence stays down"},
     {"known/disabled-remote-at-start", 1, 3, &with_remote, starts_with_a_disabled_remote,
      "a remote node whose connection is disabled is fenced when the cluster starts"},
     {"known/cycle-with-bundle", 1, 2, &with_bundle, migrates_after_a_bundle,

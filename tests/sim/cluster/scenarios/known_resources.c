@@ -9,45 +9,6 @@
 static const struct plan long_migration = {
     .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15};
 
-static const struct plan long_migration_unfenced = {
-    .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15};
-
-/* Neither end is the DC. Returns the target. */
-static struct host *break_migration(struct world *c)
-{
-    struct host *source = not_dc(c), *target = third(c, source, dc_of(c));
-
-    fetch(c, source);
-    admin_move(target, "single1", target->name);
-    seconds(c, 5);
-    host_power_off(source, "power fails");
-    return target;
-}
-
-static bool controller_ends_before_the_stop(struct world *c)
-{
-    expect_fault(KNOWN("stop-lost-with-controller"));
-    c->plan.switch_holds = true;
-    c->plan.boot_ms = 100000;
-    struct host *target = break_migration(c);
-
-    daemon_pause(daemon_of(target, CONTROLD), c->sim->now + 20 * SIM_SECOND);
-    seconds(c, 15);
-    daemon_kill(daemon_of(target, CONTROLD));
-    seconds(c, 5);
-    c->plan.switch_holds = false;
-    seconds(c, 120);
-    return true;
-}
-
-static bool migration_breaks_without_fencing(struct world *c)
-{
-    expect_fault(KNOWN("half-received-overlooked"));
-    break_migration(c);
-    seconds(c, 120);
-    return true;
-}
-
 static bool migration_breaks_with_the_quorum(struct world *c)
 {
     expect_fault(KNOWN("open-migration"));
@@ -61,9 +22,6 @@ static bool migration_breaks_with_the_quorum(struct world *c)
 }
 
 /* ---- work that is left to the next decision ---- */
-
-static const struct plan ordered_unfenced = {
-    .singles = 1, .group = true, .ordering = true, .no_quorum_policy = "stop"};
 
 static const struct plan patient_remote_unfenced = {
     .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 300};
@@ -109,31 +67,6 @@ static bool remote_is_lost_without_fencing(struct world *c)
     fetch(c, remote);
     host_power_off(remote, "power fails");
     seconds(c, 120);
-    return true;
-}
-
-/* The first member of the group fails to stop. Then the second is found running, and single1 fails. */
-static bool failed_stop_blocks_a_recovery(struct world *c)
-{
-    struct host *dc = dc_of(c), *h = host_of(c, "ip");
-
-    expect_fault(KNOWN("failed-stop-blocks"));
-    admin_meta(dc, "server", "is-managed", "false");
-    seconds(c, 10);
-    service_set_by_hand(h, "server", SERVICE_STOPPED);
-    seconds(c, 30);
-    agent_file_set(h, "ip", AGENT_NOT_EXECUTABLE);
-    seconds(c, 30);
-    agent_files_repair(c, "ip");
-    admin_option(dc, "maintenance-mode", "true");
-    seconds(c, 10);
-    service_set_by_hand(h, "server", SERVICE_STARTED);
-    admin_refresh_some(dc, h->name, "server");
-    admin_meta(dc, "server", "is-managed", "true");
-    admin_role(dc, "single1", "Stopped");
-    seconds(c, 30);
-    admin_option(dc, "maintenance-mode", "false");
-    seconds(c, 60);
     return true;
 }
 
@@ -261,10 +194,6 @@ static bool claim_is_probed_after_a_recovery(struct world *c)
 }
 
 const struct scenario known_resources_scenarios[] = {
-    {"known/stop-lost-with-controller", 1, 3, &long_migration, controller_ends_before_the_stop,
-     "a half-received guest is not stopped if its controller ends with that request unread"},
-    {"known/half-received-overlooked", 1, 3, &long_migration_unfenced, migration_breaks_without_fencing,
-     "without fencing, a half-received guest is not stopped when its source is lost"},
     {"known/open-migration", 1, 3, &long_migration, migration_breaks_with_the_quorum,
      "without quorum, each decision probes the target of a broken migration"},
     {"known/fencing-given-up", 1, 3, &quick, fencing_fails_too_often,
@@ -273,8 +202,6 @@ const struct scenario known_resources_scenarios[] = {
      "what is ordered after an unmanaged resource runs on when that resource's node is fenced"},
     {"known/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
      "without fencing, the service of a lost remote node waits for the next decision"},
-    {"known/failed-stop-blocks", 1, 3, &ordered_unfenced, failed_stop_blocks_a_recovery,
-     "without fencing, a failed stop in a group holds back the stop of what the group needs"},
     {"known/failure-outlasts-change", 1, 3, &plain, parameter_changes_after_a_failure,
      "a change of parameters does not erase a failure whose recovery has not begun"},
     {"known/claim-renamed", 1, 3, &reshaped, claim_is_renamed,

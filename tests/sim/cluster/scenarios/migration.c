@@ -22,6 +22,42 @@ static bool source_forgets(struct world *c)
     return fetch(c, third(c, source, target)) && reached(c, "Interrupted live migration ended");
 }
 
+static const struct plan moving_slowly_unfenced = {
+    .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15};
+
+static bool is_recovered_by_monitor(struct world *c, const struct host *target)
+{
+    seconds(c, 120);
+    g_autofree char *path = g_strdup_printf(
+        "//node_state[@uname='%s']//nvpair[starts-with(@name, 'fail-count-single1#monitor')]", target->name);
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc_of(c)));
+    xpath_result_t *counts = xpath_eval(cib, path, NULL);
+    bool has_failed = xpath_count(counts) > 0;
+
+    xpath_free(counts);
+    return expect(c, has_failed, "no monitor has failed on the target") &&
+           expect(c, host_of(c, "single1") != NULL, "the service was not recovered");
+}
+
+static bool controller_ends_before_the_stop(struct world *c)
+{
+    c->plan.switch_holds = true;
+    c->plan.boot_ms = 100000;
+    struct host *target = break_migration(c);
+
+    daemon_pause(daemon_of(target, CONTROLD), c->sim->now + 20 * SIM_SECOND);
+    seconds(c, 15);
+    daemon_kill(daemon_of(target, CONTROLD));
+    seconds(c, 5);
+    c->plan.switch_holds = false;
+    return is_recovered_by_monitor(c, target);
+}
+
+static bool migration_breaks_without_fencing(struct world *c)
+{
+    return is_recovered_by_monitor(c, break_migration(c));
+}
+
 static bool source_is_fenced(struct world *c)
 {
     struct host *source = third(c, dc_of(c), host_of(c, "single1")), *target = third(c, source, dc_of(c));
@@ -509,6 +545,10 @@ const struct scenario migration_scenarios[] = {
      "a service has migrated onward from a node whose history is in doubt"},
     {"migration/source-refreshed", 62, 4, &moving, source_is_refreshed_before_it_joins,
      "a service has migrated when its source is refreshed before it has joined"},
+    {"migration/stop-lost-with-controller", 1, 3, &moving_slowly, controller_ends_before_the_stop,
+     "a monitor ends a half-received guest whose controller has ended with its stop unread"},
+    {"migration/half-received-unfenced", 1, 3, &moving_slowly_unfenced, migration_breaks_without_fencing,
+     "without fencing, a monitor ends a half-received guest whose source is lost"},
     {"migration/guest-without-quorum", 1, 3, &migrating_guest, guest_stops_without_quorum,
      "without quorum, a guest stops although a service was about to migrate live from it"},
     {0},

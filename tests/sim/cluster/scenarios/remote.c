@@ -147,6 +147,24 @@ static bool remote_node_is_out_of_reach_at_the_start(struct world *c)
     return expect(c, host_of(c, "single1") == remote, "the service is gone");
 }
 
+static const struct plan without_a_device = {.fencing = true,
+                                             .singles = 1,
+                                             .no_quorum_policy = "stop",
+                                             .remote = true,
+                                             .remote_cuts = true,
+                                             .remote_unfenced = true};
+
+static bool cannot_be_fenced(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_move(dc_of(c), "single1", REMOTE_NAME);
+    seconds(c, 60);
+    host_power_off(remote, "power fails");
+    seconds(c, 300);
+    return expect(c, host_of(c, "single1") == NULL, "the service was recovered without a fencing");
+}
+
 /* But services do not wait for ever for one that was never seen, and that nothing can fence. */
 static bool remote_node_without_a_device_is_off(struct world *c)
 {
@@ -673,6 +691,8 @@ const struct scenario remote_scenarios[] = {
      "a remote node whose state is unknown is unreachable"},
     {"remote/unreachable-at-start", 60, 3, &with_remote_out_of_reach,
      remote_node_is_out_of_reach_at_the_start, "a remote node is unreachable when the cluster starts"},
+    {"remote/lost-without-device", 3, 3, &without_a_device, cannot_be_fenced,
+     "the service of a lost remote node that nothing can fence stays down"},
     {"remote/off-without-device", 61, 3, &with_remote_unfenced, remote_node_without_a_device_is_off,
      "a remote node that nothing can fence is off when the cluster starts"},
     {"remote/monitors-after-move", 65, 3, &with_remote, monitors_outlast_their_connection,

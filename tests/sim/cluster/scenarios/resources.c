@@ -68,6 +68,33 @@ static bool removed_with_an_empty_history(struct world *c)
            reached(c, "Dropping the claim");
 }
 
+static const struct plan ordered_unfenced = {
+    .singles = 1, .group = true, .ordering = true, .no_quorum_policy = "stop"};
+
+/* The first member of the group fails to stop. Then the second is found running, and single1 is disabled. */
+static bool failed_stop_blocks_a_recovery(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = host_of(c, "ip");
+
+    admin_meta(dc, "server", "is-managed", "false");
+    seconds(c, 10);
+    service_set_by_hand(h, "server", SERVICE_STOPPED);
+    seconds(c, 30);
+    agent_file_set(h, "ip", AGENT_NOT_EXECUTABLE);
+    seconds(c, 30);
+    agent_files_repair(c, "ip");
+    admin_option(dc, "maintenance-mode", "true");
+    seconds(c, 10);
+    service_set_by_hand(h, "server", SERVICE_STARTED);
+    admin_refresh_some(dc, h->name, "server");
+    admin_meta(dc, "server", "is-managed", "true");
+    admin_role(dc, "single1", "Stopped");
+    seconds(c, 30);
+    admin_option(dc, "maintenance-mode", "false");
+    seconds(c, 60);
+    return expect(c, host_of(c, "single1") != NULL, "the service was stopped beneath the blocked member");
+}
+
 /* No agent is named for it, so each probe failed, was not recorded, and was asked for again at once. */
 static bool resource_without_agent(struct world *c)
 {
@@ -280,6 +307,8 @@ const struct scenario resources_scenarios[] = {
      "a removed resource that failed to stop is cleaned up"},
     {"resources/removed-empty-history", 1, 3, &plain, removed_with_an_empty_history,
      "the history of a removed resource is there, but has no operations"},
+    {"resources/failed-stop-blocks", 1, 3, &ordered_unfenced, failed_stop_blocks_a_recovery,
+     "without fencing, a failed stop in a group holds back the stop of what the group needs"},
     {"resources/no-agent", 30, 3, &plain, resource_without_agent, "a resource names no agent"},
     {"resources/probe-clock-behind", 31, 3, &forgiving, probe_fails_in_the_past,
      "a probe fails on a node whose clock is behind"},

@@ -155,15 +155,9 @@ static const struct known_fault *cause_on_remote(const struct host *dc, const pe
     if (node == NULL) {
         return NULL;
     }
-    if (p->remote_unfenced && dc->idle.had_unclean_remote && node->in_use && !node->was_fenced) {
-        return KNOWN("remote-without-device");
-    }
     if (p->remote_unfenced && dc->idle.had_unclean_remote && xml_first(node->state, "lrm") == NULL &&
         has_rightful_claim(host_find(dc->cluster, REMOTE_NAME), s)) {
         return KNOWN("remote-lost-unprobed");
-    }
-    if (p->remote_unfenced && node->unclean && member_is_fenced_behind_remote(dc->cluster, s)) {
-        return KNOWN("fencing-behind-remote");
     }
     bool is_off = !host_find(dc->cluster, REMOTE_NAME)->power;
 
@@ -171,6 +165,21 @@ static const struct known_fault *cause_on_remote(const struct host *dc, const pe
         return KNOWN("remote-retried");
     }
     return NULL;
+}
+
+bool awaits_unfenceable_remote(struct host *dc)
+{
+    if (dc == NULL || based_cib(dc) == NULL || !dc->cluster->plan.remote_unfenced) {
+        return false;
+    }
+    XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
+    pe_sched *s = idle_decide(dc, cib);
+    const pe_node *node = pe_node_by_name(s, REMOTE_NAME);
+    bool may_run_services = node != NULL && dc->idle.had_unclean_remote && node->in_use && !node->was_fenced;
+    bool is_first_in_line = node != NULL && node->unclean && member_is_fenced_behind_remote(dc->cluster, s);
+
+    pe_free(s);
+    return may_run_services || is_first_in_line;
 }
 
 static const struct known_fault *cause_in_decision(struct host *dc)

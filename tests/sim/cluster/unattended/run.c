@@ -97,6 +97,11 @@ static struct host *quorate_dc(struct world *c)
 static void judge_stall(struct world *c, const char *kind, const char *missing, unsigned comebacks)
 {
     struct host *dc = quorate_dc(c);
+
+    if (awaits_unfenceable_remote(dc)) {
+        note(dc, "%s waits for the fencing of a remote node that has no device", missing);
+        return;
+    }
     const struct known_fault *exception = stall_exception(c, dc, comebacks);
     g_autofree char *faults = lasting_describe(c);
     g_autofree char *text =

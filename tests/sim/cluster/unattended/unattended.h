@@ -25,6 +25,10 @@ char *lasting_describe(const struct world *c);
 const char *services_missing(struct world *c); /* one that could run and does not, or NULL */
 void services_kill_one(struct world *c);       /* on a healthy node */
 
+/* Services rightly stay down while a lost remote node has no fence device: they may still run there, or with
+ * concurrent-fencing=false their node's fencing waits for that one. */
+bool awaits_unfenceable_remote(struct host *dc);
+
 /* The name of the known cause, or NULL. dc is that of the majority, or NULL. */
 /* comebacks: how often all services have run for a moment. */
 const struct known_fault *stall_exception(struct world *c, struct host *dc, unsigned comebacks);
