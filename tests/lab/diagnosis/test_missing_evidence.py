@@ -70,8 +70,8 @@ class MissingEvidence:
 
     def steps(self):
         return [("one node runs", self.start),
-                ("[diagnosis-quotes-nothing] a server's own log is not quoted", self.own_log),
-                ("[diagnosis-hung-agent] the command in which an agent hung is not named", self.hung_agent),
+                ("a server's own log is not quoted", self.own_log),
+                ("the command in which an agent hung is not named", self.hung_agent),
                 ("the journal says that the metrics cannot be written", self.stale_metrics)]
 
 

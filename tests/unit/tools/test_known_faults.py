@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Known faults of the tools that a file can show. Each check fails when its fault is gone (TAP)."""
+"""Known faults and limits of the tools that a file can show. Each check fails when its own is gone (TAP)."""
 import pathlib
 import resource
 import signal
@@ -16,7 +16,7 @@ def masks_too_much(folder):
         return subprocess.check_output([tree.program("tools/quorate-mask"), "log", folder / "known", "^$"],
                                        input=f"INFO: {name}: started\n", text=True)
 
-    tap.equal("[report-masks-too-much] the word after a resource's name is taken for a password",
+    tap.equal("in doubt, the word after a resource's name is taken for a password",
               [masked("shop"), masked("passenger")], ["INFO: shop: started\n", "INFO: passenger: ****\n"])
 
 
