@@ -268,10 +268,7 @@ static void check_failure(struct host *reporter, const struct operation *op, con
     bool is_back = host_quorate(op->target) && daemon_of(op->target, FENCED)->serving;
 
     if (op->ordered && was_reset && is_back && strstr(reason, "may not have been reset") != NULL) {
-        bool is_overdue = op->timeout_us > 0 && c->sim->now >= op->asked_at + op->timeout_us;
-
-        fail_unless_known(c, is_overdue ? KNOWN("reset-reported-as-failed") : NULL, op->target,
-                          "has been reset as requested, but its fencing fails");
+        cluster_fail(c, op->target, "has been reset as requested, but its fencing fails");
     }
     if (xml_int_or(notification, "op-status", 0) != EXEC_TIMEOUT) {
         return;

@@ -344,6 +344,23 @@ static void only_another_boot_shows_that_a_returned_target_was_reset(void **stat
     }
 }
 
+static void a_target_that_returns_late_gets_one_wait_to_report_its_boot(void **state)
+{
+    for (int reports = 0; reports <= 1; reports++) {
+        ask_the_target_itself(NULL, DEVICE("watchdog"));
+        fencing_member_left(world.fencing, "node3");
+        world.now += 600;
+        fencing_peer_joined(world.fencing, "node3");
+        ring(TIMER_DEVICE);
+        expect_steps("");
+        if (reports) {
+            fencing_peer_booted(world.fencing, "node3", "second");
+        }
+        ring(TIMER_DEVICE);
+        expect_steps(reports ? SUCCEEDED("off") : REJOINED);
+    }
+}
+
 static void the_boot_of_a_target_that_was_lost_all_along_shows_nothing(void **state)
 {
     world.watchdog_s = 5;
@@ -618,6 +635,7 @@ int main(void)
         TEST(the_wait_for_a_target_that_leaves_counts_from_its_loss),
         TEST(a_target_that_has_left_before_its_turn_gets_one_wait),
         TEST(only_another_boot_shows_that_a_returned_target_was_reset),
+        TEST(a_target_that_returns_late_gets_one_wait_to_report_its_boot),
         TEST(the_boot_of_a_target_that_was_lost_all_along_shows_nothing),
         TEST(only_the_controller_may_leave_a_remote_node_to_its_watchdog),
         TEST(a_remote_node_without_a_watchdog_lacks_a_device),
