@@ -16,6 +16,7 @@
 #include "cib/document/store.h"
 #include "lib/common/config/cluster_options.h"
 #include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/watchdog.h"
 #include "lib/common/log.h"
 #include "lib/common/command/tool.h"
 #include "lib/common/results.h"
@@ -271,6 +272,7 @@ static void start(void)
 {
     cib_env_init(&based.env, false);
     based.env.only_sends_output = true;
+    based.env.unreadable_schema = sbd_unreadable_schema;
     based.peers = peers_new(true, NULL);
     int rc = based.alone ? 0 : based_peers_start();
 

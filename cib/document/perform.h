@@ -18,6 +18,8 @@ struct cib_env {
     bool (*schema_at_least)(void *arg, const char *name, const char *least);
     /* The answer to cib_schemas for one who has that schema; NULL: it is no schema's name. */
     xmlNode *(*schemas_after)(const char *name, const char *in_use);
+    /* The schema that this node's sbd cannot read, or NULL. */
+    const char *(*unreadable_schema)(void);
     /* ctime() text of now without newline. */
     void (*time_text)(void *arg, char *out, size_t size);
     long long (*monotonic_seconds)(void *arg);

@@ -189,11 +189,21 @@ static int leave_request(cib_core_t *core, const xmlNode *request)
     return 0;
 }
 
+/* An sbd that cannot read the CIB resets its node. */
+static bool would_blind_sbd(const cib_core_t *core, const char *schema)
+{
+    bool is_new = schema != NULL && g_strcmp0(schema, xml_get(core->cib, "validate-with")) != 0;
+
+    return is_new && core->env->unreadable_schema != NULL
+           && g_strcmp0(schema, core->env->unreadable_schema()) == 0;
+}
+
 static int start_upgrade(cib_core_t *core, const xmlNode *request, xmlNode **output)
 {
     XML_AUTO xmlNode *scratch = xml_copy(core->cib);
     xmlNode *fresh = NULL;
-    const char *goal = cib_upgrade_goal_of_cluster(core->cib, core->present);
+    const char *newest = cib_upgrade_goal_of_cluster(core->cib, core->present);
+    const char *goal = would_blind_sbd(core, newest) ? CIB_LATEST_SCHEMA : newest;
     int rc = core->env->upgrade != NULL ? core->env->upgrade(core->env->arg, scratch, goal, &fresh)
         : -EPROTONOSUPPORT;
     const char *schema = xml_get(fresh != NULL ? fresh : scratch, "validate-with");
@@ -687,13 +697,36 @@ static bool is_local(const cib_core_t *core, const struct cib_op *op, const char
     return !op->modifies && (host == NULL || *host == '\0' || core_is_me(core, host));
 }
 
+/* The root of a CIB can be anywhere in a request: as its input, in a patch, or in a transaction. */
+static const char *schema_that_blinds_sbd(const cib_core_t *core, const xmlNode *part)
+{
+    const char *schema = xml_get(part, "validate-with");
+
+    if (xml_is(part, "cib")) {
+        return would_blind_sbd(core, schema) ? schema : NULL;
+    }
+    xml_foreach(child, part, NULL) {
+        schema = schema_that_blinds_sbd(core, child);
+        if (schema != NULL) {
+            return schema;
+        }
+    }
+    return NULL;
+}
+
 /* False: the client has got a refusal. */
 static bool admit(cib_core_t *core, const struct cib_op *op, const xmlNode *request, bool privileged)
 {
     struct cib_change change = core_change_of(op, request, privileged);
     g_autofree char *why = NULL;
     int rc = acl_admit(core->env, &change, core->cib, &why);
+    const char *schema = rc == 0 ? schema_that_blinds_sbd(core, request) : NULL;
 
+    if (schema != NULL) {
+        why = g_strdup_printf("sbd on %s cannot read the schema %s, and would reset the node. Use "
+                              CIB_LATEST_SCHEMA, core->own_name, schema);
+        rc = -EINVAL;
+    }
     if (rc != 0) {
         log_warn("Refusing a change of client %s: %s", change.client, why);
         cib_core_refuse(core, request, rc, why);

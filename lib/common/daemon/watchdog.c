@@ -16,6 +16,7 @@
 #include "lib/common/score.h"
 
 #define SBD_PID_FILE "/run/sbd.pid"
+#define SBD_PROGRAM "/usr/sbin/sbd"
 #define SBD_DEFAULT_TIMEOUT_MS 5000
 
 /* One line of a small file, without its newline; false when it cannot be read. */
@@ -66,6 +67,20 @@ long long sbd_configured_ms(void)
     long long ms = msec_parse(getenv("SBD_WATCHDOG_TIMEOUT"));
 
     return ms > 0 ? ms : 0;
+}
+
+/* Only root may see what sbd's process has loaded, so this goes by the library that its file names. */
+const char *sbd_unreadable_schema(void)
+{
+    static const char of_pacemaker_2[] = "libcrmcommon.so.34";
+    g_autofree char *program = NULL;
+    gsize size = 0;
+
+    if (sbd_pid() == 0 || !g_file_get_contents(SBD_PROGRAM, &program, &size, NULL)) {
+        return NULL;
+    }
+    return memmem(program, size, of_pacemaker_2, sizeof(of_pacemaker_2)) != NULL ? "pacemaker-4.0"
+                                                                                 : "pacemaker-next";
 }
 
 /* ---- sbd's settings, read as sbd 1.5 reads them ---- */

@@ -18,6 +18,9 @@ long long sbd_timeout_ms(void);
 /* Do sbd's settings name a disk? While sbd can read that, it does not reset a node that loses quorum. */
 bool sbd_has_disk(void);
 
+/* The CIB schema that the libraries of the running sbd do not know; NULL if sbd does not run. */
+const char *sbd_unreadable_schema(void);
+
 /* Make this node stop at once in a way that cannot fail to be noticed: by sbd's watchdog if sbd runs, else by
  * the kernel as PCMK_panic_action says (root), else by telling pacemakerd. Ends the process when it returns
  * from that. */

@@ -141,7 +141,7 @@ def check_recorded_states(schemas):
 
 
 def check_unreadable(schemas):
-    """[sbd-cannot-read-schema] No schema before 4.0 has both that option and that role."""
+    """[schema-beyond-sbd] No schema before 4.0 has both that option and that role."""
     job = cibs.primitive("job", ops=cibs.op("job", "monitor", 1, role="Promoted"))
     cases = [("trixie", "next", cibs.configuration("", nodes="")),
              ("bookworm", "4.0", cibs.configuration(job, options={"expected-quorum-votes": 2}, nodes=""))]

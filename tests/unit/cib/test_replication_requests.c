@@ -190,6 +190,51 @@ static void an_upgrade_is_not_acknowledged_before_the_disks_have_it(void **state
     expect_replies("ok");
 }
 
+static const char *unknown_to_pacemaker_2(void)
+{
+    return "pacemaker-4.0";
+}
+
+static void no_client_sets_a_schema_that_sbd_cannot_read(void **state)
+{
+    static const char *const changes[][2] = {
+        {CIB_OP_MODIFY, "<cib validate-with='pacemaker-4.0'/>"},
+        {CIB_OP_REPLACE, "<cib epoch='99' validate-with='pacemaker-4.0'><configuration/></cib>"},
+        {CIB_OP_APPLY_DIFF, "<diff format='2'><change operation='modify' path='/cib'><change-result>"
+                            "<cib validate-with='pacemaker-4.0'/></change-result></change></diff>"},
+    };
+
+    boot_for_upgrade("<cib validate-with='pacemaker-3.9'/>");
+    n1.env.unreadable_schema = unknown_to_pacemaker_2;
+    for (size_t i = 0; i < G_N_ELEMENTS(changes); i++) {
+        submit(command(changes[i][0], NULL, changes[i][1]));
+        expect_sent("");
+        expect_replies("-22");
+    }
+    record(NULL, "<cib validate-with='pacemaker-3.10'/>");
+    expect_attributes(own_cib(), "validate-with='pacemaker-3.10'");
+    /* A peer's change is not refused, since the copies would differ. Nor is a schema that is in use. */
+    receive("n2", command(CIB_OP_MODIFY, NULL, "<cib validate-with='pacemaker-4.0'/>"));
+    record(NULL, "<cib validate-with='pacemaker-4.0' remote-tls-port='9'/>");
+    expect_attributes(own_cib(), "validate-with='pacemaker-4.0' remote-tls-port='9'");
+}
+
+#define MEMBER_OF_3_0(id)                                                                                    \
+    "<node_state id='" id "' join='member'><transient_attributes><instance_attributes>"                      \
+    "<nvpair name='#feature-set' value='3.20.0'/></instance_attributes></transient_attributes></node_state>"
+
+static void an_upgrade_stops_at_a_schema_that_sbd_can_read(void **state)
+{
+    boot_for_upgrade("<cib validate-with='pacemaker-3.0'/>");
+    record("status", MEMBER_OF_3_0("1"));
+    record("status", MEMBER_OF_3_0("2"));
+    receive("n2", command(CIB_OP_UPGRADE, NULL, NULL));
+    expect_attributes(last(CIB_OP_UPGRADE), "cib_schema_max='pacemaker-4.0'");
+    n1.env.unreadable_schema = unknown_to_pacemaker_2;
+    receive("n2", command(CIB_OP_UPGRADE, NULL, NULL));
+    expect_attributes(last(CIB_OP_UPGRADE), "cib_schema_max='pacemaker-3.9'");
+}
+
 static void a_stand_alone_manager_upgrades_by_itself(void **state)
 {
     boot_with(with(cib_empty(1), "validate-with='pacemaker-3.0'"), 0, 0);
@@ -310,6 +355,8 @@ int main(void)
         manager_test(schemas_come_from_the_node_that_is_asked),
         manager_test(the_primary_tells_all_how_far_to_upgrade_or_the_client_why_not),
         manager_test(an_upgrade_is_not_acknowledged_before_the_disks_have_it),
+        manager_test(no_client_sets_a_schema_that_sbd_cannot_read),
+        manager_test(an_upgrade_stops_at_a_schema_that_sbd_can_read),
         manager_test(a_stand_alone_manager_upgrades_by_itself),
         manager_test(a_saved_file_keeps_the_feature_set_of_the_cluster),
         manager_test(a_daemons_change_reaches_the_disk_and_all_whom_it_concerns),
