@@ -145,6 +145,63 @@ void why_location(struct inquiry *q, const pe_rsc *r, const struct pe_note *note
     }
 }
 
+static bool has_lasting_ban(const pe_sched *s, const pe_rsc *r, const pe_node *n)
+{
+    for (uint32_t i = 0; i < r->allowed.notes.n; i++) {
+        const struct pe_note *note = &r->allowed.notes.v[i];
+
+        if (note->why == WHY_LOCATION && note->node == n && note->added <= -SCORE_INF) {
+            const pe_location *c = location_of(s, r, note);
+
+            if (!location_is_health(c) && (c->rule == NULL || !inputs_of(s, c, n).reads_state)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+static bool needs_same_node(const pe_colocation *c)
+{
+    bool is_by_node = c->node_attr == NULL || strcmp(c->node_attr, "#uname") == 0;
+
+    return c->score >= SCORE_INF && is_by_node && c->dependent_role == ROLE_UNKNOWN;
+}
+
+/* Adds r, and all that must run on the same node for r to be complete. */
+static void add_companions(const pe_sched *s, const pe_rsc *r, GHashTable *companions)
+{
+    if (!g_hash_table_add(companions, (gpointer)r)) {
+        return;
+    }
+    for (uint32_t i = 0; r->variant == PE_GROUP && r->group->colocated && i < r->children.n; i++) {
+        if (!is_disabled(s, r->children.v[i])) {
+            add_companions(s, r->children.v[i], companions);
+        }
+    }
+    for (uint32_t i = 0; i < r->this_with.n; i++) {
+        if (needs_same_node(r->this_with.v[i])) {
+            add_companions(s, r->this_with.v[i]->primary, companions);
+        }
+    }
+}
+
+bool is_banned_anyway(const pe_sched *s, const pe_rsc *subject, const pe_rsc *r, const pe_node *n)
+{
+    g_autoptr(GHashTable) companions = g_hash_table_new(NULL, NULL);
+    bool needs_r = false, is_banned = false;
+    GHashTableIter each;
+    gpointer companion;
+
+    add_companions(s, subject, companions);
+    g_hash_table_iter_init(&each, companions);
+    while (g_hash_table_iter_next(&each, &companion, NULL)) {
+        needs_r = needs_r || is_within(r, companion);
+        is_banned = is_banned || has_lasting_ban(s, companion, n);
+    }
+    return needs_r && is_banned;
+}
+
 /* ---- tickets ---- */
 
 /* booth keeps the owner and the end of its lease in the ticket's state. */

@@ -98,7 +98,15 @@ static void close_circle(struct inquiry *q, const pe_rsc *r)
     tell(q, (struct clause){q->clauses->len > 0 ? WHY_CIRCLE : WHY_UNKNOWN, .rsc = r});
 }
 
-static void keep_causes(struct inquiry *q, struct diagnosis_finding *f)
+/* Only of the causes that an attribute can end does anybody need to know. */
+static bool is_moot(const pe_sched *s, const pe_rsc *subject, const struct clause *c)
+{
+    bool is_of_rule = c->why == WHY_RULE || c->why == WHY_ATTRIBUTE_MISSING || c->why == WHY_OPT_IN;
+
+    return is_of_rule && subject != NULL && c->rsc != NULL && is_banned_anyway(s, subject, c->rsc, c->node);
+}
+
+static void keep_causes(struct inquiry *q, struct diagnosis_finding *f, const pe_rsc *subject)
 {
     drop_middle_steps(q);
     struct diagnosis_cause *causes = pe_alloc(q->s, (q->clauses->len + 1) * sizeof(*causes));
@@ -117,6 +125,7 @@ static void keep_causes(struct inquiry *q, struct diagnosis_finding *f)
             .evidence = c->evidence,
             .root = !c->step,
             .intended = c->intended,
+            .is_moot = is_moot(q->s, subject, c),
             .shortened = c->briefly != NULL,
             .ready = c->ready,
         };
@@ -235,7 +244,7 @@ static void conclude(struct inquiry *q, struct diagnosis_finding *f, const char 
     const char *replicas = r != NULL && f->should_run ? idle_replicas_text(q->s, r) : NULL;
 
     f->lacks_replicas = replicas != NULL;
-    keep_causes(q, f);
+    keep_causes(q, f, r);
     keep_failures(q, f, r, NULL);
     f->summary = pe_printf(q->s, "%s %s", f->subject, is);
     f->cause_key = cause_key(q, f);
@@ -709,7 +718,7 @@ const struct diagnosis_finding *diagnosis_of_absence(diagnosis_t *d, const char 
     inquiry_begin(&q, d);
     q.is_about_node = true;
     why_not_on(&q, leaf, n);
-    keep_causes(&q, f);
+    keep_causes(&q, f, NULL);
     keep_failures(&q, f, r, n);
     f->node = n->name;
     f->summary = pe_printf(d->s, "%s is not placed on %s", f->subject, n->name);

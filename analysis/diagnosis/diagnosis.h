@@ -34,6 +34,7 @@ struct diagnosis_cause {
     const char *evidence; /* the agent's own words, or NULL */
     bool root;            /* false: a step, such as a dependency, that leads to the next cause */
     bool intended;        /* the configuration asks for it, and nothing is wrong */
+    bool is_moot;         /* without it, a lasting ban would still keep the subject off that node */
     bool shortened;       /* in the finding's brief text; such a cause has a node */
     const char *ready;    /* "start" or "promote": that action is said to wait for no other; else NULL */
 };

@@ -197,6 +197,8 @@ bool why_primary_is_missing(struct inquiry *q, const pe_rsc *r, const pe_colocat
 /* An instance that got no node knows why the clone or bundle has none on a certain one. Or NULL. */
 const pe_rsc *spare_instance(const pe_rsc *r);
 /* The colocation keeps r from the node, or from being promoted there. */
+/* Whether subject needs r on its own node, and the configuration bans something else there that it needs. */
+bool is_banned_anyway(const pe_sched *s, const pe_rsc *subject, const pe_rsc *r, const pe_node *n);
 void why_colocation(struct inquiry *q, const pe_rsc *r, const struct pe_note *note);
 struct clause ordering_step(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pcmk_task task);
 void why_ordered_after(struct inquiry *q, const pe_rsc *r, const pe_rsc *first, enum pcmk_task task);

@@ -194,7 +194,7 @@ static const struct diagnosis_cause *cause_up_to_agent(const struct diagnosis_fi
         return nullptr;
     }
     for (size_t i = 0; i < f->n_causes; i++) {
-        if (is_up_to_agent(&f->causes[i]) && !is_overruled(f, &f->causes[i])) {
+        if (is_up_to_agent(&f->causes[i]) && !f->causes[i].is_moot && !is_overruled(f, &f->causes[i])) {
             return &f->causes[i];
         }
     }

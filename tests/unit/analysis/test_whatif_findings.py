@@ -208,9 +208,17 @@ def agents_decide():
              cib(TWO, job, rule, running=JOB_ON_A, transient={"a": {"here": "1"}, **others}),
              "--what-if=standby:a", *open_end, never=down)
     site = fence_device(*TWO) + group("site", dummy("job"), dummy("www"))
-    says("[what-if-certain-outage] no agent can lift the ban of a later member",
+    says("no agent can lift the ban of a later member",
          cib(TWO, site, rule + ban("www", "b"), running={"a": started("job", 1) + started("www", 1)},
-             transient={"a": {"here": "1"}}), "--what-if=standby:a", *open_end, never=down)
+             transient={"a": {"here": "1"}}), "--what-if=standby:a", down[0], never=open_end)
+    together = '<rsc_colocation id="with" rsc="%s" with-rsc="%s" score="INFINITY"/>'
+    for what, colocation, verdict, never in (
+            ("... or that of a primary", together % ("job", "www"), ["job stays down"], open_end),
+            ("... but a dependent's ban keeps only that down", together % ("www", "job"),
+             ["job depends on", "www stays down"], ["job stays down"])):
+        says(what, cib(TWO, job + dummy("www"), rule + ban("www", "b") + colocation,
+                       running={"a": started("job", 1) + started("www", 1)}, transient={"a": {"here": "1"}}),
+             "--what-if=standby:a", *verdict, never=never)
     permanent = {"a": pairs("instance_attributes", "n", {"here": 1})}
     says("no agent sets a permanent one", cib(TWO, job, rule, running=JOB_ON_A, node_inner=permanent),
          "--what-if=standby:a", NOT_ALL, "job stays down", never=open_end)
