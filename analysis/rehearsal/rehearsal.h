@@ -69,6 +69,10 @@ bool rehearsal_two_equals(const rehearsal_t *r);
 /* Returns a <failure> element, the caller's (crm_simulate(8) describes it). */
 xmlNode *rehearse(rehearsal_t *r, const struct rehearsal_failure *failure);
 
+#define REHEARSAL_OPEN_PLACES                                                                                \
+    "The nodes named for services without stickiness are only likely, if the lost node held the "            \
+    "connection to a remote or guest node"
+
 /* A <rehearsal> element with the assumptions, the services as they run now, and the findings of what is down;
  * the caller adds failures to it with rehearsal_add(). */
 xmlNode *rehearsal_report(const rehearsal_t *r);

@@ -233,6 +233,22 @@ static void report_nodes(const struct attempt *a, xmlNode *failure)
     }
 }
 
+/* A connection that starts again makes the DC decide in the middle of the recovery. How far that has come by
+ * then, and so how many resources each node has, depends on how long the agents take. */
+static void report_open_places(const struct attempt *a, xmlNode *failure)
+{
+    const pe_sched *s = a->r->present;
+
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        const pe_rsc *connection = s->nodes.v[i]->conn;
+
+        if (connection != NULL && connection->running.n > 0 && is_lost(a, connection->running.v[0]->name)) {
+            xml_set(xml_add(failure, "assumption"), "text", REHEARSAL_OPEN_PLACES);
+            return;
+        }
+    }
+}
+
 /* A side without quorum depends on the other side, whose arbiter may vote for neither. */
 static bool lacks_verdict_on_quorum(const struct attempt *a)
 {
@@ -273,6 +289,7 @@ static xmlNode *report(struct attempt *a)
     }
     report_nodes(a, failure);
     report_link(what, failure);
+    report_open_places(a, failure);
     if (what->ticket != NULL) {
         xml_set(xml_add(failure, "revoked"), "ticket", what->ticket);
     }

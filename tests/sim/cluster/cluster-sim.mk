@@ -78,7 +78,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/pending/trial.h \
 	tests/sim/cluster/pending/verdict.c \
 	tests/sim/cluster/power.c \
-	tests/sim/cluster/rehearsals.c \
+	tests/sim/cluster/rehearsals.c tests/sim/cluster/rehearsals.h \
 	tests/sim/cluster/answers.c \
 	tests/sim/cluster/record_disks.c tests/sim/cluster/record_disks.h \
 	tests/sim/cluster/recorders.c tests/sim/cluster/recorders.h \
@@ -98,7 +98,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/known_remote.c \
 	tests/sim/cluster/scenarios/known_resources.c \
 	tests/sim/cluster/scenarios/levels.c \
-	tests/sim/cluster/scenarios/known_what_if.c \
+	tests/sim/cluster/scenarios/what_if.c \
 	tests/sim/cluster/scenarios/lists.c \
 	tests/sim/cluster/scenarios/losses.c \
 	tests/sim/cluster/scenarios/membership.c \

@@ -1,10 +1,9 @@
 /* Is the rehearsal right? A cluster that an administrator worked on comes to rest; what would become of its
  * services without one of its hosts is rehearsed; then that host loses its power, and they must be there. */
-#include "tests/sim/cluster/cluster.h"
+#include "tests/sim/cluster/rehearsals.h"
 
 #include <string.h>
 #include "analysis/rehearsal/rehearsal.h"
-#include "tests/sim/cluster/excuses.h"
 
 #define ACTS_MAX 12u
 #define NOTICED_S 30u
@@ -187,9 +186,7 @@ static bool compare(struct world *c, const xmlNode *cib, const xmlNode *report, 
         bool as_many = (int)occurrences(told, ' ') == (int)occurrences(is, ' ') + surplus
                        && occurrences(told, '*') == occurrences(is, '*');
 
-        if (strcmp(told, is) != 0 && anywhere && as_many) {
-            excuse(c, KNOWN("what-if-wrong-node"));
-        } else if (strcmp(told, is) != 0) {
+        if (strcmp(told, is) != 0 && !(anywhere && as_many)) {
             cluster_fail(c, NULL, "%s: %s runs on [%s ], not on [%s ]",
                          failure != NULL ? "rehearsed" : "before", xml_id(service), is, told);
         }
@@ -211,11 +208,16 @@ static struct host *victim(struct world *c)
     return h;
 }
 
-static bool rehearse_and_do(struct world *c, struct host *dc)
+static bool leaves_places_open(const xmlNode *failure)
 {
+    return xml_find(failure, "assumption", "text", REHEARSAL_OPEN_PLACES) != NULL;
+}
+
+bool rehearsal_is_right(struct world *c, struct host *h)
+{
+    struct host *dc = dc_of(c);
     XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
     struct rehearsal_input input = {.cib = cib, .now = {.epoch = host_wall(dc)}};
-    struct host *h = victim(c);
     struct rehearsal_failure failure = {.nodes = (const char *[]){h->name}, .n_nodes = 1};
     rehearsal_t *r = rehearsal_new(&input);
     XML_AUTO xmlNode *report = rehearsal_report(r), *fate = NULL;
@@ -228,7 +230,7 @@ static bool rehearse_and_do(struct world *c, struct host *dc)
         fate = rehearse(r, &failure);
         host_power_off(h, "power fails, as it was rehearsed");
         if (wait_for_quiet(c)) {
-            compare(c, cib, report, fate, interrupted);
+            compare(c, cib, report, fate, interrupted && leaves_places_open(fate));
         }
     }
     rehearsal_free(r);
@@ -256,8 +258,6 @@ bool rehearsal_foresees(struct world *c, struct host *lost, const char *resource
 
 bool rehearsal_run(struct world *c)
 {
-    struct host *dc;
-
     plan_pick(c);
     c->plan.stays_off = true;
     c->plan.early = c->plan.newcomer = false;
@@ -270,6 +270,5 @@ bool rehearsal_run(struct world *c)
     if (!wait_for_quiet(c)) {
         return false;
     }
-    dc = dc_of(c);
-    return dc == NULL || rehearse_and_do(c, dc);
+    return dc_of(c) == NULL || rehearsal_is_right(c, victim(c));
 }

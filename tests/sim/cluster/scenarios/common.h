@@ -16,7 +16,7 @@ extern const struct scenario known_daemons_scenarios[];
 extern const struct scenario known_remote_scenarios[], refencing_scenarios[];
 extern const struct scenario known_watchdog_scenarios[], watchdog_left_scenarios[];
 extern const struct scenario known_resources_scenarios[];
-extern const struct scenario known_what_if_scenarios[], lists_scenarios[];
+extern const struct scenario what_if_scenarios[], lists_scenarios[];
 extern const struct scenario values_scenarios[], waits_scenarios[];
 
 /* ---- plans ---- */

@@ -9,7 +9,7 @@ static const struct scenario *const subjects[] = {
     membership_scenarios,    migration_scenarios,    orders_scenarios,          reasons_scenarios,
     remote_scenarios,        remote_stop_scenarios,  resources_scenarios,       restarts_scenarios,
     shutdown_scenarios,      transitions_scenarios,  unprobed_scenarios,        watchdog_scenarios,
-    known_fencing_scenarios, known_remote_scenarios, known_resources_scenarios, known_what_if_scenarios,
+    known_fencing_scenarios, known_remote_scenarios, known_resources_scenarios, what_if_scenarios,
     lists_scenarios,         values_scenarios,       known_watchdog_scenarios,  known_daemons_scenarios,
     watchdog_left_scenarios, waits_scenarios,        refencing_scenarios,
 };

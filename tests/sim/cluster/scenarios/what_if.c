@@ -1,4 +1,5 @@
-/* Known faults of the what-if analysis: a host loses its power, and the outcome is not the one foreseen. */
+/* Scenarios of the what-if analysis: a host loses its power, and the outcome is compared with the answer. */
+#include "tests/sim/cluster/rehearsals.h"
 #include "tests/sim/cluster/scenarios/common.h"
 
 static const struct plan connected = {.fencing = true,
@@ -15,13 +16,11 @@ static bool holder_of_a_connection_is_lost(struct world *c)
 {
     admin_move(dc_of(c), "single1", "node2");
     seconds(c, 60);
-    bool is_right = rehearsal_foresees(c, host_find(c, "node2"), "web");
-
-    return still_happens(c, KNOWN("what-if-wrong-node"), !is_right && host_of(c, "server") != NULL);
+    return rehearsal_is_right(c, host_find(c, "node2"));
 }
 
-const struct scenario known_what_if_scenarios[] = {
-    {"known/what-if-wrong-node", 1, 3, &connected, holder_of_a_connection_is_lost,
-     "the analysis misplaces a service without stickiness when a connection has to move"},
+const struct scenario what_if_scenarios[] = {
+    {"what-if/connection-moves", 1, 3, &connected, holder_of_a_connection_is_lost,
+     "the analysis leaves the node of a service without stickiness open when a connection has to move"},
     {0},
 };
