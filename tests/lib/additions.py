@@ -33,6 +33,9 @@ FINDING = re.compile(r'^ *<(?:finding|absence) [^>]*/>\n|'
 ADVICE = re.compile(r'(?m)^(advice \[.*| *<advice .*/>)\n')
 # crm_verify's line after those of the validator; tests/unit/tools/test_schema_fault.py checks it
 FAULTY_ATTRIBUTE = re.compile(r'(?m)^.* validity error : Attribute \S+ of \S+ is not allowed here, .*\n')
+# From 3.0.4, an instance beyond clone-max that has stopped is not listed, and nor is the heading of its group
+SURPLUS = re.compile(r'(?m)^( {4,})\* Resource Group: .*\n(?:\1 +\* .* ORPHANED Stopped.*\n)+(?!\1 )|'
+                     r'^ {4,}\* .* ORPHANED Stopped.*\n')
 
 
 def without(additions, text):
@@ -43,7 +46,7 @@ def without(additions, text):
 
 
 def as_3_0_0(text):
-    text = in_own_words(text)
+    text = SURPLUS.sub('', in_own_words(text))
     return without(AFTER_3_0_0, FINDING.sub('', ADVICE.sub('', FAULTY_ATTRIBUTE.sub('', text))))
 
 

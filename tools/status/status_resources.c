@@ -483,6 +483,11 @@ static bool is_failed(const pe_rsc *r)
     return r->failed;
 }
 
+static bool is_pending(const pe_rsc *r)
+{
+    return r->pending_task != NULL;
+}
+
 enum instance_place { INSTANCE_FULL, INSTANCE_PROMOTED, INSTANCE_STARTED, INSTANCE_STOPPED, INSTANCE_HIDDEN };
 
 /* How an instance is shown: by itself or as a name in one of the lists. */
@@ -518,11 +523,21 @@ static enum instance_place instance_place(const struct status_view *v, const pe_
     return INSTANCE_FULL;
 }
 
+/* A history that shows no more than a probe or a stop gets an instance too, even beyond clone-max. */
+static bool is_empty_surplus(const pe_rsc *clone, pe_rsc *child)
+{
+    return child->orphan && !clone->unique && !pe_active(child, false) && !flag_anywhere(child, is_failed)
+           && !flag_anywhere(child, is_pending);
+}
+
 static bool skip_instance(const struct status_view *v, const pe_rsc *clone, pe_rsc *child, bool partial)
 {
     bool detail = (v->show & SHOW_DETAIL) != 0 && child->variant == PE_PRIMITIVE;
 
     if (!partial && (v->show & SHOW_INACTIVE) == 0 && !clone->unique && !detail) {
+        return true;
+    }
+    if (is_empty_surplus(clone, child)) {
         return true;
     }
     if (v->only.nodes != NULL && partial) {

@@ -101,6 +101,14 @@ def services():
           "offline, in maintenance")
 
 
-for test in fencing, blocked_stops, services:
+def surplus_instances():
+    c = Copy(clone("webs", group("site", WEB), clone_max=1) + clone("jobs", primitive("job"), clone_max=1))
+    shown = c.tool("crm_mon", "-1Rr").stdout
+    report("a probe that has found nothing adds no instance beyond clone-max", "ORPHANED" not in shown, shown)
+    shown = c.meta("jobs", "clone-max", "0").tool("crm_mon", "-1R").stdout
+    report("one that still runs is shown", "ORPHANED Started" in shown, shown)
+
+
+for test in fencing, blocked_stops, services, surplus_instances:
     test()
 sys.exit(tap.finish())
