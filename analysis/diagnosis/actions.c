@@ -210,6 +210,24 @@ void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a)
     }
 }
 
+void why_stop_is_blocked(struct inquiry *q, const pe_action *stop)
+{
+    unsigned roots = q->roots;
+
+    tell(q, (struct clause){WHY_ORDER, .rsc = stop->rsc, .node = stop->node, .step = true,
+                            .says = "cannot be stopped on"});
+    why_unrunnable(q, stop->rsc, stop);
+    /* The stop of a blocked resource holds a later stop back through any link. */
+    for (uint32_t i = 0; q->roots == roots && i < stop->before.n; i++) {
+        const pe_action *first = stop->before.v[i].action;
+
+        if (first->task == TASK_STOP && is_another(stop->rsc, first->rsc) && first->rsc->blocked) {
+            tell(q, (struct clause){WHY_ORDER, .rsc = first->rsc, .step = true, .says = "has to stop first"});
+            why_blocked(q, first->rsc);
+        }
+    }
+}
+
 const pe_action *blocked_stop(const pe_rsc *r)
 {
     for (uint32_t i = 0; r->managed && i < r->actions.n; i++) {

@@ -377,7 +377,10 @@ static bool works(const pe_sched *s, const pe_rsc *r)
         bool one = works(s, instance_of(r, i));
 
         if (r->variant == PE_GROUP && !one) {
-            return any && is_disabled(s, r->children.v[i]);
+            const pe_rsc *member = r->children.v[i];
+
+            /* all members of an instance beyond clone-max count as disabled */
+            return any && (member->orphan ? pe_target_role(member) == ROLE_STOPPED : is_disabled(s, member));
         }
         any = any || one;
     }
@@ -555,9 +558,7 @@ static const char *judge_blocked_stop(struct inquiry *q, const pe_action *stop, 
 
     inquiry_end(q);
     inquiry_begin(q, d);
-    tell(q, (struct clause){WHY_ORDER, .rsc = stop->rsc, .node = stop->node, .step = true,
-                            .says = "cannot be stopped on"});
-    why_unrunnable(q, stop->rsc, stop);
+    why_stop_is_blocked(q, stop);
     close_circle(q, stop->rsc);
     f->state = DIAGNOSIS_BLOCKED;
     return f->active ? "is running, but is blocked" : "is blocked";

@@ -144,7 +144,13 @@ bool is_stopped_everywhere_first(const pe_rsc *r)
 {
     const pe_action *start = r->stop_unexpected ? pe_find_first((pe_rsc *)r, TASK_START, r->assigned) : NULL;
 
-    return start != NULL && (start->flags & AF_PSEUDO) && r->assigned != NULL && !pe_runs_on(r, r->assigned);
+    if (start == NULL || !(start->flags & AF_PSEUDO) || r->assigned == NULL) {
+        return false;
+    }
+    /* The start stands for a copy that stays, but a failure can have that one stopped too. */
+    const pe_action *stop = pe_find_first((pe_rsc *)r, TASK_STOP, r->assigned);
+
+    return !pe_runs_on(r, r->assigned) || (is_executed(stop) && !(stop->flags & AF_PSEUDO));
 }
 
 static bool primitive_will_serve(const pe_rsc *r)

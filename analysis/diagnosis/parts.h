@@ -298,6 +298,7 @@ void why_unrunnable(struct inquiry *q, const pe_rsc *r, const pe_action *a);
 /* A stop of the primitive r on a node that is there, which the scheduler wants and cannot execute; or
  * NULL. */
 const pe_action *blocked_stop(const pe_rsc *r);
+void why_stop_is_blocked(struct inquiry *q, const pe_action *stop);
 
 /* ---- waiting.c ---- */
 

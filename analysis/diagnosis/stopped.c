@@ -1,10 +1,19 @@
 /* Why a resource does not run, by its kind. */
 #include "analysis/diagnosis/parts.h"
 
+/* A stop that cannot be executed ends a move or a recovery, and leaves no link to the start behind. */
+static void why_not_started(struct inquiry *q, const pe_rsc *r)
+{
+    unsigned roots = q->roots;
+
+    why_unrunnable(q, r, pe_find_first((pe_rsc *)r, TASK_START, r->assigned));
+    if (q->roots == roots && blocked_stop(r) != NULL) {
+        why_stop_is_blocked(q, blocked_stop(r));
+    }
+}
+
 static void why_primitive(struct inquiry *q, const pe_rsc *r)
 {
-    const pe_action *start = r->assigned != NULL ? pe_find_first((pe_rsc *)r, TASK_START, r->assigned) : NULL;
-
     if (r->blocked) {
         why_blocked(q, r);
     } else if (is_disabled(q->s, r)) {
@@ -19,7 +28,7 @@ static void why_primitive(struct inquiry *q, const pe_rsc *r)
                     WHY_MULTIPLE_ACTIVE, "multiple-active", .rsc = r,
                     .says = "is active on several nodes, and is stopped on all before it starts again"});
     } else {
-        why_unrunnable(q, r, start);
+        why_not_started(q, r);
     }
 }
 

@@ -16,6 +16,22 @@
 #include "lib/common/xml/xml.h"
 #include "pengine/simulate.h"
 
+/* A hash of where the scheduler has found the primitives, whichever instances it has given them to. */
+static unsigned reading_of(const pe_rsc *r)
+{
+    unsigned sum = 0;
+
+    for (uint32_t i = 0; r->variant == PE_PRIMITIVE && i < r->running.n; i++) {
+        const pe_node *n = r->running.v[i];
+
+        sum += g_str_hash(xml_id(r->xml)) * (g_str_hash(n->name) + n->online + 2U * r->blocked);
+    }
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        sum += reading_of(r->children.v[i]);
+    }
+    return sum;
+}
+
 /* Anonymous instances are numbered again after the transition, so only their clones can be compared. */
 static void add_findings(diagnosis_t *d, const pe_sched *after, const struct pe_rsc_vec *list,
                          xmlNode *report)
@@ -24,6 +40,10 @@ static void add_findings(diagnosis_t *d, const pe_sched *after, const struct pe_
         const pe_rsc *r = list->v[i], *later = pe_rsc_by_id(after, r->id);
         xmlNode *xml = diagnosis_add_finding(report, diagnosis_of_resource(d, r->id));
 
+        if (!same_text(xml_id(xml), r->id)) { /* an orphan has the name that stands for a clone */
+            continue;
+        }
+        xml_set_int(xml, "read-as", reading_of(r));
         if (r->variant == PE_PRIMITIVE) {
             xml_set(xml, "planned", role_text(r->assigned != NULL ? r->next : ROLE_STOPPED));
             xml_set_bool(xml, "promotable", pe_top(r)->promotable);

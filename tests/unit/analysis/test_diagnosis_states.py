@@ -11,8 +11,9 @@ import rare_causes
 
 SEEDS = 200
 GENERIC = {"unknown", "long-chain"}
-# For each of the three checks, a known fault and the seed of a state that shows it
-KNOWN = {"[diagnosis-unknown]": 415, "[diagnosis-wrongly-well]": 1171, "[diagnosis-by-order]": 444}
+RARE_SEEDS = {415: "a blocked stop ends a recovery", 896: "a blocked stop ends a move",
+              1171: "with stop_unexpected, the expected copy has failed",
+              444: "a part of a cloned group runs beyond clone-max"}
 ON_THE_WAY = {"starting", "promoting"}
 
 
@@ -37,8 +38,9 @@ def wrongly_well(report):
 
 
 def what_runs(report):
-    """Anonymous instances are numbered in the order of the status."""
-    return {f.get("id"): f.get("active") for f in report
+    """Anonymous instances are numbered in the order of the status. The scheduler, like upstream's, reads some
+    contradictory states differently in another order, and the diagnosis must follow it."""
+    return {(f.get("id"), f.get("read-as")): f.get("active") for f in report
             if f.get("kind") == "resource" and ":" not in f.get("id")}
 
 
@@ -48,7 +50,7 @@ def depends_on_order(seed, path, report):
         parent[:] = random.Random(seed).sample(list(parent), len(parent))
     cib.write(path + ".shuffled")
     before, after = what_runs(report), what_runs(diagnose(path + ".shuffled"))
-    return ["%s is active: %s, or %s" % (name, before[name], after[name])
+    return ["%s is active: %s, or %s" % (name[0], before[name], after[name])
             for name in before if after.get(name, before[name]) != before[name]]
 
 
@@ -70,10 +72,13 @@ def rare_ones():
             yield "%s: %s" % (code, [f.get("text") for f in report])
 
 
-def known_faults_that_are_gone():
+def faults_of_rare_seeds():
     with tempfile.TemporaryDirectory() as folder:
-        return ["seed %d passes: delete the record %s" % (seed, name)
-                for check, (name, seed) in enumerate(KNOWN.items()) if not one(seed, folder)[0][check]]
+        for seed, what in RARE_SEEDS.items():
+            found, report = one(seed, folder)
+            yield from (f"{what}: {text}" for kind in found for text in kind)
+            if "blocked stop" in what and not any("has to stop first" in f.get("text") for f in report):
+                yield f"{what}: no finding names the blocked resource"
 
 
 def unlike_the_manual(rows):
@@ -116,7 +121,7 @@ def main():
     for name, problems in checks:
         tap.empty(name, problems[:40])
     tap.empty("each code occurs", sorted(missing) + list(rare_ones()))
-    tap.empty("the known faults are still there", known_faults_that_are_gone())
+    tap.empty("the same holds for rare states", list(faults_of_rare_seeds()))
     tap.empty("the manual lists the codes of the table", unlike_the_manual(rows))
     tap.empty("each row of the table is complete", incomplete(rows))
     return tap.finish()
