@@ -88,6 +88,7 @@ static void read_operation(struct reading *r, struct event *event)
         .device = flag(r, "device"),
         .clone = flag(r, "clone"),
         .guest = flag(r, "guest"),
+        .orphan = flag(r, "orphan"),
         .others = flag(r, "others"),
         .starting = flag(r, "starting"),
     };

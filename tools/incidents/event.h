@@ -43,6 +43,7 @@ struct operation_event {
     enum role role;             /* afterwards */
     bool by_upstream;           /* the DC ran upstream's stack */
     bool device, clone, guest;  /* the last is said of the node */
+    bool orphan;                /* the configuration did not have the resource */
     bool others;                /* the witness knew of an instance on another node */
     bool starting;              /* EVENT_HOLDS: the result of a start has not arrived */
     const struct event *reason; /* order.c */
@@ -50,9 +51,9 @@ struct operation_event {
 
 struct begin_event {
     const char *boot;
-    long long since; /* until when the node's record was complete before; or 0 */
-    bool late;       /* its controller was at work already */
-    bool ends_gap;   /* order.c: events may be missing before it */
+    long long since;             /* until when the node's record was complete before; or 0 */
+    bool late;                   /* its controller was at work already */
+    const struct gap_event *gap; /* order.c: the one that it ends, or NULL */
 };
 
 /* doc/design/reasons.md has the values. */

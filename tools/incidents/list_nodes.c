@@ -179,13 +179,15 @@ static void see_members(incident_list_t *list, const struct event *event)
 
 static void see_begin(incident_list_t *list, struct node_state *n, const struct event *event)
 {
-    list->gaps_ended += event->begin.ends_gap;
+    if (event->begin.gap != nullptr) {
+        list_apply_gap(list, event);
+    }
     if (n->boot != nullptr && !same_text(n->boot, event->begin.boot)) {
         list_apply_unseen_end(list, n, event, event->begin.since);
         n->is_down = n->is_absent;
     }
     n->boot = event->begin.boot;
-    if (event->begin.ends_gap && !event->begin.late) { /* nobody will write its return */
+    if (event->begin.gap != nullptr && !event->begin.late) { /* nobody will write its return */
         n->is_in_ring = true;
         end_absence(list, n);
     }

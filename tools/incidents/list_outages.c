@@ -17,6 +17,8 @@ struct place {
     enum role left_as;   /* when its node left in order, until something shows its end */
     enum role when_lost; /* with its node, until something shows its end */
     long long call, well;
+    long long stated;                     /* when its node last said that it runs it */
+    bool is_unconfirmed;                  /* no event has named it since a gap */
     bool has_others;                      /* as the last event said */
     struct entry *failed_in;              /* until an operation succeeds there */
     const struct event *held;             /* a state that its node has given while it was absent */
@@ -120,6 +122,7 @@ static void begin_outage(incident_list_t *list, struct place *place, enum role l
     /* the service may have started there while a slow fencing was under way */
     if (step->loss != nullptr && step->loss->since > 0) {
         spell->begin = MIN(MAX(step->loss->since, place->well), step->at);
+        spell->is_bound = true;
     } else if (step->is_unseen) {
         spell->begin = MAX(step->at, place->well);
     }
@@ -190,7 +193,7 @@ static void end_spell(const incident_list_t *list, struct outage *outage, const 
               : step->event->told    ? DOUBT_TOLD
                                      : DOUBT_NONE,
               spell->to);
-    set_doubt(spell, spell->gaps != list->gaps_ended ? DOUBT_GAP : DOUBT_NONE, nullptr);
+    spell->is_bound = spell->is_bound || spell->gaps != list->gaps_ended;
     /* each of the two times is cut to its second */
     if (llabs(step->event->ahead - spell->down->ahead) > 1 || step->at + 1 < spell->begin) {
         set_doubt(spell, DOUBT_CLOCKS, nullptr);
@@ -264,6 +267,8 @@ static struct place *place_of(incident_list_t *list, const struct event *event)
         g_ptr_array_add(place->node->places, place);
     }
     place->service->is_clone = event->operation.clone;
+    place->service->is_deleted = event->operation.orphan;
+    place->is_unconfirmed = false;
     place->node->is_guest = event->operation.guest;
     place->has_others = event->operation.others;
     place->call = event->operation.call;
@@ -372,16 +377,22 @@ bool list_is_news(incident_list_t *list, const struct event *operation)
            !(same_text(task, "probe") || same_text(task, "monitor") || is_reload);
 }
 
-/* The cluster starts it here, so it no longer runs on a node that has gone. */
-static void end_on_absent_nodes(incident_list_t *list, const struct place *started, const struct step *step)
+/* The cluster starts it here, so it no longer runs on a node that has gone. And the cluster acts only when it
+ * knows the state on every node, so what no node has stated after a gap has ended in that gap. */
+static void end_elsewhere(incident_list_t *list, const struct place *here, const struct step *step)
 {
-    for (unsigned i = 0; i < started->service->places->len; i++) {
-        struct place *place = started->service->places->pdata[i];
+    const struct operation_event *op = &step->event->operation;
+    bool is_only_copy = is_start(step->event) && !op->clone;
+    bool is_action = !same_text(op->task, "probe") && !same_text(op->task, "monitor");
+    bool is_alone = is_action && (!op->others || same_text(op->task, "promote"));
 
-        if (place->node->is_absent && place != started &&
-            (place->left_as != STOPPED || place->role != STOPPED)) {
+    for (unsigned i = 0; i < here->service->places->len; i++) {
+        struct place *place = here->service->places->pdata[i];
+        bool has_ended = (is_only_copy && place->node->is_absent) || (is_alone && place->is_unconfirmed);
+
+        if (place != here && has_ended) {
             end_unseen(list, place,
-                       &(struct step){step->event, step->entry, .at = place->well, .is_unseen = true});
+                       &(struct step){step->event, step->entry, .at = place->stated, .is_unseen = true});
         }
     }
 }
@@ -410,13 +421,10 @@ void list_apply_operation(incident_list_t *list, struct entry *e, const struct e
     if (op->device) {
         return;
     }
-    place->service->is_deleted = place->service->is_deleted && !is_start(event);
-    if (is_start(event) && !op->clone) {
-        end_on_absent_nodes(list, place, &step);
-    }
+    end_elsewhere(list, place, &step);
     assume_role(list, place, role_before(event, is_known), &step);
     if (is_probe && op->role == STOPPED) {
-        end_unseen(list, place, &(struct step){event, e, .at = place->well, .is_unseen = true});
+        end_unseen(list, place, &(struct step){event, e, .at = place->stated, .is_unseen = true});
     } else if (is_departing_task(op->task) && !failed) {
         assume_role(list, place, place->left_as, &step);
     }
@@ -443,8 +451,15 @@ void list_apply_operation(incident_list_t *list, struct entry *e, const struct e
 
 void list_apply_state(incident_list_t *list, const struct event *holds)
 {
+    const struct place *known = place_find(list, holds);
+    bool was_demoted = known != nullptr && known->is_unconfirmed && holds->operation.role < known->role;
     struct place *place = place_of(list, holds);
 
+    if (was_demoted) {
+        set_role(list, place, holds->operation.role,
+                 &(struct step){holds, .at = place->stated, .is_unseen = true});
+    }
+    place->stated = holds->at;
     if (place->node->is_absent) {
         place->held = holds;
         return;
@@ -463,6 +478,21 @@ void list_apply_deletion(incident_list_t *list, const struct event *event)
 
 /* ---- nodes ---- */
 
+void list_apply_gap(incident_list_t *list, const struct event *begin)
+{
+    g_autoptr(GList) nodes = g_hash_table_get_values(list->nodes);
+
+    list->gaps_ended++;
+    for (const GList *i = nodes; i != nullptr; i = i->next) {
+        const struct node_state *n = i->data;
+        bool was_missed = begin->begin.gap->scope == GAP_OF_ALL || same_text(n->name, begin->node);
+
+        for (unsigned k = 0; was_missed && k < n->places->len; k++) {
+            ((struct place *)n->places->pdata[k])->is_unconfirmed = true;
+        }
+    }
+}
+
 /* The node's own record may end before its last results, or know better than the witness of its loss. */
 static void take_held(incident_list_t *list, const struct event *held, const struct step *step)
 {
@@ -477,9 +507,8 @@ static void take_held(incident_list_t *list, const struct event *held, const str
     if (held->operation.starting && place->service->count[STARTED] == 0 && !place->service->is_deleted &&
         (is_later || held->operation.call == place->call)) {
         prolong(list, place, STARTED, step);
-        set_doubt(last_spell(place->service->open[STARTED]), DOUBT_UNSEEN, held->node);
-        if (place->service->open[STARTED]->earlier != nullptr) {
-            set_doubt(last_spell(place->service->open[STARTED]->earlier), DOUBT_UNSEEN, held->node);
+        for (const struct outage *o = place->service->open[STARTED]; o != nullptr; o = o->earlier) {
+            last_spell(o)->is_bound = true; /* that start may have succeeded */
         }
         place->when_lost = STARTED;
     }
@@ -607,6 +636,7 @@ static void measure(incident_list_t *list, struct outage *outage)
 
         outage->recovery = is_timed ? spell->end - spell->begin : UNTIMED;
         outage->seconds += MAX(outage->recovery, 0);
+        outage->has_bound = outage->has_bound || (is_timed && spell->is_bound);
         outage->downs += !spell->resumed && !spell->found && !may_run;
     }
     outage->times = MAX(1, outage->downs);

@@ -21,7 +21,6 @@ enum doubt {
     DOUBT_NONE,
     DOUBT_UNSEEN, /* nobody saw it go down, or start */
     DOUBT_TOLD,   /* an end was on a node without a recorder */
-    DOUBT_GAP,    /* it reaches into a gap */
     DOUBT_CLOCKS, /* its witnesses had different clocks */
 };
 
@@ -44,6 +43,7 @@ struct spell {
     unsigned gaps;  /* of the list, at its beginning */
     enum doubt doubt;
     const char *gap_of;      /* the node whose record lacks an end; or NULL */
+    bool is_bound;           /* the service may have run unrecorded for a part of that time */
     bool found;              /* it has not run before, as far as the record knows */
     bool unseen;             /* it went down at some time after `begin` */
     bool resumed;            /* it has ended without a start: the lost node came back with the service */
@@ -67,6 +67,7 @@ struct outage {
     long long first;        /* when it was first noticed */
     long long recovery;     /* the seconds of the last spell, or UNTIMED */
     long long seconds;      /* of all spells that are timed */
+    bool has_bound;         /* one of those is an upper bound */
     long long certain;      /* if open: no lost node has run it since then; 0: one may have */
     const char *may_run_on; /* if open: its node, while that is lost and not fenced; or NULL */
 };
@@ -176,6 +177,8 @@ bool list_is_news(incident_list_t *list, const struct event *operation);
 void list_apply_operation(incident_list_t *list, struct entry *e, const struct event *event);
 void list_apply_state(incident_list_t *list, const struct event *holds);
 void list_apply_deletion(incident_list_t *list, const struct event *event);
+/* begin: of the record after it. */
+void list_apply_gap(incident_list_t *list, const struct event *begin);
 /* What each of these means for the node's services. */
 void list_apply_loss(incident_list_t *list, struct node_state *n);
 void list_apply_leaving(incident_list_t *list, struct node_state *n, const struct event *event);

@@ -276,7 +276,7 @@ static void add_gap(GPtrArray *events, struct event *begin, long long at, enum g
         (struct event){EVENT_GAP,           begin->node,           .at = at,
                        .tick = begin->tick, .index = begin->index, .gap = {.end = begin->at, .scope = scope}};
     g_ptr_array_add(events, gap);
-    begin->begin.ends_gap = true;
+    begin->begin.gap = &gap->gap;
 }
 
 static GPtrArray *runs_of(const GPtrArray *events)

@@ -22,14 +22,13 @@ const char *length_text(long long seconds, char out[48])
 /* Of seconds that end with the outage's last spell. The record has whole seconds. To g_free(). */
 static char *recovery_text(const struct outage *outage, long long seconds, bool is_bound)
 {
-    const struct loss *loss = last_spell(outage)->loss;
     char room[48];
 
     if (seconds == 0) {
         return g_strdup("1 s or less");
     }
-    return g_strconcat(is_bound || (loss != NULL && loss->since > 0) ? "up to " : "",
-                       length_text(seconds, room), NULL);
+    return g_strconcat(is_bound || last_spell(outage)->is_bound ? "up to " : "", length_text(seconds, room),
+                       NULL);
 }
 
 /* ---- the line of a service; each text is to g_free() ---- */
@@ -124,10 +123,9 @@ static char *service_text(const struct outage *outage, const char *length)
 static char *doubt_text(const struct spell *spell)
 {
     switch (spell->doubt) {
-    case DOUBT_UNSEEN: return g_strdup_printf("the record of %s has a gap", spell->gap_of);
     case DOUBT_TOLD: return g_strdup_printf("a gap, since %s had no recorder", spell->gap_of);
     case DOUBT_CLOCKS: return g_strdup("a gap, since the clocks differed or were set");
-    default: return g_strdup("the record has a gap");
+    default: return g_strdup_printf("the record of %s has a gap", or_unknown(spell->gap_of));
     }
 }
 
@@ -140,7 +138,7 @@ static char *recovered_text(const struct outage *outage, const char *well)
     bool is_timed = outage->recovery != UNTIMED;
     g_autofree char *doubt = doubt_text(spell);
     g_autofree char *took = recovery_text(outage, is_whole ? outage->seconds : outage->recovery,
-                                          is_whole && outage->entry->incident);
+                                          is_whole && (outage->entry->incident || outage->has_bound));
     g_autofree char *length = g_strconcat(" for ", took, NULL);
 
     if (is_whole && is_timed) {
@@ -215,8 +213,7 @@ void report_add_outage(xmlNode *entry, const incident_list_t *list, const struct
     if (outage->recovery != UNTIMED) {
         xml_set_int(service, "recovery", outage->recovery);
         xml_set_int(service, "recovery-at-most", outage->recovery);
-        set_if_true(service, "up-to",
-                    last_spell(outage)->loss != NULL && last_spell(outage)->loss->since > 0);
+        set_if_true(service, "up-to", last_spell(outage)->is_bound);
     }
     set_if_true(service, "gap", last_spell(outage)->doubt != DOUBT_NONE);
     if (beside != NULL) {

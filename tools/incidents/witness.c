@@ -121,6 +121,12 @@ static bool is_clone(const witness_t *w, const char *resource)
     return !xml_is(xml_is(element->parent, "group") ? element->parent->parent : element->parent, "resources");
 }
 
+/* The connection of a guest node has that node's name, and is not in the configuration. */
+static bool is_orphan(const witness_t *w, const char *resource)
+{
+    return !is_configured(w->configured, resource) && !g_hash_table_contains(w->nodes, resource);
+}
+
 /* The names of the other nodes that run it, sorted. */
 static GPtrArray *others_with(const witness_t *w, const struct node *except, const char *resource)
 {
@@ -152,6 +158,7 @@ static xmlNode *place_event_new(const witness_t *w, const char *kind, long long 
     set_if_true(event, "device", place->is_device);
     set_if_true(event, "remote", n->remote);
     set_if_true(event, "guest", n->remote && !g_hash_table_contains(w->configured, n->name));
+    set_if_true(event, "orphan", is_orphan(w, resource));
     set_if_true(event, "told", place->via != w->own);
     if (is_clone(w, resource)) {
         g_autoptr(GPtrArray) others = others_with(w, n, resource);
@@ -489,7 +496,7 @@ static void keep_configuration(witness_t *w, const xmlNode *cib, bool writes)
     for (g_hash_table_iter_init(&nodes, w->nodes); g_hash_table_iter_next(&nodes, nullptr, &n);) {
         g_hash_table_iter_init(&places, ((struct node *)n)->places);
         while (g_hash_table_iter_next(&places, &name, &place)) {
-            if (is_configured(w->configured, name) || g_hash_table_contains(w->nodes, name)) {
+            if (!is_orphan(w, name)) {
                 continue;
             }
             if (writes && is_configured(had, name) && g_hash_table_add(written, g_strdup(name))) {

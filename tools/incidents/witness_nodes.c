@@ -207,7 +207,7 @@ static void node_joined(witness_t *w, struct node *n)
     if (n->known && witness_is_scribe(w, NULL)) {
         xmlNode *event = event_new("joined", w->now, n->name, NULL);
 
-        set_if_positive(event, "asked", n->threat.asked);
+        set_if_true(event, "being-fenced", n->threat.asked > 0);
         witness_emit(w, event);
     }
     g_clear_pointer(&n->why_fenced, g_free);

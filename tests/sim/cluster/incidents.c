@@ -372,6 +372,15 @@ static void check_list(struct host *reader, const xmlNode *list)
                       &(struct search){reader, list, (int64_t)(reader->cluster->sim->now - SIM_SECOND)});
 }
 
+static void trace_list(struct host *reader, const char *text)
+{
+    g_auto(GStrv) lines = g_strsplit(reader->cluster->sim->trace ? text : "", "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        note(reader, "lists %s", *line);
+    }
+}
+
 /* The first host that records is compared with the truth, and the others with that one. */
 static void check_lists(struct world *c)
 {
@@ -382,7 +391,7 @@ static void check_lists(struct world *c)
         g_autofree char *text = list != NULL ? xml_text_pretty(list) : NULL;
 
         if (list != NULL && first == NULL) {
-            note(&c->host[i], "lists\n%s", c->sim->trace ? text : "");
+            trace_list(&c->host[i], text);
             if (!has_jumped) {
                 check_list(&c->host[i], list);
             }

@@ -113,6 +113,10 @@ def failures():
     equal("a resource that is deleted does not keep its incident open",
           told("incident", running().failed(1000, "a", "db").add("deleted", 1020, resource="db"))[0],
           "Incident: db was deleted")
+    r = running().add("deleted", 900, resource="db").done(950, "a", "db", "probe", role="started")
+    equal("its outages count again once it is configured again",
+          services(r.done(1000, "a", "db", "stop").done(1004, "b", "db", "start")),
+          ["db was down for 4 s and moved from a to b"])
     r = running("www").failed(1000, "a", "db", "probe").done(1010, "a", "db", "stop")
     equal("a failed probe begins an outage", services(r.done(1090, "b", "db", "start")),
           [recovered("started on b", "90 s")])
@@ -160,10 +164,20 @@ def durations():
           services(running().failed(1000, "a", "db").done(1050, "c", "db", "probe", role="started")),
           ["db was down, and moved from a to c (not timed: the record of c has a gap)"])
     r = running().failed(1000, "a", "db").begin(1100, "c", since=1010, late=True)
-    equal("a recorder that has missed a time says so",
+    equal("a recorder that has missed a time says so, and the service may have run in it",
           (told("gap", r)[0], services(r.done(1200, "c", "db", "start"))),
           ("c recorded nothing for the 90 s before this.",
-           ["db was down, and moved from a to c (not timed: the record has a gap)"]))
+           [recovered("moved from a to c", "up to 3 min 20 s")]))
+    r = running().begin(1100, "a", since=1010, late=True).done(1200, "c", "db", "start")
+    r.done(2000, "c", "db", "stop").done(2005, "b", "db", "start")
+    equal("a stop that no node has recorded hides no later outage", services(r),
+          ["db was down for 5 s and moved from c to b", "db was down, and moved from a to c "
+           "(last recorded as running at 00:00:12Z; not timed: the record of a has a gap)"])
+    r = running("www").holds(12, "a", "db", "promoted", clone=True).begin(1100, "a", since=1010, late=True)
+    r.holds(1100, "a", "db", clone=True).done(1200, "c", "db", "promote", clone=True, others=True)
+    equal("nor does such a demotion",
+          [(s.get("role"), s.get("from"), s.get("to")) for s in listed(r).iter("service")],
+          [("promoted", "a", "c")])
     r = running().lost(1000, "a", offline=True, asked=980).fenced(1000, "a", 980).done(1002, "b", "db",
                                                                                        "start")
     equal("a recovery that a slow fencing has caused counts from the request",
@@ -213,9 +227,9 @@ def losses():
                                                                         planned=True)
     r.lost(1000, "b", children=[starting], witness="a").fenced(1001, "b", witness="a").done(1005, "c", "db",
                                                                                             "start")
-    equal("an outage that a lost start has prolonged is not planned, and not timed",
-          (told("*[@planned]", r), [s.get("recovery") for s in listed(r).iter("service")]),
-          ([], [None, None]))
+    equal("an outage that a lost start has prolonged is not planned, and has only a bound",
+          (told("*[@planned]", r), [s.get("up-to") for s in listed(r).iter("service")]),
+          ([], ["true", "true"]))
     r = running("box").holds(12, "box", "db", guest=True).lost(1000, "a")
     equal("a guest's service goes down with the guest's host", entries(r), [("incident", ["box", "db"])])
 
