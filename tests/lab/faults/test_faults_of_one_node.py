@@ -112,9 +112,25 @@ class OneNode:
         self.node.run("cibadmin", "-D", "--xpath", "//clone[@id='apps']")
         self.c.wait_rest()
 
+    def role_is_forgotten(self):
+        def is_promoted():
+            return 'role="Promoted"' in self.c.mon(None, "--output-as=xml", "--resource=dbs")
+
+        monitors = cibs.op("db", "monitor", "2s", role="Promoted") + cibs.op("db", "monitor", "3s")
+        self.add(cibs.clone("dbs", cibs.primitive("db", cibs.STATEFUL, ops=monitors), promotable="true"))
+        L.wait_until(is_promoted, 30, "the promotion")
+        self.c.wait_rest()
+        self.node.run("crm_resource", "-r", "db", "-p", "notify_delay", "-v", "1")
+        self.c.wait_rest()
+        expect(is_promoted(), "the reload alone has hidden the role")
+        self.add("", maintenance_mode="true")
+        L.wait_until(lambda: not is_promoted(), 30, "the status to lose the role")
+        self.add("", maintenance_mode="false")
+        self.c.wait_rest()
+
     def disk_is_added(self):
-        self.node.sh("echo hacluster:secret | chpasswd && systemctl start pcsd && "
-                     "pcs host auth node1 -u hacluster -p secret")
+        self.node.sh("usermod --expiredate '' hacluster && echo hacluster:secret | chpasswd && "
+                     "systemctl start pcsd && pcs host auth node1 -u hacluster -p secret")
         self.add(device("scsi", "fence_scsi", "unfencing", devices="/dev/one", pcmk_host_list="node1"),
                  stonith_enabled="true")
         self.c.wait_rest()
@@ -129,6 +145,7 @@ class OneNode:
         steps = {"one node starts": self.set_up,
                  "[unit-found-activating] the probe fails": self.unit_is_activating,
                  "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
+                 "[probe-after-cancellation] a maintenance hides a role": self.role_is_forgotten,
                  "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
                  "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped}
         return [(f"{self.stack}: {name}", step) for name, step in steps.items()]

@@ -45,6 +45,13 @@ def one_of_two_is_lost(s):
     wait_reset(s.first)
 
 
+def schema_is_refused(s):
+    """[schema-beyond-sbd] Upstream does not know that schema at all."""
+    form_watched(s)
+    done = s.first.run("cibadmin", "-M", "-X", '<cib validate-with="pacemaker-4.0"/>', check=False)
+    expect(done.returncode != 0 and (s.upstream or "sbd on" in done.stdout), done.stdout)
+
+
 def cib_manager_pauses(s):
     """A pause that outlasts the watchdog's timeout is a failure."""
     form_watched(s)
@@ -129,6 +136,7 @@ def stop_precedes_first_ping(s):
 REMOTE = {"members": 1, "outsider": True}
 FAULTS = [("the loss of one node of two resets the other", one_of_two_is_lost, {"members": 2}),
           ("a pause of the CIB manager resets its node", cib_manager_pauses, {"members": 1}),
+          ("a schema that sbd cannot read is refused", schema_is_refused, {"members": 1}),
           ("only upstream counts a member without Pacemaker as fenced", target_runs_only_corosync,
            {"members": 2}),
           ("only upstream counts a remote node without sbd as fenced", remote_node_lacks_sbd, REMOTE),
