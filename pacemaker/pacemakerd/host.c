@@ -246,6 +246,38 @@ static struct look {
     struct process_usage usage;
 } looks[CHILDREN];                           /* when each last answered, was started or was looked at */
 
+static guint end_sources[CHILDREN];          /* of those that are no children of this process */
+static void (*adopted_ended)(pid_t pid);
+
+void host_watch_adopted(void (*ended)(pid_t pid))
+{
+    adopted_ended = ended;
+}
+
+static gboolean has_ended(gint fd, GIOCondition condition, gpointer data)
+{
+    unsigned child = GPOINTER_TO_UINT(data);
+
+    end_sources[child] = 0;
+    adopted_ended(daemons[child].pid);
+    return G_SOURCE_REMOVE;
+}
+
+static void remember(unsigned child, pid_t pid)
+{
+    g_clear_handle_id(&end_sources[child], g_source_remove);
+    process_remember(&daemons[child], pid);
+}
+
+static void adopt(unsigned child, pid_t pid)
+{
+    remember(child, pid);
+    if (daemons[child].fd > 0 && adopted_ended != NULL) {
+        end_sources[child] =
+            g_unix_fd_add(daemons[child].fd - 1, G_IO_IN, has_ended, GUINT_TO_POINTER(child));
+    }
+}
+
 static void look_at(unsigned child)
 {
     looks[child] = (struct look){g_get_monotonic_time() / 1000, process_usage(&daemons[child])};
@@ -306,7 +338,7 @@ pid_t host_start_child(unsigned child)
     if (pid < 0) {
         log_err("Could not start %s: %s", child_defs[child].name, strerror(errno));
     } else {
-        process_remember(&daemons[child], pid);
+        remember(child, pid);
         g_clear_pointer(&unanswered[child], ipc_disconnect);
         look_at(child);
     }
@@ -333,7 +365,7 @@ enum check_result host_check_child(unsigned child, pid_t *pid)
 
     if (rc == 0 || hangs) {
         if (*pid == 0 || !process_runs(&daemons[child])) {
-            process_remember(&daemons[child], server);
+            adopt(child, server);
             *pid = server;
         }
         look_at(child);

@@ -21,6 +21,8 @@ void host_untrack_corosync(void);
 bool host_cluster_up(void);
 void host_stop_corosync(void);              /* at once, without asking anybody */
 
+/* ended is called at once for a daemon that a check has found, unless the kernel has no pidfds. */
+void host_watch_adopted(void (*ended)(pid_t pid));
 pid_t host_start_child(unsigned child);     /* -1 on failure */
 enum check_result host_check_child(unsigned child, pid_t *pid);
 struct activity host_child_activity(unsigned child);

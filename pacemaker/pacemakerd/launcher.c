@@ -488,7 +488,7 @@ static void not_answering(launcher_t *l, unsigned i)
     }
 }
 
-/* An adopted daemon's end is seen only by looking, and nobody knows how it ended. */
+/* Nobody knows how an adopted daemon has ended. */
 static void adopted_has_gone(launcher_t *l, unsigned i)
 {
     struct child *child = &l->children[i];
@@ -500,6 +500,23 @@ static void adopted_has_gone(launcher_t *l, unsigned i)
         report(l, FACT_DAEMON_EXITED, -1, child_defs[i].name);
     }
     child_gone(l, i);
+}
+
+/* The next check would come too late: the DC waits only 3 s for a member's missing controller. */
+void launcher_adopted_ended(launcher_t *l, pid_t pid)
+{
+    for (unsigned i = 0; i < CHILDREN && l->state != LAUNCHER_DOWN; i++) {
+        struct child *child = &l->children[i];
+
+        if (child->pid != pid || !child->adopted) {
+            continue;
+        }
+        if (l->state == LAUNCHER_RUNNING || l->state == LAUNCHER_SHUTTING_DOWN) {
+            adopted_has_gone(l, i);
+        } else {
+            child->pid = 0;             /* launcher_start() replaces it, when sbd allows that */
+        }
+    }
 }
 
 static void check_child(launcher_t *l, unsigned i)

@@ -78,6 +78,7 @@ void launcher_wait_ping(launcher_t *l);     /* do not start before sbd has asked
 void launcher_start(launcher_t *l);
 void launcher_tick(launcher_t *l);          /* each second: check one daemon */
 void launcher_child_ended(launcher_t *l, pid_t pid, int status, int signo);
+void launcher_adopted_ended(launcher_t *l, pid_t pid);      /* nobody knows how */
 void launcher_cluster_restored(launcher_t *l);
 void launcher_shut_down(launcher_t *l);
 void launcher_stop_expired(launcher_t *l);

@@ -43,6 +43,11 @@ static void child_ended(pid_t pid, int status, int signo, bool timed_out, void *
     launcher_child_ended(self.launcher, pid, status, signo);
 }
 
+static void adopted_ended(pid_t pid)
+{
+    launcher_adopted_ended(self.launcher, pid);
+}
+
 static pid_t start_child(void *arg, unsigned child)
 {
     bool leaving = launcher_state(self.launcher) == LAUNCHER_SHUTTING_DOWN;
@@ -391,6 +396,7 @@ static crm_exit_t start(void)
         return CRM_EX_PROTOCOL;
     }
     setenv("PCMK_watchdog", sbd_pid() > 0 ? "true" : "false", 1);
+    host_watch_adopted(adopted_ended);
     return adopt();
 }
 

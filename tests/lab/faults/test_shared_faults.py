@@ -149,15 +149,6 @@ def scheduler_hangs(s):
     expect(s.c.dc(s.witness) == s.dc.name, "the DC has changed")
 
 
-def scheduler_crashes(s):
-    """[scheduler-crash-after-restart]"""
-    s.fence_for_good()
-    send(s.dc, "KILL", "pacemakerd")
-    L.wait_until(lambda: "Tracking existing " + CONTROLLER in s.dc.read(LOG), 60, "a new pacemakerd")
-    send(s.dc, "KILL", "pacemaker-schedulerd")
-    s.wait_fenced(s.dc)
-
-
 def executor_hangs(s):
     """[failure-unreported]"""
     s.run_job(s.member)
@@ -312,7 +303,6 @@ FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "a start is repeated while the writer of attributes hangs": attribute_writer_hangs,
           "a start waits until a hung controller is replaced": hung_daemon_is_replaced,
           "each join renews the wait for a hung scheduler": scheduler_hangs,
-          "a crash of an adopted scheduler gets the DC fenced": scheduler_crashes,
           "a hung executor hides a failure": executor_hangs,
           "a hung controller clears no expired failure": failure_does_not_expire,
           "nobody is fenced while the DC's fencer hangs": dc_fencer_hangs,

@@ -141,6 +141,27 @@ static void test_adopting(void **state)
     expect_story(&story, "start pacemaker-execd as 16\n");
 }
 
+static void test_adopted_daemon_ends(void **state)
+{
+    serving[2] = 500;
+    serving[4] = 501;
+    assert_int_equal(launcher_adopt(l), 2);
+    /* nothing starts before sbd allows it */
+    launcher_wait_ping(l);
+    serving[2] = 0;
+    launcher_adopted_ended(l, 500);
+    expect_story(&story, "");
+    started();
+    assert_int_equal(serving[2], 13);
+    serving[4] = 0;
+    launcher_adopted_ended(l, 501);
+    expect_story(&story, "start pacemaker-schedulerd as 16\n");
+    /* of a child, the exit status counts */
+    serving[4] = 0;
+    launcher_adopted_ended(l, 16);
+    expect_story(&story, "");
+}
+
 static void test_foreign_process(void **state)
 {
     results[3] = CHECK_UNAUTHORIZED;
@@ -574,7 +595,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_start),           TEST(test_adopting),       TEST(test_foreign_process),
-        TEST(test_restarts_in_vain_pause),
+        TEST(test_restarts_in_vain_pause), TEST(test_adopted_daemon_ends),
         TEST(test_no_controllers_without_an_executor),
         TEST(test_respawn),         TEST(test_too_many_restarts), TEST(test_fail_fast),
         TEST(test_waits_for_corosync), TEST(test_fatal_exit),  TEST(test_panic_exit),
