@@ -83,6 +83,12 @@ bool launcher_is_stopping_cib(const launcher_t *l)
     return l->stopping == CIB_MANAGER;
 }
 
+/* The next pacemakerd would know nothing of a shutdown, and start all daemons again. */
+unsigned launcher_hang_limit_s(const launcher_t *l)
+{
+    return l->state == LAUNCHER_SHUTTING_DOWN || l->state == LAUNCHER_DOWN ? 0 : HANG_LIMIT_S;
+}
+
 long long launcher_progress(const launcher_t *l)
 {
     return l->progress;

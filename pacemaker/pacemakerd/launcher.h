@@ -14,6 +14,7 @@
 #define RESTARTS_MAX 100u
 #define RESTARTS_AT_ONCE 5u             /* in a row, of a daemon that ends before it has answered a check */
 #define RESTART_PAUSE_MAX_S 10u
+#define HANG_LIMIT_S 35u                /* of pacemakerd itself; about as long as its daemons get */
 #define STOP_LIMIT_MS 180000u           /* a daemon but the controller gets to stop */
 
 struct child_def {
@@ -85,6 +86,8 @@ void launcher_stop_expired(launcher_t *l);
 
 enum launcher_state launcher_state(const launcher_t *l);
 bool launcher_is_stopping_cib(const launcher_t *l); /* the last step of a shutdown */
+/* After how long a hang of this process calls for a new one; 0: it does not. */
+unsigned launcher_hang_limit_s(const launcher_t *l);
 long long launcher_progress(const launcher_t *l);   /* epoch seconds of the last check that went well */
 
 #endif

@@ -19,6 +19,7 @@
 #include "lib/common/daemon/watchdog.h"
 #include "lib/common/xml/xml.h"
 #include "pacemaker/pacemakerd/host.h"
+#include "pacemaker/pacemakerd/keepalive.h"
 #include "pacemaker/pacemakerd/launcher.h"
 #include "pacemaker/pacemakerd/service.h"
 #include "lib/common/daemon/local_time.h"
@@ -130,6 +131,7 @@ static void shutdown_delay(void)
 
 static void down(void *arg, bool fatal)
 {
+    keepalive_send(0);               /* what follows can block for long */
     self.status = fatal ? CRM_EX_FATAL : CRM_EX_OK;
     if (fatal) {
         log_notice("Shutting down and staying down after fatal error");
@@ -153,6 +155,12 @@ static long long now(void *arg)
 static gboolean tick(gpointer data)
 {
     launcher_tick(self.launcher);
+    return G_SOURCE_CONTINUE;
+}
+
+static gboolean keep_alive(gpointer data)
+{
+    keepalive_send(launcher_hang_limit_s(self.launcher));
     return G_SOURCE_CONTINUE;
 }
 
@@ -196,6 +204,7 @@ static void start_children(void)
 
 static void shut_down(void)
 {
+    keepalive_send(0);
     launcher_shut_down(self.launcher);
 }
 
@@ -414,6 +423,8 @@ static crm_exit_t run(void)
         return rc;
     }
     g_timeout_add_seconds(1, tick, NULL);
+    g_timeout_add_seconds(KEEPALIVE_INTERVAL_S, keep_alive, NULL);
+    keep_alive(NULL);
     if (service_syncs_with_sbd()) {
         launcher_wait_ping(self.launcher);
     } else if (mainloop_pause(0)) {

@@ -8,6 +8,7 @@ liblauncher = pacemaker/pacemakerd/liblauncher.a $(libpcmkpure)
 sbin_PROGRAMS += pacemakerd
 pacemakerd_SOURCES = \
 	pacemaker/pacemakerd/host.c pacemaker/pacemakerd/host.h \
+	pacemaker/pacemakerd/keepalive.c pacemaker/pacemakerd/keepalive.h \
 	pacemaker/pacemakerd/pacemakerd.c \
 	pacemaker/pacemakerd/process.c pacemaker/pacemakerd/process.h \
 	pacemaker/pacemakerd/service.c pacemaker/pacemakerd/service.h

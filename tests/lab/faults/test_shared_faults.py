@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 1050 s: --mix 0
-# check: ports upstream, 1050 s: --mix 1
+# check: rest long-lab, 550 s: --mix 0
+# check: ports upstream, 550 s: --mix 1
 """Faults that the register (tests/faults) lists as shared, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
 A step fails when its fault is gone. Then delete its record, or change its kind if only upstream has
@@ -9,7 +9,7 @@ import time
 
 from lib import cibs
 from lib.hosts import lab as L
-from lib.hosts import labtest, sbd
+from lib.hosts import labtest
 from lib.hosts.fenced import PORT_A, Fenced, configuration, device
 from lib.tap import expect
 
@@ -70,6 +70,7 @@ def send(host, signal, *programs):
 
 
 def hang(host, daemon):
+    host.run("systemctl", "service-watchdogs", "no")
     send(host, "STOP", "pacemakerd", daemon)
 
 
@@ -113,22 +114,6 @@ def member_stays_pending(s):
     s.nothing_starts()
 
 
-def dc_hangs(s):
-    """[dc-hangs]"""
-    hang(s.dc, CONTROLLER)
-    s.nothing_starts()
-
-
-def member_hangs(s):
-    """[member-hangs-in-join]"""
-    s.add("", cibs.location("switch", s.witness.name, "INFINITY"))
-    s.c.wait_rest()
-    hang(s.member, CONTROLLER)
-    s.dc.run("systemctl", "stop", "pacemaker", "corosync")
-    s.nothing_starts()
-    expect("S_ELECTION" in s.witness.out("crmadmin", "-S", s.witness.name), "the election has ended")
-
-
 def hung_daemon_is_replaced(s):
     """pacemakerd replaces it after five unanswered checks."""
     hung = s.dc.pids(CONTROLLER)
@@ -139,23 +124,12 @@ def hung_daemon_is_replaced(s):
     expect("unresponsive to ipc after 5 tries" in s.dc.read(LOG), "pacemakerd has not waited for five checks")
 
 
-def scheduler_hangs(s):
-    """[scheduler-wait-renewed] Without the joins, the DC would give up after two minutes."""
-    hang(s.dc, "pacemaker-schedulerd")
-    for _ in range(3):
-        s.nothing_starts()
-        send(s.member, "KILL", CONTROLLER)
-    s.nothing_starts()
-    expect(s.c.dc(s.witness) == s.dc.name, "the DC has changed")
-
-
-def executor_hangs(s):
-    """[failure-unreported]"""
-    s.run_job(s.member)
-    hang(s.member, "pacemaker-execd")
-    s.dc.run("rm", "/shared/job")
-    time.sleep(WATCH_S)
-    expect("<failure " not in s.c.mon(s.dc, "--output-as=xml") and not s.a.requests, "the failure is known")
+def no_free_descriptors(s):
+    """[no-free-descriptors] The client is pacemakerd, with its checks."""
+    pid = s.member.pids("pacemaker-execd")[0]
+    count = len(s.member.out("ls", "/proc/%d/fd" % pid).split())
+    s.member.run("prlimit", "--nofile=%d:" % (count - 2), "--pid", str(pid))
+    L.wait_until(lambda: s.member.read(LOG).count("Too many open files") > 1000, 20, "the log to grow")
 
 
 def failure_does_not_expire(s):
@@ -174,48 +148,6 @@ def failure_does_not_expire(s):
     expect("S_IDLE" in s.dc.out("crmadmin", "-S", s.dc.name), "the DC waits for the clearing")
     send(s.member, "CONT", CONTROLLER)
     L.wait_until(lambda: not has_fail_count(), 60, "the clearing")
-
-
-def dc_fencer_hangs(s):
-    """[dc-without-fencer]"""
-    hang(s.dc, "pacemaker-fenced")
-    s.member.power_off()
-    s.nothing_starts()
-
-
-def watchdog_awaits_fencer(s):
-    """[watchdog-awaits-fencer] The witness has no sbd, which would reset it when pacemakerd hangs."""
-    watched = s.others(s.witness)
-    names = [h.name for h in watched]
-    s.dc.run("cibadmin", "-D", "--xpath", "//primitive[@id='switch']")
-    s.dc.run("crm_attribute", "-n", "startup-fencing", "-v", "false")
-    for h in (s.witness, s.member, s.dc):
-        h.run("systemctl", "stop", "pacemaker", "corosync")
-    sbd.install(watched)
-    sbd.enable(watched)
-    s.c.start_stack(watched)
-    L.wait_until(lambda: s.c.quorate(s.dc), 90, "a DC with sbd")
-    s.dc.run("crm_attribute", "-n", "stonith-watchdog-timeout", "-v", str(2 * sbd.WATCHDOG_TIMEOUT))
-    s.dc.run("cibadmin", "-C", "-o", "resources", "-X",
-             device("watchdog", "fence_watchdog", pcmk_host_list=" ".join(names)))
-    s.c.start_stack([s.witness])
-    s.c.wait_complete()
-    s.dc, s.member = watched if s.c.dc() == names[0] else reversed(watched)
-    s.run_job(s.member)
-    hang(s.witness, "pacemaker-fenced")
-    s.member.power_off()
-    time.sleep(WATCH_S)
-    expect(s.member.name + ": UNCLEAN" in s.c.mon(s.dc), "the lost node counts as fenced")
-    send(s.witness, "CONT", "pacemaker-fenced")
-    L.wait_until(lambda: "UNCLEAN" not in s.c.mon(s.dc), 60, "the fencing")
-
-
-def no_free_descriptors(s):
-    """[no-free-descriptors] The client is pacemakerd, with its checks."""
-    pid = s.member.pids("pacemaker-execd")[0]
-    count = len(s.member.out("ls", "/proc/%d/fd" % pid).split())
-    s.member.run("prlimit", "--nofile=%d:" % (count - 2), "--pid", str(pid))
-    L.wait_until(lambda: s.member.read(LOG).count("Too many open files") > 1000, 20, "the log to grow")
 
 
 def shutdown_fences_dc(s):
@@ -270,44 +202,15 @@ def member_lacks_attribute_manager(s):
     start_is_repeated(s, s.member)
 
 
-def attribute_writer_hangs(s):
-    """[attribute-writer-hangs]"""
-    def writer():
-        name = "probe-%d" % time.monotonic_ns()
-        s.witness.run("attrd_updater", "--name", name, "--update", "1")
-
-        def have_sent():
-            return [h for h in s.c.hosts if "1 change for " + name in h.read(LOG)]
-        L.wait_until(have_sent, 30, "the attribute's write")
-        return have_sent()[0]
-
-    if writer() is s.dc:
-        send(s.dc, "STOP", "pacemakerd")
-        send(s.dc, "KILL", "pacemaker-attrd")
-        writer()
-        send(s.dc, "CONT", "pacemakerd")
-        L.wait_until(lambda: s.dc.run("attrd_updater", "-n", "back", "-U", "1", check=False).returncode == 0,
-                     30, "the DC's attribute manager")
-    hang(writer(), "pacemaker-attrd")
-    start_is_repeated(s, s.dc)
-
-
 FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "a power switch counts for a storage device whose list fails": switch_unfences,
           "starts wait for a member whose controller cannot start": member_stays_pending,
-          "nothing starts while the DC's controller hangs with pacemakerd": dc_hangs,
-          "such a hang on another node stalls an election": member_hangs,
           "a shutdown fences a DC whose attribute manager cannot start": attribute_manager_cannot_start,
           "a shutdown fences a DC whose attribute manager hangs": attribute_manager_hangs,
           "a start is repeated on a node without its attribute manager": member_lacks_attribute_manager,
-          "a start is repeated while the writer of attributes hangs": attribute_writer_hangs,
           "a start waits until a hung controller is replaced": hung_daemon_is_replaced,
-          "each join renews the wait for a hung scheduler": scheduler_hangs,
-          "a hung executor hides a failure": executor_hangs,
-          "a hung controller clears no expired failure": failure_does_not_expire,
-          "nobody is fenced while the DC's fencer hangs": dc_fencer_hangs,
-          "with sbd alone, another node's hung fencer delays a fencing": watchdog_awaits_fencer,
           "a daemon without free descriptors floods its log": no_free_descriptors,
+          "a hung controller clears no expired failure": failure_does_not_expire,
           "services of a node that is lost in maintenance wait for the next decision": lost_in_maintenance}
 
 

@@ -10,6 +10,7 @@ from lib.hosts import labtest
 from lib.hosts.fenced import PORT_A, Fenced, configuration, device
 from lib.tap import expect
 
+LIMIT_S = 35    # after so long, systemd replaces a pacemakerd that hangs
 LOG = "/var/log/pacemaker/pacemaker.log"
 
 
@@ -60,7 +61,62 @@ def adopted_scheduler_crashes(s):
         s.nothing_has_happened()
 
 
-STEPS = {"only upstream fences a DC whose adopted scheduler crashes": adopted_scheduler_crashes}
+def expect_only_on_quorate(s, happens, what):
+    if s.upstream:
+        time.sleep(3 * LIMIT_S)
+        expect(not happens(), "upstream has brought about " + what)
+    else:
+        L.wait_until(happens, 5 * LIMIT_S, what)
+
+
+def executor_hangs(s):
+    """[hung-supervisor]"""
+    send(s.member, "STOP", "pacemakerd", "pacemaker-execd")
+    s.member.run("rm", "/run/Dummy-job.state")
+    expect_only_on_quorate(s, lambda: "Result of start operation for job" in s.witness.read(LOG) +
+                           s.dc.read(LOG) or s.member.running() and s.job_runs(), "the recovery")
+
+
+def attribute_writer_hangs(s):
+    """[hung-supervisor]"""
+    def have_written():
+        return [h for h in s.c.hosts if "1 change for before" in h.read(LOG)]
+
+    s.witness.run("attrd_updater", "--name", "before", "--update", "1")
+    L.wait_until(have_written, 30, "the attribute's write")
+    writer = have_written()[0]
+    other = s.others(writer)[0]
+    send(writer, "STOP", "pacemakerd", "pacemaker-attrd")
+    other.run("attrd_updater", "--name", "meanwhile", "--update", "1")
+    expect_only_on_quorate(s, lambda: "meanwhile" in other.out("cibadmin", "-Q", "-o", "status"), "the write")
+
+
+def slowness_is_no_hang(s):
+    """A new systemd, a pause, and a long shutdown that systemd has not asked for."""
+    launcher = s.member.pids("pacemakerd")
+    environment = s.member.out("cat", "/proc/%d/environ" % s.member.pids("pacemaker-execd")[0])
+    expect("WATCHDOG_USEC" not in environment and "WATCHDOG_PID" not in environment, environment)
+    s.member.run("systemctl", "daemon-reexec")
+    send(s.member, "STOP", "pacemakerd")
+    time.sleep(LIMIT_S - 15)
+    send(s.member, "CONT", "pacemakerd")
+    time.sleep(LIMIT_S)
+    expect(s.member.pids("pacemakerd") == launcher, "pacemakerd was replaced after a pause")
+    s.nothing_has_happened()
+
+    s.witness.sh("echo PCMK_shutdown_delay=%ds >>/etc/default/pacemaker" % (LIMIT_S + 5))
+    send(s.witness, "KILL", "pacemakerd")
+    L.wait_until(lambda: s.witness.read(LOG).count("Pacemaker daemon successfully started") == 2, 60,
+                 "a new pacemakerd")
+    s.witness.run("pacemakerd", "--shutdown", timeout=4 * LIMIT_S)
+    L.wait_until(lambda: s.witness.out("systemctl", "show", "-P", "ActiveState", "pacemaker").strip() ==
+                 "inactive", 30, "Pacemaker to stay down")
+
+
+STEPS = {"only upstream fences a DC whose adopted scheduler crashes": adopted_scheduler_crashes,
+         "only Quorate recovers a service behind an executor that hangs with pacemakerd": executor_hangs,
+         "only Quorate replaces a writer of attributes that hangs with pacemakerd": attribute_writer_hangs,
+         "a pause and a long shutdown are no hang": slowness_is_no_hang}
 
 if __name__ == "__main__":
     labtest.show_on_both_stacks(Site, STEPS)

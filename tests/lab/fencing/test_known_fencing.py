@@ -269,6 +269,7 @@ def controller_ends_in_join(s):
     L.wait_until(lambda: s.target.read(LOG).count("Fencer successfully connected") > connections
                  and s.dc_lists_target("member"), 30, "the node's return")
     launcher = str(s.target.pids("pacemakerd")[0])
+    s.target.run("systemctl", "service-watchdogs", "no")
     s.target.run("kill", "-STOP", launcher)
     s.answer()
     L.wait_until(lambda: not s.target.pids(CONTROLLER), 30, "the controller's end")

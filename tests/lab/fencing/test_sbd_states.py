@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-# check: rest long-lab, 1100 s
+# check: rest long-lab, 1300 s
 """The states of the real sbd, as doc/design/fencing.md lists them, and what the cluster counts on in each.
 On Quorate, and where the stacks can differ also on Pacemaker 2.1.5 (TAP)."""
 import functools
@@ -367,6 +367,27 @@ def guest_is_left(s):
     expect(s.writer() == guest.name, "the service has not stayed")
 
 
+def launcher_hangs(s):
+    """[hung-supervisor] sbd comes first, unless its timeout is longer than systemd's."""
+    form_watched(s)
+    s.target.run("kill", "-STOP", str(s.target.pids("pacemakerd")[0]))
+    L.wait_until(lambda: not s.target.running(), 30, "the reset")
+
+
+def launcher_is_replaced(s):
+    """[hung-supervisor] The next pacemakerd goes on with sbd, which then also sees an orderly stop."""
+    s.form(SBD_WATCHDOG_TIMEOUT=50)
+    s.serve("", wait=100)
+    sbd.wait_logged(s.target, "Servant pcmk is healthy")
+    s.target.run("kill", "-STOP", str(s.target.pids("pacemakerd")[0]))
+    L.wait_until(lambda: s.logged(s.target, "sbd follows the state of pacemakerd") == 2, 60,
+                 "a new pacemakerd")
+    time.sleep(80)      # by then sbd would have reset the node for the hang
+    expect(s.target.running() and s.writer() == s.target.name, "the service has not stayed")
+    s.target.run("systemctl", "stop", "pacemaker")
+    is_spared(s.target)
+
+
 def remote_executor_stops_alone(s):
     """Its host is gone, so nobody hears of the stop."""
     form_with_remote(s)
@@ -421,6 +442,8 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("with -PP nothing is promised", pacemaker_is_not_watched, THREE, OURS),
           ("a slow quorum device resets a running node", quorum_device_is_added, ONE, OURS),
           ("without fencing a failed stop resets nothing", stop_fails_without_fencing, ONE, BOTH),
+          ("a node whose pacemakerd hangs is reset", launcher_hangs, THREE, BOTH),
+          ("with a long timeout pacemakerd is replaced instead", launcher_is_replaced, THREE, OURS),
           ("only upstream counts on a node that was left", node_is_left, THREE, BOTH),
           ("a node that returns is watched again", node_returns, THREE, OURS),
           ("a stop without resources changes nothing", empty_node_stops, THREE, BOTH),

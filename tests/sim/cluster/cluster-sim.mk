@@ -112,6 +112,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/scenarios/restarts.c \
 	tests/sim/cluster/scenarios/scenarios.c tests/sim/cluster/scenarios/scenarios.h \
 	tests/sim/cluster/scenarios/shutdown.c \
+	tests/sim/cluster/scenarios/supervisor.c \
 	tests/sim/cluster/scenarios/transitions.c \
 	tests/sim/cluster/scenarios/unprobed.c \
 	tests/sim/cluster/scenarios/known_watchdog.c \

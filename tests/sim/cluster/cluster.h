@@ -231,7 +231,8 @@ struct host {
 
     enum lasting lasting;
     enum part broken_part;          /* if that is a fault of a daemon */
-    bool launcher_hangs;            /* until the power goes */
+    bool launcher_hangs;            /* until it is replaced, or the power goes */
+    pid_t last_adopted;             /* processes up to this one are no children of the launcher */
     struct idle idle;
 
     struct sbd sbd;
@@ -400,6 +401,7 @@ void host_init(struct world *c, unsigned index, struct sim_node *node);
 void host_free(struct host *h);
 void host_power_on(struct host *h, uint64_t boot_us);
 void host_power_off(struct host *h, const char *why);
+void host_hang_launcher(struct host *h); /* until systemd replaces it; not during a shutdown */
 void host_stop_pacemaker(struct host *h);   /* systemctl poweroff */
 void host_shut_down(struct host *h);        /* systemctl poweroff */
 void host_stop_stack(struct host *h);       /* systemctl stop pacemaker corosync */

@@ -148,7 +148,12 @@ static void reap(void *owner, void *data)
     struct host *h = owner;
     const struct ending *ending = data;
 
-    if (h->launcher != NULL && !h->launcher_hangs) {
+    if (h->launcher == NULL || h->launcher_hangs) {
+        return;
+    }
+    if (ending->pid <= h->last_adopted) {
+        launcher_adopted_ended(h->launcher, ending->pid);
+    } else {
         launcher_child_ended(h->launcher, ending->pid, ending->status, ending->signo);
     }
 }
@@ -404,6 +409,33 @@ static void start_launcher(void *owner, void *data)
     host_task(h, SIM_SECOND, tick, NULL, NULL);
 }
 
+static void replace_launcher(void *owner, void *data)
+{
+    struct host *h = owner;
+
+    note(h, "systemd replaces pacemakerd");
+    drop_launcher(h);
+    h->launcher_hangs = false;
+    h->last_adopted = h->last_pid;
+    h->launcher = launcher_new(false, &launcher_ops, h);
+    (void)launcher_adopt(h->launcher);
+    launcher_start(h->launcher);
+    host_task(h, SIM_SECOND, tick, NULL, NULL);
+    if (h->leaving) {
+        launcher_shut_down(h->launcher);        /* the administrator asks again */
+    }
+}
+
+void host_hang_launcher(struct host *h)
+{
+    unsigned limit_s = h->launcher != NULL ? launcher_hang_limit_s(h->launcher) : 0;
+
+    if (limit_s > 0 && !h->launcher_hangs) {
+        h->launcher_hangs = true;
+        host_task(h, (limit_s + 1) * SIM_SECOND, replace_launcher, NULL, NULL);
+    }
+}
+
 /* ---- power ---- */
 
 static void start_corosync(void *owner, void *data)
@@ -433,7 +465,7 @@ void host_power_on(struct host *h, uint64_t boot_us)
     h->boot++;
     h->powered_at = h->cluster->sim->now;
     h->stop_failed_at = h->inquorate_since = 0;
-    h->last_pid = 0;
+    h->last_pid = h->last_adopted = 0;
     h->cpu_us = sim_below(h->cluster->sim, 50000);
     disk_power_on(h);
     sbd_boot(h);

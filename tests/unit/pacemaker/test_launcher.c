@@ -162,6 +162,15 @@ static void test_adopted_daemon_ends(void **state)
     expect_story(&story, "");
 }
 
+static void test_no_replacement_during_a_shutdown(void **state)
+{
+    started();
+    assert_int_equal(launcher_hang_limit_s(l), HANG_LIMIT_S);
+    ended(5, 100, 0);
+    assert_int_equal(launcher_state(l), LAUNCHER_SHUTTING_DOWN);
+    assert_int_equal(launcher_hang_limit_s(l), 0);
+}
+
 static void test_foreign_process(void **state)
 {
     results[3] = CHECK_UNAUTHORIZED;
@@ -596,6 +605,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(test_start),           TEST(test_adopting),       TEST(test_foreign_process),
         TEST(test_restarts_in_vain_pause), TEST(test_adopted_daemon_ends),
+        TEST(test_no_replacement_during_a_shutdown),
         TEST(test_no_controllers_without_an_executor),
         TEST(test_respawn),         TEST(test_too_many_restarts), TEST(test_fail_fast),
         TEST(test_waits_for_corosync), TEST(test_fatal_exit),  TEST(test_panic_exit),

@@ -153,3 +153,12 @@ bool reached(struct world *c, const char *text)
 
     return expect(c, has_logged(c, text), what);
 }
+
+struct host *busy_member(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_move(h, "single1", h->name);
+    seconds(c, 30);
+    return h;
+}

@@ -17,7 +17,7 @@ extern const struct scenario known_remote_scenarios[], refencing_scenarios[];
 extern const struct scenario known_watchdog_scenarios[], watchdog_left_scenarios[];
 extern const struct scenario known_resources_scenarios[];
 extern const struct scenario what_if_scenarios[], lists_scenarios[];
-extern const struct scenario values_scenarios[], waits_scenarios[];
+extern const struct scenario values_scenarios[], waits_scenarios[], supervisor_scenarios[];
 
 /* ---- plans ---- */
 
@@ -59,6 +59,7 @@ bool has_logged(struct world *c, const char *text); /* the same, but it only ask
 
 struct host *dc_of(struct world *c); /* or NULL */
 struct host *not_dc(struct world *c);
+struct host *busy_member(struct world *c);               /* moves single1 to a node that is not the DC */
 struct host *host_of(struct world *c, const char *name); /* where that service is active, or NULL */
 struct host *host_of_promoted(struct world *c);          /* or NULL */
 struct host *third(struct world *c, const struct host *a, const struct host *b); /* neither a nor b */

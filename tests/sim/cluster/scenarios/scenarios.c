@@ -11,7 +11,7 @@ static const struct scenario *const subjects[] = {
     shutdown_scenarios,      transitions_scenarios,  unprobed_scenarios,        watchdog_scenarios,
     known_fencing_scenarios, known_remote_scenarios, known_resources_scenarios, what_if_scenarios,
     lists_scenarios,         values_scenarios,       known_watchdog_scenarios,  known_daemons_scenarios,
-    watchdog_left_scenarios, waits_scenarios,        refencing_scenarios,
+    watchdog_left_scenarios, waits_scenarios,        refencing_scenarios,       supervisor_scenarios,
 };
 
 GPtrArray *scenarios_select(const char *wanted)

@@ -244,7 +244,7 @@ static bool member_has_no_fencer(struct world *c)
     if (!bring(c, h)) {
         return false;
     }
-    h->launcher_hangs = true;
+    h->launcher_hangs = true; /* and no systemd watches it */
     daemon_kill(daemon_of(h, FENCED));
     seconds(c, 2);
     admin_fence(dc_of(c), h->name);

@@ -8,11 +8,6 @@
 #define TURN_US (60 * SIM_SECOND)
 #define PENDING_TURN_US (3 * TURN_US)
 
-static bool hangs(struct host *h, enum part part)
-{
-    return h->launcher_hangs && daemon_of(h, part)->paused_until != 0 && host_quorate(h);
-}
-
 static bool is_absent(const struct host *h, enum part part)
 {
     return h->lasting >= DAEMON_CANNOT_START && h->broken_part == part;
@@ -21,7 +16,7 @@ static bool is_absent(const struct host *h, enum part part)
 /* A fencer needs its CIB manager. */
 static bool lacks_fencer(struct host *h)
 {
-    return hangs(h, FENCED) || hangs(h, BASED) || is_absent(h, FENCED) || is_absent(h, BASED);
+    return is_absent(h, FENCED) || is_absent(h, BASED);
 }
 
 static bool wants_fencing(const struct host *dc, const pe_sched *s)
@@ -32,23 +27,6 @@ static bool wants_fencing(const struct host *dc, const pe_sched *s)
         }
     }
     return g_hash_table_size(dc->controld->fence_calls) > 0;
-}
-
-/* By the node's history something runs there that has died, or it is connected to a machine that is off. */
-static bool hides_failure(struct host *h, const pe_node *node)
-{
-    for (uint32_t i = 0; i < node->running.n; i++) {
-        const char *name = xml_id(node->running.v[i]->xml);
-        const struct service *service = service_find(h, name);
-        const struct host *far = host_find(h->cluster, name);
-        bool has_died =
-            service != NULL && service->state != SERVICE_STARTED && service->state != SERVICE_PROMOTED;
-
-        if (has_died || (far != NULL && !far->power)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static bool retries_failed_start(const pe_node *node)
@@ -74,20 +52,11 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
     if (h == dc && lacks_fencer(h) && wants_fencing(dc, s)) {
         return KNOWN("dc-without-fencer");
     }
-    if (node != NULL && (hangs(h, EXECD) || hangs(h, CONTROLD) || hangs(h, BASED)) &&
-        hides_failure(h, node)) {
-        return KNOWN("failure-unreported");
-    }
     if (node != NULL && is_absent(h, ATTRD) && retries_failed_start(node)) {
         return KNOWN("failures-uncounted");
     }
-    for (uint32_t i = 0; hangs(h, ATTRD) && i < s->nodes.n; i++) {
-        if (retries_failed_start(s->nodes.v[i])) {
-            return KNOWN("attribute-writer-hangs");
-        }
-    }
     /* node-pending-timeout applies only where in_ccm has a time */
-    if (node != NULL && node->pending && (h->lasting >= DAEMON_CANNOT_START || h->launcher_hangs) &&
+    if (node != NULL && node->pending && h->lasting >= DAEMON_CANNOT_START &&
         same_text(xml_get(node->state, "in_ccm"), "true")) {
         return KNOWN("pending-node");
     }
@@ -97,11 +66,6 @@ static const struct known_fault *cause_on_node(struct host *h, struct host *dc, 
     if (p->no_switch && h->lasting >= DAEMON_CANNOT_START && h->sbd.resets > 1 && h->failures_reported > 0 &&
         wants_fencing(dc, s)) {
         return KNOWN("watchdog-target-returns");
-    }
-    /* A real sbd would reset h, but the model does not watch pacemakerd. So h stands for a node without. */
-    if (p->watchdog_s != 0 && (p->no_switch || p->remote_unfenced) && hangs(h, FENCED) &&
-        wants_fencing(dc, s)) {
-        return KNOWN("watchdog-awaits-fencer");
     }
     return NULL;
 }
@@ -196,14 +160,6 @@ static const struct known_fault *cause_in_decision(struct host *dc)
     return cause;
 }
 
-static bool is_joining(struct host *dc)
-{
-    const char *state = crmd_state_name(controld_core(dc));
-
-    return strcmp(state, "S_ELECTION") == 0 || strcmp(state, "S_INTEGRATION") == 0 ||
-           strcmp(state, "S_FINALIZE_JOIN") == 0;
-}
-
 /* Each is fenced again and again, so that the DC always has one of them to fence or to wait for. A node whose
  * controller cannot start is fenced less often, because each time node-pending-timeout has to pass. */
 static bool crashing_nodes_take_turns(const struct world *c)
@@ -224,20 +180,11 @@ static bool crashing_nodes_take_turns(const struct world *c)
 const struct known_fault *stall_exception(struct world *c, struct host *dc, unsigned comebacks)
 {
     for (struct host *h = c->host; h < c->host + c->n; h++) {
-        if (h == dc && (hangs(h, CONTROLD) || hangs(h, BASED))) {
-            return KNOWN("dc-hangs");
-        }
-        if (dc != NULL && hangs(dc, SCHEDULERD) && h->lasting >= DAEMON_CANNOT_START) {
-            return KNOWN("scheduler-wait-renewed");
-        }
         if (h->lasting == NO_LASTING_FAULT && !h->power && h->told_fenced_at > h->powered_at) {
             return KNOWN("hears-of-own-fencing");
         }
         if (h->lasting == DAEMON_KEEPS_ENDING && h->fencings > 2 && comebacks > 2) {
             return KNOWN("moves-to-crashing-node");
-        }
-        if ((dc == NULL || is_joining(dc)) && (hangs(h, CONTROLD) || hangs(h, BASED))) {
-            return KNOWN("member-hangs-in-join");
         }
     }
     if (crashing_nodes_take_turns(c)) {

@@ -1,4 +1,4 @@
-/* The faults that stay. A reboot ends a hang, and none of the others. */
+/* The faults that stay. Only a new process ends a hang, and a reboot ends none of the others. */
 #include "tests/sim/cluster/scenarios/common.h"
 #include "tests/sim/cluster/unattended/unattended.h"
 
@@ -32,7 +32,7 @@ static void cut_links(struct host *h, bool outgoing, bool incoming)
 static void hang(struct daemon *d)
 {
     if (d->running) {
-        d->host->launcher_hangs = true;
+        host_hang_launcher(d->host);
         daemon_pause(d, d->host->cluster->sim->now + FOR_EVER_US);
     }
 }
