@@ -77,6 +77,8 @@ void pe_fencing_notifications(pe_sched *s, pe_rsc *r, pe_action *fence, pe_actio
 void pe_apply_orderings(pe_sched *s);
 void pe_propagate_all(pe_sched *s);
 void pe_order_large_clones(pe_sched *s);
+/* A guest's virtual machine is to wait for an action within that guest. */
+bool pe_link_is_invalid(const pe_action *then, const struct pe_link *l);
 void pe_disable_invalid_links(pe_sched *s);
 
 /* ---- propagate.c ---- */

@@ -126,14 +126,21 @@ static bool leads_back(pe_sched *s, pe_action *then, struct pe_link *l)
     return found;
 }
 
+bool pe_link_is_invalid(const pe_action *then, const struct pe_link *l)
+{
+    const pe_action *a = l->action;
+
+    return !(l->flags & LF_KEEP) && a->rsc != NULL && then->rsc != NULL && a->node != NULL &&
+           pe_node_container(a->node) == then->rsc && l->flags != LF_NONE;
+}
+
 static void disable_invalid(pe_sched *s, pe_action *then)
 {
     for (uint32_t i = then->before.n; i > 0; i--) {
         struct pe_link *l = &then->before.v[i - 1];
         pe_action *a = l->action;
 
-        if (!(l->flags & LF_KEEP) && a->rsc != NULL && then->rsc != NULL && a->node != NULL &&
-            pe_node_container(a->node) == then->rsc && l->flags != LF_NONE) {
+        if (pe_link_is_invalid(then, l)) {
             pe_message(s, PE_WARNING, "ordering_is_invalid", "Invalid ordering constraint between %s and %s",
                        a->rsc->id, then->rsc->id);
             l->flags = LF_NONE;

@@ -174,7 +174,16 @@ void own_open_circles(pe_sched *s)
 
 /* ---- live migrations that wait for themselves ---- */
 
-/* Only the orders count that own_open_circles() would keep. */
+/* Only the orders count that pe_disable_invalid_links() and own_open_circles() will keep. */
+static bool stays_input(pe_sched *s, pe_action *then, uint32_t i)
+{
+    struct pe_link link = then->before.v[i]; /* a copy, because the question can disable it */
+    bool gives_way = link.flags == LF_LOAD && then->task == TASK_MIGRATE_TO;
+
+    return !gives_way && !pe_link_is_invalid(then, &link) && pe_input_accepted(s, then, &link) &&
+           loss_without_link(then, &link) == INDISPENSABLE;
+}
+
 static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migrant)
 {
     g_autoptr(GHashTable) seen = g_hash_table_new(NULL, NULL);
@@ -183,36 +192,78 @@ static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migr
     for (g_ptr_array_add(open, last); open->len > 0;) {
         pe_action *a = g_ptr_array_steal_index(open, open->len - 1);
 
-        if (a == NULL || !pe_eligible(s, a) || !g_hash_table_add(seen, a)) {
+        if (a == NULL || !pe_eligible(s, a)) {
             continue;
         }
-        if (a->rsc == migrant && a->task == TASK_MIGRATE_TO) {
+        if (a->rsc == migrant && a->task == TASK_MIGRATE_TO && g_hash_table_size(seen) > 0) {
             return true;
         }
+        if (!g_hash_table_add(seen, a)) {
+            continue;
+        }
         for (uint32_t i = 0; i < a->before.n; i++) {
-            struct pe_link link = a->before.v[i]; /* a copy, because the question can disable it */
-
-            if (pe_input_accepted(s, a, &link) && loss_without_link(a, &link) == INDISPENSABLE) {
-                g_ptr_array_add(open, link.action);
+            if (stays_input(s, a, i)) {
+                g_ptr_array_add(open, a->before.v[i].action);
             }
         }
     }
     return false;
 }
 
+/* Whether the action is in a cycle, or behind one, that no migration is part of. visit: by serial */
+static bool stalls_without_migrations(pe_sched *s, pe_action *a, uint8_t *visit)
+{
+    if (a->task == TASK_MIGRATE_TO || a->task == TASK_MIGRATE_FROM || !pe_eligible(s, a)) {
+        return false;
+    }
+    if (visit[a->serial] != UNSEEN) {
+        return visit[a->serial] == ON_PATH;
+    }
+    visit[a->serial] = ON_PATH;
+    for (uint32_t i = 0; i < a->before.n; i++) {
+        if (stays_input(s, a, i) && stalls_without_migrations(s, a->before.v[i].action, visit)) {
+            return true;
+        }
+    }
+    visit[a->serial] = DONE;
+    return false;
+}
+
 /* 1. A resource is to migrate into a guest node whose machine restarts, so it waits for the new connection.
  * 2. The machine's stop waits for that of a clone's instance in the guest.
  * 3. The resource is ordered after that clone, so the instance waits for the migration's end.
- * No order can give way, so the resource moves by a stop and a start. Upstream lacks the first wait: it
- * migrates the resource, and then stops the machine beneath it. */
+ * Upstream lacks the first wait: it migrates the resource, and then stops the machine beneath it. */
+static bool target_waits_for(pe_sched *s, const pe_action *arrival)
+{
+    pe_rsc *connection = arrival->node != NULL ? arrival->node->conn : NULL;
+
+    return connection != NULL &&
+           waits_for_migration(s, pe_find_first(connection, TASK_START, NULL), arrival->rsc);
+}
+
+/* The resource is ordered after something that restarts. So its migration waits for that start, and its stop
+ * on the source, which ends the migration, comes before that stop. If its start would stall all the same,
+ * the resource had better go on running. */
+static bool waits_for_itself(pe_sched *s, pe_rsc *migrant)
+{
+    pe_action *start = pe_find_first(migrant, TASK_START, NULL);
+
+    if (migrant->is_conn || start == NULL ||
+        !waits_for_migration(s, pe_find_first(migrant, TASK_MIGRATE_TO, NULL), migrant)) {
+        return false;
+    }
+    g_autofree uint8_t *visit = g_new0(uint8_t, (size_t)s->priv->action_serial + 1);
+
+    return !stalls_without_migrations(s, start, visit);
+}
+
+/* No order can give way in these cycles, so the resource moves by a stop and a start. */
 void own_drop_circular_migrations(pe_sched *s)
 {
-    for (uint32_t i = 0; s->have_remotes && i < s->actions.n; i++) {
+    for (uint32_t i = 0; i < s->actions.n; i++) {
         pe_action *a = s->actions.v[i];
-        pe_rsc *connection = a->task == TASK_MIGRATE_FROM && a->node != NULL ? a->node->conn : NULL;
 
-        if (connection != NULL &&
-            waits_for_migration(s, pe_find_first(connection, TASK_START, NULL), a->rsc)) {
+        if (a->task == TASK_MIGRATE_FROM && (target_waits_for(s, a) || waits_for_itself(s, a->rsc))) {
             pe_block_action(s, a);
         }
     }

@@ -30,28 +30,6 @@ CASES = [
     ("[second-order-ignored]",
      PROBED + "rsc_order first=db then=web kind=Optional; " + PAIR + "meta db target-role=Stopped",
      "start web a; no start db a; no start db b"),
-    ("[cycle-with-promotion]",
-     PROMOTABLE + "db@a promote; db@b start; attr b master-db=10; attr a standby=on; "
-     "primitive vm allow-migrate=true; vm@a start; rsc_order first=cl then=vm; "
-     "rsc_order first=cl first-action=promote then=vm then-action=start kind=Optional",
-     "demote db a; no promote db b; no migrate_to vm a"),
-    ("[cycle-with-restart] a group",
-     PROBED + "primitive ip; ip@a start; group g; primitive db in g; db@b start; attr a standby=on; "
-     "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=g; rsc_order first=g then=vm",
-     "no stop db b; no migrate_to vm a; no stop vm a; no start ip b"),
-    ("[cycle-with-restart] a clone",
-     PROBED + "primitive ip; ip@a start; clone cl; primitive db in cl; db@a@b start; attr a standby=on; "
-     "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=cl; rsc_order first=cl then=vm",
-     "no stop db b; no migrate_to vm a; no stop vm a; no start ip b"),
-    ("[cycle-with-restart] a failed instance",
-     PROMOTABLE + "db@a promote, monitor=7; db@b start; attr b master-db=10; "
-     "primitive vm allow-migrate=true; vm@a start; prefer vm b; rsc_order first=cl then=vm",
-     "demote db a; no stop db a; no promote db b; no migrate_to vm a"),
-    ("[cycle-with-two-orders]",
-     PROBED + "member c; clone cl clone-min=2; primitive db in cl; db@a@b@c start; attr a standby=on; "
-     "primitive vm allow-migrate=true; vm@a start; "
-     "rsc_order first=cl then=vm symmetrical=false; rsc_order id=both; set both cl,vm",
-     "no migrate_to vm a; no stop vm a; no stop db a"),
     ("[promotion-not-repeated]",
      PROMOTABLE + "db@a promote=1; attr a master-db=10; ban cl b",
      "demote db a; stop db a; start db a; no promote db a"),
@@ -235,6 +213,39 @@ RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer d
 
 # The name, the facts, what upstream plans, and what Quorate plans if that differs.
 CLOSED = [
+    ("[migration-cycle] a switchover",
+     PROMOTABLE + "db@a promote; db@b start; attr b master-db=10; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; rsc_order first=cl then=vm; "
+     "rsc_order first=cl first-action=promote then=vm then-action=start kind=Optional",
+     "demote db a; no promote db b; no migrate_to vm a",
+     "stop vm a < stop db a; promote db b < start vm b; no migrate_to vm a"),
+    ("[migration-cycle] a group",
+     PROBED + "primitive ip; ip@a start; group g; primitive db in g; db@b start; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=g; rsc_order first=g then=vm",
+     "no stop db b; no migrate_to vm a; no stop vm a; no start ip b",
+     "stop vm a < stop db b; start db b < start vm b; no migrate_to vm a"),
+    ("[migration-cycle] a clone",
+     PROBED + "primitive ip; ip@a start; clone cl; primitive db in cl; db@a@b start; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; rsc_order first=ip then=cl; rsc_order first=cl then=vm",
+     "no stop db b; no migrate_to vm a; no stop vm a; no start ip b",
+     "stop vm a < stop db b; start db b < start vm b; no migrate_to vm a"),
+    ("[migration-cycle] a failed instance",
+     PROMOTABLE + "db@a promote, monitor=7; db@b start; attr b master-db=10; "
+     "primitive vm allow-migrate=true; vm@a start; prefer vm b; rsc_order first=cl then=vm",
+     "demote db a; no stop db a; no promote db b; no migrate_to vm a",
+     "stop vm a < stop db a; start db a < start vm b; promote db b; no migrate_to vm a"),
+    ("[migration-cycle] two orders",
+     PROBED + "member c; clone cl clone-min=2; primitive db in cl; db@a@b@c start; attr a standby=on; "
+     "primitive vm allow-migrate=true; vm@a start; "
+     "rsc_order first=cl then=vm symmetrical=false; rsc_order id=both; set both cl,vm",
+     "no migrate_to vm a; no stop vm a; no stop db a", "stop vm a < stop db a; start vm b"),
+    ("a migration after a clone that goes on running",
+     PROBED + "clone cl; primitive db in cl; db@a@b start; primitive vm allow-migrate=true; vm@a start; "
+     "prefer vm b; rsc_order first=cl then=vm", "migrate_to vm a < migrate_from vm b"),
+    ("a migration whose start would stall too",
+     PROBED + "primitive vm allow-migrate=true; vm@a start; prefer vm b; primitive db; prefer db b; "
+     "rsc_order first=db then=vm symmetrical=false; rsc_order first=vm then=db symmetrical=false",
+     "no stop vm a; no migrate_to vm a"),
     ("[reload-after-failure]", RETRIED + "op-restart-digest=old",
      "reload-agent db a; no stop db a", "stop db a < start db a"),
     ("a reloadable parameter", RETRIED + "op-restart-digest=f2317cad3d54cec5d7d7aa7d0bf35cf8",

@@ -112,14 +112,14 @@ def remaining_replica_erased(scheduler):
         "r@box-1 start; r@box-0 start")).runs
 
 
-UPSTREAMS = {"[first-connection] a promotion does not wait for it": promoted_before_connection,
+UPSTREAMS = {"[migration-cycle] the migration never begins": migration_after_bundle,
+             "[first-connection] a promotion does not wait for it": promoted_before_connection,
              "[removed-replica] the replica that remains counts as an orphan": remaining_replica_erased}
 FAULTS = {"[disabled-remote-at-start] an unseen node is fenced": disabled_at_start,
           "[remote-retried] a start waits for each attempt to connect": tried_without_pause,
           "[reconnection-forgotten] no timer is set": never_tried_again,
           "[connection-from-template] only a listed node is used": from_template,
           "[migration-with-connection] actions use a connection that has moved on": through_the_former_host,
-          "[cycle-with-bundle] the migration never begins": migration_after_bundle,
           "[guest-not-recovered] the machine is never stopped": clone_after_machine,
           "[bundle-stop-repeats] the stop is planned again": stop_without_connection}
 

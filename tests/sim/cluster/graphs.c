@@ -38,56 +38,6 @@ static bool finds_circle(struct search *search, const xmlNode *action)
     return false;
 }
 
-/* Whether an action of the circle has a value of that attribute which matches the pattern. */
-static bool has_action(const GPtrArray *circle, const char *attribute, const char *pattern)
-{
-    for (guint i = 0; i < circle->len; i++) {
-        const char *value = xml_get(action_of(circle->pdata[i]), attribute);
-
-        if (value != NULL && g_pattern_match_simple(pattern, value)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether a clone's instance or a group's member is to go down and up again within the circle. */
-static bool restarts_a_member(const GPtrArray *circle)
-{
-    for (guint i = 0; i < circle->len; i++) {
-        const xmlNode *action = action_of(circle->pdata[i]), *rsc = xml_first(action, "primitive");
-        bool stops = same_text(xml_get(action, "operation"), "stop");
-        bool is_member =
-            xml_get(rsc, "long-id") != NULL || g_str_has_prefix(text_or(xml_id(rsc), ""), "group");
-
-        if (is_member && (stops || same_text(xml_get(action, "operation"), "demote"))) {
-            const char *task = stops ? "start" : "promote";
-            g_autofree char *up = g_strdup_printf("%s_%s_0", xml_id(rsc), task);
-            /* an instance that was found stopped starts under its number */
-            g_autofree char *numbered = g_strdup_printf("%s:?_%s_0", xml_id(rsc), task);
-
-            if (has_action(circle, "operation_key", up) || has_action(circle, "operation_key", numbered)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-static const struct known_fault *cause_of(const GPtrArray *circle)
-{
-    if (!has_action(circle, "operation", "migrate_*")) {
-        return NULL;
-    }
-    if (has_action(circle, "operation", "stopped") && has_action(circle, "operation", "promoted")) {
-        return KNOWN("cycle-with-promotion");
-    }
-    if (has_action(circle, "operation_key", "box*_stop*_0")) {
-        return KNOWN("cycle-with-bundle");
-    }
-    return restarts_a_member(circle) ? KNOWN("cycle-with-restart") : NULL;
-}
-
 static void tell_circle(struct host *h, const GPtrArray *circle)
 {
     g_autoptr(GString) text = g_string_new(NULL);
@@ -100,7 +50,7 @@ static void tell_circle(struct host *h, const GPtrArray *circle)
             g_string_append_printf(text, "@%s", xml_get(action, "on_node"));
         }
     }
-    fail_unless_known(h->cluster, cause_of(circle), h, "actions wait in a circle:%s", text->str);
+    cluster_fail(h->cluster, h, "actions wait in a circle:%s", text->str);
 }
 
 static bool waits_only_for_fencing(const xmlNode *synapse)

@@ -208,7 +208,6 @@ static void add_family(struct healthy *m, struct unit *eldest, unsigned more)
         struct unit *u = add_service(m, is_cloned(eldest) ? 30 : 10);
 
         u->anywhere = eldest->anywhere;
-        u->migrates = u->migrates && eldest->kind != BUNDLE; /* [cycle-with-bundle] */
         /* An interleaved instance needs a replica on its node, and the bundle has two. */
         u->interleaved = u->interleaved && (eldest->kind != BUNDLE || m->workers <= 2);
         eldest->family |= u->bit;

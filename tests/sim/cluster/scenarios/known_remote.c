@@ -4,9 +4,6 @@
 static const struct plan with_remote = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true};
 
-static const struct plan with_bundle = {
-    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .bundle = true, .migration = true};
-
 static const struct plan with_guest = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
 
@@ -30,19 +27,6 @@ static bool starts_with_a_disabled_remote(struct world *c)
     }
     seconds(c, 60);
     return still_happens(c, KNOWN("disabled-remote-at-start"), remote->fencings > 0);
-}
-
-static bool migrates_after_a_bundle(struct world *c)
-{
-    struct host *h = host_of(c, "box-docker-0");
-
-    expect_fault(KNOWN("cycle-with-bundle"));
-    admin_move(dc_of(c), "single1", h->name);
-    seconds(c, 30);
-    admin_modify(dc_of(c), "constraints", "<rsc_order id='box-first' first='box' then='single1'/>");
-    admin_standby(dc_of(c), h->name, true);
-    seconds(c, 30);
-    return true;
 }
 
 /* The DC's next decision comes so late that no probe precedes what the scenario does next. */
@@ -85,8 +69,6 @@ static bool unprobed_replica_loses_connection(struct world *c)
 const struct scenario known_remote_scenarios[] = {
     {"known/disabled-remote-at-start", 1, 3, &with_remote, starts_with_a_disabled_remote,
      "a remote node whose connection is disabled is fenced when the cluster starts"},
-    {"known/cycle-with-bundle", 1, 2, &with_bundle, migrates_after_a_bundle,
-     "the live migration of a bundle's dependent and the stop of a replica wait for each other"},
     {"known/restarted-guest", 1, 3, &with_guest, host_of_unprobed_guest_is_fenced,
      "a guest node without a history is not probed when it has started on another host"},
     {"known/claim-restarts-replica", 1, 3, &bundle_and_remote, unprobed_replica_loses_connection,

@@ -498,7 +498,26 @@ static bool guest_stops_without_quorum(struct world *c)
     return expect(c, host_of(c, "single1") == NULL && host_of(c, "vm") == NULL, "something still runs");
 }
 
+static const struct plan with_bundle = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .bundle = true, .migration = true};
+
+static bool migrates_after_a_bundle(struct world *c)
+{
+    struct host *h = host_of(c, "box-docker-0");
+
+    admin_move(dc_of(c), "single1", h->name);
+    seconds(c, 30);
+    admin_modify(dc_of(c), "constraints", "<rsc_order id='box-first' first='box' then='single1'/>");
+    admin_standby(dc_of(c), h->name, true);
+    seconds(c, 60);
+    const struct host *now = host_of(c, "single1");
+
+    return expect(c, now != NULL && now != h, "the service has not moved");
+}
+
 const struct scenario migration_scenarios[] = {
+    {"migration/after-a-bundle", 1, 2, &with_bundle, migrates_after_a_bundle,
+     "a bundle's dependent is to migrate live while the replica on its node stops"},
     {"migration/source-lost-halfway", 1, 3, &moving_slowly, source_is_lost_halfway,
      "a half-received guest is stopped on the target when its source is fenced"},
     {"migration/dc-lost-halfway", 2, 3, &moving_slowly, dc_is_lost_halfway,
