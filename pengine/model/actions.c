@@ -50,6 +50,12 @@ static void check_quorum(pe_sched *s, pe_action *a)
     }
 }
 
+/* The stop of a failed resource is made while its history is read, before it is known to be unmanaged. */
+static bool own_has_left_in_maintenance(const pe_node *n)
+{
+    return n->maintenance && n->type != PE_REMOTE;
+}
+
 static void check_runnable(pe_sched *s, pe_action *a)
 {
     pe_node *n = a->node;
@@ -63,7 +69,7 @@ static void check_runnable(pe_sched *s, pe_action *a)
         a->flags &= ~(uint32_t)AF_RUNNABLE;
         pe_message(s, PE_WARNING, "update_resource_action_runnable", "%s on %s is unrunnable (node is "
                    "offline)", a->key, n->name);
-        if (a->rsc->managed && a->task == TASK_STOP && !n->unclean) {
+        if (a->rsc->managed && a->task == TASK_STOP && !n->unclean && !own_has_left_in_maintenance(n)) {
             pe_fence_request(s, n, "stop is unrunnable", false);
         }
     } else if (!(a->flags & AF_ON_DC) && n->pending) {

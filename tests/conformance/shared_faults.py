@@ -148,9 +148,6 @@ CASES = [
     ("[absent-in-maintenance]",
      PROBED + PAIR + "db@b start; web@a start; attr b maintenance=true; node b left",
      "stop web a"),
-    ("[fenced-after-maintenance]",
-     PROBED + "primitive db; db@b start, monitor=1; attr b maintenance=true; node b left",
-     "stonith b"),
     ("[disabled-beneath-unmanaged] the connection stops",
      PROBED + REMOTE + "meta far target-role=Stopped; far@b start; "
      "primitive db is-managed=false; db@far start",
@@ -213,6 +210,13 @@ RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer d
 
 # The name, the facts, what upstream plans, and what Quorate plans if that differs.
 CLOSED = [
+    ("[left-beside-failure]",
+     PROBED + "primitive db; db@b start, monitor=1; attr b maintenance=true; node b left",
+     "stonith b", "no stonith b; no start db a"),
+    ("the node is lost instead",
+     PROBED + "primitive db; db@b start, monitor=1; attr b maintenance=true; node b lost", "stonith b"),
+    ("the node is not in maintenance", PROBED + "primitive db; db@b start, monitor=1; node b left",
+     "stonith b < start db a"),
     ("[migration-cycle] a switchover",
      PROMOTABLE + "db@a promote; db@b start; attr b master-db=10; attr a standby=on; "
      "primitive vm allow-migrate=true; vm@a start; rsc_order first=cl then=vm; "

@@ -119,9 +119,8 @@ struct healthy {
     struct excuses *excuses;
 
     /* Pacemaker was stopped in this round ... */
-    bool amid_handover;              /* ... while two hosts had the connection to the remote node */
-    bool left_connection;            /* ... on its host, in maintenance, and no other node could take it */
-    const struct host *left_failure; /* ... on this host, in maintenance, beside a failed resource */
+    bool amid_handover;   /* ... while two hosts had the connection to the remote node */
+    bool left_connection; /* ... on its host, in maintenance, and no other node could take it */
 };
 
 #define foreach_unit(u, m) for (struct unit *u = (m)->units; u < (m)->units + (m)->n_units; u++)

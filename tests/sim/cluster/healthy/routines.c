@@ -85,21 +85,6 @@ static bool is_last_host_of_connection(struct healthy *m, const struct host *h)
            (connection->is_disabled || other_hosts == 0);
 }
 
-/* A monitor has failed there, and nothing was done about it. */
-static bool has_open_failure(struct host *h)
-{
-    g_autofree char *path =
-        g_strdup_printf("//node_state[@uname='%s']//lrm_resource[lrm_rsc_op[contains(@id, '_last_failure_')]"
-                        "[@interval > 0]/@call-id > lrm_rsc_op[contains(@id, '_last_0')]/@call-id]",
-                        h->name);
-    XML_AUTO xmlNode *cib = xml_copy(based_cib(h));
-    xpath_result_t *found = xpath_eval(cib, path, NULL);
-    bool has = xpath_count(found) > 0;
-
-    xpath_free(found);
-    return has;
-}
-
 /* A maintenance during the cluster's start holds instances back. Their late start restarts what is ordered
  * after the whole clone, as the configuration asks. */
 static void release_followers_of_late_instances(struct healthy *m, const struct host *h)
@@ -120,9 +105,6 @@ static void maintain_node(struct healthy *m)
     if (chance(m, 50)) {
         await_idle(m);
         m->left_connection |= is_last_host_of_connection(m, h);
-        if (has_open_failure(h)) {
-            m->left_failure = h;
-        }
         stack_restart(m, h);
         await_idle(m);
     }

@@ -57,7 +57,6 @@ static void play_round(struct healthy *m)
     sim_note(m->c->sim, NULL, "* a round begins");
     m->released = m->reloaded = 0;
     m->has_restarted = m->amid_handover = m->left_connection = false;
-    m->left_failure = NULL;
     excuses_reset(m);
     if (chance(m, fails ? 80 : 50)) {
         bool fails_first = fails && chance(m, 50);

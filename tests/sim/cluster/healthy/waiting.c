@@ -10,9 +10,6 @@ static bool is_idle(struct healthy *m);
 
 static const struct known_fault *cause_of_fencing(struct world *c, const struct host *target)
 {
-    if (target == c->healthy->left_failure) {
-        return KNOWN("fenced-after-maintenance");
-    }
     if (!same_text(target->name, REMOTE_NAME)) {
         return NULL;
     }
