@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "lib/common/text.h"
+#include "lib/common/score.h"
 #include "lib/common/xml/xml.h"
 
 char *cli_prefer_id(const char *resource)
@@ -66,8 +67,13 @@ xmlNode *cli_add_ban(xmlNode *parent, const char *id, const struct cli_constrain
     g_autofree char *rule = g_strconcat(id, "-rule", NULL);
     g_autofree char *expression = g_strconcat(id, "-expr", NULL);
     g_autofree char *date = g_strconcat(id, "-lifetime", NULL);
+    xmlNode *location = add_location(parent, (struct ids){id, rule, expression, date}, "-INFINITY", c);
 
-    return add_location(parent, (struct ids){id, rule, expression, date}, "-INFINITY", c);
+    /* Schedulers ignore the role of a constraint that has a rule, so the ban would stop the instance. */
+    if (c->end != NULL && c->role != NULL && role_parse(c->role) == ROLE_PROMOTED) {
+        xml_set(xml_first(location, "rule"), "role", c->role);
+    }
+    return location;
 }
 
 static bool rule_names_node(const xmlNode *location, const char *node)

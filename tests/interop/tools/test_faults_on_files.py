@@ -127,8 +127,11 @@ def timed_ban_stops():
     cib = cibs.cib(["a"], cibs.clone("dbs", cibs.primitive("db"), promotable="true"), "", NO_FENCING,
                    running={"a": cibs.ran("db", "promote")}, transient={"a": {"master-db": 9}})
     ban = "crm_resource --ban --promoted -r dbs -N a"
-    all_decide("[timed-ban-stops] the instance is stopped", ["db demote a", "db stop a"], cib,
-               ban + " --lifetime P1D")
+    tap.equal("[timed-ban] only upstream's ban stops the instance",
+              [decision(stack, cib, ban + " --lifetime P1D") for stack in STACKS],
+              [["db demote a"]] + [["db demote a", "db stop a"]] * 2)
+    banned = last_result("quorate", cib, ban + " --lifetime P1D", "cibadmin -Q").stdout
+    all_decide("every scheduler reads Quorate's ban alike", ["db demote a"], banned)
     all_decide("without a lifetime, it is only demoted", ["db demote a"], cib, ban)
 
 

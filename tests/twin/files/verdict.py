@@ -57,6 +57,8 @@ NAMED = (
     Named(NEEDLESS, BAN + ".* (--lifetime|-u)", MOVED, (78, 0)),            # in place of a ban without one
     Named(NEEDLESS, MOVE + ".* (--lifetime|-u).* (--force|-f)",             # the same, which upstream hides
           r"^cib.xml .\S*\[cli-ban-<resource>-on-", (0, 0)),
+    Named("timed-ban", r"crm_resource(?=.* (--lifetime|-u))(?=.* --(promoted|master))",
+          r"^cib.xml .\S*/rule\[cli-ban-[^]]*\] ", (0, 0)),
     Named(NEEDLESS, PATTERN, STATUS, (105, 0)),
     Named(NEEDLESS, "cibadmin .*--modify .*--xpath", MODIFIED, (105, 0)),   # not the first match
     Named(AS_TYPED, MOVE + r"|crm_resource .*(--clear|-U)\b", PASSED_ON, (0, 0)),
