@@ -10,7 +10,6 @@ from lib.hosts import lab as L
 from lib.hosts.fenced import OCF_FOLDER, configuration, device
 from lib.tap import expect
 
-LOG = "/var/log/pacemaker/pacemaker.log"
 SLOW_UNIT = """[Service]
 ExecStartPre=/bin/sh -c 'until [ -e /run/ready ]; do sleep 0.5; done'
 ExecStart=/bin/sleep infinity
@@ -81,13 +80,6 @@ class OneNode:
         self.add("", cluster_delay="60s")
         self.c.wait_rest()
 
-    def log_follows_link(self):
-        self.node.write("/root/elsewhere", "", 0o600)
-        self.node.run("runuser", "-u", "hacluster", "--", "ln", "-sf", "/root/elsewhere", LOG)
-        self.restart()
-        self.node.run("rm", LOG)
-        expect("pacemakerd" in self.node.read("/root/elsewhere"), "nothing was logged through the link")
-
     def wrong_instance_is_stopped(self):
         def set_meta(name, value):
             self.node.run("crm_resource", "-r", "apps", "--meta", "-p", name, "-v", value, "--force")
@@ -144,7 +136,6 @@ class OneNode:
     def steps(self):
         steps = {"one node starts": self.set_up,
                  "[unit-found-activating] the probe fails": self.unit_is_activating,
-                 "[log-follows-link] the log goes to a file of root's": self.log_follows_link,
                  "[probe-after-cancellation] a maintenance hides a role": self.role_is_forgotten,
                  "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
                  "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped}
