@@ -48,6 +48,9 @@ void pe_node_health_locations(pe_sched *s)
         pe_node *n = s->nodes.v[i];
         int health = pe_node_health_score(s, n);
 
+        if (health > 0 && pe_is_bundle_node(n)) {
+            continue; /* any resource could then run in that container, even the container itself */
+        }
         for (uint32_t k = 0; health != 0 && k < s->resources.n; k++) {
             pe_rsc *r = s->resources.v[k];
 

@@ -64,9 +64,10 @@ def clone_in_bundle():
         return cibs.cib(["a"], BOX + cibs.clone("pings", cibs.primitive("ping")), "", health_options(base))
 
     starts = ["box-0 start a", "box-docker-0 start a", "ping start a", "worker start box-0"]
-    all_decide("[clone-in-bundle] a clone starts in the container", sorted(starts + ["ping start box-0"]),
-               state(10))
-    all_decide("without node-health-base, it does not", starts, state(0))
+    tap.equal("[health-of-replica] only upstream starts a clone in the container",
+              [decision(stack, state(10)) for stack in STACKS],
+              [starts] + [sorted(starts + ["ping start box-0"])] * 2)
+    all_decide("without node-health-base, none does", starts, state(0))
 
 
 def container_in_itself():
@@ -77,10 +78,9 @@ def container_in_itself():
         return cibs.cib(["a"], BOX, constraints, health_options(base), running={"a": replica},
                         transient={"a": {"#health-disk": "yellow"}}, status=inside)
 
-    tap.equal("[container-in-itself] Quorate stops the replica and stalls, and upstream crashes",
-              [decision(stack, state(10, "")) for stack in STACKS],
-              [["box-0 stop a", "worker stop box-0", "stall"], ["crash"], ["crash"]])
     outcomes = [decision(stack, state(0, cibs.location("box", "a", 10))) for stack in STACKS]
+    tap.equal("[health-of-replica] upstream crashes, and Quorate decides as with a location score",
+              [decision(stack, state(10, "")) for stack in STACKS], [outcomes[-1], ["crash"], ["crash"]])
     tap.report("with a location score in the place of node-health-base, all transitions complete",
                not any({"stall", "crash"} & set(actions) for actions in outcomes), str(outcomes))
 
