@@ -121,6 +121,9 @@ static void collect_actions(pe_sched *s, pe_rsc *r, struct notification *n)
             (!(a->flags & AF_RUNNABLE) && !(a->task == TASK_STOP && a->node->unclean))) {
             continue;
         }
+        if (a->task == TASK_START && !r->managed) {
+            continue; /* it will not be sent */
+        }
         switch (a->task) {
             case TASK_START: add_instance(s, &n->start, r, a->node); break;
             case TASK_STOP: add_instance(s, &n->stop, r, a->node); break;

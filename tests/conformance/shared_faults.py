@@ -141,10 +141,6 @@ CASES = [
     ("an unmanaged instance is not notified",
      PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; attr b maintenance=true; ban cl a",
      "notify db a; stop db a; no notify db b"),
-    ("[unmanaged-start-announced]",
-     PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; db@b monitor=1; "
-     "attr b maintenance=true",
-     "notify db a; no stop db b; no start db b"),
     ("[absent-in-maintenance]",
      PROBED + PAIR + "db@b start; web@a start; attr b maintenance=true; node b left",
      "stop web a"),
@@ -210,6 +206,13 @@ RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer d
 
 # The name, the facts, what upstream plans, and what Quorate plans if that differs.
 CLOSED = [
+    ("[unmanaged-start-unannounced]",
+     PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; db@b monitor=1; "
+     "attr b maintenance=true",
+     "notify db a; no stop db b; no start db b", "no notify db a; no stop db b; no start db b"),
+    ("the failed instance is managed",
+     PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; db@b monitor=1",
+     "notify db a < start db b"),
     ("[left-beside-failure]",
      PROBED + "primitive db; db@b start, monitor=1; attr b maintenance=true; node b left",
      "stonith b", "no stonith b; no start db a"),

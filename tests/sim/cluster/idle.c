@@ -347,27 +347,6 @@ static bool stops_former_instance(const xmlNode *graph, struct host *target, con
     return false;
 }
 
-/* Each decision announces the restart of a failed instance that it may not touch. */
-static bool announces_unmanaged_start(const pe_sched *s, const xmlNode *work)
-{
-    if (!g_str_has_suffix(text_or(xml_get(work, "operation_key"), ""), "_pre_notify_start_0")) {
-        return false;
-    }
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        const struct pe_rsc_vec *running = &s->nodes.v[i]->running;
-
-        for (uint32_t k = 0; k < running->n; k++) {
-            const pe_rsc *rsc = running->v[k];
-
-            if (rsc->failed && !rsc->managed &&
-                are_of_one_primitive(rsc->id, xml_id(xml_first(work, "primitive")))) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
 /* The last graph has fenced the node on which it was to clear the connection's failure before its start. */
 static bool awaited_clearing_on_fenced(xmlNode *graph, const xmlNode *work)
 {
@@ -435,9 +414,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (stops_former_instance(last_graph(dc)->xml, target, work)) {
         return KNOWN("former-instance-takes-stop");
-    }
-    if (announces_unmanaged_start(s, work)) {
-        return KNOWN("unmanaged-start-announced");
     }
     if (awaited_clearing_on_fenced(last_graph(dc)->xml, work)) {
         return KNOWN("clearing-on-fenced-node");
