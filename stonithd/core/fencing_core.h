@@ -119,7 +119,7 @@ typedef struct {
     const char *(*other_peer)(void *arg); /* name of an active fencer but us, NULL = none */
     /* Name of the cluster node with that corosync id, lost ones included, NULL = unknown. */
     const char *(*node_name)(void *arg, unsigned id);
-    /* What our own device table knows (§8.7): may the device turn a node back on? */
+    /* By its configuration (§8.7): may the device turn a node back on? */
     bool (*may_turn_on)(void *arg, const char *device);
     /* ... how long may it delay the action? Seconds. */
     int (*delay_max_s)(void *arg, const char *device, const char *action, const char *target);

@@ -161,6 +161,7 @@ static void resume_postponed(fencer_t *f)
 void fencer_configure(fencer_t *f, xmlNode *cib, struct iso_now now)
 {
     f->cib = cib;
+    f->configured_at = now;
     update_watchdog(f, watchdog_timeout_of(cib, now));
     if (section_changed(f, "fencing-topology", &f->topology_text)) {
         topology_read(fencing_topology(f->core), cib_section(cib, "fencing-topology"), on_level_added, f);

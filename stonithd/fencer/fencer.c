@@ -201,12 +201,41 @@ static void core_uuid(void *arg, char out[37])
     f->fx->uuid(f->arg, out);
 }
 
+static bool leaves_off(const device_t *device)
+{
+    return same_text(device_param(device, "pcmk_reboot_action"), "off");
+}
+
+struct device_search {
+    const char *id;
+    bool is_found, leaves_off;
+};
+
+static void look_for_device(device_t *device, const char *node, void *arg)
+{
+    struct device_search *search = arg;
+
+    if (same_text(device->id, search->id)) {
+        search->is_found = true;
+        search->leaves_off = search->leaves_off || leaves_off(device);
+    }
+    device_free(device);
+}
+
+/* No offer has a device's parameters. So for one that is banned from this node, ask the configuration. */
 static bool may_turn_on(void *arg, const char *id)
 {
-    const device_t *device = devices_find(arg, id);
+    fencer_t *f = arg;
+    const device_t *device = devices_find(f, id);
+    struct device_search search = {.id = id};
 
-    return device != NULL && (device->flags & DEVICE_ON) != 0 &&
-           !same_text(device_param(device, "pcmk_reboot_action"), "off");
+    if (device != NULL) {
+        return (device->flags & DEVICE_ON) != 0 && !leaves_off(device);
+    }
+    if (f->cib != NULL) {
+        cib_devices(f->cib, NULL, f->configured_at, look_for_device, &search);
+    }
+    return search.is_found && !search.leaves_off;
 }
 
 static int delay_max_s(void *arg, const char *id, const char *action, const char *target)

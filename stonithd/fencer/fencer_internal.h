@@ -23,6 +23,7 @@ struct fencer {
     fencing_ops_t core_ops;
 
     xmlNode *cib; /* the shell's; NULL while unknown */
+    struct iso_now configured_at;
     char *resources_text, *constraints_text, *defaults_text, *topology_text; /* as they were last read */
     long long watchdog_ms;       /* watchdog_timeout_of(); 0: no watchdog fencing */
     GPtrArray *watchdog_targets; /* char *; empty: every node */

@@ -133,14 +133,20 @@ def fencing_waits(s):
 
 
 def reboot_leaves_off(s):
-    """[rebooted-node-stays-off]"""
+    """[reboot-by-banned-devices]"""
     s.add("", more=cibs.element("fencing-topology", cibs.fencing_levels("dual", "a,b")))
     s.add_switch("a", "dual")
     s.add_switch("b", "dual")
     s.dc.run("stonith_admin", "--reboot", "dual")
-    expect(s.calls() == ["off dual"] * 2, "the node was not just switched off")
+    whole = ["off dual"] * 2 + ["on dual"] * 2
+    expect(s.calls() == (whole if s.stack == "ours" else whole[:2]), s.calls())
+    s.flag("calls", False)
     s.witness.run("stonith_admin", "--reboot", "dual")
     s.wait_call("on dual", 2)
+    s.flag("calls", False)
+    s.add_switch("b", "dual", pcmk_reboot_action="off")
+    s.dc.run("stonith_admin", "--reboot", "dual")
+    expect(s.calls() == (whole[:3] if s.stack == "ours" else whole[:2]), s.calls())
 
 
 def requesting_fencer_dies(s):
@@ -376,7 +382,7 @@ def remote_is_not_unfenced(s):
 
 
 STEPS = {"a fencing times out behind another": fencing_waits,
-         "a reboot through two devices that are banned from its owner leaves the node off": reboot_leaves_off,
+         "only upstream leaves a node off whose two devices are banned from the owner": reboot_leaves_off,
          "a second agent runs beside the first when the DC's fencer dies": requesting_fencer_dies,
          "a node is fenced again when the fencer that runs the agent dies": acting_fencer_dies,
          "and when the node that has asked is lost": requesting_node_is_lost,

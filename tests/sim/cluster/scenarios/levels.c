@@ -43,6 +43,35 @@ static bool both_strips_work(struct world *c)
            expect(c, h->power && h->strips_off == 0, "not both strips are on again");
 }
 
+static const struct fence_plan far_strips = {.devices = {{.id = "A", .kind = KIND_STRIP_A, .banned = ~1U},
+                                                         {.id = "B", .kind = KIND_STRIP_B, .banned = ~1U}},
+                                             .levels = {"A,B"}};
+static const struct fence_plan far_strips_for_off = {
+    .devices = {{.id = "A", .kind = KIND_STRIP_A, .banned = ~1U, .params = "pcmk_reboot_action=off"},
+                {.id = "B", .kind = KIND_STRIP_B, .banned = ~1U, .params = "pcmk_reboot_action=off"}},
+    .levels = {"A,B"}};
+
+/* [reboot-by-banned-devices] Only node1 runs the strips, and node2 asks. */
+static bool is_on_after_reboot(struct world *c, bool is_wanted)
+{
+    const struct host *h = &c->host[2];
+
+    admin_fence(&c->host[1], h->name);
+    seconds(c, 60);
+    return expect(c, h->fencings == 1, "the node was not fenced once") &&
+           expect(c, (h->strips_off == 0) == is_wanted, is_wanted ? "it has stayed off" : "it was turned on");
+}
+
+static bool banned_strips_turn_on(struct world *c)
+{
+    return is_on_after_reboot(c, true);
+}
+
+static bool banned_strips_stay_off(struct world *c)
+{
+    return is_on_after_reboot(c, false);
+}
+
 static bool second_strip_fails(struct world *c)
 {
     fence_device_find(c, "B")->health = FAILS;
@@ -161,6 +190,10 @@ const struct scenario levels_scenarios[] = {
      "the first level hangs, and the second works"},
     {"levels/strips", 1, 3, FENCED_BY(&strips), both_strips_work,
      "a reboot turns two power strips off, and then on"},
+    {"levels/banned-strips", 1, 3, FENCED_BY(&far_strips), banned_strips_turn_on,
+     "also if the strips are banned from the node that asks"},
+    {"levels/banned-strips-off", 1, 3, FENCED_BY(&far_strips_for_off), banned_strips_stay_off,
+     "but not with pcmk_reboot_action=off"},
     {"levels/strip-fails", 1, 3, FENCED_BY(&strips), second_strip_fails,
      "one power strip of two is no fencing"},
     {"levels/strips-stay-off", 1, 3, FENCED_BY(&strips), strips_stay_off,
