@@ -14,6 +14,7 @@
 #include "cib/cib_client.h"
 #include "cib/daemon/login.h"
 #include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/listener.h"
 #include "lib/common/log.h"
 #include "lib/common/tls/remote_stream.h"
 #include "lib/common/tls/tls_session.h"
@@ -339,8 +340,8 @@ static void accept_while_room(void)
         if (!has_room) {
             remove_source(&listeners[i].source);
         } else if (listeners[i].fd >= 0 && listeners[i].source == 0) {
-            listeners[i].source =
-                g_unix_fd_add(listeners[i].fd, G_IO_IN, on_connection, GINT_TO_POINTER(listeners[i].tls));
+            listeners[i].source = listener_add(G_PRIORITY_DEFAULT, listeners[i].fd, on_connection,
+                                               GINT_TO_POINTER(listeners[i].tls), NULL);
         }
     }
 }

@@ -46,6 +46,7 @@ lib_common_libpcmkcommon_a_SOURCES = \
 	lib/common/ipc/ipc_parts.c lib/common/ipc/ipc_parts.h \
 	lib/common/ipc/ipc_folder.c \
 	lib/common/ipc/ipc_server.c \
+	lib/common/daemon/listener.c lib/common/daemon/listener.h \
 	lib/common/daemon/local_time.h \
 	lib/common/daemon/mainloop.c lib/common/daemon/mainloop.h \
 	lib/common/daemon/new_file.c lib/common/daemon/new_file.h \

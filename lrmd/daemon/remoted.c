@@ -22,6 +22,7 @@
 #include "lrmd/client/lrmd_remote.h"
 #include "lrmd/daemon/remoted.h"
 #include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/listener.h"
 #include "lib/common/log.h"
 #include "lib/common/results.h"
 #include "lib/common/tls/tls_session.h"
@@ -287,7 +288,7 @@ static void accept_while_room(void)
         log_warn("%u remote clients are connected: further ones have to wait", CLIENTS_MAX);
         g_clear_handle_id(&listener_source, g_source_remove);
     } else if (listener >= 0 && listener_source == 0) {
-        listener_source = g_unix_fd_add(listener, G_IO_IN, on_connection, NULL);
+        listener_source = listener_add(G_PRIORITY_DEFAULT, listener, on_connection, NULL, NULL);
     }
 }
 

@@ -14,6 +14,7 @@
 #include "cib/document/patch.h"
 #include "corosync/cmap.h"
 #include "corosync/quorum.h"
+#include "lib/common/daemon/listener.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
 #include "tools/alerts/alert_service.h"
@@ -456,7 +457,7 @@ static void serve(int listener)
     stonith_connect_briefly(self.fencer);
     stonith_connect_briefly(self.fencer_events);
     cib_on_lost(self.cib, disconnect, NULL);
-    g_unix_fd_add(listener, G_IO_IN, reader_came, NULL);
+    listener_add(G_PRIORITY_DEFAULT, listener, reader_came, NULL, NULL);
     g_unix_signal_add(SIGTERM, quit, loop);
     g_unix_signal_add(SIGINT, quit, loop);
     g_timeout_add(RECORD_TICK_S * 1000, tick, NULL);

@@ -13,10 +13,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/listener.h"
 #include "lib/common/log.h"
 
 /* ---- signals: the handler only notes the signal, the main loop calls the owner ---- */
@@ -334,6 +336,13 @@ static int32_t watch_del(int32_t fd)
     return 0;
 }
 
+static bool is_listening(int fd)
+{
+    int listens = 0;
+
+    return getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &(socklen_t){sizeof(listens)}) == 0 && listens;
+}
+
 static int32_t watch_add(enum qb_loop_priority p, int32_t fd, int32_t events, void *data,
                          qb_ipcs_dispatch_fn_t fn)
 {
@@ -347,6 +356,10 @@ static int32_t watch_add(enum qb_loop_priority p, int32_t fd, int32_t events, vo
     watch->data = data;
     watch->fn = fn;
     g_hash_table_insert(watches, GINT_TO_POINTER(fd), watch);
+    if (is_listening(fd)) {
+        watch->source = listener_add(priority_of(p), fd, watch_ready, watch, watch_free);
+        return 0;
+    }
     /* poll()'s and GLib's event bits are the same */
     watch->source =
         g_unix_fd_add_full(priority_of(p), fd, (GIOCondition)events, watch_ready, watch, watch_free);

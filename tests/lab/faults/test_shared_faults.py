@@ -124,14 +124,6 @@ def hung_daemon_is_replaced(s):
     expect("unresponsive to ipc after 5 tries" in s.dc.read(LOG), "pacemakerd has not waited for five checks")
 
 
-def no_free_descriptors(s):
-    """[no-free-descriptors] The client is pacemakerd, with its checks."""
-    pid = s.member.pids("pacemaker-execd")[0]
-    count = len(s.member.out("ls", "/proc/%d/fd" % pid).split())
-    s.member.run("prlimit", "--nofile=%d:" % (count - 2), "--pid", str(pid))
-    L.wait_until(lambda: s.member.read(LOG).count("Too many open files") > 1000, 20, "the log to grow")
-
-
 def failure_does_not_expire(s):
     """[clearing-unread]"""
     def has_fail_count():
@@ -209,7 +201,6 @@ FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "a shutdown fences a DC whose attribute manager hangs": attribute_manager_hangs,
           "a start is repeated on a node without its attribute manager": member_lacks_attribute_manager,
           "a start waits until a hung controller is replaced": hung_daemon_is_replaced,
-          "a daemon without free descriptors floods its log": no_free_descriptors,
           "a hung controller clears no expired failure": failure_does_not_expire,
           "services of a node that is lost in maintenance wait for the next decision": lost_in_maintenance}
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 # check: rest long-lab, 600 s: --mix 0
 # check: ports upstream, 500 s: --mix 1
-"""pacemakerd crashes or hangs, on Quorate and then on Pacemaker 2.1.5 (TAP)."""
+"""pacemakerd crashes or hangs, or gets no answer, on Quorate and then on Pacemaker 2.1.5 (TAP)."""
 import time
 
 from lib import cibs
@@ -91,6 +91,24 @@ def attribute_writer_hangs(s):
     expect_only_on_quorate(s, lambda: "meanwhile" in other.out("cibadmin", "-Q", "-o", "status"), "the write")
 
 
+def descriptors_run_out(s):
+    """[descriptors-run-out] The client is pacemakerd, with its checks."""
+    def complaints():
+        return s.witness.read(LOG).count("Too many open files")
+
+    pid = s.witness.pids("pacemaker-execd")[0]
+    count = len(s.witness.out("ls", "/proc/%d/fd" % pid).split())
+    s.witness.run("prlimit", "--nofile=%d:" % (count - 2), "--pid", str(pid))
+    if s.upstream:
+        L.wait_until(lambda: complaints() > 1000, 20, "the log to grow")
+        return
+    L.wait_until(lambda: s.witness.read(LOG).count("unresponsive to ipc") >= 2, 30, "two checks")
+    s.witness.run("prlimit", "--nofile=1024:", "--pid", str(pid))
+    expect(complaints() == 1, "the log has %d complaints" % complaints())
+    time.sleep(LIMIT_S)
+    expect(s.witness.pids("pacemaker-execd") == [pid], "the daemon has not answered again")
+
+
 def slowness_is_no_hang(s):
     """A new systemd, a pause, and a long shutdown that systemd has not asked for."""
     launcher = s.member.pids("pacemakerd")
@@ -116,6 +134,7 @@ def slowness_is_no_hang(s):
 STEPS = {"only upstream fences a DC whose adopted scheduler crashes": adopted_scheduler_crashes,
          "only Quorate recovers a service behind an executor that hangs with pacemakerd": executor_hangs,
          "only Quorate replaces a writer of attributes that hangs with pacemakerd": attribute_writer_hangs,
+         "only upstream floods its log when a daemon has no free descriptors": descriptors_run_out,
          "a pause and a long shutdown are no hang": slowness_is_no_hang}
 
 if __name__ == "__main__":

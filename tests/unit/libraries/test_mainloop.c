@@ -4,12 +4,16 @@
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <sys/resource.h>
+#include <sys/socket.h>
 #include <sys/time.h>
+#include <sys/un.h>
 #include <sys/wait.h>
 #include <unistd.h>
 #include <cmocka.h>
 #include <glib.h>
 #include "lib/common/daemon/daemon.h"
+#include "lib/common/daemon/listener.h"
 
 static unsigned handled;
 
@@ -106,6 +110,40 @@ static void a_child_is_told_to_end_at_once(void **state)
     assert_int_equal(handled, 0);
 }
 
+static gboolean on_client(gint fd, GIOCondition condition, gpointer client)
+{
+    *(int *)client = accept(fd, NULL, NULL);
+    return G_SOURCE_REMOVE;
+}
+
+static void a_client_waits_for_a_free_descriptor(void **state)
+{
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    socklen_t size = sizeof(address);
+    int server = socket(AF_UNIX, SOCK_STREAM, 0), client = socket(AF_UNIX, SOCK_STREAM, 0), accepted = 0;
+    struct rlimit limit;
+
+    assert_int_equal(bind(server, (struct sockaddr *)&address, sizeof(address.sun_family)), 0); /* any name */
+    assert_int_equal(listen(server, 1), 0);
+    assert_int_equal(getsockname(server, (struct sockaddr *)&address, &size), 0);
+    assert_int_equal(connect(client, (struct sockaddr *)&address, size), 0);
+    listener_add(G_PRIORITY_DEFAULT, server, on_client, &accepted, NULL);
+
+    assert_int_equal(getrlimit(RLIMIT_NOFILE, &limit), 0);
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){(rlim_t)client, limit.rlim_max}), 0);
+    while (g_main_context_iteration(NULL, FALSE)) {       /* would not end if the loop spun */
+    }
+    assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
+    assert_int_equal(accepted, 0);
+    while (accepted == 0) {
+        g_main_context_iteration(NULL, TRUE);
+    }
+    assert_true(accepted > 0);
+    close(accepted);
+    close(client);
+    close(server);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -114,6 +152,7 @@ int main(void)
         cmocka_unit_test(an_earlier_signal_is_seen),
         cmocka_unit_test(a_child_does_not_end_the_pause),
         cmocka_unit_test(a_child_is_told_to_end_at_once),
+        cmocka_unit_test(a_client_waits_for_a_free_descriptor),
     };
 
     cmocka_set_message_output(CM_OUTPUT_TAP);
