@@ -60,6 +60,7 @@ struct systemd_op {
     bool keeps_dropin;                /* a stop without a reload: systemd still has the drop-in in memory */
     bool follows_job;                 /* see svc_request_t */
     bool checks_readiness;            /* the same */
+    bool is_probe;                    /* no later monitor would report how the unit has come to rest */
     bool must_settle;                 /* a start: whatever the unit promises */
     bool is_server;                   /* see systemd_unit_is_server() */
     bool is_contained;                /* a stop: it concerns nothing outside the unit's control group */
@@ -429,6 +430,10 @@ static void on_state(systemd_op_t *op, const GPtrArray *units)
         return;
     }
     systemd_state_result(&op->result, unit->state);
+    if (op->is_probe && op->result.status == EXEC_PENDING) {
+        await_unit(op, LOOK_MS);
+        return;
+    }
     bool may_differ = systemd_unit_suffix(op->agent) != NULL || systemd_dropin_lacks_order(op->unit);
 
     if (op->result.rc == OCF_OK && may_differ) {
@@ -917,6 +922,7 @@ systemd_op_t *systemd_start(const svc_request_t *request, systemd_done_fn done, 
     systemd_op_t *op = op_new(request, done, arg);
 
     op->follows_job = request->follows_job;
+    op->is_probe = op->kind == KIND_STATUS && request->interval_ms == 0;
     op->checks_readiness = request->checks_readiness;
     op->must_settle = request->has_failed;
     has_resources = true;

@@ -4,6 +4,8 @@
 """Shared faults that a cluster of one node shows, on Quorate and then on upstream (TAP).
 
 A step fails when its fault is gone."""
+import time
+
 from lib import cibs
 from lib.hosts import cluster, labtest
 from lib.hosts import lab as L
@@ -71,11 +73,26 @@ class OneNode:
         self.c.wait_rest()
 
     def unit_is_activating(self):
-        self.node.run("systemctl", "start", "--no-block", "slow")
-        self.add(cibs.primitive("slow", "systemd:slow", ops=cibs.op("slow", "monitor", timeout="10s")),
-                 cluster_delay="5s")
-        L.wait_until(lambda: '<failure op_key="slow_monitor_0"' in self.c.mon(None, "--output-as=xml"), 30,
-                     "the probe to fail")
+        def probe(timeout):
+            self.node.run("systemctl", "start", "--no-block", "slow")
+            self.add(cibs.primitive("slow", "systemd:slow", ops=cibs.op("slow", "monitor", timeout=timeout)),
+                     cluster_delay="5s")
+
+        def has_failed():
+            return '<failure op_key="slow_monitor_0"' in self.c.mon(None, "--output-as=xml")
+
+        probe("20s")
+        time.sleep(8)
+        self.node.run("touch", "/run/ready")
+        self.c.wait_rest()
+        expect(has_failed() == (self.stack == "debian"), self.c.mon())
+        self.node.run("crm_resource", "-r", "slow", "--meta", "-p", "target-role", "-v", "Stopped")
+        self.c.wait_rest()
+        self.node.run("cibadmin", "-D", "--xpath", "//primitive[@id='slow']")
+        self.c.wait_rest()
+        self.node.run("rm", "/run/ready")
+        probe("5s")         # a unit that does not settle fails on both stacks
+        L.wait_until(has_failed, 30, "the probe to fail")
         self.node.run("touch", "/run/ready")
         self.add("", cluster_delay="60s")
         self.c.wait_rest()
@@ -135,8 +152,8 @@ class OneNode:
 
     def steps(self):
         steps = {"one node starts": self.set_up,
-                 "[unit-found-activating] the probe fails": self.unit_is_activating,
                  "[probe-after-cancellation] a maintenance hides a role": self.role_is_forgotten,
+                 "[probe-awaits-unit] only Quorate's probe waits for a unit": self.unit_is_activating,
                  "[scsi-update-restarts] pcs adds a disk, and a service stops": self.disk_is_added,
                  "[former-instance-takes-stop] an instance keeps running": self.wrong_instance_is_stopped}
         return [(f"{self.stack}: {name}", step) for name, step in steps.items()]
