@@ -65,6 +65,7 @@ struct systemd_op {
     bool is_server;                   /* see systemd_unit_is_server() */
     bool is_contained;                /* a stop: it concerns nothing outside the unit's control group */
     bool begun;                       /* its job is running, and no longer waits for others */
+    bool ignores_order;               /* a stop: systemd would run it only after the cluster's own */
     bool ordered;                     /* a start: its drop-in has Before= */
     uint32_t main_pid;                /* a stop: the main process that it is to end, or 0 */
     bool main_survives;               /* that was still there after the unit had stopped */
@@ -535,11 +536,18 @@ static void on_earlier_units(systemd_op_t *op, const GPtrArray *units)
 
 static const survey_plan_t job_plan = {.questions = {ASK_JOB}};
 
+/* An order can outlast the drop-ins: a socket has one by default, and systemd may refuse to reload. */
 static void on_later_units(systemd_op_t *op, const GPtrArray *units)
 {
+    bool is_waiting_stop = op->kind == KIND_STOP && !op->begun && !op->ignores_order;
+
     if (systemd_order_release(units)) {
         op->reload = RELOAD_WANTED;
         op_step(op);
+    } else if (is_waiting_stop && systemd_order_awaits_only_cluster(units)) {
+        log_notice("Stopping %s out of systemd's order, which has it wait for the cluster", op->unit);
+        op->ignores_order = true;
+        go_to(op, STEP_QUEUE);
     } else {
         await_unit(op, LOOK_MS);
     }
@@ -712,7 +720,8 @@ static void queue_job(systemd_op_t *op)
     sd_bus_message *call = systemd_call(SYSTEMD_PATH, SYSTEMD_MANAGER, method);
 
     if (call != NULL) {
-        (void)sd_bus_message_append(call, "ss", op->unit, "replace");
+        (void)sd_bus_message_append(call, "ss", op->unit,
+                                    op->ignores_order ? "ignore-dependencies" : "replace");
     }
     if (!systemd_send(call, &op->slot, on_queued, op)) {
         step_after(op, RETRY_MS);

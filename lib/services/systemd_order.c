@@ -80,7 +80,7 @@ static bool may_hold_up(const unit_t *from, const char *later)
     return systemd_unit_has_job(from) && !g_strv_contains(systemd_cluster_units, later);
 }
 
-const survey_plan_t systemd_later_units = {.questions = {ASK_JOB, ASK_NAMES, ASK_BEFORE},
+const survey_plan_t systemd_later_units = {.questions = {ASK_JOB, ASK_STATE, ASK_NAMES, ASK_BEFORE},
                                            .follows = may_hold_up};
 
 /* The drop-in is under the name that the resource uses, which may be an alias. */
@@ -109,6 +109,53 @@ bool systemd_order_release(const GPtrArray *units)
         }
     }
     return changed;
+}
+
+static bool is_before_any(const unit_t *unit, GHashTable *names)
+{
+    for (guint i = 0; i < unit->related->len; i++) {
+        if (g_hash_table_contains(names, unit->related->pdata[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The names of those whose jobs wait for the cluster's, directly or through others. */
+static GHashTable *held_by_cluster(const GPtrArray *units)
+{
+    GHashTable *held = g_hash_table_new(g_str_hash, g_str_equal);
+
+    for (bool has_grown = true; has_grown;) {
+        has_grown = false;
+        for (guint i = 0; i < units->len; i++) {
+            const unit_t *unit = units->pdata[i];
+            bool waits = systemd_order_names_cluster(unit) || is_before_any(unit, held);
+
+            if (waits && systemd_unit_has_job(unit) && !systemd_unit_is_down(unit)) {
+                has_grown = g_hash_table_add(held, unit->name) || has_grown;
+            }
+        }
+    }
+    return held;
+}
+
+bool systemd_order_awaits_only_cluster(const GPtrArray *units)
+{
+    const unit_t *first = units->pdata[0];
+    g_autoptr(GHashTable) held = held_by_cluster(units);
+
+    for (guint i = 1; i < units->len; i++) {
+        const unit_t *unit = units->pdata[i];
+        bool stops_by_itself = systemd_unit_has_job(unit) && !systemd_unit_is_down(unit) &&
+                               !g_hash_table_contains(held, unit->name);
+
+        if (stops_by_itself &&
+            g_ptr_array_find_with_equal_func(first->related, unit->name, g_str_equal, NULL)) {
+            return false;
+        }
+    }
+    return g_hash_table_contains(held, first->name);
 }
 
 /* These are all verbs of systemctl that make a job for the units that they name, with the old synonyms. The

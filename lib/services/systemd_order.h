@@ -24,6 +24,10 @@ extern const survey_plan_t systemd_later_units;
  * have a job, and returns whether a drop-in has changed. */
 bool systemd_order_release(const GPtrArray *units);
 
+/* Whether the stop of the first unit of systemd_later_units waits for the cluster's own, and no longer for
+ * that of a dependent which can stop before the cluster. */
+bool systemd_order_awaits_only_cluster(const GPtrArray *units);
+
 /* The names of the units whose jobs a systemctl among the surveyed processes waits for. systemd does not
  * report who waits for a job, so they come from the command lines, and some may name nothing.
  * To g_strfreev(). */

@@ -21,7 +21,9 @@ SLEEPS = "[Service]\nExecStart=/bin/sleep infinity\n"
 AFTER = "[Unit]\nAfter=%s.service\n" + SLEEPS
 UNITS = {"plain.service": SLEEPS, "plain.socket": "[Socket]\nListenStream=/run/plain.socket\n",
          "second.service": AFTER % "plain", "late.service": AFTER % "pacemaker",
-         "later.service": AFTER % "late"}
+         "later.service": AFTER % "late",
+         "client.service": "[Unit]\nAfter=plain.socket\n" + SLEEPS +
+         "ExecStop=/bin/sh -c 'sleep 4; systemctl is-active plain.socket >/var/log/client'\n"}
 CALLER = """#!/bin/sh
 case $1 in
 meta-data) echo '<resource-agent name="Caller"><parameters/><actions/></resource-agent>';;
@@ -107,15 +109,22 @@ class SystemdFaults:
         self.stop_ends("poweroff", "caller", "error")
 
     def socket(self):
-        """[socket-at-poweroff]"""
+        """[stop-behind-cluster]"""
         self.run(unit("plain.socket"))
-        self.stop_ends("poweroff", "unit", "timed out")
+        self.stop_ends("poweroff", "unit", "ok" if self.stack == "ours" else "timed out")
+
+    def socket_has_dependent(self):
+        """A unit outside the cluster still needs the socket while it stops."""
+        self.run(unit("plain.socket"))
+        self.host.run("systemctl", "start", "client")
+        self.stop_ends("poweroff", "unit", "ok" if self.stack == "ours" else "timed out")
+        expect(self.host.read("/var/log/client").strip() == "active", "the socket has stopped first")
 
     def run_is_full(self):
-        """[run-is-full] systemd refuses to reload with less than 16 MB free there."""
+        """[stop-behind-cluster] systemd refuses to reload with less than 16 MB free there."""
         self.run(unit("plain"))
         self.host.sh("mount -o remount,size=$(($(df -k --output=used /run | tail -1) + 4096))k /run")
-        self.stop_ends("stop pacemaker", "unit", "timed out")
+        self.stop_ends("stop pacemaker", "unit", "ok" if self.stack == "ours" else "timed out")
 
     def steps(self):
         by_type = {"a dependent needs a unit at a poweroff": self.dependent_stops_first,
@@ -124,8 +133,9 @@ class SystemdFaults:
                    "a third unit closes a cycle": self.late_cycle}
         steps = [("%s, %s a suffix" % (name, "with" if suffix else "without"), partial(step, suffix))
                  for name, step in by_type.items() for suffix in ("", ".service")]
-        steps += [("a socket does not stop at a poweroff", self.socket),
-                  ("a unit does not stop while /run is full", self.run_is_full)]
+        steps += [("only Quorate stops a socket at a poweroff", self.socket),
+                  ("a socket's dependent stops first", self.socket_has_dependent),
+                  ("only Quorate stops a unit while /run is full", self.run_is_full)]
         if self.stack == "ours" or not self.orders_suffix:
             steps.append(("a unit that is after the cluster stops too early", self.after_the_cluster))
         return [("%s: %s" % (self.stack, name), step) for name, step in steps]
