@@ -7,7 +7,10 @@ static void why_not_started(struct inquiry *q, const pe_rsc *r)
     unsigned roots = q->roots;
 
     why_unrunnable(q, r, pe_find_first((pe_rsc *)r, TASK_START, r->assigned));
-    if (q->roots == roots && blocked_stop(r) != NULL) {
+    /* A question that leads back to a guest node counts as answered, even if nothing has been told. */
+    bool is_unanswered = q->roots == roots || q->clauses->len == 0;
+
+    if (is_unanswered && blocked_stop(r) != NULL) {
         why_stop_is_blocked(q, blocked_stop(r));
     }
 }

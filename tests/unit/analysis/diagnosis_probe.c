@@ -24,7 +24,8 @@ static unsigned reading_of(const pe_rsc *r)
     for (uint32_t i = 0; r->variant == PE_PRIMITIVE && i < r->running.n; i++) {
         const pe_node *n = r->running.v[i];
 
-        sum += g_str_hash(xml_id(r->xml)) * (g_str_hash(n->name) + n->online + 2U * r->blocked);
+        sum += g_str_hash(xml_id(r->xml)) *
+               (g_str_hash(n->name) + n->online + 2U * n->unclean + 4U * r->blocked);
     }
     for (uint32_t i = 0; i < r->children.n; i++) {
         sum += reading_of(r->children.v[i]);

@@ -12,6 +12,7 @@ import rare_causes
 SEEDS = 200
 GENERIC = {"unknown", "long-chain"}
 RARE_SEEDS = {415: "a blocked stop ends a recovery", 896: "a blocked stop ends a move",
+              1150: "a stop on a pending node ends a move",
               1171: "with stop_unexpected, the expected copy has failed",
               444: "a part of a cloned group runs beyond clone-max"}
 ON_THE_WAY = {"starting", "promoting"}
