@@ -252,9 +252,11 @@ static bool waits_for_itself(pe_sched *s, pe_rsc *migrant)
         !waits_for_migration(s, pe_find_first(migrant, TASK_MIGRATE_TO, NULL), migrant)) {
         return false;
     }
-    g_autofree uint8_t *visit = g_new0(uint8_t, (size_t)s->priv->action_serial + 1);
+    uint8_t *visit = g_new0(uint8_t, (size_t)s->priv->action_serial + 1);
+    bool stalls = stalls_without_migrations(s, start, visit);
 
-    return !stalls_without_migrations(s, start, visit);
+    g_free(visit);
+    return !stalls;
 }
 
 /* No order can give way in these cycles, so the resource moves by a stop and a start. */
