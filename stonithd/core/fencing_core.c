@@ -234,7 +234,7 @@ static void begin_on_phase(fencing_op_t *op)
         if (op_device_required(op, id)) {
             continue;                    /* unfenced by the cluster later */
         }
-        if (op_device_has_on(op, id) && f->ops->may_turn_on(f->arg, id)) {
+        if (f->ops->may_turn_on(f->arg, id)) {
             op->devices = g_list_append(op->devices, g_strdup(id));
         } else {
             log_info("Leaving %s off: %s is set up not to turn nodes on", op->target, id);

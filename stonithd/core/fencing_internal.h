@@ -87,7 +87,6 @@ bool op_has_all_replies(const fencing_op_t *op);
 bool op_topology_covered(const fencing_op_t *op);
 /* A peer that has not been asked for it yet has the current device. */
 bool op_device_is_left(const fencing_op_t *op);
-bool op_device_has_on(const fencing_op_t *op, const char *device);   /* by the peers' offers */
 bool op_device_is_sbd(const fencing_op_t *op, const char *device);   /* by the peers' offers */
 bool peer_has_verified(const fencing_op_t *op, const fencing_peer_t *peer);
 /* The peer to ask next, its device marked used. NULL: *wait tells whether replies are still to come. */

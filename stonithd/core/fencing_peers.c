@@ -168,18 +168,6 @@ static bool device_available(const fencing_op_t *op, const char *id)
     return false;
 }
 
-bool op_device_has_on(const fencing_op_t *op, const char *device)
-{
-    for (GList *item = op->peers; item != NULL; item = item->next) {
-        const fencing_device_t *offered = find_device(item->data, device);
-
-        if (offered != NULL && offered->supports_on) {
-            return true;
-        }
-    }
-    return false;
-}
-
 bool op_device_is_left(const fencing_op_t *op)
 {
     for (GList *item = op->peers; item != NULL; item = item->next) {
