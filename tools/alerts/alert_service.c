@@ -16,7 +16,7 @@
 #include "lib/common/time_format.h"
 #include "lib/services/services.h"
 #include "tools/alerts/alert_core.h"
-#include "tools/alerts/alert_group.h"
+#include "tools/alerts/process_group.h"
 #include "tools/live/live_facts.h"
 
 constexpr unsigned TICK_MS = 500;
@@ -33,6 +33,7 @@ static struct {
     alert_core_t *core;
     GPtrArray *alerts; /* struct alert: those that ask for these messages */
     char *cluster;
+    struct process_group group;
     uint32_t own;  /* 0: not in the group */
     bool has_view; /* since it became the sender */
     bool is_looking;
@@ -88,7 +89,7 @@ static void finish(struct run *run, const char *failure, const char *errors)
         xml_set(result, "recipient", run->recipient);
         xml_set(result, "failure", failure);
         xml_set(result, "errors", said);
-        alert_group_send(result);
+        process_group_send_xml(&self.group, result);
     } else {
         g_autofree char *what = g_strdup_printf("%s (%s)", run->call->key, text_or(run->call->state, ""));
         bool repeats = alert_core_called(self.core, run->call, failure == nullptr, clocks());
@@ -188,7 +189,7 @@ static void run_trial(const xmlNode *request)
     xml_set(accepted, "trial", trial);
     xml_set(accepted, "node", xml_get(own_state(), "uname"));
     xml_set_int(accepted, "calls", calls);
-    alert_group_send(accepted);
+    process_group_send_xml(&self.group, accepted);
 }
 
 /* ---- the group ---- */
@@ -200,7 +201,7 @@ static void beat(void)
         xmlNode *message = xml_new("beat");
 
         xml_set_bool(message, "sends", self.has_view);
-        alert_group_send(message);
+        process_group_send_xml(&self.group, message);
         self.beat_at = clocks().ms + ALERT_BEAT_MS;
     }
 }
@@ -216,20 +217,22 @@ static void received(const xmlNode *message, uint32_t node, uint32_t pid)
     }
 }
 
-static void joined(uint32_t node)
+static void changed(cpg_handle_t, const struct cpg_name *, const struct cpg_address *, size_t,
+                    const struct cpg_address *left, size_t n_left, const struct cpg_address *joined,
+                    size_t n_joined)
 {
-    alert_core_joined(self.core, node, clocks());
-    self.beat_at = 0;
-}
-
-static void left(uint32_t node, uint32_t pid)
-{
-    alert_core_left(self.core, node, pid);
+    for (size_t i = 0; i < n_left; i++) {
+        alert_core_left(self.core, left[i].nodeid, left[i].pid);
+    }
+    for (size_t i = 0; i < n_joined; i++) {
+        alert_core_joined(self.core, joined[i].nodeid, clocks());
+        self.beat_at = 0;
+    }
 }
 
 static void leave(void)
 {
-    alert_group_leave();
+    process_group_leave(&self.group);
     alert_core_disconnected(self.core);
     self.own = 0;
     self.has_view = false;
@@ -327,12 +330,12 @@ static void work(void)
         self.has_view = false;
     }
     store();
-    if (!alert_group_is_busy()) {
+    if (self.group.waiting.length == 0) {
         if (clocks().ms >= self.beat_at) {
             beat();
         }
         for (xmlNode *part; (part = alert_core_to_send(self.core, clocks())) != nullptr;) {
-            alert_group_send(part);
+            process_group_send_xml(&self.group, part);
         }
     }
     begin_calls();
@@ -340,13 +343,11 @@ static void work(void)
 
 static gboolean tick(gpointer)
 {
-    static const struct alert_group_ops ops = {received, joined, left, leave};
-
     read_alerts();
     if (self.alerts->len == 0 && self.own != 0) {
         leave();
     } else if (self.alerts->len > 0 && self.own == 0) {
-        self.own = alert_group_join(&ops);
+        self.own = process_group_join(&self.group, ALERT_GROUP);
     } else if (self.own != 0) {
         work();
     }
@@ -360,6 +361,7 @@ void alert_service_start(const char *folder, xmlNode *const *cib)
     gsize length = 0;
 
     self.cib = cib;
+    self.group = (struct process_group){.receive_xml = received, .members_changed = changed, .lost = leave};
     self.path = g_build_filename(folder, "alerts", nullptr);
     self.core = alert_core_new();
     if (g_file_get_contents(self.path, &text, &length, nullptr)) {
@@ -380,7 +382,7 @@ void alert_service_stop(void)
         return;
     }
     store();
-    alert_group_leave();
+    process_group_leave(&self.group);
     g_clear_handle_id(&self.timer, g_source_remove);
     g_clear_pointer(&self.core, alert_core_free);
     g_clear_pointer(&self.alerts, g_ptr_array_unref);

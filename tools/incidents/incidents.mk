@@ -23,8 +23,7 @@ tools_libfactwriter_a_SOURCES = tools/incidents/fact_writer.c tools/incidents/fa
 libfactwriter = tools/libfactwriter.a $(libfacts) $(SYSTEMD_LIBS)
 
 sbin_PROGRAMS += tools/crm_incidents
-tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/recorder.c \
-	tools/incidents/relay.c tools/incidents/replay.c
+tools_crm_incidents_SOURCES = tools/incidents/crm_incidents.c tools/incidents/recorder.c tools/incidents/replay.c
 tools_crm_incidents_LDADD = $(libfactwriter) \
 	$(libstonithclient) $(libincidentrecord) $(libincidents) $(libcibclient) \
 	corosync/client/libcmap.la corosync/client/libcpg.la corosync/client/libquorum.la \

@@ -244,9 +244,8 @@ bool record_sync(record_t *r)
 
 static int set_mark(const record_t *r, const char *name, long long at)
 {
-    g_autofree char *path = g_build_filename(r->folder, name, NULL);
     struct timespec times[2] = {{.tv_sec = (time_t)at}, {.tv_sec = (time_t)at}};
-    int fd = open(path, O_WRONLY | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
+    int fd = open_in(r->folder, name, O_WRONLY | O_CREAT);
     int rc = fd < 0 || futimens(fd, times) < 0 ? -errno : 0;
 
     if (fd >= 0) {

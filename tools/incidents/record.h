@@ -71,24 +71,4 @@ int recorder_run(const char *folder, bool is_own);
 /* For a node without a record: the events that the scheduler's saved inputs and the cluster still show. */
 int replay_inputs(const char *folder, long long now, event_fn fn, void *arg);
 
-/* ---- relay.c: the process group of the recorders, and the reasons of this node's scheduler ---- */
-
-struct relay_ops {
-    void (*ring)(const uint32_t *ids, size_t count);
-    void (*recorders)(const uint32_t *ids, size_t count);
-    void (*message)(uint32_t from, const char *bytes, size_t length);
-    GString *(*next)(void); /* message to send, or NULL */
-    void (*decision)(const xmlNode *decision);
-    void (*again)(void); /* asks for relay_connect(), about a second later */
-};
-
-/* Connects what is not connected. */
-void relay_connect(const struct relay_ops *ops, const char *group);
-/* Passes on what corosync has delivered so far. */
-void relay_dispatch(void);
-/* There may be messages to send. */
-void relay_wake(void);
-/* Sends the last few, and leaves the group. */
-void relay_leave(void);
-
 #endif

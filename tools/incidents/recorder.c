@@ -1,5 +1,5 @@
-/* The process that keeps a node's record. It is a read-only client of the CIB manager and the fencer, like
- * crm_mon: no daemon waits for it, and one that it cannot keep up with drops it. */
+/* The process that keeps a node's record. It is a read-only client of the CIB manager, the scheduler and
+ * the fencer: no daemon waits for it, and one that it cannot keep up with drops it. */
 #include "config.h"
 #include "tools/incidents/record.h"
 
@@ -10,14 +10,18 @@
 #include <sys/file.h>
 #include <unistd.h>
 
+#include "analysis/reasons/reasons.h"
 #include "cib/cib_client.h"
 #include "cib/document/patch.h"
 #include "corosync/cmap.h"
 #include "corosync/quorum.h"
 #include "lib/common/daemon/listener.h"
+#include "lib/common/ipc/ipc.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
+#include "lib/common/xml/message.h"
 #include "tools/alerts/alert_service.h"
+#include "tools/alerts/process_group.h"
 #include "tools/incidents/fact_writer.h"
 #include "tools/incidents/witness.h"
 #include "lib/common/daemon/local_time.h"
@@ -25,6 +29,7 @@
 
 #define CLIENT "crm_incidents"
 #define CALL_S 10
+#define LAST_MESSAGES 8 /* that are sent before it leaves the group */
 #define GROUP "quorate-history-v13"
 
 static struct {
@@ -32,7 +37,9 @@ static struct {
     record_t *record;
     exchange_t *exchange; /* NULL until corosync has said which cluster this is */
     witness_t *witness;   /* NULL: not connected */
-    char *group;
+    char *group_name;
+    struct process_group group;
+    ipc_conn_t *scheduler;
     long long noticing;
     guint flush_source;
     bool must_sync, has_dropped, has_settled;
@@ -93,7 +100,7 @@ static void record(void *unused, xmlNode *event)
     self.must_sync = self.must_sync || xml_is(event, "fencing") || xml_is(event, "lost") ||
                      xml_is(event, "begin") ||
                      (xml_is(event, "failed") && same_text(xml_get(event, "task"), "stop"));
-    relay_wake();
+    process_group_wake(&self.group);
     if (self.flush_source == 0) {
         self.flush_source = g_timeout_add(0, flush, NULL);
     }
@@ -108,26 +115,48 @@ static gboolean take_facts(gpointer unused)
     return G_SOURCE_REMOVE;
 }
 
-static void ring_changed(const uint32_t *ids, size_t count)
+/* ---- the other recorders; the group is joined only while there is a witness ---- */
+
+static void ring_changed(cpg_handle_t, struct cpg_ring_id, uint32_t count, const uint32_t *ids)
 {
-    if (self.witness != NULL) {
-        witness_see_ring(self.witness, ids, count, now());
-    }
+    witness_see_ring(self.witness, ids, count, now());
 }
 
-static void recorders_changed(const uint32_t *ids, size_t count)
+static void see_recorders(const uint32_t *ids, size_t count)
 {
-    if (self.witness != NULL) {
-        witness_see_recorders(self.witness, ids, count);
-    }
+    witness_see_recorders(self.witness, ids, count);
     exchange_see_members(self.exchange);
-    relay_wake();
+    process_group_wake(&self.group);
 }
 
-static void message_came(uint32_t from, const char *bytes, size_t length)
+static void group_changed(cpg_handle_t, const struct cpg_name *, const struct cpg_address *members,
+                          size_t count, const struct cpg_address *left, size_t n_left,
+                          const struct cpg_address *, size_t)
+{
+    g_autofree uint32_t *ids = g_new(uint32_t, count);
+
+    for (size_t i = 0; i < count; i++) {
+        ids[i] = members[i].nodeid;
+    }
+    for (size_t i = 0; i < n_left; i++) {
+        if (left[i].reason == CPG_REASON_NODEDOWN) {
+            witness_see_drop(self.witness, left[i].nodeid, now());
+        }
+    }
+    see_recorders(ids, count);
+}
+
+static void group_lost(void)
+{
+    see_recorders(NULL, 0);
+    repair_soon();
+}
+
+static void message_came(cpg_handle_t, const struct cpg_name *, uint32_t from, uint32_t, void *bytes,
+                         size_t length)
 {
     exchange_receive(self.exchange, from, bytes, length, moment_now());
-    relay_wake();
+    process_group_wake(&self.group);
 }
 
 static GString *next_message(void)
@@ -153,7 +182,10 @@ static bool has_quorum(void *unused)
 /* The other recorders then write this node's results. */
 static void end_witness(void)
 {
-    relay_leave();
+    for (unsigned sent = 0; sent < LAST_MESSAGES && process_group_send_now(&self.group);) {
+        sent++;
+    }
+    process_group_leave(&self.group);
     g_clear_pointer(&self.witness, witness_free);
 }
 
@@ -192,10 +224,29 @@ static void see_names(void)
     }
 }
 
-static void decided(const xmlNode *decision)
+static void decided(ipc_conn_t *, xmlNode *decision, void *)
 {
     if (self.witness != NULL) {
         witness_see_decision(self.witness, decision, now());
+    }
+}
+
+static void scheduler_closed(ipc_conn_t *, void *)
+{
+    repair_soon();
+}
+
+static void ask_for_reasons(void)
+{
+    static const ipc_conn_ops_t ops = {.event = decided, .closed = scheduler_closed};
+    XML_AUTO xmlNode *request = message_request(REASONS_REQUEST, NULL, NULL, SYS_PENGINE, CLIENT, NULL);
+    int rc = 0;
+
+    g_clear_pointer(&self.scheduler, ipc_disconnect);
+    self.scheduler = ipc_open(SYS_PENGINE, &ops, NULL, &rc);
+    if (self.scheduler == NULL || ipc_send(self.scheduler, request, 0) != 0) {
+        g_clear_pointer(&self.scheduler, ipc_disconnect);
+        repair_soon();
     }
 }
 
@@ -208,9 +259,6 @@ static gboolean settle(gpointer unused)
 /* As soon as the CIB has this node's name. */
 static void begin_witness(void)
 {
-    static const struct relay_ops ops = {ring_changed, recorders_changed, message_came,
-                                         next_message, decided,           repair_soon};
-
     if (self.copy == NULL || self.own == NULL) {
         return;
     }
@@ -233,7 +281,13 @@ static void begin_witness(void)
         tick(NULL);
         repair_soon();
     }
-    relay_connect(&ops, self.group);
+    if (self.witness != NULL && self.group.source == 0 &&
+        process_group_join(&self.group, self.group_name) == 0) {
+        repair_soon();
+    }
+    if (self.scheduler == NULL || !ipc_conn_alive(self.scheduler)) {
+        ask_for_reasons();
+    }
 }
 
 /* Patches that were under way when the copy was read are too old for it: one that fits ends the doubt. */
@@ -245,7 +299,7 @@ static void cib_changed(cib_t *cib, const char *event, xmlNode *message, void *a
     if (rc < 0 || patch == NULL || self.copy == NULL) {
         return;
     }
-    relay_dispatch();
+    process_group_dispatch(&self.group);
     self.ids = self.ids != NULL ? self.ids : id_index_new();
     rc = patch_follow(self.copy, patch, self.ids);
     self.copy_in_doubt = rc != 0;
@@ -356,7 +410,7 @@ static gboolean read_fencing(gpointer unused)
     if (history != NULL && self.witness != NULL) {
         report_own_requests(history);
         stonith_history_sort(history);
-        relay_dispatch();
+        process_group_dispatch(&self.group);
         witness_see_fencing(self.witness, self.copy, history, now());
     }
     return G_SOURCE_REMOVE;
@@ -382,7 +436,7 @@ static gboolean tick(gpointer unused)
         return G_SOURCE_CONTINUE;
     }
     exchange_tick(self.exchange);
-    relay_wake();
+    process_group_wake(&self.group);
     take_facts(NULL);
     bool is_written = exchange_flush(self.exchange) && record_sync(self.record);
 
@@ -450,6 +504,9 @@ static void serve(int listener)
     g_autoptr(GMainLoop) loop = g_main_loop_new(NULL, FALSE);
 
     self.record = record_new(self.folder);
+    self.group =
+        (struct process_group){message_came, .members_changed = group_changed, .ring_changed = ring_changed,
+                               .next = next_message, .lost = group_lost};
     self.cib = cib_new_daemon();
     self.fencer = stonith_client_new(NULL, NULL);
     self.fencer_events = stonith_client_new(fencing_changed, NULL);
@@ -473,7 +530,7 @@ static void serve(int listener)
     disconnect(self.cib, NULL);
     exchange_free(self.exchange);
     g_free(self.own);
-    g_free(self.group);
+    g_free(self.group_name);
     cib_free(self.cib);
     stonith_client_free(self.fencer);
     stonith_client_free(self.fencer_events);
@@ -491,7 +548,7 @@ int recorder_run(const char *folder, bool is_own)
     if (listener >= 0) {
         self.folder = folder;
         self.takes_facts = is_own;
-        self.group = is_own ? g_strdup(GROUP) : g_strdup_printf(GROUP "-%08x", g_str_hash(folder));
+        self.group_name = is_own ? g_strdup(GROUP) : g_strdup_printf(GROUP "-%08x", g_str_hash(folder));
         serve(listener);
         close(listener);
     }

@@ -28,6 +28,8 @@ void witness_free(witness_t *w);
  * any later patch or fencing. */
 void witness_see_ring(witness_t *w, const uint32_t *ids, size_t count, long long now);
 void witness_see_recorders(witness_t *w, const uint32_t *ids, size_t count);
+/* A node that restarts at once can leave and join in one change of the ring, which is reported after this. */
+void witness_see_drop(witness_t *w, uint32_t id, long long now);
 /* The CIB has the notification's patch applied. ids: of patch_follow(), or NULL. */
 void witness_see_patch(witness_t *w, xmlNode *cib, id_index_t *ids, const xmlNode *notification,
                        long long now);

@@ -80,6 +80,18 @@ void witness_see_ring(witness_t *w, const uint32_t *ids, size_t count, long long
     w->members_due = w->states_due = true;
 }
 
+void witness_see_drop(witness_t *w, uint32_t id, long long now)
+{
+    g_autoptr(GArray) others = g_array_new(FALSE, FALSE, sizeof(uint32_t));
+
+    for (unsigned i = 0; i < w->ring->len; i++) {
+        if (g_array_index(w->ring, uint32_t, i) != id) {
+            g_array_append_val(others, g_array_index(w->ring, uint32_t, i));
+        }
+    }
+    witness_see_ring(w, (const void *)others->data, others->len, now);
+}
+
 /* ---- membership ---- */
 
 const char *node_state_name(const xmlNode *state)

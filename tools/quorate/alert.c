@@ -8,12 +8,13 @@
 #include "lib/common/config/alert_config.h"
 #include "lib/common/daemon/daemon.h"
 #include "lib/common/daemon/local_time.h"
-#include "tools/alerts/alert_group.h"
+#include "tools/alerts/process_group.h"
 
 constexpr unsigned PATIENCE_MS =
     45'000; /* for a sender; beyond the time after which a hung one is replaced */
 
 static struct {
+    struct process_group group;
     const char *alert;
     char trial[37];
     bool is_sent, is_over;
@@ -30,7 +31,7 @@ static void received(const xmlNode *message, uint32_t node, uint32_t)
         xml_set(request, "trial", self.trial);
         xml_set(request, "alert", self.alert);
         xml_set_int(request, "to", node);
-        alert_group_send(request);
+        process_group_send_xml(&self.group, request);
         self.is_sent = true;
     }
     if (!same_text(xml_get(message, "trial"), self.trial)) {
@@ -139,7 +140,6 @@ static int await_results(const struct invocation *call, unsigned timeout_ms)
 
 static int run_alert(const struct invocation *call)
 {
-    static const struct alert_group_ops ops = {received, .lost = give_up};
     int status = QUORATE_DONE;
 
     if (!same_text(call->words[0], "test")) {
@@ -148,12 +148,14 @@ static int run_alert(const struct invocation *call)
     XML_AUTO xmlNode *cib = read_cib(call, nullptr, &status);
 
     self.alert = call->words[1];
+    self.group = (struct process_group){.receive_xml = received, .lost = give_up};
     unsigned timeout_ms = cib != nullptr ? check_alert(call, cib, &status) : 0;
 
     if (timeout_ms == 0) {
         return status;
     }
-    if (tool_is_elsewhere() || tool_copy_variable() != nullptr || alert_group_join(&ops) == 0) {
+    if (tool_is_elsewhere() || tool_copy_variable() != nullptr ||
+        process_group_join(&self.group, ALERT_GROUP) == 0) {
         return report_error(call, CRM_EX_DISCONNECT,
                             "An alert can only be tested on a running cluster node.");
     }
@@ -163,7 +165,7 @@ static int run_alert(const struct invocation *call)
     self.results = results;
     self.calls = -1;
     status = await_results(call, timeout_ms);
-    alert_group_leave();
+    process_group_leave(&self.group);
     g_free(self.node);
     return status;
 }

@@ -6,7 +6,7 @@ quorate_SOURCES = tools/quorate/quorate.h tools/quorate/parts.h tools/quorate/ma
 	tools/resource/controller_rsc.c tools/resource/controller_rsc.h lib/common/output/json_text.h
 quorate_LDADD = $(libexecution) $(libjudgementjson) $(liblivefacts) $(libattrdclient) $(JANSSON_LIBS)
 quorate_SOURCES += tools/quorate/alert.c
-quorate_LDADD += $(libalertgroup)
+quorate_LDADD += $(libprocessgroup)
 dist_man_MANS += doc/man/quorate.8
 bashcompletiondir = $(datadir)/bash-completion/completions
 dist_bashcompletion_DATA = tools/quorate/completion/quorate

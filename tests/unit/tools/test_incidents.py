@@ -293,6 +293,13 @@ def reasons():
           told("activity", moved("www", planned=True, after="0.9", version="0.10"))[:2],
           ["Planned activity",
            "db and www were to move from a because of that; this followed configuration 0.10 by ada (it)"])
+    r = running().change(500, "0.9", ("changed port of primitive db from 1 to 2", "db"))
+    r.change(999, "0.10", ("changed maintenance-mode of the cluster from 1 to 0", None))
+    r.reason(1000, "a", "db", "7:x", "restart", cause="definition", after="0.9", version="0.10")
+    equal("a restart after maintenance names the changed parameter",
+          told("activity/reason", r.done(1000, "a", "db", "stop", transition="7:x")),
+          ["db was to restart on a because of that; this followed configuration 0.9 by ada "
+           "(changed port of primitive db from 1 to 2)"])
     equal("a change nearby does not make a move planned", told("activity", moved())[:2],
           ["Activity", "db was to move from a because of that"])
     equal("the reason of another transition is not that of a stop",
