@@ -112,13 +112,12 @@ static long long length_of(const struct file *f)
     return f->size + (f->unwritten != nullptr ? (long long)f->unwritten->len : 0);
 }
 
-/* Adds it if it is new. NULL: that is no name of a file. */
-static struct file *file_of(exchange_t *x, const char *name)
+/* Adds it if it is new. */
+static struct file *file_of(exchange_t *x, const char *name, struct file_name parsed)
 {
     struct file *f = g_tree_lookup(x->files, name);
-    struct file_name parsed;
 
-    if (f == nullptr && file_name_parse(name, &parsed)) {
+    if (f == nullptr) {
         f = g_new(struct file, 1);
         *f = (struct file){g_strdup(name), parsed, .wanted = -1};
         g_tree_insert(x->files, f->name, f);
@@ -191,11 +190,11 @@ void exchange_free(exchange_t *x)
 
 void exchange_found(exchange_t *x, const char *name, long long size, long long last_tick)
 {
-    struct file *f = file_of(x, name);
+    struct file_name parsed;
 
-    if (f != nullptr) {
-        f->size = size;
-        x->last_tick = MAX(x->last_tick, MAX(f->parsed.tick, MIN(last_tick, MAX_TICK / 2)));
+    if (file_name_parse(name, &parsed)) {
+        file_of(x, name, parsed)->size = size;
+        x->last_tick = MAX(x->last_tick, MAX(parsed.tick, MIN(last_tick, MAX_TICK / 2)));
     }
 }
 
@@ -220,7 +219,7 @@ static struct file *file_for(exchange_t *x, enum series series, long long tick)
         g_autofree char *name =
             g_strdup_printf("%s-v13.%015lld.%08x.%08x", series_table[series].name, tick, x->cluster, x->run);
 
-        f = x->current[series] = file_of(x, name);
+        f = x->current[series] = file_of(x, name, (struct file_name){series, tick, x->cluster});
         f->unwritten = g_string_new(nullptr);
         g_ptr_array_add(x->own, f);
     }
@@ -309,7 +308,7 @@ static struct file *take_offer(exchange_t *x, uint32_t from, const char *name, l
         size > series_size(parsed.series) || g_tree_nnodes(x->files) > (int)MAX_FILES) {
         return nullptr;
     }
-    struct file *f = file_of(x, name);
+    struct file *f = file_of(x, name, parsed);
 
     if (size > length_of(f) && size >= f->offered) {
         f->offered = size;

@@ -19,6 +19,7 @@ struct fact_state {
     GPtrArray *kept;  /* events */
     GPtrArray *flaps; /* the events of links that have failed lately, and of their recovery */
     const struct node_fact *last;
+    const struct event *after_hole; /* the latest fact that follows unwritten ones, until an entry says so */
     const char *boot;
     const struct node_fact *heard; /* a corosync that reports, since the boot; or NULL */
     bool has_restarted;            /* since its lasting incident began */
@@ -150,10 +151,20 @@ static void add_own(incident_list_t *list, struct entry *e, const struct node_fa
     }
 }
 
+static void add_hole(struct entry *e, struct fact_state *facts, const struct event *event)
+{
+    const struct event *next = g_steal_pointer(&facts->after_hole);
+
+    if (next != nullptr && event->tick - next->tick <= MOMENT_S * 1000) {
+        entry_add(e, &(struct trouble){OWN_UNWRITTEN, .at = next->fact.unwritten, .node = next->fact.node});
+    }
+}
+
 /* A fact about a peer that is outside the witness's ring too says nothing of this loss. */
 static void add_kept(incident_list_t *list, struct entry *e, struct fact_state *facts,
                      const struct event *event, bool with_ring)
 {
+    add_hole(e, facts, event);
     for (unsigned i = 0; i < facts->kept->len;) {
         const struct event *kept = facts->kept->pdata[i];
         const struct node_fact *f = &kept->fact;
@@ -342,8 +353,9 @@ void list_add_fact(incident_list_t *list, const struct event *event)
     struct entry *e = node_incident(n, event);
     bool is_flapping = note_flap(facts, event);
 
-    if (f->unwritten > 0 && e != nullptr) {
-        entry_add(e, &(struct trouble){OWN_UNWRITTEN, .at = f->unwritten, .node = f->node});
+    facts->after_hole = f->unwritten > 0 ? event : facts->after_hole;
+    if (e != nullptr) {
+        add_hole(e, facts, event);
     }
     if (f->kind == FACT_RECORDER_STARTED && facts->boot != nullptr && !same_text(facts->boot, f->text)) {
         add_boot(list, n, event);
@@ -367,7 +379,7 @@ void list_add_fact(incident_list_t *list, const struct event *event)
         add_kept(list, e, facts, event,
                  !is_daemon_fault(f) && !is_flapping && !node_fact_blames_interface(f));
         add_own(list, e, f);
-    } else if (entry_is_recent(e, event) && !n->is_absent && e->losses->len == 0 &&
+    } else if (e != nullptr && entry_is_recent(e, event) && !n->is_absent && e->losses->len == 0 &&
                (f->kind == FACT_DAEMON_REPLACED ||
                 (f->kind == FACT_LINK_UP && own_line(e, f->node, FACT_LINK_DOWN) != nullptr))) {
         add_own(list, e, f);

@@ -104,6 +104,9 @@ def of_itself():
     equal("facts that could not be written prove no halt", listed(booted(lost(started()), unwritten=3601)),
           ["a at 01:00:01Z: it could not write to its disk, so some of what it saw until then is missing",
            "a at 01:01:00Z: the machine booted"])
+    r = of("a", (3595, "link-down", dict(up, peer="b", unwritten=3590)), (3600, "peer-silent", b))
+    equal("nor a fault of the network, if the disk had room again before the loss",
+          listed(lost(r).begin(3700, "a"), "hint"), [])
     equal("nor does a record that ends while the node is a member", listed(booted(lost(started()), 3540))[1:],
           ["the record of a ends well before its loss, so it shows no cause; check whether its disk "
            "hung or was read-only"])
