@@ -17,6 +17,7 @@ struct place {
     enum role left_as;   /* when its node left in order, until something shows its end */
     enum role when_lost; /* with its node, until something shows its end */
     long long call, well;
+    long long started;                    /* the end of its last start */
     long long stated;                     /* when its node last said that it runs it */
     bool is_unconfirmed;                  /* no event has named it since a gap */
     bool has_others;                      /* as the last event said */
@@ -436,6 +437,7 @@ void list_apply_operation(incident_list_t *list, struct entry *e, const struct e
                              : same_text(op->task, "stop")   ? STARTED
                                                              : op->role);
     place->well = op->role == STOPPED ? 0 : failed ? place->well : end;
+    place->started = is_start(event) && !was_active ? end : place->started;
     enum role wanted = same_text(op->task, "promote") ? PROMOTED : STARTED;
 
     if (failed && was_active && op->role == STOPPED) {
@@ -514,6 +516,24 @@ static void take_held(incident_list_t *list, const struct event *held, const str
     }
 }
 
+/* A node goes some time before corosync misses it. If the other instances have started only since then, none
+ * may have run in between. */
+static void note_unnoticed_time(const struct place *lost, const struct step *step)
+{
+    long long gone = MAX(earliest(step->loss->since, step->at - step->event->loss.noticing - 1), lost->well);
+
+    for (unsigned i = 0; i < lost->service->places->len; i++) {
+        const struct place *place = lost->service->places->pdata[i];
+
+        if (place->role != STOPPED && place->started <= gone) {
+            return;
+        }
+    }
+    entry_add(step->entry,
+              &(struct trouble){HINT_UNNOTICED, gone, lost->node->name, .resource = lost->resource});
+    g_hash_table_add(step->entry->named, (gpointer)lost->resource);
+}
+
 void list_apply_loss(incident_list_t *list, struct node_state *n)
 {
     const struct event *event = n->loss->event;
@@ -530,6 +550,8 @@ void list_apply_loss(incident_list_t *list, struct node_state *n)
         set_role(list, place, STOPPED, &step);
         if (was_active && place->service->count[STARTED] == 0) {
             end_guest(list, place, &step);
+        } else if (was_active) {
+            note_unnoticed_time(place, &step);
         }
     }
 }

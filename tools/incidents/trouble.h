@@ -36,6 +36,7 @@ enum trouble_kind {
     HINT_HALTED,
     HINT_UNREACHED,
     HINT_UNRECORDED,
+    HINT_UNNOTICED,
     HINT_FOUND,
     HINT_ON_FAIL,
     HINT_RACE,

@@ -114,6 +114,11 @@ static struct wording say_hint(const struct trouble *t, const char *node)
                    "the record of %s ends well before its loss, so it shows no cause; check whether "
                    "its disk hung or was read-only",
                    node);
+    case HINT_UNNOTICED:
+        return say("hint", "unnoticed",
+                   "%s may have been down in the gap before the loss of %s was noticed, since its other "
+                   "instances had only just started",
+                   t->resource, node);
     case HINT_REMOTE:
         return say("hint", NULL,
                    "%s is a remote node, of which the cluster sees only the connection: run "

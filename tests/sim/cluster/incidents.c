@@ -237,6 +237,18 @@ static bool has_outage(const struct search *search, const xmlNode *item, const c
     return false;
 }
 
+static bool is_gap_of(const struct host *reader, const xmlNode *item, const char *name, struct period outage)
+{
+    xml_foreach(hint, item, "trouble") {
+        if (same_text(xml_get(hint, "fact"), "unnoticed") && same_text(xml_get(hint, "resource"), name) &&
+            overlaps(reader, outage, event_number(hint, "at"), event_number(item, "end"))) {
+            return true;
+        }
+    }
+    return xml_is(item, "gap") &&
+           overlaps(reader, outage, event_number(item, "at"), event_number(item, "end"));
+}
+
 /* Each outage is listed, or lies in a gap that the list names. */
 static void check_is_listed(const char *name, struct period outage, void *arg)
 {
@@ -255,9 +267,7 @@ static void check_is_listed(const char *name, struct period outage, void *arg)
             statements_count(OF_OUTAGES, false);
             return;
         }
-        lies_in_gap =
-            lies_in_gap || (xml_is(item, "gap") &&
-                            overlaps(reader, outage, event_number(item, "at"), event_number(item, "end")));
+        lies_in_gap = lies_in_gap || is_gap_of(reader, item, name, outage);
     }
     statements_count(OF_OUTAGES, true);
     if (!lies_in_gap) {

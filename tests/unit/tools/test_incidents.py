@@ -270,6 +270,13 @@ def partitions():
 
 
 def clones():
+    equal("a clone may have been down if its other instance started while a loss was still unnoticed",
+          [told("*/trouble[@fact='unnoticed']", running("www").holds(12, "a", "db", clone=True).done(
+              at, "b", "db", "start", clone=True, others=True).lost(1000, "a", unnoticed=8))
+           for at in (995, 985)],
+          [["db may have been down in the gap before the loss of a was noticed, since its other instances "
+            "had only just started"], []])
+
     def cloned():
         return running("www").holds(12, "a", "db", "promoted", clone=True).holds(12, "b", "db", clone=True)
 
