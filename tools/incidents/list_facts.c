@@ -275,6 +275,13 @@ static void add_boot(incident_list_t *list, struct node_state *n, const struct e
     n->facts->heard = nullptr;
 }
 
+void list_forget_facts(struct node_state *n, const char *boot)
+{
+    if (n->facts != nullptr && !same_text(n->facts->boot, boot)) {
+        g_ptr_array_set_size(n->facts->kept, 0);
+    }
+}
+
 /* Whether the link has gone down again and again, while its peer stayed in the ring. */
 static bool note_flap(struct fact_state *facts, const struct event *event)
 {

@@ -184,6 +184,7 @@ static void see_begin(incident_list_t *list, struct node_state *n, const struct 
     }
     if (n->boot != nullptr && !same_text(n->boot, event->begin.boot)) {
         list_apply_unseen_end(list, n, event, event->begin.since);
+        list_forget_facts(n, event->begin.boot);
         n->is_down = n->is_absent;
     }
     n->boot = event->begin.boot;

@@ -213,6 +213,8 @@ void fact_state_free(struct fact_state *facts);
 void list_add_fact(incident_list_t *list, const struct event *event);
 /* Adds what the node itself, and the witness of its loss or fencing, had seen before that. */
 void list_add_facts_of(incident_list_t *list, struct entry *e, const struct event *event);
+/* Those of an earlier boot, if the disk has refused the fact of this one. */
+void list_forget_facts(struct node_state *n, const char *boot);
 void list_finish_facts(incident_list_t *list);
 
 #endif

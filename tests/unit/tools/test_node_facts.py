@@ -107,6 +107,9 @@ def of_itself():
     r = of("a", (3595, "link-down", dict(up, peer="b", unwritten=3590)), (3600, "peer-silent", b))
     equal("nor a fault of the network, if the disk had room again before the loss",
           listed(lost(r).begin(3700, "a"), "hint"), [])
+    r = of("a", (3020, "link-down", dict(up, peer="b")), (3030, "peer-silent", b)).begin(3100, "a", "two")
+    equal("what a node saw before a boot is no cause, even if the fact of that boot is missing",
+          listed(lost(r), "own"), [])
     equal("nor does a record that ends while the node is a member", listed(booted(lost(started()), 3540))[1:],
           ["the record of a ends well before its loss, so it shows no cause; check whether its disk "
            "hung or was read-only"])
