@@ -33,9 +33,11 @@ result "the guide, NEWS and SECURITY.md are there, with all that they link to"
 find "$work/root" -path '*.wants/*' >"$work/why"
 [ ! -s "$work/why" ]
 result "no unit is enabled"
-# sbd, dlm and qdevice are tied to these units: an added restart, for instance, disarms sbd's watchdog
+# sbd, dlm and qdevice are tied to these units: an added restart, for instance, disarms sbd's watchdog.
+# [hung-supervisor] WatchdogSignal only turns a hang into a crash, after which upstream's unit restarts too.
 lifecycle() {
-    grep -E '^[A-Za-z]+=' "$1" | grep -vE '^(Description|Documentation|Exec[A-Za-z]+|EnvironmentFile)=' | sort
+    grep -E '^[A-Za-z]+=' "$1" |
+        grep -vE '^(Description|Documentation|Exec[A-Za-z]+|EnvironmentFile|WatchdogSignal)=' | sort
 }
 if find_upstream; then
     for unit in corosync pacemaker; do
