@@ -123,13 +123,21 @@ static bool take_role_after(struct evaluation *e, const struct history_entry *op
 
     switch (op->task) {
     case TASK_MONITOR:
+        if (entry_is_probe(op) && own_has_recovered(op, e->last_failure)) {
+            if (rc_undegraded(op->rc) == OCF_OK) { /* the failure may have left the role Promoted */
+                set_active(r);
+            }
+            return true;
+        }
         set_at_least_active(r);
         return e->last_failure != NULL && same_text(key_of_entry(op), key_of_entry(e->last_failure));
     case TASK_START:
     case TASK_MIGRATE_FROM: r->role = ROLE_STARTED; return true;
     case TASK_STOP: r->role = ROLE_STOPPED; return true;
     case TASK_PROMOTE: r->role = ROLE_PROMOTED; return true;
-    case TASK_DEMOTE: r->role = ROLE_UNPROMOTED; return e->on_fail == ONFAIL_DEMOTE;
+    case TASK_DEMOTE:
+        r->role = ROLE_UNPROMOTED;
+        return e->on_fail == ONFAIL_DEMOTE || own_has_recovered(op, e->last_failure);
     case TASK_MIGRATE_TO: history_migration(e, op, DEPARTED); return false;
     default: set_at_least_active(r); return false;
     }

@@ -1,4 +1,4 @@
-/* Quorate's own rule that a failure does not expire before its recovery (doc/design/own-rules.md). */
+/* Quorate's own rules for the entry of a last failure (doc/design/own-rules.md). */
 #include "pengine/unpack/unpack.h"
 
 /* Whether the service may still be as a recurring monitor found it: nothing was done about it and no monitor
@@ -48,4 +48,17 @@ bool own_has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_hi
         }
     }
     return false;
+}
+
+/* Whether the entry has replaced a start or promotion that had ended that failure, which may be nullptr. */
+bool own_has_recovered(const struct history_entry *op, const struct history_entry *failure)
+{
+    const char *mark = xml_get(op->xml, "recovered-from");
+
+    if (mark == nullptr || failure == nullptr) {
+        return false;
+    }
+    g_autofree char *name = g_strdup_printf("%lld:%lld", failure->call_id, failure->changed);
+
+    return same_text(mark, name);
 }

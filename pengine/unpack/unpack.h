@@ -67,6 +67,7 @@ pe_action *pe_clear_failcount(pe_sched *s, pe_rsc *r, pe_node *n, const char *re
 /* ---- own_failures.c ---- */
 bool own_awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
                          const struct history_entry *failure);
+bool own_has_recovered(const struct history_entry *op, const struct history_entry *failure);
 bool own_has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history);
 
 /* ---- own_left.c ---- */

@@ -179,9 +179,6 @@ CASES = [
      "member c; node c lost; primitive db; prefer db a; db@a probe; web@a probe; web@b start; "
      "primitive web; rsc_colocation rsc=web with-rsc=db score=INFINITY",
      "monitor db b !< stop web b"),
-    ("[demoted-after-failure]",
-     PROMOTABLE + "db@a monitor=1, demote; db@b promote; attr b master-db=10",
-     "stop db a; start db a"),
     ("a failed stop blocks what the resource needs",
      PROBED + "option stonith-enabled=false; primitive db; group g; primitive ip in g; primitive web in g; "
      "rsc_order first=db then=g; db@a start, monitor=1; ip@a stop=1; web@a start",
@@ -201,6 +198,8 @@ DISABLED = (GUEST + "primitive db; ban db a; meta vm target-role=Stopped; vm@a p
 IN_GUEST = PROBED + PAIR + GUEST + "db@guest start; vm@a start; "
 PENDING = ("member c; node c crmd=offline join=down -expected; clone cl promotable=true; primitive db in cl; "
            "db@a probe=0; attr a master-db=2; claim db a; ")
+DEMOTED = (PROMOTABLE + "db@b promote; attr b master-db=10; "
+           "db@a monitor=1 call-id=2 last-rc-change=100, demote call-id=9 ")
 RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer db a; "
            "db@a start=1 id=db_last_failure_0 op-digest=old, start op-digest=old op-force-restart=none ")
 
@@ -257,6 +256,9 @@ CLOSED = [
      "reload-agent db a; no stop db a", "stop db a < start db a"),
     ("a reloadable parameter", RETRIED + "op-restart-digest=f2317cad3d54cec5d7d7aa7d0bf35cf8",
      "reload-agent db a; no stop db a"),
+    ("[demoted-after-failure]", DEMOTED + "recovered-from=2:100", "stop db a; start db a", "no stop db a"),
+    ("a recovery that is interrupted after its demotion", DEMOTED, "stop db a; start db a"),
+    ("the mark of an earlier failure", DEMOTED + "recovered-from=2:50", "stop db a; start db a"),
     ("[promoted-on-pending-node]", PENDING + "db@b probe=0", "promote db a", "no promote db a"),
     ("a later failover", PENDING + "was_promoted db b; node b left", "promote db a"),
     ("[disabled-machine-unprobed]", DISABLED, "stop vm a !< start db b", "stop vm a < start db b"),

@@ -202,6 +202,11 @@ def forget_digests_of_demotions(cib):
         entry.attrib.pop("digests-kept", None)
 
 
+def forget_recoveries(cib):
+    for entry in cib.iter("lrm_rsc_op"):
+        entry.attrib.pop("recovered-from", None)
+
+
 CAUSES = (
     Cause("migration-order", for_upstream=let_clocks_follow_transitions),
     Cause("migration-order", for_upstream=drop_earlier_arrivals),
@@ -217,5 +222,6 @@ CAUSES = (
     Cause("connection-stall", explains=finishes_stalled_graph),
     Cause("connection-stall", explains=recovers_blocked_connection),
     Cause("demoted-with-old-parameters", for_quorate=forget_digests_of_demotions),
+    Cause("demoted-after-failure", for_quorate=forget_recoveries),
     Cause("freeze", for_quorate=without_mark("never-quorate")),
 )

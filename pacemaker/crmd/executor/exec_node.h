@@ -20,6 +20,7 @@ struct rsc_history {
     struct lrmd_rsc_info info;
     int last_callid;
     lrmd_event_t *last, *failed;
+    bool has_recovered; /* it was started or promoted since that failure */
     enum finding found;
     lrmd_event_t *moved;           /* away, and nobody has said yet that it came to rest */
     lrmd_event_t *before_demotion; /* see result_in_effect(); NULL: unknown */

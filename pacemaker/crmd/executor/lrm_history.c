@@ -143,6 +143,12 @@ static void remember_before_demotion(struct rsc_history *history)
     history->before_demotion = kept;
 }
 
+static bool is_recovery(const struct rsc_history *history, const lrmd_event_t *success)
+{
+    return (success->task == TASK_START || success->task == TASK_PROMOTE) && history->failed != nullptr &&
+           success->call_id > history->failed->call_id;
+}
+
 static void remember_result(struct rsc_history *history, const lrmd_event_t *event)
 {
     lrm_note_finding(history, event);
@@ -150,7 +156,9 @@ static void remember_result(struct rsc_history *history, const lrmd_event_t *eve
     if (op_failed(event->rc, event->status, event_target_rc(event->user_data))) {
         lrmd_event_free(history->failed);
         history->failed = lrmd_event_keep(event);
+        history->has_recovered = false;
     } else if (event->interval_ms == 0) {
+        history->has_recovered |= is_recovery(history, event);
         if (event->task == TASK_DEMOTE) {
             remember_before_demotion(history);
         }
@@ -318,6 +326,24 @@ static xmlNode *entry_write(struct crmd *c, xmlNode *parent, const char *id, con
     return op;
 }
 
+/* 1. An instance fails. Its next start or promotion shows the scheduler that it has recovered.
+ * 2. The entry of a demotion or probe replaces that one. The failure would count again.
+ * So these entries name the failure that has ended. The start has the mark too, because the merge keeps it
+ * when a new host of a remote connection, which does not know the failure, records the demotion. */
+static void add_recovery(struct crmd *c, xmlNode *op, const lrmd_event_t *success)
+{
+    struct exec_node *node = lrm_node_find(c, success->node);
+    const struct rsc_history *history =
+        node != nullptr ? history_get(node, success->rsc_id, nullptr) : nullptr;
+
+    if (history == nullptr || history->failed == nullptr) {
+        return;
+    }
+    if (history->has_recovered || is_recovery(history, success)) {
+        xml_setf(op, "recovered-from", "%d:%lld", history->failed->call_id, history_date(history->failed));
+    }
+}
+
 static xmlNode *add_entries(struct crmd *c, xmlNode *parent, const struct lrmd_rsc_info *info,
                             const lrmd_event_t *event, const char *origin)
 {
@@ -332,6 +358,9 @@ static xmlNode *add_entries(struct crmd *c, xmlNode *parent, const struct lrmd_r
     output_to_history(op, failed ? event->words : NULL);
     if (ids.second) {
         op = entry_write(c, parent, ids.second, ids.key, &recorded, origin, failed);
+    }
+    if (!failed && event->status == EXEC_DONE && event->interval_ms == 0 && event->task != TASK_NOTIFY) {
+        add_recovery(c, op, event);
     }
     if (info) {
         digests_add(c, op, info, event, event_feature_set(c, event));

@@ -271,20 +271,6 @@ static bool probes_restarted_guest(const struct host *dc, const struct host *tar
            dc->idle.guest_restarts[target->index - dc->cluster->n] && is_probe_action(work);
 }
 
-/* That operation has replaced the entry of the start or promotion that showed the recovery. */
-static bool recovers_from_old_failure(const pe_sched *s, const xmlNode *work, const char *operation)
-{
-    if (!same_text(xml_get(work, "operation"), "stop")) {
-        return false;
-    }
-    g_autofree char *history =
-        g_strdup_printf("lrm_resource[@id='%s'][lrm_rsc_op[@operation='%s'][@interval=0][@rc-code=0]/@call-id"
-                        " > lrm_rsc_op[contains(@id, '_last_failure_')]/@call-id]",
-                        xml_id(xml_first(work, "primitive")), operation);
-
-    return node_has(s, work, history);
-}
-
 /* The last graph had this action beside the resource's stop. The controller keeps a failure until that. */
 static bool clears_again(const xmlNode *graph, const xmlNode *work)
 {
@@ -393,12 +379,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (probes_restarted_guest(dc, target, work)) {
         return KNOWN("restarted-guest");
-    }
-    if (dc->idle.had_work && recovers_from_old_failure(s, work, "demote")) {
-        return KNOWN("demoted-after-failure");
-    }
-    if (dc->idle.had_work && recovers_from_old_failure(s, work, "monitor")) {
-        return KNOWN("probed-after-failure");
     }
     if (clears_again(last_graph(dc)->xml, work)) {
         return KNOWN("failure-outlasts-change");

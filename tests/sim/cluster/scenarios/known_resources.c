@@ -170,29 +170,6 @@ static bool maintenance_follows_a_reload(struct world *c)
     return still_happens(c, KNOWN("probe-after-cancellation"), !status_has_promoted(c));
 }
 
-/* ---- a claim's probe after a recovery ---- */
-
-static const struct plan slow_promotable = {
-    .fencing = true, .promotable = true, .start_s = 10, .no_quorum_policy = "stop"};
-
-/* The DC has claimed the promotion that would end the recovery, and its controller dies during the start. */
-static bool claim_is_probed_after_a_recovery(struct world *c)
-{
-    struct host *h = host_of_promoted(c);
-
-    expect_fault(KNOWN("probed-after-failure"));
-    service_die(h, "db");
-    for (unsigned waited = 0; waited < 60 && !service_active(service_find(h, "db")); waited++) {
-        seconds(c, 1);
-    }
-    admin_role(h, "db", "Unpromoted");
-    seconds(c, 1);
-    daemon_kill(daemon_of(dc_of(c), CONTROLD));
-    seconds(c, 120);
-    admin_role(h, "db", "Started");
-    return true;
-}
-
 const struct scenario known_resources_scenarios[] = {
     {"known/open-migration", 1, 3, &long_migration, migration_breaks_with_the_quorum,
      "without quorum, each decision probes the target of a broken migration"},
@@ -210,7 +187,5 @@ const struct scenario known_resources_scenarios[] = {
      "no probe releases the claim of an instance beyond clone-max"},
     {"known/probe-after-cancellation", 1, 3, &reloading, maintenance_follows_a_reload,
      "a reloaded instance loses its role in the status when a maintenance cancels its monitor"},
-    {"known/probed-after-failure", 1, 3, &slow_promotable, claim_is_probed_after_a_recovery,
-     "the probe for a claimed promotion makes the failure of a recovered instance count again"},
     {0},
 };

@@ -302,6 +302,60 @@ static bool fencing_fails_with_the_highest_priority(struct world *c)
            expect(c, host_of(c, "single1") == NULL, "the service has started without a fencing");
 }
 
+/* ---- a failure that has been recovered ---- */
+
+static const struct plan slow_promotable = {
+    .fencing = true, .promotable = true, .start_s = 10, .no_quorum_policy = "stop"};
+
+static struct host *fail_promoted_until_it_starts(struct world *c)
+{
+    struct host *h = host_of_promoted(c);
+
+    service_die(h, "db");
+    for (unsigned waited = 0; waited < 60 && !service_active(service_find(h, "db")); waited++) {
+        seconds(c, 1);
+    }
+    return h;
+}
+
+/* The decision at the end would restart the instance, if the old failure counted again. */
+static bool stays_unpromoted(struct world *c, struct host *h)
+{
+    bool runs = true;
+
+    for (unsigned tenths = 0; tenths < 1200; tenths++) {
+        cluster_advance(c, 100 * SIM_MS);
+        runs = runs && service_active(service_find(h, "db"));
+        if (tenths == 900) {
+            admin_option(h, "any-change", "1");
+        }
+    }
+    expect(c, host_of_promoted(c) == nullptr, "an instance is promoted");
+    admin_role(h, "db", "Started");
+    return expect(c, runs, "the recovered instance was restarted");
+}
+
+static bool is_demoted_after_a_recovery(struct world *c)
+{
+    struct host *h = fail_promoted_until_it_starts(c);
+
+    seconds(c, 60);
+    expect(c, host_of_promoted(c) == h, "the instance was not promoted again");
+    admin_role(h, "db", "Unpromoted");
+    return stays_unpromoted(c, h);
+}
+
+/* The DC has claimed the promotion that would end the recovery, and its controller dies during the start. */
+static bool claim_is_probed_after_a_recovery(struct world *c)
+{
+    struct host *h = fail_promoted_until_it_starts(c);
+
+    admin_role(h, "db", "Unpromoted");
+    seconds(c, 1);
+    daemon_kill(daemon_of(dc_of(c), CONTROLD));
+    return stays_unpromoted(c, h);
+}
+
 const struct scenario resources_scenarios[] = {
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
@@ -331,5 +385,9 @@ const struct scenario resources_scenarios[] = {
     {"resources/priority-fencing-fails", 1, 3, &slow, fencing_fails_with_the_highest_priority,
      "a service with priority=INFINITY does not start after a failed fencing"},
     {"resources/ticket", 41, 3, &with_ticket, ticket_comes_and_goes, "a ticket is granted and revoked"},
+    {"resources/demoted-after-recovery", 1, 3, &slow_promotable, is_demoted_after_a_recovery,
+     "an instance that has recovered from a failure is not restarted after its demotion"},
+    {"resources/probed-after-recovery", 1, 3, &slow_promotable, claim_is_probed_after_a_recovery,
+     "nor after the probe for a claimed promotion"},
     {0},
 };

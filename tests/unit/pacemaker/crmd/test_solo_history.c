@@ -162,6 +162,24 @@ static void a_failure_is_forgotten_only_when_it_is_over(void **state)
     assert_true(failure_expires());
 }
 
+static void only_what_follows_a_recovery_names_the_failure(void **state)
+{
+    const char *marked =
+        LAST "[@recovered-from=concat(" FAILURE "/@call-id, ':', " FAILURE "/@last-rc-change)]";
+
+    begin_dc();
+    for (int failures = 0; failures < 2; failures++) {
+        start_and_monitor("node1");
+        monitor_finds("r", OCF_UNKNOWN_ERROR);
+        carry_out("demote", "node1");
+        assert_false(cib_has("%s", marked));
+        carry_out("stop", "node1");
+        carry_out("start", "node1");
+        carry_out("demote", "node1");
+        assert_true(cib_has("%s", marked));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -172,6 +190,7 @@ int main(void)
         cmocka_unit_test(a_cleanup_at_any_step_of_a_join_outlasts_it),
         cmocka_unit_test(a_later_failure_is_not_forgotten),
         cmocka_unit_test(a_failure_is_forgotten_only_when_it_is_over),
+        cmocka_unit_test(only_what_follows_a_recovery_names_the_failure),
     };
 
     return cmocka_run_group_tests(tests, NULL, solo_end);
