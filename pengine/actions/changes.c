@@ -265,7 +265,7 @@ static void check_history(pe_sched *s, pe_rsc *r, pe_node *n, struct pe_history 
         return;
     }
     for (int i = MAX(history->start, 0); i < history->n; i++) {
-        const struct history_entry *op = history->by_age[i];
+        const struct history_entry *op = own_with_restart_digest(history, history->by_age[i]);
 
         if (op->task_text == NULL) {
             continue;

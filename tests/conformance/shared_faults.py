@@ -200,6 +200,8 @@ PENDING = ("member c; node c crmd=offline join=down -expected; clone cl promotab
            "db@a probe=0; attr a master-db=2; claim db a; ")
 DEMOTED = (PROMOTABLE + "db@b promote; attr b master-db=10; "
            "db@a monitor=1 call-id=2 last-rc-change=100, demote call-id=9 ")
+REFRESHED = (PROBED + "primitive db; prefer db a; db@a probe=0 id=db_last_failure_0 op-digest=old call-id=5, "
+             "probe=0 id=db_last_0 op-digest=old call-id=5 op-force-restart=none ")
 RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer db a; "
            "db@a start=1 id=db_last_failure_0 op-digest=old, start op-digest=old op-force-restart=none ")
 
@@ -259,6 +261,9 @@ CLOSED = [
     ("[demoted-after-failure]", DEMOTED + "recovered-from=2:100", "stop db a; start db a", "no stop db a"),
     ("a recovery that is interrupted after its demotion", DEMOTED, "stop db a; start db a"),
     ("the mark of an earlier failure", DEMOTED + "recovered-from=2:50", "stop db a; start db a"),
+    ("[reload-after-probe]", REFRESHED + "op-restart-digest=f2317cad3d54cec5d7d7aa7d0bf35cf8",
+     "stop db a < start db a", "reload-agent db a; no stop db a"),
+    ("a parameter that cannot be reloaded", REFRESHED + "op-restart-digest=old", "stop db a < start db a"),
     ("[promoted-on-pending-node]", PENDING + "db@b probe=0", "promote db a", "no promote db a"),
     ("a later failover", PENDING + "was_promoted db b; node b left", "promote db a"),
     ("[disabled-machine-unprobed]", DISABLED, "stop vm a !< start db b", "stop vm a < start db b"),

@@ -207,6 +207,15 @@ def forget_recoveries(cib):
         entry.attrib.pop("recovered-from", None)
 
 
+def give_probes_restart_digests(cib):
+    for found in cib.iter("lrm_resource"):
+        rsc = found.get("id")
+        probe = found.find("*[@id='%s_last_failure_0'][@operation='monitor'][@interval='0']" % rsc)
+        last = found.find("*[@id='%s_last_0'][@op-restart-digest]" % rsc)
+        if probe is not None and last is not None and probe.get("op-digest") == last.get("op-digest"):
+            probe.attrib.update({name: last.get(name) for name in ("op-force-restart", "op-restart-digest")})
+
+
 CAUSES = (
     Cause("migration-order", for_upstream=let_clocks_follow_transitions),
     Cause("migration-order", for_upstream=drop_earlier_arrivals),
@@ -223,5 +232,6 @@ CAUSES = (
     Cause("connection-stall", explains=recovers_blocked_connection),
     Cause("demoted-with-old-parameters", for_quorate=forget_digests_of_demotions),
     Cause("demoted-after-failure", for_quorate=forget_recoveries),
+    Cause("reload-after-probe", for_upstream=give_probes_restart_digests),
     Cause("freeze", for_quorate=without_mark("never-quorate")),
 )

@@ -3,8 +3,9 @@
 # check: ports upstream, 320 s: --mix 1
 """Faults of tests/faults/resources.ini and healthy.ini, on Quorate and then on Pacemaker 2.1.5 (TAP).
 
-A step fails when its fault is gone. The steps share three members and a remote node. A resource runs only
-where a constraint allows it, and fencing is off unless a step asks for it."""
+A step fails when its fault is gone. Some are differences, in which only upstream has the fault. The steps
+share three members and a remote node. A resource runs only where a constraint allows it, and fencing is off
+unless a step asks for it."""
 import contextlib
 import fcntl
 import functools
@@ -199,7 +200,8 @@ def reload_after_probe(s):
     s.prepare()
     refresh(s)
     s.change(service("db", level=3))
-    s.wait_call("db stop", s.member)
+    s.wait_call("db reload-agent" if s.dc.stack == "ours" else "db stop", s.member)
+    expect(s.called("db stop", s.member) == (s.dc.stack != "ours"), "it was restarted")
 
 
 def failure_without_dc(s):

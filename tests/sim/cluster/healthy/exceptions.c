@@ -117,20 +117,6 @@ static unit_set second_order_ignored(const struct decision *d, const struct copy
     return 0;
 }
 
-/* A probe that finds its resource active is recorded as the last failure, without a restart digest. */
-static unit_set reload_after_probe(const struct decision *d, const struct copy *copy)
-{
-    const struct unit *u = copy->member->unit;
-    g_autofree char *id = g_strconcat(copy->member->id, "_last_failure_0", NULL);
-    const xmlNode *entry = xml_find(history_of(d, copy), "lrm_rsc_op", "id", id);
-    bool was_found = g_str_has_suffix(text_or(xml_get(entry, "operation_key"), ""), "_monitor_0");
-
-    if (!was_found || (d->m->reloaded & u->bit) == 0) {
-        return 0;
-    }
-    return with_followers(d->m, u->bit | residents_of(d->m, u));
-}
-
 /* Another instance is promoted, so the clone keeps its role, and a dependent that need not move stays. */
 static unit_set switchover_beneath(const struct decision *d, const struct copy *copy)
 {
@@ -373,7 +359,6 @@ static const struct {
 } exceptions[] = {
     {KNOWN("any-of-collectives"), any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
     {KNOWN("second-order-ignored"), second_order_ignored, 1U << EARLY_START | 1U << EARLY_STOP, false},
-    {KNOWN("reload-after-probe"), reload_after_probe, NEEDLESS, true},
     {KNOWN("switchover-beneath"), switchover_beneath, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-promoted"), restart_of_promoted, 1U << EARLY_STOP, false},
