@@ -132,12 +132,27 @@ static bool has_acted_since(const struct migration *m, const char *node)
     return false;
 }
 
-/* The node has acted since, or has found the resource stopped. */
+/* A monitor for the role Stopped has an entry beside the probe's. */
+static bool was_found_stopped_since(const struct migration *m, const char *node)
+{
+    const struct pe_history *history = history_on(m, node);
+    bool is_stopped = false;
+
+    pe_foreach_entry(op, history) {
+        if (op->task != TASK_MONITOR || op->status == EXEC_PENDING) {
+            continue;
+        }
+        if (!has_returned(op, OCF_NOT_RUNNING) || !is_later(m, node, op)) {
+            return false;
+        }
+        is_stopped = true;
+    }
+    return is_stopped;
+}
+
 static bool has_gone_on(const struct migration *m, const char *node)
 {
-    const struct history_entry *monitor = only_entry(m, TASK_MONITOR, node, NULL);
-
-    return has_acted_since(m, node) || (has_returned(monitor, OCF_NOT_RUNNING) && is_later(m, node, monitor));
+    return has_acted_since(m, node) || was_found_stopped_since(m, node);
 }
 
 /* Anything but pending operations is recorded there. */

@@ -100,8 +100,10 @@ def old_migration_revived():
         return cibs.entry("vm", "monitor", rc=7, expected=7, transition=5, last_rc_change=cibs.NOW + 500,
                           **more)
 
-    all_decide("[old-migration-revived] the resource is restarted", ["vm start a", "vm stop a", "vm stop b"],
-               state(cibs.op("vm", "monitor", "11s", role="Stopped"), found_stopped(call=6, interval=11000)))
+    monitored = state(cibs.op("vm", "monitor", "11s", role="Stopped"), found_stopped(call=6, interval=11000))
+    restart = ["vm start a", "vm stop a", "vm stop b"]
+    tap.equal("[old-migration-revived] only upstream restarts the resource",
+              [decision(stack, monitored) for stack in STACKS], [[], restart, restart])
     all_decide("without a monitor for the role Stopped, it is left alone", [], state("", ""))
 
 
