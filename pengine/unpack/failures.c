@@ -299,7 +299,7 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_histor
             } else {
                 expired = false;
             }
-        } else if (last && r->reconnect_ms != 0) {
+        } else if (last && r->reconnect_ms != 0 && !own_is_finding(op)) {
             clear = "reconnect interval is set";
         }
     }

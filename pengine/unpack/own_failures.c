@@ -63,19 +63,23 @@ bool own_has_recovered(const struct history_entry *op, const struct history_entr
     return same_text(mark, name);
 }
 
-/* A probe that finds its resource is recorded as the last failure, and that entry has no restart digest. The
- * entry of the last operation has one, which is also the probe's if the parameters were the same. The
- * controller does not write it into both, because it would stay there for every later failure. */
+/* A probe has found the resource active. That is recorded as the last failure, although it is none. */
+bool own_is_finding(const struct history_entry *op)
+{
+    return entry_is_probe(op) && pe_is_last_failure(op) && !entry_is_failure(op);
+}
+
+/* The entry of a finding has no restart digest. That of the last operation has one, which is also the probe's
+ * if the parameters were the same. The controller does not write it into both entries, because it would stay
+ * there for every later failure. */
 const struct history_entry *own_with_restart_digest(const struct pe_history *history,
                                                     const struct history_entry *op)
 {
-    if (!entry_is_probe(op) || !pe_is_last_failure(op) || entry_is_failure(op)) {
+    if (!own_is_finding(op)) {
         return op;
     }
     pe_foreach_entry(last, history) {
-        bool shows_parameters = entry_is_probe(last) || last->task == TASK_PROMOTE || entry_keeps_digests(last);
-
-        if (shows_parameters && last->call_id >= op->call_id &&
+        if (entry_is_probe(last) && last->call_id >= op->call_id &&
             xml_get(last->xml, "op-restart-digest") != nullptr &&
             same_text(xml_get(last->xml, "op-digest"), xml_get(op->xml, "op-digest"))) {
             return last;

@@ -187,10 +187,6 @@ CASES = [
      PROBED + "option maintenance-mode=true; primitive db; op db monitor; "
      "db@a start, monitor=1 id=db_last_failure_0",
      "cancel db a"),
-    ("[found-connection-expires]",
-     PROBED + REMOTE + "param far reconnect_interval=60s; "
-     f"far@a {FOUND_CONNECTION} id=far_last_failure_0, {FOUND_CONNECTION} id=far_last_0",
-     "clear_failcount far a; no stop far a"),
 ]
 
 DISABLED = (GUEST + "primitive db; ban db a; meta vm target-role=Stopped; vm@a probe=0; vm@b probe; "
@@ -202,6 +198,7 @@ DEMOTED = (PROMOTABLE + "db@b promote; attr b master-db=10; "
            "db@a monitor=1 call-id=2 last-rc-change=100, demote call-id=9 ")
 REFRESHED = (PROBED + "primitive db; prefer db a; db@a probe=0 id=db_last_failure_0 op-digest=old call-id=5, "
              "probe=0 id=db_last_0 op-digest=old call-id=5 op-force-restart=none ")
+PATIENT = PROBED + REMOTE + "param far reconnect_interval=60s; "
 RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer db a; "
            "db@a start=1 id=db_last_failure_0 op-digest=old, start op-digest=old op-force-restart=none ")
 
@@ -264,6 +261,11 @@ CLOSED = [
     ("[reload-after-probe]", REFRESHED + "op-restart-digest=f2317cad3d54cec5d7d7aa7d0bf35cf8",
      "stop db a < start db a", "reload-agent db a; no stop db a"),
     ("a parameter that cannot be reloaded", REFRESHED + "op-restart-digest=old", "stop db a < start db a"),
+    ("[found-connection-expires]",
+     PATIENT + f"far@a {FOUND_CONNECTION} id=far_last_failure_0, {FOUND_CONNECTION} id=far_last_0",
+     "clear_failcount far a; no stop far a", "no clear_failcount far a; no stop far a"),
+    ("a probe of a connection that has failed", PATIENT + "far@a probe=1 id=far_last_failure_0, stop",
+     "clear_failcount far a"),
     ("[promoted-on-pending-node]", PENDING + "db@b probe=0", "promote db a", "no promote db a"),
     ("a later failover", PENDING + "was_promoted db b; node b left", "promote db a"),
     ("[disabled-machine-unprobed]", DISABLED, "stop vm a !< start db b", "stop vm a < start db b"),

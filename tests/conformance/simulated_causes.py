@@ -216,6 +216,12 @@ def give_probes_restart_digests(cib):
             probe.attrib.update({name: last.get(name) for name in ("op-force-restart", "op-restart-digest")})
 
 
+def forget_found_connections(cib):
+    for found in cib.findall(".//lrm_resource[@type='remote']"):
+        for probe in found.findall("*[@id='%s_last_failure_0'][@rc-code='0']" % found.get("id")):
+            found.remove(probe)
+
+
 CAUSES = (
     Cause("migration-order", for_upstream=let_clocks_follow_transitions),
     Cause("migration-order", for_upstream=drop_earlier_arrivals),
@@ -233,5 +239,6 @@ CAUSES = (
     Cause("demoted-with-old-parameters", for_quorate=forget_digests_of_demotions),
     Cause("demoted-after-failure", for_quorate=forget_recoveries),
     Cause("reload-after-probe", for_upstream=give_probes_restart_digests),
+    Cause("found-connection-expires", for_upstream=forget_found_connections),
     Cause("freeze", for_quorate=without_mark("never-quorate")),
 )

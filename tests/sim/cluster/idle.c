@@ -41,22 +41,12 @@ static bool node_has(const pe_sched *s, const xmlNode *action, const char *path)
     return has;
 }
 
-/* An entry of a last failure causes two actions that change no service, also with upstream's schedulers. In
- * maintenance, every decision cancels a failed monitor again. And a probe that has found a connection active
- * expires after reconnect_interval, which clears a fail count that is not there. */
+/* In maintenance, every decision cancels a failed monitor again, also with upstream's schedulers. */
 static bool is_bookkeeping(const pe_sched *s, const xmlNode *action)
 {
-    const char *task = xml_get(action, "operation");
+    g_autofree char *entry = g_strdup_printf("lrm_rsc_op[@id='%s']", xml_get(action, "operation_key"));
 
-    if (same_text(task, "cancel")) {
-        g_autofree char *entry = g_strdup_printf("lrm_rsc_op[@id='%s']", xml_get(action, "operation_key"));
-
-        return !node_has(s, action, entry);
-    }
-    return same_text(xml_get(action, "operation_key"), REMOTE_NAME "_clear_failcount_0") &&
-           !node_has(s, action,
-                     "lrm_rsc_op[@id='" REMOTE_NAME "_last_failure_0'][@rc-code!=0 or @op-status!=0]") &&
-           !node_has(s, action, "nvpair[starts-with(@name, 'fail-count-" REMOTE_NAME "#')][@value]");
+    return same_text(xml_get(action, "operation"), "cancel") && !node_has(s, action, entry);
 }
 
 /* The first action that waits for nothing but pseudo-actions and bookkeeping, or NULL. */
@@ -458,10 +448,9 @@ static void excuse_bookkeeping(struct world *c, const pe_sched *s)
 {
     xml_foreach(synapse, s->graph, "synapse") {
         const xmlNode *action = action_of(synapse);
-        bool cancels = same_text(xml_get(action, "operation"), "cancel");
 
         if (is_bookkeeping(s, action)) {
-            excuse(c, cancels ? KNOWN("cancel-repeated") : KNOWN("found-connection-expires"));
+            excuse(c, KNOWN("cancel-repeated"));
         }
     }
 }
