@@ -58,6 +58,9 @@ static const char *task_of_digests(const struct history_entry *op)
 
 static void cancel_entry(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
 {
+    if (own_is_cancelled(op)) {
+        return;
+    }
     pe_action *a = pe_schedule_cancel(s, r, task_of_digests(op), op->interval_ms, n, NULL);
 
     (void)interval_words(s, op->interval_ms);

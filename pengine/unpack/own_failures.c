@@ -87,3 +87,10 @@ const struct history_entry *own_with_restart_digest(const struct pe_history *his
     }
     return op;
 }
+
+/* The entry is only the record of a failure, and its monitor runs no more. */
+bool own_is_cancelled(const struct history_entry *op)
+{
+    return pe_is_last_failure(op) && op->call_id > 0 &&
+           xml_int_or(op->xml->parent, "cancelled-call", 0) == op->call_id;
+}

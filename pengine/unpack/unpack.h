@@ -68,6 +68,7 @@ pe_action *pe_clear_failcount(pe_sched *s, pe_rsc *r, pe_node *n, const char *re
 bool own_awaits_recovery(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history,
                          const struct history_entry *failure);
 bool own_has_recovered(const struct history_entry *op, const struct history_entry *failure);
+bool own_is_cancelled(const struct history_entry *op);
 bool own_is_finding(const struct history_entry *op);
 const struct history_entry *own_with_restart_digest(const struct pe_history *history,
                                                     const struct history_entry *op);

@@ -183,10 +183,6 @@ CASES = [
      PROBED + "option stonith-enabled=false; primitive db; group g; primitive ip in g; primitive web in g; "
      "rsc_order first=db then=g; db@a start, monitor=1; ip@a stop=1; web@a start",
      "stop web a; no stop db a"),
-    ("[cancel-repeated]",
-     PROBED + "option maintenance-mode=true; primitive db; op db monitor; "
-     "db@a start, monitor=1 id=db_last_failure_0",
-     "cancel db a"),
 ]
 
 DISABLED = (GUEST + "primitive db; ban db a; meta vm target-role=Stopped; vm@a probe=0; vm@b probe; "
@@ -199,6 +195,8 @@ DEMOTED = (PROMOTABLE + "db@b promote; attr b master-db=10; "
 REFRESHED = (PROBED + "primitive db; prefer db a; db@a probe=0 id=db_last_failure_0 op-digest=old call-id=5, "
              "probe=0 id=db_last_0 op-digest=old call-id=5 op-force-restart=none ")
 PATIENT = PROBED + REMOTE + "param far reconnect_interval=60s; "
+WATCHED = (PROBED + "option maintenance-mode=true; primitive db; op db monitor; "
+           "db@a start, monitor=1 id=db_last_failure_0 call-id=9")
 RETRIED = (PROBED + "option start-failure-is-fatal=false; primitive db; prefer db a; "
            "db@a start=1 id=db_last_failure_0 op-digest=old, start op-digest=old op-force-restart=none ")
 
@@ -266,6 +264,8 @@ CLOSED = [
      "clear_failcount far a; no stop far a", "no clear_failcount far a; no stop far a"),
     ("a probe of a connection that has failed", PATIENT + "far@a probe=1 id=far_last_failure_0, stop",
      "clear_failcount far a"),
+    ("[cancel-repeated]", WATCHED + "; history db a cancelled-call=9", "cancel db a", "no cancel db a"),
+    ("a failed monitor that still runs", WATCHED + "; history db a cancelled-call=8", "cancel db a"),
     ("[promoted-on-pending-node]", PENDING + "db@b probe=0", "promote db a", "no promote db a"),
     ("a later failover", PENDING + "was_promoted db b; node b left", "promote db a"),
     ("[disabled-machine-unprobed]", DISABLED, "stop vm a !< start db b", "stop vm a < start db b"),

@@ -222,6 +222,11 @@ def forget_found_connections(cib):
             found.remove(probe)
 
 
+def forget_cancellations(cib):
+    for found in cib.iter("lrm_resource"):
+        found.attrib.pop("cancelled-call", None)
+
+
 CAUSES = (
     Cause("migration-order", for_upstream=let_clocks_follow_transitions),
     Cause("migration-order", for_upstream=drop_earlier_arrivals),
@@ -240,5 +245,6 @@ CAUSES = (
     Cause("demoted-after-failure", for_quorate=forget_recoveries),
     Cause("reload-after-probe", for_upstream=give_probes_restart_digests),
     Cause("found-connection-expires", for_upstream=forget_found_connections),
+    Cause("cancel-repeated", for_quorate=forget_cancellations),
     Cause("freeze", for_quorate=without_mark("never-quorate")),
 )

@@ -151,6 +151,30 @@ static void cancelled_at_once(struct crmd *c, struct exec_node *node, const xmlN
     g_free(key);
 }
 
+/* The entry of a monitor's failure outlasts the cancellation, and may be all that shows a running monitor. So
+ * the history says that the call has ended. The entry itself must not change: a DC would count it again. */
+static void record_end_of_call(struct crmd *c, const struct exec_node *node, const char *rsc_id, int call_id)
+{
+    XML_AUTO xmlNode *change = xml_new("lrm_resource");
+    g_autofree char *xpath =
+        g_strdup_printf(STATE_PATH "//lrm_resource[@id='%s']", text_or(node->name, c->name), rsc_id);
+
+    xml_set(change, "id", rsc_id);
+    xml_set_int(change, "cancelled-call", call_id);
+    core_cib_call(c, "cib_modify", xpath, change, CIB_QUORUM_OVERRIDE | CIB_XPATH, nullptr, nullptr, nullptr);
+}
+
+/* A host that has taken a connection over does not know the earlier failures. */
+static bool may_be_last_failure(struct exec_node *node, const char *rsc_id, int call_id)
+{
+    const struct rsc_history *history = history_get(node, rsc_id, nullptr);
+
+    if (history == nullptr || history->failed == nullptr) {
+        return node->name != nullptr && (history == nullptr || history->last == nullptr);
+    }
+    return history->failed->call_id == call_id;
+}
+
 /* Feature sets up to 3.0.8 do not take the removed entry for the confirmation. */
 static bool wants_cancel_ack(const xmlNode *attributes)
 {
@@ -193,6 +217,9 @@ void lrm_cancel(struct crmd *c, struct exec_node *node, const xmlNode *msg, cons
             g_hash_table_remove(node->pending, id);
         }
         g_free(id);
+    }
+    if (call_id > 0 && may_be_last_failure(node, info->id, call_id)) {
+        record_end_of_call(c, node, info->id, call_id);
     }
     if (!in_progress || lrm_is_connection(c, info->id) || wants_cancel_ack(attributes)) {
         cancelled_at_once(c, node, msg, info, task, interval_ms, call_id);

@@ -30,26 +30,7 @@ static bool is_ready(const xmlNode *synapse, GHashTable *done)
     return true;
 }
 
-static bool node_has(const pe_sched *s, const xmlNode *action, const char *path)
-{
-    g_autofree char *whole =
-        g_strdup_printf("//node_state[@uname='%s']//%s", xml_get(action, "on_node"), path);
-    xpath_result_t *found = xpath_eval(s->cib, whole, NULL);
-    bool has = xpath_count(found) > 0;
-
-    xpath_free(found);
-    return has;
-}
-
-/* In maintenance, every decision cancels a failed monitor again, also with upstream's schedulers. */
-static bool is_bookkeeping(const pe_sched *s, const xmlNode *action)
-{
-    g_autofree char *entry = g_strdup_printf("lrm_rsc_op[@id='%s']", xml_get(action, "operation_key"));
-
-    return same_text(xml_get(action, "operation"), "cancel") && !node_has(s, action, entry);
-}
-
-/* The first action that waits for nothing but pseudo-actions and bookkeeping, or NULL. */
+/* The first action that waits for nothing but pseudo-actions, or NULL. */
 static const xmlNode *first_work(const pe_sched *s)
 {
     g_autoptr(GHashTable) done = g_hash_table_new(g_str_hash, g_str_equal);
@@ -63,7 +44,7 @@ static const xmlNode *first_work(const pe_sched *s)
             if (!is_ready(synapse, done)) {
                 continue;
             }
-            if (!xml_is(action, "pseudo_event") && !is_bookkeeping(s, action)) {
+            if (!xml_is(action, "pseudo_event")) {
                 return action;
             }
             g_hash_table_add(done, (gpointer)xml_id(action));
@@ -444,17 +425,6 @@ pe_sched *idle_decide(struct host *dc, xmlNode *cib)
     return pe_schedule(&(struct pe_input){.cib = cib, .now = {.epoch = dc->idle.decided_at}});
 }
 
-static void excuse_bookkeeping(struct world *c, const pe_sched *s)
-{
-    xml_foreach(synapse, s->graph, "synapse") {
-        const xmlNode *action = action_of(synapse);
-
-        if (is_bookkeeping(s, action)) {
-            excuse(c, KNOWN("cancel-repeated"));
-        }
-    }
-}
-
 static void decide_again(struct host *dc)
 {
     XML_AUTO xmlNode *cib = xml_copy(based_cib(dc));
@@ -469,8 +439,6 @@ static void decide_again(struct host *dc)
         note(dc, "%s, which may wait", complaint);
     } else if (complaint != NULL) {
         dc->idle.complaint = g_intern_string(complaint);
-    } else {
-        excuse_bookkeeping(dc->cluster, s);
     }
     pe_free(s);
 }

@@ -356,6 +356,23 @@ static bool claim_is_probed_after_a_recovery(struct world *c)
     return stays_unpromoted(c, h);
 }
 
+/* The check of an idle DC finds a cancellation that is planned again. */
+static bool failure_is_followed_by_maintenance(struct world *c)
+{
+    struct host *h = host_of(c, "single1");
+
+    admin_meta(dc_of(c), "single1", "is-managed", "false");
+    seconds(c, 10);
+    service_die(h, "single1");
+    seconds(c, 30);
+    admin_option(dc_of(c), "maintenance-mode", "true");
+    seconds(c, 30);
+    expect(c, !execd_monitors(h, "single1"), "the monitor goes on in maintenance");
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    admin_meta(dc_of(c), "single1", "is-managed", "true");
+    return !c->sim->failed;
+}
+
 const struct scenario resources_scenarios[] = {
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
@@ -389,5 +406,7 @@ const struct scenario resources_scenarios[] = {
      "an instance that has recovered from a failure is not restarted after its demotion"},
     {"resources/probed-after-recovery", 1, 3, &slow_promotable, claim_is_probed_after_a_recovery,
      "nor after the probe for a claimed promotion"},
+    {"resources/failed-in-maintenance", 1, 3, &plain, failure_is_followed_by_maintenance,
+     "a monitor that has failed is cancelled once in maintenance"},
     {0},
 };
