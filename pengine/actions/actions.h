@@ -39,6 +39,7 @@ enum pe_remote_state pe_remote_state(const pe_node *n);
 /* ---- own_remote.c ---- */
 bool own_host_in_doubt(const pe_rsc *connection);
 bool own_is_still_to_be_fenced(pe_sched *s, pe_node *n);
+bool own_is_known_empty(const pe_sched *s, const pe_node *n);
 bool own_can_do_without_fencing(pe_sched *s, pe_node *n);
 bool own_connection_works(const pe_rsc *connection);
 bool own_guest_is_connected(const pe_node *guest);

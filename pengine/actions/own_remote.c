@@ -57,6 +57,15 @@ bool own_is_still_to_be_fenced(pe_sched *s, pe_node *n)
     return is_abandoned(s, n) && may_hide_services(s, n);
 }
 
+/* The node was fenced, or its connection was stopped with nothing active there, and nobody has connected
+ * since. A fencing would prove nothing new. Only Quorate's DC gives every remote node an in_use. */
+bool own_is_known_empty(const pe_sched *s, const pe_node *n)
+{
+    const char *use = xml_get(n->state, "in_use");
+
+    return use != nullptr && (n->was_fenced || same_word(use, "false")) && !pe_has_resources(s, n);
+}
+
 /* If no device can fence the node, the DC records it as unused, and the next decision does not fence it. That
  * holds for a failed connection only if this transition stops it. */
 bool own_can_do_without_fencing(pe_sched *s, pe_node *n)

@@ -35,6 +35,9 @@ void pe_fence_if_unreachable(pe_sched *s, pe_node *n)
     if (pe_remote_state(n) != REMOTE_FAILED && !own_is_still_to_be_fenced(s, n)) {
         return;
     }
+    if (own_is_known_empty(s, n)) {
+        return;
+    }
     pe_fence_request(s, n, "the connection is unrecoverable", false);
     if (own_can_do_without_fencing(s, n)) {
         pe_table_set(s, &pe_fence_action(s, n, NULL, true, NULL, false)->meta, "unseen", "true");

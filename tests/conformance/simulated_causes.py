@@ -188,6 +188,13 @@ def leaves_remote_to_majority(cib, own, other):
     return cib.get("have-quorum") in ("0", "false") and spares and own - {STALLED} < other
 
 
+def spares_empty_remote(cib, own, other):
+    empty = [state.get("id") for state in cib.findall("status/node_state[@in_use]")
+             if state.get("in_use") == "false" or state.get("node_fenced", "0") != "0"]
+    fencings = {"Fencing %s (%s)" % (node, how) for node in empty for how in ("reboot", "off")}
+    return own < other and other - own <= fencings
+
+
 def without_mark(name):
     """Quorate's DC writes it into the state of a node, and upstream does not read it."""
     def remove(cib):
@@ -237,6 +244,7 @@ CAUSES = (
     Cause("old-migration", for_upstream=drop_old_departures),
     Cause("container-probes", keep_containers_off_guests, keep_containers_off_guests),
     Cause("remote-without-quorum", explains=leaves_remote_to_majority),
+    Cause("empty-remote", explains=spares_empty_remote),
     Cause("unprobed-guest", for_upstream=connect_guests, ignored=lambda cib: set(unconnected_guests(cib))),
     Cause("unlocated-guest", locate_containers, locate_containers),
     Cause("connection-stall", explains=finishes_stalled_graph),

@@ -112,8 +112,14 @@ def remaining_replica_erased(scheduler):
         "r@box-1 start; r@box-0 start")).runs
 
 
+def unreachable_is_fenced(scheduler, use="false"):
+    return "stonith far" in Plan(scheduler, state(
+        f"primitive far; far@a start=1; ban far a; ban far b; node far in_use={use}")).runs
+
+
 UPSTREAMS = {"[migration-cycle] the migration never begins": migration_after_bundle,
              "[first-connection] a promotion does not wait for it": promoted_before_connection,
+             "[empty-remote] an unused node is fenced": unreachable_is_fenced,
              "[removed-replica] the replica that remains counts as an orphan": remaining_replica_erased}
 FAULTS = {"[disabled-remote-at-start] an unseen node is fenced": disabled_at_start,
           "[remote-retried] a start waits for each attempt to connect": tried_without_pause,
@@ -132,4 +138,7 @@ for name, happens in UPSTREAMS.items():
 tap.empty("no promotion waits for the connection to a node that was seen before",
           [version for version, command in SCHEDULERS.items()
            if not promoted_before_connection(command, "; node far")])
+tap.empty("a node that was in use, or was never reached, is fenced if no host can connect",
+          [version for version, command in SCHEDULERS.items() for use in ("true", "unknown")
+           if not unreachable_is_fenced(command, use)])
 sys.exit(tap.finish())

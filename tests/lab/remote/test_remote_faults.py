@@ -152,6 +152,16 @@ def empty_replica_dies(s):
     expect(not s.requests("box-podman-0_stop_0"), "the container was recovered")
 
 
+def expect_fencing_only_upstream(s, fencings, starts):
+    """The arguments are the counts before both hosts try to connect."""
+    if s.is_upstream:
+        s.wait(lambda: s.fencings() > fencings, "the fencing")
+        return
+    s.wait(lambda: s.requests(REMOTE + "_start_0") >= starts + 2, "the last attempt to connect")
+    s.wait(s.c.at_rest, "its end")
+    expect(s.fencings() == fencings, "the empty node was fenced")
+
+
 def daemon_stops(s):
     """These are the steps of pcs cluster node remove-remote, with a pause between them."""
     s.connect(connection() + service("app"))
@@ -161,7 +171,7 @@ def daemon_stops(s):
     time.sleep(WATCH_S)
     expect(s.requests(REMOTE + "_start_0") == starts, "the cluster tries to connect")
     s.dc.run("cibadmin", "--delete", "--xpath", "//rsc_location[@node='%s']" % REMOTE)
-    s.wait(s.fencings, "the fencing")
+    expect_fencing_only_upstream(s, 0, starts)
 
 
 def unprobed_guest_moves(s):
@@ -200,8 +210,10 @@ def lost_without_device(s):
 def stays_away(s):
     s.connect(connection() + service("app"))
     s.await_fail_counts()
+    starts = s.requests(REMOTE + "_start_0")
     s.remote.power_off()
-    s.wait(lambda: s.fencings() > 1, "a second fencing")
+    s.wait(s.fencings, "the fencing")
+    expect_fencing_only_upstream(s, 1, starts)
 
 
 def ask_to_leave(s, host):
@@ -302,15 +314,15 @@ def host_is_lost(s):
 RECOVERIES = {"podman stop ends a replica on a remote node": container_is_stopped,
               "a refreshed container ends in maintenance": container_ends_in_maintenance,
               "the connection of a dead container is refreshed": dead_container_is_refreshed,
+              "[empty-remote] only upstream fences a node again whose daemon does not start": stays_away,
               "[lost-route] only upstream waits for a notification through a lost host": host_is_lost}
 FAULTS = {"[bundle-dependents-restart] a connection moves": connection_of_replica_moves,
           "[fenced-remote-probed] a late report of the connection's failure": probed_after_fencing,
           "[replica-recovered-late] a change interrupts the recovery": empty_replica_dies,
-          "[remote-stopped] [pcs-remove-remote] a change follows the daemon's stop": daemon_stops,
+          "[remote-stopped] [empty-remote] a change follows the daemon's stop": daemon_stops,
           "[restarted-guest] the host of a guest without a history is fenced": unprobed_guest_moves,
           "without a monitor, a power failure goes unnoticed": lost_without_monitor,
           "without a fence device, nothing is recovered": lost_without_device,
-          "[remote-fenced-again] the daemon does not start at boot": stays_away,
           "[remote-fenced-at-full-stop] both cluster nodes stop": all_stop}
 
 

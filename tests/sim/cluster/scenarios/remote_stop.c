@@ -80,7 +80,8 @@ static bool stays_off(struct world *c)
 
     seconds(c, 30);
     cause_a_transition(c);
-    return expect(c, remote->fencings > 0, "the remote node was not fenced");
+    return expect(c, remote->fencings == 0, "the remote node was fenced") &&
+           expect(c, host_of(c, "single1") != NULL, "its service does not run");
 }
 
 /* The routine of the guide. */
@@ -221,7 +222,7 @@ const struct scenario remote_stop_scenarios[] = {
     {"remoted/without-fencing", 7, 3, &without_fencing, is_rebooted,
      "it also returns in a cluster without fencing"},
     {"remoted/stays-off", 3, 3, &fenced, stays_off,
-     "a remote node that the next transition cannot connect is fenced"},
+     "a remote node that the next transition cannot connect is not fenced, because it is empty"},
     {"remoted/disabled-first", 7, 3, &fenced, is_disabled_first,
      "a remote node whose connection is disabled may stay off"},
     {"remoted/host-dies", 8, 3, &without_a_device, host_dies_before_the_stop,
