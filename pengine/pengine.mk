@@ -38,7 +38,8 @@ pengine_libpengine_a_SOURCES = \
 	pengine/graph/dot.c pengine/graph/summary.c \
 	pengine/own/own.h pengine/own/arrivals.c pengine/own/circles.c pengine/own/claims.c \
 	pengine/own/holds.c pengine/own/in_flight.c pengine/own/kept_failures.c pengine/own/probe_waits.c \
-	pengine/own/reconnections.c pengine/own/trials.c pengine/own/unmet.c pengine/own/unprobed.c \
+	pengine/own/reconnections.c pengine/own/second_look.c \
+	pengine/own/trials.c pengine/own/unmet.c pengine/own/unprobed.c \
 	pengine/simulate/sim_history.h pengine/simulate/sim_index.h pengine/simulate/simulate.c \
 	pengine/simulate/sim_history.c pengine/simulate/sim_index.c pengine/simulate/inject.c
 libpengine = pengine/libpengine.a $(libpcmkrules)

@@ -304,6 +304,7 @@ static void write_graph(pe_sched *s)
     pe_summary_log_pass(s);
     pe_make_graph(s);
     own_open_circles(s);
+    own_ask_for_second_look(s);
     own_hold_for_in_flight(s);
     own_keep_failures(s);
     own_report_misnamed_claims(s);

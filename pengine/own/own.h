@@ -25,6 +25,9 @@ bool own_runs_where_left(const pe_sched *s, const pe_rsc *r);
 /* ---- holds.c ---- */
 void own_hold_for_claims(pe_sched *s);
 
+/* ---- second_look.c ---- */
+void own_ask_for_second_look(pe_sched *s);
+
 /* ---- trials.c ---- */
 void own_connect_guests(pe_sched *s);
 void own_mark_trials(pe_sched *s);

@@ -37,7 +37,7 @@ CASES = [
      "member c; node c joining; bundle box; primitive db in box; ban box c resource-discovery=never; "
      "primitive web; web@c probe; prefer web a; rsc_order first=box then=web",
      "start web a; no start db box-0"),
-    ("[clearing-on-fenced-node]",
+    ("[decides-after-fencing] a start waits for a clearing on the fenced node",
      PROBED + REMOTE + "cib crm_feature_set=3.16.2; node far in_ccm=false node_fenced=9000; member c; "
      "param far reconnect_interval=60s; far@c start, monitor=1 last-rc-change=100, stop; "
      "attr c fail-count-far#monitor_10000=1 last-failure-far#monitor_10000=100; "
@@ -77,10 +77,10 @@ CASES = [
      PROBED + "member x; member y; primitive vm allow-migrate=true; vm@x start, migrate_to pending to=y; "
      "node x lost; node y left",
      "stonith x; stonith y"),
-    ("[unmanaged-on-fenced-node] the fencing",
+    ("[decides-after-fencing] the node of an unmanaged resource",
      PROBED + PAIR + "meta db is-managed=false; db@b start; web@a start; attr b terminate=true",
      "stonith b; no stop web a"),
-    ("[unmanaged-on-fenced-node] the next decision",
+    ("[decides-after-fencing] the next decision",
      PROBED + PAIR + "meta db is-managed=false; web@a start; node b left",
      "stop web a"),
     ("[start-before-reconnection]",

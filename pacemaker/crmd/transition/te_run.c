@@ -312,19 +312,36 @@ static bool has_probed(struct te_action *action, const void *arg)
     return action->type == TE_RSC && action->confirmed && is_probe(action->task, action->interval_ms);
 }
 
-/* "Not running" was expected of the probes, and yet it is news: what was to arrive there by a live migration
- * never did. Once is enough. */
-static bool look_again(struct crmd *c)
+static bool has_left_work(struct te_action *action, const void *arg)
 {
-    c->te->looked_again =
-        !c->te->looked_again && c->te->moves_known && graph_find(c->te->graph, has_probed, NULL);
-    return c->te->looked_again;
+    return action->confirmed && !action->failed && xml_get_true(action->xml->parent->parent, "decide-again");
+}
+
+/* Why the DC decides once more, although all went as planned; or nullptr. Each reason counts once in a row,
+ * so that a decision which repeats an action does not do so without end. */
+static const char *look_again(struct transition *te)
+{
+    /* "Not running" was expected of the probes, and yet it is news: what was to arrive there never did. */
+    if (!te->looked_after_probes && te->moves_known && graph_find(te->graph, has_probed, NULL)) {
+        te->looked_after_probes = true;
+        return "probes may show the result of a live migration";
+    }
+    if (!te->looked_after_marked && graph_find(te->graph, has_left_work, NULL)) {
+        te->looked_after_marked = true;
+        return "a fencing or a stop may have left work";
+    }
+    return nullptr;
 }
 
 static void completed_in_transition(struct crmd *c, enum completion completion)
 {
-    if (completion == DONE_DONE && look_again(c)) {
-        log_info("Scheduling again: probes may show the result of a live migration");
+    const char *reason = completion == DONE_DONE ? look_again(c->te) : nullptr;
+
+    if (reason == nullptr) {
+        c->te->looked_after_probes = c->te->looked_after_marked = false;
+    }
+    if (reason != nullptr) {
+        log_info("Scheduling again: %s", reason);
         FSA_INTERNAL(c, I_PE_CALC);
     } else if (completion == DONE_RESTART) {
         if (fsa_timer_period(c, CRMD_TIMER_TRANSITION) > 0) {

@@ -94,8 +94,9 @@ struct transition {
     long long remote_report_due;   /* monotonic ms; see pe_await_remote_report() */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
-    bool moves_known;  /* the last decision was based on live migrations, too */
-    bool looked_again; /* it was made because probes may have changed what they mean */
+    bool moves_known;             /* the last decision was based on live migrations, too */
+    bool looked_after_probes;     /* it, or one just before it, was made because of probes; see look_again() */
+    bool looked_after_marked;     /* or because of an action that the scheduler had marked */
 
     /* job limits */
     GHashTable *jobs;     /* node -> struct node_jobs */

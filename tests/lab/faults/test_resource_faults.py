@@ -128,6 +128,12 @@ class Site(Fenced):
         self.decide()
         L.wait_until(has_happened, 90, "the cluster to go on")
 
+    def only_upstream_needs_a_decision(self, has_happened):
+        if self.dc.stack == "ours":
+            L.wait_until(has_happened, 90, "the cluster to go on by itself")
+        else:
+            self.needs_a_decision(has_happened)
+
     def misses_notification(self, name, task, host):
         self.c.wait_rest()
         expect(self.called(f"{name} pre-{task}", host), "nothing was announced")
@@ -158,7 +164,7 @@ def orphan_history(s):
     s.dc.run("cibadmin", "--delete", "--xpath", "//rsc_location")
     s.dc.run("cibadmin", "--delete", "--xpath", "//primitive")
     s.wait_call("db stop", s.member)
-    s.needs_a_decision(lambda: not s.has("//lrm_resource[@id='db']"))
+    s.only_upstream_needs_a_decision(lambda: not s.has("//lrm_resource[@id='db']"))
 
 
 def fail_to_fence(s, meta=None):
@@ -182,7 +188,7 @@ def remote_lost_without_fencing(s):
     s.prepare(service("db"), allow("db", s.remote, s.dc), transition_delay="2s")
     signal(s.remote, "KILL", REMOTED)
     s.wait_for(f"//lrm_rsc_op[@operation_key='{s.remote.name}_stop_0'][@rc-code='0']")
-    s.needs_a_decision(lambda: s.called("db start", s.dc))
+    s.only_upstream_needs_a_decision(lambda: s.called("db start", s.dc))
 
 
 # ---- parameters and failures that are overlooked ----

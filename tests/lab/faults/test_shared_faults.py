@@ -163,7 +163,7 @@ def attribute_manager_hangs(s):
 
 
 def lost_in_maintenance(s):
-    """[lost-in-maintenance]"""
+    """[decides-after-fencing] Only upstream has this fault."""
     s.add(SERVICE, cibs.location("service", s.member.name, 100) + cibs.location("switch", s.dc.name, 100))
     s.wait_writer([s.member.name])
     s.dc.run("crm_attribute", "--node", s.member.name, "--name", "maintenance", "--update", "true")
@@ -171,10 +171,11 @@ def lost_in_maintenance(s):
     s.fence_for_good()
     s.member.power_off()
     L.wait_until(lambda: s.member.name + ": OFFLINE" in s.c.mon(s.dc), 120, "the fencing")
-    time.sleep(WATCH_S)
     others = [h.name for h in s.others(s.member)]
-    expect(s.writer() not in others, "the service has started")
-    s.dc.run("crm_attribute", "--name", "any-change", "--update", "1")
+    if s.dc.stack != "ours":
+        time.sleep(WATCH_S)
+        expect(s.writer() not in others, "the service has started")
+        s.dc.run("crm_attribute", "--name", "any-change", "--update", "1")
     s.wait_writer(others)
 
 
@@ -202,7 +203,7 @@ FAULTS = {"a device's start times out behind its fencing": device_start_waits,
           "a start is repeated on a node without its attribute manager": member_lacks_attribute_manager,
           "a start waits until a hung controller is replaced": hung_daemon_is_replaced,
           "a hung controller clears no expired failure": failure_does_not_expire,
-          "services of a node that is lost in maintenance wait for the next decision": lost_in_maintenance}
+          "only upstream lets the services of a node that is lost in maintenance wait": lost_in_maintenance}
 
 
 if __name__ == "__main__":

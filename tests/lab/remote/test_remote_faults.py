@@ -187,6 +187,9 @@ def unprobed_guest_moves(s):
         s.member.run("attrd_updater", "--name", "terminate", "--update", "true")
         s.wait(lambda: s.has("//nvpair[@name='terminate']") and not s.has(history), "both changes")
     s.wait(lambda: "vm start " + s.dc.name in s.text("calls"), "the machine to move")
+    if not s.is_upstream:
+        s.wait(lambda: s.has(history), "a probe in the guest")
+        return
     time.sleep(2 * WATCH_S)
     expect("GuestOnline" in s.c.mon(s.dc), "the guest is offline")
     expect(not s.has(history), "the guest was probed")
@@ -315,12 +318,12 @@ RECOVERIES = {"podman stop ends a replica on a remote node": container_is_stoppe
               "a refreshed container ends in maintenance": container_ends_in_maintenance,
               "the connection of a dead container is refreshed": dead_container_is_refreshed,
               "[empty-remote] only upstream fences a node again whose daemon does not start": stays_away,
+              "[decides-after-fencing] only upstream leaves a guest unprobed": unprobed_guest_moves,
               "[lost-route] only upstream waits for a notification through a lost host": host_is_lost}
 FAULTS = {"[bundle-dependents-restart] a connection moves": connection_of_replica_moves,
           "[fenced-remote-probed] a late report of the connection's failure": probed_after_fencing,
           "[replica-recovered-late] a change interrupts the recovery": empty_replica_dies,
           "[remote-stopped] [empty-remote] a change follows the daemon's stop": daemon_stops,
-          "[restarted-guest] the host of a guest without a history is fenced": unprobed_guest_moves,
           "without a monitor, a power failure goes unnoticed": lost_without_monitor,
           "without a fence device, nothing is recovered": lost_without_device,
           "[remote-fenced-at-full-stop] both cluster nodes stop": all_stop}

@@ -86,6 +86,7 @@ tests_sim_cluster_cluster_sim_SOURCES = \
 	tests/sim/cluster/repeats.c \
 	tests/sim/cluster/sbd.c \
 	tests/sim/cluster/scenario.c \
+	tests/sim/cluster/scenarios/again.c \
 	tests/sim/cluster/scenarios/by_hand.c \
 	tests/sim/cluster/scenarios/cib.c \
 	tests/sim/cluster/scenarios/common.c tests/sim/cluster/scenarios/common.h \

@@ -165,10 +165,7 @@ struct idle {
     struct placement placement;
     bool had_work;
     bool remote_leaves[REMOTES_MAX];
-    bool guest_restarts[REMOTES_MAX];
     bool had_unclean_remote;
-    bool had_unclean_in_maintenance;
-    const char *unmanaged_on_unclean;   /* such a resource that is the first of an order, or NULL */
     bool lacked_fence_device;       /* its fencer has answered so */
     unsigned seconds;               /* for which it has been idle */
     const char *complaint;

@@ -124,21 +124,7 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
         const pe_node *node = pe_node_by_name(s, c->host[c->n + i].name);
 
         dc->idle.remote_leaves[i] = node != NULL && node->shutdown;
-        dc->idle.guest_restarts[i] =
-            node != NULL && pe_is_guest(node) && starts_connection(s->graph, node->name);
         dc->idle.had_unclean_remote |= node != NULL && node->unclean;
-    }
-    for (uint32_t i = 0; i < s->nodes.n; i++) {
-        dc->idle.had_unclean_in_maintenance |= s->nodes.v[i]->unclean && s->nodes.v[i]->maintenance;
-    }
-    for (uint32_t i = 0; i < s->resources.n; i++) {
-        const pe_rsc *rsc = s->resources.v[i];
-        const xmlNode *constraints = xml_first(xml_first(s->cib, "configuration"), "constraints");
-
-        if (!rsc->managed && rsc->running.n == 1 && rsc->running.v[0]->unclean &&
-            xml_find(constraints, "rsc_order", "first", rsc->id) != NULL) {
-            dc->idle.unmanaged_on_unclean = g_intern_string(rsc->id);
-        }
     }
 }
 
@@ -236,12 +222,6 @@ static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNo
     return false;
 }
 
-static bool probes_restarted_guest(const struct host *dc, const struct host *target, const xmlNode *work)
-{
-    return target != NULL && host_is_remote(target) &&
-           dc->idle.guest_restarts[target->index - dc->cluster->n] && is_probe_action(work);
-}
-
 /* The last graph had this action beside the resource's stop. The controller keeps a failure until that. */
 static bool clears_again(const xmlNode *graph, const xmlNode *work)
 {
@@ -261,25 +241,6 @@ static bool clears_again(const xmlNode *graph, const xmlNode *work)
         }
     }
     return has_cleared && has_stopped;
-}
-
-/* The last decision has counted the unmanaged resource as active, and has fenced its node. */
-static bool stops_after_fenced_unmanaged(const struct host *dc, const pe_sched *s, const xmlNode *work)
-{
-    const pe_rsc *first = pe_rsc_by_id(s, text_or(dc->idle.unmanaged_on_unclean, ""));
-    const pe_rsc *then = pe_rsc_by_id(s, text_or(xml_id(xml_first(work, "primitive")), ""));
-
-    if (first == NULL || then == NULL || first->managed || first->running.n > 0 ||
-        !same_text(xml_get(work, "operation"), "stop")) {
-        return false;
-    }
-    xml_foreach(order, xml_first(xml_first(s->cib, "configuration"), "constraints"), "rsc_order") {
-        if (same_text(xml_get(order, "first"), first->id) &&
-            same_text(xml_get(order, "then"), pe_outer(then)->id)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 /* The last graph had the same stop of a numbered instance, which still runs. The node also knows the
@@ -304,23 +265,6 @@ static bool stops_former_instance(const xmlNode *graph, struct host *target, con
     return false;
 }
 
-/* The last graph has fenced the node on which it was to clear the connection's failure before its start. */
-static bool awaited_clearing_on_fenced(xmlNode *graph, const xmlNode *work)
-{
-    if (!same_text(xml_get(work, "operation_key"), REMOTE_NAME "_start_0")) {
-        return false;
-    }
-    xpath_result_t *found =
-        xpath_eval(graph,
-                   "//synapse[action_set/*/@operation_key='" REMOTE_NAME "_start_0']/inputs/trigger/"
-                   "*[@operation='clear_failcount'][@on_node=//action_set/*[@operation='stonith']/@on_node]",
-                   NULL);
-    bool has_awaited = xpath_count(found) > 0;
-
-    xpath_free(found);
-    return has_awaited;
-}
-
 static const struct known_fault *exception_for(struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
@@ -332,24 +276,9 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     if (awaits_remote_reboot(dc, s->graph)) {
         return KNOWN("remote-stopped");
     }
-    if (dc->idle.had_unclean_remote && !s->stonith_enabled) {
-        return KNOWN("remote-lost-without-fencing");
-    }
-    if (same_text(xml_get(work, "operation"), "delete") && dc->idle.had_work) {
-        return KNOWN("orphan-history");
-    }
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
         target->daemon[CONTROLD].paused_until != 0) {
         return KNOWN("clearing-unread");
-    }
-    if (dc->idle.had_unclean_in_maintenance && dc->idle.had_work) {
-        return KNOWN("lost-in-maintenance");
-    }
-    if (stops_after_fenced_unmanaged(dc, s, work)) {
-        return KNOWN("unmanaged-on-fenced-node");
-    }
-    if (probes_restarted_guest(dc, target, work)) {
-        return KNOWN("restarted-guest");
     }
     if (clears_again(last_graph(dc)->xml, work)) {
         return KNOWN("failure-outlasts-change");
@@ -365,9 +294,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (stops_former_instance(last_graph(dc)->xml, target, work)) {
         return KNOWN("former-instance-takes-stop");
-    }
-    if (awaited_clearing_on_fenced(last_graph(dc)->xml, work)) {
-        return KNOWN("clearing-on-fenced-node");
     }
     return NULL;
 }

@@ -12,6 +12,7 @@ extern const struct scenario by_hand_scenarios[], cib_scenarios[], daemons_scena
     orders_scenarios[], reasons_scenarios[], remote_scenarios[], remote_stop_scenarios[],
     resources_scenarios[], restarts_scenarios[], shutdown_scenarios[], transitions_scenarios[],
     unprobed_scenarios[], watchdog_scenarios[];
+extern const struct scenario again_scenarios[];
 extern const struct scenario known_daemons_scenarios[];
 extern const struct scenario known_remote_scenarios[], refencing_scenarios[];
 extern const struct scenario known_watchdog_scenarios[], watchdog_left_scenarios[];

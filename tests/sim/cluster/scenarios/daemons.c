@@ -105,12 +105,17 @@ static bool dies_when_it_is_met(struct world *c)
 }
 
 /* The last graph still had the node's fencing, so the DC ignored the end of its new controller. It waited for
- * the answer to its join offer until both timeouts of the join were over, which takes 33 minutes. */
+ * the answer to its join offer until both timeouts of the join were over, which takes 33 minutes. The paused
+ * scheduler keeps the decision after the fencing from replacing that graph. */
 static bool ends_in_join_after_fencing(struct world *c)
 {
     struct host *dc = dc_of(c), *h = not_dc(c);
 
     host_power_off(h, "power fails");
+    for (unsigned i = 0; i < 60000 && c->fencings == 0; i++) {
+        cluster_advance(c, SIM_MS);
+    }
+    daemon_pause(daemon_of(dc, SCHEDULERD), c->sim->now + 20 * SIM_SECOND);
     for (unsigned i = 0; i < 1200000 && strcmp(crmd_state_name(controld_core(dc)), "S_INTEGRATION") != 0;
          i++) {
         cluster_advance(c, SIM_MS / 10);

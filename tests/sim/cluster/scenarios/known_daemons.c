@@ -39,7 +39,7 @@ static bool crashing_node_beside_pending_one(struct world *c)
 {
     struct host *dc = dc_of(c), *h = busy_member(c);
 
-    c->plan.boot_ms = 22000;
+    c->plan.boot_ms = 15000;
     lasting_strike(h, DAEMON_KEEPS_ENDING, CONTROLD);
     lasting_strike(third(c, dc, h), DAEMON_CANNOT_START, CONTROLD);
     service_die(h, "single1");

@@ -4,9 +4,6 @@
 static const struct plan with_remote = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true};
 
-static const struct plan with_guest = {
-    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
-
 static const struct plan bundle_and_remote = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .remote = true, .bundle = true};
 
@@ -37,21 +34,6 @@ static void erase_history(struct world *c, const char *node)
     seconds(c, 1);
 }
 
-static bool host_of_unprobed_guest_is_fenced(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    expect_fault(KNOWN("restarted-guest"));
-    admin_move(dc_of(c), "single1", dc_of(c)->name);
-    admin_prefer(dc_of(c), "vm", h->name, "100");
-    admin_option(dc_of(c), "stonith-action", "off");
-    seconds(c, 30);
-    erase_history(c, GUEST_NAME);
-    admin_attribute(h, "terminate", "true");
-    seconds(c, 60);
-    return true;
-}
-
 static bool unprobed_replica_loses_connection(struct world *c)
 {
     struct host *h = not_dc(c), *remote = host_find(c, REMOTE_NAME);
@@ -69,8 +51,6 @@ static bool unprobed_replica_loses_connection(struct world *c)
 const struct scenario known_remote_scenarios[] = {
     {"known/disabled-remote-at-start", 1, 3, &with_remote, starts_with_a_disabled_remote,
      "a remote node whose connection is disabled is fenced when the cluster starts"},
-    {"known/restarted-guest", 1, 3, &with_guest, host_of_unprobed_guest_is_fenced,
-     "a guest node without a history is not probed when it has started on another host"},
     {"known/claim-restarts-replica", 1, 3, &bundle_and_remote, unprobed_replica_loses_connection,
      "a container on a remote node is restarted for a claim when its connection's host is lost"},
     {0},

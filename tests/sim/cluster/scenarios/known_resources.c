@@ -23,9 +23,6 @@ static bool migration_breaks_with_the_quorum(struct world *c)
 
 /* ---- work that is left to the next decision ---- */
 
-static const struct plan patient_remote_unfenced = {
-    .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 300};
-
 static bool fencing_fails_too_often(struct world *c)
 {
     expect_fault(KNOWN("fencing-given-up"));
@@ -34,39 +31,6 @@ static bool fencing_fails_too_often(struct world *c)
     host_power_off(not_dc(c), "power fails");
     seconds(c, 300);
     c->chaos = false;
-    return true;
-}
-
-static const struct plan ordered = {.fencing = true,
-                                    .singles = 1,
-                                    .group = true,
-                                    .ordering = true,
-                                    .no_quorum_policy = "stop",
-                                    .boot_ms = 60000};
-
-/* The group is ordered after single1, and runs on another node. The fenced node is still a member. */
-static bool node_of_unmanaged_is_fenced(struct world *c)
-{
-    struct host *dc = dc_of(c), *h = not_dc(c);
-
-    expect_fault(KNOWN("unmanaged-on-fenced-node"));
-    admin_move(dc, "web", dc->name);
-    fetch(c, h);
-    admin_meta(dc, "single1", "is-managed", "false");
-    seconds(c, 10);
-    admin_attribute(h, "terminate", "true");
-    seconds(c, 45);
-    return expect(c, host_of(c, "server") == dc, "the group was stopped");
-}
-
-static bool remote_is_lost_without_fencing(struct world *c)
-{
-    struct host *remote = host_find(c, REMOTE_NAME);
-
-    expect_fault(KNOWN("remote-lost-without-fencing"));
-    fetch(c, remote);
-    host_power_off(remote, "power fails");
-    seconds(c, 120);
     return true;
 }
 
@@ -175,10 +139,6 @@ const struct scenario known_resources_scenarios[] = {
      "without quorum, each decision probes the target of a broken migration"},
     {"known/fencing-given-up", 1, 3, &quick, fencing_fails_too_often,
      "a DC that has given up a fencing waits for the next decision"},
-    {"known/unmanaged-on-fenced-node", 1, 3, &ordered, node_of_unmanaged_is_fenced,
-     "what is ordered after an unmanaged resource runs on when that resource's node is fenced"},
-    {"known/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
-     "without fencing, the service of a lost remote node waits for the next decision"},
     {"known/failure-outlasts-change", 1, 3, &plain, parameter_changes_after_a_failure,
      "a change of parameters does not erase a failure whose recovery has not begun"},
     {"known/claim-renamed", 1, 3, &reshaped, claim_is_renamed,

@@ -12,6 +12,7 @@ static const struct scenario *const subjects[] = {
     known_fencing_scenarios, known_remote_scenarios, known_resources_scenarios, what_if_scenarios,
     lists_scenarios,         values_scenarios,       known_watchdog_scenarios,  known_daemons_scenarios,
     watchdog_left_scenarios, waits_scenarios,        refencing_scenarios,       supervisor_scenarios,
+    again_scenarios,
 };
 
 GPtrArray *scenarios_select(const char *wanted)

@@ -1,0 +1,95 @@
+/* Work that upstream leaves to cluster-recheck-interval. The check of an idle DC applies to each case too. */
+#include "tests/sim/cluster/scenarios/common.h"
+
+static const struct plan ordered = {.fencing = true,
+                                    .singles = 1,
+                                    .group = true,
+                                    .ordering = true,
+                                    .no_quorum_policy = "stop",
+                                    .boot_ms = 60000};
+
+static const struct plan patient_remote_unfenced = {
+    .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 300};
+
+static const struct plan with_guest = {
+    .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
+
+static bool node_is_lost_in_maintenance(struct world *c)
+{
+    struct host *h = not_dc(c);
+    g_autofree char *maintenance =
+        g_strdup_printf("<node id='%s'><instance_attributes id='away'>"
+                        "<nvpair id='away-maintenance' name='maintenance' value='true'/>"
+                        "</instance_attributes></node>",
+                        h->uuid);
+
+    admin_option(dc_of(c), "stonith-action", "off");
+    admin_prefer(dc_of(c), "single1", h->name, "1000");
+    seconds(c, 60);
+    expect(c, host_of(c, "single1") == h, "the service has not moved");
+    admin_modify(dc_of(c), "nodes", maintenance);
+    seconds(c, 10);
+    host_power_off(h, "power fails");
+    seconds(c, 60);
+    expect(c, host_of(c, "single1") != nullptr, "the service stays down");
+    admin_modify(dc_of(c), "nodes", "<nvpair id='away-maintenance' value='false'/>");
+    return !c->sim->failed;
+}
+
+/* The group is ordered after single1, and runs on another node. The fenced node is still a member. */
+static bool node_of_unmanaged_is_fenced(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    admin_move(dc, "web", dc->name);
+    fetch(c, h);
+    admin_meta(dc, "single1", "is-managed", "false");
+    seconds(c, 10);
+    admin_attribute(h, "terminate", "true");
+    seconds(c, 45);
+    expect(c, host_of(c, "server") == nullptr, "the group runs without what it is ordered after");
+    admin_meta(dc, "single1", "is-managed", "true");
+    return !c->sim->failed;
+}
+
+/* The paused scheduler keeps the guest from being probed before the fencing. */
+static bool host_of_unprobed_guest_is_fenced(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_move(dc_of(c), "single1", dc_of(c)->name);
+    admin_prefer(dc_of(c), "vm", h->name, "100");
+    admin_option(dc_of(c), "stonith-action", "off");
+    seconds(c, 30);
+    daemon_pause(daemon_of(dc_of(c), SCHEDULERD), c->sim->now + 10 * SIM_SECOND);
+    admin_reprobe(dc_of(c), host_find(c, GUEST_NAME));
+    seconds(c, 1);
+    admin_attribute(h, "terminate", "true");
+    seconds(c, 60);
+    return reached(c, "Scheduling again: %s");
+}
+
+static bool remote_is_lost_without_fencing(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    admin_prefer(dc_of(c), "single1", REMOTE_NAME, "1000");
+    admin_option(dc_of(c), "transition-delay", "2s"); /* a late fail count would cause a decision */
+    seconds(c, 60);
+    expect(c, host_of(c, "single1") == remote, "the service has not moved");
+    host_power_off(remote, "power fails");
+    seconds(c, 120);
+    return expect(c, host_of(c, "single1") != nullptr, "the service stays down");
+}
+
+const struct scenario again_scenarios[] = {
+    {"again/lost-in-maintenance", 1, 3, &plain, node_is_lost_in_maintenance,
+     "the service of a node that is lost in maintenance starts after the fencing"},
+    {"again/unmanaged-on-fenced-node", 1, 3, &ordered, node_of_unmanaged_is_fenced,
+     "what is ordered after an unmanaged resource stops when that resource's node is fenced"},
+    {"again/restarted-guest", 1, 3, &with_guest, host_of_unprobed_guest_is_fenced,
+     "a guest node without a history is probed when it has started on another host"},
+    {"again/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
+     "without fencing, the service of a lost remote node starts when the connection has stopped"},
+    {0},
+};
