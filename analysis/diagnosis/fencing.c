@@ -133,7 +133,7 @@ static const char *failures_text(diagnosis_t *d, const pe_node *n, const struct 
     return are_known ? pe_printf(d->s, "%s through %s", times, list_text(d->s, names)) : times;
 }
 
-/* The DC then asks for no further attempt until something else makes it decide again. */
+/* The DC then asks for the next attempt only after a pause that grows, or after a change. */
 static bool has_given_up(const diagnosis_t *d, const struct diagnosis_fencings *fencings)
 {
     int attempts = score_parse(pe_option(d->s, "fencing-max-attempts"), NULL);
@@ -152,7 +152,7 @@ static void why_fencing_fails(struct inquiry *q, const pe_node *n, const struct 
     bool is_given_up = has_given_up(q->d, fencings);
 
     if (is_given_up) {
-        way_on = ", and the cluster has stopped trying (stonith-max-attempts)";
+        way_on = ", and the cluster now pauses between attempts (stonith-max-attempts)";
     }
     tell(q, (struct clause){WHY_FENCING_FAILED, .node = n, .briefly = NOT_FENCED, .after = way_on,
                             .evidence = fencings->words != NULL ? pe_strdup(q->s, fencings->words) : NULL,

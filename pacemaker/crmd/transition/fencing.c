@@ -83,6 +83,9 @@ static void abort_for_failure(struct crmd *c, enum completion completion, const 
     if (completion != DONE_WAIT && too_many_failures(c, target)) {
         completion = DONE_WAIT;
     }
+    if (completion == DONE_WAIT && c->te->graph != nullptr) {
+        c->te->graph->gave_up = true;
+    }
     te_abort(c, SCORE_INF, completion, "Stonith failed", NULL);
 }
 
@@ -464,6 +467,8 @@ static void claim_fencing_failed(struct crmd *c, const char *target, int status,
              text_or(reason, exec_status_str(status)));
     if (status != EXEC_NO_FENCE_DEVICE && !too_many_failures(c, target)) {
         te_schedule_again(c, "Stonith failed");
+    } else {
+        c->te->graph->gave_up = true;
     }
 }
 

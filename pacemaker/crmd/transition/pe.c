@@ -262,10 +262,28 @@ void crmd_sched_reply(crmd_t *c, const xmlNode *msg)
     fsa_append(c, C_IPC_MESSAGE, I_PE_SUCCESS, NULL, "handle_response");
 }
 
+/* Until a fencing that was given up is tried again; 0: there is none. The wait grows with the time since the
+ * first one, so it doubles with each attempt, and not with the decisions that other changes cause. */
+static unsigned fencing_retry_ms(struct crmd *c)
+{
+    constexpr long long first_ms = 30 * 1000LL;
+    constexpr long long longest_ms = 15 * 60 * 1000LL;
+    long long now = c->ops.mono_ms(c->arg);
+
+    if (c->te->graph == nullptr || !c->te->graph->gave_up) {
+        c->te->retries_since = 0;
+        return 0;
+    }
+    if (c->te->retries_since == 0) {
+        c->te->retries_since = now;
+    }
+    return (unsigned)MIN(first_ms + now - c->te->retries_since, longest_ms);
+}
+
 /* The period is the interval, or the time until the scheduler wants to look again when that is sooner. */
 void recheck_timer_run(struct crmd *c)
 {
-    unsigned ms = fsa_timer_period(c, CRMD_TIMER_RECHECK);
+    unsigned ms = fsa_timer_period(c, CRMD_TIMER_RECHECK), retry_ms = fencing_retry_ms(c);
 
     if (c->te->recheck_by > 0 && ms > 0) {
         long long left = (c->te->recheck_by - c->ops.wall(c->arg)) * 1000;
@@ -274,6 +292,9 @@ void recheck_timer_run(struct crmd *c)
             left = 500;
         }
         ms = left < (long long)ms ? (unsigned)left : ms;
+    }
+    if (retry_ms > 0 && (ms == 0 || retry_ms < ms)) {
+        ms = retry_ms;
     }
     fsa_timer_run_for(c, CRMD_TIMER_RECHECK, ms);
 }

@@ -60,6 +60,7 @@ struct te_graph {
     enum completion completion;
     char *reason;
     bool holds_back; /* an action of this pass waits for its claim, or for the attribute manager */
+    bool gave_up;    /* a fencing has failed, and is not tried again at once */
     unsigned network_delay_ms, stonith_timeout_ms;
     int batch_limit, migration_limit;
     unsigned completed, pending, fired, skipped, incomplete;
@@ -94,9 +95,10 @@ struct transition {
     long long remote_report_due;   /* monotonic ms; see pe_await_remote_report() */
     long long sched_missing_since; /* monotonic ms of the first attempt to connect that failed, 0 = none */
     long long recheck_by;
-    bool moves_known;             /* the last decision was based on live migrations, too */
-    bool looked_after_probes;     /* it, or one just before it, was made because of probes; see look_again() */
-    bool looked_after_marked;     /* or because of an action that the scheduler had marked */
+    long long retries_since;  /* monotonic ms since which each transition has given a fencing up; 0 = not */
+    bool moves_known;         /* the last decision was based on live migrations, too */
+    bool looked_after_probes; /* it, or one just before it, was made because of probes; see look_again() */
+    bool looked_after_marked; /* or because of an action that the scheduler had marked */
 
     /* job limits */
     GHashTable *jobs;     /* node -> struct node_jobs */

@@ -179,7 +179,7 @@ def fail_to_fence(s, meta=None):
 
 def fencing_given_up(s):
     fail_to_fence(s)
-    s.needs_a_decision(lambda: s.called("db start", s.dc))
+    s.only_upstream_needs_a_decision(lambda: s.called("db start", s.dc))
 
 
 def remote_lost_without_fencing(s):

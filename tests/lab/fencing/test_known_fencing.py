@@ -336,13 +336,16 @@ def joins_before_the_last_on(s):
 
 
 def metadata_is_slow(s):
-    """[slow-metadata] No earlier step may use this agent, because fencers keep its metadata."""
+    """[fencing-given-up] No earlier step may use this agent, because fencers keep its metadata."""
     failures = s.dc.read(LOG).count("giving up")
     s.flag("slow")
     s.add_disk()
     L.wait_until(lambda: s.dc.read(LOG).count("giving up") > failures, 30, "the DC to give up")
     L.wait_until(s.c.idle, 30, "an idle DC")
     s.flag("slow", False)
+    if s.stack == "ours":
+        L.wait_until(lambda: len(set(s.calls())) == len(s.c.hosts), 150, "the unfencing")
+        return
     time.sleep(WATCH_S)
     expect(not s.calls(), "a node was unfenced")
 

@@ -270,9 +270,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     const xmlNode *work = first_work(s);
     struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
 
-    if (graph_find(last_graph(dc), is_fencing_given_up, dc) != NULL) {
-        return KNOWN("fencing-given-up");
-    }
     if (awaits_remote_reboot(dc, s->graph)) {
         return KNOWN("remote-stopped");
     }
@@ -370,11 +367,15 @@ static void decide_again(struct host *dc)
 }
 
 /* The ring has yet to miss a dead member, or a member's CIB manager holds its changes back for a while.
- * A DC that has gained quorum leaves the other nodes a few seconds to join, as upstream. */
+ * A DC that has gained quorum leaves the other nodes a few seconds to join, as upstream. One that has given
+ * up a fencing pauses before the next attempt. */
 static bool awaits_news(struct host *dc)
 {
     if (fsa_timer_running(controld_core(dc), CRMD_TIMER_DELAYED_ABORT)) {
         return true;
+    }
+    if (graph_find(last_graph(dc), is_fencing_given_up, dc) != NULL) {
+        return fsa_timer_running(controld_core(dc), CRMD_TIMER_RECHECK);
     }
     for (struct host *h = dc->cluster->host; h < dc->cluster->host + dc->cluster->n; h++) {
         const peer_t *peer = peers_find(dc->daemon[CONTROLD].peers, 0, h->name);

@@ -82,6 +82,25 @@ static bool remote_is_lost_without_fencing(struct world *c)
     return expect(c, host_of(c, "single1") != nullptr, "the service stays down");
 }
 
+static bool fencing_fails_too_often(struct world *c)
+{
+    struct host *h = not_dc(c);
+
+    admin_prefer(dc_of(c), "single1", h->name, "1000");
+    seconds(c, 60);
+    c->chaos = true;
+    c->plan.fence_fails = 100;
+    host_power_off(h, "power fails");
+    for (unsigned waited = 0; waited < 600 && !has_logged(c, "giving up"); waited++) {
+        seconds(c, 1);
+    }
+    c->chaos = false;
+    seconds(c, 10);
+    expect(c, host_of(c, "single1") == nullptr, "the service has started before the pause was over");
+    seconds(c, 90);
+    return reached(c, "giving up") && expect(c, host_of(c, "single1") != nullptr, "the service stays down");
+}
+
 const struct scenario again_scenarios[] = {
     {"again/lost-in-maintenance", 1, 3, &plain, node_is_lost_in_maintenance,
      "the service of a node that is lost in maintenance starts after the fencing"},
@@ -91,5 +110,7 @@ const struct scenario again_scenarios[] = {
      "a guest node without a history is probed when it has started on another host"},
     {"again/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
      "without fencing, the service of a lost remote node starts when the connection has stopped"},
+    {"again/fencing-given-up", 1, 3, &quick, fencing_fails_too_often,
+     "a DC that has given up a fencing tries again after a pause"},
     {0},
 };

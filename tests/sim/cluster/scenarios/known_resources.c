@@ -23,17 +23,6 @@ static bool migration_breaks_with_the_quorum(struct world *c)
 
 /* ---- work that is left to the next decision ---- */
 
-static bool fencing_fails_too_often(struct world *c)
-{
-    expect_fault(KNOWN("fencing-given-up"));
-    c->chaos = true;
-    c->plan.fence_fails = 100;
-    host_power_off(not_dc(c), "power fails");
-    seconds(c, 300);
-    c->chaos = false;
-    return true;
-}
-
 /* The delay lets the change come before the recovery. */
 static bool parameter_changes_after_a_failure(struct world *c)
 {
@@ -137,8 +126,6 @@ static bool maintenance_follows_a_reload(struct world *c)
 const struct scenario known_resources_scenarios[] = {
     {"known/open-migration", 1, 3, &long_migration, migration_breaks_with_the_quorum,
      "without quorum, each decision probes the target of a broken migration"},
-    {"known/fencing-given-up", 1, 3, &quick, fencing_fails_too_often,
-     "a DC that has given up a fencing waits for the next decision"},
     {"known/failure-outlasts-change", 1, 3, &plain, parameter_changes_after_a_failure,
      "a change of parameters does not erase a failure whose recovery has not begun"},
     {"known/claim-renamed", 1, 3, &reshaped, claim_is_renamed,

@@ -276,6 +276,23 @@ static void a_fenced_remote_node_is_soon_looked_at_again(void **state)
     assert_true(cib_has("//node_state[@id='far'][@in_ccm='false']"));
 }
 
+static void the_pause_after_giving_up_doubles_until_a_fencing_succeeds(void **state)
+{
+    lose_node3();
+    for (unsigned pause_ms = 30000; pause_ms <= 120000; pause_ms *= 2) {
+        forget();
+        request_fencing();
+        fencer_answers(CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
+        assert_in_range(solo.timers[CRMD_TIMER_RECHECK], pause_ms - 10000, pause_ms + 10000);
+        pass(solo.timers[CRMD_TIMER_RECHECK] - 1);
+    }
+    plan("stonith", "node3");
+    decide();
+    succeed();
+    pass(MINUTE);
+    assert_int_equal(solo.timers[CRMD_TIMER_RECHECK], 15 * MINUTE);
+}
+
 static void a_remote_node_that_has_connected_since_the_request_is_not_down(void **state)
 {
     begin_dc();
@@ -801,12 +818,12 @@ static void a_fenced_node_stays_down_unless_it_has_started_since(void **state)
     }
 }
 
-static void a_fencing_without_a_device_is_not_retried(void **state)
+static void a_fencing_without_a_device_is_not_retried_at_once(void **state)
 {
     lose_node3();
     request_fencing();
     fencer_answers(CRM_EX_ERROR, EXEC_NO_FENCE_DEVICE);
-    pass(MINUTE);
+    pass(MINUTE / 3);
     assert_logged("Requesting fencing (reboot) of node node3", "aborted: Stonith failed");
     assert_false(did("pe_calc"));
     assert_state("S_IDLE");
@@ -858,6 +875,7 @@ int main(void)
         cmocka_unit_test(a_fenced_member_is_not_unfenced_while_it_stops),
         cmocka_unit_test(a_node_that_was_never_seen_is_fenced_only_once),
         cmocka_unit_test(a_fenced_remote_node_is_soon_looked_at_again),
+        cmocka_unit_test(the_pause_after_giving_up_doubles_until_a_fencing_succeeds),
         cmocka_unit_test(a_remote_node_that_has_connected_since_the_request_is_not_down),
         cmocka_unit_test(a_node_is_assumed_unused_only_if_unseen_and_without_a_device),
         cmocka_unit_test(attempts_are_limited_for_each_target_until_one_succeeds),
@@ -888,7 +906,7 @@ int main(void)
         cmocka_unit_test(a_takeover_does_not_bring_a_removed_node_back),
         cmocka_unit_test(an_outage_lasts_until_the_fencing),
         cmocka_unit_test(a_fenced_node_stays_down_unless_it_has_started_since),
-        cmocka_unit_test(a_fencing_without_a_device_is_not_retried),
+        cmocka_unit_test(a_fencing_without_a_device_is_not_retried_at_once),
         cmocka_unit_test(a_fenced_node_that_runs_a_service_does_not_join_again),
         cmocka_unit_test(only_the_next_attempt_for_that_target_pauses),
     };
