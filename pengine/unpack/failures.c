@@ -290,6 +290,8 @@ bool pe_check_expired(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_histor
         effective = pe_fail_count(s, r, n, &when, PE_FC_EFFECTIVE, op);
         if (effective != 0) {
             pe_note_recheck(s, when + r->failure_timeout + 1);
+        } else {
+            own_note_reconnection(s, r, n, op);
         }
     }
     if (expired) {

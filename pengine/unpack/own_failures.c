@@ -94,3 +94,12 @@ bool own_is_cancelled(const struct history_entry *op)
     return pe_is_last_failure(op) && op->call_id > 0 &&
            xml_int_or(op->xml->parent, "cancelled-call", 0) == op->call_id;
 }
+
+/* The entry keeps the connection stopped until its reconnect_interval is over. Upstream sets the time of the
+ * next decision only by the fail count, which a restart of Pacemaker may have lost. */
+void own_note_reconnection(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op)
+{
+    if (r->reconnect_ms != 0 && entry_is_failure(op) && pe_fail_count(s, r, n, nullptr, 0, op) == 0) {
+        pe_note_recheck(s, op->changed + r->failure_timeout + 1);
+    }
+}

@@ -72,6 +72,7 @@ bool own_is_cancelled(const struct history_entry *op);
 bool own_is_finding(const struct history_entry *op);
 const struct history_entry *own_with_restart_digest(const struct pe_history *history,
                                                     const struct history_entry *op);
+void own_note_reconnection(pe_sched *s, pe_rsc *r, pe_node *n, const struct history_entry *op);
 bool own_has_open_failure(pe_sched *s, pe_rsc *r, pe_node *n, const struct pe_history *history);
 
 /* ---- own_left.c ---- */

@@ -120,10 +120,10 @@ def unreachable_is_fenced(scheduler, use="false"):
 UPSTREAMS = {"[migration-cycle] the migration never begins": migration_after_bundle,
              "[first-connection] a promotion does not wait for it": promoted_before_connection,
              "[empty-remote] an unused node is fenced": unreachable_is_fenced,
+             "[reconnection-forgotten] no timer is set": never_tried_again,
              "[removed-replica] the replica that remains counts as an orphan": remaining_replica_erased}
 FAULTS = {"[disabled-remote-at-start] an unseen node is fenced": disabled_at_start,
           "[remote-retried] a start waits for each attempt to connect": tried_without_pause,
-          "[reconnection-forgotten] no timer is set": never_tried_again,
           "[connection-from-template] only a listed node is used": from_template,
           "[migration-with-connection] actions use a connection that has moved on": through_the_former_host,
           "[guest-not-recovered] the machine is never stopped": clone_after_machine,
