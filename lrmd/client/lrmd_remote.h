@@ -24,6 +24,9 @@ remote_client_t *remote_client_new(const char *server, int port, const remote_cl
 void remote_client_free(remote_client_t *client);                        /* no callback */
 int remote_client_connect(remote_client_t *client, unsigned timeout_ms); /* waits */
 void remote_client_connect_async(remote_client_t *client, unsigned timeout_ms);
+/* ready() gets 0 if a daemon listens there. No handshake is made, so a host that is connected to that daemon
+ * is not displaced. The client is of no other use afterwards. */
+void remote_client_knock(remote_client_t *client, unsigned timeout_ms);
 bool remote_client_alive(const remote_client_t *client);
 /* Why TLS failed in the last attempt to connect; NULL: it did not. */
 const char *remote_client_failure(const remote_client_t *client);

@@ -19,10 +19,11 @@
 #include "lib/common/xml/xml.h"
 
 #define REPLY_TIMEOUT_MS 10000u
+#define KNOCK_MS 1000u
 #define UNSENT_MAX ((size_t)2 * REMOTE_MSG_MAX) /* bytes that wait for a slow reader */
 #define WAITING_MAX 10000u           /* messages kept while a call waits for its reply */
 
-enum phase { PHASE_IDLE, PHASE_TCP, PHASE_TLS, PHASE_READY };
+enum phase { PHASE_IDLE, PHASE_TCP, PHASE_KNOCKED, PHASE_TLS, PHASE_READY };
 
 struct remote_client {
     char *server;
@@ -30,6 +31,7 @@ struct remote_client {
     const remote_client_ops_t *ops;
     void *arg;
     enum phase phase;
+    bool knocks;                     /* it only asks whether a daemon listens */
     int fd;                          /* -1 = none */
     char *failure;                   /* of TLS or of the name's lookup, or NULL */
     remote_stream_t stream;
@@ -185,9 +187,17 @@ static int advance(remote_client_t *c, bool *writing)
     socklen_t size = sizeof(error);
 
     *writing = true;
+    if (c->phase == PHASE_KNOCKED) { /* a daemon would wait for the handshake, so this was a forwarded port */
+        return -ECONNRESET;
+    }
     if (c->phase == PHASE_TCP) {
         if (getsockopt(c->fd, SOL_SOCKET, SO_ERROR, &error, &size) < 0 || error != 0) {
             return next_address(c, false) == 0 ? 1 : -(error != 0 ? error : ENOTCONN);
+        }
+        if (c->knocks) {
+            c->phase = PHASE_KNOCKED;
+            *writing = false;
+            return 1;
         }
         int rc = start_tls(c);
         if (rc < 0) {
@@ -220,7 +230,9 @@ static int begin(remote_client_t *c, int lookup_rc, struct addrinfo *addresses)
 {
     if (lookup_rc != 0) {
         c->failure = g_strdup_printf("Cannot resolve remote node %s: %s", c->server, gai_strerror(lookup_rc));
-        log_warn("%s", c->failure);
+        if (!c->knocks) {
+            log_warn("%s", c->failure);
+        }
         return -ENXIO;
     }
     c->address = c->addresses = addresses;
@@ -418,7 +430,7 @@ int remote_client_connect(remote_client_t *client, unsigned timeout_ms)
 static void finish_connect(remote_client_t *c, int rc)
 {
     remove_source(&c->timer);
-    if (rc == 0) {
+    if (rc == 0 && !c->knocks) {
         attach(c);
     } else {
         disconnect(c);
@@ -433,8 +445,10 @@ static gboolean on_connect_timeout(gpointer data)
     remote_client_t *c = data;
 
     c->timer = 0;
-    log_warn("Connection to remote node %s timed out", c->server);
-    finish_connect(c, -ETIMEDOUT);
+    if (!c->knocks) {
+        log_warn("Connection to remote node %s timed out", c->server);
+    }
+    finish_connect(c, c->phase == PHASE_KNOCKED ? 0 : -ETIMEDOUT);
     return G_SOURCE_REMOVE;
 }
 
@@ -445,6 +459,10 @@ static gboolean on_connect_ready(gint fd, GIOCondition condition, gpointer data)
     int rc = advance(c, &writing);
 
     c->source = 0;
+    if (rc > 0 && c->phase == PHASE_KNOCKED) {
+        remove_source(&c->timer);
+        c->timer = g_timeout_add(KNOCK_MS, on_connect_timeout, c);
+    }
     if (rc > 0) {
         c->source =
             g_unix_fd_add(c->fd, (writing ? G_IO_OUT : G_IO_IN) | G_IO_HUP | G_IO_ERR, on_connect_ready, c);
@@ -472,6 +490,12 @@ void remote_client_connect_async(remote_client_t *client, unsigned timeout_ms)
     reset(client);
     client->lookup = name_lookup_start(client->server, client->port, on_resolved, client);
     client->timer = g_timeout_add(timeout_ms, on_connect_timeout, client);
+}
+
+void remote_client_knock(remote_client_t *client, unsigned timeout_ms)
+{
+    client->knocks = true;
+    remote_client_connect_async(client, timeout_ms);
 }
 
 /* ---- requests ---- */

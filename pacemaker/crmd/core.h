@@ -143,6 +143,8 @@ struct crmd_ops {
     void (*remote_connect)(void *arg, const char *node, const char *server, int port, unsigned timeout_ms);
     void (*remote_disconnect)(void *arg, const char *node);
     int (*remote_poke)(void *arg, const char *node);
+    /* crmd_remote_listens() follows if an executor listens there, which gets no new client by this */
+    void (*remote_knock)(void *arg, const char *node, const char *server, int port, unsigned timeout_ms);
     /* hand stonith-watchdog-timeout to the remote node for its own check */
     void (*remote_check_watchdog)(void *arg, const char *node, const char *timeout);
     void (*remote_send)(void *arg, const char *node, const xmlNode *msg);   /* proxy messages */
@@ -230,6 +232,7 @@ void crmd_remote_connected(crmd_t *c, const char *node, const lrmd_event_t *even
 void crmd_remote_sbd(crmd_t *c, const char *node, long long sbd_ms, int has_disk);
 void crmd_remote_reply(crmd_t *c, const char *node, const xmlNode *reply);
 void crmd_remote_poked(crmd_t *c, const char *node);
+void crmd_remote_listens(crmd_t *c, const char *node);
 void crmd_remote_new_client(crmd_t *c, const char *node);
 void crmd_remote_proxy(crmd_t *c, const char *node, xmlNode *msg);
 void crmd_proxy_response(crmd_t *c, const char *session, const xmlNode *msg);

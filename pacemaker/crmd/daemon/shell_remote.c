@@ -6,6 +6,7 @@
 #include "lib/common/results.h"
 #include "lib/common/tls/tls_session.h"
 #include "lib/common/xml/xml.h"
+#include "lrmd/client/lrmd_remote.h"
 
 /* ---- executors ---- */
 
@@ -16,6 +17,7 @@ struct remote {
     struct shell *shell;
     char *node;
     lrmd_client_t *client;
+    remote_client_t *knock; /* the last one, or nullptr */
 };
 
 static void remote_free(gpointer data)
@@ -23,6 +25,7 @@ static void remote_free(gpointer data)
     struct remote *remote = data;
 
     lrmd_client_free(remote->client);
+    g_clear_pointer(&remote->knock, remote_client_free);
     g_free(remote->node);
     g_free(remote);
 }
@@ -62,6 +65,27 @@ static void do_disconnect(void *arg, const char *node)
     if (client) {
         lrmd_disconnect(client);
     }
+}
+
+static void on_knocked(remote_client_t *knock, int rc, void *arg)
+{
+    const struct remote *remote = arg;
+
+    if (rc == 0) {
+        crmd_remote_listens(remote->shell->core, remote->node);
+    }
+}
+
+/* Only a former host knocks, so the node has an entry. */
+static void do_knock(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
+{
+    static const remote_client_ops_t ops = {.ready = on_knocked};
+    const struct shell *shell = arg;
+    struct remote *remote = g_hash_table_lookup(shell->remotes, node);
+
+    g_clear_pointer(&remote->knock, remote_client_free);
+    remote->knock = remote_client_new(server, port > 0 ? port : lrmd_default_port(), &ops, remote);
+    remote_client_knock(remote->knock, timeout_ms);
 }
 
 static int do_poke(void *arg, const char *node)
@@ -201,6 +225,7 @@ void shell_remote_ops(struct crmd_ops *ops)
     ops->remote_connect = do_connect;
     ops->remote_disconnect = do_disconnect;
     ops->remote_poke = do_poke;
+    ops->remote_knock = do_knock;
     ops->remote_check_watchdog = do_check_watchdog;
     ops->remote_send = do_send;
     ops->proxy_open = do_open;

@@ -8,6 +8,8 @@
 #define MIN_RETRY_LEFT_MS 3000
 #define RETRY_DELAY_MS 1000u
 #define SOON_MS 1u
+#define KNOCK_INTERVAL_MS 5000u
+#define KNOCK_TIMEOUT_MS 3500u
 
 /* One operation of the pseudo agent. */
 struct remote_cmd {
@@ -81,10 +83,17 @@ static void drop_list(struct crmd *c, GList **list)
     *list = NULL;
 }
 
+static void stop_knocking(struct crmd *c, struct remote_conn *conn)
+{
+    disarm(c, &conn->knock_timer);
+    g_clear_pointer(&conn->address, g_hash_table_unref);
+}
+
 static void conn_free(struct crmd *c, struct remote_conn *conn)
 {
     disarm(c, &conn->timer);
     disarm(c, &conn->wakeup);
+    stop_knocking(c, conn);
     drop_list(c, &conn->queue);
     drop_list(c, &conn->recurring);
     drop_list(c, &conn->done);
@@ -228,6 +237,73 @@ static struct remote_cmd *cmd_copy(const struct remote_cmd *cmd)
     return copy;
 }
 
+static const char *server_of(const struct exec_node *node, GHashTable *params)
+{
+    const char *server = text_or(g_hash_table_lookup(params, "addr"), g_hash_table_lookup(params, "server"));
+
+    return text_or(server, node->name);
+}
+
+static int port_of(GHashTable *params)
+{
+    return (int)int_parse(g_hash_table_lookup(params, "port"), 0);
+}
+
+/* ---- an executor that was stopped in order ----
+ *
+ * No decision follows the stop of its connection, so that the node has time to reboot. The former host knocks
+ * at the port meanwhile, and tells the DC when an executor listens again. That is no action of a transition,
+ * so nothing waits for it, and its failure means nothing. */
+
+void remote_note_leaving(struct crmd *c, const char *name)
+{
+    const struct exec_node *node = remote_find(c, name);
+
+    if (node != nullptr && node->remote != nullptr) {
+        node->remote->asks_to_leave = true;
+    }
+}
+
+static void await_return(struct crmd *c, struct remote_conn *conn)
+{
+    stop_knocking(c, conn);
+    conn->address = g_hash_table_ref(conn->current->params);
+    conn->left_ms = c->ops.mono_ms(c->arg);
+    arm(c, conn, &conn->knock_timer, KNOCK_INTERVAL_MS);
+}
+
+/* After cluster-recheck-interval the DC has decided again, and has tried the connection if it is wanted. */
+static void knock(struct crmd *c, struct exec_node *node)
+{
+    struct remote_conn *conn = node->remote;
+    long long recheck_ms = fsa_timer_period(c, CRMD_TIMER_RECHECK);
+    bool is_rechecked = recheck_ms > 0 && c->ops.mono_ms(c->arg) - conn->left_ms > recheck_ms;
+
+    conn->knock_timer = 0;
+    if (is_rechecked || remote_is_reported_up(c, node->name)) {
+        stop_knocking(c, conn);
+        return;
+    }
+    arm(c, conn, &conn->knock_timer, KNOCK_INTERVAL_MS);
+    c->ops.remote_knock(c->arg, node->name, server_of(node, conn->address), port_of(conn->address),
+                        KNOCK_TIMEOUT_MS);
+}
+
+void crmd_remote_listens(crmd_t *c, const char *name)
+{
+    const struct exec_node *node = remote_find(c, name);
+
+    if (c->stopped || node == nullptr || node->remote == nullptr || node->remote->address == nullptr) {
+        return;
+    }
+    XML_AUTO xmlNode *msg = message_request("noop", nullptr, nullptr, SYS_CRMD, SYS_CRMD, nullptr);
+
+    log_notice("Pacemaker Remote node %s listens again", name);
+    stop_knocking(c, node->remote);
+    xml_set(msg, REMOTE_LISTENS, name);
+    c->ops.cluster_send(c->arg, nullptr, CMSG_CRMD, msg);
+}
+
 /* ---- running commands ---- */
 
 static long long time_left(struct crmd *c, const struct remote_cmd *cmd)
@@ -238,15 +314,10 @@ static long long time_left(struct crmd *c, const struct remote_cmd *cmd)
 static void connect_now(struct crmd *c, struct exec_node *node)
 {
     const struct remote_cmd *cmd = node->remote->current;
-    const char *server = g_hash_table_lookup(cmd->params, "addr");
-    int port = (int)int_parse(g_hash_table_lookup(cmd->params, "port"), 0);
     long long left = time_left(c, cmd);
     unsigned ms = left < 1 ? 1 : left > CONNECT_TIMEOUT_MS ? CONNECT_TIMEOUT_MS : (unsigned)left;
 
-    if (server == NULL) {
-        server = g_hash_table_lookup(cmd->params, "server");
-    }
-    c->ops.remote_connect(c->arg, node->name, text_or(server, node->name), port, ms);
+    c->ops.remote_connect(c->arg, node->name, server_of(node, cmd->params), port_of(cmd->params), ms);
 }
 
 static void forget_history(struct exec_node *node)
@@ -277,6 +348,9 @@ static void stop_now(struct crmd *c, struct exec_node *node)
 
     if (is_left) {
         watchdog_leave_remote(c, node);
+    }
+    if (is_left && conn->asks_to_leave) {
+        await_return(c, conn);
     }
     if (end->handed_over) {
         forget_history(node);
@@ -325,6 +399,8 @@ static void run_start(struct crmd *c, struct exec_node *node)
     struct remote_conn *conn = node->remote;
 
     node->takeover = TAKEOVER_NONE;
+    conn->asks_to_leave = false;
+    stop_knocking(c, conn);
     conn->taken_over = conn->current->task == TASK_MIGRATE_FROM;
     hang_up(c, node, REMOTE_CONNECTS);
     node->guest = g_hash_table_lookup(conn->current->params, "CRM_meta_container") != NULL;
@@ -789,6 +865,8 @@ bool remote_timer(struct crmd *c, unsigned id)
         work(c, remote_find(c, conn->rsc_id));
     } else if (conn->timer == id) {
         command_timer(c, remote_find(c, conn->rsc_id));
+    } else if (conn->knock_timer == id) {
+        knock(c, remote_find(c, conn->rsc_id));
     } else {
         interval_timer(c, conn, id);
     }

@@ -13,6 +13,8 @@ void remote_report_results(struct crmd *c); /* those that have waited for the at
 void remote_state_message(struct crmd *c, const xmlNode *msg);
 void remote_record_maintenance(struct crmd *c, const xmlNode *action);
 void remote_guest_down(struct crmd *c, const char *node);
+/* The attribute of a noop that names a remote node whose executor is back after a planned stop. */
+#define REMOTE_LISTENS "remote-listens"
 /* The attribute of the DC's ping that names a remote node which is about to be fenced. */
 #define REMOTE_TO_CLOSE "close-connection"
 void remote_close_for_fencing(struct crmd *c, const char *node); /* if it is connected here; NULL: none */

@@ -60,6 +60,12 @@ struct remote_conn {
     char *start_state;  /* what it asks for; NULL = nothing */
     long long uptime_s; /* when it was connected; 0 = unknown */
     bool was_fenced;    /* since the node was last up, so the CIB has lost its attributes */
+
+    /* a planned stop of that executor */
+    bool asks_to_leave;
+    GHashTable *address;  /* the parameters of the stop while its return is awaited; else nullptr */
+    long long left_ms;    /* monotonic */
+    unsigned knock_timer; /* 0 = none */
 };
 
 /* What the stop of a connection has found. */
@@ -70,6 +76,7 @@ struct remote_end {
 };
 
 struct exec_node *remote_find(struct crmd *c, const char *name);
+void remote_note_leaving(struct crmd *c, const char *name); /* its executor has asked to be shut down */
 
 /* ---- remote_hosts.c ---- */
 /* A controller that still runs has reported that it is connected to that node, and not the end of that. */

@@ -223,6 +223,7 @@ static void shutdown_request(struct crmd *c, const char *name, bool goes_down)
     if (!refuse) {
         peers_get_remote(c->peers, name);
         update_attr_shutdown(c, name);
+        remote_note_leaving(c, name);
     } else if (node != NULL) {
         watchdog_leave_remote(c, node); /* the executor ends as soon as it has the refusal */
     }

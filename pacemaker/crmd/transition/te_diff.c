@@ -227,8 +227,8 @@ static bool is_stop(struct te_action *action, const void *arg)
 }
 
 /* The executor of a remote node or a virtual machine was stopped, and the cluster does not stop its machine.
- * A decision would start the connection at once, and fence the node or restart the machine when that fails.
- * Upstream leaves the node alone until the next transition, so that it has time to reboot. */
+ * A decision would start the connection at once, and ban it or restart the machine when that fails. So the
+ * node has time to reboot, and its former host reports when it is back. */
 static bool only_executor_leaves(struct crmd *c, const struct te_action *down)
 {
     const char *machine = te_meta(down, "CRM_meta_container");

@@ -174,6 +174,19 @@ def daemon_stops(s):
     expect_fencing_only_upstream(s, 0, starts)
 
 
+def daemon_restarts(s):
+    s.connect(connection() + service("app"))
+    s.remote.run("systemctl", "stop", "pacemaker_remote")
+    time.sleep(WATCH_S)
+    s.remote.run("systemctl", "start", "pacemaker_remote")
+    if s.is_upstream:
+        time.sleep(2 * WATCH_S)
+        expect("app start " + REMOTE not in s.text("calls"), "the node is back")
+        s.change()
+    s.wait(lambda: "app start " + REMOTE in s.text("calls"), "the service to return")
+    expect(not s.fencings() and not s.has("//nvpair[starts-with(@name,'fail-count')]"), s.c.mon())
+
+
 def unprobed_guest_moves(s):
     """The restart makes the DC the writer of attributes. A new writer would abort the transition."""
     s.member.run("systemctl", "restart", "pacemaker")
@@ -319,11 +332,12 @@ RECOVERIES = {"podman stop ends a replica on a remote node": container_is_stoppe
               "the connection of a dead container is refreshed": dead_container_is_refreshed,
               "[empty-remote] only upstream fences a node again whose daemon does not start": stays_away,
               "[decides-after-fencing] only upstream leaves a guest unprobed": unprobed_guest_moves,
+              "[empty-remote] only upstream fences if a change follows the daemon's stop": daemon_stops,
+              "[remote-stopped] only upstream leaves a restarted daemon unconnected": daemon_restarts,
               "[lost-route] only upstream waits for a notification through a lost host": host_is_lost}
 FAULTS = {"[bundle-dependents-restart] a connection moves": connection_of_replica_moves,
           "[fenced-remote-probed] a late report of the connection's failure": probed_after_fencing,
           "[replica-recovered-late] a change interrupts the recovery": empty_replica_dies,
-          "[remote-stopped] [empty-remote] a change follows the daemon's stop": daemon_stops,
           "without a monitor, a power failure goes unnoticed": lost_without_monitor,
           "without a fence device, nothing is recovered": lost_without_device,
           "[remote-fenced-at-full-stop] both cluster nodes stop": all_stop}

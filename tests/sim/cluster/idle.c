@@ -99,18 +99,6 @@ static struct placement placement_of(const pe_sched *s)
     return p;
 }
 
-static bool starts_connection(const xmlNode *graph, const char *node)
-{
-    g_autofree char *start = g_strdup_printf("%s_start_0", node);
-
-    xml_foreach(synapse, graph, "synapse") {
-        if (same_text(xml_get(action_of(synapse), "operation_key"), start)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 void idle_see_decision(struct host *dc, const pe_sched *s)
 {
     const struct world *c = dc->cluster;
@@ -193,13 +181,19 @@ static bool probes_after_cancellation(const xmlNode *graph, const xmlNode *work)
     return false;
 }
 
-/* The DC leaves a remote node time to reboot after an orderly stop of its daemon. */
-static bool awaits_remote_reboot(const struct host *dc, const xmlNode *graph)
+/* After an orderly stop of a remote node's daemon, the DC waits until the former host finds it listening. */
+static bool awaits_remote_reboot(const struct host *dc)
 {
     const struct world *c = dc->cluster;
 
     for (unsigned i = 0; i < c->remotes; i++) {
-        if (dc->idle.remote_leaves[i] && starts_connection(graph, c->host[c->n + i].name)) {
+        const struct host *remote = &c->host[c->n + i];
+        bool is_away = !remote->daemon[EXECD].serving || remote->leaving;
+
+        for (unsigned host = 0; host < c->n; host++) {
+            is_away |= remote->line[host].cut;
+        }
+        if (dc->idle.remote_leaves[i] && is_away) {
             return true;
         }
     }
@@ -270,9 +264,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     const xmlNode *work = first_work(s);
     struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
 
-    if (awaits_remote_reboot(dc, s->graph)) {
-        return KNOWN("remote-stopped");
-    }
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
         target->daemon[CONTROLD].paused_until != 0) {
         return KNOWN("clearing-unread");
@@ -371,7 +362,7 @@ static void decide_again(struct host *dc)
  * up a fencing pauses before the next attempt. */
 static bool awaits_news(struct host *dc)
 {
-    if (fsa_timer_running(controld_core(dc), CRMD_TIMER_DELAYED_ABORT)) {
+    if (fsa_timer_running(controld_core(dc), CRMD_TIMER_DELAYED_ABORT) || awaits_remote_reboot(dc)) {
         return true;
     }
     if (graph_find(last_graph(dc), is_fencing_given_up, dc) != NULL) {

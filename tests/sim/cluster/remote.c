@@ -314,6 +314,21 @@ static void on_connect(void *arg, const char *node, const char *server, int port
     task_needs(daemon_task(arg, delay(remote->cluster), connect_now, remote, NULL), daemon_of(remote, EXECD));
 }
 
+static void knocked(void *owner, void *data)
+{
+    const struct daemon *d = owner;
+    const struct host *remote = data;
+
+    if (in_reach(remote, d->host) && remote->daemon[EXECD].serving && !remote->leaving) {
+        crmd_remote_listens(controld_of(owner)->core, remote->name);
+    }
+}
+
+static void on_knock(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
+{
+    daemon_task(arg, SIM_SECOND, knocked, remote_find(arg, node), NULL);
+}
+
 static void on_disconnect(void *arg, const char *node)
 {
     struct daemon *d = arg;
@@ -453,6 +468,7 @@ void remote_ops(struct crmd_ops *ops)
     ops->remote_connect = on_connect;
     ops->remote_disconnect = on_disconnect;
     ops->remote_poke = on_poke;
+    ops->remote_knock = on_knock;
 }
 
 static void end_after_refusal(void *owner, void *data)

@@ -55,7 +55,7 @@ static bool is_back(struct world *c, struct host *remote)
            expect(c, execd_monitors(remote, "single1"), "the service is not monitored");
 }
 
-/* As upstream, nobody connects before the next transition, so a node that is back by then is not fenced. */
+/* No decision is made while the node is away. */
 static bool is_rebooted(struct world *c)
 {
     struct host *remote = remote_that_has_left(c);
@@ -68,9 +68,8 @@ static bool is_rebooted(struct world *c)
         return false;
     }
     host_power_on(remote, SIM_SECOND);
-    seconds(c, 10);
-    cause_a_transition(c);
-    return is_back(c, remote);
+    seconds(c, 60);
+    return is_back(c, remote) && reached(c, "listens again");
 }
 
 /* It takes a seed with which the last fail count is in the CIB before the connection is stopped. */
@@ -98,7 +97,7 @@ static bool is_disabled_first(struct world *c)
     seconds(c, 10);
     admin_role(dc_of(c), REMOTE_NAME, "Started");
     seconds(c, 60);
-    return is_back(c, remote);
+    return is_back(c, remote) && expect(c, !has_logged(c, "listens again"), "a host has knocked");
 }
 
 /* The connection ends with its controller, so no stop deletes the attribute "shutdown". Nobody started the
@@ -166,14 +165,13 @@ static bool request_is_left_behind(struct world *c)
 {
     struct host *remote = remote_that_has_left(c);
 
-    host_power_on(remote, SIM_SECOND);
     seconds(c, 20);
+    host_power_on(remote, SIM_SECOND);
     admin_wish(dc_of(c), remote);
     seconds(c, 60);
     return is_back(c, remote) && reached(c, "has ended with its connection");
 }
 
-/* As upstream, it is the next transition that connects again, and restarts the machine if that fails. */
 static bool executor_of_a_guest_is_stopped(struct world *c)
 {
     struct host *guest = host_find(c, GUEST_NAME);
@@ -185,9 +183,15 @@ static bool executor_of_a_guest_is_stopped(struct world *c)
 
     remote_ask_to_leave(guest);
     seconds(c, QUIET_S);
-    return expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted") &&
-           expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != guest,
-                  "the service did not move");
+    expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted");
+    expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != guest, "the service did not move");
+    daemon_kill(daemon_of(guest, EXECD));
+    guest->leaving = false;
+    seconds(c, 2);
+    life = daemon_of(guest, EXECD)->life;
+    seconds(c, 58);
+    return expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted for the return") &&
+           is_back(c, guest);
 }
 
 /* The connection's history stays on a host whose Pacemaker is stopped, so the remote node is fenced. */
@@ -218,7 +222,7 @@ const struct scenario remote_stop_scenarios[] = {
     {"remoted/host-stays-stopped", 1, 3, &fenced, maintenance_ends_without_the_host,
      "a remote node is fenced only once when a maintenance ends without its connection's host"},
     {"remoted/rebooted", 7, 3, &fenced, is_rebooted,
-     "a remote node that is back before the next transition is connected, and not fenced"},
+     "a remote node that is rebooted in order is connected within a minute, and not fenced"},
     {"remoted/without-fencing", 7, 3, &without_fencing, is_rebooted,
      "it also returns in a cluster without fencing"},
     {"remoted/stays-off", 3, 3, &fenced, stays_off,
@@ -234,6 +238,6 @@ const struct scenario remote_stop_scenarios[] = {
     {"remoted/request-left-behind", 7, 3, &fenced, request_is_left_behind,
      "a remote node returns although the CIB still has its request to be shut down"},
     {"remoted/guest", 39, 3, &with_guest, executor_of_a_guest_is_stopped,
-     "a guest node whose executor is stopped in order is not restarted at once"},
+     "a guest node whose executor is stopped in order is not restarted, and returns within a minute"},
     {0},
 };

@@ -228,6 +228,11 @@ static void op_connect(void *arg, const char *node, const char *server, int port
     await_answer(add_effect("connect", node), deliver_hello);
 }
 
+static void op_knock(void *arg, const char *node, const char *server, int port, unsigned timeout_ms)
+{
+    add_effect("knock", node);
+}
+
 static void op_close(void *arg, const char *node_or_session)
 {
 }
@@ -286,6 +291,7 @@ void executors_begin(struct crmd_ops *ops)
     ops->remote_connect = op_connect;
     ops->remote_disconnect = op_close;
     ops->remote_poke = op_poke;
+    ops->remote_knock = op_knock;
     ops->remote_check_watchdog = op_check_watchdog;
     ops->remote_send = op_remote_send;
     ops->proxy_open = op_proxy_open;
