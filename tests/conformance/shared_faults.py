@@ -179,6 +179,10 @@ CASES = [
      "member c; node c lost; primitive db; prefer db a; db@a probe; web@a probe; web@b start; "
      "primitive web; rsc_colocation rsc=web with-rsc=db score=INFINITY",
      "monitor db b !< stop web b"),
+    ("[unmanaged-member-blocks]",
+     PROBED + "primitive db; prefer db a; group g; primitive ip in g; primitive web in g; "
+     "rsc_order first=db then=g; meta ip is-managed=false; ip@a start; db@a stop; web@a stop",
+     "start db a; no start web a"),
     ("a failed stop blocks what the resource needs",
      PROBED + "option stonith-enabled=false; primitive db; group g; primitive ip in g; primitive web in g; "
      "rsc_order first=db then=g; db@a start, monitor=1; ip@a stop=1; web@a start",

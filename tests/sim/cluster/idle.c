@@ -259,6 +259,27 @@ static bool stops_former_instance(const xmlNode *graph, struct host *target, con
     return false;
 }
 
+/* The last graph has ended with actions that waited for a group, one of whose members is unmanaged. */
+static bool was_blocked_by_unmanaged_member(struct host *dc, const pe_sched *s, const xmlNode *work)
+{
+    const struct te_graph *graph = last_graph(dc);
+    const char *task = xml_get(work, "operation");
+    bool was_stuck = graph->incomplete > 0 && graph->abort_priority == 0;
+
+    for (uint32_t i = 0; was_stuck && i < s->resources.n; i++) {
+        const pe_rsc *group = s->resources.v[i];
+
+        for (uint32_t k = 0; group->variant == PE_GROUP && k < group->children.n; k++) {
+            const pe_rsc *member = group->children.v[k];
+
+            if (!member->managed && !member->blocked && member->running.n > 0) {
+                return same_text(task, "stop") || same_text(task, "start");
+            }
+        }
+    }
+    return false;
+}
+
 static const struct known_fault *exception_for(struct host *dc, const pe_sched *s)
 {
     const xmlNode *work = first_work(s);
@@ -273,6 +294,9 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (probes_in_vain(dc, s, work)) {
         return KNOWN("open-migration");
+    }
+    if (was_blocked_by_unmanaged_member(dc, s, work)) {
+        return KNOWN("unmanaged-member-blocks");
     }
     if (probes_after_cancellation(last_graph(dc)->xml, work)) {
         return KNOWN("probe-after-cancellation");
