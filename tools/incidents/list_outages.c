@@ -656,6 +656,7 @@ static void measure(incident_list_t *list, struct outage *outage)
         bool is_timed =
             spell->to != nullptr && spell->doubt == DOUBT_NONE && spell->first_copy != COPY_RAN_ON;
 
+        outage->first = MIN(outage->first, spell->begin); /* two partitions may each have seen one begin */
         outage->recovery = is_timed ? spell->end - spell->begin : UNTIMED;
         outage->seconds += MAX(outage->recovery, 0);
         outage->has_bound = outage->has_bound || (is_timed && spell->is_bound);
