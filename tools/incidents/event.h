@@ -78,6 +78,7 @@ struct loss_event {
     bool locks;         /* the node ran DLM */
     bool written_off;   /* the CIB had it as a member until it had it as safely down */
     bool watched;       /* of a note: its reader had the loss too */
+    bool is_certain;    /* order.c: it follows a fencing that has succeeded */
     bool being_fenced;  /* EVENT_JOINED */
     GPtrArray *held;    /* an EVENT_HOLDS for each of its resources */
 };

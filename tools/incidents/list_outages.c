@@ -18,7 +18,7 @@ struct place {
     enum role when_lost; /* with its node, until something shows its end */
     long long call, well;
     long long started;                    /* the end of its last start */
-    long long stated;                     /* when its node last said that it runs it */
+    long long stated;                     /* when its node last stated it, or left with it */
     bool is_unconfirmed;                  /* no event has named it since a gap */
     bool has_others;                      /* as the last event said */
     struct entry *failed_in;              /* until an operation succeeds there */
@@ -125,7 +125,7 @@ static void begin_outage(incident_list_t *list, struct place *place, enum role l
         spell->begin = MIN(MAX(step->loss->since, place->well), step->at);
         spell->is_bound = true;
     } else if (step->is_unseen) {
-        spell->begin = MAX(step->at, place->well);
+        spell->begin = MAX(step->at, MAX(place->well, place->stated));
     }
     spell->well = spell->found ? 0 : MIN(place->well, spell->begin);
     set_doubt(spell,
@@ -566,7 +566,7 @@ void list_apply_leaving(incident_list_t *list, struct node_state *n, const struc
             place->service->count[level]--;
         }
         place->left_as = MAX(place->left_as, place->role);
-        place->well = place->role != STOPPED ? event->at : place->well;
+        place->stated = place->role != STOPPED ? event->at : place->stated;
         place->role = STOPPED;
     }
 }

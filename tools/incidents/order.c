@@ -211,7 +211,8 @@ static bool overrules(const struct event *verdict, const struct event *loss)
 {
     bool had_the_node = has_word(verdict->members, loss->node) || loss->remote;
 
-    return had_the_node && (is_fenced(verdict) || (verdict->quorum && !loss->quorum));
+    return had_the_node && !loss->loss.is_certain &&
+           (is_fenced(verdict) || (verdict->quorum && !loss->quorum));
 }
 
 /* Whether that loss or fencing is over, since its node and its witness are in one ring again. */
@@ -224,6 +225,17 @@ static bool is_ended_by(const struct event *view, const struct event *event)
     bool is_return = event->kind == EVENT_JOINED || event->kind == EVENT_BEGIN;
 
     return (is_return || is_fenced(event)) && same_text(event->node, view->node);
+}
+
+/* A node that has been fenced is down, whichever partition says so. */
+static bool follows_fencing(const GPtrArray *views, const struct event *loss)
+{
+    for (unsigned i = 0; i < views->len; i++) {
+        if (is_fenced(event_at(views, i)) && same_text(event_at(views, i)->node, loss->node)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void void_wrong_views(const GPtrArray *events)
@@ -239,6 +251,9 @@ static void void_wrong_views(const GPtrArray *events)
 
         if (event->is_plain || event->is_void || !(is_view || may_end)) {
             continue;
+        }
+        if (event->kind == EVENT_LOST) {
+            event->loss.is_certain = follows_fencing(views, event);
         }
         for (unsigned k = views->len; k > 0; k--) {
             struct event *view = views->pdata[k - 1];

@@ -246,6 +246,11 @@ def partitions():
     r = split(running(members="a b")).lost(1001, "a").fenced(1003, "a").done(1004, "b", "db", "start")
     equal("nor was the winner of a fence race", entries(r), [("incident", ["db"])])
 
+    r = running("www").holds(12, "far", "db", remote=True).fenced(1000, "far", remote=True, witness="a")
+    r.lost(1000, "far", remote=True, witness="a").fenced(1010, "a").done(1020, "b", "db", "start")
+    equal("a node that was fenced is down, even if its witness is fenced next",
+          [s.get("recovery") for s in listed(r).iterfind("*/service[@id='db']")], ["20"])
+
     def unfenced():
         return running().lost(1000, "a").done(1002, "b", "db", "start")
 
