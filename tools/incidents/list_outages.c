@@ -500,8 +500,10 @@ static void take_held(incident_list_t *list, const struct event *held, const str
 {
     const struct place *known = place_find(list, held);
     bool is_later = known == nullptr || held->operation.call > known->call;
+    /* an earlier event may have shown that already: a ring without the node, or the loss of its host */
+    bool has_gone = known != nullptr && known->when_lost >= MAX(held->operation.role, STARTED);
 
-    if (is_later) {
+    if (is_later && !has_gone) {
         assume_role(list, place_of(list, held), held->operation.role, step);
     }
     struct place *place = place_find(list, held);

@@ -232,6 +232,11 @@ def losses():
           ([], ["true", "true"]))
     r = running("box").holds(12, "box", "db", guest=True).lost(1000, "a")
     equal("a guest's service goes down with the guest's host", entries(r), [("incident", ["box", "db"])])
+    held = element("holds", at=1030, node="box", resource="db", role="started", call=9, guest=True)
+    r.fenced(1030, "a").lost(1030, "box", remote=True, children=[held]).done(1040, "b", "db", "start")
+    equal("the guest's own loss, which follows the fencing, begins no second outage",
+          [(s.get("recovery"), s.get("up-to")) for s in listed(r).iterfind("*/service[@id='db']")],
+          [("40", None)])
 
 
 def partitions():
