@@ -633,7 +633,7 @@ void witness_see_patch(witness_t *w, xmlNode *cib, id_index_t *ids, const xmlNod
         w->members_due = w->states_due = true;
         witness_emit(w, event_new("break", now, nullptr, nullptr));
     }
-    if (!is_copy && dc != 0) {
+    if (!is_copy && dc != 0 && !witness_is_cut_off(w, dc)) { /* each partition counts its own versions */
         w->version =
             g_strdup_printf("%u %lld %lld", dc, event_number(cib, "epoch"), event_number(cib, "num_updates"));
     }

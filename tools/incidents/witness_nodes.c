@@ -18,6 +18,11 @@ static bool has_id(const GArray *ids, uint32_t id)
     return false;
 }
 
+bool witness_is_cut_off(const witness_t *w, uint32_t id)
+{
+    return w->ring->len > 0 && !has_id(w->ring, id);
+}
+
 bool witness_is_scribe(const witness_t *w, const struct node *subject)
 {
     uint32_t scribe = UINT32_MAX;
@@ -237,7 +242,7 @@ static void see_node(witness_t *w, const xmlNode *state)
     bool leaving = same_text(xml_get(state, "expected"), "down");
     bool stopped = !n->remote && !node_state_controller_online(state) && (leaving || !n->present);
     bool present = node_state_is_member(state) && !stopped;
-    bool is_outside = !n->remote && w->ring->len > 0 && !has_id(w->ring, n->id);
+    bool is_outside = !n->remote && witness_is_cut_off(w, n->id);
 
     if (node_state_member_since(state, 1) < 0 || (present && !n->present && is_outside) ||
         (n->present && !present && !has_gone(w, n, state))) {

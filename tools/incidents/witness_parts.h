@@ -66,6 +66,8 @@ xmlNode *witness_state(const witness_t *w, const struct node *n, const char *res
 
 /* ---- witness_nodes.c ---- */
 
+/* It is not in the ring, as far as that is known. */
+bool witness_is_cut_off(const witness_t *w, uint32_t id);
 /* Whether this recorder writes what concerns the cluster. subject (may be NULL) cannot do that itself. */
 bool witness_is_scribe(const witness_t *w, const struct node *subject);
 /* Whether it writes the results that this cluster node reports. */
