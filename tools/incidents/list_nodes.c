@@ -138,12 +138,14 @@ static void end_absence(incident_list_t *list, struct node_state *n)
 static void add_membership(incident_list_t *list, struct node_state *n, const struct event *event)
 {
     bool has_joined = event->kind == EVENT_JOINED;
+    /* a ring with the node may have ended its absence just before */
+    bool awaits_fencing = has_joined && event->loss.being_fenced && node_incident(n, event) != nullptr;
     bool is_recovery =
-        has_joined && n->incident_lasts && (event->loss.being_fenced || entry_is_recent(n->incident, event));
+        awaits_fencing || (has_joined && n->incident_lasts && entry_is_recent(n->incident, event));
 
     entry_add_event(is_recovery ? n->incident : entry_take(list, nullptr, event, false),
                     has_joined ? TROUBLE_JOINED : TROUBLE_LEFT, event);
-    n->incident_lasts = n->incident_lasts && has_joined && event->loss.being_fenced;
+    n->incident_lasts = awaits_fencing;
     if (has_joined) {
         n->joined = event;
         end_absence(list, n);

@@ -217,6 +217,10 @@ def losses():
     equal("a node that is back before its fencing ends is lost once",
           told("*/trouble[@node='a']", r)[3],
           "a had returned, but counted as down again when its fencing ended")
+    r = running("www").lost(1000, "a", witness="c").view("members", 1010, None)
+    r.joined(1010, "a", being_fenced=True).fenced(1060, "a", 1000)
+    equal("that fencing stays in its incident, also if another DC sees the return", entries(r),
+          [("incident", ["www"])])
     held = element("holds", at=1000, node="a", resource="db", role="started", call=9)
     r = running("www").done(900, "a", "db", "stop", call=5).lost(1000, "a", children=[held])
     equal("the DC knows of a start that the lost node has not passed on",
