@@ -18,7 +18,7 @@ nobase_dist_doc_DATA = README.md NEWS SECURITY.md CONTRIBUTING.md \
 	doc/reference/constraints.md doc/reference/fencing-levels.md doc/reference/nodes.md \
 	doc/reference/resources.md doc/reference/rules.md doc/reference/tickets.md \
 	doc/concepts.md doc/guide/alerts.md doc/guide/bundles.md doc/guide/tickets.md \
-	doc/design/own-rules.md doc/design/values.md doc/design/hints.md doc/design/plans.md \
+	doc/design/own-rules.md doc/design/values.md doc/design/hints.md doc/design/execution.md doc/design/plans.md \
 	doc/design/README.md doc/design/history.md doc/design/packaging.md doc/design/reasons.md doc/design/waits.md \
 	doc/design/architecture.md doc/design/cib-stamps.md doc/design/claims.md doc/design/remote-connections.md \
 	doc/design/configuration-files.md doc/design/departures.md \
