@@ -32,7 +32,7 @@ struct entry {
     /* What this node keeps for itself. */
     int64_t counted_at;                /* bad_ms is of that time */
     int64_t steady_since, steady_from; /* when the health has changed: monotonic, and in epoch seconds */
-    bool is_unsent, is_shared, is_running;
+    bool is_unsent, is_shared, is_running, was_hurried;
     unsigned calls;
     int64_t retry_at;
 };
@@ -230,7 +230,7 @@ static void enter(alert_core_t *core, struct entry *e, enum phase phase, struct 
     e->phase = phase;
     e->message.version = MAX(e->message.version + 1, now.epoch_ms);
     e->is_unsent = true;
-    e->is_shared = false;
+    e->is_shared = e->was_hurried = false;
     e->calls = 0;
     e->retry_at = 0;
     core->is_unstored = core->is_unstored || is_announced(phase);
@@ -289,6 +289,20 @@ static void judge_open(alert_core_t *core, struct entry *e, const struct sightin
     }
 }
 
+/* The message about the end has to wait for this one. And what has ended the outage, such as a repaired
+ * network, may have brought the receiver back too. So one further call is made at once. */
+static void judge_undelivered(alert_core_t *core, struct entry *e, struct alert_now now)
+{
+    bool is_waiting = now.ms < e->retry_at && !e->was_hurried;
+
+    if (is_waiting && is_over(e->health) &&
+        has_lasted(core, now.ms - e->steady_since, ALERT_SETTLE_MS, now)) {
+        e->was_hurried = true;
+        e->retry_at = 0;
+        e->calls--;
+    }
+}
+
 static void judge_entry(alert_core_t *core, struct entry *e, const struct alert_view *view, int64_t delay_ms,
                         struct alert_now now)
 {
@@ -310,6 +324,8 @@ static void judge_entry(alert_core_t *core, struct entry *e, const struct alert_
     }
     if (e->phase == PHASE_PENDING) {
         judge_pending(core, e, seen, delay_ms, now);
+    } else if (e->phase == PHASE_OPENING) {
+        judge_undelivered(core, e, now);
     } else if (e->phase == PHASE_OPEN) {
         judge_open(core, e, seen, delay_ms, now);
     }

@@ -451,6 +451,17 @@ static void a_failed_call_is_repeated_some_times(void **)
     expect_said("back back ");
 }
 
+static void a_failed_call_is_repeated_when_the_outage_ends(void **)
+{
+    w.agents_fail = true;
+    be(HEALTH_DOWN, 1000);
+    expect_said("down down down down down ");
+    w.agents_fail = false;
+    be(HEALTH_WELL, 60);
+    expect_said("down back ");
+    assert_int_equal(w.at, 1010);
+}
+
 static void a_thousand_services_wait_their_turn(void **)
 {
     w.services = SERVICES_MAX;
@@ -584,6 +595,7 @@ int main(void)
         TEST(a_restart_of_all_nodes_loses_no_back),
         TEST(a_minority_reports_only_itself),
         TEST(a_failed_call_is_repeated_some_times),
+        TEST(a_failed_call_is_repeated_when_the_outage_ends),
         TEST(a_thousand_services_wait_their_turn),
         TEST(damaged_entries_are_ignored),
         cmocka_unit_test(every_key_is_closed_in_the_end),
