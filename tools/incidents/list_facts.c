@@ -235,6 +235,25 @@ static void forget_tokens(incident_list_t *list, const struct event *loss)
     }
 }
 
+/* No ring reports the return of a remote node. */
+void list_forget_requests(incident_list_t *list, const char *target)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    for (g_hash_table_iter_init(&iter, list->nodes); g_hash_table_iter_next(&iter, nullptr, &value);) {
+        const struct fact_state *facts = ((const struct node_state *)value)->facts;
+
+        for (unsigned i = facts != nullptr ? facts->kept->len : 0; i > 0; i--) {
+            const struct node_fact *f = fact_at(facts->kept, i - 1);
+
+            if (f->kind == FACT_FENCING_ASKED && same_name(f->text, target)) {
+                g_ptr_array_remove_index(facts->kept, i - 1);
+            }
+        }
+    }
+}
+
 void list_add_facts_of(incident_list_t *list, struct entry *e, const struct event *event)
 {
     struct fact_state *own = list_node(list, event->node)->facts;

@@ -32,8 +32,8 @@ struct entry *list_take_unseen(incident_list_t *list, struct node_state *n, cons
 {
     struct entry *e = node_incident(n, event);
 
-    if (e == nullptr && event->resource != nullptr) { /* a probe has found that */
-        return entry_take(list, nullptr, event, false);
+    if (event->resource != nullptr) { /* a probe has found that */
+        return e != nullptr ? e : entry_take(list, nullptr, event, false);
     }
     if (e == nullptr && list->blackout != nullptr && n->last != nullptr &&
         n->last->index < list->blackout->index) {
@@ -148,6 +148,7 @@ static void add_membership(incident_list_t *list, struct node_state *n, const st
     n->incident_lasts = awaits_fencing;
     if (has_joined) {
         n->joined = event;
+        list_forget_requests(list, n->name);
         end_absence(list, n);
     } else {
         n->is_absent = true;
@@ -181,10 +182,12 @@ static void see_members(incident_list_t *list, const struct event *event)
 
 static void see_begin(incident_list_t *list, struct node_state *n, const struct event *event)
 {
+    bool has_booted = n->boot != nullptr && !same_text(n->boot, event->begin.boot);
+
     if (event->begin.gap != nullptr) {
         list_apply_gap(list, event);
     }
-    if (n->boot != nullptr && !same_text(n->boot, event->begin.boot)) {
+    if (has_booted) {
         list_apply_unseen_end(list, n, event, event->begin.since);
         list_forget_facts(n, event->begin.boot);
         n->is_down = n->is_absent;
@@ -194,6 +197,8 @@ static void see_begin(incident_list_t *list, struct node_state *n, const struct 
         n->is_in_ring = true;
         end_absence(list, n);
     }
+    /* after a power cut of all nodes, nobody has missed it, and so nobody writes that it has joined */
+    n->incident_lasts = n->incident_lasts && (!has_booted || n->is_absent || n->awaits_fencing);
 }
 
 /* ---- fencing ---- */

@@ -215,6 +215,8 @@ void list_add_fact(incident_list_t *list, const struct event *event);
 void list_add_facts_of(incident_list_t *list, struct entry *e, const struct event *event);
 /* Those of an earlier boot, if the disk has refused the fact of this one. */
 void list_forget_facts(struct node_state *n, const char *boot);
+/* That node has joined, so a request for its fencing explains no later loss of the node that made it. */
+void list_forget_requests(incident_list_t *list, const char *target);
 void list_finish_facts(incident_list_t *list);
 
 #endif

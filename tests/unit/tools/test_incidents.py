@@ -281,6 +281,9 @@ def partitions():
            "db was down, and started again on a (last recorded as running at 00:33:20Z; not timed: "
            "the record of a has a gap)",
            "The nodes recorded nothing for the 100 s before this."))
+    r.done(2121, "b", "www", "start").done(2121, "b", "mail", "start").lost(9000, "a")
+    equal("a later loss is another incident", entries(r),
+          [("incident", ["db"]), ("incident", ["db", "mail", "www"])])
 
 
 def clones():

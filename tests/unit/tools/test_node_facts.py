@@ -119,6 +119,8 @@ def of_itself():
            for target, undelayed in (("c", 1), ("c", 0), ("b", 1))],
           [["a lost a fence race against c, and no delay was set; pcmk_delay_base or priority-fencing-delay "
             "chooses the winner"], [], []])
+    equal("a request for a node that has joined since is no cause",
+          listed(lost(of("a", (3520, "fencing-asked", dict(text="far"))).joined(3530, "far")), "own"), [])
     stops = [(3605, "daemon-exited", dict(text="pacemaker-controld", number=100)),
              (3606, "stack-stopped", {"number": 1}), (3606, "corosync-stop", {"text": "by a request"})]
     equal("a stack that stops after its own fencing has not failed",
