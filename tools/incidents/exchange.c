@@ -39,6 +39,12 @@ struct file {
     long long wanted;  /* the offset that a peer has asked for; -1: none */
 };
 
+struct early_event {
+    xmlNode *xml;
+    char *witness;
+    struct moment when;
+};
+
 struct exchange {
     const struct exchange_ops *ops;
     void *arg;
@@ -49,7 +55,10 @@ struct exchange {
     GQueue answers;     /* the files that are wanted */
     struct file *asked; /* by the last request, or NULL */
     long long last_tick, last_fact;
-    long long lead; /* of the tick over the steady clock */
+    long long lead;     /* of the tick over the steady clock */
+    long long ahead_ms; /* of the tick over the wall clock, in the last run */
+    GQueue early;       /* struct early_event */
+    uint32_t last_peer; /* that has sent a message */
     bool has_lead, must_offer, may_lack;
     bool is_asking; /* also after a failed write, so that only the next tick tries again */
 };
@@ -178,9 +187,19 @@ exchange_t *exchange_new(const struct exchange_ops *ops, void *arg, const char *
     return x;
 }
 
+static void early_event_free(gpointer data)
+{
+    struct early_event *event = data;
+
+    xml_free(event->xml);
+    g_free(event->witness);
+    g_free(event);
+}
+
 void exchange_free(exchange_t *x)
 {
     if (x != nullptr) {
+        g_queue_clear_full(&x->early, early_event_free);
         g_queue_clear(&x->answers);
         g_ptr_array_unref(x->own);
         g_tree_unref(x->files);
@@ -198,17 +217,28 @@ void exchange_found(exchange_t *x, const char *name, long long size, long long l
     }
 }
 
+void exchange_was_ahead(exchange_t *x, long long seconds)
+{
+    x->ahead_ms = CLAMP(seconds, 0, MAX_TICK / 4000) * 1000;
+}
+
 /* ---- this node's events ---- */
 
-/* It begins at the wall clock, and then goes with the steady one. heard: a peer's tick, or 0. */
+/* It goes with the steady clock. It begins as far ahead of the wall clock as it was, since otherwise no
+ * time would have passed while the recorder did not run. heard: a peer's tick, or 0. */
 static long long tick_now(exchange_t *x, struct moment now, long long heard)
 {
     if (!x->has_lead) {
-        x->lead = MAX(now.wall_ms, x->last_tick + 1) - now.steady_ms;
+        x->lead = MAX(now.wall_ms + x->ahead_ms, x->last_tick + 1) - now.steady_ms;
         x->has_lead = true;
     }
     x->lead = MAX(x->lead, heard - now.steady_ms);
     return now.steady_ms + x->lead;
+}
+
+long long exchange_ahead(exchange_t *x, struct moment now)
+{
+    return (tick_now(x, now, 0) - now.wall_ms) / 1000;
 }
 
 static struct file *file_for(exchange_t *x, enum series series, long long tick)
@@ -259,9 +289,26 @@ bool exchange_record(exchange_t *x, xmlNode *event, const char *witness, struct 
     return fits;
 }
 
-bool exchange_flush(exchange_t *x)
+void exchange_defer(exchange_t *x, const xmlNode *event, const char *witness, struct moment now)
+{
+    const struct early_event early = {xml_copy(event), g_strdup(witness), now};
+
+    g_queue_push_tail(&x->early, g_memdup2(&early, sizeof(early)));
+}
+
+bool exchange_settle(exchange_t *x)
 {
     bool has_all = true;
+
+    for (struct early_event *e; (e = g_queue_pop_head(&x->early)) != nullptr; early_event_free(e)) {
+        has_all = exchange_record(x, e->xml, e->witness, e->when) && has_all;
+    }
+    return has_all;
+}
+
+bool exchange_flush(exchange_t *x)
+{
+    bool has_all = g_queue_is_empty(&x->early);
 
     for (unsigned i = x->own->len; i > 0; i--) {
         struct file *f = x->own->pdata[i - 1];
@@ -364,6 +411,7 @@ void exchange_receive(exchange_t *x, uint32_t from, const char *message, size_t 
         return;
     }
     tick_now(x, now, numbers[count - 1]);
+    x->last_peer = from;
     if (count == 2 && same_text(words[0], "have")) {
         take_list(x, from, end + 1, rest);
     } else if (count == 5 && same_text(words[0], "data") && numbers[2] <= numbers[3] - (long long)rest) {
@@ -468,8 +516,31 @@ GString *exchange_next(exchange_t *x, struct moment now)
     return message;
 }
 
+/* Somebody may have deleted or cut a file, as to make room on the disk. The peers had as much of it. */
+static void look_for_losses(exchange_t *x)
+{
+    files_foreach(node, x)
+    {
+        struct file *f = g_tree_node_value(node);
+        long long had = f->size;
+        char last;
+
+        if (had == 0 || length_of(f) > had || x->ops->read(x->arg, f->name, had - 1, &last, 1)) {
+            continue;
+        }
+        f->size = x->ops->append(x->arg, f->name, had, "", 0);
+        if (f->size < had) {
+            disown(x, f);
+            f->offered = f->parsed.cluster == x->cluster ? MAX(f->offered, had) : 0;
+            f->offered_by = x->last_peer;
+            x->may_lack = true;
+        }
+    }
+}
+
 void exchange_tick(exchange_t *x)
 {
+    look_for_losses(x);
     if (x->is_asking && x->asked != nullptr) {
         x->asked->failures++;
     }

@@ -42,9 +42,16 @@ exchange_t *exchange_new(const struct exchange_ops *ops, void *arg, const char *
 void exchange_free(exchange_t *x);
 /* For each file on the disk, before anything else. */
 void exchange_found(exchange_t *x, const char *name, long long size, long long last_tick);
+/* Likewise, with the last result of exchange_ahead() before this run. */
+void exchange_was_ahead(exchange_t *x, long long seconds);
+/* The seconds of the tick over the wall clock. */
+long long exchange_ahead(exchange_t *x, struct moment now);
 
 /* Adds the witness and the tick to the event, and keeps it for the next flush. False: it is dropped. */
 [[nodiscard]] bool exchange_record(exchange_t *x, xmlNode *event, const char *witness, struct moment now);
+/* For an event that comes before any peer has said what the tick is. It gets its own in exchange_settle(). */
+void exchange_defer(exchange_t *x, const xmlNode *event, const char *witness, struct moment now);
+[[nodiscard]] bool exchange_settle(exchange_t *x);
 /* Whether the disk now has all events of this node. */
 bool exchange_flush(exchange_t *x);
 
@@ -53,7 +60,7 @@ void exchange_see_members(exchange_t *x);
 void exchange_receive(exchange_t *x, uint32_t from, const char *message, size_t length, struct moment now);
 /* The next message for the group, or NULL. The caller paces the calls. */
 GString *exchange_next(exchange_t *x, struct moment now);
-/* Every few seconds: deletes the oldest files, and asks again for what has not arrived. */
+/* Every few seconds: deletes the oldest files, and asks for what has not arrived or has been lost. */
 void exchange_tick(exchange_t *x);
 
 #endif

@@ -20,6 +20,7 @@
 /* Marks: empty files, whose time of modification counts. */
 #define COMPLETE "complete-v1"
 #define UNWRITTEN "unwritten-v1"
+#define AHEAD "ahead-v13"
 
 #define FACTS "own-facts-v13"
 #define LAST_FACT "own-facts-v13.taken" /* has the last line that went into the record */
@@ -209,6 +210,7 @@ void record_offer(record_t *r, exchange_t *x)
     g_autoptr(GPtrArray) names = names_in(r->folder);
     g_autoptr(GString) text = g_string_new(NULL);
 
+    exchange_was_ahead(x, read_mark(r->folder, AHEAD));
     for (unsigned i = 0; names != NULL && i < names->len; i++) {
         g_autofree char *path = g_build_filename(r->folder, names->pdata[i], NULL);
         size_t size = load(r->folder, names->pdata[i], g_string_truncate(text, 0)) == 0 ? text->len : 0;
@@ -262,6 +264,13 @@ bool record_set_unwritten(record_t *r, long long at)
 void record_set_complete(record_t *r, long long now)
 {
     r->failing = !went_well(r, set_mark(r, COMPLETE, now));
+}
+
+void record_set_ahead(record_t *r, long long seconds)
+{
+    if (MAX(seconds, 0) != read_mark(r->folder, AHEAD)) {
+        went_well(r, set_mark(r, AHEAD, MAX(seconds, 0)));
+    }
 }
 
 /* ---- this node's facts ---- */

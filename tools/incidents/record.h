@@ -23,6 +23,8 @@ bool record_sync(record_t *r);
 /* Until when this node's events are on the disk; 0: there is no record. */
 long long record_complete_until(const char *folder);
 void record_set_complete(record_t *r, long long now);
+/* Keeps exchange_ahead() for the next run. */
+void record_set_ahead(record_t *r, long long seconds);
 
 /* Lines of node_fact_line(). Returns when they are on the disk, or with false. */
 [[nodiscard]] bool record_add_facts(record_t *r, const char *lines);

@@ -29,6 +29,7 @@
 
 #define CLIENT "crm_incidents"
 #define CALL_S 10
+#define ALONE_MAX_S 20
 #define LAST_MESSAGES 8 /* that are sent before it leaves the group */
 #define GROUP "quorate-history-v13"
 
@@ -42,7 +43,8 @@ static struct {
     ipc_conn_t *scheduler;
     long long noticing;
     guint flush_source;
-    bool must_sync, has_dropped, has_settled;
+    bool must_sync, has_dropped, has_settled, had_quorum;
+    unsigned alone_s;
     cib_t *cib;
     stonith_client_t *fencer, *fencer_events;
     xmlNode *copy;
@@ -96,7 +98,11 @@ static gboolean flush(gpointer unused)
 /* A node that has just fenced another may be the next to lose its power, as is one whose stop has failed. */
 static void record(void *unused, xmlNode *event)
 {
-    self.has_dropped = !exchange_record(self.exchange, event, self.own, moment_now()) || self.has_dropped;
+    if (!self.has_settled) {
+        exchange_defer(self.exchange, event, self.own, moment_now());
+    } else if (!exchange_record(self.exchange, event, self.own, moment_now())) {
+        self.has_dropped = true;
+    }
     self.must_sync = self.must_sync || xml_is(event, "fencing") || xml_is(event, "lost") ||
                      xml_is(event, "begin") ||
                      (xml_is(event, "failed") && same_text(xml_get(event, "task"), "stop"));
@@ -106,7 +112,6 @@ static void record(void *unused, xmlNode *event)
     }
 }
 
-/* The peers' first messages set the tick, so the facts from before a boot wait for those. */
 static gboolean take_facts(gpointer unused)
 {
     if (self.exchange != NULL && self.own != NULL && self.takes_facts && self.has_settled) {
@@ -250,10 +255,24 @@ static void ask_for_reasons(void)
     }
 }
 
-static gboolean settle(gpointer unused)
+/* The peers' first messages set the tick, so the first events and the facts from before a boot wait for
+ * those. With a clock that is behind, this node's return would otherwise come before its loss. */
+static void settle(void)
 {
     self.has_settled = true;
-    return take_facts(NULL);
+    self.has_dropped = (self.exchange != NULL && !exchange_settle(self.exchange)) || self.has_dropped;
+    tick(NULL);
+}
+
+/* Every second. After a boot, the node is alone in its ring at first. */
+static gboolean await_peers(gpointer unused)
+{
+    if (!self.had_quorum && ++self.alone_s < ALONE_MAX_S) {
+        self.had_quorum = has_quorum(NULL);
+        return G_SOURCE_CONTINUE;
+    }
+    settle();
+    return G_SOURCE_REMOVE;
 }
 
 /* As soon as the CIB has this node's name. */
@@ -277,7 +296,8 @@ static void begin_witness(void)
         self.witness = witness_new(&setup, self.copy, now());
         self.fencing_unread = true;
         self.has_dropped = false;
-        g_timeout_add(1000, settle, NULL);
+        self.had_quorum = has_quorum(NULL);
+        g_timeout_add(1000, await_peers, NULL);
         tick(NULL);
         repair_soon();
     }
@@ -438,6 +458,7 @@ static gboolean tick(gpointer unused)
     exchange_tick(self.exchange);
     process_group_wake(&self.group);
     take_facts(NULL);
+    record_set_ahead(self.record, exchange_ahead(self.exchange, moment_now()));
     bool is_written = exchange_flush(self.exchange) && record_sync(self.record);
 
     if (is_written && self.has_dropped) {
@@ -526,7 +547,7 @@ static void serve(int listener)
 
     alert_service_stop();
     fact_writer_stop(self.writer);
-    tick(NULL);
+    settle();
     disconnect(self.cib, NULL);
     exchange_free(self.exchange);
     g_free(self.own);

@@ -286,6 +286,64 @@ static void a_wrong_clock_changes_no_order(void **state)
     assert_int_equal(xml_int_or(xml_first(events, "second"), "ahead", 0), 86'400);
 }
 
+static void deleted_files_come_back_without_a_restart(void **state)
+{
+    record(0, "done", 1);
+    record(1, "done", 1);
+    talk();
+    each_file(0, delete);
+    tick();
+    expect_all_have(2);
+    record(0, "done", 1);
+    talk();
+    expect_all_have(3);
+}
+
+static long long ms_between(const char *first, const char *second)
+{
+    XML_AUTO xmlNode *events = events_of(0);
+    long long begin = 0, end = 0;
+
+    assert_int_equal(xml_get_int(xml_first(events, first), "tick", &begin), 0);
+    assert_int_equal(xml_get_int(xml_first(events, second), "tick", &end), 0);
+    return end - begin;
+}
+
+static void a_node_whose_clock_is_behind_returns_after_its_loss(void **state)
+{
+    XML_AUTO xmlNode *begin = xml_new("begin");
+
+    stop(0);
+    record(1, "lost", 1);
+    now_ms += 60'000;
+    peers[0].clock_error_ms = -3'600'000;
+    start(0, "site");
+    exchange_defer(peers[0].exchange, begin, "w", moment_of(0));
+    assert_false(exchange_flush(peers[0].exchange));
+    now_ms += 1000;
+    talk();
+    assert_true(exchange_settle(peers[0].exchange));
+    tick();
+    assert_int_equal(ms_between("lost", "begin"), 60'000);
+}
+
+static void time_passes_in_a_stop_after_a_clock_was_ahead(void **state)
+{
+    peers[1].clock_error_ms = 86'400'000;
+    stop(1);
+    start(1, "site");
+    talk();
+    record(0, "left", 1);
+    record_set_ahead(peers[0].record, exchange_ahead(peers[0].exchange, moment_of(0)));
+    for (unsigned i = 0; i < NODES; i++) {
+        stop(i);
+    }
+    now_ms += 59'000;
+    start(0, "site");
+    record(0, "begin", 1);
+    assert_int_equal(ms_between("left", "begin"), 60'000);
+}
+
 static void all_nodes_delete_the_same_and_changes_push_no_incident_out(void **state)
 {
     record(2, "lost", 1);
@@ -367,6 +425,9 @@ int main(void)
         TEST(a_disk_that_stays_full_takes_bounded_memory),
         TEST(deleted_files_come_back),
         TEST(a_wrong_clock_changes_no_order),
+        TEST(deleted_files_come_back_without_a_restart),
+        TEST(a_node_whose_clock_is_behind_returns_after_its_loss),
+        TEST(time_passes_in_a_stop_after_a_clock_was_ahead),
         TEST(all_nodes_delete_the_same_and_changes_push_no_incident_out),
         TEST(another_clusters_files_stay_on_their_node),
         TEST(a_message_that_is_none_writes_nothing),
