@@ -224,7 +224,7 @@ static void node_joined(witness_t *w, struct node *n)
     if (n->known && witness_is_scribe(w, NULL)) {
         xmlNode *event = event_new("joined", w->now, n->name, NULL);
 
-        set_if_true(event, "being-fenced", n->threat.asked > 0);
+        set_if_true(event, "being-fenced", n->is_being_fenced);
         witness_emit(w, event);
     }
     g_clear_pointer(&n->why_fenced, g_free);
@@ -388,6 +388,7 @@ static void see_requests(witness_t *w, const GPtrArray *history)
                 is_under_way = true;
             }
         }
+        n->is_being_fenced = is_under_way;
         if (is_under_way || !n->threat.has_succeeded) {
             n->threat.asked = is_under_way ? earliest(n->threat.asked, w->now) : 0;
         }

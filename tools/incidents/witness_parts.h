@@ -30,6 +30,7 @@ struct node {
     long long shutdown; /* when it asked for that; 0: it has not since it joined */
     char *why_fenced;   /* as the scheduler says; NULL: it does not ask for that */
     struct threat threat;
+    bool is_being_fenced; /* the threat outlasts the request, until the node returns */
     long long last_asked; /* the fencer's time of the latest request that was seen under way */
     long long dropped;    /* when it left the ring since it was present; 0: it has not */
     struct threat when_dropped;
