@@ -178,6 +178,7 @@ static void reset(checks_t *checks, struct check *check)
 {
     health_reset(&check->health);
     record(checks, check);
+    wake(checks, check);
 }
 
 /* ---- a start that waits ---- */

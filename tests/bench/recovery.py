@@ -41,7 +41,7 @@ def units(title, names, fault, interval, where, checked=False):
 ROWS = {
     "unit": units("a killed unit", ["simple1"], on_active("systemctl kill -s KILL simple1"), 60, 0),
     "agent": Row("Apache is killed under its agent", outages.apache(), [80],
-                 on_active("kill -KILL $(pidof apache2)"), 10, 1),
+                 on_active("kill -KILL $(pidof apache2)"), 10, 0),
     "address": units("a deleted address, with a unit", ["simple1"],
                      on_active(f"ip address del {cluster.VIP}/24 dev eth0"), 10, 1),
     "notifying": units("a move of three notifying units", ["notify1", "notify2", "notify3"], move, 0, 1),

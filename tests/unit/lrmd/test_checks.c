@@ -429,6 +429,18 @@ static void a_frozen_service_fails_after_the_timeout(void **)
     expect("failing /healthz has not answered\nmonitor: 1 /healthz has not answered for 15 s\n");
 }
 
+/* Until it has passed again, a hang would not be recovered. */
+static void a_check_is_tried_at_once_after_a_cleanup(void **)
+{
+    run_well();
+    pass(10);
+    tell(lrmd_core_cancel, "monitor", MINUTE);
+    forget();
+    ask("monitor");
+    monitor();
+    assert_int_equal(world.attempts, 1);
+}
+
 static void an_earlier_failure_does_not_delay_the_monitor(void **)
 {
     for (int i = 0; i < 2; i++) {
@@ -636,6 +648,7 @@ int main(void)
         STORY(a_pause_beyond_its_timeout_fails_no_start),
         STORY(the_monitor_fails_after_the_timeout),
         STORY(a_frozen_service_fails_after_the_timeout),
+        STORY(a_check_is_tried_at_once_after_a_cleanup),
         STORY(an_earlier_failure_does_not_delay_the_monitor),
         STORY(one_bad_answer_and_a_short_restart_are_no_failure),
         STORY(a_pause_starts_the_count_again),
