@@ -83,6 +83,23 @@ static GHashTable *candidates_in(const struct adoption *a, const xmlNode *known)
     return queues;
 }
 
+/* pcs writes these defaults, and crmsh leaves them out. known may be NULL. */
+static void adopt_defaults(xmlNode *element, const xmlNode *known)
+{
+    static const char *const defaults[][3] = {{"rule", "boolean-op", "and"},
+                                              {"resource_set", "sequential", "true"},
+                                              {"resource_set", "require-all", "true"}};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(defaults); i++) {
+        const char *name = defaults[i][1], *value = defaults[i][2];
+
+        if (xml_is(element, defaults[i][0]) && same_text(xml_get(known, name), value) &&
+            xml_get(element, name) == nullptr) {
+            xml_set(element, name, value);
+        }
+    }
+}
+
 /* known: the element of the cluster that stands for the parent; or NULL. */
 static void adopt_ids(struct adoption *a, xmlNode *parent, const xmlNode *known)
 {
@@ -99,9 +116,7 @@ static void adopt_ids(struct adoption *a, xmlNode *parent, const xmlNode *known)
             same = queue != nullptr ? g_queue_pop_head(queue) : nullptr;
             adopt_id(a, element, same);
         }
-        if (same_text(xml_get(same, "boolean-op"), "and") && xml_get(element, "boolean-op") == nullptr) {
-            xml_set(element, "boolean-op", "and"); /* the default, which pcs writes */
-        }
+        adopt_defaults(element, same);
         adopt_ids(a, element, same);
     }
 }

@@ -11,6 +11,7 @@
 #include "lib/common/xml/input.h"
 
 #define MOST_MESSAGES 5 /* of the validator, whose later ones follow from the first */
+#define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
 const char *configuration_title(const char *path)
 {
@@ -46,6 +47,9 @@ char *configuration_read(const char *path, bool *is_unreadable, char **error)
     if (text == NULL) {
         *error = g_strdup_printf("%s cannot be read: %s.", configuration_title(path), g_strerror(errno));
         return NULL;
+    }
+    if (g_str_has_prefix(text, BYTE_ORDER_MARK)) {
+        memmove(text, text + strlen(BYTE_ORDER_MARK), strlen(text) - strlen(BYTE_ORDER_MARK) + 1);
     }
     if (text[strspn(text, " \t\r\n")] == '\0') {
         *error = g_strdup_printf("%s is empty.", configuration_title(path));

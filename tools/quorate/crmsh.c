@@ -193,14 +193,27 @@ static char *translate(const char *cib, const char *source, const char *const *w
     return text;
 }
 
+/* crmsh turns each character beyond ASCII into a reference such as &#228;, and stores that as text. So the
+ * references in its result are resolved, and one that the file has as text gets a further one for its &. */
+static char *with_references_guarded(const char *text)
+{
+    return replaced(text, "(&|&amp;)(?=#[0-9]+;)", "\\1#38;");
+}
+
+static char *with_references_resolved(const char *xml)
+{
+    return replaced(xml, "&amp;(?=#[0-9]+;)", "&");
+}
+
 xmlNode *crmsh_read(const char *text, const char *title, const char *schema, char **error)
 {
     XML_AUTO xmlNode *nothing = configuration_owned(nullptr, false);
     XML_AUTO xmlNode *empty = configuration_document(nothing, schema);
-    g_autofree char *cib = xml_text(empty), *errors = nullptr;
-    g_autofree char *result =
-        translate(cib, text, (const char *[]){"--force", "configure", "load", "replace", "text.crm", nullptr},
-                  "cib.xml", &errors);
+    g_autofree char *cib = xml_text(empty), *errors = nullptr, *guarded = with_references_guarded(text);
+    g_autofree char *written = translate(
+        cib, guarded, (const char *[]){"--force", "configure", "load", "replace", "text.crm", nullptr},
+        "cib.xml", &errors);
+    g_autofree char *result = written != nullptr ? with_references_resolved(written) : nullptr;
     XML_AUTO xmlNode *root = result != nullptr ? xml_parse_input(result, nullptr) : nullptr;
 
     if (xml_first(root, "configuration") == nullptr) {

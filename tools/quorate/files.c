@@ -40,6 +40,52 @@ static xmlNode *read_whole_cib(const struct invocation *call, int *status)
     return g_steal_pointer(&cib);
 }
 
+static xmlNode *translated(const char *text, const char *path, const xmlNode *cib, char **error)
+{
+    if (!crmsh_is_installed()) {
+        *error =
+            g_strdup_printf("%s is no XML. A file in the syntax of crmsh needs crmsh, which this node lacks.",
+                            configuration_title(path));
+        return NULL;
+    }
+    xmlNode *file = crmsh_read(text, configuration_title(path), xml_get(cib, "validate-with"), error);
+
+    if (file != NULL) {
+        configuration_adopt(file, xml_first(cib, "configuration"));
+    }
+    return file;
+}
+
+/* crmsh alters some values, such as one with two blanks in a row, and an apply of its text would write that.
+ * xml: the export. Returns NULL with *error unless the text means the same. */
+static char *faithful_crm_text(const char *xml, GHashTable *declared, char **error)
+{
+    g_autofree char *text = crmsh_print(xml, error);
+
+    if (text == NULL || text[strspn(text, " \n")] == '\0') {
+        return g_steal_pointer(&text);
+    }
+    XML_AUTO xmlNode *exported = xml_parse_input(xml, NULL);
+    const xmlNode *present = xml_first(exported, "configuration");
+    XML_AUTO xmlNode *file = translated(text, "The export", exported, error);
+
+    if (file == NULL) {
+        return NULL;
+    }
+    XML_AUTO xmlNode *read_back = configuration_owned(file, with_nodes);
+    g_autoptr(GPtrArray) differences = configuration_differences(present, read_back, declared);
+
+    if (differences->len == 0) {
+        return g_steal_pointer(&text);
+    }
+    g_ptr_array_add(differences, NULL);
+    g_autofree char *list = g_strjoinv("\n  ", (char **)differences->pdata);
+
+    *error = g_strdup_printf(
+        "crmsh cannot print this configuration faithfully, so export it as XML. It has:\n  %s", list);
+    return NULL;
+}
+
 static int run_export(const struct invocation *call)
 {
     if (in_crm_syntax && !crmsh_is_installed()) {
@@ -53,7 +99,7 @@ static int run_export(const struct invocation *call)
     }
     g_autoptr(GHashTable) declared = private_parameters(cib);
     g_autofree char *xml = configuration_export(cib, with_nodes, declared), *error = NULL;
-    g_autofree char *text = in_crm_syntax ? crmsh_print(xml, &error) : g_steal_pointer(&xml);
+    g_autofree char *text = in_crm_syntax ? faithful_crm_text(xml, declared, &error) : g_steal_pointer(&xml);
 
     if (text == NULL) {
         return report_error(call, QUORATE_FAILED, "%s", error);
@@ -84,22 +130,6 @@ static xmlNode *wanted_by_file(plan_t *plan, const xmlNode *present, void *file)
                     "The file has no resources, so all of the cluster's would be deleted.");
     }
     return wanted;
-}
-
-static xmlNode *translated(const char *text, const char *path, const xmlNode *cib, char **error)
-{
-    if (!crmsh_is_installed()) {
-        *error =
-            g_strdup_printf("%s is no XML. A file in the syntax of crmsh needs crmsh, which this node lacks.",
-                            configuration_title(path));
-        return NULL;
-    }
-    xmlNode *file = crmsh_read(text, configuration_title(path), xml_get(cib, "validate-with"), error);
-
-    if (file != NULL) {
-        configuration_adopt(file, xml_first(cib, "configuration"));
-    }
-    return file;
 }
 
 /* The file's <configuration> in the cluster's schema, and the notes on it. NULL after report_error(). */

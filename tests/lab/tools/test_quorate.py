@@ -184,12 +184,26 @@ class Subcommands(planned.Planned):
         self.change("apply", "/root/site.crm")
         expect(PASSWORD in self.configuration(), self.configuration())
         self.change("undo")
+        plan(text.replace("\n", "\r\n").encode("utf-8-sig"), 0)
+        self.crm_values(text, plan)
         # crmsh succeeds with the first, and quotes the secret of the second
         for wrong, word in ((text.replace("web vip site", "web vip seit"), "seit"),
                             (f"{text}\nprimitive p Dummy params passwd={PASSWORD} op\n", "primitive p")):
             expect(word in plan(wrong, 65)["message"], word)
         expect("quorate-crm" not in self.one.out("ls", "/tmp"), "a copy is left")
         self.quorate("export", "--crm", host=self.two, status=FAILED)
+
+    def crm_values(self, text, plan):
+        """crmsh itself writes the first value as &#246;, and loses a blank of the second."""
+        value = "Gr\u00f6\u00dfe &#228;"
+        plan(f'{text}\nprimitive p ocf:lab:Scored params value="{value}"\n'.encode(), DIFFERS)
+        self.change("apply", "/root/site.crm")
+        expect(self.one.out("crm_resource", "-r", "p", "-g", "value").strip() == value, self.configuration())
+        plan(self.one.out("quorate", "export", "--crm").encode(), 0)
+        self.change("undo")
+        self.one.run("crm_resource", "-r", "queue", "--meta", "-p", "note", "-v", "\u00e4  b")
+        expect("note" in self.quorate("export", "--crm", status=FAILED)["message"], "a value is altered")
+        self.one.run("crm_resource", "-r", "queue", "--meta", "-d", "note")
 
     def files_of_other_tools(self):
         self.one.sh("cibadmin -Q >/root/1.xml; crm configure show xml >/root/2.xml; "
