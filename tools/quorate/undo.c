@@ -18,8 +18,26 @@ static char *command_of(const struct invocation *call)
     return g_strchomp(g_strjoin(" ", call->subcommand->name, words, NULL));
 }
 
-/* The record that this command has replaced; or NULL. */
-static xmlNode *earlier;
+/* The latest record of another command that this one has replaced, and its own last one; or NULL. */
+static xmlNode *earlier, *saved;
+
+static xmlNode *load(void)
+{
+    g_autofree char *ignored = NULL;
+
+    return undo_load(&ignored);
+}
+
+/* Administrators share an account, so another command may save its record while this one runs. */
+static void note_earlier(void)
+{
+    XML_AUTO xmlNode *present = load();
+
+    if (saved == NULL || present == NULL || !tree_equal(present, saved)) {
+        xml_free(earlier);
+        earlier = g_steal_pointer(&present);
+    }
+}
 
 static void save(xmlNode *record)
 {
@@ -32,8 +50,6 @@ static void save(xmlNode *record)
 
 void undo_remember(const struct invocation *call, const struct own_writes *own)
 {
-    static bool has_replaced;
-
     if (call->subcommand->keeps_undo) {
         return;
     }
@@ -44,20 +60,18 @@ void undo_remember(const struct invocation *call, const struct own_writes *own)
         }
         return;
     }
-    if (!has_replaced) {
-        g_autofree char *ignored = NULL;
-
-        earlier = undo_load(&ignored);
-        has_replaced = true;
-    }
+    note_earlier();
     g_autofree char *command = command_of(call);
     XML_AUTO xmlNode *record = undo_record_new(own->found, own->made, command, local_time_now().epoch);
 
     save(record);
+    xml_free(saved);
+    saved = load();
 }
 
 void undo_restore_earlier(void)
 {
+    note_earlier();
     if (earlier != NULL) {
         save(earlier);
     } else {
