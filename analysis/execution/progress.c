@@ -13,6 +13,12 @@ void add_concern(progress_t *p, const char *id)
     g_hash_table_add(p->concerned, (gpointer)plan_keep(p->plan, id));
 }
 
+bool drop_concern(progress_t *p, const char *id)
+{
+    g_hash_table_remove(p->concerned, id);
+    return !progress_concerns(p, id);
+}
+
 void progress_expect(progress_t *p, plan_t *remainder, bool replaces)
 {
     g_autoptr(GPtrArray) ids = plan_concerns(remainder);
@@ -89,6 +95,11 @@ const GArray *progress_troubles(const progress_t *p)
     return p->troubles;
 }
 
+bool progress_has_failed(const progress_t *p, const char *service)
+{
+    return g_hash_table_contains(p->failed, service);
+}
+
 bool progress_has_failed_to_arrive(const progress_t *p)
 {
     return p->has_failed_to_arrive;
@@ -97,6 +108,19 @@ bool progress_has_failed_to_arrive(const progress_t *p)
 static xmlNode *as_scheduled(const progress_t *p, xmlNode *cib, xmlNode **copy)
 {
     return p->plan->input.as_scheduled != NULL ? p->plan->input.as_scheduled(cib, copy) : cib;
+}
+
+bool had_cause(const progress_t *p, const char *service, const char *code)
+{
+    const struct plan_input *input = &p->plan->input;
+    XML_AUTO xmlNode *copy = nullptr;
+    diagnosis_t *d =
+        diagnosis_new(&(struct pe_input){.cib = as_scheduled(p, input->cib, &copy), .now = input->now});
+    const struct diagnosis_finding *f = diagnosis_of_resource(d, service);
+    bool had = f != nullptr && finding_has_cause(f, code);
+
+    diagnosis_free(d);
+    return had;
 }
 
 void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now)
@@ -315,7 +339,10 @@ static struct progress_look judge_services(progress_t *p, diagnosis_t *d, bool d
     const struct diagnosis_finding *awaited = find_troubles(p, d, dc_is_idle);
 
     if (awaited != nullptr) {
-        return outcome(p, PROGRESS_WAITS, awaited->text);
+        struct progress_look look = outcome(p, PROGRESS_WAITS, awaited->text);
+
+        look.patience_s = patience_for(p, d->s, awaited);
+        return look;
     }
     for (guint i = 0; i < p->troubles->len; i++) {
         const struct progress_trouble *trouble = &g_array_index(p->troubles, struct progress_trouble, i);
@@ -342,7 +369,11 @@ static struct progress_look judge_missed_aim(progress_t *p, diagnosis_t *d, bool
 
     find_troubles(p, d, dc_is_idle);
     p->has_failed_to_arrive = !is_open && is_arrival(&step->aim) && g_hash_table_size(p->failed) > 0;
-    return outcome(p, is_open ? PROGRESS_WAITS : PROGRESS_FAILED, aim_obstacle(d, &step->aim, false));
+    struct progress_look look =
+        outcome(p, is_open ? PROGRESS_WAITS : PROGRESS_FAILED, aim_obstacle(d, &step->aim, false));
+
+    look.patience_s = f != nullptr ? patience_for(p, d->s, f) : 0;
+    return look;
 }
 
 static struct progress_look judge_end(progress_t *p, diagnosis_t *d, const xmlNode *cib, bool dc_is_idle)

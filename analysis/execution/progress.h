@@ -25,6 +25,7 @@ struct progress_trouble {
     const char *text; /* sentences */
     bool is_forecast;
     bool is_unstable; /* it may run at the moment, but has failed again and again, or while it was watched */
+    bool is_up_to_agent; /* a score or an attribute would bring it up */
 };
 
 /* Both must outlive it. Its texts live as long as the plan. The observation gets each look. */
@@ -38,6 +39,8 @@ void progress_expect(progress_t *p, plan_t *remainder, bool replaces);
 /* Also awaits those of an earlier one. */
 void progress_inherit(progress_t *p, const progress_t *earlier);
 bool progress_concerns(const progress_t *p, const char *service);
+/* Whether the service has had a failure while it was concerned. */
+bool progress_has_failed(const progress_t *p, const char *service);
 
 /* Before the step is written. cib: the one that it is written to. */
 void progress_begin(progress_t *p, guint step, xmlNode *cib, struct iso_now now);

@@ -39,6 +39,10 @@ struct progress {
 
 void add_concern(progress_t *p, const char *id);
 bool is_concerned(const progress_t *p, const pe_rsc *r); /* false for NULL */
+/* Returns whether it is no longer concerned. */
+bool drop_concern(progress_t *p, const char *id);
+/* Whether the service had a cause with that code when the plan was made. */
+bool had_cause(const progress_t *p, const char *service, const char *code);
 
 /* ---- work.c: each text is a sentence on what is awaited, or NULL ---- */
 
@@ -55,6 +59,8 @@ bool is_arrival(const struct aim *aim);
 const char *note_failures(progress_t *p, pe_sched *s);
 /* Whether a service that is down may yet come up by itself. */
 bool may_come(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f, bool dc_is_idle);
+/* For how long such a service is awaited at most; 0: as long as the step. */
+unsigned patience_for(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f);
 void add_trouble(progress_t *p, struct progress_trouble trouble);
 const struct diagnosis_finding *find_troubles(progress_t *p, diagnosis_t *d, bool dc_is_idle);
 

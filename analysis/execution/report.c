@@ -17,7 +17,8 @@ static void list_failures(const struct run *first)
     for (guint i = 0; i < failures->len; i++) {
         const struct observed_failure *failure = &g_array_index(failures, struct observed_failure, i);
 
-        if (progress_concerns(first->progress, failure->service)) {
+        if (progress_concerns(first->progress, failure->service) ||
+            progress_has_failed(first->progress, failure->service)) {
             g_array_append_vals(own, failure, 1);
         }
     }

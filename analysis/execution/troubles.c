@@ -2,9 +2,12 @@
 #include "analysis/execution/progress_parts.h"
 
 #include "analysis/execution/concern.h"
+#include "pengine/primitives.h"
 
 /* Of one resource on one node. After fewer failures the cluster may still succeed, there or elsewhere. */
 constexpr unsigned SETBACKS_MAX = 3;
+/* For an agent to raise an attribute from 0. It spans a usual monitor, and ends before a step's limit. */
+constexpr unsigned WARM_UP_S = 45;
 
 /* ---- failures ---- */
 
@@ -30,6 +33,16 @@ static bool defeats_aim(const progress_t *p, const pe_sched *s, const struct obs
     return aim->kind == AIM_NO_FAILURE && is_of_subject;
 }
 
+/* It kept failing before, and the change has only moved or restarted it along with others. */
+static bool is_old_trouble(const progress_t *p, const pe_sched *s, const char *service)
+{
+    const pe_rsc *subject = outer_named(s, plan_step(p->plan, 0)->aim.resource);
+    bool is_subject = subject != nullptr && same_text(subject->id, service);
+
+    return !is_subject && !g_hash_table_contains(p->redefined, service) &&
+           had_cause(p, service, "keeps-failing");
+}
+
 /* Returns a sentence if the failure ends the step. */
 static const char *note_failure(progress_t *p, pe_sched *s, const struct observed_failure *failure)
 {
@@ -41,6 +54,13 @@ static const char *note_failure(progress_t *p, pe_sched *s, const struct observe
     g_ptr_array_add(p->news, (gpointer)failure->text);
     p->has_setback = true;
     if (p->phase == PHASE_WATCH || count >= SETBACKS_MAX) {
+        if (is_old_trouble(p, s, failure->service) && drop_concern(p, failure->service)) {
+            g_ptr_array_add(p->news,
+                            (gpointer)plan_text(p->plan,
+                                                "%s kept failing before the change too, so it is not awaited",
+                                                failure->service));
+            return nullptr;
+        }
         const char *text =
             plan_text(p->plan, "%s %s: %s.", failure->service,
                       p->phase == PHASE_WATCH ? "is not stable" : "keeps failing", failure->text);
@@ -143,9 +163,8 @@ static bool reads_new_zero(const progress_t *p, const xmlNode *element, const pe
     return false;
 }
 
-/* A rule keeps the service from a node by an attribute that has become 0 meanwhile. With that value an agent
- * such as ping has given its answer, while one that is missing or older may still change. */
-static bool has_answer_of_agent(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f)
+/* A rule keeps the service from a node by an attribute that has become 0 meanwhile. */
+static bool is_kept_by_new_zero(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f)
 {
     const xmlNode *constraints = xml_first(xml_first(s->cib, "configuration"), "constraints");
 
@@ -167,10 +186,31 @@ static bool has_answer_of_agent(const progress_t *p, const pe_sched *s, const st
     return false;
 }
 
+static bool concerns_ping(const progress_t *p, const pe_sched *s)
+{
+    g_autoptr(GPtrArray) primitives = pe_all_primitives(s);
+
+    for (guint i = 0; i < primitives->len; i++) {
+        const pe_rsc *r = primitives->pdata[i];
+
+        if (same_text(r->type, "ping") && is_concerned(p, r)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Many an agent begins with 0, and raises it when its service is ready. */
+unsigned patience_for(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f)
+{
+    return waits_for_agent(f) && is_kept_by_new_zero(p, s, f) ? WARM_UP_S : 0;
+}
+
+/* The agent ping measures before it writes, so its 0 is an answer. */
 bool may_come(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f, bool dc_is_idle)
 {
     if (waits_for_agent(f)) {
-        return !dc_is_idle || !has_answer_of_agent(p, s, f);
+        return !dc_is_idle || !is_kept_by_new_zero(p, s, f) || !concerns_ping(p, s);
     }
     return f->recovering && !dc_is_idle;
 }
@@ -229,7 +269,8 @@ const struct diagnosis_finding *find_troubles(progress_t *p, diagnosis_t *d, boo
         bool is_down = finding_is_down(f) || (f->should_run && falls_short(p, d->s, r, expected));
 
         if (is_down && (expected->works || expected->is_down)) {
-            add_trouble(p, (struct progress_trouble){r->id, f->text, .is_forecast = expected->is_down});
+            add_trouble(p, (struct progress_trouble){r->id, f->text, .is_forecast = expected->is_down,
+                                                     .is_up_to_agent = waits_for_agent(f)});
         }
         if (!is_down || !expected->works) {
             continue;

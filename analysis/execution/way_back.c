@@ -8,6 +8,7 @@
 #include "analysis/execution/parts.h"
 
 #include "analysis/execution/cleanups.h"
+#include "analysis/execution/concern.h"
 #include "lib/common/results.h"
 #include "lib/common/shell_words.h"
 
@@ -237,7 +238,33 @@ static bool has_reverted(const struct run *run)
     return true;
 }
 
-/* That a service stays down is no reason to stop here. */
+/* Nothing has failed, and all that is lost stays down without the change too, as when somebody has stopped
+ * what it depends on. Returns the id of such a service, or NULL. */
+static const char *lost_by_other_cause(const struct execution *e, const plan_t *reversal)
+{
+    bool has_mishap =
+        observation_failures(e->observation)->len > 0 || observation_fencings(e->observation)->len > 0;
+    const char *found = nullptr;
+
+    if (has_mishap || reversal->forecast == nullptr) {
+        return nullptr;
+    }
+    for (guint i = 0; i < e->troubles->len; i++) {
+        const struct progress_trouble *trouble = &g_array_index(e->troubles, struct progress_trouble, i);
+        const struct forecast_service *then = forecast_of(reversal->forecast, trouble->service);
+
+        if (!is_lost(e, trouble)) {
+            continue;
+        }
+        if (trouble->is_up_to_agent || then == nullptr || !then->is_down || then->depends_on != nullptr) {
+            return nullptr;
+        }
+        found = text_or(found, trouble->service);
+    }
+    return found;
+}
+
+/* That a service stays down after a failure is no reason to stop here. */
 static enum way_back revert(struct retreat *r)
 {
     for (int conflicts = 0;; conflicts++) {
@@ -250,6 +277,12 @@ static enum way_back revert(struct retreat *r)
             g_autofree char *text = obstacles_text(attempt->plan);
 
             add_line(r->e, "The change was not taken back, because that is refused: %s", text);
+            return BACK_REFUSED;
+        }
+        const char *lost = lost_by_other_cause(r->e, attempt->plan);
+
+        if (lost != nullptr) {
+            add_line(r->e, "The change was not taken back, because %s would be down without it too.", lost);
             return BACK_REFUSED;
         }
         struct run run = carry_out(r, g_steal_pointer(&attempt));
@@ -302,24 +335,46 @@ static bool is_well_placed(const struct retreat *r, const char *service, const s
     return known == nullptr || known->before.active == 0;
 }
 
-/* Whether a lost service is badly placed in the model; and with a forecast, well placed after it. */
+/* Whether the service is badly placed in the model; and with a forecast, well placed after it. */
+static bool is_wanted_for(const struct retreat *r, const char *id, const pe_sched *s,
+                          const struct forecast *f)
+{
+    const pe_rsc *rsc = pe_rsc_by_id(s, id);
+    const struct forecast_service *then = f != nullptr ? forecast_of(f, id) : nullptr;
+
+    if (rsc == nullptr) {
+        return false;
+    }
+    struct places now = places_of(rsc, s);
+    bool is_well = is_well_placed(r, id, &now);
+
+    places_free(&now);
+    return !is_well && (f == nullptr || (then != nullptr && is_well_placed(r, id, &then->after)));
+}
+
+/* The same of any lost service. */
 static bool is_wanted(const struct retreat *r, const pe_sched *s, const struct forecast *f)
 {
     GHashTableIter iter;
     gpointer id;
 
     for (g_hash_table_iter_init(&iter, r->lost); g_hash_table_iter_next(&iter, &id, nullptr);) {
-        const pe_rsc *rsc = pe_rsc_by_id(s, id);
-        const struct forecast_service *then = f != nullptr ? forecast_of(f, id) : nullptr;
-
-        if (rsc == nullptr) {
-            continue;
+        if (is_wanted_for(r, id, s, f)) {
+            return true;
         }
-        struct places now = places_of(rsc, s);
-        bool is_well = is_well_placed(r, id, &now);
+    }
+    return false;
+}
 
-        places_free(&now);
-        if (!is_well && (f == nullptr || (then != nullptr && is_well_placed(r, id, &then->after)))) {
+/* A service that the cluster is about to start anyway gains nothing from the move of another. */
+static bool move_helps(const struct retreat *r, plan_t *move)
+{
+    g_autoptr(GPtrArray) concerned = plan_concerns(move);
+
+    for (guint i = 0; i < concerned->len; i++) {
+        const char *id = concerned->pdata[i];
+
+        if (g_hash_table_contains(r->lost, id) && is_wanted_for(r, id, move->model, move->forecast)) {
             return true;
         }
     }
@@ -412,7 +467,7 @@ static void move_back(struct retreat *r)
             r->refusal = text_or(r->refusal, plan_text(r->e->plan, "%s was not moved back: %s",
                                                        (const char *)moved->pdata[i], text));
             futile++;
-        } else if (!is_wanted(r, attempt->plan->model, attempt->plan->forecast)) {
+        } else if (!move_helps(r, attempt->plan)) {
             futile++;
         } else {
             carry_out(r, g_steal_pointer(&attempt));

@@ -5,6 +5,8 @@
 """quorate judges a change by what has happened, and takes it back if it has taken a service down (TAP).
 
 --beside: the stack of the third node. One of upstream's is the DC."""
+import contextlib
+import time
 import xml.etree.ElementTree as ET
 
 from lib import cibs, tap
@@ -128,6 +130,83 @@ class Results(planned.Planned):
         expect(status == FAILED and result["taken_back"] == "done" and self.host_of("site") == home, result)
         self.is_as_before(before)
 
+    @contextlib.contextmanager
+    def site_crashing(self):
+        with contextlib.ExitStack() as flags:
+            for node in NODES:
+                flags.enter_context(self.failing("site", "monitor", node))
+            yield
+
+    def old_trouble(self):
+        node = self.host_of("site")
+        with self.site_crashing():
+            L.wait_until(lambda: self.fail_count("site", node) >= 3, 60, "three failures")
+            command = planned.Running(self.one, "standby", node, "--yes")
+            # The crashes have to end, since under load they can keep the DC from moving the others.
+            L.wait_until(lambda: command.process.poll() is not None or
+                         any(self.fail_count("site", other) >= 8 for other in NODES if other != node),
+                         120, "more failures")
+        status, result = command.end()
+        expect(status == planned.DONE and result["taken_back"] is None, result)
+        self.forget_failures()
+        self.change("unstandby", node)
+
+    def fail_count(self, name, node):
+        return int(self.one.out("crm_failcount", "--query", "--quiet", "--resource", name, "--node", node))
+
+    def no_futile_move(self):
+        home = self.host_of("app")
+        self.quorate("move", "web", home, "--yes")
+        command = planned.Running(self.one, "standby", home, "--stable", "10min", "--yes")
+        L.wait_until(lambda: all(self.hosts_of(name) not in ([], [home]) for name in ("app", "site")), 60,
+                     "the standby")
+        with self.site_crashing(), self.calls() as calls:
+            status, result = command.end()
+        expect(status == FAILED and result["taken_back"] == "done", result)
+        expect("app stop" not in calls, calls)
+        self.forget_failures()
+
+    def stopped_by_colleague(self):
+        path = self.edited(with_value("app", "new"))
+        command = planned.Running(self.one, "apply", path, "--stable", "10min", "--yes")
+        L.wait_until(lambda: self.hosts_of("app", "started new"), 60, "the restart")
+        self.change("stop", "db-clone", host=self.two)
+        status, result = command.end()
+        expect(status == FAILED and result["taken_back"] == "refused", result)
+        expect('"new"' in self.configuration(), self.configuration())
+        self.change("undo", host=self.two)
+        self.change("undo")
+
+    def record_of_colleague(self):
+        node = self.elsewhere("app")
+        with self.during("start", self.one, "apply", self.edited(with_value("site", "wrong"))) as command:
+            self.change("ban", "app", node)
+        expect(command.end()[1]["taken_back"] == "done", self.configuration())
+        self.change("undo")
+        expect(not self.locations(), self.locations())
+
+    def attribute_begins_with_zero(self):
+        def set_ready(value):
+            for node in NODES:
+                self.one.run("attrd_updater", "--node", node, "--name", "ready", "--update", value)
+
+        def edit(configuration):
+            with_value("site", "new")(configuration)
+            configuration.find("constraints").append(ET.fromstring(
+                '<rsc_location id="ready" rsc="web"><rule id="ready-rule" score="-INFINITY"><expression '
+                'id="ready-0" attribute="ready" operation="eq" value="0"/></rule></rsc_location>'))
+
+        set_ready("1")
+        with self.during("start", self.one, "apply", self.edited(edit)) as command:
+            set_ready("0")
+        L.wait_until(lambda: not self.hosts_of("vip") or command.process.poll() is not None, 60, "the stop")
+        self.c.wait_rest()
+        time.sleep(3)  # for the command to find the DC idle
+        set_ready("1")
+        status, result = command.end()
+        expect(status == planned.DONE and self.hosts_of("site", "started new"), result)
+        self.change("undo")
+
     def restart_in_turns(self):
         primary = self.host_of("db", "promoted")
         replicas, begin = [node for node in NODES if node != primary], len(self.text("calls"))
@@ -193,6 +272,11 @@ class Results(planned.Planned):
             ("the primary returns to where its follower can run", self.follower),
             ("a failure from which the cluster recovers is named", self.recovered),
             ("a service that fails within --stable is moved back", self.unstable),
+            ("a service that kept failing before takes no standby back", self.old_trouble),
+            ("the way back moves nothing for a service that restarts anyway", self.no_futile_move),
+            ("a change stays if a colleague has stopped what its service needs", self.stopped_by_colleague),
+            ("the way back keeps a colleague's record for undo", self.record_of_colleague),
+            ("an attribute may be 0 for a while", self.attribute_begins_with_zero),
             ("a clone is restarted instance by instance", self.restart_in_turns),
             ("the restart stops at an instance that does not come back", self.restart_stops),
             ("with --expect, nothing is done that the probes have added", self.probes),
