@@ -467,7 +467,7 @@ static bool handle_cluster_request(struct crmd *c, xmlNode *msg, enum fsa_cause 
     } else if (is_system(task, "noop") && xml_get_true(msg, "leaves-busy")) {
         expectation_step(peers_find(c->peers, 0, xml_get(msg, "src")), ON_UNCLEAN);
     } else if (is_system(task, "noop") && xml_get(msg, REMOTE_LISTENS) != nullptr && crmd_has(c, F_THE_DC)) {
-        te_abort(c, 0, DONE_RESTART, "Pacemaker Remote node is back", nullptr);
+        te_remote_listens(c, xml_get(msg, REMOTE_LISTENS));
     } else if (!is_system(task, "noop")) {
         return false;
     }

@@ -240,6 +240,33 @@ static bool only_executor_leaves(struct crmd *c, const struct te_action *down)
            graph_find_of(c->te->graph, machine, is_stop, NULL) == NULL;
 }
 
+static bool is_still_away(struct crmd *c, const struct te_action *action)
+{
+    return action->task == TASK_STOP && te_is_remote_connection(action) && !action->listens_again &&
+           xml_first(action->xml, "downed") != nullptr && only_executor_leaves(c, action);
+}
+
+/* A decision starts the connections of all nodes that have left together. So it waits for the last one. */
+void te_remote_listens(struct crmd *c, const char *node)
+{
+    struct te_action *down = te_find_downed(c, node);
+
+    if (down != nullptr) {
+        down->listens_again = true;
+    }
+    for (guint i = 0; c->te->graph != nullptr && i < c->te->graph->synapses->len; i++) {
+        const struct te_synapse *synapse = c->te->graph->synapses->pdata[i];
+
+        for (guint k = 0; k < synapse->actions->len; k++) {
+            if (is_still_away(c, synapse->actions->pdata[k])) {
+                log_notice("Not connecting to %s yet: another node has left too, and is not back", node);
+                return;
+            }
+        }
+    }
+    te_abort(c, 0, DONE_RESTART, "Pacemaker Remote node is back", nullptr);
+}
+
 /* A cluster node that is down returns by a join, which has its own decision. A remote or guest node returns
  * only if the scheduler starts its connection, and the attribute "shutdown" may have kept it from that. */
 static enum scan process_transient(struct crmd *c, const char *op, const xmlNode *element, const char *path)

@@ -37,6 +37,8 @@ void te_trigger(struct crmd *c);
 void te_log_wait(struct crmd *c);          /* what the transition waits for, if anything */
 void te_resume(struct crmd *c);            /* if an action is held back */
 void te_remote_integrated(struct crmd *c); /* aborts */
+/* The executor of that remote node is back after a planned stop. */
+void te_remote_listens(struct crmd *c, const char *node);
 /* detail: text between "aborted" and ": text" with its leading blank, or NULL. */
 void te_abort(struct crmd *c, int priority, enum completion completion, const char *text, const char *detail);
 void te_delayed_abort(struct crmd *c, const char *text, unsigned ms);

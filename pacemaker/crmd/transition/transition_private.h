@@ -30,8 +30,9 @@ struct te_action {
     unsigned interval_ms;
     unsigned timer; /* running timer's id, 0 = none */
     bool executed, confirmed, failed, counted;
-    bool is_overdue; /* a claim's probe that may be queued, and whose usual time is over */
-    uint32_t closer; /* of a fencing: the node that has yet to close the target's connection; 0 = none */
+    bool listens_again; /* of a connection's stop: the node's executor is back */
+    bool is_overdue;    /* a claim's probe that may be queued, and whose usual time is over */
+    uint32_t closer;    /* of a fencing: the node that has yet to close the target's connection; 0 = none */
 };
 
 enum synapse_state { SYNAPSE_WAITING, SYNAPSE_READY, SYNAPSE_UNDER_WAY, SYNAPSE_CONFIRMED, SYNAPSE_FAILED };

@@ -14,6 +14,9 @@ static const struct plan without_a_device = {
 static const struct plan with_guest = {
     .fencing = true, .singles = 2, .no_quorum_policy = "stop", .guest = true, .bundle = true};
 
+static const struct plan with_both = {
+    .fencing = true, .singles = 2, .no_quorum_policy = "stop", .remote = true, .guest = true};
+
 static struct host *remote_with_a_service(struct world *c)
 {
     admin_move(dc_of(c), "single1", REMOTE_NAME);
@@ -172,6 +175,12 @@ static bool request_is_left_behind(struct world *c)
     return is_back(c, remote) && reached(c, "has ended with its connection");
 }
 
+static void restart_executor(struct host *remote)
+{
+    daemon_kill(daemon_of(remote, EXECD));
+    remote->leaving = false;
+}
+
 static bool executor_of_a_guest_is_stopped(struct world *c)
 {
     struct host *guest = host_find(c, GUEST_NAME);
@@ -185,13 +194,33 @@ static bool executor_of_a_guest_is_stopped(struct world *c)
     seconds(c, QUIET_S);
     expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted");
     expect(c, host_of(c, "single1") != NULL && host_of(c, "single1") != guest, "the service did not move");
-    daemon_kill(daemon_of(guest, EXECD));
-    guest->leaving = false;
+    restart_executor(guest);
     seconds(c, 2);
     life = daemon_of(guest, EXECD)->life;
     seconds(c, 58);
     return expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted for the return") &&
            is_back(c, guest);
+}
+
+/* The decision for the first one would also start the guest's connection, and restart its machine. */
+static bool two_return_in_turn(struct world *c)
+{
+    struct host *remote = remote_with_a_service(c), *guest = host_find(c, GUEST_NAME);
+
+    admin_move(dc_of(c), "single2", GUEST_NAME);
+    seconds(c, 60);
+
+    uint32_t life = daemon_of(guest, EXECD)->life;
+
+    remote_ask_to_leave(remote);
+    remote_ask_to_leave(guest);
+    seconds(c, 30);
+    restart_executor(remote);
+    seconds(c, QUIET_S);
+    expect(c, daemon_of(guest, EXECD)->life == life, "the machine was restarted");
+    restart_executor(guest);
+    seconds(c, 60);
+    return is_back(c, remote) && expect(c, host_of(c, "single2") == guest, "the guest did not return");
 }
 
 /* The connection's history stays on a host whose Pacemaker is stopped, so the remote node is fenced. */
@@ -239,5 +268,7 @@ const struct scenario remote_stop_scenarios[] = {
      "a remote node returns although the CIB still has its request to be shut down"},
     {"remoted/guest", 39, 3, &with_guest, executor_of_a_guest_is_stopped,
      "a guest node whose executor is stopped in order is not restarted, and returns within a minute"},
+    {"remoted/two-at-once", 1, 3, &with_both, two_return_in_turn,
+     "the return of one node restarts no guest that has left with it, and is still away"},
     {0},
 };
