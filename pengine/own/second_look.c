@@ -1,11 +1,12 @@
 /* Actions after which the DC has to decide once more, because only their results show the remaining work.
  *
  * Upstream leaves that work to cluster-recheck-interval. Another decision after every transition would do
- * harm: it gives a remote node no time to reboot, and stops services beneath a blocked member of a group. */
+ * harm: it gives a remote node no time to reboot, and stops services beneath a blocked member of a group.
+ * Without fencing, it starts a second copy of what runs on a remote node whose connection has failed. */
 #include "lib/common/config/claim.h"
 #include "pengine/own/own.h"
 
-static bool leaves_work(pe_sched *s, const pe_action *a)
+static bool leaves_work(const pe_action *a)
 {
     if (a->flags & AF_PSEUDO) {
         return false;
@@ -14,15 +15,8 @@ static bool leaves_work(pe_sched *s, const pe_action *a)
     if (a->task == TASK_STONITH) {
         return !same_text(pe_table_get(&a->meta, "stonith_action"), "on");
     }
-    if (a->task != TASK_STOP || a->rsc == nullptr || !a->rsc->failed) {
-        return false;
-    }
     /* 2. The history of a failed orphan is deleted only when that has stopped. */
-    if (a->rsc->orphan) {
-        return true;
-    }
-    /* 3. Without fencing, the resources of a lost remote node count as active until its connection stops. */
-    return a->rsc->is_conn && a->rsc->container == nullptr && !s->stonith_enabled;
+    return a->task == TASK_STOP && a->rsc != nullptr && a->rsc->failed && a->rsc->orphan;
 }
 
 void own_ask_for_second_look(pe_sched *s)
@@ -33,7 +27,7 @@ void own_ask_for_second_look(pe_sched *s)
     for (uint32_t i = 0; i < s->actions.n; i++) {
         const pe_action *a = s->actions.v[i];
 
-        if ((a->flags & AF_IN_GRAPH) && leaves_work(s, a)) {
+        if ((a->flags & AF_IN_GRAPH) && leaves_work(a)) {
             xml_set(a->triggers->parent, "decide-again", "true");
         }
     }

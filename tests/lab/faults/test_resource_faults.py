@@ -188,7 +188,7 @@ def remote_lost_without_fencing(s):
     s.prepare(service("db"), allow("db", s.remote, s.dc), transition_delay="2s")
     signal(s.remote, "KILL", REMOTED)
     s.wait_for(f"//lrm_rsc_op[@operation_key='{s.remote.name}_stop_0'][@rc-code='0']")
-    s.only_upstream_needs_a_decision(lambda: s.called("db start", s.dc))
+    s.needs_a_decision(lambda: s.called("db start", s.dc))
 
 
 # ---- parameters and failures that are overlooked ----

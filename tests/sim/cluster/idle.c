@@ -285,6 +285,9 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     const xmlNode *work = first_work(s);
     struct host *target = host_find(dc->cluster, xml_get(work, "on_node"));
 
+    if (dc->idle.had_unclean_remote && !s->stonith_enabled) {
+        return KNOWN("remote-lost-without-fencing");
+    }
     if (same_text(xml_get(work, "operation"), "clear_failcount") && target != NULL &&
         target->daemon[CONTROLD].paused_until != 0) {
         return KNOWN("clearing-unread");

@@ -9,7 +9,7 @@ static const struct plan ordered = {.fencing = true,
                                     .boot_ms = 60000};
 
 static const struct plan patient_remote_unfenced = {
-    .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 300};
+    .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 20};
 
 static const struct plan with_guest = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .guest = true};
@@ -69,7 +69,8 @@ static bool host_of_unprobed_guest_is_fenced(struct world *c)
     return reached(c, "Scheduling again: %s");
 }
 
-static bool remote_is_lost_without_fencing(struct world *c)
+/* A decision after the connection's stop would start a second copy. */
+static bool executor_crashes_without_fencing(struct world *c)
 {
     struct host *remote = host_find(c, REMOTE_NAME);
 
@@ -77,9 +78,18 @@ static bool remote_is_lost_without_fencing(struct world *c)
     admin_option(dc_of(c), "transition-delay", "2s"); /* a late fail count would cause a decision */
     seconds(c, 60);
     expect(c, host_of(c, "single1") == remote, "the service has not moved");
-    host_power_off(remote, "power fails");
-    seconds(c, 120);
-    return expect(c, host_of(c, "single1") != nullptr, "the service stays down");
+    daemon_kill(daemon_of(remote, EXECD));
+    for (unsigned second = 0; second < 90; second++) {
+        seconds(c, 1);
+        for (unsigned i = 0; i < c->n; i++) {
+            const struct service *copy = service_find(&c->host[i], "single1");
+
+            if (!expect(c, copy == nullptr || copy->state == SERVICE_STOPPED, "a second copy has started")) {
+                return false;
+            }
+        }
+    }
+    return expect(c, execd_monitors(remote, "single1"), "the service is not monitored again");
 }
 
 static bool fencing_fails_too_often(struct world *c)
@@ -108,8 +118,8 @@ const struct scenario again_scenarios[] = {
      "what is ordered after an unmanaged resource stops when that resource's node is fenced"},
     {"again/restarted-guest", 1, 3, &with_guest, host_of_unprobed_guest_is_fenced,
      "a guest node without a history is probed when it has started on another host"},
-    {"again/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
-     "without fencing, the service of a lost remote node starts when the connection has stopped"},
+    {"again/not-without-fencing", 2, 3, &patient_remote_unfenced, executor_crashes_without_fencing,
+     "without fencing, a service stays on a remote node whose daemon has only crashed"},
     {"again/fencing-given-up", 1, 3, &quick, fencing_fails_too_often,
      "a DC that has given up a fencing tries again after a pause"},
     {0},

@@ -23,6 +23,20 @@ static bool migration_breaks_with_the_quorum(struct world *c)
 
 /* ---- work that is left to the next decision ---- */
 
+static const struct plan patient_remote_unfenced = {
+    .singles = 1, .no_quorum_policy = "stop", .remote = true, .reconnect_s = 300};
+
+static bool remote_is_lost_without_fencing(struct world *c)
+{
+    struct host *remote = host_find(c, REMOTE_NAME);
+
+    expect_fault(KNOWN("remote-lost-without-fencing"));
+    fetch(c, remote);
+    host_power_off(remote, "power fails");
+    seconds(c, 120);
+    return true;
+}
+
 /* The delay lets the change come before the recovery. */
 static bool parameter_changes_after_a_failure(struct world *c)
 {
@@ -126,6 +140,8 @@ static bool maintenance_follows_a_reload(struct world *c)
 const struct scenario known_resources_scenarios[] = {
     {"known/open-migration", 1, 3, &long_migration, migration_breaks_with_the_quorum,
      "without quorum, each decision probes the target of a broken migration"},
+    {"known/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
+     "without fencing, the service of a lost remote node waits for the next decision"},
     {"known/failure-outlasts-change", 1, 3, &plain, parameter_changes_after_a_failure,
      "a change of parameters does not erase a failure whose recovery has not begun"},
     {"known/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
