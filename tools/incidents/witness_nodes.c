@@ -228,7 +228,7 @@ static void node_joined(witness_t *w, struct node *n)
         witness_emit(w, event);
     }
     g_clear_pointer(&n->why_fenced, g_free);
-    n->threat.has_succeeded = n->threat.is_unknown = false;
+    n->threat = (struct threat){.asked = n->is_being_fenced ? n->threat.asked : 0};
     n->shutdown = n->dropped = 0;
     n->joined = n->known ? w->now : 0;
 }
