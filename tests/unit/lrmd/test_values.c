@@ -72,8 +72,17 @@ static long long now_ms(void *)
     return world.now_ms;
 }
 
-static const lrmd_core_ops_t effects = {on_notify,   on_execute, ignore_op, ignore_timer, ignore_op,
-                                        ignore_wake, now_ms,     now_ms,    on_save,      nullptr};
+static const lrmd_core_ops_t effects = {
+    .notify = on_notify,
+    .execute = on_execute,
+    .abort = ignore_op,
+    .arm = ignore_timer,
+    .disarm = ignore_op,
+    .wake = ignore_wake,
+    .now_ms = now_ms,
+    .epoch = now_ms,
+    .save_values = on_save,
+};
 
 static void load_file(gpointer, gpointer text, gpointer)
 {
