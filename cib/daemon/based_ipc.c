@@ -388,7 +388,7 @@ void based_notify(void *arg, const char *type, const xmlNode *message)
 
 /* ---- connections ---- */
 
-static int accept_client(ipc_server_t *server, uid_t uid, gid_t gid)
+static int accept_client(ipc_server_t *server, pid_t pid, uid_t uid, gid_t gid)
 {
     (void)server;
     (void)uid;

@@ -39,8 +39,9 @@ bool execd_lacks_sbd(void);                                /* that check failed,
 bool execd_sbd_ends_with_machine(void);                    /* this node has sbd, and is being shut down */
 void execd_expect_sbd_to_stop(void);                       /* together with this process */
 bool execd_serves_sbd(bool connected);                     /* may it ping this process as pacemakerd? */
+bool execd_dismisses_sbd(void);                            /* should it stop watching the cluster? */
 void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,
-                       bool connected);
+                       bool has_cib);
 void execd_report_sbd(xmlNode *reply);                     /* to a controller that connects */
 
 /* ---- the remote side; the local executor has none of it ---- */

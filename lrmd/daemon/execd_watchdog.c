@@ -66,21 +66,30 @@ bool execd_serves_sbd(bool connected)
     return check_timer != 0 || (connected && reported && !checked);
 }
 
+/* The cluster has said that it does not count on the watchdog. */
+static bool is_released(void)
+{
+    return checked && check_timer == 0;
+}
+
+/* With a disk the watcher resets nothing, and lets the node survive the loss of that disk. */
+bool execd_dismisses_sbd(void)
+{
+    return is_released() && !sbd_has_disk();
+}
+
 static bool has_resources(void)
 {
     return lrmd_core_has_active(execd_core());
 }
 
 /* sbd watches the cluster only after pacemakerd has answered its ping. Upstream refuses that connection on a
- * remote node, where sbd then feeds the watchdog whatever happens to the cluster. A node that is
- * disconnected counts as shut down, and is not reset, if all its resources have stopped or the cluster has
- * said that it does not count on the watchdog. One that is connected never does: an sbd that hears of a
- * shutdown while it still has the CIB takes the end of its watcher for a failure, and resets the node. */
+ * remote node, where sbd then feeds the watchdog whatever happens to the cluster. A node whose sbd has lost
+ * the CIB counts as shut down, and is not reset, if it is released or all its resources have stopped. */
 void execd_answer_ping(ipc_client_t *client, uint32_t id, uint32_t flags, const xmlNode *request,
-                       bool connected)
+                       bool has_cib)
 {
-    bool is_released = checked && check_timer == 0;
-    bool down = !connected && (is_released || !has_resources());
+    bool down = !has_cib && (is_released() || !has_resources());
 
     if (g_strcmp0(xml_get(request, "crm_task"), "ping") != 0) {
         ipc_ack(client, id, flags, "ack", CRM_EX_INVALID_PARAM);

@@ -13,6 +13,7 @@
 #include "lib/common/ipc/ipc.h"
 #include "lib/common/log.h"
 #include "lib/common/results.h"
+#include "lib/common/text.h"
 #include "lib/common/xml/xml.h"
 
 /* A program of this host that talks to a daemon of the cluster. */
@@ -39,25 +40,106 @@ xmlNode *remoted_proxy_message(const char *op, const char *session)
     return msg;
 }
 
+typedef struct {
+    bool (*chooses)(ipc_client_t *client, void *arg);
+    void *arg;
+    GPtrArray *ids; /* char *: clients to disconnect */
+} collect_t;
+
+static void collect_client(ipc_client_t *client, void *arg)
+{
+    collect_t *collect = arg;
+
+    if (collect->chooses(client, collect->arg)) {
+        g_ptr_array_add(collect->ids, g_strdup(client->id));
+    }
+}
+
+static void disconnect_clients(bool (*chooses)(ipc_client_t *client, void *arg), void *arg)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(servers); i++) {
+        collect_t collect = {chooses, arg, g_ptr_array_new_with_free_func(g_free)};
+
+        if (servers[i] != NULL) {
+            ipc_server_foreach(servers[i], collect_client, &collect);
+        }
+        for (guint n = 0; n < collect.ids->len; n++) {
+            ipc_client_t *client = ipc_server_find(servers[i], g_ptr_array_index(collect.ids, n));
+            if (client != NULL) {
+                ipc_client_disconnect(client);
+            }
+        }
+        g_ptr_array_unref(collect.ids);
+    }
+}
+
 /* ---- what sbd takes for pacemakerd ---- */
 
-static int on_launcher_accept(ipc_server_t *server, uid_t uid, gid_t gid)
+static int on_launcher_accept(ipc_server_t *server, pid_t pid, uid_t uid, gid_t gid)
 {
     return uid == 0 && execd_serves_sbd(remoted_provider() != NULL) ? 0 : -EREMOTEIO;
 }
 
-static void on_ping(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
+static ipc_client_t *dismissed; /* the connection for pings of the watcher that is to end */
+static bool has_heard;          /* of the shutdown */
+
+static bool is_of_dismissed(ipc_client_t *client, void *arg)
 {
-    execd_answer_ping(client, id, flags, msg, remoted_provider() != NULL);
+    return client != dismissed && client->pid == dismissed->pid;
 }
 
-static const ipc_server_ops_t launcher_ops = {.accept = on_launcher_accept, .request = on_ping};
+/* An sbd that hears of a shutdown while it still has the CIB takes the end of its watcher for a failure, and
+ * resets the node. So the watcher first loses the CIB, gets no new connection, and hears of the shutdown only
+ * at its next ping. Returns whether this is that ping. */
+static bool dismiss(ipc_client_t *watcher)
+{
+    has_heard = dismissed == watcher;
+    if (!has_heard) {
+        log_notice("Ending sbd's watch: the cluster no longer counts on this node's watchdog");
+        dismissed = watcher;
+        disconnect_clients(is_of_dismissed, NULL);
+    }
+    return has_heard;
+}
+
+/* If the cluster counts on the watchdog again, a watcher that has not heard of the shutdown goes on. */
+static bool refuses_as_dismissed(pid_t pid)
+{
+    if (dismissed == NULL || dismissed->pid != pid) {
+        return false;
+    }
+    if (!has_heard && !execd_dismisses_sbd()) {
+        dismissed = NULL;
+    }
+    return dismissed != NULL;
+}
+
+static void on_launcher_closed(ipc_client_t *client)
+{
+    if (client == dismissed) {
+        dismissed = NULL;
+    }
+}
+
+static void on_ping(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNode *msg)
+{
+    bool is_sbd = strstr(text_or(xml_get(msg, "crm_sys_from"), ""), "sbd") != NULL;
+    bool has_cib = remoted_provider() != NULL;
+
+    if (is_sbd && has_cib && execd_dismisses_sbd()) {
+        has_cib = !dismiss(client);
+    }
+    execd_answer_ping(client, id, flags, msg, has_cib);
+}
+
+static const ipc_server_ops_t launcher_ops = {
+    .accept = on_launcher_accept, .request = on_ping, .closed = on_launcher_closed};
 
 /* ---- from here to the cluster ---- */
 
-static int on_accept(ipc_server_t *server, uid_t uid, gid_t gid)
+static int on_accept(ipc_server_t *server, pid_t pid, uid_t uid, gid_t gid)
 {
-    if (remoted_provider() == NULL) {
+    if (remoted_provider() == NULL || refuses_as_dismissed(pid)) {
         return -EREMOTEIO;
     }
     return 0;
@@ -245,38 +327,20 @@ void remoted_proxy_stop(void)
     }
 }
 
-typedef struct {
-    remote_peer_t *provider;
-    GPtrArray *ids;                  /* char *: clients to disconnect */
-} collect_t;
-
-static void collect_client(ipc_client_t *client, void *arg)
+static bool loses_provider(ipc_client_t *client, void *provider)
 {
-    collect_t *collect = arg;
     session_t *session = client->data;
 
-    if (session != NULL && session->provider == collect->provider) {
-        session->provider = NULL;
-        g_clear_handle_id(&session->watch, g_source_remove);
-        g_ptr_array_add(collect->ids, g_strdup(client->id));
+    if (session == NULL || session->provider != provider) {
+        return false;
     }
+    session->provider = NULL;
+    g_clear_handle_id(&session->watch, g_source_remove);
+    return true;
 }
 
 void remoted_proxy_provider_lost(remote_peer_t *peer)
 {
     remoted_schemas_provider_lost(peer);
-    for (size_t i = 0; i < G_N_ELEMENTS(servers); i++) {
-        collect_t collect = {peer, g_ptr_array_new_with_free_func(g_free)};
-
-        if (servers[i] != NULL) {
-            ipc_server_foreach(servers[i], collect_client, &collect);
-        }
-        for (guint n = 0; n < collect.ids->len; n++) {
-            ipc_client_t *client = ipc_server_find(servers[i], g_ptr_array_index(collect.ids, n));
-            if (client != NULL) {
-                ipc_client_disconnect(client);
-            }
-        }
-        g_ptr_array_unref(collect.ids);
-    }
+    disconnect_clients(loses_provider, peer);
 }

@@ -389,7 +389,7 @@ static void cib_replaced(cib_t *cib, const char *event, xmlNode *msg, void *arg)
     }
 }
 
-static int accept_client(ipc_server_t *server, uid_t uid, gid_t gid)
+static int accept_client(ipc_server_t *server, pid_t pid, uid_t uid, gid_t gid)
 {
     return self.stopping ? -EPERM : 0;
 }

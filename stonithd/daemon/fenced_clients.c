@@ -148,7 +148,7 @@ static void on_request(ipc_client_t *client, uint32_t id, uint32_t flags, xmlNod
     }
 }
 
-static int on_accept(ipc_server_t *server, uid_t uid, gid_t gid)
+static int on_accept(ipc_server_t *server, pid_t pid, uid_t uid, gid_t gid)
 {
     return fenced.stopping ? -EPERM : 0;
 }

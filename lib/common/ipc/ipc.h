@@ -37,7 +37,7 @@ typedef struct ipc_client {
 
 typedef struct {
     /* 0 or negative errno to refuse; may be NULL */
-    int (*accept)(ipc_server_t *server, uid_t uid, gid_t gid);
+    int (*accept)(ipc_server_t *server, pid_t pid, uid_t uid, gid_t gid);
     void (*connected)(ipc_client_t *client);                       /* may be NULL */
     /* One request. msg NULL = unparsable (daemon answers ack/nack with CRM_EX_PROTOCOL or drops it).
      * The message belongs to the caller and is freed after the call. */

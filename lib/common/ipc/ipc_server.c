@@ -126,7 +126,7 @@ static int32_t accept_connection(qb_ipcs_connection_t *c, uid_t uid, gid_t gid)
         return -EPERM;
     }
     if (server->ops->accept != NULL) {
-        rc = server->ops->accept(server, uid, gid);
+        rc = server->ops->accept(server, pid_of(c), uid, gid);
     }
     if (rc == 0 && uid != 0 && daemon_user_ids(NULL, &group) == 0) {
         /* members of the cluster's group may use the connection's files */

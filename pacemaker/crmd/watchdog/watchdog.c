@@ -408,7 +408,7 @@ void watchdog_check_remote(struct crmd *c, const char *name)
     }
 }
 
-/* Once sbd watches, it goes on until the connection ends, even if the node has been sent 0 since. */
+/* Also if the node has been sent 0: sbd needs some seconds to stop watching, and with a disk it goes on. */
 static bool watches_cib(struct crmd *c, const char *name)
 {
     const struct contact *remote = g_hash_table_lookup(c->watchdog->remotes, name);

@@ -242,14 +242,41 @@ def remote_node_is_lost_without_fencing(s):
     is_spared(s.target)
 
 
-def remote_node_is_still_watched(s):
-    """[remote-watched-without-fencing] The delay stands for a slow action that holds the recovery up."""
-    form_with_remote(s)
+def turn_fencing_off(s):
     set_option(s, "stonith-enabled", "false")
+    if not s.upstream:
+        L.wait_until(lambda: s.logged(s.target, "Ending sbd's watch") > 0, 30, "the end of the watch")
     s.c.wait_rest()
+
+
+def remote_connection_fails_without_fencing(s):
+    """The delay stands for a slow action that holds the recovery up."""
+    form_with_remote(s)
+    turn_fencing_off(s)
     set_option(s, "transition-delay", "%ds" % (2 * SPARED_S))
     s.first.run("crm_resource", "--fail", "-r", s.target.name, "-N", s.first.name)
-    (is_spared if s.upstream else wait_reset)(s.target)
+    is_spared(s.target)
+
+
+def healthy_watchers(s):
+    return s.target.out("journalctl", "-b", "-t", "sbd").count("Servant pcmk is healthy")
+
+
+def remote_node_is_watched_again(s):
+    """The quick changes meet sbd's watcher at each step of its end. Only sbd can notice the hang."""
+    form_with_remote(s)
+    for pause in (0.5, 1, 1.5, 2, 2.5, 3):
+        for value in ("false", "true"):
+            set_option(s, "stonith-enabled", value)
+            time.sleep(pause)
+    turn_fencing_off(s)
+    is_spared(s.target)
+    before = healthy_watchers(s)
+    set_option(s, "stonith-enabled", "true")
+    L.wait_until(lambda: healthy_watchers(s) > before, 30, "a new watcher")
+    s.target.run("kill", "-STOP", str(s.target.pids("pacemaker-remoted")[0]))
+    wait_reset(s.target)
+    s.one_writer()
 
 
 def fencing_follows_a_failed_stop(s):
@@ -259,10 +286,9 @@ def fencing_follows_a_failed_stop(s):
     set_option(s, "stonith-enabled", "true")
 
 
-def watching_sbd_sees_the_failed_stop(s):
-    """[remote-watched-without-fencing] A fix of that fault must not lose this reset."""
+def former_watch_is_not_missed(s):
     form_with_remote(s)
-    set_option(s, "stonith-enabled", "false")
+    turn_fencing_off(s)
     is_spared(s.target)
     fencing_follows_a_failed_stop(s)
     wait_reset(s.target)
@@ -453,8 +479,10 @@ STATES = [("Pacemaker waits for sbd's delay", start_is_delayed, ONE, OURS),
           ("a refresh resets no remote node", remote_node_is_refreshed, REMOTE, BOTH),
           ("only Quorate resets a remote node whose executor hangs", remote_executor_hangs, REMOTE, BOTH),
           ("without fencing a lost remote node is spared", remote_node_is_lost_without_fencing, REMOTE, BOTH),
-          ("without fencing only Quorate's sbd still watches", remote_node_is_still_watched, REMOTE, BOTH),
-          ("a watching sbd resets an unclean node", watching_sbd_sees_the_failed_stop, REMOTE, OURS),
+          ("without fencing a failed connection resets nothing", remote_connection_fails_without_fencing,
+           REMOTE, BOTH),
+          ("sbd watches again when fencing is turned on", remote_node_is_watched_again, REMOTE, OURS),
+          ("an unclean node is reset after its watch has ended", former_watch_is_not_missed, REMOTE, OURS),
           ("only Quorate resets a node that was never healthy", new_sbd_misses_the_failed_stop, REMOTE, BOTH),
           ("only Quorate resets a remote node for a ticket", ticket_is_revoked, {"outsider": True}, BOTH),
           ("a lost remote node is not counted on later", fencing_is_turned_on_too_late, REMOTE, OURS),

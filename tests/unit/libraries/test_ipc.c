@@ -32,7 +32,7 @@ static unsigned unusable, opened, closed;
 static bool refuse;
 static volatile int respond_rc;
 
-static int accept_client(ipc_server_t *s, uid_t uid, gid_t gid)
+static int accept_client(ipc_server_t *s, pid_t pid, uid_t uid, gid_t gid)
 {
     return refuse ? -EPERM : 0;
 }
