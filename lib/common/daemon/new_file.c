@@ -2,14 +2,17 @@
 #include "config.h"
 #include "lib/common/daemon/new_file.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <linux/limits.h>
 #include <signal.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/xattr.h>
+#include <time.h>
 #include <unistd.h>
 
 static int write_all(int fd, const char *data, size_t size)
@@ -113,11 +116,49 @@ void new_file_end(new_file_t *file)
     *file = NEW_FILE_NONE;
 }
 
+#define TEMPORARY_NAME ".new-XXXXXX"
+static constexpr time_t ABANDONED_S = 3600; /* no writer takes so long */
+
+static bool is_abandoned(int folder, const char *name, time_t now)
+{
+    struct stat info;
+
+    return g_str_has_prefix(name, ".new-") && strlen(name) == strlen(TEMPORARY_NAME) &&
+           fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) == 0 && S_ISREG(info.st_mode) &&
+           info.st_uid == geteuid() && info.st_mtime < now - ABANDONED_S;
+}
+
+/* What a writer has left when it was killed, or the power failed. A folder may be large, so a process looks
+ * at most once in that time. */
+static void remove_abandoned(const char *path)
+{
+    static _Atomic time_t looked_at;
+    time_t now = time(nullptr);
+
+    if (llabs(now - looked_at) < ABANDONED_S) {
+        return;
+    }
+    looked_at = now;
+    DIR *folder = opendir(path);
+
+    if (folder == nullptr) {
+        return;
+    }
+    for (const struct dirent *entry; (entry = readdir(folder)) != nullptr;) {
+        if (is_abandoned(dirfd(folder), entry->d_name, now)) {
+            (void)unlinkat(dirfd(folder), entry->d_name, 0);
+        }
+    }
+    closedir(folder);
+}
+
 /* The temporary name is hidden and has no ending, since readers such as node_exporter go by patterns. */
 int file_replace(const char *path, const void *data, size_t size, mode_t mode)
 {
     g_autofree char *folder = g_path_get_dirname(path);
-    g_autofree char *pattern = g_build_filename(folder, ".new-XXXXXX", NULL);
+    g_autofree char *pattern = g_build_filename(folder, TEMPORARY_NAME, NULL);
+
+    remove_abandoned(folder);
     g_auto(new_file_t) file = new_file_write(pattern, data, size, mode);
 
     if (new_file_sync(&file) != 0 || new_file_rename(&file, path) != 0) {

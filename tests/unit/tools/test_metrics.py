@@ -2,8 +2,11 @@
 """crm_mon --output-as=prometheus: the names, types and labels that ha_cluster_exporter has, values that say
 what the CIB says, and files that are there as a whole or not at all. Speaks TAP."""
 import os
+import pathlib
 import re
+import resource
 import shutil
+import signal
 import subprocess
 import sys
 import tempfile
@@ -105,6 +108,26 @@ def check_files(folder):
                "pacemaker_nodes" not in p.stdout, p)
 
 
+def check_interrupted_writer(folder):
+    """The kernel ends the writer at its first byte, as a power cut would."""
+    def forbid_files():
+        for limit in resource.RLIMIT_FSIZE, resource.RLIMIT_CORE:
+            resource.setrlimit(limit, (0, 0))
+
+    command = ["crm_mon", "--output-as=prometheus", f"--output-to={folder}/cluster.prom"]
+    env = tree.environment(CIB_file=CIB)
+    ended = subprocess.run(command, env=env, preexec_fn=forbid_files, capture_output=True, check=False)
+    subprocess.run(command, env=env, check=True)
+    tap.equal("the next writer keeps a temporary file that may still be in use",
+              (ended.returncode, len(list(folder.glob(".new-*")))), (-signal.SIGXFSZ, 1))
+    (folder / ".new-of-a-user").touch()
+    for file in folder.iterdir():
+        os.utime(file, (0, 0))
+    subprocess.run(command, env=env, check=True)
+    tap.equal("it deletes an old one, and nothing else", sorted(file.name for file in folder.iterdir()),
+              [".new-of-a-user", "cluster.prom"])
+
+
 def main():
     p = crm_mon()
     types, samples = parse(p.stdout)
@@ -128,6 +151,8 @@ def main():
     with tempfile.TemporaryDirectory(prefix="metrics.") as folder:
         check_moves(folder)
         check_files(folder)
+    with tempfile.TemporaryDirectory(prefix="metrics.") as folder:
+        check_interrupted_writer(pathlib.Path(folder))
     sys.exit(tap.finish())
 
 
