@@ -146,6 +146,24 @@ void own_report_misnamed_claims(pe_sched *s)
     }
 }
 
+bool own_answers_under_other_name(pe_sched *s, const pe_action *probe)
+{
+    for (uint32_t i = 0; i < s->doubts.n; i++) {
+        const struct pe_doubt *doubt = &s->doubts.v[i];
+
+        if (doubt->answer != probe || !is_anonymous(doubt->rsc)) {
+            continue;
+        }
+        const char *plain = pe_config_id(s, doubt->rsc);
+
+        if (!same_text(xml_get(doubt->claim, "rsc"), plain) ||
+            !same_text(latest_name(s, doubt->rsc, doubt->node), plain)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- which claims are in doubt ---- */
 
 /* Whether the result of that entry is known to be later than the claim.
@@ -261,12 +279,23 @@ static pe_node *open_source(pe_sched *s, const xmlNode *claim)
     return source;
 }
 
+/* While all instances of an anonymous clone run elsewhere, a node's history is read into an orphan. A probe
+ * of that instance is one of the clone. Scenario: again/claim-of-surplus-instance of cluster-sim. */
+static bool is_surplus_within_reach(const struct pe_doubt *doubt)
+{
+    pe_rsc *r = doubt->rsc;
+    const pe_node *n = doubt->node;
+
+    return is_anonymous(r) && !pe_top(r)->orphan && !pe_bundled(r) && r->running.n == 0 &&
+           n->type == PE_MEMBER && pe_clean(n) && !n->pending && doubt->left_on == NULL;
+}
+
 static void add_doubt(pe_sched *s, struct pe_doubt doubt)
 {
     const pe_rsc *r = doubt.rsc;
 
     /* nobody probes an orphan, nor what is only watched in its container */
-    if (!r->orphan && r->container == NULL) {
+    if ((!r->orphan || is_surplus_within_reach(&doubt)) && r->container == NULL) {
         doubt.waits_for_fencing = pe_waits_for_fencing(s, r);
         PE_PUSH(s, &s->doubts, doubt);
     }

@@ -13,6 +13,8 @@ void own_fence_for_claims(pe_sched *s);
 void own_probe_for_claims(pe_sched *s);
 void own_block_for_claims(pe_sched *s);
 void own_report_misnamed_claims(pe_sched *s); /* in the graph */
+/* Whether that probe answers a claim of an anonymous clone that still has an instance's number there. */
+bool own_answers_under_other_name(pe_sched *s, const pe_action *probe);
 /* The primitive that corresponds to r in instance i of its clone. A resource outside a clone is its own
  * only instance. NULL after the last instance. */
 pe_rsc *own_instance_of(pe_sched *s, pe_rsc *r, uint32_t i);

@@ -6,7 +6,7 @@
 #include "lib/common/config/claim.h"
 #include "pengine/own/own.h"
 
-static bool leaves_work(const pe_action *a)
+static bool leaves_work(pe_sched *s, const pe_action *a)
 {
     if (a->flags & AF_PSEUDO) {
         return false;
@@ -15,7 +15,15 @@ static bool leaves_work(const pe_action *a)
     if (a->task == TASK_STONITH) {
         return !same_text(pe_table_get(&a->meta, "stonith_action"), "on");
     }
-    /* 2. The history of a failed orphan is deleted only when that has stopped. */
+    /* 2. A controller keeps a failure until its recovery has begun, so the clearing may come too early. */
+    if (a->task == TASK_CLEAR_FAILCOUNT) {
+        return a->needs_recovery && !a->rsc->is_conn;
+    }
+    /* 3. Only a decision gives the claim the name under which the result has come. */
+    if (a->answers_claim) {
+        return own_answers_under_other_name(s, a);
+    }
+    /* 4. The history of a failed orphan is deleted only when that has stopped. */
     return a->task == TASK_STOP && a->rsc != nullptr && a->rsc->failed && a->rsc->orphan;
 }
 
@@ -27,7 +35,7 @@ void own_ask_for_second_look(pe_sched *s)
     for (uint32_t i = 0; i < s->actions.n; i++) {
         const pe_action *a = s->actions.v[i];
 
-        if ((a->flags & AF_IN_GRAPH) && leaves_work(a)) {
+        if ((a->flags & AF_IN_GRAPH) && leaves_work(s, a)) {
             xml_set(a->triggers->parent, "decide-again", "true");
         }
     }

@@ -142,27 +142,6 @@ static bool is_fencing_given_up(struct te_action *action, const void *host)
            (dc->idle.lacked_fence_device && te_meta(action, "CRM_meta_unseen") == NULL);
 }
 
-static bool are_of_one_primitive(const char *instance, const char *other)
-{
-    size_t length = strcspn(instance, ":");
-
-    return strcspn(other, ":") == length && strncmp(instance, other, length) == 0;
-}
-
-static bool probes_for_renamed_claim(const xmlNode *graph, const xmlNode *work)
-{
-    if (!is_probe_action(work)) {
-        return false;
-    }
-    xml_foreach(claim, graph, CLAIM_MISNAMED) {
-        if (xml_get(claim, "name") != NULL && same_text(xml_get(claim, "node"), xml_get(work, "on_node")) &&
-            are_of_one_primitive(xml_get(claim, "rsc"), xml_id(xml_first(work, "primitive")))) {
-            return true;
-        }
-    }
-    return false;
-}
-
 /* The entry of the cancelled monitor was the only one that showed the resource's role. */
 static bool probes_after_cancellation(const xmlNode *graph, const xmlNode *work)
 {
@@ -214,27 +193,6 @@ static bool probes_in_vain(const struct host *dc, const pe_sched *s, const xmlNo
         }
     }
     return false;
-}
-
-/* The last graph had this action beside the resource's stop. The controller keeps a failure until that. */
-static bool clears_again(const xmlNode *graph, const xmlNode *work)
-{
-    if (!same_text(xml_get(work, "operation"), "clear_failcount")) {
-        return false;
-    }
-    const char *rsc = xml_id(xml_first(work, "primitive"));
-    bool has_cleared = false, has_stopped = false;
-
-    xml_foreach(synapse, graph, "synapse") {
-        const xmlNode *action = action_of(synapse);
-
-        if (same_text(xml_id(xml_first(action, "primitive")), rsc) &&
-            same_text(xml_get(action, "on_node"), xml_get(work, "on_node"))) {
-            has_cleared |= same_text(xml_get(action, "operation"), "clear_failcount");
-            has_stopped |= same_text(xml_get(action, "operation"), "stop");
-        }
-    }
-    return has_cleared && has_stopped;
 }
 
 /* The last graph had the same stop of a numbered instance, which still runs. The node also knows the
@@ -292,9 +250,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
         target->daemon[CONTROLD].paused_until != 0) {
         return KNOWN("clearing-unread");
     }
-    if (clears_again(last_graph(dc)->xml, work)) {
-        return KNOWN("failure-outlasts-change");
-    }
     if (probes_in_vain(dc, s, work)) {
         return KNOWN("open-migration");
     }
@@ -303,9 +258,6 @@ static const struct known_fault *exception_for(struct host *dc, const pe_sched *
     }
     if (probes_after_cancellation(last_graph(dc)->xml, work)) {
         return KNOWN("probe-after-cancellation");
-    }
-    if (probes_for_renamed_claim(last_graph(dc)->xml, work) || probes_for_renamed_claim(s->graph, work)) {
-        return KNOWN("claim-renamed");
     }
     if (stops_former_instance(last_graph(dc)->xml, target, work)) {
         return KNOWN("former-instance-takes-stop");

@@ -1,5 +1,7 @@
 /* Work that upstream leaves to cluster-recheck-interval. The check of an idle DC applies to each case too. */
+#include "tests/sim/cluster/claims.h"
 #include "tests/sim/cluster/scenarios/common.h"
+#include "tests/sim/cluster/shapes.h"
 
 static const struct plan ordered = {.fencing = true,
                                     .singles = 1,
@@ -111,6 +113,71 @@ static bool fencing_fails_too_often(struct world *c)
     return reached(c, "giving up") && expect(c, host_of(c, "single1") != nullptr, "the service stays down");
 }
 
+/* The delay lets the change come before the recovery. */
+static bool parameter_changes_after_a_failure(struct world *c)
+{
+    admin_option(dc_of(c), "transition-delay", "20s");
+    seconds(c, 30);
+    service_die(host_of(c, "single1"), "single1");
+    seconds(c, 15);
+    admin_parameter(dc_of(c), "single1", "level", "2");
+    seconds(c, 120);
+    admin_option(dc_of(c), "transition-delay", "0");
+    return true;
+}
+
+/* ---- a unique clone of three instances becomes an anonymous one of two ---- */
+
+static const struct plan reshaped = {.fencing = true, .shapes = true, .no_quorum_policy = "stop"};
+
+static void reshape(struct world *c, enum cloning cloning)
+{
+    admin_reshape(dc_of(c), (struct shape){.cloning = cloning});
+}
+
+static void stop_and_refresh(struct host *h)
+{
+    static const char *const instances[] = {"app:0", "app:1", "app:2"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(instances); i++) {
+        if (service_active(service_find(h, instances[i]))) {
+            service_set_by_hand(h, instances[i], SERVICE_STOPPED);
+            admin_refresh_some(dc_of(h->cluster), h->name, instances[i]);
+        }
+    }
+}
+
+/* The three probes then have one name, and the claims have several. */
+static bool claim_is_renamed(struct world *c)
+{
+    reshape(c, UNIQUE);
+    seconds(c, 60);
+    reshape(c, ANONYMOUS);
+    admin_role(dc_of(c), "app", "Stopped");
+    for (unsigned i = 0; i < c->n; i++) {
+        stop_and_refresh(&c->host[i]);
+    }
+    seconds(c, 60);
+    return expect(c, claims_at_rest(c) == nullptr, "a claim is left");
+}
+
+/* The scheduler reads the last node's history into an orphan, and probes no orphan. */
+static bool claim_names_a_surplus_instance(struct world *c)
+{
+    struct host *last = &c->host[c->n - 1];
+
+    reshape(c, UNIQUE);
+    seconds(c, 60);
+    admin_option(dc_of(c), "maintenance-mode", "true");
+    reshape(c, ANONYMOUS);
+    seconds(c, 10);
+    stop_and_refresh(last);
+    seconds(c, 60);
+    admin_option(dc_of(c), "maintenance-mode", "false");
+    seconds(c, 60);
+    return expect(c, claims_at_rest(c) == nullptr, "a claim is left");
+}
+
 const struct scenario again_scenarios[] = {
     {"again/lost-in-maintenance", 1, 3, &plain, node_is_lost_in_maintenance,
      "the service of a node that is lost in maintenance starts after the fencing"},
@@ -122,5 +189,11 @@ const struct scenario again_scenarios[] = {
      "without fencing, a service stays on a remote node whose daemon has only crashed"},
     {"again/fencing-given-up", 1, 3, &quick, fencing_fails_too_often,
      "a DC that has given up a fencing tries again after a pause"},
+    {"again/change-after-failure", 1, 3, &plain, parameter_changes_after_a_failure,
+     "a change of parameters erases a failure whose recovery had not begun"},
+    {"again/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
+     "a renamed claim is released when its probe has run under another name"},
+    {"again/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
+     "a probe releases the claim of an instance beyond clone-max"},
     {0},
 };

@@ -1,8 +1,6 @@
 /* The known faults of tests/faults/resources.ini. Each scenario fails when its fault is gone. */
-#include "tests/sim/cluster/claims.h"
 #include "tests/sim/cluster/idle.h"
 #include "tests/sim/cluster/scenarios/common.h"
-#include "tests/sim/cluster/shapes.h"
 
 /* ---- a live migration whose source is lost ---- */
 
@@ -35,76 +33,6 @@ static bool remote_is_lost_without_fencing(struct world *c)
     host_power_off(remote, "power fails");
     seconds(c, 120);
     return true;
-}
-
-/* The delay lets the change come before the recovery. */
-static bool parameter_changes_after_a_failure(struct world *c)
-{
-    expect_fault(KNOWN("failure-outlasts-change"));
-    admin_option(dc_of(c), "transition-delay", "20s");
-    seconds(c, 30);
-    service_die(host_of(c, "single1"), "single1");
-    seconds(c, 15);
-    admin_parameter(dc_of(c), "single1", "level", "2");
-    seconds(c, 120);
-    admin_option(dc_of(c), "transition-delay", "0");
-    return true;
-}
-
-/* ---- a unique clone of three instances becomes an anonymous one of two ---- */
-
-static const struct plan reshaped = {.fencing = true, .shapes = true, .no_quorum_policy = "stop"};
-
-static void reshape(struct world *c, enum cloning cloning)
-{
-    admin_reshape(dc_of(c), (struct shape){.cloning = cloning});
-}
-
-static void stop_and_refresh(struct host *h)
-{
-    static const char *const instances[] = {"app:0", "app:1", "app:2"};
-
-    for (size_t i = 0; i < G_N_ELEMENTS(instances); i++) {
-        if (service_active(service_find(h, instances[i]))) {
-            service_set_by_hand(h, instances[i], SERVICE_STOPPED);
-            admin_refresh_some(dc_of(h->cluster), h->name, instances[i]);
-        }
-    }
-}
-
-/* The three probes then have one name, and the claims have several. */
-static bool claim_is_renamed(struct world *c)
-{
-    expect_fault(KNOWN("claim-renamed"));
-    reshape(c, UNIQUE);
-    seconds(c, 60);
-    reshape(c, ANONYMOUS);
-    admin_role(dc_of(c), "app", "Stopped");
-    for (unsigned i = 0; i < c->n; i++) {
-        stop_and_refresh(&c->host[i]);
-    }
-    seconds(c, 60);
-    return true;
-}
-
-/* The scheduler reads the last node's history into an orphan, and probes no orphan. */
-static bool claim_names_a_surplus_instance(struct world *c)
-{
-    struct host *last = &c->host[c->n - 1];
-
-    reshape(c, UNIQUE);
-    seconds(c, 60);
-    admin_option(dc_of(c), "maintenance-mode", "true");
-    reshape(c, ANONYMOUS);
-    seconds(c, 10);
-    stop_and_refresh(last);
-    seconds(c, 60);
-    admin_option(dc_of(c), "maintenance-mode", "false");
-    seconds(c, 60);
-    bool is_left = claims_at_rest(c) != NULL;
-
-    admin_refresh(dc_of(c), last->name);
-    return still_happens(c, KNOWN("claim-of-surplus-instance"), is_left);
 }
 
 /* ---- a role that only a monitor shows ---- */
@@ -142,12 +70,6 @@ const struct scenario known_resources_scenarios[] = {
      "without quorum, each decision probes the target of a broken migration"},
     {"known/remote-lost-without-fencing", 2, 3, &patient_remote_unfenced, remote_is_lost_without_fencing,
      "without fencing, the service of a lost remote node waits for the next decision"},
-    {"known/failure-outlasts-change", 1, 3, &plain, parameter_changes_after_a_failure,
-     "a change of parameters does not erase a failure whose recovery has not begun"},
-    {"known/claim-renamed", 1, 3, &reshaped, claim_is_renamed,
-     "a renamed claim is left when its probe runs under another name"},
-    {"known/claim-of-surplus-instance", 1, 3, &reshaped, claim_names_a_surplus_instance,
-     "no probe releases the claim of an instance beyond clone-max"},
     {"known/probe-after-cancellation", 1, 3, &reloading, maintenance_follows_a_reload,
      "a reloaded instance loses its role in the status when a maintenance cancels its monitor"},
     {0},
