@@ -321,6 +321,9 @@ static void forget_resource(struct host *h, const char *node, const xmlNode *lrm
     if (g_strcmp0(xml_id(lrm_resource), "extra") == 0) {
         target->history_lost_at = target->extra_released_at = h->cluster->sim->now;
     }
+    if (service_find(target, xml_id(lrm_resource)) != NULL) {
+        service_find(target, xml_id(lrm_resource))->refreshed_at = h->cluster->sim->now;
+    }
     data = xml_new("rsc_op");
     msg = message_request("lrm_delete", NULL, router->name, "crmd", "crm_resource", "1");
 

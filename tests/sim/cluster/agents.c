@@ -193,14 +193,14 @@ static void begin_to_receive(struct host *h, struct host *source, const char *na
 }
 
 /* No history shows the migration as pending. A source that joins with a new controller replaces its own.
- * A target that does so has no history, and is only probed. */
+ * A target that does so, or is refreshed, has no history, and is only probed. */
 static bool is_arrival_unseen(const struct host *h, const struct service *service)
 {
     const struct host *source = service->source;
     bool is_back_unfenced = source->history_lost_at >= service->arrives_since &&
                             source->successes_reported == service->source_fencings &&
                             source->daemon[host_is_remote(source) ? EXECD : CONTROLD].running;
-    uint64_t forgotten_at = MAX(h->cluster->status_lost_at, h->history_lost_at);
+    uint64_t forgotten_at = MAX(MAX(h->cluster->status_lost_at, h->history_lost_at), service->refreshed_at);
 
     return forgotten_at >= service->arrives_since || service->seems_older || is_back_unfenced;
 }

@@ -109,6 +109,7 @@ struct service {
     uint64_t arrives_since;         /* when that migration began */
     struct host *source;            /* of that migration ... */
     unsigned source_fencings;       /* ... and its count of reported successes then */
+    uint64_t refreshed_at;          /* when the administrator last erased its history here */
     bool stop_was_planned;          /* by any decision since then */
     bool seems_older;               /* than the start on its source, whose clock was set back */
     long long started_at;           /* by its host's clock */
