@@ -411,6 +411,11 @@ static void fence_reply(struct daemon *d, const xmlNode *msg)
     fence_result_clear(&result);
 }
 
+static gboolean is_call_for(gpointer call, gpointer victim, gpointer target)
+{
+    return victim == target;
+}
+
 /* The DC learns of its own failures from the replies. */
 static void count_notice(struct daemon *d, const struct crmd_fence_event *event, bool ok)
 {
@@ -422,6 +427,9 @@ static void count_notice(struct daemon *d, const struct crmd_fence_event *event,
     }
     if (ok) {
         c->fencings_failed[target->index] = 0;
+        if (g_hash_table_find(c->fence_calls, is_call_for, (gpointer)target) != NULL) {
+            fence_success_meets_request(target);
+        }
     } else if (!crmd_is_dc(c->core)) {
         count_failed_fencing(c, target);
     }

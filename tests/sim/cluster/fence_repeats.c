@@ -3,6 +3,7 @@
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/fencing.h"
 
+#include "lib/common/config/claim.h"
 #include "lib/common/results.h"
 #include "lib/common/text.h"
 
@@ -54,7 +55,10 @@ static const struct known_fault *known_cause(const struct host *h)
     if (last->target_was_dc) {
         return KNOWN("returned-before-the-result");
     }
-    return last->target_served || last->target_was_cut ? KNOWN("returned-node-serves") : NULL;
+    if (last->target_served || last->target_was_cut) {
+        return KNOWN("returned-node-serves");
+    }
+    return reports_request_crossed(h, last->at, last->crossed_at) ? KNOWN("request-not-merged") : NULL;
 }
 
 static void check_not_again(const struct host *asker, const struct host *h)
@@ -78,6 +82,20 @@ static void check_not_again(const struct host *asker, const struct host *h)
     }
 }
 
+/* A migrate_to that has lost its connection may have begun, as far as any node knows. */
+static bool may_await_migration(struct host *asker, const struct host *target)
+{
+    const xmlNode *cib = based_cib(asker);
+
+    xml_foreach(claim, cib != nullptr ? claims_of(cib) : nullptr, "claim") {
+        if (same_text(xml_get(claim, "node"), target->name) && xml_get(claim, "from") != nullptr &&
+            !claim_is_released(claim)) {
+            return true;
+        }
+    }
+    return target->awaits_migration;
+}
+
 void fence_order_begins(struct host *asker, const struct host *target)
 {
     const struct daemon *fencer = daemon_of(asker, FENCED);
@@ -88,7 +106,7 @@ void fence_order_begins(struct host *asker, const struct host *target)
         .fencer = fencer,
         .fencer_life = fencer->life,
         .successes_before = target->successes_reported,
-        .met_migration = target->awaits_migration,
+        .met_migration = may_await_migration(asker, target),
         .target_returned = reports_returned_since_request(target), /* while the order waited for its turn */
     };
     target->cluster->host[target->index].awaits_migration = false;
@@ -102,6 +120,11 @@ void fence_order_ends(const struct host *target, uint64_t began_at, bool ok)
         last->agent_ended = true;
         last->agent_failed = !ok;
     }
+}
+
+void fence_success_meets_request(const struct host *target)
+{
+    last_order_for(target)->crossed_at = target->cluster->sim->now;
 }
 
 void fence_target_returns(const struct host *h)

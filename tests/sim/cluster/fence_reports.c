@@ -10,6 +10,7 @@
 #include "tests/sim/cluster/excuses.h"
 
 #define STACK_STOP_US (2 * SIM_SECOND) /* what was under way may still begin */
+#define REQUEST_US SIM_MS               /* from a controller to its fencer */
 
 struct operation {
     uint64_t asked_at;
@@ -159,6 +160,23 @@ bool reports_returned_since_request(const struct host *h)
         }
     }
     return last != NULL && last->target == NULL && last->target_returned;
+}
+
+bool reports_request_crossed(const struct host *h, uint64_t ordered_at, uint64_t heard_at)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_hash_table_iter_init(&iter, h->cluster->fence_operations);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        const struct operation *op = value;
+        bool was_under_way = op->asked_at > ordered_at && op->asked_at <= heard_at + REQUEST_US;
+
+        if (op->to_fence == h && op->target == NULL && was_under_way) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool reports_returned_before_success(const struct host *h, int64_t from, int64_t to)

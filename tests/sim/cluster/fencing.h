@@ -59,6 +59,7 @@ struct last_order {
     unsigned successes_before; /* the host's count of reports */
     bool agent_ended, agent_failed;
     bool met_migration; /* to the target */
+    uint64_t crossed_at; /* when a controller heard of its success, and had an open request of its own */
     bool timed_out;     /* a fencer has reported a timeout before the agent had ended */
 
     /* What the target has done before any fencer had reported a success. */
@@ -122,6 +123,7 @@ bool fence_rehearsal_run(struct world *c);
 
 void fence_order_begins(struct host *asker, const struct host *target); /* fails the run if it is needless */
 void fence_order_ends(const struct host *target, uint64_t began_at, bool ok);
+void fence_success_meets_request(const struct host *target);
 void fence_target_returns(const struct host *h);
 void fence_target_is_cut(struct host *h);
 void fence_result_is_reported(struct host *h, int op_status); /* before it is counted */
@@ -139,6 +141,8 @@ void reports_target_returns(const struct host *h); /* to a ring */
 bool reports_returned_since_request(const struct host *h);
 /* Whether a fencing has succeeded between these times, although h had returned since its request. */
 bool reports_returned_before_success(const struct host *h, int64_t from, int64_t to);
+/* Whether a further request to fence h was made after that order, and before its success was heard. */
+bool reports_request_crossed(const struct host *h, uint64_t ordered_at, uint64_t heard_at);
 void reports_controller_hears(struct host *h, const xmlNode *notification);
 void reports_check_not_barred(struct host *h, const char *deed);
 
