@@ -306,7 +306,8 @@ static void migrate(struct agent *a)
         bool is_after_reboot = !arrived->half_received;
         uint64_t first_service_at = to->first_service_at;
 
-        arrived->half_received = false;
+        arrived->half_received = arrived->was_overlooked = false;
+        arrived->is_unannounced = true;
         arrived->address = a->service->address;
         arrived->setting = a->service->setting;
         set_state(to, arrived, SERVICE_STARTED);
@@ -326,10 +327,12 @@ static void act(struct agent *a)
     if (a->host->cut_off && (is(a, "start") || is(a, "promote"))) {
         a->rc = OCF_UNKNOWN_ERROR;
     } else if (overlooks_service(a)) {
+        service->was_overlooked = service->is_unannounced;
         a->rc = a->rc != OCF_OK || is(a, "stop") || is(a, "notify") ? a->rc : OCF_NOT_RUNNING;
     } else if (is(a, "migrate_to")) {
         migrate(a);
     } else if (is(a, "migrate_from")) {
+        service->is_unannounced = false;
         a->rc = a->rc == OCF_OK && service->state == SERVICE_STARTED ? OCF_OK : OCF_UNKNOWN_ERROR;
     } else if (is(a, "monitor")) {
         if (a->rc == OCF_OK) {
@@ -469,6 +472,7 @@ static void begin(struct agent *a, uint64_t us)
         }
     } else if (is(a, "start") && service->state == SERVICE_STOPPED && !service->half_received
                && !a->host->cut_off) {
+        service->is_unannounced = service->was_overlooked = false;
         service->address = a->address;
         service->setting = a->setting;
         set_state(a->host, service, SERVICE_STARTING);

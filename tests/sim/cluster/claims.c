@@ -6,6 +6,7 @@
 #include "lib/common/config/claim.h"
 #include "lib/common/config/node_state.h"
 #include "lib/common/op_key.h"
+#include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/shapes.h"
 
 /* An executor may know the instance of an anonymous clone by the number that it had in a unique one. */
@@ -106,8 +107,9 @@ static void check_host(struct host *dc, struct host *h)
             !sbd_records_left(based_cib(dc), h, service->name) &&
             !is_removed_and_forgotten(based_cib(dc), h, service->name) &&
             !is_unknown(based_cib(dc), h, service->name)) {
-            cluster_fail(h->cluster, dc, "%s is %s on %s without a claim", service->name,
-                         service_state_name(service->state), h->name);
+            fail_unless_known(h->cluster, service->was_overlooked ? KNOWN("former-values") : NULL, dc,
+                              "%s is %s on %s without a claim", service->name,
+                              service_state_name(service->state), h->name);
         }
     }
 }

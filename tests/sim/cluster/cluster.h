@@ -100,6 +100,8 @@ struct service {
     bool promotable;
     bool died;                      /* nobody stopped it: it is down and the cluster may not know */
     bool was_found_dead;            /* ... but a monitor has seen it (busy/run.c) */
+    bool is_unannounced;            /* it has migrated here, and no migrate_from has had its address */
+    bool was_overlooked;            /* ... and an agent with another address has missed it */
     bool by_hand;                   /* the administrator has brought it into its state */
     bool half_received;             /* a live migration has left a paused guest, which is not the service */
     struct host *stop_owed_by;      /* ... the DC that has planned to stop it, or NULL ... */

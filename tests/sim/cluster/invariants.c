@@ -46,10 +46,12 @@ static void check_exclusive(struct host *h, const struct service *service)
 
     for (unsigned i = 0; i < c->n + c->remotes; i++) {
         struct host *other = &c->host[i];
+        const struct service *copy = service_find(other, service->name);
 
-        if (other != h && other->power && service_active(service_find(other, service->name))) {
-            cluster_fail(c, h, "%s starts while it is %s on %s", service->name,
-                         service_state_name(service_find(other, service->name)->state), other->name);
+        if (other != h && other->power && service_active(copy)) {
+            fail_unless_known(c, copy->was_overlooked ? KNOWN("former-values") : NULL, h,
+                              "%s starts while it is %s on %s", service->name,
+                              service_state_name(copy->state), other->name);
         }
     }
 }

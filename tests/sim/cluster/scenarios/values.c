@@ -87,6 +87,25 @@ static bool changed_after_a_live_migration(struct world *c)
     return change_and_forget(c, refresh);
 }
 
+static const struct plan moving_slowly = {
+    .fencing = true, .singles = 1, .migration = true, .no_quorum_policy = "stop", .move_s = 15};
+
+/* No migrate_from follows, so the target's executor never gets the old address. */
+static bool changed_during_a_live_migration(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    expect_fault(KNOWN("former-values"));
+    admin_move(dc_of(c), "single1", target->name);
+    seconds(c, 5);
+    admin_parameter(dc_of(c), "single1", "address", "new");
+    admin_move(dc_of(c), "single1", third(c, source, target)->name);
+    refresh(source);
+    refresh(target);
+    seconds(c, 120);
+    return true;
+}
+
 /* ---- deleted resources ---- */
 
 /* The maintenance only holds the stop back until the history is lost. */
@@ -175,6 +194,8 @@ const struct scenario values_scenarios[] = {
      "an address changes on a remote node, which is refreshed"},
     {"values/changed-after-migration", 1, 3, &moving, changed_after_a_live_migration,
      "the address of a service changes that has arrived by live migration"},
+    {"values/changed-during-migration", 1, 3, &moving_slowly, changed_during_a_live_migration,
+     "the target of a live migration misses a service whose address has changed on the way"},
     {"values/deleted-controller-ends", 1, 3, &plain, deleted_on_the_dc,
      "a resource is deleted, and its controller ends before the stop"},
     {"values/deleted-executor-ends", 1, 3, &plain, deleted_and_executor_ends,
