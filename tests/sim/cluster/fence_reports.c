@@ -8,6 +8,7 @@
 #include "lib/common/text.h"
 #include "lib/common/xml/message.h"
 #include "tests/sim/cluster/excuses.h"
+#include "tests/sim/cluster/shapes.h"
 
 #define STACK_STOP_US (2 * SIM_SECOND) /* what was under way may still begin */
 #define REQUEST_US SIM_MS               /* from a controller to its fencer */
@@ -231,6 +232,23 @@ static bool was_down_before(const struct operation *op)
     return (is_merged(op) || overlaps_a_success(op) || h->sbd.watched) && had_run_nothing;
 }
 
+/* The cluster has forgotten a service that was renamed and then refreshed, and so records nothing of it. */
+static bool runs_only_released(const struct host *h)
+{
+    GHashTableIter iter;
+    gpointer name, service;
+
+    g_hash_table_iter_init(&iter, h->services);
+    while (g_hash_table_iter_next(&iter, &name, &service)) {
+        bool was_refreshed = ((const struct service *)service)->refreshed_at > 0;
+
+        if (service_active(service) && !(was_refreshed && shape_is_forgotten(h, name))) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void check_success(void *owner, void *data)
 {
     struct world *c = owner;
@@ -246,6 +264,10 @@ static void check_success(void *owner, void *data)
     }
     if (op->target->sbd.timeout_s > 0 && sbd_spares(op->target)) {
         note(op->target, "counts as fenced, and all its resources have been stopped");
+        return;
+    }
+    if (op->target->sbd.passive && runs_only_released(op->target)) {
+        note(op->target, "counts as fenced, and runs only what the administrator has released");
         return;
     }
     if (op->target_was_left) {
