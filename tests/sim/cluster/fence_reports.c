@@ -11,7 +11,7 @@
 #include "tests/sim/cluster/shapes.h"
 
 #define STACK_STOP_US (2 * SIM_SECOND) /* what was under way may still begin */
-#define REQUEST_US SIM_MS               /* from a controller to its fencer */
+#define REQUEST_US SIM_MS              /* from a controller to its fencer */
 
 struct operation {
     uint64_t asked_at;

@@ -58,9 +58,9 @@ struct last_order {
     uint32_t fencer_life;
     unsigned successes_before; /* the host's count of reports */
     bool agent_ended, agent_failed;
-    bool met_migration; /* to the target */
+    bool met_migration;  /* to the target */
     uint64_t crossed_at; /* when a controller heard of its success, and had an open request of its own */
-    bool timed_out;     /* a fencer has reported a timeout before the agent had ended */
+    bool timed_out;      /* a fencer has reported a timeout before the agent had ended */
 
     /* What the target has done before any fencer had reported a success. */
     bool target_returned; /* to a ring; the following only after that */
