@@ -114,7 +114,7 @@ void act_ha_connect(struct crmd *c, const struct fsa_entry *entry)
         return;
     }
     crmd_set_flag(c, F_HA_CONNECTED);
-    elect_init(c);
+    elect_init(c, fence_is_in_flight);
     write_nodes(c);
 }
 

@@ -2,6 +2,9 @@
  * lib/cluster's. */
 #include "pacemaker/crmd/membership/membership_private.h"
 
+/* More CPU time than any controller has used. The sum still fits into 32 bits. */
+static constexpr long long FIRST_RANK_S = 1000000000;
+
 static void elect_send(void *arg, const char *to_name, xmlNode *msg)
 {
     struct crmd *c = arg;
@@ -38,6 +41,9 @@ static void elect_cpu_time(void *arg, long long *sec, long long *usec)
     struct crmd *c = arg;
 
     c->ops.cpu_time(c->arg, sec, usec);
+    if (c->members->ranks_first(c)) {
+        *sec += FIRST_RANK_S;
+    }
 }
 
 static long long elect_now(void *arg)
@@ -47,7 +53,7 @@ static long long elect_now(void *arg)
     return c->ops.mono_ms(c->arg) / 1000;
 }
 
-void elect_init(struct crmd *c)
+void elect_init(struct crmd *c, bool (*ranks_first)(const struct crmd *c))
 {
     static const election_ops_t ops = {
         .send = elect_send,
@@ -59,6 +65,7 @@ void elect_init(struct crmd *c)
         .now = elect_now,
     };
 
+    c->members->ranks_first = ranks_first;
     if (c->members->election == NULL) {
         c->members->election = election_new("election-DC", c->peers, c->id, c->name, 60 * 1000, &ops, c);
         election_lead_newer(c->members->election, c->settings.lead_newer);

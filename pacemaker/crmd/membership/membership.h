@@ -123,7 +123,8 @@ void update_attr_shutdown(struct crmd *c, const char *node);
 void wishes_renew(struct crmd *c); /* later wishes get another time than earlier ones */
 
 /* ---- the election ---- */
-void elect_init(struct crmd *c);
+/* While ranks_first() holds, this controller beats every other of its generation for which it does not. */
+void elect_init(struct crmd *c, bool (*ranks_first)(const struct crmd *c));
 void elect_options(struct crmd *c);
 void elect_stop_timer(struct crmd *c);
 void elect_timer_expired(struct crmd *c);

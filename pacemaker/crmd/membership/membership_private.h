@@ -22,6 +22,7 @@ struct membership {
     long long wishes_from; /* epoch seconds: newer wishes have no earlier time */
 
     election_t *election;
+    bool (*ranks_first)(const struct crmd *c);
     GHashTable *announced; /* names of nodes, this one included, that said they have no DC */
 
     /* on the DC */

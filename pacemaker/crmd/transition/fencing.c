@@ -196,6 +196,7 @@ struct fence_request {
     unsigned life;                  /* of its peer then */
     int transition;                 /* that asked */
     int call_id;
+    bool unfences;
     bool succeeded;                 /* its result has come, which precedes its notification */
     bool rebooted;                  /* the answer has counted for a node that was back already */
     bool doubted;                   /* the answer did not count ... */
@@ -203,16 +204,41 @@ struct fence_request {
     bool repeated;                  /* so it was with the one before */
 };
 
-static void remember_life(struct crmd *c, const char *target, int transition, int call_id)
+static void remember_life(struct crmd *c, const char *target, int transition, int call_id, bool unfences)
 {
     const peer_t *peer = peers_find(c->peers, 0, target);
     const struct fence_request *last = g_hash_table_lookup(c->te->fence_lives, target);
     struct fence_request request = {
         .life = peer ? peer->life : 0, .transition = transition, .repeated = last && last->to_repeat,
-        .call_id = call_id,
+        .call_id = call_id, .unfences = unfences,
     };
 
     g_hash_table_replace(c->te->fence_lives, g_strdup(target), g_memdup2(&request, sizeof request));
+}
+
+/* The target may return before its power is cut. If it won the election then, it would run resources, and the
+ * result would not count. So the controller that awaits the result ranks first, unless it is a target itself.
+ * Scenarios: fencing/target-votes-*. */
+bool fence_is_in_flight(const struct crmd *c)
+{
+    bool awaits_result = false;
+    GHashTableIter iter;
+    gpointer target, value;
+
+    g_hash_table_iter_init(&iter, c->te->fence_lives);
+    while (g_hash_table_iter_next(&iter, &target, &value)) {
+        const struct fence_request *request = value;
+        bool is_open = g_hash_table_contains(c->te->fence_calls, GINT_TO_POINTER(request->call_id));
+
+        if (request->unfences || !is_open) {
+            continue;
+        }
+        if (same_name(target, c->name)) {
+            return false;
+        }
+        awaits_result = true;
+    }
+    return awaits_result;
 }
 
 /* A node that reboots within the token time is back before the answer, which waits for the next ring. While
@@ -321,7 +347,7 @@ static bool ask_fencer(struct crmd *c, struct te_graph *graph, struct te_action 
         abort_for_failure(c, DONE_RESTART, target);
         return false;
     }
-    remember_life(c, target, graph->id, call_id);
+    remember_life(c, target, graph->id, call_id, same_text(type, "on"));
     g_hash_table_insert(c->te->fence_calls, GINT_TO_POINTER(call_id),
                         transition_key_text(action->id, graph->id, 0, c->te->uuid));
     return true;

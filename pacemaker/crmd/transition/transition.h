@@ -75,6 +75,7 @@ void claims_merge(struct crmd *c, const xmlNode *confirmation);
 
 /* ---- fencing ---- */
 void fence_connect(struct crmd *c);
+bool fence_is_in_flight(const struct crmd *c); /* this controller has asked to fence another node */
 bool fence_voids_join_request(struct crmd *c, const peer_t *peer);
 /* The present graph has fenced that node, which was back before the result. */
 bool fence_counted_as_reboot(struct crmd *c, const peer_t *peer);

@@ -258,16 +258,39 @@ def is_cut_off_before_the_answer(s):
     order.answer()
 
 
-def is_elected_before_the_cut(s):
-    """[returned-before-the-result]"""
-    s.begin()
-    favour(s.target, s.others(s.target))
-    s.isolate_target()
-    order = s.a.take()
+def return_as_favourite(s, winner):
+    """The target, which is cut off, has used most processor time when the network is repaired."""
     s.wait_logged([s.target], "-> S_IDLE")
+    favour(s.target, s.others(s.target))
     for h in s.c.hosts:
         h.part_from([])
-    L.wait_until(lambda: all(s.c.dc(h) == s.target.name for h in s.c.hosts), 30, "the target to be the DC")
+    L.wait_until(lambda: all(s.c.dc(h) == winner.name for h in s.c.hosts), 30, winner.name + " to be the DC")
+
+
+def votes_without_a_fencing(s):
+    s.begin()
+    s.dc.run("crm_attribute", "--name", "stonith-enabled", "--update", "false")
+    s.dc.run("crm_attribute", "--name", "maintenance-mode", "--update", "true")
+    s.c.wait_rest()
+    s.mark()
+    s.isolate_target()
+    return_as_favourite(s, s.target)
+    s.c.wait_rest()
+    s.dc.run("crm_attribute", "--name", "maintenance-mode", "--update", "false")
+    s.dc.run("crm_standby", "--node", s.target.name, "--update", "on")
+
+
+def votes_before_the_cut(s):
+    """[fencing-dc-stays]"""
+    s.begin()
+    s.isolate_target()
+    order = s.a.take()
+    if s.dc.stack == "ours":
+        return_as_favourite(s, s.dc)
+        s.a.fence(s.target)
+        order.answer()
+        return
+    return_as_favourite(s, s.target)
     s.wait_serving()
     favour(s.dc, [s.witness])
     s.a.fence(s.target)
@@ -412,7 +435,8 @@ WAYS = [
         ("two_writers", is_cut_off_before_the_answer)),
     Way("it starts before the power cut", starts_before_the_cut, 2,
         ("two_writers", is_cut_off_before_the_answer)),
-    Way("it becomes the DC before the power cut", is_elected_before_the_cut, 2),
+    Way("it takes part in an election before the power cut", votes_before_the_cut, 1),
+    Way("it wins that election if nobody fences it", votes_without_a_fencing, 0),
     Way("it runs a service before the answer", serves_before_the_answer, 2,
         ("two_writers", serves_before_the_answer)),
     Way("the device fails after the power cut", device_fails_after_the_cut, 2),

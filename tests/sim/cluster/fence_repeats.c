@@ -52,9 +52,6 @@ static const struct known_fault *known_cause(const struct host *h)
     if (last->met_migration) {
         return KNOWN("migration-after-reboot");
     }
-    if (last->target_was_dc) {
-        return KNOWN("returned-before-the-result");
-    }
     if (last->target_served || last->target_was_cut) {
         return KNOWN("returned-node-serves");
     }
@@ -145,7 +142,6 @@ static bool observe_target(struct host *h)
     if (!last->target_returned || h->successes_reported > last->successes_before) {
         return false;
     }
-    last->target_was_dc |= controld_core(h) != NULL && crmd_is_dc(controld_core(h));
     last->target_served |= h->first_service_at > last->at;
     return true;
 }

@@ -64,7 +64,7 @@ struct last_order {
 
     /* What the target has done before any fencer had reported a success. */
     bool target_returned; /* to a ring; the following only after that */
-    bool target_was_dc, target_served, target_was_cut;
+    bool target_served, target_was_cut;
 };
 
 struct fence_plan {

@@ -1,5 +1,5 @@
 /* Scenarios of nodes that are lost, fenced, or back before their fencing is confirmed. */
-#include "tests/sim/cluster/scenarios/common.h"
+#include "tests/sim/cluster/scenarios/devices.h"
 
 #include "tests/sim/cluster/fencing.h"
 
@@ -256,6 +256,20 @@ static bool dc_is_elected_again(struct world *c)
            reached(c, "after the election: it awaits results");
 }
 
+/* The same, but the target has used more CPU time than the DC. */
+static bool target_votes(struct world *c)
+{
+    struct host *dc = dc_of(c), *h = not_dc(c);
+
+    check_second_fencings(c);
+    return_before_the_cut(c, h, h);
+    return reached(c, "Another DC detected") && expect(c, dc_of(c) == dc, "the DC has changed") &&
+           expect(c, h->fencings == 1, "the node was not fenced once");
+}
+
+static const struct fence_plan delayed = {
+    .devices = {{.id = "Fencing", .waits_s = 10, .params = "pcmk_delay_base=12"}}};
+
 /* A node starts again between the request for its fencing and the power cut, and joins. It must not
  * stay a member, or it is fenced again when the ring misses it. */
 static bool asks_to_join_before_the_cut(struct world *c)
@@ -387,6 +401,10 @@ const struct scenario fencing_scenarios[] = {
      "a rebooted node is lost again before its fence agent answers"},
     {"fencing/dc-elected-again", 52, 3, &sluggish, dc_is_elected_again,
      "the DC wins an election while it waits for a fence agent"},
+    {"fencing/target-votes-before-cut", 52, 3, &sluggish, target_votes,
+     "a node that returns between the request and the power cut does not become the DC"},
+    {"fencing/target-votes-before-order", 52, 3, FENCED_BY(&delayed), target_votes,
+     "the same if the node returns even before the fence agent has begun"},
     {"fencing/join-request-before-cut", 2, 3, &late_cut, asks_to_join_before_the_cut,
      "a node asks to join between the request for its fencing and the power cut"},
     {"fencing/query-overtakes-release", 3, 3, &for_good, claims_are_read_before_their_release,

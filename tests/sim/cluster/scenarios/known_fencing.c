@@ -7,8 +7,6 @@ static const struct plan late_switch = {.fencing = true,
                                         .switch_late_ms = 12000,
                                         .switch_waits_ms = 10000};
 
-static const struct fence_plan delayed = {
-    .devices = {{.id = "Fencing", .waits_s = 10, .params = "pcmk_delay_base=12"}}};
 static const struct fence_plan slow_strip = {
     .devices = {{.id = "A", .kind = KIND_STRIP_A},
                 {.id = "B",
@@ -23,42 +21,18 @@ static const struct fence_plan storage_and_switch = {
 
 /* ---- second fencings ---- */
 
-static void expect_second_fencing(struct world *c, const struct known_fault *cause)
-{
-    expect_fault(cause);
-    check_second_fencings(c);
-}
-
 static bool starts_before_the_cut(struct world *c)
 {
     struct host *h = not_dc(c);
 
     host_stop_pacemaker(h);
     seconds(c, 60);
-    expect_second_fencing(c, KNOWN("returned-node-serves"));
+    expect_fault(KNOWN("returned-node-serves"));
+    check_second_fencings(c);
     admin_fence(dc_of(c), h->name);
     host_power_on(h, SIM_SECOND);
     seconds(c, 90);
     return reached(c, "came back while it was being fenced") && was_fenced_twice(c, h);
-}
-
-static bool is_elected_before_the_cut(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    expect_second_fencing(c, KNOWN("returned-before-the-result"));
-    return_before_the_cut(c, h, h);
-    return reached(c, "it does not count as down") && was_fenced_twice(c, h);
-}
-
-/* The device has a delay, so the node is back before the agent begins. */
-static bool is_elected_before_the_order(struct world *c)
-{
-    struct host *h = not_dc(c);
-
-    expect_second_fencing(c, KNOWN("returned-before-the-result"));
-    return_before_the_cut(c, h, h);
-    return was_fenced_twice(c, h);
 }
 
 /* ---- nodes that come and go ---- */
@@ -149,10 +123,6 @@ static bool rejoins_after_a_split(struct world *c)
 const struct scenario known_fencing_scenarios[] = {
     {"known/starts-before-the-cut", 4, 3, &late_switch, starts_before_the_cut,
      "a node that starts between the request and the power cut is fenced again"},
-    {"known/elected-before-the-cut", 52, 3, &sluggish, is_elected_before_the_cut,
-     "a node that returns and becomes the DC between the request and the power cut is fenced again"},
-    {"known/elected-before-the-order", 52, 3, FENCED_BY(&delayed), is_elected_before_the_order,
-     "the same if the node returns even before the fence agent has begun"},
     {"known/idle-node-fenced", 1, 2, &plain, idle_node_leaves,
      "a node without Pacemaker is fenced if it leaves the ring just as another node's controller starts"},
     {"known/joined-before-the-last-on", 1, 3, FENCED_BY(&slow_strip), joins_before_the_last_on,

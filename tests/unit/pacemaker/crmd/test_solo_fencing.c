@@ -43,6 +43,39 @@ static void succeed(void)
     fencer_answers(CRM_EX_OK, EXEC_DONE);
 }
 
+static bool beats_a_busier_node(void)
+{
+    pass(3000); /* the rank of the last election is kept for 2 s */
+    forget();
+    hear_vote(2, OWN_CPU_S + 1);
+    return !did("no-vote");
+}
+
+static void only_the_open_fencing_of_another_node_wins_an_election(void **state)
+{
+    lose_node3();
+    request_fencing();
+    assert_true(beats_a_busier_node());
+
+    lose_node3();
+    request_fencing();
+    succeed();
+    assert_false(beats_a_busier_node());
+
+    begin_dc();
+    plan("stonith", "node3", .meta = "CRM_meta_stonith_action='on'");
+    decide();
+    assert_int_equal(times("fence"), 1);
+    assert_false(beats_a_busier_node());
+
+    begin_dc();
+    plan("stonith", "node3");
+    plan("stonith", "node1");
+    decide();
+    assert_int_equal(times("fence"), 2);
+    assert_false(beats_a_busier_node());
+}
+
 static void lose_fencer(void)
 {
     crmd_fencer_lost(solo.core);
@@ -901,6 +934,7 @@ int main(void)
         cmocka_unit_test(the_request_of_an_earlier_controller_with_the_same_pid_counts),
         cmocka_unit_test(a_former_dc_records_the_fencing_of_a_node_that_only_the_cib_names),
         cmocka_unit_test(a_fencing_is_alerted),
+        cmocka_unit_test(only_the_open_fencing_of_another_node_wins_an_election),
         cmocka_unit_test(a_fencing_that_no_dc_records_is_not_lost),
         cmocka_unit_test(a_takeover_does_not_erase_a_node_that_is_back),
         cmocka_unit_test(a_takeover_does_not_bring_a_removed_node_back),
