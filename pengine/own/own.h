@@ -33,6 +33,7 @@ void own_ask_for_second_look(pe_sched *s);
 /* ---- trials.c ---- */
 void own_connect_guests(pe_sched *s);
 void own_mark_trials(pe_sched *s);
+void own_mark_migrating_guests(pe_sched *s);
 
 /* ---- unprobed.c ---- */
 void own_probe_before_promotions(pe_sched *s);

@@ -1,6 +1,8 @@
 /* A guest's container runs, but nothing shows a connection to the guest.
  *
- * Upstream recovers the guest at once. Quorate tries the connection first. */
+ * Upstream recovers the guest at once. Quorate tries the connection first. A live migration is the usual
+ * cause, so the mark of the stop that precedes one is here too. */
+#include "lib/common/config/claim.h"
 #include "pengine/own/own.h"
 
 static bool must_do(pe_rsc *r, enum pcmk_task task)
@@ -138,6 +140,29 @@ void own_mark_trials(pe_sched *s)
         pe_table_set(s, &start->meta, "trial", "true");
         if (migrates(n->conn->container) && !can_migrate_first(s, start)) {
             connect_before_migration(s, start);
+        }
+    }
+}
+
+/* The stop of a connection erases the node's attributes, such as its promotion scores. Only the scheduler
+ * knows that the guest goes on running. A guest that stops must lose them, or the next decision would promote
+ * an instance there by its former score. */
+void own_mark_migrating_guests(pe_sched *s)
+{
+    if (claims_of(s->cib) == nullptr) { /* the input is not from Quorate's DC */
+        return;
+    }
+    for (uint32_t i = 0; i < s->nodes.n; i++) {
+        pe_node *n = s->nodes.v[i];
+
+        if (!pe_is_guest(n) || n->shutdown) {
+            continue;
+        }
+        const pe_action *departure = pe_find_first(n->conn->container, TASK_MIGRATE_TO, nullptr);
+        pe_action *stop = pe_find_first(n->conn, TASK_STOP, nullptr);
+
+        if (departure != nullptr && stop != nullptr && pe_eligible(s, departure)) {
+            pe_table_set(s, &stop->meta, "guest_migrates", "true");
         }
     }
 }

@@ -334,6 +334,12 @@ static bool calls_for_fencing(struct crmd *c, const struct exec_node *node)
     return node->remote->failed_call != 0 && !node->guest && option_true(c, "fencing-enabled");
 }
 
+/* The scheduler has marked this stop: the guest's virtual machine is about to migrate, with its executor. */
+static bool precedes_migration(const struct remote_cmd *cmd)
+{
+    return bool_true(g_hash_table_lookup(cmd->params, "CRM_meta_guest_migrates"));
+}
+
 /* What was asked for after the stop is still answered: the controller could not leave before. */
 static void stop_now(struct crmd *c, struct exec_node *node)
 {
@@ -357,10 +363,12 @@ static void stop_now(struct crmd *c, struct exec_node *node)
     } else {
         lrm_drop_pending(c, node);
     }
-    if (node->connected || end->handed_over || conn->was_fenced || calls_for_fencing(c, node)) {
+    bool is_released = node->connected && !precedes_migration(conn->current);
+
+    if (is_released || end->handed_over || conn->was_fenced || calls_for_fencing(c, node)) {
         replace_text(&conn->life, NULL);
     }
-    /* a dropped connection may come back to the same executor: the next start finds out */
+    /* the connection may come back to the same executor: the next start finds out */
     end->keeps_attrs = conn->life != NULL;
     /* what was cleaned up there and has yet to be probed is not in the history, but it has a claim */
     end->empty = node->connected && !node->guest && !lrm_any_may_run(node, BY_FAILURES_TOO);

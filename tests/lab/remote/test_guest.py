@@ -99,6 +99,9 @@ class Guest:
                                    "//node_state[@uname='%s']//nvpair[@name='%s']" % (GUEST, name),
                                    check=False).stdout
 
+    def has_level(self):
+        return 'value="7"' in self.attribute("level")
+
     # ---- steps ----
 
     def clients(self):
@@ -118,7 +121,8 @@ class Guest:
         expect('uname="%s"' % GUEST in vm.out("cibadmin", "-Q", "-o", "status"), "cibadmin -Q in the guest")
 
     def migrates(self):
-        """The machine moves while it runs, and its connection with it; the service inside is left alone."""
+        """The machine moves while it runs, and its connection with it; the service inside is left alone.
+        [guest-keeps-attributes]"""
         pid, host = self.writer_pid(), self.carrier()
         host.run("crm_standby", "-v", "on", "-N", host.name)
         L.wait_until(lambda: self.place() not in (None, host.name), 60,
@@ -127,6 +131,8 @@ class Guest:
         self.wait_back()
         expect(self.writer_pid() == pid, "the service in the guest was restarted")
         expect(self.f.a.starts(MACHINE) == 1, "the machine was started anew: %s" % self.f.a.machine_requests)
+        expect(self.has_level() == (set(self.stacks) == {"ours"}),
+               "the guest's attribute: " + self.attribute("level"))
 
     def machine_crashes(self):
         """The machine's end: all that ran in it is known to be gone, without a fencing device."""
@@ -178,11 +184,14 @@ class Guest:
     def stop_and_start(self):
         """The machine is told to stop: the service moves first, and returns with the guest."""
         one, since = self.members[0], time.monotonic()
+        self.machine.run("attrd_updater", "-n", "level", "-U", "7")
+        L.wait_until(self.has_level, 20, "the guest's attribute")
         one.run("crm_resource", "-r", "vm", "-m", "-p", "target-role", "-v", "Stopped")
         self.f.wait_writer(["node1", "node2"])
         L.wait_until(lambda: not self.machine.running(), 40, "the machine to be off")
         self.f.c.wait_rest()
         expect("Guest" not in self.f.c.mon(), "crm_mon without guest:\n" + self.f.c.mon())
+        expect(not self.has_level(), "a guest that is off has an attribute")
         one.run("crm_resource", "-r", "vm", "-m", "-d", "target-role")
         self.recovered(since)
 

@@ -255,18 +255,6 @@ static unit_set remote_state_lost(const struct decision *d, const struct copy *c
     return d->m->has_restarted ? lacks_remote_state(d, copy) : 0;
 }
 
-/* The connection restarts when its machine migrates, and that erases the guest's history and attributes. */
-static unit_set guest_migrated(const struct decision *d, const struct copy *copy)
-{
-    const struct unit *machine = unit_of_kind(d->m, MACHINE);
-    const struct copy *base = base_of(d->m, copy->host);
-
-    if (base == NULL || base->member->unit != machine || (d->m->released & machine->bit) == 0) {
-        return 0;
-    }
-    return lacks_remote_state(d, copy);
-}
-
 /* Nothing probes or starts the connection to a guest whose machine is unmanaged. */
 static unit_set unmanaged_guest_refreshed(const struct decision *d, const struct copy *copy)
 {
@@ -365,7 +353,6 @@ static const struct {
     {KNOWN("changed-cloned-group"), changed_cloned_group, 1U << EARLY_STOP, false},
     {KNOWN("absent-in-maintenance"), absent_in_maintenance, NEEDLESS, false},
     {KNOWN("remote-state-lost"), remote_state_lost, NEEDLESS, false},
-    {KNOWN("guest-migrated"), guest_migrated, NEEDLESS, false},
     {KNOWN("unmanaged-guest-refreshed"), unmanaged_guest_refreshed, NEEDLESS, false},
     {KNOWN("handover-interrupted"), handover_interrupted, NEEDLESS, false},
     {KNOWN("interrupted-group"), interrupted_group, 1U << LOST_NOTIFICATION, true},

@@ -286,6 +286,29 @@ static void attributes_outlive_a_connection_but_not_the_executor(void **state)
     assert_false(cib_has(FAR "//nvpair"));
 }
 
+static void a_guest_keeps_its_attributes_only_across_a_migration(void **state)
+{
+    static const struct {
+        const char *stop, *next_life;
+        bool kept_at_stop, kept_at_start;
+    } cases[] = {
+        {"CRM_meta_guest_migrates='true'", "first", true, true},
+        {"CRM_meta_guest_migrates='true'", "second", true, false},
+        {"", "first", false, false},
+    };
+
+    for (size_t i = 0; i < G_N_ELEMENTS(cases); i++) {
+        begin_connected();
+        connect_again("first");
+        write_attribute("colour");
+        carry_out("stop", "node1", CONNECTION, .meta = cases[i].stop);
+        assert_int_equal(cib_has(FAR "//nvpair"), cases[i].kept_at_stop);
+        solo.hello.executor_life = cases[i].next_life;
+        carry_out("start", "node1", CONNECTION);
+        assert_int_equal(cib_has(FAR "//nvpair"), cases[i].kept_at_start);
+    }
+}
+
 /* A fence agent may set an attribute for its target, as fence_compute does. */
 static void attributes_are_purged_before_the_fencing_and_not_after_it(void **state)
 {
@@ -515,6 +538,7 @@ int main(void)
         cmocka_unit_test(the_former_host_of_a_removed_node_does_not_bring_it_back),
         cmocka_unit_test(attributes_of_an_earlier_life_go),
         cmocka_unit_test(attributes_outlive_a_connection_but_not_the_executor),
+        cmocka_unit_test(a_guest_keeps_its_attributes_only_across_a_migration),
         cmocka_unit_test(attributes_are_purged_before_the_fencing_and_not_after_it),
         cmocka_unit_test(a_fencing_by_hand_leaves_the_purge_to_the_stop),
         cmocka_unit_test(the_start_state_holds_once_for_each_executor),
