@@ -13,6 +13,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/model/properties.c pengine/model/state.c pengine/model/colocation_lists.c \
 	pengine/model/ordering_list.c pengine/model/actions.c pengine/model/fence_request.c \
 	pengine/model/histories.c pengine/model/op_config.c pengine/model/digests.c \
+	pengine/model/own_absent.c \
 	pengine/model/own_fencing.c pengine/model/own_replicas.c pengine/primitives.h pengine/limits.h pengine/model/primitives.c \
 	pengine/unpack/history.h pengine/unpack/unpack.h pengine/unpack/node_config.c \
 	pengine/unpack/remote_nodes.c pengine/unpack/resources.c pengine/unpack/group.c \
@@ -36,7 +37,7 @@ pengine_libpengine_a_SOURCES = \
 	pengine/graph/graph.h pengine/graph/graph_xml.h pengine/graph/graph.c pengine/graph/graph_xml.c \
 	pengine/fence_reasons.h pengine/graph/fence_reasons.c \
 	pengine/graph/dot.c pengine/graph/summary.c \
-	pengine/own/own.h pengine/own/arrivals.c pengine/own/circles.c pengine/own/claims.c \
+	pengine/own/own.h pengine/own/absent.c pengine/own/arrivals.c pengine/own/circles.c pengine/own/claims.c \
 	pengine/own/holds.c pengine/own/in_flight.c pengine/own/kept_failures.c pengine/own/probe_waits.c \
 	pengine/own/reconnections.c pengine/own/second_look.c \
 	pengine/own/trials.c pengine/own/unmet.c pengine/own/unprobed.c \

@@ -281,6 +281,7 @@ void pe_link_stages(pe_sched *s)
     pe_order_probes(s);
     own_promote_after_pending_nodes(s);
     pe_propagate_all(s);
+    own_block_behind_absent_nodes(s);   /* the claims need to know which probes cannot run */
     own_block_for_claims(s);
     own_probe_before_reconnections(s);  /* now it is known which connections restart */
     own_drop_circular_migrations(s);

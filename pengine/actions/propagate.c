@@ -210,7 +210,7 @@ static void restart_flags(pe_sched *s, pe_action *a, pe_action *t, uint32_t filt
 {
     bool cause = ((filter & AF_OPTIONAL) && !(t->flags & AF_OPTIONAL)) ||
                  ((filter & AF_RUNNABLE) && !(t->flags & AF_RUNNABLE) && t->rsc != NULL && t->rsc->managed &&
-                  a->rsc == t->rsc);
+                  a->rsc == t->rsc && !own_goes_on_running(s, t));
 
     if (!cause) {
         return;
@@ -279,14 +279,15 @@ static int basic_update(pe_sched *s, pe_action *a, pe_action *t, uint32_t mask, 
             }
             break;
         case LF_RUN_LEFT:
-            if ((filter & AF_RUNNABLE) && (t->flags & AF_RUNNABLE) && !(mask & AF_RUNNABLE)) {
+            if ((filter & AF_RUNNABLE) && (t->flags & AF_RUNNABLE) && !(mask & AF_RUNNABLE) &&
+                !own_needs_no_start(s, a, t)) {
                 clear_because(s, t, a, AF_RUNNABLE);
                 clear_because(s, t, a, AF_MIG);
             }
             break;
         case LF_PULL_THEN:
             if ((filter & AF_OPTIONAL) && (t->flags & AF_OPTIONAL) && !(mask & AF_OPTIONAL) &&
-                !(a->flags & AF_MIG)) {
+                !(a->flags & AF_MIG) && !own_is_done_on_absent_node(s, t)) {
                 clear_because(s, t, a, AF_OPTIONAL);
             }
             break;

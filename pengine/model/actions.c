@@ -50,17 +50,11 @@ static void check_quorum(pe_sched *s, pe_action *a)
     }
 }
 
-/* The stop of a failed resource is made while its history is read, before it is known to be unmanaged. */
-static bool own_has_left_in_maintenance(const pe_node *n)
-{
-    return n->maintenance && n->type != PE_REMOTE;
-}
-
 static void check_runnable(pe_sched *s, pe_action *a)
 {
     pe_node *n = a->node;
 
-    if (a->flags & AF_PSEUDO) {
+    if ((a->flags & AF_PSEUDO) || own_is_done_on_absent_node(s, a)) {
         return;
     }
     if (n == NULL) {
@@ -69,6 +63,7 @@ static void check_runnable(pe_sched *s, pe_action *a)
         a->flags &= ~(uint32_t)AF_RUNNABLE;
         pe_message(s, PE_WARNING, "update_resource_action_runnable", "%s on %s is unrunnable (node is "
                    "offline)", a->key, n->name);
+        /* The stop of a failed resource is made while its history is read, before it counts as unmanaged. */
         if (a->rsc->managed && a->task == TASK_STOP && !n->unclean && !own_has_left_in_maintenance(n)) {
             pe_fence_request(s, n, "stop is unrunnable", false);
         }

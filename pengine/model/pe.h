@@ -174,6 +174,7 @@ struct pe_private {
     const char *last_interval;               /* text of the last interval that was not 0 */
     bool transient_mode;
     bool has_connections;                    /* some node has one */
+    bool blocks_only_starts;                 /* own/absent.c: a start that cannot run causes no stop */
     unsigned *said, said_here;               /* enum pe_once */
 };
 
@@ -356,6 +357,13 @@ enum pe_quorum_policy pe_effective_quorum_policy(pe_sched *s, pe_rsc *r);
 
 /* ---- fence_request.c ---- */
 void pe_fence_request(pe_sched *s, pe_node *n, const char *reason, bool priority);
+
+/* ---- own_absent.c ---- */
+bool own_has_left_in_maintenance(const pe_node *n);
+/* The start or promotion that stands for what the resource already does on such a node. */
+bool own_is_done_on_absent_node(const pe_sched *s, const pe_action *a);
+bool own_goes_on_running(const pe_sched *s, const pe_action *start); /* although that cannot run */
+bool own_needs_no_start(const pe_sched *s, const pe_action *first, const pe_action *then);
 
 /* ---- own_fencing.c ---- */
 /* Nobody knows where the container runs, nor can ask that host any more. */

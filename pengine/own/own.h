@@ -4,6 +4,9 @@
 
 #include "pengine/graph/graph.h"
 
+/* ---- absent.c ---- */
+void own_block_behind_absent_nodes(pe_sched *s);
+
 /* ---- arrivals.c ---- */
 void own_stop_arrivals(pe_sched *s);
 

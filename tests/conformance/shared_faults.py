@@ -141,9 +141,6 @@ CASES = [
     ("an unmanaged instance is not notified",
      PROBED + "clone cl notify=true; primitive db in cl; db@a@b start; attr b maintenance=true; ban cl a",
      "notify db a; stop db a; no notify db b"),
-    ("[absent-in-maintenance]",
-     PROBED + PAIR + "db@b start; web@a start; attr b maintenance=true; node b left",
-     "stop web a"),
     ("[disabled-beneath-unmanaged] the connection stops",
      PROBED + REMOTE + "meta far target-role=Stopped; far@b start; "
      "primitive db is-managed=false; db@far start",
@@ -191,6 +188,7 @@ CASES = [
 
 DISABLED = (GUEST + "primitive db; ban db a; meta vm target-role=Stopped; vm@a probe=0; vm@b probe; "
             "guest@a@b probe; db@a@b probe")
+ABSENT = PROBED + PAIR + "db@b start; attr b maintenance=true; node b left; "
 IN_GUEST = PROBED + PAIR + GUEST + "db@guest start; vm@a start; "
 PENDING = ("member c; node c crmd=offline join=down -expected; clone cl promotable=true; primitive db in cl; "
            "db@a probe=0; attr a master-db=2; claim db a; ")
@@ -253,6 +251,9 @@ CLOSED = [
      PROBED + "primitive vm allow-migrate=true; vm@a start; prefer vm b; primitive db; prefer db b; "
      "rsc_order first=db then=vm symmetrical=false; rsc_order first=vm then=db symmetrical=false",
      "no stop vm a; no migrate_to vm a"),
+    ("[absent-in-maintenance]", ABSENT + "web@a start", "stop web a", "no stop web a"),
+    ("a dependent that does not run", ABSENT + "prefer web a", "no start web a"),
+    ("a node that is lost in maintenance", ABSENT + "web@a start; node b lost", "stonith b; stop web a"),
     ("[reload-after-failure]", RETRIED + "op-restart-digest=old",
      "reload-agent db a; no stop db a", "stop db a < start db a"),
     ("a reloadable parameter", RETRIED + "op-restart-digest=f2317cad3d54cec5d7d7aa7d0bf35cf8",

@@ -213,30 +213,6 @@ static unit_set changed_cloned_group(const struct decision *d, const struct copy
     return units;
 }
 
-/* A connection has no agent whose calls would show that. */
-static bool was_left_active(const struct decision *d, const struct copy *copy)
-{
-    if (copy->member->unit->kind != CONNECTION) {
-        return copy->role != DOWN;
-    }
-    const xmlNode *last = xml_find(history_of(d, copy), "lrm_rsc_op", "id", REMOTE_NAME "_last_0");
-    const char *task = xml_get(last, "operation");
-
-    return same_text(xml_get(last, "rc-code"), "0") && !same_text(task, "stop");
-}
-
-/* What runs in a bundle's container depends on that container. */
-static unit_set absent_in_maintenance(const struct decision *d, const struct copy *copy)
-{
-    const struct unit *u = copy->member->unit;
-
-    if (host_is_remote(copy->host) || !was_left_active(d, copy) ||
-        same_text(xml_get(state_of(d, copy), "join"), "member")) {
-        return 0;
-    }
-    return with_followers(d->m, u->followers | residents_of(d->m, u) | (u->kind == BUNDLE ? u->bit : 0));
-}
-
 static unit_set lacks_remote_state(const struct decision *d, const struct copy *copy)
 {
     const struct unit *u = copy->member->unit;
@@ -351,7 +327,6 @@ static const struct {
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-promoted"), restart_of_promoted, 1U << EARLY_STOP, false},
     {KNOWN("changed-cloned-group"), changed_cloned_group, 1U << EARLY_STOP, false},
-    {KNOWN("absent-in-maintenance"), absent_in_maintenance, NEEDLESS, false},
     {KNOWN("remote-state-lost"), remote_state_lost, NEEDLESS, false},
     {KNOWN("unmanaged-guest-refreshed"), unmanaged_guest_refreshed, NEEDLESS, false},
     {KNOWN("handover-interrupted"), handover_interrupted, NEEDLESS, false},
