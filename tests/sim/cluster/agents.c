@@ -201,8 +201,11 @@ static bool is_arrival_unseen(const struct host *h, const struct service *servic
                             source->successes_reported == service->source_fencings &&
                             source->daemon[host_is_remote(source) ? EXECD : CONTROLD].running;
     uint64_t forgotten_at = MAX(MAX(h->cluster->status_lost_at, h->history_lost_at), service->refreshed_at);
+    /* That success erases the source's history, and may come before the first decision. */
+    bool is_fenced_by_hand = h->cluster->fence->fenced_by_hand_at[source->index] >= service->arrives_since;
 
-    return forgotten_at >= service->arrives_since || service->seems_older || is_back_unfenced;
+    return forgotten_at >= service->arrives_since || service->seems_older || is_back_unfenced ||
+           is_fenced_by_hand;
 }
 
 /* Whether only its monitor can end a half-received guest: the cluster has had no cause to stop it, or a

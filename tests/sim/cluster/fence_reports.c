@@ -383,6 +383,10 @@ void reports_check(struct host *reporter, const xmlNode *notification)
         check_failure(reporter, op, notification);
         return;
     }
+    if (op->fenced_at == 0 &&
+        g_str_has_prefix(text_or(xml_get(data, "st_clientname"), ""), "stonith_admin")) {
+        c->fence->fenced_by_hand_at[op->target->index] = c->sim->now;
+    }
     op->fenced_at = c->sim->now;
     op->target_was_left = sbd_records_left(based_cib(reporter), op->target, NULL);
     op->target->successes_reported++;

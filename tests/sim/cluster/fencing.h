@@ -79,6 +79,7 @@ struct fence_plan {
     bool by_hand; /* ... and at times has a node rebooted with stonith_admin */
 
     struct last_order last_order[HOSTS_MAX + REMOTES_MAX];
+    uint64_t fenced_by_hand_at[HOSTS_MAX + REMOTES_MAX];
     bool rebooted_itself[HOSTS_MAX + REMOTES_MAX]; /* its own fencer has ordered its last reboot */
     uint64_t device_fault_at; /* when an agent last failed, or a late device struck a node at work */
 };

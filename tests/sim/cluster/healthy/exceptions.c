@@ -1,6 +1,7 @@
 /* The exceptions to the aim: what a setting or an agent asks for, and the harm of doc/known-faults.md. Each
  * has a cause, which is looked for at every decision. It allows only its own kinds of harm, to the resources
  * that the cause can reach, and mostly only until the next decision. */
+#include "lib/common/config/node_state.h"
 #include "lib/common/score.h"
 #include "tests/sim/cluster/excuses.h"
 #include "tests/sim/cluster/healthy/model.h"
@@ -112,6 +113,21 @@ static unit_set second_order_ignored(const struct decision *d, const struct copy
     for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
         if (order->then == copy->member->unit && follows_weaker_order(d->m, order)) {
             return order->first->bit | order->then->bit;
+        }
+    }
+    return 0;
+}
+
+/* The bundle counts as started with its containers, whose connections wait for the pending node's probes. */
+static unit_set bundle_order_while_pending(const struct decision *d, const struct copy *copy)
+{
+    const xmlNode *state = state_of(d, copy);
+    bool is_pending = !host_is_remote(copy->host) && node_state_is_member(state) &&
+                      !same_text(xml_get(state, "join"), "member");
+
+    for (const struct order *order = d->m->orders; order < d->m->orders + d->m->n_orders; order++) {
+        if (is_pending && order->first->kind == BUNDLE && order->then == copy->member->unit) {
+            return order->then->bit;
         }
     }
     return 0;
@@ -239,6 +255,11 @@ static unit_set unmanaged_guest_refreshed(const struct decision *d, const struct
     if (base == NULL || base->member->unit->kind != MACHINE || !is_unmanaged(d, base)) {
         return 0;
     }
+    bool has_lost_connection = d->m->has_restarted && remote_router(copy->host) == NULL;
+
+    if (has_lost_connection && true_role(copy) != DOWN) {
+        return with_followers(d->m, copy->member->unit->bit);
+    }
     return lacks_remote_state(d, copy);
 }
 
@@ -323,6 +344,7 @@ static const struct {
 } exceptions[] = {
     {KNOWN("any-of-collectives"), any_of_collectives, 1U << EARLY_START | 1U << EARLY_STOP, false},
     {KNOWN("second-order-ignored"), second_order_ignored, 1U << EARLY_START | 1U << EARLY_STOP, false},
+    {KNOWN("bundle-order-while-pending"), bundle_order_while_pending, 1U << EARLY_START, false},
     {KNOWN("switchover-beneath"), switchover_beneath, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-notifying-clone"), restart_of_notifying_clone, 1U << EARLY_STOP, false},
     {KNOWN("restart-of-promoted"), restart_of_promoted, 1U << EARLY_STOP, false},
