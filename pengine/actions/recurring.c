@@ -71,6 +71,24 @@ static bool is_running(pe_sched *s, struct pe_keyset *key, pe_node *n, const pe_
     return count > 0;
 }
 
+/* Only the entry of its failure shows that operation, and the node has cancelled it since. */
+static bool own_has_ended(pe_sched *s, const pe_rsc *r, const struct pe_op *op, const pe_node *n)
+{
+    const struct pe_history *history = pe_history_on(s, n->name, text_or(r->hname, r->id));
+    bool has_ended = false;
+
+    pe_foreach_entry(entry, history) {
+        if (entry->interval_ms != op->interval || entry->task != op->task) {
+            continue;
+        }
+        if (!own_is_cancelled(entry)) {
+            return false;
+        }
+        has_ended = true;
+    }
+    return has_ended;
+}
+
 static void wrong_role(pe_sched *s, pe_rsc *r, const struct pe_op *op, pe_node *n)
 {
     pe_action *a = cancel(s, r, op, n);
@@ -103,7 +121,7 @@ static void active_part(pe_sched *s, pe_rsc *r, const struct pe_op *op, enum pcm
     }
     optional = is_running(s, key, n, start);
     if ((op->role_text != NULL && role != r->next) || (op->role_text == NULL && r->next == ROLE_PROMOTED)) {
-        if (optional) {
+        if (optional && !own_has_ended(s, r, op, n)) {
             wrong_role(s, r, op, n);
         }
         return;

@@ -175,6 +175,20 @@ static bool may_be_last_failure(struct exec_node *node, const char *rsc_id, int 
     return history->failed->call_id == call_id;
 }
 
+/* The call of that recurring operation, if it still runs and its failure is the last one; or else 0. */
+static int failed_call_of(struct exec_node *node, const char *rsc_id, const char *task, unsigned interval_ms)
+{
+    const struct rsc_history *history = history_get(node, rsc_id, nullptr);
+    const lrmd_event_t *failed = history != nullptr ? history->failed : nullptr;
+
+    if (failed == nullptr || failed->interval_ms != interval_ms || !same_text(failed->op_type, task)) {
+        return 0;
+    }
+    g_autofree char *id = pending_key(rsc_id, failed->call_id);
+
+    return g_hash_table_contains(node->pending, id) ? failed->call_id : 0;
+}
+
 /* Feature sets up to 3.0.8 do not take the removed entry for the confirmation. */
 static bool wants_cancel_ack(const xmlNode *attributes)
 {
@@ -201,6 +215,7 @@ void lrm_cancel(struct crmd *c, struct exec_node *node, const xmlNode *msg, cons
     key = op_key_text(info->id, task, interval_ms);
     log_debug("The DC requested that op %s be cancelled (call %d)", key, call_id);
     struct pending_op *inherited = g_hash_table_lookup(node->pending, key);
+    int ending_call = call_id > 0 ? call_id : failed_call_of(node, info->id, task, interval_ms);
 
     if (inherited != NULL) {
         /* It is confirmed at once, for this host does not know whether it has an entry to remove. */
@@ -218,8 +233,8 @@ void lrm_cancel(struct crmd *c, struct exec_node *node, const xmlNode *msg, cons
         }
         g_free(id);
     }
-    if (call_id > 0 && may_be_last_failure(node, info->id, call_id)) {
-        record_end_of_call(c, node, info->id, call_id);
+    if (ending_call > 0 && may_be_last_failure(node, info->id, ending_call)) {
+        record_end_of_call(c, node, info->id, ending_call);
     }
     if (!in_progress || lrm_is_connection(c, info->id) || wants_cancel_ack(attributes)) {
         cancelled_at_once(c, node, msg, info, task, interval_ms, call_id);

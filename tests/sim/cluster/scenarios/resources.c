@@ -373,6 +373,21 @@ static bool failure_is_followed_by_maintenance(struct world *c)
     return !c->sim->failed;
 }
 
+/* The same for a monitor that is cancelled because of its role. */
+static bool role_is_changed_by_hand(struct world *c)
+{
+    struct host *h = host_of_promoted(c);
+
+    admin_meta(dc_of(c), "db", "is-managed", "false");
+    seconds(c, 10);
+    service_set_by_hand(h, "db", SERVICE_STOPPED);
+    seconds(c, 30);
+    service_set_by_hand(third(c, h, nullptr), "db", SERVICE_PROMOTED);
+    seconds(c, 60);
+    admin_meta(dc_of(c), "db", "is-managed", "true");
+    return !c->sim->failed;
+}
+
 const struct scenario resources_scenarios[] = {
     {"resources/removed-stop-failed", 26, 3, &unfenced, removed_and_cleaned_up,
      "a removed resource that failed to stop is cleaned up"},
@@ -406,6 +421,8 @@ const struct scenario resources_scenarios[] = {
      "an instance that has recovered from a failure is not restarted after its demotion"},
     {"resources/probed-after-recovery", 1, 3, &slow_promotable, claim_is_probed_after_a_recovery,
      "nor after the probe for a claimed promotion"},
+    {"resources/role-changed-by-hand", 1, 3, &slow_promotable, role_is_changed_by_hand,
+     "a monitor that has found the other role is cancelled once"},
     {"resources/failed-in-maintenance", 1, 3, &plain, failure_is_followed_by_maintenance,
      "a monitor that has failed is cancelled once in maintenance"},
     {0},
