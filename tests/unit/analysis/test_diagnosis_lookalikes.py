@@ -172,8 +172,8 @@ def unfenced_nodes():
     node = finding(text, "b", **given_up)
     equal("an unfenced node may run its services", [node.get("text"), node.get("may-be-active")],
           ["b may still be running db and web: it " + fails, "true"])
-    equal("the cluster has stopped trying only after stonith-max-attempts, and while its DC is idle",
-          ["has stopped trying" in said(text, "b", idle=idle, failed_fencings=count)
+    equal("the cluster pauses only after stonith-max-attempts, and while its DC is idle",
+          ["pauses between attempts" in said(text, "b", idle=idle, failed_fencings=count)
            for idle, count in (("true", 10), ("true", 9), ("false", 10))], [True, False, False])
     equal("a device that the fencer has not used is not blamed",
           said(cibs.changed(text, 'name="pcmk_host_list"', 'name="ip"'), "b", no_device="true", **given_up),
