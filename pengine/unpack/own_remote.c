@@ -101,11 +101,28 @@ static bool is_in_left_machine(pe_sched *s, const pe_node *guest)
     return false;
 }
 
+bool own_awaits_connection_unmanaged(pe_sched *s, const pe_node *n)
+{
+    return own_guest_awaits_connection(s, n) && !n->conn->container->managed;
+}
+
+/* The container runs in a guest that counts as in maintenance, so neither of the two can be connected. */
+static bool is_in_unconnected_guest(pe_sched *s, const pe_node *guest)
+{
+    const pe_rsc *container = guest->conn->container;
+    const pe_node *host = container->running.n == 1 ? container->running.v[0] : NULL;
+
+    if (host == NULL || container->failed || guest->conn->failed || guest->conn->running.n > 0) {
+        return false;
+    }
+    return own_awaits_connection_unmanaged(s, host);
+}
+
 /* An unmanaged container puts its guest in maintenance, as before the connection's history was lost. */
 bool own_counts_as_in_maintenance(pe_sched *s, const pe_node *n)
 {
-    return (own_guest_awaits_connection(s, n) && !n->conn->container->managed) ||
-           (pe_is_guest(n) && is_in_left_machine(s, n));
+    return own_awaits_connection_unmanaged(s, n) ||
+           (pe_is_guest(n) && (is_in_left_machine(s, n) || is_in_unconnected_guest(s, n)));
 }
 
 /* The guest's own history may not name what another node's says has moved there. Nothing can be stopped

@@ -308,13 +308,18 @@ static void remote_attributes(pe_sched *s, pe_node *n, xmlNode *state)
 
 /* ---- histories ---- */
 
-static bool ready(pe_sched *s, pe_node *n, bool all)
+enum pass : unsigned char { CONNECTED, UNMANAGED_GUESTS, ALL };
+
+static bool ready(pe_sched *s, pe_node *n, enum pass pass)
 {
     if (n->unpacked) {
         return false;
     }
-    if (all) {
+    if (pass == ALL) {
         return true;
+    }
+    if (pass == UNMANAGED_GUESTS) { /* their histories show where a bundle's container is */
+        return own_awaits_connection_unmanaged(s, n);
     }
     if (pe_is_guest(n)) {
         return pe_is_connected(n->conn);
@@ -325,14 +330,14 @@ static bool ready(pe_sched *s, pe_node *n, bool all)
     return n->online || s->stonith_enabled || s->shutdown_lock;
 }
 
-static bool history_pass(pe_sched *s, bool all)
+static bool history_pass(pe_sched *s, enum pass pass)
 {
     bool any = false;
 
     xml_foreach(state, s->priv->status, "node_state") {
         pe_node *n = history_node(s, state);
 
-        if (n == NULL || !ready(s, n, all)) {
+        if (n == NULL || !ready(s, n, pass)) {
             continue;
         }
         if (n->type == PE_REMOTE) {
@@ -399,9 +404,12 @@ void pe_unpack_status(pe_sched *s)
         }
     }
     s->may_be_split = may_be_split(s);
-    while (history_pass(s, false)) {
+    while (history_pass(s, CONNECTED)) {
     }
-    history_pass(s, s->stonith_enabled);
+    if (s->stonith_enabled) {
+        history_pass(s, UNMANAGED_GUESTS);
+    }
+    history_pass(s, s->stonith_enabled ? ALL : CONNECTED);
     stop_failed_containers(s);
     for (uint32_t i = 0; i < s->nodes.n; i++) {
         pe_node *n = s->nodes.v[i];

@@ -87,6 +87,7 @@ bool own_guest_awaits_connection(pe_sched *s, const pe_node *n);
 /* For the connection of such a guest: whether the history of that cluster node allows a trial there. */
 bool own_may_try_connection(pe_sched *s, const pe_rsc *connection, const pe_node *router);
 bool own_was_fenced_without_host(const pe_node *n);
+bool own_awaits_connection_unmanaged(pe_sched *s, const pe_node *n); /* its machine is unmanaged */
 bool own_counts_as_in_maintenance(pe_sched *s, const pe_node *n);
 void own_fence_guest_out_of_reach(pe_sched *s, pe_node *n);
 
