@@ -59,7 +59,7 @@ def forecasts():
     refused("the stop of ping would take web down", c.plan("stop", "pings"), "service-down", "web", "pingd")
 
 
-def restarts():
+def restarts_in_turns():
     def steps(c, *words):
         return [step.split(" with the constraint")[0] for step in c.plan("restart", *words)["plan"]["steps"]]
 
@@ -395,8 +395,8 @@ def usage():
     report("the status says what is wrong", "web is down" in shown and "web-on-alpha" in shown, shown)
 
 
-for test in (forecasts, restarts, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away, ids,
-             inherited_settings, writes, restarts, holds_under_acls, starts, pins, statuses,
+for test in (forecasts, restarts_in_turns, missed_aims, harm, unfit_replicas, bundles, nodes_that_are_away,
+             ids, inherited_settings, writes, restarts, holds_under_acls, starts, pins, statuses,
              progress_lines, shadow_copies, usage):
     test()
 sys.exit(tap.finish())

@@ -20,7 +20,7 @@ static bool holder_of_a_connection_is_lost(struct world *c)
 }
 
 const struct scenario what_if_scenarios[] = {
-    {"what-if/connection-moves", 1, 3, &connected, holder_of_a_connection_is_lost,
+    {"whatif/connection-moves", 1, 3, &connected, holder_of_a_connection_is_lost,
      "the analysis leaves the node of a service without stickiness open when a connection has to move"},
     {0},
 };

@@ -44,8 +44,10 @@ static void a_cluster_without_checks_reads_none(void **)
 
 static void a_check_is_there_when_the_controller_starts(void **)
 {
+    XML_AUTO xmlNode *resource = parsed(with_check("tcp:1"));
+
     create((struct crmd_settings){.first_life = true});
-    xml_add_copy(xml_find_below(solo.cib, "resources", 3), parsed(with_check("tcp:1")));
+    xml_add_copy(xml_find_below(solo.cib, "resources", 3), resource);
     settle();
     assert_true(did(READ));
 }
