@@ -35,32 +35,43 @@ static bool are_same_places(const struct places *a, const struct places *b)
     return a->active == b->active && is_within_places(a, b) && is_within_places(b, a);
 }
 
-static bool ends_instance_on(const struct destiny *destiny, const char *node)
+/* Whether no instance is left at some moment of that step. The order within a step is not known, so its own
+ * starts do not count. */
+static bool ends_all_instances(const struct destiny *destiny, const struct places *before, guint step)
 {
+    g_autoptr(GHashTable) hosts = g_hash_table_new(nullptr, nullptr);
+
+    for (guint i = 0; i < before->v->len; i++) {
+        g_hash_table_add(hosts, (gpointer)g_array_index(before->v, struct place, i).node);
+    }
     for (guint i = 0; i < destiny->deeds->len; i++) {
         const struct deed *deed = destiny->deeds->pdata[i];
 
-        if (deed->ends_instance && (deed->node == node || deed->host == node)) {
-            return true;
+        if (deed->ends_instance && deed->step <= step) {
+            g_hash_table_remove(hosts, deed->node);
+            g_hash_table_remove(hosts, deed->host);
+        } else if (deed->step < step && same_text(deed->task, "start")) {
+            g_hash_table_add(hosts, (gpointer)deed->host);
         }
     }
-    return false;
+    return before->v->len > 0 && g_hash_table_size(hosts) == 0;
 }
 
 /* Of instances that are alike, one that goes on running is enough. */
 static bool is_interrupted(const struct destiny *destiny, const struct places *before)
 {
-    bool all_end = before->v->len > 0;
+    const struct deed *judged = nullptr;
 
     for (guint i = 0; i < destiny->deeds->len; i++) {
-        if (((const struct deed *)destiny->deeds->pdata[i])->interrupts) {
+        const struct deed *deed = destiny->deeds->pdata[i];
+        bool begins_step = judged == nullptr || judged->step != deed->step;
+
+        if (deed->interrupts || (begins_step && ends_all_instances(destiny, before, deed->step))) {
             return true;
         }
+        judged = deed;
     }
-    for (guint i = 0; i < before->v->len; i++) {
-        all_end = all_end && ends_instance_on(destiny, g_array_index(before->v, struct place, i).node);
-    }
-    return all_end;
+    return false;
 }
 
 static bool has_task(const struct destiny *destiny, const char *task)

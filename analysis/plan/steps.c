@@ -172,6 +172,7 @@ struct play *play_steps(plan_t *plan, struct play_setup setup, bool with_steps)
         return play;
     }
     for (guint i = 0; i < plan->steps->len; i++) {
+        play->step = i;
         play_resume(play);
         configure(plan, play, plan->private->configurations->pdata[i]);
         grant_request(plan, play, plan_step(plan, i));

@@ -107,6 +107,7 @@ static struct deed *new_deed(const struct play *play, pe_sched *s, const pe_acti
     deed->task = keep(play, a->task == TASK_RELOAD ? "reload" : a->task_text);
     deed->node = keep(play, a->node->name);
     deed->host = keep(play, host_of(a)->name);
+    deed->step = play->step;
     deed->ends_instance = a->task == TASK_STOP && has_served && !migrates;
     deed->interrupts =
         (a->task == TASK_DEMOTE && has_served) ||

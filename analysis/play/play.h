@@ -67,6 +67,7 @@ struct deed {
     bool ends_instance;     /* it stops what has served */
     struct pe_rating offer; /* of a promotion; only the score and the fitness are set */
     uint32_t done_ms;       /* from the beginning of the play, by the durations */
+    guint step;             /* of the plan */
     guint number;           /* in play.deeds */
     guint last_number;      /* of a first_deed(): that of its last repetition */
 };
@@ -119,6 +120,7 @@ struct play {
     /* set by the plan */
     const char *missed; /* why the first aim that is missed is; or nullptr */
     guint missed_step;
+    guint step; /* the one that is being played */
 
     struct player *player;
 };

@@ -72,10 +72,15 @@ def restarts_in_turns():
           (result["plan"]["steps"], service(result, "webs")["interrupted"]), (in_turns("webs", *NODES), "no"))
     equal("or all at once on request", steps(Copy(webs), "webs", "--all-at-once"),
           ["stop webs", "start webs again"])
+    equal("which interrupts it",
+          service(Copy(webs).plan("restart", "webs", "--all-at-once"), "webs")["interrupted"], "yes")
     equal("the promoted instance comes last, after a switchover", steps(database(), "db-clone"),
           in_turns("db-clone", "beta", "gamma") + ["promote db-clone on beta"] +
           in_turns("db-clone", "alpha"))
-    following = Copy(webs + primitive("shop"), order("webs", "shop") + colocation("shop", "webs"))
+    # Each of the two would move twice.
+    following = Copy(webs + primitive("shop") + primitive("cart"),
+                     "".join(order("webs", name) + colocation(name, "webs") for name in ("shop", "cart")) +
+                     colocation("cart", "shop"))
     pinned = database()
     pinned.json("pin", "db-clone", "alpha", "--yes")
     for why, c, name in (
