@@ -29,7 +29,7 @@ SERVERS = {
     "ocf:heartbeat:pgsql": ("postgres", services.PGSQL),
     "ocf:heartbeat:redis": ("redis-server", {}),
     "ocf:heartbeat:rsyncd": ("rsync", {"binpath": "/usr/bin/rsync"}),
-    "ocf:heartbeat:anything": ("memcached", {"binfile": "/usr/bin/memcached", "user": "nobody"}),
+    "ocf:heartbeat:anything": ("memcached", {"binfile": "/usr/bin/memcached", "cmdline_options": "-u root"}),
 }
 
 

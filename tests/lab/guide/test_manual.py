@@ -222,6 +222,8 @@ class Manual:
             L.run("cp", self.one.path("/root/cluster-files.tar.gz"), h.path("/root/cluster-files.tar.gz"))
 
     def wrong_change(self):
+        """By a colleague, so the reader has nothing to undo."""
+        self.one.sh("rm -rf /root/.local/state/quorate")
         self.one.run("crm_resource", "-r", "queue", "--meta", "-p", "target-role", "-v", "Stopped")
         self.c.wait_rest()
 
