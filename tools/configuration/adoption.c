@@ -100,6 +100,26 @@ static void adopt_defaults(xmlNode *element, const xmlNode *known)
     }
 }
 
+/* crmsh decides whether a group's sets of attributes come before its members. */
+static void adopt_places_of_sets(xmlNode *group, const xmlNode *known)
+{
+    bool is_behind_member = false;
+
+    xml_foreach(earlier, known, nullptr) {
+        xmlNode *set = xml_find(group, xml_name(earlier), "id", text_or(xml_id(earlier), ""));
+        xmlNode *first_member = xml_first(group, "primitive");
+
+        if (xml_is(earlier, "primitive")) {
+            is_behind_member = true;
+        } else if (set != nullptr && first_member != nullptr && !is_behind_member) {
+            xmlAddPrevSibling(first_member, set);
+        } else if (set != nullptr) {
+            xmlUnlinkNode(set);
+            xmlAddChild(group, set);
+        }
+    }
+}
+
 /* known: the element of the cluster that stands for the parent; or NULL. */
 static void adopt_ids(struct adoption *a, xmlNode *parent, const xmlNode *known)
 {
@@ -118,6 +138,9 @@ static void adopt_ids(struct adoption *a, xmlNode *parent, const xmlNode *known)
         }
         adopt_defaults(element, same);
         adopt_ids(a, element, same);
+        if (xml_is(element, "group")) {
+            adopt_places_of_sets(element, same);
+        }
     }
 }
 

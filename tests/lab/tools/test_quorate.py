@@ -169,7 +169,8 @@ class Subcommands(planned.Planned):
         recipe.follow("Undo")
         expect(interval() == "10s", self.configuration())
         self.quorate("plan", "/root/cluster.xml", status=DIFFERS)
-        expect(recipe.headings()[1:] == ["Export", "Change it", "Undo"], recipe.headings())
+        expect(recipe.headings()[1:] == ["Export", "Change it", "Undo", "The syntax of crmsh"],
+               recipe.headings())
 
     def crm_syntax(self):
         def plan(text, status):
