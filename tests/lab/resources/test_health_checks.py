@@ -249,7 +249,7 @@ class OnQuorate(Checks):
         self.wait_why("its health check is ignored")
 
     def start_fails(self):
-        for marker, resource, words in ("dies", shop(), "status 3"), ("gate", shop(start_s=5), "refused"):
+        for marker, resource, words in ("dies", shop(), "status=3"), ("gate", shop(start_s=5), "refused"):
             self.host.run("touch", "/run/shop/" + marker)
             self.serve(resource)
             expect(self.site.host_of("shop") is self.other, "shop has not moved")
