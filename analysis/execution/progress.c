@@ -365,7 +365,7 @@ static struct progress_look judge_missed_aim(progress_t *p, diagnosis_t *d, bool
     bool is_open =
         step->request != REQUEST_NONE || (!dc_is_idle && planned_action(p, d->s, true) != NULL) ||
         (f != NULL && finding_is_down(f) && waits_for_agent(f) && may_come(p, d->s, f, dc_is_idle)) ||
-        awaits_node(p, d->s);
+        (f != NULL && finding_is_down(f) && may_await_erasure(p, f, dc_is_idle)) || awaits_node(p, d->s);
 
     find_troubles(p, d, dc_is_idle);
     p->has_failed_to_arrive = !is_open && is_arrival(&step->aim) && g_hash_table_size(p->failed) > 0;

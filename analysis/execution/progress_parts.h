@@ -57,6 +57,7 @@ bool awaits_node(const progress_t *p, const pe_sched *s);
 
 bool is_arrival(const struct aim *aim);
 const char *note_failures(progress_t *p, pe_sched *s);
+bool may_await_erasure(const progress_t *p, const struct diagnosis_finding *f, bool dc_is_idle);
 /* Whether a service that is down may yet come up by itself. */
 bool may_come(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f, bool dc_is_idle);
 /* For how long such a service is awaited at most; 0: as long as the step. */

@@ -206,13 +206,22 @@ unsigned patience_for(const progress_t *p, const pe_sched *s, const struct diagn
     return waits_for_agent(f) && is_kept_by_new_zero(p, s, f) ? WARM_UP_S : 0;
 }
 
+/* After a corrected parameter the DC erases the old failures. Their fail counts go last, through the
+ * attribute manager, and until then they still keep the service from its nodes. */
+bool may_await_erasure(const progress_t *p, const struct diagnosis_finding *f, bool dc_is_idle)
+{
+    bool is_banned = finding_has_cause(f, "start-failed") || finding_has_cause(f, "fail-count");
+
+    return is_banned && !dc_is_idle && g_hash_table_size(p->failed) == 0;
+}
+
 /* The agent ping measures before it writes, so its 0 is an answer. */
 bool may_come(const progress_t *p, const pe_sched *s, const struct diagnosis_finding *f, bool dc_is_idle)
 {
     if (waits_for_agent(f)) {
         return !dc_is_idle || !is_kept_by_new_zero(p, s, f) || !concerns_ping(p, s);
     }
-    return f->recovering && !dc_is_idle;
+    return (f->recovering && !dc_is_idle) || may_await_erasure(p, f, dc_is_idle);
 }
 
 /* It has fewer instances than before, and than the forecast has promised. */

@@ -1,5 +1,6 @@
-/* progress_probe stop|cleanup RESOURCE CIB LATER...: makes the plan from the CIB, and follows its first step
- * through the later versions. It prints what the command would say of each. The CIBs are given as texts. */
+/* progress_probe start|stop|cleanup RESOURCE CIB LATER...: makes the plan from the CIB, and follows its first
+ * step through the later versions, beside a DC that is busy. It prints what the command would say of each.
+ * The CIBs are given as texts. */
 #include "config.h"
 
 #include <stdio.h>
@@ -16,7 +17,10 @@ int main(int argc, char **argv)
     }
     XML_AUTO xmlNode *cib = xml_parse_input(argv[3], NULL);
     struct plan_input input = {.cib = cib, .now = local_time_now(), .is_live = true};
-    struct intent intent = {same_text(argv[1], "stop") ? intent_stop : intent_cleanup, .resource = argv[2]};
+    struct intent intent = {same_text(argv[1], "start")  ? intent_start
+                            : same_text(argv[1], "stop") ? intent_stop
+                                                         : intent_cleanup,
+                            .resource = argv[2]};
     g_autoptr(plan_t) plan = plan_new(&input, &intent);
     g_autoptr(observation_t) observation = observation_new(plan);
     progress_t *progress = progress_new(plan, observation);
@@ -28,6 +32,9 @@ int main(int argc, char **argv)
 
         for (guint k = 0; k < look.news->len; k++) {
             puts(look.news->pdata[k]);
+        }
+        if (look.state == PROGRESS_FAILED) {
+            puts("Failed");
         }
     }
     progress_free(progress);

@@ -342,6 +342,25 @@ def progress_lines():
                ("", absent), (cibs.ran("web", "monitor", expected=7, **pending), absent),
                (cibs.ran("web", "monitor", expected=7), absent)), [])
 
+    def verdicts(history):
+        def version(resource, histories):
+            return cibs.cib(NODES[:1], resource, options={"stonith-enabled": "false"},
+                            running={"alpha": histories},
+                            transient={"alpha": {"fail-count-web#start_0": "INFINITY"}})
+        stopped = primitive("web", params={"fake": "right"}, meta={"target-role": "Stopped"})
+        said = subprocess.run([os.path.join(BUILD, "tests/unit/analysis/progress_probe"), "start", "web",
+                               version(stopped, failed_with("0" * 32)),
+                               version(cibs.changed(stopped, "Stopped", "Started"), history)],
+                              capture_output=True, text=True, check=True).stdout
+        return said.splitlines().count("Failed")
+
+    def failed_with(digest, call=3):
+        start = cibs.entry("web", "start", call=call, rc=1, id="web_last_failure_0", op_digest=digest)
+        return cibs.history("web", start + cibs.entry("web", "stop", call=call + 1))
+    equal("a fail count that the DC is still erasing is no failure of the change",
+          verdicts(cibs.ran("web", "stop", call=4)), 0)
+    equal("a new failure is", verdicts(failed_with(None, call=9)), 1)
+
 
 def statuses():
     c = Copy(WEB + FENCER, options={"stonith-enabled": "true"})
