@@ -17,9 +17,20 @@ bool own_is_done_on_absent_node(const pe_sched *s, const pe_action *a)
     return is_done && may_run && !a->rsc->failed && pe_runs_on(a->rsc, a->node);
 }
 
+/* The node's connection has to move or restart, and cannot start again. */
+static bool loses_connection(const pe_node *n)
+{
+    if (n == nullptr || n->conn == nullptr) {
+        return false;
+    }
+    const pe_action *start = pe_find_first(n->conn, TASK_START, nullptr);
+
+    return start != nullptr && !(start->flags & (AF_OPTIONAL | AF_RUNNABLE));
+}
+
 bool own_goes_on_running(const pe_sched *s, const pe_action *start)
 {
-    return s->priv->blocks_only_starts && (start->flags & AF_OPTIONAL);
+    return s->priv->blocks_only_starts && (start->flags & AF_OPTIONAL) && !loses_connection(start->node);
 }
 
 /* What goes on running is still monitored, and a guest in it can still be probed. But nothing can be sent
