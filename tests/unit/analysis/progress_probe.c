@@ -1,6 +1,6 @@
 /* progress_probe start|stop|cleanup RESOURCE CIB LATER...: makes the plan from the CIB, and follows its first
- * step through the later versions, beside a DC that is busy. It prints what the command would say of each.
- * The CIBs are given as texts. */
+ * step through the later versions, and prints what the command would say of each. The CIBs are given as
+ * texts. The DC is busy, unless the environment has DC_IS_IDLE. */
 #include "config.h"
 
 #include <stdio.h>
@@ -28,7 +28,7 @@ int main(int argc, char **argv)
     progress_begin(progress, 0, cib, input.now);
     for (int i = 4; i < argc; i++) {
         XML_AUTO xmlNode *later = xml_parse_input(argv[i], NULL);
-        struct progress_look look = progress_look(progress, later, input.now, false);
+        struct progress_look look = progress_look(progress, later, input.now, g_getenv("DC_IS_IDLE") != NULL);
 
         for (guint k = 0; k < look.news->len; k++) {
             puts(look.news->pdata[k]);

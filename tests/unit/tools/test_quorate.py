@@ -342,16 +342,17 @@ def progress_lines():
                ("", absent), (cibs.ran("web", "monitor", expected=7, **pending), absent),
                (cibs.ran("web", "monitor", expected=7), absent)), [])
 
-    def verdicts(history):
-        def version(resource, histories):
-            return cibs.cib(NODES[:1], resource, options={"stonith-enabled": "false"},
+    def verdicts(history, count="INFINITY", constraints="", **env):
+        def version(resource, histories, fails="INFINITY", bans=""):
+            return cibs.cib(NODES[:1], resource, bans, options={"stonith-enabled": "false"},
                             running={"alpha": histories},
-                            transient={"alpha": {"fail-count-web#start_0": "INFINITY"}})
+                            transient={"alpha": {"fail-count-web#start_0": fails}})
         stopped = primitive("web", params={"fake": "right"}, meta={"target-role": "Stopped"})
         said = subprocess.run([os.path.join(BUILD, "tests/unit/analysis/progress_probe"), "start", "web",
                                version(stopped, failed_with("0" * 32)),
-                               version(cibs.changed(stopped, "Stopped", "Started"), history)],
-                              capture_output=True, text=True, check=True).stdout
+                               version(cibs.changed(stopped, "Stopped", "Started"), history, count,
+                                       constraints)],
+                              env=os.environ | env, capture_output=True, text=True, check=True).stdout
         return said.splitlines().count("Failed")
 
     def failed_with(digest, call=3):
@@ -359,6 +360,8 @@ def progress_lines():
         return cibs.history("web", start + cibs.entry("web", "stop", call=call + 1))
     equal("a fail count that the DC is still erasing is no failure of the change",
           verdicts(cibs.ran("web", "stop", call=4)), 0)
+    equal("one that an idle DC has left is", verdicts(cibs.ran("web", "stop", call=4), DC_IS_IDLE="1"), 1)
+    equal("so is a ban", verdicts(cibs.ran("web", "stop", call=4), None, ban("web", "alpha")), 1)
     equal("a new failure is", verdicts(failed_with(None, call=9)), 1)
 
 
