@@ -431,6 +431,10 @@ class Host:
             self.write(path, "")
         # if this machine has setuptools, crmsh would load all of it in the place of distutils
         self.remove("/usr/lib/python3/dist-packages/distutils-precedence.pth")
+        # Redis's unit runs code only from /usr/lib, but this machine's loader may prefer the libatomic of a
+        # compiler in another folder.
+        if os.path.exists(self.path("/usr/lib/systemd/system/redis-server.service")):
+            self.write(units + "redis-server.service.d/lab.conf", "[Service]\nNoExecPaths=\n")
         self.write(FENCING_LIBRARY, fencing_library())
         if self.stack in PARTS and PARTS[self.stack] is None:
             run("systemd-sysusers", "--root=" + self.root)
