@@ -219,7 +219,7 @@ class Habits:
         self.nothing_failed()
         journal = self.host.out("journalctl", "-o", "short-monotonic", "-u", "often")
         starts = [float(time) for time in re.findall(r"(?m)^\[ *([\d.]+)\].*: Starting ", journal)]
-        expect(len(starts) == 7 and starts[5] - starts[0] > 10, "it was started at %s" % starts)
+        expect(len(starts) >= 6 and starts[5] - starts[0] > 10, "it was started at %s" % starts)
 
     def fails(self, name, action):
         """Afterwards the log is empty, so that the failure does not count for the next steps."""

@@ -84,6 +84,8 @@ def prepare(host):
     host.write(OCF_FOLDER + "Witness", WITNESS, 0o755)
     host.write("/usr/sbin/fence_lab", L.agent("fence_lab"), 0o755)
     host.write("/etc/rsyncd.conf", "")
+    # Otherwise each killed server would fail its own monitor, in any order: see group().
+    host.write("/etc/default/pacemaker", "PCMK_crash_hints=no\n")
     for name in SERVERS:
         for enabled in ("/etc/systemd/system/*.wants/%s.*", "/etc/rc?.d/S??%s"):
             for link in glob.glob(host.path(enabled % name)):
