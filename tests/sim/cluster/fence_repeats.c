@@ -30,14 +30,15 @@ static bool is_forgotten(const struct host *h)
     return h->is_unmet && h->cluster->status_lost_at > last_order_for(h)->at;
 }
 
-/* No node can know that the last order has worked: whoever knew it is gone, or the agent has not said so. */
+/* No node can know that the last order has worked: whoever knew it is gone, or the agent has not said so.
+ * The agent's result goes only to the fencer that took the request, also if that has ended during a delay. */
 static bool lacks_proof(const struct host *h)
 {
     const struct last_order *last = last_order_for(h);
     bool is_result_lost = !last->agent_ended && last->fencer->life != last->fencer_life;
 
     return h->cluster->fence->rebooted_itself[h->index] || is_forgotten(h) || is_result_lost ||
-           last->agent_failed || last->timed_out;
+           reports_owner_was_lost(h, last->at) || last->agent_failed || last->timed_out;
 }
 
 static bool must_fence_own_partition(const struct host *asker)

@@ -20,7 +20,9 @@ struct operation {
     const struct host *to_fence; /* the target in its order to a peer, unless that was only to unfence */
     struct host *target;         /* NULL until a result is reported */
     bool queried;                /* its owner has asked the peers: it was not merged into another operation */
-    bool ordered;                /* ... and then one of them to use a device */
+    const struct daemon *owner;  /* if so, that fencer ... */
+    uint32_t owner_life;         /* ... and its life */
+    bool ordered;                /* the owner has then asked a peer to use a device */
     uint32_t target_boot;        /* in which the target answered the query; 0: it has not */
     bool command_merged;         /* a peer has answered with the result of another operation's command */
     bool target_was_left;  /* when it was reported, the CIB recorded services that were left running there */
@@ -79,6 +81,8 @@ void reports_see_message(struct host *sender, const xmlNode *msg)
         }
         if (!op->queried && same_text(xml_get(msg, "st_op"), "st_query")) {
             op->queried = true;
+            op->owner = daemon_of(sender, FENCED);
+            op->owner_life = op->owner->life;
             op->timeout_us = (uint64_t)xml_int_or(msg, "st_timeout", 0) * SIM_SECOND;
         }
         op->command_merged = op->command_merged || xml_get_true(msg, "st_op_merged");
@@ -146,7 +150,8 @@ void reports_target_returns(const struct host *h)
     }
 }
 
-bool reports_returned_since_request(const struct host *h)
+/* The last operation that was asked for until then, and has gone to a device for that target; or NULL. */
+static const struct operation *last_ordered(const struct host *h, uint64_t until)
 {
     const struct operation *last = NULL;
     GHashTableIter iter;
@@ -156,11 +161,25 @@ bool reports_returned_since_request(const struct host *h)
     while (g_hash_table_iter_next(&iter, NULL, &value)) {
         const struct operation *op = value;
 
-        if (op->to_fence == h && (last == NULL || op->asked_at > last->asked_at)) {
+        if (op->to_fence == h && op->asked_at <= until && (last == NULL || op->asked_at > last->asked_at)) {
             last = op;
         }
     }
+    return last;
+}
+
+bool reports_returned_since_request(const struct host *h)
+{
+    const struct operation *last = last_ordered(h, UINT64_MAX);
+
     return last != NULL && last->target == NULL && last->target_returned;
+}
+
+bool reports_owner_was_lost(const struct host *h, uint64_t ordered_at)
+{
+    const struct operation *op = last_ordered(h, ordered_at);
+
+    return op != NULL && op->fenced_at == 0 && op->owner != NULL && op->owner->life != op->owner_life;
 }
 
 bool reports_request_crossed(const struct host *h, uint64_t ordered_at, uint64_t heard_at)

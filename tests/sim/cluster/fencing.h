@@ -140,6 +140,8 @@ int64_t reports_first_request(const struct host *h, int64_t from, int64_t to);
 void reports_target_returns(const struct host *h); /* to a ring */
 /* Whether the latest request to fence h has no result yet, and h has returned since. */
 bool reports_returned_since_request(const struct host *h);
+/* Whether the fencer that took the request for that order has ended before it could report a success. */
+bool reports_owner_was_lost(const struct host *h, uint64_t ordered_at);
 /* Whether a fencing has succeeded between these times, although h had returned since its request. */
 bool reports_returned_before_success(const struct host *h, int64_t from, int64_t to);
 /* Whether a further request to fence h was made after that order, and before its success was heard. */

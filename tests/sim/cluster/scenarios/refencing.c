@@ -12,6 +12,9 @@ static const struct fence_plan run_by_node2 = {.devices = {{.id = "Fencing", .ba
 static const struct fence_plan two_at_once = {
     .devices = {{.id = "Fencing", .banned = ~2U, .waits_s = 10, .params = "pcmk_action_limit=2"}}};
 
+static const struct fence_plan delayed_on_node2 = {
+    .devices = {{.id = "Fencing", .banned = ~2U, .params = "pcmk_delay_base=10s"}}};
+
 static const struct plan late_switch = {
     .fencing = true, .singles = 1, .no_quorum_policy = "stop", .watchdog_s = 10, .switch_late_ms = 25000};
 
@@ -110,6 +113,18 @@ static bool requesting_fencer_dies(struct world *c)
     return was_fenced_twice(c, &c->host[2]);
 }
 
+/* node1 takes the request. Its fencer is gone before node2 runs the agent, so no fault follows the order. */
+static bool requesting_fencer_dies_in_the_delay(struct world *c)
+{
+    check_second_fencings(c);
+    c->plan.boot_ms = 100000;
+    admin_fence(&c->host[0], c->host[2].name);
+    seconds(c, 3);
+    daemon_kill(daemon_of(&c->host[0], FENCED));
+    seconds(c, 90);
+    return was_fenced_twice(c, &c->host[2]);
+}
+
 static bool switch_acts_after_the_return(struct world *c)
 {
     struct host *h = not_dc(c);
@@ -140,6 +155,8 @@ const struct scenario refencing_scenarios[] = {
      "a node is fenced again when the fencer that runs the agent dies before the answer"},
     {"refencing/parallel-agent-outlives-fencer", 1, 3, FENCED_BY(&two_at_once), requesting_fencer_dies,
      "a second agent runs beside the first when the DC's fencer dies"},
+    {"refencing/requester-lost", 1, 3, FENCED_BY(&delayed_on_node2), requesting_fencer_dies_in_the_delay,
+     "a node is fenced again when the fencer that took the request dies during the device's delay"},
     {"refencing/switch-after-watchdog", 92, 3, &late_switch, switch_acts_after_the_return,
      "a slow switch cuts the power of a node that has counted as fenced, and is back"},
     {0},
