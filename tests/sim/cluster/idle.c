@@ -99,6 +99,17 @@ static struct placement placement_of(const pe_sched *s)
     return p;
 }
 
+/* Its resources count as active until the failed connection has been stopped, even if it is not unclean. */
+static bool is_lost_unfenced(const pe_sched *s, const pe_node *remote)
+{
+    if (s->stonith_enabled || remote->conn == NULL || !remote->conn->failed) {
+        return false;
+    }
+    bool stays_down = remote->conn->assigned == NULL || !s->quorum;
+
+    return stays_down && remote->running.n > 0;
+}
+
 void idle_see_decision(struct host *dc, const pe_sched *s)
 {
     const struct world *c = dc->cluster;
@@ -112,7 +123,7 @@ void idle_see_decision(struct host *dc, const pe_sched *s)
         const pe_node *node = pe_node_by_name(s, c->host[c->n + i].name);
 
         dc->idle.remote_leaves[i] = node != NULL && node->shutdown;
-        dc->idle.had_unclean_remote |= node != NULL && node->unclean;
+        dc->idle.had_unclean_remote |= node != NULL && (node->unclean || is_lost_unfenced(s, node));
     }
 }
 
