@@ -71,7 +71,8 @@ bool own_is_finding(const struct history_entry *op)
 
 /* The entry of a finding has no restart digest. That of the last operation has one, which is also the probe's
  * if the parameters were the same. The controller does not write it into both entries, because it would stay
- * there for every later failure. */
+ * there for every later failure. When the node joins a DC, the last operation is the start or reload before
+ * the finding, if the node remembers one. Other operations may have kept an older restart digest. */
 const struct history_entry *own_with_restart_digest(const struct pe_history *history,
                                                     const struct history_entry *op)
 {
@@ -79,8 +80,10 @@ const struct history_entry *own_with_restart_digest(const struct pe_history *his
         return op;
     }
     pe_foreach_entry(last, history) {
-        if (entry_is_probe(last) && last->call_id >= op->call_id &&
-            xml_get(last->xml, "op-restart-digest") != nullptr &&
+        bool is_that_probe = entry_is_probe(last) && last->call_id >= op->call_id;
+        bool is_start = last->task == TASK_START && !entry_is_failure(last);
+
+        if ((is_that_probe || is_start) && xml_get(last->xml, "op-restart-digest") != nullptr &&
             same_text(xml_get(last->xml, "op-digest"), xml_get(op->xml, "op-digest"))) {
             return last;
         }
