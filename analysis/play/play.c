@@ -322,7 +322,24 @@ static void record_unfencings(struct play *play, const pe_sched *s, const xmlNod
 }
 
 /* A simulated start leaves the digests of the real one before it, which would ask for a restart for ever. */
-static void drop_stale_digests(const struct play *play, const xmlNode *status)
+static void drop_stale_digests(xmlNode *entry)
+{
+    xml_unset(entry, "op-restart-digest");
+    xml_unset(entry, "op-force-restart");
+    xml_unset(entry, "under-way");
+}
+
+/* A simulated result belongs to no transition, so only its time shows that it follows a real migration from
+ * another node. If that has begun in this second, it would seem unfinished after each simulated stop. */
+static void backdate_migration(xmlNode *entry, int64_t now)
+{
+    if (same_text(xml_get(entry, "operation"), "migrate_to") &&
+        int_parse(xml_get(entry, "last-rc-change"), 0) >= now) {
+        xml_set_int(entry, "last-rc-change", now - 1);
+    }
+}
+
+static void adjust_histories(const struct play *play, const xmlNode *status)
 {
     xml_foreach(state, status, "node_state") {
         if (!g_hash_table_contains(play->touched, text_or(xml_get(state, "uname"), ""))) {
@@ -331,9 +348,9 @@ static void drop_stale_digests(const struct play *play, const xmlNode *status)
         xml_foreach(history, xml_first(xml_first(state, "lrm"), "lrm_resources"), "lrm_resource") {
             xml_foreach(entry, history, "lrm_rsc_op") {
                 if (same_text(xml_get(entry, "crm-debug-origin"), "crm_simulate")) {
-                    xml_unset(entry, "op-restart-digest");
-                    xml_unset(entry, "op-force-restart");
-                    xml_unset(entry, "under-way");
+                    drop_stale_digests(entry);
+                } else {
+                    backdate_migration(entry, setup_of(play)->now.epoch);
                 }
             }
         }
@@ -380,7 +397,7 @@ static bool execute(struct play *play, pe_sched *s)
                                         .ends_at_connections = true,
                                         .arg = play});
     pe_free(s);
-    drop_stale_digests(play, status);
+    adjust_histories(play, status);
     for (guint i = first; i < play->deeds->len; i++) {
         const struct deed *deed = play->deeds->pdata[i];
 

@@ -169,7 +169,19 @@ def probes_before_a_file():
     equal("and that file is accepted", codes(c.json("apply", file.name, "--dry-run")), [])
 
 
+def during_a_migration():
+    """The source's clock is ahead, so no result that the forecast simulates has a later time."""
+    departure = cibs.entry("vm", "migrate_to", id="vm_migrate_to_0", call=7, migrate_source="alpha",
+                           migrate_target="beta", last_rc_change=2 ** 32)
+    running = {"alpha": cibs.history("vm", cibs.entry("vm", "start") + departure) + ran("web", "start"),
+               "beta": ran("vm", "stop")}
+    text = cibs.cib(NODES, primitive("vm") + primitive("web"), options={"stonith-enabled": "false"},
+                    running=running)
+    said = look("stop", "web", "busy", text, text)
+    report("a forecast ends an unfinished migration", said.startswith("waits\n"), said)
+
+
 for test in (changed_parameters, open_failures, other_maintenances, probes, probes_for_a_node, ends_of_steps,
-             probes_before_a_file):
+             probes_before_a_file, during_a_migration):
     test()
 sys.exit(tap.finish())
