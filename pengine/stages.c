@@ -296,6 +296,7 @@ static void add_own_waits(pe_sched *s)
     own_probe_before_shutdowns(s);
     own_mark_trials(s);
     own_mark_migrating_guests(s);
+    own_mark_stops_of_arrivals(s);
     own_probe_missing_nodes_first(s);
     own_probe_claimed_resources_first(s);
     own_start_after_unmet_guests(s);

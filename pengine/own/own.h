@@ -9,6 +9,7 @@ void own_block_behind_absent_nodes(pe_sched *s);
 
 /* ---- arrivals.c ---- */
 void own_stop_arrivals(pe_sched *s);
+void own_mark_stops_of_arrivals(pe_sched *s);
 
 /* ---- claims.c ---- */
 void own_unpack_claims(pe_sched *s);

@@ -41,13 +41,15 @@ unsigned request_param_ms(GHashTable *params, const char *name)
 }
 
 /* A stop is requested with the instance parameters that the resource was started with. Quorate's executor
- * remembers them itself, but upstream's on a remote node does not. */
+ * remembers them itself, but upstream's on a remote node does not. After an unfinished live migration, the
+ * scheduler may know that the service has the configured values. */
 static void use_stop_params(GHashTable *params, const struct rsc_history *history)
 {
     GHashTableIter iter;
     gpointer name, value;
 
-    if (history == NULL || history->stop_params == NULL) {
+    if (history == NULL || history->stop_params == NULL ||
+        g_hash_table_contains(params, "CRM_meta_as_configured")) {
         return;
     }
     g_hash_table_iter_init(&iter, params);

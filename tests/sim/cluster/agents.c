@@ -275,6 +275,18 @@ static bool overlooks_service(const struct agent *a)
     return service_active(a->service) && a->service->address != NULL && a->service->address != a->address;
 }
 
+/* The service runs at an address that is no longer the configured one. */
+static bool has_former_address(const struct agent *a)
+{
+    struct host *h = host_is_remote(a->host) ? remote_router(a->host) : a->host;
+    const xmlNode *cib = h != NULL ? based_cib(h) : NULL;
+    const xmlNode *resources = xml_first(xml_first(cib, "configuration"), "resources");
+    const xmlNode *rsc = xml_find(resources, NULL, "id", a->service->name);
+    const xmlNode *params = xml_first(rsc, "instance_attributes");
+
+    return !same_text(xml_get(xml_find(params, "nvpair", "name", "address"), "value"), a->service->address);
+}
+
 static int monitor_rc(const struct service *service)
 {
     switch (service->state) {
@@ -330,7 +342,7 @@ static void act(struct agent *a)
     if (a->host->cut_off && (is(a, "start") || is(a, "promote"))) {
         a->rc = OCF_UNKNOWN_ERROR;
     } else if (overlooks_service(a)) {
-        service->was_overlooked = service->is_unannounced;
+        service->was_overlooked = service->is_unannounced && has_former_address(a);
         a->rc = a->rc != OCF_OK || is(a, "stop") || is(a, "notify") ? a->rc : OCF_NOT_RUNNING;
     } else if (is(a, "migrate_to")) {
         migrate(a);

@@ -106,6 +106,34 @@ static bool changed_during_a_live_migration(struct world *c)
     return true;
 }
 
+/* The target was probed with the first address. The service arrives with the second, and is stopped there. */
+static bool changed_before_an_interrupted_migration(struct world *c)
+{
+    admin_parameter(dc_of(c), "single1", "address", "new");
+    seconds(c, 60);
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    admin_move(dc_of(c), "single1", target->name);
+    seconds(c, 5);
+    admin_move(dc_of(c), "single1", third(c, source, target)->name);
+    seconds(c, 120);
+    return runs_at(c, "single1", "new") &&
+           expect(c, !service_active(service_find(target, "single1")), "the service runs on the target");
+}
+
+/* The values of the target's probe are still those of the service. */
+static bool changed_during_an_interrupted_migration(struct world *c)
+{
+    struct host *source = host_of(c, "single1"), *target = third(c, source, dc_of(c));
+
+    admin_move(dc_of(c), "single1", target->name);
+    seconds(c, 5);
+    admin_parameter(dc_of(c), "single1", "address", "new");
+    admin_move(dc_of(c), "single1", third(c, source, target)->name);
+    seconds(c, 120);
+    return runs_at(c, "single1", "new");
+}
+
 /* ---- deleted resources ---- */
 
 /* The maintenance only holds the stop back until the history is lost. */
@@ -196,6 +224,10 @@ const struct scenario values_scenarios[] = {
      "the address of a service changes that has arrived by live migration"},
     {"values/changed-during-migration", 1, 3, &moving_slowly, changed_during_a_live_migration,
      "the target of a live migration misses a service whose address has changed on the way"},
+    {"values/changed-before-migration", 1, 3, &moving_slowly, changed_before_an_interrupted_migration,
+     "an address changes, and a later live migration is interrupted"},
+    {"values/changed-on-the-way", 1, 3, &moving_slowly, changed_during_an_interrupted_migration,
+     "an address changes during a live migration, whose target has the history of the former one"},
     {"values/deleted-controller-ends", 1, 3, &plain, deleted_on_the_dc,
      "a resource is deleted, and its controller ends before the stop"},
     {"values/deleted-executor-ends", 1, 3, &plain, deleted_and_executor_ends,
