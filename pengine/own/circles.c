@@ -174,14 +174,46 @@ void own_open_circles(pe_sched *s)
 
 /* ---- live migrations that wait for themselves ---- */
 
+static bool has_instance_with(pe_sched *s, pe_rsc *r, enum pcmk_task task)
+{
+    for (uint32_t i = 0; i < r->children.n; i++) {
+        if (has_instance_with(s, r->children.v[i], task)) {
+            return true;
+        }
+    }
+    const pe_action *a = r->children.n == 0 ? pe_find_first(r, task, NULL) : NULL;
+
+    return a != NULL && !(a->flags & AF_OPTIONAL) && pe_eligible(s, a);
+}
+
+/* The pseudo actions of a notification can still be optional here. pe_notifications() requires them later, if
+ * an instance has the action that they announce. */
+static bool is_due_notification(pe_sched *s, const pe_action *a)
+{
+    bool is_notification = (a->task == TASK_NOTIFY || a->task == TASK_NOTIFIED) && (a->flags & AF_PSEUDO);
+
+    return is_notification && (a->flags & AF_RUNNABLE) &&
+           has_instance_with(s, a->rsc, task_named(pe_table_get(&a->meta, "notify_operation")));
+}
+
+static bool will_be_in_graph(pe_sched *s, const pe_action *a)
+{
+    return pe_eligible(s, a) || is_due_notification(s, a);
+}
+
 /* Only the orders count that pe_disable_invalid_links() and own_open_circles() will keep. */
 static bool stays_input(pe_sched *s, pe_action *then, uint32_t i)
 {
     struct pe_link link = then->before.v[i]; /* a copy, because the question can disable it */
     bool gives_way = link.flags == LF_LOAD && then->task == TASK_MIGRATE_TO;
 
-    return !gives_way && !pe_link_is_invalid(then, &link) && pe_input_accepted(s, then, &link) &&
-           loss_without_link(then, &link) == INDISPENSABLE;
+    if (gives_way || pe_link_is_invalid(then, &link)) {
+        return false;
+    }
+    bool is_accepted =
+        pe_input_accepted(s, then, &link) || (link.flags != LF_NONE && is_due_notification(s, link.action));
+
+    return is_accepted && loss_without_link(then, &link) == INDISPENSABLE;
 }
 
 static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migrant)
@@ -192,7 +224,7 @@ static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migr
     for (g_ptr_array_add(open, last); open->len > 0;) {
         pe_action *a = g_ptr_array_steal_index(open, open->len - 1);
 
-        if (a == NULL || !pe_eligible(s, a)) {
+        if (a == NULL || !will_be_in_graph(s, a)) {
             continue;
         }
         if (a->rsc == migrant && a->task == TASK_MIGRATE_TO && g_hash_table_size(seen) > 0) {
@@ -213,7 +245,7 @@ static bool waits_for_migration(pe_sched *s, pe_action *last, const pe_rsc *migr
 /* Whether the action is in a cycle, or behind one, that no migration is part of. visit: by serial */
 static bool stalls_without_migrations(pe_sched *s, pe_action *a, uint8_t *visit)
 {
-    if (a->task == TASK_MIGRATE_TO || a->task == TASK_MIGRATE_FROM || !pe_eligible(s, a)) {
+    if (a->task == TASK_MIGRATE_TO || a->task == TASK_MIGRATE_FROM || !will_be_in_graph(s, a)) {
         return false;
     }
     if (visit[a->serial] != UNSEEN) {
